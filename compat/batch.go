@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -163,8 +164,7 @@ func (d *Decider) answer(ctx context.Context, line []byte) answer {
 		a.ID = c.id
 		return a
 	}
-	judgement, err := d.Decide(ctx, c.change)
-	a := answer{ID: c.id, Verdict: judgement.Verdict, Reasons: reasons(judgement, c.history)}
+	a, err := d.answerCase(ctx, c)
 	if err != nil {
 		a = answer{ID: c.id, Verdict: evctl.Undecided, Reasons: []reason{{Rule: "compat/undecided", Message: err.Error()}}}
 	}
@@ -172,7 +172,38 @@ func (d *Decider) answer(ctx context.Context, line []byte) answer {
 	return a
 }
 
-// reasons spells a judgement's findings out, one for each direction and version.
+// answerCase decides version by version: a reason names one version, and its
+// witness has to be an event of that one.
+func (d *Decider) answerCase(ctx context.Context, c batchCase) (answer, error) {
+	a := answer{ID: c.id, Verdict: evctl.Compatible}
+	versions := compared(c.change)
+	var general []reason // of no version: every comparison may say them again
+	for i := range max(len(versions), 1) {
+		end := min(i+1, len(versions))
+		j, err := d.decide(ctx, c.change, versions[i:end], end == len(versions))
+		if err != nil {
+			return answer{}, err
+		}
+		a.Verdict = worse(a.Verdict, j.Verdict)
+		said := general
+		for _, r := range reasons(j, c.history) {
+			if r.Version == 0 {
+				if slices.ContainsFunc(said, r.repeats) {
+					continue
+				}
+				general = append(general, r)
+			}
+			a.Reasons = append(a.Reasons, r)
+		}
+	}
+	return a, nil
+}
+
+func (r reason) repeats(other reason) bool {
+	return r.Rule == other.Rule && r.Path == other.Path && r.Message == other.Message
+}
+
+// reasons spells out the findings about one version, one for each direction.
 func reasons(j evctl.Judgement, history bool) []reason {
 	var list []reason
 	for _, f := range j.Findings {
@@ -184,13 +215,10 @@ func reasons(j evctl.Judgement, history bool) []reason {
 			if j.Verdict == evctl.Invalid { // which of the schemas it is
 				r.Message = f.Position.String() + ": " + side.Message
 			}
-			versions := []int{0}
 			if history && len(side.Breaks) > 0 {
-				versions = side.Breaks
+				r.Version = side.Breaks[0]
 			}
-			for _, r.Version = range versions {
-				list = append(list, r)
-			}
+			list = append(list, r)
 		}
 	}
 	return list

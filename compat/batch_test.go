@@ -97,3 +97,18 @@ func FuzzReadCase(f *testing.F) {
 		}
 	})
 }
+
+// One fact may break several versions, no two of which have an event in common.
+func TestBatchShowsEachVersionItsOwnEvent(t *testing.T) {
+	got := batch(t, `{"id":1,"format":"json","history":["{\"type\":\"null\"}","{\"type\":\"boolean\"}"],`+
+		`"new":"{\"type\":\"string\",\"maxLenght\":1}","mode":"BACKWARD_ALL"}`)[0]
+	for _, want := range []string{
+		`writer wrote null","witness":{"value":null,"projected":null},"version":1}`,
+		`writer wrote boolean","witness":{"value":false,"projected":false},"version":2}`,
+		`schema/misspelt-keyword`,
+	} {
+		if strings.Count(got, want) != 1 {
+			t.Errorf("got %s\nwant once %s", got, want)
+		}
+	}
+}

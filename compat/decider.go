@@ -46,31 +46,37 @@ func New() *Decider {
 
 // Decide compares change.New with the versions that its mode names: all that
 // are not retired, or the newest of them. What several versions say alike is
-// one finding whose Breaks lists them. A change without versions or questions
-// is compatible unless New itself is invalid.
+// one finding whose Breaks lists them, with the words and the witness of the
+// newest. A change without versions or questions is compatible unless New itself
+// is invalid.
 //
 // The verdict answers the question of reading alone. Findings of severity
 // Error may stand beside a compatible verdict: a probable rename, say, or a
 // decimal whose scale changed, which a reader reads, but not as meant.
 func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgement, error) {
+	return d.decide(ctx, change, compared(change), true)
+}
+
+// decide is Decide for some of the versions compared; latest says that the
+// newest of all is among them, the only one that renames are looked for in.
+func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*evctl.Schema, latest bool) (evctl.Judgement, error) {
 	m := newMerger(change.New)
 	dirs := change.Mode.Directions()
-	versions := compared(change)
 	if len(versions) == 0 || len(dirs) == 0 {
 		versions, dirs = []*evctl.Schema{change.New}, nil
 	}
 	var key diskcache.Key
 	if d.cache != nil {
-		key = d.question(change, versions, dirs)
+		key = d.question(change, versions, dirs, latest)
 		if known, ok := d.recall(key); ok {
 			return known, nil
 		}
 	}
 	if d.json != nil {
-		d.json.Keep(size(versions))
+		d.json.Keep(size(change.Old))
 	}
 	for i, old := range versions {
-		newest := i == len(versions)-1
+		newest := latest && i == len(versions)-1
 		if err := d.compare(ctx, m, old, dirs, change.Semantics, newest); err != nil {
 			return evctl.Judgement{}, err
 		}

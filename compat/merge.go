@@ -27,15 +27,17 @@ func newMerger(new *evctl.Schema) *merger {
 }
 
 func (m *merger) add(old *evctl.Schema, j evctl.Judgement) {
-	if weight(j.Verdict) > weight(m.verdict) {
-		m.verdict = j.Verdict
-	}
+	m.verdict = worse(m.verdict, j.Verdict)
 	m.addFindings(old, j.Findings)
 }
 
-// weight orders verdicts from best to worst.
-func weight(v evctl.Verdict) int {
-	return slices.Index([]evctl.Verdict{evctl.Compatible, evctl.Undecided, evctl.Incompatible, evctl.Invalid}, v)
+// worse returns the verdict on two comparisons together.
+func worse(a, b evctl.Verdict) evctl.Verdict {
+	order := []evctl.Verdict{evctl.Compatible, evctl.Undecided, evctl.Incompatible, evctl.Invalid}
+	if slices.Index(order, b) > slices.Index(order, a) {
+		return b
+	}
+	return a
 }
 
 // addFindings takes over the newest version's wording, place and witness for a
@@ -50,12 +52,7 @@ func (m *merger) addFindings(old *evctl.Schema, findings []evctl.Finding) {
 			m.findings = append(m.findings, f)
 			continue
 		}
-		for _, v := range m.findings[i].Breaks {
-			if !slices.Contains(f.Breaks, v) {
-				f.Breaks = append(f.Breaks, v)
-			}
-		}
-		slices.Sort(f.Breaks)
+		f.Breaks = union(m.findings[i].Breaks, f.Breaks)
 		m.findings[i] = f
 	}
 }

@@ -21,8 +21,8 @@ func (d *Decider) Remember(cache *diskcache.Cache, tool string) *Decider {
 }
 
 // question is the key of a change: all that an answer depends on and says.
-func (d *Decider) question(change evctl.Change, versions []*evctl.Schema, dirs []evctl.Direction) diskcache.Key {
-	rest, err := json.Marshal([]any{dirs, change.Semantics})
+func (d *Decider) question(change evctl.Change, versions []*evctl.Schema, dirs []evctl.Direction, latest bool) diskcache.Key {
+	rest, err := json.Marshal([]any{dirs, change.Semantics, latest})
 	if err != nil {
 		panic(err) // plain values
 	}

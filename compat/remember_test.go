@@ -34,7 +34,7 @@ func TestRememberedAnswersAreTheSame(t *testing.T) {
 	}
 	first.Cached = true
 	d := New().Remember(diskcache.Open(dir, 1<<20), "one")
-	if known, ok := d.recall(d.question(change, change.Old, change.Mode.Directions())); !ok || !reflect.DeepEqual(known, first) {
+	if known, ok := d.recall(d.question(change, change.Old, change.Mode.Directions(), true)); !ok || !reflect.DeepEqual(known, first) {
 		t.Errorf("remembered %+v, want %+v", known, first)
 	}
 	if again := decide("one"); !reflect.DeepEqual(again, first) {
@@ -50,12 +50,12 @@ func TestRememberedAnswersAreTheSame(t *testing.T) {
 		"mode":   func(c evctl.Change) evctl.Change { c.Mode = evctl.Mode{Backward: true}; return c },
 	} {
 		c := other(change)
-		if _, ok := d.recall(d.question(c, c.Old, c.Mode.Directions())); ok {
+		if _, ok := d.recall(d.question(c, c.Old, c.Mode.Directions(), true)); ok {
 			t.Errorf("another %s has the same answer", name)
 		}
 	}
 	d.tool = "two"
-	if _, ok := d.recall(d.question(change, change.Old, change.Mode.Directions())); ok {
+	if _, ok := d.recall(d.question(change, change.Old, change.Mode.Directions(), true)); ok {
 		t.Error("another build has the same answer")
 	}
 }
