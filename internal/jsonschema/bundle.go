@@ -109,10 +109,10 @@ func loadParsed(s *evctl.Schema, parsed *jsondoc.Document, sem evctl.Semantics) 
 }
 
 // loadPart is loadParsed for what is marked of a schema without Refs, and only
-// for a divider: the places it finds on its way.
+// for an assembler: it has no places.
 func loadPart(s *evctl.Schema, cut *extractor, sem evctl.Semantics) *bundle {
 	root := &document{Document: cut.doc, uri: cut.base, dialect: cut.dialect}
-	return &bundle{sem: sem, root: root, places: map[*jsondoc.Node]*place{}, schema: s, cut: cut}
+	return &bundle{sem: sem, root: root, schema: s, cut: cut}
 }
 
 // whole returns the bundle that a part was limited from.
@@ -123,24 +123,29 @@ func (b *bundle) whole() (*bundle, error) {
 	return loadParsed(b.schema, b.root.Document, b.sem)
 }
 
-// placeOf returns the schema that a node is, or nil.
-func (b *bundle) placeOf(n *jsondoc.Node) *place {
-	p := b.places[n]
-	if p == nil && b.cut != nil && isSchema(n) {
-		p = &place{doc: b.root, node: n, base: b.root.uri}
-		b.places[n] = p
+// documentOf returns the document of a schema, or nil if the node is none.
+func (b *bundle) documentOf(n *jsondoc.Node) *document {
+	if b.cut != nil && isSchema(n) {
+		return b.root
 	}
-	return p
-}
-
-// target returns the schema that the $ref of a place leads to, or nil.
-func (b *bundle) target(p *place) *place {
-	if raw := p.node.TextOf("$ref"); b.cut == nil {
-		return b.resolve(p, raw)
-	} else if n := b.cut.target(raw); n != nil {
-		return b.placeOf(n)
+	if p := b.places[n]; p != nil {
+		return p.doc
 	}
 	return nil
+}
+
+// target returns the schema that the $ref of another one leads to, or nil, and
+// the address that the reference is relative to.
+func (b *bundle) target(n *jsondoc.Node) (to *jsondoc.Node, base string) {
+	raw := n.TextOf("$ref")
+	if b.cut != nil {
+		return b.cut.target(raw), b.root.uri
+	}
+	from := b.places[n]
+	if p := b.resolve(from, raw); p != nil {
+		to = p.node
+	}
+	return to, from.base
 }
 
 // baseURI is s.BaseURI as a URI that parses and has no fragment.

@@ -68,16 +68,15 @@ func (v *Verifier) extent(s *evctl.Schema, t *subject, e *event) extent {
 	if side := v.cut(s, t, values); side != nil {
 		return extent{values, side}
 	}
-	return extent{side: newSide(s, t.doc, v.Semantics, &v.parts)}
+	return extent{side: newSide(s, t.doc, v.Semantics, &v.patterns)}
 }
 
-// An excerpt is what is left of a schema for some values: its text, or that of
-// the part that is its root. Schemas with equal excerpts judge these values
-// alike.
+// An excerpt is what is left of a schema for some values. Schemas with equal
+// excerpts judge these values alike.
 type excerpt struct {
 	text    string
-	dialect Dialect // 0 for a part
-	uri     string  // where a reference in it depends on it
+	dialect Dialect
+	uri     string // where a reference in it depends on it
 }
 
 // cut returns a side that judges the values as the schema does, or nil if it has
@@ -90,11 +89,6 @@ func (v *Verifier) cut(s *evctl.Schema, t *subject, values *reach) *side {
 	if !ok {
 		return nil
 	}
-	if v.Semantics.Policy == evctl.Strict {
-		if side, ok := v.part(loadPart(s, x, v.Semantics)); ok {
-			return side
-		}
-	}
 	x.schema(t.doc.Root)
 	key := excerpt{text: string(x.text), dialect: t.dialect}
 	if x.placed {
@@ -103,26 +97,23 @@ func (v *Verifier) cut(s *evctl.Schema, t *subject, values *reach) *side {
 	if known := v.sides[key]; known != nil {
 		return known
 	}
+	if v.Semantics.Policy == evctl.Strict {
+		if side, ok := v.part(loadPart(s, x, v.Semantics)); ok {
+			return v.keep(key, side)
+		}
+	}
 	return v.keep(key, v.compile(s, key))
 }
 
-// part is cut for a bundle that can be divided right away.
+// part is compile without reading the excerpt's text, for one that refers to
+// nothing missing and whose validation has a bound.
 func (v *Verifier) part(b *bundle) (made *side, ok bool) {
-	text, schemas, ok := v.parts.divide(b, false, nothing)
-	if !ok {
+	validator, ok := b.assemble(&v.patterns, false, nothing)
+	if !ok || validator.schemas == maxVisits {
 		return nil, false
 	}
-	key := excerpt{text: text}
-	if known := v.sides[key]; known != nil {
-		return known, true
-	}
-	lib, ok := v.parts.library(text)
-	if !ok {
-		return nil, false
-	}
-	b.places, b.cut = nil, nil // it has served
-	half := half{validator: &Validator{bundle: b, library: lib, schemas: schemas}}
-	return v.keep(key, &side{certain: half, possible: half}), true
+	b.cut = nil // it has served
+	return &side{certain: half{validator: validator}, possible: half{validator: validator}}, true
 }
 
 func (v *Verifier) compile(s *evctl.Schema, part excerpt) *side {
@@ -132,7 +123,7 @@ func (v *Verifier) compile(s *evctl.Schema, part excerpt) *side {
 	}
 	sem := v.Semantics
 	sem.Draft = part.dialect.String()
-	return newSide(s, doc, sem, &v.parts)
+	return newSide(s, doc, sem, &v.patterns)
 }
 
 func (v *Verifier) keep(part excerpt, made *side) *side {

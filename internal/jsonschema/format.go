@@ -66,10 +66,7 @@ func isInternationalEmail(s string) bool {
 	return email(ascii+"@a.b") && (stringformat.Check("idn-hostname")(norm.NFC.String(domain)) || email("a@"+domain))
 }
 
-func isRegex(s string) bool {
-	_, err := compilePattern(s)
-	return err == nil && !setsFlags(s)
-}
+func isRegex(s string) bool { return isPattern(s) && !setsFlags(s) }
 
 // setsFlags reports whether a pattern sets flags for what follows, as Go lets
 // it. ECMA-262 has flags for a group only.

@@ -31,10 +31,10 @@ const (
 // document returns the rewritten text of doc as encoding/json would decode it
 // with UseNumber.
 func (z *normalizer) document(doc *document) any {
-	return z.value(doc, doc.Root, "")
+	return z.value(doc.Root)
 }
 
-func (z *normalizer) value(doc *document, n *jsondoc.Node, pointer string) any {
+func (z *normalizer) value(n *jsondoc.Node) any {
 	switch n.Kind {
 	case jsondoc.Null:
 		return nil
@@ -47,13 +47,13 @@ func (z *normalizer) value(doc *document, n *jsondoc.Node, pointer string) any {
 	case jsondoc.Array:
 		items := make([]any, len(n.Items))
 		for i, item := range n.Items {
-			items[i] = z.value(doc, item, pointer+"/"+strconv.Itoa(i))
+			items[i] = z.value(item)
 		}
 		return items
 	}
 	members := make(map[string]any, len(n.Members))
 	for _, m := range n.Members {
-		members[m.Name] = z.value(doc, m.Value, pointer+"/"+jsondoc.EscapePointer(m.Name))
+		members[m.Name] = z.value(m.Value)
 	}
 	if p := z.bundle.places[n]; p != nil {
 		z.schema(p, members)

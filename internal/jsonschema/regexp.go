@@ -3,6 +3,8 @@ package jsonschema
 import (
 	"fmt"
 	"regexp"
+	"regexp/syntax"
+	"sync"
 	"time"
 
 	"github.com/dlclark/regexp2"
@@ -78,5 +80,45 @@ func plain(pattern string) bool {
 		return false
 	}
 	_, err = regexp.Compile(pattern)
+	return err == nil
+}
+
+// patterns compiles each pattern once. The zero value is ready to use, and safe
+// for concurrent use.
+type patterns struct {
+	known sync.Map // matchers by source
+}
+
+func (p *patterns) compile(source string) (matcher, error) {
+	if m, ok := p.known.Load(source); ok {
+		return m.(matcher), nil
+	}
+	m, err := compilePattern(source)
+	if err == nil {
+		p.known.Store(source, m)
+	}
+	return m, err
+}
+
+// check compiles a pattern when a string comes to it: one that nobody can read
+// is in the way of those values only. Then it panics, for guard.
+func (p *patterns) check(source string) func(string) bool {
+	return func(s string) bool {
+		m, err := p.compile(source)
+		if err != nil {
+			panic(err)
+		}
+		return m.MatchString(s)
+	}
+}
+
+// isPattern reports whether compilePattern would succeed, mostly without its work.
+func isPattern(source string) bool {
+	if translated, err := translate(source, false); err == nil {
+		if _, err := syntax.Parse(translated, syntax.Perl); err == nil {
+			return true
+		}
+	}
+	_, err := compilePattern(source)
 	return err == nil
 }

@@ -28,13 +28,13 @@ type half struct {
 // allow nothing and to know no name, for what is certain, and all, for what is
 // possible. If that does not bracket whatever they say, only values count that
 // do not come to them.
-func newSide(s *evctl.Schema, doc *jsondoc.Document, sem evctl.Semantics, parts *parts) *side {
+func newSide(s *evctl.Schema, doc *jsondoc.Document, sem evctl.Semantics, patterns *patterns) *side {
 	made := &side{}
 	b, err := loadParsed(s, doc, sem)
 	if err != nil {
 		err = fmt.Errorf("%w: %w", ErrUnsupported, err)
 	} else {
-		err = made.compile(b, parts)
+		err = made.compile(b, patterns)
 	}
 	if err != nil {
 		made.err = fmt.Errorf("compile %s: %w", s.SchemaRef, err)
@@ -42,7 +42,7 @@ func newSide(s *evctl.Schema, doc *jsondoc.Document, sem evctl.Semantics, parts 
 	return made
 }
 
-func (s *side) compile(b *bundle, parts *parts) error {
+func (s *side) compile(b *bundle, patterns *patterns) error {
 	least, most := nothing, nothing
 	switch missing := b.missing(); {
 	case len(missing) == 0 || !b.static():
@@ -61,21 +61,21 @@ func (s *side) compile(b *bundle, parts *parts) error {
 	}
 	if b.sem.Policy != evctl.Strict && b.opensEnums() {
 		producer := *s
-		if err := producer.fill(b, parts, true, least, most); err != nil {
+		if err := producer.fill(b, patterns, true, least, most); err != nil {
 			return err
 		}
 		s.producer = &producer
 	}
-	return s.fill(b, parts, false, least, most)
+	return s.fill(b, patterns, false, least, most)
 }
 
 // fill compiles the validators, for the producer or for everybody else.
-func (s *side) fill(b *bundle, parts *parts, producer bool, least, most assumption) (err error) {
-	if s.certain.validator, err = b.compileBy(parts, producer, least); err != nil {
+func (s *side) fill(b *bundle, patterns *patterns, producer bool, least, most assumption) (err error) {
+	if s.certain.validator, err = b.compileBy(patterns, producer, least); err != nil {
 		return err
 	}
 	if s.possible.validator = s.certain.validator; least != most {
-		s.possible.validator, err = b.compileBy(parts, producer, most)
+		s.possible.validator, err = b.compileBy(patterns, producer, most)
 	}
 	return err
 }

@@ -181,8 +181,7 @@ func isTypeName(n *jsondoc.Node) bool {
 func (g glance) pattern(text string) bool {
 	ok, known := g.patterns[text]
 	if !known {
-		_, err := compilePattern(text)
-		ok = err == nil
+		ok = isPattern(text)
 		g.patterns[text] = ok
 	}
 	return ok

@@ -25,17 +25,15 @@ func compileFirst(b *bundle, address string, texts map[string]any) (lib library,
 	if !b.plain() {
 		return nil, errMisread
 	}
-	return compileAt(newCompiler(b.assertsFormats(), func(uri string) (io.ReadCloser, error) {
-		text, ok := texts[uri]
-		if !ok {
-			return nil, fmt.Errorf("%s is not among the schema's references", clip(uri))
-		}
-		raw, err := json.Marshal(text)
-		return io.NopCloser(bytes.NewReader(raw)), err
-	}), address)
+	schema, err := newCompiler(b.assertsFormats(), texts).Compile(address)
+	if err != nil {
+		return nil, err
+	}
+	return first{schema}, nil
 }
 
-func newCompiler(assertFormats bool, load func(uri string) (io.ReadCloser, error)) *jsonschema.Compiler {
+// newCompiler returns one that loads nothing but the texts, by address.
+func newCompiler(assertFormats bool, texts map[string]any) *jsonschema.Compiler {
 	c := jsonschema.NewCompiler()
 	c.Draft = jsonschema.Draft7 // unused: every document has a $schema
 	c.AssertFormat, c.AssertContent = assertFormats, assertFormats
@@ -46,17 +44,15 @@ func newCompiler(assertFormats bool, load func(uri string) (io.ReadCloser, error
 			return !ok || check(s)
 		}
 	}
-	c.LoadURL = load
-	return c
-}
-
-func compileAt(c *jsonschema.Compiler, address string) (lib library, err error) {
-	defer guard(&err)
-	schema, err := c.Compile(address)
-	if err != nil {
-		return nil, err
+	c.LoadURL = func(uri string) (io.ReadCloser, error) {
+		text, ok := texts[uri]
+		if !ok {
+			return nil, fmt.Errorf("%s is not among the schema's references", clip(uri))
+		}
+		raw, err := json.Marshal(text)
+		return io.NopCloser(bytes.NewReader(raw)), err
 	}
-	return first{schema}, nil
+	return c
 }
 
 func isLoop(err error) bool {

@@ -70,16 +70,12 @@ func (b *bundle) compile(writer bool, assume assumption) (*Validator, error) {
 	return &Validator{bundle: b, added: z.added, library: lib, producer: writer, assume: assume}, nil
 }
 
-// compileBy is compile for callers that ask for no violations. It shares what
-// the parts hold.
-func (b *bundle) compileBy(parts *parts, writer bool, assume assumption) (*Validator, error) {
-	if parts == nil {
-		return b.compile(writer, assume)
-	}
-	text, schemas, ok := parts.divide(b, writer, assume)
-	if ok {
-		if lib, ok := parts.library(text); ok {
-			return &Validator{bundle: b, library: lib, schemas: schemas, producer: writer, assume: assume}, nil
+// compileBy is compile for callers that ask for no violations. Without patterns
+// to share it leaves all to the libraries.
+func (b *bundle) compileBy(patterns *patterns, writer bool, assume assumption) (*Validator, error) {
+	if patterns != nil {
+		if v, ok := b.assemble(patterns, writer, assume); ok {
+			return v, nil
 		}
 	}
 	return b.compile(writer, assume)
@@ -187,4 +183,4 @@ func (v *Validator) check(value *jsondoc.Node) error {
 }
 
 // plainValue converts a node as encoding/json would decode it with UseNumber.
-func plainValue(n *jsondoc.Node) any { return (&normalizer{bundle: &bundle{}}).value(nil, n, "") }
+func plainValue(n *jsondoc.Node) any { return (&normalizer{bundle: &bundle{}}).value(n) }

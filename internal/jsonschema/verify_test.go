@@ -116,9 +116,6 @@ func TestVerifierAsksOncePerWording(t *testing.T) {
 			if _, err := v.Verify(writer, reader, event); err != nil {
 				t.Fatal(err)
 			}
-			if i == 25 {
-				v.parts.compiler = nil // it starts anew, and no address means something else now
-			}
 		}
 		if len(v.sides) > 6 || len(v.judged) > 6 {
 			t.Errorf("%s: %d sides and %d verdicts for two wordings", sem.Policy, len(v.sides), len(v.judged))
@@ -142,5 +139,17 @@ func TestVerifyEventsOfManyMembers(t *testing.T) {
 	event := []byte(`{` + strings.Join(members, ",") + `}`)
 	if _, err := Verify(writer, reader, evctl.Semantics{Policy: evctl.Strict}, event); err != nil {
 		t.Error(err)
+	}
+}
+
+// A pattern that nobody can read is in the way only of values that come to it.
+func TestVerifyBesideForeignPatterns(t *testing.T) {
+	writer := schemaOf(`{"properties":{"a":{"type":"integer"},"p":{"pattern":"(a(?1)?)"}},"not":{"required":["b"]}}`)
+	reader := schemaOf(`{"properties":{"a":{"type":"null"}}}`)
+	if _, err := Verify(writer, reader, evctl.Semantics{}, []byte(`{"a":1}`)); err != nil {
+		t.Error(err)
+	}
+	if _, err := Verify(writer, reader, evctl.Semantics{}, []byte(`{"a":1,"p":"a"}`)); !errors.Is(err, ErrUnsupported) {
+		t.Errorf("got %v, want that nobody can tell", err)
 	}
 }
