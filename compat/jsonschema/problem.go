@@ -79,22 +79,22 @@ func faultsIn(doc *jsondoc.Document, sem evctl.Semantics) []evctl.Finding {
 // expressions: the metaschema of draft 4 knows no pattern for property names.
 func badPatterns(doc *jsondoc.Document, sem evctl.Semantics) []evctl.Finding {
 	var findings []evctl.Finding
-	check := func(at, source string) {
+	check := func(at *jsondoc.Node, source string) {
 		var foreign *pattern.Unsupported
 		if _, err := pattern.Compile(source); err != nil && !errors.As(err, &foreign) && len(findings) < maxFaults {
-			f := parse.InvalidSchema.At(doc.PositionOf(at), "%v", err)
-			f.Path = at
+			f := parse.InvalidSchema.At(doc.Position(at.Start, at.End), "%v", err)
+			f.Path = doc.PointerTo(at)
 			findings = append(findings, f)
 		}
 	}
 	draft, _ := jsonschema.Draft(doc, sem)
-	jsonschema.Walk(doc, draft, func(pointer string, n *jsondoc.Node) {
+	jsonschema.Walk(doc, draft, func(n *jsondoc.Node) {
 		if p := n.Get("pattern"); p != nil && p.Kind == jsondoc.String {
-			check(pointer+"/pattern", p.Text)
+			check(p, p.Text)
 		}
 		if p := n.Get("patternProperties"); p != nil {
 			for _, m := range p.Members {
-				check(pointer+"/patternProperties/"+jsondoc.EscapePointer(m.Name), m.Name)
+				check(m.Value, m.Name)
 			}
 		}
 	})

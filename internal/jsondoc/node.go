@@ -92,7 +92,7 @@ func (n *Node) At(pointer string) (*Node, bool) {
 		return n, true
 	}
 	for token := range strings.SplitSeq(strings.TrimPrefix(pointer, "/"), "/") {
-		next := n.child(UnescapePointer(token))
+		next := n.Child(token)
 		if next == nil {
 			return n, false
 		}
@@ -101,9 +101,10 @@ func (n *Node) At(pointer string) (*Node, bool) {
 	return n, true
 }
 
-func (n *Node) child(token string) *Node {
+// Child follows one reference token of a JSON pointer, or returns nil.
+func (n *Node) Child(token string) *Node {
 	if n.Kind != Array {
-		return n.Get(token)
+		return n.Get(UnescapePointer(token))
 	}
 	i := 0
 	for _, c := range []byte(token) {
@@ -134,6 +135,9 @@ func UnescapePointer(token string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(token, "~1", "/"), "~0", "~")
 }
 
+// Source returns a node of a parsed document as it is written there, without a copy.
+func (d *Document) Source(n *Node) string { return d.source[n.Start:n.End] }
+
 // Position turns a range of offsets into lines and columns.
 func (d *Document) Position(start, end int) evctl.Position {
 	d.once.Do(d.findLines)
@@ -144,9 +148,10 @@ func (d *Document) Position(start, end int) evctl.Position {
 
 func (d *Document) findLines() {
 	d.lines = []int{0}
-	for i, c := range d.Text {
-		if c == '\n' {
-			d.lines = append(d.lines, i+1)
+	end := 0
+	for line := range bytes.Lines(d.Text) {
+		if end += len(line); line[len(line)-1] == '\n' {
+			d.lines = append(d.lines, end)
 		}
 	}
 }
@@ -224,7 +229,10 @@ func (n *Node) append(b []byte) []byte {
 		}
 		return append(b, ']')
 	}
-	members := slices.SortedFunc(slices.Values(n.Members), func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
+	members, byName := n.Members, func(a, b Member) int { return strings.Compare(a.Name, b.Name) }
+	if !slices.IsSortedFunc(members, byName) {
+		members = slices.SortedFunc(slices.Values(members), byName)
+	}
 	b = append(b, '{')
 	for i, m := range members {
 		if i > 0 {

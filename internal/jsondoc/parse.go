@@ -31,8 +31,9 @@ type Document struct {
 	Text []byte
 	Root *Node
 
-	once  sync.Once
-	lines []int // offsets of line starts, made on first use by Position
+	source string // Text, which the strings of nodes are parts of
+	once   sync.Once
+	lines  []int // offsets of line starts, made on first use by Position
 }
 
 // An Error is a text that is not JSON, or is over a limit.
@@ -54,7 +55,8 @@ func Parse(file string, text []byte) (*Document, error) {
 	if bytes.HasPrefix(text, bom) {
 		return nil, d.errorAt(0, "found a byte order mark, want JSON: save the file as UTF-8 without BOM")
 	}
-	if d.Root = scan(text); d.Root != nil {
+	d.source = string(text)
+	if d.Root = scan(text, d.source); d.Root != nil {
 		return d, nil
 	}
 	var err error

@@ -3,6 +3,7 @@ package jsondoc
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -10,12 +11,13 @@ import (
 
 // scan reads a text that is plainly JSON, without an error to word: it returns
 // nil at the first doubt, and the caller asks the decoder. Nodes, members and
-// items are allocated by the hundred, strings without escapes not at all.
-func scan(text []byte) *Node {
+// items are allocated by the hundred, strings without escapes not at all: they
+// are parts of source, which is the text again.
+func scan(text []byte, source string) *Node {
 	if !utf8.Valid(text) {
 		return nil
 	}
-	s := scanner{text: string(text), bytes: text}
+	s := scanner{text: source, bytes: text, openItems: make([]*Node, 0, 16), openMembers: make([]Member, 0, min(len(text)/32, 64))}
 	root, end := s.value(s.space(0), 0)
 	if root == nil || s.space(end) != len(text) {
 		return nil
@@ -39,8 +41,8 @@ type scanner struct {
 	unescaped   []byte // what of the string has been read
 }
 
-// block is the largest number of nodes that are allocated at once.
-const block = 256
+// block is the largest number of nodes that are allocated at once: 8 KB.
+const block = 85
 
 // room returns how many of what takes so many bytes of text to allocate for
 // the text from i on.
@@ -257,18 +259,17 @@ func (s *scanner) quoted(i int) (text string, end int, ok bool) {
 	return "", end, false
 }
 
-// maxRoom bounds what is allocated ahead for a string with escapes, in bytes.
-const maxRoom = 64 << 10
-
 // escaped reads a string whose first escape is at i.
 func (s *scanner) escaped(start, i int) (string, int, bool) {
-	if s.unescaped == nil {
-		s.unescaped = make([]byte, 0, min(len(s.text)-start, maxRoom))
-	}
 	text := append(s.unescaped[:0], s.text[start:i]...)
 	for s.at(i) == '\\' {
-		var size int
-		if text, size = unescape(text, s.text[i:]); size == 0 {
+		if len(text) > shortText && cap(text) < len(text)+min(len(s.text)-i, shortText) {
+			text = slices.Grow(text, min(len(s.text)-i+8, max(maxRoom, len(text))))
+		}
+		size := 2
+		if c := shortEscapes[s.at(i+1)]; c != 0 {
+			text = append(text, c)
+		} else if text, size = unescape(text, s.text[i:]); size == 0 {
 			return "", i, false
 		}
 		text, i = appendPlain(text, s.bytes, i+size)
@@ -276,6 +277,13 @@ func (s *scanner) escaped(start, i int) (string, int, bool) {
 	s.unescaped = text
 	return string(text), i + 1, s.at(i) == '"'
 }
+
+// A string with escapes that is longer than shortText gets up to maxRoom ahead,
+// in bytes: it may be a document of its own.
+const (
+	shortText = 1 << 10
+	maxRoom   = 32 << 10
+)
 
 // special marks the first quote, backslash or control character of eight
 // bytes: with the high bit of its byte, the lowest that is set. A borrow
@@ -315,15 +323,9 @@ func appendPlain(text, b []byte, i int) ([]byte, int) {
 	return append(text, b[i:end]...), end
 }
 
-// unescape appends what the escape at the start of s stands for and returns the
-// length of the escape, or 0 if it is none.
+// unescape appends what the escape \u at the start of s stands for and returns
+// the length of the escape, or 0 if it is none.
 func unescape(text []byte, s string) ([]byte, int) {
-	if len(s) < 2 {
-		return text, 0
-	}
-	if c := shortEscapes[s[1]]; c != 0 {
-		return append(text, c), 2
-	}
 	high := codeUnit(s)
 	if high >= 0 && !utf16.IsSurrogate(high) {
 		return utf8.AppendRune(text, high), 6

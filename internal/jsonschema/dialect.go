@@ -70,7 +70,7 @@ func fallback(doc *jsondoc.Document, sem evctl.Semantics) Dialect {
 	if d, ok := dialectNamed(sem.Draft); ok {
 		return d
 	}
-	if hasBooleanBound(doc.Root) {
+	if Any(doc, Draft7, hasBooleanBound) {
 		return Draft4
 	}
 	return Draft7
@@ -116,15 +116,10 @@ func dialectNamed(name string) (Dialect, bool) {
 }
 
 // hasBooleanBound looks for draft 4's boolean exclusiveMinimum and
-// exclusiveMaximum in the positions of sub-schemas.
+// exclusiveMaximum in one schema.
 func hasBooleanBound(n *jsondoc.Node) bool {
 	for _, name := range []string{"exclusiveMinimum", "exclusiveMaximum"} {
 		if v := n.Get(name); v != nil && v.Kind == jsondoc.Bool {
-			return true
-		}
-	}
-	for _, sub := range subschemas(n, Draft7) {
-		if hasBooleanBound(sub.node) {
 			return true
 		}
 	}

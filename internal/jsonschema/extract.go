@@ -205,8 +205,8 @@ func (x *extractor) follow(raw string, values *reach) {
 	n, way := x.doc.Root, []*jsondoc.Node{}
 	if pointer != "" {
 		for token := range strings.SplitSeq(pointer[1:], "/") {
-			next, ok := n.At("/" + token)
-			if !ok {
+			next := n.Child(token)
+			if next == nil {
 				return
 			}
 			if way = append(way, n); n != x.doc.Root && n.Kind == jsondoc.Object && isResource(n) {

@@ -4,15 +4,11 @@ import "github.com/evctl/evctl/internal/jsondoc"
 
 // Walk visits every schema of a document, the root first, in the order of the
 // text; not what stands inside enum, const, examples or default.
-func Walk(doc *jsondoc.Document, d Dialect, visit func(pointer string, schema *jsondoc.Node)) {
-	walk("", doc.Root, d, visit)
-}
-
-func walk(pointer string, n *jsondoc.Node, d Dialect, visit func(string, *jsondoc.Node)) {
-	visit(pointer, n)
-	for _, sub := range subschemas(n, d) {
-		walk(pointer+sub.pointer, sub.node, d, visit)
-	}
+func Walk(doc *jsondoc.Document, d Dialect, visit func(schema *jsondoc.Node)) {
+	Any(doc, d, func(n *jsondoc.Node) bool {
+		visit(n)
+		return false
+	})
 }
 
 // Any reports whether some schema of a document is as asked.
@@ -26,6 +22,9 @@ func anyBelow(n *jsondoc.Node, d Dialect, asked func(*jsondoc.Node) bool) bool {
 	}
 	for i := range n.Members {
 		m := &n.Members[i]
+		if m.Value.Kind == jsondoc.String { // as most are
+			continue
+		}
 		s := d.shapeOf(n, m.Name)
 		switch {
 		case s == 0:

@@ -33,13 +33,13 @@ func Hint(name string, among []string) string {
 // Distance is the number of edits from a to b, as Nearest counts them, in bytes:
 // the optimal string alignment distance.
 func Distance(a, b string) int {
-	var before []int // the row before the previous one
-	last := make([]int, len(b)+1)
+	n := len(b) + 1
+	rows := make([]int, 3*n)
+	before, last, row := rows[:n], rows[n:2*n], rows[2*n:]
 	for j := range last {
 		last[j] = j
 	}
 	for i := range len(a) {
-		row := make([]int, len(b)+1)
 		row[0] = i + 1
 		for j := range len(b) {
 			cost := 1
@@ -51,7 +51,7 @@ func Distance(a, b string) int {
 				row[j+1] = min(row[j+1], before[j-1]+1)
 			}
 		}
-		before, last = last, row
+		before, last, row = last, row, before
 	}
 	return last[len(b)]
 }

@@ -15,20 +15,17 @@ import (
 // misspelt reports names that are almost a keyword of the draft, with a value
 // that this keyword takes.
 func misspelt(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
-	words := vocabulary(d)
-	if !slips(doc, d, words) {
-		return nil
-	}
+	s := speller{draft: d, meant: map[use]string{}}
 	var findings []evctl.Finding
-	jsonschema.Walk(doc, d, func(pointer string, n *jsondoc.Node) {
+	jsonschema.Walk(doc, d, func(n *jsondoc.Node) {
 		for _, m := range n.Members {
-			meant := meantBy(m, words)
+			meant := s.correct(m)
 			if meant == "" || len(findings) == maxFindings {
 				continue
 			}
 			key := doc.Key(m)
 			f := schema.MisspeltKeyword.At(doc.Position(key.Start, key.End), "keyword %q says nothing: did you mean %q?", m.Name, meant)
-			f.Path, f.Key = pointer+"/"+jsondoc.EscapePointer(m.Name), m.Name
+			f.Path, f.Key = doc.PointerTo(m.Value), m.Name
 			f.Remedy = fmt.Sprintf("write %s, or put x- before a keyword of your own", meant)
 			findings = append(findings, f)
 		}
@@ -36,27 +33,34 @@ func misspelt(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	return findings
 }
 
-// slips reports whether there is a misspelt keyword at all; mostly there is
-// none, and few names are no keywords.
-func slips(doc *jsondoc.Document, d jsonschema.Dialect, words []word) bool {
-	type use struct {
-		name string
-		kind jsondoc.Kind
+// A speller looks at each name of a document once, and at the commonest not at all.
+type speller struct {
+	draft jsonschema.Dialect
+	words []word
+	meant map[use]string
+}
+
+type use struct {
+	name string
+	kind jsondoc.Kind
+}
+
+// correct is meantBy.
+func (s *speller) correct(m jsondoc.Member) string {
+	switch m.Name {
+	case "type", "description", "title", "properties", "additionalProperties", "required", "items", "enum", "default", "$ref", "$schema":
+		return ""
 	}
-	right := map[use]bool{}
-	keywords := map[string]bool{}
-	for _, w := range words {
-		keywords[w.name] = true
-	}
-	slip := func(m jsondoc.Member) bool {
-		u := use{m.Name, m.Value.Kind}
-		if keywords[m.Name] || right[u] {
-			return false
+	u := use{m.Name, m.Value.Kind}
+	meant, known := s.meant[u]
+	if !known {
+		if s.words == nil {
+			s.words = vocabulary(s.draft)
 		}
-		right[u] = meantBy(m, words) == ""
-		return !right[u]
+		meant = meantBy(m, s.words)
+		s.meant[u] = meant
 	}
-	return jsonschema.Any(doc, d, func(n *jsondoc.Node) bool { return slices.ContainsFunc(n.Members, slip) })
+	return meant
 }
 
 // A word is a keyword and the kinds of value that it takes.
@@ -67,15 +71,12 @@ type word struct {
 
 // meantBy returns the keyword that a member was probably meant to be, or "".
 func meantBy(m jsondoc.Member, words []word) string {
-	if strings.HasPrefix(m.Name, "x-") || slices.Contains(foreign, m.Name) {
+	if strings.HasPrefix(m.Name, "x-") || slices.Contains(foreign, m.Name) || slices.ContainsFunc(words, func(w word) bool { return w.name == m.Name }) {
 		return ""
 	}
 	best, name := "", plain(m.Name)
 	for _, w := range words {
-		if w.name == m.Name {
-			return ""
-		}
-		if !slices.Contains(w.kinds, m.Value.Kind) {
+		if !strings.HasPrefix(name, w.name[:1]) || !slices.Contains(w.kinds, m.Value.Kind) {
 			continue
 		}
 		if keyword := plain(w.name); alike(name, keyword) && (best == "" || keyword == name) {
@@ -85,14 +86,14 @@ func meantBy(m jsondoc.Member, words []word) string {
 	return best
 }
 
-// alike reports whether a name is a slip from a keyword: the same but for case,
-// - and _, or some letters off. The shorter the keyword, the less it takes to
-// arrive at another word.
+// alike reports whether a name is a slip from a keyword of the same initial: the
+// same but for case, - and _, or some letters off. The shorter the keyword, the
+// less it takes to arrive at another word.
 func alike(name, keyword string) bool {
 	if name == keyword {
 		return true
 	}
-	if len(keyword) < 5 || name == "" || name[0] != keyword[0] {
+	if len(keyword) < 5 {
 		return false
 	}
 	limit := 1

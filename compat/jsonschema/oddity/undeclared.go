@@ -25,20 +25,20 @@ func undeclared(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	if !suspect(doc, d) {
 		return nil
 	}
-	s := survey{doc: doc, draft: d, seen: map[string]bool{}, bare: map[*jsondoc.Node]bool{}, near: map[*jsondoc.Node][]string{}}
+	s := survey{doc: doc, draft: d, seen: map[string]bool{}, bare: map[*jsondoc.Node]bool{}, near: map[*jsondoc.Node]declarations{}}
 	s.place([]*jsondoc.Node{doc.Root})
 	if len(s.seen) > maxPlaces {
 		return nil
 	}
 	var findings []evctl.Finding
-	jsonschema.Walk(doc, d, func(pointer string, n *jsondoc.Node) {
+	jsonschema.Walk(doc, d, func(n *jsondoc.Node) {
 		for _, name := range required(n) {
 			if !s.bare[name] || len(findings) == maxFindings {
 				continue
 			}
 			f := schema.RequiredUndeclared.At(doc.Position(name.Start, name.End), "property %q is required and nothing declares it%s",
-				name.Text, hint(name.Text, s.near[name]))
-			f.Path, f.Key = pointer+"/required", name.Text
+				name.Text, hint(name.Text, slices.Sorted(maps.Keys(s.near[name]))))
+			f.Path, f.Key = doc.PointerTo(n)+"/required", name.Text
 			f.Remedy = fmt.Sprintf("declare %q in properties, or take it out of required", name.Text)
 			findings = append(findings, f)
 		}
@@ -58,8 +58,7 @@ func hint(name string, declared []string) string {
 // itself; mostly none does, and the survey can be saved.
 func suspect(doc *jsondoc.Document, d jsonschema.Dialect) bool {
 	return jsonschema.Any(doc, d, func(n *jsondoc.Node) bool {
-		declared := n.Get("properties")
-		return slices.ContainsFunc(required(n), func(name *jsondoc.Node) bool { return declared.Get(name.Text) == nil })
+		return slices.ContainsFunc(n.ItemsOf("required"), func(name *jsondoc.Node) bool { return n.Get("properties").Get(name.Text) == nil })
 	})
 }
 
@@ -85,8 +84,11 @@ type survey struct {
 	draft jsonschema.Dialect
 	seen  map[string]bool
 	bare  map[*jsondoc.Node]bool
-	near  map[*jsondoc.Node][]string // names declared beside it
+	near  map[*jsondoc.Node]declarations // names declared beside it
 }
+
+// declarations are the schemas of properties by name.
+type declarations map[string][]*jsondoc.Node
 
 // place looks at a place that the schemas apply to, and at those below it.
 func (s *survey) place(schemas []*jsondoc.Node) {
@@ -95,24 +97,37 @@ func (s *survey) place(schemas []*jsondoc.Node) {
 		return
 	}
 	s.seen[key] = true
-	at := gathering{survey: s, known: map[*jsondoc.Node]bool{}, declared: map[string][]*jsondoc.Node{}}
+	at := gathering{survey: s, known: map[*jsondoc.Node]bool{}, declared: declarations{}}
 	for _, n := range schemas {
 		at.schema(n, true)
 	}
-	names := slices.Sorted(maps.Keys(at.declared))
 	for _, name := range at.required {
 		_, declared := at.declared[name.Text]
 		if was, known := s.bare[name]; !known || was {
 			s.bare[name] = !declared && !at.vague
-			s.near[name] = names
+			s.near[name] = at.declared
 		}
 	}
-	for _, name := range names {
+	slices.Sort(at.deep)
+	for _, name := range slices.Compact(at.deep) {
 		s.place(at.declared[name])
 	}
 	for _, n := range at.below {
-		s.place([]*jsondoc.Node{n})
+		if !isLeaf(n) {
+			s.place([]*jsondoc.Node{n})
+		}
 	}
+}
+
+// isLeaf reports whether a schema plainly requires nothing and leads to no other.
+func isLeaf(n *jsondoc.Node) bool {
+	return !slices.ContainsFunc(n.Members, func(m jsondoc.Member) bool {
+		switch m.Name {
+		case "type", "enum", "default", "examples":
+			return false
+		}
+		return m.Name == "$ref" || m.Value.Kind >= jsondoc.Array
+	})
 }
 
 func keyOf(schemas []*jsondoc.Node) string {
@@ -128,7 +143,8 @@ type gathering struct {
 	*survey
 	known    map[*jsondoc.Node]bool
 	required []*jsondoc.Node
-	declared map[string][]*jsondoc.Node
+	declared declarations
+	deep     []string        // declared by a schema that is no leaf
 	below    []*jsondoc.Node // of items and of names not listed
 	vague    bool            // some schema may describe any name
 }
@@ -170,6 +186,9 @@ func (g *gathering) keyword(m jsondoc.Member, counts bool) {
 	case "properties":
 		for _, p := range m.Value.Members {
 			g.declared[p.Name] = append(g.declared[p.Name], p.Value)
+			if !isLeaf(p.Value) {
+				g.deep = append(g.deep, p.Name)
+			}
 		}
 	case "allOf", "anyOf", "oneOf":
 		for _, branch := range m.Value.Items {
