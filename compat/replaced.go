@@ -33,6 +33,9 @@ func narrower() map[string]string {
 // some ways and more in others, as a replaced pattern does: it is one edit, and
 // goes by the rule of what it allows no longer.
 func nameReplaced(findings []evctl.Finding) {
+	if len(findings) < 2 {
+		return
+	}
 	type fact struct{ id, file string }
 	names := narrower()
 	less := map[fact]bool{}

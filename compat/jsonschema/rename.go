@@ -53,7 +53,7 @@ func (r *renamer) compare(before, after *compile.Site) {
 	r.work += len(was.list) + len(is.list) + 1
 	candidates := is.without(was)
 	for _, gone := range was.list {
-		same, ok := is.first[childKeyOf(gone)]
+		same, ok := is.first[gone.Step]
 		switch {
 		case ok:
 			r.compare(gone.Sub, same.Sub)
@@ -93,21 +93,15 @@ const (
 // children are the statements of a schema that lead to members and items.
 type children struct {
 	list  []*compile.Part
-	first map[childKey]*compile.Part
+	first map[compile.Step]*compile.Part
 }
-
-type childKey struct {
-	keyword, name string
-	step          compile.Step
-}
-
-func childKeyOf(p *compile.Part) childKey { return childKey{p.Keyword, p.Name, p.Step} }
 
 func childrenOf(s *compile.Site) children {
-	c := children{list: reasons.Children(s), first: map[childKey]*compile.Part{}}
+	c := children{list: reasons.Children(s)}
+	c.first = make(map[compile.Step]*compile.Part, len(c.list))
 	for _, p := range c.list {
-		if key := childKeyOf(p); c.first[key] == nil {
-			c.first[key] = p
+		if c.first[p.Step] == nil {
+			c.first[p.Step] = p
 		}
 	}
 	return c
@@ -118,8 +112,7 @@ func childrenOf(s *compile.Site) children {
 func (c children) without(other children) map[logic.Lit][]*compile.Part {
 	appeared := map[logic.Lit][]*compile.Part{}
 	for _, p := range c.list {
-		key := childKeyOf(p)
-		if p.Keyword == "properties" && c.first[key] == p && other.first[key] == nil && p.Sub.Lit != logic.True {
+		if p.Keyword == "properties" && c.first[p.Step] == p && other.first[p.Step] == nil && p.Sub.Lit != logic.True {
 			appeared[p.Sub.Lit] = append(appeared[p.Sub.Lit], p)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"path"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -102,12 +103,18 @@ func (p *piece) same(s *evctl.Schema) bool {
 	if len(s.Refs)+len(known.Refs) > 0 || !bytes.Equal(s.Text, known.Text) || path.Dir(s.File) != path.Dir(known.File) {
 		return false
 	}
-	return s.File == known.File || !p.local && !namesFile(s) && !namesFile(known)
+	return s.File == known.File || p.doc != nil && !p.local && !refersTo(p.doc.Root, path.Base(s.File), path.Base(known.File))
 }
 
-// namesFile reports whether a schema may refer to itself by its file's name.
-func namesFile(s *evctl.Schema) bool {
-	return bytes.Contains(s.Text, []byte(path.Base(s.File)))
+// refersTo reports whether a reference in or below n may name one of two files.
+func refersTo(n *jsondoc.Node, a, b string) bool {
+	for _, m := range n.Members {
+		if v := m.Value; v.Kind >= jsondoc.Array && refersTo(v, a, b) ||
+			strings.HasPrefix(m.Name, "$") && (strings.Contains(v.Text, a) || strings.Contains(v.Text, b)) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(n.Items, func(item *jsondoc.Node) bool { return refersTo(item, a, b) })
 }
 
 // isLocal reports whether a reference that leads nowhere names the schema's file.

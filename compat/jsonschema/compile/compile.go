@@ -24,9 +24,6 @@ const (
 	maxNodes   = 2_000_000
 )
 
-// bytesASite is the text that one sub-schema takes, about.
-const bytesASite = 64
-
 // A Schema is a compiled document.
 type Schema struct {
 	Root       *Site
@@ -62,9 +59,7 @@ type compiler struct {
 	scoped     bool // dynamic anchors exist
 	scopes     map[scopeKey]*scope
 	sites      map[siteKey]*Site
-	order      []*Site     // sites as they were found
-	refs       []logic.Ref // statements of the sub-schemas under compilation
-	parts      []Part      // the same where they are asked for
+	order      []*Site // sites as they were found
 	lessons    []*meaning
 	stretch    int // numbers the stretches of sub-schemas that judge one value
 	stretches  int
@@ -101,7 +96,6 @@ func (m *Memo) Compile(ctx context.Context, s *evctl.Schema, doc *jsondoc.Docume
 		scopes: map[scopeKey]*scope{}, sites: map[siteKey]*Site{},
 		source: s, schema: &Schema{Unresolved: map[string]string{}},
 	}
-	c.graph.Reserve(2 * len(doc.Text) / bytesASite)
 	defer c.graph.Release()
 	root := c.enroll(doc, s.BaseURI())
 	c.schema.Draft = root.res.draft
@@ -130,7 +124,7 @@ func (c *compiler) resolve() {
 		}
 	}
 	c.learn(words)
-	c.order, c.refs, c.parts = nil, nil, nil
+	c.order = nil
 	c.ctx = context.Background() // sites may list their parts later
 }
 

@@ -13,6 +13,11 @@ type Memo struct {
 	table *logic.Table
 	known map[dialect]map[string]*meaning
 	bytes int // of the texts that known holds on to
+
+	// The statements of the sub-schemas under compilation, as a stack; parts has
+	// them where they are asked for.
+	refs  []logic.Ref
+	parts []Part
 }
 
 // NewMemo returns an empty memo.
@@ -56,15 +61,13 @@ func (m *Memo) of(draft Draft, speaks jsonschema.Vocabularies, options Options) 
 }
 
 // read notes the text of a document, and forgets everything before the memo
-// holds on to more than it may.
+// holds on to more than it may. What is compiled keeps what was known then.
 func (m *Memo) read(bytes int) {
 	if m == nil {
 		return
 	}
 	if m.bytes += bytes; m.bytes > maxText {
-		for _, known := range m.known {
-			clear(known)
-		}
+		clear(m.known)
 		m.bytes = bytes
 	}
 }
@@ -121,6 +124,7 @@ func (c *compiler) learn(words *logic.Graph) {
 // each of its keywords says.
 func (c *compiler) list(s *Site) []Part {
 	c.graph = logic.NewGraph(c.table)
+	defer c.graph.Release()
 	c.count, c.spared, c.deepest = 0, 0, 0
 	r := &reader{compiler: c, at: s.place, scope: s.scope, plain: true, lists: true}
 	_, parts := r.read()

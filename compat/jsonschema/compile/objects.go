@@ -33,7 +33,7 @@ func (r *reader) properties() []string {
 	if !ok {
 		return nil
 	}
-	var names []string
+	names := make([]string, 0, len(at.node.Members))
 	for _, m := range at.node.Members {
 		names = append(names, m.Name)
 		r.apply("properties", m.Name, at.to(m.Value), Step{Region: r.table.Name(m.Name)})
@@ -74,7 +74,7 @@ func (r *reader) required() {
 }
 
 func (r *reader) requires(name string) logic.Ref {
-	return r.graph.Node(logic.Node{Kind: logic.Required, Text: name})
+	return r.graph.Lit(r.table.Requires(r.table.Name(name)))
 }
 
 // dependencies reads dependentRequired, dependentSchemas, and the older

@@ -12,7 +12,7 @@ type place struct {
 func (p place) to(n *jsondoc.Node) place { return place{n, p.res} }
 
 // text returns the place's text.
-func (p place) text() string { return p.res.text[p.node.Start:p.node.End] }
+func (p place) text() string { return p.res.doc.Source(p.node) }
 
 // pointer returns where the place is, from its document's root.
 func (p place) pointer() string { return p.res.doc.PointerTo(p.node) }

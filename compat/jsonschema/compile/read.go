@@ -22,7 +22,7 @@ type reader struct {
 
 // read returns what the sub-schema says, and the parts if they are asked for.
 func (r *reader) read() (all logic.Ref, parts []Part) {
-	first, firstPart := len(r.refs), len(r.parts)
+	first, firstPart := len(r.memo.refs), len(r.memo.parts)
 	switch r.at.node.Kind {
 	case jsondoc.Bool:
 		if !r.at.node.Bool {
@@ -33,9 +33,10 @@ func (r *reader) read() (all logic.Ref, parts []Part) {
 	default:
 		r.fail(r.at, "found %s, want a schema: an object, true or false", r.at.node.Kind)
 	}
-	all = r.graph.And(r.refs[first:]...)
-	parts = slices.Clone(r.parts[firstPart:])
-	r.refs, r.parts = r.refs[:first], r.parts[:firstPart]
+	all = r.graph.And(r.memo.refs[first:]...)
+	parts = slices.Clone(r.memo.parts[firstPart:])
+	clear(r.memo.parts[firstPart:]) // they would keep their schema alive
+	r.memo.refs, r.memo.parts = r.memo.refs[:first], r.memo.parts[:firstPart]
 	return all, parts
 }
 
@@ -186,9 +187,9 @@ func (r *reader) sayOf(keyword, name string, at place, ref logic.Ref) {
 }
 
 func (r *reader) add(p Part) {
-	r.refs = append(r.refs, p.ref)
+	r.memo.refs = append(r.memo.refs, p.ref)
 	if r.lists {
-		r.parts = append(r.parts, p)
+		r.memo.parts = append(r.memo.parts, p)
 	}
 }
 

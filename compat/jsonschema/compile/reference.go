@@ -27,7 +27,7 @@ func (c *compiler) enroll(doc *jsondoc.Document, base string) place {
 		c.schema.Dialect = doc.Root.Get("$schema")
 	}
 	c.memo.read(len(doc.Text))
-	res := c.newResource(base, place{node: doc.Root, res: &resource{doc: doc, text: string(doc.Text)}}, draft, speaks)
+	res := c.newResource(base, place{node: doc.Root, res: &resource{doc: doc}}, draft, speaks)
 	c.index(res.root)
 	root := res.root
 	root.res = c.entries[doc.Root].res
@@ -106,8 +106,8 @@ func (c *compiler) walk(p place, ref, pointer string) (place, error) {
 		return p, nil
 	}
 	for token := range strings.SplitSeq(pointer[1:], "/") {
-		next, ok := p.node.At("/" + token)
-		if !ok {
+		next := p.node.Child(token)
+		if next == nil {
 			return place{}, &missing{ref, "the document has no such element"}
 		}
 		p.node = next

@@ -13,7 +13,6 @@ import (
 type resource struct {
 	uri       string // absolute, without fragment
 	doc       *jsondoc.Document
-	text      string // of doc
 	draft     Draft
 	speaks    jsonschema.Vocabularies
 	known     map[string]*meaning // see Memo
@@ -160,7 +159,7 @@ func (c *compiler) enter(p place) *resource {
 
 func (c *compiler) newResource(uri string, p place, draft Draft, speaks jsonschema.Vocabularies) *resource {
 	res := &resource{
-		uri: uri, doc: p.res.doc, text: p.res.text, draft: draft, speaks: speaks, known: c.memo.of(draft, speaks, c.options),
+		uri: uri, doc: p.res.doc, draft: draft, speaks: speaks, known: c.memo.of(draft, speaks, c.options),
 		anchors: map[string]place{}, dynamic: map[string]place{},
 	}
 	res.root = place{node: p.node, res: res}

@@ -30,12 +30,9 @@ func (s *Site) Pointer() string { return s.place.pointer() }
 // MayApplyInPlace reports whether Parts may have one that applies a sub-schema
 // to the value itself. It lists nothing.
 func (s *Site) MayApplyInPlace() bool {
-	if !s.plain {
-		return true
-	}
 	for _, m := range s.place.node.Members {
 		switch m.Name {
-		case "allOf", "anyOf", "oneOf", "not", "if", "then", "else", "dependencies", "dependentSchemas":
+		case "$ref", "$dynamicRef", "$recursiveRef", "allOf", "anyOf", "oneOf", "not", "if", "then", "else", "dependencies", "dependentSchemas":
 			return true
 		}
 	}

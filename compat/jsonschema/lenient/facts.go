@@ -31,7 +31,7 @@ func deep(names []string, sides ...*facts) []string {
 		if f.leads {
 			return names
 		}
-		leading = union(leading, f.leading)
+		leading = logic.Union(leading, f.leading)
 	}
 	return slices.DeleteFunc(leading, func(name string) bool {
 		_, known := slices.BinarySearch(names, name)
@@ -72,11 +72,13 @@ func (l *Lens) facts(at logic.Lit) *facts {
 // gather collects the names that the nodes reachable in place mention,
 // whatever their sign.
 func (l *Lens) gather(at logic.Lit, f *facts, seen map[int32]bool) {
-	if seen[at.Node()] {
-		return
-	}
-	seen[at.Node()] = true
 	n := l.table.Node(at)
+	if n.Kind != logic.Every && n.Kind != logic.Required { // these are many, and cost less than noting them
+		if seen[at.Node()] {
+			return
+		}
+		seen[at.Node()] = true
+	}
 	switch n.Kind {
 	case logic.And, logic.OneOf:
 		l.spend(len(n.Args))
@@ -137,7 +139,7 @@ func (l *Lens) flat(at logic.Lit) bool {
 		l.flats = append(l.flats, make([]flatness, l.table.Len()-len(l.flats))...)
 	}
 	l.flats[id] = isDeep // if it refers to itself
-	if l.looksFlat(*l.table.Node(at)) {
+	if l.looksFlat(l.table.Node(at)) {
 		l.flats[id] = isFlat
 	}
 	return l.flats[id] == isFlat
@@ -150,7 +152,7 @@ const (
 	isDeep
 )
 
-func (l *Lens) looksFlat(n logic.Node) bool {
+func (l *Lens) looksFlat(n *logic.Node) bool {
 	switch n.Kind {
 	case logic.And, logic.OneOf:
 		return !slices.ContainsFunc(n.Args, func(arg logic.Lit) bool { return !l.flat(arg) })

@@ -21,7 +21,7 @@ type indexKey struct {
 }
 
 // minIndexed is the number of arguments that an index is worth while for.
-const minIndexed = 16
+const minIndexed = 48
 
 // speaking returns the arguments of a node that may differ in what they say
 // of the values that the step leads to.

@@ -99,6 +99,9 @@ func (l *Lens) Close() logic.Lit {
 // View returns what a sub-schema of the reader says of values whose unknown
 // names are dropped first.
 func (l *Lens) View(schema logic.Lit, at Place) logic.Lit {
+	if l.unchanged(schema) {
+		return schema
+	}
 	view := l.view(schema, at)
 	if !l.spend(0) {
 		view = l.tooLarge()
@@ -128,7 +131,7 @@ func (l *Lens) members(at Place) ([]class, bool) {
 		return list, list != nil
 	}
 	r, w := l.facts(at.reader), l.facts(at.writer)
-	names := union(r.names, w.names)
+	names := logic.Union(r.names, w.names)
 	list, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
 	if ok {
 		list = slices.Concat(l.named(names), list)
@@ -199,7 +202,12 @@ type Part struct {
 // the reader by the place that they lead to.
 func (l *Lens) Members(at Place, region *logic.Region) []Part {
 	known := l.facts(at.reader).knows(l.table)
-	classes, _ := l.members(at)
+	var classes []class
+	if _, single := region.Single(); single {
+		classes = l.named(region.Names)
+	} else {
+		classes, _ = l.members(at)
+	}
 	var parts []Part
 	for _, c := range classes {
 		if c.step.in(region) == logic.Yes && c.step.in(known) == logic.Yes {

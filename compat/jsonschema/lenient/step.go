@@ -128,13 +128,16 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) logic.Lit {
 			break
 		}
 		if arg = arg.With(at.Negative()); all || w.admits(arg, w.step.parent()) {
-			parts = append(parts, w.walk(arg))
+			if part := w.walk(arg); part != constant(all) { // which would change nothing
+				parts = append(parts, part)
+			}
 		}
 	}
-	to := w.table.Any(parts...)
+	join := w.table.Any
 	if all {
-		to = w.table.All(parts...)
+		join = w.table.All
 	}
+	to := join(parts...)
 	if w.done == nil {
 		w.done = map[logic.Lit]logic.Lit{}
 	}

@@ -67,7 +67,7 @@ func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
 		if !l.covers(r, w) {
 			return nil, false
 		}
-		names := union(r.names, w.names)
+		names := logic.Union(r.names, w.names)
 		others, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
 		if !ok {
 			return nil, false
@@ -108,10 +108,4 @@ func (l *Lens) covers(r, w *facts) bool {
 		}
 	}
 	return true
-}
-
-func union(a, b []string) []string {
-	list := slices.Concat(a, b)
-	slices.Sort(list)
-	return slices.Compact(list)
 }

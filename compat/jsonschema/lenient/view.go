@@ -15,7 +15,7 @@ type viewKey struct {
 
 // view rewrites a sub-schema of the reader at a place.
 func (l *Lens) view(schema logic.Lit, at Place) logic.Ref {
-	if l.flat(schema) || l.clear(at) {
+	if l.unchanged(schema) || l.clear(at) {
 		return l.graph.Lit(schema)
 	}
 	key := viewKey{schema.Node(), at}
@@ -34,25 +34,37 @@ func (l *Lens) view(schema logic.Lit, at Place) logic.Ref {
 	return r
 }
 
+// unchanged reports whether a statement says the same at any place: it is flat,
+// or of one member, whose name it knows, and flat of that.
+func (l *Lens) unchanged(schema logic.Lit) bool {
+	switch n := l.table.Node(schema); n.Kind {
+	case logic.Required, logic.Mention:
+		return true
+	case logic.Every:
+		_, single := n.Region.Single()
+		return single && l.flat(n.Args[0])
+	}
+	return l.flat(schema)
+}
+
 func (l *Lens) viewNode(n *logic.Node, self logic.Lit, at Place) logic.Ref {
-	node := *n // the table grows under way
-	switch node.Kind {
+	switch n.Kind {
 	case logic.And, logic.OneOf:
-		args := make([]logic.Ref, len(node.Args))
-		for i, arg := range node.Args {
+		args := make([]logic.Ref, len(n.Args))
+		for i, arg := range n.Args {
 			args[i] = l.view(arg, at)
 		}
-		return l.graph.Node(logic.Node{Kind: node.Kind}, args...)
+		return l.graph.Node(logic.Node{Kind: n.Kind}, args...)
 	case logic.Enum:
-		return l.viewEnum(node.Values, at)
+		return l.viewEnum(n.Values, at)
 	case logic.Every:
-		return l.viewEvery(&node, self, at)
+		return l.viewEvery(n, self, at)
 	case logic.Names, logic.MinProps, logic.MaxProps:
-		return l.viewCount(&node, self, at)
+		return l.viewCount(n, self, at)
 	case logic.Each:
-		return l.viewEach(&node, at)
+		return l.viewEach(n, at)
 	case logic.AtLeast, logic.AtMost, logic.Unique:
-		return l.viewItems(&node, self, at)
+		return l.viewItems(n, self, at)
 	}
 	return l.graph.Lit(self)
 }
@@ -65,9 +77,6 @@ func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 		return l.graph.Lit(self)
 	}
 	if name, ok := n.Region.Single(); ok {
-		if l.flat(n.Args[0]) {
-			return l.graph.Lit(self)
-		}
 		return l.every(class{region: n.Region}, l.view(n.Args[0], l.down(at, nameStep(name))))
 	}
 	classes, ok := l.members(at)

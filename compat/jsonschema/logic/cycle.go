@@ -187,7 +187,7 @@ func (c *cycle) same(class int, node int32, hash []uint64, nodes []int32) bool {
 	}
 	nodes[class] = node
 	t, p := c.graph.table, &c.parts[c.classes[class]]
-	n := &t.nodes[node]
+	n := t.nodes[node]
 	targets := c.targets(p)
 	if !slices.Equal(n.label(), p.label) || len(n.Args) != len(p.outer)+len(targets) {
 		return false
@@ -278,7 +278,7 @@ func (c *cycle) create(hash []uint64) []int32 {
 		t.index[string(k)] = nodes[id]
 		t.cycles[hash[id]] = append(t.cycles[hash[id]], nodes[id])
 		t.cycleHash[nodes[id]] = hash[id]
-		t.nodes = append(t.nodes, n)
+		t.store(n)
 	}
 	return nodes
 }

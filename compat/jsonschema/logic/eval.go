@@ -152,6 +152,13 @@ func (e *evaluation) object(n *Node, v *value.Value) Truth {
 	switch n.Kind {
 	case Required:
 		return TruthOf(v.Get(n.Text) != nil)
+	case Every:
+		if name, single := n.Region.Single(); single {
+			if member := v.Get(name); member != nil {
+				return e.eval(n.Args[0], member)
+			}
+			return Yes
+		}
 	case MinProps, MaxProps:
 		low, high := 0, 0
 		for _, m := range v.Members {

@@ -1,7 +1,5 @@
 package logic
 
-import "slices"
-
 // A Graph is a formula under construction that may refer to itself. Build it
 // with Node, Cell and Lit, close each Cell with Set, and read literals of the
 // table with Resolve.
@@ -39,31 +37,25 @@ type vertex struct {
 	words    Lit // of a literal: see Verbatim
 }
 
-// NewGraph returns an empty graph over the table.
-func NewGraph(t *Table) *Graph { return &Graph{table: t} }
-
-// Reserve makes room for so many vertices, of what a graph before has left.
-func (g *Graph) Reserve(vertices int) {
-	spare := g.table.room
-	g.vertices, g.nodes, g.args = slices.Grow(spare.vertices, vertices), slices.Grow(spare.nodes, vertices), slices.Grow(spare.args, vertices)
-	g.table.room = room{}
+// NewGraph returns an empty graph over the table, in the room that a released
+// one has left.
+func NewGraph(t *Table) *Graph {
+	if g := t.spare; g != nil {
+		t.spare = nil
+		return g
+	}
+	return &Graph{table: t}
 }
 
 // Release leaves the graph's room to others. The graph is not used again.
 func (g *Graph) Release() {
 	if max(cap(g.vertices), cap(g.args)) <= maxRoom {
-		clear(g.vertices)
-		clear(g.nodes)
-		g.table.room = room{g.vertices[:0], g.nodes[:0], g.args[:0]}
+		g.table.spare = &Graph{
+			table: g.table, vertices: g.vertices[:0], nodes: g.nodes[:0], args: g.args[:0],
+			order: g.order[:0], low: g.low[:0], onStack: g.onStack[:0], stack: g.stack[:0], lits: g.lits,
+		}
 	}
-	g.vertices, g.nodes, g.args = nil, nil, nil
-}
-
-// room is what a graph takes its vertices from.
-type room struct {
-	vertices []vertex
-	nodes    []Node
-	args     []Ref
+	*g = Graph{}
 }
 
 // maxRoom bounds the vertices, and their arguments, that a table keeps room for.

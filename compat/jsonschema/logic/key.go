@@ -5,8 +5,6 @@ import "encoding/binary"
 // A key identifies a node or region in a table: equal keys, equal meaning.
 type key []byte
 
-func newKey(kind byte, flag bool) key { return make(key, 0, 64).kind(kind, flag) }
-
 func (k key) kind(kind byte, flag bool) key {
 	if flag {
 		return append(k, kind, 1)

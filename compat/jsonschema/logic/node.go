@@ -25,7 +25,7 @@ const (
 	Matches   // string matches Pattern
 	Format    // string has the format Text
 
-	Required // object has the member Text
+	Required // object has the member Text, the one name of Region
 	Every    // every member whose name lies in Region satisfies Args[0]
 	Names    // every name in Region satisfies Args[0], as a string
 	MinProps // at least N members have names in Region

@@ -45,7 +45,7 @@ type ranking struct {
 func (t *Table) ranking(n *Node) ranking {
 	r := ranking{kind: n.Kind, hash: 14695981039346656037}
 	label := *n
-	if n.Region != nil {
+	if n.Region != nil && n.Kind != Required { // whose Text says it
 		r.add(n.Region.hash)
 		label.Region = &Region{}
 	}

@@ -2,7 +2,6 @@ package logic
 
 import (
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/pattern"
@@ -14,14 +13,28 @@ type Pattern struct {
 	Source   string
 	Compiled *pattern.Pattern // nil if Problem is set
 	Problem  error            // why the expression is no automaton
+	judged   map[string]Truth
 }
+
+// Bounds on the strings whose verdicts a pattern remembers: mostly it is asked
+// about the same names again.
+const (
+	maxJudged = 256
+	maxName   = 64 // bytes
+)
 
 // Matches judges a string.
 func (p *Pattern) Matches(s string) Truth {
 	if p.Compiled == nil {
 		return Unknown
 	}
-	return TruthOf(p.Compiled.Match(s))
+	truth, known := p.judged[s]
+	if !known {
+		if truth = TruthOf(p.Compiled.Match(s)); len(s) <= maxName && len(p.judged) < maxJudged {
+			p.judged[s] = truth
+		}
+	}
+	return truth
 }
 
 // A Region is a set of property names: those listed and those that match a
@@ -34,7 +47,10 @@ type Region struct {
 	Patterns   []*Pattern
 	Complement bool
 	Within     []*Pattern
-	hash       uint64 // of what it says; see ranking
+	hash       uint64              // of what it says; see ranking
+	required   Lit                 // see Requires; True until it is asked
+	listed     map[string]struct{} // Names, if they are many and often asked for
+	asked      int
 }
 
 // Has reports whether the name lies in the region.
@@ -60,11 +76,21 @@ func (r *Region) Has(name string) Truth {
 }
 
 func (r *Region) lists(name string) bool {
-	if len(r.Names) == 1 {
-		return r.Names[0] == name
+	if len(r.Names) <= 8 {
+		return slices.Contains(r.Names, name)
 	}
-	i := sort.SearchStrings(r.Names, name)
-	return i < len(r.Names) && r.Names[i] == name
+	if r.asked++; r.asked < len(r.Names) {
+		_, ok := slices.BinarySearch(r.Names, name)
+		return ok
+	}
+	if r.listed == nil {
+		r.listed = make(map[string]struct{}, len(r.Names))
+		for _, name := range r.Names {
+			r.listed[name] = struct{}{}
+		}
+	}
+	_, ok := r.listed[name]
+	return ok
 }
 
 // Single returns the region's only name, if it is one listed name.
@@ -90,7 +116,7 @@ func (t *Table) Pattern(source string) *Pattern {
 	if p, ok := t.patterns[source]; ok {
 		return p
 	}
-	p := &Pattern{Source: source}
+	p := &Pattern{Source: source, judged: map[string]Truth{}}
 	p.Compiled, p.Problem = pattern.Compile(source)
 	t.patterns[source] = p
 	return p
@@ -104,28 +130,27 @@ func (t *Table) Region(complement bool, names []string, patterns []*Pattern) *Re
 // RegionWithin returns the table's region, narrowed to names that match all
 // the patterns in within; only a complement can be narrowed.
 func (t *Table) RegionWithin(complement bool, names []string, patterns, within []*Pattern) *Region {
-	r := &Region{
-		Names: slices.Clone(names), Patterns: sortPatterns(patterns), Complement: complement, Within: sortPatterns(within),
-	}
-	slices.Sort(r.Names)
-	r.Names = slices.Compact(r.Names)
-	k := newKey(0, complement)
-	k.number(len(r.Names))
-	for _, name := range r.Names {
+	t.sorted = append(t.sorted[:0], names...)
+	slices.Sort(t.sorted)
+	names, patterns, within = slices.Compact(t.sorted), sortPatterns(patterns), sortPatterns(within)
+	k := t.scratch[:0].kind(0, complement)
+	k.number(len(names))
+	for _, name := range names {
 		k.text(name)
 	}
-	for _, list := range [][]*Pattern{r.Patterns, r.Within} {
+	for _, list := range [][]*Pattern{patterns, within} {
 		k.number(len(list))
 		for _, p := range list {
 			k.text(p.Source)
 		}
 	}
+	t.scratch = k
 	if known, ok := t.regions[string(k)]; ok {
 		return known
 	}
 	var said ranking
 	said.text(k)
-	r.ID, r.hash = len(t.regions), said.hash
+	r := &Region{ID: len(t.regions), Names: slices.Clone(names), Patterns: patterns, Complement: complement, Within: within, hash: said.hash}
 	t.regions[string(k)] = r
 	return r
 }
@@ -148,3 +173,19 @@ func (t *Table) Name(name string) *Region {
 
 // Everything returns the region of all names.
 func (t *Table) Everything() *Region { return t.Region(true, nil, nil) }
+
+// Union merges two ascending lists of distinct names into a new one.
+func Union(a, b []string) []string {
+	all := make([]string, 0, max(len(a), len(b)))
+	for len(a) > 0 && len(b) > 0 {
+		switch {
+		case a[0] == b[0]:
+			all, a, b = append(all, a[0]), a[1:], b[1:]
+		case a[0] < b[0]:
+			all, a = append(all, a[0]), a[1:]
+		default:
+			all, b = append(all, b[0]), b[1:]
+		}
+	}
+	return append(append(all, a...), b...)
+}

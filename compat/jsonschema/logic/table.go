@@ -9,7 +9,8 @@ import (
 
 // A Table interns nodes. It is not safe for concurrent use.
 type Table struct {
-	nodes    []Node
+	nodes    []*Node
+	free     []Node // allocated, and not in use yet
 	ranks    []rank // of the nodes
 	index    map[string]int32
 	patterns map[string]*Pattern
@@ -24,15 +25,16 @@ type Table struct {
 	cycleHash map[int32]uint64   // and back
 	seed      maphash.Seed
 
-	room    room  // for a graph
-	scratch key   // of intern
-	rest    []Lit // of a conjunction
+	spare   *Graph   // empty, with room
+	scratch key      // of intern
+	sorted  []string // of a region
+	rest    []Lit    // of a conjunction
 }
 
 // NewTable returns a table that holds True alone.
 func NewTable() *Table {
 	return &Table{
-		nodes:    []Node{{Kind: Constant, Of: All}},
+		nodes:    []*Node{{Kind: Constant, Of: All}},
 		ranks:    []rank{0},
 		index:    map[string]int32{},
 		patterns: map[string]*Pattern{},
@@ -56,7 +58,7 @@ func (t *Table) Seen() *Seen {
 func (t *Table) Len() int { return len(t.nodes) }
 
 // Node returns a literal's node.
-func (t *Table) Node(l Lit) *Node { return &t.nodes[l.Node()] }
+func (t *Table) Node(l Lit) *Node { return t.nodes[l.Node()] }
 
 // intern returns the positive literal of the node, whose arguments are in
 // canonical order. It copies them if the node is new.
@@ -75,8 +77,26 @@ func (t *Table) intern(n Node) Lit {
 		n.Of = speaksOf[n.Kind]
 	}
 	n.Args = slices.Clone(n.Args)
-	t.nodes, t.ranks = append(t.nodes, n), append(t.ranks, t.rank(&n))
+	t.ranks = append(t.ranks, t.rank(&n))
+	t.store(n)
 	return Lit(id << 1)
+}
+
+// store adds a node. Nodes are allocated in blocks, and never move.
+func (t *Table) store(n Node) {
+	if len(t.free) == 0 {
+		t.free = make([]Node, min(len(t.nodes), 128))
+	}
+	t.free[0] = n
+	t.nodes, t.free = append(t.nodes, &t.free[0]), t.free[1:]
+}
+
+// Requires states that an object has the member of a region of one name.
+func (t *Table) Requires(name *Region) Lit {
+	if name.required == True {
+		name.required = t.intern(Node{Kind: Required, Text: name.Names[0], Region: name})
+	}
+	return name.required
 }
 
 // Make returns the node with its arguments, simplified. Its Args are ignored.
@@ -92,6 +112,8 @@ func (t *Table) Make(n Node, args []Lit) Lit {
 		return t.Type(n.Of)
 	case Enum:
 		return t.Enum(n.Values)
+	case Required:
+		return t.Requires(t.Name(n.Text))
 	case Every, Names:
 		if args[0] == True || n.Region.Empty() {
 			return True

@@ -18,7 +18,7 @@ const (
 // defaults, the writer's before the reader's, the leaf's own before those of
 // what it stands in; then samples of its format.
 func (im *improver) candidates(v *value.Value, spot spot) []*value.Value {
-	c := collector{original: v, fixed: pointer(spot.way) == im.At}
+	c := collector{original: v, fixed: slices.Equal(spot.way, im.way)}
 	for _, above := range [][]level{spot.writer, spot.reader} {
 		for depth := len(spot.path); depth >= 0; depth-- {
 			for _, declared := range above[depth].declared {

@@ -35,6 +35,7 @@ const (
 func Improve(p Proof, v *value.Value) (event *value.Value, at string) {
 	im := improver{Proof: p, trials: maxTrials}
 	v = im.rename(v)
+	im.way = tokens(im.At)
 	return im.fill(v), im.At
 }
 
@@ -61,6 +62,7 @@ func (im *improver) fill(v *value.Value) *value.Value {
 
 type improver struct {
 	Proof
+	way    []string // of At
 	leaves []leaf
 	trials int
 	seen   int
@@ -126,7 +128,7 @@ func (im *improver) visit(v *value.Value, at spot) {
 	for i, item := range v.Items {
 		im.visit(item, at.down(strconv.Itoa(i), compile.Step{Items: true, From: i, To: i + 1}))
 	}
-	if v.Kind == jsondoc.Object || v.Kind == jsondoc.Array || im.Fixed && pointer(at.way) == im.At {
+	if v.Kind == jsondoc.Object || v.Kind == jsondoc.Array || im.Fixed && slices.Equal(at.way, im.way) {
 		return
 	}
 	im.seen++

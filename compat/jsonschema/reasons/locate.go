@@ -2,6 +2,7 @@ package reasons
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
@@ -196,41 +197,30 @@ const maxListed = 200
 // enumerated lists the values in enumerations that a formula states of the
 // values at a path, whatever the branch, by key.
 func enumerated(t *logic.Table, root logic.Lit, path []compile.Step) []*value.Value {
-	e := &enumeration{table: t, values: map[string]*value.Value{}, seen: map[logic.Lit]map[int]bool{}}
+	e := &enumeration{table: t, values: map[string]*value.Value{}, seen: map[[2]int]bool{}}
 	e.visit(root, path)
 	list := make([]*value.Value, 0, len(e.values))
 	for _, v := range e.values {
 		list = append(list, v)
 	}
-	slices.SortFunc(list, func(a, b *value.Value) int { return compareKeys(a, b) })
+	slices.SortFunc(list, func(a, b *value.Value) int { return strings.Compare(a.Key(), b.Key()) })
 	return list[:min(len(list), maxListed)]
-}
-
-func compareKeys(a, b *value.Value) int {
-	switch {
-	case a.Key() < b.Key():
-		return -1
-	case a.Key() > b.Key():
-		return 1
-	}
-	return 0
 }
 
 type enumeration struct {
 	table  *logic.Table
 	values map[string]*value.Value
-	seen   map[logic.Lit]map[int]bool
+	seen   map[[2]int]bool // by literal and steps left
 }
 
 func (e *enumeration) visit(l logic.Lit, path []compile.Step) {
-	if e.seen[l][len(path)] {
-		return
-	}
-	if e.seen[l] == nil {
-		e.seen[l] = map[int]bool{}
-	}
-	e.seen[l][len(path)] = true
 	n := e.table.Node(l)
+	if key := [2]int{int(l), len(path)}; !n.Kind.Atom() {
+		if e.seen[key] {
+			return
+		}
+		e.seen[key] = true
+	}
 	switch {
 	case n.Kind == logic.And || n.Kind == logic.OneOf:
 		for _, arg := range n.Args {

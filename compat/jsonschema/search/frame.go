@@ -201,9 +201,9 @@ func (f *frame) note(n *logic.Node, at int32, negative bool) {
 }
 
 // about lists the facts about members of just that name, until it is asked again.
-func (f *frame) about(name string) []int32 {
+func (f *frame) about(name *logic.Region) []int32 {
 	f.list = f.list[:0]
-	i, ok := f.named.get(int32(f.table.Name(name).ID))
+	i, ok := f.named.get(int32(name.ID))
 	for ok && i >= 0 {
 		f.list = append(f.list, i)
 		i = f.prior[i]

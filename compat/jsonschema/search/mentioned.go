@@ -32,30 +32,10 @@ func (o *object) findMentioned() {
 	o.mentioned = slices.Compact(o.mentioned)
 	for _, r := range regions {
 		o.work += len(r.Names)
-		o.mentioned = merge(o.mentioned, r.Names)
+		o.mentioned = logic.Union(o.mentioned, r.Names)
 		o.mention(r)
 	}
 	o.work += len(o.facts) + len(o.mentioned)
-}
-
-// merge returns the union of two ascending lists without repetitions.
-func merge(a, b []string) []string {
-	var more []string
-	i := 0
-	for _, name := range b {
-		for i < len(a) && a[i] < name {
-			i++
-		}
-		if i == len(a) || a[i] != name {
-			more = append(more, name)
-		}
-	}
-	if len(more) == 0 {
-		return a
-	}
-	a = append(a, more...)
-	slices.Sort(a)
-	return a
 }
 
 // mention notes the patterns of a region.

@@ -18,7 +18,6 @@ type object struct {
 	counts  []count
 	choices []fact    // demands that leave the member's name open
 	fixed   []*member // demanded by name
-	byFixed map[string]*member
 	members []*member // placed so far
 
 	seen      bool     // the facts have been looked through for what follows
@@ -29,8 +28,9 @@ type object struct {
 // A member is one that the object will have.
 type member struct {
 	name    string
-	why     deps      // why it exists
-	demands []sourced // beyond what every member in its regions must satisfy
+	region  *logic.Region // of the name
+	why     deps          // why it exists
+	demands []sourced     // beyond what every member in its regions must satisfy
 	value   *value.Value
 }
 
@@ -43,7 +43,8 @@ type count struct {
 }
 
 func newObject(f *frame) *object {
-	o := &object{frame: f, why: f.whyNot(logic.All &^ logic.Object), byFixed: map[string]*member{}}
+	o := &object{frame: f, why: f.whyNot(logic.All &^ logic.Object)}
+	f.demanded.clear()
 	o.work += len(f.facts)
 	for _, x := range f.facts {
 		o.take(x, f.table.Node(x.lit))
@@ -56,13 +57,13 @@ func (o *object) take(x fact, n *logic.Node) {
 	switch n.Kind {
 	case logic.Required:
 		if !negative {
-			o.demand(n.Text, x.why)
+			o.demand(n.Region, x.why)
 		}
 	case logic.Every:
-		name, single := n.Region.Single()
+		_, single := n.Region.Single()
 		switch {
 		case negative && single:
-			m := o.demand(name, x.why)
+			m := o.demand(n.Region, x.why)
 			m.demands = append(m.demands, sourced{n.Args[0].Not(), x.why})
 		case negative:
 			o.choices = append(o.choices, x)
@@ -86,12 +87,13 @@ func (o *object) take(x fact, n *logic.Node) {
 	}
 }
 
-func (o *object) demand(name string, why deps) *member {
-	if m, ok := o.byFixed[name]; ok {
-		return m
+func (o *object) demand(name *logic.Region, why deps) *member {
+	if i, ok := o.demanded.get(int32(name.ID)); ok {
+		return o.fixed[i]
 	}
-	m := &member{name: name, why: why}
-	o.fixed, o.byFixed[name] = append(o.fixed, m), m
+	o.demanded.put(int32(name.ID), int32(len(o.fixed)))
+	m := &member{name: name.Names[0], region: name, why: why}
+	o.fixed = append(o.fixed, m)
 	return m
 }
 
@@ -115,7 +117,7 @@ func (o *object) solve() outcome {
 // fit finds a value for the member. Its value comes first, then whether the
 // name is allowed at all: a core that blames the value says more.
 func (o *object) fit(m *member) outcome {
-	state := o.state(m.name)
+	state := o.state(make([]sourced, 0, 8), m)
 	demanded := len(state)
 	state = append(state, m.demands...)
 	out := o.inner(state)
@@ -133,7 +135,7 @@ func (o *object) fit(m *member) outcome {
 		out.core = out.core.or(o.why).or(m.why)
 		return out
 	}
-	if why, ok := o.absent(m.name); ok {
+	if why, ok := o.absent(m.region); ok {
 		return empty(why.or(m.why).or(o.why))
 	}
 	if out := o.legal(m); out.status != Found {
@@ -143,18 +145,17 @@ func (o *object) fit(m *member) outcome {
 	return out
 }
 
-// state lists what a member of that name must satisfy. A region that may or
+// state appends what any member of that name must satisfy. A region that may or
 // may not hold the name is left out; the object is judged as a whole later.
-func (o *object) state(name string) []sourced {
+func (o *object) state(lits []sourced, m *member) []sourced {
 	o.work += len(o.every)
-	lits := make([]sourced, 0, 8)
-	for _, i := range o.about(name) {
+	for _, i := range o.about(m.region) {
 		x := o.facts[i]
 		lits = append(lits, sourced{o.table.Node(x.lit).Args[0], x.why})
 	}
 	for _, x := range o.every {
 		n := o.table.Node(x.lit)
-		if n.Region.Has(name) == logic.Yes {
+		if n.Region.Has(m.name) == logic.Yes {
 			lits = append(lits, sourced{n.Args[0], x.why})
 		}
 	}
@@ -198,7 +199,7 @@ func (o *object) with(name string, why deps, demands []sourced, then func() outc
 	if forbidden, ok := o.forbidden(name); ok {
 		return empty(forbidden.or(why).or(o.why))
 	}
-	added := &member{name: name, why: why, demands: demands}
+	added := &member{name: name, region: o.table.Name(name), why: why, demands: demands}
 	out := o.fit(added)
 	if out.status != Found {
 		return out

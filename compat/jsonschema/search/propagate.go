@@ -188,13 +188,11 @@ func (f *frame) typeValue(of logic.Types) (logic.Truth, deps) {
 // memberValue judges what an object's facts say of one named member: it is
 // forbidden, absent, or its allowed values are known.
 func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
-	name := n.Text
-	if n.Kind == logic.Every {
-		var ok bool
-		if name, ok = n.Region.Single(); !ok {
-			return logic.Unknown, deps{}
-		}
-	} else if n.Kind != logic.Required {
+	if n.Kind != logic.Every && n.Kind != logic.Required {
+		return logic.Unknown, deps{}
+	}
+	name, single := n.Region.Single()
+	if !single {
 		return logic.Unknown, deps{}
 	}
 	if why, ok := f.forbidden(name); ok { // then it is not required, and all its values are as wanted
@@ -203,10 +201,10 @@ func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
 	if n.Kind == logic.Required {
 		return logic.Unknown, deps{}
 	}
-	if why, absent := f.absent(name); absent {
+	if why, absent := f.absent(n.Region); absent {
 		return logic.Yes, why
 	}
-	return f.discriminate(name, n.Args[0])
+	return f.discriminate(n.Region, n.Args[0])
 }
 
 func (f *frame) forbidden(name string) (deps, bool) {
@@ -218,15 +216,15 @@ func (f *frame) forbidden(name string) (deps, bool) {
 	return deps{}, false
 }
 
-func (f *frame) required(name string) (fact, bool) {
-	i, ok := f.index.get(f.table.Make(logic.Node{Kind: logic.Required, Text: name}, nil).Node())
+func (f *frame) required(name *logic.Region) (fact, bool) {
+	i, ok := f.index.get(f.table.Requires(name).Node())
 	if !ok {
 		return fact{}, false
 	}
 	return f.facts[i], true
 }
 
-func (f *frame) absent(name string) (deps, bool) {
+func (f *frame) absent(name *logic.Region) (deps, bool) {
 	x, ok := f.required(name)
 	return x.why, ok && x.lit.Negative()
 }
@@ -234,7 +232,7 @@ func (f *frame) absent(name string) (deps, bool) {
 // discriminate compares enumerations of one member: if the values allowed are
 // all among those wanted, they are as wanted; if none is and the member is
 // required, they are not.
-func (f *frame) discriminate(name string, wanted logic.Lit) (logic.Truth, deps) {
+func (f *frame) discriminate(name *logic.Region, wanted logic.Lit) (logic.Truth, deps) {
 	w := f.table.Node(wanted)
 	if w.Kind != logic.Enum || wanted.Negative() {
 		return logic.Unknown, deps{}

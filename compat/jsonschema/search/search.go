@@ -80,8 +80,9 @@ type Search struct {
 	choices     []logic.Lit        // under way, outermost first
 	depth       int
 
-	key  []byte      // of solve
-	lits []logic.Lit // of inner
+	key      []byte      // of solve
+	lits     []logic.Lit // of inner
+	demanded index       // of newObject: members by the region of their name
 }
 
 // An answer is a result, with the depth of the outermost open state that the

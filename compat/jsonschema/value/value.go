@@ -25,6 +25,7 @@ type Value struct {
 	Items   []*Value
 	Members []Member // by name, ascending
 	key     string
+	names   uint64 // the signatures of Members
 }
 
 // A Member is one name of an object and its value.
@@ -105,22 +106,38 @@ func Array(items []*Value) *Value {
 // Object returns an object; it sorts and keeps members, whose names are distinct.
 func Object(members []Member) *Value {
 	slices.SortFunc(members, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
+	v, size := &Value{Kind: jsondoc.Object, Members: members}, len("{}")
+	for _, m := range members {
+		v.names |= signature(m.Name)
+		size += len(`"":,`) + len(m.Name) + len(m.Value.key)
+	}
 	var b strings.Builder
+	b.Grow(size)
 	b.WriteByte('{')
 	for i, m := range members {
 		if i > 0 {
 			b.WriteByte(',')
 		}
-		b.WriteString(quote(m.Name))
+		b.Write(jsondoc.AppendString(make([]byte, 0, 64), m.Name))
 		b.WriteByte(':')
 		b.WriteString(m.Value.key)
 	}
 	b.WriteByte('}')
-	return &Value{Kind: jsondoc.Object, Members: members, key: b.String()}
+	v.key = b.String()
+	return v
+}
+
+// signature is a name's bit in a Bloom filter: most names that a schema asks
+// for are not in a witness.
+func signature(name string) uint64 {
+	if name == "" {
+		return 1
+	}
+	return 1 << ((len(name)*11 + int(name[0])*5 + int(name[len(name)-1])) & 63)
 }
 
 func quote(s string) string {
-	return string((&jsondoc.Node{Kind: jsondoc.String, Text: s}).Canonical())
+	return string(jsondoc.AppendString(make([]byte, 0, 64), s))
 }
 
 // Key returns the value as compact JSON; equal values have equal keys.
@@ -131,6 +148,9 @@ func (v *Value) JSON() []byte { return []byte(v.key) }
 
 // Get returns the named member, or nil.
 func (v *Value) Get(name string) *Value {
+	if v.names&signature(name) == 0 {
+		return nil
+	}
 	i, ok := slices.BinarySearchFunc(v.Members, name, func(m Member, name string) int { return strings.Compare(m.Name, name) })
 	if !ok {
 		return nil
