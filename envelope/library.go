@@ -19,10 +19,10 @@ type contract struct {
 	schema *evctl.Schema // nil if the version is not registered
 	newest int           // then the newest that is, 0 if the subject is unknown
 
-	err   error    // why the schema cannot judge a payload
-	legal bool     // the subject is one that event_type can have
-	home  *library // set when it is sealed
-	opening
+	err    error    // why the schema cannot judge a payload
+	legal  bool     // the subject is one that event_type can have
+	home   *library // set when it is sealed
+	ref    []byte   // the schema_ref of its events
 	writes *program.Program
 	reads  *program.Program
 	known  *jsonschema.Projection // nil under the strict policy
@@ -46,7 +46,7 @@ func (c *contract) subject() string {
 // compile prepares a schema. One that cannot be compiled is a contract too: it
 // says so of each event.
 func compile(schema *evctl.Schema, semantics evctl.Semantics) *contract {
-	c := &contract{schema: schema, legal: isEventType(schema.Subject), opening: newOpening(schema.SchemaRef)}
+	c := &contract{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
 	c.names = sync.OnceValue(func() []wire.Name { return namesOf(c) })
 	if schema.Format != evctl.JSON {
 		c.bytes, c.err = compileBinary(schema)

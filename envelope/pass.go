@@ -56,7 +56,7 @@ func newPass(options Options) *pass {
 	p.fields.Shaped(eventID, program.NewShape("^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-7[0-9A-Fa-f]{3}-[89ABab][0-9A-Fa-f]{3}-[0-9A-Fa-f]{12}$"), nil)
 	p.fields.Shaped(occurredAt, program.NewShape(`^[0-9]{4}-[01][0-9]-[0-3][0-9]T[0-2][0-9]:[0-5][0-9]:[0-5][0-9]\.[0-9]{3}Z$`), onCalendar)
 	p.fields.Shaped(traceparent, program.NewShape("^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$"), isTrace)
-	for _, at := range []int{schemaRef, aggregateType, aggregateID, originRegion, producer, correlationID} {
+	for _, at := range []int{eventType, schemaRef, aggregateType, aggregateID, originRegion, producer, correlationID} {
 		p.fields.Filled(at)
 	}
 	for _, at := range []int{schemaVersion, aggregateVersion, writerEpoch} {
@@ -150,13 +150,9 @@ func (r *reading) event(i int) int {
 			return m.Fail(w.Name, rules.EventJSON.ID)
 		default:
 			r.seen |= 1 << at
-			if i = r.opens(at, value); i >= 0 {
-				w.Next = aggregateType
-			} else {
-				r.start[at] = value
-				i = r.field(at, value)
-				r.end[at] = i
-			}
+			r.start[at] = value
+			i = r.field(at, value)
+			r.end[at] = i
 			w.Seen = r.seen
 		}
 		if i < 0 || r.unsure {

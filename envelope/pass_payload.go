@@ -61,6 +61,9 @@ func (r *reading) take() {
 		r.version, _, _ = r.m.Integer(r.start[schemaVersion])
 		r.settled = false
 	}
+	if r.typ == nil && r.seen&(1<<eventType) != 0 {
+		r.typ, r.settled = r.written(eventType), false
+	}
 	if r.ref == nil && r.seen&(1<<schemaRef) != 0 {
 		r.ref, r.settled = r.written(schemaRef), false
 	}
@@ -70,7 +73,7 @@ func (r *reading) take() {
 // takes that.
 func (r *reading) repeats() bool {
 	c := r.before()
-	if c == nil || c.compact == "" || r.version != c.version || !bytes.Equal(r.typ, c.typ) || !bytes.Equal(r.ref, c.ref) ||
+	if c == nil || c.schema.Registry == "" || r.version != int64(c.schema.Version) || string(r.typ) != c.schema.Subject || !bytes.Equal(r.ref, c.ref) ||
 		r.options.Registry != "" && r.options.Registry != c.schema.Registry {
 		return false
 	}

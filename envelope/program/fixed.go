@@ -1,5 +1,7 @@
 package program
 
+import "unicode/utf8"
+
 // A fixed checks strings that all have one length, such as UUIDs, eight bytes
 // at a time: each byte lies in one of a few ranges.
 type fixed struct {
@@ -28,37 +30,42 @@ type oddByte struct {
 
 const maxFixed = 96
 
-// fixed returns the check if all texts that the automaton accepts have one
-// length and the bytes of a text do not depend on each other, else nil.
-func (d *dfa) fixed() *fixed {
-	var sets []*[256]bool
-	for state := first * d.width; !d.accept[state/d.width]; {
+// lead returns the bytes that lead from the beginning to the first state that
+// accepts, if there is just one way and it is short.
+func (d *dfa) lead() (sets []*[256]bool, state int, ok bool) {
+	for state = first * d.width; state != sure*d.width && !d.accept[state>>d.shift]; {
 		set, next := d.only(state)
-		if set == nil || next < first*d.width || len(sets) == maxFixed {
-			return nil
+		if set == nil || next == dead || next == other*d.width || len(sets) == maxFixed {
+			return nil, 0, false
 		}
 		sets, state = append(sets, set), next
-		if d.accept[state/d.width] {
-			if _, next := d.only(state); next != dead {
-				return nil
-			}
-		}
 	}
-	if len(sets) == 0 {
-		return nil
+	return sets, state, true
+}
+
+// forms returns quicker checks of the automaton's texts; either may be nil. They
+// are fixed if all have one length and their bytes do not depend on each other.
+func (d *dfa) forms() (*fixed, *stencil) {
+	sets, state, ok := d.lead()
+	if !ok {
+		return nil, nil
+	}
+	s := d.trace(sets, state)
+	if _, next := d.only(state); len(sets) == 0 || state == sure*d.width || next != dead {
+		return nil, s
 	}
 	f := &fixed{size: len(sets)}
 	for at := 0; at < len(sets); at += 8 {
 		f.word(sets, max(0, min(at, len(sets)-8)))
 	}
-	return f
+	return f, s
 }
 
 // only returns the one state that lives on behind a state, dead if there is
 // none, and the bytes that lead to it; no set if there are several.
 func (d *dfa) only(state int) (set *[256]bool, next int) {
 	set, next = new([256]bool), dead
-	for c := range 256 {
+	for c := range utf8.RuneSelf {
 		to := int(d.next[state+int(d.class[c])])
 		if to == dead || d.class[c] == d.last {
 			continue
@@ -96,7 +103,7 @@ func (f *fixed) word(sets []*[256]bool, at int) {
 }
 
 func rangesOf(set *[256]bool) (ranges [][2]int) {
-	for c := 0; c < 256; c++ {
+	for c := 0; c < utf8.RuneSelf; c++ {
 		if !set[c] {
 			continue
 		}

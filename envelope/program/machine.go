@@ -24,6 +24,7 @@ type Machine struct {
 	scratch []byte   // of strings with escapes
 	words   []uint64 // members seen of objects with many names
 	outline outline
+	tail    tail
 }
 
 // A Fault is the first thing wrong with a text.
@@ -76,6 +77,7 @@ func (m *Machine) Reset(text []byte) {
 	m.fault = Fault{}
 	m.names.reset()
 	m.outline.names = nil
+	m.tail.set(text)
 }
 
 // Limits of the values visited in one text. A schema whose alternatives contain

@@ -30,7 +30,7 @@ type prop struct {
 func (o *object) quicken() {
 	for at, p := range o.props[:min(len(o.props), 64)] {
 		if !p.drop && !p.bad {
-			o.members[at].quick = p.node.quick()
+			o.set(at, p.node.quick())
 		}
 	}
 }

@@ -15,6 +15,8 @@ import (
 // most probably come.
 type Names struct {
 	members []member
+	lanes   []lane // of the first 64 members; none where nothing can skim
+	also    uint64 // members whose lane leaves quick.also to be asked, by bit
 	index   index
 	table   *table
 }
@@ -31,23 +33,40 @@ func NewNames(names ...string) *Names {
 	for _, name := range names {
 		n.members = append(n.members, member{key: newKey(name), quick: quick{way: careful}})
 	}
+	if canSkim() {
+		for _, m := range n.members[:min(len(names), 64)] {
+			n.lanes = append(n.lanes, newLane(m.key, m.quick))
+		}
+	}
 	return n
+}
+
+// set gives one of the first 64 members its quick check.
+func (n *Names) set(at int, q quick) {
+	n.members[at].quick = q
+	if at < len(n.lanes) {
+		n.lanes[at] = newLane(n.members[at].key, q)
+	}
+	if q.also != nil {
+		n.also |= 1 << at
+	}
 }
 
 // Filled has Next read the values of a name that are strings and not empty.
 func (n *Names) Filled(at int) {
-	n.members[at].quick = (&text{plan: lengthOnly, min: 1, max: -1}).quick()
+	n.set(at, (&text{plan: lengthOnly, min: 1, max: -1}).quick())
 }
 
 // Positive has Next read the values of a name that are integers from 1 on.
 func (n *Names) Positive(at int) {
-	n.members[at].quick = (&numeric{low: 1, high: math.MaxInt64}).quick()
+	n.set(at, (&numeric{low: 1, high: math.MaxInt64}).quick())
 }
 
 // Shaped has Next read the values of a name that are of the shape and, if there
-// is an also, of which it says yes to what stands between the quotes.
+// is an also, of which it says yes to what stands between the quotes; then a walk
+// needs Starts and Ends.
 func (n *Names) Shaped(at int, s *Shape, also func(said []byte) bool) {
-	n.members[at].quick = quick{way: ofShape, shape: s.fixed, also: also}
+	n.set(at, quick{way: ofShape, shape: s.fixed, stencil: s.stencil, max: math.MaxInt, also: also})
 }
 
 // Find returns the index of a name, or -1.
@@ -108,14 +127,6 @@ func (m *Machine) Filled(i int) (filled bool, end int) {
 	return true, end
 }
 
-// Has returns the offset behind the text if it stands at i, else -1.
-func (m *Machine) Has(text string, i int) int {
-	if end := i + len(text); end <= len(m.text) && string(m.text[i:end]) == text {
-		return end
-	}
-	return -1
-}
-
 // Slice returns the bytes between two offsets, as they are written.
 func (m *Machine) Slice(i, end int) []byte { return m.text[i:end] }
 
@@ -168,7 +179,10 @@ func (m *Machine) Trust(trusted bool) (before bool) {
 func (m *Machine) Fail(i int, keyword string) int { return m.fail(i, keyword) }
 
 // A Shape is a form that all strings of one length have.
-type Shape struct{ fixed *fixed }
+type Shape struct {
+	fixed   *fixed
+	stencil *stencil
+}
 
 // NewShape reads an anchored expression of package regexp over ASCII, of which
 // no character depends on another one. It returns nil if it is no such thing.
@@ -181,11 +195,11 @@ func NewShape(expression string) *Shape {
 	if d == nil {
 		return nil
 	}
-	f := d.fixed()
+	f, s := d.forms()
 	if f == nil {
 		return nil
 	}
-	return &Shape{f}
+	return &Shape{f, s}
 }
 
 // HasShape returns the offset behind a string of the shape at i, or -1: then it

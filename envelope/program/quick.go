@@ -11,7 +11,9 @@ import (
 // nothing is known.
 type quick struct {
 	way      way
-	zero     bool // is a number within the bounds
+	zero     bool     // is a number within the bounds
+	words    uint8    // for a lane
+	stencil  *stencil // for a lane
 	shape    *fixed
 	also     func(said []byte) bool // of strings that have the shape, if not nil
 	names    *table
@@ -26,17 +28,19 @@ type way func(q *quick, b []byte, i int) (end int)
 
 // quick chooses the quick check of the node's values.
 func (n *node) quick() quick {
+	q := quick{way: careful}
 	switch {
 	case n.text != nil && !n.checked.has(jsondoc.String):
-		return n.text.quick()
+		q = n.text.quick()
 	case n.number != nil && n.number.simple && !n.checked.has(jsondoc.Number):
-		return n.number.quick()
+		q = n.number.quick()
 	}
-	return quick{way: careful}
+	q.words = n.words()
+	return q
 }
 
 func (t *text) quick() quick {
-	q := quick{way: careful, min: t.min, max: t.max}
+	q := quick{way: careful, stencil: t.stencil, min: t.min, max: t.max}
 	if t.max < 0 {
 		q.max = math.MaxInt
 	}
@@ -46,7 +50,7 @@ func (t *text) quick() quick {
 	case enumOnly:
 		q.way, q.names = ofList, t.enum.table
 	case anyText, lengthOnly:
-		q.way = ofLength
+		q.way, q.stencil = ofLength, &stencil{class: plainClass(), most: math.MaxInt}
 	case automaton:
 		q.way, q.dfa = ofPattern, t.patterns[0].dfa
 	case checkAll:

@@ -3,9 +3,10 @@ package program
 // A text is what a schema asks of strings.
 type text struct {
 	plan     textPlan
-	fixed    *fixed // tried before, with the plan fixedWidth
-	enum     *enum  // the first
-	min, max int    // in code points; max < 0 means no limit
+	fixed    *fixed   // tried before, with the plan fixedWidth
+	stencil  *stencil // of the one pattern, if it has one
+	enum     *enum    // the first
+	min, max int      // in code points; max < 0 means no limit
 	patterns []*pattern
 	enums    []*enum
 	formats  []format
@@ -49,7 +50,8 @@ func (t *text) choose() {
 		t.plan, t.enum = enumOnly, t.enums[0]
 	case len(t.patterns) == 1 && t.patterns[0].dfa != nil:
 		t.plan = automaton
-		if f := t.patterns[0].dfa.fixed(); f != nil && f.size >= t.min && (t.max < 0 || f.size <= t.max) {
+		var f *fixed
+		if f, t.stencil = t.patterns[0].dfa.forms(); f != nil && f.size >= t.min && (t.max < 0 || f.size <= t.max) {
 			t.plan, t.fixed = fixedWidth, f
 		}
 	}

@@ -29,42 +29,61 @@ const (
 // behind the object. The caller looks whether the name came before, and notes in
 // Seen that it came.
 func (m *Machine) Next(w *Walk, i int) (at, value int) {
-	names, before := w.Names, w.Seen
-	for {
-		w.Name = i
-		end := -1
-		if at, value = w.Next, -1; at < len(names.members) {
-			value, end = names.members[at].read(m.text, i)
-		}
-		if value < 0 {
-			if at, value, end = m.find(names, i); at < 0 || value < 0 {
+	before, skims := w.Seen, len(w.Names.lanes) > 0
+	for more := true; more; {
+		if seen := w.Seen; skims {
+			next, closed := skim(m, w, i)
+			if skims = m.confirms(w, w.Seen&^seen&w.Names.also); !skims {
+				w.Seen = seen
+			} else if i = next; closed {
+				at, value = Closed, i
 				break
 			}
 		}
-		w.Next = at + 1
-		if end < 0 || w.Seen>>(at&63)&1 != 0 {
+		var end int
+		if at, value, end = m.step(w, i); end < 0 {
 			break
 		}
-		w.Seen |= 1 << (at & 63)
-		if at < len(w.Starts) && at < len(w.Ends) {
-			w.Starts[at], w.Ends[at] = value, end
-		}
-		if i = end + 1; i < len(m.text) && m.text[end] == ',' {
-			if m.text[i] <= ' ' {
-				i = m.Space(i)
-			}
-			continue
-		}
-		var more bool
-		if i, more = m.Separator(end); !more {
-			at, value = Closed, i
-			break
-		}
+		i, more = m.Separator(end)
+		at, value = Closed, i
 	}
 	read := bits.OnesCount64(w.Seen ^ before)
 	w.count += read
 	m.steps -= read
 	return at, value
+}
+
+// confirms asks quick.also about the members that were skimmed.
+func (m *Machine) confirms(w *Walk, members uint64) bool {
+	for ; members != 0; members &= members - 1 {
+		at := bits.TrailingZeros64(members)
+		if !w.Names.members[at].quick.also(m.text[w.Starts[at]+1 : w.Ends[at]-1]) {
+			return false
+		}
+	}
+	return true
+}
+
+// step reads one member for Next. End is -1 if the caller must judge it.
+func (m *Machine) step(w *Walk, i int) (at, value, end int) {
+	w.Name = i
+	if at, value = w.Next, -1; at < len(w.Names.members) {
+		value, end = w.Names.members[at].read(m.text, i)
+	}
+	if value < 0 {
+		if at, value, end = m.find(w.Names, i); at < 0 || value < 0 {
+			return at, value, -1
+		}
+	}
+	w.Next = at + 1
+	if end < 0 || w.Seen>>(at&63)&1 != 0 {
+		return at, value, -1
+	}
+	w.Seen |= 1 << (at & 63)
+	if at < len(w.Starts) && at < len(w.Ends) {
+		w.Starts[at], w.Ends[at] = value, end
+	}
+	return at, value, end
 }
 
 // find is read for one that is not the most probable.

@@ -1,0 +1,28 @@
+//go:build !purego
+
+package program
+
+import "sync"
+
+// skim reads members from the name at i on, as long as their lanes accept them
+// and a comma or the closing brace follows at once. It notes them in the walk as
+// step does, and returns where the next name is due, or the offset behind the
+// object. It finds no fault: it only stops. I is at most the length of the text.
+//
+//go:noescape
+func skim(m *Machine, w *Walk, i int) (next int, closed bool)
+
+// hasAVX2 asks whether processor and system have AVX2, BMI1 and BMI2. Package
+// x/sys/cpu would be one more module in every producer.
+func hasAVX2() bool
+
+// processor is asked once: in a virtual machine that takes microseconds.
+var processor struct {
+	once sync.Once
+	avx2 bool
+}
+
+func canSkim() bool {
+	processor.once.Do(func() { processor.avx2 = hasAVX2() })
+	return processor.avx2
+}

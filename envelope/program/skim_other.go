@@ -1,0 +1,10 @@
+//go:build !amd64 || purego
+
+package program
+
+// Without vector instructions no Names have lanes, and Next reads each member by
+// its quick check.
+
+func canSkim() bool { return false }
+
+func skim(_ *Machine, _ *Walk, i int) (next int, closed bool) { return i, false }
