@@ -59,16 +59,27 @@ var errSpent = errors.New("memory is lent")
 
 // next returns io.EOF after the last event. It returns errSpent if swap must be
 // called before it can go on.
-func (f *framer) next() (frame, error) {
-	if f.array != nil {
-		return f.array.next()
+func (f *framer) next() (fr frame, err error) {
+	err = f.read(&fr)
+	return fr, err
+}
+
+// read is next into an empty frame.
+func (f *framer) read(fr *frame) (err error) {
+	switch {
+	case f.array != nil:
+		*fr, err = f.array.next()
+	case f.plain(fr):
+	case f.lent:
+		err = errSpent
+	default:
+		*fr, err = f.lines()
 	}
-	if fr, ok := f.plain(); ok {
-		return fr, nil
-	}
-	if f.lent {
-		return frame{}, errSpent
-	}
+	return err
+}
+
+// lines copies the next event line by line.
+func (f *framer) lines() (frame, error) {
 	fr := f.begin()
 	var b brackets
 	for {
@@ -96,22 +107,22 @@ func (f *framer) next() (frame, error) {
 	return fr, nil
 }
 
-// plain returns the next event as it lies in memory if it and the line behind it
+// plain takes the next event as it lies in memory if it and the line behind it
 // begin with a brace and were read already, as most do.
-func (f *framer) plain() (frame, bool) {
+func (f *framer) plain(fr *frame) bool {
 	ahead := f.r.unread()
 	n := bytes.IndexByte(ahead, '\n')
 	if n < 0 || n > f.limit || n+1 == len(ahead) || ahead[0] != '{' || ahead[n+1] != '{' {
-		return frame{}, false
+		return false
 	}
-	fr := f.begin()
+	fr.line, fr.offset = f.line+1, f.offset
 	fr.text = bytes.TrimRight(ahead[:n], "\r")
 	fr.size, fr.lent = len(fr.text), f.lends
 	f.lent = f.lends
 	f.r.discard(n + 1)
 	f.line++
 	f.offset += int64(n + 1)
-	return fr, true
+	return true
 }
 
 // swap returns the memory of the frames that were lent, and goes on in spare,

@@ -1,11 +1,6 @@
 package envelope
 
 import (
-	"encoding/binary"
-	"hash/maphash"
-	"strings"
-	"sync"
-
 	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
@@ -17,48 +12,37 @@ const (
 )
 
 // A digest stands for a text in this process: 128 bits that nobody can foresee.
-type digest [16]byte
+type digest struct{ high, low uint64 }
 
-// drawn holds the seeds of this process, once the first digest is made: nothing
-// runs before main.
-var drawn struct {
-	once  sync.Once
-	seeds [2]maphash.Seed
-}
-
-// seeds make the two halves of a digest.
-func seeds() [2]maphash.Seed {
-	drawn.once.Do(func() { drawn.seeds = [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()} })
-	return drawn.seeds
-}
-
-func digestOf(parts ...string) digest { return digestBytes([]byte(strings.Join(parts, "\x00"))) }
-
-func digestBytes(text []byte) (d digest) {
-	for i, seed := range seeds() {
-		binary.BigEndian.PutUint64(d[8*i:], maphash.Bytes(seed, text))
+func digestOf(parts ...[]byte) digest {
+	secret, d := program.ProcessSecret(), digest{low: golden}
+	for _, part := range parts {
+		d = digest{secret.Sum(d.high, part), secret.Sum(d.low, part)}
 	}
 	return d
 }
+
+// golden is 2^64 divided by the golden ratio.
+const golden = 0x9e3779b97f4a7c15
 
 // A stamp is what the order of a stream is judged by.
 type stamp struct {
 	aggregate      digest // of type and id
 	epoch, version int64
 	id             digest // of event_id
-	content        uint64 // of the whole event, see reading.digest
+	content        uint64 // of the whole event, see reading.content
 	line           int
 }
 
 // stampOf reads the stamp of an event; false if a field it needs is missing or
 // wrong, which has been reported. An event without epoch counts as epoch 1.
-func (p *pass) stampOf(event *jsondoc.Node, written []byte, line int) (stamp, bool) {
-	text := func(name string) (string, bool) {
+func stampOf(event *jsondoc.Node, written []byte, line int) (stamp, bool) {
+	text := func(name string) ([]byte, bool) {
 		n := event.Get(name)
 		if n == nil || n.Kind != jsondoc.String {
-			return "", false
+			return nil, false
 		}
-		return n.Text, n.Text != ""
+		return []byte(n.Text), n.Text != ""
 	}
 	count := func(name string) (int64, bool) {
 		n := event.Get(name)
@@ -78,28 +62,22 @@ func (p *pass) stampOf(event *jsondoc.Node, written []byte, line int) (stamp, bo
 	}
 	m := program.Get(written)
 	defer m.Free()
-	r := reading{pass: p, m: m}
-	r.members(m.Space(0))
 	return stamp{
 		aggregate: digestOf(kind, name), epoch: epoch, version: version, line: line,
-		id: digestOf(id), content: r.digest(0),
+		id: digestOf(id), content: m.Hash(m.Space(0)),
 	}, ok1 && ok2 && ok3 && ok4 && ok5
 }
 
 // place identifies one version of one aggregate in one epoch. Both halves are
 // scrambled one to one: what nobody can foresee of the aggregate tells its place
 // from those of others, version and epoch from its own.
-func (s *stamp) place() (d digest) {
-	version := binary.BigEndian.Uint64(s.aggregate[:8]) ^ uint64(s.version)
-	epoch := binary.BigEndian.Uint64(s.aggregate[8:]) ^ uint64(s.epoch)
-	binary.BigEndian.PutUint64(d[:8], scrambled(version))
-	binary.BigEndian.PutUint64(d[8:], scrambled(epoch))
-	return d
+func (s *stamp) place() digest {
+	return digest{scrambled(s.aggregate.high ^ uint64(s.version)), scrambled(s.aggregate.low ^ uint64(s.epoch))}
 }
 
 func scrambled(x uint64) uint64 {
-	x *= 0x9e3779b97f4a7c15
-	return (x ^ x>>32) * 0x9e3779b97f4a7c15
+	x *= golden
+	return (x ^ x>>32) * golden
 }
 
 // An aggregate is the entry that a stream keeps for each (type, id).
@@ -193,9 +171,9 @@ func (h *history) relate(a *aggregate, s *stamp, place digest) (rel relation, li
 		return next, 0, 0
 	case s.version > a.last:
 		return gap, 0, a.last + 1
-	case s.version == a.last && a.id == short(s.id) && a.content == s.content:
+	case s.version == a.last && a.id == s.id.high && a.content == s.content:
 		return repeated, 0, 0
-	case s.version == a.last && a.id == short(s.id):
+	case s.version == a.last && a.id == s.id.high:
 		return reused, 0, 0
 	}
 	if past := h.recent.byPlace(place); past != nil {
@@ -217,7 +195,5 @@ func (h *history) advance(a *aggregate, s *stamp) {
 	case s.epoch < a.epoch || s.version <= a.last:
 		return
 	}
-	a.last, a.id, a.content = s.version, short(s.id), s.content
+	a.last, a.id, a.content = s.version, s.id.high, s.content
 }
-
-func short(d digest) uint64 { return binary.BigEndian.Uint64(d[:]) }

@@ -9,8 +9,8 @@ import (
 // mark makes a stamp; the content follows from the other fields.
 func mark(aggregate string, epoch, version int64, id string) stamp {
 	return stamp{
-		aggregate: digestOf(aggregate), epoch: epoch, version: version,
-		id: digestOf(id), content: short(digestOf(fmt.Sprint(aggregate, epoch, version, id))),
+		aggregate: digestOf([]byte(aggregate)), epoch: epoch, version: version,
+		id: digestOf([]byte(id)), content: digestOf(fmt.Append(nil, aggregate, epoch, version, id)).high,
 	}
 }
 
@@ -20,9 +20,9 @@ func TestHistoryForgetsOnlyWhatLeftTheWindow(t *testing.T) {
 		want relation
 	}
 	edited := mark("a", 1, 1, "i1")
-	edited.content = short(digestOf("edited"))
+	edited.content++
 	newestEdited := mark("a", 1, 3, "i3")
-	newestEdited.content = short(digestOf("edited"))
+	newestEdited.content++
 	for name, test := range map[string]struct {
 		window, aggregates int
 		steps              []step

@@ -1,7 +1,5 @@
 package envelope
 
-import "encoding/binary"
-
 // An index finds the numbers of entries by their digests: an open-addressed
 // array of 8 bytes a slot, at most three quarters full, that holds no pointers.
 // A slot holds 32 bits of the key, so that a search looks at no entry but the
@@ -13,7 +11,7 @@ type index struct {
 }
 
 func slotFor(key digest, number uint32) uint64 {
-	return uint64(binary.LittleEndian.Uint32(key[:]))<<32 | uint64(number) + 1
+	return key.high>>32<<32 | uint64(number) + 1
 }
 
 // find returns the number of the entry with this key. Whoever holds the entries

@@ -1,7 +1,6 @@
 package envelope
 
 import (
-	"encoding/binary"
 	"math/rand/v2"
 	"testing"
 )
@@ -12,8 +11,7 @@ func TestIndexIsAMap(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	keys := make([]digest, 1<<10)
 	for i := range keys {
-		binary.LittleEndian.PutUint64(keys[i][:], random.Uint64N(64)<<4)
-		binary.LittleEndian.PutUint64(keys[i][8:], uint64(i))
+		keys[i] = digest{random.Uint64N(64) << 36, uint64(i)}
 	}
 	keyOf := func(number uint32) digest { return keys[number] }
 	var x index

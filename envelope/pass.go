@@ -15,8 +15,7 @@ type pass struct {
 	fields  *program.Names
 	uuid    *program.Shape
 	base64  *base64.Encoding
-	content *program.Digest // of the fields
-	lenient bool            // what is invalid may be a warning by the options: judge must tell
+	lenient bool // what is invalid may be a warning by the options: judge must tell
 }
 
 // The fields, in the order of members.
@@ -62,7 +61,6 @@ func newPass(options Options) *pass {
 	for _, at := range []int{schemaVersion, aggregateVersion, writerEpoch} {
 		p.fields.Positive(at)
 	}
-	p.content = program.NewDigest(seeds()[0], names...)
 	for rule, severity := range options.Rules {
 		if severity < evctl.Error && rule != rules.EventIDV7.ID && rule != rules.HeaderAgrees.ID && rule != rules.HeaderKnown.ID {
 			p.lenient = true
@@ -84,7 +82,7 @@ const (
 // nil; home holds all contracts. By is the one that was found, if one was.
 func (p *pass) read(m *program.Machine, role Role, with *contract, home *library) (said verdict, by *contract) {
 	var r reading
-	r.pass, r.m, r.role, r.with, r.home, r.named = p, m, role, with, home, with
+	r.pass, r.m, r.reads, r.with, r.home, r.named = p, m, role.reads, with, home, with
 	said = r.judge()
 	return said, r.named
 }
@@ -108,10 +106,11 @@ func (r *reading) judge() verdict {
 type reading struct {
 	*pass
 	m        *program.Machine
-	role     Role
+	reads    bool // by the consumer's half
 	home     *library
 	unsure   bool
 	seen     uint64
+	skimmed  uint64          // see program.Walk.Plain
 	start    [fieldCount]int // of the values
 	end      [fieldCount]int
 	version  int64     // schema_version
@@ -138,7 +137,7 @@ func (r *reading) event(i int) int {
 	w := program.Walk{Names: r.fields, Starts: r.start[:], Ends: r.end[:]}
 	for more := true; more; {
 		at, value := m.Next(&w, i)
-		r.seen = w.Seen
+		r.seen, r.skimmed = w.Seen, w.Plain
 		switch {
 		case value < 0:
 			return value
@@ -170,7 +169,7 @@ func (r *reading) unknown(object uint32, name, value int) int {
 	if !r.m.Distinct(object, name) {
 		return -1
 	}
-	if !r.role.reads || r.options.Semantics.Policy == evctl.Strict {
+	if !r.reads || r.options.Semantics.Policy == evctl.Strict {
 		return r.m.Fail(name, rules.FieldUnknown.ID)
 	}
 	return r.m.PassOver(value, 1)

@@ -16,7 +16,7 @@ func (r *reading) payload(i int) int {
 		return r.payloadBy(c, i)
 	}
 	// most probably it is of the contract of the event before
-	if c := r.before(); c != nil && !r.role.names() {
+	if c := r.before(); c != nil && r.with == nil {
 		if end := r.payloadBy(c, i); end >= 0 {
 			return end
 		}
@@ -39,9 +39,9 @@ func (r *reading) byNow() *contract {
 	const both = 1<<eventType | 1<<schemaVersion
 	r.take()
 	switch {
-	case r.role.names() && r.with.schema == nil:
+	case r.with != nil && r.with.schema == nil:
 		return nil
-	case r.role.names():
+	case r.with != nil:
 		return r.with
 	case r.seen&both != both:
 		return nil
@@ -106,7 +106,7 @@ func (r *reading) payloadBy(c *contract, i int) int {
 		return r.binary(c.bytes, i)
 	case r.m.Byte(i) != '{':
 		return r.m.Fail(i, rules.FieldType.ID)
-	case r.role.reads:
+	case r.reads:
 		return r.m.Run(c.reads, i, 1)
 	}
 	return r.m.Run(c.writes, i, 1)
@@ -125,7 +125,7 @@ func (r *reading) binary(c *codec, i int) int {
 	if err != nil {
 		return r.m.Fail(i, rules.FieldType.ID)
 	}
-	name, fault := c.fault(data, r.role.reads, r.options.MaxBytes)
+	name, fault := c.fault(data, r.reads, r.options.MaxBytes)
 	if name.Format != wire.Bare {
 		return r.headed(name, fault == nil, i, end)
 	}
@@ -138,7 +138,7 @@ func (r *reading) binary(c *codec, i int) int {
 // headed judges the header of a payload at i. Where a reader names its own schema,
 // judge looks for that of the event.
 func (r *reading) headed(name wire.Name, valid bool, i, end int) int {
-	if r.role.names() {
+	if r.with != nil {
 		r.unsure = true
 		return -1
 	}
@@ -173,7 +173,7 @@ func (r *reading) whole(i int) int {
 	}
 	c := r.byNow()
 	switch {
-	case c == nil || r.role.names() && string(r.typ) != r.role.with.Subject:
+	case c == nil || r.with != nil && string(r.typ) != c.schema.Subject:
 		return r.m.Fail(r.start[eventType], rules.SchemaKnown.ID)
 	case !c.legal:
 		r.unsure = true

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 )
@@ -40,11 +41,20 @@ func (b *batch) reset() {
 	b.text, b.entries, b.err, b.done = b.text[:0], b.entries[:0], nil, 0
 }
 
-func (b *batch) add(f frame) {
+// room returns the frame of one more entry, which add takes into the batch.
+func (b *batch) room() *frame {
+	n := len(b.entries)
+	b.entries = slices.Grow(b.entries, 1)
+	f := &b.entries[:n+1][n].frame
+	*f = frame{}
+	return f
+}
+
+func (b *batch) add(f *frame) {
 	if !f.lent {
 		f.text = b.keep(f.text)
 	}
-	b.entries = append(b.entries, entry{frame: f})
+	b.entries = b.entries[:len(b.entries)+1]
 }
 
 // keep copies bytes into the batch.
@@ -59,7 +69,7 @@ func (b *batch) full() bool { return len(b.text) >= batchBytes || len(b.entries)
 // A cut is the end of a stream as the goroutine that reads it sees it.
 type cut struct {
 	*stream
-	next          func() (frame, error)
+	next          func(*frame) error
 	swap          func(spare []byte) []byte // see framer.swap
 	work, ordered chan *batch
 	free          chan *batch
@@ -70,7 +80,7 @@ type cut struct {
 // run reads the stream in one goroutine, judges it in several, and takes what
 // they found into account in order. There are at most as many batches as free
 // holds.
-func (s *stream) run(ctx context.Context, next func() (frame, error), swap func([]byte) []byte) error {
+func (s *stream) run(ctx context.Context, next func(*frame) error, swap func([]byte) []byte) error {
 	workers := s.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
@@ -135,10 +145,9 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 		if c.Limit > 0 && c.taken == c.Limit {
 			return false
 		}
-		err := ctx.Err()
-		var f frame
+		f, err := b.room(), ctx.Err()
 		if err == nil {
-			f, err = c.next()
+			err = c.next(f)
 		}
 		if err == errSpent {
 			return true
@@ -167,7 +176,7 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 
 // collect takes a batch into account.
 func (s *stream) collect(b *batch) error {
-	if s.Sample <= 1 {
+	if !s.Unordered {
 		s.history.expect(b.entries[:b.done])
 	}
 	for i := range b.entries[:b.done] {

@@ -38,8 +38,9 @@ type shards struct {
 const fixed = 16 + 8 + 8 + 8 + 8 + 2
 
 func (s *shards) add(place digest, v survivor) error {
-	i := int(place[0])
-	b := append(s.memory[i], place[:]...)
+	i := int(place.high >> 56)
+	b := binary.BigEndian.AppendUint64(s.memory[i], place.high)
+	b = binary.BigEndian.AppendUint64(b, place.low)
 	b = binary.BigEndian.AppendUint64(b, uint64(v.epoch))
 	b = binary.BigEndian.AppendUint64(b, uint64(v.version))
 	b = binary.BigEndian.AppendUint64(b, v.content)
@@ -107,7 +108,7 @@ func survivors(r io.Reader) (found map[digest]survivor, left int, err error) {
 			line:      int64(binary.BigEndian.Uint64(head[40:])),
 			aggregate: string(name),
 		}
-		place := digest(head[:16])
+		place := digest{binary.BigEndian.Uint64(head[:]), binary.BigEndian.Uint64(head[8:])}
 		switch before, seen := found[place]; {
 		case !seen && len(found) == maxShard:
 			left++

@@ -35,11 +35,12 @@ type Stream struct {
 	// Name.
 	Place func(line int) (name string, first int)
 
-	Workers  int   // that judge side by side; 0 means one for each processor
-	From     int64 // events that begin before this offset, in bytes, are passed over
-	Limit    int   // events to judge at most; 0 means all
-	Sample   int   // judge one in so many, each alone: not their order. 0 and 1 mean all
-	FailFast bool  // end with the first invalid event
+	Workers   int   // that judge side by side; 0 means one for each processor
+	From      int64 // events that begin before this offset, in bytes, are passed over
+	Limit     int   // events to judge at most; 0 means all
+	Sample    int   // judge one in so many, each alone: not their order. 0 and 1 mean all
+	Unordered bool  // judge each event alone, as with Sample: they come in no order
+	FailFast  bool  // end with the first invalid event
 	// Seen, if set, is called for each event, before its findings are reported.
 	Seen  func(Judged)
 	Times bool // tell Seen when events occurred
@@ -89,12 +90,13 @@ type Judged struct {
 
 // Read judges a stream as ReadStream does.
 func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding)) (Summary, error) {
+	in.Unordered = in.Unordered || in.Sample > 1
 	s := &stream{Stream: in, checker: c, report: report, history: newHistory(c.options), compiled: newCompiled(c)}
-	next, swap := func() (frame, error) { return s.record(ctx) }, func(spare []byte) []byte { return spare }
+	next, swap := func(f *frame) error { return s.record(ctx, f) }, func(spare []byte) []byte { return spare }
 	if in.Records == nil {
 		f := newFramer(in.Reader, c.options.MaxBytes)
 		f.lends = true
-		next, swap = f.next, f.swap
+		next, swap = f.read, f.swap
 	}
 	err := s.run(ctx, next, swap)
 	s.summary.Aggregates = s.history.aggregates.count
@@ -114,15 +116,15 @@ type stream struct {
 	decoders map[*evctl.Schema]decoder
 }
 
-// record returns the next of Records.
-func (s *stream) record(ctx context.Context) (frame, error) {
+// record reads the next of Records.
+func (s *stream) record(ctx context.Context, f *frame) error {
 	r, err := s.Records()
-	f := frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last}
+	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last}
 	if err == nil && s.Framed {
 		f.text, f.heading, err = s.unwrap(ctx, r)
 	}
 	f.size = len(f.text)
-	return f, err
+	return err
 }
 
 // at returns where a position in a frame stands.
@@ -147,7 +149,7 @@ func (s *stream) event(e *entry) {
 	for i := range r.findings {
 		r.findings[i].Position = s.at(r.findings[i].Position, e.frame)
 	}
-	if s.Sample <= 1 {
+	if !s.Unordered {
 		s.order(e)
 	}
 	s.count(r)

@@ -101,58 +101,51 @@ func (s *stream) pass(m *program.Machine, with *contract, known *library, e *ent
 		return false
 	}
 	m.Reset(e.text)
-	r := reading{pass: s.checker.pass, m: m, role: s.checker.options.Role, with: with, home: known}
-	if r.judge() != valid || r.plain || r.warned || !e.heading.agreesWith(r.role, r.byNow(), known) {
+	role := &s.checker.options.Role
+	r := reading{pass: s.checker.pass, m: m, reads: role.reads, with: with, named: with, home: known}
+	if r.judge() != valid || r.plain || r.warned || e.heading != nil && !e.heading.agreesWith(*role, r.named, known) {
 		return false
 	}
-	if e.result.ref = r.byNow().schema.SchemaRef; r.role.names() {
+	if e.result.ref = r.named.schema.SchemaRef; with != nil {
 		e.result.ref = evctl.SchemaRef{Subject: string(r.typ), Version: int(r.version)}
 	}
 	if s.Times {
 		e.occurred = timeOf(r.written(occurredAt))
 	}
-	if s.Sample <= 1 {
-		e.stamp, e.stamped = r.stamp(e.line, r.texts())
+	if !s.Unordered {
+		e.stamped = r.stamp(&e.stamp, e.line)
 	}
-	return e.stamped || s.Sample > 1
+	return e.stamped || s.Unordered
 }
 
-// stamp is what stampOf tells of a valid event; false if a text is written with
-// escapes. For texts see digest.
-func (r *reading) stamp(line int, texts uint64) (stamp, bool) {
-	kind, name, id := r.written(aggregateType), r.written(aggregateID), r.written(eventID)
-	if bytes.IndexByte(kind, '\\') >= 0 || bytes.IndexByte(name, '\\') >= 0 {
-		return stamp{}, false
+// stamp sets what stampOf tells of a valid event; false if a text is written with
+// escapes.
+func (r *reading) stamp(s *stamp, line int) bool {
+	const texts = 1<<eventID | 1<<aggregateType | 1<<aggregateID
+	if r.skimmed&texts != texts && (r.escaped(eventID) || r.escaped(aggregateType) || r.escaped(aggregateID)) {
+		return false
 	}
-	s := stamp{epoch: 1, line: line, id: digestBytes(id), content: r.digest(texts)}
+	s.id = digestOf(r.written(eventID))
+	s.aggregate = digestOf(r.written(aggregateType), r.written(aggregateID))
+	s.epoch, s.line, s.content = 1, line, r.content()
 	s.version, _, _ = r.m.Integer(r.start[aggregateVersion])
 	if r.seen&(1<<writerEpoch) != 0 {
 		s.epoch, _, _ = r.m.Integer(r.start[writerEpoch])
 	}
-	var room [128]byte
-	s.aggregate = digestBytes(append(append(append(room[:0], kind...), 0), name...))
-	return s, true
+	return true
 }
 
-// digest stands for the value of an event whose fields are known, however it is
+func (r *reading) escaped(field int) bool { return bytes.IndexByte(r.written(field), '\\') >= 0 }
+
+// content stands for the value of an event whose fields are known, however it is
 // spaced and whatever the order of its members. It has 64 bits: it is compared
 // with that of one other event, of the same id or version, never looked for among
 // all, so that a difference is missed once in 2^64 of such pairs.
-// Texts are the fields that are known to be strings, or positive integers of up to
-// 18 digits.
-func (r *reading) digest(texts uint64) uint64 {
-	return r.content.Hash(r.m, 0, r.seen, texts, r.start[:], r.end[:], r.extra)
-}
-
-// texts are those of a valid event.
-func (r *reading) texts() uint64 {
-	texts := uint64(1<<payload - 1)
-	for _, field := range [...]int{schemaVersion, aggregateVersion, writerEpoch} {
-		if r.end[field]-r.start[field] > 18 {
-			texts &^= 1 << field
-		}
+func (r *reading) content() uint64 {
+	if r.extra {
+		return r.m.Hash(r.m.Space(0))
 	}
-	return texts
+	return r.m.HashWalk(&program.Walk{Names: r.fields, Seen: r.seen, Plain: r.skimmed, Starts: r.start[:], Ends: r.end[:]})
 }
 
 // written is what stands between the quotes of a field.
@@ -185,7 +178,7 @@ func (s *stream) check(ctx context.Context, e *entry) error {
 		if at := e.result.event.Get("occurred_at"); s.Times && at != nil && at.Kind == jsondoc.String {
 			e.occurred = timeOf([]byte(at.Text))
 		}
-		e.stamp, e.stamped = c.pass.stampOf(e.result.event, e.text, e.line)
+		e.stamp, e.stamped = stampOf(e.result.event, e.text, e.line)
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func (m *Machine) runArray(a *array, i, depth int) int {
 		if len(a.contains) > 0 && !m.count(a, item, depth+1, &found) {
 			return -1
 		}
-		if a.unique && !m.names.addHash(frame, m.hash(item)) {
+		if a.unique && !m.names.add(frame, m.Hash(item)) {
 			return m.fail(start, "uniqueItems")
 		}
 		if m.at(i) != ',' {

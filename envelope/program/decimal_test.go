@@ -2,7 +2,6 @@ package program
 
 import (
 	"fmt"
-	"hash/maphash"
 	"math/big"
 	"math/rand/v2"
 	"testing"
@@ -25,7 +24,7 @@ func literal(r *rand.Rand) string {
 }
 
 func TestDecimalsAgreeWithFractions(t *testing.T) {
-	r, seed := rand.New(rand.NewPCG(1, 2)), maphash.MakeSeed()
+	r := rand.New(rand.NewPCG(1, 2))
 	rat := func(s string) *big.Rat {
 		x, ok := new(big.Rat).SetString(s)
 		if !ok {
@@ -36,7 +35,7 @@ func TestDecimalsAgreeWithFractions(t *testing.T) {
 	hash := func(s string) uint64 {
 		m := Get([]byte(s))
 		defer m.Free()
-		return m.Hash(seed, 0)
+		return m.Hash(0)
 	}
 	for range 100_000 {
 		a, b := literal(r), literal(r)

@@ -23,6 +23,7 @@ type Machine struct {
 	names   nameSet
 	scratch []byte   // of strings with escapes
 	words   []uint64 // members seen of objects with many names
+	secret  Secret
 	outline outline
 	tail    tail
 }
@@ -49,7 +50,8 @@ func (f *Fault) Error() string { return f.Keyword }
 func Get(text []byte) *Machine {
 	m, _ := machines.Get().(*Machine)
 	if m == nil {
-		m = new(Machine)
+		m = &Machine{secret: *ProcessSecret()}
+		m.outline.Starts, m.outline.Ends = m.outline.starts[:], m.outline.ends[:]
 	}
 	m.Reset(text)
 	return m
@@ -76,7 +78,7 @@ func (m *Machine) Reset(text []byte) {
 	m.steps = stepsPerByte*len(text) + minSteps
 	m.fault = Fault{}
 	m.names.reset()
-	m.outline.names = nil
+	m.outline.Names = nil
 	m.tail.set(text)
 }
 

@@ -1,12 +1,8 @@
 package program
 
-import "hash/maphash"
-
 // A nameSet holds the names of members that no table knows, of all objects of a
-// text, to find one that comes twice. The hash is seeded: nobody can choose
-// names that collide.
+// text, to find one that comes twice. It holds their hashes, see Secret.
 type nameSet struct {
-	seed   maphash.Seed
 	slots  []nameSlot
 	used   int
 	round  uint32 // slots of earlier rounds are empty
@@ -24,9 +20,6 @@ const (
 )
 
 func (s *nameSet) reset() {
-	if s.slots == nil {
-		s.seed = maphash.MakeSeed()
-	}
 	if s.slots == nil || len(s.slots) > maxSlots {
 		s.slots = make([]nameSlot, minSlots)
 	}
@@ -44,11 +37,7 @@ func (s *nameSet) frame() uint32 {
 }
 
 // add returns false if the object has the name already.
-func (s *nameSet) add(frame uint32, name []byte) bool {
-	return s.addHash(frame, maphash.Bytes(s.seed, name))
-}
-
-func (s *nameSet) addHash(frame uint32, hash uint64) bool {
+func (s *nameSet) add(frame uint32, hash uint64) bool {
 	if 2*s.used >= len(s.slots) {
 		s.grow()
 	}

@@ -69,7 +69,7 @@ func (m *Machine) runObject(o *object, i, depth int) int {
 	start := i
 	w := Walk{Names: o.Names, base: len(m.words)}
 	if depth == 1 {
-		m.outline.begin(&w)
+		m.outline.open(&w)
 	}
 	if len(o.props) > 64 {
 		for range (len(o.props) - 1) / 64 {
@@ -81,7 +81,7 @@ func (m *Machine) runObject(o *object, i, depth int) int {
 		end = m.endObject(o, start, end, depth, &w)
 	}
 	if depth == 1 && end >= 0 {
-		m.outline.end(&w, start)
+		m.outline.close(&w, start, end)
 	}
 	m.words = m.words[:w.base]
 	return end

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"bytes"
 	"math"
 	"regexp/syntax"
 	"slices"
@@ -15,8 +14,9 @@ import (
 // most probably come.
 type Names struct {
 	members []member
-	lanes   []lane // of the first 64 members; none where nothing can skim
-	also    uint64 // members whose lane leaves quick.also to be asked, by bit
+	lanes   []lane   // of the first 64 members; none where nothing can skim
+	also    uint64   // members whose lane leaves quick.also to be asked, by bit
+	hashes  []uint64 // of the names
 	index   index
 	table   *table
 }
@@ -32,6 +32,7 @@ func NewNames(names ...string) *Names {
 	n := &Names{index: newIndex(names), table: newTable(names)}
 	for _, name := range names {
 		n.members = append(n.members, member{key: newKey(name), quick: quick{way: careful}})
+		n.hashes = append(n.hashes, ProcessSecret().Sum(0, []byte(name)))
 	}
 	if canSkim() {
 		for _, m := range n.members[:min(len(names), 64)] {
@@ -129,9 +130,6 @@ func (m *Machine) Filled(i int) (filled bool, end int) {
 
 // Slice returns the bytes between two offsets, as they are written.
 func (m *Machine) Slice(i, end int) []byte { return m.text[i:end] }
-
-// Escapes reports whether the text holds a backslash.
-func (m *Machine) Escapes() bool { return bytes.IndexByte(m.text, '\\') >= 0 }
 
 // Room returns an empty slice with room for n bytes, which holds until the next
 // call.

@@ -12,6 +12,13 @@ import "sync"
 //go:noescape
 func skim(m *Machine, w *Walk, i int) (next int, closed bool)
 
+// sumPlain adds up what hashValue gives for the plain members of a walk, each
+// behind the hash of its name. It tells which it took: all, unless the walk is of
+// another text.
+//
+//go:noescape
+func sumPlain(m *Machine, w *Walk) (sum, members uint64)
+
 // hasAVX2 asks whether processor and system have AVX2, BMI1 and BMI2. Package
 // x/sys/cpu would be one more module in every producer.
 func hasAVX2() bool

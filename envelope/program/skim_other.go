@@ -8,3 +8,5 @@ package program
 func canSkim() bool { return false }
 
 func skim(_ *Machine, _ *Walk, i int) (next int, closed bool) { return i, false }
+
+func sumPlain(*Machine, *Walk) (sum, members uint64) { return 0, 0 }

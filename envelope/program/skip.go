@@ -62,7 +62,7 @@ func (m *Machine) skipName(i int, frame uint32) int {
 
 // distinct notes a fault if the object has the name already.
 func (m *Machine) distinct(start, end int, escaped bool, frame uint32) bool {
-	if m.trusted || m.names.add(frame, m.content(start, end, escaped)) {
+	if m.trusted || m.names.add(frame, m.secret.Sum(0, m.content(start, end, escaped))) {
 		return true
 	}
 	m.syntax(start)

@@ -6,6 +6,7 @@ import "math/bits"
 type Walk struct {
 	Names *Names
 	Seen  uint64 // which of the first 64 names came, by bit
+	Plain uint64 // those of them that Next read: strings without escapes, short integers, words
 	Name  int    // where the name of the member stands that Next returned
 	Next  int    // which of the names most probably comes
 
@@ -48,6 +49,7 @@ func (m *Machine) Next(w *Walk, i int) (at, value int) {
 		at, value = Closed, i
 	}
 	read := bits.OnesCount64(w.Seen ^ before)
+	w.Plain |= w.Seen ^ before
 	w.count += read
 	m.steps -= read
 	return at, value
