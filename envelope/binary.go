@@ -18,6 +18,7 @@ type codec struct {
 	check       func(data []byte, reads bool) *fault.Fault // the first
 	fingerprint uint64                                     // of an Avro schema, as a single object gives it
 	indexes     []int                                      // of a Protobuf message, as a frame gives them
+	rank        int                                        // of that message, as a frame of Glue gives it
 }
 
 // binaryPayload judges a payload in base64: a bare datum or message, or one
@@ -54,7 +55,7 @@ func (c *codec) fault(data []byte, reads bool, limit int) (wire.Name, *fault.Fau
 	}
 	inside, err := frame.Inflate(limit)
 	if err == nil && c.indexes != nil {
-		inside, err = c.message(inside)
+		inside, err = c.message(frame.Format, inside)
 	}
 	if err != nil || c.check(inside, reads) != nil {
 		return frame.Name, bare
@@ -63,9 +64,14 @@ func (c *codec) fault(data []byte, reads bool, limit int) (wire.Name, *fault.Fau
 }
 
 // message returns what follows the message indexes, which must be its own.
-func (c *codec) message(payload []byte) ([]byte, error) {
-	indexes, rest, err := wire.Indexes(payload)
-	if err == nil && !slices.Equal(indexes, c.indexes) {
+func (c *codec) message(format wire.Format, payload []byte) (rest []byte, err error) {
+	rank, indexes := c.rank, c.indexes
+	if format == wire.Glue {
+		rank, rest, err = wire.Rank(payload)
+	} else {
+		indexes, rest, err = wire.Indexes(payload)
+	}
+	if err == nil && (rank != c.rank || !slices.Equal(indexes, c.indexes)) {
 		err = errors.New("the message is another one of its file")
 	}
 	return rest, err

@@ -13,7 +13,7 @@ import (
 const (
 	weighed = `{"type": "record", "name": "Weighed", "fields": [{"name": "grams", "type": "long"},
 		{"name": "scale", "type": {"type": "enum", "name": "Scale", "symbols": ["BELT", "HAND"]}}]}`
-	moved = `syntax = "proto3"; message Moved { string depot = 1; }`
+	moved = `syntax = "proto3"; message Moved { string depot = 1; } message Depot { message Door {} }`
 )
 
 func binarySource(t testing.TB) evctl.Source {
@@ -35,27 +35,29 @@ var binaryPayloads = []struct {
 }{
 	{"weighed", `"4BIC"`, true},
 	{"weighed", `"4BI\u0043"`, true},
-	{"weighed", `"AAAAACrgEgI="`, true},                  // Confluent
-	{"weighed", `"AQ8eLTxLWml4h5altMPS4fDgEgI="`, true},  // Confluent with a GUID
-	{"weighed", `"AwAPHi08S1ppeIeWpbTD0uHw4BIC"`, true},  // Glue
-	{"weighed", `"AwEPHi08S1ppeIeWpbTD0uHw4BIC"`, false}, // Glue, packed in no known way
-	{"weighed", `"wwFZVdu2c30iC+ASAg=="`, true},          // single object
-	{"weighed", `"wwFZVNu2c30iC+ASAg=="`, false},         // of another schema
-	{"weighed", `"4BIE"`, false},                         // no such symbol
-	{"weighed", `"4BICAA=="`, false},                     // more than the datum
-	{"weighed", `"4BIC "`, false},                        // base64 with a space
-	{"weighed", `"4B\nIC"`, false},                       // which decoders pass over
-	{"weighed", `"?"`, false},                            //
-	{"weighed", `""`, false},                             //
-	{"weighed", `{"grams":1}`, false},                    //
-	{"weighed", `null`, false},                           //
-	{"moved", `"CgFC"`, true},                            //
-	{"moved", `""`, true},                                // nothing is set
-	{"moved", `"AAAAACoACgFC"`, true},                    // Confluent, the first message
-	{"moved", `"AAAAACoCAgoBQg=="`, false},               // the second
-	{"moved", `"CgU="`, false},                           // ends within the field
-	{"moved", `"CgH/"`, false},                           // not UTF-8
-	{"moved", `"wwFZVdu2c30iCwoBQg=="`, false},           // no Avro
+	{"weighed", `"AAAAACrgEgI="`, true},                    // Confluent
+	{"weighed", `"AQ8eLTxLWml4h5altMPS4fDgEgI="`, true},    // Confluent with a GUID
+	{"weighed", `"AwAPHi08S1ppeIeWpbTD0uHw4BIC"`, true},    // Glue
+	{"weighed", `"AwEPHi08S1ppeIeWpbTD0uHw4BIC"`, false},   // Glue, packed in no known way
+	{"weighed", `"wwFZVdu2c30iC+ASAg=="`, true},            // single object
+	{"weighed", `"wwFZVNu2c30iC+ASAg=="`, false},           // of another schema
+	{"weighed", `"4BIE"`, false},                           // no such symbol
+	{"weighed", `"4BICAA=="`, false},                       // more than the datum
+	{"weighed", `"4BIC "`, false},                          // base64 with a space
+	{"weighed", `"4B\nIC"`, false},                         // which decoders pass over
+	{"weighed", `"?"`, false},                              //
+	{"weighed", `""`, false},                               //
+	{"weighed", `{"grams":1}`, false},                      //
+	{"weighed", `null`, false},                             //
+	{"moved", `"CgFC"`, true},                              //
+	{"moved", `""`, true},                                  // nothing is set
+	{"moved", `"AAAAACoACgFC"`, true},                      // Confluent, the first message
+	{"moved", `"AAAAACoCAgoBQg=="`, false},                 // the second
+	{"moved", `"AwAPHi08S1ppeIeWpbTD0uHwAgoBQg=="`, true},  // Glue, the third message by name
+	{"moved", `"AwAPHi08S1ppeIeWpbTD0uHwAAoBQg=="`, false}, // the first
+	{"moved", `"CgU="`, false},                             // ends within the field
+	{"moved", `"CgH/"`, false},                             // not UTF-8
+	{"moved", `"wwFZVdu2c30iCwoBQg=="`, false},             // no Avro
 }
 
 // A Validator reads payloads in Avro and Protobuf as a Checker does.

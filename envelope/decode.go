@@ -11,7 +11,7 @@ import (
 
 // A decoder makes JSON of events that are written by one schema; nil if that is
 // the schema of no event.
-type decoder func(value []byte) ([]byte, error)
+type decoder func(behind wire.Format, value []byte) ([]byte, error)
 
 // unwrap takes the header away from a record, and makes JSON of its event if that
 // is none: then the header names the schema of the whole event, and nothing that
@@ -41,7 +41,7 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *heading, error)
 		}
 		var event []byte
 		if err == nil {
-			event, err = decode(inside)
+			event, err = decode(f.Format, inside)
 		}
 		if err != nil {
 			return text, &heading{name: f.Name, broken: fmt.Errorf("by %s: %w", schema.SchemaRef, err)}, nil

@@ -32,5 +32,5 @@ func compileBinary(schema *evctl.Schema) (*codec, error) {
 		}
 		return p.Check(data, protobuf.Writer)
 	}
-	return &codec{check: check, indexes: p.Indexes()}, nil
+	return &codec{check: check, indexes: p.Indexes(), rank: p.Rank()}, nil
 }

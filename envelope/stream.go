@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/envelope/wire"
 )
 
 // ReadStream judges every event that r holds: one after another as in NDJSON or
@@ -49,7 +50,7 @@ type Stream struct {
 	Framed bool
 	// Decode, if set, reads framed events that are no JSON. It returns what makes JSON
 	// of a value that is written by the schema, nil if that is the schema of no event.
-	Decode func(schema *evctl.Schema) (func(value []byte) ([]byte, error), error)
+	Decode func(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error)
 	// JSON, if set, is called by the workers to make an event of a record's text,
 	// which may have another form. An error makes the event invalid.
 	JSON func(record []byte) ([]byte, error)

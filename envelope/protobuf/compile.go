@@ -78,6 +78,11 @@ func Compile(ctx context.Context, s *evctl.Schema) (*Program, error) {
 // Indexes are those of the message, as a Confluent frame gives them.
 func (p *Program) Indexes() []int { return protobuf.MessageIndexes(p.descriptor) }
 
+// Rank is the place of the message, as a frame of AWS Glue gives it.
+func (p *Program) Rank() int {
+	return slices.Index(protobuf.Ranked(p.descriptor.ParentFile().Messages()), p.descriptor)
+}
+
 // A compiler keeps each message: they may hold themselves.
 type compiler map[protoreflect.FullName]*message
 

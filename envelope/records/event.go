@@ -19,7 +19,7 @@ func required() []string { return []string{"event_id", "event_type", "payload"} 
 // with the fields of the envelope, behind a header of a registry's serializer. It
 // writes it as a record of a container or a message of a file is written. It is nil
 // if the schema is of something else.
-func Decoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), error) {
+func Decoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error) {
 	switch schema.Format {
 	case evctl.Avro:
 		return avroDecoder(schema)
@@ -29,7 +29,7 @@ func Decoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), error) {
 	return nil, nil
 }
 
-func avroDecoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), error) {
+func avroDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error) {
 	parsed, err := avro.Parse(schema)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func avroDecoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), erro
 			return nil, nil
 		}
 	}
-	return func(value []byte) ([]byte, error) {
+	return func(_ wire.Format, value []byte) ([]byte, error) {
 		d := datum{data: value}
 		event, err := d.event(nil, parsed.Root)
 		if err == nil && len(d.data) > 0 {
@@ -54,7 +54,7 @@ func avroDecoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), erro
 }
 
 // protobufDecoder reads the message that the indexes before it name.
-func protobufDecoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), error) {
+func protobufDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error) {
 	file, err := protobuf.Compile(context.Background(), schema) // it does no I/O: the schema holds its imports
 	if err != nil {
 		return nil, err
@@ -66,9 +66,9 @@ func protobufDecoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), 
 	if !is {
 		return nil, nil
 	}
-	types := file.Types()
-	return func(value []byte) ([]byte, error) {
-		indexes, message, err := wire.Indexes(value)
+	types, ranked := file.Types(), protobuf.Ranked(file.Messages())
+	return func(behind wire.Format, value []byte) ([]byte, error) {
+		indexes, message, err := indexesOf(behind, value, ranked)
 		if err != nil {
 			return nil, err
 		}
@@ -78,6 +78,21 @@ func protobufDecoder(schema *evctl.Schema) (func(value []byte) ([]byte, error), 
 		}
 		return MessageJSON(protobuf.Message{Descriptor: d, Types: types})(message)
 	}, nil
+}
+
+// indexesOf is wire.Indexes behind a header of any format.
+func indexesOf(format wire.Format, value []byte, ranked []protoreflect.MessageDescriptor) ([]int, []byte, error) {
+	if format != wire.Glue {
+		return wire.Indexes(value)
+	}
+	rank, message, err := wire.Rank(value)
+	if err != nil {
+		return nil, nil, err
+	}
+	if rank >= len(ranked) {
+		return nil, nil, fmt.Errorf("message index %d: the file has %d messages", rank, len(ranked))
+	}
+	return protobuf.MessageIndexes(ranked[rank]), message, nil
 }
 
 func isEvent(d protoreflect.MessageDescriptor) bool {

@@ -1,9 +1,11 @@
 package records
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
@@ -14,7 +16,7 @@ const (
 	protobufEvent = `syntax = "proto3"; message Other { } message Event { string event_id = 1; string event_type = 2; bytes payload = 3; map<string, Event> more = 4; }`
 )
 
-func decoder(t testing.TB, format evctl.Format, text string) func([]byte) ([]byte, error) {
+func decoder(t testing.TB, format evctl.Format, text string) func(wire.Format, []byte) ([]byte, error) {
 	t.Helper()
 	decode, err := Decoder(&evctl.Schema{Format: format, File: "event" + format.Ext(), Text: []byte(text)})
 	if err != nil {
@@ -38,7 +40,7 @@ func TestDecoder(t *testing.T) {
 		{evctl.Protobuf, protobufEvent, "\x02\x0e", "", "message [7] of the file is no event"},
 		{evctl.Protobuf, protobufEvent, "", "", "message indexes: the value ends within them"},
 	} {
-		got, err := decoder(t, test.format, test.schema)([]byte(test.value))
+		got, err := decoder(t, test.format, test.schema)(wire.Confluent, []byte(test.value))
 		if string(got) != test.want && err == nil || (err == nil) != (test.wantError == "") || err != nil && err.Error() != test.wantError {
 			t.Errorf("%q: got %s, %v, want %s%s", test.value, got, err, test.want, test.wantError)
 		}
@@ -53,14 +55,30 @@ func TestDecoder(t *testing.T) {
 	}
 }
 
+func TestGlueCountsMessagesByName(t *testing.T) {
+	decode := decoder(t, evctl.Protobuf, protobufEvent)
+	for value, want := range map[string]string{
+		"\x00\x0a\x01a\x12\x01b\x1a\x02{}": `{"event_id":"a","event_type":"b","payload":{}}`,
+		"\x01":                             "message [1 0] of the file is no event", // the entry of its map
+		"\x02":                             "message [0] of the file is no event",
+		"\x03":                             "message index 3: the file has 3 messages",
+		"\x80":                             "message index: want a varint of 31 bits",
+	} {
+		got, err := decode(wire.Glue, []byte(value))
+		if string(got) != want && fmt.Sprint(err) != want {
+			t.Errorf("%q: got %s, %v, want %s", value, got, err, want)
+		}
+	}
+}
+
 // FuzzDecoder looks for panics, and for events that are no JSON.
 func FuzzDecoder(f *testing.F) {
-	f.Add([]byte("\x02a\x02\x02b\x00\x00\x00"))
-	f.Add([]byte("\x02\x02\x0a\x01a\x12\x01b\x1a\x02{}"))
+	f.Add(byte(wire.Confluent), []byte("\x02a\x02\x02b\x00\x00\x00"))
+	f.Add(byte(wire.Confluent), []byte("\x02\x02\x0a\x01a\x12\x01b\x1a\x02{}"))
 	inAvro, inProtobuf := decoder(f, evctl.Avro, avroEvent), decoder(f, evctl.Protobuf, protobufEvent)
-	f.Fuzz(func(t *testing.T, value []byte) {
-		for _, decode := range []func([]byte) ([]byte, error){inAvro, inProtobuf} {
-			event, err := decode(value)
+	f.Fuzz(func(t *testing.T, format byte, value []byte) {
+		for _, decode := range []func(wire.Format, []byte) ([]byte, error){inAvro, inProtobuf} {
+			event, err := decode(wire.Format(format), value)
 			if err != nil {
 				continue
 			}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 )
 
 // MaxIndexes is how deep a message may be nested that a frame names.
@@ -55,4 +56,15 @@ func readIndexes(payload []byte, read func([]byte) (int64, int)) ([]int, []byte,
 		indexes[i], payload = int(index), payload[n:]
 	}
 	return indexes, payload, nil
+}
+
+// Rank reads what stands at the start of a Protobuf payload behind Glue's header,
+// in the place of indexes: a varint, the place of the message among all of the
+// file, nested ones too, in the order of their full names. It returns what follows.
+func Rank(payload []byte) (rank int, rest []byte, err error) {
+	v, n := binary.Uvarint(payload)
+	if n <= 0 || v > math.MaxInt32 {
+		return 0, nil, errors.New("message index: want a varint of 31 bits")
+	}
+	return int(v), payload[n:], nil
 }

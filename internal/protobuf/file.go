@@ -1,6 +1,9 @@
 package protobuf
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/bufbuild/protocompile/ast"
 	"github.com/bufbuild/protocompile/linker"
 	"github.com/bufbuild/protocompile/protoutil"
@@ -115,6 +118,16 @@ func MessageIndexes(m protoreflect.MessageDescriptor) []int {
 		indexes = append([]int{parent.Index()}, indexes...)
 	}
 	return indexes
+}
+
+// Ranked lists messages and those nested in them by their full names. A frame of
+// AWS Glue carries the place in this list of a file's messages.
+func Ranked(messages protoreflect.MessageDescriptors) (all []protoreflect.MessageDescriptor) {
+	for i := range messages.Len() {
+		all = append(append(all, messages.Get(i)), Ranked(messages.Get(i).Messages())...)
+	}
+	slices.SortFunc(all, func(a, b protoreflect.MessageDescriptor) int { return cmp.Compare(a.FullName(), b.FullName()) })
+	return all
 }
 
 // At finds a message by what MessageIndexes returns.
