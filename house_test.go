@@ -94,6 +94,7 @@ var homes = map[string][]string{
 	"github.com/goccy/go-yaml":              {"internal/yamldoc"},
 	"go.yaml.in/yaml":                       {"internal/openapi"},
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz"},
+	"github.com/aws":                        {"registry/glue"},
 	"github.com/prometheus":                 {"envelope/prommetrics"},
 	"go.opentelemetry.io":                   {"envelope/otelmetrics"},
 	"github.com/klauspost/compress":         {"envelope/records"},

@@ -91,10 +91,11 @@ type Schema struct {
 	// stands for; empty means the first one in the file.
 	Message string
 	Retired bool // left out of comparisons
-	// ID and GUID are what a remote registry calls the text, as serializers write
-	// it before a message; zero if no registry says.
-	ID   uint32
-	GUID string // in lower case
+	// ID, GUID and GlueID are what a remote registry calls the text, as serializers
+	// write it before a message; zero if no registry says.
+	ID     uint32
+	GUID   string // in lower case
+	GlueID string // the SchemaVersionId of AWS Glue, a UUID in lower case
 }
 
 // BaseURI is the address against which relative references in Text resolve

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/confluent"
 	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/registry/glue"
 )
 
 // A called registry is the embedded one, whose versions a remote one calls by ids
@@ -18,13 +19,13 @@ import (
 // number.
 type called struct {
 	*dir.Registry
-	remote *confluent.Registry
+	remote remote
 	host   string // of the remote one
 }
 
 // callable joins the embedded registry with the remote one, if there is any.
 func callable(cfg *config.Config, r *dir.Registry) (evctl.Source, error) {
-	if cfg.Registry.URL == "" {
+	if !cfg.Registry.Remote() {
 		return r, nil
 	}
 	remote, err := openRemote(cfg.Registry)
@@ -38,13 +39,7 @@ func callable(cfg *config.Config, r *dir.Registry) (evctl.Source, error) {
 // envelope.NewChecker. One that is not here is named as of the registry's host: its
 // number may be that of another one here.
 func (c called) Called(ctx context.Context, name wire.Name) (schemas []*evctl.Schema, err error) {
-	var theirs []*evctl.Schema
-	switch name.Format {
-	case wire.Confluent:
-		theirs, err = c.remote.ByID(ctx, name.ID)
-	case wire.GUID:
-		theirs, err = c.remote.ByGUID(ctx, name.Text())
-	}
+	theirs, err := c.ask(ctx, name)
 	if err != nil {
 		return nil, reached(err)
 	}
@@ -67,10 +62,28 @@ func (c called) Called(ctx context.Context, name wire.Name) (schemas []*evctl.Sc
 	return schemas, nil
 }
 
+// ask returns nothing for a header of another kind of registry.
+func (c called) ask(ctx context.Context, name wire.Name) ([]*evctl.Schema, error) {
+	switch r := c.remote.(type) {
+	case *confluent.Registry:
+		if name.Format == wire.Confluent {
+			return r.ByID(ctx, name.ID)
+		}
+		if name.Format == wire.GUID {
+			return r.ByGUID(ctx, name.Text())
+		}
+	case *glue.Registry:
+		if name.Format == wire.Glue {
+			return r.ByID(ctx, name.Text())
+		}
+	}
+	return nil, nil
+}
+
 // A numbered registry is a called one that was asked for all names beforehand.
 type numbered struct{ called }
 
-// Versions returns copies that have ID and GUID where the remote registry has the
+// Versions returns copies that have their ids where the remote registry has the
 // version.
 func (n numbered) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
 	ours, err := n.called.Versions(ctx, subject)
@@ -87,7 +100,7 @@ func (n numbered) Versions(ctx context.Context, subject string) ([]*evctl.Schema
 	for i, our := range ours {
 		if their := same(our, theirs); their != nil {
 			own := *our
-			own.ID, own.GUID = their.ID, their.GUID
+			own.ID, own.GUID, own.GlueID = their.ID, their.GUID, their.GlueID
 			ours[i] = &own
 		}
 	}

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,13 +18,21 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/confluent"
+	"github.com/evctl/evctl/registry/glue"
 )
+
+// A remote is a registry that is asked over the network: one that is compatible
+// with Confluent's, or AWS Glue.
+type remote interface {
+	evctl.Source
+	Mode(ctx context.Context, subject string) (mode evctl.Mode, word string, err error)
+}
 
 // openRemote makes a client of the remote registry that the configuration
 // names; nil if it names none. Credentials come from the environment.
-func openRemote(c config.Registry) (*confluent.Registry, error) {
+func openRemote(c config.Registry) (remote, error) {
 	if (c.Glue != config.Glue{}) {
-		return nil, &UsageError{errors.New("registry.glue: AWS Glue cannot be asked yet"), "leave it out to compare with git alone"}
+		return glue.Open(glue.Config{Name: c.Name, Registry: c.Glue.Registry, Region: c.Glue.Region, Naming: registry.Naming(c.SubjectName)}), nil
 	}
 	if !c.Remote() {
 		return nil, nil
@@ -39,6 +48,9 @@ func openRemote(c config.Registry) (*confluent.Registry, error) {
 
 // hosts names the remote registry in a report.
 func hosts(c config.Registry) string {
+	if (c.Glue != config.Glue{}) {
+		return "glue:" + cmp.Or(c.Glue.Registry, c.Name)
+	}
 	var names []string
 	for _, address := range c.URLs() {
 		if u, err := url.Parse(address); err == nil {
@@ -115,8 +127,12 @@ func (q *inquiry) ask(ctx context.Context) error {
 	if err := q.askMode(ctx); err != nil {
 		return err
 	}
+	judge, ok := q.sides.remote.(*confluent.Registry)
+	if !ok { // Glue judges only what it is given to keep
+		return nil
+	}
 	for _, p := range q.passed {
-		refused, reason, err := q.sides.remote.WouldRefuse(ctx, q.subject, p.schema)
+		refused, reason, err := judge.WouldRefuse(ctx, q.subject, p.schema)
 		switch {
 		case errors.Is(err, confluent.ErrNotAsked):
 			q.notes = append(q.notes, err.Error())
@@ -132,6 +148,8 @@ func (q *inquiry) ask(ctx context.Context) error {
 func (q *inquiry) askMode(ctx context.Context) error {
 	theirs, word, err := q.sides.remote.Mode(ctx, q.subject)
 	switch {
+	case errors.Is(err, glue.ErrNoMode):
+		return nil
 	case err != nil && word != "":
 		q.notes = append(q.notes, fmt.Sprintf("the registry holds %s to a mode that evctl does not know: %s", q.subject, word))
 		return nil

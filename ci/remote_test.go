@@ -149,13 +149,6 @@ func TestARegistryThatDoesNotAnswerIsNotAPass(t *testing.T) {
 	}
 }
 
-func TestARegistryThatCannotBeAskedYet(t *testing.T) {
-	out, err := newRepo(t).commit("evctl.yaml", "version: 1\nregistry: {name: events, dir: schemas, glue: {registry: r, region: eu-west-1}}\n", v1, paid).run(all)
-	if err == nil || code(out, err) != ExitUsage || !strings.Contains(err.Error(), "Glue") {
-		t.Errorf("got %v", err)
-	}
-}
-
 func TestResolveAsksTheRemoteRegistry(t *testing.T) {
 	s := newRegistryServer(t, "FULL", "", paid, wider)
 	cfg, err := config.Parse("evctl.yaml", []byte(s.settings()))

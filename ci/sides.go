@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/registry"
-	"github.com/evctl/evctl/registry/confluent"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -21,7 +20,7 @@ type sides struct {
 	git       *dir.Registry // what the base branch publishes; nil if the change touches no schema
 	published evctl.Source  // that, joined with the remote registry if it is asked
 	joined    *registry.Joined
-	remote    *confluent.Registry // nil if it is not asked
+	remote    remote // nil if it is not asked
 	current   *dir.Registry
 	files     fs.FS               // of the current side
 	declared  *consumers.Declared // by contracts; nil until somebody asks

@@ -35,13 +35,14 @@ type bundled struct {
 type called struct {
 	ID   uint32 `json:"id,omitempty"`
 	GUID string `json:"guid,omitempty"`
+	Glue string `json:"glue,omitempty"`
 }
 
 func bundle(o Options, named []*evctl.Schema) bundled {
 	s, names := o.Semantics, map[string]called{}
 	for _, v := range named {
-		if v.ID != 0 || v.GUID != "" {
-			names[v.SchemaRef.String()] = called{v.ID, v.GUID}
+		if name := (called{v.ID, v.GUID, v.GlueID}); name != (called{}) {
+			names[v.SchemaRef.String()] = name
 		}
 	}
 	return bundled{s.Policy, o.Policies, s.AssertFormats, s.Draft, s.Level, o.Registry, o.Version, o.MaxBytes, o.Rules, names}
@@ -57,7 +58,7 @@ func (b bundled) options() Options {
 // WriteBundle packs all schemas below fsys, laid out as for FromFS, into one
 // file for go:embed, and with them how events are judged: of the options
 // Semantics, Policies, Registry, Version, MaxBytes and Rules. Named are versions
-// whose ID and GUID a registry has told: these go along, too. Equal schemas,
+// whose ids a registry has told: these go along, too. Equal schemas,
 // options and names make equal bytes. The bundle carries a hash of its contents.
 func WriteBundle(fsys fs.FS, o Options, named ...*evctl.Schema) ([]byte, error) {
 	b := bundler{sum: sha256.New()}
@@ -147,7 +148,7 @@ func FromBundle(data []byte) (*Files, error) {
 	for _, versions := range files.subjects {
 		for _, v := range versions {
 			name := b.Names[v.SchemaRef.String()]
-			v.ID, v.GUID = name.ID, name.GUID
+			v.ID, v.GUID, v.GlueID = name.ID, name.GUID, name.Glue
 		}
 	}
 	return files, nil

@@ -101,10 +101,14 @@ func (c *contract) agreement(name wire.Name, known []*evctl.Schema) agreement {
 // told is the one name of a format that the schema is known to have. The GUIDs
 // that are computed are guesses: one of them is right, or none is.
 func (c *contract) told(format wire.Format) wire.Name {
-	switch id, ok := guid.Parse(c.schema.GUID); {
+	uuid := c.schema.GUID
+	if format == wire.Glue {
+		uuid = c.schema.GlueID
+	}
+	switch id, ok := guid.Parse(uuid); {
 	case format == wire.Confluent && c.schema.ID != 0:
 		return wire.Name{Format: format, ID: c.schema.ID}
-	case format == wire.GUID && ok:
+	case (format == wire.GUID || format == wire.Glue) && ok:
 		return wire.Name{Format: format, UUID: id}
 	case format == wire.SingleObject && c.bytes != nil && c.bytes.indexes == nil:
 		return wire.Name{Format: format, Fingerprint: c.bytes.fingerprint}

@@ -211,7 +211,8 @@ func TestHeadersBeforeEventsTakeNoMemory(t *testing.T) {
 func TestBundlesCarryNames(t *testing.T) {
 	files := fstest.MapFS{"events/parcel.shipped/1.json": {Data: []byte(plainSchema)}, "events/parcel.lost/1.json": {Data: []byte("{}")}}
 	named := []*evctl.Schema{
-		{SchemaRef: evctl.SchemaRef{Registry: "events", Subject: "parcel.shipped", Version: 1}, ID: 7, GUID: "0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0"},
+		{SchemaRef: evctl.SchemaRef{Registry: "events", Subject: "parcel.shipped", Version: 1}, ID: 7, GUID: "0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0",
+			GlueID: "61616161-6161-6161-6161-616161616161"},
 		{SchemaRef: evctl.SchemaRef{Registry: "events", Subject: "parcel.lost", Version: 1}},
 	}
 	bundle, err := envelope.WriteBundle(files, envelope.Options{}, named...)
@@ -230,6 +231,8 @@ func TestBundlesCarryNames(t *testing.T) {
 		"its id":               {"\x00\x00\x00\x00\x07", ""},
 		"another id":           {"\x00\x00\x00\x00\x08", "schema id 8, want schema id 7 (events/parcel.shipped@1)"},
 		"its GUID":             {"\x01\x0f\x1e\x2d\x3c\x4b\x5a\x69\x78\x87\x96\xa5\xb4\xc3\xd2\xe1\xf0", ""},
+		"its version in Glue":  {"\x03\x00aaaaaaaaaaaaaaaa", ""},
+		"another in Glue":      {"\x03\x00aaaaaaaaaaaaaaab", "want schema version 61616161-6161-6161-6161-616161616161"},
 		"what we would expect": {string(guidHeader(plainSchema)), "want schema GUID 0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0"},
 	} {
 		err := v.ValidateRecord(envelope.Writer(), nil, append([]byte(test.prefix), plainEvent("shipped")...))

@@ -14,7 +14,7 @@ import (
 
 // namesOf are what headers may call the schema.
 func namesOf(c *contract) (names []wire.Name) {
-	for _, format := range []wire.Format{wire.Confluent, wire.GUID, wire.SingleObject} {
+	for _, format := range []wire.Format{wire.Confluent, wire.GUID, wire.Glue, wire.SingleObject} {
 		if name := c.told(format); name.Format != wire.Bare {
 			names = append(names, name)
 		}

@@ -57,6 +57,8 @@ func (c *Config) checkRegistry() error {
 		return c.errorAt([]any{"registry", "subject-name"}, "%q, want {subject} in it, once", r.SubjectName)
 	case r.URL != "" && r.Glue != Glue{}:
 		return c.errorAt([]any{"registry", "glue"}, "url and glue name two registries, want one")
+	case r.Glue != Glue{} && r.Glue.Registry == "" && r.Name == "":
+		return c.errorAt([]any{"registry", "glue"}, "no registry, want its name in AWS Glue")
 	case strings.Contains(r.Name, "/"):
 		return c.errorAt([]any{"registry", "name"}, "%q holds a slash, which ends the name in a schema ref", r.Name)
 	case r.Dir != "" && r.Name == "":

@@ -67,6 +67,9 @@ func (r Registry) URLs() []string {
 	return strings.FieldsFunc(r.URL, func(c rune) bool { return c == ',' || c == ' ' })
 }
 
+// LeaveRemote leaves the remote registry out, whatever its kind.
+func (r *Registry) LeaveRemote() { r.URL, r.Glue = "", Glue{} }
+
 // Glue names a registry of AWS Glue.
 type Glue struct {
 	Registry string `yaml:"registry"`

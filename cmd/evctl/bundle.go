@@ -28,7 +28,7 @@ configuration make equal bytes, and a bundle that was changed is refused.`,
 				return err
 			}
 			if offline && conf != nil {
-				conf.Registry.URL = ""
+				conf.Registry.LeaveRemote()
 			}
 			bundle, err := ci.Bundle(cmd.Context(), conf)
 			if err != nil {

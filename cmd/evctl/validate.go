@@ -133,7 +133,7 @@ func (a *app) validate(ctx context.Context, files []string, f validateFlags) err
 		return err
 	}
 	if f.offline {
-		conf.Registry.URL = ""
+		conf.Registry.LeaveRemote()
 	}
 	start := time.Now()
 	r, err := f.run(ctx, a, conf, files)
@@ -171,7 +171,7 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 		conf = config.Default()
 	}
 	if f.offline {
-		conf.Registry.URL = ""
+		conf.Registry.LeaveRemote()
 	}
 	f.service.Role, f.service.Address, f.service.Grace = f.bulk.Role, f.serve, grace/2
 	for _, file := range []*string{&f.service.TLS.Certificate, &f.service.TLS.Key, &f.service.TLS.ClientCA} {

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/registry"
 )
 
 var _ evctl.Source = (*Registry)(nil)
@@ -193,9 +194,7 @@ func (r *Registry) schema(a *answer) (*evctl.Schema, error) {
 
 // theirs returns the registry's name of a subject.
 func (r *Registry) theirs(subject string) (string, error) {
-	if r.config.SubjectTemplate != "" {
-		subject = strings.Replace(r.config.SubjectTemplate, subjectPart, subject, 1)
-	}
+	subject = registry.Naming(r.config.SubjectTemplate).Theirs(subject)
 	return subject, checkSubject(subject)
 }
 
@@ -209,14 +208,5 @@ func checkSubject(subject string) error {
 }
 
 func (r *Registry) ours(theirs string) (string, bool) {
-	if r.config.SubjectTemplate == "" {
-		return theirs, true
-	}
-	before, after, _ := strings.Cut(r.config.SubjectTemplate, subjectPart)
-	name, ok := strings.CutPrefix(theirs, before)
-	if !ok {
-		return "", false
-	}
-	name, ok = strings.CutSuffix(name, after)
-	return name, ok && name != ""
+	return registry.Naming(r.config.SubjectTemplate).Ours(theirs)
 }

@@ -1,5 +1,10 @@
-// Package glue will read published versions from an AWS Glue schema registry,
-// as an evctl.Source. It will not write.
+// Package glue reads published versions from a schema registry of AWS Glue.
 //
-// It is empty today.
+// Call [Open]; the [Registry] is an evctl.Source, and tells which version the UUID
+// in a serializer's header means. Credentials, and the region unless one is given,
+// are found as every AWS tool finds them. It needs the permissions
+// glue:GetRegistry, glue:GetSchema and glue:GetSchemaVersion.
+//
+// It registers nothing, and cannot tell whether Glue would refuse a version: Glue
+// judges only those that it keeps.
 package glue

@@ -1,0 +1,138 @@
+package glue
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
+	signer "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
+	"github.com/aws/aws-sdk-go-v2/config"
+
+	"github.com/evctl/evctl"
+)
+
+// Bounds on one attempt at a call.
+const (
+	timeout   = 30 * time.Second
+	maxAnswer = 4 << 20 // bytes; a definition has at most 170,000 characters
+)
+
+// A client calls Glue by the protocol AWS JSON 1.1. The SDK finds credentials,
+// signs, and says when to try again; its generated client would add a minute to
+// every first build, for three calls.
+type client struct {
+	aws.Config
+	endpoint string
+	retryer  aws.Retryer
+}
+
+// newClient reads the environment and the shared files, and calls nobody.
+func newClient(region string) (*client, error) {
+	cfg, err := config.LoadDefaultConfig(context.Background(), config.WithRegion(region))
+	if err != nil {
+		return nil, err
+	}
+	// The region comes from a file that a pull request may change, and goes into
+	// the name of the host that gets the session's token.
+	if cfg.Region == "" || strings.Trim(cfg.Region, "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
+		return nil, fmt.Errorf("the region is %q, want one like eu-west-1 in registry.glue.region or AWS_REGION", cfg.Region)
+	}
+	public := "https://glue." + cfg.Region + ".amazonaws.com"
+	if strings.HasPrefix(cfg.Region, "cn-") {
+		public += ".cn"
+	}
+	if cfg.HTTPClient == nil {
+		cfg.HTTPClient = http.DefaultClient
+	}
+	return &client{
+		Config:   cfg,
+		endpoint: cmp.Or(os.Getenv("AWS_ENDPOINT_URL_GLUE"), aws.ToString(cfg.BaseEndpoint), public),
+		retryer:  retry.NewStandard(func(o *retry.StandardOptions) { o.MaxAttempts = cfg.RetryMaxAttempts }),
+	}, nil
+}
+
+// call runs an operation, again after throttling and failures that pass.
+func (c *client) call(ctx context.Context, operation string, in, out any) error {
+	body, err := json.Marshal(in)
+	if err != nil {
+		return err
+	}
+	credentials, err := c.Credentials.Retrieve(ctx)
+	if err != nil {
+		return fmt.Errorf("find credentials, such as AWS_PROFILE or AWS_ACCESS_KEY_ID: %w", err)
+	}
+	for attempt := 1; ; attempt++ {
+		err := c.post(ctx, credentials, operation, body, out)
+		if err == nil || attempt >= c.retryer.MaxAttempts() || !c.retryer.IsErrorRetryable(err) {
+			return err
+		}
+		pause, _ := c.retryer.RetryDelay(attempt, err) // 0 if it fails
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}
+
+func (c *client) post(ctx context.Context, credentials aws.Credentials, operation string, body []byte, out any) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.endpoint, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/x-amz-json-1.1")
+	request.Header.Set("X-Amz-Target", "AWSGlue."+operation)
+	sum := fmt.Sprintf("%x", sha256.Sum256(body))
+	if err := signer.NewSigner().SignHTTP(ctx, credentials, request, sum, "glue", c.Region, time.Now()); err != nil {
+		return err
+	}
+	response, err := c.HTTPClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	answer := json.NewDecoder(io.LimitReader(response.Body, maxAnswer))
+	if response.StatusCode != http.StatusOK {
+		refused := &refusal{status: response.StatusCode}
+		_ = answer.Decode(refused) // of a proxy's page the status must do
+		return refused
+	}
+	if err := answer.Decode(out); err != nil {
+		return fmt.Errorf("want an answer in JSON within the limit of %d bytes: %w", maxAnswer, err)
+	}
+	return nil
+}
+
+// A refusal is an error that Glue answers with.
+type refusal struct {
+	Type    string `json:"__type"` // perhaps behind a namespace and #
+	Message string
+	status  int
+}
+
+func (r *refusal) Error() string {
+	if r.Type == "" {
+		return fmt.Sprintf("status %d", r.status)
+	}
+	return fmt.Sprintf("%.400q", r.ErrorCode()+": "+r.Message)
+}
+
+// ErrorCode and HTTPStatusCode are what the SDK's retryer goes by.
+func (r *refusal) ErrorCode() string   { return r.Type[strings.LastIndexByte(r.Type, '#')+1:] }
+func (r *refusal) HTTPStatusCode() int { return r.status }
+
+func (r *refusal) Is(target error) bool {
+	return target == evctl.ErrNotFound && r.ErrorCode() == "EntityNotFoundException"
+}

@@ -1,0 +1,177 @@
+package glue
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/registry"
+)
+
+// Config names a registry.
+type Config struct {
+	Name     string // ours: the first part of a schema ref
+	Registry string // Glue's; empty means the same
+	Region   string // empty means that of the environment
+	Naming   registry.Naming
+}
+
+// A Registry is one of Glue. It is safe for concurrent use.
+type Registry struct {
+	config Config
+	client func() (*client, error)
+}
+
+var _ evctl.Source = (*Registry)(nil)
+
+// Open reads and calls nothing yet: a run that does not ask needs no AWS profile.
+func Open(c Config) *Registry {
+	c.Registry = cmp.Or(c.Registry, c.Name)
+	return &Registry{c, sync.OnceValues(func() (*client, error) { return newClient(c.Region) })}
+}
+
+const (
+	parallel    = 4       // requests for the versions of one subject
+	maxVersions = 100_000 // Glue's own limit on their numbers
+)
+
+// An object is a request, or a part of one.
+type object map[string]any
+
+func (r *Registry) call(ctx context.Context, operation string, in object, out any) error {
+	c, err := r.client()
+	if err == nil {
+		err = c.call(ctx, operation, in, out)
+	}
+	if err != nil {
+		return fmt.Errorf("AWS Glue, registry %s: %s: %w", r.config.Registry, operation, err)
+	}
+	return nil
+}
+
+func (r *Registry) id(subject string) object {
+	return object{"RegistryName": r.config.Registry, "SchemaName": r.config.Naming.Theirs(subject)}
+}
+
+// A summary is what Glue says of a subject as a whole.
+type summary struct {
+	Compatibility       string
+	LatestSchemaVersion int
+}
+
+// summary is the zero value for a subject that is not there. That the registry is
+// not there is an error: behind a misspelt name every change would pass.
+func (r *Registry) summary(ctx context.Context, subject string) (s summary, err error) {
+	err = r.call(ctx, "GetSchema", object{"SchemaId": r.id(subject)}, &s)
+	if errors.Is(err, evctl.ErrNotFound) {
+		err = r.call(ctx, "GetRegistry", object{"RegistryId": object{"RegistryName": r.config.Registry}}, &struct{}{})
+	}
+	switch {
+	case errors.Is(err, evctl.ErrNotFound):
+		err = fmt.Errorf("AWS Glue has no registry %s in this account and region: see registry.glue", r.config.Registry)
+	case s.LatestSchemaVersion < 0 || s.LatestSchemaVersion > maxVersions:
+		err = fmt.Errorf("AWS Glue says that %s has %d versions, the limit is %d", subject, s.LatestSchemaVersion, maxVersions)
+	}
+	return s, err
+}
+
+// ErrNoMode is what Mode says of a subject that is not there: Glue has no default.
+var ErrNoMode = errors.New("the subject has no mode yet")
+
+// Mode returns the compatibility mode that Glue holds a subject to, and its own
+// word for it. A word that is none of ours, DISABLED, is an error.
+func (r *Registry) Mode(ctx context.Context, subject string) (evctl.Mode, string, error) {
+	s, err := r.summary(ctx, subject)
+	if err != nil || s == (summary{}) {
+		return evctl.Mode{}, "", cmp.Or(err, ErrNoMode)
+	}
+	mode, err := evctl.ParseMode(s.Compatibility)
+	return mode, s.Compatibility, err
+}
+
+// Versions returns those of a subject that are available, ascending: none that is
+// deleted, pending, or has failed Glue's check.
+func (r *Registry) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
+	s, err := r.summary(ctx, subject)
+	if err != nil {
+		return nil, err
+	}
+	versions := make([]*evctl.Schema, s.LatestSchemaVersion)
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+	for i := range versions {
+		group.Go(func() (err error) {
+			versions[i], err = r.numbered(ctx, subject, i+1)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(versions, func(s *evctl.Schema) bool { return s == nil }), nil
+}
+
+// Get returns one version; see evctl.Source.
+func (r *Registry) Get(ctx context.Context, ref evctl.SchemaRef) (s *evctl.Schema, err error) {
+	switch {
+	case ref.Registry != "" && ref.Registry != r.config.Name:
+	case ref.Version > 0:
+		s, err = r.numbered(ctx, ref.Subject, ref.Version)
+	default:
+		var all summary
+		all, err = r.summary(ctx, ref.Subject)
+		for n := all.LatestSchemaVersion; n > 0 && s == nil && err == nil; n-- {
+			s, err = r.numbered(ctx, ref.Subject, n)
+		}
+	}
+	if s == nil && err == nil {
+		err = fmt.Errorf("%s: %w", ref, evctl.ErrNotFound)
+	}
+	return s, err
+}
+
+// ByID returns the version whose SchemaVersionId it is, a UUID as text; none if
+// that is of no subject of ours in this registry.
+func (r *Registry) ByID(ctx context.Context, id string) ([]*evctl.Schema, error) {
+	s, err := r.version(ctx, object{"SchemaVersionId": id})
+	if s == nil {
+		return nil, err
+	}
+	return []*evctl.Schema{s}, nil
+}
+
+func (r *Registry) numbered(ctx context.Context, subject string, n int) (*evctl.Schema, error) {
+	return r.version(ctx, object{"SchemaId": r.id(subject), "SchemaVersionNumber": object{"VersionNumber": n}})
+}
+
+// version returns nil for one that is not available, or not ours.
+func (r *Registry) version(ctx context.Context, which object) (*evctl.Schema, error) {
+	var v struct {
+		SchemaArn, SchemaVersionID, SchemaDefinition, DataFormat, Status string
+		VersionNumber                                                    int
+	}
+	if err := r.call(ctx, "GetSchemaVersion", which, &v); err != nil && !errors.Is(err, evctl.ErrNotFound) {
+		return nil, err
+	}
+	_, theirs, _ := strings.Cut(v.SchemaArn, ":schema/"+r.config.Registry+"/")
+	subject, ours := r.config.Naming.Ours(theirs)
+	if !ours || v.Status != "AVAILABLE" {
+		return nil, nil
+	}
+	format := evctl.Format(strings.ToLower(v.DataFormat))
+	if format != evctl.JSON && format != evctl.Avro && format != evctl.Protobuf {
+		return nil, fmt.Errorf("AWS Glue has %q in the format %q, want JSON, AVRO or PROTOBUF", theirs, v.DataFormat)
+	}
+	return &evctl.Schema{
+		SchemaRef: evctl.SchemaRef{Registry: r.config.Name, Subject: subject, Version: v.VersionNumber},
+		Format:    format, File: fmt.Sprintf("%s@%d%s", theirs, v.VersionNumber, format.Ext()),
+		Text: []byte(v.SchemaDefinition), GlueID: strings.ToLower(v.SchemaVersionID),
+	}, nil
+}
