@@ -24,6 +24,7 @@ else
 	echo "no C compiler: running without the race detector"
 	run .
 fi
+run envelope -tags purego # as on processors without AVX2
 run tests -count=1 # they build the command, which the test cache does not see
 run golangci
 

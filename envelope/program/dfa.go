@@ -44,6 +44,9 @@ func newDFA(expression *syntax.Regexp) *dfa {
 		return nil
 	}
 	b := builder{prog: prog, states: map[string]int{}, budget: maxClosure}
+	b.words = slices.ContainsFunc(prog.Inst, func(inst syntax.Inst) bool {
+		return inst.Op == syntax.InstEmptyWidth && syntax.EmptyOp(inst.Arg)&(syntax.EmptyWordBoundary|syntax.EmptyNoWordBoundary) != 0
+	})
 	if !b.classes() {
 		return nil
 	}
@@ -53,6 +56,7 @@ func newDFA(expression *syntax.Regexp) *dfa {
 // A builder determinizes a program of package syntax.
 type builder struct {
 	prog   *syntax.Prog
+	words  bool // it asks for word boundaries; else every byte counts as a blank
 	dfa    dfa
 	bytes  []byte                // one of each class
 	runes  []int8                // by instruction: which of the sets of runes it takes, -1 for none
@@ -87,7 +91,7 @@ func (b *builder) classes() bool {
 			continue
 		}
 		signature := uint64(0)
-		if syntax.IsWordChar(rune(c)) {
+		if b.words && syntax.IsWordChar(rune(c)) {
 			signature = 1
 		}
 		for i := range b.taken {
@@ -178,7 +182,7 @@ func (b *builder) expand(id int, s set) {
 	b.dfa.accept = append(b.dfa.accept, ends)
 	for class, c := range b.bytes {
 		next := sure
-		switch isWord := syntax.IsWordChar(rune(c)); {
+		switch isWord := b.words && syntax.IsWordChar(rune(c)); {
 		case isWord && !wordMatched:
 			next = b.step(word, c, 'w')
 		case !isWord && !blankMatched:

@@ -33,7 +33,7 @@ const maxFixed = 96
 // lead returns the bytes that lead from the beginning to the first state that
 // accepts, if there is just one way and it is short.
 func (d *dfa) lead() (sets []*[256]bool, state int, ok bool) {
-	for state = first * d.width; state != sure*d.width && !d.accept[state>>d.shift]; {
+	for state = first * d.width; !d.accept[state>>d.shift]; {
 		set, next := d.only(state)
 		if set == nil || next == dead || next == other*d.width || len(sets) == maxFixed {
 			return nil, 0, false
@@ -51,7 +51,7 @@ func (d *dfa) forms() (*fixed, *stencil) {
 		return nil, nil
 	}
 	s := d.trace(sets, state)
-	if _, next := d.only(state); len(sets) == 0 || state == sure*d.width || next != dead {
+	if _, next := d.only(state); len(sets) == 0 || next != dead {
 		return nil, s
 	}
 	f := &fixed{size: len(sets)}

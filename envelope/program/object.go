@@ -67,7 +67,8 @@ type remainder struct {
 // runObject reads the object at i.
 func (m *Machine) runObject(o *object, i, depth int) int {
 	start := i
-	w := Walk{Names: o.Names, base: len(m.words)}
+	var w Walk
+	w.Names, w.base = o.Names, len(m.words)
 	if depth == 1 {
 		m.outline.open(&w)
 	}

@@ -43,9 +43,7 @@ func classOf(set *[256]bool) (c class) {
 // all. The sets lead from the beginning to the state, see lead.
 func (d *dfa) trace(sets []*[256]bool, state int) *stencil {
 	s := &stencil{least: len(sets), most: len(sets)}
-	if state == sure*d.width {
-		s.class, s.most = plainClass(), math.MaxInt
-	} else if set, more := d.repeats(state); more > 0 {
+	if set, more := d.repeats(state); more > 0 {
 		s.class, s.most = classOf(set), s.least+more
 		for len(sets) > 0 && *sets[len(sets)-1] == *set {
 			sets = sets[:len(sets)-1]
@@ -63,7 +61,7 @@ func (d *dfa) trace(sets []*[256]bool, state int) *stencil {
 func (d *dfa) repeats(state int) (set *[256]bool, times int) {
 	for ; times < maxFixed; times++ {
 		by, next := d.only(state)
-		if by == nil || next < first*d.width || !d.accept[next>>d.shift] || set != nil && *by != *set {
+		if by == nil || !d.accept[next>>d.shift] || set != nil && *by != *set {
 			break
 		}
 		if next == state {
