@@ -74,27 +74,6 @@ func (c *checker) check(n *node, at, depth int) int {
 	}
 }
 
-// quick checks short strings and numbers, which most values are, in half the time
-// of check. It returns failed, and notes no fault, where check must tell.
-func (c *checker) quick(n *node, at int) int {
-	if len(c.data)-at < 8 {
-		return failed
-	}
-	switch n.kind {
-	case avro.String:
-		size := int(c.data[at]) // twice the length, if that has one byte and is not negative
-		begin, end := at+1, at+1+size>>1
-		if size&0x81 == 0 && end <= len(c.data) && (ascii.Within(c.data, begin, end) || utf8.Valid(c.data[begin:end])) {
-			return end
-		}
-	case avro.Long:
-		if last := ^binary.LittleEndian.Uint64(c.data[at:]) & 0x8080808080808080; last != 0 {
-			return at + bits.TrailingZeros64(last)>>3 + 1
-		}
-	}
-	return failed
-}
-
 func (c *checker) boolean(at int) int {
 	switch {
 	case at >= len(c.data):
@@ -163,12 +142,28 @@ func (c *checker) text(at int) int {
 	return c.fail(begin, "a string that is not UTF-8")
 }
 
+// record checks short strings and numbers itself, which most values are, in half
+// the time of check. It leaves every fault to that.
 func (c *checker) record(n *node, at, depth int) int {
+	data := c.data
 	for i := range n.fields {
 		f := &n.fields[i]
-		if end := c.quick(f.node, at); end != failed {
-			at = end
-		} else if at = c.check(f.node, at, depth+1); at == failed {
+		switch {
+		case len(data)-at < 8:
+		case f.node.kind == avro.String:
+			size := int(data[at]) // twice the length, if that has one byte and is not negative
+			begin, end := at+1, at+1+size>>1
+			if size&0x81 == 0 && end <= len(data) && (ascii.Within(data, begin, end) || utf8.Valid(data[begin:end])) {
+				at = end
+				continue
+			}
+		case f.node.kind == avro.Long:
+			if last := ^binary.LittleEndian.Uint64(data[at:at+8]) & 0x8080808080808080; last != 0 {
+				at += bits.TrailingZeros64(last)>>3 + 1
+				continue
+			}
+		}
+		if at = c.check(f.node, at, depth+1); at == failed {
 			c.fault.Within(f.name)
 			return failed
 		}

@@ -113,16 +113,25 @@ func (c *checker) message(m *message, at, end, depth int, group protowire.Number
 	return c.finish(m, &came, at)
 }
 
-// quick checks the field that most probably comes if it is a short string. It
-// returns failed, and notes no fault, where the way of every field must tell.
+// quick checks the field that most probably comes if it is a short string or
+// number. It returns failed, and notes no fault, where the way of every field must
+// tell.
 func (c *checker) quick(f *field, came *seen, at, end int) int {
-	if f.quick == 0 || at+1 >= end || c.data[at] != f.quick || c.data[at+1] >= 0x80 {
+	if f.quick == 0 || at+1 >= end || c.data[at] != f.quick {
 		return failed
 	}
-	begin := at + 2
-	after := begin + int(c.data[at+1])
-	if after > end || !ascii.Within(c.data, begin, after) && !utf8.Valid(c.data[begin:after]) {
-		return failed
+	after := at + 2
+	if f.text {
+		begin, size := after, int(c.data[at+1])
+		if after += size; size >= 0x80 || after > end || !ascii.Within(c.data, begin, after) && !utf8.Valid(c.data[begin:after]) {
+			return failed
+		}
+	} else {
+		for last := min(end, at+1+f.roomy); c.data[after-1] >= 0x80; after++ {
+			if after == last {
+				return failed
+			}
+		}
 	}
 	if f.bit >= 0 {
 		came.set(f.bit)

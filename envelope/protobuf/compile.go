@@ -39,7 +39,8 @@ type field struct {
 	packs   bool // may come packed
 	value   value
 	text    bool // must be UTF-8
-	quick   byte // the tag, if it has one byte and the field is such a text; else 0
+	quick   byte // the tag, if it has one byte and the field is such a text or roomy; else 0
+	roomy   int  // any varint of up to so many bytes is a value of the field
 	message *message
 	enum    *enum
 	bit     int // in seen; -1 for a field that may be missing
@@ -133,7 +134,13 @@ func (c compiler) field(fd protoreflect.FieldDescriptor) (f field, err error) {
 	f.wire, f.value = wireOf(fd.Kind())
 	f.packs = fd.IsList() && f.wire != protowire.BytesType && f.wire != protowire.StartGroupType
 	f.text = fd.Kind() == protoreflect.StringKind && protobuf.VerifiesUTF8(fd)
-	if tag := protowire.EncodeTag(f.number, f.wire); f.text && tag < 0x80 {
+	switch {
+	case f.wire == protowire.VarintType && f.value == any64:
+		f.roomy = 64 / 7
+	case f.value == signed32 || f.value == unsigned32:
+		f.roomy = 31 / 7
+	}
+	if tag := protowire.EncodeTag(f.number, f.wire); (f.text || f.roomy > 0) && tag < 0x80 {
 		f.quick = byte(tag)
 	}
 	if fd.Message() != nil {

@@ -11,10 +11,10 @@ const highs = 0x8080808080808080
 // 8 it may say no to what is.
 func Within(data []byte, begin, end int) bool {
 	for ; begin+8 <= end; begin += 8 {
-		if binary.LittleEndian.Uint64(data[begin:])&highs != 0 {
+		if binary.LittleEndian.Uint64(data[begin:begin+8])&highs != 0 {
 			return false
 		}
 	}
 	left := end - begin // bytes, the last ones of the word that ends there
-	return left == 0 || end >= 8 && binary.LittleEndian.Uint64(data[end-8:])>>(8*(8-left))&highs == 0
+	return left == 0 || end >= 8 && binary.LittleEndian.Uint64(data[end-8:end])>>(8*(8-left))&highs == 0
 }
