@@ -108,7 +108,7 @@ func newHistory(o Options) *history {
 func (h *history) expect(entries []entry) {
 	for i := range entries {
 		s := &entries[i].stamp
-		h.touched += h.recent.touch(s.id, i) + uint64(h.aggregates.touch(s.aggregate))
+		h.touched += uint64(h.recent.touch(s.id)) + uint64(h.aggregates.touch(s.aggregate))
 	}
 }
 
@@ -132,8 +132,7 @@ const (
 // expected of a gap, the highest seen of late, the epoch of stale.
 func (h *history) add(s *stamp) (rel relation, line int, due int64) {
 	h.sequence++
-	place := s.place()
-	if past := h.recent.byID(s.id); past != nil {
+	if past := h.recent.find(byID, s.id); past != nil {
 		if past.content == s.content {
 			return repeated, past.line, 0
 		}
@@ -150,18 +149,15 @@ func (h *history) add(s *stamp) (rel relation, line int, due int64) {
 		a = h.aggregates.add(s.aggregate)
 	}
 	if rel != reused {
-		rel, line, due = h.relate(a, s, place)
-	}
-	if rel != next && rel != gap {
-		h.recent.place()
+		rel, line, due = h.relate(a, s)
 	}
 	h.advance(a, s)
-	h.recent.add(sighting{s.id, place, s.content, h.sequence, s.line})
+	h.recent.add(s, h.sequence)
 	return rel, line, due
 }
 
 // relate compares an event of an id not remembered with its aggregate.
-func (h *history) relate(a *aggregate, s *stamp, place digest) (rel relation, line int, due int64) {
+func (h *history) relate(a *aggregate, s *stamp) (rel relation, line int, due int64) {
 	switch {
 	case s.epoch > a.epoch: // also the first of its aggregate
 		return next, 0, 0
@@ -176,7 +172,7 @@ func (h *history) relate(a *aggregate, s *stamp, place digest) (rel relation, li
 	case s.version == a.last && a.id == s.id.high:
 		return reused, 0, 0
 	}
-	if past := h.recent.byPlace(place); past != nil {
+	if past := h.recent.find(byPlace, s.place()); past != nil {
 		return conflict, past.line, 0
 	}
 	switch {

@@ -64,7 +64,7 @@ func TestHistoryForgetsOnlyWhatLeftTheWindow(t *testing.T) {
 				t.Errorf("%s: step %d: got relation %d, want %d", name, i+1, got, step.want)
 			}
 		}
-		if len(h.recent.events) > test.window || h.recent.ids.used > test.window || h.recent.places.used > test.window {
+		if len(h.recent.events) > test.window || max(len(h.recent.buckets[byID]), len(h.recent.buckets[byPlace])) > 2*bucketsAnEvent*test.window {
 			t.Errorf("%s: the window of %d holds %d events", name, test.window, len(h.recent.events))
 		}
 	}

@@ -71,29 +71,5 @@ func (x *index) grow() {
 	}
 }
 
-// remove forgets the entry of a key if it is that number. It moves those behind
-// its slot that would not be found any more (Knuth, volume 3, section 6.4,
-// algorithm R).
-func (x *index) remove(number uint32, key digest) {
-	if len(x.slots) == 0 {
-		return
-	}
-	slot := x.home(slotFor(key, number))
-	for ; x.slots[slot] != slotFor(key, number); slot = x.after(slot) {
-		if x.slots[slot] == 0 {
-			return
-		}
-	}
-	x.used--
-	for at := x.after(slot); x.slots[at] != 0; at = x.after(at) {
-		if home := x.home(x.slots[at]); x.distance(home, at) >= x.distance(slot, at) {
-			x.slots[slot] = x.slots[at]
-			slot = at
-		}
-	}
-	x.slots[slot] = 0
-}
-
-func (x *index) home(held uint64) int      { return int(held>>32) & (len(x.slots) - 1) }
-func (x *index) after(slot int) int        { return (slot + 1) & (len(x.slots) - 1) }
-func (x *index) distance(from, to int) int { return (to - from) & (len(x.slots) - 1) }
+func (x *index) home(held uint64) int { return int(held>>32) & (len(x.slots) - 1) }
+func (x *index) after(slot int) int   { return (slot + 1) & (len(x.slots) - 1) }

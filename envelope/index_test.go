@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// An index finds what a map finds, whatever was removed from between: few homes
-// make long chains.
+// An index finds what a map finds: few homes make long chains.
 func TestIndexIsAMap(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	keys := make([]digest, 1<<10)
@@ -22,11 +21,7 @@ func TestIndexIsAMap(t *testing.T) {
 		if ok != want[number] || ok && held != number {
 			t.Fatalf("step %d: find %d: got %d, %v, want %v", step, number, held, ok, want[number])
 		}
-		if ok {
-			x.remove(number+uint32(len(keys)), keys[number]) // another event of the key, not there
-			x.remove(number, keys[number])
-			delete(want, number)
-		} else if random.IntN(3) > 0 || len(want) < len(keys)/2 {
+		if !ok {
 			x.add(number, keys[number], keyOf)
 			x.add(number+uint32(len(keys)), keys[number], keyOf) // its key is there
 			want[number] = true

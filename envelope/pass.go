@@ -82,9 +82,14 @@ const (
 // nil; home holds all contracts. By is the one that was found, if one was.
 func (p *pass) read(m *program.Machine, role Role, with *contract, home *library) (said verdict, by *contract) {
 	var r reading
-	r.pass, r.m, r.reads, r.with, r.home, r.named = p, m, role.reads, with, home, with
+	r.begin(p, m, role.reads, with, home)
 	said = r.judge()
 	return said, r.named
+}
+
+// begin prepares the zero value in place: a literal would be made and then copied.
+func (r *reading) begin(p *pass, m *program.Machine, reads bool, with *contract, home *library) {
+	r.pass, r.m, r.reads, r.with, r.home, r.named = p, m, reads, with, home, with
 }
 
 func (r *reading) judge() verdict {
@@ -134,7 +139,8 @@ func (r *reading) event(i int) int {
 		return m.Fail(i, rules.FieldRequired.ID)
 	}
 	object := m.Object()
-	w := program.Walk{Names: r.fields, Starts: r.start[:], Ends: r.end[:]}
+	var w program.Walk
+	w.Names, w.Starts, w.Ends = r.fields, r.start[:], r.end[:]
 	for more := true; more; {
 		at, value := m.Next(&w, i)
 		r.seen, r.skimmed = w.Seen, w.Plain

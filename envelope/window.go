@@ -1,44 +1,91 @@
 package envelope
 
+import (
+	"math/bits"
+	"slices"
+)
+
+// The keys by which a window finds events.
+const (
+	byID = iota
+	byPlace
+	windowKeys
+)
+
 // A sighting is what the window remembers of an event.
 type sighting struct {
-	id, place digest
-	content   uint64
-	sequence  int64
-	line      int
+	keys     [windowKeys]digest
+	before   [windowKeys]uint32 // the number of the event before it in its bucket
+	content  uint64
+	sequence int64
+	line     int
 }
 
 // A window holds the last events of a stream, found by id and by place. Of two
 // events with one id or one place the first is found.
+//
+// It keeps hash chains, as deflate does: a bucket has the number of its newest
+// event, and nothing is ever removed, for a chain ends where it leaves the window.
+// Numbers count modulo 2^32; one that has come round leads to events of other keys.
 type window struct {
 	size    int
-	events  []sighting // a ring once it is full
-	start   int        // the oldest
-	ids     index
-	places  index // once one is asked for
-	placed  bool
+	events  []sighting           // a ring once it is full
+	newest  int                  // in events
+	number  uint32               // of the newest
+	buckets [windowKeys][]uint32 // a power of two of them; none until the key is asked for
 	dropped int
 }
 
+// bucketsAnEvent leaves most buckets without a recent event, so that a new key is
+// told without a look at any.
+const bucketsAnEvent = 4
+
 func newWindow(size int) window { return window{size: size} }
 
-func (w *window) idOf(number uint32) digest    { return w.events[number].id }
-func (w *window) placeOf(number uint32) digest { return w.events[number].place }
+func (w *window) bucket(by int, key digest) *uint32 {
+	return &w.buckets[by][key.high&uint64(len(w.buckets[by])-1)]
+}
 
-// byID and byPlace return nil for what is not remembered.
-func (w *window) byID(id digest) *sighting {
-	if number, ok := w.ids.find(id, w.idOf); ok {
-		return &w.events[number]
+// aged returns the event that so many have come after.
+func (w *window) aged(age uint32) *sighting {
+	i := w.newest - int(age)
+	if i < 0 {
+		i += len(w.events)
+	}
+	return &w.events[i]
+}
+
+// find returns nil for what is not remembered.
+func (w *window) find(by int, key digest) *sighting {
+	if w.buckets[by] == nil {
+		w.index(by)
+	}
+	for age, least := w.number-*w.bucket(by, key), uint32(0); age >= least && age < uint32(len(w.events)); {
+		e := w.aged(age)
+		if e.keys[by] == key {
+			return e
+		}
+		age, least = w.number-e.before[by], age+1
 	}
 	return nil
 }
 
-func (w *window) byPlace(place digest) *sighting {
-	w.place()
-	if number, ok := w.places.find(place, w.placeOf); ok {
-		return &w.events[number]
+// index chains all events anew.
+func (w *window) index(by int) {
+	room := min(w.size, max(16, 4*len(w.events)))
+	w.buckets[by] = make([]uint32, 1<<bits.Len(uint(bucketsAnEvent*room-1)))
+	for age := uint32(len(w.events)); age > 0; age-- {
+		w.chain(by, age-1)
 	}
-	return nil
+}
+
+// chain leaves out an event whose key is there: no flood of them makes a chain long.
+func (w *window) chain(by int, age uint32) {
+	e := w.aged(age)
+	if first := w.find(by, e.keys[by]); first == nil || first.sequence >= e.sequence {
+		head := w.bucket(by, e.keys[by])
+		e.before[by], *head = *head, w.number-age
+	}
 }
 
 // since returns the sequence number from which on everything is remembered.
@@ -46,53 +93,38 @@ func (w *window) since() int64 {
 	if w.dropped == 0 {
 		return 0
 	}
-	return w.events[w.start].sequence
+	return w.aged(uint32(len(w.events) - 1)).sequence
 }
 
-// touch reads what byID begins with, and what the add after so many others does to
-// forget the oldest.
-func (w *window) touch(id digest, others int) uint64 {
-	held := w.ids.touch(id)
-	if n := len(w.events); n == w.size && others < n {
-		held += w.ids.touch(w.events[(w.start+others)%n].id)
+// touch reads what finding an id begins with.
+func (w *window) touch(id digest) uint32 {
+	if w.buckets[byID] == nil {
+		return 0
 	}
-	return held
+	return *w.bucket(byID, id)
 }
 
-func (w *window) add(e sighting) {
-	number := uint32(len(w.events))
+func (w *window) add(s *stamp, sequence int64) {
 	if len(w.events) < w.size {
-		w.events = append(w.events, e)
+		if len(w.events) == cap(w.events) { // append alone would copy each five times
+			w.events = slices.Grow(w.events, min(3*len(w.events), w.size-len(w.events)))
+		}
+		w.newest, w.events = len(w.events), append(w.events, sighting{})
 	} else {
-		number = uint32(w.start)
-		w.drop(number)
-		w.events[number] = e
-		w.start = (w.start + 1) % w.size
+		if w.newest++; w.newest == w.size {
+			w.newest = 0
+		}
+		w.dropped++
 	}
-	w.ids.add(number, e.id, w.idOf)
-	if w.placed {
-		w.places.add(number, e.place, w.placeOf)
+	w.number++
+	e := &w.events[w.newest]
+	e.keys[byID], e.keys[byPlace], e.content, e.sequence, e.line = s.id, s.place(), s.content, sequence, s.line
+	for by := range windowKeys {
+		switch buckets := len(w.buckets[by]); {
+		case buckets >= bucketsAnEvent*len(w.events):
+			w.chain(by, 0)
+		case buckets > 0:
+			w.index(by)
+		}
 	}
-}
-
-// place indexes the places, which a stream in order never asks for. It must be
-// called before an event is added whose place another one may have.
-func (w *window) place() {
-	if w.placed {
-		return
-	}
-	w.placed = true
-	for i := range w.events {
-		number := uint32((w.start + i) % len(w.events))
-		w.places.add(number, w.placeOf(number), w.placeOf)
-	}
-}
-
-func (w *window) drop(number uint32) {
-	old := &w.events[number]
-	w.ids.remove(number, old.id)
-	if w.placed {
-		w.places.remove(number, old.place)
-	}
-	w.dropped++
 }

@@ -102,7 +102,8 @@ func (s *stream) pass(m *program.Machine, with *contract, known *library, e *ent
 	}
 	m.Reset(e.text)
 	role := &s.checker.options.Role
-	r := reading{pass: s.checker.pass, m: m, reads: role.reads, with: with, named: with, home: known}
+	var r reading
+	r.begin(s.checker.pass, m, role.reads, with, known)
 	if r.judge() != valid || r.plain || r.warned || e.heading != nil && !e.heading.agreesWith(*role, r.named, known) {
 		return false
 	}
