@@ -41,6 +41,8 @@ func (b *bulk) all(ctx context.Context) error {
 func (b *bulk) noteSample() {
 	if b.Sample > 1 {
 		b.notes = append(b.notes, fmt.Sprintf("one event in %d was judged, their order was not looked at", b.Sample))
+	} else if b.Unordered {
+		b.notes = append(b.notes, "each event was judged alone, their order was not looked at")
 	}
 }
 
@@ -53,7 +55,7 @@ func (b *bulk) one(ctx context.Context, input Events) (ended bool, err error) {
 	defer func() { err = errors.Join(err, stored.Close()) }()
 	before, offset := b.sum, int64(0)
 	stream := envelope.Stream{
-		Name: input.Name, From: b.Offset, Sample: b.Sample, FailFast: b.FailFast,
+		Name: input.Name, From: b.Offset, Sample: b.Sample, Unordered: b.Unordered, FailFast: b.FailFast,
 		Progress: func(sum envelope.Summary, at int64) {
 			offset = at
 			b.tell(before, sum)

@@ -115,7 +115,8 @@ func (t *topical) judge(ctx context.Context, r *kafka.Reader) error {
 	t.parts = append(t.parts, p)
 	t.mu.Unlock()
 	stream := envelope.Stream{
-		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, FailFast: t.FailFast, Framed: true, Decode: records.Decoder,
+		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, Unordered: t.Unordered, FailFast: t.FailFast,
+		Framed: true, Decode: records.Decoder,
 		Records: func() (envelope.Record, error) {
 			record, err := r.Next()
 			if err == nil && t.enough.Load() {

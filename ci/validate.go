@@ -38,11 +38,12 @@ type Validation struct {
 	// not named as another format are such files.
 	Messages MessageType
 
-	Offset   int64        // events that begin before it, in bytes of what the only input unpacks to, or in rows, are passed over
-	Limit    int          // events to judge at most, 0 for all
-	Sample   int          // judge one in so many, without their order; 0 and 1 for all
-	FailFast bool         // end with the first invalid event
-	Tally    *tally.Tally // counts by type, version and rule, if set
+	Offset    int64        // events that begin before it, in bytes of what the only input unpacks to, or in rows, are passed over
+	Limit     int          // events to judge at most, 0 for all
+	Unordered bool         // judge each event alone
+	Sample    int          // judge one in so many, without their order; 0 and 1 for all
+	FailFast  bool         // end with the first invalid event
+	Tally     *tally.Tally // counts by type, version and rule, if set
 	// Progress, if set, is called now and then by one goroutine.
 	Progress func(Progress)
 }

@@ -89,6 +89,7 @@ answers what was sent before it ends.`,
 	flags.StringVar(&f.group, "group", "", "of a topic: share its partitions with the other processes of the consumer group `NAME`, and commit")
 	flags.StringVar(&f.from, "from", "", "of a topic: records from this `TIME` on, such as 2026-03-01T09:30:00Z or 24h (ago)")
 	flags.StringVar(&f.to, "to", "", "of a topic: records before this `TIME`")
+	flags.BoolVar(&f.bulk.Unordered, "unordered", false, "judge each event alone: no gaps, repeats or stale writers are looked for")
 	flags.IntVar(&f.bulk.Sample, "sample", 0, "judge one event in `N`, each alone: not their order")
 	flags.IntVar(&f.bulk.Limit, "limit", 0, "judge `N` events at most, of a topic so many of each partition")
 	flags.BoolVar(&f.bulk.FailFast, "fail-fast", false, "end with the first invalid event")

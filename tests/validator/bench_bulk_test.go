@@ -42,10 +42,11 @@ func bulkFile(b *testing.B) string {
 }
 
 // validated has evctl judge the file.
-func validated(b *testing.B, workers int) func(io.Reader) int {
+func validated(b *testing.B, stream envelope.Stream) func(io.Reader) int {
 	checker := envelope.NewChecker(benchSource(b), envelope.Options{Registry: "events"})
 	return func(r io.Reader) int {
-		s, err := checker.Read(context.Background(), envelope.Stream{Name: "e", Reader: r, Workers: workers}, func(f evctl.Finding) { b.Error(f) })
+		stream.Name, stream.Reader = "e", r
+		s, err := checker.Read(context.Background(), stream, func(f evctl.Finding) { b.Error(f) })
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -76,39 +77,21 @@ func lines(r io.Reader) (lines int) {
 }
 
 // BenchmarkBulk measures a file in the page cache, in computing time on one
-// processor, beside reading it and counting its lines, and beside ajv.
+// processor, beside reading it and counting its lines, and beside ajv: with the
+// checks of the stream's order, and each event alone, which is all that ajv does.
 func BenchmarkBulk(b *testing.B) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	file := bulkFile(b)
-	ways := []struct {
-		name string
-		read func(io.Reader) int
-	}{{"evctl", validated(b, 1)}, {"newlines", newlines}, {"lines", lines}}
-	took := make([][]float64, len(ways))
-	for b.Loop() {
-		for range bulkRounds {
-			for i, way := range ways {
-				start := cpu()
-				readAll(b, file, way.read)
-				took[i] = append(took[i], float64(cpu()-start)/bulkEvents)
-			}
-		}
+	b.Run("ordered", func(b *testing.B) { bulk(b, file, envelope.Stream{Workers: 1}) })
+	b.Run("unordered", func(b *testing.B) { bulk(b, file, envelope.Stream{Workers: 1, Unordered: true}) })
+}
+
+func bulk(b *testing.B, file string, stream envelope.Stream) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	reading := func(name string, read func(io.Reader) int) runner {
+		return runner{name, computing(bulkEvents, func() { readAll(b, file, read) })}
 	}
-	for i := range took {
-		slices.Sort(took[i])
-	}
-	median, least := took[0][len(took[0])/2], took[0][0]
-	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(median, "ns/event")
-	b.ReportMetric(least, "min-ns/event")
-	for i, way := range ways[1:] {
-		b.ReportMetric(median/took[i+1][len(took[i+1])/2], "of:"+way.name) // how many times as long as that
-		b.ReportMetric(least/took[i+1][0], "min-of:"+way.name)
-	}
-	if ajvMedian, ajvLeast, ok := ajv(b, file, "chunked", bulkRounds, bulkEvents); ok {
-		b.ReportMetric(ajvMedian/median, "x:ajv")
-		b.ReportMetric(ajvLeast/least, "min-x:ajv")
-	}
+	runners := []runner{reading("evctl", validated(b, stream)), reading("newlines", newlines), reading("lines", lines)}
+	inTurns(b, bulkRounds, append(runners, ajv(b, file, "chunked", 1, bulkEvents)...))
 }
 
 func readAll(b *testing.B, file string, read func(io.Reader) int) {
@@ -129,7 +112,7 @@ func BenchmarkTwoWorkers(b *testing.B) {
 		b.Skipf("two processors are not idle: two goroutines do %.2f times the work of one", gain)
 	}
 	file := bulkFile(b)
-	one, two := validated(b, 1), validated(b, 2)
+	one, two := validated(b, envelope.Stream{Workers: 1}), validated(b, envelope.Stream{Workers: 2})
 	var gains []float64
 	for b.Loop() {
 		for range bulkRounds {

@@ -113,11 +113,7 @@ func BenchmarkEvents(b *testing.B) {
 			if layout == "bad" {
 				valid = 0
 			}
-			median, least := race(b, peers, events)
-			if ajvMedian, ajvLeast, ok := ajvEvents(b, events, valid); ok {
-				b.ReportMetric(ajvMedian/median, "x:ajv")
-				b.ReportMetric(ajvLeast/least, "min-x:ajv")
-			}
+			race(b, peers, events, ajvEvents(b, events, valid)...)
 		})
 	}
 }
@@ -127,38 +123,57 @@ const (
 	slice  = 8 * time.Millisecond // of computing, for each peer in a round
 )
 
-// race returns what an event takes the first of the peers, in ns.
-func race(b *testing.B, peers []peer, events [][]byte) (median, least float64) {
-	repeat := make([]int, len(peers))
-	for i, p := range peers {
+// A runner is measured: a round returns what an event took in it, in ns.
+type runner struct {
+	name  string
+	round func() float64
+}
+
+// computing returns a round that does the work of so many events in this process.
+func computing(events int, work func()) func() float64 {
+	return func() float64 {
+		start := cpu()
+		work()
+		return float64(cpu()-start) / float64(events)
+	}
+}
+
+// race measures the peers on events that lie in memory, and others beside them.
+func race(b *testing.B, peers []peer, events [][]byte, others ...runner) {
+	var runners []runner
+	for _, p := range peers {
 		p.run(events, 1) // warm up
 		start := cpu()
 		p.run(events, 1)
-		repeat[i] = max(1, int(slice/max(cpu()-start, time.Microsecond)))
+		repeat := max(1, int(slice/max(cpu()-start, time.Microsecond)))
+		runners = append(runners, runner{p.name, computing(repeat*len(events), func() { p.run(events, repeat) })})
 	}
-	took := make([][]float64, len(peers))
+	inTurns(b, rounds, append(runners, others...))
+}
+
+// inTurns reports what an event takes the first of the runners, and how many times
+// that it takes the others.
+func inTurns(b *testing.B, rounds int, runners []runner) {
+	took := make([][]float64, len(runners))
 	for b.Loop() {
 		for range rounds {
-			for i, p := range peers {
-				start := cpu()
-				p.run(events, repeat[i])
-				took[i] = append(took[i], float64(cpu()-start)/float64(repeat[i]*len(events)))
+			for i, r := range runners {
+				took[i] = append(took[i], r.round())
 			}
 		}
 	}
 	for i := range took {
 		slices.Sort(took[i])
 	}
-	middle := func(x []float64) float64 { return x[len(x)/2] }
-	median, least = middle(took[0]), took[0][0]
+	middle := len(took[0]) / 2
+	median, least := took[0][middle], took[0][0]
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(median, "ns/event")
 	b.ReportMetric(least, "min-ns/event")
-	for i, p := range peers[1:] {
-		b.ReportMetric(middle(took[i+1])/median, "x:"+p.name)
-		b.ReportMetric(took[i+1][0]/least, "min-x:"+p.name)
+	for i, r := range runners[1:] {
+		b.ReportMetric(took[i+1][middle]/median, "x:"+r.name)
+		b.ReportMetric(took[i+1][0]/least, "min-x:"+r.name)
 	}
-	return median, least
 }
 
 func (p peer) run(events [][]byte, times int) {

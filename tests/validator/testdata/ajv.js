@@ -1,10 +1,10 @@
-// node ajv.js SCHEMA EVENTS ROUNDS chunked|single: prints the computing time of an
-// event in ns, of each round. Chunked reads the file as a stream of lines; single
-// has read it before.
+// node ajv.js SCHEMA EVENTS chunked|single: judges all events for each line of its
+// input, and prints the computing time of one in ns and how many are valid. Chunked
+// reads the file as a stream of lines; single has read it before.
 const Ajv = require("ajv/dist/2020");
 const fs = require("fs");
 
-const [schema, file, rounds, mode] = process.argv.slice(2);
+const [schema, file, mode] = process.argv.slice(2);
 const valid = new Ajv({ strict: false, validateFormats: false }).compile(JSON.parse(fs.readFileSync(schema)));
 const newline = 10;
 
@@ -35,11 +35,11 @@ function chunked(count) {
 }
 
 const whole = mode === "single" ? fs.readFileSync(file) : null;
-for (let round = 0; round <= rounds; round++) {
+require("readline").createInterface({ input: process.stdin }).on("line", () => {
   const count = { all: 0, valid: 0 };
   const before = process.cpuUsage();
   if (whole) judge(whole, whole.length, count);
   else chunked(count);
   const used = process.cpuUsage(before);
-  if (round > 0) console.log(((used.user + used.system) * 1000) / count.all, count.valid); // the first warms up
-}
+  console.log(((used.user + used.system) * 1000) / count.all, count.valid);
+});
