@@ -39,7 +39,7 @@ const (
 
 func newLane(k key, q quick) lane {
 	if k.size == 0 || k.size > vector {
-		return lane{}
+		return lane{keyBits: 1} // no name begins with a zero
 	}
 	l := lane{keyBits: math.MaxUint32 >> (vector - k.size), keySize: k.size, words: q.words, zero: q.zero, digits: [2]int{q.digits, q.below}}
 	copy(l.key[:], k.text)
