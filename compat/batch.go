@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -176,8 +175,8 @@ func (d *Decider) answer(ctx context.Context, line []byte) answer {
 // witness has to be an event of that one.
 func (d *Decider) answerCase(ctx context.Context, c batchCase) (answer, error) {
 	a := answer{ID: c.id, Verdict: evctl.Compatible}
-	versions := compared(c.change)
-	var general []reason // of no version: every comparison may say them again
+	versions := d.prepare(c.change)
+	first := map[[3]string]int{} // the comparison that first gave a reason of no version: each may give it again
 	for i := range max(len(versions), 1) {
 		end := min(i+1, len(versions))
 		j, err := d.decide(ctx, c.change, versions[i:end], end == len(versions))
@@ -185,22 +184,17 @@ func (d *Decider) answerCase(ctx context.Context, c batchCase) (answer, error) {
 			return answer{}, err
 		}
 		a.Verdict = worse(a.Verdict, j.Verdict)
-		said := general
 		for _, r := range reasons(j, c.history) {
-			if r.Version == 0 {
-				if slices.ContainsFunc(said, r.repeats) {
+			if says := [3]string{r.Rule, r.Path, r.Message}; r.Version == 0 {
+				if by, said := first[says]; said && by != i {
 					continue
 				}
-				general = append(general, r)
+				first[says] = i
 			}
 			a.Reasons = append(a.Reasons, r)
 		}
 	}
 	return a, nil
-}
-
-func (r reason) repeats(other reason) bool {
-	return r.Rule == other.Rule && r.Path == other.Path && r.Message == other.Message
 }
 
 // reasons spells out the findings about one version, one for each direction.

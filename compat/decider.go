@@ -54,7 +54,7 @@ func New() *Decider {
 // Error may stand beside a compatible verdict: a probable rename, say, or a
 // decimal whose scale changed, which a reader reads, but not as meant.
 func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgement, error) {
-	return d.decide(ctx, change, compared(change), true)
+	return d.decide(ctx, change, d.prepare(change), true)
 }
 
 // decide is Decide for some of the versions compared; latest says that the
@@ -72,9 +72,6 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 			return known, nil
 		}
 	}
-	if d.json != nil {
-		d.json.Keep(size(change.Old))
-	}
 	for i, old := range versions {
 		newest := latest && i == len(versions)-1
 		if err := d.compare(ctx, m, old, dirs, change.Semantics, newest); err != nil {
@@ -86,11 +83,16 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 	return judgement, nil
 }
 
-func size(versions []*evctl.Schema) (bytes int) {
+// prepare returns the versions to compare with, and has them stay compiled.
+func (d *Decider) prepare(change evctl.Change) []*evctl.Schema {
+	versions, bytes := compared(change), 0
 	for _, s := range versions {
 		bytes += len(s.Text)
 	}
-	return bytes
+	if d.json != nil {
+		d.json.Keep(bytes)
+	}
+	return versions
 }
 
 // compared returns the versions that the mode asks about, ascending.
