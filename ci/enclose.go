@@ -23,10 +23,11 @@ func Enclose(findings []evctl.Finding, old []*evctl.Schema, new *evctl.Schema) (
 	all = true
 	for i := range findings {
 		f := &findings[i]
-		f.Witness = enclosed(f.Witness, writerOf(*f, f.Direction, old, new))
+		sides := f.ByDirection()
+		f.Witness = enclosed(f.Witness, writerOf(sides[0], old, new))
 		f.Sides = slices.Clone(f.Sides)
 		for k, side := range f.Sides {
-			f.Sides[k].Witness = enclosed(side.Witness, writerOf(*f, side.Direction, old, new))
+			f.Sides[k].Witness = enclosed(side.Witness, writerOf(sides[k], old, new))
 		}
 		for _, side := range f.ByDirection() {
 			all = all && (side.Witness == nil || side.Witness.Event != nil)
@@ -35,15 +36,15 @@ func Enclose(findings []evctl.Finding, old []*evctl.Schema, new *evctl.Schema) (
 	return all
 }
 
-// writerOf is the version that wrote a finding's event: the new one, or the
-// published one that the finding speaks of. A version without a number has the
-// one that comes next.
-func writerOf(f evctl.Finding, dir evctl.Direction, old []*evctl.Schema, new *evctl.Schema) evctl.SchemaRef {
+// writerOf is the version that wrote the event of a finding of one direction: the
+// new one, or the newest that it breaks. A version without a number has the one
+// that comes next.
+func writerOf(f evctl.Finding, old []*evctl.Schema, new *evctl.Schema) evctl.SchemaRef {
 	ref := new.SchemaRef
 	last := 0
 	for _, s := range old {
 		last = max(last, s.Version, 1)
-		if dir == evctl.Backward && (f.Old == nil || s.Version == f.Old.Version) {
+		if f.Direction == evctl.Backward && (len(f.Breaks) == 0 || s.Version == slices.Max(f.Breaks)) {
 			ref.Version = max(1, s.Version)
 			return ref
 		}
