@@ -1,6 +1,8 @@
 package jsonschema
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,21 +13,43 @@ import (
 	validator "github.com/santhosh-tekuri/jsonschema/v5"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/jsonschema/search"
 )
 
 // BenchmarkFullAll compares one new version with a thousand compiled ones, no
 // two alike, each edited at one depth from 1 to 6. It reports what a pair costs,
 // in both directions and with its reasons and witnesses, as a share of what it
-// takes jsonschema v5 to compile the schema once.
+// takes jsonschema v5 to compile the schema once; and what its verdicts alone cost.
 func BenchmarkFullAll(b *testing.B) {
 	for _, policy := range []evctl.Policy{evctl.Strict, evctl.Lenient} {
 		for _, name := range slices.Sorted(maps.Keys(edits)) {
-			b.Run(name+"/"+string(policy), func(b *testing.B) { fullAll(b, edits[name], evctl.Semantics{Policy: policy}) })
+			sem := evctl.Semantics{Policy: policy}
+			b.Run(name+"/"+string(policy)+"/findings", func(b *testing.B) { fullAll(b, edits[name], sem, (*Engine).Compare) })
+			b.Run(name+"/"+string(policy)+"/verdicts", func(b *testing.B) { fullAll(b, edits[name], sem, verdicts) })
 		}
 	}
 }
 
-func fullAll(b *testing.B, edit func(int) string, sem evctl.Semantics) {
+// verdicts is the part of Compare that looks for one event in each direction.
+func verdicts(e *Engine, ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
+	w := e.borrow()
+	defer e.giveBack(w)
+	c := &comparison{caller: ctx, ctx: ctx, workshop: w, before: w.piece(old), after: w.piece(new), sem: sem}
+	for _, dir := range dirs {
+		q, err := c.ask(dir)
+		if err != nil {
+			return evctl.Judgement{}, err
+		}
+		if q.search.Find(q.writes, q.reads.Not()).Status == search.Unknown {
+			return evctl.Judgement{}, errors.New("undecided")
+		}
+	}
+	return evctl.Judgement{}, nil
+}
+
+type comparer func(*Engine, context.Context, *evctl.Schema, *evctl.Schema, []evctl.Direction, evctl.Semantics) (evctl.Judgement, error)
+
+func fullAll(b *testing.B, edit func(int) string, sem evctl.Semantics, by comparer) {
 	var history []*evctl.Schema
 	for n := range 1000 {
 		history = append(history, edited(edit, n))
@@ -33,7 +57,7 @@ func fullAll(b *testing.B, edit func(int) string, sem evctl.Semantics) {
 	engine := New()
 	engine.Keep(len(history) * len(history[0].Text))
 	compare := func(old, new *evctl.Schema) {
-		if _, err := engine.Compare(b.Context(), old, new, both, sem); err != nil {
+		if _, err := by(engine, b.Context(), old, new, both, sem); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -3,6 +3,7 @@
 package jsonschema_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,31 +26,48 @@ import (
 func TestCorpusSecondAuthor(t *testing.T) {
 	for _, name := range []string{"wikimedia-primary", "wikimedia-secondary", "iglu", "schemastore"} {
 		for _, policy := range []evctl.Policy{evctl.Strict, evctl.Lenient} {
-			j := newJury(t, "evolution-"+name+", consecutive, FULL, "+string(policy))
+			j := newJury(t, "evolution-"+name+", every two versions, FULL, "+string(policy))
 			for _, versions := range histories(t, "evolution-"+name+".jsonl.gz") {
 				for i := 1; i < len(versions); i++ {
-					j.hear(versions[i-1], versions[i], evctl.Semantics{Policy: policy}, "7")
+					for _, old := range versions[:i] {
+						j.hear(old, versions[i], evctl.Semantics{Policy: policy}, "7")
+					}
 				}
 			}
 			j.report()
 		}
 	}
-	for _, name := range []string{"containment", "containment-optional"} {
+	for _, name := range []string{"containment", "containment-optional", "peers", "field-reports"} {
 		j := newJury(t, name+", strict, formats as annotations")
 		corpusLines(t, name+".jsonl.gz", func(line []byte) {
-			var p struct {
-				Draft  string
-				S1, S2 json.RawMessage
+			if old, next, draft := pairIn(t, line); old != nil {
+				j.hear(&evctl.Schema{Format: evctl.JSON, File: "1.json", Text: old}, &evctl.Schema{Format: evctl.JSON, File: "2.json", Text: next},
+					evctl.Semantics{Policy: evctl.Strict, Draft: draft}, cmp.Or(draft, "7"))
 			}
-			if err := json.Unmarshal(line, &p); err != nil {
-				t.Fatal(err)
-			}
-			draft := strings.TrimPrefix(strings.TrimPrefix(p.Draft, "draft"), "-")
-			j.hear(&evctl.Schema{Format: evctl.JSON, File: "1.json", Text: p.S1}, &evctl.Schema{Format: evctl.JSON, File: "2.json", Text: p.S2},
-				evctl.Semantics{Policy: evctl.Strict, Draft: draft}, draft)
 		})
 		j.report()
 	}
+}
+
+// pairIn returns the JSON Schemas in a line of any of the collections of pairs, if
+// it has some.
+func pairIn(t *testing.T, line []byte) (old, next []byte, draft string) {
+	var p struct {
+		Draft, Format, Area, Old, New string
+		S1, S2                        json.RawMessage
+		Input                         struct{ Old, New json.RawMessage }
+	}
+	if err := json.Unmarshal(line, &p); err != nil {
+		t.Fatal(err)
+	}
+	draft = strings.TrimLeft(strings.TrimPrefix(p.Draft, "draft"), "-0")
+	switch {
+	case p.Format == "json":
+		return []byte(p.Old), []byte(p.New), draft
+	case p.Area == "compat-json":
+		return p.Input.Old, p.Input.New, draft
+	}
+	return p.S1, p.S2, draft
 }
 
 // A jury judges the witnesses of one collection.
