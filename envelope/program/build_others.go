@@ -1,9 +1,6 @@
 package program
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/jsonschema"
 )
@@ -23,10 +20,10 @@ func (b *objectBuilder) others() {
 	switch {
 	case k.reason != "":
 	case len(patterns) == 0:
-		b.o.rest = k.node(b.additional(""), b.fresh(nil))
+		b.o.rest = k.node(b.additional(""), b.unlisted())
 	case len(patterns) == 1:
 		b.onePattern(patterns[0])
-	case b.indifferent(patterns):
+	case b.indifferent(nil, b.sources):
 		b.manyPatterns(patterns)
 	default:
 		k.giveUp("names below several patterns")
@@ -73,14 +70,9 @@ func (b *objectBuilder) matching(source string) []*jsonschema.Place {
 
 // onePattern needs two nodes: for the names that match, and for the others.
 func (b *objectBuilder) onePattern(p *pattern) {
-	k := b.k
-	at, ok := b.sample(p)
-	if !ok {
-		k.giveUp("the names that %s matches", p.source)
-		return
-	}
+	k, at := b.k, b.unlisted(p.source)
 	b.o.patterns = []named{{p, k.node(append(b.matching(p.source), b.additional(p.source)...), at)}}
-	b.o.others = []remainder{{[]int{0}, k.node(b.additional(""), b.fresh([]*pattern{p}))}}
+	b.o.others = []remainder{{[]int{0}, k.node(b.additional(""), b.unlisted())}}
 }
 
 // manyPatterns reads a value once for each schema that speaks of it.
@@ -99,51 +91,28 @@ func (b *objectBuilder) manyPatterns(patterns []*pattern) {
 	}
 }
 
-// indifferent reports whether no value below the patterns can hold unknown
-// names, so that it does not matter which of them match.
-func (b *objectBuilder) indifferent(patterns []*pattern) bool {
-	if !b.inert(b.fresh(patterns)) {
-		return false
+// maxTogether bounds the patterns whose every combination is looked at.
+const maxTogether = 8
+
+// indifferent reports whether no value below a name can hold unknown names, if it
+// matches some patterns and whichever of the open ones.
+func (b *objectBuilder) indifferent(matched, open []string) bool {
+	if len(open) == 0 || b.location == nil {
+		b.k.props++
+		return b.k.props <= maxProps && b.inert(b.unlisted(matched...))
 	}
-	return !slices.ContainsFunc(patterns, func(p *pattern) bool {
-		at, ok := b.sample(p)
-		return !ok || !b.inert(at)
-	})
+	return len(open) <= maxTogether && b.indifferent(matched, open[1:]) && b.indifferent(append(matched, open[0]), open[1:])
 }
 
 func (b *objectBuilder) inert(l *jsonschema.Location) bool {
 	return b.k.relevant(l, jsondoc.Array) == nil && b.k.relevant(l, jsondoc.Object) == nil
 }
 
-// sample returns the location below a name that matches the pattern and is no
-// prop; false if there is no telling.
-func (b *objectBuilder) sample(p *pattern) (*jsonschema.Location, bool) {
-	if b.location == nil {
-		return nil, true
-	}
-	if p.dfa == nil {
-		return nil, false
-	}
-	for _, name := range p.dfa.samples(len(b.list) + 1) {
-		if _, taken := b.index[name]; !taken {
-			return b.below(name), true
-		}
-	}
-	return nil, true // only props match
-}
-
-// fresh returns the location below a name that is no prop and matches no
-// pattern.
-func (b *objectBuilder) fresh(patterns []*pattern) *jsonschema.Location {
+// unlisted returns the location below a name that is no prop and matches just
+// these patterns.
+func (b *objectBuilder) unlisted(sources ...string) *jsonschema.Location {
 	if b.location == nil {
 		return nil
 	}
-	for n := 1; n < 100; n++ {
-		name := strings.Repeat("\x01", n)
-		if _, taken := b.index[name]; taken || matchesAny(patterns, []byte(name)) {
-			continue
-		}
-		return b.below(name)
-	}
-	return nil // all names match
+	return b.k.known.Unlisted(b.location, sources...)
 }

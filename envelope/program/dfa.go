@@ -279,29 +279,3 @@ func (b *builder) closure(s set, comes rune) (takers []uint32, matched bool) {
 	}
 	return takers, false
 }
-
-// samples returns up to n texts that match, shorter ones first.
-func (d *dfa) samples(n int) []string {
-	type path struct {
-		state uint16
-		text  string
-	}
-	var found []string
-	visits := map[uint16]int{}
-	for todo := []path{{state: uint16(first * d.width)}}; len(todo) > 0 && len(found) < n; todo = todo[1:] {
-		at := todo[0]
-		if visits[at.state]++; visits[at.state] > n {
-			continue
-		}
-		if d.accept[at.state>>d.shift] {
-			found = append(found, at.text)
-		}
-		for c := byte(' '); c < utf8.RuneSelf; c++ {
-			next := d.next[at.state+uint16(d.class[c])]
-			if next != dead && int(next) != other*d.width && visits[next] <= n {
-				todo = append(todo, path{next, at.text + string(c)})
-			}
-		}
-	}
-	return found
-}

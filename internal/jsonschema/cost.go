@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/evctl/evctl/internal/jsondoc"
 )
@@ -186,6 +187,9 @@ func (b *bundle) compilePatterns() error {
 
 // matches reports whether the name matches; one that takes too long does.
 func (b *bundle) matches(pattern, name string) (ok bool) {
+	if strings.HasPrefix(name, unlisted) {
+		return strings.Contains(name, unlisted+pattern+unlisted)
+	}
 	defer func() {
 		if r := recover(); r != nil {
 			_, ok = r.(timeout)

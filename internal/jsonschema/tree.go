@@ -150,6 +150,20 @@ func (p *Projection) Member(l *Location, name string) *Location {
 	return p.space.child(l, step{name, -1})
 }
 
+// Unlisted is the location of the value of any member whose name the schema does
+// not list, and that matches just these of its patterns.
+func (p *Projection) Unlisted(l *Location, patterns ...string) *Location {
+	name := unlisted
+	for _, pattern := range patterns {
+		name += pattern + unlisted
+	}
+	return p.Member(l, name)
+}
+
+// unlisted stands around the patterns in what Unlisted takes for a name. It is no
+// UTF-8, and so in no name or pattern of a document.
+const unlisted = "\xff"
+
 // Item is the location of an item. Those from Prefix on are alike.
 func (p *Projection) Item(l *Location, i int) *Location {
 	p.mu.Lock()
