@@ -36,3 +36,14 @@ func TestHashTellsValuesNotSpellings(t *testing.T) {
 		}
 	}
 }
+
+// A dependent schema reads the object again, by other names.
+func TestHashIsTheSameBehindAnyProgram(t *testing.T) {
+	m := Get([]byte(`{"a":1,"b":"x"}`))
+	defer m.Free()
+	want := m.Hash(0)
+	p := programOf(t, `{"properties":{"a":{"type":"integer"},"b":true},"dependencies":{"a":{"properties":{"b":{"type":"string"}}}}}`, Writer)
+	if end := m.Run(p, 0, 1); end < 0 || m.Hash(0) != want {
+		t.Errorf("read to %d, then the hash is %x, before it was %x", end, m.Hash(0), want)
+	}
+}

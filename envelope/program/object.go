@@ -78,11 +78,11 @@ func (m *Machine) runObject(o *object, i, depth int) int {
 		}
 	}
 	end := m.members(o, i, depth, &w)
+	if depth == 1 && end >= 0 { // before dependent schemas outline the object anew
+		m.outline.close(&w, start, end)
+	}
 	if end >= 0 {
 		end = m.endObject(o, start, end, depth, &w)
-	}
-	if depth == 1 && end >= 0 {
-		m.outline.close(&w, start, end)
 	}
 	m.words = m.words[:w.base]
 	return end
