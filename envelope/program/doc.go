@@ -14,6 +14,10 @@
 // internal/jsondoc. Numbers are exact. Under the lenient policy names that the
 // schema does not know are refused (Writer) or passed over (Reader).
 //
+// An object's members are read in three ways, each taking what the one before
+// leaves: skim, in assembly where there is AVX2 (not with the build tag purego);
+// the quick checks; and the careful ones, which alone find faults.
+//
 // The package says where a document is invalid first, and by which keyword; it
 // does not word findings and lists no further faults.
 package program
