@@ -3,6 +3,7 @@ package effects
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
@@ -250,6 +251,7 @@ func (w *walker) siteOf(f *types.Func, holder types.Type, recv Value, args []Val
 	case known:
 		site = w.sinkSite(entry, recv, args)
 		site.Shape = shape
+		site.Configured = slices.ContainsFunc(w.Sinks, func(e catalog.Entry) bool { return e.Func == entry.Func })
 		if !iface {
 			return site, true
 		}

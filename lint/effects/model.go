@@ -88,21 +88,22 @@ const (
 
 // A Site is one call, send or other place that matters.
 type Site struct {
-	Pos      evctl.Position
-	Func     string           `json:",omitempty"` // who is called; empty if a value decides
-	Iface    *Ref             `json:",omitempty"` // type of the interface whose Method is called
-	Method   string           `json:",omitempty"` // name and signature
-	Called   Value            `json:",omitzero"`  // the function value that is called
-	TypeArgs []string         `json:",omitempty"` // of Func or its receiver
-	Effects  []catalog.Effect `json:",omitempty"` // of a function that the catalogue knows
-	Shape    bool             `json:",omitempty"` // it knows it by its shape alone: whoever has the body is right
-	Notes    map[string]string
-	Roles    map[catalog.Role]Value // arguments with a meaning, where the catalogue gives one
-	Recv     Value                  `json:",omitzero"`
-	Args     []Value                `json:",omitempty"`
-	How      How                    `json:",omitempty"`
-	Dropped  bool                   `json:",omitempty"` // its error goes nowhere
-	InLoop   bool                   `json:",omitempty"`
+	Pos        evctl.Position
+	Func       string           `json:",omitempty"` // who is called; empty if a value decides
+	Iface      *Ref             `json:",omitempty"` // type of the interface whose Method is called
+	Method     string           `json:",omitempty"` // name and signature
+	Called     Value            `json:",omitzero"`  // the function value that is called
+	TypeArgs   []string         `json:",omitempty"` // of Func or its receiver
+	Effects    []catalog.Effect `json:",omitempty"` // of a function that the catalogue knows
+	Shape      bool             `json:",omitempty"` // it knows it by its shape alone: whoever has the body is right
+	Configured bool             `json:",omitempty"` // the configuration says what it does: its body does not count
+	Notes      map[string]string
+	Roles      map[catalog.Role]Value // arguments with a meaning, where the catalogue gives one
+	Recv       Value                  `json:",omitzero"`
+	Args       []Value                `json:",omitempty"`
+	How        How                    `json:",omitempty"`
+	Dropped    bool                   `json:",omitempty"` // its error goes nowhere
+	InLoop     bool                   `json:",omitempty"`
 }
 
 // Has reports whether the catalogue gives the site an effect.

@@ -32,6 +32,7 @@ func (p *Program) targets(s *Site) []Target {
 		for i := range out {
 			out[i].Concrete = single && out[i].Library
 		}
+	case s.Configured:
 	case s.Func != "":
 		add(p.node(s.Func, p.argsFor(s)), true, -1)
 	case s.Called.Kind != effects.Unknown:
