@@ -6,3 +6,7 @@ registry:
 compatibility: FULL_ALL
 envelope:
   events: ["examples/events/*.ndjson"]
+lint:
+  sinks:
+    - match: (*github.com/evctl/evctl/registry/glue.client).query # AWS reads by POST, too
+      effect: read

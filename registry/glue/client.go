@@ -72,7 +72,7 @@ func (c *client) call(ctx context.Context, operation string, in, out any) error 
 		return fmt.Errorf("find credentials, such as AWS_PROFILE or AWS_ACCESS_KEY_ID: %w", err)
 	}
 	for attempt := 1; ; attempt++ {
-		err := c.post(ctx, credentials, operation, body, out)
+		err := c.query(ctx, credentials, operation, body, out)
 		if err == nil || attempt >= c.retryer.MaxAttempts() || !c.retryer.IsErrorRetryable(err) {
 			return err
 		}
@@ -85,7 +85,8 @@ func (c *client) call(ctx context.Context, operation string, in, out any) error 
 	}
 }
 
-func (c *client) post(ctx context.Context, credentials aws.Credentials, operation string, body []byte, out any) error {
+// query makes one attempt. All operations only read, though by POST.
+func (c *client) query(ctx context.Context, credentials aws.Credentials, operation string, body []byte, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.endpoint, bytes.NewReader(body))
