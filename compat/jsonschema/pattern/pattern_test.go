@@ -222,12 +222,16 @@ func TestThreadsAreBounded(t *testing.T) {
 // A text is matched in one pass, however many look-aheads meet in it.
 func TestLookAheadsAreLinear(t *testing.T) {
 	p := compile(t, "^((?=.*x$)(?!.*y.*y)(?=(?:.(?!z))*$).)*$")
-	text := strings.Repeat("a", 100_000) + "x"
-	start := time.Now()
-	if !p.Match(text) || p.Match(text+"a") {
-		t.Error("the verdict is wrong")
+	perByte := func(size int) time.Duration {
+		text, start := strings.Repeat("a", size)+"x", time.Now()
+		for range 100_000 / size {
+			if !p.Match(text) || p.Match(text+"a") {
+				t.Fatal("the verdict is wrong")
+			}
+		}
+		return time.Since(start) / 100_000
 	}
-	if took := time.Since(start); took > 2*time.Second {
-		t.Errorf("took %v", took)
+	if short, long := perByte(200), perByte(100_000); long > 20*short { // 500 times if it were quadratic
+		t.Errorf("a byte takes %v in a short text, %v in a long one", short, long)
 	}
 }
