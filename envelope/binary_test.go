@@ -79,23 +79,6 @@ func TestPassJudgesBytesAsTheCheckerDoes(t *testing.T) {
 	}
 }
 
-func TestValidBytesTakeNoMemory(t *testing.T) {
-	v, err := envelope.NewValidator(context.Background(), binarySource(t), envelope.Options{}, "parcel.weighed", "parcel.moved")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for subject, payload := range map[string]string{"weighed": `"4BIC"`, "moved": `"CgFC"`} {
-		event, _ := binaryEvent(subject, payload)
-		if n := testing.AllocsPerRun(100, func() {
-			if err := v.Validate(event); err != nil {
-				t.Fatal(err)
-			}
-		}); n > 0 {
-			t.Errorf("%s: %v allocations, want none", subject, n)
-		}
-	}
-}
-
 // A numbered source knows the ids that a registry gave.
 type numbered struct{ evctl.Source }
 

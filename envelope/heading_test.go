@@ -184,29 +184,6 @@ func TestReadersDoNotKnowHeadersOfOtherVersions(t *testing.T) {
 	}
 }
 
-func TestHeadersBeforeEventsTakeNoMemory(t *testing.T) {
-	v, err := envelope.NewValidator(context.Background(), framedSource(t), envelope.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	header, value := guidHeader(plainSchema), plainEvent("shipped")
-	framed := slices.Concat(header, value)
-	reader := envelope.Reader(evctl.SchemaRef{Subject: "parcel.shipped", Version: 1})
-	for name, judge := range map[string]func() error{
-		"a record header":    func() error { return v.ValidateRecord(envelope.Writer(), header, value) },
-		"a prefix":           func() error { return v.ValidateRecord(envelope.Writer(), nil, framed) },
-		"none, for a reader": func() error { return v.ValidateRecord(reader, nil, value) },
-	} {
-		if n := testing.AllocsPerRun(100, func() {
-			if err := judge(); err != nil {
-				t.Fatal(err)
-			}
-		}); n > 0 {
-			t.Errorf("%s: %v allocations, want none", name, n)
-		}
-	}
-}
-
 // A bundle carries what a registry calls the schemas, and events are held to it.
 func TestBundlesCarryNames(t *testing.T) {
 	files := fstest.MapFS{"events/parcel.shipped/1.json": {Data: []byte(plainSchema)}, "events/parcel.lost/1.json": {Data: []byte("{}")}}

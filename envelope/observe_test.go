@@ -123,13 +123,3 @@ func TestModesThatAreNone(t *testing.T) {
 		}
 	}
 }
-
-func TestObservingAllocatesNothing(t *testing.T) {
-	event := orderPaid("2", `{"order":"o_1","total_minor":7}`)
-	for _, mode := range []envelope.Mode{envelope.Enforce, envelope.Observe, envelope.Sample} {
-		v := validator(t, envelope.Options{Mode: mode, Rate: 0.5, Observer: func(envelope.Judgement) {}})
-		if n := testing.AllocsPerRun(1000, func() { v.Validate(event) }); n > 0 {
-			t.Errorf("mode %d: %v allocations", mode, n)
-		}
-	}
-}

@@ -137,38 +137,6 @@ func FuzzValidatorAgreesWithChecker(f *testing.F) {
 	})
 }
 
-// What a validator allocates: nothing for a valid event, the error for another
-// one, until the faults are asked for.
-func TestAllocations(t *testing.T) {
-	lenient := validator(t, envelope.Options{Rules: map[string]evctl.Severity{"envelope/field-unknown": evctl.Warning}})
-	if got := testing.AllocsPerRun(100, func() { lenient.Validate([]byte(eventSeeds[0])) }); got > 1 { // the bytes
-		t.Errorf("%v allocations where a rule is a warning, want none", got)
-	}
-	v := validator(t, envelope.Options{})
-	for _, test := range []struct {
-		event string
-		role  envelope.Role
-		want  float64
-	}{
-		{eventSeeds[0], envelope.Writer(), 0},
-		{eventSeeds[1], reader(2), 0},
-		{eventSeeds[2], envelope.Writer(), 0},
-		{eventSeeds[3], reader(1), 0},
-		{string(orderPaid("1", `{"order":"o_1","amount_minor":"7"}`)), envelope.Writer(), 1},
-		{string(orderPaid("1", `{"order":"o_1","amount_minor":7,"gift":1}`)), envelope.Writer(), 1},
-		{string(orderPaid("1", `{"order":"o_1"`)), envelope.Writer(), 1},
-		{string(orderPaid("77", `{}`)), envelope.Writer(), 1},
-	} {
-		event := []byte(test.event)
-		if got := testing.AllocsPerRun(100, func() { v.ValidateAs(test.role, event) }); got > test.want {
-			t.Errorf("%v allocations, want %v: %s", got, test.want, event)
-		}
-		if err := v.ValidateAs(test.role, event); (err == nil) != (test.want == 0) {
-			t.Errorf("%s: %v", event, err)
-		}
-	}
-}
-
 // Findings that were asked for stay, whatever becomes of the event's bytes.
 func TestFindingsStay(t *testing.T) {
 	event := orderPaid("1", `{"order":"o_1","amount_minor":"7"}`)

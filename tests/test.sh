@@ -1,32 +1,40 @@
 #!/bin/sh
-# What `make test` runs: the tests of both modules, with the race detector where
-# there is a C compiler. A test that needs more than Go and git skips and says
-# how to get it; with EVCTL_STRICT=1 a skip is a failure.
+# What `make test` runs: the tests of all modules, built as the command is; then,
+# where there is a C compiler, those of the packages that start goroutines under
+# the race detector. A test that needs more than Go and git skips and says how to
+# get it; with EVCTL_STRICT=1 a skip is a failure.
 set -eu
 sum=$(cd tests/tools && go tool -n gotestsum)
 log=$(mktemp)
 trap 'rm -f "$log" "$log.$$"' EXIT
 fail=0
 
-run() { # MODULE [FLAG…]
-	echo "== tests of $1"
-	dir=$1
-	shift
-	(cd "$dir" && "$sum" --format pkgname --hide-summary output --jsonfile "$log.$$" -- "$@" ./...) || fail=1
+run() { # TITLE MODULE ARGUMENT…
+	echo "== $1"
+	dir=$2
+	shift 2
+	(cd "$dir" && "$sum" --format pkgname --jsonfile "$log.$$" -- "$@") || fail=1
 	cat "$log.$$" >>"$log"
 	rm -f "$log.$$"
 }
 
+concurrent() {
+	for dir in $(go list -f '{{.ImportPath}}' ./... | sed "s|^$(go list -m)|.|"); do
+		! grep -qE '^[[:space:]]*go [[:alnum:].]+\(|\.Go\(' "$dir"/*.go || echo "$dir"
+	done
+}
+
 go build -o bin/evctl ./cmd/evctl
+run "the packages" . ./...
+run "as on processors without AVX2" . -tags purego ./envelope ./envelope/program
+run "the command, beside peers and servers" tests -count=1 ./... # the test cache does not see the command change
+run "the plugin" golangci ./...
 if command -v "${CC:-cc}" >/dev/null 2>&1; then
-	CGO_ENABLED=1 run . -race
+	# Left out are the tests that spend the engine's whole budget: it has a clock.
+	CGO_ENABLED=1 run "under the race detector" . -race -skip '^Test(Budget|HostileSchemas|.*PathsThatDouble)$' $(concurrent)
 else
-	echo "no C compiler: running without the race detector"
-	run .
+	echo "no C compiler: nothing ran under the race detector"
 fi
-run envelope -tags purego # as on processors without AVX2
-run tests -count=1 # they build the command, which the test cache does not see
-run golangci
 
 skipped=$(grep -c '"Action":"skip","Package":"[^"]*","Test"' "$log" || true)
 echo "skipped tests: $skipped"

@@ -105,8 +105,8 @@ func TestSlowClientsAreLetGo(t *testing.T) {
 			t.Errorf("after %q, a byte at a time was taken for %v", begin, took)
 		}
 	}
-	idle, _ := dial(t, at)
 	start := time.Now()
+	idle, _ := dial(t, at)
 	if !gone(idle) || time.Since(start) < o.Idle {
 		t.Errorf("an idle client was let go after %v", time.Since(start))
 	}

@@ -1,0 +1,97 @@
+//go:build !race
+
+// Under the race detector a sync.Pool forgets at random what it is given, which
+// is then allocated anew.
+
+package envelope_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope"
+)
+
+// What a validator allocates: nothing for a valid event, the error for another
+// one, until the faults are asked for.
+func TestAllocations(t *testing.T) {
+	lenient := validator(t, envelope.Options{Rules: map[string]evctl.Severity{"envelope/field-unknown": evctl.Warning}})
+	if got := testing.AllocsPerRun(100, func() { lenient.Validate([]byte(eventSeeds[0])) }); got > 1 { // the bytes
+		t.Errorf("%v allocations where a rule is a warning, want none", got)
+	}
+	v := validator(t, envelope.Options{})
+	for _, test := range []struct {
+		event string
+		role  envelope.Role
+		want  float64
+	}{
+		{eventSeeds[0], envelope.Writer(), 0},
+		{eventSeeds[1], reader(2), 0},
+		{eventSeeds[2], envelope.Writer(), 0},
+		{eventSeeds[3], reader(1), 0},
+		{string(orderPaid("1", `{"order":"o_1","amount_minor":"7"}`)), envelope.Writer(), 1},
+		{string(orderPaid("1", `{"order":"o_1","amount_minor":7,"gift":1}`)), envelope.Writer(), 1},
+		{string(orderPaid("1", `{"order":"o_1"`)), envelope.Writer(), 1},
+		{string(orderPaid("77", `{}`)), envelope.Writer(), 1},
+	} {
+		event := []byte(test.event)
+		if got := testing.AllocsPerRun(100, func() { v.ValidateAs(test.role, event) }); got > test.want {
+			t.Errorf("%v allocations, want %v: %s", got, test.want, event)
+		}
+		if err := v.ValidateAs(test.role, event); (err == nil) != (test.want == 0) {
+			t.Errorf("%s: %v", event, err)
+		}
+	}
+}
+
+func TestValidBytesTakeNoMemory(t *testing.T) {
+	v, err := envelope.NewValidator(context.Background(), binarySource(t), envelope.Options{}, "parcel.weighed", "parcel.moved")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for subject, payload := range map[string]string{"weighed": `"4BIC"`, "moved": `"CgFC"`} {
+		event, _ := binaryEvent(subject, payload)
+		if n := testing.AllocsPerRun(100, func() {
+			if err := v.Validate(event); err != nil {
+				t.Fatal(err)
+			}
+		}); n > 0 {
+			t.Errorf("%s: %v allocations, want none", subject, n)
+		}
+	}
+}
+
+func TestHeadersBeforeEventsTakeNoMemory(t *testing.T) {
+	v, err := envelope.NewValidator(context.Background(), framedSource(t), envelope.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	header, value := guidHeader(plainSchema), plainEvent("shipped")
+	framed := slices.Concat(header, value)
+	reader := envelope.Reader(evctl.SchemaRef{Subject: "parcel.shipped", Version: 1})
+	for name, judge := range map[string]func() error{
+		"a record header":    func() error { return v.ValidateRecord(envelope.Writer(), header, value) },
+		"a prefix":           func() error { return v.ValidateRecord(envelope.Writer(), nil, framed) },
+		"none, for a reader": func() error { return v.ValidateRecord(reader, nil, value) },
+	} {
+		if n := testing.AllocsPerRun(100, func() {
+			if err := judge(); err != nil {
+				t.Fatal(err)
+			}
+		}); n > 0 {
+			t.Errorf("%s: %v allocations, want none", name, n)
+		}
+	}
+}
+
+func TestObservingAllocatesNothing(t *testing.T) {
+	event := orderPaid("2", `{"order":"o_1","total_minor":7}`)
+	for _, mode := range []envelope.Mode{envelope.Enforce, envelope.Observe, envelope.Sample} {
+		v := validator(t, envelope.Options{Mode: mode, Rate: 0.5, Observer: func(envelope.Judgement) {}})
+		if n := testing.AllocsPerRun(1000, func() { v.Validate(event) }); n > 0 {
+			t.Errorf("mode %d: %v allocations", mode, n)
+		}
+	}
+}
