@@ -84,9 +84,14 @@ func (b *bulk) one(ctx context.Context, input Events) (ended bool, err error) {
 // feed makes a stream read what an input holds: messages by its name, everything
 // else by its first bytes. Unit is what its offsets count.
 func (b *bulk) feed(stream *envelope.Stream, input Events, stored io.Reader) (close io.Closer, unit string, err error) {
-	if at, ok := stored.(io.ReaderAt); ok && input.Size > 0 && records.IsParquet(at) {
-		stream.Records, err = records.Parquet(&counterAt{at, &b.read}, input.Size, b.Offset)
-		return io.NopCloser(nil), "row", err
+	if at, ok := stored.(io.ReaderAt); ok && input.Size > 0 {
+		if records.IsParquet(at) {
+			stream.Records, err = records.Parquet(&counterAt{at, &b.read}, input.Size, b.Offset)
+			return io.NopCloser(nil), "row", err
+		}
+		if records.IsPlain(at) {
+			stream.Stored = at
+		}
 	}
 	unpacked, err := b.bytes(stream, &counter{stored, &b.read})
 	return unpacked, "byte", err

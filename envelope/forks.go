@@ -114,7 +114,7 @@ func (f *forks) add(into *shards, fr frame) error {
 	epoch := s.epoch
 	s.epoch = 0 // the same place in every epoch
 	aggregate = aggregate[:min(len(aggregate), maxAggregate)]
-	return into.add(s.place(), survivor{epoch, s.version, s.content, int64(fr.line), aggregate})
+	return into.add(s.place(), survivor{epoch, s.version, uint64(s.content), int64(fr.line), aggregate})
 }
 
 // parsed returns the stamp of any event, and the name of its aggregate.

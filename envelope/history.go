@@ -14,11 +14,16 @@ const (
 // A digest stands for a text in this process: 128 bits that nobody can foresee.
 type digest struct{ high, low uint64 }
 
-func digestOf(parts ...[]byte) digest {
-	secret, d := program.ProcessSecret(), digest{low: golden}
+func digestOf(parts ...[]byte) (d digest) {
 	for _, part := range parts {
-		d = digest{secret.Sum(d.high, part), secret.Sum(d.low, part)}
+		d = d.and(program.ProcessSecret(), part)
 	}
+	return d
+}
+
+// and returns the digest of one more part.
+func (d digest) and(secret *program.Secret, part []byte) digest {
+	d.high, d.low = secret.Sum128(d.high, d.low, part)
 	return d
 }
 
@@ -30,7 +35,7 @@ type stamp struct {
 	aggregate      digest // of type and id
 	epoch, version int64
 	id             digest // of event_id
-	content        uint64 // of the whole event, see reading.content
+	content        content
 	line           int
 }
 
@@ -60,11 +65,9 @@ func stampOf(event *jsondoc.Node, written []byte, line int) (stamp, bool) {
 	if event.Get("writer_epoch") != nil {
 		epoch, ok5 = count("writer_epoch")
 	}
-	m := program.Get(written)
-	defer m.Free()
 	return stamp{
 		aggregate: digestOf(kind, name), epoch: epoch, version: version, line: line,
-		id: digestOf(id), content: m.Hash(m.Space(0)),
+		id: digestOf(id), content: contentOf(written),
 	}, ok1 && ok2 && ok3 && ok4 && ok5
 }
 
@@ -83,10 +86,11 @@ func scrambled(x uint64) uint64 {
 // An aggregate is the entry that a stream keeps for each (type, id).
 type aggregate struct {
 	key         digest
-	epoch       int64 // the highest seen
-	first, last int64 // versions seen in it: the first to come, the highest
-	since       int64 // sequence number of the first event of the epoch
-	id, content uint64
+	epoch       int64  // the highest seen
+	first, last int64  // versions seen in it: the first to come, the highest
+	since       int64  // sequence number of the first event of the epoch
+	id          uint64 // of the last, as is content
+	content     content
 }
 
 // A history is what a stream remembers: an entry for each aggregate, and the
@@ -129,11 +133,12 @@ const (
 
 // add compares the event with the past and remembers it. The line of an earlier
 // event that the relation speaks of is 0 if it is not known; due is the version
-// expected of a gap, the highest seen of late, the epoch of stale.
-func (h *history) add(s *stamp) (rel relation, line int, due int64) {
+// expected of a gap, the highest seen of late, the epoch of stale. Same tells
+// whether an earlier event has the value of this one.
+func (h *history) add(s *stamp, same func(content) bool) (rel relation, line int, due int64) {
 	h.sequence++
 	if past := h.recent.find(byID, s.id); past != nil {
-		if past.content == s.content {
+		if same(past.content) {
 			return repeated, past.line, 0
 		}
 		rel, line = reused, past.line
@@ -149,7 +154,7 @@ func (h *history) add(s *stamp) (rel relation, line int, due int64) {
 		a = h.aggregates.add(s.aggregate)
 	}
 	if rel != reused {
-		rel, line, due = h.relate(a, s)
+		rel, line, due = h.relate(a, s, same)
 	}
 	h.advance(a, s)
 	h.recent.add(s, h.sequence)
@@ -157,7 +162,7 @@ func (h *history) add(s *stamp) (rel relation, line int, due int64) {
 }
 
 // relate compares an event of an id not remembered with its aggregate.
-func (h *history) relate(a *aggregate, s *stamp) (rel relation, line int, due int64) {
+func (h *history) relate(a *aggregate, s *stamp, same func(content) bool) (rel relation, line int, due int64) {
 	switch {
 	case s.epoch > a.epoch: // also the first of its aggregate
 		return next, 0, 0
@@ -167,7 +172,7 @@ func (h *history) relate(a *aggregate, s *stamp) (rel relation, line int, due in
 		return next, 0, 0
 	case s.version > a.last:
 		return gap, 0, a.last + 1
-	case s.version == a.last && a.id == s.id.high && a.content == s.content:
+	case s.version == a.last && a.id == s.id.high && same(a.content):
 		return repeated, 0, 0
 	case s.version == a.last && a.id == s.id.high:
 		return reused, 0, 0

@@ -10,7 +10,7 @@ import (
 func mark(aggregate string, epoch, version int64, id string) stamp {
 	return stamp{
 		aggregate: digestOf([]byte(aggregate)), epoch: epoch, version: version,
-		id: digestOf([]byte(id)), content: digestOf(fmt.Append(nil, aggregate, epoch, version, id)).high,
+		id: digestOf([]byte(id)), content: hashed(digestOf(fmt.Append(nil, aggregate, epoch, version, id)).high),
 	}
 }
 
@@ -60,7 +60,7 @@ func TestHistoryForgetsOnlyWhatLeftTheWindow(t *testing.T) {
 	} {
 		h := newHistory(Options{Window: test.window, Aggregates: test.aggregates})
 		for i, step := range test.steps {
-			if got, _, _ := h.add(&step.stamp); got != step.want {
+			if got, _, _ := h.add(&step.stamp, func(c content) bool { return c == step.content }); got != step.want {
 				t.Errorf("%s: step %d: got relation %d, want %d", name, i+1, got, step.want)
 			}
 		}
@@ -76,7 +76,7 @@ func TestHistoryExpectsAnything(t *testing.T) {
 	for i := range 5 {
 		due := mark("a", 1, int64(i)+1, fmt.Sprint(i))
 		h.expect([]entry{{}, {stamp: due}, {}})
-		if rel, _, _ := h.add(&due); rel != next {
+		if rel, _, _ := h.add(&due, nil); rel != next {
 			t.Fatalf("event %d: got relation %d, want %d", i, rel, next)
 		}
 	}
@@ -91,7 +91,7 @@ func TestHistoryMemory(t *testing.T) {
 	h := newHistory(Options{Window: window, Aggregates: aggregates})
 	for i := range aggregates {
 		s := mark(fmt.Sprint(i), 1, 1, fmt.Sprint(i))
-		h.add(&s)
+		h.add(&s, nil)
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)

@@ -18,6 +18,7 @@ func (p *pass) ordered(f frame) (s stamp, aggregate string, ok bool) {
 	if !r.stamp(&s, f.line) {
 		return stamp{}, "", false
 	}
+	s.content = r.content()
 	return s, string(r.written(aggregateType)) + "/" + string(r.written(aggregateID)), true
 }
 

@@ -15,6 +15,7 @@ type pass struct {
 	fields  *program.Names
 	uuid    *program.Shape
 	base64  *base64.Encoding
+	secret  *program.Secret
 	lenient bool // what is invalid may be a warning by the options: judge must tell
 }
 
@@ -40,13 +41,14 @@ const (
 // Sets of fields, by bit.
 const (
 	onlyVersion2 = 1<<schemaRef | 1<<writerEpoch | 1<<originRegion
+	naming       = 1<<eventType | 1<<schemaVersion | 1<<schemaRef
 	required2    = 1<<fieldCount - 1 - 1<<traceparent
 	required1    = required2 &^ onlyVersion2
 )
 
 func newPass(options Options) *pass {
 	p := &pass{options: options, uuid: program.NewShape("^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}$")}
-	p.base64 = base64.StdEncoding.Strict()
+	p.base64, p.secret = base64.StdEncoding.Strict(), program.ProcessSecret()
 	var names []string
 	for _, f := range members() {
 		names = append(names, f.name)
@@ -78,18 +80,13 @@ const (
 	unsure // judge must decide
 )
 
-// read judges one event. With is the contract of a reader that names one, else
-// nil; home holds all contracts. By is the one that was found, if one was.
-func (p *pass) read(m *program.Machine, role Role, with *contract, home *library) (said verdict, by *contract) {
-	var r reading
-	r.begin(p, m, role.reads, with, home)
-	said = r.judge()
-	return said, r.named
-}
-
 // begin prepares the zero value in place: a literal would be made and then copied.
+// With is the contract of a reader that names one, else nil; home holds all contracts.
 func (r *reading) begin(p *pass, m *program.Machine, reads bool, with *contract, home *library) {
-	r.pass, r.m, r.reads, r.with, r.home, r.named = p, m, reads, with, home, with
+	r.pass, r.m, r.reads, r.with, r.home = p, m, reads, with, home
+	if with != nil && with.schema != nil {
+		r.named = with
+	}
 }
 
 func (r *reading) judge() verdict {
@@ -118,10 +115,9 @@ type reading struct {
 	skimmed  uint64          // see program.Walk.Plain
 	start    [fieldCount]int // of the values
 	end      [fieldCount]int
-	version  int64     // schema_version
-	typ, ref []byte    // event_type, schema_ref
-	named    *contract // by these
-	settled  bool      // named is found
+	named    *contract // by the event
+	namedBy  uint64    // the fields of naming that had come then
+	repeated bool      // all three name the contract of the event before
 	with     *contract // of a reader that names one
 	contract *contract // by which the payload was judged, if it was
 	plain    bool      // the event id is no UUID of version 7
@@ -170,6 +166,17 @@ func (r *reading) event(i int) int {
 	return r.whole(i)
 }
 
+// written is what stands between the quotes of a field that was read.
+func (r *reading) written(field int) []byte { return r.m.Slice(r.start[field]+1, r.end[field]-1) }
+
+// number is the value of a count that was read and found to be one.
+func (r *reading) number(field int) (n int64) {
+	for _, digit := range r.m.Slice(r.start[field], r.end[field]) {
+		n = n*10 + int64(digit-'0')
+	}
+	return n
+}
+
 func (r *reading) unknown(object uint32, name, value int) int {
 	r.extra = true
 	if !r.m.Distinct(object, name) {
@@ -185,16 +192,11 @@ func (r *reading) field(at, i int) int {
 	switch at {
 	case eventID:
 		return r.eventID(i)
-	case eventType:
-		r.settled = false
-		r.typ, i = r.text(i)
-		return i
-	case schemaRef:
-		r.settled = false
-		r.ref, i = r.text(i)
+	case eventType, schemaRef:
+		_, i = r.text(i)
 		return i
 	case schemaVersion, aggregateVersion, writerEpoch:
-		return r.count(at, i)
+		return r.count(i)
 	case aggregateType, aggregateID, originRegion, producer:
 		return r.filled(i)
 	case occurredAt:
@@ -234,7 +236,7 @@ func (r *reading) filled(i int) int {
 	return end
 }
 
-func (r *reading) count(at, i int) int {
+func (r *reading) count(i int) int {
 	n, end, ok := r.m.Integer(i)
 	switch {
 	case end < 0:
@@ -243,9 +245,6 @@ func (r *reading) count(at, i int) int {
 		return r.m.Fail(i, rules.FieldType.ID)
 	case n < 1:
 		return r.m.Fail(i, rules.CountFromOne.ID)
-	}
-	if at == schemaVersion {
-		r.version, r.settled = n, false
 	}
 	return end
 }

@@ -36,60 +36,36 @@ func (r *reading) before() *contract {
 
 // byNow returns the contract if the fields that tell it have come.
 func (r *reading) byNow() *contract {
-	const both = 1<<eventType | 1<<schemaVersion
-	r.take()
-	switch {
-	case r.with != nil && r.with.schema == nil:
-		return nil
-	case r.with != nil:
-		return r.with
-	case r.seen&both != both:
-		return nil
-	}
-	if !r.settled {
-		if !r.repeats() {
-			r.named = r.find()
-		}
-		r.settled = true
+	if r.namedBy != r.seen&naming {
+		r.name()
 	}
 	return r.named
 }
 
-// take takes over the fields that Next read by itself.
-func (r *reading) take() {
-	if r.version == 0 && r.seen&(1<<schemaVersion) != 0 {
-		r.version, _, _ = r.m.Integer(r.start[schemaVersion])
-		r.settled = false
+// name finds the contract by the fields that have come: most often it is that of
+// the event before.
+func (r *reading) name() {
+	if r.namedBy = r.seen & naming; r.with != nil || r.namedBy|1<<schemaRef != naming {
+		return
 	}
-	if r.typ == nil && r.seen&(1<<eventType) != 0 {
-		r.typ, r.settled = r.written(eventType), false
-	}
-	if r.ref == nil && r.seen&(1<<schemaRef) != 0 {
-		r.ref, r.settled = r.written(schemaRef), false
-	}
-}
-
-// repeats reports whether the event names the contract of the event before, and
-// takes that.
-func (r *reading) repeats() bool {
 	c := r.before()
-	if c == nil || c.schema.Registry == "" || r.version != int64(c.schema.Version) || string(r.typ) != c.schema.Subject || !bytes.Equal(r.ref, c.ref) ||
-		r.options.Registry != "" && r.options.Registry != c.schema.Registry {
-		return false
+	r.repeated = c != nil && r.namedBy == naming && bytes.Equal(r.written(schemaRef), c.ref) &&
+		string(r.written(eventType)) == c.schema.Subject && r.number(schemaVersion) == int64(c.schema.Version) &&
+		c.schema.Registry != "" && (r.options.Registry == "" || r.options.Registry == c.schema.Registry)
+	if r.named = c; !r.repeated {
+		r.named = r.find()
 	}
-	r.named, r.ref = c, c.ref
-	return true
 }
 
 // find looks for the contract that the event names.
 func (r *reading) find() *contract {
 	registry := []byte(r.options.Registry)
-	if len(registry) == 0 && r.ref != nil {
-		registry, _, _ = bytes.Cut(r.ref, []byte("/"))
+	if len(registry) == 0 && r.seen&(1<<schemaRef) != 0 {
+		registry, _, _ = bytes.Cut(r.written(schemaRef), []byte("/"))
 	}
 	for i := range r.home.shelves {
 		if s := &r.home.shelves[i]; s.registry == string(registry) {
-			return s.find(r.typ, r.version)
+			return s.find(r.written(eventType), r.number(schemaVersion))
 		}
 	}
 	return nil
@@ -173,12 +149,12 @@ func (r *reading) whole(i int) int {
 	}
 	c := r.byNow()
 	switch {
-	case c == nil || r.with != nil && string(r.typ) != c.schema.Subject:
+	case c == nil || r.with != nil && string(r.written(eventType)) != c.schema.Subject:
 		return r.m.Fail(r.start[eventType], rules.SchemaKnown.ID)
 	case !c.legal:
 		r.unsure = true
 		return -1
-	case !r.agrees():
+	case !r.repeated && !r.agrees():
 		return r.m.Fail(r.start[schemaRef], rules.SchemaRefAgrees.ID)
 	}
 	r.m.Memo = c
@@ -205,14 +181,14 @@ func (r *reading) minds(version int) bool {
 // agrees reports whether the schema_ref, if there is one, repeats registry, type
 // and version.
 func (r *reading) agrees() bool {
-	if r.seen&(1<<schemaRef) == 0 || r.settled && r.named != nil && len(r.ref) == len(r.named.ref) && &r.ref[0] == &r.named.ref[0] {
-		return true // there is none, or it is that of the event before
+	if r.seen&(1<<schemaRef) == 0 {
+		return true
 	}
-	registry, rest, ok := bytes.Cut(r.ref, []byte("/"))
+	registry, rest, ok := bytes.Cut(r.written(schemaRef), []byte("/"))
 	if !ok || len(registry) == 0 || bytes.IndexByte(registry, '@') >= 0 || r.options.Registry != "" && string(registry) != r.options.Registry {
 		return false
 	}
-	rest, ok = bytes.CutPrefix(rest, r.typ)
+	rest, ok = bytes.CutPrefix(rest, r.written(eventType))
 	var digits [20]byte
-	return ok && len(rest) > 0 && rest[0] == '@' && string(rest[1:]) == string(strconv.AppendInt(digits[:0], r.version, 10))
+	return ok && len(rest) > 0 && rest[0] == '@' && string(rest[1:]) == string(strconv.AppendInt(digits[:0], r.number(schemaVersion), 10))
 }

@@ -141,14 +141,18 @@ func (c *cut) read(ctx context.Context) {
 
 // fill reads one batch; false means that it is the last.
 func (c *cut) fill(ctx context.Context, b *batch) bool {
-	for !b.full() {
+	for lent := false; !b.full(); {
 		if c.Limit > 0 && c.taken == c.Limit {
 			return false
 		}
-		f, err := b.room(), ctx.Err()
+		f, err := b.room(), error(nil)
+		if !lent { // else this one is in memory, too, or ends the batch
+			err = ctx.Err()
+		}
 		if err == nil {
 			err = c.next(f)
 		}
+		lent = f.lent
 		if err == errSpent {
 			return true
 		}
@@ -181,7 +185,10 @@ func (s *stream) collect(b *batch) error {
 	}
 	for i := range b.entries[:b.done] {
 		invalid := s.summary.Invalid
-		s.event(&b.entries[i])
+		if err := s.event(&b.entries[i]); err != nil {
+			b.done, b.err = i, err
+			break
+		}
 		if s.FailFast && s.summary.Invalid > invalid {
 			b.err = errEnough
 			break

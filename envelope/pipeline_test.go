@@ -3,6 +3,7 @@ package envelope_test
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -38,15 +39,27 @@ func mixed(events int) string {
 	return b.String()
 }
 
+// run reads a stream. One that is a text it reads again as a stored file, by
+// contracts that are compiled by then, to the same end.
 func run(t *testing.T, in envelope.Stream) (envelope.Summary, []evctl.Finding) {
 	t.Helper()
 	schemas := source(t, map[string][]byte{"schemas/events/parcel.shipped/1.json": []byte(`{"type":"object","properties":
 		{"text":{"type":"string"},"whole":{"type":"integer"},"part":{"type":"number"},"flag":{"type":["boolean","null"]},"list":{},"":{}}}`)})
-	var findings []evctl.Finding
-	in.Name = "e"
-	s, err := envelope.NewChecker(schemas, envelope.Options{}).Read(context.Background(), in, func(f evctl.Finding) { findings = append(findings, f) })
-	if err != nil {
-		t.Fatal(err)
+	checker := envelope.NewChecker(schemas, envelope.Options{})
+	read := func() (s envelope.Summary, findings []evctl.Finding) {
+		in.Name = "e"
+		s, err := checker.Read(context.Background(), in, func(f evctl.Finding) { findings = append(findings, f) })
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s, findings
+	}
+	s, findings := read()
+	if text, ok := in.Reader.(*strings.Reader); ok && in.Seen == nil {
+		in.Reader, in.Stored = io.NewSectionReader(text, 0, text.Size()), text
+		if again, others := read(); again != s || ruletest.Text(others) != ruletest.Text(findings) {
+			t.Errorf("got %+v\n%s\nof a stored file %+v\n%s", s, ruletest.Text(findings), again, ruletest.Text(others))
+		}
 	}
 	return s, findings
 }

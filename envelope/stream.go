@@ -1,7 +1,6 @@
 package envelope
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -29,6 +28,11 @@ func (c *Checker) ReadStream(ctx context.Context, name string, r io.Reader, repo
 type Stream struct {
 	Name   string    // that positions carry
 	Reader io.Reader // what ReadStream takes
+
+	// Stored, if set, holds the bytes of Reader at the same offsets, as a plain file
+	// does. Then events are not hashed: one whose id comes again is read there once
+	// more. What has been read must not change during the run.
+	Stored io.ReaderAt
 	// Records takes the place of Reader: it returns one event after another,
 	// then io.EOF.
 	Records func() (Record, error)
@@ -97,6 +101,9 @@ func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding
 	if in.Records == nil {
 		f := newFramer(in.Reader, c.options.MaxBytes)
 		f.lends = true
+		if in.JSON == nil {
+			s.archive.file = in.Stored
+		}
 		next, swap = f.read, f.swap
 	}
 	err := s.run(ctx, next, swap)
@@ -111,10 +118,13 @@ type stream struct {
 	checker  *Checker
 	report   func(evctl.Finding)
 	history  *history
-	summary  Summary
-	offset   int64 // where the last event ends
+	archive  archive
 	compiled *compiled
 	decoders map[*evctl.Schema]decoder
+
+	_       [128]byte // workers read what is above; no line of the cache has that and what each event changes
+	summary Summary
+	offset  int64 // where the last event ends
 }
 
 // record reads the next of Records.
@@ -144,23 +154,29 @@ func (s *stream) at(p evctl.Position, f frame) evctl.Position {
 	return p
 }
 
-// event takes the next event into account, which was judged alone.
-func (s *stream) event(e *entry) {
+// event takes the next event into account, which was judged alone. The error
+// means that it could not be compared with an earlier one.
+func (s *stream) event(e *entry) error {
 	r := &e.result
 	for i := range r.findings {
 		r.findings[i].Position = s.at(r.findings[i].Position, e.frame)
 	}
 	if !s.Unordered {
-		s.order(e)
+		if s.order(e); s.archive.err != nil {
+			return s.archive.err
+		}
 	}
 	s.count(r)
 	if s.Seen != nil {
 		s.Seen(Judged{r.ref, r.invalid(), r.findings, e.occurred})
 	}
-	s.offset = cmp.Or(e.next, e.offset+int64(e.size))
+	if s.offset = e.next; e.next == 0 {
+		s.offset = e.offset + int64(e.size)
+	}
 	for _, finding := range r.findings {
 		s.report(finding)
 	}
+	return nil
 }
 
 // shift moves a position in a frame to where the frame stands.
@@ -194,7 +210,10 @@ func (s *stream) order(e *entry) {
 		s.summary.Unordered++
 		return
 	}
-	rel, earlier, due := s.history.add(&e.stamp)
+	rel, earlier, due := s.history.add(&e.stamp, func(past content) bool { return s.archive.same(past, e) })
+	if s.archive.err != nil {
+		return
+	}
 	switch rel {
 	case next:
 		return

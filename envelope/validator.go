@@ -51,12 +51,12 @@ func (v *Validator) MaxBytes() int { return v.current.Load().options.MaxBytes }
 // Validate judges an event by the producer's half: call it with the very bytes
 // that go into the outbox, before the insert. The error is an *InvalidError, which
 // refers to them.
-func (v *Validator) Validate(event []byte) error { return v.ValidateAs(Writer(), event) }
+func (v *Validator) Validate(event []byte) error { return v.current.Load().judge(&Role{}, event, nil) }
 
 // ValidateAs judges an event by the given half. Findings below severity Error
 // alone make no error, nor does anything where Options.Mode is not Enforce.
 func (v *Validator) ValidateAs(role Role, event []byte) error {
-	return v.current.Load().judge(role, event, nil)
+	return v.current.Load().judge(&role, event, nil)
 }
 
 // ValidateRecord judges the value of a Kafka record as ValidateAs does an event.
@@ -66,11 +66,11 @@ func (v *Validator) ValidateAs(role Role, event []byte) error {
 func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 	c := v.current.Load()
 	event, h := unwrap(header, value, c.options.MaxBytes)
-	return c.judge(role, event, &h)
+	return c.judge(&role, event, &h)
 }
 
 // judge judges an event behind a heading, which may be nil, and tells the observer.
-func (c *Checker) judge(role Role, event []byte, h *heading) error {
+func (c *Checker) judge(role *Role, event []byte, h *heading) error {
 	if c.options.Observer == nil {
 		_, err := c.validate(role, event, h)
 		return err
@@ -90,24 +90,26 @@ func (c *Checker) judge(role Role, event []byte, h *heading) error {
 
 // validate judges an event by the half, and returns its type if that is
 // registered and was found.
-func (c *Checker) validate(role Role, event []byte, h *heading) (subject string, err error) {
+func (c *Checker) validate(role *Role, event []byte, h *heading) (subject string, err error) {
 	if len(event) <= c.options.MaxBytes {
 		var with *contract
-		if role.names() {
+		if role.reads && role.names() {
 			with, _ = c.library.contract(context.Background(), role.with) // sealed: no I/O, no error
 		}
 		m := program.Get(event)
-		said, by := c.pass.read(m, role, with, c.library)
-		fault := m.Fault()
+		var r reading
+		r.begin(c.pass, m, role.reads, with, c.library)
+		said := r.judge()
+		by, fault := r.named, m.Fault()
 		m.Free()
 		switch {
-		case said == valid && h.agreesWith(role, by, c.library):
+		case said == valid && (h == nil || h.agreesWith(*role, by, c.library)):
 			return by.subject(), nil
 		case said == invalid:
-			return by.subject(), &InvalidError{checker: c, role: role, event: event, heading: h.kept(), keyword: fault.Keyword, offset: fault.Offset}
+			return by.subject(), &InvalidError{checker: c, role: *role, event: event, heading: h.kept(), keyword: fault.Keyword, offset: fault.Offset}
 		}
 	}
-	return c.invalid(role, event, h)
+	return c.invalid(*role, event, h)
 }
 
 // invalid judges an event and finds all faults.

@@ -16,7 +16,7 @@ const (
 type sighting struct {
 	keys     [windowKeys]digest
 	before   [windowKeys]uint32 // the number of the event before it in its bucket
-	content  uint64
+	content  content
 	sequence int64
 	line     int
 }
@@ -32,17 +32,24 @@ type window struct {
 	events  []sighting           // a ring once it is full
 	newest  int                  // in events
 	number  uint32               // of the newest
-	buckets [windowKeys][]uint32 // a power of two of them; none until the key is asked for
+	buckets [windowKeys][]bucket // a power of two of them; none until the key is asked for
 	dropped int
 }
 
-// bucketsAnEvent leaves most buckets without a recent event, so that a new key is
-// told without a look at any.
-const bucketsAnEvent = 4
+// A bucket is the head of a chain, and a Bloom filter of its keys: a new key is
+// told without a look at any event, which would not be in the cache.
+type bucket struct{ newest, filter uint32 }
+
+// filterOf returns the bits that a key sets in a filter.
+func filterOf(key digest) uint32 { return 1<<(key.low&31) | 1<<(key.low>>5&31) }
+
+// bucketsAnEvent lets all of a chain leave the window often enough: only then is
+// its filter emptied.
+const bucketsAnEvent = 1
 
 func newWindow(size int) window { return window{size: size} }
 
-func (w *window) bucket(by int, key digest) *uint32 {
+func (w *window) bucket(by int, key digest) *bucket {
 	return &w.buckets[by][key.high&uint64(len(w.buckets[by])-1)]
 }
 
@@ -60,7 +67,11 @@ func (w *window) find(by int, key digest) *sighting {
 	if w.buckets[by] == nil {
 		w.index(by)
 	}
-	for age, least := w.number-*w.bucket(by, key), uint32(0); age >= least && age < uint32(len(w.events)); {
+	b := w.bucket(by, key)
+	if filterOf(key)&^b.filter != 0 {
+		return nil
+	}
+	for age, least := w.number-b.newest, uint32(0); age >= least && age < uint32(len(w.events)); {
 		e := w.aged(age)
 		if e.keys[by] == key {
 			return e
@@ -73,7 +84,7 @@ func (w *window) find(by int, key digest) *sighting {
 // index chains all events anew.
 func (w *window) index(by int) {
 	room := min(w.size, max(16, 4*len(w.events)))
-	w.buckets[by] = make([]uint32, 1<<bits.Len(uint(bucketsAnEvent*room-1)))
+	w.buckets[by] = make([]bucket, 1<<bits.Len(uint(bucketsAnEvent*room-1)))
 	for age := uint32(len(w.events)); age > 0; age-- {
 		w.chain(by, age-1)
 	}
@@ -82,10 +93,17 @@ func (w *window) index(by int) {
 // chain leaves out an event whose key is there: no flood of them makes a chain long.
 func (w *window) chain(by int, age uint32) {
 	e := w.aged(age)
-	if first := w.find(by, e.keys[by]); first == nil || first.sequence >= e.sequence {
-		head := w.bucket(by, e.keys[by])
-		e.before[by], *head = *head, w.number-age
+	b, filter := w.bucket(by, e.keys[by]), filterOf(e.keys[by])
+	held := b.filter
+	if w.number-b.newest >= uint32(len(w.events)) {
+		held = 0
 	}
+	if filter&^held == 0 {
+		if first := w.find(by, e.keys[by]); first != nil && first.sequence < e.sequence {
+			return
+		}
+	}
+	e.before[by], *b = b.newest, bucket{w.number - age, held | filter}
 }
 
 // since returns the sequence number from which on everything is remembered.
@@ -101,7 +119,7 @@ func (w *window) touch(id digest) uint32 {
 	if w.buckets[byID] == nil {
 		return 0
 	}
-	return *w.bucket(byID, id)
+	return w.bucket(byID, id).filter
 }
 
 func (w *window) add(s *stamp, sequence int64) {

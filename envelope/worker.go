@@ -57,28 +57,34 @@ func (l *library) snapshot() *library {
 
 // judge judges each event of a batch alone.
 func (s *stream) judge(ctx context.Context, b *batch) {
-	c := s.checker
-	known := s.compiled.library()
-	var with *contract
-	if role := c.options.Role; role.names() {
-		with = known.contracts[role.with]
-	}
-	able := !known.empty() && (with != nil || !c.options.Role.names())
+	known, with := s.contracts()
 	m := program.Get(nil)
 	defer m.Free()
-	for i := range b.entries {
-		e := &b.entries[i]
-		if s.JSON != nil && !s.convert(e) {
-			b.done = i + 1
+	for ; b.done < len(b.entries); b.done++ {
+		e := &b.entries[b.done]
+		if s.JSON != nil && !s.convert(e) || known != nil && s.pass(m, with, known, e) {
 			continue
 		}
-		if !able || !s.pass(m, with, known, e) {
-			if b.err = s.check(ctx, e); b.err != nil {
-				return
-			}
+		if b.err = s.check(ctx, e); b.err != nil {
+			return
 		}
-		b.done = i + 1
+		if known == nil {
+			known, with = s.contracts()
+		}
 	}
+}
+
+// contracts returns those fetched so far, and the one that a reader names; nil
+// while they are of no use to a pass.
+func (s *stream) contracts() (known *library, with *contract) {
+	known, role := s.compiled.library(), s.checker.options.Role
+	if role.names() {
+		with = known.contracts[role.with]
+	}
+	if len(known.contracts) == 0 || role.names() && with == nil {
+		return nil, nil
+	}
+	return known, with
 }
 
 // convert makes an event of a record, or reports why it is none.
@@ -108,49 +114,39 @@ func (s *stream) pass(m *program.Machine, with *contract, known *library, e *ent
 		return false
 	}
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
-		e.result.ref = evctl.SchemaRef{Subject: string(r.typ), Version: int(r.version)}
+		e.result.ref = evctl.SchemaRef{Subject: string(r.written(eventType)), Version: int(r.number(schemaVersion))}
 	}
 	if s.Times {
 		e.occurred = timeOf(r.written(occurredAt))
 	}
-	if !s.Unordered {
-		e.stamped = r.stamp(&e.stamp, e.line)
+	if s.Unordered {
+		return true
 	}
-	return e.stamped || s.Unordered
+	var located bool
+	if e.stamp.content, located = s.archive.locate(&e.frame); !located {
+		e.stamp.content = r.content()
+	}
+	e.stamped = r.stamp(&e.stamp, e.line)
+	return e.stamped
 }
 
-// stamp sets what stampOf tells of a valid event; false if a text is written with
-// escapes.
+// stamp sets what stampOf tells of a valid event, but for the content; false if a
+// text is written with escapes.
 func (r *reading) stamp(s *stamp, line int) bool {
 	const texts = 1<<eventID | 1<<aggregateType | 1<<aggregateID
 	if r.skimmed&texts != texts && (r.escaped(eventID) || r.escaped(aggregateType) || r.escaped(aggregateID)) {
 		return false
 	}
-	s.id = digestOf(r.written(eventID))
-	s.aggregate = digestOf(r.written(aggregateType), r.written(aggregateID))
-	s.epoch, s.line, s.content = 1, line, r.content()
-	s.version, _, _ = r.m.Integer(r.start[aggregateVersion])
+	s.id = digest{}.and(r.secret, r.written(eventID))
+	s.aggregate = digest{}.and(r.secret, r.written(aggregateType)).and(r.secret, r.written(aggregateID))
+	s.epoch, s.version, s.line = 1, r.number(aggregateVersion), line
 	if r.seen&(1<<writerEpoch) != 0 {
-		s.epoch, _, _ = r.m.Integer(r.start[writerEpoch])
+		s.epoch = r.number(writerEpoch)
 	}
 	return true
 }
 
 func (r *reading) escaped(field int) bool { return bytes.IndexByte(r.written(field), '\\') >= 0 }
-
-// content stands for the value of an event whose fields are known, however it is
-// spaced and whatever the order of its members. It has 64 bits: it is compared
-// with that of one other event, of the same id or version, never looked for among
-// all, so that a difference is missed once in 2^64 of such pairs.
-func (r *reading) content() uint64 {
-	if r.extra {
-		return r.m.Hash(r.m.Space(0))
-	}
-	return r.m.HashWalk(&program.Walk{Names: r.fields, Seen: r.seen, Plain: r.skimmed, Starts: r.start[:], Ends: r.end[:]})
-}
-
-// written is what stands between the quotes of a field.
-func (r *reading) written(field int) []byte { return r.m.Slice(r.start[field]+1, r.end[field]-1) }
 
 // timeOf reads a time as RFC 3339 writes it, with any offset; the zero time if it
 // is none.

@@ -43,6 +43,22 @@ func (s *Secret) Sum(seed uint64, text []byte) uint64 {
 	return s.fold(s.fold(word(last[:], 0)&word(keep, 0), word(last[:], 8)&word(keep, 8)^seed), s.c^uint64(size))
 }
 
+// Sum128 is two sums at once that have nothing to do with each other, each behind
+// its own seed.
+func (s *Secret) Sum128(high, low uint64, text []byte) (uint64, uint64) {
+	size := uint64(len(text))
+	for ; len(text) > 16; text = text[16:] {
+		x, y := word(text, 0), word(text, 8)
+		high, low = s.fold(x, y^high), s.fold(y^s.c, x^low)
+	}
+	keep := leading[16-len(text):][:16]
+	if cap(text) < 16 {
+		text = append(make([]byte, 0, 16), text...)
+	}
+	x, y := word(text[:16], 0)&word(keep, 0), word(text[:16], 8)&word(keep, 8)
+	return s.fold(s.fold(x, y^high), s.c^size), s.fold(s.fold(y^s.c, x^low), s.c^size)
+}
+
 // leading, read at 16-n, keeps n bytes.
 var leading = [32]byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255}
 

@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -54,6 +55,14 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 		return nil, errors.Join(fmt.Errorf("avro: %w", err), unpacked.Close())
 	}
 	return readCloser{named{lines, "avro"}, unpacked}, nil
+}
+
+// IsPlain reports whether Open gives the bytes of a file as they are.
+func IsPlain(file io.ReaderAt) bool {
+	var first [4]byte
+	n, _ := file.ReadAt(first[:], 0)
+	return n == len(first) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, avroMagic, parquetMagic},
+		func(magic []byte) bool { return bytes.HasPrefix(first[:], magic) })
 }
 
 // readAhead bounds the bytes read at once.

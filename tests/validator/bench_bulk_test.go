@@ -46,6 +46,7 @@ func validated(b *testing.B, stream envelope.Stream) func(io.Reader) int {
 	checker := envelope.NewChecker(benchSource(b), envelope.Options{Registry: "events"})
 	return func(r io.Reader) int {
 		stream.Name, stream.Reader = "e", r
+		stream.Stored, _ = r.(io.ReaderAt)
 		s, err := checker.Read(context.Background(), stream, func(f evctl.Finding) { b.Error(f) })
 		if err != nil {
 			b.Fatal(err)
