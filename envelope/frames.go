@@ -116,7 +116,9 @@ func (f *framer) plain(fr *frame) bool {
 		return false
 	}
 	fr.line, fr.offset = f.line+1, f.offset
-	fr.text = bytes.TrimRight(ahead[:n], "\r")
+	if fr.text = ahead[:n]; ahead[n-1] == '\r' {
+		fr.text = bytes.TrimRight(fr.text, "\r")
+	}
 	fr.size, fr.lent = len(fr.text), f.lends
 	f.lent = f.lends
 	f.r.discard(n + 1)

@@ -302,9 +302,10 @@ func allOnes(b []byte) bool {
 
 // onCalendar reports whether there is such a time; said has the form of one.
 func onCalendar(said []byte) bool {
-	two := func(at int) int { return int(said[at]-'0')*10 + int(said[at+1]-'0') }
-	year, month, day, hour := two(0)*100+two(2), two(5), two(8), two(11)
-	return month >= 1 && month <= 12 && day >= 1 && (day <= 28 || day <= daysIn(year, month)) && hour <= 23
+	t := (*[len("2006-01-02T15")]byte)(said)
+	two := func(tens, ones byte) int { return int(tens&15)*10 + int(ones&15) }
+	month, day, hour := two(t[5], t[6]), two(t[8], t[9]), two(t[11], t[12])
+	return month >= 1 && month <= 12 && day >= 1 && hour <= 23 && (day <= 28 || day <= daysIn(two(t[0], t[1])*100+two(t[2], t[3]), month))
 }
 
 func daysIn(year, month int) int {
@@ -330,5 +331,6 @@ func (r *reading) traceparent(i int) int {
 // isTrace reports whether version and ids are allowed; said has the form of a
 // traceparent.
 func isTrace(said []byte) bool {
-	return string(said[:2]) != "ff" && !all(said[3:35], '0', '0') && !all(said[36:52], '0', '0')
+	const zeros = "0000000000000000" // as many as are compared without a call
+	return string(said[36:52]) != zeros && (string(said[19:35]) != zeros || string(said[3:19]) != zeros) && string(said[:2]) != "ff"
 }

@@ -26,7 +26,8 @@ type lane struct {
 
 // The kinds of strings that a lane reads, if any.
 const (
-	laneText = iota + 1
+	laneRun = iota + 1 // a stencil without a head
+	laneHead
 	laneList
 )
 
@@ -47,7 +48,10 @@ func newLane(k key, q quick) lane {
 	case q.names != nil:
 		l.kind, l.names = laneList, q.names
 	case q.stencil != nil:
-		l.kind, l.stencil = laneText, *q.stencil
+		l.kind, l.stencil = laneRun, *q.stencil
+		if l.headSize > 0 {
+			l.kind = laneHead
+		}
 		l.least, l.most = max(l.least, q.min), min(l.most, q.max)
 	}
 	return l

@@ -6,11 +6,13 @@ import "sync"
 
 // skim reads members from the name at i on, as long as their lanes accept them
 // and a comma or the closing brace follows at once. It notes them in the walk as
-// step does, and returns where the next name is due, or the offset behind the
-// object. It finds no fault: it only stops. I is at most the length of the text.
+// step does, and returns where the next name is due. If that is Walk.Next with an
+// array or object, nested is the offset of this; if the object has ended at next,
+// Closed; else 0. It finds no fault: it only stops. I is at most the length of the
+// text.
 //
 //go:noescape
-func skim(m *Machine, w *Walk, i int) (next int, closed bool)
+func skim(m *Machine, w *Walk, i int) (next, nested int)
 
 // sumPlain adds up what hashValue gives for the plain members of a walk, each
 // behind the hash of its name. It tells which it took: all, unless the walk is of

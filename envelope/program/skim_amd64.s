@@ -31,23 +31,32 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 #define DIGITS  Y11
 #define ZEROS   Y12
 
-// REACH makes const_reach bytes from an offset on safe to load. None before it
-// may be loaded afterwards.
-#define REACH(offset) \
-	CMPQ    offset, limit-8(SP); \
-	CMOVQGT tail-16(SP), BASE
-
-// KEY sets LANE by AT, and jumps unless its key stands at NAME.
+// KEY jumps unless the key of LANE stands at NAME.
 #define KEY(otherwise) \
-	CMPQ      AT, count-24(SP);             \
-	JAE       otherwise;                    \
-	IMUL3Q    $lane__size, AT, LANE;        \
-	ADDQ      lanes-32(SP), LANE;           \
-	VMOVDQU   (BASE)(NAME*1), Y0;           \
-	VPCMPEQB  lane_key(LANE), Y0, Y0;       \
-	VPMOVMSKB Y0, AX;                       \
-	ANDNL     lane_keyBits(LANE), AX, AX;   \
+	VMOVDQU   (BASE)(NAME*1), Y0;         \
+	VPCMPEQB  lane_key(LANE), Y0, Y0;     \
+	VPMOVMSKB Y0, AX;                     \
+	ANDNL     lane_keyBits(LANE), AX, AX; \
 	JNZ       otherwise
+
+// CHOOSE sets LANE by AT, or jumps if there is none.
+#define CHOOSE(otherwise) \
+	CMPQ   AT, count-24(SP);      \
+	JAE    otherwise;             \
+	IMUL3Q $lane__size, AT, LANE; \
+	ADDQ   lanes-32(SP), LANE
+
+// NOTE takes the member whose separator stands at POS. It jumps if the walk has no
+// room for where its value stands.
+#define NOTE(otherwise) \
+	BTSQ AT, SEEN;              \
+	LEAQ 1(POS), NAME;          \
+	CMPQ AT, noted-40(SP);      \
+	JAE  otherwise;             \
+	MOVQ Walk_Starts(WALK), AX; \
+	MOVQ VALUE, (AX)(AT*8);     \
+	MOVQ Walk_Ends(WALK), AX;   \
+	MOVQ POS, (AX)(AT*8)
 
 // RUN counts in AX the bytes of the class from POS on. It sets the carry if the
 // whole vector is of it. A byte beyond ASCII shuffles to 0.
@@ -104,12 +113,12 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 	JCS     stop;                       \
 	MOVQ    AX, number
 
-// func skim(m *Machine, w *Walk, i int) (next int, closed bool)
-TEXT ·skim(SB), NOSPLIT, $40-33
+// func skim(m *Machine, w *Walk, i int) (next, nested int)
+TEXT ·skim(SB), NOSPLIT, $40-40
 	MOVQ m+0(FP), AX
 	MOVQ w+8(FP), WALK
 	MOVQ i+16(FP), NAME
-	MOVB $0, closed+32(FP)
+	MOVQ $0, nested+32(FP)
 	MOVQ Walk_Seen(WALK), SEEN
 	MOVQ Walk_Next(WALK), AT
 
@@ -137,8 +146,14 @@ TEXT ·skim(SB), NOSPLIT, $40-33
 	VBROADCASTI128 consts<>+16(SB), DIGITS
 	VPXOR          ZEROS, ZEROS, ZEROS
 
+	CHOOSE(first)
+
+	// The most common member, a string and a comma, runs through without a jump.
 member:
-	REACH(NAME)
+	CMPQ NAME, limit-8(SP)
+	JGT  last
+
+name:
 	CMPB (BASE)(NAME*1), $'"'
 	JNE  space
 	KEY(unexpected)
@@ -147,20 +162,81 @@ named:
 	BTQ  AT, SEEN
 	JCS  stop
 	MOVQ lane_keySize(LANE), VALUE
+	LEAQ 1(NAME)(VALUE*1), POS
 	ADDQ NAME, VALUE
-	CMPB (BASE)(VALUE*1), $' '
-	JNE  value
-	INCQ VALUE
-
-value:
 	CMPB (BASE)(VALUE*1), $'"'
-	JNE  unquoted
-	LEAQ 1(VALUE), POS
-	CMPB lane_kind(LANE), $const_laneText
+	JNE  spaced
+
+string:
+	CMPB lane_kind(LANE), $const_laneRun
+	JNE  headed
+
+run:
+	VBROADCASTI128 (lane_stencil+stencil_class)(LANE), Y2
+	RUN(Y2)
+	LEAQ (POS)(AX*1), POS
+	JCS  long
+
+quote:
+	LEAQ -1(POS), AX
+	SUBQ VALUE, AX
+	INCQ POS
+	CMPQ AX, (lane_stencil+stencil_least)(LANE)
+	JLT  stop
+	CMPQ AX, (lane_stencil+stencil_most)(LANE)
+	JGT  stop
+	MOVWLZX -1(BASE)(POS*1), AX
+	CMPL AX, $0x2c22 // ",
+	JNE  closing
+
+comma:
+	NOTE(next)
+
+next:
+	INCQ AT
+	ADDQ $lane__size, LANE
+	CMPQ AT, count-24(SP)
+	JB   member
+
+first:
+	XORL AT, AT
+	CHOOSE(stop)
+	JMP  member
+
+closing:
+	CMPB AX, $'"'
+	JNE  stop
+
+accepted:
+	CMPB (BASE)(POS*1), $','
+	JEQ  comma
+	CMPB (BASE)(POS*1), $'}'
+	JNE  stop
+	MOVQ $const_Closed, nested+32(FP)
+	NOTE(stop)
+
+stop:
+	MOVQ SEEN, Walk_Seen(WALK)
+	MOVQ AT, Walk_Next(WALK)
+	MOVQ NAME, next+24(FP)
+	VZEROUPPER
+	RET
+
+	// Beyond the limit const_reach bytes are safe to load only in the tail, and none
+	// before them.
+last:
+	MOVQ tail-16(SP), BASE
+	JMP  name
+
+long:
+	CMPQ    POS, limit-8(SP)
+	CMOVQGT tail-16(SP), BASE
+	JMP     run
+
+headed:
+	CMPB lane_kind(LANE), $const_laneHead
 	JNE  list
 	MOVQ (lane_stencil+stencil_headSize)(LANE), CX
-	TESTQ CX, CX
-	JZ   run
 	MOVQ (lane_stencil+stencil_head)(LANE), R12
 	LEAQ (BASE)(POS*1), R13
 	ADDQ CX, POS
@@ -179,67 +255,21 @@ head:
 	JGT       head
 	CMPB      (BASE)(POS*1), $'"'
 	JEQ       quote
-
-run:
-	VBROADCASTI128 (lane_stencil+stencil_class)(LANE), Y2
-	RUN(Y2)
-	LEAQ (POS)(AX*1), POS
-	JCS  long
-	CMPB (BASE)(POS*1), $'"'
-	JNE  stop
-
-quote:
-	LEAQ -1(POS), AX
-	SUBQ VALUE, AX
-	INCQ POS
-	CMPQ AX, (lane_stencil+stencil_least)(LANE)
-	JLT  stop
-	CMPQ AX, (lane_stencil+stencil_most)(LANE)
-	JGT  stop
-
-accepted:
-	MOVBLZX (BASE)(POS*1), CX
-	CMPB    CX, $','
-	JEQ     note
-	CMPB    CX, $'}'
-	JNE     stop
-
-note:
-	BTSQ AT, SEEN
-	CMPQ AT, noted-40(SP)
-	JAE  separator
-	MOVQ Walk_Starts(WALK), AX
-	MOVQ VALUE, (AX)(AT*8)
-	MOVQ Walk_Ends(WALK), AX
-	MOVQ POS, (AX)(AT*8)
-
-separator:
-	INCQ AT
-	LEAQ 1(POS), NAME
-	CMPB CX, $','
-	JEQ  member
-	MOVB $1, closed+32(FP)
-
-stop:
-	MOVQ SEEN, Walk_Seen(WALK)
-	MOVQ AT, Walk_Next(WALK)
-	MOVQ NAME, next+24(FP)
-	VZEROUPPER
-	RET
-
-long:
-	REACH(POS)
-	JMP run
+	JMP       run
 
 space:
 	MOVBLZX (BASE)(NAME*1), CX
-	CMPB    CX, $' '
-	JA      stop
-	MOVQ    $(1<<32 | 1<<13 | 1<<10 | 1<<9), AX
-	BTQ     CX, AX
-	JCC     stop
 	INCQ    NAME
-	JMP     member
+	CMPB    CX, $' '
+	JEQ     member
+	CMPB    CX, $'\n'
+	JEQ     member
+	CMPB    CX, $'\t'
+	JEQ     member
+	CMPB    CX, $'\r'
+	JEQ     member
+	DECQ    NAME
+	JMP     stop
 
 unexpected:
 	MOVQ Walk_Names(WALK), LANE
@@ -250,6 +280,7 @@ unexpected:
 
 probeNames:
 	SLOT(R12, AT)
+	CHOOSE(probeNames)
 	KEY(probeNames)
 	JMP named
 
@@ -273,13 +304,26 @@ probeList:
 	JLT    probeList
 	JMP    accepted
 
+spaced:
+	CMPB (BASE)(VALUE*1), $' '
+	JNE  unquoted
+	INCQ VALUE
+	INCQ POS
+	CMPB (BASE)(VALUE*1), $'"'
+	JEQ  string
+
 unquoted:
 	CMPB  (BASE)(VALUE*1), $'9'
 	JA    word
 	XORL  CX, CX
+	MOVQ  VALUE, POS
+	CMPQ  (lane_digits+8)(LANE), $0
+	JEQ   digits // which then need not wait for the sign
 	CMPB  (BASE)(VALUE*1), $'-'
 	SETEQ CX
-	LEAQ  (VALUE)(CX*1), POS
+	ADDQ  CX, POS
+
+digits:
 	RUN(DIGITS)
 	LEAQ  -1(AX), R12
 	CMPQ  R12, lane_digits(LANE)(CX*8)
@@ -304,7 +348,7 @@ word:
 	JEQ  spelt
 	MOVL $const_wordFalse, CX
 	CMPL AX, $0x736c6166 // fals
-	JNE  stop
+	JNE  opening
 	CMPB (BASE)(POS*1), $'e'
 	JNE  stop
 	INCQ POS
@@ -313,6 +357,13 @@ spelt:
 	TESTB CX, lane_words(LANE)
 	JNZ   accepted
 	JMP   stop
+
+opening:
+	ORL  $0x20, AX // makes a brace of a bracket
+	CMPB AX, $'{'
+	JNE  stop
+	MOVQ VALUE, nested+32(FP)
+	JMP  stop
 
 // func hasAVX2() bool
 TEXT ·hasAVX2(SB), NOSPLIT, $0-1

@@ -7,6 +7,6 @@ package program
 
 func canSkim() bool { return false }
 
-func skim(_ *Machine, _ *Walk, i int) (next int, closed bool) { return i, false }
+func skim(_ *Machine, _ *Walk, i int) (next, nested int) { return i, 0 }
 
 func sumPlain(*Machine, *Walk) (sum, members uint64) { return 0, 0 }

@@ -73,7 +73,7 @@ func TestLanesTakeCommonMembers(t *testing.T) {
 		t.Fatalf("%d lanes", len(w.Names.lanes))
 	}
 	if canSkim() {
-		if next, closed := skim(m, &w, 1); !closed || next != len(text) {
+		if next, nested := skim(m, &w, 1); nested != Closed || next != len(text) {
 			t.Errorf("stopped at %q", text[next:])
 		}
 	}

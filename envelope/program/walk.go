@@ -22,6 +22,8 @@ type Walk struct {
 const (
 	Other  = -1 // it is another name
 	Closed = -2 // the object ended
+
+	unread = -3 // of step alone: the offset is that of the next name
 )
 
 // Next reads members from the name at i on as long as each has a value that its
@@ -31,22 +33,21 @@ const (
 // Seen that it came.
 func (m *Machine) Next(w *Walk, i int) (at, value int) {
 	before, skims := w.Seen, len(w.Names.lanes) > 0
-	for more := true; more; {
+	for at = unread; at == unread; i = value {
 		if seen := w.Seen; skims {
-			next, closed := skim(m, w, i)
-			if skims = m.confirms(w, w.Seen&^seen&w.Names.also); !skims {
-				w.Seen = seen
-			} else if i = next; closed {
+			next, nested := skim(m, w, i)
+			if doubted := w.Seen &^ seen & w.Names.also; doubted != 0 && !m.confirms(w, doubted) {
+				w.Seen, skims = seen, false
+			} else if i = next; nested == Closed {
 				at, value = Closed, i
+				break
+			} else if nested > 0 {
+				at, value, w.Name = w.Next, nested, i
+				w.Next++
 				break
 			}
 		}
-		var end int
-		if at, value, end = m.step(w, i); end < 0 {
-			break
-		}
-		i, more = m.Separator(end)
-		at, value = Closed, i
+		at, value = m.step(w, i, skims)
 	}
 	read := bits.OnesCount64(w.Seen ^ before)
 	w.Plain |= w.Seen ^ before
@@ -66,26 +67,35 @@ func (m *Machine) confirms(w *Walk, members uint64) bool {
 	return true
 }
 
-// step reads one member for Next. End is -1 if the caller must judge it.
-func (m *Machine) step(w *Walk, i int) (at, value, end int) {
-	w.Name = i
-	if at, value = w.Next, -1; at < len(w.Names.members) {
-		value, end = w.Names.members[at].read(m.text, i)
-	}
-	if value < 0 {
-		if at, value, end = m.find(w.Names, i); at < 0 || value < 0 {
-			return at, value, -1
+// step is Next without lanes, for one member or for all.
+func (m *Machine) step(w *Walk, i int, one bool) (at, value int) {
+	for names := w.Names; ; {
+		end := -1
+		if w.Name, at, value = i, w.Next, -1; at < len(names.members) {
+			value, end = names.members[at].read(m.text, i)
+		}
+		if value < 0 {
+			if at, value, end = m.find(names, i); at < 0 || value < 0 {
+				return at, value
+			}
+		}
+		if w.Next = at + 1; end < 0 || w.Seen>>(at&63)&1 != 0 {
+			return at, value
+		}
+		w.Seen |= 1 << (at & 63)
+		if at < len(w.Starts) && at < len(w.Ends) {
+			w.Starts[at], w.Ends[at] = value, end
+		}
+		if i = end + 1; m.at(i) != '"' || m.text[end] != ',' {
+			var more bool
+			if i, more = m.Separator(end); !more {
+				return Closed, i
+			}
+		}
+		if one {
+			return unread, i
 		}
 	}
-	w.Next = at + 1
-	if end < 0 || w.Seen>>(at&63)&1 != 0 {
-		return at, value, -1
-	}
-	w.Seen |= 1 << (at & 63)
-	if at < len(w.Starts) && at < len(w.Ends) {
-		w.Starts[at], w.Ends[at] = value, end
-	}
-	return at, value, end
 }
 
 // find is read for one that is not the most probable.
