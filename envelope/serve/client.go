@@ -44,10 +44,11 @@ type protocol interface {
 	answer(value any) error // answers anything else
 }
 
-// client answers one connection until it ends. Answers are sent when the client
-// has nothing more to read, or they fill the buffer.
+// client answers one connection until it ends. Answers are sent before more is
+// read, or when they fill the buffer.
 func (s *server) client(conn *connection) {
-	r, w := bufio.NewReaderSize(conn, buffer), bufio.NewWriterSize(conn, buffer)
+	w := bufio.NewWriterSize(conn, buffer)
+	r := bufio.NewReaderSize(answering{conn, w}, buffer)
 	defer w.Flush() // an error means that the client is gone
 	first, err := r.Peek(1)
 	if err != nil {
@@ -62,11 +63,21 @@ func (s *server) client(conn *connection) {
 		if err != nil || s.judge(p, event, size) != nil {
 			return
 		}
-		if r.Buffered() == 0 && w.Flush() != nil {
-			return
-		}
 		conn.next(r.Buffered() > 0)
 	}
+}
+
+// answering sends the answers that are due before it reads.
+type answering struct {
+	conn    io.Reader
+	answers *bufio.Writer
+}
+
+func (a answering) Read(p []byte) (int, error) {
+	if err := a.answers.Flush(); err != nil {
+		return 0, err
+	}
+	return a.conn.Read(p)
 }
 
 func (s *server) judge(p protocol, event []byte, size int) error {

@@ -193,3 +193,12 @@ func TestGraceEnds(t *testing.T) {
 	}
 	t.Error("the server does not end")
 }
+
+// A buffered writer ends a write in the middle of an event.
+func TestVerdictsDoNotWaitForTheNextEvent(t *testing.T) {
+	conn, r := dial(t, served(t, "127.0.0.1:0", 0))
+	io.WriteString(conn, event+"\n"+event[:50])
+	answer(t, r)
+	io.WriteString(conn, event[50:]+"\n")
+	answer(t, r)
+}

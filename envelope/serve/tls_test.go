@@ -83,9 +83,10 @@ func TestTLS(t *testing.T) {
 func TestTLSHandshakeEnds(t *testing.T) {
 	server, _ := certify(t)
 	at, _ := started(t, "127.0.0.1:0", serve.Options{Patience: 200 * time.Millisecond, TLS: &tls.Config{Certificates: []tls.Certificate{server}}})
+	start := time.Now()
 	conn, _ := dial(t, at)
 	io.WriteString(conn, "\x16\x03\x01\x02")
-	if start := time.Now(); !gone(conn) || time.Since(start) < 150*time.Millisecond {
+	if !gone(conn) || time.Since(start) < 150*time.Millisecond {
 		t.Errorf("let go after %v", time.Since(start))
 	}
 }
