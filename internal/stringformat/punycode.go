@@ -17,6 +17,9 @@ const (
 	initialRune = 0x80
 )
 
+// maxDelta keeps decoding within 32 bits, section 6.4.
+const maxDelta = 1<<31 - 1 - utf8.MaxRune
+
 // decode reads Punycode in lower case, RFC 3492, section 6.2.
 func decode(s string) ([]rune, bool) {
 	var out []rune
@@ -32,17 +35,18 @@ func decode(s string) ([]rune, bool) {
 			}
 			digit := digitOf(s[0])
 			s = s[1:]
-			if at += digit * weight; digit < 0 || at > 1<<31 {
+			if digit < 0 || digit > (maxDelta-at)/weight {
 				return nil, false
 			}
+			at += digit * weight
 			t := threshold(k, bias)
 			if digit < t {
 				break
 			}
-			weight *= base - t
-			if weight > 1<<31 {
+			if weight > maxDelta/(base-t) {
 				return nil, false
 			}
+			weight *= base - t
 		}
 		bias = adapt(at-before, len(out)+1, before == 0)
 		n += at / (len(out) + 1)
