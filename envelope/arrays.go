@@ -127,22 +127,3 @@ func (a *arrays) cut(err error) error {
 func (a *arrays) wrong(what string) error {
 	return fmt.Errorf("line %d, column %d: %s", a.line+1, a.column+1, what)
 }
-
-// element goes on to the end of an array's element, and returns how many bytes
-// of the chunk are of it.
-func (b *brackets) element(chunk []byte) (n int, ended bool) {
-	for i, c := range chunk {
-		switch {
-		case b.inString(c):
-		case b.depth == 0 && (c == ',' || c == ']' || c == '}'):
-			return i, true
-		case c == '{' || c == '[':
-			b.depth++
-		case c == '}' || c == ']':
-			if b.depth--; b.depth == 0 {
-				return i + 1, true
-			}
-		}
-	}
-	return len(chunk), false
-}
