@@ -6,8 +6,10 @@
 package envelope_test
 
 import (
+	"bytes"
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
@@ -92,6 +94,55 @@ func TestObservingAllocatesNothing(t *testing.T) {
 		v := validator(t, envelope.Options{Mode: mode, Rate: 0.5, Observer: func(envelope.Judgement) {}})
 		if n := testing.AllocsPerRun(1000, func() { v.Validate(event) }); n > 0 {
 			t.Errorf("mode %d: %v allocations", mode, n)
+		}
+	}
+}
+
+// PHP escapes slashes, Gson equals signs, Python all beyond ASCII.
+func TestEscapesTakeNoMemory(t *testing.T) {
+	v, err := envelope.NewValidator(t.Context(), binarySource(t), envelope.Options{}, "parcel.weighed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, _ := binaryEvent("weighed", `"AgI="`)
+	for old, new := range map[string]string{"/": `\/`, "=": `\u003d`, `"p"`: `"\u00e9"`} {
+		event := bytes.ReplaceAll(plain, []byte(old), []byte(new))
+		if n := testing.AllocsPerRun(100, func() { err = v.Validate(event) }); n > 0 || err != nil {
+			t.Errorf("%s: %v allocations, %v", new, n, err)
+		}
+	}
+}
+
+func TestAssertedFormatsTakeNoMemory(t *testing.T) {
+	for format, value := range map[string]string{
+		"date": "2026-12-31", "date-time": "2026-04-30T23:59:59.5+05:30", "time": "08:00:00Z", "duration": "PT1H30M", "ipv4": "192.168.0.255",
+		"uuid": "01938c1f-5a20-7d11-8c3e-000000000000", "email": "jo.doe+x@mail.example.com", "hostname": "db-1.example.com", "uri": "https://example.com:8443/a/b%20c?d=1#e",
+	} {
+		schemas := source(t, map[string][]byte{"schemas/events/order.paid/1.json": []byte(`{"properties":{"a":{"format":"` + format + `"}}}`)})
+		v, err := envelope.NewValidator(t.Context(), schemas, envelope.Options{Semantics: evctl.Semantics{AssertFormats: true, Draft: "2020-12"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		event := orderPaid("1", `{"a":"`+value+`"}`)
+		if n := testing.AllocsPerRun(100, func() { err = v.Validate(event) }); n > 0 || err != nil {
+			t.Errorf("%s: %v allocations, %v", format, n, err)
+		}
+	}
+}
+
+// What a stream has nothing to say about is not taken apart.
+func TestStreamsAllocateByTheBatch(t *testing.T) {
+	const events = 2000
+	schemas := source(t, map[string][]byte{"schemas/events/parcel.shipped/1.json": []byte(`{"type":"object"}`)})
+	checker := envelope.NewChecker(schemas, envelope.Options{Rules: map[string]evctl.Severity{"envelope/event-id-v7": evctl.Off}})
+	for old, new := range map[string]string{"": "", "/": `\/`, `"parcel"`: `"p\u00e4ckchen"`, "-7c43-": "-4c43-"} {
+		var text strings.Builder
+		for i := range events {
+			text.WriteString(strings.Replace(line("a", 1, i+1, i), old, new, 1))
+		}
+		var sum envelope.Summary
+		if n := testing.AllocsPerRun(1, func() { sum, _ = read(t, checker, strings.NewReader(text.String())) }); n > events || sum.Valid != events {
+			t.Errorf("%s: %v allocations, %+v", new, n, sum)
 		}
 	}
 }

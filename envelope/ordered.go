@@ -15,11 +15,10 @@ func (p *pass) ordered(f frame) (s stamp, aggregate string, ok bool) {
 	if end := r.members(m.Space(0)); end < 0 || m.End(end) < 0 || !r.places() {
 		return stamp{}, "", false
 	}
-	if !r.stamp(&s, f.line) {
-		return stamp{}, "", false
-	}
+	r.stamp(&s, f.line)
 	s.content = r.content()
-	return s, string(r.written(aggregateType)) + "/" + string(r.written(aggregateID)), true
+	kind := string(r.said(aggregateType))
+	return s, kind + "/" + string(r.said(aggregateID)), true
 }
 
 // members notes where the fields of the object at i stand.

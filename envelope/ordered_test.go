@@ -35,7 +35,7 @@ func TestStampsOfAPassAreThoseOfAParsedEvent(t *testing.T) {
 			t.Errorf("stamp %v, want %v of equal events: %s", want, first, text)
 		}
 		got, aggregate, ok := p.ordered(frame{text: []byte(text), line: 3, size: len(text)})
-		if ok && (got != want || aggregate != "parcel/p/1") || ok == strings.Contains(text, "parc\\") {
+		if !ok || got != want || aggregate != "parcel/p/1" {
 			t.Errorf("a pass tells %v of %s, %v; want %v: %s", got, aggregate, ok, want, text)
 		}
 	}

@@ -117,11 +117,11 @@ type reading struct {
 	end      [fieldCount]int
 	named    *contract // by the event
 	namedBy  uint64    // the fields of naming that had come then
-	repeated bool      // all three name the contract of the event before
+	agreed   bool      // all three are known to name it
 	with     *contract // of a reader that names one
 	contract *contract // by which the payload was judged, if it was
 	plain    bool      // the event id is no UUID of version 7
-	warned   bool      // nobody knows the header of the payload
+	warned   bool      // there is a finding that is no error
 	extra    bool      // there are members that are no fields
 }
 
@@ -169,6 +169,15 @@ func (r *reading) event(i int) int {
 // written is what stands between the quotes of a field that was read.
 func (r *reading) written(field int) []byte { return r.m.Slice(r.start[field]+1, r.end[field]-1) }
 
+// said is written without its escapes. It holds until the next string is read.
+func (r *reading) said(field int) []byte {
+	if r.skimmed>>field&1 != 0 {
+		return r.written(field)
+	}
+	said, _ := r.m.Text(r.start[field])
+	return said
+}
+
 // number is the value of a count that was read and found to be one.
 func (r *reading) number(field int) (n int64) {
 	for _, digit := range r.m.Slice(r.start[field], r.end[field]) {
@@ -192,7 +201,7 @@ func (r *reading) field(at, i int) int {
 	switch at {
 	case eventID:
 		return r.eventID(i)
-	case eventType, schemaRef:
+	case eventType:
 		_, i = r.text(i)
 		return i
 	case schemaVersion, aggregateVersion, writerEpoch:
@@ -201,7 +210,7 @@ func (r *reading) field(at, i int) int {
 		return r.filled(i)
 	case occurredAt:
 		return r.misshapen(i, rules.OccurredAtUTC.ID)
-	case correlationID:
+	case schemaRef, correlationID:
 		if r.m.Byte(i) != '"' {
 			return r.m.Fail(i, rules.FieldType.ID)
 		}

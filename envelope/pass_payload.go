@@ -48,24 +48,33 @@ func (r *reading) name() {
 	if r.namedBy = r.seen & naming; r.with != nil || r.namedBy|1<<schemaRef != naming {
 		return
 	}
-	c := r.before()
-	r.repeated = c != nil && r.namedBy == naming && bytes.Equal(r.written(schemaRef), c.ref) &&
-		string(r.written(eventType)) == c.schema.Subject && r.number(schemaVersion) == int64(c.schema.Version) &&
-		c.schema.Registry != "" && (r.options.Registry == "" || r.options.Registry == c.schema.Registry)
-	if r.named = c; !r.repeated {
-		r.named = r.find()
+	var ref []byte
+	if r.namedBy == naming {
+		ref = r.said(schemaRef)
 	}
+	subject, version := r.written(eventType), r.number(schemaVersion)
+	c := r.before()
+	if r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject && version == int64(c.schema.Version); !r.agreed {
+		c = r.find(ref, subject, version)
+		r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject
+	}
+	r.named = c
+}
+
+// refers reports whether a schema_ref is that of a contract, which may be nil.
+func (r *reading) refers(ref []byte, c *contract) bool {
+	return c != nil && bytes.Equal(ref, c.ref) && c.schema.Registry != "" && (r.options.Registry == "" || r.options.Registry == c.schema.Registry)
 }
 
 // find looks for the contract that the event names.
-func (r *reading) find() *contract {
+func (r *reading) find(ref, subject []byte, version int64) *contract {
 	registry := []byte(r.options.Registry)
-	if len(registry) == 0 && r.seen&(1<<schemaRef) != 0 {
-		registry, _, _ = bytes.Cut(r.written(schemaRef), []byte("/"))
+	if len(registry) == 0 {
+		registry, _, _ = bytes.Cut(ref, []byte("/"))
 	}
 	for i := range r.home.shelves {
 		if s := &r.home.shelves[i]; s.registry == string(registry) {
-			return s.find(r.written(eventType), r.number(schemaVersion))
+			return s.find(subject, version)
 		}
 	}
 	return nil
@@ -93,12 +102,12 @@ func (r *reading) binary(c *codec, i int) int {
 	if r.m.Byte(i) != '"' {
 		return r.m.Fail(i, rules.FieldType.ID)
 	}
-	said, end := r.text(i)
-	if end < 0 || r.unsure {
-		return -1
+	said, end := r.m.Text(i)
+	if end < 0 {
+		return end
 	}
 	data, err := r.base64.AppendDecode(r.m.Room(r.base64.DecodedLen(len(said))), said)
-	if err != nil {
+	if err != nil || r.base64.EncodedLen(len(data)) != len(said) { // the decoder passes over line breaks
 		return r.m.Fail(i, rules.FieldType.ID)
 	}
 	name, fault := c.fault(data, r.reads, r.options.MaxBytes)
@@ -144,8 +153,12 @@ func (r *reading) whole(i int) int {
 	switch {
 	case r.seen&required != required:
 		return r.m.Fail(0, rules.FieldRequired.ID)
-	case r.plain && r.minds(version):
-		return r.m.Fail(r.start[eventID], rules.EventIDV7.ID)
+	case r.plain:
+		severity := r.minds(version)
+		if severity >= evctl.Error {
+			return r.m.Fail(r.start[eventID], rules.EventIDV7.ID)
+		}
+		r.warned = r.warned || severity != evctl.Off
 	}
 	c := r.byNow()
 	switch {
@@ -154,7 +167,7 @@ func (r *reading) whole(i int) int {
 	case !c.legal:
 		r.unsure = true
 		return -1
-	case !r.repeated && !r.agrees():
+	case !r.agreed && !r.agrees():
 		return r.m.Fail(r.start[schemaRef], rules.SchemaRefAgrees.ID)
 	}
 	r.m.Memo = c
@@ -170,12 +183,15 @@ func (r *reading) whole(i int) int {
 	return i
 }
 
-// minds reports whether an id that is no UUID of version 7 is an error.
-func (r *reading) minds(version int) bool {
+// minds returns the severity of an id that is no UUID of version 7.
+func (r *reading) minds(version int) evctl.Severity {
 	if severity, ok := r.options.Rules[rules.EventIDV7.ID]; ok {
-		return severity >= evctl.Error
+		return severity
 	}
-	return version > 1
+	if version > 1 {
+		return evctl.Error
+	}
+	return rules.EventIDV7.Severity
 }
 
 // agrees reports whether the schema_ref, if there is one, repeats registry, type
@@ -184,7 +200,7 @@ func (r *reading) agrees() bool {
 	if r.seen&(1<<schemaRef) == 0 {
 		return true
 	}
-	registry, rest, ok := bytes.Cut(r.written(schemaRef), []byte("/"))
+	registry, rest, ok := bytes.Cut(r.said(schemaRef), []byte("/"))
 	if !ok || len(registry) == 0 || bytes.IndexByte(registry, '@') >= 0 || r.options.Registry != "" && string(registry) != r.options.Registry {
 		return false
 	}

@@ -5,14 +5,12 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/envelope/program"
 )
 
 // A shelf holds the contracts of one registry, to be found by bytes.
 type shelf struct {
-	registry string // empty: whichever
-	subjects *program.Names
-	versions [][]*contract // of each subject, ascending
+	registry string                 // empty: whichever
+	versions map[string][]*contract // of each subject, ascending
 }
 
 // shelve arranges the contracts that have a version in their ref.
@@ -38,26 +36,16 @@ func shelve(contracts map[evctl.SchemaRef]*contract) []shelf {
 }
 
 func newShelf(refs []evctl.SchemaRef, contracts map[evctl.SchemaRef]*contract) shelf {
-	s := shelf{registry: refs[0].Registry}
-	var subjects []string
+	s := shelf{registry: refs[0].Registry, versions: map[string][]*contract{}}
 	for _, ref := range refs {
-		if len(subjects) == 0 || subjects[len(subjects)-1] != ref.Subject {
-			subjects, s.versions = append(subjects, ref.Subject), append(s.versions, nil)
-		}
-		last := len(s.versions) - 1
-		s.versions[last] = append(s.versions[last], contracts[ref])
+		s.versions[ref.Subject] = append(s.versions[ref.Subject], contracts[ref])
 	}
-	s.subjects = program.NewNames(subjects...)
 	return s
 }
 
 // find returns nil for a type or version that is not there.
 func (s *shelf) find(subject []byte, version int64) *contract {
-	at := s.subjects.Find(subject)
-	if at < 0 {
-		return nil
-	}
-	versions := s.versions[at]
+	versions := s.versions[string(subject)]
 	if i := version - 1; i < int64(len(versions)) && int64(versions[i].schema.Version) == version {
 		return versions[i] // none is missing
 	}

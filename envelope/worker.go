@@ -1,7 +1,6 @@
 package envelope
 
 import (
-	"bytes"
 	"context"
 	"sync"
 	"time"
@@ -110,7 +109,7 @@ func (s *stream) pass(m *program.Machine, with *contract, known *library, e *ent
 	role := &s.checker.options.Role
 	var r reading
 	r.begin(s.checker.pass, m, role.reads, with, known)
-	if r.judge() != valid || r.plain || r.warned || e.heading != nil && !e.heading.agreesWith(*role, r.named, known) {
+	if r.judge() != valid || r.warned || e.heading != nil && !e.heading.agreesWith(*role, r.named, known) {
 		return false
 	}
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
@@ -126,27 +125,21 @@ func (s *stream) pass(m *program.Machine, with *contract, known *library, e *ent
 	if e.stamp.content, located = s.archive.locate(&e.frame); !located {
 		e.stamp.content = r.content()
 	}
-	e.stamped = r.stamp(&e.stamp, e.line)
-	return e.stamped
+	r.stamp(&e.stamp, e.line)
+	e.stamped = true
+	return true
 }
 
-// stamp sets what stampOf tells of a valid event, but for the content; false if a
-// text is written with escapes.
-func (r *reading) stamp(s *stamp, line int) bool {
-	const texts = 1<<eventID | 1<<aggregateType | 1<<aggregateID
-	if r.skimmed&texts != texts && (r.escaped(eventID) || r.escaped(aggregateType) || r.escaped(aggregateID)) {
-		return false
-	}
-	s.id = digest{}.and(r.secret, r.written(eventID))
-	s.aggregate = digest{}.and(r.secret, r.written(aggregateType)).and(r.secret, r.written(aggregateID))
+// stamp sets what stampOf tells of a valid event, but for the content.
+func (r *reading) stamp(s *stamp, line int) {
+	s.id = digest{}.and(r.secret, r.said(eventID))
+	s.aggregate = digest{}.and(r.secret, r.said(aggregateType))
+	s.aggregate = s.aggregate.and(r.secret, r.said(aggregateID))
 	s.epoch, s.version, s.line = 1, r.number(aggregateVersion), line
 	if r.seen&(1<<writerEpoch) != 0 {
 		s.epoch = r.number(writerEpoch)
 	}
-	return true
 }
-
-func (r *reading) escaped(field int) bool { return bytes.IndexByte(r.written(field), '\\') >= 0 }
 
 // timeOf reads a time as RFC 3339 writes it, with any offset; the zero time if it
 // is none.

@@ -156,7 +156,7 @@ func (k *compiler) text(f *flat) *text {
 				t.patterns = append(t.patterns, k.pattern(m.Value.Text))
 			case "format":
 				if check, _ := k.tree.Format(p, m.Value.Text); check != nil {
-					t.formats = append(t.formats, format{quickFormat(m.Value.Text), check})
+					t.formats = append(t.formats, k.format(m.Value.Text, check))
 				}
 			}
 		}

@@ -72,7 +72,7 @@ func Compile(s *evctl.Schema, sem evctl.Semantics, half Half) (*Program, error) 
 func (c *Contract) Compile(half Half) (*Program, error) {
 	k := compiler{
 		Contract: c, half: half,
-		nodes: map[string]*node{}, ids: map[any]int{}, slows: map[slowKey]*slow{},
+		nodes: map[string]*node{}, ids: map[any]int{}, spellings: map[string]func() *pattern{}, slows: map[slowKey]*slow{},
 	}
 	root, reason := k.compile()
 	if reason != "" && k.err == nil {
@@ -108,7 +108,8 @@ type compiler struct {
 	*Contract
 	half        Half
 	nodes       map[string]*node
-	ids         map[any]int // of places and locations, for the keys of nodes
+	ids         map[any]int                // of places and locations, for the keys of nodes
+	spellings   map[string]func() *pattern // by format
 	slows       map[slowKey]*slow
 	todo        []func()
 	finally     []func() // when all nodes are made

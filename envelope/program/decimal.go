@@ -16,30 +16,30 @@ type decimal struct {
 
 // parseDecimal takes a valid literal apart.
 func parseDecimal(b []byte) decimal {
-	var d decimal
-	if b[0] == '-' {
-		d.negative, b = true, b[1:]
+	point, first, last, end := -1, -1, 0, 0
+	for ; end < len(b) && b[end] <= '9'; end++ {
+		if b[end] == '.' {
+			point = end
+		} else if b[end] > '0' {
+			if last = end; first < 0 {
+				first = end
+			}
+		}
 	}
-	if i := bytes.IndexAny(b, "eE"); i >= 0 {
-		d.magnitude, b = exponent(b[i+1:]), b[:i]
-	}
-	point := bytes.IndexByte(b, '.')
-	if point < 0 {
-		point = len(b)
-	}
-	first := bytes.IndexAny(b, "123456789")
 	if first < 0 {
 		return decimal{}
 	}
-	d.magnitude += point - first
+	if point < 0 {
+		point = end
+	}
+	magnitude := point - first
 	if first > point {
-		d.magnitude++
+		magnitude++
 	}
-	d.digits = bytes.TrimRight(bytes.TrimRight(b[first:], "0"), ".")
-	if bytes.IndexByte(d.digits, '.') < 0 {
-		d.digits = bytes.TrimRight(d.digits, "0")
+	if end < len(b) {
+		magnitude += exponent(b[end+1:])
 	}
-	return d
+	return decimal{b[0] == '-', b[first : last+1], magnitude}
 }
 
 // len counts the digits.

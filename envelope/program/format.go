@@ -1,87 +1,63 @@
 package program
 
-// quickFormat returns a check that accepts the most common form of a format and
-// leaves the rest to the library; nil if there is none.
-func quickFormat(name string) func([]byte) bool {
+import (
+	"math"
+	"sync"
+)
+
+// A format is asserted. Its usual spellings are accepted by an automaton, without
+// allocating; check judges all others.
+type format struct {
+	usual func() *pattern // made for the first string
+	most  int             // bytes of a usual one; below 0 if there are none
+	check func(string) bool
+}
+
+func (k *compiler) format(name string, check func(string) bool) format {
+	expression, most := usualSpellings(name)
+	if k.spellings[name] == nil {
+		k.spellings[name] = sync.OnceValue(func() *pattern { return newPattern("^(?:" + expression + ")$") })
+	}
+	return format{k.spellings[name], most, check}
+}
+
+func (f *format) holds(said []byte) bool {
+	return len(said) <= f.most && f.usual().match(said) || f.check(string(said))
+}
+
+// usualSpellings returns an expression that matches nothing but valid strings of
+// the format, up to a length. It leaves out leap days and leap seconds.
+func usualSpellings(name string) (expression string, most int) {
+	const (
+		hex   = `[0-9A-Fa-f]`
+		date  = `\d{4}-(?:02-(?:0[1-9]|1\d|2[0-8])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01]))`
+		clock = `(?:[01]\d|2[0-3]):[0-5]\d`
+		time  = clock + `:[0-5]\d(?:\.\d+)?(?:Z|[+-]` + clock + `)`
+		span  = `T(?:\d+H(?:\d+M(?:\d+S)?)?|\d+M(?:\d+S)?|\d+S)`
+		octet = `(?:\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])`
+		host  = `[A-Za-z0-9]+(?:[.-][A-Za-z0-9]+)*`
+		path  = `(?:[\w.~!$&'()*+,;=:@/?-]|%` + hex + hex + `)*`
+		label = 63 // bytes, RFC 1034 section 3.1
+	)
 	switch name {
 	case "uuid":
-		return quickUUID
+		return hex + `{8}(?:-` + hex + `{4}){3}-` + hex + `{12}`, math.MaxInt
 	case "date":
-		return quickDate
+		return date, math.MaxInt
+	case "time":
+		return time, math.MaxInt
 	case "date-time":
-		return quickDateTime
+		return date + "T" + time, math.MaxInt
+	case "duration":
+		return `P(?:\d+[YMW]|\d+D(?:` + span + `)?|` + span + `)`, math.MaxInt
 	case "ipv4":
-		return quickIPv4
+		return octet + `(?:\.` + octet + `){3}`, math.MaxInt
+	case "hostname":
+		return host, label
+	case "email":
+		return `[\w+-]+(?:\.[\w+-]+)*@` + host, label
+	case "uri", "uri-reference":
+		return `[a-z]+://` + host + `(?::\d+)?(?:[/?]` + path + `)?(?:#` + path + `)?`, math.MaxInt
 	}
-	return nil
-}
-
-func quickUUID(b []byte) bool { return shaped(b, "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx") }
-
-// quickDate leaves the last days of a month to the calendar.
-func quickDate(b []byte) bool {
-	return shaped(b, "dddd-dd-dd") && between(b[5:7], 1, 12) && between(b[8:10], 1, 28)
-}
-
-// quickDateTime takes times in UTC, to the second or with a fraction.
-func quickDateTime(b []byte) bool {
-	if len(b) < len("2026-03-01T09:30:00Z") || b[len(b)-1] != 'Z' || b[10] != 'T' || !quickDate(b[:10]) {
-		return false
-	}
-	if !shaped(b[11:19], "dd:dd:dd") || !between(b[11:13], 0, 23) || !between(b[14:16], 0, 59) || !between(b[17:19], 0, 59) {
-		return false
-	}
-	fraction := b[19 : len(b)-1]
-	for i, c := range fraction {
-		if (i == 0) != (c == '.') || i > 0 && c-'0' > 9 {
-			return false
-		}
-	}
-	return len(fraction) != 1
-}
-
-// quickIPv4 takes addresses of which each part has one or two digits and does
-// not begin with 0.
-func quickIPv4(b []byte) bool {
-	parts, digits := 1, 0
-	for _, c := range b {
-		switch {
-		case c == '.' && digits > 0:
-			parts, digits = parts+1, 0
-		case c-'0' > 9 || digits == 0 && c == '0' || digits == 2:
-			return false
-		default:
-			digits++
-		}
-	}
-	return parts == 4 && digits > 0
-}
-
-// shaped compares a text with a form in which d is a digit and x a hex digit.
-func shaped(b []byte, form string) bool {
-	if len(b) != len(form) {
-		return false
-	}
-	for i, c := range b {
-		switch form[i] {
-		case 'd':
-			if c-'0' > 9 {
-				return false
-			}
-		case 'x':
-			if c-'0' > 9 && (c|0x20)-'a' > 5 {
-				return false
-			}
-		default:
-			if c != form[i] {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func between(b []byte, low, high int) bool {
-	n := int(b[0]-'0')*10 + int(b[1]-'0')
-	return n >= low && n <= high
+	return "", -1
 }

@@ -22,6 +22,7 @@ type Machine struct {
 	fault   Fault
 	names   nameSet
 	scratch []byte   // of strings with escapes
+	room    []byte   // the caller's
 	words   []uint64 // members seen of objects with many names
 	secret  Secret
 	outline outline
@@ -63,8 +64,8 @@ var machines sync.Pool
 // Free gives the Machine back. The text is not kept.
 func (m *Machine) Free() {
 	m.text = nil
-	if cap(m.scratch) > maxKept {
-		m.scratch = nil
+	if max(cap(m.scratch), cap(m.room)) > maxKept {
+		m.scratch, m.room = nil, nil
 	}
 	machines.Put(m)
 }

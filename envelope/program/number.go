@@ -55,6 +55,8 @@ func (m *Machine) fraction(i, j int) int {
 			return m.syntax(i)
 		}
 		j = digits
+	} else if j-i <= maxDigits {
+		return j
 	}
 	return m.limited(i, j)
 }

@@ -53,6 +53,9 @@ func (m *Machine) runNumber(n *numeric, i int) int {
 }
 
 func (m *Machine) checkNumber(n *numeric, i, end int) int {
+	if !n.whole && len(n.bounds)+len(n.multiples)+len(n.enums) == 0 {
+		return end
+	}
 	d := parseDecimal(m.text[i:end])
 	if n.whole && !d.integral() {
 		return m.fail(i, "type")

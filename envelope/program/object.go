@@ -35,6 +35,11 @@ func (o *object) quicken() {
 	}
 }
 
+// free reports whether nothing is asked of the members that are no props.
+func (o *object) free() bool {
+	return o.policy == keep && !o.counted && len(o.patterns)+len(o.names) == 0 && o.rest.free
+}
+
 // A need is what a member's presence asks for.
 type need struct {
 	prop  int
@@ -66,6 +71,9 @@ type remainder struct {
 
 // runObject reads the object at i.
 func (m *Machine) runObject(o *object, i, depth int) int {
+	if len(o.props) == 0 && o.free() {
+		return m.skipObject(i, depth)
+	}
 	start := i
 	var w Walk
 	w.Names, w.base = o.Names, len(m.words)

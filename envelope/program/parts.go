@@ -70,9 +70,6 @@ func (n *Names) Shaped(at int, s *Shape, also func(said []byte) bool) {
 	n.set(at, quick{way: ofShape, shape: s.fixed, stencil: s.stencil, max: math.MaxInt, also: also})
 }
 
-// Find returns the index of a name, or -1.
-func (n *Names) Find(name []byte) int { return n.table.find(name) }
-
 // Name reads the name at i, its colon and the space behind. It returns which of
 // the names it is, -1 for another one, and the offset of the value. Next is the
 // index of the name that most probably comes.
@@ -134,8 +131,8 @@ func (m *Machine) Slice(i, end int) []byte { return m.text[i:end] }
 // Room returns an empty slice with room for n bytes, which holds until the next
 // call.
 func (m *Machine) Room(n int) []byte {
-	m.scratch = slices.Grow(m.scratch[:0], n)
-	return m.scratch
+	m.room = slices.Grow(m.room[:0], n)
+	return m.room
 }
 
 // Byte returns the byte at i; 0 is the end.

@@ -41,7 +41,7 @@ func sameAsWithoutLanes(t testing.TB) func(testing.TB, []byte) {
 	with, without := programOf(t, skimmed, Reader), programOf(t, skimmed, Reader)
 	for o := without.root.object; o != nil && o.lanes != nil; {
 		o.lanes = nil
-		o = o.props[o.Find([]byte("inner"))].node.object
+		o = o.props[o.table.find([]byte("inner"))].node.object
 	}
 	type said struct {
 		end   int

@@ -31,12 +31,6 @@ type enum struct {
 	keyword string
 }
 
-// A format is asserted. Quick, if there is one, accepts what is surely valid.
-type format struct {
-	quick func([]byte) bool
-	check func(string) bool
-}
-
 // choose picks the plan.
 func (t *text) choose() {
 	lengths := t.min > 0 || t.max >= 0
@@ -103,7 +97,7 @@ func (m *Machine) checkText(t *text, i, end int, info stringInfo) int {
 		}
 	}
 	for _, f := range t.formats {
-		if (f.quick == nil || !f.quick(said)) && !f.check(string(said)) {
+		if !f.holds(said) {
 			return m.fail(i, "format")
 		}
 	}
