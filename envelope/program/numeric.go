@@ -18,7 +18,7 @@ type bound struct {
 	open    bool
 }
 
-func (b bound) holds(d decimal) bool {
+func (b *bound) holds(d *decimal) bool {
 	c := d.compare(b.value)
 	return c != b.sign && !(b.open && c == 0)
 }
@@ -60,8 +60,8 @@ func (m *Machine) checkNumber(n *numeric, i, end int) int {
 	if n.whole && !d.integral() {
 		return m.fail(i, "type")
 	}
-	for _, b := range n.bounds {
-		if !b.holds(d) {
+	for k := range n.bounds {
+		if b := &n.bounds[k]; !b.holds(&d) {
 			return m.fail(i, b.keyword)
 		}
 	}
