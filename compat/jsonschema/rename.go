@@ -49,11 +49,14 @@ func (r *renamer) compare(before, after *compile.Site) {
 		return
 	}
 	r.seen[pair] = true
-	was, is := childrenOf(before), childrenOf(after)
-	r.work += len(was.list) + len(is.list) + 1
-	candidates := is.without(was)
-	for _, gone := range was.list {
+	was, is := reasons.Children(before), childrenOf(reasons.Children(after))
+	r.work += len(was) + len(is.list) + 1
+	var candidates map[logic.Lit][]*compile.Part
+	for _, gone := range was {
 		same, ok := is.first[gone.Step]
+		if !ok && candidates == nil {
+			candidates = is.without(childrenOf(was))
+		}
 		switch {
 		case ok:
 			r.compare(gone.Sub, same.Sub)
@@ -96,8 +99,8 @@ type children struct {
 	first map[compile.Step]*compile.Part
 }
 
-func childrenOf(s *compile.Site) children {
-	c := children{list: reasons.Children(s)}
+func childrenOf(list []*compile.Part) children {
+	c := children{list: list}
 	c.first = make(map[compile.Step]*compile.Part, len(c.list))
 	for _, p := range c.list {
 		if c.first[p.Step] == nil {

@@ -93,13 +93,14 @@ func (m *Memo) Compile(ctx context.Context, s *evctl.Schema, doc *jsondoc.Docume
 		ctx: ctx, memo: m, graph: logic.NewGraph(m.table), table: m.table, options: options,
 		entries: map[*jsondoc.Node]entry{}, resources: map[string]*resource{},
 		documents: map[string]*resource{}, unreadable: map[string]error{},
-		scopes: map[scopeKey]*scope{}, sites: map[siteKey]*Site{},
+		scopes: map[scopeKey]*scope{},
 		source: s, schema: &Schema{Unresolved: map[string]string{}},
 	}
 	defer c.graph.Release()
 	root := c.enroll(doc, s.BaseURI())
 	c.schema.Draft = root.res.draft
 	c.loadRefs(s)
+	c.sites, c.order = make(map[siteKey]*Site, len(c.entries)), make([]*Site, 0, len(c.entries))
 	site := c.site(root, nil)
 	switch {
 	case ctx.Err() != nil:

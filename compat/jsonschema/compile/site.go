@@ -109,7 +109,7 @@ func (s Step) Here() bool { return s.Region == nil && !s.Items }
 func (s Step) Wrap(t *logic.Table, l logic.Lit) logic.Lit {
 	switch {
 	case s.Region != nil:
-		return t.Make(logic.Node{Kind: logic.Every, Region: s.Region}, []logic.Lit{l})
+		return t.Every(s.Region, l)
 	case s.Items:
 		return t.Make(logic.Node{Kind: logic.Each, N: s.From, M: s.To}, []logic.Lit{l})
 	}
@@ -118,7 +118,7 @@ func (s Step) Wrap(t *logic.Table, l logic.Lit) logic.Lit {
 
 func (c *compiler) wrap(s Step, r logic.Ref) logic.Ref {
 	if s.Region != nil {
-		return c.graph.Node(logic.Node{Kind: logic.Every, Region: s.Region}, r)
+		return c.graph.Every(s.Region, r)
 	}
 	return c.graph.Node(logic.Node{Kind: logic.Each, N: s.From, M: s.To}, r)
 }

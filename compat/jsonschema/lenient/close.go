@@ -44,7 +44,7 @@ func (l *Lens) closedMembers(at logic.Lit, f *facts) []logic.Ref {
 	}
 	known := f.knows(l.table)
 	var parts []logic.Ref
-	for _, c := range slices.Concat(l.named(deep(f.names, f)), others) {
+	for _, c := range slices.Concat(l.named(deep(f.names.Names, f)), others) {
 		if c.step.unnamed && c.step.in(known) != logic.Yes {
 			parts = append(parts, l.every(c, l.never()))
 		} else {

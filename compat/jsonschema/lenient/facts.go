@@ -10,9 +10,9 @@ import (
 
 // facts are what is known of the names at a location.
 type facts struct {
-	free     bool // every name of an object is known, here and below
-	all      bool // every name is known here
-	names    []string
+	free     bool          // every name of an object is known, here and below
+	all      bool          // every name is known here
+	names    *logic.Region // those mentioned, without patterns
 	patterns []*logic.Pattern
 	spoken   []*logic.Pattern // patterns by which the schema tells names apart
 	objects  bool             // an object may stand here
@@ -48,8 +48,10 @@ func (f *facts) knows(t *logic.Table) *logic.Region {
 	case f.known != nil:
 	case f.free || f.all:
 		f.known = t.Everything()
+	case len(f.patterns) == 0:
+		f.known = f.names
 	default:
-		f.known = t.Region(false, f.names, f.patterns)
+		f.known = t.Region(false, f.names.Names, f.patterns)
 	}
 	return f.known
 }
@@ -60,43 +62,69 @@ func (l *Lens) facts(at logic.Lit) *facts {
 	}
 	f := &facts{objects: l.admits(at, logic.Object), arrays: l.admits(at, logic.Array)}
 	f.free = f.objects && l.choose(at, logic.Object, mentions, map[admission]bool{})
-	l.gather(at, f, map[int32]bool{})
-	slices.Sort(f.names)
-	f.names = slices.Compact(f.names)
+	g := gathering{facts: f, seen: map[int32]bool{}}
+	l.gather(at, &g)
+	g.finish(l.table)
 	slices.Sort(f.leading)
 	f.leading = slices.Compact(f.leading)
 	l.known[at] = f
 	return f
 }
 
+// A gathering is facts in the making. Their names are the longest list that is
+// mentioned, which mostly has all others.
+type gathering struct {
+	*facts
+	more []string
+	seen map[int32]bool
+}
+
+func (g *gathering) mention(r *logic.Region) {
+	if !r.Complement && len(r.Patterns) == 0 && (g.names == nil || len(r.Names) > len(g.names.Names)) {
+		g.names, r = r, g.names
+	}
+	if r != nil {
+		g.more = append(g.more, r.Names...)
+	}
+}
+
+func (g *gathering) finish(t *logic.Table) {
+	if g.names == nil {
+		g.names = t.Region(false, g.more, nil)
+	} else if slices.ContainsFunc(g.more, func(name string) bool { return !g.names.Lists(name) }) {
+		slices.Sort(g.more)
+		g.names = t.Region(false, logic.Union(g.names.Names, slices.Compact(g.more)), nil)
+	}
+}
+
 // gather collects the names that the nodes reachable in place mention,
 // whatever their sign.
-func (l *Lens) gather(at logic.Lit, f *facts, seen map[int32]bool) {
+func (l *Lens) gather(at logic.Lit, f *gathering) {
 	n := l.table.Node(at)
 	if n.Kind != logic.Every && n.Kind != logic.Required { // these are many, and cost less than noting them
-		if seen[at.Node()] {
+		if f.seen[at.Node()] {
 			return
 		}
-		seen[at.Node()] = true
+		f.seen[at.Node()] = true
 	}
 	switch n.Kind {
 	case logic.And, logic.OneOf:
 		l.spend(len(n.Args))
 		for _, arg := range n.Args {
-			l.gather(arg, f, seen)
+			l.gather(arg, f)
 		}
 	case logic.Mention:
 		f.all = f.all || n.Region.Everything()
-		f.names = append(f.names, n.Region.Names...)
+		f.mention(n.Region)
 		f.patterns = addPatterns(f.patterns, n.Region.Patterns)
 		f.spoken = addPatterns(f.spoken, n.Region.Patterns)
 	case logic.Required:
-		f.names = append(f.names, n.Text)
+		f.more = append(f.more, n.Text)
 	case logic.Every:
-		f.spoken = addPatterns(f.spoken, n.Region.Patterns)
 		if name, single := n.Region.Single(); single && !l.flat(n.Args[0]) {
 			f.leading = append(f.leading, name)
 		} else if !single {
+			f.spoken = addPatterns(f.spoken, n.Region.Patterns)
 			f.leads = f.leads || !l.flat(n.Args[0])
 		}
 	case logic.Each:
@@ -109,7 +137,7 @@ func (l *Lens) gather(at logic.Lit, f *facts, seen map[int32]bool) {
 		for _, v := range n.Values {
 			f.leads = f.leads || len(v.Members) > 0
 			for _, m := range v.Members {
-				f.names = append(f.names, m.Name)
+				f.more = append(f.more, m.Name)
 			}
 			f.indices = max(f.indices, len(v.Items))
 		}

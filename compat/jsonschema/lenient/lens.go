@@ -131,13 +131,22 @@ func (l *Lens) members(at Place) ([]class, bool) {
 		return list, list != nil
 	}
 	r, w := l.facts(at.reader), l.facts(at.writer)
-	names := logic.Union(r.names, w.names)
+	names := l.either(r.names, w.names)
 	list, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
 	if ok {
-		list = slices.Concat(l.named(names), list)
+		list = slices.Concat(l.named(names.Names), list)
 	}
 	l.partition[at] = list
 	return list, ok && l.spend(len(list))
+}
+
+// either returns the names of two regions without patterns.
+func (l *Lens) either(a, b *logic.Region) *logic.Region {
+	if a == b {
+		return a
+	}
+	l.spend(len(a.Names) + len(b.Names))
+	return l.table.Region(false, logic.Union(a.Names, b.Names), nil)
 }
 
 // named lists mentioned names, each a class of its own.
@@ -153,15 +162,18 @@ func (l *Lens) named(names []string) []class {
 // others partitions the names that are not mentioned by the patterns that they
 // match. The second result is false if there are too many sets of patterns that
 // a name can match.
-func (l *Lens) others(mentioned []string, patterns []*logic.Pattern) ([]class, bool) {
+func (l *Lens) others(mentioned *logic.Region, patterns []*logic.Pattern) ([]class, bool) {
+	if len(patterns) == 0 {
+		return []class{{step: otherStep(nil), region: l.table.Outside(mentioned)}}, true
+	}
 	sets, ok := l.sets(patterns)
 	if !ok {
 		return nil, false
 	}
 	list := make([]class, len(sets))
 	for i, s := range sets {
-		l.spend(len(mentioned))
-		list[i] = class{step: otherStep(s.in), region: l.table.RegionWithin(true, mentioned, s.out, s.in)}
+		l.spend(len(mentioned.Names))
+		list[i] = class{step: otherStep(s.in), region: l.table.RegionWithin(true, mentioned.Names, s.out, s.in)}
 	}
 	return list, true
 }
@@ -183,7 +195,7 @@ func (l *Lens) items(from, to, indices int) []class {
 // every states a sub-schema for all members or items of a class.
 func (l *Lens) every(c class, sub logic.Ref) logic.Ref {
 	if c.region != nil {
-		return l.graph.Node(logic.Node{Kind: logic.Every, Region: c.region}, sub)
+		return l.graph.Every(c.region, sub)
 	}
 	return l.graph.Node(logic.Node{Kind: logic.Each, N: c.from, M: c.to}, sub)
 }

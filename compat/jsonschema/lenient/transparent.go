@@ -67,13 +67,13 @@ func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
 		if !l.covers(r, w) {
 			return nil, false
 		}
-		names := logic.Union(r.names, w.names)
+		names := l.either(r.names, w.names)
 		others, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
 		if !ok {
 			return nil, false
 		}
 		known := w.knows(l.table)
-		for _, c := range slices.Concat(l.named(deep(names, r, w)), others) {
+		for _, c := range slices.Concat(l.named(deep(names.Names, r, w)), others) {
 			if c.step.in(known) != logic.No {
 				below = append(below, l.down(p, c.step))
 			}
@@ -95,10 +95,9 @@ func (l *Lens) covers(r, w *facts) bool {
 	if w.free || w.all {
 		return false
 	}
-	known := r.knows(l.table)
-	l.spend(len(w.names))
-	for _, name := range w.names {
-		if known.Has(name) != logic.Yes {
+	if known := r.knows(l.table); w.names != r.names {
+		l.spend(len(w.names.Names))
+		if slices.ContainsFunc(w.names.Names, func(name string) bool { return known.Has(name) != logic.Yes }) {
 			return false
 		}
 	}

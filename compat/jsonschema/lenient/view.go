@@ -41,8 +41,7 @@ func (l *Lens) unchanged(schema logic.Lit) bool {
 	case logic.Required, logic.Mention:
 		return true
 	case logic.Every:
-		_, single := n.Region.Single()
-		return single && l.flat(n.Args[0])
+		return n.OfOneMember() && l.flat(n.Args[0])
 	}
 	return l.flat(schema)
 }

@@ -76,7 +76,9 @@ func (e *evaluation) node(n *Node, v *value.Value) Truth {
 	case And:
 		truth := Yes
 		for _, arg := range n.Args {
-			if truth = min(truth, e.eval(arg, v)); truth == No {
+			if name := e.table.Node(arg).member; name != 0 && !arg.Negative() && v.Lacks(name) {
+				e.steps++
+			} else if truth = min(truth, e.eval(arg, v)); truth == No {
 				break
 			}
 		}

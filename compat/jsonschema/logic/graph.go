@@ -1,12 +1,14 @@
 package logic
 
+import "slices"
+
 // A Graph is a formula under construction that may refer to itself. Build it
 // with Node, Cell and Lit, close each Cell with Set, and read literals of the
 // table with Resolve.
 type Graph struct {
 	table    *Table
 	vertices []vertex
-	nodes    []Node      // of vertices
+	nodes    []Node      // of vertices; the first of all conjunctions
 	args     []Ref       // of vertices
 	given    map[Lit]Ref // vertices of literals
 	verbatim bool        // simplify nothing away
@@ -44,14 +46,14 @@ func NewGraph(t *Table) *Graph {
 		t.spare = nil
 		return g
 	}
-	return &Graph{table: t}
+	return &Graph{table: t, nodes: []Node{{Kind: And}}}
 }
 
 // Release leaves the graph's room to others. The graph is not used again.
 func (g *Graph) Release() {
 	if max(cap(g.vertices), cap(g.args)) <= maxRoom {
 		g.table.spare = &Graph{
-			table: g.table, vertices: g.vertices[:0], nodes: g.nodes[:0], args: g.args[:0],
+			table: g.table, vertices: g.vertices[:0], nodes: g.nodes[:1], args: g.args[:0],
 			order: g.order[:0], low: g.low[:0], onStack: g.onStack[:0], stack: g.stack[:0], lits: g.lits,
 		}
 	}
@@ -65,8 +67,16 @@ const maxRoom = 1 << 16
 func (g *Graph) Len() int { return len(g.vertices) }
 
 func (g *Graph) add(v vertex) Ref {
-	g.vertices = append(g.vertices, v)
+	g.vertices = append(roomy(g.vertices), v)
 	return Ref(len(g.vertices)-1) << 1
+}
+
+// roomy doubles a full list: append adds a quarter, and so copies all five times.
+func roomy[T any](list []T) []T {
+	if len(list) < cap(list) {
+		return list
+	}
+	return slices.Grow(list, len(list))
 }
 
 // Lit brings a literal of the table into the graph.
@@ -77,14 +87,19 @@ func (g *Graph) Lit(l Lit) Ref {
 	if g.given == nil {
 		g.given = map[Lit]Ref{}
 	}
-	g.given[l] = g.add(vertex{given: true, resolved: true, lit: l, words: l})
-	return g.given[l]
+	r := g.literal(l)
+	g.given[l] = r
+	return r
+}
+
+func (g *Graph) literal(l Lit) Ref {
+	return g.add(vertex{given: true, resolved: true, lit: l, words: l})
 }
 
 // Given brings in a literal that says something else word for word.
 func (g *Graph) Given(l, words Lit) Ref {
 	if l == words {
-		return g.Lit(l)
+		return g.literal(l)
 	}
 	g.lossy = true
 	return g.add(vertex{given: true, resolved: true, lit: l, words: words})
@@ -92,10 +107,24 @@ func (g *Graph) Given(l, words Lit) Ref {
 
 // Node adds a node with its arguments, which it copies.
 func (g *Graph) Node(n Node, args ...Ref) Ref {
-	g.nodes = append(g.nodes, n)
+	node := 0
+	if n.Kind != And {
+		node, g.nodes = len(g.nodes), append(roomy(g.nodes), n)
+	}
+	if len(args) > cap(g.args)-len(g.args) { // those before stay where they are
+		g.args = make([]Ref, 0, max(len(args), min(2*cap(g.args), maxRoom)))
+	}
 	first := len(g.args)
 	g.args = append(g.args, args...)
-	return g.add(vertex{node: int32(len(g.nodes) - 1), args: g.args[first:len(g.args):len(g.args)]})
+	return g.add(vertex{node: int32(node), args: g.args[first:len(g.args):len(g.args)]})
+}
+
+// Every adds that all members in the region satisfy sub.
+func (g *Graph) Every(region *Region, sub Ref) Ref {
+	if v := &g.vertices[sub>>1]; v.given && v.lit == v.words {
+		return g.literal(g.table.Every(region, v.lit^Lit(sub&1)))
+	}
+	return g.Node(Node{Kind: Every, Region: region}, sub)
 }
 
 // And adds a conjunction, without a node if there is just one conjunct.

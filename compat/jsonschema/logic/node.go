@@ -47,16 +47,20 @@ const Endless = 1<<31 - 1
 type Node struct {
 	Kind    Kind
 	Open    bool
-	Of      Types // Typed: the types let in; other atoms: the types that they speak of
+	Of      Types           // Typed: the types let in; other atoms: the types that they speak of
+	member  value.Signature // of the name, if it is Every of one; set by the table
+	Args    []Lit
+	Region  *Region
 	N, M    int
 	Text    string
 	Number  decimal.Decimal
 	Values  []*value.Value // by key, ascending
 	Pattern *Pattern
-	Region  *Region
 	Seen    *Seen // of Unique; nil: as they are
-	Args    []Lit
 }
+
+// OfOneMember reports whether a table's node is Every of one name, as most are.
+func (n *Node) OfOneMember() bool { return n.member != 0 }
 
 // A Seen is how somebody sees values who drops some of their members.
 type Seen struct {

@@ -9,7 +9,26 @@ import (
 // before its negation: what is looked for first, and found, depends on nothing
 // else that the table holds. Literals of equal rank, which is next to never,
 // are in the order of their nodes.
-func (t *Table) Sort(lits []Lit) { slices.SortFunc(lits, t.compare) }
+func (t *Table) Sort(lits []Lit) {
+	if len(lits) > maxInserted {
+		slices.SortFunc(lits, t.compare)
+		return
+	}
+	for i := 1; i < len(lits); i++ {
+		l, r, k := lits[i], t.ranks[lits[i].Node()], i
+		for ; k > 0; k-- {
+			if before := t.ranks[lits[k-1].Node()]; before < r || before == r && lits[k-1] <= l {
+				break
+			}
+			lits[k] = lits[k-1]
+		}
+		lits[k] = l
+	}
+}
+
+// maxInserted bounds the lists that are sorted by insertion: most are the
+// arguments of another node and a few more.
+const maxInserted = 128
 
 func (t *Table) compare(a, b Lit) int {
 	if a.Node() != b.Node() {

@@ -51,11 +51,13 @@ type Region struct {
 	required   Lit                 // see Requires; True until it is asked
 	listed     map[string]struct{} // Names, if they are many and often asked for
 	asked      int
+	every      struct{ of, is Lit } // what Every was asked last: versions mostly say the same of a name
+	outside    *Region              // once Outside is asked
 }
 
 // Has reports whether the name lies in the region.
 func (r *Region) Has(name string) Truth {
-	in := TruthOf(r.lists(name))
+	in := TruthOf(r.Lists(name))
 	for _, p := range r.Patterns {
 		if in == Yes {
 			break
@@ -75,7 +77,8 @@ func (r *Region) Has(name string) Truth {
 	return in
 }
 
-func (r *Region) lists(name string) bool {
+// Lists reports whether the name is among Names.
+func (r *Region) Lists(name string) bool {
 	if len(r.Names) <= 8 {
 		return slices.Contains(r.Names, name)
 	}
@@ -171,17 +174,25 @@ func (t *Table) Name(name string) *Region {
 	return r
 }
 
+// Outside returns the complement of a region that is none itself.
+func (t *Table) Outside(r *Region) *Region {
+	if r.outside == nil {
+		r.outside = t.Region(true, r.Names, r.Patterns)
+	}
+	return r.outside
+}
+
 // Everything returns the region of all names.
 func (t *Table) Everything() *Region { return t.Region(true, nil, nil) }
 
 // Union merges two ascending lists of distinct names into a new one.
 func Union(a, b []string) []string {
-	all := make([]string, 0, max(len(a), len(b)))
+	all := make([]string, 0, max(len(a), len(b))+min(len(a), len(b), 4))
 	for len(a) > 0 && len(b) > 0 {
-		switch {
-		case a[0] == b[0]:
+		switch strings.Compare(a[0], b[0]) {
+		case 0:
 			all, a, b = append(all, a[0]), a[1:], b[1:]
-		case a[0] < b[0]:
+		case -1:
 			all, a = append(all, a[0]), a[1:]
 		default:
 			all, b = append(all, b[0]), b[1:]

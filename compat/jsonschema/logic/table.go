@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"slices"
 
+	"github.com/evctl/evctl/compat/jsonschema/value"
 	"github.com/evctl/evctl/internal/jsonschema"
 )
 
@@ -87,6 +88,11 @@ func (t *Table) store(n Node) {
 	if len(t.free) == 0 {
 		t.free = make([]Node, min(len(t.nodes), 128))
 	}
+	if n.member = 0; n.Kind == Every {
+		if name, single := n.Region.Single(); single {
+			n.member = value.SignatureOf(name)
+		}
+	}
 	t.free[0] = n
 	t.nodes, t.free = append(t.nodes, &t.free[0]), t.free[1:]
 }
@@ -97,6 +103,17 @@ func (t *Table) Requires(name *Region) Lit {
 		name.required = t.intern(Node{Kind: Required, Text: name.Names[0], Region: name})
 	}
 	return name.required
+}
+
+// Every states that all members in the region satisfy a literal.
+func (t *Table) Every(region *Region, l Lit) Lit {
+	if l == True || region.Empty() {
+		return True
+	}
+	if last := &region.every; last.of != l {
+		last.of, last.is = l, t.intern(Node{Kind: Every, Region: region, Args: []Lit{l}})
+	}
+	return region.every.is
 }
 
 // Make returns the node with its arguments, simplified. Its Args are ignored.
@@ -114,7 +131,9 @@ func (t *Table) Make(n Node, args []Lit) Lit {
 		return t.Enum(n.Values)
 	case Required:
 		return t.Requires(t.Name(n.Text))
-	case Every, Names:
+	case Every:
+		return t.Every(n.Region, args[0])
+	case Names:
 		if args[0] == True || n.Region.Empty() {
 			return True
 		}

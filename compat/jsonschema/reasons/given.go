@@ -55,18 +55,18 @@ func (w *walker) follows(given []logic.Lit, l logic.Lit) bool {
 	}
 	member := []logic.Lit{n.Args[0].Not()}
 	for _, g := range given {
-		if m := w.Table.Node(g); m.Kind == logic.Every && !g.Negative() && within(n.Region, m.Region) {
+		if m := w.Table.Node(g); m.Kind == logic.Every && !g.Negative() && within(n, m) {
 			member = append(member, m.Args[0])
 		}
 	}
 	return w.Search.Find(member...).Status == search.Empty
 }
 
-// within reports whether the names in a region certainly lie in another.
-func within(part, whole *logic.Region) bool {
-	name, single := part.Single()
-	if _, other := whole.Single(); !single || other {
-		return part == whole
+// within reports whether the names that one statement is about certainly are
+// among those of another.
+func within(part, whole *logic.Node) bool {
+	if !part.OfOneMember() || whole.OfOneMember() {
+		return part.Region == whole.Region
 	}
-	return whole.Has(name) == logic.Yes
+	return whole.Region.Has(part.Region.Names[0]) == logic.Yes
 }

@@ -1,6 +1,7 @@
 package reasons
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -113,7 +114,7 @@ func (w *walker) site(s *compile.Site, at position) bool {
 
 // statements reports whether an event breaks one of the site's statements.
 func (w *walker) statements(s *compile.Site, at position) (broken bool) {
-	for _, part := range inOrder(s.Parts()) {
+	for part := range inOrder(s.Parts()) {
 		if len(w.Reasons) >= w.Limit {
 			w.More = true
 			return true
@@ -168,20 +169,16 @@ func (w *walker) cut() (told bool) {
 }
 
 // inOrder lists the statements, type first: it explains most.
-func inOrder(parts []compile.Part) []*compile.Part {
-	list := make([]*compile.Part, len(parts))
-	for i := range parts {
-		list[i] = &parts[i]
+func inOrder(parts []compile.Part) iter.Seq[*compile.Part] {
+	return func(yield func(*compile.Part) bool) {
+		for _, first := range [...]bool{true, false} {
+			for i := range parts {
+				if (parts[i].Keyword == "type") == first && !yield(&parts[i]) {
+					return
+				}
+			}
+		}
 	}
-	slices.SortStableFunc(list, func(a, b *compile.Part) int { return rank(a) - rank(b) })
-	return list
-}
-
-func rank(p *compile.Part) int {
-	if p.Keyword == "type" {
-		return 0
-	}
-	return 1
 }
 
 // ask looks for an event of the writer that breaks the claim.

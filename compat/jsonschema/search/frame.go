@@ -191,12 +191,8 @@ func (f *frame) note(n *logic.Node, at int32, negative bool) {
 	if n.Args[0] == logic.False {
 		f.closed = append(f.closed, at)
 	}
-	if _, ok := n.Region.Single(); ok {
-		region := int32(n.Region.ID)
-		if prior, ok := f.named.get(region); ok {
-			f.prior[at] = prior
-		}
-		f.named.put(region, at)
+	if n.OfOneMember() {
+		f.prior[at] = f.named.put(int32(n.Region.ID), at)
 	}
 }
 
@@ -248,11 +244,8 @@ func (f *frame) undo(m mark) {
 	for i := len(f.facts) - 1; i >= m.facts; i-- {
 		l := f.facts[i].lit
 		f.index.drop(l.Node())
-		n := f.table.Node(l)
-		if n.Kind == logic.Every && !l.Negative() {
-			if _, ok := n.Region.Single(); ok {
-				f.forget(int32(n.Region.ID), f.prior[i])
-			}
+		if n := f.table.Node(l); n.OfOneMember() && !l.Negative() {
+			f.forget(int32(n.Region.ID), f.prior[i])
 		}
 	}
 	f.prior = f.prior[:m.facts]

@@ -30,7 +30,8 @@ func (x *index) get(number int32) (at int32, ok bool) {
 	return s.at, s.key != 0
 }
 
-func (x *index) put(number, at int32) {
+// put returns what the number had, or -1.
+func (x *index) put(number, at int32) (prior int32) {
 	if 2*x.used >= len(x.entries) {
 		old := x.entries
 		x.entries = make([]entry, max(16, 2*len(old)))
@@ -41,10 +42,12 @@ func (x *index) put(number, at int32) {
 		}
 	}
 	i := x.find(number)
-	if x.entries[i].key == 0 {
+	if prior = x.entries[i].at; x.entries[i].key == 0 {
+		prior = -1
 		x.used++
 	}
 	x.entries[i] = entry{number + 1, at}
+	return prior
 }
 
 // drop frees the entry of a number that is there, and moves up those that were

@@ -28,6 +28,10 @@ func (o *object) findMentioned() {
 			}
 		}
 	}
+	if len(regions) > 0 { // a closed object lists them again, in order
+		longest := slices.MaxFunc(regions, func(a, b *logic.Region) int { return len(a.Names) - len(b.Names) })
+		o.mentioned = slices.DeleteFunc(o.mentioned, longest.Lists)
+	}
 	slices.Sort(o.mentioned)
 	o.mentioned = slices.Compact(o.mentioned)
 	for _, r := range regions {

@@ -46,8 +46,10 @@ func newObject(f *frame) *object {
 	o := &object{frame: f, why: f.whyNot(logic.All &^ logic.Object)}
 	f.demanded.clear()
 	o.work += len(f.facts)
-	for _, x := range f.facts {
-		o.take(x, f.table.Node(x.lit))
+	for i := range f.facts {
+		if x := &f.facts[i]; x.lit.Negative() || !f.table.Node(x.lit).OfOneMember() {
+			o.take(*x, f.table.Node(x.lit))
+		}
 	}
 	return o
 }
@@ -60,8 +62,7 @@ func (o *object) take(x fact, n *logic.Node) {
 			o.demand(n.Region, x.why)
 		}
 	case logic.Every:
-		_, single := n.Region.Single()
-		switch {
+		switch single := n.OfOneMember(); {
 		case negative && single:
 			m := o.demand(n.Region, x.why)
 			m.demands = append(m.demands, sourced{n.Args[0].Not(), x.why})

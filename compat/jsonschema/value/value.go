@@ -25,7 +25,7 @@ type Value struct {
 	Items   []*Value
 	Members []Member // by name, ascending
 	key     string
-	names   uint64 // the signatures of Members
+	names   Signature // of all Members
 }
 
 // A Member is one name of an object and its value.
@@ -108,7 +108,7 @@ func Object(members []Member) *Value {
 	slices.SortFunc(members, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
 	v, size := &Value{Kind: jsondoc.Object, Members: members}, len("{}")
 	for _, m := range members {
-		v.names |= signature(m.Name)
+		v.names |= SignatureOf(m.Name)
 		size += len(`"":,`) + len(m.Name) + len(m.Value.key)
 	}
 	var b strings.Builder
@@ -127,9 +127,12 @@ func Object(members []Member) *Value {
 	return v
 }
 
-// signature is a name's bit in a Bloom filter: most names that a schema asks
+// A Signature is a name's bit in a Bloom filter: most names that a schema asks
 // for are not in a witness.
-func signature(name string) uint64 {
+type Signature uint64
+
+// SignatureOf is never 0.
+func SignatureOf(name string) Signature {
 	if name == "" {
 		return 1
 	}
@@ -146,9 +149,12 @@ func (v *Value) Key() string { return v.key }
 // JSON returns the value as compact JSON text.
 func (v *Value) JSON() []byte { return []byte(v.key) }
 
+// Lacks reports whether the value certainly has no member of a name.
+func (v *Value) Lacks(name Signature) bool { return v.names&name == 0 }
+
 // Get returns the named member, or nil.
 func (v *Value) Get(name string) *Value {
-	if v.names&signature(name) == 0 {
+	if v.Lacks(SignatureOf(name)) {
 		return nil
 	}
 	i, ok := slices.BinarySearchFunc(v.Members, name, func(m Member, name string) int { return strings.Compare(m.Name, name) })
