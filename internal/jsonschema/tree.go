@@ -16,6 +16,7 @@ import (
 type Tree struct {
 	ref    evctl.SchemaRef
 	bundle *bundle
+	plain  func() bool  // of the bundle, which looks at all of it
 	once   [2]sync.Once // reading, writing
 	texts  [2]map[string]any
 	added  [2]map[string]string
@@ -28,7 +29,7 @@ func Resolve(s *evctl.Schema, sem evctl.Semantics) (*Tree, error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile %s: %w", s.SchemaRef, err)
 	}
-	return &Tree{ref: s.SchemaRef, bundle: b}, nil
+	return &Tree{ref: s.SchemaRef, bundle: b, plain: sync.OnceValue(b.plain)}, nil
 }
 
 // A Place is a sub-schema where it stands.
@@ -207,5 +208,5 @@ func LinearPattern(pattern string) (*syntax.Regexp, string) {
 // asserts nothing. False means that the library which validates the schema does
 // not hand out its checks.
 func (t *Tree) Format(p *Place, name string) (check func(string) bool, ok bool) {
-	return formatFirst(FormatIn(p.Dialect(), name)), t.bundle.plain()
+	return formatFirst(FormatIn(p.Dialect(), name)), t.plain()
 }
