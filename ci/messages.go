@@ -111,11 +111,11 @@ func readBounded(name string) ([]byte, error) {
 	return text, err
 }
 
-// holdsMessages reports whether a file holds length-delimited Protobuf messages
+// heldBy reports whether a file holds length-delimited Protobuf messages
 // by its name: unless it names another format, if their type is known.
-func (v *Validation) holdsMessages(name string) bool {
+func (t MessageType) heldBy(name string) bool {
 	ext := formatExt(name)
-	return isMessages(ext) || v.Messages.File != "" && !slices.Contains(eventExts(), ext)
+	return isMessages(ext) || t.File != "" && !slices.Contains(eventExts(), ext)
 }
 
 func isMessages(ext string) bool { return ext == ".binpb" || ext == ".pb" }

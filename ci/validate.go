@@ -1,7 +1,6 @@
 package ci
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +14,6 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/records"
 )
 
 // MaxFindings bounds how many findings of one severity a report of events
@@ -82,13 +80,9 @@ func validated(ctx context.Context, cfg *config.Config, v Validation, streams in
 	options.Role, options.Origin = v.Role, v.Origin
 	options.Window = max(minWindow, envelope.DefaultWindow/streams)
 	options.Aggregates = max(minAggregates, envelope.DefaultAggregates/streams)
-	b := bulk{Validation: v, checker: envelope.NewChecker(source, options), maxBytes: cmp.Or(options.MaxBytes, envelope.DefaultMaxBytes)}
-	if v.Messages.File != "" {
-		message, err := v.Messages.load(ctx)
-		if err != nil {
-			return report.Report{}, &UsageError{Err: err}
-		}
-		b.toJSON = records.MessageJSON(message)
+	b := bulk{Validation: v, checker: envelope.NewChecker(source, options)}
+	if b.opener, err = newOpener(ctx, v.Messages, options.MaxBytes); err != nil {
+		return report.Report{}, err
 	}
 	if err := read(ctx, &b); err != nil {
 		return report.Report{}, err

@@ -16,6 +16,27 @@ import (
 type Dump struct {
 	Name string
 	Read io.Reader
+
+	// Records and JSON take the place of Read, as in a [Stream].
+	Records func() (Record, error)
+	JSON    func(record []byte) ([]byte, error)
+}
+
+// frames returns what gives one event after another, then io.EOF. A record that
+// is no event has no text.
+func (d Dump) frames(maxBytes int) func() (frame, error) {
+	if d.Records == nil {
+		return newFramer(d.Read, maxBytes).next
+	}
+	return func() (frame, error) {
+		r, err := d.Records()
+		if err == nil && d.JSON != nil {
+			if r.Text, err = d.JSON(r.Text); err != nil {
+				return frame{line: r.Line}, nil
+			}
+		}
+		return frame{text: r.Text, size: len(r.Text), line: r.Line}, err
+	}
 }
 
 const (
@@ -81,8 +102,8 @@ type pair struct{ mine, other survivor }
 // may be no dump at all.
 func (f *forks) read(ctx context.Context, dump Dump, into *shards) error {
 	events, unordered := f.summary.Events, f.summary.Unordered
-	for frames := newFramer(dump.Read, f.options.MaxBytes); ; {
-		frame, err := frames.next()
+	for next := dump.frames(f.options.MaxBytes); ; {
+		frame, err := next()
 		if err == io.EOF {
 			if n := f.summary.Events - events; n > 0 && f.summary.Unordered-unordered == n {
 				return fmt.Errorf("read %s: no event says which version of which aggregate it is", dump.Name)

@@ -190,6 +190,9 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 }
 
 func (f *validateFlags) run(ctx context.Context, a *app, conf *config.Config, args []string) (report.Report, error) {
+	if f.bulk.Messages.File != "" {
+		f.bulk.Messages.File = a.path(f.bulk.Messages.File)
+	}
 	if f.forkOf != "" {
 		return f.forks(ctx, a, conf, args)
 	}
@@ -206,9 +209,6 @@ func (f *validateFlags) run(ctx context.Context, a *app, conf *config.Config, ar
 	}
 	if f.group != "" || f.from != "" || f.to != "" {
 		return report.Report{}, usage("name a topic: kafka://HOST:PORT/TOPIC", "--group, --from and --to are for topics")
-	}
-	if f.bulk.Messages.File != "" {
-		f.bulk.Messages.File = a.path(f.bulk.Messages.File)
 	}
 	files, err := ci.EventFiles(a.dir, args, f.bulk.Messages)
 	if err != nil {
@@ -266,7 +266,7 @@ func (f *validateFlags) forks(ctx context.Context, a *app, conf *config.Config, 
 	}
 	defer a.progress("comparing")()
 	dumps := a.inputs(both)
-	return ci.Forks(ctx, conf, dumps[0], dumps[1])
+	return ci.Forks(ctx, conf, dumps[0], dumps[1], f.bulk.Messages)
 }
 
 // parse reads the flags into f.bulk.

@@ -10,13 +10,13 @@ import (
 // apart refuses flags that the way of validating which was asked for, files, a
 // socket or two dumps, would not heed.
 func apart(flags *pflag.FlagSet) error {
-	files := []string{"source", "sample", "unordered", "limit", "fail-fast", "offset", "summary", "proto", "message", "group", "from", "to"}
+	files := []string{"source", "sample", "unordered", "limit", "fail-fast", "offset", "summary", "group", "from", "to"}
 	roles := []string{"as", "reader"}
 	socket := []string{"allow-uid", "tls-cert", "tls-key", "tls-client-ca", "refresh"}
 	way, others := "", socket
 	switch {
 	case flags.Changed("serve"):
-		way, others = "serve", append(files, "format", "fail-on", "fork-of")
+		way, others = "serve", append(files, "proto", "message", "format", "fail-on", "fork-of")
 	case flags.Changed("fork-of"):
 		way, others = "fork-of", slices.Concat(files, roles, socket)
 	}

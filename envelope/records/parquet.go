@@ -1,6 +1,7 @@
 package records
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -36,6 +37,9 @@ func IsParquet(r io.ReaderAt) bool {
 	n, _ := r.ReadAt(head[:], 0)
 	return bytes.Equal(head[:n], parquetMagic)
 }
+
+// BeginsParquet is IsParquet for a pipe, of which it takes nothing.
+func BeginsParquet(r *bufio.Reader) bool { return begins(r, parquetMagic) }
 
 // A table reads rows as JSON.
 type table struct {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/records"
@@ -274,6 +275,17 @@ func TestValidateMessages(t *testing.T) {
 	}
 	if _, err := validate(t, ci.Validation{Messages: ci.MessageType{File: of.File, Name: "shop.Nothing"}}, "a.binpb", file); err == nil || !strings.Contains(err.Error(), "no message shop.Nothing") {
 		t.Errorf("another type: %v", err)
+	}
+}
+
+func TestForksOfMessages(t *testing.T) {
+	dir, file := folder(t)
+	t.Chdir(dir)
+	edited := delimited(t, order("2"), strings.Replace(order("4"), `producer: "`, `producer: "x`, 1))
+	r, err := ci.Forks(t.Context(), config.Default(), piped("a.binpb", string(file)), piped("b.binpb", string(edited)),
+		ci.MessageType{File: "proto/shop/event.proto", Name: "shop.Event"})
+	if err != nil || len(r.Findings) != 1 || r.Findings[0].Position.Line != 2 || r.Findings[0].Related[0].Position.Line != 4 || len(r.Notes) != 1 {
+		t.Errorf("got %+v, %v; want one fork, and a note on what is no message", r, err)
 	}
 }
 

@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"io"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/records"
 )
@@ -107,9 +109,46 @@ func TestValidateParquet(t *testing.T) {
 	if n, _ := run(ci.Validation{Sample: 4}); n != 2 {
 		t.Errorf("%d events, want one in four of 6", n)
 	}
-	packed := ci.Validation{Inputs: []ci.Events{{Name: "stdin", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader("PAR1")), nil }}}}
-	if _, err := ci.Validate(context.Background(), nil, packed); err == nil || !strings.Contains(err.Error(), "name the file itself") {
-		t.Errorf("a stream: %v", err)
+}
+
+func piped(name, text string) ci.Events {
+	return ci.Events{Name: name, Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}
+}
+
+func fileText(t *testing.T, name string) string {
+	text, err := os.ReadFile("testdata/parquet/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestParquetThroughAPipe(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	whole := fileText(t, "events-snappy-1.parquet")
+	r, err := ci.Validate(t.Context(), nil, ci.Validation{Offset: 2, Inputs: []ci.Events{piped("stdin", whole)}})
+	if err != nil || len(r.Findings) > 0 || r.Families[0].Counts["events"] != 4 {
+		t.Errorf("got %+v, %v", r, err)
+	}
+	var packed strings.Builder
+	w := gzip.NewWriter(&packed)
+	io.WriteString(w, whole)
+	w.Close()
+	for want, text := range map[string]string{"parquet: ": whole[:100], "name the file itself": packed.String()} {
+		if _, err := ci.Validate(t.Context(), nil, ci.Validation{Inputs: []ci.Events{piped("stdin", text)}}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+	if left, _ := os.ReadDir(os.TempDir()); len(left) > 0 {
+		t.Errorf("left behind: %v", left)
+	}
+}
+
+func TestForksOfParquet(t *testing.T) {
+	edited := strings.Replace(fileText(t, "events.ndjson"), `"producer":"`, `"producer":"x`, 1)
+	r, err := ci.Forks(t.Context(), config.Default(), piped("a", edited), piped("b", fileText(t, "events-snappy-1.parquet")), ci.MessageType{})
+	if err != nil || len(r.Findings) != 1 || r.Findings[0].Position.String() != "b:1:1" || r.Families[0].Counts["aggregate-versions"] != 6 {
+		t.Errorf("got %+v, %v", r, err)
 	}
 }
 
