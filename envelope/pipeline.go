@@ -66,27 +66,28 @@ func (b *batch) keep(text []byte) []byte {
 
 func (b *batch) full() bool { return len(b.text) >= batchBytes || len(b.entries) == batchEvents }
 
-// A cut is the end of a stream as the goroutine that reads it sees it.
+// A cut is the end of a stream as those see it who read it, in turns.
 type cut struct {
 	*stream
-	next          func(*frame) error
-	swap          func(spare []byte) []byte // see framer.swap
-	work, ordered chan *batch
-	free          chan *batch
-	seen, taken   int
-	err           error // other than io.EOF; set before ordered is closed
+	ordered, free chan *batch
+
+	mu          sync.Mutex
+	next        func(*frame) error
+	swap        func(spare []byte) []byte // see framer.swap
+	seen, taken int
+	ended       bool  // ordered is closed
+	err         error // other than io.EOF; set before that
 }
 
-// run reads the stream in one goroutine, judges it in several, and takes what
-// they found into account in order. There are at most as many batches as free
-// holds.
+// run reads the stream, has workers judge it, and takes what they found into
+// account in order. There are at most as many batches as free holds.
 func (s *stream) run(ctx context.Context, next func(*frame) error, swap func([]byte) []byte) error {
 	workers := s.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
 	}
 	batches := 2*workers + 2
-	c := &cut{stream: s, next: next, swap: swap, work: make(chan *batch, batches), ordered: make(chan *batch, batches), free: make(chan *batch, batches)}
+	c := &cut{stream: s, next: next, swap: swap, ordered: make(chan *batch, batches), free: make(chan *batch, batches)}
 	for range batches {
 		c.free <- &batch{judged: make(chan struct{}, 1)}
 	}
@@ -94,14 +95,12 @@ func (s *stream) run(ctx context.Context, next func(*frame) error, swap func([]b
 	var group sync.WaitGroup
 	defer group.Wait()
 	defer stop()
-	group.Go(func() { c.read(judging) })
+	take := func() *batch { return c.read(judging) }
+	if s.archive.file == nil || workers > maxReaders {
+		take = ahead(&group, take, batches)
+	}
 	for range workers {
-		group.Go(func() {
-			for b := range c.work {
-				s.judge(judging, b)
-				b.judged <- struct{}{}
-			}
-		})
+		group.Go(func() { c.work(judging, take) })
 	}
 	for b := range c.ordered {
 		<-b.judged
@@ -120,23 +119,50 @@ func (s *stream) run(ctx context.Context, next func(*frame) error, swap func([]b
 // errEnough ends a stream at its first fault.
 var errEnough = errors.New("an invalid event was found")
 
-// read cuts the stream into batches until it ends, or ctx does.
-func (c *cut) read(ctx context.Context) {
-	defer close(c.ordered)
-	defer close(c.work)
-	for more := true; more; {
-		var b *batch
-		select {
-		case b = <-c.free:
-		case <-ctx.Done():
-			c.err = fmt.Errorf("read %s: %w", c.Name, ctx.Err())
-			return
+// maxReaders bounds the workers that read a plain file themselves, so that a batch
+// stays in the cache of one processor. Reading is a sixth of the work: more of
+// them, or those who had to unpack it, would wait for each other.
+const maxReaders = 4
+
+// ahead has one goroutine read up to so many batches before they are taken.
+func ahead(group *sync.WaitGroup, read func() *batch, batches int) (take func() *batch) {
+	ready := make(chan *batch, batches)
+	group.Go(func() {
+		defer close(ready)
+		for b := read(); b != nil; b = read() {
+			ready <- b
 		}
-		more = c.fill(ctx, b)
-		b.lent = c.swap(b.lent)
-		c.work <- b
-		c.ordered <- b
+	})
+	return func() *batch { return <-ready }
+}
+
+func (c *cut) work(ctx context.Context, take func() *batch) {
+	for b := take(); b != nil; b = take() {
+		c.judge(ctx, b)
+		b.judged <- struct{}{}
+		runtime.Gosched() // it is collected while it is in the cache
 	}
+}
+
+// read returns the next batch; nil once the stream has ended, or ctx has.
+func (c *cut) read(ctx context.Context) (b *batch) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ended {
+		return nil
+	}
+	select {
+	case b = <-c.free:
+		c.ended = !c.fill(ctx, b)
+		b.lent = c.swap(b.lent)
+		c.ordered <- b
+	case <-ctx.Done():
+		c.ended, c.err = true, fmt.Errorf("read %s: %w", c.Name, ctx.Err())
+	}
+	if c.ended {
+		close(c.ordered)
+	}
+	return b
 }
 
 // fill reads one batch; false means that it is the last.

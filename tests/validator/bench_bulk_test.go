@@ -49,7 +49,7 @@ func validated(b *testing.B, stream envelope.Stream) func(io.Reader) int {
 		stream.Stored, _ = r.(io.ReaderAt)
 		s, err := checker.Read(context.Background(), stream, func(f evctl.Finding) { b.Error(f) })
 		if err != nil {
-			b.Fatal(err)
+			b.Error(err)
 		}
 		return s.Valid
 	}
@@ -98,54 +98,44 @@ func bulk(b *testing.B, file string, stream envelope.Stream) {
 func readAll(b *testing.B, file string, read func(io.Reader) int) {
 	f, err := os.Open(file)
 	if err != nil {
-		b.Fatal(err)
+		b.Error(err)
+		return
 	}
 	defer f.Close()
 	if n := read(f); n != bulkEvents {
-		b.Fatalf("%d events, want %d", n, bulkEvents)
+		b.Errorf("%d events, want %d", n, bulkEvents)
 	}
 }
 
 // BenchmarkTwoWorkers measures how much sooner two workers are done on two
-// processors than one on one, if two are idle.
+// processors than one on one. Beside it stands what two runs that share nothing
+// gain (apart): where that is well below 2, the processors are not idle, or share
+// a core or its caches.
 func BenchmarkTwoWorkers(b *testing.B) {
-	if gain := idle(); gain < 1.9 {
-		b.Skipf("two processors are not idle: two goroutines do %.2f times the work of one", gain)
-	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	file := bulkFile(b)
-	one, two := validated(b, envelope.Stream{Workers: 1}), validated(b, envelope.Stream{Workers: 2})
-	var gains []float64
+	one, other, two := validated(b, envelope.Stream{Workers: 1}), validated(b, envelope.Stream{Workers: 1}), validated(b, envelope.Stream{Workers: 2})
+	seconds := func(processors int, runs ...func(io.Reader) int) float64 {
+		runtime.GOMAXPROCS(processors)
+		start := time.Now()
+		var all sync.WaitGroup
+		for _, run := range runs {
+			all.Go(func() { readAll(b, file, run) })
+		}
+		all.Wait()
+		return time.Since(start).Seconds()
+	}
+	var alone, shared, apart []float64
 	for b.Loop() {
-		for range bulkRounds {
-			start := time.Now()
-			runtime.GOMAXPROCS(1)
-			readAll(b, file, one)
-			middle := time.Now()
-			runtime.GOMAXPROCS(2)
-			readAll(b, file, two)
-			gains = append(gains, float64(middle.Sub(start))/float64(time.Since(middle)))
+		for range 3 * bulkRounds {
+			alone, shared, apart = append(alone, seconds(1, one)), append(shared, seconds(2, two)), append(apart, seconds(2, one, other)/2)
 		}
 	}
-	slices.Sort(gains)
+	median := func(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(gains[len(gains)/2], "x:one")
-	b.ReportMetric(gains[len(gains)-1], "max-x:one")
+	b.ReportMetric(median(alone)/median(shared), "x:one")
+	b.ReportMetric(slices.Min(alone)/slices.Min(shared), "min-x:one")
+	b.ReportMetric(median(alone)/median(apart), "apart-x:one")
 }
 
-// idle returns how much more two goroutines compute at once than one.
-func idle() float64 {
-	spin := func() {
-		for i, sum := 0, 0; i < 200_000_000; i++ {
-			sum += i * i
-		}
-	}
-	start := time.Now()
-	spin()
-	one := time.Since(start)
-	start = time.Now()
-	var both sync.WaitGroup
-	both.Go(spin)
-	both.Go(spin)
-	both.Wait()
-	return 2 * float64(one) / float64(time.Since(start))
-}
+
