@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,7 +88,7 @@ func mutate(r *rand.Rand, event []byte) []byte {
 	b := bytes.Clone(event)
 	for range r.IntN(3) {
 		at := r.IntN(len(b) + 1)
-		switch r.IntN(4) {
+		switch r.IntN(5) {
 		case 0:
 			if at < len(b) {
 				b[at] = byte(r.IntN(128))
@@ -100,6 +102,10 @@ func mutate(r *rand.Rand, event []byte) []byte {
 				from := at + i + 1
 				to := from + max(0, bytes.IndexAny(b[from:], ",}"))
 				b = append(b[:from:from], append([]byte(pieces[r.IntN(len(pieces))]), b[to:]...)...)
+			}
+		case 4: // the same character, if it is in a string
+			if at < len(b) {
+				b = slices.Concat(b[:at], fmt.Appendf(nil, `\u%04x`, b[at]), b[at+1:])
 			}
 		}
 		if len(b) == 0 {
@@ -160,6 +166,54 @@ func TestUnknownTypesAreTyped(t *testing.T) {
 	} {
 		if err := v.Validate([]byte(event)); err == nil || errors.Is(err, evctl.ErrNotFound) != want {
 			t.Errorf("%s: %v", event, err)
+		}
+	}
+}
+
+// A payload that comes before its type is tried by the contract of the event
+// before. Where that fails, nothing of the attempt remains.
+func TestWrongGuessOfTheContractLeavesNothing(t *testing.T) {
+	v, err := envelope.NewValidator(t.Context(), source(t, map[string][]byte{
+		"schemas/events/parcel.a/1.json": []byte(`{"patternProperties":{"^x":{"type":"integer"},"y$":{"minimum":5}}}`),
+		"schemas/events/parcel.b/1.json": []byte(`{"type":"object"}`),
+	}), envelope.Options{Semantics: evctl.Semantics{Policy: evctl.Strict}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, _ := binaryEvent("a", `{"xy":7}`)
+	_, twice := binaryEvent("b", `{"xy":1,"z":1,"z":2}`)
+	for range 10 {
+		if err := v.Validate(before); err != nil {
+			t.Fatal(err)
+		}
+		if err := v.Validate(twice); brokenRule(err) != "envelope/event-json" {
+			t.Fatalf("a name comes twice: got %v", err)
+		}
+	}
+}
+
+// Each byte of a string escaped, space around each token, each member first.
+func TestEverySpellingOfAnEventIsValid(t *testing.T) {
+	v, event, quoted := validator(t, envelope.Options{}), eventSeeds[2], false
+	spellings := []string{strings.ReplaceAll(event, `":`, `" : `)} // as Jackson indents
+	for i, c := range event {
+		switch {
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+			spellings = append(spellings, fmt.Sprintf(`%s\u%04x%s`, event[:i], c, event[i+1:]))
+		case strings.ContainsRune("{}:,", c):
+			for _, space := range []string{" ", "\t", "\r\n  ", strings.Repeat(" ", 200)} {
+				spellings = append(spellings, event[:i]+space+event[i:], event[:i+1]+space+event[i+1:])
+			}
+			if c == ',' && i < strings.Index(event, `"payload"`) {
+				spellings = append(spellings, "{"+event[i+1:len(event)-1]+","+event[1:i]+"}")
+			}
+		}
+	}
+	for _, text := range spellings {
+		if err := v.Validate([]byte(text)); err != nil {
+			t.Errorf("%v: %s", err, text)
 		}
 	}
 }

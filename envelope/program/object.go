@@ -250,7 +250,8 @@ func (m *Machine) strange(o *object, name, i, depth int) int {
 
 // byPatterns reads a value that several schemas may speak of: once for each.
 func (m *Machine) byPatterns(o *object, matching uint64, i, depth int) int {
-	end, trusted := -1, m.trusted
+	defer m.Trust(m.trusted)
+	end := -1
 	for k := range o.patterns {
 		if matching>>k&1 != 0 {
 			if end = m.value(o.patterns[k].node, i, depth); end < 0 {
@@ -267,7 +268,6 @@ func (m *Machine) byPatterns(o *object, matching uint64, i, depth int) int {
 			m.trusted = true
 		}
 	}
-	m.trusted = trusted
 	if end < 0 {
 		return m.Skip(i, depth)
 	}

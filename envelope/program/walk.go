@@ -98,15 +98,19 @@ func (m *Machine) step(w *Walk, i int, one bool) (at, value int) {
 	}
 }
 
-// find is read for one that is not the most probable.
+// find is read for one that is not the most probable, or whose name is not written
+// as compact JSON writes it.
 func (m *Machine) find(n *Names, i int) (at, value, end int) {
 	if at = n.index.at(m.text, i+1); at < len(n.members) {
 		if value, end = n.members[at].read(m.text, i); value >= 0 {
 			return at, value, end
 		}
 	}
-	at, value = m.name(n.table, i)
-	return at, value, -1
+	if at, value = m.name(n.table, i); at < 0 || value < 0 || value >= len(m.text) {
+		return at, value, -1
+	}
+	q := &n.members[at].quick
+	return at, value, q.way(q, m.text, value)
 }
 
 // read reads the name and a value that is surely valid. Value is -1 if the name
