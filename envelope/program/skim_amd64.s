@@ -302,6 +302,7 @@ probeList:
 	JNE    probeList
 	CMPQ   tableName_size(AX), $0
 	JLT    probeList
+	CHOOSE(stop) // LANE has held the table
 	JMP    accepted
 
 spaced:

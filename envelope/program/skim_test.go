@@ -79,6 +79,27 @@ func TestLanesTakeCommonMembers(t *testing.T) {
 	}
 }
 
+// Behind a value of each kind skim is at the next lane: there is no table here in
+// which it could find its way again.
+func TestLanesFollowEachOther(t *testing.T) {
+	kinds := [][2]string{
+		{`{"type":"string"}`, `"a"`}, {`{"type":"string"}`, ` "` + strings.Repeat("a", 300) + `"`}, {`{"pattern":"^x-[a-z]+$"}`, `"x-a"`},
+		{`{"pattern":"^x[0-9]$"}`, `"x1"`}, {`{"enum":["a","b"]}`, `"b"`}, {`{"type":"integer"}`, "-1"}, {`{"type":"boolean"}`, "false"},
+	}
+	for _, kind := range kinds {
+		w := Walk{Names: programOf(t, `{"properties":{"a":`+kind[0]+`,"b":`+kind[0]+`}}`, Writer).root.object.Names}
+		w.Names.table = newTable(nil)
+		text := `{"a":` + kind[1] + `, "b":` + kind[1] + `}`
+		m := Get([]byte(text))
+		if canSkim() {
+			if next, nested := skim(m, &w, 1); nested != Closed || w.Seen != 0b11 {
+				t.Errorf("stopped at %q", text[next:])
+			}
+		}
+		m.Free()
+	}
+}
+
 // Each byte left out, replaced by every other, and with every other before it.
 func TestSkimmingChangesNoVerdict(t *testing.T) {
 	check := sameAsWithoutLanes(t)
