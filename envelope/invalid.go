@@ -18,8 +18,8 @@ import (
 // safe for concurrent use.
 type InvalidError struct {
 	checker *Checker // nil if all findings are known
-	role    Role
-	event   []byte // the caller's
+	reader  *Role    // nil for the writer, whose errors are the smaller for it
+	event   []byte   // the caller's
 	heading *heading
 	keyword string // of the first fault
 	offset  int
@@ -33,7 +33,11 @@ func (e *InvalidError) Findings() []evctl.Finding {
 	if found := e.found.Load(); found != nil {
 		return *found
 	}
-	r, err := e.checker.check(context.Background(), "event", e.event, e.heading, e.role)
+	role := Writer()
+	if e.reader != nil {
+		role = *e.reader
+	}
+	r, err := e.checker.check(context.Background(), "event", e.event, e.heading, role)
 	if err != nil || len(r.findings) == 0 {
 		r.findings = []evctl.Finding{e.first()}
 	}

@@ -57,6 +57,9 @@ func (r *reading) name() {
 	if r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject && version == int64(c.schema.Version); !r.agreed {
 		c = r.find(ref, subject, version)
 		r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject
+		if c != nil {
+			r.m.Memo = c
+		}
 	}
 	r.named = c
 }
@@ -170,7 +173,6 @@ func (r *reading) whole(i int) int {
 	case !r.agreed && !r.agrees():
 		return r.m.Fail(r.start[schemaRef], rules.SchemaRefAgrees.ID)
 	}
-	r.m.Memo = c
 	if r.contract == c {
 		return i
 	}

@@ -106,7 +106,12 @@ func (c *Checker) validate(role *Role, event []byte, h *heading) (subject string
 		case said == valid && (h == nil || h.agreesWith(*role, by, c.library)):
 			return by.subject(), nil
 		case said == invalid:
-			return by.subject(), &InvalidError{checker: c, role: *role, event: event, heading: h.kept(), keyword: fault.Keyword, offset: fault.Offset}
+			e := &InvalidError{checker: c, event: event, heading: h.kept(), keyword: fault.Keyword, offset: fault.Offset}
+			if role.reads {
+				reader := *role
+				e.reader = &reader
+			}
+			return by.subject(), e
 		}
 	}
 	return c.invalid(*role, event, h)

@@ -118,6 +118,19 @@ func BenchmarkEvents(b *testing.B) {
 	}
 }
 
+// BenchmarkFirstViolation measures how many times as long an event with a fault
+// takes as a valid one, in rounds that are long enough to collect their errors.
+func BenchmarkFirstViolation(b *testing.B) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	const events, times = 500, 400
+	validator := schemaPeers(b)[0]
+	of := func(layout string) runner {
+		list := benchEvents(layout, events)
+		return runner{layout, computing(events*times, func() { validator.run(list, times) })}
+	}
+	inTurns(b, rounds, []runner{of("compact"), of("bad")})
+}
+
 const (
 	rounds = 25
 	slice  = 8 * time.Millisecond // of computing, for each peer in a round
