@@ -36,6 +36,7 @@ func TestAllocations(t *testing.T) {
 		{string(orderPaid("1", `{"order":"o_1","amount_minor":"7"}`)), envelope.Writer(), 1},
 		{string(orderPaid("1", `{"order":"o_1","amount_minor":7,"gift":1}`)), envelope.Writer(), 1},
 		{string(orderPaid("1", `{"order":"o_1"`)), envelope.Writer(), 1},
+		{string(orderPaid("1", `{"order":7}`)), reader(1), 2},
 		{string(orderPaid("77", `{}`)), envelope.Writer(), 1},
 	} {
 		event := []byte(test.event)

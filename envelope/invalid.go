@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -17,13 +18,28 @@ import (
 // the error to somebody who might read it later, asks for Findings before. It is
 // safe for concurrent use.
 type InvalidError struct {
-	checker *Checker // nil if all findings are known
-	reader  *Role    // nil for the writer, whose errors are the smaller for it
-	event   []byte   // the caller's
-	heading *heading
-	keyword string // of the first fault
+	checker *Checker  // nil if all findings are known
+	asked   *question // nil for a bare event of the writer, whose errors are the smaller for it
+	event   []byte    // the caller's
+	keyword string    // of the first fault
 	offset  int
 	found   atomic.Pointer[[]evctl.Finding]
+}
+
+// A question is what an event is judged by, beside its bytes.
+type question struct {
+	role    Role
+	heading heading
+}
+
+func unusual(role *Role, h *heading) *question {
+	switch {
+	case !h.none():
+		return &question{*role, *h}
+	case role.reads:
+		return &question{role: *role}
+	}
+	return nil
 }
 
 // Findings are all faults, sorted by position. Path is a JSON pointer into the
@@ -33,11 +49,8 @@ func (e *InvalidError) Findings() []evctl.Finding {
 	if found := e.found.Load(); found != nil {
 		return *found
 	}
-	role := Writer()
-	if e.reader != nil {
-		role = *e.reader
-	}
-	r, err := e.checker.check(context.Background(), "event", e.event, e.heading, role)
+	asked := cmp.Or(e.asked, &question{role: Writer()})
+	r, err := e.checker.check(context.Background(), "event", e.event, &asked.heading, asked.role)
 	if err != nil || len(r.findings) == 0 {
 		r.findings = []evctl.Finding{e.first()}
 	}

@@ -33,6 +33,7 @@ type Stream struct {
 	// does. Then events are not hashed: one whose id comes again is read there once
 	// more. What has been read must not change during the run.
 	Stored io.ReaderAt
+
 	// Records takes the place of Reader: it returns one event after another,
 	// then io.EOF.
 	Records func() (Record, error)

@@ -106,12 +106,7 @@ func (c *Checker) validate(role *Role, event []byte, h *heading) (subject string
 		case said == valid && (h == nil || h.agreesWith(*role, by, c.library)):
 			return by.subject(), nil
 		case said == invalid:
-			e := &InvalidError{checker: c, event: event, heading: h.kept(), keyword: fault.Keyword, offset: fault.Offset}
-			if role.reads {
-				reader := *role
-				e.reader = &reader
-			}
-			return by.subject(), e
+			return by.subject(), &InvalidError{checker: c, asked: unusual(role, h), event: event, keyword: fault.Keyword, offset: fault.Offset}
 		}
 	}
 	return c.invalid(*role, event, h)
