@@ -137,5 +137,3 @@ func BenchmarkTwoWorkers(b *testing.B) {
 	b.ReportMetric(slices.Min(alone)/slices.Min(shared), "min-x:one")
 	b.ReportMetric(median(alone)/median(apart), "apart-x:one")
 }
-
-
