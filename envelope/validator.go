@@ -93,7 +93,7 @@ func (c *Checker) judge(role *Role, event []byte, h *heading) error {
 func (c *Checker) validate(role *Role, event []byte, h *heading) (subject string, err error) {
 	if len(event) <= c.options.MaxBytes {
 		var with *contract
-		if role.reads && role.names() {
+		if role.names() {
 			with, _ = c.library.contract(context.Background(), role.with) // sealed: no I/O, no error
 		}
 		m := program.Get(event)

@@ -67,7 +67,7 @@ func (s *stream) judge(ctx context.Context, b *batch) {
 		if b.err = s.check(ctx, e); b.err != nil {
 			return
 		}
-		if known == nil {
+		if known == nil && !s.checker.library.empty() {
 			known, with = s.contracts()
 		}
 	}

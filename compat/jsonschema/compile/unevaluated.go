@@ -39,7 +39,7 @@ func (r *reader) unevaluated() {
 		sub := r.child(properties)
 		r.leftover("unevaluatedProperties", properties, e, func(c *coverage) logic.Ref {
 			rest := r.table.Region(true, c.names, c.patterns)
-			return r.graph.Node(logic.Node{Kind: logic.Every, Region: rest}, sub)
+			return r.graph.Every(rest, sub)
 		}, func(c *coverage) bool { return c.everyName })
 		r.mentionRest(properties)
 	}

@@ -97,7 +97,7 @@ func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 		parts = append(parts, l.every(c, l.view(n.Args[0], l.down(at, c.step))))
 	}
 	if len(forbidden) > 0 {
-		parts = append(parts, l.graph.Node(logic.Node{Kind: logic.Every, Region: l.table.Region(false, forbidden, nil)}, l.never()))
+		parts = append(parts, l.graph.Every(l.table.Region(false, forbidden, nil), l.never()))
 	}
 	return l.graph.And(parts...)
 }

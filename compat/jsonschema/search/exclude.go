@@ -84,7 +84,7 @@ func (f *frame) spell(v *value.Value) logic.Lit {
 	for _, m := range v.Members {
 		parts = append(parts,
 			t.Make(logic.Node{Kind: logic.Required, Text: m.Name}, nil),
-			t.Make(logic.Node{Kind: logic.Every, Region: t.Name(m.Name)}, just(m.Value)))
+			t.Every(t.Name(m.Name), just(m.Value)[0]))
 	}
 	return t.And(parts...)
 }
