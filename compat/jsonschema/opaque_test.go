@@ -10,6 +10,12 @@ import (
 // automaton, leaves undecided what hangs on it, in whatever sign it stands, and
 // nothing else.
 var opaqueTraps = []trap{
+	{name: "a reference may evaluate properties",
+		writer: `{"type":"object","$ref":"x.json","unevaluatedProperties":false}`, reader: `{"maxProperties":0}`, verdict: und},
+	{name: "and items",
+		writer: `{"type":"array","$ref":"x.json","unevaluatedItems":false}`, reader: `{"maxItems":0}`, verdict: und},
+	{name: "the same ones in both versions",
+		writer: `{"items":{"$ref":"x.json","unevaluatedProperties":false},"minItems":1}`, reader: `{"items":{"$ref":"x.json","unevaluatedProperties":false}}`, verdict: yes},
 	{name: "a reference of the writer beside the break",
 		writer: `{"type":"object","properties":{"a":{"$ref":"x.json"},"b":{"type":"string"}}}`, reader: `{"properties":{"b":{"type":"integer"}}}`,
 		verdict: no, witness: `{"b":""}`},

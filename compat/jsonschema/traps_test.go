@@ -27,6 +27,7 @@ const (
 )
 
 var strictTraps = []trap{
+	{name: "the one array without items is listed", writer: `{"type":"array","maxItems":0}`, reader: `{"enum":[[],1]}`, verdict: yes},
 	{name: "a conflict of objects says nothing of other types",
 		writer: `{"properties":{"a":false},"required":["a"]}`, reader: `false`, verdict: no, witness: `null`},
 	{name: "a branch for objects alone does not empty the union",
@@ -121,6 +122,16 @@ var strictTraps = []trap{
 }
 
 var lenientTraps = []trap{
+	{name: "a count of known names is met before one of all names",
+		writer: `{"type":"object","properties":{"a":{},"z":{}},"anyOf":[{"minProperties":2},{"minProperties":3}]}`,
+		reader: `{"properties":{"z":{}},"maxProperties":0}`, verdict: no},
+	{name: "a required name is not evaluated by that",
+		writer: `{"const":{"a":{"b":0}}}`, reader: `{"required":["a"],"unevaluatedProperties":{"properties":{},"minProperties":1}}`, verdict: no},
+	{name: "a tuple may fail at another item",
+		writer: `{"const":[{"a":0},0]}`, reader: `{"not":{"prefixItems":[{"properties":{},"minProperties":1},{"const":0}]}}`, verdict: no},
+	{name: "contains beside a tuple holds of what is no array",
+		writer: `{"type":["array","null"],"items":{"type":"object","properties":{"b":{}}}}`,
+		reader: `{"prefixItems":[{"properties":{"c":{}}}],"items":{"properties":{}},"not":{"contains":{"required":["a"]}}}`, verdict: no, witness: `null`},
 	{name: "first field added to a free object", writer: `{"type":"object"}`, reader: `{"type":"object","properties":{"a":{"type":"string"}}}`, verdict: no, witness: `{"a":null}`},
 	{name: "first field added to a closed object", writer: `{"type":"object","additionalProperties":false}`, reader: `{"type":"object","properties":{"a":{"type":"string"}}}`, verdict: yes},
 	{name: "and read by the closed one", writer: `{"type":"object","properties":{"a":{"type":"string"}}}`, reader: `{"type":"object","additionalProperties":false}`, verdict: yes},

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -43,7 +44,7 @@ func (b *bundle) admits(kind jsondoc.Kind, m jsondoc.Member, p *place, negated b
 	case "const", "enum":
 		return negated || admitsValue(m, kind)
 	}
-	return !negated || b.refutes(kind, m)
+	return !negated || b.refutes(kind, m) && !b.moot(m, p)
 }
 
 // refutes reports whether a value of the kind can fail the keyword.
@@ -99,4 +100,18 @@ func valuesOf(m jsondoc.Member) []*jsondoc.Node {
 		return []*jsondoc.Node{m.Value}
 	}
 	return m.Value.Items
+}
+
+// moot reports whether those beside a keyword leave it nothing to refuse.
+func (b *bundle) moot(m jsondoc.Member, p *place) bool {
+	switch m.Name {
+	case "contains":
+		least := p.node.Get("minContains")
+		return p.doc.dialect >= Draft2019 && least != nil && isZero(least) && p.node.Get("maxContains") == nil
+	case "unevaluatedProperties":
+		return b.evaluates(p, p, step{unlisted, -1}, map[*place]bool{})
+	case "unevaluatedItems":
+		return b.evaluates(p, p, step{index: math.MaxInt}, map[*place]bool{})
+	}
+	return false
 }

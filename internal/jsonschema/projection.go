@@ -155,7 +155,6 @@ type facts struct {
 	all      bool // all names here
 	names    map[string]bool
 	patterns []string
-	rest     bool // additionalProperties speaks of all other names
 	object   bool // an object can stand here
 	array    bool // an array can stand here
 }
@@ -224,7 +223,6 @@ func (s *space) gatherExpr(e expr, f *facts, seen map[*place]bool) {
 }
 
 func (s *space) gatherKeyword(m jsondoc.Member, p *place, f *facts) {
-	f.rest = f.rest || m.Name == "additionalProperties"
 	if s.bundle.knowsAll(m, p) {
 		f.all = true
 		return

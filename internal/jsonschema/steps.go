@@ -30,13 +30,9 @@ func (w *walker) member(m jsondoc.Member, p *place, negated bool) []*location {
 			return w.applied(m.Value, negated)
 		}
 	case "unevaluatedProperties":
-		if f := w.factsOf(w.schema(p, false)); !f.rest && !w.named(f, w.step.name) {
-			return w.applied(m.Value, negated)
-		}
+		return w.unevaluated(m, p, negated)
 	case "const", "enum":
-		if !negated {
-			return w.constants(m, p)
-		}
+		return w.constants(m, p)
 	}
 	return []*location{nil}
 }
@@ -50,7 +46,7 @@ func (w *walker) entries(m jsondoc.Member, negated bool) []*location {
 		}
 		if matches {
 			parts = append(parts, w.applied(entry.Value, negated)...)
-		} else {
+		} else if negated && !w.bundle.vacuous(w.bundle.places[entry.Value]) {
 			parts = append(parts, nil)
 		}
 	}
@@ -65,6 +61,8 @@ func (w *walker) applied(n *jsondoc.Node, negated bool) []*location {
 	return []*location{w.schema(p, negated)}
 }
 
+// constants has a second part that says nothing: where they are negated, the
+// value may differ elsewhere.
 func (w *walker) constants(m jsondoc.Member, p *place) []*location {
 	var parts []*location
 	for _, v := range valuesOf(m) {
@@ -72,55 +70,24 @@ func (w *walker) constants(m jsondoc.Member, p *place) []*location {
 			parts = append(parts, w.constantChild(v, p))
 		}
 	}
-	return []*location{w.combine(some, parts)}
+	return []*location{w.combine(some, parts), nil}
 }
 
 func (w *walker) item(m jsondoc.Member, p *place, negated bool) []*location {
-	if m.Name == "const" || m.Name == "enum" {
-		if negated {
-			return []*location{nil}
-		}
+	switch m.Name {
+	case "const", "enum":
 		return w.constants(m, p)
+	case "unevaluatedItems":
+		return w.unevaluated(m, p, negated)
 	}
 	schema := appliedAt(m, p, w.step.index)
 	if schema == nil {
 		return []*location{nil}
 	}
 	parts := w.applied(schema, negated)
-	if m.Name == "contains" || m.Name == "unevaluatedItems" && w.applies(p) { // to some items
+	mayFail := func(other *jsondoc.Node) bool { return other != schema && !w.bundle.vacuous(w.bundle.places[other]) }
+	if m.Name == "contains" || negated && slices.ContainsFunc(m.Value.Items, mayFail) { // it may be about another item
 		return []*location{w.combine(some, append(parts, nil))}
 	}
 	return parts
 }
-
-// applies reports whether contains, or schemas that p applies in place, may
-// evaluate items.
-func (w *walker) applies(p *place) bool {
-	seen := map[*place]bool{p: true}
-	return slices.ContainsFunc(p.conjuncts, func(e expr) bool {
-		if e.op == leaf { // of p itself, whose other keywords evaluate the same items in every array
-			return e.keyword.Name == "contains" && p.doc.dialect >= Draft2020
-		}
-		return evaluates(e, seen)
-	})
-}
-
-func evaluates(e expr, seen map[*place]bool) bool {
-	within := func(part expr) bool { return evaluates(part, seen) }
-	switch e.op {
-	case leaf:
-		return slices.Contains(evaluators, e.keyword.Name)
-	case opaque:
-		return true
-	case sub:
-		if seen[e.place] {
-			return false
-		}
-		seen[e.place] = true
-		return slices.ContainsFunc(e.place.conjuncts, within)
-	}
-	return slices.ContainsFunc(e.parts, within)
-}
-
-// evaluators are the keywords that evaluate items.
-var evaluators = []string{"items", "prefixItems", "additionalItems", "contains", "unevaluatedItems"}

@@ -2,6 +2,7 @@ package compile
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/internal/jsondoc"
@@ -88,7 +89,17 @@ func (r *reader) leftover(keyword string, at place, e *evaluation, rest func(*co
 			clauses = append(clauses, r.graph.Or(append(clause, rest(&covered))...))
 		}
 	}
-	r.say(keyword, at, r.graph.And(clauses...))
+	r.say(keyword, at, r.orMissing(keyword, r.graph.And(clauses...), e.missing))
+}
+
+// orMissing weakens what an unevaluated keyword says by the references beside it
+// that lead nowhere: they may evaluate what is left over.
+func (r *reader) orMissing(keyword string, says logic.Ref, missing []string) logic.Ref {
+	if len(missing) == 0 {
+		return says
+	}
+	name := keyword + " of " + r.digestOf(r.at) + " beside " + strings.Join(missing, ", ")
+	return r.graph.Or(says, r.opaque(name, "what a missing schema evaluates is not known"))
 }
 
 // coverage is what one keyword evaluates, when its conditions hold.
@@ -127,6 +138,7 @@ type evaluation struct {
 	*compiler
 	visited map[siteKey][][]logic.Ref // the conditions of each visit
 	found   []coverage                // one a visit
+	missing []string                  // addresses that lead nowhere
 }
 
 func (e *evaluation) conditionsFor(names bool) []coverage {
@@ -167,6 +179,8 @@ func (e *evaluation) visit(p place, outer *scope, when []logic.Ref, own bool) {
 		if at, ok := r.typed(keyword, jsondoc.String); ok {
 			if target, err := r.target(keyword, at.node.Text); err == nil {
 				e.visit(target, s, when, false)
+			} else {
+				e.missing = append(e.missing, resolveURI(at.res.uri, at.node.Text))
 			}
 		}
 	}

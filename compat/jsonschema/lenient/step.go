@@ -95,6 +95,8 @@ func (w *walker) walk(at logic.Lit) logic.Lit {
 		return w.combined(n, at)
 	case logic.Constant, logic.Mention:
 		return constant(!negative)
+	case logic.Opaque: // it may know any name, here and below
+		return at.With(negative)
 	case logic.Typed:
 		return constant((n.Of&s.parent() != 0) != negative)
 	case logic.Enum:
@@ -160,9 +162,6 @@ func constant(b bool) logic.Lit {
 }
 
 func (l *Lens) walkEnum(n *logic.Node, s *step, negative bool) logic.Lit {
-	if negative {
-		return logic.True
-	}
 	var below []*value.Value
 	for _, v := range n.Values {
 		switch {
@@ -171,6 +170,9 @@ func (l *Lens) walkEnum(n *logic.Node, s *step, negative bool) logic.Lit {
 		case !s.item && v.Kind == jsondoc.Object && !s.unnamed && v.Get(s.name) != nil:
 			below = append(below, v.Get(s.name))
 		}
+	}
+	if negative { // the value may differ elsewhere; the names are known all the same
+		return l.table.Any(logic.True, l.table.Enum(below))
 	}
 	return l.table.Enum(below)
 }

@@ -173,7 +173,7 @@ func (l *Lens) viewSome(n *logic.Node, at Place) logic.Ref {
 		none = append(none, l.every(c, l.view(n.Args[0], l.down(at, c.step)).Not()))
 	}
 	if n.Kind == logic.AtLeast {
-		return l.graph.And(none...).Not()
+		return l.graph.And(append(none, l.graph.Lit(l.table.Type(logic.Array)))...).Not()
 	}
 	return l.graph.And(none...)
 }

@@ -22,7 +22,7 @@ func (f *frame) exclude(v *value.Value) (core deps, excluded, ok bool) {
 			continue
 		}
 		differs := f.spell(v).Not()
-		if _, spelt := f.index.get(differs.Node()); spelt {
+		if i, spelt := f.index.get(differs.Node()); spelt && f.facts[i].lit == differs {
 			break // in which part is still to be chosen
 		}
 		core, ok := f.assert(differs, x.why.or(f.whyNot(logic.All&^f.types)))

@@ -216,7 +216,7 @@ func (o *object) with(name string, why deps, demands []sourced, then func() outc
 // i-th on: those placed already, those mentioned, those nobody mentions.
 func (o *object) choose(i int) outcome {
 	if i == len(o.choices) {
-		return o.fill("")
+		return o.fill(nil, "")
 	}
 	o.findMentioned()
 	if !o.spend(1) {
@@ -263,8 +263,8 @@ func (o *object) saidOf(r *logic.Region) (lits []sourced) {
 const maxFill = 300
 
 // fill adds members until every count is met, in ascending order after the
-// last one added, and builds the object.
-func (o *object) fill(last string) outcome {
+// last one added for the same count, and builds the object.
+func (o *object) fill(filling *count, last string) outcome {
 	if !o.spend(1) {
 		return o.exhausted()
 	}
@@ -291,17 +291,20 @@ func (o *object) fill(last string) outcome {
 	if short.n > maxFill {
 		return o.tooMany(short)
 	}
+	if short != filling {
+		last = ""
+	}
 	o.findMentioned()
 	t := tally{core: short.why.or(o.why)}
 	for _, name := range o.mentioned {
 		if name <= last && last != "" || o.has(name) || short.region.Has(name) == logic.No {
 			continue
 		}
-		if t.add(o.with(name, short.why, nil, func() outcome { return o.fill(name) })) {
+		if t.add(o.with(name, short.why, nil, func() outcome { return o.fill(short, name) })) {
 			return t.outcome()
 		}
 	}
-	t.add(o.fresh(short.region, short.why, nil, nil, func() outcome { return o.fill(lastName) }))
+	t.add(o.fresh(short.region, short.why, nil, nil, func() outcome { return o.fill(short, lastName) }))
 	return t.outcome()
 }
 
