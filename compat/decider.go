@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/avro"
@@ -72,6 +73,10 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 			return known, nil
 		}
 	}
+	versions, err := d.sift(ctx, change, versions)
+	if err != nil {
+		return evctl.Judgement{}, err
+	}
 	for i, old := range versions {
 		newest := latest && i == len(versions)-1
 		if err := d.compare(ctx, m, old, dirs, change.Semantics, newest); err != nil {
@@ -81,6 +86,25 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 	judgement := m.judgement()
 	d.keep(key, judgement)
 	return judgement, nil
+}
+
+// sift leaves out versions of a JSON Schema that there is nothing to say about.
+// The newest stays: beside it, the new one is looked at as it stands.
+func (d *Decider) sift(ctx context.Context, change evctl.Change, versions []*evctl.Schema) (_ []*evctl.Schema, err error) {
+	other := func(s *evctl.Schema) bool { return s.Format != evctl.JSON }
+	if d.json == nil || other(change.New) || slices.ContainsFunc(versions, other) {
+		return versions, nil
+	}
+	last := len(versions) - 1
+	defer guard(&err, versions[last], change.New)
+	return append(d.json.Sift(ctx, versions[:last], change.New, change.Mode.Directions(), change.Semantics), versions[last]), nil
+}
+
+// guard turns a panic into an error: a defect of ours must not read as a verdict.
+func guard(err *error, old, new *evctl.Schema) {
+	if p := recover(); p != nil {
+		*err = fmt.Errorf("compare %s with %s: internal error: %v\n%s", new.SchemaRef, old.SchemaRef, p, debug.Stack())
+	}
 }
 
 // prepare returns the versions to compare with, and has them stay compiled.
@@ -110,11 +134,7 @@ func compared(change evctl.Change) []*evctl.Schema {
 }
 
 func (d *Decider) compare(ctx context.Context, m *merger, old *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics, newest bool) (err error) {
-	defer func() {
-		if p := recover(); p != nil { // a defect of ours must not read as a verdict
-			err = fmt.Errorf("compare %s with %s: internal error: %v\n%s", m.new.SchemaRef, old.SchemaRef, p, debug.Stack())
-		}
-	}()
+	defer guard(&err, old, m.new)
 	if old.Format != m.new.Format {
 		m.add(old, formatChanged(old, m.new))
 		return nil

@@ -3,8 +3,7 @@ package compat
 import (
 	"bytes"
 	"encoding/gob"
-	"encoding/json"
-	"maps"
+	"fmt"
 	"reflect"
 	"slices"
 
@@ -13,33 +12,19 @@ import (
 )
 
 // Remember has the Decider keep its answers in the cache: the same question
-// about the same texts is not worked out again. The tool's name must change
+// about the same texts is not worked out again, and another one does not compile
+// the published versions of a JSON Schema again. The tool's name must change
 // whenever its answers may. It returns the Decider.
 func (d *Decider) Remember(cache *diskcache.Cache, tool string) *Decider {
 	d.cache, d.tool = cache, tool
+	d.json.Remember(cache, tool)
 	return d
 }
 
 // question is the key of a change: all that an answer depends on and says.
 func (d *Decider) question(change evctl.Change, versions []*evctl.Schema, dirs []evctl.Direction, latest bool) diskcache.Key {
-	rest, err := json.Marshal([]any{dirs, change.Semantics, latest})
-	if err != nil {
-		panic(err) // plain values
-	}
-	parts := [][]byte{[]byte(d.tool), rest}
-	for _, s := range append([]*evctl.Schema{change.New}, versions...) {
-		parts = appendSchema(parts, s)
-	}
-	return diskcache.KeyOf(parts...)
-}
-
-func appendSchema(parts [][]byte, s *evctl.Schema) [][]byte {
-	parts = append(parts, []byte(s.Format), []byte(s.SchemaRef.String()), []byte(s.File), []byte(s.Message), s.Text)
-	for _, name := range slices.Sorted(maps.Keys(s.Refs)) {
-		parts = append(parts, []byte("ref"), []byte(name))
-		parts = appendSchema(parts, s.Refs[name])
-	}
-	return append(parts, []byte("end"))
+	asked := fmt.Sprintf("%s verdict %v %#v %v", d.tool, dirs, change.Semantics, latest)
+	return diskcache.KeyOfSchemas(asked, append([]*evctl.Schema{change.New}, versions...)...)
 }
 
 func (d *Decider) recall(k diskcache.Key) (j evctl.Judgement, ok bool) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
-	"github.com/evctl/evctl/compat/jsonschema/lenient"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/search"
@@ -78,9 +77,7 @@ type question struct {
 	direction      evctl.Direction
 	writer, reader *evctl.Schema
 	w, r           *compile.Schema
-	search         *search.Search
-	lens           *lenient.Lens // nil under the strict policy
-	writes, reads  logic.Lit     // what the writer may write, what the reader accepts
+	containment
 
 	answer    search.Answer // an event that the reader rejects
 	found     reasons.Result
@@ -104,15 +101,7 @@ func (c *comparison) ask(dir evctl.Direction) (*question, error) {
 	if err != nil {
 		return nil, err
 	}
-	q.search = c.newSearch(c.ctx, dir)
-	q.writes, q.reads = q.w.Root.Lit, q.r.Root.Lit
-	if plain != q.w { // what the producer enforces only takes events away
-		q.writes = c.table.And(q.writes, plain.Root.Lit)
-	}
-	if c.sem.Policy != evctl.Strict {
-		q.lens = c.newLens(c.ctx, dir, lenient.Side{Says: q.writes, Words: q.w.Words}, lenient.Side{Says: q.reads, Words: q.r.Words})
-		q.writes, q.reads = q.lens.Close(), q.lens.View(q.reads, q.lens.Root())
-	}
+	q.containment = c.pose(c.ctx, dir, c.sem.Policy, c.writing(q.w, plain), reading(q.r))
 	return q, nil
 }
 

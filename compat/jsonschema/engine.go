@@ -13,9 +13,10 @@ import (
 // An Engine compares JSON Schemas. It is safe for concurrent use. Each
 // comparison borrows a workshop, which keeps what it compiled for the next one.
 type Engine struct {
-	mu   sync.Mutex
-	idle []*workshop
-	keep int // bytes of text
+	mu    sync.Mutex
+	idle  []*workshop
+	keep  int // bytes of text
+	shelf shelf
 }
 
 // Bounds on the schemas that a workshop keeps compiled, in bytes of their text.

@@ -25,7 +25,9 @@ import (
 type Cache struct {
 	dir   string
 	limit int64 // bytes of all entries
-	trim  sync.Once
+
+	mu   sync.Mutex
+	room int64 // bytes that may be written before the folder is looked at
 }
 
 // Open returns the cache in the folder, which is made once it is needed, for
@@ -74,7 +76,7 @@ func (c *Cache) Get(k Key) ([]byte, bool) {
 }
 
 // Put keeps an answer. The first one of a process also looks whether the cache
-// has grown too large.
+// has grown too large, and so does one that uses up the room there was then.
 func (c *Cache) Put(k Key, answer []byte) {
 	if c == nil {
 		return
@@ -83,7 +85,7 @@ func (c *Cache) Put(k Key, answer []byte) {
 	if os.MkdirAll(filepath.Dir(file), 0o700) != nil {
 		return
 	}
-	c.trim.Do(c.shrink)
+	defer c.took(sha256.Size + len(answer))
 	seal := sealOf(k, answer)
 	tmp, err := os.CreateTemp(filepath.Dir(file), "new-*")
 	if err != nil {
@@ -106,15 +108,23 @@ func (c *Cache) file(k Key) string {
 	return filepath.Join(c.dir, name[:2], name[2:])
 }
 
-// shrink removes the oldest entries until a quarter of the limit is free again.
-func (c *Cache) shrink() {
+func (c *Cache) took(bytes int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.room -= int64(bytes); c.room < 0 {
+		c.room = c.limit - c.shrink()
+	}
+}
+
+// shrink removes the oldest entries of a cache over its limit until a quarter of
+// it is free again. It returns the bytes that are left.
+func (c *Cache) shrink() (total int64) {
 	type entry struct {
 		file string
 		size int64
 		used time.Time
 	}
 	var entries []entry
-	var total int64
 	filepath.WalkDir(c.dir, func(file string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return nil // another process may be trimming, too
@@ -126,15 +136,16 @@ func (c *Cache) shrink() {
 		return nil
 	})
 	if total <= c.limit {
-		return
+		return total
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return a.used.Compare(b.used) })
 	for _, e := range entries {
 		if total <= c.limit-c.limit/4 {
-			return
+			break
 		}
 		if os.Remove(e.file) == nil {
 			total -= e.size
 		}
 	}
+	return total
 }

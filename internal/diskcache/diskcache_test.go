@@ -64,7 +64,7 @@ func TestDamagedEntriesAreAbsent(t *testing.T) {
 func TestTheOldestGoFirst(t *testing.T) {
 	dir := t.TempDir()
 	old, recent := KeyOf([]byte("old")), KeyOf([]byte("recent"))
-	c := Open(dir, 1000)
+	c := Open(dir, 2000)
 	c.Put(old, bytes.Repeat([]byte("x"), 600))
 	c.Put(recent, bytes.Repeat([]byte("y"), 600))
 	long := time.Now().Add(-48 * time.Hour)
@@ -97,4 +97,18 @@ func TestManyAtOnce(t *testing.T) {
 		})
 	}
 	group.Wait()
+}
+
+func TestOneProcessKeepsToTheLimit(t *testing.T) {
+	c, kept := Open(t.TempDir(), 1000), 0
+	for i := range byte(50) {
+		c.Put(KeyOf([]byte{i}), make([]byte, 100))
+	}
+	for i := range byte(50) {
+		answer, _ := c.Get(KeyOf([]byte{i}))
+		kept += len(answer)
+	}
+	if kept == 0 || kept > 1000 {
+		t.Errorf("%d bytes are kept, want some and at most 1000", kept)
+	}
 }

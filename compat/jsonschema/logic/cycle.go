@@ -51,6 +51,7 @@ func (c *cycle) split(v *vertex) part {
 			p.outer = append(p.outer, c.graph.vertices[arg>>1].lit^Lit(arg&1))
 		}
 	}
+	c.graph.table.Sort(p.outer)
 	if p.set = n.Kind == And; p.set {
 		outer := c.graph.make(Node{Kind: And}, p.outer)
 		p.outer = nil

@@ -11,8 +11,8 @@ type Graph struct {
 	nodes    []Node      // of vertices; the first of all conjunctions
 	args     []Ref       // of vertices
 	given    map[Lit]Ref // vertices of literals
-	verbatim bool        // simplify nothing away
-	lossy    bool        // something that may mention names was simplified away
+	wording  wording
+	lossy    bool // something that may mention names was simplified away
 
 	// of the walk that finds components
 	order, low []int32
@@ -21,6 +21,15 @@ type Graph struct {
 	lits       []Lit // of one vertex
 	count      int32
 }
+
+// A wording says how a graph makes nodes of its vertices.
+type wording uint8
+
+const (
+	simplified wording = iota // by Table.Make
+	verbatim                  // by Table.Keep
+	unchanged                 // they were nodes before
+)
 
 // A Ref is a vertex of a graph, or, with its lowest bit set, its negation.
 type Ref int32
@@ -228,7 +237,7 @@ func (g *Graph) resolve(v int32) {
 }
 
 func (g *Graph) make(n Node, args []Lit) Lit {
-	if g.verbatim {
+	if g.wording == verbatim || g.wording == unchanged && n.Kind != OneOf {
 		return g.table.Keep(n, args)
 	}
 	losses := g.table.losses

@@ -59,3 +59,18 @@ func (n *Node) appendLabel(k key) key {
 	}
 	return k
 }
+
+func (r *Region) appendKey(k key) key {
+	k = k.kind(0, r.Complement)
+	k.number(len(r.Names))
+	for _, name := range r.Names {
+		k.text(name)
+	}
+	for _, list := range [][]*Pattern{r.Patterns, r.Within} {
+		k.number(len(list))
+		for _, p := range list {
+			k.text(p.Source)
+		}
+	}
+	return k
+}

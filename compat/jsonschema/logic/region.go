@@ -135,27 +135,17 @@ func (t *Table) Region(complement bool, names []string, patterns []*Pattern) *Re
 func (t *Table) RegionWithin(complement bool, names []string, patterns, within []*Pattern) *Region {
 	t.sorted = append(t.sorted[:0], names...)
 	slices.Sort(t.sorted)
-	names, patterns, within = slices.Compact(t.sorted), sortPatterns(patterns), sortPatterns(within)
-	k := t.scratch[:0].kind(0, complement)
-	k.number(len(names))
-	for _, name := range names {
-		k.text(name)
-	}
-	for _, list := range [][]*Pattern{patterns, within} {
-		k.number(len(list))
-		for _, p := range list {
-			k.text(p.Source)
-		}
-	}
-	t.scratch = k
-	if known, ok := t.regions[string(k)]; ok {
+	r := Region{Names: slices.Compact(t.sorted), Patterns: sortPatterns(patterns), Complement: complement, Within: sortPatterns(within)}
+	t.scratch = r.appendKey(t.scratch[:0])
+	if known, ok := t.regions[string(t.scratch)]; ok {
 		return known
 	}
 	var said ranking
-	said.text(k)
-	r := &Region{ID: len(t.regions), Names: slices.Clone(names), Patterns: patterns, Complement: complement, Within: within, hash: said.hash}
-	t.regions[string(k)] = r
-	return r
+	said.text(t.scratch)
+	r.ID, r.Names, r.hash = len(t.regions), slices.Clone(r.Names), said.hash
+	made := new(r)
+	t.regions[string(t.scratch)] = made
+	return made
 }
 
 func sortPatterns(patterns []*Pattern) []*Pattern {

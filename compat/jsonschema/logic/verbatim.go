@@ -10,7 +10,7 @@ func (g *Graph) Verbatim() *Graph {
 	if !g.lossy {
 		return g
 	}
-	words := &Graph{table: g.table, vertices: slices.Clone(g.vertices), nodes: g.nodes, verbatim: true}
+	words := &Graph{table: g.table, vertices: slices.Clone(g.vertices), nodes: g.nodes, wording: verbatim}
 	for i := range words.vertices {
 		v := &words.vertices[i]
 		v.resolved, v.lit = v.given, v.words

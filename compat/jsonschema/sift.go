@@ -1,0 +1,58 @@
+package jsonschema
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/jsonschema/search"
+	"github.com/evctl/evctl/internal/diskcache"
+)
+
+// Remember has [Engine.Sift] keep compiled forms in the cache. The tool's name
+// must change whenever they may. Call it before the engine is used.
+func (e *Engine) Remember(cache *diskcache.Cache, tool string) { e.shelf = shelf{cache, tool} }
+
+// siftTime bounds the time for one pack of versions: what is left then is
+// compared, with a budget of its own.
+const siftTime = time.Second
+
+// Sift returns the versions, in order, that are not proved compatible with new in
+// all of dirs: those that [Engine.Compare] has more to say about than what is
+// wrong with new as it stands. It needs their compiled forms, not their texts.
+func (e *Engine) Sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
+	for pack := range slices.Chunk(versions, packed) {
+		left = append(left, e.sift(ctx, pack, new, dirs, sem)...)
+	}
+	return left
+}
+
+func (e *Engine) sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
+	w := e.borrow()
+	defer e.giveBack(w)
+	after, err := w.form(ctx, w.piece(new), sem)
+	if err != nil {
+		return versions
+	}
+	forms, err := w.forms(ctx, e.shelf, versions, sem)
+	if err != nil {
+		return versions
+	}
+	ctx, cancel := context.WithTimeout(ctx, siftTime)
+	defer cancel()
+	for i, before := range forms {
+		if slices.ContainsFunc(dirs, func(dir evctl.Direction) bool { return !w.proves(ctx, before, after, dir, sem.Policy) }) {
+			left = append(left, versions[i])
+		}
+	}
+	return left
+}
+
+func (w *workshop) proves(ctx context.Context, before, after form, dir evctl.Direction, policy evctl.Policy) bool {
+	if dir == evctl.Forward {
+		before, after = after, before
+	}
+	c := w.pose(ctx, dir, policy, before.writer, after.reader)
+	return c.search.Find(c.writes, c.reads.Not()).Status == search.Empty && (c.lens == nil || c.search.Find(c.writes).Status == search.Found)
+}
