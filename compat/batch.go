@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -52,14 +53,15 @@ func (d *Decider) Batch(ctx context.Context, in io.Reader, out io.Writer) error 
 	processors := runtime.GOMAXPROCS(0)
 	queue := make(chan chan answer, processors-1)
 	lines := make(chan batchLine)
+	spare := make(chan []byte, processors+1) // lines that are answered
 	for range processors {
-		go d.work(ctx, lines)
+		go d.work(ctx, lines, spare)
 	}
 	failed := make(chan error, 1)
 	go func() {
 		defer close(queue)
 		defer close(lines)
-		failed <- readBatch(ctx, in, queue, lines)
+		failed <- readBatch(ctx, in, queue, lines, spare)
 	}()
 	for slot := range queue {
 		a := <-slot
@@ -80,22 +82,33 @@ type batchLine struct {
 	slot chan<- answer
 }
 
-func (d *Decider) work(ctx context.Context, lines <-chan batchLine) {
+func (d *Decider) work(ctx context.Context, lines <-chan batchLine, spare chan<- []byte) {
+	var room []byte
 	for line := range lines {
 		if line.err != nil {
 			line.slot <- unreadable(line.err)
-		} else {
-			line.slot <- d.answer(ctx, line.text)
+			continue
+		}
+		room = slices.Grow(room, len(line.text))
+		line.slot <- d.answer(ctx, line.text, room)
+		select {
+		case spare <- line.text[:0]:
+		default:
 		}
 	}
 }
 
 // readBatch hands out each case once there is room in the queue, which keeps
 // the answers in order.
-func readBatch(ctx context.Context, in io.Reader, queue chan<- chan answer, lines chan<- batchLine) error {
+func readBatch(ctx context.Context, in io.Reader, queue chan<- chan answer, lines chan<- batchLine, spare <-chan []byte) error {
 	r := bufio.NewReaderSize(in, 256<<10)
 	for {
-		line, err := readLine(r)
+		var room []byte
+		select {
+		case room = <-spare:
+		default:
+		}
+		line, err := appendLine(room, r)
 		switch {
 		case err == io.EOF:
 			return nil
@@ -114,10 +127,9 @@ func readBatch(ctx context.Context, in io.Reader, queue chan<- chan answer, line
 
 var errLongLine = errors.New("over the limit")
 
-// readLine returns the next line without its newline; of a line over MaxLine
+// appendLine appends the next line without its newline; of a line over MaxLine
 // it keeps nothing and reads to its end.
-func readLine(r *bufio.Reader) ([]byte, error) {
-	var line []byte
+func appendLine(line []byte, r *bufio.Reader) ([]byte, error) {
 	size := 0
 	for {
 		part, err := r.ReadSlice('\n')
@@ -155,9 +167,9 @@ func unreadable(err error) answer {
 	return answer{Verdict: evctl.Invalid, Reasons: []reason{{Rule: parse.BatchCase.ID, Message: err.Error()}}}
 }
 
-func (d *Decider) answer(ctx context.Context, line []byte) answer {
+func (d *Decider) answer(ctx context.Context, line, room []byte) answer {
 	start := time.Now()
-	c, err := readCase(line)
+	c, err := readCase(line, room)
 	if err != nil {
 		a := unreadable(err)
 		a.ID = c.id

@@ -17,10 +17,10 @@ type batchCase struct {
 }
 
 // readCase reads one line. The case has its id even if the error says that the
-// rest is unusable.
-func readCase(line []byte) (batchCase, error) {
+// rest is unusable. It holds on to neither line nor room, which is overwritten.
+func readCase(line, room []byte) (batchCase, error) {
 	c := batchCase{id: json.RawMessage("null")}
-	doc, err := jsondoc.Parse("", line)
+	doc, err := jsondoc.Borrow("", line, room)
 	if err != nil {
 		return c, fmt.Errorf("not a JSON object: %w", err)
 	}
@@ -107,7 +107,10 @@ func (r *caseReader) fail(format string, args ...any) {
 }
 
 // text returns a member that is a string, or "" if it is absent.
-func (r *caseReader) text(name string) string {
+func (r *caseReader) text(name string) string { return strings.Clone(r.borrowed(name)) }
+
+// borrowed is text for those who copy it.
+func (r *caseReader) borrowed(name string) string {
 	n := r.root.Get(name)
 	if n == nil {
 		return ""
@@ -122,7 +125,7 @@ func (r *caseReader) required(name string) string {
 	if r.root.Get(name) == nil {
 		r.fail("%s is missing: want a schema's text", name)
 	}
-	return r.text(name)
+	return r.borrowed(name)
 }
 
 // choice returns a member that is one of the values, or "" if it is absent.
@@ -167,7 +170,8 @@ func (r *caseReader) refs(side string, format evctl.Format) map[string]*evctl.Sc
 		if m.Value.Kind != jsondoc.String {
 			r.fail("refs/%s/%s: want a schema's text, found %s", side, m.Name, m.Value.Kind)
 		}
-		refs[m.Name] = &evctl.Schema{Format: format, File: m.Name, Text: []byte(m.Value.Text)}
+		name := strings.Clone(m.Name)
+		refs[name] = &evctl.Schema{Format: format, File: name, Text: []byte(m.Value.Text)}
 	}
 	return refs
 }

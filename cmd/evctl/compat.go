@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"time"
 
@@ -206,7 +207,8 @@ func (a *app) batch(ctx context.Context, file string) error {
 	}
 	defer in.Close()
 	if os.Getenv("GOGC") == "" {
-		debug.SetMemoryLimit(768 << 20) // collect more often where there is much to hold
+		debug.SetMemoryLimit(768 << 20)               // collect more often where there is much to hold
+		defer runtime.KeepAlive(make([]byte, 12<<20)) // and less often where there is little: it counts, and is never touched
 	}
 	return compat.New().Batch(ctx, in, a.stdout)
 }

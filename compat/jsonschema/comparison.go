@@ -101,7 +101,7 @@ func (c *comparison) ask(dir evctl.Direction) (*question, error) {
 	if err != nil {
 		return nil, err
 	}
-	q.containment = c.pose(c.ctx, dir, c.sem.Policy, c.writing(q.w, plain), reading(q.r))
+	q.containment = c.pose(c.ctx, c.sem.Policy, c.writing(q.w, plain), reading(q.r))
 	return q, nil
 }
 
@@ -211,7 +211,7 @@ func (q *question) whole(a search.Answer) reasons.Reason {
 		part := &parts[i]
 		l := part.Lit
 		if q.lens != nil {
-			l = q.lens.View(l, q.lens.Root())
+			l = q.lens.View(l, q.root)
 		}
 		if q.table.Eval(l, a.Value) == logic.No {
 			return reasons.Reason{Part: part, Witness: a.Value, Claim: l}

@@ -13,14 +13,20 @@ import (
 type containment struct {
 	search        *search.Search
 	lens          *lenient.Lens // nil under the strict policy
+	root          lenient.Place // of the lens
 	writes, reads logic.Lit
 }
 
-func (w *workshop) pose(ctx context.Context, dir evctl.Direction, policy evctl.Policy, writer, reader lenient.Side) containment {
-	c := containment{search: w.newSearch(ctx, dir), writes: writer.Says, reads: reader.Says}
-	if policy != evctl.Strict {
-		c.lens = w.newLens(ctx, dir, writer, reader)
-		c.writes, c.reads = c.lens.Close(), c.lens.View(c.reads, c.lens.Root())
+// pose takes over search and lens from the question before, with all that they
+// have learned. Of that one only the views at its root remain good.
+func (w *workshop) pose(ctx context.Context, policy evctl.Policy, writer, reader lenient.Side) containment {
+	if w.search == nil {
+		w.search, w.lens = search.New(ctx, w.table, 0), lenient.New(ctx, w.table, writer, reader)
 	}
-	return c
+	w.search = w.search.Next(ctx, search.DefaultSteps)
+	if policy == evctl.Strict {
+		return containment{search: w.search, writes: writer.Says, reads: reader.Says}
+	}
+	w.lens = w.lens.Next(ctx, writer, reader)
+	return containment{w.search, w.lens, w.lens.Root(), w.lens.Close(), w.lens.View(reader.Says, w.lens.Root())}
 }

@@ -53,6 +53,6 @@ func (w *workshop) proves(ctx context.Context, before, after form, dir evctl.Dir
 	if dir == evctl.Forward {
 		before, after = after, before
 	}
-	c := w.pose(ctx, dir, policy, before.writer, after.reader)
+	c := w.pose(ctx, policy, before.writer, after.reader)
 	return c.search.Find(c.writes, c.reads.Not()).Status == search.Empty && (c.lens == nil || c.search.Find(c.writes).Status == search.Found)
 }

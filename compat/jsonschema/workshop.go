@@ -5,7 +5,6 @@ import (
 	"context"
 	"hash/maphash"
 	"path"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -34,8 +33,10 @@ type workshop struct {
 	alike     map[uint64][]*piece // by hash of the text
 	verifiers map[evctl.Semantics]*jsonschema.Verifier
 	checker   jsonschema.Checker
-	search    map[evctl.Direction]*search.Search
-	lens      map[evctl.Direction]*lenient.Lens
+	search    *search.Search
+	lens      *lenient.Lens
+	errands   chan func() // see aside
+	standIns  [2]standIn  // the latest
 	seed      maphash.Seed
 	bytes     int // of the texts of all pieces
 }
@@ -53,6 +54,12 @@ type piece struct {
 	seenOdd  bool
 }
 
+// A standIn is a piece that is as good as another schema.
+type standIn struct {
+	of    *evctl.Schema
+	piece *piece
+}
+
 type compileResult struct {
 	schema *compile.Schema
 	err    error
@@ -66,8 +73,7 @@ func newWorkshop(memo *compile.Memo) *workshop {
 		pieces:    map[*evctl.Schema]*piece{},
 		alike:     map[uint64][]*piece{},
 		verifiers: map[evctl.Semantics]*jsonschema.Verifier{},
-		search:    map[evctl.Direction]*search.Search{},
-		lens:      map[evctl.Direction]*lenient.Lens{},
+		errands:   make(chan func()),
 		seed:      maphash.MakeSeed(),
 	}
 }
@@ -78,6 +84,11 @@ func (w *workshop) piece(s *evctl.Schema) *piece {
 	if p := w.pieces[s]; p != nil {
 		return p
 	}
+	for _, known := range w.standIns {
+		if known.of == s {
+			return known.piece
+		}
+	}
 	return w.find(s)
 }
 
@@ -85,6 +96,7 @@ func (w *workshop) find(s *evctl.Schema) *piece {
 	hash := maphash.Bytes(w.seed, s.Text)
 	for _, p := range w.alike[hash] {
 		if p.same(s) {
+			w.standIns = [2]standIn{{s, p}, w.standIns[0]}
 			return p
 		}
 	}
@@ -155,73 +167,4 @@ func (w *workshop) compileWith(ctx context.Context, p *piece, options compile.Op
 	}
 	p.compiled[options] = c
 	return c
-}
-
-// newSearch returns a search that remembers what those before it have learned.
-// Both directions of a comparison are under way at once.
-func (w *workshop) newSearch(ctx context.Context, dir evctl.Direction) *search.Search {
-	if last := w.search[dir]; last != nil {
-		w.search[dir] = last.Next(ctx, search.DefaultSteps)
-	} else {
-		w.search[dir] = search.New(ctx, w.table, search.DefaultSteps)
-	}
-	return w.search[dir]
-}
-
-// newLens returns a lens that remembers what those before it have worked out.
-func (w *workshop) newLens(ctx context.Context, dir evctl.Direction, writer, reader lenient.Side) *lenient.Lens {
-	if last := w.lens[dir]; last != nil {
-		w.lens[dir] = last.Next(ctx, writer, reader)
-	} else {
-		w.lens[dir] = lenient.New(ctx, w.table, writer, reader)
-	}
-	return w.lens[dir]
-}
-
-// verify has the verifier confirm events, which tell the pieces apart.
-// Third-party validators know no context: when ctx ends, verify leaves them to end
-// by themselves, with the verifier.
-func (w *workshop) verify(ctx context.Context, pieces []*piece, sem evctl.Semantics, events [][]byte,
-	confirm func(*jsonschema.Verifier) []*evctl.Witness) ([]*evctl.Witness, error) {
-	v := w.verifiers[sem]
-	if v == nil {
-		v = &jsonschema.Verifier{Semantics: sem}
-		w.verifiers[sem] = v
-	}
-	for _, p := range pieces {
-		v.Parsed(p.schema, p.doc, p.latest.Draft)
-	}
-	v.Foresee(events)
-	type result struct {
-		confirmed []*evctl.Witness
-		panicked  any
-	}
-	done := make(chan result, 1)
-	go func() {
-		var r result
-		defer func() {
-			r.panicked = recover()
-			done <- r
-		}()
-		growStack()
-		r.confirmed = confirm(v)
-	}()
-	select {
-	case r := <-done:
-		if r.panicked != nil {
-			panic(r.panicked) // to whoever guards the comparison
-		}
-		return r.confirmed, nil
-	case <-ctx.Done():
-		delete(w.verifiers, sem)
-		return nil, ctx.Err()
-	}
-}
-
-// growStack grows the goroutine's stack while there is little on it to copy.
-//
-//go:noinline
-func growStack() {
-	var room [24 << 10]byte
-	runtime.KeepAlive(&room)
 }

@@ -48,6 +48,17 @@ var bom = []byte("\xef\xbb\xbf")
 
 // Parse reads one JSON text of at most MaxBytes and MaxDepth.
 func Parse(file string, text []byte) (*Document, error) {
+	return parse(file, text, func(b []byte) string { return string(b) }, nil)
+}
+
+// Borrow is Parse without a copy: the strings of the document are parts of text
+// or, if they have escapes, of room, which may be nil. Neither may change while
+// one of the strings is in use.
+func Borrow(file string, text, room []byte) (*Document, error) {
+	return parse(file, text, view, room[:0])
+}
+
+func parse(file string, text []byte, source func([]byte) string, room []byte) (*Document, error) {
 	d := &Document{File: file, Text: text}
 	if len(text) > MaxBytes {
 		return nil, &Error{evctl.Position{File: file}, fmt.Sprintf("%d bytes are over the limit of %d for one JSON document", len(text), MaxBytes)}
@@ -55,8 +66,8 @@ func Parse(file string, text []byte) (*Document, error) {
 	if bytes.HasPrefix(text, bom) {
 		return nil, d.errorAt(0, "found a byte order mark, want JSON: save the file as UTF-8 without BOM")
 	}
-	d.source = string(text)
-	if d.Root = scan(text, d.source); d.Root != nil {
+	d.source = source(text)
+	if d.Root = scan(text, d.source, room); d.Root != nil {
 		return d, nil
 	}
 	var err error

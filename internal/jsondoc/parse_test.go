@@ -97,7 +97,7 @@ func FuzzScan(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		fast := scan(text, string(text))
+		fast := scan(text, string(text), nil)
 		d := &Document{Text: text}
 		slow, err := decode(d)
 		switch {
@@ -138,7 +138,7 @@ func sameKeys(t *testing.T, d *Document, n *Node) {
 	}
 	for _, m := range n.Members {
 		key := d.Key(m)
-		if name := scan(d.Text[key.Start:key.End], string(d.Text[key.Start:key.End])); name == nil || name.Text != m.Name {
+		if name := scan(d.Text[key.Start:key.End], string(d.Text[key.Start:key.End]), nil); name == nil || name.Text != m.Name {
 			t.Fatalf("the key of %q spans %q", m.Name, d.Text[key.Start:key.End])
 		}
 		sameKeys(t, d, m.Value)

@@ -7,17 +7,19 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+	"unsafe"
 )
 
 // scan reads a text that is plainly JSON, without an error to word: it returns
 // nil at the first doubt, and the caller asks the decoder. Nodes, members and
 // items are allocated by the hundred, strings without escapes not at all: they
 // are parts of source, which is the text again.
-func scan(text []byte, source string) *Node {
+// Those with escapes go to room, as far as they fit.
+func scan(text []byte, source string, room []byte) *Node {
 	if !utf8.Valid(text) {
 		return nil
 	}
-	s := scanner{text: source, bytes: text, openItems: make([]*Node, 0, 16), openMembers: make([]Member, 0, min(len(text)/32, 64))}
+	s := scanner{text: source, bytes: text, unescaped: room, openItems: make([]*Node, 0, 16), openMembers: make([]Member, 0, min(len(text)/32, 64))}
 	root, end := s.value(s.space(0), 0)
 	if root == nil || s.space(end) != len(text) {
 		return nil
@@ -38,7 +40,7 @@ type scanner struct {
 
 	openItems   []*Node // of the arrays that are being read
 	openMembers []Member
-	unescaped   []byte // what of the string has been read
+	unescaped   []byte // room for strings with escapes
 }
 
 // block is the largest number of nodes that are allocated at once: 8 KB.
@@ -254,36 +256,36 @@ func (s *scanner) quoted(i int) (text string, end int, ok bool) {
 	case '"':
 		return s.text[i+1 : end], end + 1, true
 	case '\\':
-		return s.escaped(i+1, end)
+		return s.escaped(i + 1)
 	}
 	return "", end, false
 }
 
-// escaped reads a string whose first escape is at i.
-func (s *scanner) escaped(start, i int) (string, int, bool) {
-	text := append(s.unescaped[:0], s.text[start:i]...)
-	for s.at(i) == '\\' {
-		if len(text) > shortText && cap(text) < len(text)+min(len(s.text)-i, shortText) {
-			text = slices.Grow(text, min(len(s.text)-i+8, max(maxRoom, len(text))))
+// escaped reads a string with escapes, from behind its opening quote.
+func (s *scanner) escaped(i int) (string, int, bool) {
+	text := s.unescaped
+	for {
+		if text, i = appendShort(slices.Grow(text, min(len(s.text)-i, 256)), s.bytes, i); s.at(i) == '"' {
+			break
 		}
-		size := 2
-		if c := shortEscapes[s.at(i+1)]; c != 0 {
+		size := 1
+		switch c := s.at(i); {
+		case c < ' ':
+			size = 0
+		case c != '\\':
 			text = append(text, c)
-		} else if text, size = unescape(text, s.text[i:]); size == 0 {
+		case shortEscapes[s.at(i+1)] != 0:
+			text, size = append(text, shortEscapes[s.at(i+1)]), 2
+		default:
+			text, size = unescape(text, s.text[i:])
+		}
+		if i += size; size == 0 {
 			return "", i, false
 		}
-		text, i = appendPlain(text, s.bytes, i+size)
 	}
-	s.unescaped = text
-	return string(text), i + 1, s.at(i) == '"'
+	s.unescaped = text[len(text):]
+	return view(text), i + 1, true
 }
-
-// A string with escapes that is longer than shortText gets up to maxRoom ahead,
-// in bytes: it may be a document of its own.
-const (
-	shortText = 1 << 10
-	maxRoom   = 32 << 10
-)
 
 // special marks the first quote, backslash or control character of eight
 // bytes: with the high bit of its byte, the lowest that is set. A borrow
@@ -309,19 +311,32 @@ func plainEnd(b []byte, i int) int {
 	return i
 }
 
-// appendPlain appends what stands before plainEnd, which it returns too.
-func appendPlain(text, b []byte, i int) ([]byte, int) {
-	for ; len(b)-i >= 8; i += 8 {
-		w := binary.LittleEndian.Uint64(b[i:])
-		text = binary.LittleEndian.AppendUint64(text, w)
-		if found := special(w); found != 0 {
-			n := bits.TrailingZeros64(found) / 8
-			return text[:len(text)-8+n], i + n
+// appendShort appends the plain bytes and short escapes from i on, as far as
+// there is room for whole words, and returns where it stopped.
+func appendShort(text, b []byte, i int) ([]byte, int) {
+	room, n := text[:cap(text)], len(text)
+	for i+9 <= len(b) && n+8 <= len(room) {
+		w := binary.LittleEndian.Uint64(b[i : i+8])
+		binary.LittleEndian.PutUint64(room[n:n+8], w)
+		found := special(w)
+		if found == 0 {
+			i, n = i+8, n+8
+			continue
 		}
+		plain := bits.TrailingZeros64(found) >> 3
+		i, n = i+plain, n+plain
+		c := shortEscapes[b[i+1]]
+		if b[i] != '\\' || c == 0 {
+			break
+		}
+		room[n] = c
+		i, n = i+2, n+1
 	}
-	end := plainEnd(b, i)
-	return append(text, b[i:end]...), end
+	return room[:n], i
 }
+
+// view returns bytes that do not change any more as a string, without a copy.
+func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // unescape appends what the escape \u at the start of s stands for and returns
 // the length of the escape, or 0 if it is none.

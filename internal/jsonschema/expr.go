@@ -42,7 +42,9 @@ func (b *bundle) conjoin(p *place) []expr {
 	}
 	var es []expr
 	for _, m := range p.node.Members {
-		es = append(es, b.conjunct(p, m)...)
+		if !annotates(m.Name) {
+			es = append(es, b.conjunct(p, m)...)
+		}
 	}
 	return es
 }

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/evctl/evctl/internal/jsondoc"
@@ -69,7 +70,9 @@ func subschemas(n *jsondoc.Node, d Dialect) []subschema {
 		return nil
 	}
 	for _, m := range n.Members {
-		subs = append(subs, below(m, d.shapeOf(n, m.Name))...)
+		if s := d.shapeOf(n, m.Name); s != 0 {
+			subs = appendBelow(subs, m, s)
+		}
 	}
 	return subs
 }
@@ -89,12 +92,11 @@ func (d Dialect) shapeOf(schema *jsondoc.Node, keyword string) shape {
 	return a.shape
 }
 
-func below(m jsondoc.Member, s shape) []subschema {
-	var subs []subschema
+func appendBelow(subs []subschema, m jsondoc.Member, s shape) []subschema {
 	prefix := "/" + jsondoc.EscapePointer(m.Name)
 	switch {
 	case isSchema(m.Value) && s&single != 0:
-		return []subschema{{keyword: m.Name, pointer: prefix, node: m.Value}}
+		return append(subs, subschema{keyword: m.Name, pointer: prefix, node: m.Value})
 	case m.Value.Kind == jsondoc.Array && s&list != 0:
 		for i, item := range m.Value.Items {
 			if isSchema(item) {
@@ -103,6 +105,7 @@ func below(m jsondoc.Member, s shape) []subschema {
 			}
 		}
 	case m.Value.Kind == jsondoc.Object && s&named != 0:
+		subs = slices.Grow(subs, len(m.Value.Members))
 		for _, sub := range m.Value.Members {
 			if isSchema(sub.Value) {
 				subs = append(subs, subschema{m.Name, sub.Name, prefix + "/" + jsondoc.EscapePointer(sub.Name), sub.Value})

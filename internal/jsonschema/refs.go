@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -86,4 +87,21 @@ func isMetaschema(uri string) bool {
 	}
 	_, after, ok := strings.Cut(uri, "://json-schema.org/draft/")
 	return ok && (strings.HasPrefix(after, "2019-09/meta/") || strings.HasPrefix(after, "2020-12/meta/"))
+}
+
+// MayRefer reports at a glance, without parsing, whether [Refs] may find
+// anything in a text.
+func MayRefer(text []byte) bool {
+	if bytes.Contains(text, []byte(`\u00`)) { // may spell a keyword
+		return true
+	}
+	for rest, more := text, true; more; {
+		_, rest, more = bytes.Cut(rest, []byte("$"))
+		for _, keyword := range []string{`ref"`, `dynamicRef"`, `recursiveRef"`} {
+			if value, ok := bytes.CutPrefix(rest, []byte(keyword)); ok && !bytes.HasPrefix(bytes.TrimLeft(value, ": \t\r\n"), []byte(`"#`)) {
+				return true
+			}
+		}
+	}
+	return false
 }

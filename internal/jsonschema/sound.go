@@ -1,6 +1,8 @@
 package jsonschema
 
 import (
+	"hash/maphash"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -147,19 +149,19 @@ func distinctScalars(n *jsondoc.Node) bool {
 	if n.Kind != jsondoc.Array || len(n.Items) == 0 {
 		return false
 	}
-	type scalar struct {
-		kind jsondoc.Kind
-		bool bool
-		text string
-	}
-	seen := make(map[scalar]bool, len(n.Items))
+	seed, hashes := maphash.MakeSeed(), make([]uint64, 0, 32)
 	for _, item := range n.Items {
 		if item.Kind >= jsondoc.Array || item.Kind == jsondoc.Number && !isWhole(item) {
 			return false
 		}
-		seen[scalar{item.Kind, item.Bool, item.Text}] = true
+		hash := maphash.String(seed, item.Text) + uint64(item.Kind)
+		if item.Bool {
+			hash = ^hash
+		}
+		hashes = append(hashes, hash)
 	}
-	return len(seen) == len(n.Items)
+	slices.Sort(hashes)
+	return len(slices.Compact(hashes)) == len(n.Items)
 }
 
 // isWhole reports whether the node is a number spelt in digits alone.

@@ -22,6 +22,9 @@ func (c *closure) json() {
 	root := c.schema.BaseURI()
 	for queue := []visit{{c.schema, root}}; len(queue) > 0; queue = queue[1:] {
 		from := queue[0]
+		if !jsonschema.MayRefer(from.document.Text) {
+			continue
+		}
 		doc, err := jsondoc.Parse(from.document.File, from.document.Text)
 		if err != nil {
 			continue // the engines say so

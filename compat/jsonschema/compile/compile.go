@@ -1,6 +1,7 @@
 package compile
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -91,7 +92,7 @@ func Parse(s *evctl.Schema) (*jsondoc.Document, error) {
 func (m *Memo) Compile(ctx context.Context, s *evctl.Schema, doc *jsondoc.Document, options Options) (*Schema, error) {
 	c := &compiler{
 		ctx: ctx, memo: m, graph: logic.NewGraph(m.table), table: m.table, options: options,
-		entries: map[*jsondoc.Node]entry{}, resources: map[string]*resource{},
+		entries: make(map[*jsondoc.Node]entry, min(3*bytes.Count(s.Text, []byte("$")), maxSites)), resources: map[string]*resource{},
 		documents: map[string]*resource{}, unreadable: map[string]error{},
 		scopes: map[scopeKey]*scope{},
 		source: s, schema: &Schema{Unresolved: map[string]string{}},

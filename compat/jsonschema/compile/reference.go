@@ -1,6 +1,7 @@
 package compile
 
 import (
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -56,7 +57,7 @@ func (c *compiler) loadRefs(s *evctl.Schema) {
 	}
 }
 
-// lookup finds what a reference in p leads to. The error names what is missing.
+// lookup finds what a reference in p leads to. The error says why it leads nowhere.
 func (c *compiler) lookup(p place, ref string) (place, error) {
 	address, fragment, _ := strings.Cut(ref, "#")
 	res := p.res
@@ -72,11 +73,11 @@ func (c *compiler) lookup(p place, ref string) (place, error) {
 	if fragment != "" && !strings.HasPrefix(fragment, "/") {
 		target, ok := res.anchors[fragment]
 		if !ok {
-			return place{}, &missing{ref, "no such anchor"}
+			return place{}, errors.New("no such anchor")
 		}
 		return target, nil
 	}
-	return c.walk(res.root, ref, fragment)
+	return c.walk(res.root, fragment)
 }
 
 func (c *compiler) find(p place, address string) (*resource, error) {
@@ -93,22 +94,22 @@ func (c *compiler) find(p place, address string) (*resource, error) {
 			return res, nil
 		}
 		if err, ok := c.unreadable[name]; ok {
-			return nil, &missing{address, err.Error()}
+			return nil, err
 		}
 	}
-	return nil, &missing{address, "no such document among the registry's and the declared root's"}
+	return nil, errors.New("no such document among the registry's and the declared root's")
 }
 
 // walk follows a JSON pointer from a resource's root and keeps track of the
 // resource that it leads into.
-func (c *compiler) walk(p place, ref, pointer string) (place, error) {
+func (c *compiler) walk(p place, pointer string) (place, error) {
 	if pointer == "" {
 		return p, nil
 	}
 	for token := range strings.SplitSeq(pointer[1:], "/") {
 		next := p.node.Child(token)
 		if next == nil {
-			return place{}, &missing{ref, "the document has no such element"}
+			return place{}, errors.New("the document has no such element")
 		}
 		p.node = next
 		if e := c.entries[next]; e.res != nil {
@@ -119,11 +120,6 @@ func (c *compiler) walk(p place, ref, pointer string) (place, error) {
 	p.res = c.entries[p.node].res
 	return p, nil
 }
-
-// missing is a reference that leads nowhere.
-type missing struct{ ref, reason string }
-
-func (m *missing) Error() string { return m.ref + ": " + m.reason }
 
 // A scope is the list of resources entered on the way to a schema, which
 // decides where dynamic references lead.

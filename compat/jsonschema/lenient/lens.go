@@ -55,7 +55,7 @@ func New(ctx context.Context, t *logic.Table, writer, reader Side) *Lens {
 
 // Next returns a lens for another writer and reader of the same table. It
 // remembers what this one has worked out: that depends on the places alone.
-// This lens is not used again.
+// Of this lens, only View may be used again.
 func (l *Lens) Next(ctx context.Context, writer, reader Side) *Lens {
 	if l.cut || l.doubts > 0 || l.held().known+l.held().transparent+l.held().views > maxHeld {
 		fresh := New(ctx, l.table, writer, reader)

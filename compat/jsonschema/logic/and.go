@@ -37,7 +37,7 @@ func (t *Table) And(args ...Lit) Lit {
 type conjunction struct {
 	table    *Table
 	types    Types
-	allowed  [][]*value.Value
+	allowed  []Lit // enumerations
 	excluded []*value.Value
 	rest     []Lit
 	absurd   bool
@@ -61,7 +61,7 @@ func (c *conjunction) add(l Lit) {
 		c.excluded = append(c.excluded, n.Values...)
 	case n.Kind == Enum:
 		c.listed = c.listed || n.compound()
-		c.allowed = append(c.allowed, n.Values)
+		c.allowed = append(c.allowed, l)
 	default:
 		c.rest = append(c.rest, l)
 	}
@@ -80,7 +80,7 @@ func (c *conjunction) simplified() Lit {
 		return False
 	}
 	if c.allowed != nil {
-		c.finish(c.table.Enum(c.survivors()))
+		c.finish(c.survivors())
 	} else {
 		c.finish(c.table.Type(c.types))
 		c.finish(c.table.Enum(c.excluded).Not())
@@ -116,20 +116,18 @@ func (c *conjunction) finish(l Lit) {
 	}
 }
 
-// survivors lists the values that all enumerations allow, with a fitting type.
-func (c *conjunction) survivors() []*value.Value {
-	kept := slices.Clone(c.allowed[0])
-	return slices.DeleteFunc(kept, func(v *value.Value) bool {
-		if TypeOf(v)&c.types == 0 || contains(c.excluded, v) {
-			return true
-		}
-		for _, others := range c.allowed[1:] {
-			if !contains(others, v) {
-				return true
-			}
-		}
-		return false
-	})
+// survivors is the enumeration of the values that all allow, with a fitting type.
+func (c *conjunction) survivors() Lit {
+	slices.SortFunc(c.excluded, compareKeys)
+	refused := func(v *value.Value) bool {
+		return TypeOf(v)&c.types == 0 || contains(c.excluded, v) ||
+			slices.ContainsFunc(c.allowed[1:], func(l Lit) bool { return !contains(c.table.Node(l).Values, v) })
+	}
+	values := c.table.Node(c.allowed[0]).Values
+	if !slices.ContainsFunc(values, refused) {
+		return c.allowed[0]
+	}
+	return c.table.Enum(slices.DeleteFunc(slices.Clone(values), refused))
 }
 
 // compound reports whether objects or arrays are among an enumeration's values.
@@ -137,8 +135,9 @@ func (n *Node) compound() bool {
 	return slices.ContainsFunc(n.Values, func(v *value.Value) bool { return v.Kind >= jsondoc.Array })
 }
 
-func contains(values []*value.Value, v *value.Value) bool {
-	return slices.ContainsFunc(values, func(w *value.Value) bool { return w.Key() == v.Key() })
+func contains(ascending []*value.Value, v *value.Value) bool {
+	_, ok := slices.BinarySearchFunc(ascending, v, compareKeys)
+	return ok
 }
 
 // Enum states that the value is one of the values.

@@ -276,7 +276,7 @@ func (c *cycle) create(hash []uint64) []int32 {
 		for _, arg := range n.Args {
 			k.lit(arg)
 		}
-		t.index[string(k)] = nodes[id]
+		t.index.add(t.index.find(k), k)
 		t.cycles[hash[id]] = append(t.cycles[hash[id]], nodes[id])
 		t.cycleHash[nodes[id]] = hash[id]
 		t.store(n)

@@ -1,7 +1,6 @@
 package logic
 
 import (
-	"slices"
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/compat/jsonschema/value"
@@ -88,8 +87,7 @@ func (e *evaluation) node(n *Node, v *value.Value) Truth {
 	case Typed:
 		return TruthOf(n.Of&TypeOf(v) != 0)
 	case Enum:
-		_, ok := slices.BinarySearchFunc(n.Values, v, compareKeys)
-		return TruthOf(ok)
+		return TruthOf(contains(n.Values, v))
 	}
 	switch v.Kind {
 	case jsondoc.Number:
@@ -145,7 +143,7 @@ func (e *evaluation) text(n *Node, s string) Truth {
 	case MinLength:
 		return TruthOf(utf8.RuneCountInString(s) >= n.N)
 	case MaxLength:
-		return TruthOf(utf8.RuneCountInString(s) <= n.N)
+		return TruthOf(len(s) <= n.N || utf8.RuneCountInString(s) <= n.N)
 	}
 	return n.Pattern.Matches(s)
 }

@@ -19,7 +19,7 @@ func (k *key) text(s string) {
 	*k = append(*k, s...)
 }
 
-func (k *key) lit(l Lit) { *k = binary.AppendVarint(*k, int64(l)) }
+func (k *key) lit(l Lit) { *k = binary.LittleEndian.AppendUint32(*k, uint32(l)) }
 
 // label encodes all of a node but its arguments.
 func (n *Node) label() key { return n.appendLabel(make(key, 0, 64)) }

@@ -136,16 +136,24 @@ func (t *Table) RegionWithin(complement bool, names []string, patterns, within [
 	t.sorted = append(t.sorted[:0], names...)
 	slices.Sort(t.sorted)
 	r := Region{Names: slices.Compact(t.sorted), Patterns: sortPatterns(patterns), Complement: complement, Within: sortPatterns(within)}
+	if name, single := r.Single(); single {
+		return t.Name(name)
+	}
 	t.scratch = r.appendKey(t.scratch[:0])
 	if known, ok := t.regions[string(t.scratch)]; ok {
 		return known
 	}
-	var said ranking
-	said.text(t.scratch)
-	r.ID, r.Names, r.hash = len(t.regions), slices.Clone(r.Names), said.hash
-	made := new(r)
+	r.Names = slices.Clone(r.Names)
+	made := t.newRegion(r, t.scratch)
 	t.regions[string(t.scratch)] = made
 	return made
+}
+
+func (t *Table) newRegion(r Region, k key) *Region {
+	var said ranking
+	said.text(k)
+	r.ID, r.hash = len(t.regions)+len(t.names), said.hash
+	return &r
 }
 
 func sortPatterns(patterns []*Pattern) []*Pattern {
@@ -158,7 +166,9 @@ func sortPatterns(patterns []*Pattern) []*Pattern {
 func (t *Table) Name(name string) *Region {
 	r, ok := t.names[name]
 	if !ok {
-		r = t.Region(false, []string{name}, nil)
+		one := Region{Names: []string{name}}
+		t.scratch = one.appendKey(t.scratch[:0])
+		r = t.newRegion(one, t.scratch)
 		t.names[name] = r
 	}
 	return r

@@ -13,7 +13,7 @@ type Table struct {
 	nodes    []*Node
 	free     []Node // allocated, and not in use yet
 	ranks    []rank // of the nodes
-	index    map[string]int32
+	index    index
 	patterns map[string]*Pattern
 	regions  map[string]*Region
 	names    map[string]*Region // of one name
@@ -37,7 +37,7 @@ func NewTable() *Table {
 	return &Table{
 		nodes:    []*Node{{Kind: Constant, Of: All}},
 		ranks:    []rank{0},
-		index:    map[string]int32{},
+		index:    newIndex(),
 		patterns: map[string]*Pattern{},
 		regions:  map[string]*Region{},
 		names:    map[string]*Region{},
@@ -69,16 +69,17 @@ func (t *Table) intern(n Node) Lit {
 		k.lit(arg)
 	}
 	t.scratch = k
-	if id, ok := t.index[string(k)]; ok {
-		return Lit(id << 1)
+	slot := t.index.find(k)
+	if slot.node != 0 {
+		return Lit(slot.node << 1)
 	}
 	id := int32(len(t.nodes))
-	t.index[string(k)] = id
+	t.index.add(slot, k)
 	if n.Kind != Typed {
 		n.Of = speaksOf[n.Kind]
 	}
 	n.Args = slices.Clone(n.Args)
-	t.ranks = append(t.ranks, t.rank(&n))
+	t.ranks = append(roomy(t.ranks), t.rank(&n))
 	t.store(n)
 	return Lit(id << 1)
 }
@@ -94,7 +95,7 @@ func (t *Table) store(n Node) {
 		}
 	}
 	t.free[0] = n
-	t.nodes, t.free = append(t.nodes, &t.free[0]), t.free[1:]
+	t.nodes, t.free = append(roomy(t.nodes), &t.free[0]), t.free[1:]
 }
 
 // Requires states that an object has the member of a region of one name.

@@ -1,8 +1,8 @@
 package oddity
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,7 +37,7 @@ func undeclared(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 				continue
 			}
 			f := schema.RequiredUndeclared.At(doc.Position(name.Start, name.End), "property %q is required and nothing declares it%s",
-				name.Text, hint(name.Text, slices.Sorted(maps.Keys(s.near[name]))))
+				name.Text, hint(name.Text, s.near[name].names()))
 			f.Path, f.Key = doc.PointerTo(n)+"/required", name.Text
 			f.Remedy = fmt.Sprintf("declare %q in properties, or take it out of required", name.Text)
 			findings = append(findings, f)
@@ -87,36 +87,87 @@ type survey struct {
 	near  map[*jsondoc.Node]declarations // names declared beside it
 }
 
-// declarations are the schemas of properties by name.
-type declarations map[string][]*jsondoc.Node
+// declarations are values of the keyword properties.
+type declarations []*jsondoc.Node
+
+func (d declarations) names() (names []string) {
+	for _, properties := range d {
+		for _, p := range properties.Members {
+			names = append(names, p.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// byName returns what looks up the schemas of a property.
+func (d declarations) byName() func(string) []*jsondoc.Node {
+	if len(d) == 1 {
+		return func(name string) []*jsondoc.Node {
+			if n := d[0].Get(name); n != nil {
+				return []*jsondoc.Node{n}
+			}
+			return nil
+		}
+	}
+	all := map[string][]*jsondoc.Node{}
+	for _, properties := range d {
+		for _, p := range properties.Members {
+			all[p.Name] = append(all[p.Name], p.Value)
+		}
+	}
+	return func(name string) []*jsondoc.Node { return all[name] }
+}
 
 // place looks at a place that the schemas apply to, and at those below it.
 func (s *survey) place(schemas []*jsondoc.Node) {
+	for i, n := range schemas {
+		schemas[i] = s.meant(n)
+	}
 	key := keyOf(schemas)
 	if len(s.seen) > maxPlaces || s.seen[key] {
 		return
 	}
 	s.seen[key] = true
-	at := gathering{survey: s, known: map[*jsondoc.Node]bool{}, declared: declarations{}}
+	at := gathering{survey: s, known: map[*jsondoc.Node]bool{}}
 	for _, n := range schemas {
 		at.schema(n, true)
 	}
+	declared := at.declared.byName()
 	for _, name := range at.required {
-		_, declared := at.declared[name.Text]
 		if was, known := s.bare[name]; !known || was {
-			s.bare[name] = !declared && !at.vague
+			s.bare[name] = declared(name.Text) == nil && !at.vague
 			s.near[name] = at.declared
 		}
 	}
 	slices.Sort(at.deep)
 	for _, name := range slices.Compact(at.deep) {
-		s.place(at.declared[name])
+		s.place(declared(name))
 	}
 	for _, n := range at.below {
 		if !isLeaf(n) {
 			s.place([]*jsondoc.Node{n})
 		}
 	}
+}
+
+// meant returns the target of a schema that is a reference and no more, else the
+// schema: the places of one definition are looked at once.
+func (s *survey) meant(n *jsondoc.Node) *jsondoc.Node {
+	if ref := n.Get("$ref"); ref != nil && (s.draft < jsonschema.Draft2019 || len(n.Members) == 1) {
+		return cmp.Or(s.target(ref), n)
+	}
+	return n
+}
+
+// target is nil for a reference that is no plain pointer into the document.
+func (s *survey) target(ref *jsondoc.Node) *jsondoc.Node {
+	pointer, local := strings.CutPrefix(ref.Text, "#")
+	target, ok := s.doc.Root.At(pointer)
+	if !local || !ok || strings.Contains(pointer, "%") || pointer != "" && pointer[0] != '/' {
+		return nil
+	}
+	return target
 }
 
 // isLeaf reports whether a schema plainly requires nothing and leads to no other.
@@ -172,20 +223,16 @@ func (g *gathering) schema(n *jsondoc.Node, counts bool) {
 
 // refer follows a reference within the document; of others nothing is known.
 func (g *gathering) refer(ref *jsondoc.Node, counts bool) {
-	pointer, local := strings.CutPrefix(ref.Text, "#")
-	target, ok := g.doc.Root.At(pointer)
-	if !local || !ok || ref.Kind != jsondoc.String || strings.ContainsAny(pointer, "%") || pointer != "" && pointer[0] != '/' {
-		g.vague = true
-		return
-	}
+	target := g.target(ref)
+	g.vague = g.vague || target == nil
 	g.schema(target, counts)
 }
 
 func (g *gathering) keyword(m jsondoc.Member, counts bool) {
 	switch m.Name {
 	case "properties":
+		g.declared = append(g.declared, m.Value)
 		for _, p := range m.Value.Members {
-			g.declared[p.Name] = append(g.declared[p.Name], p.Value)
 			if !isLeaf(p.Value) {
 				g.deep = append(g.deep, p.Name)
 			}

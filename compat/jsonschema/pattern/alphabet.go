@@ -2,6 +2,7 @@ package pattern
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"strings"
 	"unicode"
@@ -16,10 +17,12 @@ type alphabet struct {
 
 func (a *alphabet) size() int { return len(a.letters) }
 
-// partition makes the alphabet of the programs and constants.
-func partition(programs []*program, constants []string) *alphabet {
-	sets := distinctSets(programs)
-	cuts := cutsOf(sets, programs, constants)
+// partition makes the alphabet of the programs and of constant texts.
+func partition(programs []*program, texts []string) *alphabet {
+	sets, constants := distinctSets(programs), []rune(strings.Join(texts, ""))
+	slices.Sort(constants)
+	constants = slices.Compact(constants)
+	cuts := cutsOf(sets, constants)
 	classes := map[string]rune{}
 	for i, low := range cuts[:len(cuts)-1] {
 		high := cuts[i+1] - 1
@@ -43,14 +46,14 @@ func partition(programs []*program, constants []string) *alphabet {
 func distinctSets(programs []*program) []set {
 	var sets []set
 	seen := map[string]bool{}
+	var key []byte
 	add := func(s set) {
-		var key strings.Builder
+		key = key[:0]
 		for _, r := range s {
-			key.WriteRune(r.low)
-			key.WriteRune(r.high)
+			key = binary.LittleEndian.AppendUint64(key, uint64(r.low)<<32|uint64(r.high))
 		}
-		if !seen[key.String()] {
-			seen[key.String()] = true
+		if !seen[string(key)] {
+			seen[string(key)] = true
 			sets = append(sets, s)
 		}
 	}
@@ -68,17 +71,15 @@ func distinctSets(programs []*program) []set {
 }
 
 // cutsOf lists the code points at which some set begins or has just ended.
-func cutsOf(sets []set, programs []*program, constants []string) []rune {
+func cutsOf(sets []set, constants []rune) []rune {
 	cuts := []rune{0, surrogateMin, surrogateMax + 1, unicode.MaxRune + 1}
 	for _, s := range sets {
 		for _, r := range s {
 			cuts = append(cuts, r.low, r.high+1)
 		}
 	}
-	for _, constant := range constants {
-		for _, r := range constant {
-			cuts = append(cuts, r, r+1)
-		}
+	for _, r := range constants {
+		cuts = append(cuts, r, r+1)
 	}
 	slices.Sort(cuts)
 	return slices.Compact(cuts)
@@ -86,17 +87,15 @@ func cutsOf(sets []set, programs []*program, constants []string) []rune {
 
 // signature tells which sets hold r; a code point of a constant is a class of
 // its own.
-func signature(sets []set, r rune, constants []string) string {
+func signature(sets []set, r rune, constants []rune) string {
 	key := make([]byte, len(sets)/8+1)
 	for i, s := range sets {
 		if s.has(r) {
 			key[i/8] |= 1 << (i % 8)
 		}
 	}
-	for _, constant := range constants {
-		if strings.ContainsRune(constant, r) {
-			return string(key) + string(r)
-		}
+	if _, constant := slices.BinarySearch(constants, r); constant {
+		return string(key) + string(r)
 	}
 	return string(key)
 }

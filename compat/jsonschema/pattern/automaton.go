@@ -45,7 +45,20 @@ type subset struct {
 	alphabet *alphabet
 	states   []*state
 	known    map[string]int32
-	ones     []int32
+
+	// What following a state came to last: its letters are asked for in a row.
+	last followed
+	ones []int32
+	met  bool
+
+	pcs   []int32 // room for compute
+	other []int32 // for admit
+	key   []byte  // and for state
+}
+
+type followed struct {
+	state  *state
+	behind bool
 }
 
 func newSubset(p *program, letters *alphabet) *subset {
@@ -61,7 +74,6 @@ func (a *subset) state(pcs []int32, start, before bool) int32 {
 	slices.Sort(pcs)
 	pcs = slices.Compact(pcs)
 	before = before && a.words
-	key := make([]byte, 0, 3*len(pcs)+1)
 	flags := byte(0)
 	if start {
 		flags |= 1
@@ -69,10 +81,11 @@ func (a *subset) state(pcs []int32, start, before bool) int32 {
 	if before {
 		flags |= 2
 	}
-	key = append(key, flags)
+	key := append(a.key[:0], flags)
 	for _, pc := range pcs {
 		key = append(key, byte(pc), byte(pc>>8), byte(pc>>16))
 	}
+	a.key = key
 	if id, ok := a.known[string(key)]; ok {
 		return id
 	}
@@ -84,13 +97,11 @@ func (a *subset) state(pcs []int32, start, before bool) int32 {
 func (a *subset) admit(pcs []int32, start, before bool) int32 {
 	// Whatever comes, one of the two holds. Without assertions on the right
 	// both are the same.
-	var reached [2]bool
-	for i, behind := range []bool{false, true} {
-		var met bool
-		a.ones, met = a.follow(pcs, context{start: start, before: before, behind: behind}, a.ones[:0])
-		reached[i] = met
+	reaches := func(behind bool) (met bool) {
+		a.other, met = a.follow(pcs, context{start: start, before: before, behind: behind}, a.other[:0])
+		return met
 	}
-	if reached[0] && reached[1] {
+	if reaches(false) && reaches(true) {
 		return matched
 	}
 	if len(pcs) == 0 {
@@ -116,22 +127,27 @@ func (a *subset) step(from int32, letter int) int32 {
 }
 
 func (a *subset) compute(s *state, r rune) int32 {
-	behind := isWord(r)
-	ones, met := a.follow(s.pcs, context{start: s.start, before: s.before, behind: behind}, a.ones[:0])
-	a.ones = ones
-	if met {
+	behind := a.words && isWord(r)
+	if now := (followed{s, behind}); now != a.last {
+		a.last = now
+		a.ones, a.met = a.follow(s.pcs, context{start: s.start, before: s.before, behind: behind}, a.ones[:0])
+	}
+	if a.met {
 		return matched
 	}
-	var next []int32
-	for _, pc := range ones {
+	a.pcs = a.pcs[:0]
+	for _, pc := range a.ones {
 		if a.code[pc].set.has(r) {
-			next = append(next, a.code[pc].out)
+			a.pcs = append(a.pcs, a.code[pc].out)
 		}
 	}
 	if !a.anchored {
-		next = append(next, a.start)
+		a.pcs = append(a.pcs, a.start)
 	}
-	return a.state(next, false, behind)
+	if len(a.pcs) == 0 {
+		return failed
+	}
+	return a.state(a.pcs, false, behind)
 }
 
 func (a *subset) accepts(id int32) bool {

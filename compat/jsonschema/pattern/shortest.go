@@ -70,7 +70,11 @@ func Shortest(q Query) (string, Answer) {
 		return "", Empty
 	}
 	if len(q.All)+len(q.None) == 0 { // nothing tells letters apart
-		if s := strings.Repeat(favourites[:1], q.MinLen); q.Matches(s) {
+		s := strings.Repeat(favourites[:1], q.MinLen)
+		if s == "" && slices.Contains(q.Except, s) {
+			s = favourites[:1]
+		}
+		if q.Matches(s) {
 			return s, Found
 		}
 	}
