@@ -77,7 +77,7 @@ func (r *renamer) compare(before, after *compile.Site) {
 func nearest(name string, among []*compile.Part) int {
 	best, edits := 0, -1
 	for i, p := range among[:min(len(among), maxAlike)] {
-		if len(p.Name)+len(name) > maxNames {
+		if len(among) == 1 || len(p.Name)+len(name) > maxNames || edits >= 0 && max(len(name)-len(p.Name), len(p.Name)-len(name)) >= edits {
 			continue
 		}
 		if d := suggest.Distance(name, p.Name); edits < 0 || d < edits {

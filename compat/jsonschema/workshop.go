@@ -21,7 +21,7 @@ import (
 // beyond them it is thrown away.
 const (
 	maxNodes  = 300_000
-	keptNodes = 50_000
+	keptNodes = 10_000
 )
 
 // A workshop is one table and the schemas compiled into it, so that all
@@ -43,15 +43,16 @@ type workshop struct {
 
 // A piece is a schema in the workshop, and all that is known of it.
 type piece struct {
-	schema   *evctl.Schema
-	doc      *jsondoc.Document
-	err      error // of the text: a *compile.Problem
-	compiled map[compile.Options]compileResult
-	latest   *compile.Schema            // whatever the options
-	local    bool                       // what it means depends on its file's name
-	faulty   map[string][]evctl.Finding // by draft
-	odd      []evctl.Finding
-	seenOdd  bool
+	schema    *evctl.Schema
+	doc       *jsondoc.Document
+	err       error // of the text: a *compile.Problem
+	compiled  map[compile.Options]compileResult
+	latest    *compile.Schema            // whatever the options
+	local     bool                       // what it means depends on its file's name
+	addresses []string                   // that it may refer to; nil until somebody asks
+	faulty    map[string][]evctl.Finding // by draft
+	odd       []evctl.Finding
+	seenOdd   bool
 }
 
 // A standIn is a piece that is as good as another schema.
@@ -115,18 +116,30 @@ func (p *piece) same(s *evctl.Schema) bool {
 	if len(s.Refs)+len(known.Refs) > 0 || !bytes.Equal(s.Text, known.Text) || path.Dir(s.File) != path.Dir(known.File) {
 		return false
 	}
-	return s.File == known.File || p.doc != nil && !p.local && !refersTo(p.doc.Root, path.Base(s.File), path.Base(known.File))
+	return s.File == known.File || p.doc != nil && !p.local && !p.mayName(s.File) && !p.mayName(known.File)
 }
 
-// refersTo reports whether a reference in or below n may name one of two files.
-func refersTo(n *jsondoc.Node, a, b string) bool {
+// mayName reports whether a reference in the piece may name a file.
+func (p *piece) mayName(file string) bool {
+	if p.addresses == nil {
+		p.addresses = appendAddresses([]string{}, p.doc.Root)
+	}
+	name := path.Base(file)
+	return slices.ContainsFunc(p.addresses, func(address string) bool { return strings.Contains(address, name) })
+}
+
+func appendAddresses(list []string, n *jsondoc.Node) []string {
 	for _, m := range n.Members {
-		if v := m.Value; v.Kind >= jsondoc.Array && refersTo(v, a, b) ||
-			strings.HasPrefix(m.Name, "$") && (strings.Contains(v.Text, a) || strings.Contains(v.Text, b)) {
-			return true
+		if v := m.Value; v.Kind >= jsondoc.Array {
+			list = appendAddresses(list, v)
+		} else if strings.HasPrefix(m.Name, "$") && !strings.HasPrefix(v.Text, "#") {
+			list = append(list, v.Text)
 		}
 	}
-	return slices.ContainsFunc(n.Items, func(item *jsondoc.Node) bool { return refersTo(item, a, b) })
+	for _, item := range n.Items {
+		list = appendAddresses(list, item)
+	}
+	return list
 }
 
 // isLocal reports whether a reference that leads nowhere names the schema's file.

@@ -144,14 +144,14 @@ func (g glance) texts(n *jsondoc.Node) bool {
 }
 
 // distinctScalars reports whether the node is a list of different scalars, not
-// empty. Numbers count only if they are spelt as natural numbers.
+// empty. [] and {} count as such, numbers only in their shortest spelling.
 func distinctScalars(n *jsondoc.Node) bool {
 	if n.Kind != jsondoc.Array || len(n.Items) == 0 {
 		return false
 	}
 	seed, hashes := maphash.MakeSeed(), make([]uint64, 0, 32)
 	for _, item := range n.Items {
-		if item.Kind >= jsondoc.Array || item.Kind == jsondoc.Number && !isWhole(item) {
+		if len(item.Items)+len(item.Members) > 0 || item.Kind == jsondoc.Number && !isShortest(item.Text) {
 			return false
 		}
 		hash := maphash.String(seed, item.Text) + uint64(item.Kind)
@@ -162,6 +162,11 @@ func distinctScalars(n *jsondoc.Node) bool {
 	}
 	slices.Sort(hashes)
 	return len(slices.Compact(hashes)) == len(n.Items)
+}
+
+// isShortest reports whether a number has no exponent and no idle zero or sign.
+func isShortest(number string) bool {
+	return number != "-0" && !strings.ContainsAny(number, "eE") && !(strings.Contains(number, ".") && strings.HasSuffix(number, "0"))
 }
 
 // isWhole reports whether the node is a number spelt in digits alone.
@@ -199,13 +204,13 @@ func (g glance) names(keyword, text string) bool {
 		return false
 	}
 	before, fragment, _ := strings.Cut(rest, "#")
-	if keyword == "$id" && fragment != "" || keyword == "$anchor" && (text == "" || before != text || !isLetter(rune(text[0]))) {
+	if keyword == "$id" && fragment != "" && g.dialect >= Draft2019 || keyword == "$anchor" && (text == "" || before != text || !isLetter(rune(text[0]))) {
 		return false
 	}
-	for _, c := range before + fragment {
+	for i, c := range before + fragment {
 		switch {
 		case isLetter(c) || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.':
-		case keyword != "$anchor" && (c == '/' || c == '$'):
+		case keyword != "$anchor" && (c == '/' || c == '$'), i >= len(before) && (c == ':' || c == '*'):
 		default:
 			return false
 		}

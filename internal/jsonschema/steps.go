@@ -38,6 +38,9 @@ func (w *walker) member(m jsondoc.Member, p *place, negated bool) []*location {
 }
 
 func (w *walker) entries(m jsondoc.Member, negated bool) []*location {
+	if m.Name == "properties" && !negated {
+		return w.applied(m.Value.Get(w.step.name), false)
+	}
 	parts := []*location{}
 	for _, entry := range m.Value.Members {
 		matches := entry.Name == w.step.name

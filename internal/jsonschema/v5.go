@@ -98,8 +98,7 @@ func (l first) validate(value any) (failures []failure, err error) {
 func (l first) allows(value any) (ok bool, err error) {
 	defer guard(&err)
 	err = l.schema.Validate(value)
-	var tree *jsonschema.ValidationError
-	if errors.As(err, &tree) {
+	if _, invalid := errors.AsType[*jsonschema.ValidationError](err); invalid {
 		return false, nil
 	}
 	return err == nil, err

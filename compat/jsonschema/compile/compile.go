@@ -157,6 +157,13 @@ type siteKey struct {
 	scope int
 }
 
+func (s *scope) key(p place) siteKey {
+	if s == nil {
+		return siteKey{node: p.node}
+	}
+	return siteKey{p.node, s.id}
+}
+
 // site compiles the sub-schema at p, once for each scope.
 func (c *compiler) site(p place, outer *scope) *Site {
 	e := c.entries[p.node]
@@ -198,15 +205,23 @@ func (c *compiler) site(p place, outer *scope) *Site {
 
 // siteAt returns the site of a sub-schema in a scope, and whether there was one.
 func (c *compiler) siteAt(p place, s *scope) (site *Site, known bool) {
-	key := siteKey{node: p.node}
-	if s != nil {
-		key.scope = s.id
-	}
-	if site, known = c.sites[key]; !known {
-		site = &Site{Doc: p.res.doc, compiler: c, place: p, scope: s}
-		c.sites[key] = site
+	if site, known = c.sites[s.key(p)]; !known {
+		site = c.newSite(p, s)
+		c.sites[s.key(p)] = site
 	}
 	return site, known
+}
+
+// listedAt is siteAt once the schema is compiled: no other reference will come.
+func (c *compiler) listedAt(p place, s *scope) *Site {
+	if site := c.sites[s.key(p)]; site != nil {
+		return site
+	}
+	return c.newSite(p, s)
+}
+
+func (c *compiler) newSite(p place, s *scope) *Site {
+	return &Site{Doc: p.res.doc, compiler: c, place: p, scope: s}
 }
 
 // admit counts a sub-schema and what it comes to, and reports whether it may be

@@ -200,7 +200,7 @@ func (r *reader) apply(keyword, name string, at place, step Step) {
 	case !r.lists:
 		part.ref = r.compiler.plain(at)
 	case r.plain:
-		part.Sub, _ = r.siteAt(at, r.scope)
+		part.Sub = r.listedAt(at, r.scope)
 		part.Sub.plain, part.Sub.ref = part.Sub.parts == nil, r.compiler.plain(at)
 		part.ref = part.Sub.ref
 	default:

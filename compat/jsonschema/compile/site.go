@@ -32,7 +32,7 @@ func (s *Site) Pointer() string { return s.place.pointer() }
 func (s *Site) MayApplyInPlace() bool {
 	for _, m := range s.place.node.Members {
 		switch m.Name {
-		case "$ref", "$dynamicRef", "$recursiveRef", "allOf", "anyOf", "oneOf", "not", "if", "then", "else", "dependencies", "dependentSchemas":
+		case "$ref", "$dynamicRef", "$recursiveRef", "allOf":
 			return true
 		}
 	}

@@ -159,10 +159,7 @@ func (e *evaluation) visit(p place, outer *scope, when []logic.Ref, own bool) {
 		p.res = known.res
 	}
 	s := e.within(outer, p.res)
-	key := siteKey{node: p.node}
-	if s != nil {
-		key.scope = s.id
-	}
+	key := s.key(p)
 	covered := func(earlier []logic.Ref) bool {
 		return !slices.ContainsFunc(earlier, func(c logic.Ref) bool { return !slices.Contains(when, c) })
 	}

@@ -12,7 +12,7 @@ func (l *Lens) closed(at logic.Lit) logic.Ref {
 	if r, ok := l.closing[at]; ok {
 		return r
 	}
-	if at == l.beyond() {
+	if at == l.beyond {
 		return l.tooLarge()
 	}
 	f := l.facts(at)

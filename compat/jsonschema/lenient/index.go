@@ -48,7 +48,7 @@ func (l *Lens) newIndex(args []logic.Lit, item bool) *index {
 	x := &index{named: map[string][]logic.Lit{}, at: map[int][]logic.Lit{}}
 	l.spend(len(args))
 	elsewhere := step{item: item, unnamed: true, index: logic.Endless}
-	w := walker{Lens: l, step: &elsewhere}
+	w := walker{Lens: l, step: &elsewhere, done: map[logic.Lit]logic.Lit{}}
 	alike := map[[2]logic.Lit]bool{}
 	for _, arg := range args {
 		n := l.table.Node(arg)

@@ -13,6 +13,7 @@ type Lens struct {
 	ctx    context.Context
 	writer Side
 	reader Side
+	beyond logic.Lit // the location below those that are too large: nothing is known there
 
 	known       map[logic.Lit]*facts
 	admitted    map[admission]bool
@@ -45,7 +46,7 @@ type Place struct{ reader, writer logic.Lit }
 // what it returns then holds atoms that nobody can judge.
 func New(ctx context.Context, t *logic.Table, writer, reader Side) *Lens {
 	return &Lens{
-		table: t, ctx: ctx, writer: writer, reader: reader,
+		table: t, ctx: ctx, writer: writer, reader: reader, beyond: t.Make(logic.Node{Kind: logic.Opaque, Text: tooLarge}, nil),
 		known: map[logic.Lit]*facts{}, admitted: map[admission]bool{}, below: map[stepKey]logic.Lit{},
 		closing: map[logic.Lit]logic.Ref{}, transparent: map[Place]bool{}, views: map[viewKey]logic.Ref{},
 		partition: map[Place][]class{}, indices: map[indexKey]*index{}, sights: map[Place]*logic.Seen{}, together: map[string]meeting{},
@@ -146,7 +147,29 @@ func (l *Lens) either(a, b *logic.Region) *logic.Region {
 		return a
 	}
 	l.spend(len(a.Names) + len(b.Names))
+	if len(a.Names) < len(b.Names) {
+		a, b = b, a
+	}
+	if len(unlisted(b, a)) == 0 {
+		return a
+	}
 	return l.table.Region(false, logic.Union(a.Names, b.Names), nil)
+}
+
+// unlisted returns the names that one region lists and another does not.
+func unlisted(r, other *logic.Region) (names []string) {
+	rest := other.Names
+	for _, name := range r.Names {
+		for len(rest) > 0 && rest[0] != name && rest[0] < name {
+			rest = rest[1:]
+		}
+		if len(rest) > 0 && rest[0] == name {
+			rest = rest[1:]
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // named lists mentioned names, each a class of its own.

@@ -54,11 +54,6 @@ type stepKey struct {
 // where alternatives nest in a schema that refers to itself.
 const maxFormula = 2_000
 
-// beyond is the location below those that are too large: nothing is known there.
-func (l *Lens) beyond() logic.Lit {
-	return l.table.Make(logic.Node{Kind: logic.Opaque, Text: tooLarge}, nil)
-}
-
 // step returns the location that a step leads to: the formula of what the
 // branches at hand say about it. What contains says may be of another item, so
 // it is one alternative.
@@ -69,10 +64,10 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 	}
 	to := logic.True // below a free location all is free
 	if s.item || !l.facts(from).free {
-		w := walker{Lens: l, step: &s}
+		w := walker{Lens: l, step: &s, done: map[logic.Lit]logic.Lit{}}
 		to = w.walk(from)
 		if w.count > maxFormula || !l.spend(w.count) {
-			to = l.beyond()
+			to = l.beyond
 		}
 	}
 	l.below[key] = to
@@ -124,7 +119,7 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) logic.Lit {
 		return to
 	}
 	all := (n.Kind == logic.And) != at.Negative()
-	var parts []logic.Lit
+	parts := make([]logic.Lit, 0, 8)
 	for _, arg := range w.speaking(n.Args, at.Node(), w.step) {
 		if w.count++; w.count > maxFormula {
 			break
@@ -135,13 +130,11 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) logic.Lit {
 			}
 		}
 	}
-	join := w.table.Any
+	var to logic.Lit
 	if all {
-		join = w.table.All
-	}
-	to := join(parts...)
-	if w.done == nil {
-		w.done = map[logic.Lit]logic.Lit{}
+		to = w.table.All(parts...)
+	} else {
+		to = w.table.Any(parts...)
 	}
 	w.done[at] = to
 	return to

@@ -40,7 +40,7 @@ func (e *evaluation) certain(lits []Lit, v *value.Value) bool {
 func (e *evaluation) opaque(at judged) Truth {
 	truth, ok := e.assumed[at]
 	if !ok && e.open == nil {
-		e.open = &at
+		e.open = new(at)
 	}
 	if !ok {
 		return Unknown

@@ -17,6 +17,9 @@ type cycle struct {
 	parts   []part        // per member
 	class   []int         // per member
 	classes []int         // representative member per class
+
+	key   key // room for a signature
+	names []uint64
 }
 
 // A part is a member with its arguments sorted into those outside the
@@ -99,7 +102,7 @@ func (c *cycle) refine() {
 	c.class = make([]int, len(c.parts))
 	count := 0
 	for range maxRefinements {
-		ids := map[string]int{}
+		ids := make(map[string]int, count)
 		next := make([]int, len(c.parts))
 		c.classes = c.classes[:0]
 		for i := range c.parts {
@@ -135,24 +138,26 @@ func (c *cycle) separate() {
 	}
 }
 
-// signature encodes a member with its inner arguments named by name.
+// signature encodes a member with its inner arguments named by name. The next
+// call overwrites it.
 func (c *cycle) signature(i int, name func(Ref) uint64) key {
 	p := &c.parts[i]
-	k := slices.Clone(p.label)
+	k := append(c.key[:0], p.label...)
 	for _, l := range p.outer {
 		k.lit(l)
 	}
 	k = append(k, '/')
-	names := make([]uint64, len(p.inner))
-	for j, r := range p.inner {
-		names[j] = name(c.target(r))
+	names := c.names[:0]
+	for _, r := range p.inner {
+		names = append(names, name(c.target(r)))
 	}
 	if slices.Sort(names); p.set {
 		names = slices.Compact(names)
 	}
 	for _, n := range names {
-		k = binary.AppendUvarint(k, n)
+		k = binary.LittleEndian.AppendUint64(k, n)
 	}
+	c.key, c.names = k, names
 	return k
 }
 
@@ -239,7 +244,7 @@ func (c *cycle) ranks() []rank {
 	for range min(len(c.classes), maxRankings) {
 		last := slices.Clone(ranks)
 		for id, i := range c.classes {
-			inner := make([]uint64, 0, len(c.parts[i].inner))
+			inner := make([]uint64, 0, 16)
 			for _, r := range c.targets(&c.parts[i]) {
 				inner = append(inner, uint64(last[c.class[r>>1]])<<1|uint64(r&1))
 			}

@@ -47,8 +47,12 @@ func (e *evaluation) eval(l Lit, v *value.Value) Truth {
 	case n.Kind.Atom() && n.Of&TypeOf(v) == 0:
 	case n.Kind == Opaque:
 		truth = e.opaque(judged{l.Node(), v})
+	case n.last == v:
+		truth = n.truth
 	case len(n.Args) == 0 || e.steps < forgetful:
-		truth = e.node(n, v)
+		if truth = e.node(n, v); truth != Unknown && e.assumed == nil {
+			n.last, n.truth = v, truth
+		}
 	default:
 		key := judged{l.Node(), v}
 		known, ok := e.known[key]

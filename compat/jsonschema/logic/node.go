@@ -48,6 +48,7 @@ type Node struct {
 	Kind    Kind
 	Open    bool
 	Of      Types           // Typed: the types let in; other atoms: the types that they speak of
+	truth   Truth           // of last
 	member  value.Signature // of the name, if it is Every of one; set by the table
 	Args    []Lit
 	Region  *Region
@@ -57,6 +58,9 @@ type Node struct {
 	Values  []*value.Value // by key, ascending
 	Pattern *Pattern
 	Seen    *Seen // of Unique; nil: as they are
+
+	// The value that was judged last: a member is judged again with all that it stands in.
+	last *value.Value
 }
 
 // OfOneMember reports whether a table's node is Every of one name, as most are.

@@ -47,6 +47,9 @@ func (t *Table) Any(args ...Lit) Lit {
 
 // All states word for word that all literals hold.
 func (t *Table) All(args ...Lit) Lit {
+	if len(args) == 1 {
+		return args[0]
+	}
 	flat := make([]Lit, 0, len(args))
 	for _, arg := range args {
 		if n := t.Node(arg); n.Kind == And && !arg.Negative() && len(n.Args) <= maxFlat {

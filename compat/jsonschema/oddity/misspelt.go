@@ -48,7 +48,8 @@ type use struct {
 // correct is meantBy.
 func (s *speller) correct(m jsondoc.Member) string {
 	switch m.Name {
-	case "type", "description", "title", "properties", "additionalProperties", "required", "items", "enum", "default", "$ref", "$schema":
+	case "type", "description", "title", "properties", "additionalProperties", "required", "items", "enum", "default", "$ref", "$schema",
+		"format", "pattern", "minimum", "maximum", "minLength", "maxLength", "minItems", "definitions", "anyOf", "oneOf", "allOf", "$id":
 		return ""
 	}
 	u := use{m.Name, m.Value.Kind}

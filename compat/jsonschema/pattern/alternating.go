@@ -17,6 +17,11 @@ type alternating struct {
 	known    map[string]int32
 	held     int  // numbers in states
 	full     bool // a set of threads was too large: states are not to be relied on
+
+	// What following a state came to last: its letters are asked for in a row.
+	last    followed[threads]
+	waiting []thread
+	met     bool
 }
 
 type thread struct {
@@ -191,13 +196,16 @@ func (a *alternating) step(from int32, letter int) int32 {
 
 func (a *alternating) compute(s *threads, letter int) int32 {
 	r := a.alphabet.letters[letter]
-	behind := isWord(r)
-	waiting, met := a.follow(s.list, context{start: s.start, before: s.before, behind: behind})
-	if met {
+	behind := a.words && isWord(r)
+	if now := (followed[threads]{s, behind}); now != a.last {
+		a.last = now
+		a.waiting, a.met = a.follow(s.list, context{start: s.start, before: s.before, behind: behind})
+	}
+	if a.met {
 		return matched
 	}
 	var next []thread
-	for _, t := range waiting {
+	for _, t := range a.waiting {
 		i := &a.code[t.pc]
 		if i.op == opOne && !i.set.has(r) {
 			continue

@@ -47,7 +47,7 @@ type subset struct {
 	known    map[string]int32
 
 	// What following a state came to last: its letters are asked for in a row.
-	last followed
+	last followed[state]
 	ones []int32
 	met  bool
 
@@ -56,8 +56,9 @@ type subset struct {
 	key   []byte  // and for state
 }
 
-type followed struct {
-	state  *state
+// followed is a state, and whether a word character comes next.
+type followed[S any] struct {
+	state  *S
 	behind bool
 }
 
@@ -128,7 +129,7 @@ func (a *subset) step(from int32, letter int) int32 {
 
 func (a *subset) compute(s *state, r rune) int32 {
 	behind := a.words && isWord(r)
-	if now := (followed{s, behind}); now != a.last {
+	if now := (followed[state]{s, behind}); now != a.last {
 		a.last = now
 		a.ones, a.met = a.follow(s.pcs, context{start: s.start, before: s.before, behind: behind}, a.ones[:0])
 	}

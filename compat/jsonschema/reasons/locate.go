@@ -114,13 +114,10 @@ func follow(sites []applied, step compile.Step) (best *compile.Part, via []*comp
 		parts := s.Parts()
 		for i := range parts {
 			part := &parts[i]
-			if part.Sub == nil || !leads(part.Step, step) {
-				continue
-			}
-			if part.Step == step {
+			if part.Sub != nil && part.Step == step {
 				return part, s.via
 			}
-			if best == nil {
+			if best == nil && part.Sub != nil && part.Keyword != "properties" && leads(part.Step, step) {
 				best, via = part, s.via
 			}
 		}

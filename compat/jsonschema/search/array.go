@@ -100,7 +100,7 @@ func (a *array) takeCount(x fact, n *logic.Node) {
 // look so.
 func (a *array) takeUnique(x fact, n *logic.Node) {
 	if !x.lit.Negative() {
-		a.unique = &x
+		a.unique = new(x)
 		return
 	}
 	first := len(a.wants)

@@ -17,7 +17,7 @@ func (a *array) values() outcome {
 		case out.status == Empty:
 			return out
 		case out.status == Unknown:
-			doubt = &out
+			doubt = new(out)
 		default:
 			a.slots[i].value = out.value
 			if a.unique != nil {

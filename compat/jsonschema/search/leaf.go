@@ -92,7 +92,7 @@ func (t *tally) add(out outcome) bool {
 		return true
 	case Unknown:
 		if t.doubt == nil {
-			t.doubt = &out.doubt
+			t.doubt = new(out.doubt)
 		}
 	}
 	t.core = t.core.or(out.core)

@@ -36,7 +36,11 @@ func (o *object) findMentioned() {
 	o.mentioned = slices.Compact(o.mentioned)
 	for _, r := range regions {
 		o.work += len(r.Names)
-		o.mentioned = logic.Union(o.mentioned, r.Names)
+		if len(o.mentioned) == 0 {
+			o.mentioned = r.Names
+		} else if len(r.Names) > 0 {
+			o.mentioned = logic.Union(o.mentioned, r.Names)
+		}
 		o.mention(r)
 	}
 	o.work += len(o.facts) + len(o.mentioned)

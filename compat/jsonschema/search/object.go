@@ -94,6 +94,9 @@ func (o *object) demand(name *logic.Region, why deps) *member {
 	}
 	o.demanded.put(int32(name.ID), int32(len(o.fixed)))
 	m := &member{name: name.Names[0], region: name, why: why}
+	if o.fixed == nil {
+		o.fixed = make([]*member, 0, 8)
+	}
 	o.fixed = append(o.fixed, m)
 	return m
 }
@@ -105,7 +108,7 @@ func (o *object) solve() outcome {
 		case Empty:
 			return out
 		case Unknown:
-			doubt = &out
+			doubt = new(out)
 		}
 	}
 	if doubt != nil {
