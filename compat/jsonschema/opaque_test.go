@@ -10,6 +10,15 @@ import (
 // automaton, leaves undecided what hangs on it, in whatever sign it stands, and
 // nothing else.
 var opaqueTraps = []trap{
+	{name: "a loop through a definition that was compiled for a member",
+		writer: `{"allOf":[{"properties":{"x":{"$ref":"#/$defs/b"}}},{"$ref":"#/$defs/b"}],"$defs":{"b":{"$ref":"#","minLength":1}}}`, reader: `{"type":"string"}`, verdict: und},
+	{name: "a name that a pattern may make known may count", policy: evctl.Lenient,
+		writer: `{"type":"object","required":["aa"]}`, reader: `{"patternProperties":{"(a)\\1":{}},"maxProperties":0}`, verdict: und},
+	{name: "a pattern may make names known below a property", policy: evctl.Lenient,
+		writer: `{"type":"object","patternProperties":{"(a)\\1":{"properties":{"y":{}}}},"properties":{"aa":{"properties":{}}}}`,
+		reader: `{"properties":{"aa":{"properties":{"y":false}}}}`, verdict: und},
+	{name: "a negated pattern may not match", policy: evctl.Lenient,
+		writer: `{"const":{"b":0,"c":0}}`, reader: `{"required":["b"],"not":{"patternProperties":{"(a)\\1":false}}}`, verdict: und},
 	{name: "a reference may evaluate properties",
 		writer: `{"type":"object","$ref":"x.json","unevaluatedProperties":false}`, reader: `{"maxProperties":0}`, verdict: und},
 	{name: "and items",

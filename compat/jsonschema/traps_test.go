@@ -27,6 +27,9 @@ const (
 )
 
 var strictTraps = []trap{
+	{name: "one name may meet two demands on names",
+		writer: `{"type":"object","maxProperties":1}`,
+		reader: `{"anyOf":[{"propertyNames":{"pattern":"^[^a]*$"}},{"propertyNames":{"pattern":"^[^b]*$"}}]}`, verdict: no, witness: `{"ab":null}`},
 	{name: "the one array without items is listed", writer: `{"type":"array","maxItems":0}`, reader: `{"enum":[[],1]}`, verdict: yes},
 	{name: "a conflict of objects says nothing of other types",
 		writer: `{"properties":{"a":false},"required":["a"]}`, reader: `false`, verdict: no, witness: `null`},

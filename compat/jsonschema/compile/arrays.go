@@ -54,7 +54,7 @@ func (r *reader) contains() {
 	if !ok || r.at.res.draft < Draft6 {
 		return
 	}
-	sub := r.child(at)
+	sub := r.sub(at)
 	least := 1
 	if r.at.res.draft >= Draft2019 {
 		if n, p, ok := r.count("maxContains"); ok {

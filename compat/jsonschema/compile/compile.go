@@ -62,12 +62,10 @@ type compiler struct {
 	sites      map[siteKey]*Site
 	order      []*Site // sites as they were found
 	lessons    []*meaning
-	stretch    int // numbers the stretches of sub-schemas that judge one value
-	stretches  int
 	nesting    int
 	deepest    int    // nesting so far
 	count      int    // sub-schemas so far
-	spared     int    // statements that the memo knew
+	spared     int    // statements that the memo knew, or that were looked at again
 	digests    int    // taken of sub-schemas
 	clauses    int    // of unevaluated keywords
 	whole      string // digest of source
@@ -186,18 +184,15 @@ func (c *compiler) site(p place, outer *scope) *Site {
 		}
 		return site
 	}
-	site.stretch, site.open, site.ref = c.stretch, true, -1
+	site.open, site.ref = true, -1
 	ref := c.always()
 	if c.admit(p, &meaning{sites: 1, depth: 1}) {
 		r := &reader{compiler: c, at: p, scope: s, lists: true}
 		ref, site.parts = r.read()
 	}
 	c.nesting--
-	if site.loops {
-		ref = c.opaque("the schema at "+site.Pointer()+" of "+c.digestOf(p), "refers to itself for the same value")
-	}
 	if site.ref >= 0 {
-		c.graph.Set(site.ref, ref)
+		ref = c.tie(site, ref)
 	}
 	site.ref, site.open = ref, false
 	return site
@@ -245,18 +240,25 @@ func (c *compiler) admit(p place, m *meaning) bool {
 // statements counts what has been compiled or was known.
 func (c *compiler) statements() int { return c.graph.Len() + c.spared }
 
-// reenter gives a site that is still being compiled a cell to refer to. On
-// the same stretch the schema is defined by nothing but itself.
+// reenter gives a site that is still being compiled a cell to refer to.
 func (c *compiler) reenter(s *Site) {
-	if !s.open {
-		return
-	}
-	if s.stretch == c.stretch {
-		s.loops = true
-	}
-	if s.ref < 0 {
+	if s.open && s.ref < 0 {
 		s.ref = c.graph.Cell()
 	}
+}
+
+// tie sets a site's cell to what the site says, and returns that. A schema that
+// is defined by nothing but itself says what nobody can judge.
+func (c *compiler) tie(s *Site, says logic.Ref) logic.Ref {
+	if c.admit(s.place, &meaning{}) {
+		loops, work := c.graph.Loops(s.ref, says)
+		if c.spared += work; loops {
+			says = c.opaque("the schema at "+s.Pointer()+" of "+c.digestOf(s.place), "refers to itself for the same value")
+		}
+		c.graph.Set(s.ref, says)
+	}
+	c.nesting--
+	return says
 }
 
 func (c *compiler) always() logic.Ref { return c.graph.Lit(logic.True) }

@@ -204,7 +204,7 @@ func (r *reader) apply(keyword, name string, at place, step Step) {
 		part.Sub.plain, part.Sub.ref = part.Sub.parts == nil, r.compiler.plain(at)
 		part.ref = part.Sub.ref
 	default:
-		part.Sub = r.sub(at, step.Here())
+		part.Sub = r.site(at, r.scope)
 		part.ref = part.Sub.ref
 	}
 	if !step.Here() {
@@ -213,34 +213,12 @@ func (r *reader) apply(keyword, name string, at place, step Step) {
 	r.add(part)
 }
 
-// sub compiles a sub-schema that judges the same value, or another one: a
-// member, an item.
-func (r *reader) sub(at place, here bool) *Site {
-	if here {
-		return r.site(at, r.scope)
-	}
-	outer := r.stretch
-	r.stretches++
-	r.stretch = r.stretches
-	site := r.site(at, r.scope)
-	r.stretch = outer
-	return site
-}
-
-// inPlace returns what a sub-schema says that judges the same value.
-func (r *reader) inPlace(at place) logic.Ref {
+// sub returns what a sub-schema says.
+func (r *reader) sub(at place) logic.Ref {
 	if r.plain {
 		return r.compiler.plain(at)
 	}
-	return r.sub(at, true).ref
-}
-
-// child returns what a sub-schema says that judges another value.
-func (r *reader) child(at place) logic.Ref {
-	if r.plain {
-		return r.compiler.plain(at)
-	}
-	return r.sub(at, false).ref
+	return r.site(at, r.scope).ref
 }
 
 // keyword returns the place of a keyword's value, if the schema has it.
@@ -288,7 +266,7 @@ func (r *reader) reference(keyword string) {
 		r.say(keyword, at, r.opaque(name, err.Error()))
 		return
 	}
-	sub := r.sub(target, true)
+	sub := r.site(target, r.scope)
 	r.add(Part{Keyword: keyword, Doc: at.res.doc, node: at.node, Sub: sub, ref: sub.ref})
 }
 

@@ -17,8 +17,6 @@ type Site struct {
 	plain    bool // the parts are listed when somebody asks for them
 	ref      logic.Ref
 	open     bool // being compiled
-	loops    bool // reaches itself without another value in between
-	stretch  int
 }
 
 // Node returns the text of the sub-schema.

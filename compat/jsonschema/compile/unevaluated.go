@@ -37,7 +37,7 @@ func (r *reader) unevaluated() {
 	e := &evaluation{compiler: r.compiler, visited: map[siteKey][][]logic.Ref{}}
 	e.visit(r.at, r.scope, nil, true)
 	if hasProperties {
-		sub := r.child(properties)
+		sub := r.sub(properties)
 		r.leftover("unevaluatedProperties", properties, e, func(c *coverage) logic.Ref {
 			rest := r.table.Region(true, c.names, c.patterns)
 			return r.graph.Every(rest, sub)
@@ -45,7 +45,7 @@ func (r *reader) unevaluated() {
 		r.mentionRest(properties)
 	}
 	if hasItems {
-		sub := r.child(items)
+		sub := r.sub(items)
 		r.leftover("unevaluatedItems", items, e, func(c *coverage) logic.Ref {
 			either := append([]logic.Ref{sub}, c.contained...)
 			return r.graph.Node(logic.Node{Kind: logic.Each, N: c.items, M: logic.Endless}, r.graph.Or(either...))
@@ -196,7 +196,7 @@ func (e *evaluation) branches(r *reader, when []logic.Ref) {
 			if keyword == "allOf" {
 				e.visit(p, r.scope, when, false)
 			} else {
-				e.visit(p, r.scope, under(r.inPlace(p)), false)
+				e.visit(p, r.scope, under(r.sub(p)), false)
 			}
 		}
 	}
@@ -210,7 +210,7 @@ func (e *evaluation) branches(r *reader, when []logic.Ref) {
 	if !ok {
 		return
 	}
-	condition := r.inPlace(at)
+	condition := r.sub(at)
 	e.visit(at, r.scope, under(condition), false)
 	if p, ok := r.keyword("then"); ok {
 		e.visit(p, r.scope, under(condition), false)
@@ -248,7 +248,7 @@ func (r *reader) coversItems(c *coverage) {
 	if r.at.res.draft >= Draft2020 {
 		tuple, rest = "prefixItems", "items"
 		if at, ok := r.keyword("contains"); ok {
-			c.contained = append(c.contained, r.child(at))
+			c.contained = append(c.contained, r.sub(at))
 		}
 	}
 	at, ok := r.keyword(tuple)

@@ -192,7 +192,7 @@ func (r *reader) combinators() {
 		r.say("oneOf", at, r.graph.Node(logic.Node{Kind: logic.OneOf}, r.branches(at)...))
 	}
 	if at, ok := r.keyword("not"); ok {
-		r.say("not", at, r.inPlace(at).Not())
+		r.say("not", at, r.sub(at).Not())
 	}
 	r.conditional()
 }
@@ -203,7 +203,7 @@ func (r *reader) branches(at place) []logic.Ref {
 	}
 	refs := make([]logic.Ref, len(at.node.Items))
 	for i, branch := range at.node.Items {
-		refs[i] = r.inPlace(at.to(branch))
+		refs[i] = r.sub(at.to(branch))
 	}
 	return refs
 }
@@ -213,14 +213,14 @@ func (r *reader) conditional() {
 	if !ok || r.at.res.draft < Draft7 {
 		return
 	}
-	condition := r.inPlace(at)
+	condition := r.sub(at)
 	then, hasThen := r.keyword("then")
 	if hasThen {
-		r.say("then", then, r.graph.Or(condition.Not(), r.inPlace(then)))
+		r.say("then", then, r.graph.Or(condition.Not(), r.sub(then)))
 	}
 	other, hasElse := r.keyword("else")
 	if hasElse {
-		r.say("else", other, r.graph.Or(condition, r.inPlace(other)))
+		r.say("else", other, r.graph.Or(condition, r.sub(other)))
 	}
 	if !hasThen && !hasElse { // what the condition names is known all the same
 		r.say("", at, r.graph.Or(condition, r.always()))

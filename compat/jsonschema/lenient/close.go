@@ -54,12 +54,18 @@ func (l *Lens) closedMembers(at logic.Lit, f *facts) []logic.Ref {
 	return parts
 }
 
-const tooLarge = "the names known at each place, which patterns or nested alternatives make too many"
+// What the lens does not work out.
+const (
+	tooLarge  = "the names known at each place, which patterns or nested alternatives make too many"
+	unmatched = "which names match a pattern with a back-reference or a look-behind"
+)
 
-// tooLarge stands for what the lens does not work out: more places, or
-// patterns at one, than it tells apart. What it would be differs from call to
-// call, so no two of these may cancel.
-func (l *Lens) tooLarge() logic.Ref {
+// tooLarge stands for more places, or patterns at one, than the lens tells apart.
+func (l *Lens) tooLarge() logic.Ref { return l.doubt(tooLarge) }
+
+// doubt returns an atom that nobody can judge. What it stands for differs from
+// call to call, so no two of these may cancel.
+func (l *Lens) doubt(about string) logic.Ref {
 	l.doubts++
-	return l.graph.Node(logic.Node{Kind: logic.Opaque, Text: tooLarge, N: l.doubts})
+	return l.graph.Node(logic.Node{Kind: logic.Opaque, Text: about, N: l.doubts})
 }

@@ -28,7 +28,7 @@ type Lens struct {
 	flats       []flatness         // by node; 0: not known
 	graph       *logic.Graph
 	work        int     // statements and names looked at, so far
-	doubts      int     // of tooLarge
+	doubts      int     // so far
 	before      holding // of other writers and readers
 	cut         bool    // the context ended before all was worked out
 }

@@ -66,7 +66,7 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 	if s.item || !l.facts(from).free {
 		w := walker{Lens: l, step: &s, done: map[logic.Lit]logic.Lit{}}
 		to = w.walk(from)
-		if w.count > maxFormula || !l.spend(w.count) {
+		if w.unsure || w.count > maxFormula || !l.spend(w.count) {
 			to = l.beyond
 		}
 	}
@@ -77,9 +77,10 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 // A walker takes one step from all parts of a location.
 type walker struct {
 	*Lens
-	step  *step
-	done  map[logic.Lit]logic.Lit
-	count int // of the statements looked through
+	step   *step
+	done   map[logic.Lit]logic.Lit
+	count  int  // of the statements looked through
+	unsure bool // what is known below hangs on a pattern that nobody can judge
 }
 
 func (w *walker) walk(at logic.Lit) logic.Lit {
@@ -97,9 +98,14 @@ func (w *walker) walk(at logic.Lit) logic.Lit {
 	case logic.Enum:
 		return w.walkEnum(n, s, negative)
 	case logic.Every:
-		if !s.item && s.in(n.Region) == logic.Yes {
+		if s.item {
+			break
+		}
+		in := s.in(n.Region)
+		if in == logic.Yes {
 			return n.Args[0].With(negative)
 		}
+		w.unsure = w.unsure || in == logic.Unknown && !w.flat(n.Args[0])
 	case logic.Each:
 		if s.item && n.N <= s.index && s.index < n.M {
 			return n.Args[0].With(negative)

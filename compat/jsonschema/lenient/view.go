@@ -86,15 +86,23 @@ func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 	var forbidden []string
 	var parts []logic.Ref
 	for _, c := range classes {
-		if c.step.in(n.Region) == logic.No || !known.Everything() && c.step.in(known) == logic.No {
+		in := c.step.in(n.Region)
+		if in != logic.No {
+			in = min(in, c.step.in(known))
+		}
+		if in == logic.No {
 			continue
 		}
 		name, single := c.region.Single()
-		if n.Args[0] == logic.False && single {
+		if n.Args[0] == logic.False && single && in == logic.Yes {
 			forbidden = append(forbidden, name)
 			continue
 		}
-		parts = append(parts, l.every(c, l.view(n.Args[0], l.down(at, c.step))))
+		says := l.view(n.Args[0], l.down(at, c.step))
+		if in == logic.Unknown {
+			says = l.graph.Or(says, l.doubt(unmatched))
+		}
+		parts = append(parts, l.every(c, says))
 	}
 	if len(forbidden) > 0 {
 		parts = append(parts, l.graph.Every(l.table.Region(false, forbidden, nil), l.never()))

@@ -159,6 +159,26 @@ func (g *Graph) Cell() Ref { return g.add(vertex{isCell: true, alias: -1}) }
 // Set closes a cell.
 func (g *Graph) Set(cell, target Ref) { g.vertices[cell>>1].alias = target }
 
+// Loops reports whether a cell would stand for itself, with no member or item in
+// between, if it were set to the target; and the number of vertices looked at.
+// No value can be judged by such a formula.
+func (g *Graph) Loops(cell, target Ref) (loops bool, work int) {
+	seen := map[Ref]bool{}
+	for stack := []Ref{target}; len(stack) > 0; work++ {
+		r := stack[len(stack)-1] &^ 1
+		stack = stack[:len(stack)-1]
+		switch v := &g.vertices[r>>1]; {
+		case r == cell:
+			return true, work
+		case v.isCell && v.alias >= 0:
+			stack = append(stack, v.alias)
+		case len(v.args) > 0 && !g.nodes[v.node].Kind.Atom() && !seen[r]:
+			seen[r], stack = true, append(stack, v.args...)
+		}
+	}
+	return false, work
+}
+
 // follow looks through cells. A cell that leads to itself, or was never set,
 // says nothing that can be judged.
 func (g *Graph) follow(r Ref) Ref {

@@ -31,6 +31,23 @@ func (o *object) fresh(region *logic.Region, why deps, demands, nameDemands []so
 	return f.decide(0)
 }
 
+// apart tries a fresh name in each way that later demands on names tell apart:
+// it may have to serve one of them, too, or to leave it the only name that does.
+func (o *object) apart(later []fact, demands []sourced, try func([]sourced) outcome) outcome {
+	i := slices.IndexFunc(later, func(x fact) bool { return o.table.Node(x.lit).Kind == logic.Names })
+	if i < 0 {
+		return try(demands)
+	}
+	var t tally
+	allowed := o.table.Node(later[i].lit).Args[0]
+	for _, l := range []logic.Lit{allowed.Not(), allowed} {
+		if t.add(o.apart(later[i+1:], append(slices.Clip(demands), sourced{lit: l}), try)) {
+			break
+		}
+	}
+	return t.outcome()
+}
+
 // assume decides the patterns that the region leaves no choice about.
 func (f *freshName) assume() {
 	var out, in []*logic.Pattern

@@ -244,7 +244,7 @@ func (o *object) choose(i int) outcome {
 			return t.outcome()
 		}
 	}
-	t.add(o.fresh(n.Region, x.why, demands, nameDemands, next))
+	t.add(o.apart(o.choices[i+1:], nameDemands, func(names []sourced) outcome { return o.fresh(n.Region, x.why, demands, names, next) }))
 	return t.outcome()
 }
 
@@ -276,7 +276,7 @@ func (o *object) fill(filling *count, last string) outcome {
 		c := &o.counts[i]
 		n, core := 0, c.why.or(o.why)
 		for _, m := range o.members {
-			if c.region.Has(m.name) == logic.Yes {
+			if in := c.region.Has(m.name); in == logic.Yes || in == logic.Unknown && c.least { // the object is judged later
 				n++
 				core = core.or(m.why)
 			}

@@ -230,10 +230,10 @@ func (s *Search) close(key string, a *answer, depth, waiting int) {
 	kept := s.provisional[:waiting]
 	for _, p := range s.provisional[waiting:] {
 		switch {
+		case a.status != Empty: // low tells only the outermost state that a proof leans on
+			delete(s.leaning, p.key)
 		case p.low != depth:
 			kept = append(kept, p)
-		case a.status != Empty:
-			delete(s.leaning, p.key)
 		case a.low == settled:
 			s.remember(p.key, s.leaning[p.key])
 			delete(s.leaning, p.key)
