@@ -125,6 +125,8 @@ var strictTraps = []trap{
 }
 
 var lenientTraps = []trap{
+	{name: "an object is written for two branches of a negated oneOf",
+		writer: `{"required":["a"],"not":{"oneOf":[{"type":"object"},{"minProperties":1}]}}`, reader: `{"properties":{},"minProperties":1}`, verdict: no},
 	{name: "a count of known names is met before one of all names",
 		writer: `{"type":"object","properties":{"a":{},"z":{}},"anyOf":[{"minProperties":2},{"minProperties":3}]}`,
 		reader: `{"properties":{"z":{}},"maxProperties":0}`, verdict: no},

@@ -107,7 +107,7 @@ func (b *bundle) moot(m jsondoc.Member, p *place) bool {
 	switch m.Name {
 	case "contains":
 		least := p.node.Get("minContains")
-		return p.doc.dialect >= Draft2019 && least != nil && isZero(least) && p.node.Get("maxContains") == nil
+		return p.doc.dialect >= Draft2019 && least != nil && isZero(least) && p.node.Get("maxContains") == nil && b.vacuous(b.places[m.Value])
 	case "unevaluatedProperties":
 		return b.evaluates(p, p, step{unlisted, -1}, map[*place]bool{})
 	case "unevaluatedItems":

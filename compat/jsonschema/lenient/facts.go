@@ -8,15 +8,16 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// facts are what is known of the names at a location.
+// facts are what is known of the names at a location. A value of a type that no
+// branch admits is not looked into. It may be valid all the same: a negation can
+// hold for the sake of another member, or of two branches of a oneOf.
 type facts struct {
 	free     bool          // every name of an object is known, here and below
 	all      bool          // every name is known here
 	names    *logic.Region // those mentioned, without patterns
 	patterns []*logic.Pattern
 	spoken   []*logic.Pattern // patterns by which the schema tells names apart
-	objects  bool             // an object may stand here
-	arrays   bool             // an array may stand here
+	arrays   bool             // the items of an array are looked into
 	indices  int              // items from this index on are alike
 	known    *logic.Region    // once knows was asked
 	leading  []string         // names whose members something is said of that is not flat
@@ -40,7 +41,7 @@ func deep(names []string, sides ...*facts) []string {
 }
 
 // members reports whether an object at the location may hold unknown names.
-func (f *facts) members() bool { return f.objects && !f.free }
+func (f *facts) members() bool { return !f.free }
 
 // knows returns the region of the names known.
 func (f *facts) knows(t *logic.Table) *logic.Region {
@@ -60,8 +61,8 @@ func (l *Lens) facts(at logic.Lit) *facts {
 	if f, ok := l.known[at]; ok {
 		return f
 	}
-	f := &facts{objects: l.admits(at, logic.Object), arrays: l.admits(at, logic.Array)}
-	f.free = f.objects && l.choose(at, logic.Object, mentions, map[admission]bool{})
+	f := &facts{arrays: l.admits(at, logic.Array)}
+	f.free = !l.admits(at, logic.Object) || l.choose(at, logic.Object, mentions, map[admission]bool{})
 	g := gathering{facts: f, seen: map[int32]bool{}}
 	l.gather(at, &g)
 	g.finish(l.table)

@@ -63,7 +63,7 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 		return to
 	}
 	to := logic.True // below a free location all is free
-	if s.item || !l.facts(from).free {
+	if f := l.facts(from); s.item && f.arrays || !s.item && f.members() {
 		w := walker{Lens: l, step: &s, done: map[logic.Lit]logic.Lit{}}
 		to = w.walk(from)
 		if w.unsure || w.count > maxFormula || !l.spend(w.count) {

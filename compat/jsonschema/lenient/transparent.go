@@ -56,14 +56,14 @@ func (e *exploration) visit(p Place) {
 
 // lookBelow judges one place by itself and lists the places that it leads to.
 func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
-	if p.reader == p.writer { // one formula knows one set of names, here and below
+	if p.reader == p.writer || l.flat(p.reader) { // one formula knows one set of names, a flat one all
 		return nil, true
 	}
 	if len(l.transparent)-l.before.transparent > maxPlaces || !l.spend(1) || p.reader == l.beyond || p.writer == l.beyond {
 		return nil, false
 	}
 	r, w := l.facts(p.reader), l.facts(p.writer)
-	if w.objects && r.members() {
+	if r.members() {
 		if !l.covers(r, w) {
 			return nil, false
 		}
@@ -79,7 +79,7 @@ func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
 			}
 		}
 	}
-	if w.arrays && r.arrays {
+	if r.arrays {
 		for _, c := range l.items(0, logic.Endless, max(r.indices, w.indices)) {
 			below = append(below, l.down(p, c.step))
 		}

@@ -34,12 +34,14 @@ var (
 		`"patternProperties":{"^[ab]$":?}`, `"patternProperties":{"z":?,"[bz]":?}`, `"propertyNames":{"enum":["","a","z"]}`, `"propertyNames":{"pattern":"^[ab]$"}`,
 		`"dependentRequired":{"z":["a"]}`, `"dependentSchemas":{"a":_}`, `"enum":[{},{"a":0},{"a":{"a":0},"z":0}]`,
 	}
+	ofNames  = []string{`"propertyNames":?`, `"minProperties":%`, `"maxProperties":%`, `"additionalProperties":{"const":0}`, `"patternProperties":{"a":{"const":1}}`}
 	ofArrays = []string{
 		`"type":"array"`, `"type":["array","null"]`, `"items":?`, `"prefixItems":[?]`, `"prefixItems":[?,?]`, `"contains":?`, `"uniqueItems":true`,
 		`"contains":?,"minContains":%`, `"contains":?,"maxContains":%`, `"minItems":%`, `"maxItems":%`, `"unevaluatedItems":?`, `"enum":[[],[0,0],[{},{"a":0}]]`,
 	}
-	scalars = []string{`true`, `false`, `{"const":0}`, `{"enum":[0,1]}`, `{"enum":[1,null]}`, `{"type":"integer"}`, `{"not":{"const":0}}`}
-	records = []string{
+	spellings = []string{`{"pattern":"a"}`, `{"pattern":"b"}`, `{"maxLength":1}`, `{"minLength":1}`, `{"enum":["a","ab"]}`, `{"not":{"const":"a"}}`}
+	scalars   = []string{`true`, `false`, `{"const":0}`, `{"enum":[0,1]}`, `{"enum":[1,null]}`, `{"type":"integer"}`, `{"not":{"const":0}}`}
+	records   = []string{
 		`true`, `false`, `{"properties":{"a":{"const":0}}}`, `{"type":"object","properties":{"b":{"const":0}}}`, `{"required":["a"]}`,
 		`{"properties":{}}`, `{"maxProperties":0}`, `{"const":{}}`, `{"type":"integer"}`,
 	}
@@ -49,6 +51,7 @@ func worlds() []world {
 	return []world{
 		{"objects", ofObjects, scalars, objectsOf([]string{"", "a", "b", "z"}, `0`, `1`)},
 		{"objects of objects", ofObjects, records, objectsOf([]string{"a", "z"}, `0`, `{}`, `{"a":0}`, `{"a":{}}`, `{"b":0}`, `{"a":0,"b":0}`)},
+		{"names", ofNames, spellings, objectsOf([]string{"", "a", "b", "ab"}, `0`, `1`)},
 		{"arrays", ofArrays, scalars, arraysOf(4, `0`, `1`, `null`)},
 		{"arrays of objects", ofArrays, records, arraysOf(3, `0`, `{}`, `{"a":0}`, `{"b":0}`)},
 	}
