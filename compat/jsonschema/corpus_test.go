@@ -81,18 +81,18 @@ func TestCorpusPeers(t *testing.T) {
 // counted, and one that a verified witness refutes is printed.
 func TestCorpusContainment(t *testing.T) {
 	c := newTable(t, "containment, strict")
-	containment(t, "containment.jsonl.gz", c.ask)
+	askContainment(t, "containment.jsonl.gz", c.ask)
 	c.report()
 }
 
 func TestCorpusContainmentOptional(t *testing.T) {
 	c := newTable(t, "containment-optional, strict (orientation)")
 	c.lax = true
-	containment(t, "containment-optional.jsonl.gz", c.ask)
+	askContainment(t, "containment-optional.jsonl.gz", c.ask)
 	c.report()
 }
 
-func containment(t *testing.T, name string, ask func(id string, want *fact, old, new *evctl.Schema, sem evctl.Semantics, dirs ...evctl.Direction)) {
+func askContainment(t *testing.T, name string, ask func(id string, want *fact, old, new *evctl.Schema, sem evctl.Semantics, dirs ...evctl.Direction)) {
 	corpus(t, name, func(line []byte) {
 		var p struct {
 			ID, Draft string

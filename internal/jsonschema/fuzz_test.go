@@ -71,6 +71,7 @@ func FuzzSound(f *testing.F) {
 		`{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"https://a.example/x","prefixItems":[true],"items":false,"$anchor":"a","dependentRequired":{"a":["b"]}}`,
 		`{"$schema":"https://json-schema.org/draft/2019-09/schema","$defs":{"a":{"$ref":"#/$defs/a"}},"items":[{}],"unevaluatedItems":false,"deprecated":true}`,
 		`{"patternProperties":{"^a+$":{"pattern":"\\d"}},"dependencies":{"a":["b"],"c":{}},"examples":[],"uniqueItems":true,"format":"date","title":"t"}`,
+		`{"enum":[0,-0]}`, `{"enum":[0.5,0.50]}`, `{"enum":[[],[ ]]}`, `{"enum":[-1,2.1,{},[]],"$ref":"#/a:b*"}`,
 		`{"enum":[1,1.0]}`, `{"required":["a","a"]}`, `{"pattern":"["}`, `{"type":"any"}`, `{"$ref":"%"}`, `{"$id":"#a"}`, `{"not":3}`, `{"allOf":[]}`,
 		`{"$schema":"http://json-schema.org/draft-04/schema#","required":[]}`, `{"$schema":"http://json-schema.org/draft-06/schema#","enum":[]}`,
 	} {
