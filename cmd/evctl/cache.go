@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/internal/diskcache"
 )
 
-// maxCache bounds the verdicts kept on disk, in bytes.
+// maxCache bounds the verdicts and compiled forms kept on disk, in bytes.
 const maxCache = 64 << 20
 
 // cache opens the folder of verdicts: $EVCTL_CACHE, else evctl in the user's

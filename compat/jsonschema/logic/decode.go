@@ -2,6 +2,7 @@ package logic
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/decimal"
 	"github.com/evctl/evctl/compat/jsonschema/value"
@@ -24,13 +25,33 @@ func (t *Table) Decode(data []byte) (roots []Lit, ok bool) {
 		d.want(takes(n.Kind, len(args)))
 		g.Node(n, args...)
 	}
-	if !d.want(len(d.rest) == 0) {
+	if !d.want(len(d.rest) == 0) || !g.guarded() {
 		return nil, false
 	}
 	for _, r := range refs {
 		roots = append(roots, g.Resolve(r))
 	}
 	return roots, true
+}
+
+// guarded reports whether each cycle of a graph without cells leads through a
+// member or an item, as those of compiled schemas do.
+func (g *Graph) guarded() bool {
+	met, done := make([]bool, g.Len()), make([]bool, g.Len())
+	var loops func(Ref) bool
+	loops = func(r Ref) bool {
+		if v := &g.vertices[r>>1]; !met[r>>1] {
+			met[r>>1] = true
+			done[r>>1] = g.nodes[v.node].Kind.Atom() || !slices.ContainsFunc(v.args, loops)
+		}
+		return !done[r>>1]
+	}
+	for i := range g.vertices {
+		if loops(Ref(i << 1)) {
+			return false
+		}
+	}
+	return true
 }
 
 // takes reports whether a kind of node can have so many arguments.
