@@ -262,8 +262,11 @@ func (r *reader) reference(keyword string) {
 	}
 	target, err := r.target(keyword, at.node.Text)
 	if err != nil {
-		name := keyword + " " + resolveURI(at.res.uri, at.node.Text)
-		r.say(keyword, at, r.opaque(name, err.Error()))
+		address, reason := resolveURI(at.res.uri, at.node.Text), err.Error()
+		if address != at.node.Text {
+			reason = at.node.Text + ": " + reason
+		}
+		r.say(keyword, at, r.opaque(keyword+" "+address, reason))
 		return
 	}
 	sub := r.site(target, r.scope)
