@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	validator "github.com/santhosh-tekuri/jsonschema/v5"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/jsonschema/search"
 )
 
 // BenchmarkFullAll compares one new version with a thousand compiled ones, no
@@ -28,16 +30,19 @@ func BenchmarkFullAll(b *testing.B) {
 	}
 }
 
-// verdicts is what Sift does for one version, in each direction whatever the other says.
+// verdicts is the part of Compare that looks for one event in each direction.
 func verdicts(e *Engine, ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
 	w := e.borrow()
 	defer e.giveBack(w)
-	forms, err := w.forms(ctx, shelf{}, []*evctl.Schema{old, new}, sem)
-	if err != nil {
-		return evctl.Judgement{}, err
-	}
+	c := &comparison{caller: ctx, ctx: ctx, workshop: w, before: w.piece(old), after: w.piece(new), sem: sem}
 	for _, dir := range dirs {
-		w.proves(ctx, forms[0], forms[1], dir, sem.Policy)
+		q, err := c.ask(dir)
+		if err != nil {
+			return evctl.Judgement{}, err
+		}
+		if q.search.Find(q.writes, q.reads.Not()).Status == search.Unknown {
+			return evctl.Judgement{}, errors.New("undecided")
+		}
 	}
 	return evctl.Judgement{}, nil
 }
