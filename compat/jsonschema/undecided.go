@@ -46,7 +46,7 @@ var remedies = [...]string{
 	search.Reference: "publish the referenced schema in the registry, or put it below $defs",
 	search.Pattern:   "write the pattern without look-behind and back-references, or leave it as published",
 	search.Format:    "leave the format as published, or set semantics.formats to annotate",
-	search.Large:     "lower the count, or leave it as published",
+	search.Large:     "lower the count, or leave it as published: events are made up to 2 MiB, with up to 20000 different names or items",
 	search.Nesting:   "make the schema less deep, or file an exception",
 	search.Unproven:  "file an exception once somebody has looked at the change",
 }
@@ -79,7 +79,7 @@ func (q *question) why(d search.Doubt, part *compile.Part) string {
 	case search.Format:
 		return fmt.Sprintf("cannot decide: the values of format %q are not known exactly", q.table.Node(d.Atom).Text)
 	case search.Large:
-		return fmt.Sprintf("cannot decide: a count or number in %s is beyond what is enumerated", at)
+		return fmt.Sprintf("cannot decide: a count or number in %s is beyond the limits of an event that shows a break", at)
 	case search.Nesting:
 		return "cannot decide: an event that tells the versions apart would nest too deeply"
 	}

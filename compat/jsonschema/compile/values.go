@@ -1,6 +1,7 @@
 package compile
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/decimal"
@@ -142,18 +143,14 @@ func (r *reader) count(name string) (int, place, bool) {
 	return smallCount(text), at, true
 }
 
-// Large is the count that stands for it and all greater ones.
-const Large = 1<<31 - 2
+// largeCount stands for itself and all greater ones.
+const largeCount = 1_000_000_000
 
-func smallCount(digits string) int {
-	if len(digits) > 9 {
-		return Large
+func smallCount(whole string) int {
+	if n, err := strconv.Atoi(whole); err == nil {
+		return min(n, largeCount)
 	}
-	n := 0
-	for _, digit := range []byte(digits) {
-		n = n*10 + int(digit-'0')
-	}
-	return n
+	return largeCount // it overflows, or takes an exponent
 }
 
 // strings reads the keywords that judge strings.

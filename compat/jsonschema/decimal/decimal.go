@@ -167,6 +167,11 @@ func (d Decimal) Add(x Decimal) Decimal {
 // Sub returns d - x.
 func (d Decimal) Sub(x Decimal) Decimal { return d.Add(x.Neg()) }
 
+// Times returns d·n.
+func (d Decimal) Times(n int) Decimal {
+	return normal(new(big.Int).Mul(d.int(), big.NewInt(int64(n))), d.exponent)
+}
+
 // IsInteger reports whether d has no fraction; 1.0 and 1e2 have none.
 func (d Decimal) IsInteger() bool { return d.exponent >= 0 }
 

@@ -29,10 +29,11 @@ const (
 	OverBudget Answer = iota
 	Found
 	Empty
+	TooLong // there is a string, of more than 2²¹ code points
 )
 
 func (a Answer) String() string {
-	return [...]string{"over budget", "found", "empty"}[a]
+	return [...]string{"over budget", "found", "empty", "too long"}[a]
 }
 
 const defaultSteps = 1_000_000
@@ -40,6 +41,7 @@ const defaultSteps = 1_000_000
 // Limits of one search.
 const (
 	maxVisited = 500_000 // strings in hand
+	maxAnswer  = 1 << 21 // code points
 	maxCells   = 1 << 24 // numbers in automata
 )
 
@@ -69,7 +71,7 @@ func Shortest(q Query) (string, Answer) {
 	if q.contradicts() {
 		return "", Empty
 	}
-	if len(q.All)+len(q.None) == 0 { // nothing tells letters apart
+	if len(q.All)+len(q.None) == 0 && q.MinLen <= maxAnswer { // nothing tells letters apart
 		s := strings.Repeat(favourites[:1], q.MinLen)
 		if s == "" && slices.Contains(q.Except, s) {
 			s = favourites[:1]
@@ -97,6 +99,7 @@ type search struct {
 	visited  []visit
 	seen     map[string]bool
 	key      []byte
+	pump     pump
 }
 
 // A visit is a string: another one and a letter, and where it led.
@@ -131,6 +134,7 @@ func (s *search) run() (string, Answer) {
 	from := 0
 	for length := 0; ; length++ {
 		to := len(s.visited)
+		length += s.skip(layer{from, to, length})
 		answer := -1
 		if length >= s.MinLen {
 			answer = slices.IndexFunc(s.visited[from:to], s.answers)
@@ -138,6 +142,8 @@ func (s *search) run() (string, Answer) {
 		switch {
 		case s.full():
 			return "", OverBudget
+		case answer >= 0 && length > maxAnswer:
+			return "", TooLong
 		case answer >= 0:
 			return s.text(from + answer), Found
 		case from == to || length == s.MaxLen:
@@ -233,7 +239,7 @@ func (s *search) wanted(k int) bool { return k < len(s.All) }
 
 func (s *search) text(i int) string {
 	var runes []rune
-	for ; s.visited[i].parent >= 0; i = int(s.visited[i].parent) {
+	for ; s.visited[i].parent >= 0; i = s.pump.back(int(s.visited[i].parent)) {
 		runes = append(runes, s.alphabet.letters[s.visited[i].letter])
 	}
 	slices.Reverse(runes)

@@ -15,12 +15,12 @@ type array struct {
 	most     []fact // how many items at most may satisfy something: AtMost, ¬AtLeast
 	unique   *fact
 	least    int // items, and why
-	leastWhy deps
+	leastBy  fact
 	limit    int // items at most, and why
 	limitWhy deps
 	wants    []want
-	tail     int // from this index on all items are alike
-	slots    []slot
+	tail     int    // from this index on all items are alike
+	slots    []slot // the first items; any others are padding
 }
 
 // A want is an item to be placed.
@@ -79,7 +79,7 @@ func (a *array) takeCount(x fact, n *logic.Node) {
 	}
 	switch all := n.Args[0] == logic.True; {
 	case all && least && bound > a.least:
-		a.least, a.leastWhy = bound, x.why
+		a.least, a.leastBy = bound, x
 	case all && !least && bound < a.limit:
 		a.limit, a.limitWhy = bound, x.why
 	case all:
@@ -114,11 +114,10 @@ func (a *array) takeUnique(x fact, n *logic.Node) {
 func (a *array) solve() outcome {
 	switch {
 	case a.least > a.limit:
-		return empty(a.why.or(a.leastWhy).or(a.limitWhy))
-	case a.least > maxFill || len(a.wants) > maxFill:
-		return doubtful(Doubt{Kind: Large})
+		return empty(a.why.or(a.leastBy.why).or(a.limitWhy))
+	case len(a.wants) > maxFill:
+		return large(logic.True)
 	}
-	a.slots = make([]slot, 0, a.least)
 	return a.place(0)
 }
 
@@ -196,8 +195,15 @@ func (a *array) fits(at int) outcome {
 	return out
 }
 
-func (a *array) state(at int) []sourced {
-	lits := slices.Clone(a.slots[at].demands)
+// state lists what the item at an index must satisfy. Padding counts for no AtMost.
+func (a *array) state(at int) (lits []sourced) {
+	if at < len(a.slots) {
+		lits = slices.Clone(a.slots[at].demands)
+	} else {
+		for _, x := range a.most {
+			lits = append(lits, sourced{a.table.Node(x.lit).Args[0].Not(), x.why})
+		}
+	}
 	for _, x := range a.each {
 		if n := a.table.Node(x.lit); n.N <= at && at < n.M {
 			lits = append(lits, sourced{n.Args[0], x.why})
@@ -206,15 +212,36 @@ func (a *array) state(at int) []sourced {
 	return lits
 }
 
-// finish fixes the length and the values of all items.
+// finish fixes the length and the values of all items. Of those that are alike
+// only so many get a slot as may count for some AtMost: they can stand first.
 func (a *array) finish() outcome {
 	before := a.slots
 	defer func() { a.slots = before }()
-	a.slots = cloneSlots(before, a.least)
-	if len(a.slots) > maxFill {
-		return doubtful(Doubt{Kind: Large})
+	apart := max(a.tail, len(before))
+	for _, x := range a.most {
+		apart += min(a.allowed(x), maxFill+1)
+	}
+	if a.slots = cloneSlots(before, min(a.least, apart)); len(a.slots) > maxFill {
+		return large(a.leastBy.lit)
+	}
+	if a.padding() > 0 {
+		if out := a.inner(a.state(len(a.slots))); out.status == Empty {
+			return empty(out.core.or(a.existence()))
+		}
 	}
 	return a.sign(0, make([]int, len(a.most)))
+}
+
+// padding is the number of items behind the slots.
+func (a *array) padding() int { return max(0, a.least-len(a.slots)) }
+
+// allowed is the number of items that may count for an AtMost, or a negated AtLeast.
+func (a *array) allowed(x fact) int {
+	n := a.table.Node(x.lit).N
+	if x.lit.Negative() {
+		n--
+	}
+	return n
 }
 
 // sign decides for the item at an index and every AtMost whether the item
@@ -240,10 +267,6 @@ func (a *array) signOne(at, k int, counted []int) outcome {
 	}
 	x := a.most[k]
 	n := a.table.Node(x.lit)
-	bound := n.N
-	if x.lit.Negative() {
-		bound--
-	}
 	t := tally{core: a.why.or(x.why).or(a.existence())}
 	s := &a.slots[at]
 	plain := s.demands
@@ -252,7 +275,7 @@ func (a *array) signOne(at, k int, counted []int) outcome {
 	if out.status != Empty {
 		out = a.signOne(at, k+1, counted)
 	}
-	if stop := t.add(out); !stop && counted[k] < bound {
+	if stop := t.add(out); !stop && counted[k] < a.allowed(x) {
 		s.demands = plain
 		counted[k]++
 		t.add(a.signOne(at, k+1, counted))
@@ -264,7 +287,7 @@ func (a *array) signOne(at, k int, counted []int) outcome {
 
 // existence is what it rests on that the array has as many items as it has.
 func (a *array) existence() deps {
-	d := a.why.or(a.leastWhy)
+	d := a.why.or(a.leastBy.why)
 	for _, w := range a.wants {
 		d = d.or(w.why)
 	}

@@ -67,6 +67,7 @@ type outcome struct {
 
 func empty(core deps) outcome       { return outcome{status: Empty, core: core} }
 func doubtful(d Doubt) outcome      { return outcome{status: Unknown, doubt: d, core: all} }
+func large(by logic.Lit) outcome    { return doubtful(Doubt{Kind: Large, Atom: by}) }
 func found(v *value.Value) outcome  { return outcome{status: Found, value: v} }
 func (f *frame) exhausted() outcome { return doubtful(*f.ended) }
 func (f *frame) decision(l int) int { return len(f.roots) + l }

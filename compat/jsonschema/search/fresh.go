@@ -14,19 +14,20 @@ import (
 type freshName struct {
 	*object
 	region      *logic.Region // where the name must lie
-	why         deps          // why the member exists
+	fact        fact          // why the member exists
 	demands     []sourced     // on its value
 	nameDemands []sourced
+	more        int // members like it to add, as far as there are names
 	then        func() outcome
 	open        []*logic.Pattern        // the patterns that the region leaves open
 	matched     map[*logic.Pattern]bool // the patterns decided so far
 }
 
-func (o *object) fresh(region *logic.Region, why deps, demands, nameDemands []sourced, then func() outcome) outcome {
-	if !region.Complement && len(region.Patterns) == 0 {
-		return empty(o.why.or(why)) // its names are all mentioned
+func (o *object) fresh(f *freshName) outcome {
+	if !f.region.Complement && len(f.region.Patterns) == 0 {
+		return empty(o.why.or(f.fact.why)) // its names are all mentioned
 	}
-	f := &freshName{object: o, region: region, why: why, demands: demands, nameDemands: nameDemands, then: then, matched: map[*logic.Pattern]bool{}}
+	f.object, f.matched = o, map[*logic.Pattern]bool{}
 	f.assume()
 	return f.decide(0)
 }
@@ -97,7 +98,7 @@ func (f *freshName) decide(i int) outcome {
 	if !f.spend(1) {
 		return f.exhausted()
 	}
-	core := f.object.why.or(f.why)
+	core := f.why.or(f.fact.why)
 	if f.in(f.region) == logic.No {
 		return empty(core)
 	}
@@ -150,6 +151,16 @@ func (f *freshName) moreThanOne() bool {
 // name finds a string that matches the patterns chosen; just those, and none of
 // the names in use, if all is set.
 func (f *freshName) name(all bool) outcome {
+	lits := f.nameState(all)
+	out := f.inner(lits)
+	if all && out.status == Found && f.isTaken(out.value.Text) {
+		out = f.inner(append(lits, sourced{lit: f.table.Enum(f.taken()).Not()}))
+	}
+	out.core = out.core.or(f.why).or(f.fact.why)
+	return out
+}
+
+func (f *freshName) nameState(all bool) []sourced {
 	lits := []sourced{{lit: f.table.Type(logic.String)}}
 	for _, p := range f.patterns {
 		matched, decided := f.matched[p]
@@ -166,12 +177,7 @@ func (f *freshName) name(all bool) outcome {
 			lits = append(lits, sourced{n.Args[0], x.why})
 		}
 	}
-	out := f.inner(lits)
-	if all && out.status == Found && f.isTaken(out.value.Text) {
-		out = f.inner(append(lits, sourced{lit: f.taken()}))
-	}
-	out.core = out.core.or(f.object.why).or(f.why)
-	return out
+	return lits
 }
 
 func (f *freshName) isTaken(name string) bool {
@@ -179,13 +185,12 @@ func (f *freshName) isTaken(name string) bool {
 	return mentioned || f.has(name)
 }
 
-// taken states that a string is none of the names in use.
-func (f *freshName) taken() logic.Lit {
-	var values []*value.Value
+// taken lists the names in use.
+func (f *freshName) taken() (names []*value.Value) {
 	for name := range f.candidates {
-		values = append(values, value.String(name))
+		names = append(names, value.String(name))
 	}
-	return f.table.Enum(values).Not()
+	return names
 }
 
 func (f *freshName) place() outcome {
@@ -193,5 +198,23 @@ func (f *freshName) place() outcome {
 	if out.status != Found {
 		return out
 	}
-	return f.with(out.value.Text, f.why, f.demands, f.then)
+	return f.with(out.value.Text, f.fact.why, f.demands, f.repeat)
+}
+
+// repeat adds more members like the last one, and goes on.
+func (f *freshName) repeat() outcome {
+	if f.more == 0 {
+		return f.then()
+	}
+	names, out := f.distinct(f.nameState(true), f.taken(), f.more, f.fact.lit)
+	if out.status == Unknown {
+		return out
+	}
+	before := f.members
+	defer func() { f.members = before }()
+	f.members = slices.Clip(before)
+	for _, name := range names {
+		f.members = append(f.members, &member{name: name.Text, why: f.fact.why, value: before[len(before)-1].value})
+	}
+	return f.then()
 }

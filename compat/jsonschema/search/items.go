@@ -1,6 +1,8 @@
 package search
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/value"
 )
@@ -20,15 +22,41 @@ func (a *array) values() outcome {
 			doubt = new(out)
 		default:
 			a.slots[i].value = out.value
-			if a.unique != nil {
-				used = append(used, out.value)
-			}
+			used = append(used, out.value)
 		}
 	}
 	if doubt != nil {
 		return *doubt
 	}
-	return a.build()
+	return a.pad(used)
+}
+
+// pad adds to the values of the slots those that the length asks for.
+func (a *array) pad(items []*value.Value) outcome {
+	n := a.padding()
+	if n == 0 {
+		return a.build(items)
+	}
+	state := a.state(len(items))
+	if a.unique != nil {
+		more, out := a.distinct(state, items, n, a.leastBy.lit)
+		switch out.status {
+		case Empty:
+			return a.match()
+		case Unknown:
+			return out
+		}
+		return a.build(append(items, more...))
+	}
+	out := a.inner(state)
+	switch {
+	case out.status != Found:
+		out.core = out.core.or(a.existence())
+		return out
+	case n > maxValue/len(out.value.Key()):
+		return large(a.leastBy.lit)
+	}
+	return a.build(append(items, slices.Repeat([]*value.Value{out.value}, n)...))
 }
 
 // itemValue solves one item, apart from the values given.
@@ -45,7 +73,7 @@ func (a *array) itemValue(at int, except []*value.Value) outcome {
 	if s := &a.slots[at]; s.seen.lit != logic.True {
 		return a.alike(s, state, except)
 	}
-	if len(except) > 0 {
+	if a.unique != nil && len(except) > 0 {
 		state = append(state, sourced{a.table.Enum(except).Not(), a.unique.why})
 	}
 	out := a.inner(state)
@@ -60,7 +88,7 @@ func (a *array) alike(s *slot, state []sourced, except []*value.Value) outcome {
 	if first != nil {
 		if first = seen.Project(first); first != nil {
 			state = append(state, sourced{seen.Same(first), s.seen.why})
-			if len(except) > 0 {
+			if a.unique != nil && len(except) > 0 {
 				state = append(state, sourced{a.table.Enum(except).Not(), a.unique.why})
 			}
 			if out := a.inner(state); out.status != Empty {
@@ -78,15 +106,13 @@ func (a *array) twins(first, second int) outcome {
 	return found(a.slots[first].value)
 }
 
-func (a *array) build() outcome {
+func (a *array) build(items []*value.Value) outcome {
 	size := 0
-	items := make([]*value.Value, len(a.slots))
-	for i := range a.slots {
-		items[i] = a.slots[i].value
-		size += len(items[i].Key())
+	for _, item := range items {
+		size += len(item.Key()) + len(",")
 	}
-	if size > maxValue {
-		return doubtful(Doubt{Kind: Large})
+	if !a.affords(size) {
+		return large(a.leastBy.lit)
 	}
 	return found(value.Array(items))
 }
@@ -95,8 +121,21 @@ func (a *array) build() outcome {
 // to as many candidates as there are items, and a bipartite matching tells
 // whether all can differ (Hall: more candidates never help).
 func (a *array) match() outcome {
-	n := len(a.slots)
-	candidates := make([][]*value.Value, n)
+	n := len(a.slots) + a.padding()
+	var pool []*value.Value
+	if a.padding() > 0 {
+		var out outcome
+		if pool, out = a.distinct(a.state(len(a.slots)), nil, n, a.leastBy.lit); out.status == Unknown {
+			return out
+		}
+	}
+	switch {
+	case len(pool) < a.padding():
+		return empty(a.everything())
+	case n > maxFill:
+		return large(a.leastBy.lit)
+	}
+	candidates := make([][]*value.Value, len(a.slots), n)
 	for i := range a.slots {
 		if s := a.slots[i].seen; s.lit != logic.True {
 			return doubtful(Doubt{Kind: Reference, Atom: s.lit})
@@ -112,8 +151,13 @@ func (a *array) match() outcome {
 			candidates[i] = append(candidates[i], out.value)
 		}
 	}
-	holder := map[string]int{}
-	for i := range a.slots {
+	return a.matching(append(candidates, slices.Repeat([][]*value.Value{pool}, a.padding())...))
+}
+
+// matching gives each item another of its candidates.
+func (a *array) matching(candidates [][]*value.Value) outcome {
+	holder, items := map[string]int{}, make([]*value.Value, len(candidates))
+	for i := range candidates {
 		if !assign(i, candidates, holder, map[string]bool{}) {
 			return empty(a.everything())
 		}
@@ -121,11 +165,11 @@ func (a *array) match() outcome {
 	for key, i := range holder {
 		for _, v := range candidates[i] {
 			if v.Key() == key {
-				a.slots[i].value = v
+				items[i] = v
 			}
 		}
 	}
-	return a.build()
+	return a.build(items)
 }
 
 // assign finds item i a value, moving others along an augmenting path.

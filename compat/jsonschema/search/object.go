@@ -34,14 +34,6 @@ type member struct {
 	value   *value.Value
 }
 
-// A count bounds the number of members in a region.
-type count struct {
-	region *logic.Region
-	n      int
-	least  bool
-	why    deps
-}
-
 func newObject(f *frame) *object {
 	o := &object{frame: f, why: f.whyNot(logic.All &^ logic.Object)}
 	f.demanded.clear()
@@ -78,7 +70,7 @@ func (o *object) take(x fact, n *logic.Node) {
 			o.names = append(o.names, x)
 		}
 	case logic.MinProps, logic.MaxProps:
-		c := count{region: n.Region, n: n.N, least: (n.Kind == logic.MinProps) != negative, why: x.why}
+		c := count{region: n.Region, n: n.N, least: (n.Kind == logic.MinProps) != negative, fact: x}
 		if negative && c.least {
 			c.n++
 		} else if negative {
@@ -244,7 +236,9 @@ func (o *object) choose(i int) outcome {
 			return t.outcome()
 		}
 	}
-	t.add(o.apart(o.choices[i+1:], nameDemands, func(names []sourced) outcome { return o.fresh(n.Region, x.why, demands, names, next) }))
+	t.add(o.apart(o.choices[i+1:], nameDemands, func(names []sourced) outcome {
+		return o.fresh(&freshName{region: n.Region, fact: x, demands: demands, nameDemands: names, then: next})
+	}))
 	return t.outcome()
 }
 
@@ -262,70 +256,6 @@ func (o *object) saidOf(r *logic.Region) (lits []sourced) {
 	return lits
 }
 
-// maxFill bounds the members or items that a count alone may ask for.
-const maxFill = 300
-
-// fill adds members until every count is met, in ascending order after the
-// last one added for the same count, and builds the object.
-func (o *object) fill(filling *count, last string) outcome {
-	if !o.spend(1) {
-		return o.exhausted()
-	}
-	var short *count
-	for i := range o.counts {
-		c := &o.counts[i]
-		n, core := 0, c.why.or(o.why)
-		for _, m := range o.members {
-			if in := c.region.Has(m.name); in == logic.Yes || in == logic.Unknown && c.least { // the object is judged later
-				n++
-				core = core.or(m.why)
-			}
-		}
-		if !c.least && n > c.n {
-			return empty(core)
-		}
-		if c.least && n < c.n && short == nil {
-			short = c
-		}
-	}
-	if short == nil {
-		return o.build()
-	}
-	if short.n > maxFill {
-		return o.tooMany(short)
-	}
-	if short != filling {
-		last = ""
-	}
-	o.findMentioned()
-	t := tally{core: short.why.or(o.why)}
-	for _, name := range o.mentioned {
-		if name <= last && last != "" || o.has(name) || short.region.Has(name) == logic.No {
-			continue
-		}
-		if t.add(o.with(name, short.why, nil, func() outcome { return o.fill(short, name) })) {
-			return t.outcome()
-		}
-	}
-	t.add(o.fresh(short.region, short.why, nil, nil, func() outcome { return o.fill(short, lastName) }))
-	return t.outcome()
-}
-
-// lastName comes after all names that are mentioned: once fresh names are
-// being added, mentioned ones have had their turn.
-const lastName = "\U0010ffff\U0010ffff"
-
-// tooMany answers for a count that is not enumerated: empty if another count
-// of the same region contradicts it, else in doubt.
-func (o *object) tooMany(short *count) outcome {
-	for _, c := range o.counts {
-		if !c.least && c.n < short.n && (c.region == short.region || c.region.Everything()) {
-			return empty(c.why.or(short.why).or(o.why))
-		}
-	}
-	return doubtful(Doubt{Kind: Large})
-}
-
 func (o *object) has(name string) bool {
 	return slices.ContainsFunc(o.members, func(m *member) bool { return m.name == name })
 }
@@ -337,8 +267,8 @@ func (o *object) build() outcome {
 		members[i] = value.Member{Name: m.name, Value: m.value}
 		size += len(m.name) + len(m.value.Key())
 	}
-	if size > maxValue {
-		return doubtful(Doubt{Kind: Large})
+	if !o.affords(size) {
+		return large(logic.True)
 	}
 	return found(value.Object(members))
 }

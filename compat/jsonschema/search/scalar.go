@@ -128,7 +128,10 @@ func (f *frame) text() outcome {
 	})
 	s, answer := f.findText(facts)
 	switch answer {
-	case pattern.Found:
+	case pattern.Found, pattern.TooLong:
+		if answer == pattern.TooLong || !f.affords(len(s)) {
+			return large(f.longest(facts))
+		}
 		return found(value.String(s))
 	case pattern.OverBudget:
 		if f.ended != nil {
@@ -140,6 +143,17 @@ func (f *frame) text() outcome {
 		_, answer := f.findText(part)
 		return answer == pattern.Empty
 	}))
+}
+
+// longest returns the fact that asks for the longest string.
+func (f *frame) longest(facts []fact) (l logic.Lit) {
+	for _, x := range facts {
+		n := f.table.Node(x.lit)
+		if (n.Kind == logic.MinLength) != x.lit.Negative() && n.N > f.table.Node(l).N {
+			l = x.lit
+		}
+	}
+	return l
 }
 
 func (f *frame) patternIn(facts []fact) Doubt {
@@ -170,9 +184,6 @@ func narrow(q *pattern.Query, n *logic.Node, negative bool) {
 	}
 }
 
-// maxText bounds the strings that are made, in code points.
-const maxText = 1 << 16
-
 func (f *frame) findText(facts []fact) (string, pattern.Answer) {
 	q := pattern.Query{MaxLen: -1}
 	for _, x := range facts {
@@ -202,12 +213,6 @@ func (f *frame) findText(facts []fact) (string, pattern.Answer) {
 		v := value.String(sample)
 		return slices.ContainsFunc(facts, func(x fact) bool { return f.eval(x.lit, v) == logic.No })
 	})
-	if q.MinLen > maxText {
-		if q.MaxLen >= 0 && q.MaxLen < q.MinLen {
-			return "", pattern.Empty
-		}
-		return "", pattern.OverBudget
-	}
 	steps := f.steps * stringSteps
 	before := steps
 	q.Steps, q.Ended = &steps, func() bool { return f.ctx.Err() != nil }

@@ -57,7 +57,7 @@ const (
 	stringSteps  = 50       // steps of a string product that count as one
 	lookAt       = 100      // literals, members and statements looked at that count as one
 	maxHeld      = 64 << 20 // bytes of states to remember
-	maxValue     = 1 << 20  // bytes of a value: what its parts share is spelt out in each
+	maxValue     = 2 << 20  // bytes of a value: what its parts share is spelt out in each
 )
 
 // A Search answers questions over one table and remembers what it learns. It
@@ -162,6 +162,12 @@ func (s *Search) spend(n int) bool {
 	return s.ended == nil
 }
 
+// affords reports whether a value of so many bytes may be made, which is work.
+func (s *Search) affords(size int) bool {
+	s.work += min(size, maxValue) / 8
+	return size <= maxValue
+}
+
 // solve answers for the state of the literals. It sorts them in place, and does
 // not hold on to them.
 func (s *Search) solve(lits []logic.Lit) *answer {
@@ -257,6 +263,9 @@ func (s *Search) remember(key string, a *answer) {
 		return
 	}
 	a.low = settled
+	if a.value != nil {
+		s.held += len(a.value.Key())
+	}
 	if s.held += len(key) + len(a.core)*4; s.held > maxHeld {
 		return
 	}
