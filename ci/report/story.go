@@ -73,7 +73,7 @@ func story(f evctl.Finding) []line {
 func told(f evctl.Finding) string {
 	text := clean(f.Message)
 	for _, l := range story(f) {
-		text += "\n" + l.label + ": " + cleanLines(l.text)
+		text += "\n" + l.label + ": " + cut(cleanLines(l.text))
 	}
 	return text
 }

@@ -30,3 +30,13 @@ func (w *workshop) pose(ctx context.Context, policy evctl.Policy, writer, reader
 	w.lens = w.lens.Next(ctx, writer, reader)
 	return containment{w.search, w.lens, w.lens.Root(), w.lens.Close(), w.lens.View(reader.Says, w.lens.Root())}
 }
+
+// written looks for any event of the writer. One that hangs on a missing schema,
+// a pattern or a format counts as found: else equal ones would never cancel.
+func (c containment) written() search.Answer {
+	a := c.search.Find(c.writes)
+	if kind := a.Doubt.Kind; a.Status == search.Unknown && (kind == search.Reference || kind == search.Pattern || kind == search.Format) {
+		a.Status = search.Found
+	}
+	return a
+}

@@ -83,6 +83,7 @@ func (e *Engine) borrow() *workshop {
 	if n := len(e.idle); n > 0 {
 		w := e.idle[n-1]
 		e.idle = e.idle[:n-1]
+		w.table.Refill()
 		return w
 	}
 	return newWorkshop(compile.NewMemo(logic.NewTable()))

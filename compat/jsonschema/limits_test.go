@@ -93,12 +93,12 @@ func TestEvaluatedPathsThatDouble(t *testing.T) {
 }
 
 // What is not worked out of one version cancels against nothing of another,
-// also where both carry one $id: twelve branches are too many to tell apart.
+// also where both carry one $id: twelve branches with patterns are too many to tell apart.
 func TestWhatIsTooMuchDoesNotCancel(t *testing.T) {
 	branches := func(more string) string {
 		var all []string
 		for i := range maxBranches {
-			all = append(all, fmt.Sprintf(`{"required":["k%d"],"properties":{"k%d":{"type":"string"}%s}}`, i, i, more))
+			all = append(all, fmt.Sprintf(`{"required":["k%d"],"patternProperties":{"^k%d$":{"type":"string"}%s}}`, i, i, more))
 		}
 		return `{"$id":"https://example.com/s","type":"object","anyOf":[` + strings.Join(all, ",") + `],"unevaluatedProperties":false}`
 	}

@@ -72,17 +72,17 @@ var opaqueTraps = []trap{
 		writer: `{"type":"object","patternProperties":{"(a)\\1":{"type":"string"}},"properties":{"n":{"type":"string"}}}`, reader: `{"properties":{"n":{"type":"integer"}}}`,
 		verdict: no, witness: `{"n":""}`},
 	{name: "a pattern of the reader beside another that breaks",
-		writer: `{"type":"string","maxLength":2}`, reader: `{"allOf":[{"pattern":"(a)\\1"},{"minLength":1}]}`, verdict: no, witness: `""`},
+		writer: `{"type":"string","maxLength":2}`, reader: `{"allOf":[{"pattern":"(a)\\1"},{"minLength":1}]}`, verdict: no, witness: `"a"`},
 	{name: "a pattern negated beside the break",
-		writer: `{"type":"string","maxLength":2}`, reader: `{"not":{"pattern":"(a)\\1"},"minLength":1}`, verdict: no, witness: `""`},
+		writer: `{"type":"string","maxLength":2}`, reader: `{"not":{"pattern":"(a)\\1"},"minLength":1}`, verdict: no, witness: `"aa"`},
 	{name: "a reference of the writer beside the break, lenient", policy: evctl.Lenient,
 		writer: `{"type":"object","properties":{"a":{"$ref":"x.json"},"b":{"type":"string"}}}`, reader: `{"properties":{"b":{"type":"integer"}}}`,
 		verdict: no, witness: `{"b":""}`},
 	{name: "a reference of the reader beside the break, lenient", policy: evctl.Lenient,
 		writer: `{"type":"object","properties":{"b":{"type":"string"}}}`, reader: `{"properties":{"a":{"$ref":"x.json"},"b":{"type":"integer"}}}`,
 		verdict: no, witness: `{"b":""}`},
-	{name: "a writer that is only a reference may write nothing, lenient", policy: evctl.Lenient,
-		writer: `{"not":{"$ref":"x.json"},"type":"string"}`, reader: `{"not":{"$ref":"x.json"}}`, verdict: und},
+	{name: "a reference that every event hangs on cancels, lenient", policy: evctl.Lenient,
+		writer: `{"not":{"$ref":"x.json"},"type":"string"}`, reader: `{"not":{"$ref":"x.json"}}`, verdict: yes},
 }
 
 func TestWhatNobodyCanJudge(t *testing.T) {

@@ -54,5 +54,5 @@ func (w *workshop) proves(ctx context.Context, before, after form, dir evctl.Dir
 		before, after = after, before
 	}
 	c := w.pose(ctx, policy, before.writer, after.reader)
-	return c.search.Find(c.writes, c.reads.Not()).Status == search.Empty && (c.lens == nil || c.search.Find(c.writes).Status == search.Found)
+	return c.search.Find(c.writes, c.reads.Not()).Status == search.Empty && (c.lens == nil || c.written().Status == search.Found)
 }

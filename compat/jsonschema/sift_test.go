@@ -49,7 +49,7 @@ func TestFormsAreKeptOnDisk(t *testing.T) {
 }
 
 func TestSiftLeavesWhatIsNotProved(t *testing.T) {
-	for _, text := range []string{`{`, `{"type":7}`, `false`, `{"$ref":"x.json"}`} {
+	for _, text := range []string{`{`, `{"type":7}`, `false`, `{"type":"array","minItems":1e8}`} {
 		dir := t.TempDir()
 		for range 2 {
 			e, versions := New(), []*evctl.Schema{schemaOf(text)}

@@ -95,9 +95,9 @@ func (p *proposal) confirm(v *jsonschema.Verifier, writer, reader *evctl.Schema)
 
 // isolate looks, for each reason whose witness breaks others as well, for one
 // that breaks it alone. There may be none.
-func (q *question) isolate(list []reasons.Reason) {
+func (q *question) isolate(writes logic.Lit, list []reasons.Reason) {
 	for i, r := range list {
-		query := []logic.Lit{q.writes, r.Claim.Not()}
+		query := []logic.Lit{writes, r.Claim.Not()}
 		for j, other := range list {
 			if j != i && q.table.Eval(other.Claim, r.Witness) == logic.No {
 				query = append(query, other.Claim)

@@ -122,3 +122,13 @@ func isPattern(source string) bool {
 	_, err := compilePattern(source)
 	return err == nil
 }
+
+// NewMatcher returns the validators' search for an ECMA-262 pattern. Its error
+// says that they cannot read the pattern, or that a match takes too long.
+func NewMatcher(pattern string) func(string) (bool, error) {
+	check := new(patterns).check(pattern)
+	return func(s string) (matches bool, err error) {
+		defer guard(&err)
+		return check(s), nil
+	}
+}

@@ -1,8 +1,6 @@
 package lenient
 
 import (
-	"slices"
-
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 )
 
@@ -17,7 +15,7 @@ func (l *Lens) closed(at logic.Lit) logic.Ref {
 	}
 	f := l.facts(at)
 	switch {
-	case at == logic.True || !f.members() && !f.arrays:
+	case at == logic.True || f.free && !f.arrays:
 		return l.always()
 	case len(l.known)-l.before.known > maxPlaces || !l.spend(1):
 		return l.tooLarge()
@@ -25,7 +23,7 @@ func (l *Lens) closed(at logic.Lit) logic.Ref {
 	cell := l.graph.Cell()
 	l.closing[at] = cell
 	var parts []logic.Ref
-	if f.members() {
+	if !f.free {
 		parts = append(parts, l.closedMembers(at, f)...)
 	}
 	if f.arrays {
@@ -37,17 +35,17 @@ func (l *Lens) closed(at logic.Lit) logic.Ref {
 	return cell
 }
 
-func (l *Lens) closedMembers(at logic.Lit, f *facts) []logic.Ref {
-	others, ok := l.others(f.names, f.spoken)
+func (l *Lens) closedMembers(at logic.Lit, f *facts) (parts []logic.Ref) {
+	known := f.knows(l.table)
+	if !known.Everything() {
+		parts = append(parts, l.graph.Every(l.table.Outside(known), l.never()))
+	}
+	classes, ok := l.deepMembers(f, f)
 	if !ok {
 		return []logic.Ref{l.tooLarge()}
 	}
-	known := f.knows(l.table)
-	var parts []logic.Ref
-	for _, c := range slices.Concat(l.named(deep(f.names.Names, f)), others) {
-		if c.step.unnamed && c.step.in(known) != logic.Yes {
-			parts = append(parts, l.every(c, l.never()))
-		} else {
+	for _, c := range classes {
+		if c.step.in(known) != logic.No {
 			parts = append(parts, l.every(c, l.closed(l.step(at, c.step))))
 		}
 	}

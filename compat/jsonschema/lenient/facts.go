@@ -24,25 +24,6 @@ type facts struct {
 	leads    bool             // and so may be members of other names
 }
 
-// deep lists the names, of ascending ones, that something is said of that is
-// not flat.
-func deep(names []string, sides ...*facts) []string {
-	var leading []string
-	for _, f := range sides {
-		if f.leads {
-			return names
-		}
-		leading = logic.Union(leading, f.leading)
-	}
-	return slices.DeleteFunc(leading, func(name string) bool {
-		_, known := slices.BinarySearch(names, name)
-		return !known
-	})
-}
-
-// members reports whether an object at the location may hold unknown names.
-func (f *facts) members() bool { return !f.free }
-
 // knows returns the region of the names known.
 func (f *facts) knows(t *logic.Table) *logic.Region {
 	switch {

@@ -131,14 +131,26 @@ func (l *Lens) members(at Place) ([]class, bool) {
 	if list, ok := l.partition[at]; ok {
 		return list, list != nil
 	}
-	r, w := l.facts(at.reader), l.facts(at.writer)
-	names := l.either(r.names, w.names)
-	list, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
-	if ok {
-		list = slices.Concat(l.named(names.Names), list)
-	}
+	list, ok := l.allMembers(l.facts(at.reader), l.facts(at.writer))
 	l.partition[at] = list
 	return list, ok && l.spend(len(list))
+}
+
+func (l *Lens) allMembers(r, w *facts) ([]class, bool) {
+	names := l.either(r.names, w.names)
+	others, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
+	if !ok {
+		return nil, false
+	}
+	return append(l.named(names.Names), others...), true
+}
+
+// deepMembers is allMembers, or just those that something is said of that is not flat.
+func (l *Lens) deepMembers(r, w *facts) ([]class, bool) {
+	if r.leads || w.leads {
+		return l.allMembers(r, w)
+	}
+	return l.named(logic.Union(r.leading, w.leading)), true
 }
 
 // either returns the names of two regions without patterns.

@@ -12,7 +12,7 @@ type set struct{ in, out []*logic.Pattern }
 
 // Bounds on the sets of patterns that names are told apart by.
 const (
-	maxSets  = 64    // each is a class of names
+	maxSets  = 64    // beyond one for each pattern; each is a class of names
 	setSteps = 5_000 // to find a name that matches a set
 )
 
@@ -28,7 +28,7 @@ func (l *Lens) sets(patterns []*logic.Pattern) ([]set, bool) {
 				list = append(list, set{in, s.out})
 			}
 		}
-		if len(list) > maxSets {
+		if len(list) > maxSets+len(patterns) || !l.spend(len(list)*len(patterns)/8) {
 			return nil, false
 		}
 	}

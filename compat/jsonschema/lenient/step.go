@@ -52,7 +52,7 @@ type stepKey struct {
 
 // maxFormula bounds the statements in the formula of one location, which grows
 // where alternatives nest in a schema that refers to itself.
-const maxFormula = 2_000
+const maxFormula = 6_000
 
 // step returns the location that a step leads to: the formula of what the
 // branches at hand say about it. What contains says may be of another item, so
@@ -63,7 +63,7 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 		return to
 	}
 	to := logic.True // below a free location all is free
-	if f := l.facts(from); s.item && f.arrays || !s.item && f.members() {
+	if f := l.facts(from); s.item && f.arrays || !s.item && !f.free {
 		w := walker{Lens: l, step: &s, done: map[logic.Lit]logic.Lit{}}
 		to = w.walk(from)
 		if w.unsure || w.count > maxFormula || !l.spend(w.count) {

@@ -63,17 +63,16 @@ func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
 		return nil, false
 	}
 	r, w := l.facts(p.reader), l.facts(p.writer)
-	if r.members() {
+	if !r.free {
 		if !l.covers(r, w) {
 			return nil, false
 		}
-		names := l.either(r.names, w.names)
-		others, ok := l.others(names, addPatterns(slices.Clone(r.spoken), w.spoken))
+		classes, ok := l.deepMembers(r, w)
 		if !ok {
 			return nil, false
 		}
 		known := w.knows(l.table)
-		for _, c := range slices.Concat(l.named(deep(names.Names, r, w)), others) {
+		for _, c := range classes {
 			if c.step.in(known) != logic.No {
 				below = append(below, l.down(p, c.step))
 			}

@@ -72,11 +72,14 @@ func (l *Lens) viewNode(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 // dropped before the reader looks.
 func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 	known := l.facts(at.reader).knows(l.table)
-	if n.Args[0] == logic.False && known.Everything() {
+	if l.flat(n.Args[0]) && (known.Everything() || !n.Region.Complement) { // it knows its own patterns
 		return l.graph.Lit(self)
 	}
 	if name, ok := n.Region.Single(); ok {
 		return l.every(class{region: n.Region}, l.view(n.Args[0], l.down(at, nameStep(name))))
+	}
+	if l.flat(n.Args[0]) && len(n.Region.Patterns)+len(known.Patterns) == 0 {
+		return l.graph.Lit(l.table.Every(l.table.Region(false, unlisted(known, n.Region), nil), n.Args[0]))
 	}
 	classes, ok := l.members(at)
 	if !ok {

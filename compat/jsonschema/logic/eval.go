@@ -149,7 +149,7 @@ func (e *evaluation) text(n *Node, s string) Truth {
 	case MaxLength:
 		return TruthOf(len(s) <= n.N || utf8.RuneCountInString(s) <= n.N)
 	}
-	return n.Pattern.Matches(s)
+	return e.table.matches(n.Pattern, s)
 }
 
 func (e *evaluation) object(n *Node, v *value.Value) Truth {

@@ -3,39 +3,7 @@ package logic
 import (
 	"slices"
 	"strings"
-
-	"github.com/evctl/evctl/compat/jsonschema/pattern"
 )
-
-// A Pattern is a regular expression. Patterns of one table are equal only if
-// they are one pointer.
-type Pattern struct {
-	Source   string
-	Compiled *pattern.Pattern // nil if Problem is set
-	Problem  error            // why the expression is no automaton
-	judged   map[string]Truth
-}
-
-// Bounds on the strings whose verdicts a pattern remembers: mostly it is asked
-// about the same names again.
-const (
-	maxJudged = 256
-	maxName   = 64 // bytes
-)
-
-// Matches judges a string.
-func (p *Pattern) Matches(s string) Truth {
-	if p.Compiled == nil {
-		return Unknown
-	}
-	truth, known := p.judged[s]
-	if !known {
-		if truth = TruthOf(p.Compiled.Match(s)); len(s) <= maxName && len(p.judged) < maxJudged {
-			p.judged[s] = truth
-		}
-	}
-	return truth
-}
 
 // A Region is a set of property names: those listed and those that match a
 // pattern; if Complement is set, all others, of which Within leaves those that
@@ -112,17 +80,6 @@ func (r *Region) Everything() bool {
 // Empty reports whether no name lies in the region.
 func (r *Region) Empty() bool {
 	return !r.Complement && len(r.Names) == 0 && len(r.Patterns) == 0
-}
-
-// Pattern returns the table's pattern with that source.
-func (t *Table) Pattern(source string) *Pattern {
-	if p, ok := t.patterns[source]; ok {
-		return p
-	}
-	p := &Pattern{Source: source, judged: map[string]Truth{}}
-	p.Compiled, p.Problem = pattern.Compile(source)
-	t.patterns[source] = p
-	return p
 }
 
 // Region returns the table's region of the names and patterns.

@@ -3,6 +3,7 @@ package logic
 import (
 	"hash/maphash"
 	"slices"
+	"time"
 
 	"github.com/evctl/evctl/compat/jsonschema/value"
 	"github.com/evctl/evctl/internal/jsonschema"
@@ -21,6 +22,8 @@ type Table struct {
 	formats  map[string]*jsonschema.Format
 	seen     int // Seens made
 	losses   int // how often Make dropped what may mention names
+
+	backtracking time.Duration // so far
 
 	cycles    map[uint64][]int32 // nodes that reach themselves, by hash
 	cycleHash map[int32]uint64   // and back
@@ -224,6 +227,28 @@ func (t *Table) OneOf(args ...Lit) Lit {
 	case 1:
 		return kept[0]
 	}
+	if t.apart(kept) {
+		return t.Or(kept...)
+	}
 	t.Sort(kept)
 	return t.intern(Node{Kind: OneOf, Args: kept})
+}
+
+// apart reports whether the literals enumerate scalars, each its own: that is
+// how an enum is written whose values have titles.
+func (t *Table) apart(lits []Lit) bool {
+	seen := map[string]bool{}
+	for _, l := range lits {
+		n := t.Node(l)
+		if n.Kind != Enum || l.Negative() || n.compound() {
+			return false
+		}
+		for _, v := range n.Values {
+			if seen[v.Key()] {
+				return false
+			}
+			seen[v.Key()] = true
+		}
+	}
+	return true
 }

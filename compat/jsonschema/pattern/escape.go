@@ -72,16 +72,14 @@ func (p *parser) atomEscape() (*node, error) {
 		return &node{kind: boundary}, nil
 	case p.take(`\B`):
 		return &node{kind: noBoundary}, nil
-	case p.peek(`\k`):
-		return nil, p.unsupported("a back-reference")
-	case p.pos+1 < len(p.in) && '1' <= p.in[p.pos+1] && p.in[p.pos+1] <= '9':
-		return nil, p.unsupported("a back-reference")
+	case p.peek(`\k`), p.pos+1 < len(p.in) && '1' <= p.in[p.pos+1] && p.in[p.pos+1] <= '9':
+		return p.backReference()
 	}
 	s, err := p.escape()
 	if err != nil {
 		return nil, err
 	}
-	return &node{kind: one, set: s}, nil
+	return &node{kind: one, set: s.withoutSurrogates()}, nil
 }
 
 // escape reads a backslash and what it stands for.
@@ -161,8 +159,8 @@ func (p *parser) digits(length int) (rune, bool) {
 	return rune(n), true
 }
 
-// unicode reads XXXX, a pair of surrogates, or {X…}. A lone surrogate matches
-// nothing.
+// unicode reads XXXX, a pair of surrogates, or {X…}. A lone surrogate may be
+// the end of a range: the caller leaves it out.
 func (p *parser) unicode() (set, error) {
 	if p.take("{") {
 		length := 0
@@ -173,7 +171,7 @@ func (p *parser) unicode() (set, error) {
 		if !ok || r > unicode.MaxRune || r < 0 || !p.take("}") {
 			return nil, p.errorf(`invalid escape \u{…}`)
 		}
-		return union(set{{r, r}}), nil
+		return set{{r, r}}, nil
 	}
 	high, ok := p.digits(4)
 	if !ok {
@@ -187,7 +185,7 @@ func (p *parser) unicode() (set, error) {
 		}
 		p.pos = start
 	}
-	return union(set{{high, high}}), nil
+	return set{{high, high}}, nil
 }
 
 // property reads {Name}, {General_Category=Name} or {Script=Name}.

@@ -13,10 +13,14 @@ type parser struct {
 	in     []rune
 	pos    int
 	depth  int
+
+	rough  bool    // see Approximate
+	copies int     // of groups, for back-references
+	groups []*node // that capture, by number from 1
 }
 
-func parse(source string) (*node, error) {
-	p := &parser{source: source, in: []rune(source)}
+func parse(source string, rough bool) (*node, error) {
+	p := &parser{source: source, in: []rune(source), rough: rough}
 	if len(p.in) > MaxLength {
 		return nil, fmt.Errorf("pattern of %d code points is over the limit of %d", len(p.in), MaxLength)
 	}
@@ -100,6 +104,9 @@ func (p *parser) term() (*node, error) {
 	}
 	if isAssertion(n.kind) {
 		return nil, p.errorf("nothing to repeat")
+	}
+	if p.rough && high > low+maxRough {
+		high = -1
 	}
 	return &node{kind: repeat, subs: []*node{n}, min: low, max: high}, nil
 }
@@ -194,15 +201,15 @@ func literal(c rune) *node { return &node{kind: one, set: set{{c, c}}} }
 
 func (p *parser) group() (*node, error) {
 	p.pos++
-	n := &node{kind: sequence}
 	switch {
 	case p.take("?:"):
-	case p.take("?="):
-		n = &node{kind: lookAhead}
-	case p.take("?!"):
-		n = &node{kind: lookAhead, avoid: true}
-	case p.peek("?<=") || p.peek("?<!"):
-		return nil, p.unsupported("look-behind")
+		return p.body()
+	case p.take("?="), p.take("?!"):
+		avoid := p.in[p.pos-1] == '!'
+		body, err := p.body()
+		return &node{kind: lookAhead, avoid: avoid, subs: []*node{body}}, err
+	case p.take("?<="), p.take("?<!"):
+		return p.lookBehind()
 	case p.take("?<"):
 		if !p.name() {
 			return nil, p.errorf("invalid group name")
@@ -210,26 +217,29 @@ func (p *parser) group() (*node, error) {
 	case p.peek("?P"):
 		return nil, p.errorf("invalid group: ECMA-262 writes (?<name>…)")
 	case p.peek("?"):
-		return nil, p.unsupported("an inline flag (" + string(p.in[p.pos:min(p.pos+2, len(p.in))]) + "…)")
+		return p.flags()
 	}
+	number := len(p.groups)
+	p.groups = append(p.groups, nil)
+	body, err := p.body()
+	p.groups[number] = body
+	return body, err
+}
+
+// body reads what stands in a group, and its end.
+func (p *parser) body() (*node, error) {
 	if p.depth++; p.depth > maxNesting {
 		return nil, p.errorf("groups nested deeper than the limit of %d", maxNesting)
 	}
 	body, err := p.disjunction()
 	p.depth--
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, err
-	}
-	if !p.take(")") {
+	case !p.take(")"):
 		return nil, p.errorf("missing )")
-	}
-	if n.kind == lookAhead {
-		n.subs = []*node{body}
-		return n, nil
-	}
-	if isAssertion(body.kind) { // a group of one may be repeated
-		n.subs = []*node{body}
-		return n, nil
+	case isAssertion(body.kind): // a group of one may be repeated
+		return &node{kind: sequence, subs: []*node{body}}, nil
 	}
 	return body, nil
 }

@@ -42,8 +42,10 @@ func (e *Unsupported) Error() string {
 
 // Compile reads a pattern. The error is an *Unsupported, or says what is wrong
 // with the syntax.
-func Compile(ecma string) (*Pattern, error) {
-	tree, err := parse(ecma)
+func Compile(ecma string) (*Pattern, error) { return translate(ecma, false) }
+
+func translate(ecma string, rough bool) (*Pattern, error) {
+	tree, err := parse(ecma, rough)
 	if err != nil {
 		return nil, err
 	}

@@ -23,6 +23,7 @@ func TestMatch(t *testing.T) {
 		yes, no []string
 	}{
 		{`b`, []string{"b", "abc"}, []string{"", "a"}},
+		{`^[^\uD800-\uDFFF][\u0080-\uDBFF]$`, []string{"-é"}, []string{"a-"}},
 		{`^a$`, []string{"a"}, []string{"a\n", "ba"}},
 		{``, []string{"", "x"}, nil},
 		{`^.$`, []string{"a", "é", "\U0001F600"}, []string{"", "\n", "\r", "\u2028", "\u2029", "ab"}},

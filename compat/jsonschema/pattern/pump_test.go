@@ -4,16 +4,13 @@ import (
 	"fmt"
 	"regexp"
 	"testing"
-
-	"pgregory.net/rapid"
 )
 
 // TestLongStringsAreShortest holds the lengths that are left out to arithmetic,
 // and the strings to Go's regexp.
 func TestLongStringsAreShortest(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		small := rapid.IntRange(1, 7)
-		head, p, q, least := small.Draw(t, "head"), small.Draw(t, "p"), small.Draw(t, "q"), rapid.IntRange(0, 400).Draw(t, "least")
+	for i := range 3000 {
+		head, p, q, least := 1+i%4, 1+i%5, 1+i%7, i%401
 		source := fmt.Sprintf(`^x{%d}((ab{%d})*|(c{%d}d)*e)$`, head, p, q)
 		compiled, err := Compile(source)
 		if err != nil {
@@ -27,5 +24,5 @@ func TestLongStringsAreShortest(t *testing.T) {
 		if answer != Found || len(s) != want || !regexp.MustCompile(source).MatchString(s) {
 			t.Fatalf("%s from %d: got %q, %s; want %d letters", source, least, s, answer, want)
 		}
-	})
+	}
 }

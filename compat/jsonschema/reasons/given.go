@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
+	"github.com/evctl/evctl/compat/jsonschema/lenient"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/search"
 )
@@ -69,4 +70,25 @@ func within(part, whole *logic.Node) bool {
 		return part.Region == whole.Region
 	}
 	return whole.Region.Has(part.Region.Names[0]) == logic.Yes
+}
+
+// A meeting is a site of the reader and what the writer says of the same values.
+type meeting struct {
+	site  *compile.Site
+	place lenient.Place
+	given logic.Lit
+}
+
+// maxMeetings bounds the paths at which a meeting is looked into: definitions that
+// refer to each other have very many, and break alike at all of them.
+const maxMeetings = 3
+
+// familiar counts a meeting, and reports whether it has been explained often enough.
+func (w *walker) familiar(s *compile.Site, at position) bool {
+	if len(at.given) == 0 || len(at.path) < 2 {
+		return false
+	}
+	m := meeting{s, at.place, w.Table.All(at.given...)}
+	w.met[m]++
+	return w.met[m] > maxMeetings
 }

@@ -34,6 +34,12 @@ type Reason struct {
 	Name    string       // the property in question, where a schema closes an object
 }
 
+// Same reports whether two reasons differ in no more than path and witness.
+func (r Reason) Same(other Reason) bool {
+	return r.Part == other.Part && r.Name == other.Name &&
+		(r.Value == other.Value || r.Value != nil && other.Value != nil && r.Value.Key() == other.Value.Key())
+}
+
 // Result is all that a walk finds.
 type Result struct {
 	Reasons []Reason
@@ -43,7 +49,7 @@ type Result struct {
 
 // Walk lists the reasons in the order of the reader's text.
 func Walk(q Question) Result {
-	w := &walker{Question: q, under: map[*compile.Site]int{}, told: map[*compile.Part]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}}
+	w := &walker{Question: q, under: map[*compile.Site]int{}, told: map[*compile.Part]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
 	var root lenient.Place
 	if q.Lens != nil {
 		root = q.Lens.Root()
@@ -63,6 +69,7 @@ type walker struct {
 
 	visited map[visit]bool // sites by whether an event breaks them; true while under way
 	visits  int
+	met     map[meeting]int // how often
 }
 
 // A visit is one site at one path, for one writer: however many references
@@ -209,7 +216,7 @@ func (w *walker) descend(part *compile.Part, at position, broken *value.Value) b
 	at.broken = broken
 	at.trail = append(slices.Clip(at.trail), part)
 	if part.Step.Here() {
-		return w.site(part.Sub, at)
+		return w.familiar(part.Sub, at) || w.site(part.Sub, at)
 	}
 	if w.Lens == nil {
 		at.path = append(slices.Clip(at.path), part.Step)

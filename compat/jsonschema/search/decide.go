@@ -29,6 +29,7 @@ func (f *frame) decide(level int) outcome {
 	if out.status == Empty {
 		return out
 	}
+	candidate := out.value
 	if out.status == Found {
 		switch judged := f.judge(out.value); judged.status {
 		case Found:
@@ -43,7 +44,7 @@ func (f *frame) decide(level int) outcome {
 			}
 		}
 	}
-	c := f.pick()
+	c := f.pick(candidate)
 	switch {
 	case c != nil:
 		f.choices = append(f.choices, c.of)
@@ -94,43 +95,6 @@ func (f *frame) hopeless(out outcome) outcome {
 	return out
 }
 
-func (f *frame) smallestEnum() (fact, bool) {
-	best, size := fact{}, 0
-	for _, x := range f.facts {
-		if n := f.table.Node(x.lit); n.Kind == logic.Enum && !x.lit.Negative() && (size == 0 || len(n.Values) < size) {
-			best, size = x, len(n.Values)
-		}
-	}
-	return best, size > 0
-}
-
-// finite tries the values of an enumeration on the roots: nothing else can
-// satisfy them.
-func (f *frame) finite(enum fact) outcome {
-	t := tally{core: enum.why}
-	for _, v := range f.table.Node(enum.lit).Values {
-		refuted, unsure := -1, -1
-		for i, l := range f.roots {
-			truth := f.eval(l, v)
-			if truth == logic.No && (refuted < 0 || t.core.has(i)) {
-				refuted = i
-			}
-			if truth == logic.Unknown {
-				unsure = i
-			}
-		}
-		switch {
-		case refuted >= 0:
-			t.add(empty(dep(refuted)))
-		case unsure >= 0:
-			t.add(outcome{status: Unknown, doubt: f.doubtIn(f.roots[unsure]), core: dep(unsure)})
-		default:
-			return found(v)
-		}
-	}
-	return t.outcome()
-}
-
 // splitTypes decides for each type that is left. Scalars come first: they make
 // small values.
 func (f *frame) splitTypes(level int) outcome {
@@ -156,16 +120,27 @@ func (f *frame) settles(out outcome, own int) bool {
 	return out.status == Found || f.ended != nil || !out.core.has(own)
 }
 
-// pick returns the open clause with the fewest open literals. OneOf and its
+// pick returns the clause to branch on: one that the candidate, which may be nil,
+// does not satisfy. Choices in the others would multiply and mend nothing.
+func (f *frame) pick(candidate *value.Value) *clause {
+	if candidate != nil {
+		if c := f.narrowest(func(c *clause) bool { return f.eval(c.of, candidate) != logic.Yes }); c != nil {
+			return c
+		}
+	}
+	return f.narrowest(func(*clause) bool { return true })
+}
+
+// narrowest returns the open clause with the fewest open literals. OneOf and its
 // negation come early: each of their literals settles many others, and a branch
 // of one side refutes its twin of the other side before the branches' own
 // choices multiply.
-func (f *frame) pick() *clause {
+func (f *frame) narrowest(among func(*clause) bool) *clause {
 	var best *clause
 	fewest := 0
 	for i := range f.clauses {
 		c := &f.clauses[i]
-		if c.satisfied != 0 {
+		if c.satisfied != 0 || !among(c) {
 			continue
 		}
 		open, holds := 0, 0
@@ -237,12 +212,31 @@ func (f *frame) branch(c *clause, level int) outcome {
 
 // try decides under one more literal.
 func (f *frame) try(l logic.Lit, level int) outcome {
+	if out := f.memberAlone(l, dep(f.decision(level))); out.status == Empty {
+		return out
+	}
 	m := f.mark()
 	defer f.undo(m)
 	if core, ok := f.assert(l, dep(f.decision(level))); !ok {
 		return empty(core)
 	}
 	return f.decide(level + 1)
+}
+
+// memberAlone is Empty if a literal demands a member that the facts about its
+// name rule out. That takes no look at the rest of the object.
+func (f *frame) memberAlone(l logic.Lit, why deps) outcome {
+	n := f.table.Node(l)
+	if !l.Negative() || !n.OfOneMember() {
+		return outcome{status: Unknown}
+	}
+	state := f.saidOfName(make([]sourced, 0, 8), n.Region)
+	if len(state) == 0 {
+		return outcome{status: Unknown}
+	}
+	out := f.inner(append(state, sourced{n.Args[0].Not(), why}))
+	out.core = out.core.or(why)
+	return out
 }
 
 // branchBoth decides a negated OneOf by one open literal, both ways.

@@ -18,7 +18,7 @@ func (f *frame) exclude(v *value.Value) (core deps, excluded, ok bool) {
 	}
 	for _, x := range f.facts {
 		n := f.table.Node(x.lit)
-		if n.Kind != logic.Enum || !x.lit.Negative() || !among(v, n.Values) {
+		if n.Kind != logic.Enum || !x.lit.Negative() || f.eval(x.lit, v) != logic.No {
 			continue
 		}
 		differs := f.spell(v).Not()
@@ -31,13 +31,13 @@ func (f *frame) exclude(v *value.Value) (core deps, excluded, ok bool) {
 	return deps{}, false, true
 }
 
-// maxTried bounds the strings that one state tries on formats.
+// maxTried bounds the strings that one state tries on checks.
 const maxTried = 16
 
-// excludeText takes a string away that a format refuses, or that is not to have
-// the format: only checks, one string at a time, know what has a format.
+// excludeText takes a string away that contradicts a fact which only a check can
+// judge, one string at a time.
 func (f *frame) excludeText(v *value.Value) (core deps, excluded, ok bool) {
-	x, ok := f.formatAgainst(v)
+	x, ok := f.checkAgainst(v)
 	if !ok || f.tried == maxTried {
 		return deps{}, false, true
 	}
@@ -46,10 +46,11 @@ func (f *frame) excludeText(v *value.Value) (core deps, excluded, ok bool) {
 	return core, true, ok
 }
 
-// formatAgainst finds the fact about a format that a string contradicts.
-func (f *frame) formatAgainst(v *value.Value) (fact, bool) {
+// checkAgainst finds the fact about a format, or a pattern that is no automaton,
+// that a string contradicts.
+func (f *frame) checkAgainst(v *value.Value) (fact, bool) {
 	for _, x := range f.facts {
-		if f.table.Node(x.lit).Kind == logic.Format && f.eval(x.lit, v) == logic.No {
+		if n := f.table.Node(x.lit); (n.Kind == logic.Format || n.Kind == logic.Matches && n.Pattern.Compiled == nil) && f.eval(x.lit, v) == logic.No {
 			return x, true
 		}
 	}
@@ -59,8 +60,8 @@ func (f *frame) formatAgainst(v *value.Value) (fact, bool) {
 // unconfirmed is the doubt about a value that the facts allow and the roots do
 // not.
 func (f *frame) unconfirmed(v *value.Value) Doubt {
-	if x, ok := f.formatAgainst(v); ok {
-		return Doubt{Kind: Format, Atom: x.lit}
+	if x, ok := f.checkAgainst(v); ok {
+		return f.doubtIn(x.lit)
 	}
 	return Doubt{Kind: Unproven}
 }

@@ -16,8 +16,7 @@ type frame struct {
 	index   index   // by node
 	named   index   // by the region of one name, the latest fact about members in it
 	prior   []int32 // for each fact the one before it about such members, or -1
-	list    []int32 // of about
-	closed  []int32 // facts that forbid the members of a region
+	closed  []int32 // facts that forbid the members of several names
 	types   logic.Types
 	gone    [7]deps // why the value is not of the type
 	clauses []clause
@@ -85,7 +84,7 @@ func (s *Search) frame(roots []logic.Lit) *frame {
 		f.index.clear()
 		f.named.clear()
 		*f = frame{
-			index: f.index, named: f.named, prior: f.prior[:0], list: f.list,
+			index: f.index, named: f.named, prior: f.prior[:0],
 			facts: f.facts[:0], clauses: f.clauses[:0], queue: f.queue[:0], closed: f.closed[:0], clock: 1,
 		}
 	} else {
@@ -189,24 +188,21 @@ func (f *frame) note(n *logic.Node, at int32, negative bool) {
 	if negative {
 		return
 	}
-	if n.Args[0] == logic.False {
-		f.closed = append(f.closed, at)
-	}
 	if n.OfOneMember() {
 		f.prior[at] = f.named.put(int32(n.Region.ID), at)
+	} else if n.Args[0] == logic.False {
+		f.closed = append(f.closed, at)
 	}
 }
 
-// about lists the facts about members of just that name, until it is asked again.
-func (f *frame) about(name *logic.Region) []int32 {
-	f.list = f.list[:0]
-	i, ok := f.named.get(int32(name.ID))
-	for ok && i >= 0 {
-		f.list = append(f.list, i)
-		i = f.prior[i]
+// saidOfName appends what the facts about members of just that name ask of them.
+func (f *frame) saidOfName(lits []sourced, name *logic.Region) []sourced {
+	first := len(lits)
+	for i, ok := f.named.get(int32(name.ID)); ok && i >= 0; i = f.prior[i] {
+		lits = append(lits, sourced{f.table.Node(f.facts[i].lit).Args[0], f.facts[i].why})
 	}
-	slices.Reverse(f.list)
-	return f.list
+	slices.Reverse(lits[first:])
+	return lits
 }
 
 func typesOf(values []*value.Value) (of logic.Types) {

@@ -13,7 +13,7 @@ import (
 type object struct {
 	*frame
 	why     deps   // why the value is an object
-	every   []fact // what members of several names must satisfy; frame.about lists the others
+	every   []fact // what members of several names must satisfy; frame.saidOfName lists the others
 	names   []fact // what names in a region must satisfy
 	counts  []count
 	choices []fact    // demands that leave the member's name open
@@ -145,10 +145,7 @@ func (o *object) fit(m *member) outcome {
 // may not hold the name is left out; the object is judged as a whole later.
 func (o *object) state(lits []sourced, m *member) []sourced {
 	o.work += len(o.every)
-	for _, i := range o.about(m.region) {
-		x := o.facts[i]
-		lits = append(lits, sourced{o.table.Node(x.lit).Args[0], x.why})
-	}
+	lits = o.saidOfName(lits, m.region)
 	for _, x := range o.every {
 		n := o.table.Node(x.lit)
 		if n.Region.Has(m.name) == logic.Yes {
@@ -192,10 +189,11 @@ func (o *object) with(name string, why deps, demands []sourced, then func() outc
 		o.members[i] = old
 		return out
 	}
-	if forbidden, ok := o.forbidden(name); ok {
+	region := o.table.Name(name)
+	if forbidden, ok := o.forbidden(region); ok {
 		return empty(forbidden.or(why).or(o.why))
 	}
-	added := &member{name: name, region: o.table.Name(name), why: why, demands: demands}
+	added := &member{name: name, region: region, why: why, demands: demands}
 	out := o.fit(added)
 	if out.status != Found {
 		return out

@@ -1,11 +1,7 @@
 package search
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/compat/jsonschema/value"
 )
 
 // propagate asserts what clauses leave no choice about, until nothing new
@@ -191,11 +187,10 @@ func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
 	if n.Kind != logic.Every && n.Kind != logic.Required {
 		return logic.Unknown, deps{}
 	}
-	name, single := n.Region.Single()
-	if !single {
+	if _, single := n.Region.Single(); !single {
 		return logic.Unknown, deps{}
 	}
-	if why, ok := f.forbidden(name); ok { // then it is not required, and all its values are as wanted
+	if why, ok := f.forbidden(n.Region); ok { // then it is not required, and all its values are as wanted
 		return logic.TruthOf(n.Kind == logic.Every), why.or(f.whyNot(logic.All &^ logic.Object))
 	}
 	if n.Kind == logic.Required {
@@ -207,9 +202,15 @@ func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
 	return f.discriminate(n.Region, n.Args[0])
 }
 
-func (f *frame) forbidden(name string) (deps, bool) {
+func (f *frame) forbidden(name *logic.Region) (deps, bool) {
+	for i, ok := f.named.get(int32(name.ID)); ok && i >= 0; i = f.prior[i] {
+		if f.table.Node(f.facts[i].lit).Args[0] == logic.False {
+			return f.facts[i].why, true
+		}
+	}
+	f.work += len(f.closed) / 2
 	for _, i := range f.closed {
-		if f.table.Node(f.facts[i].lit).Region.Has(name) == logic.Yes {
+		if f.table.Node(f.facts[i].lit).Region.Has(name.Names[0]) == logic.Yes {
 			return f.facts[i].why, true
 		}
 	}
@@ -227,39 +228,4 @@ func (f *frame) required(name *logic.Region) (fact, bool) {
 func (f *frame) absent(name *logic.Region) (deps, bool) {
 	x, ok := f.required(name)
 	return x.why, ok && x.lit.Negative()
-}
-
-// discriminate compares enumerations of one member: if the values allowed are
-// all among those wanted, they are as wanted; if none is and the member is
-// required, they are not.
-func (f *frame) discriminate(name *logic.Region, wanted logic.Lit) (logic.Truth, deps) {
-	w := f.table.Node(wanted)
-	if w.Kind != logic.Enum || wanted.Negative() {
-		return logic.Unknown, deps{}
-	}
-	for _, i := range f.about(name) {
-		allowed := f.table.Node(f.facts[i].lit).Args[0]
-		a := f.table.Node(allowed)
-		if a.Kind != logic.Enum || allowed.Negative() {
-			continue
-		}
-		common := 0
-		for _, v := range a.Values {
-			if among(v, w.Values) {
-				common++
-			}
-		}
-		if common == len(a.Values) {
-			return logic.Yes, f.facts[i].why
-		}
-		if x, ok := f.required(name); common == 0 && ok && !x.lit.Negative() {
-			return logic.No, f.facts[i].why.or(x.why).or(f.whyNot(logic.All &^ logic.Object))
-		}
-	}
-	return logic.Unknown, deps{}
-}
-
-func among(v *value.Value, values []*value.Value) bool {
-	_, ok := slices.BinarySearchFunc(values, v, func(a, b *value.Value) int { return strings.Compare(a.Key(), b.Key()) })
-	return ok
 }

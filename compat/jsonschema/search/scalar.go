@@ -186,6 +186,7 @@ func narrow(q *pattern.Query, n *logic.Node, negative bool) {
 
 func (f *frame) findText(facts []fact) (string, pattern.Answer) {
 	q := pattern.Query{MaxLen: -1}
+	var like []*pattern.Pattern
 	for _, x := range facts {
 		n, negative := f.table.Node(x.lit), x.lit.Negative()
 		switch n.Kind {
@@ -194,6 +195,9 @@ func (f *frame) findText(facts []fact) (string, pattern.Answer) {
 		case logic.Matches:
 			switch {
 			case n.Pattern.Compiled == nil: // left out; the value is judged afterwards
+				if !negative && n.Pattern.Like != nil {
+					like = append(like, n.Pattern.Like)
+				}
 			case negative:
 				q.None = append(q.None, n.Pattern.Compiled)
 			default:
@@ -213,6 +217,17 @@ func (f *frame) findText(facts []fact) (string, pattern.Answer) {
 		v := value.String(sample)
 		return slices.ContainsFunc(facts, func(x fact) bool { return f.eval(x.lit, v) == logic.No })
 	})
+	s, answer := f.shortest(q)
+	if answer == pattern.Found && len(like) > 0 {
+		q.All = append(q.All, like...)
+		if likelier, answer := f.shortest(q); answer == pattern.Found {
+			s = likelier
+		}
+	}
+	return s, answer
+}
+
+func (f *frame) shortest(q pattern.Query) (string, pattern.Answer) {
 	steps := f.steps * stringSteps
 	before := steps
 	q.Steps, q.Ended = &steps, func() bool { return f.ctx.Err() != nil }

@@ -252,7 +252,7 @@ func (s *Search) close(key string, a *answer, depth, waiting int) {
 	switch {
 	case a.low == settled || a.status == Found:
 		s.remember(key, a)
-	case a.status == Empty:
+	default:
 		s.leaning[key] = a
 		s.provisional = append(s.provisional, provisional{key, a.low})
 	}
