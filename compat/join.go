@@ -3,6 +3,7 @@ package compat
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 )
@@ -74,9 +75,9 @@ func join(into, f evctl.Finding) evctl.Finding {
 
 func bothRemedies(a, b string) string {
 	switch {
-	case a == "":
+	case strings.HasPrefix(b, a):
 		return b
-	case b == "":
+	case strings.HasPrefix(a, b):
 		return a
 	}
 	return a + "\n" + b

@@ -6,115 +6,51 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/compat/jsonschema/reasons"
 )
 
 // unionMessage words a break of anyOf or oneOf by what their branches are about.
 func (c *cause) unionMessage() string {
 	keyword, reader := c.Part.Keyword, branches(c.Part)
+	wants := fmt.Sprintf("reader wants %s (%s), ", either(reader), keyword)
 	if c.other == nil {
-		return fmt.Sprintf("reader wants %s (%s), writer has no %s", reader, keyword, keyword)
+		return wants + "writer has no " + keyword
 	}
 	writer := branches(c.other)
-	if reader == writer {
-		return fmt.Sprintf("reader wants %s (%s), writer means other values by the same", reader, keyword)
+	if slices.Equal(reader, writer) && c.other.Keyword != keyword {
+		return wants + "writer has " + c.other.Keyword
 	}
-	return fmt.Sprintf("reader wants %s (%s), writer may write %s", reader, keyword, writer)
+	if slices.Equal(reader, writer) {
+		return wants + "writer means other values by the same"
+	}
+	slices.Sort(reader)
+	unknown := slices.DeleteFunc(slices.Clone(writer), func(name string) bool {
+		_, known := slices.BinarySearch(reader, name)
+		return known
+	})
+	if len(writer) > maxTold && len(unknown) > 0 && len(unknown) < len(writer) {
+		return fmt.Sprintf("reader has no branch of %s for %s, which the writer may write", keyword, either(unknown))
+	}
+	return wants + "writer may write " + either(writer)
 }
 
 // maxTold bounds how many branches a message names.
 const maxTold = 4
 
-func branches(union *compile.Part) string {
-	var names []string
-	more := 0
+// branches lists what those of a union are about, each once.
+func branches(union *compile.Part) (names []string) {
+	known := map[string]bool{}
 	for _, n := range union.Node().Items {
-		switch name := about(n, maxDeclared); {
-		case slices.Contains(names, name):
-		case len(names) == maxTold:
-			more++
-		default:
-			names = append(names, name)
+		if name := clip(reasons.About(n)); !known[name] {
+			known[name], names = true, append(names, name)
 		}
 	}
-	if more > 0 {
-		names = append(names, fmt.Sprintf("%d more", more))
+	return names
+}
+
+func either(names []string) string {
+	if len(names) > maxTold {
+		names = append(names[:maxTold:maxTold], fmt.Sprintf("%d more", len(names)-maxTold))
 	}
 	return strings.Join(names, " or ")
-}
-
-// about says in short what a schema is about.
-func about(n *jsondoc.Node, depth int) string {
-	if n.Kind == jsondoc.Bool {
-		return map[bool]string{true: "anything", false: "nothing"}[n.Bool]
-	}
-	if ref := n.Get("$ref"); ref != nil && ref.Kind == jsondoc.String {
-		return clip(ref.Text[strings.LastIndexByte(ref.Text, '/')+1:])
-	}
-	if v := n.Get("const"); v != nil {
-		return clip(string(v.Canonical()))
-	}
-	if v := n.Get("enum"); v != nil && len(v.Items) > 0 {
-		text := clip(string(v.Items[0].Canonical()))
-		if len(v.Items) > 1 {
-			text += fmt.Sprintf(" and %d other values", len(v.Items)-1)
-		}
-		return text
-	}
-	name := typeNames(n)
-	if items := n.Get("items"); name == "array" && items != nil && items.Kind == jsondoc.Object && depth > 0 {
-		return "array of " + about(items, depth-1)
-	}
-	if which := distinction(n); which != "" && (name == "" || name == "object") {
-		return "object with " + which
-	}
-	if p := n.Get("pattern"); p != nil && p.Kind == jsondoc.String {
-		return "string like " + clip(p.Text)
-	}
-	if name == "" {
-		return "other values"
-	}
-	return name
-}
-
-func typeNames(n *jsondoc.Node) string {
-	t := n.Get("type")
-	switch {
-	case t == nil:
-		return ""
-	case t.Kind == jsondoc.String:
-		return t.Text
-	}
-	var names []string
-	for _, item := range t.Items {
-		names = append(names, item.Text)
-	}
-	return strings.Join(names, " or ")
-}
-
-// distinction is what tells an object from others: a property with one value,
-// else the first of those that it requires or has.
-func distinction(n *jsondoc.Node) string {
-	properties := n.Get("properties")
-	var required []string
-	if list := n.Get("required"); list != nil {
-		for _, name := range list.Items {
-			required = append(required, name.Text)
-		}
-	}
-	first := ""
-	if properties != nil {
-		for _, p := range properties.Members {
-			if v := p.Value.Get("const"); v != nil {
-				return fmt.Sprintf("%s %s", p.Name, clip(string(v.Canonical())))
-			}
-			if first == "" && (len(required) == 0 || slices.Contains(required, p.Name)) {
-				first = p.Name
-			}
-		}
-	}
-	if first == "" && len(required) > 0 {
-		first = required[0]
-	}
-	return clip(first)
 }

@@ -19,13 +19,20 @@ type cause struct {
 	trail []*compile.Part  // that leads to it, or as near as it gets
 }
 
+func (q *question) cause(r reasons.Reason) *cause {
+	c := &cause{question: q, Reason: r, there: r.Writer(q.w.Root, len(r.Path))}
+	if c.trail = c.there.Trail; c.there.Whole {
+		c.other, c.trail = r.Counterpart(c.there)
+	}
+	if r.Part.Keyword == "type" && c.other != nil && typesOf(c.other)&^typesOf(r.Part) == 0 { // something else lets the value in
+		c.other, c.trail = nil, c.there.Trail
+	}
+	return c
+}
+
 // finding words a reason, which the witness proves.
 func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Finding {
-	c := &cause{question: q, Reason: r, there: reasons.Locate(q.w.Root, r.Path)}
-	c.trail = c.there.Trail
-	if c.there.Whole {
-		c.other, c.trail = c.there.Find(r.Part.Keyword, r.Part.Name)
-	}
+	c := q.cause(r)
 	f := c.rule().At(evctl.Position{}, "%s", c.message())
 	f.Direction = q.direction
 	f.Witness = witness
@@ -34,7 +41,13 @@ func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Findi
 	f.Remedy = c.remedy(f.Rule)
 	c.through(&f)
 	if s := c.shared(); s != nil {
+		f.Witness.At += "/" + jsondoc.EscapePointer(s.name)
 		c.sharing(&f, s)
+	} else if outer, ok := r.Outer(); ok && q.lens != nil {
+		union := q.cause(outer)
+		if s := union.shared(); s != nil {
+			union.sharing(&f, s)
+		}
 	}
 	return f
 }
@@ -59,7 +72,7 @@ func (c *cause) locate(f *evctl.Finding) {
 	readerSide := pointerIn(c.r.Root.Doc, append(slices.Clone(c.Trail), c.Part))
 	trail := c.trail
 	if c.Name != "" {
-		_, trail = reasons.Locate(c.w.Root, c.Path[:len(c.Path)-1]).Find("properties", c.Name)
+		_, trail = c.Writer(c.w.Root, len(c.Path)-1).Find("properties", c.Name)
 	}
 	writerSide := pointerIn(c.w.Root.Doc, trail)
 	if c.Part.Keyword == "required" && c.other == nil {

@@ -49,8 +49,35 @@ func (r *renamer) compare(before, after *compile.Site) {
 		return
 	}
 	r.seen[pair] = true
-	was, is := reasons.Children(before), childrenOf(reasons.Children(after))
-	r.work += len(was) + len(is.list) + 1
+	was, is := reasons.Start(before), reasons.Start(after)
+	r.members(was.Children(), is.Children())
+	branches, work := reasons.Branches(was, is, maxRenameWork-r.work)
+	r.work += work
+	for _, b := range branches {
+		r.compare(b[0], b[1])
+	}
+}
+
+// kept reports whether all that was is there in the same order, as it mostly is, and compares it.
+func (r *renamer) kept(was, is []*compile.Part) bool {
+	for _, p := range was {
+		i := slices.IndexFunc(is, func(q *compile.Part) bool { return q.Step == p.Step || isRest(p) && isRest(q) })
+		if i < 0 {
+			return false
+		}
+		r.compare(p.Sub, is[i].Sub)
+		is = is[i+1:]
+	}
+	return true
+}
+
+func isRest(p *compile.Part) bool { return p.Keyword == "additionalProperties" }
+
+func (r *renamer) members(was, now []*compile.Part) {
+	if r.work += len(was) + len(now) + 1; r.kept(was, now) {
+		return
+	}
+	is := childrenOf(now)
 	var candidates map[logic.Lit][]*compile.Part
 	for _, gone := range was {
 		same, ok := is.first[gone.Step]
@@ -123,6 +150,11 @@ func (c children) without(other children) map[logic.Lit][]*compile.Part {
 }
 
 func (r *renamer) report(gone, appeared *compile.Part) {
+	pair := [2]*compile.Site{gone.Sub, appeared.Sub}
+	if r.seen[pair] { // by another way
+		return
+	}
+	r.seen[pair] = true
 	f := rules.ProbableRename.At(evctl.Position{File: r.new.File},
 		"property %q is gone and %q, which allows the same values, is new beside it", gone.Name, appeared.Name)
 	if appeared.Doc == r.main {

@@ -29,7 +29,8 @@ func (c *cause) shared() *sharing {
 		return nil
 	}
 	at := c.inQuestion(c.Reason)
-	for _, name := range readable.Names(c.Reason.Witness, at) {
+	for _, m := range readable.At(c.Reason.Witness, at).Members {
+		name := m.Name
 		reader, writer := declaring(c.Part, name), declaring(c.other, name)
 		branch, declared := differ(reader, writer)
 		if branch < 0 || c.table.Eval(c.Claim, readable.Without(c.Reason.Witness, at, name)) != logic.Yes {
@@ -109,7 +110,6 @@ func (s *sharing) remedy() string {
 func (c *cause) sharing(f *evctl.Finding, s *sharing) {
 	f.Rule, f.Severity = rules.UnionNameShared.ID, rules.UnionNameShared.Severity
 	f.Message, f.Key, f.Remedy = s.message(c.Part.Keyword), s.name, s.remedy()
-	f.Witness.At += "/" + jsondoc.EscapePointer(s.name)
 	was, is, oldDoc, newDoc := c.Part, c.other, c.r.Root.Doc, c.w.Root.Doc
 	if c.direction == evctl.Backward {
 		was, is, oldDoc, newDoc = is, was, newDoc, oldDoc

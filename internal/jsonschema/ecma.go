@@ -115,13 +115,33 @@ func (t *translator) escape() error {
 		t.boundary(c)
 	case 'p', 'P':
 		return t.property()
-	case 'f', 'n', 'r', 't', 'x', 'k', '1', '2', '3', '4', '5', '6', '7', '8', '9':
+	case 'k', '1', '2', '3', '4', '5', '6', '7', '8', '9':
+		t.backReference()
+	case 'f', 'n', 'r', 't', 'x':
 		t.emit(2, `\`+string(c))
 	default:
 		return t.identity(c)
 	}
 	return nil
 }
+
+// backReference matches the empty string if its group took no part, where
+// regexp2 would fail (ECMA-262, BackreferenceMatcher).
+func (t *translator) backReference() {
+	rest := string(t.in[t.pos+1 : min(t.pos+maxGroupName, len(t.in))])
+	group := rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))]
+	written := `\` + group
+	if name, _, closed := strings.Cut(rest, ">"); closed && strings.HasPrefix(name, "k<") {
+		group, written = name[len("k<"):], `\`+name+">"
+	}
+	if group == "" || t.class || !t.backtrack {
+		t.emit(2, `\`+rest[:1])
+		return
+	}
+	t.emit(utf8.RuneCountInString(written), "(?("+group+")"+written+"|)")
+}
+
+const maxGroupName = 128 // code points
 
 // identity reads an escaped character that stands for itself.
 func (t *translator) identity(c rune) error {

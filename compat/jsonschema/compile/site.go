@@ -40,22 +40,51 @@ func (s *Site) MayApplyInPlace() bool {
 // Property returns the sub-schema that properties has for a name. It lists
 // nothing, and reports false where it would have to.
 func (s *Site) Property(name string) (*Site, bool) {
-	if !s.plain {
+	if !s.plain || !s.place.res.speaks.Reads("properties") {
 		return nil, false
 	}
-	at := s.place.to(s.place.node.Get("properties").Get(name))
-	if at.node == nil || !at.res.speaks.Reads("properties") {
-		return nil, false
+	sub := s.below(s.place.node.Get("properties").Get(name))
+	return sub, sub != nil
+}
+
+// Branch returns a sub-schema in one of the site's keywords, as if that applied
+// it in place: a branch of anyOf, say. It is nil if the node is no such schema.
+func (s *Site) Branch(keyword string, n *jsondoc.Node) *Part {
+	sub := s.below(n)
+	if sub == nil {
+		return nil
+	}
+	return &Part{Keyword: keyword, Doc: s.Doc, Lit: sub.Lit, Sub: sub, node: n}
+}
+
+// Nullable returns the other branch of a union of two, one of which is null: so
+// generators write what is optional. It is nil if the site has no such union.
+func (s *Site) Nullable() *Part {
+	for _, m := range s.place.node.Members {
+		if items := m.Value.Items; len(items) == 2 && (m.Name == "anyOf" || m.Name == "oneOf") {
+			for i, n := range items {
+				if n.TextOf("type") == "null" {
+					return s.Branch(m.Name, items[1-i])
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// below returns the site of a sub-schema that was compiled with s, or nil.
+func (s *Site) below(n *jsondoc.Node) *Site {
+	at := s.place.to(n)
+	if sub := s.compiler.sites[s.scope.key(at)]; sub != nil || n == nil {
+		return sub
 	}
 	known := s.compiler.recall(at)
 	if known == nil || known.by != nil {
-		return nil, false
+		return nil
 	}
-	sub, met := s.compiler.siteAt(at, s.scope)
-	if !met {
-		sub.plain, sub.Lit = true, known.lit
-	}
-	return sub, true
+	sub, _ := s.compiler.siteAt(at, s.scope)
+	sub.plain, sub.Lit = true, known.lit
+	return sub
 }
 
 // Parts lists what the keywords say, in the order in which they are read.

@@ -31,7 +31,11 @@ func (r *reader) unevaluated() {
 	e.visit(r.at, r.scope, nil, true)
 	if hasProperties {
 		sub := r.sub(properties)
-		if fixed, branches := e.split(true); !fixed.everyName {
+		switch fixed, branches := e.split(true); {
+		case fixed.everyName:
+		case len(branches)+len(e.missing) == 0 && len(e.found) < maxVisits:
+			r.apply("unevaluatedProperties", "", properties, Step{Region: r.table.Region(true, fixed.names, fixed.patterns)})
+		default:
 			clauses, ok := r.leftMembers(fixed, branches, sub)
 			r.leftover("unevaluatedProperties", properties, e, clauses, ok)
 		}

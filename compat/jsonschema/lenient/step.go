@@ -52,7 +52,7 @@ type stepKey struct {
 
 // maxFormula bounds the statements in the formula of one location, which grows
 // where alternatives nest in a schema that refers to itself.
-const maxFormula = 6_000
+const maxFormula = 2_000
 
 // step returns the location that a step leads to: the formula of what the
 // branches at hand say about it. What contains says may be of another item, so
@@ -66,7 +66,7 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 	if f := l.facts(from); s.item && f.arrays || !s.item && !f.free {
 		w := walker{Lens: l, step: &s, done: map[logic.Lit]logic.Lit{}}
 		to = w.walk(from)
-		if w.unsure || w.count > maxFormula || !l.spend(w.count) {
+		if w.unsure || w.count > maxFormula || !l.spend(0) {
 			to = l.beyond
 		}
 	}
@@ -79,7 +79,7 @@ type walker struct {
 	*Lens
 	step   *step
 	done   map[logic.Lit]logic.Lit
-	count  int  // of the statements looked through
+	count  int  // of the statements so far
 	unsure bool // what is known below hangs on a pattern that nobody can judge
 }
 
@@ -127,12 +127,13 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) logic.Lit {
 	all := (n.Kind == logic.And) != at.Negative()
 	parts := make([]logic.Lit, 0, 8)
 	for _, arg := range w.speaking(n.Args, at.Node(), w.step) {
-		if w.count++; w.count > maxFormula {
+		if w.work++; w.count > maxFormula {
 			break
 		}
 		if arg = arg.With(at.Negative()); all || w.admits(arg, w.step.parent()) {
 			if part := w.walk(arg); part != constant(all) { // which would change nothing
 				parts = append(parts, part)
+				w.count++
 			}
 		}
 	}

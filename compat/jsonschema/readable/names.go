@@ -52,7 +52,7 @@ func unnamed(v *value.Value, way []string) ([]string, bool) {
 // nameIn returns the event with a name in the place of the empty one in an
 // object, or nil if none will do.
 func (im *improver) nameIn(v *value.Value, holder []string) *value.Value {
-	object := im.at(v, holder)
+	object := along(v, holder)
 	for _, name := range []string{"other", "extra", "a"} {
 		if object.Get(name) != nil || im.declared(v, holder, name) {
 			continue
@@ -71,7 +71,7 @@ func (im *improver) nameIn(v *value.Value, holder []string) *value.Value {
 	return nil
 }
 
-func (im *improver) at(v *value.Value, way []string) *value.Value {
+func along(v *value.Value, way []string) *value.Value {
 	for _, token := range way {
 		v = step(v, token)
 	}

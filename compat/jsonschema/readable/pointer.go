@@ -58,19 +58,8 @@ func branches(v *value.Value, s compile.Step) []branch {
 	return list
 }
 
-// Names lists the members of the object that a pointer leads to.
-func Names(v *value.Value, at string) []string {
-	for _, token := range tokens(at) {
-		if v = step(v, token); v == nil {
-			return nil
-		}
-	}
-	var names []string
-	for _, m := range v.Members {
-		names = append(names, m.Name)
-	}
-	return names
-}
+// At returns the value that a result of Pointer leads to.
+func At(v *value.Value, pointer string) *value.Value { return along(v, tokens(pointer)) }
 
 // Without returns the event without one member of the object that a pointer
 // leads to.

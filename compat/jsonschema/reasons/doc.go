@@ -4,7 +4,8 @@
 // [Walk] goes through the reader's schema from the top and asks of each
 // statement whether some event of the writer breaks it: if none does, the
 // statement and all below it are passed over; if one does, the walk goes on
-// below, and a statement that nothing below explains is a reason. All questions
+// below, and a statement that nothing below explains is a reason. It enters a
+// branch of a union or condition where the writer has one in its place. All questions
 // share one search, so most of them are answered from its memory.
 //
 // [Locate] finds the place in the other schema that speaks of the same values.

@@ -25,14 +25,13 @@ type applied struct {
 }
 
 // Locate follows a path from a schema's root.
-func Locate(root *compile.Site, path []compile.Step) Location {
-	at := Start(root)
+func Locate(root *compile.Site, path []compile.Step) Location { return Start(root).along(path) }
+
+func (l Location) along(path []compile.Step) Location {
 	for _, step := range path {
-		if at = at.Down(step); !at.Whole {
-			break
-		}
+		l = l.Down(step)
 	}
-	return at
+	return l
 }
 
 // Start is the location of a schema's root.
@@ -48,8 +47,19 @@ func (l Location) Down(step compile.Step) Location {
 		l.Whole = false
 		return l
 	}
-	return Location{Trail: slices.Concat(l.Trail, via, []*compile.Part{part}), sites: inPlace(part.Sub), Whole: true}
+	down := Location{Trail: slices.Concat(l.Trail, via, []*compile.Part{part}), sites: inPlace(part.Sub), Whole: true}
+	for s, other := range l.statements { // parts of an allOf may speak of the same member
+		if other != part && other.Sub != nil && other.Step == part.Step && len(down.sites) < maxSites {
+			for _, more := range inPlace(other.Sub) {
+				down.sites = append(down.sites, applied{more.Site, slices.Concat(s.via, []*compile.Part{other}, more.via)})
+			}
+		}
+	}
+	return down
 }
+
+// maxSites bounds the sub-schemas that several statements bring to a location.
+const maxSites = 16
 
 // Below is Down for those who do not ask for the trail: it leaves statements
 // unlisted where it can, and the trail out.
@@ -81,28 +91,23 @@ func (l Location) property(step compile.Step) *compile.Site {
 	return sub
 }
 
-// inPlace lists a site and those that it applies to the same value as a whole.
+// inPlace lists a site and those that it applies to the same value, unless that is null.
 func inPlace(root *compile.Site) []applied {
-	list := []applied{{Site: root}}
-	var known map[*compile.Site]bool
+	list, known := []applied{{Site: root}}, map[*compile.Site]bool{}
+	add := func(from applied, part *compile.Part) {
+		if part != nil && part.Sub != nil && part.Step.Here() && part.Sub != root && !known[part.Sub] {
+			known[part.Sub] = true
+			list = append(list, applied{part.Sub, append(slices.Clip(from.via), part)})
+		}
+	}
 	for i := 0; i < len(list); i++ {
-		if !list[i].MayApplyInPlace() {
-			continue
-		}
-		parts := list[i].Parts()
-		for j := range parts {
-			part := &parts[j]
-			if part.Sub == nil || !part.Step.Here() {
-				continue
-			}
-			if known == nil {
-				known = map[*compile.Site]bool{root: true}
-			}
-			if !known[part.Sub] {
-				known[part.Sub] = true
-				list = append(list, applied{part.Sub, append(slices.Clip(list[i].via), part)})
+		if list[i].MayApplyInPlace() {
+			parts := list[i].Parts()
+			for j := range parts {
+				add(list[i], &parts[j])
 			}
 		}
+		add(list[i], list[i].Nullable())
 	}
 	return list
 }
@@ -142,19 +147,32 @@ func leads(part, step compile.Step) bool {
 // the trail that leads to it, which ends with it. Without one it returns nil
 // and the location's own trail.
 func (l Location) Find(keyword, name string) (*compile.Part, []*compile.Part) {
+	for s, part := range l.statements {
+		if part.Keyword == keyword && part.Name == name {
+			return part, slices.Concat(l.Trail, s.via, []*compile.Part{part})
+		}
+	}
+	return nil, l.nearest()
+}
+
+// nearest is the trail to the sub-schema that would hold a statement.
+func (l Location) nearest() []*compile.Part {
+	if len(l.sites) > 1 && len(l.sites[0].Parts()) == 1 && (l.sites[0].MayApplyInPlace() || l.sites[0].Nullable() != nil) { // nothing but a reference, or null beside it
+		return slices.Concat(l.Trail, l.sites[1].via)
+	}
+	return l.Trail
+}
+
+// statements yields those of all sub-schemas at the location.
+func (l Location) statements(yield func(applied, *compile.Part) bool) {
 	for _, s := range l.sites {
 		parts := s.Parts()
 		for i := range parts {
-			if part := &parts[i]; part.Keyword == keyword && part.Name == name {
-				return part, slices.Concat(l.Trail, s.via, []*compile.Part{part})
+			if !yield(s, &parts[i]) {
+				return
 			}
 		}
 	}
-	trail := l.Trail
-	if len(l.sites) > 1 && len(l.sites[0].Parts()) == 1 { // nothing but a reference
-		trail = slices.Concat(trail, l.sites[1].via)
-	}
-	return nil, trail
 }
 
 // Sites lists the sub-schemas at the location.
@@ -243,16 +261,12 @@ func overlap(a, b *logic.Region) bool {
 	return a == b
 }
 
-// Children lists the statements at a site, and at those that it applies in
-// place, that lead to members and items.
-func Children(root *compile.Site) []*compile.Part {
-	var list []*compile.Part
-	for _, s := range inPlace(root) {
-		parts := s.Parts()
-		for i := range parts {
-			if part := &parts[i]; part.Sub != nil && !part.Step.Here() {
-				list = append(list, part)
-			}
+// Children lists the statements that lead to members and items.
+func (l Location) Children() []*compile.Part {
+	list := make([]*compile.Part, 0, len(l.sites[len(l.sites)-1].Parts()))
+	for _, part := range l.statements {
+		if part.Sub != nil && !part.Step.Here() {
+			list = append(list, part)
 		}
 	}
 	return list

@@ -3,6 +3,7 @@ package reasons
 import (
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/lenient"
@@ -29,9 +30,11 @@ type Reason struct {
 	Trail   []*compile.Part // the statements that lead to Part, from the root
 	Path    []compile.Step  // the values that Part speaks of, from the root
 	Witness *value.Value
-	Claim   logic.Lit    // what the witness breaks
-	Value   *value.Value // the value in question, of enum and const
-	Name    string       // the property in question, where a schema closes an object
+	Claim   logic.Lit     // what the witness breaks
+	Value   *value.Value  // the value in question, of enum and const
+	Name    string        // the property in question, where a schema closes an object
+	site    *compile.Site // of Part
+	in      *branch       // the innermost one on the way
 }
 
 // Same reports whether two reasons differ in no more than path and witness.
@@ -93,6 +96,8 @@ type position struct {
 	types  logic.Lit    // what writer adds to the question's
 	given  []logic.Lit  // ascending, what the writer says of the values at path, as it stands
 	broken *value.Value // an event that breaks what led here
+	site   *compile.Site
+	in     *branch // the innermost one on the way
 }
 
 // maxUnfold bounds how often a recursive schema is walked inside itself: what
@@ -113,6 +118,7 @@ func (w *walker) site(s *compile.Site, at position) bool {
 	}
 	w.visited[v] = true
 	w.under[s]++
+	at.site = s
 	broken := w.statements(s, at)
 	w.under[s]--
 	w.visited[v] = broken
@@ -121,6 +127,7 @@ func (w *walker) site(s *compile.Site, at position) bool {
 
 // statements reports whether an event breaks one of the site's statements.
 func (w *walker) statements(s *compile.Site, at position) (broken bool) {
+	unions := logic.True // that are broken
 	for part := range inOrder(s.Parts()) {
 		if len(w.Reasons) >= w.Limit {
 			w.More = true
@@ -132,6 +139,9 @@ func (w *walker) statements(s *compile.Site, at position) (broken bool) {
 		says := w.view(part.Lit, at)
 		if _, given := slices.BinarySearch(at.given, says); given || says == logic.True || w.follows(at.given, says) {
 			continue
+		}
+		if unions != logic.True && strings.HasPrefix(part.Keyword, "unevaluated") { // a branch that fails evaluates nothing
+			says = w.Table.Or(says, unions.Not())
 		}
 		claim := w.wrap(says, at)
 		event := w.breaks(at, claim)
@@ -147,10 +157,13 @@ func (w *walker) statements(s *compile.Site, at position) (broken bool) {
 				continue
 			}
 			if event != nil || part.Sub == nil || !w.descend(part, at, answer.Value) {
-				w.tell(part, at, claim, answer.Value)
+				w.explain(part, at, claim, answer.Value)
 			}
 		}
 		broken, w.known[part] = true, true
+		if isUnion(part) {
+			unions = w.Table.And(unions, says)
+		}
 		if part.Keyword == "type" { // whatever else breaks must break events of the right type
 			at.writer = append(slices.Clip(at.writer), claim)
 			at.types = w.Table.And(at.types, claim)
@@ -204,11 +217,17 @@ func (w *walker) view(l logic.Lit, at position) logic.Lit {
 	return w.Lens.View(l, at.place)
 }
 
+// wrap states that a literal holds at the position, of values that take its branches.
 func (w *walker) wrap(l logic.Lit, at position) logic.Lit {
-	for _, step := range slices.Backward(at.path) {
-		l = step.Wrap(w.Table, l)
+	for depth, b := len(at.path), at.in; ; depth-- {
+		for ; b != nil && len(b.of.Path) == depth; b = b.of.in {
+			l = w.Table.Or(l, b.unless)
+		}
+		if depth == 0 {
+			return l
+		}
+		l = at.path[depth-1].Wrap(w.Table, l)
 	}
-	return l
 }
 
 // descend looks for reasons in the part's sub-schema, which the event breaks.
@@ -244,79 +263,4 @@ func (w *walker) below(s compile.Step, at lenient.Place) []lenient.Part {
 		return w.Lens.Items(at, s.From, s.To)
 	}
 	return w.Lens.Members(at, s.Region)
-}
-
-// tell adds a reason. An enumeration is one reason for each value that the
-// writer lists and the reader does not; a closed object, one for each property
-// that the writer declares; as far as they can be listed.
-func (w *walker) tell(part *compile.Part, at position, claim logic.Lit, witness *value.Value) {
-	if w.told[part] {
-		return
-	}
-	w.told[part] = true
-	whole := Reason{Part: part, Trail: at.trail, Path: at.path, Witness: witness, Claim: claim}
-	n := len(w.Reasons)
-	switch {
-	case part.Keyword == "enum" || part.Keyword == "const":
-		for _, v := range w.listed(part, at) {
-			reason := whole
-			reason.Value = v
-			w.tellOne(reason, at, w.claim(w.Table.Enum([]*value.Value{v}).Not(), at))
-		}
-	case part.Keyword == "false" && len(at.path) > 0 && many(at.path[len(at.path)-1]):
-		w.tellNames(whole, at)
-	}
-	if len(w.Reasons) == n {
-		w.Reasons = append(w.Reasons, whole)
-	}
-}
-
-// many reports whether a step leads to members of several names.
-func many(s compile.Step) bool {
-	if s.Region == nil {
-		return false
-	}
-	_, single := s.Region.Single()
-	return !single
-}
-
-// tellOne adds the reason if an event breaks the claim.
-func (w *walker) tellOne(reason Reason, at position, claim logic.Lit) {
-	if len(w.Reasons) >= w.Limit {
-		w.More = true
-		return
-	}
-	if answer := w.ask(at, claim); answer.Status == search.Found {
-		reason.Witness, reason.Claim = answer.Value, claim
-		w.Reasons = append(w.Reasons, reason)
-	}
-}
-
-func (w *walker) tellNames(reason Reason, at position) {
-	last := at.path[len(at.path)-1]
-	above := position{path: at.path[:len(at.path)-1]}
-	for _, name := range Locate(w.Text, above.path).Declared(last.Region) {
-		reason.Name = name
-		claim := compile.Step{Region: w.Table.Name(name)}.Wrap(w.Table, logic.False)
-		for _, step := range slices.Backward(above.path) {
-			claim = step.Wrap(w.Table, claim)
-		}
-		w.tellOne(reason, at, claim)
-	}
-}
-
-// listed returns the values that the writer's enumerations mention and the
-// reader's statement does not, each once.
-func (w *walker) listed(part *compile.Part, at position) []*value.Value {
-	writer := w.Writer
-	if w.Lens != nil {
-		writer = w.Lens.Writer()
-	}
-	var list []*value.Value
-	for _, v := range enumerated(w.Table, writer, at.path) {
-		if w.Table.Eval(part.Lit, v) == logic.No {
-			list = append(list, v)
-		}
-	}
-	return list
 }

@@ -1,0 +1,109 @@
+package jsonschema
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl"
+)
+
+// holders are schemas with a branch _, by its pointer.
+var holders = map[string]string{
+	"/anyOf/0":               `{"anyOf":[_,{"type":"null"}]}`,
+	"/$defs/m":               `{"items":{"oneOf":[{"type":"null"},{"$ref":"#/$defs/m"}]},"$defs":{"m":_}}`,
+	"/oneOf/1":               `{"oneOf":[{"type":"object","required":["t"],"properties":{"t":{"const":0}}},_,{"type":"string"}]}`,
+	"/allOf/1/then":          `{"required":["t"],"allOf":[{"if":{"properties":{"t":{"const":0}}},"then":{"required":["z"]}},{"if":{"properties":{"t":{"const":1}}},"then":_}]}`,
+	"/else":                  `{"if":{"type":"string"},"else":_}`,
+	"/dependentSchemas/t":    `{"dependentSchemas":{"t":_}}`,
+	"/anyOf/1":               `{"anyOf":[{"type":"string"},_],"unevaluatedProperties":false}`,
+	"/anyOf/0/items/oneOf/0": `{"anyOf":[{"type":"array","items":{"oneOf":[_,{"type":"string"}]}},{"type":"number"}]}`,
+}
+
+func holding(holder, properties string) *evctl.Schema {
+	branch := `{"type":"object","required":["t"],"properties":{"t":{"const":1},` + properties + `}}`
+	return schemaOf(`{"$schema":"https://json-schema.org/draft/2020-12/schema",` + strings.Replace(holder[1:], "_", branch, 1))
+}
+
+func TestEachReasonInABranchIsItsOwnFinding(t *testing.T) {
+	for at, holder := range holders {
+		for _, policy := range []evctl.Policy{evctl.Strict, evctl.Lenient} {
+			old := holding(holder, `"a":{"enum":["x"]},"b":{"maxLength":3},"c":{"minimum":0}`)
+			new := holding(holder, `"a":{"enum":["x","y"]},"b":{"maxLength":4},"c":{"minimum":1}`)
+			var got []string
+			for _, f := range compare(t, old, new, evctl.Semantics{Policy: policy}).Findings {
+				if f.Witness != nil && !f.Witness.Unverified && f.Old.Path == f.Path {
+					got = append(got, f.Rule+" "+strings.TrimPrefix(f.Path, at+"/properties/"))
+				}
+			}
+			if want := []string{"compat/enum-value-added a/enum", "compat/length-widened b/maxLength", "compat/bound-narrowed c/minimum"}; !slices.Equal(got, want) {
+				t.Errorf("%s, %s: got %q, want %q", at, policy, got, want)
+			}
+		}
+	}
+}
+
+func TestRenamesInBranches(t *testing.T) {
+	for at, holder := range holders {
+		got, err := New().Renames(t.Context(), holding(holder, `"amount":{"type":"integer"}`), holding(holder, `"total":{"type":"integer"}`))
+		if err != nil || len(got) != 1 || got[0].Path != at+"/properties/total" {
+			t.Errorf("%s: got %v, %v", at, got, err)
+		}
+	}
+}
+
+// TestWideSchemas has a hundred of each form, in which # is its number and _ a
+// string that grows longer, in one of them or in all.
+func TestWideSchemas(t *testing.T) {
+	const (
+		tagged      = `{"type":"object","required":["t","f#"],"properties":{"t":{"const":#},"f#":_}}`
+		conditional = `{"if":{"properties":{"t":{"const":#}}},"then":{"required":["f#"],"properties":{"f#":_}}}`
+	)
+	for _, test := range [][2]string{
+		{`"anyOf":[%s]`, tagged},
+		{`"oneOf":[%s],"unevaluatedProperties":false`, tagged},
+		{`"anyOf":[%s]`, `{"type":"object","required":["f#"],"properties":{"f#":_},"additionalProperties":false}`},
+		{`"oneOf":[%s]`, `{"type":"object","required":["meta"],"properties":{"meta":` + tagged + `}}`},
+		{`"type":"object","required":["t"],"allOf":[%s],"unevaluatedProperties":false`, conditional},
+		{`"dependentSchemas":{%s}`, `"a#":{"required":["b#"],"properties":{"b#":_}}`},
+		{`"patternProperties":{%s}`, `"p#-":_`},
+	} {
+		schema := func(longer int) string {
+			return fmt.Sprintf(test[0], list(100, func(i int) string {
+				text := `{"type":"string","maxLength":1}`
+				if i < longer {
+					text = `{"type":"string","maxLength":2}`
+				}
+				return strings.NewReplacer("#", strconv.Itoa(i), "_", text).Replace(test[1])
+			}))
+		}
+		backward(t, schema(0), schema(1), evctl.Compatible)
+		backward(t, schema(0), schema(100), evctl.Compatible)
+		backward(t, schema(1), schema(0), evctl.Incompatible)
+	}
+}
+
+func TestChangesBesideARequiredPatternThatIsNoAutomaton(t *testing.T) {
+	for _, pattern := range []string{`^[a-z-]{3,}(?<!-)$`, `^(['"]).+\1$`, `^(x)?y\1$`, `^(?<q>ab)-\k<q>$`, `^[0-9]{4,65535}$`, `^(?i:abc)$`} {
+		schema := func(length int) string {
+			return fmt.Sprintf(`"type":"object","required":["p"],"properties":{"p":{"type":"string","pattern":%q},"v":{"maxLength":%d}}`, pattern, length)
+		}
+		backward(t, schema(1), schema(2), evctl.Compatible)
+		backward(t, schema(2), schema(1), evctl.Incompatible)
+	}
+	backward(t, `"const":"y"`, `"pattern":"^(x)?y\\1$"`, evctl.Compatible)
+}
+
+func TestWitnessTakesTheShortWayThroughDefinitions(t *testing.T) {
+	ring := func(length int) string {
+		return `"$ref":"#/$defs/0","$defs":{` + list(30, func(i int) string {
+			return fmt.Sprintf(`"%d":{"properties":{"next":{"$ref":"#/$defs/%d"},"skip":{"$ref":"#/$defs/%d"},"v":{"maxLength":%d}}}`, i, (i+1)%30, (i+14)%30, i/29*length)
+		}) + `}`
+	}
+	j := backward(t, ring(2), ring(1), evctl.Incompatible)
+	if len(j.Findings) != 1 || strings.Count(j.Findings[0].Witness.At, "/") != 4 {
+		t.Errorf("got %v, want one event with a step and two skips", j.Findings)
+	}
+}

@@ -1,0 +1,104 @@
+package reasons
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/compat/jsonschema/compile"
+	"github.com/evctl/evctl/compat/jsonschema/logic"
+	"github.com/evctl/evctl/compat/jsonschema/search"
+	"github.com/evctl/evctl/compat/jsonschema/value"
+)
+
+// A branch is a sub-schema of the reader that holds for some values only, in a
+// union or under a condition, and that the writer has in another form.
+type branch struct {
+	of     Reason    // the statement that it stands in
+	writer Location  // of the other form
+	unless logic.Lit // the statement holds, or the value is not of the writer's branch
+}
+
+// Writer returns what the writer's text says of the values that the first steps
+// of the reason's path lead to, in the branches that the reason stands in.
+func (r Reason) Writer(root *compile.Site, steps int) Location {
+	for b := r.in; b != nil; b = b.of.in {
+		if from := len(b.of.Path); from <= steps {
+			return b.writer.along(r.Path[from:steps])
+		}
+	}
+	return Locate(root, r.Path[:steps])
+}
+
+// Outer returns the statement in one of whose branches the reason stands, if it
+// does, with the same witness.
+func (r Reason) Outer() (Reason, bool) {
+	if r.in == nil {
+		return Reason{}, false
+	}
+	outer := r.in.of
+	outer.Witness = r.Witness
+	return outer, true
+}
+
+// explain tells what breaks inside the branches of a statement, and the statement
+// itself if some event breaks it in another way.
+func (w *walker) explain(part *compile.Part, at position, claim logic.Lit, witness *value.Value) {
+	whole := at.reason(part, claim, witness)
+	says := w.view(part.Lit, at)
+	explained := []logic.Lit{says}
+	for _, p := range w.pairs(whole) {
+		if w.More || w.Search.Ended() {
+			break
+		}
+		if own := w.view(p.reader.Lit, at); w.enter(p, own, &branch{whole, p.inside(), w.Table.Or(says, p.writer.Lit.Not())}, at) {
+			explained = append(explained, w.Table.And(p.writer.Lit, own.Not()))
+		}
+	}
+	if len(explained) == 1 {
+		w.tell(part, at, claim, witness)
+		return
+	}
+	if w.More {
+		return
+	}
+	claim = w.wrap(w.Table.Or(explained...), at)
+	switch rest := w.ask(at, claim); {
+	case rest.Status == search.Found && len(w.Reasons) >= w.Limit:
+		w.More = true
+	case rest.Status == search.Found:
+		w.tell(part, at, claim, rest.Value)
+	case w.Search.Ended():
+		w.cut()
+	}
+}
+
+// pairs is Reason.pairs. A writer without a union is one branch, if the reader's
+// has only null beside that.
+func (w *walker) pairs(r Reason) []pair {
+	if !hasBranches(r.Part) {
+		return nil
+	}
+	there := r.Writer(w.Text, len(r.Path))
+	if !there.Whole {
+		return nil
+	}
+	if only := r.site.Nullable(); only != nil && only.Keyword == r.Part.Keyword && !there.Has("anyOf") && !there.Has("oneOf") {
+		return []pair{{only, &compile.Part{Lit: w.Table.Type(logic.Null).Not()}, there, true}}
+	}
+	return r.pairs(there)
+}
+
+// enter looks for reasons in a branch, which says own of what the reader sees.
+// Branches without a value in common are no pair, unless they are about the same.
+func (w *walker) enter(p pair, own logic.Lit, b *branch, at position) bool {
+	if !p.sure && w.Search.Find(p.writer.Lit, p.reader.Lit).Status != search.Found {
+		return false
+	}
+	at.in, at.given = b, conjuncts(w.Table, slices.Clone(at.given), p.writer.Lit)
+	slices.Sort(at.given)
+	claim := w.wrap(own, at)
+	if event := w.breaks(at, claim); event != nil {
+		return w.descend(p.reader, at, event)
+	}
+	answer := w.ask(at, claim)
+	return answer.Status == search.Found && w.descend(p.reader, at, answer.Value)
+}
