@@ -98,12 +98,14 @@ func TestChangesBesideARequiredPatternThatIsNoAutomaton(t *testing.T) {
 
 func TestWitnessTakesTheShortWayThroughDefinitions(t *testing.T) {
 	ring := func(length int) string {
-		return `"$ref":"#/$defs/0","$defs":{` + list(30, func(i int) string {
+		return `"$defs":{` + list(30, func(i int) string {
 			return fmt.Sprintf(`"%d":{"properties":{"next":{"$ref":"#/$defs/%d"},"skip":{"$ref":"#/$defs/%d"},"v":{"maxLength":%d}}}`, i, (i+1)%30, (i+14)%30, i/29*length)
 		}) + `}`
 	}
-	j := backward(t, ring(2), ring(1), evctl.Incompatible)
-	if len(j.Findings) != 1 || strings.Count(j.Findings[0].Witness.At, "/") != 4 {
-		t.Errorf("got %v, want one event with a step and two skips", j.Findings)
+	for _, root := range []string{`"$ref":"#/$defs/0",`, `"not":{"not":{"$ref":"#/$defs/0"}},`} {
+		j := backward(t, root+ring(2), root+ring(1), evctl.Incompatible)
+		if len(j.Findings) != 1 || strings.Count(string(j.Findings[0].Witness.Value), "{") != 4 {
+			t.Errorf("%s got %v, want one event with a step and two skips", root, j.Findings)
+		}
 	}
 }

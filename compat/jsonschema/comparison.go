@@ -9,7 +9,6 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/search"
-	"github.com/evctl/evctl/compat/jsonschema/value"
 	"github.com/evctl/evctl/compat/rules"
 )
 
@@ -141,20 +140,13 @@ func (c *comparison) worsen(v evctl.Verdict) {
 // incompatible looks for every reason.
 func (q *question) incompatible(a search.Answer) error {
 	q.search.Refill(reasonSteps)
-	q.answer, q.found = a, q.walk(q.writes, a.Value)
-	q.flatten(q.found.Reasons)
+	q.answer, q.found = a, reasons.Walk(reasons.Question{
+		Table: q.table, Search: q.search, Writer: q.writes, Reader: q.r.Root, Text: q.w.Root, Lens: q.lens, Broken: a.Value, Limit: maxReasons,
+	})
+	q.isolate(q.found.Reasons)
 	q.propose(q.found.Reasons)
 	q.broken = append(q.broken, q)
 	return nil
-}
-
-// walk lists the reasons that some events of the writer give, one of which is broken.
-func (q *question) walk(writes logic.Lit, broken *value.Value) reasons.Result {
-	found := reasons.Walk(reasons.Question{
-		Table: q.table, Search: q.search, Writer: writes, Reader: q.r.Root, Text: q.w.Root, Lens: q.lens, Broken: broken, Limit: maxReasons,
-	})
-	q.isolate(writes, found.Reasons)
-	return found
 }
 
 // tellAll reports what breaks in all directions, with one look at the

@@ -36,7 +36,7 @@ func closedObject(properties int) string {
 
 func TestLargeCountsThatBreak(t *testing.T) {
 	for _, pair := range [][2]string{
-		{anArray, `"maxItems":100000`},
+		{anArray, `"maxItems":10000`},
 		{anArray + `,"prefixItems":[{"const":1}],"contains":{"type":"null"},"maxContains":2`, `"maxItems":1000`},
 		{anArray + `,"minItems":1536,"items":{"type":"number"}`, `"items":{"type":"integer"}`},
 		{aSet, `"maxItems":10000`},

@@ -1,8 +1,6 @@
 package jsonschema
 
 import (
-	"slices"
-
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
@@ -10,30 +8,24 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/value"
 )
 
-// shallow is the depth up to which a witness is taken as it is found.
-const shallow = 12
+// shallow is how far below its reason a witness may reach and is taken as it is found.
+const shallow = 6
 
-// flatten looks for shallower witnesses by iterative deepening: a search goes
-// depth first, and where definitions refer to each other it may come by all of them.
-func (q *question) flatten(list []reasons.Reason) {
-	within := logic.False
-	for depth := 0; ; depth++ {
-		deeper := func(r reasons.Reason) bool { return depthOf(r.Witness) > max(depth, shallow) }
-		if !slices.ContainsFunc(list, deeper) || q.search.Ended() {
-			return
-		}
+// flatten returns a shallowest answer to the query, by iterative deepening, if
+// the reason's witness is deep: a search goes depth first, and where definitions
+// refer to each other it may come by all of them.
+func (q *question) flatten(r reasons.Reason, query []logic.Lit) *value.Value {
+	deepest, within := depthOf(r.Witness), logic.False
+	if deepest <= len(r.Path)+shallow {
+		return r.Witness
+	}
+	for range deepest {
 		within = q.table.And(q.table.Every(q.table.Everything(), within), compile.Step{Items: true, To: logic.Endless}.Wrap(q.table, within))
-		writes := q.table.And(q.writes, within)
-		a := q.search.Find(writes, q.reads.Not())
-		if a.Status != search.Found {
-			continue
-		}
-		for _, better := range q.walk(writes, a.Value).Reasons {
-			if i := slices.IndexFunc(list, better.Same); i >= 0 && deeper(list[i]) {
-				list[i] = better
-			}
+		if a := q.search.Find(append(query, within)...); a.Status == search.Found {
+			return a.Value
 		}
 	}
+	return r.Witness
 }
 
 // depthOf is the length of the longest path into a value.

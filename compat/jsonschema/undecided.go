@@ -46,7 +46,7 @@ var remedies = [...]string{
 	search.Reference: "publish the referenced schema in the registry, or put it below $defs",
 	search.Pattern:   "write the pattern without look-behind and back-references, or leave it as published",
 	search.Format:    "leave the format as published, or set semantics.formats to annotate",
-	search.Large:     "lower the count, or leave it as published: events are made up to 2 MiB, with up to 20000 different names or items",
+	search.Large:     "lower the count, or leave it as published: events are made up to 2 MiB, with up to 20000 members or items",
 	search.Nesting:   "make the schema less deep, or file an exception",
 	search.Unproven:  "file an exception once somebody has looked at the change",
 }

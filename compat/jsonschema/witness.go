@@ -95,20 +95,22 @@ func (p *proposal) confirm(v *jsonschema.Verifier, writer, reader *evctl.Schema)
 
 // isolate looks, for each reason whose witness breaks others as well, for one
 // that breaks it alone. There may be none.
-func (q *question) isolate(writes logic.Lit, list []reasons.Reason) {
+func (q *question) isolate(list []reasons.Reason) {
 	for i, r := range list {
-		query := []logic.Lit{writes, r.Claim.Not()}
+		query := []logic.Lit{q.writes, r.Claim.Not()}
 		for j, other := range list {
 			if j != i && q.table.Eval(other.Claim, r.Witness) == logic.No {
 				query = append(query, other.Claim)
 			}
 		}
-		if len(query) == 2 {
-			continue
+		if len(query) > 2 {
+			if a := q.search.Find(query...); a.Status == search.Found {
+				r.Witness = a.Value
+			} else {
+				query = query[:2]
+			}
 		}
-		if a := q.search.Find(query...); a.Status == search.Found {
-			list[i].Witness = a.Value
-		}
+		list[i].Witness = q.flatten(r, query)
 	}
 }
 

@@ -1,6 +1,8 @@
 package compile
 
 import (
+	"strings"
+
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
@@ -36,6 +38,9 @@ func (s *Site) MayApplyInPlace() bool {
 	}
 	return false
 }
+
+// MayRefer reports whether the text of the sub-schema looks as if it held a reference.
+func (s *Site) MayRefer() bool { return strings.Contains(s.Doc.Source(s.place.node), `"$`) }
 
 // Property returns the sub-schema that properties has for a name. It lists
 // nothing, and reports false where it would have to.

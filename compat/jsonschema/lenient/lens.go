@@ -162,26 +162,10 @@ func (l *Lens) either(a, b *logic.Region) *logic.Region {
 	if len(a.Names) < len(b.Names) {
 		a, b = b, a
 	}
-	if len(unlisted(b, a)) == 0 {
+	if len(logic.Difference(b.Names, a.Names)) == 0 {
 		return a
 	}
 	return l.table.Region(false, logic.Union(a.Names, b.Names), nil)
-}
-
-// unlisted returns the names that one region lists and another does not.
-func unlisted(r, other *logic.Region) (names []string) {
-	rest := other.Names
-	for _, name := range r.Names {
-		for len(rest) > 0 && rest[0] != name && rest[0] < name {
-			rest = rest[1:]
-		}
-		if len(rest) > 0 && rest[0] == name {
-			rest = rest[1:]
-		} else {
-			names = append(names, name)
-		}
-	}
-	return names
 }
 
 // named lists mentioned names, each a class of its own.

@@ -96,7 +96,7 @@ func (l *Lens) covers(r, w *facts) bool {
 	}
 	if known := r.knows(l.table); w.names != r.names {
 		l.spend(len(w.names.Names))
-		if slices.ContainsFunc(unlisted(w.names, r.names), func(name string) bool { return known.Has(name) != logic.Yes }) {
+		if slices.ContainsFunc(logic.Difference(w.names.Names, r.names.Names), func(name string) bool { return known.Has(name) != logic.Yes }) {
 			return false
 		}
 	}

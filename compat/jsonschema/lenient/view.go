@@ -79,7 +79,7 @@ func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 		return l.every(class{region: n.Region}, l.view(n.Args[0], l.down(at, nameStep(name))))
 	}
 	if l.flat(n.Args[0]) && len(n.Region.Patterns)+len(known.Patterns) == 0 {
-		return l.graph.Lit(l.table.Every(l.table.Region(false, unlisted(known, n.Region), nil), n.Args[0]))
+		return l.graph.Lit(l.table.Every(l.table.Region(false, logic.Difference(known.Names, n.Region.Names), nil), n.Args[0]))
 	}
 	classes, ok := l.members(at)
 	if !ok {

@@ -157,3 +157,18 @@ func Union(a, b []string) []string {
 	}
 	return append(append(all, a...), b...)
 }
+
+// Difference returns the names of one ascending list that another one lacks.
+func Difference(a, b []string) (names []string) {
+	for _, name := range a {
+		for len(b) > 0 && b[0] != name && b[0] < name {
+			b = b[1:]
+		}
+		if len(b) > 0 && b[0] == name {
+			b = b[1:]
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -105,7 +105,9 @@ const favourites = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWX
 
 // readable returns the most readable code point of a range.
 func readable(low, high rune) rune {
-	best := low
+	if low == high {
+		return low
+	}
 	for _, r := range favourites {
 		if low <= r && r <= high {
 			return r
@@ -116,7 +118,7 @@ func readable(low, high rune) rune {
 			return r
 		}
 	}
-	return best
+	return low
 }
 
 func rank(r rune) int {

@@ -1,12 +1,12 @@
 package reasons
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/search"
-	"github.com/evctl/evctl/compat/jsonschema/value"
 )
 
 // A branch is a sub-schema of the reader that holds for some values only, in a
@@ -41,33 +41,22 @@ func (r Reason) Outer() (Reason, bool) {
 
 // explain tells what breaks inside the branches of a statement, and the statement
 // itself if some event breaks it in another way.
-func (w *walker) explain(part *compile.Part, at position, claim logic.Lit, witness *value.Value) {
-	whole := at.reason(part, claim, witness)
-	says := w.view(part.Lit, at)
+func (w *walker) explain(l lead) {
+	whole, says := l.at.reason(l.part, l.claim, nil), w.view(l.part.Lit, l.at)
 	explained := []logic.Lit{says}
 	for _, p := range w.pairs(whole) {
 		if w.More || w.Search.Ended() {
 			break
 		}
-		if own := w.view(p.reader.Lit, at); w.enter(p, own, &branch{whole, p.inside(), w.Table.Or(says, p.writer.Lit.Not())}, at) {
+		if own := w.view(p.reader.Lit, l.at); w.enter(p, own, &branch{whole, p.inside(), w.Table.Or(says, p.writer.Lit.Not())}, l.at) {
 			explained = append(explained, w.Table.And(p.writer.Lit, own.Not()))
 		}
 	}
-	if len(explained) == 1 {
-		w.tell(part, at, claim, witness)
-		return
+	if len(explained) > 1 {
+		l.claim, l.at.broken = w.wrap(w.Table.Or(explained...), l.at), nil
 	}
-	if w.More {
-		return
-	}
-	claim = w.wrap(w.Table.Or(explained...), at)
-	switch rest := w.ask(at, claim); {
-	case rest.Status == search.Found && len(w.Reasons) >= w.Limit:
-		w.More = true
-	case rest.Status == search.Found:
-		w.tell(part, at, claim, rest.Value)
-	case w.Search.Ended():
-		w.cut()
+	if witness := cmp.Or(w.ask(l.at, l.claim).Value, l.at.broken); witness != nil {
+		w.tell(l.part, l.at, l.claim, witness)
 	}
 }
 
@@ -93,12 +82,9 @@ func (w *walker) enter(p pair, own logic.Lit, b *branch, at position) bool {
 	if !p.sure && w.Search.Find(p.writer.Lit, p.reader.Lit).Status != search.Found {
 		return false
 	}
-	at.in, at.given = b, conjuncts(w.Table, slices.Clone(at.given), p.writer.Lit)
-	slices.Sort(at.given)
-	claim := w.wrap(own, at)
-	if event := w.breaks(at, claim); event != nil {
-		return w.descend(p.reader, at, event)
+	at.in, at.given = b, newGiven(conjuncts(w.Table, slices.Clone(at.given.all), p.writer.Lit))
+	if claim := w.wrap(own, at); !w.breaks(at, claim) {
+		at.broken = w.ask(at, claim).Value
 	}
-	answer := w.ask(at, claim)
-	return answer.Status == search.Found && w.descend(p.reader, at, answer.Value)
+	return at.broken != nil && w.descend(p.reader, at)
 }

@@ -1,6 +1,7 @@
 package reasons
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -19,18 +20,40 @@ func conjuncts(t *logic.Table, list []logic.Lit, l logic.Lit) []logic.Lit {
 	return list
 }
 
-// given lists what a literal states for certain, in ascending order.
-func given(t *logic.Table, l logic.Lit) []logic.Lit {
-	list := conjuncts(t, nil, l)
-	slices.Sort(list)
-	return list
+// given is what the writer states for certain of some values.
+type given struct {
+	all    []logic.Lit // ascending
+	asked  int
+	byName map[*logic.Region][]logic.Lit // once it is often asked; nil stands for several names
 }
 
-// givenBelow lists, in ascending order, what statements say of the values that
-// just the step leads to.
-func givenBelow(t *logic.Table, given []logic.Lit, step compile.Step) []logic.Lit {
+func newGiven(list []logic.Lit) *given {
+	slices.Sort(list)
+	return &given{all: list}
+}
+
+// about returns at least the statements about the members in a region.
+func (g *given) about(t *logic.Table, r *logic.Region) []logic.Lit {
+	if g.asked++; g.asked < 16 || len(g.all) < 32 || r == nil {
+		return g.all
+	}
+	if g.byName == nil {
+		g.byName = make(map[*logic.Region][]logic.Lit, len(g.all))
+		for _, l := range g.all {
+			if n := t.Node(l); n.OfOneMember() {
+				g.byName[n.Region] = append(g.byName[n.Region], l)
+			} else if n.Kind == logic.Every {
+				g.byName[nil] = append(g.byName[nil], l)
+			}
+		}
+	}
+	return slices.Concat(g.byName[r], g.byName[nil])
+}
+
+// below returns what is given of the values that just the step leads to.
+func (g *given) below(t *logic.Table, step compile.Step) *given {
 	var list []logic.Lit
-	for _, l := range given {
+	for _, l := range g.about(t, step.Region) {
 		n := t.Node(l)
 		switch {
 		case l.Negative():
@@ -39,14 +62,16 @@ func givenBelow(t *logic.Table, given []logic.Lit, step compile.Step) []logic.Li
 			list = conjuncts(t, list, n.Args[0])
 		}
 	}
-	slices.Sort(list)
-	return list
+	return newGiven(list)
 }
 
-// follows reports whether statements leave no member that breaks what l says
-// of members, by those alone that speak of the same ones: then no event need be
+// follows reports whether l is given, or no member is left that breaks what it says
+// of members, by the statements alone that speak of the same ones: then no event need be
 // looked for.
-func (w *walker) follows(given []logic.Lit, l logic.Lit) bool {
+func (w *walker) follows(given *given, l logic.Lit) bool {
+	if _, stated := slices.BinarySearch(given.all, l); stated || l == logic.True {
+		return true
+	}
 	n := w.Table.Node(l)
 	switch {
 	case n.Kind == logic.And && !l.Negative():
@@ -55,7 +80,7 @@ func (w *walker) follows(given []logic.Lit, l logic.Lit) bool {
 		return false
 	}
 	member := []logic.Lit{n.Args[0].Not()}
-	for _, g := range given {
+	for _, g := range given.about(w.Table, n.Region) {
 		if m := w.Table.Node(g); m.Kind == logic.Every && !g.Negative() && within(n, m) {
 			member = append(member, m.Args[0])
 		}
@@ -76,19 +101,23 @@ func within(part, whole *logic.Node) bool {
 type meeting struct {
 	site  *compile.Site
 	place lenient.Place
-	given logic.Lit
+	given string
 }
 
 // maxMeetings bounds the paths at which a meeting is looked into: definitions that
 // refer to each other have very many, and break alike at all of them.
-const maxMeetings = 3
+const maxMeetings = 2
 
 // familiar counts a meeting, and reports whether it has been explained often enough.
 func (w *walker) familiar(s *compile.Site, at position) bool {
-	if len(at.given) == 0 || len(at.path) < 2 {
+	if len(at.given.all) == 0 || len(at.path) == 0 {
 		return false
 	}
-	m := meeting{s, at.place, w.Table.All(at.given...)}
+	key := make([]byte, 0, 256)
+	for _, l := range at.given.all {
+		key = binary.LittleEndian.AppendUint32(key, uint32(l))
+	}
+	m := meeting{s, at.place, string(key)}
 	w.met[m]++
 	return w.met[m] > maxMeetings
 }

@@ -13,7 +13,7 @@ import (
 // writer lists and the reader does not; a closed object, one for each property
 // that the writer declares; as far as they can be listed.
 func (w *walker) tell(part *compile.Part, at position, claim logic.Lit, witness *value.Value) {
-	if w.told[part] {
+	if w.More = len(w.Reasons) >= w.Limit; w.More {
 		return
 	}
 	w.told[part] = true

@@ -37,36 +37,35 @@ type Reason struct {
 	in      *branch       // the innermost one on the way
 }
 
-// Same reports whether two reasons differ in no more than path and witness.
-func (r Reason) Same(other Reason) bool {
-	return r.Part == other.Part && r.Name == other.Name &&
-		(r.Value == other.Value || r.Value != nil && other.Value != nil && r.Value.Key() == other.Value.Key())
-}
-
 // Result is all that a walk finds.
 type Result struct {
 	Reasons []Reason
 	More    bool // the limit on reasons cut the list
-	Cut     bool // the limit on visits did, or the end of the search
+	Cut     bool // the limit on visits or on events did, or the end of the search
 }
 
-// Walk lists the reasons in the order of the reader's text.
+// Walk lists the reasons. It follows references breadth first, so that each is
+// told at its shortest path.
 func Walk(q Question) Result {
-	w := &walker{Question: q, under: map[*compile.Site]int{}, told: map[*compile.Part]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
+	w := &walker{Question: q, told: map[*compile.Part]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
 	var root lenient.Place
 	if q.Lens != nil {
 		root = q.Lens.Root()
 	}
 	w.site(q.Reader, position{
-		place: root, writer: []logic.Lit{q.Writer}, types: logic.True, given: given(q.Table, q.Writer), broken: q.Broken,
+		place: root, writer: []logic.Lit{q.Writer}, types: logic.True, given: newGiven(conjuncts(q.Table, nil, q.Writer)), broken: q.Broken,
 	})
+	for ; len(w.leads) > 0 && !w.More; w.leads = w.leads[1:] {
+		w.follow(w.leads[0])
+	}
+	w.Cut = w.Cut || w.Search.Ended()
 	return w.Result
 }
 
 type walker struct {
 	Question
 	Result
-	under map[*compile.Site]int  // how often each site is on the way to the present one
+	leads []lead                 // to members and items, not followed yet
 	told  map[*compile.Part]bool // statements that are reasons already, at another path
 	known map[*compile.Part]bool // statements that are broken at some path
 
@@ -94,7 +93,7 @@ type position struct {
 	trail  []*compile.Part
 	writer []logic.Lit
 	types  logic.Lit    // what writer adds to the question's
-	given  []logic.Lit  // ascending, what the writer says of the values at path, as it stands
+	given  *given       // what the writer says of the values at path, as it stands
 	broken *value.Value // an event that breaks what led here
 	site   *compile.Site
 	in     *branch // the innermost one on the way
@@ -104,9 +103,19 @@ type position struct {
 // breaks deeper down breaks the same statements.
 const maxUnfold = 2
 
+// times returns how often the way to the position comes to a site.
+func (at position) times(s *compile.Site) (n int) {
+	for _, part := range at.trail {
+		if part.Sub == s {
+			n++
+		}
+	}
+	return n
+}
+
 // site reports whether an event breaks the site's schema.
 func (w *walker) site(s *compile.Site, at position) bool {
-	if w.under[s] == maxUnfold {
+	if at.times(s) > maxUnfold {
 		return true
 	}
 	if w.visits++; w.visits > maxVisits || w.Search.Ended() {
@@ -117,10 +126,8 @@ func (w *walker) site(s *compile.Site, at position) bool {
 		return broken
 	}
 	w.visited[v] = true
-	w.under[s]++
 	at.site = s
 	broken := w.statements(s, at)
-	w.under[s]--
 	w.visited[v] = broken
 	return broken
 }
@@ -129,56 +136,69 @@ func (w *walker) site(s *compile.Site, at position) bool {
 func (w *walker) statements(s *compile.Site, at position) (broken bool) {
 	unions := logic.True // that are broken
 	for part := range inOrder(s.Parts()) {
-		if len(w.Reasons) >= w.Limit {
-			w.More = true
-			return true
-		}
-		if part.Keyword == "" {
-			continue
-		}
 		says := w.view(part.Lit, at)
-		if _, given := slices.BinarySearch(at.given, says); given || says == logic.True || w.follows(at.given, says) {
+		if part.Keyword == "" || w.follows(at.given, says) {
 			continue
+		}
+		if w.More || w.Search.Ended() {
+			return w.More || w.cut() || broken
 		}
 		if unions != logic.True && strings.HasPrefix(part.Keyword, "unevaluated") { // a branch that fails evaluates nothing
 			says = w.Table.Or(says, unions.Not())
 		}
-		claim := w.wrap(says, at)
-		event := w.breaks(at, claim)
-		if event == nil && w.known[part] && w.under[s] > 1 { // in a schema inside itself
+		l := lead{part, at, w.wrap(says, at)}
+		if !w.take(l) {
 			continue
 		}
-		if event == nil || !w.told[part] && (part.Sub == nil || !w.descend(part, at, event)) {
-			answer := w.ask(at, claim)
-			if answer.Status == search.Unknown && w.Search.Ended() {
-				return w.cut() || broken
-			}
-			if answer.Status != search.Found { // in doubt is no reason: others are there
-				continue
-			}
-			if event != nil || part.Sub == nil || !w.descend(part, at, answer.Value) {
-				w.explain(part, at, claim, answer.Value)
-			}
-		}
-		broken, w.known[part] = true, true
-		if isUnion(part) {
+		broken = true
+		switch {
+		case isUnion(part):
 			unions = w.Table.And(unions, says)
-		}
-		if part.Keyword == "type" { // whatever else breaks must break events of the right type
-			at.writer = append(slices.Clip(at.writer), claim)
-			at.types = w.Table.And(at.types, claim)
+		case part.Keyword == "type": // whatever else breaks must break events of the right type
+			at.writer = append(slices.Clip(at.writer), l.claim)
+			at.types = w.Table.And(at.types, l.claim)
 		}
 	}
 	return broken
 }
 
-// breaks returns the event that led to the position if it breaks the claim,
-// too: then that takes no search.
-func (w *walker) breaks(at position, claim logic.Lit) *value.Value {
-	if w.Table.Eval(claim, at.broken) == logic.No && w.Table.Eval(at.types, at.broken) == logic.Yes {
-		return at.broken
+// A lead is a statement at a position, and what it claims of the whole event.
+type lead struct {
+	part  *compile.Part
+	at    position
+	claim logic.Lit
+}
+
+// take reports whether an event breaks the statement, and has it followed if so.
+// In doubt is no reason: others are there.
+func (w *walker) take(l lead) bool {
+	if !w.breaks(l.at, l.claim) {
+		if w.known[l.part] && l.at.times(l.at.site) > 1 { // in a schema inside itself
+			return false
+		}
+		if l.at.broken = w.ask(l.at, l.claim).Value; l.at.broken == nil {
+			return false
+		}
 	}
-	return nil
+	if w.known[l.part] = true; l.part.Step.Here() || !l.part.Sub.MayRefer() {
+		w.follow(l)
+	} else {
+		w.leads = append(w.leads, l)
+	}
+	return true
+}
+
+// follow looks for reasons below a broken statement; without any it is one itself.
+func (w *walker) follow(l lead) {
+	if !w.told[l.part] && (l.part.Sub == nil || !w.descend(l.part, l.at)) {
+		w.explain(l)
+	}
+}
+
+// breaks reports whether the event that led to the position breaks the claim,
+// too: then that takes no search.
+func (w *walker) breaks(at position, claim logic.Lit) bool {
+	return w.Table.Eval(claim, at.broken) == logic.No && w.Table.Eval(at.types, at.broken) == logic.Yes
 }
 
 // cut ends the walk. Without a reason so far it has the statement above told,
@@ -203,7 +223,9 @@ func inOrder(parts []compile.Part) iter.Seq[*compile.Part] {
 
 // ask looks for an event of the writer that breaks the claim.
 func (w *walker) ask(at position, claim logic.Lit) search.Answer {
-	return w.Search.Find(append(slices.Clone(at.writer), claim.Not())...)
+	a := w.Search.Find(append(slices.Clone(at.writer), claim.Not())...)
+	w.Cut = w.Cut || a.Status == search.Unknown && a.Doubt.Kind == search.Large
+	return a
 }
 
 // claim states that a literal holds at the position, for the whole event.
@@ -231,15 +253,14 @@ func (w *walker) wrap(l logic.Lit, at position) logic.Lit {
 }
 
 // descend looks for reasons in the part's sub-schema, which the event breaks.
-func (w *walker) descend(part *compile.Part, at position, broken *value.Value) bool {
-	at.broken = broken
+func (w *walker) descend(part *compile.Part, at position) bool {
 	at.trail = append(slices.Clip(at.trail), part)
 	if part.Step.Here() {
 		return w.familiar(part.Sub, at) || w.site(part.Sub, at)
 	}
 	if w.Lens == nil {
 		at.path = append(slices.Clip(at.path), part.Step)
-		at.given = givenBelow(w.Table, at.given, part.Step)
+		at.given = at.given.below(w.Table, part.Step)
 		return w.site(part.Sub, at)
 	}
 	found := map[lenient.Place]bool{} // where something breaks it breaks alike, whatever the name that leads there
@@ -250,7 +271,7 @@ func (w *walker) descend(part *compile.Part, at position, broken *value.Value) b
 		}
 		step := compile.Step{Region: below.Region, Items: part.Step.Items, From: below.From, To: below.To}
 		at.path, at.place = append(slices.Clip(outer), step), below.Place
-		at.given = givenBelow(w.Table, given, step)
+		at.given = given.below(w.Table, step)
 		if w.site(part.Sub, at) {
 			found[below.Place] = true
 		}

@@ -9,7 +9,6 @@ import (
 
 // Bounds on the different values of one state.
 const (
-	maxDistinct = 20_000
 	fewDistinct = 8 // so many are searched for, each the smallest that is left
 	maxMisses   = 3 // variants in a row that do not serve, or are known
 )
@@ -62,7 +61,7 @@ func (c *collection) add(v *value.Value) {
 	c.size += len(v.Key())
 }
 
-func (c *collection) full() bool { return len(c.values) >= maxDistinct || c.size > maxValue }
+func (c *collection) full() bool { return len(c.values) >= maxAlike || c.size > maxValue }
 
 // guess adds variants as long as they serve.
 func (c *collection) guess(vary value.Variation) {

@@ -27,6 +27,7 @@ func (o *object) fresh(f *freshName) outcome {
 	if !f.region.Complement && len(f.region.Patterns) == 0 {
 		return empty(o.why.or(f.fact.why)) // its names are all mentioned
 	}
+	o.findMentioned()
 	f.object, f.matched = o, map[*logic.Pattern]bool{}
 	f.assume()
 	return f.decide(0)
@@ -187,7 +188,7 @@ func (f *freshName) isTaken(name string) bool {
 
 // taken lists the names in use.
 func (f *freshName) taken() (names []*value.Value) {
-	for name := range f.candidates {
+	for name := range f.candidatesIn(f.table.Everything()) {
 		names = append(names, value.String(name))
 	}
 	return names

@@ -53,7 +53,7 @@ func (a *array) pad(items []*value.Value) outcome {
 	case out.status != Found:
 		out.core = out.core.or(a.existence())
 		return out
-	case n > maxValue/len(out.value.Key()):
+	case n > maxAlike:
 		return large(a.leastBy.lit)
 	}
 	return a.build(append(items, slices.Repeat([]*value.Value{out.value}, n)...))

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
@@ -57,18 +58,28 @@ func (o *object) mention(r *logic.Region) {
 	}
 }
 
-// candidates yields the names at hand, those of members first.
-func (o *object) candidates(yield func(string) bool) {
-	o.work += len(o.members) + len(o.mentioned)
-	placed := o.members
-	for _, m := range placed {
-		if !yield(m.name) {
-			return
+// candidatesIn yields the names at hand that may lie in a region, those of members first.
+func (o *object) candidatesIn(r *logic.Region) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		placed := o.members
+		for _, m := range placed {
+			if !yield(m.name) {
+				return
+			}
 		}
-	}
-	for _, name := range o.mentioned {
-		if !slices.ContainsFunc(placed, func(m *member) bool { return m.name == name }) && !yield(name) {
-			return
+		names := r.Names
+		if r.Complement || len(r.Patterns) > 0 {
+			o.findMentioned()
+			names = o.mentioned
+		}
+		o.work += len(placed) + len(names)
+		if r.Complement {
+			names = logic.Difference(names, r.Names)
+		}
+		for _, name := range names {
+			if !slices.ContainsFunc(placed, func(m *member) bool { return m.name == name }) && !yield(name) {
+				return
+			}
 		}
 	}
 }

@@ -211,7 +211,6 @@ func (o *object) choose(i int) outcome {
 	if i == len(o.choices) {
 		return o.fill(nil, "")
 	}
-	o.findMentioned()
 	if !o.spend(1) {
 		return o.exhausted()
 	}
@@ -226,7 +225,7 @@ func (o *object) choose(i int) outcome {
 	} else {
 		nameDemands = []sourced{{n.Args[0].Not(), x.why}}
 	}
-	for name := range o.candidates {
+	for name := range o.candidatesIn(n.Region) {
 		if n.Region.Has(name) == logic.No || n.Kind == logic.Names && o.eval(n.Args[0], value.String(name)) == logic.Yes {
 			continue
 		}

@@ -57,6 +57,7 @@ const (
 	stringSteps  = 50       // steps of a string product that count as one
 	lookAt       = 100      // literals, members and statements looked at that count as one
 	maxHeld      = 64 << 20 // bytes of states to remember
+	maxAlike     = 20_000   // items or members that a count alone asks for: validators take long over more
 	maxValue     = 2 << 20  // bytes of a value: what its parts share is spelt out in each
 )
 
