@@ -93,6 +93,7 @@ func TestChangesBesideARequiredPatternThatIsNoAutomaton(t *testing.T) {
 		backward(t, schema(1), schema(2), evctl.Compatible)
 		backward(t, schema(2), schema(1), evctl.Incompatible)
 	}
+	backward(t, `"const":"b"`, `"pattern":"^(|b)+\\1$"`, evctl.Undecided) // the validators would say yes, ECMA-262 says no
 	backward(t, `"const":"y"`, `"pattern":"^(x)?y\\1$"`, evctl.Compatible)
 }
 

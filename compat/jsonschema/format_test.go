@@ -46,3 +46,23 @@ func TestAssertedFormats(t *testing.T) {
 		}
 	}
 }
+
+func TestAssertedFormatsBesideLengthsAndPatterns(t *testing.T) {
+	for _, test := range []struct {
+		writer, reader string
+		want           evctl.Verdict
+	}{
+		{`"format":"uuid"`, `"minLength":36,"maxLength":36`, evctl.Compatible},
+		{`"format":"date-time"`, `"minLength":1`, evctl.Compatible},
+		{`"format":"date-time"`, `"maxLength":128`, evctl.Incompatible},
+		{`"format":"date-time"`, `"pattern":"Z$"`, evctl.Incompatible},
+		{`"format":"uuid"`, `"pattern":"^[0-9a-f-]+$"`, evctl.Incompatible},
+		{`"format":"uri","pattern":"^https://"`, `"maxLength":2048`, evctl.Incompatible},
+		{`"format":"email"`, `"maxLength":100`, evctl.Incompatible},
+	} {
+		j, err := New().Compare(t.Context(), schemaOf(`{"type":"string",`+test.writer+`}`), schemaOf(`{`+test.reader+`}`), both[:1], evctl.Semantics{AssertFormats: true})
+		if err != nil || j.Verdict != test.want {
+			t.Errorf("%v: got %v, %v", test, j, err)
+		}
+	}
+}

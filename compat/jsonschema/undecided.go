@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -27,6 +28,9 @@ func (q *question) undecided(d search.Doubt) error {
 	f.Direction = q.direction
 	f.Key = doubtNames[d.Kind]
 	f.Remedy = remedies[d.Kind]
+	if d.Kind == search.Reference && !strings.HasPrefix(q.table.Node(d.Atom).Text, "$") { // no reference, but as opaque
+		f.Remedy = remedies[search.Unproven]
+	}
 	if part != nil {
 		f.Path = part.Pointer()
 		f.Key += " " + part.Keyword

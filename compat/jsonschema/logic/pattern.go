@@ -68,7 +68,9 @@ func (t *Table) Pattern(source string) *Pattern {
 	}
 	p := &Pattern{Source: source, judged: map[string]Truth{}}
 	if p.Compiled, p.Problem = pattern.Compile(source); p.Problem != nil {
-		p.Like, p.try = pattern.Approximate(source), jsonschema.NewMatcher(source)
+		if p.Like = pattern.Approximate(source); p.Like != nil {
+			p.try = jsonschema.NewMatcher(source)
+		}
 	}
 	t.patterns[source] = p
 	return p

@@ -3,6 +3,9 @@ package pattern
 // Approximate returns a pattern like one that is [Unsupported], or nil: without
 // look-behinds, flags and far ends of repetitions, and with its group again for
 // a back-reference. Its strings are worth trying; it proves nothing.
+//
+// It is nil, too, where engines differ in what a back-reference means: beside a
+// repeated group, and by number beside a named one.
 func Approximate(ecma string) *Pattern {
 	p, _ := translate(ecma, true)
 	return p
@@ -34,7 +37,7 @@ func (p *parser) flags() (*node, error) {
 
 // backReference takes a name for that of the latest group.
 func (p *parser) backReference() (*node, error) {
-	if p.copies++; !p.rough || p.copies > maxCopies {
+	if p.copies++; !p.rough || p.copies > maxCopies || p.named && !p.peek(`\k`) {
 		return nil, p.unsupported("a back-reference")
 	}
 	p.pos++

@@ -14,9 +14,11 @@ type parser struct {
 	pos    int
 	depth  int
 
-	rough  bool    // see Approximate
-	copies int     // of groups, for back-references
-	groups []*node // that capture, by number from 1
+	rough   bool    // see Approximate
+	copies  int     // of groups, for back-references
+	repeats bool    // one of the groups
+	named   bool    // one of them
+	groups  []*node // that capture, by number from 1
 }
 
 func parse(source string, rough bool) (*node, error) {
@@ -30,6 +32,9 @@ func parse(source string, rough bool) (*node, error) {
 	}
 	if p.more() {
 		return nil, p.errorf("unmatched )")
+	}
+	if p.copies > 0 && p.repeats {
+		return nil, p.unsupported("a back-reference")
 	}
 	return n, nil
 }
@@ -94,6 +99,7 @@ func (p *parser) alternative() (*node, error) {
 }
 
 func (p *parser) term() (*node, error) {
+	groups := len(p.groups)
 	n, err := p.atom()
 	if err != nil {
 		return nil, err
@@ -105,6 +111,7 @@ func (p *parser) term() (*node, error) {
 	if isAssertion(n.kind) {
 		return nil, p.errorf("nothing to repeat")
 	}
+	p.repeats = p.repeats || len(p.groups) > groups && high != 1
 	if p.rough && high > low+maxRough {
 		high = -1
 	}
@@ -211,7 +218,7 @@ func (p *parser) group() (*node, error) {
 	case p.take("?<="), p.take("?<!"):
 		return p.lookBehind()
 	case p.take("?<"):
-		if !p.name() {
+		if p.named = true; !p.name() {
 			return nil, p.errorf("invalid group name")
 		}
 	case p.peek("?P"):

@@ -5,7 +5,7 @@
 // [Search.Find]: for a writer W and a reader R the question is {W, ¬R}. The
 // procedure is depth-first over states, a state being the set of literals that
 // one value must satisfy: unit propagation, a split by JSON type, then by the
-// clause with the fewest open literals. Members and items become states of
+// narrowest clause that the simplest value breaks. Members and items become states of
 // their own. Proofs of emptiness carry an unsat core, so that a conflict jumps
 // back over the decisions it does not depend on and is remembered for every
 // state that contains it. Values are finite, hence a state met again inside
