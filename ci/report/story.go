@@ -73,7 +73,10 @@ func story(f evctl.Finding) []line {
 func told(f evctl.Finding) string {
 	text := clean(f.Message)
 	for _, l := range story(f) {
-		text += "\n" + l.label + ": " + cut(cleanLines(l.text))
+		if !l.prose() {
+			l.text = cut(l.text)
+		}
+		text += "\n" + l.label + ": " + cleanLines(l.text)
 	}
 	return text
 }
