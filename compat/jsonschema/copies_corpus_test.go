@@ -98,7 +98,7 @@ func (c *corpusTable) copy(id string, s *evctl.Schema) {
 	case search.Unknown:
 		c.doubt(row, doubtNames[a.Doubt.Kind])
 		if len(compiled.Unresolved) == 0 {
-			c.t.Logf("%s: %s", id, doubtNames[a.Doubt.Kind])
+			c.t.Errorf("%s: %s", id, doubtNames[a.Doubt.Kind])
 		}
 	default:
 		c.right++

@@ -121,10 +121,11 @@ func (f *frame) settles(out outcome, own int) bool {
 }
 
 // pick returns the clause to branch on: one that the candidate, which may be nil,
-// does not satisfy. Choices in the others would multiply and mend nothing.
+// does not satisfy, or a negated OneOf. Choices in the others would multiply and
+// mend nothing.
 func (f *frame) pick(candidate *value.Value) *clause {
 	if candidate != nil {
-		if c := f.narrowest(func(c *clause) bool { return f.eval(c.of, candidate) != logic.Yes }); c != nil {
+		if c := f.narrowest(func(c *clause) bool { return c.rule == notOne || f.eval(c.of, candidate) != logic.Yes }); c != nil {
 			return c
 		}
 	}
