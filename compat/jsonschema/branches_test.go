@@ -110,3 +110,8 @@ func TestWitnessTakesTheShortWayThroughDefinitions(t *testing.T) {
 		}
 	}
 }
+
+func TestEmptyReferenceIsTheRoot(t *testing.T) {
+	backward(t, anArray, anArray+`,"items":{"$ref":""}`, evctl.Incompatible)
+	backward(t, anArray+`,"items":{"$ref":""}`, anArray+`,"items":{"$ref":"#"}`, evctl.Compatible)
+}

@@ -106,7 +106,7 @@ func (a *assembler) reference(n *jsondoc.Node) *jsonschema.Schema {
 	if to != nil {
 		return a.target(to)
 	}
-	if address, fragment, _ := strings.Cut(join(base, n.TextOf("$ref")), "#"); isMetaschema(address) {
+	if address, fragment, _ := strings.Cut(join(base, refOf(n, "$ref")), "#"); isMetaschema(address) {
 		meta, err := newCompiler(false, nil).Compile(address)
 		a.want(err == nil && fragment == "")
 		return meta

@@ -137,7 +137,7 @@ func (b *bundle) documentOf(n *jsondoc.Node) *document {
 // target returns the schema that the $ref of another one leads to, or nil, and
 // the address that the reference is relative to.
 func (b *bundle) target(n *jsondoc.Node) (to *jsondoc.Node, base string) {
-	raw := n.TextOf("$ref")
+	raw := refOf(n, "$ref")
 	if b.cut != nil {
 		return b.cut.target(raw), b.root.uri
 	}

@@ -38,7 +38,7 @@ func not(e expr) expr { return expr{op: negate, parts: []expr{e}} }
 // conjoin returns what must hold for the object schema at p to hold.
 func (b *bundle) conjoin(p *place) []expr {
 	if hasRef(p.node) && p.doc.dialect < Draft2019 {
-		return []expr{subOf(b.resolve(p, p.node.TextOf("$ref")))}
+		return []expr{subOf(b.resolve(p, refOf(p.node, "$ref")))}
 	}
 	var es []expr
 	for _, m := range p.node.Members {

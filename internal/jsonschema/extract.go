@@ -86,7 +86,7 @@ func (x *extractor) mark(n *jsondoc.Node, values *reach) {
 	if n != x.doc.Root && isResource(n) {
 		x.lost = true
 	}
-	if raw := n.TextOf("$ref"); raw != "" {
+	if raw := refOf(n, "$ref"); raw != "" {
 		x.follow(raw, values)
 		if x.dialect < Draft2019 {
 			return

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -120,5 +121,14 @@ func isSchema(n *jsondoc.Node) bool {
 }
 
 func hasRef(n *jsondoc.Node) bool {
-	return n.TextOf("$ref") != ""
+	return refOf(n, "$ref") != ""
+}
+
+// refOf returns a schema's reference, or "" if it has none. An empty one is "#"
+// (RFC 3986, section 4.4).
+func refOf(n *jsondoc.Node, keyword string) string {
+	if ref := n.Get(keyword); ref != nil && ref.Kind == jsondoc.String {
+		return cmp.Or(ref.Text, "#")
+	}
+	return ""
 }

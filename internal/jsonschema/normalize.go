@@ -195,7 +195,7 @@ func (z *normalizer) reference(p *place, members map[string]any) {
 			delete(members, "id")
 		}
 	}
-	raw := p.node.TextOf("$ref")
+	raw := refOf(p.node, "$ref")
 	if raw == "" {
 		return
 	}
