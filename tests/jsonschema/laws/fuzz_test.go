@@ -127,8 +127,8 @@ func FuzzMutatedSchemas(f *testing.F) {
 		for len(m.bytes) > 0 {
 			changed = m.change(changed)
 		}
-		text := marshal(changed)
-		if len(text) > 20_000 {
+		text, err := json.Marshal(changed)
+		if err != nil || len(text) > 20_000 { // a number may have grown beyond float64
 			return
 		}
 		a, b, c := version(original), version(changed), &evctl.Schema{Format: evctl.JSON, File: "s.json", Text: append(text, ' ')}
