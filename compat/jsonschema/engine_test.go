@@ -41,6 +41,7 @@ func TestInvalidSchemas(t *testing.T) {
 		"a required number":    {`{"required":[1]}`, "parse/invalid-schema", "new.json:1:14"},
 		"an enum that is none": {`{"enum":"a"}`, "parse/invalid-schema", "new.json:1:9"},
 		"a numeric title":      {`{"properties":{"a":{"title":7}}}`, "parse/invalid-schema", "new.json:1:29"},
+		"no type":              {`{"type":[]}`, "parse/invalid-schema", "new.json:1:9"},
 		"a type twice":         {`{"type":["string","string"]}`, "parse/invalid-schema", "new.json:1:9"},
 		"an open class":        {`{"pattern":"[a"}`, "parse/invalid-schema", "new.json:1:12"},
 		"an open class, 4":     {`{"$schema":"http://json-schema.org/draft-04/schema#","patternProperties":{"(a":{}}}`, "parse/invalid-schema", "new.json:1:80"},

@@ -51,6 +51,9 @@ func (r *reader) types(at place) logic.Types {
 	if at.node.Kind != jsondoc.Array {
 		return r.typeNamed(at)
 	}
+	if len(at.node.Items) == 0 { // validators differ in whether that allows all or nothing
+		r.fail(at, "type: found no types, want at least one")
+	}
 	var of logic.Types
 	for _, item := range at.node.Items {
 		of |= r.typeNamed(at.to(item))
