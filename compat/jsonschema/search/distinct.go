@@ -61,13 +61,17 @@ func (c *collection) add(v *value.Value) {
 	c.size += len(v.Key())
 }
 
-func (c *collection) full() bool { return len(c.values) >= maxAlike || c.size > maxValue }
+// full reports whether to give up. Of more values than are made it looks for some:
+// they may be all there are.
+func (c *collection) full() bool {
+	return len(c.values) > maxFill && len(c.values)+c.missing > maxAlike || c.size > maxValue
+}
 
 // guess adds variants as long as they serve.
 func (c *collection) guess(vary value.Variation) {
 	for i, served := 1, 0; i-served <= maxMisses && c.missing > 0 && !c.full() && c.spend(0); i++ {
 		v := vary(i)
-		c.work += len(v.Key())
+		c.work += lookAt/4 + len(v.Key())
 		if !c.known[v.Key()] && !slices.ContainsFunc(c.state, func(s sourced) bool { return c.eval(s.lit, v) != logic.Yes }) {
 			c.add(v)
 			served = i
