@@ -80,7 +80,7 @@ func (r *renamer) members(was, now []*compile.Part) {
 	is := childrenOf(now)
 	var candidates map[logic.Lit][]*compile.Part
 	for _, gone := range was {
-		same, ok := is.first[gone.Step]
+		same, ok := is.like(gone)
 		if !ok && candidates == nil {
 			candidates = is.without(childrenOf(was))
 		}
@@ -124,6 +124,7 @@ const (
 type children struct {
 	list  []*compile.Part
 	first map[compile.Step]*compile.Part
+	rest  *compile.Part // the first additionalProperties
 }
 
 func childrenOf(list []*compile.Part) children {
@@ -133,8 +134,21 @@ func childrenOf(list []*compile.Part) children {
 		if c.first[p.Step] == nil {
 			c.first[p.Step] = p
 		}
+		if c.rest == nil && isRest(p) {
+			c.rest = p
+		}
 	}
 	return c
+}
+
+// like returns the statement in the place of another schema's: the names that
+// additionalProperties speaks of change with those beside it.
+func (c children) like(p *compile.Part) (*compile.Part, bool) {
+	same := c.first[p.Step]
+	if same == nil && isRest(p) {
+		same = c.rest
+	}
+	return same, same != nil
 }
 
 // without lists the properties that the other schema does not have, by what

@@ -39,3 +39,11 @@ func TestRenamesEndWithTheContext(t *testing.T) {
 		t.Errorf("got %v, %v, want the end of the context", got, err)
 	}
 }
+
+func TestRenameInAdditionalPropertiesBesideARemoval(t *testing.T) {
+	old := schemaOf(`{"properties":{"a":{"type":"null"}},"additionalProperties":{"properties":{"amount":{"type":"integer"}}}}`)
+	got, err := New().Renames(t.Context(), old, schemaOf(`{"additionalProperties":{"properties":{"total":{"type":"integer"}}}}`))
+	if err != nil || len(got) != 1 || got[0].Path != "/additionalProperties/properties/total" {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
