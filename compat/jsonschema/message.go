@@ -19,7 +19,7 @@ func (c *cause) message() string {
 	case c.Name != "":
 		return fmt.Sprintf("reader allows no property %q, which the writer may write", c.Name)
 	case keyword == "type":
-		return fmt.Sprintf("reader wants %s, writer wrote %s", types(c.Part), c.written())
+		return fmt.Sprintf("reader wants %s, writer wrote %s", types(c.Part), c.writerTypes())
 	case keyword == "required":
 		return fmt.Sprintf("reader requires property %q, writer may leave it out", c.Part.Name)
 	case keyword == "false":
@@ -28,7 +28,7 @@ func (c *cause) message() string {
 		return c.unionMessage()
 	case keyword == "uniqueItems":
 		return "reader wants items that all differ, writer may repeat one"
-	case c.other != nil && text(c.other) == text(c.Part) && strings.HasPrefix(keyword, "unevaluated"):
+	case strings.HasPrefix(keyword, "unevaluated") && c.other != nil && text(c.other) == text(c.Part):
 		return fmt.Sprintf("reader has %s %s, writer may write what the reader's other keywords do not evaluate", keyword, text(c.Part))
 	case keyword == "":
 		return "reader rejects events that the writer may write"
@@ -62,9 +62,9 @@ func (c *cause) forbidden() string {
 	return "reader allows no value here, writer may write one"
 }
 
-// written words the writer's types. Where other keywords than its own type tell
+// writerTypes words the writer's types. Where other keywords than its own type tell
 // them, it is that of the value in question.
-func (c *cause) written() string {
+func (c *cause) writerTypes() string {
 	if c.other == nil && (c.there.Whole && c.there.Has("type") || slices.ContainsFunc([]string{"enum", "const", "anyOf", "oneOf"}, c.there.Has)) {
 		return readable.At(c.Witness, c.inQuestion(c.Reason)).Kind.String()
 	}

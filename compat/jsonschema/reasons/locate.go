@@ -186,21 +186,22 @@ func (l Location) Sites() []*compile.Site {
 
 // Has reports whether some statement at the location has the keyword.
 func (l Location) Has(keyword string) bool {
-	return slices.ContainsFunc(l.sites, func(s applied) bool {
-		return slices.ContainsFunc(s.Parts(), func(p compile.Part) bool { return p.Keyword == keyword })
-	})
+	for _, part := range l.statements {
+		if part.Keyword == keyword {
+			return true
+		}
+	}
+	return false
 }
 
 // Declared lists the names in a region that the text declares as properties.
 func (l Location) Declared(region *logic.Region) []string {
 	var names []string
 	known := map[string]bool{}
-	for _, s := range l.sites {
-		for _, part := range s.Parts() {
-			if part.Keyword == "properties" && !known[part.Name] && region.Has(part.Name) == logic.Yes {
-				known[part.Name] = true
-				names = append(names, part.Name)
-			}
+	for _, part := range l.statements {
+		if part.Keyword == "properties" && !known[part.Name] && region.Has(part.Name) == logic.Yes {
+			known[part.Name] = true
+			names = append(names, part.Name)
 		}
 	}
 	return names
