@@ -54,6 +54,20 @@ func TestRenamesInBranches(t *testing.T) {
 	}
 }
 
+func TestRenamesInUntaggedBranches(t *testing.T) {
+	const was = `{"anyOf":[{"type":"string"},{"properties":{"amount":{"type":"integer"},"id":{"type":"string"}}}]}`
+	for branches, want := range map[string]int{
+		`{"properties":{"total":{"type":"integer"},"id":{"type":"string"}}}`:                 1,
+		`{"type":"null"},{"properties":{"total":{"type":"integer"},"id":{"type":"string"}}}`: 1,
+		`{"properties":{"kind":{"const":"other"},"total":{"type":"integer"}}}`:               0,
+	} {
+		got, err := New().Renames(t.Context(), schemaOf(was), schemaOf(`{"anyOf":[{"type":"string"},`+branches+`]}`))
+		if err != nil || len(got) != want {
+			t.Errorf("%s: got %v, %v; want %d", branches, got, err, want)
+		}
+	}
+}
+
 // TestWideSchemas has a hundred of each form, in which # is its number and _ a
 // string that grows longer, in one of them or in all.
 func TestWideSchemas(t *testing.T) {

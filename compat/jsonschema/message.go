@@ -7,7 +7,7 @@ import (
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/readable"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/compat/jsonschema/reasons"
 )
 
 // message words a reason with both sides.
@@ -76,15 +76,7 @@ func types(p *compile.Part) string {
 	if p == nil {
 		return "any type"
 	}
-	n := p.Node()
-	if n.Kind != jsondoc.Array {
-		return n.Text
-	}
-	names := make([]string, len(n.Items))
-	for i, item := range n.Items {
-		names[i] = item.Text
-	}
-	return strings.Join(names, " or ")
+	return reasons.TypeNames(p.Node())
 }
 
 // text returns a statement's value as it stands in the file, in short.

@@ -8,6 +8,9 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
+// Other is what About says of a schema that nothing tells apart.
+const Other = "other values"
+
 // About says in short what a schema is about. Values in it are not cut.
 func About(n *jsondoc.Node) string { return about(n, 5) }
 
@@ -23,12 +26,14 @@ func about(n *jsondoc.Node, depth int) string {
 	}
 	if v := n.Get("enum"); v != nil && len(v.Items) > 0 {
 		text := string(v.Items[0].Canonical())
-		if len(v.Items) > 1 {
+		if len(v.Items) == 2 {
+			text += " or " + string(v.Items[1].Canonical())
+		} else if len(v.Items) > 2 {
 			text += fmt.Sprintf(" and %d other values", len(v.Items)-1)
 		}
 		return text
 	}
-	name := typeNames(n)
+	name := TypeNames(n.Get("type"))
 	if items := n.Get("items"); name == "array" && items != nil && items.Kind == jsondoc.Object && depth > 0 {
 		return "array of " + about(items, depth-1)
 	}
@@ -39,13 +44,13 @@ func about(n *jsondoc.Node, depth int) string {
 		return "string like " + p.Text
 	}
 	if name == "" {
-		return "other values"
+		return Other
 	}
 	return name
 }
 
-func typeNames(n *jsondoc.Node) string {
-	t := n.Get("type")
+// TypeNames words the value of the keyword type, which may be nil.
+func TypeNames(t *jsondoc.Node) string {
 	switch {
 	case t == nil:
 		return ""
@@ -62,28 +67,33 @@ func typeNames(n *jsondoc.Node) string {
 // distinction is what tells an object from others: a property with one value,
 // else the first of those that it requires or has.
 func distinction(n *jsondoc.Node) string {
-	properties := n.Get("properties")
-	var required []string
-	if list := n.Get("required"); list != nil {
-		for _, name := range list.Items {
-			required = append(required, name.Text)
+	if tag := Tag(n); tag != "" {
+		return tag
+	}
+	required := n.ItemsOf("required")
+	if properties := n.Get("properties"); properties != nil {
+		for _, p := range properties.Members {
+			if len(required) == 0 || slices.ContainsFunc(required, func(name *jsondoc.Node) bool { return name.Text == p.Name }) {
+				return p.Name
+			}
 		}
 	}
-	first := ""
-	if properties != nil {
+	if len(required) > 0 {
+		return required[0].Text
+	}
+	return ""
+}
+
+// Tag returns the first property of a schema that has one value, with that value; or "".
+func Tag(n *jsondoc.Node) string {
+	if properties := n.Get("properties"); properties != nil {
 		for _, p := range properties.Members {
 			if v := only(p.Value); v != nil {
-				return fmt.Sprintf("%s %s", p.Name, string(v.Canonical()))
-			}
-			if first == "" && (len(required) == 0 || slices.Contains(required, p.Name)) {
-				first = p.Name
+				return p.Name + " " + string(v.Canonical())
 			}
 		}
 	}
-	if first == "" && len(required) > 0 {
-		first = required[0]
-	}
-	return first
+	return ""
 }
 
 // only returns the one value that a schema lists, or nil.

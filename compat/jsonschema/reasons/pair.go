@@ -12,7 +12,7 @@ import (
 type pair struct {
 	reader, writer *compile.Part
 	there          Location // of the schema that holds the writer's
-	sure           bool     // by more than their order
+	sure           bool     // by what they are about
 }
 
 // inside is the location of the writer's branch, which need not be written as one.
@@ -86,7 +86,7 @@ func (r Reason) pairs(there Location) []pair {
 }
 
 // Branches lists the sub-schemas of unions and conditions that one location has
-// in another form than the other, where it is plain which belong together; and
+// in another form than the other, unless tags tell them apart; and
 // the number of statements looked at, which ends the list at the limit.
 func Branches(before, after Location, limit int) (list [][2]*compile.Site, work int) {
 	for s, part := range before.statements {
@@ -95,12 +95,21 @@ func Branches(before, after Location, limit int) (list [][2]*compile.Site, work 
 		}
 		work += len(after.sites) + len(after.sites[0].Parts()) + len(part.Node().Items)
 		for _, p := range (Reason{Part: part, site: s.Site}).pairs(after) {
-			if p.sure {
+			if p.sure || tagOf(p.reader.Sub) == tagOf(p.writer.Sub) {
 				list = append(list, [2]*compile.Site{p.reader.Sub, p.writer.Sub})
 			}
 		}
 	}
 	return list, work
+}
+
+func tagOf(branch *compile.Site) string {
+	for _, s := range inPlace(branch) {
+		if tag := Tag(s.Node()); tag != "" {
+			return tag
+		}
+	}
+	return ""
 }
 
 func hasBranches(p *compile.Part) bool {
@@ -131,7 +140,7 @@ func differing(branches, others []*compile.Part) []*compile.Part {
 }
 
 // match pairs branches that alone are about the same, and those left over by
-// their order if they are as many.
+// their order if they are as many, else by their members.
 func match(reader, writer []*compile.Part) (list []pair) {
 	ours, theirs := byTopic(reader), byTopic(writer)
 	paired := map[*compile.Part]bool{}
@@ -141,10 +150,35 @@ func match(reader, writer []*compile.Part) (list []pair) {
 			paired[b], paired[theirs[topic][0]] = true, true
 		}
 	}
-	if taken := func(b *compile.Part) bool { return paired[b] }; len(reader) == len(writer) {
-		writer = slices.DeleteFunc(writer, taken)
-		for i, b := range slices.DeleteFunc(reader, taken) {
+	taken := func(b *compile.Part) bool { return paired[b] }
+	reader, writer = slices.DeleteFunc(reader, taken), slices.DeleteFunc(writer, taken)
+	if len(reader) != len(writer) {
+		return append(list, byMembers(reader, writer)...)
+	}
+	for i, b := range reader {
+		list = append(list, pair{reader: b, writer: writer[i]})
+	}
+	return list
+}
+
+// maxWeighed bounds the pairs of branches whose members are compared.
+const maxWeighed = 64
+
+// byMembers gives each branch of the reader the first one of the writer's that says
+// the same of half their members.
+func byMembers(reader, writer []*compile.Part) (list []pair) {
+	if len(writer) == 0 || len(reader)*len(writer) > maxWeighed {
+		return nil
+	}
+	for _, b := range reader {
+		ours := Start(b.Sub).Children()
+		i := slices.IndexFunc(writer, func(other *compile.Part) bool {
+			theirs := Start(other.Sub).Children()
+			return 2*(len(ours)-len(differing(ours, theirs))) >= max(1, len(ours), len(theirs))
+		})
+		if i >= 0 {
 			list = append(list, pair{reader: b, writer: writer[i]})
+			writer = slices.Delete(writer, i, i+1)
 		}
 	}
 	return list
