@@ -1,6 +1,7 @@
 package changelog
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -30,7 +31,7 @@ func avroWords(kind report.ChangeKind, path []string, old, new *node) string {
 		}
 		break
 	}
-	member := one(old, new)
+	member := cmp.Or(new, old)
 	switch {
 	case len(rest) == 0:
 		return fmt.Sprintf("field %q %s%s", place, kind, avroType(member))
@@ -55,3 +56,5 @@ func avroType(n *node) string {
 	}
 	return text
 }
+
+func isIndex(token string) bool { return strings.Trim(token, "0123456789") == "" }

@@ -3,7 +3,8 @@
 //
 // Call [Compare] with the two schemas and a Decider. The list says what was
 // added, removed and changed, element by element and in words; whether that
-// hurts is the Decider's verdict, never a guess of this package.
+// hurts is the Decider's verdict, never a guess of this package. Of JSON Schema,
+// whose keywords work together, it is asked about each change by itself.
 package changelog
 
 import (
@@ -13,10 +14,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// between lists the differences in the order of their paths. Each carries the
+// between lists the differences of Avro or Protobuf in the order of their paths. Each carries the
 // directions of those errors that speak of it: of its path, of something below
 // it, of it by name at its parent, or of all that it is part of. Errors that speak of no difference are
 // returned apart. The error means that a schema does not parse.
@@ -29,39 +29,15 @@ func between(ctx context.Context, old, new *evctl.Schema, findings []evctl.Findi
 	if err != nil {
 		return nil, nil, err
 	}
-	d := differ{words: words(new.Format, before, after)}
+	d := differ{words: words(new.Format)}
 	d.compare("", before.root, after.root)
 	var elsewhere []evctl.Finding
 	for _, f := range findings {
-		if f.Severity == evctl.Error && !d.blame(f, before, after) {
+		if f.Direction == "" || !d.blame(f, before, after) {
 			elsewhere = append(elsewhere, f)
 		}
 	}
-	if new.Format == evctl.JSON {
-		d.foldRequired()
-	}
 	return d.changes, elsewhere, nil
-}
-
-// foldRequired makes one change of a property that came or went and of its
-// place in the list of required ones.
-func (d *differ) foldRequired() {
-	properties := map[string]int{}
-	for i, c := range d.changes {
-		properties[string(c.Kind)+c.Path] = i
-	}
-	var folded []int
-	for i, c := range d.changes {
-		object, ok := strings.CutSuffix(c.Path, "/required")
-		property, known := properties[string(c.Kind)+object+"/properties/"+jsondoc.EscapePointer(unquote(c.Old+c.New))]
-		if ok && known {
-			addBreaks(&d.changes[property], c.Breaks)
-			folded = append(folded, i)
-		}
-	}
-	for _, i := range slices.Backward(folded) {
-		d.changes = slices.Delete(d.changes, i, i+1)
-	}
 }
 
 // blame adds the finding's directions to the changes that it speaks of.
@@ -134,6 +110,7 @@ type node struct {
 	text  string
 	parts map[string]*node
 	set   []string
+	list  bool // the parts are named by their index
 }
 
 type differ struct {
@@ -169,8 +146,6 @@ func (d *differ) parts(path string, old, new map[string]*node) {
 		at := path + "/" + name
 		was, is := old[name], new[name]
 		switch {
-		case name == "required" && one(was, is).set != nil: // absent is empty
-			d.sets(at, members(was), members(is))
 		case was == nil:
 			d.add(report.Added, at, nil, is)
 		case is == nil:
@@ -193,13 +168,6 @@ func (d *differ) sets(path string, old, new []string) {
 			d.add(report.Added, path, nil, &node{text: member})
 		}
 	}
-}
-
-func members(n *node) []string {
-	if n == nil {
-		return nil
-	}
-	return n.set
 }
 
 func names(old, new map[string]*node) []string {
@@ -225,6 +193,12 @@ func (n *node) String() string {
 		return n.text
 	}
 	var parts []string
+	if n.list {
+		for i := range len(n.parts) {
+			parts = append(parts, n.parts[index(i)].String())
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	}
 	for _, name := range names(n.parts, nil) {
 		parts = append(parts, name+": "+n.parts[name].String())
 	}

@@ -2,8 +2,10 @@ package changelog
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -55,4 +57,37 @@ func show(t *testing.T, file string) {
 func schema(f txtar.File) *evctl.Schema {
 	format, _ := evctl.FormatOf(f.Name)
 	return &evctl.Schema{SchemaRef: evctl.SchemaRef{Subject: "s", Version: 1}, Format: format, File: f.Name, Text: f.Data}
+}
+
+func jsonSchema(text string) *evctl.Schema {
+	return schema(txtar.File{Name: "s.json", Data: []byte(text)})
+}
+
+func TestMoreChangesBreakThanAComparisonTells(t *testing.T) {
+	values := "0"
+	for i := range 300 {
+		values += "," + index(i+1)
+	}
+	c, _, err := Compare(t.Context(), compat.New(), jsonSchema(`{"enum":[0]}`), jsonSchema(`{"enum":[`+values+`]}`), evctl.Semantics{})
+	if err != nil || len(c.Changes) != 300 || len(c.Elsewhere) > 0 {
+		t.Fatalf("got %v, %v", c, err)
+	}
+	for _, change := range c.Changes {
+		if !slices.Equal(change.Breaks, []evctl.Direction{evctl.Forward}) {
+			t.Errorf("%s: breaks %v", change.Summary, change.Breaks)
+		}
+	}
+}
+
+func TestRingsOfReferencesEndAtALimit(t *testing.T) {
+	ring := func(n int) *evctl.Schema {
+		var defs []string
+		for i := range n {
+			defs = append(defs, fmt.Sprintf(`"%d":{"items":{"$ref":"#/$defs/%d"}}`, i, (i+1)%n))
+		}
+		return jsonSchema(`{"$ref":"#/$defs/0","$defs":{` + strings.Join(defs, ",") + `}}`)
+	}
+	if _, _, err := Compare(t.Context(), compat.New(), ring(100), ring(101), evctl.Semantics{}); err == nil || !strings.Contains(err.Error(), "over the limit") {
+		t.Errorf("got %v", err)
+	}
 }

@@ -2,6 +2,7 @@ package changelog
 
 import (
 	"context"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
@@ -12,22 +13,25 @@ import (
 // why; the changelog lists nothing then.
 func Compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema, sem evctl.Semantics) (*report.Changelog, []evctl.Finding, error) {
 	log := &report.Changelog{Version: 1, Changes: []report.Change{}, Elsewhere: []report.Identified{}}
+	j := judge{decider: decider, sem: sem, seen: map[symptom]bool{}}
 	var findings []evctl.Finding
 	for _, question := range []struct {
-		mode    evctl.Mode
+		dir     evctl.Direction
 		verdict *evctl.Verdict
-	}{{evctl.Mode{Backward: true}, &log.Backward}, {evctl.Mode{Forward: true}, &log.Forward}} {
-		j, err := decider.Decide(ctx, evctl.Change{Old: []*evctl.Schema{old}, New: new, Mode: question.mode, Semantics: sem})
+	}{{evctl.Backward, &log.Backward}, {evctl.Forward, &log.Forward}} {
+		answer, err := j.decide(ctx, old, new, question.dir)
 		if err != nil {
 			return nil, nil, err
 		}
-		*question.verdict = j.Verdict
-		findings = append(findings, j.Findings...)
+		if *question.verdict = answer.Verdict; answer.Verdict != evctl.Compatible {
+			j.open = append(j.open, question.dir)
+		}
+		findings = appendNew(findings, answer.Findings)
 	}
 	if log.Backward == evctl.Invalid || log.Forward == evctl.Invalid {
 		return log, findings, nil
 	}
-	changes, elsewhere, err := between(ctx, old, new, findings)
+	changes, elsewhere, err := list(ctx, j, old, new, findings)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -36,4 +40,34 @@ func Compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema,
 		log.Elsewhere = append(log.Elsewhere, report.Identify(f))
 	}
 	return log, findings, nil
+}
+
+// appendNew adds the findings of another direction, but for what both say alike.
+func appendNew(known, more []evctl.Finding) []evctl.Finding {
+	at := map[[2]string]int{}
+	for i, f := range known {
+		at[[2]string{f.ID(), f.Message}] = i
+	}
+	for _, f := range more {
+		if i, twice := at[[2]string{f.ID(), f.Message}]; !twice || f.Witness != nil {
+			known = append(known, f)
+		} else if f.Direction != "" {
+			known[i].Direction = evctl.Both
+		}
+	}
+	return known
+}
+
+// list returns the changes, and the errors that none of them explains.
+func list(ctx context.Context, j judge, old, new *evctl.Schema, findings []evctl.Finding) ([]report.Change, []evctl.Finding, error) {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool { return f.Severity != evctl.Error })
+	switch {
+	case old.Format != new.Format:
+		was, is := string(old.Format), string(new.Format)
+		return []report.Change{{Kind: report.Changed, Summary: "format changed from " + was + " to " + is, Old: was, New: is, Breaks: j.open}}, nil, nil
+	case new.Format != evctl.JSON:
+		return between(ctx, old, new, findings)
+	}
+	changes, err := betweenJSON(ctx, j, old, new)
+	return changes, slices.DeleteFunc(findings, j.explains), err
 }

@@ -1,6 +1,7 @@
 package changelog
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -18,11 +19,11 @@ func index(i int) string { return strconv.Itoa(i) }
 // protobufWords words changes of a Protobuf file.
 func protobufWords(kind report.ChangeKind, path []string, old, new *node) string {
 	name := path[len(path)-1]
-	what := strings.TrimSpace(one(old, new).kind + " " + name)
+	what := strings.TrimSpace(cmp.Or(new, old).kind + " " + name)
 	if len(path) > 1 {
 		what += " of " + strings.Join(path[:len(path)-1], ".")
 	}
-	if one(old, new).parts != nil {
+	if cmp.Or(new, old).parts != nil {
 		return fmt.Sprintf("%s %s", what, kind)
 	}
 	return fromTo(kind, what, old, new)

@@ -11,33 +11,15 @@ import (
 // A tree is a schema as named parts.
 type tree struct {
 	root *node
-	json *jsondoc.Node // of JSON Schema and Avro
-}
-
-// at returns the element at the end of a path, or nil.
-func (n *node) at(path []string) *node {
-	for _, token := range path {
-		if n == nil {
-			return nil
-		}
-		n = n.parts[jsondoc.EscapePointer(token)]
-	}
-	return n
-}
-
-func quoted(name string) string {
-	return string((&jsondoc.Node{Kind: jsondoc.String, Text: name}).Canonical())
+	json *jsondoc.Node // of Avro
 }
 
 // words returns how changes of a format are worded.
-func words(format evctl.Format, before, after tree) wording {
-	switch format {
-	case evctl.Avro:
-		return avroWords
-	case evctl.Protobuf:
+func words(format evctl.Format) wording {
+	if format == evctl.Protobuf {
 		return protobufWords
 	}
-	return jsonWords(before.root, after.root)
+	return avroWords
 }
 
 func parse(ctx context.Context, s *evctl.Schema) (tree, error) {
@@ -74,7 +56,7 @@ func fromArray(key string, n *jsondoc.Node) *node {
 	}
 	list := &node{set: []string{}}
 	for _, item := range n.Items {
-		if item.Kind == jsondoc.Object || item.Kind == jsondoc.Array || key == "default" || key == "const" || key == "prefixItems" {
+		if item.Kind == jsondoc.Object || item.Kind == jsondoc.Array || key == "default" || key == "const" || strings.HasPrefix(key, "depend") {
 			return positional(n)
 		}
 		list.set = append(list.set, string(item.Canonical()))
@@ -88,7 +70,7 @@ func positional(n *jsondoc.Node) *node {
 	for i, item := range n.Items {
 		parts[index(i)] = fromJSON("", item)
 	}
-	return &node{parts: parts}
+	return &node{parts: parts, list: true}
 }
 
 // namedItems returns the elements by their names, or nil if one has none.

@@ -42,7 +42,23 @@ func fromTo(kind report.ChangeKind, what string, old, new *node) string {
 	case kind == report.Removed:
 		return fmt.Sprintf("%s removed: %s", what, brief(old))
 	}
-	return fmt.Sprintf("%s changed from %s to %s", what, brief(old), brief(new))
+	was, is := brief(old), brief(new)
+	if was == is {
+		was, is = tails([]rune(old.String()), []rune(new.String()))
+	}
+	return fmt.Sprintf("%s changed from %s to %s", what, was, is)
+}
+
+// tails quotes two texts from a little before the place where they part.
+func tails(a, b []rune) (string, string) {
+	same := 0
+	for same < min(len(a), len(b)) && a[same] == b[same] {
+		same++
+	}
+	if from := same - maxBrief/3; from > 0 {
+		return "…" + clip(string(a[from:])), "…" + clip(string(b[from:]))
+	}
+	return clip(string(a)), clip(string(b))
 }
 
 // maxBrief bounds what words quote of a value, in characters.
@@ -60,6 +76,10 @@ func brief(n *node) string {
 	} else if n.parts == nil && len(text) <= maxBrief && !strings.ContainsAny(text, " \\") {
 		text = unquote(text)
 	}
+	return clip(text)
+}
+
+func clip(text string) string {
 	if runes := []rune(text); len(runes) > maxBrief {
 		text = string(runes[:maxBrief]) + "…"
 	}

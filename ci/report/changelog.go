@@ -4,6 +4,7 @@ import (
 	_ "embed" // the changelog's JSON Schema
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
@@ -32,6 +33,8 @@ type Change struct {
 	Old     string            `json:"old,omitempty"`
 	New     string            `json:"new,omitempty"`
 	Breaks  []evctl.Direction `json:"breaks"`
+	// Undecided says that it may break in other directions, too.
+	Undecided bool `json:"undecided,omitempty"`
 }
 
 // ChangeKind tells what happened to an element.
@@ -109,6 +112,8 @@ func (t *text) effect(c Change, complete bool) string {
 	switch {
 	case len(c.Breaks) > 0:
 		return t.ink.severity(evctl.Error, c.broken())
+	case c.Undecided:
+		return t.ink.severity(evctl.Warning, "undecided")
 	case complete:
 		return t.ink.good("compatible")
 	}
@@ -136,7 +141,7 @@ func markdownChangelog(w io.Writer, c *Changelog) error {
 			continue
 		}
 		title := part.title
-		if len(c.Elsewhere) > 0 && title == "Compatible" {
+		if title == "Compatible" && (len(c.Elsewhere) > 0 || slices.ContainsFunc(rest, func(c Change) bool { return c.Undecided })) {
 			title = "Other changes"
 		}
 		fmt.Fprintf(&b, "**%s**\n\n", title)
@@ -144,6 +149,8 @@ func markdownChangelog(w io.Writer, c *Changelog) error {
 			fmt.Fprintf(&b, "- %s", escapeMarkdown(change.Summary))
 			if len(change.Breaks) > 0 {
 				fmt.Fprintf(&b, " (%s)", change.broken())
+			} else if change.Undecided {
+				b.WriteString(" (undecided)")
 			}
 			b.WriteString("\n")
 		}

@@ -93,7 +93,14 @@ func (a *app) pair(ctx context.Context, conf *config.Config, oldName, newName, m
 	if message != "" {
 		old, new = withMessage(old, message), withMessage(new, message)
 	}
-	return old, new, nil
+	return inUse(old), inUse(new), nil
+}
+
+// inUse returns a version that is compared even if it is retired: it was asked for by name.
+func inUse(s *evctl.Schema) *evctl.Schema {
+	s = new(*s)
+	s.Retired = false
+	return s
 }
 
 // withMessage returns a schema that stands for another message.

@@ -132,3 +132,10 @@ func refOf(n *jsondoc.Node, keyword string) string {
 	}
 	return ""
 }
+
+// HoldsSchemas reports whether some draft reads sub-schemas below a keyword, and
+// whether they stand there under names.
+func HoldsSchemas(keyword string) (holds, byName bool) {
+	s := applicatorOf(keyword).shape
+	return s != 0, s == named
+}

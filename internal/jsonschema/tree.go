@@ -38,6 +38,9 @@ type Place = place
 // Node is the schema's text.
 func (p *place) Node() *jsondoc.Node { return p.node }
 
+// Source is the document around it.
+func (p *place) Source() *jsondoc.Document { return p.doc.Document }
+
 // Dialect is that of the document around it.
 func (p *place) Dialect() Dialect { return p.doc.dialect }
 
