@@ -7,7 +7,7 @@ replace github.com/evctl/evctl => ../
 require (
 	github.com/chromedp/cdproto v0.0.0-20250403032234-65de8f5d025b
 	github.com/chromedp/chromedp v0.13.7
-	github.com/dlclark/regexp2 v1.12.0
+	github.com/dlclark/regexp2/v2 v2.15.0
 	github.com/evanw/esbuild v0.28.2
 	github.com/evctl/evctl v0.0.0-00010101000000-000000000000
 	github.com/goccy/go-yaml v1.19.2

@@ -242,14 +242,19 @@ func (t *translator) property() error {
 	if end == len(t.in) || t.in[t.pos+2] != '{' {
 		return fmt.Errorf(`\p without {name}`)
 	}
-	name := string(t.in[t.pos+3 : end])
-	for _, key := range []string{"General_Category=", "gc=", "Script=", "sc="} {
-		name = strings.TrimPrefix(name, key)
+	expression, letter := string(t.in[t.pos+3:end]), t.in[t.pos+1]
+	name := goName(expression)
+	spans, known := UnicodeProperty(expression)
+	switch {
+	case !known || unicode.Categories[name] != nil || unicode.Scripts[name] != nil:
+		t.emit(end+1-t.pos, fmt.Sprintf(`\%c{%s}`, letter, name))
+	case t.out.Len() > maxSpelt:
+		return fmt.Errorf("its Unicode properties are over the limit of %d bytes when spelt out", maxSpelt)
+	case t.class:
+		t.emit(end+1-t.pos, spell(spans, letter == 'P'))
+	default:
+		t.emit(end+1-t.pos, "["+spell(spans, letter == 'P')+"]")
 	}
-	if short, ok := unicode.CategoryAliases[name]; ok {
-		name = short
-	}
-	t.emit(end+1-t.pos, fmt.Sprintf(`\%c{%s}`, t.in[t.pos+1], name))
 	return nil
 }
 

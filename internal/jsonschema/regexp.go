@@ -7,11 +7,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dlclark/regexp2"
+	"github.com/dlclark/regexp2/v2"
 )
 
-// matchTimeout limits one match of a pattern that needs backtracking.
-const matchTimeout = 250 * time.Millisecond
+// Limits of one match of a pattern that needs backtracking.
+const (
+	matchTimeout = 250 * time.Millisecond
+	maxBacktrack = 8 << 20 // words of its stack
+)
 
 // A matcher searches a string for an ECMA-262 pattern.
 type matcher interface {
@@ -29,11 +32,14 @@ func compilePattern(pattern string) (matcher, error) {
 	if re, err := regexp.Compile(translated); err == nil {
 		return linear{re, pattern}, nil
 	}
-	translated, err = translate(pattern, true)
-	if err != nil {
-		return nil, err
+	stack := regexp2.OptionMaxBacktrackingStackSize(maxBacktrack)
+	re, err := regexp2.Compile(pattern, regexp2.ECMAScript|regexp2.Unicode, stack)
+	if err != nil { // such as \- or a lone brace, which only the u flag forbids
+		if translated, err = translate(pattern, true); err != nil {
+			return nil, err
+		}
+		re, err = regexp2.Compile(translated, regexp2.Unicode, stack)
 	}
-	re, err := regexp2.Compile(translated, regexp2.Unicode)
 	if err != nil {
 		return nil, fmt.Errorf("pattern %q: %w", clip(pattern), err)
 	}
@@ -56,12 +62,12 @@ type backtracking struct {
 
 func (m backtracking) String() string { return m.pattern }
 
-// timeout is the panic of a match that takes too long; guard turns it into an
+// timeout is the panic of a match that is over its limits; guard turns it into an
 // error, for no answer would be right.
 type timeout time.Duration
 
 func (t timeout) Error() string {
-	return fmt.Sprintf("a pattern takes longer than %v to match", time.Duration(t))
+	return fmt.Sprintf("a pattern takes longer than %v to match, or more than %d MiB", time.Duration(t), maxBacktrack*8>>20)
 }
 
 func (m backtracking) MatchString(s string) bool {

@@ -73,7 +73,7 @@ import (
 	"strings"
 
 	"github.com/bufbuild/protocompile"
-	"github.com/dlclark/regexp2"
+	"github.com/dlclark/regexp2/v2"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/hamba/avro/v2"
 	v5 "github.com/santhosh-tekuri/jsonschema/v5"

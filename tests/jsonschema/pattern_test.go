@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/dlclark/regexp2"
+	"github.com/dlclark/regexp2/v2"
 	"pgregory.net/rapid"
 
 	"github.com/evctl/evctl/compat/jsonschema/pattern"

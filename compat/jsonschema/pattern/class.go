@@ -82,27 +82,6 @@ func (s set) has(r rune) bool {
 	return ok
 }
 
-// fromTable reads a table of package unicode.
-func fromTable(t *unicode.RangeTable) set {
-	var s set
-	add := func(low, high, stride rune) {
-		if stride == 1 {
-			s = append(s, span{low, high})
-			return
-		}
-		for r := low; r <= high; r += stride {
-			s = append(s, span{r, r})
-		}
-	}
-	for _, r := range t.R16 {
-		add(rune(r.Lo), rune(r.Hi), rune(r.Stride))
-	}
-	for _, r := range t.R32 {
-		add(rune(r.Lo), rune(r.Hi), rune(r.Stride))
-	}
-	return union(s)
-}
-
 func isWord(r rune) bool {
 	return r == '_' || r < utf8.RuneSelf && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }

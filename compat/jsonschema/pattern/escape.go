@@ -2,8 +2,9 @@ package pattern
 
 import (
 	"strconv"
-	"strings"
 	"unicode"
+
+	"github.com/evctl/evctl/internal/jsonschema"
 )
 
 // class reads what follows an opening bracket.
@@ -188,7 +189,7 @@ func (p *parser) unicode() (set, error) {
 	return set{{high, high}}, nil
 }
 
-// property reads {Name}, {General_Category=Name} or {Script=Name}.
+// property reads {Name} or {Key=Name}.
 func (p *parser) property(negated bool) (set, error) {
 	start := p.pos
 	for p.more() && p.in[p.pos] != '}' {
@@ -209,26 +210,11 @@ func (p *parser) property(negated bool) (set, error) {
 	return s, nil
 }
 
-func lookup(full string) (set, bool) {
-	name := full
-	for _, key := range []string{"General_Category=", "gc=", "Script=", "sc="} {
-		name = strings.TrimPrefix(name, key)
+func lookup(expression string) (set, bool) {
+	spans, known := jsonschema.UnicodeProperty(expression)
+	s := make(set, len(spans))
+	for i, r := range spans {
+		s[i] = span{r.Low, r.High}
 	}
-	switch name {
-	case "Any":
-		return anything, true
-	case "ASCII":
-		return set{{0, unicode.MaxASCII}}, true
-	case "Assigned":
-		return fromTable(unicode.Categories["Cn"]).complement(), true
-	}
-	if short, ok := unicode.CategoryAliases[name]; ok {
-		name = short
-	}
-	for _, tables := range []map[string]*unicode.RangeTable{unicode.Categories, unicode.Scripts, unicode.Properties} {
-		if t, ok := tables[name]; ok {
-			return fromTable(t), true
-		}
-	}
-	return nil, false
+	return union(s), known
 }

@@ -81,7 +81,7 @@ func TestMatch(t *testing.T) {
 func TestCompileRefuses(t *testing.T) {
 	for source, construct := range map[string]string{
 		`(?<=a)b`: "look-behind", `(?<!a)b`: "look-behind", `(a)\1`: "back-reference", `(?<x>a)\k<x>`: "back-reference",
-		`(?i)a`: "inline flag", `(?i:a)`: "inline flag", `\p{Emoji}`: `\p{Emoji}`, `(a{999}){999}`: "repetition", `^.{0,100000}$`: "repetition",
+		`(?i)a`: "inline flag", `(?i:a)`: "inline flag", `\p{InGreek}`: `\p{InGreek}`, `(a{999}){999}`: "repetition", `^.{0,100000}$`: "repetition",
 	} {
 		_, err := Compile(source)
 		var unsupported *Unsupported
