@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/excerpt"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
@@ -44,21 +45,10 @@ func fromTo(kind report.ChangeKind, what string, old, new *node) string {
 	}
 	was, is := brief(old), brief(new)
 	if was == is {
-		was, is = tails([]rune(old.String()), []rune(new.String()))
+		was, is = excerpt.Apart(old.String(), new.String())
+		was, is = clip(was), clip(is)
 	}
 	return fmt.Sprintf("%s changed from %s to %s", what, was, is)
-}
-
-// tails quotes two texts from a little before the place where they part.
-func tails(a, b []rune) (string, string) {
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		same++
-	}
-	if from := same - maxBrief/3; from > 0 {
-		return "…" + clip(string(a[from:])), "…" + clip(string(b[from:]))
-	}
-	return clip(string(a)), clip(string(b))
 }
 
 // maxBrief bounds what words quote of a value, in characters.

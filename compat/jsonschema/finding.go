@@ -39,6 +39,7 @@ func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Findi
 	f.Key = c.key()
 	c.locate(&f)
 	f.Remedy = c.remedy(f.Rule)
+	c.origin(&f)
 	c.through(&f)
 	if s := c.shared(); s != nil {
 		f.Witness.At += "/" + jsondoc.EscapePointer(s.name)

@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/readable"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
+	"github.com/evctl/evctl/internal/excerpt"
 )
 
 // message words a reason with both sides.
@@ -36,11 +37,37 @@ func (c *cause) message() string {
 	if strings.HasPrefix(keyword, "depend") && c.Part.Name != "" {
 		keyword = fmt.Sprintf("%s of %q", keyword, c.Part.Name)
 	}
-	writer := "writer has no " + keyword
-	if c.other != nil {
-		writer = "writer has " + text(c.other)
+	reader, writer := c.sides(keyword)
+	return fmt.Sprintf("reader has %s %s, writer %s", keyword, reader, writer)
+}
+
+// sides quotes the reader's statement, and says what the writer has in its place.
+func (c *cause) sides(keyword string) (reader, writer string) {
+	reader = text(c.Part)
+	if c.other == nil {
+		if kin := kinOf(keyword); kin != "" && c.there.Whole {
+			if bound, _ := c.there.Find(kin, ""); bound != nil {
+				return reader, "has " + kin + " " + text(bound)
+			}
+		}
+		return reader, "has no " + keyword
 	}
-	return fmt.Sprintf("reader has %s %s, %s", keyword, text(c.Part), writer)
+	if writer = text(c.other); writer != reader {
+		return reader, "has " + writer
+	}
+	if a, b := excerpt.Apart(string(c.Part.Node().Canonical()), string(c.other.Node().Canonical())); a != b {
+		return clip(a), "has " + clip(b)
+	}
+	return reader, "means other values by the same"
+}
+
+// kinOf returns the other keyword for the same bound of a number, or "".
+func kinOf(keyword string) string {
+	bounds := []string{"minimum", "exclusiveMinimum", "maximum", "exclusiveMaximum"}
+	if i := slices.Index(bounds, keyword); i >= 0 {
+		return bounds[i^1]
+	}
+	return ""
 }
 
 // forbidden words a sub-schema false by what it forbids.
@@ -80,7 +107,15 @@ func types(p *compile.Part) string {
 }
 
 // text returns a statement's value as it stands in the file, in short.
-func text(p *compile.Part) string { return clip(string(p.Node().Canonical())) }
+func text(p *compile.Part) string {
+	quoted := clip(string(p.Node().Canonical()))
+	if kin := kinOf(p.Keyword); kin != "" {
+		if flag := beside(p, kin); flag != nil && flag.Bool { // draft 4
+			quoted += " (exclusive)"
+		}
+	}
+	return quoted
+}
 
 // maxQuote bounds what a message quotes of a schema, in bytes.
 const maxQuote = 80

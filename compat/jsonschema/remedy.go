@@ -1,12 +1,15 @@
 package jsonschema
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
+	"github.com/evctl/evctl/compat/jsonschema/logic"
+	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/value"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/jsondoc"
@@ -17,6 +20,10 @@ func (c *cause) remedy(rule string) string {
 	switch rule {
 	case rules.EnumValueAdded.ID, rules.EnumRemoved.ID:
 		return c.openEnum()
+	case rules.UnionWidened.ID:
+		if values, _ := known(c.Part); values != nil {
+			return c.openEnum()
+		}
 	case rules.EnumValueRemoved.ID:
 		return "keep the value in the enum, whether or not anyone still writes it"
 	case rules.RequiredFieldAdded.ID:
@@ -80,22 +87,61 @@ func (c *cause) openEnum() string {
 	if c.sem.Policy == evctl.Strict {
 		return "write only the values that published readers know, or publish the others under a new subject"
 	}
-	if values == nil {
+	if values == nil || c.mayDiscriminate() {
 		return "write only the values that published readers know, and add an optional property that carries the new ones"
 	}
 	return "open the enum with the values that published readers know:\n" + c.opened(values, types) +
 		"\nproducers are held to that list and readers take any string, so it may grow as soon as the versions that close it are retired"
 }
 
+// mayDiscriminate reports whether an enumeration may be what keeps the branches of
+// a oneOf apart: if it is opened, an event satisfies two.
+func (c *cause) mayDiscriminate() bool {
+	for i, branch := range c.Trail {
+		if branch.Keyword != "oneOf" {
+			continue
+		}
+		own, way := logic.String, steps(c.Trail[i:])
+		if len(way) > 0 {
+			if tag := reasons.TagOf(branch.Sub); tag != "" && !strings.HasPrefix(tag, way[0].Name+" ") {
+				continue
+			}
+			if own = logic.Object; way[0].Step.Items {
+				own = logic.Array
+			}
+		}
+		if slices.ContainsFunc(parent(branch).Items, func(other *jsondoc.Node) bool {
+			of, named := logic.TypeNamed(other.TextOf("type"))
+			return other != branch.Node() && (!named || of == own)
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// listed returns the values of enum or const, or of a union of nothing but const:
+// so an enumeration is written whose values have titles.
+func listed(p *compile.Part) (values []*jsondoc.Node) {
+	switch p.Keyword {
+	case "const":
+		return []*jsondoc.Node{p.Node()}
+	case "enum":
+		return p.Node().Items
+	}
+	for _, branch := range p.Node().Items {
+		if values = append(values, branch.Get("const")); branch.Get("const") == nil {
+			return nil
+		}
+	}
+	return values
+}
+
 // known lists the strings of an enumeration and the types of its values, as
 // JSON; nothing if there are others than strings and null.
 func known(p *compile.Part) (values []string, types string) {
-	list := p.Node().Items
-	if p.Keyword == "const" {
-		list = []*jsondoc.Node{p.Node()}
-	}
 	types = `"string"`
-	for _, item := range list {
+	for _, item := range listed(p) {
 		switch item.Kind {
 		case jsondoc.String:
 			values = append(values, value.String(item.Text).Key())
@@ -111,16 +157,14 @@ func known(p *compile.Part) (values []string, types string) {
 // opened writes the new schema's sub-schema with an open list in the place of
 // what it says of the values, under its name.
 func (c *cause) opened(values []string, types string) string {
-	doc, at := c.Part.Doc, c.Part.Pointer()
-	if c.other != nil {
-		doc, at = c.other.Doc, c.other.Pointer()
-	}
+	part := cmp.Or(c.other, c.Part)
+	doc, at := part.Doc, part.Pointer()
 	at = at[:strings.LastIndexByte(at, '/')]
 	schema, _ := doc.Root.At(at)
 	members := []string{`"type": ` + types}
 	for _, m := range schema.Members {
 		switch m.Name {
-		case "type", "enum", "const", "x-extensible-enum", "default":
+		case "type", "enum", "const", "x-extensible-enum", "default", part.Keyword:
 		default:
 			members = append(members, value.String(m.Name).Key()+": "+string(m.Value.Canonical()))
 		}

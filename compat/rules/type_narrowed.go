@@ -10,5 +10,9 @@ var TypeNarrowed = evctl.Rule{
 
 Old events of a type that is gone stop every new reader: what still lies in the
 topic, in the archive, in a replay. Keep the type in the list until nobody
-replays events that use it; readers may treat it as deprecated meanwhile.`,
+replays events that use it; readers may treat it as deprecated meanwhile.
+
+To declare a property where published writers could write anything is such a
+change: under the strict policy in any open object, under the lenient one in an
+object that declared no properties.`,
 }

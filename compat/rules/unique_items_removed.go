@@ -9,5 +9,8 @@ var UniqueItemsRemoved = evctl.Rule{
 	Doc: `The new schema allows arrays that hold an item twice, which published readers refuse.
 
 The first array with a repeated item stops every reader that has not moved. Keep
-` + "`" + `uniqueItems` + "`" + `.`,
+` + "`" + `uniqueItems` + "`" + `.
+
+Under the lenient policy a new optional property of the items can do this, too:
+published readers drop it, and two items that differ in nothing else are equal.`,
 }

@@ -194,6 +194,21 @@ func (l Location) Has(keyword string) bool {
 	return false
 }
 
+// Lacks reports whether the text certainly declares no property of the name at the location.
+func (l Location) Lacks(name string) bool {
+	for _, part := range l.statements {
+		if part.Keyword == "properties" && part.Name == name {
+			return false
+		}
+		if hasBranches(part) {
+			if text := part.Doc.Source(part.Node()); strings.Contains(text, `"$`) || strings.Contains(text, `"`+name+`"`) {
+				return false
+			}
+		}
+	}
+	return l.Whole
+}
+
 // Declared lists the names in a region that the text declares as properties.
 func (l Location) Declared(region *logic.Region) []string {
 	var names []string

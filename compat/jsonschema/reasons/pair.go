@@ -95,7 +95,7 @@ func Branches(before, after Location, limit int) (list [][2]*compile.Site, work 
 		}
 		work += len(after.sites) + len(after.sites[0].Parts()) + len(part.Node().Items)
 		for _, p := range (Reason{Part: part, site: s.Site}).pairs(after) {
-			if p.sure || tagOf(p.reader.Sub) == tagOf(p.writer.Sub) {
+			if p.sure || TagOf(p.reader.Sub) == TagOf(p.writer.Sub) {
 				list = append(list, [2]*compile.Site{p.reader.Sub, p.writer.Sub})
 			}
 		}
@@ -103,7 +103,8 @@ func Branches(before, after Location, limit int) (list [][2]*compile.Site, work 
 	return list, work
 }
 
-func tagOf(branch *compile.Site) string {
+// TagOf is [Tag] of a branch and of what it applies in place.
+func TagOf(branch *compile.Site) string {
 	for _, s := range inPlace(branch) {
 		if tag := Tag(s.Node()); tag != "" {
 			return tag
