@@ -83,3 +83,35 @@ func TestCountsBeyondAnyWitnessAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestManyContains(t *testing.T) {
+	all := func(length int) string {
+		return anArray + `,"allOf":[` + list(50, func(i int) string {
+			return fmt.Sprintf(`{"contains":{"type":"object","required":["k"],"properties":{"k":{"const":%d},"v":{"maxLength":%d}}}}`, i, length)
+		}) + `]`
+	}
+	backward(t, all(1), all(2), evctl.Compatible)
+}
+
+// Two items look alike only by a property that stands deep in them, or not at all.
+func TestSetsOfItemsThatLookAlike(t *testing.T) {
+	set := func(properties string) *evctl.Schema {
+		return schemaOf(`{` + aSet + `,"items":{"properties":{"a":{"properties":{` + properties + `}}}}}`)
+	}
+	for added, want := range map[string]evctl.Verdict{`"b":{}`: evctl.Incompatible, `"b":false`: evctl.Compatible} {
+		if j := compare(t, set(``), set(added), evctl.Semantics{}); j.Verdict != want {
+			t.Errorf("%s: got %s, want %s", added, j.Verdict, want)
+		}
+	}
+}
+
+// The reader wants two items that look alike, and sees nothing of b.
+func TestItemsThatMustLookDifferent(t *testing.T) {
+	reader := schemaOf(`{"not":{"uniqueItems":true},"items":{"type":"object","properties":{"z":{"const":0}}}}`)
+	for items, want := range map[int]evctl.Verdict{2: evctl.Incompatible, 3: evctl.Compatible} {
+		writer := schemaOf(fmt.Sprintf(`{"type":"array","minItems":%d,"items":{"type":"object","properties":{"b":{},"z":{"const":0}}}}`, items))
+		if j, err := New().Compare(t.Context(), writer, reader, both[:1], evctl.Semantics{}); err != nil || j.Verdict != want {
+			t.Errorf("%d items: got %s, %v; want %s", items, j.Verdict, err, want)
+		}
+	}
+}

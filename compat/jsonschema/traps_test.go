@@ -180,7 +180,7 @@ var lenientTraps = []trap{
 		reader: `{"type":"object","propertyNames":{"maxLength":3},"additionalProperties":{"type":"string"}}`, verdict: no, witness: `{"aaaa":""}`},
 	{name: "dropping names can make items equal",
 		writer: `{"type":"array","uniqueItems":true,"items":{"type":"object","properties":{"a":{"type":"integer"},"b":{"type":"integer"}}}}`,
-		reader: `{"type":"array","uniqueItems":true,"items":{"type":"object","properties":{"a":{"type":"integer"}}}}`, verdict: no, witness: `[{},{"b":0}]`},
+		reader: `{"type":"array","uniqueItems":true,"items":{"type":"object","properties":{"a":{"type":"integer"}}}}`, verdict: no, witness: `[{"b":0},{}]`},
 	{name: "or not, where one item is all there is",
 		writer: `{"type":"array","maxItems":1,"uniqueItems":true,"items":{"type":"object","properties":{"a":{"type":"integer"},"b":{"type":"integer"}}}}`,
 		reader: `{"type":"array","uniqueItems":true,"items":{"type":"object","properties":{"a":{"type":"integer"}}}}`, verdict: yes},

@@ -13,6 +13,7 @@ func (l *Lens) seen(at Place) *logic.Seen {
 		s = l.table.Seen()
 		s.Project = func(v *value.Value) *value.Value { return l.project(v, at) }
 		s.Same = func(v *value.Value) logic.Lit { return l.graph.Resolve(l.viewValue(v, at)) }
+		s.Whole = func() logic.Lit { return l.graph.Resolve(l.closed(at.reader)) }
 		l.sights[at] = s
 	}
 	return s

@@ -73,6 +73,8 @@ type Seen struct {
 	Project func(*value.Value) *value.Value
 	// Same states that a value looks as the one given, of which all is seen.
 	Same func(*value.Value) Lit
+	// Whole states that all of a value is seen.
+	Whole func() Lit
 }
 
 // speaksOf lists the types that an atom constrains.

@@ -14,7 +14,8 @@ type array struct {
 	each     []fact // what items in a range must satisfy
 	most     []fact // how many items at most may satisfy something: AtMost, ¬AtLeast
 	unique   *fact
-	least    int // items, and why
+	sight    *logic.Seen // of unique; nil: items are compared as they are
+	least    int         // items, and why
 	leastBy  fact
 	limit    int // items at most, and why
 	limitWhy deps
@@ -100,7 +101,9 @@ func (a *array) takeCount(x fact, n *logic.Node) {
 // look so.
 func (a *array) takeUnique(x fact, n *logic.Node) {
 	if !x.lit.Negative() {
-		a.unique = new(x)
+		if a.sight == nil { // items that look different are
+			a.unique, a.sight = new(x), n.Seen
+		}
 		return
 	}
 	first := len(a.wants)
@@ -118,7 +121,45 @@ func (a *array) solve() outcome {
 	case len(a.wants) > maxFill:
 		return large(logic.True)
 	}
+	for i := range a.wants {
+		a.tellApart(i)
+	}
+	for _, w := range a.wants {
+		if len(a.wants) > 1 && w.after < 0 {
+			if out := a.anywhere(w); out.status == Empty {
+				return out
+			}
+		}
+	}
 	return a.place(0)
+}
+
+// tellApart notes that of two items that differ and look alike one has something
+// that is not seen. Where their order does not matter, it is the first.
+func (a *array) tellApart(second int) {
+	if w := a.wants[second]; w.seen.lit != logic.True && a.tail == 0 && a.unique != nil && a.sight == nil {
+		first := &a.wants[w.after]
+		first.lit, first.why = a.table.Node(w.seen.lit).Seen.Whole().Not(), first.why.or(a.unique.why)
+	}
+}
+
+// anywhere solves a want by what holds wherever it is placed: one that cannot be
+// met would fail again for each way to place the others.
+func (a *array) anywhere(w want) outcome {
+	lits := []sourced{{w.lit, w.why}}
+	for _, x := range a.each {
+		if n := a.table.Node(x.lit); n.N <= w.from && w.to <= n.M {
+			lits = append(lits, sourced{n.Args[0], x.why})
+		}
+	}
+	for _, x := range a.most {
+		if a.allowed(x) == 0 {
+			lits = append(lits, sourced{a.table.Node(x.lit).Args[0].Not(), x.why})
+		}
+	}
+	out := a.inner(lits)
+	out.core = out.core.or(a.why).or(w.why)
+	return out
 }
 
 // place puts the wants from the i-th on at items: any index up to the first
@@ -220,6 +261,9 @@ func (a *array) finish() outcome {
 	apart := max(a.tail, len(before))
 	for _, x := range a.most {
 		apart += min(a.allowed(x), maxFill+1)
+	}
+	if a.sight != nil { // padding only differs
+		apart += maxFill + 1
 	}
 	if a.slots = cloneSlots(before, min(a.least, apart)); len(a.slots) > maxFill {
 		return large(a.leastBy.lit)

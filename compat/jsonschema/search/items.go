@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
@@ -74,11 +75,31 @@ func (a *array) itemValue(at int, except []*value.Value) outcome {
 		return a.alike(s, state, except)
 	}
 	if a.unique != nil && len(except) > 0 {
-		state = append(state, sourced{a.table.Enum(except).Not(), a.unique.why})
+		state = append(state, a.unlike(except))
 	}
 	out := a.inner(state)
 	out.core = out.core.or(a.existence())
 	return out
+}
+
+// unlike states that a unique item differs from the others, as they are seen.
+func (a *array) unlike(others []*value.Value) sourced {
+	same := []logic.Lit{a.table.Enum(others)}
+	for _, v := range others {
+		if seen := a.seen(v); seen != nil {
+			same = append(same, a.sight.Same(seen))
+		}
+	}
+	return sourced{a.table.Or(same...).Not(), a.unique.why}
+}
+
+// seen returns what is compared of a unique item, or nil if it is taken as it is.
+func (a *array) seen(v *value.Value) *value.Value {
+	if a.sight == nil {
+		return nil
+	}
+	a.work += lookAt + len(v.Key())
+	return a.sight.Project(v)
 }
 
 // alike solves an item that looks as an earlier one. That there is none is no
@@ -89,7 +110,7 @@ func (a *array) alike(s *slot, state []sourced, except []*value.Value) outcome {
 		if first = seen.Project(first); first != nil {
 			state = append(state, sourced{seen.Same(first), s.seen.why})
 			if a.unique != nil && len(except) > 0 {
-				state = append(state, sourced{a.table.Enum(except).Not(), a.unique.why})
+				state = append(state, a.unlike(except))
 			}
 			if out := a.inner(state); out.status != Empty {
 				return out
@@ -156,32 +177,32 @@ func (a *array) match() outcome {
 
 // matching gives each item another of its candidates.
 func (a *array) matching(candidates [][]*value.Value) outcome {
-	holder, items := map[string]int{}, make([]*value.Value, len(candidates))
-	for i := range candidates {
-		if !assign(i, candidates, holder, map[string]bool{}) {
+	holder, keys := map[string]int{}, make([][]string, len(candidates))
+	for i, list := range candidates {
+		for _, v := range list {
+			keys[i] = append(keys[i], cmp.Or(a.seen(v), v).Key())
+		}
+		if !assign(i, keys, holder, map[string]bool{}) {
 			return empty(a.everything())
 		}
 	}
+	items := make([]*value.Value, len(candidates))
 	for key, i := range holder {
-		for _, v := range candidates[i] {
-			if v.Key() == key {
-				items[i] = v
-			}
-		}
+		items[i] = candidates[i][slices.Index(keys[i], key)]
 	}
 	return a.build(items)
 }
 
 // assign finds item i a value, moving others along an augmenting path.
-func assign(i int, candidates [][]*value.Value, holder map[string]int, tried map[string]bool) bool {
-	for _, v := range candidates[i] {
-		if tried[v.Key()] {
+func assign(i int, candidates [][]string, holder map[string]int, tried map[string]bool) bool {
+	for _, key := range candidates[i] {
+		if tried[key] {
 			continue
 		}
-		tried[v.Key()] = true
-		other, taken := holder[v.Key()]
+		tried[key] = true
+		other, taken := holder[key]
 		if !taken || assign(other, candidates, holder, tried) {
-			holder[v.Key()] = i
+			holder[key] = i
 			return true
 		}
 	}
