@@ -49,6 +49,9 @@ type Finding struct {
 	// required name. It enters the fingerprint, so it must not contain
 	// versions, line numbers or wording.
 	Key string `json:"-"`
+	// Below leads from Path to the element where Path cannot: the element is gone,
+	// or stands in another document. It enters the fingerprint as part of the key.
+	Below string `json:"-"`
 }
 
 // OldPosition is where the element stood in a published version.
@@ -114,7 +117,11 @@ type Witness struct {
 // subject, path and key, joined by NUL. It survives edits that move or reword
 // the finding.
 func (f Finding) ID() string {
-	sum := sha256.Sum256([]byte(strings.Join([]string{f.Rule, f.Subject, f.Path, f.Key}, "\x00")))
+	key := f.Key
+	if f.Below != "" {
+		key += "\x00" + f.Below
+	}
+	sum := sha256.Sum256([]byte(strings.Join([]string{f.Rule, f.Subject, f.Path, key}, "\x00")))
 	return hex.EncodeToString(sum[:])[:12]
 }
 
@@ -146,7 +153,7 @@ func (f Finding) Waived() bool {
 func SortFindings(findings []Finding) {
 	slices.SortStableFunc(findings, func(a, b Finding) int {
 		return compareAll(a.Position.Compare(b.Position), compare(a.Subject, b.Subject),
-			compare(a.Rule, b.Rule), compare(a.Path, b.Path), compare(a.Key, b.Key),
+			compare(a.Rule, b.Rule), compare(a.Path, b.Path), compare(a.Key, b.Key), compare(a.Below, b.Below),
 			compare(string(a.Direction), string(b.Direction)), compare(a.Message, b.Message))
 	})
 }

@@ -27,6 +27,9 @@ func (q *question) cause(r reasons.Reason) *cause {
 	if r.Part.Keyword == "type" && c.other != nil && typesOf(c.other)&^typesOf(r.Part) == 0 { // something else lets the value in
 		c.other, c.trail = nil, c.there.Trail
 	}
+	if c.Name != "" {
+		_, c.trail = c.Writer(c.w.Root, len(c.Path)-1).Find("properties", c.Name)
+	}
 	return c
 }
 
@@ -36,7 +39,7 @@ func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Findi
 	f := c.rule().At(evctl.Position{}, "%s", c.message())
 	f.Direction = q.direction
 	f.Witness = witness
-	f.Key = c.key()
+	f.Key, f.Below = c.key(), c.below()
 	c.locate(&f)
 	f.Remedy = c.remedy(f.Rule)
 	c.origin(&f)
@@ -71,11 +74,7 @@ func (c *cause) key() string {
 // speaks of the same values on the writer's.
 func (c *cause) locate(f *evctl.Finding) {
 	readerSide := pointerIn(c.r.Root.Doc, append(slices.Clone(c.Trail), c.Part))
-	trail := c.trail
-	if c.Name != "" {
-		_, trail = c.Writer(c.w.Root, len(c.Path)-1).Find("properties", c.Name)
-	}
-	writerSide := pointerIn(c.w.Root.Doc, trail)
+	writerSide := pointerIn(c.w.Root.Doc, c.trail)
 	if c.Part.Keyword == "required" && c.other == nil {
 		writerSide = c.requiredElsewhere(writerSide)
 	}

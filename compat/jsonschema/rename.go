@@ -35,6 +35,7 @@ type renamer struct {
 	seen          map[[2]*compile.Site]bool
 	work          int // statements looked at
 	findings      []evctl.Finding
+	near          *compile.Site // the last one on the way that stands in main
 
 	glance, any bool // see mayRename
 }
@@ -49,6 +50,10 @@ func (r *renamer) compare(before, after *compile.Site) {
 		return
 	}
 	r.seen[pair] = true
+	if outer := r.near; after.Doc == r.main {
+		r.near = after
+		defer func() { r.near = outer }()
+	}
 	was, is := reasons.Start(before), reasons.Start(after)
 	r.members(was.Children(), is.Children())
 	branches, work := reasons.Branches(was, is, maxRenameWork-r.work)
@@ -171,11 +176,14 @@ func (r *renamer) report(gone, appeared *compile.Part) {
 	r.seen[pair] = true
 	f := rules.ProbableRename.At(evctl.Position{File: r.new.File},
 		"property %q is gone and %q, which allows the same values, is new beside it", gone.Name, appeared.Name)
-	if appeared.Doc == r.main {
-		f.Path = appeared.Pointer()
-		f.Position = r.main.PositionOf(f.Path)
-		f.Position.File = r.new.File
+	if f.Path = appeared.Pointer(); appeared.Doc != r.main {
+		f.Path, f.Below = r.near.Pointer(), f.Path
+		if there := elsewhere(r.new, r.main, []*compile.Part{appeared}); there.File != "" {
+			f.Message, f.Related = f.Message+"; via "+there.Message, []evctl.Related{there}
+		}
 	}
+	f.Position = r.main.PositionOf(f.Path)
+	f.Position.File = r.new.File
 	if gone.Doc == r.oldMain {
 		path := gone.Pointer()
 		f.Old = &evctl.OldPosition{Position: r.oldMain.PositionOf(path), Path: path}

@@ -116,7 +116,7 @@ func (c *cause) sharing(f *evctl.Finding, s *sharing) {
 	}
 	branch := "/" + strconv.Itoa(s.branch)
 	if is.Doc == newDoc {
-		f.Path = is.Pointer() + branch
+		f.Path, f.Below = is.Pointer()+branch, ""
 		f.Position = newDoc.PositionOf(f.Path)
 	}
 	if was.Doc == oldDoc {

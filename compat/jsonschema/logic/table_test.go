@@ -97,7 +97,7 @@ func TestEvalKnowsWhatItDoesNotKnow(t *testing.T) {
 		"unknown and true":      {table.And(unknown, table.Type(String)), Unknown},
 		"another type's atom":   {table.Make(Node{Kind: Required, Text: "a"}, nil), Yes},
 		"and its negation":      {table.Make(Node{Kind: Required, Text: "a"}, nil).Not(), No},
-		"a pattern that is not": {table.Make(Node{Kind: Matches, Pattern: table.Pattern(`\p{Emoji}`)}, nil), Unknown},
+		"a pattern that is not": {table.Make(Node{Kind: Matches, Pattern: table.Pattern(`\p{InGreek}`)}, nil), Unknown},
 		"a back-reference":      {table.Make(Node{Kind: Matches, Pattern: table.Pattern(`(a)\1`)}, nil), No},
 	} {
 		if got := table.Eval(test.lit, s); got != test.want {

@@ -102,6 +102,7 @@ type meeting struct {
 	site  *compile.Site
 	place lenient.Place
 	given string
+	exit  *compile.Part
 }
 
 // maxMeetings bounds the paths at which a meeting is looked into: definitions that
@@ -117,7 +118,7 @@ func (w *walker) familiar(s *compile.Site, at position) bool {
 	for _, l := range at.given.all {
 		key = binary.LittleEndian.AppendUint32(key, uint32(l))
 	}
-	m := meeting{s, at.place, string(key)}
+	m := meeting{s, at.place, string(key), at.exit}
 	w.met[m]++
 	return w.met[m] > maxMeetings
 }

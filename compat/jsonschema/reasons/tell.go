@@ -16,7 +16,7 @@ func (w *walker) tell(part *compile.Part, at position, claim logic.Lit, witness 
 	if w.More = len(w.Reasons) >= w.Limit; w.More {
 		return
 	}
-	w.told[part] = true
+	w.told[use{part, at.exit}] = true
 	whole := at.reason(part, claim, witness)
 	n := len(w.Reasons)
 	switch {

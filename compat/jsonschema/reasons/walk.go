@@ -47,7 +47,7 @@ type Result struct {
 // Walk lists the reasons. It follows references breadth first, so that each is
 // told at its shortest path.
 func Walk(q Question) Result {
-	w := &walker{Question: q, told: map[*compile.Part]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
+	w := &walker{Question: q, told: map[use]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
 	var root lenient.Place
 	if q.Lens != nil {
 		root = q.Lens.Root()
@@ -66,13 +66,17 @@ type walker struct {
 	Question
 	Result
 	leads []lead                 // to members and items, not followed yet
-	told  map[*compile.Part]bool // statements that are reasons already, at another path
+	told  map[use]bool           // statements that are reasons already, at another path
 	known map[*compile.Part]bool // statements that are broken at some path
 
 	visited map[visit]bool // sites by whether an event breaks them; true while under way
 	visits  int
 	met     map[meeting]int // how often
 }
+
+// A use is a statement and, if it stands in another document, the reference that
+// leads there: each pins a version, and is changed by itself.
+type use struct{ part, exit *compile.Part }
 
 // A visit is one site at one path, for one writer: however many references
 // lead there, it breaks in one way.
@@ -96,7 +100,8 @@ type position struct {
 	given  *given       // what the writer says of the values at path, as it stands
 	broken *value.Value // an event that breaks what led here
 	site   *compile.Site
-	in     *branch // the innermost one on the way
+	in     *branch       // the innermost one on the way
+	exit   *compile.Part // by which the way left the reader's own text, if it has
 }
 
 // maxUnfold bounds how often a recursive schema is walked inside itself: what
@@ -190,7 +195,7 @@ func (w *walker) take(l lead) bool {
 
 // follow looks for reasons below a broken statement; without any it is one itself.
 func (w *walker) follow(l lead) {
-	if !w.told[l.part] && (l.part.Sub == nil || !w.descend(l.part, l.at)) {
+	if !w.told[use{l.part, l.at.exit}] && (l.part.Sub == nil || !w.descend(l.part, l.at)) {
 		w.explain(l)
 	}
 }
@@ -255,6 +260,11 @@ func (w *walker) wrap(l logic.Lit, at position) logic.Lit {
 // descend looks for reasons in the part's sub-schema, which the event breaks.
 func (w *walker) descend(part *compile.Part, at position) bool {
 	at.trail = append(slices.Clip(at.trail), part)
+	if part.Sub.Doc == w.Reader.Doc {
+		at.exit = nil
+	} else if at.exit == nil {
+		at.exit = part
+	}
 	if part.Step.Here() {
 		return w.familiar(part.Sub, at) || w.site(part.Sub, at)
 	}
