@@ -91,3 +91,25 @@ func TestRingsOfReferencesEndAtALimit(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func FuzzJSON(f *testing.F) {
+	archives, _ := filepath.Glob("testdata/json*.txtar")
+	for _, file := range archives {
+		archive, err := txtar.ParseFile(file)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(string(archive.Files[0].Data), string(archive.Files[1].Data))
+	}
+	f.Add(`true`, `{"anyOf":[false,{"$ref":"#"}],"items":[true]}`)
+	f.Add(`{"$ref":"#/$defs/a","$defs":{"a":true},"required":true}`, `{"$ref":"#/$defs/a","$defs":{"a":false},"required":["a"],"allOf":[1]}`)
+	f.Fuzz(func(t *testing.T, old, new string) {
+		c, _, err := Compare(t.Context(), compat.New(), jsonSchema(old), jsonSchema(new), evctl.Semantics{})
+		if err != nil && !strings.Contains(err.Error(), "over the limit") {
+			t.Fatal(err)
+		}
+		if err == nil && c.Backward == evctl.Incompatible && len(c.Changes) == 0 {
+			t.Error("incompatible without a change")
+		}
+	})
+}

@@ -74,6 +74,9 @@ func (c *cause) amongEquals() string {
 		if inAllOf && (c.other == nil || c.other.Pointer() != p.Pointer()) {
 			return "/" + string(cmp.Or(beside(p, "if"), p.Node()).Canonical())
 		}
+		if inAllOf && p.Doc != c.r.Root.Doc {
+			return p.Pointer()
+		}
 	}
 	return ""
 }

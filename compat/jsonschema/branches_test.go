@@ -129,3 +129,19 @@ func TestEmptyReferenceIsTheRoot(t *testing.T) {
 	backward(t, anArray, anArray+`,"items":{"$ref":""}`, evctl.Incompatible)
 	backward(t, anArray+`,"items":{"$ref":""}`, anArray+`,"items":{"$ref":"#"}`, evctl.Compatible)
 }
+
+func TestValuesOfOneEnumLeaveRoomForOtherReasons(t *testing.T) {
+	j := backward(t, `"properties":{"a":{"enum":[`+list(2*maxReasons, strconv.Itoa)+`]},"z":{}}`, `"properties":{"a":{"enum":[0]},"z":{"minimum":0}}`, evctl.Incompatible)
+	for _, rule := range []string{"compat/bound-narrowed", "compat/more-reasons"} {
+		if !slices.ContainsFunc(j.Findings, func(f evctl.Finding) bool { return f.Rule == rule }) {
+			t.Errorf("no %s among %d findings", rule, len(j.Findings))
+		}
+	}
+}
+
+func TestValuesOfOtherBranchesAreNoReasons(t *testing.T) {
+	const union = `"anyOf":[{"required":["x"],"properties":{"k":{"const":1},"t":{%s}}},{"required":["y"],"properties":{"k":{"const":2},"t":{"enum":[1,2,3]}}}]`
+	if j := backward(t, fmt.Sprintf(union, ``), fmt.Sprintf(union, `"const":0`), evctl.Incompatible); len(slices.DeleteFunc(j.Findings, func(f evctl.Finding) bool { return f.Witness == nil })) != 1 {
+		t.Errorf("want one reason: %v", j.Findings)
+	}
+}

@@ -15,6 +15,7 @@ type branch struct {
 	of     Reason    // the statement that it stands in
 	writer Location  // of the other form
 	unless logic.Lit // the statement holds, or the value is not of the writer's branch
+	says   logic.Lit // the writer's branch; True if it is not written as one
 }
 
 // Writer returns what the writer's text says of the values that the first steps
@@ -48,7 +49,7 @@ func (w *walker) explain(l lead) {
 		if w.More || w.Search.Ended() {
 			break
 		}
-		if own := w.view(p.reader.Lit, l.at); w.enter(p, own, &branch{whole, p.inside(), w.Table.Or(says, p.writer.Lit.Not())}, l.at) {
+		if own := w.view(p.reader.Lit, l.at); w.enter(p, own, &branch{whole, p.inside(), w.Table.Or(says, p.writer.Lit.Not()), logic.True}, l.at) {
 			explained = append(explained, w.Table.And(p.writer.Lit, own.Not()))
 		}
 	}
@@ -81,6 +82,9 @@ func (w *walker) pairs(r Reason) []pair {
 func (w *walker) enter(p pair, own logic.Lit, b *branch, at position) bool {
 	if !p.sure && w.Search.Find(p.writer.Lit, p.reader.Lit).Status != search.Found {
 		return false
+	}
+	if p.writer.Sub != nil {
+		b.says = p.writer.Lit
 	}
 	at.in, at.given = b, newGiven(conjuncts(w.Table, slices.Clone(at.given.all), p.writer.Lit))
 	if claim := w.wrap(own, at); !w.breaks(at, claim) {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/compat/jsonschema/search"
 	"github.com/evctl/evctl/compat/jsonschema/value"
 )
 
@@ -18,20 +17,31 @@ func (w *walker) tell(part *compile.Part, at position, claim logic.Lit, witness 
 	}
 	w.told[use{part, at.exit}] = true
 	whole := at.reason(part, claim, witness)
-	n := len(w.Reasons)
+	var cases []candidate
 	switch {
 	case part.Keyword == "enum" || part.Keyword == "const":
 		for _, v := range w.listed(part, at) {
-			reason := whole
-			reason.Value = v
-			w.tellOne(reason, at, w.claim(w.Table.Enum([]*value.Value{v}).Not(), at))
+			cases = append(cases, candidate{&whole, &at, v, ""})
 		}
 	case part.Keyword == "false" && len(at.path) > 0 && many(at.path[len(at.path)-1]):
-		w.tellNames(whole, at)
+		last := len(at.path) - 1
+		for _, name := range whole.Writer(w.Text, last).Declared(at.path[last].Region) {
+			cases = append(cases, candidate{&whole, &at, nil, name})
+		}
 	}
-	if len(w.Reasons) == n {
+	if first := slices.IndexFunc(cases, w.tellOne); first >= 0 {
+		w.later = append(w.later, cases[first+1:]...)
+	} else {
 		w.Reasons = append(w.Reasons, whole)
 	}
+}
+
+// A candidate is one value, or else one name, that a broken statement may refuse.
+type candidate struct {
+	of    *Reason
+	at    *position
+	value *value.Value
+	name  string
 }
 
 func (at position) reason(part *compile.Part, claim logic.Lit, witness *value.Value) Reason {
@@ -47,36 +57,36 @@ func many(s compile.Step) bool {
 	return !single
 }
 
-// tellOne adds the reason if an event breaks the claim.
-func (w *walker) tellOne(reason Reason, at position, claim logic.Lit) {
-	if len(w.Reasons) >= w.Limit {
-		w.More = true
-		return
+// tellOne reports whether an event has the candidate, and adds that reason if there is room.
+func (w *walker) tellOne(c candidate) bool {
+	reason, at := *c.of, *c.at
+	if reason.Value, reason.Name = c.value, c.name; c.value != nil {
+		reason.Claim = w.claim(w.Table.Enum([]*value.Value{c.value}).Not(), at)
+	} else {
+		at.path = slices.Clone(at.path)
+		at.path[len(at.path)-1].Region = w.Table.Name(c.name)
+		reason.Claim = w.wrap(logic.False, at)
 	}
-	if answer := w.ask(at, claim); answer.Status == search.Found {
-		reason.Witness, reason.Claim = answer.Value, claim
+	if reason.Witness = w.ask(at, reason.Claim).Value; reason.Witness == nil {
+		return false
+	}
+	if w.More = len(w.Reasons) >= w.Limit; !w.More {
 		w.Reasons = append(w.Reasons, reason)
 	}
-}
-
-func (w *walker) tellNames(reason Reason, at position) {
-	last := len(at.path) - 1
-	at.path = slices.Clone(at.path)
-	for _, name := range reason.Writer(w.Text, last).Declared(at.path[last].Region) {
-		reason.Name, at.path[last].Region = name, w.Table.Name(name)
-		w.tellOne(reason, at, w.wrap(logic.False, at))
-	}
+	return true
 }
 
 // listed returns the values that the writer's enumerations mention and the
 // reader's statement does not, each once.
 func (w *walker) listed(part *compile.Part, at position) []*value.Value {
-	writer := w.Writer
-	if w.Lens != nil {
+	writer, path := w.Writer, at.path
+	if at.in != nil && at.in.says != logic.True {
+		writer, path = at.in.says, path[len(at.in.of.Path):]
+	} else if w.Lens != nil {
 		writer = w.Lens.Writer()
 	}
 	var list []*value.Value
-	for _, v := range enumerated(w.Table, writer, at.path) {
+	for _, v := range enumerated(w.Table, writer, path) {
 		if w.Table.Eval(part.Lit, v) == logic.No {
 			list = append(list, v)
 		}

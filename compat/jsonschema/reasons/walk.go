@@ -58,6 +58,9 @@ func Walk(q Question) Result {
 	for ; len(w.leads) > 0 && !w.More; w.leads = w.leads[1:] {
 		w.follow(w.leads[0])
 	}
+	for ; len(w.later) > 0 && !w.More && !w.Search.Ended(); w.later = w.later[1:] {
+		w.tellOne(w.later[0])
+	}
 	w.Cut = w.Cut || w.Search.Ended()
 	return w.Result
 }
@@ -65,6 +68,7 @@ func Walk(q Question) Result {
 type walker struct {
 	Question
 	Result
+	later []candidate            // of statements that are told once: others come first
 	leads []lead                 // to members and items, not followed yet
 	told  map[use]bool           // statements that are reasons already, at another path
 	known map[*compile.Part]bool // statements that are broken at some path
