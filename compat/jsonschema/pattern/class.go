@@ -19,7 +19,6 @@ const (
 
 // The classes of ECMA-262. White space is WhiteSpace and LineTerminator.
 var (
-	anything    = set{{0, surrogateMin - 1}, {surrogateMax + 1, unicode.MaxRune}}
 	noLineBreak = set{{0, '\t'}, {'\v', '\f'}, {0x0E, 0x2027}, {0x202A, surrogateMin - 1}, {surrogateMax + 1, unicode.MaxRune}}
 	digits      = set{{'0', '9'}}
 	wordChars   = set{{'0', '9'}, {'A', 'Z'}, {'_', '_'}, {'a', 'z'}}
