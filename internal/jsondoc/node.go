@@ -31,6 +31,7 @@ func (k Kind) String() string {
 type Node struct {
 	Kind       Kind
 	Bool       bool
+	Ordinal    int32 // among the values of a parsed document, from 0 in the order of the text
 	Start, End int
 	Text       string // a string's value, or a number's literal
 	Items      []*Node

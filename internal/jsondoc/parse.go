@@ -30,6 +30,8 @@ type Document struct {
 	File string
 	Text []byte
 	Root *Node
+	// Values is the number of nodes in Root, itself included.
+	Values int
 
 	source string // Text, which the strings of nodes are parts of
 	once   sync.Once
@@ -67,7 +69,7 @@ func parse(file string, text []byte, source func([]byte) string, room []byte) (*
 		return nil, d.errorAt(0, "found a byte order mark, want JSON: save the file as UTF-8 without BOM")
 	}
 	d.source = source(text)
-	if d.Root = scan(text, d.source, room); d.Root != nil {
+	if d.Root, d.Values = scan(text, d.source, room); d.Root != nil {
 		return d, nil
 	}
 	var err error
@@ -104,7 +106,8 @@ func (p *parser) value(depth int) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{End: int(p.dec.InputOffset())}
+	n := &Node{End: int(p.dec.InputOffset()), Ordinal: int32(p.doc.Values)}
+	p.doc.Values++
 	switch tok.Kind() {
 	case 'n':
 		n.Kind, n.Start = Null, n.End-len("null")
@@ -148,6 +151,7 @@ func (p *parser) members(n *Node, depth int) error {
 		if err != nil {
 			return err
 		}
+		p.doc.Values-- // a name is none
 		value, err := p.value(depth + 1)
 		if err != nil {
 			return err

@@ -97,7 +97,7 @@ func FuzzScan(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		fast := scan(text, string(text), nil)
+		fast, values := scan(text, string(text), nil)
 		d := &Document{Text: text}
 		slow, err := decode(d)
 		switch {
@@ -105,6 +105,8 @@ func FuzzScan(f *testing.F) {
 			t.Fatalf("scanned %q, which is no JSON: %v", text, err)
 		case fast == nil && err == nil:
 			t.Fatalf("did not scan %q", text)
+		case fast != nil && values != d.Values:
+			t.Fatalf("scanned %d values of %q, decoded %d", values, text, d.Values)
 		case fast != nil:
 			same(t, fast, slow)
 			sameKeys(t, d, fast)
@@ -115,7 +117,7 @@ func FuzzScan(f *testing.F) {
 // same fails unless two trees are equal, with their places.
 func same(t *testing.T, a, b *Node) {
 	t.Helper()
-	if a.Kind != b.Kind || a.Start != b.Start || a.End != b.End || a.Bool != b.Bool || a.Text != b.Text ||
+	if a.Kind != b.Kind || a.Ordinal != b.Ordinal || a.Start != b.Start || a.End != b.End || a.Bool != b.Bool || a.Text != b.Text ||
 		len(a.Items) != len(b.Items) || len(a.Members) != len(b.Members) {
 		t.Fatalf("scanned %+v, decoded %+v", a, b)
 	}
@@ -138,7 +140,7 @@ func sameKeys(t *testing.T, d *Document, n *Node) {
 	}
 	for _, m := range n.Members {
 		key := d.Key(m)
-		if name := scan(d.Text[key.Start:key.End], string(d.Text[key.Start:key.End]), nil); name == nil || name.Text != m.Name {
+		if name, _ := scan(d.Text[key.Start:key.End], string(d.Text[key.Start:key.End]), nil); name == nil || name.Text != m.Name {
 			t.Fatalf("the key of %q spans %q", m.Name, d.Text[key.Start:key.End])
 		}
 		sameKeys(t, d, m.Value)

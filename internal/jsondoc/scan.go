@@ -15,16 +15,16 @@ import (
 // items are allocated by the hundred, strings without escapes not at all: they
 // are parts of source, which is the text again.
 // Those with escapes go to room, as far as they fit.
-func scan(text []byte, source string, room []byte) *Node {
+func scan(text []byte, source string, room []byte) (root *Node, values int) {
 	if !utf8.Valid(text) {
-		return nil
+		return nil, 0
 	}
 	s := scanner{text: source, bytes: text, unescaped: room, openItems: make([]*Node, 0, 16), openMembers: make([]Member, 0, min(len(text)/32, 64))}
 	root, end := s.value(s.space(0), 0)
 	if root == nil || s.space(end) != len(text) {
-		return nil
+		return nil, 0
 	}
-	return root
+	return root, int(s.values)
 }
 
 // A scanner's methods take the offset to read at and return the offset after
@@ -33,6 +33,7 @@ type scanner struct {
 	text  string
 	bytes []byte // the same text
 
+	values  int32 // so far
 	nodes   []Node
 	used    int      // of nodes
 	members []Member // not used yet
@@ -58,7 +59,8 @@ func (s *scanner) node(kind Kind, start, end int) *Node {
 	}
 	n := &s.nodes[s.used]
 	s.used++
-	n.Kind, n.Start, n.End = kind, start, end
+	n.Kind, n.Ordinal, n.Start, n.End = kind, s.values, start, end
+	s.values++
 	return n
 }
 

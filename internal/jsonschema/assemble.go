@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v5"
@@ -20,7 +21,7 @@ func (b *bundle) assemble(patterns *patterns, writer bool, assume assumption) (*
 	if !b.static() {
 		return nil, false
 	}
-	a := assembler{bundle: b, writer: writer, assume: assume, patterns: patterns}
+	a := assembler{bundle: b, writer: writer, assume: assume, patterns: patterns, anything: always(true)}
 	root := a.schema(b.root.Root)
 	return &Validator{bundle: b, library: first{root}, schemas: a.schemas, producer: writer, assume: assume}, !a.lost
 }
@@ -30,6 +31,7 @@ type assembler struct {
 	writer   bool // enforce x-extensible-enum
 	assume   assumption
 	patterns *patterns
+	anything *jsonschema.Schema
 	targets  map[*jsondoc.Node]target
 	schemas  int // so far, targets as often as they are referred to; maxVisits at most
 	lost     bool
@@ -58,10 +60,26 @@ func (a *assembler) want(ok bool) bool {
 
 func (a *assembler) count(schemas int) { a.schemas = min(a.schemas+schemas, maxVisits) }
 
+// schema makes nothing of its own for one that no value comes to, or that is a
+// reference and no more.
 func (a *assembler) schema(n *jsondoc.Node) *jsonschema.Schema {
+	doc := a.bundle.documentOf(n)
+	switch {
+	case a.lost || doc == nil || n.Kind == jsondoc.Bool:
+	case !a.needed(n):
+		a.count(1)
+		return a.anything
+	case refersOnly(n, doc.dialect):
+		a.count(1)
+		return a.reference(n)
+	}
 	s := blank()
 	a.fill(s, n)
 	return s
+}
+
+func refersOnly(n *jsondoc.Node, d Dialect) bool {
+	return hasRef(n) && (d < Draft2019 || !slices.ContainsFunc(n.Members, func(m jsondoc.Member) bool { return m.Name != "$ref" && !annotates(m.Name) }))
 }
 
 // fill gives s the keywords of n that some value comes to.

@@ -318,7 +318,7 @@ func (x *extractor) value(m jsondoc.Member) {
 	case a.shape&named != 0:
 		x.text = append(x.text, '{')
 		for _, sub := range n.Members {
-			if x.marks[sub.Value] != nil || !isSchema(sub.Value) {
+			if x.marks[sub.Value] != nil || m.Name == "dependencies" && !isSchema(sub.Value) {
 				x.member(sub.Name)
 				x.schema(sub.Value)
 			}

@@ -1,7 +1,6 @@
 package compile
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -52,15 +51,15 @@ type compiler struct {
 	graph      *logic.Graph
 	table      *logic.Table
 	options    Options
-	entries    map[*jsondoc.Node]entry
 	pending    []pending
 	resources  map[string]*resource
 	documents  map[string]*resource // by the key of evctl.Schema.Refs
 	unreadable map[string]error
 	scoped     bool // dynamic anchors exist
 	scopes     map[scopeKey]*scope
-	sites      map[siteKey]*Site
-	order      []*Site // sites as they were found
+	sites      map[siteKey]*Site // in scopes; the ledgers have the others
+	free       []Site            // allocated, and not in use yet
+	order      []*Site           // sites as they were found
 	lessons    []*meaning
 	nesting    int
 	deepest    int    // nesting so far
@@ -76,7 +75,7 @@ type compiler struct {
 
 // Parse reads a schema's text. The error is a *[Problem].
 func Parse(s *evctl.Schema) (*jsondoc.Document, error) {
-	doc, err := jsondoc.Parse(s.File, s.Text)
+	doc, err := jsondoc.Borrow(s.File, s.Text, nil)
 	if err != nil {
 		var syntax *jsondoc.Error
 		errors.As(err, &syntax)
@@ -90,16 +89,16 @@ func Parse(s *evctl.Schema) (*jsondoc.Document, error) {
 func (m *Memo) Compile(ctx context.Context, s *evctl.Schema, doc *jsondoc.Document, options Options) (*Schema, error) {
 	c := &compiler{
 		ctx: ctx, memo: m, graph: logic.NewGraph(m.table), table: m.table, options: options,
-		entries: make(map[*jsondoc.Node]entry, min(3*bytes.Count(s.Text, []byte("$")), maxSites)), resources: map[string]*resource{},
+		resources: map[string]*resource{},
 		documents: map[string]*resource{}, unreadable: map[string]error{},
-		scopes: map[scopeKey]*scope{},
+		scopes: map[scopeKey]*scope{}, sites: map[siteKey]*Site{},
 		source: s, schema: &Schema{Unresolved: map[string]string{}},
 	}
 	defer c.graph.Release()
 	root := c.enroll(doc, s.BaseURI())
 	c.schema.Draft = root.res.draft
 	c.loadRefs(s)
-	c.sites, c.order = make(map[siteKey]*Site, len(c.entries)), make([]*Site, 0, len(c.entries))
+	c.order = make([]*Site, 0, len(root.res.ledger.entries))
 	site := c.site(root, nil)
 	switch {
 	case ctx.Err() != nil:
@@ -164,10 +163,8 @@ func (s *scope) key(p place) siteKey {
 
 // site compiles the sub-schema at p, once for each scope.
 func (c *compiler) site(p place, outer *scope) *Site {
-	e := c.entries[p.node]
-	if e.res != nil {
-		p.res = e.res
-	}
+	p = p.entered()
+	e := p.entry()
 	s := c.within(outer, p.res)
 	site, known := c.siteAt(p, s)
 	if known {
@@ -200,23 +197,41 @@ func (c *compiler) site(p place, outer *scope) *Site {
 
 // siteAt returns the site of a sub-schema in a scope, and whether there was one.
 func (c *compiler) siteAt(p place, s *scope) (site *Site, known bool) {
-	if site, known = c.sites[s.key(p)]; !known {
-		site = c.newSite(p, s)
+	if site = c.siteIn(p, s); site != nil {
+		return site, true
+	}
+	if site = c.newSite(p, s); s == nil {
+		p.note().site = site
+	} else {
 		c.sites[s.key(p)] = site
 	}
-	return site, known
+	return site, false
+}
+
+// siteIn returns nil if there is none so far.
+func (c *compiler) siteIn(p place, s *scope) *Site {
+	if s == nil {
+		return p.entry().site
+	}
+	return c.sites[s.key(p)]
 }
 
 // listedAt is siteAt once the schema is compiled: no other reference will come.
 func (c *compiler) listedAt(p place, s *scope) *Site {
-	if site := c.sites[s.key(p)]; site != nil {
+	if site := c.siteIn(p, s); site != nil {
 		return site
 	}
 	return c.newSite(p, s)
 }
 
 func (c *compiler) newSite(p place, s *scope) *Site {
-	return &Site{Doc: p.res.doc, compiler: c, place: p, scope: s}
+	if len(c.free) == 0 {
+		c.free = make([]Site, 12)
+	}
+	site := &c.free[0]
+	site.Doc, site.compiler, site.place, site.scope = p.res.doc, c, p, s
+	c.free = c.free[1:]
+	return site
 }
 
 // admit counts a sub-schema and what it comes to, and reports whether it may be

@@ -73,9 +73,7 @@ func (e *evaluation) split(names bool) (fixed coverage, branches []coverage) {
 // under compilation itself is passed over: own is set for its schema. A schema
 // that was visited under fewer conditions, or the same, adds nothing.
 func (e *evaluation) visit(p place, outer *scope, when []logic.Ref, own bool) {
-	if known := e.entries[p.node]; known.res != nil {
-		p.res = known.res
-	}
+	p = p.entered()
 	s := e.within(outer, p.res)
 	key := s.key(p)
 	covered := func(earlier []logic.Ref) bool {

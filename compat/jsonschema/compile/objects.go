@@ -119,9 +119,15 @@ func (r *reader) dependency(keyword, name string, at place) {
 	r.mention(at, mentioned, nil)
 }
 
+// mentions reports whether names that are known are asked for: not by the strict
+// policy, and not by those who list a sub-schema that is compiled already.
+func (r *reader) mentions() bool {
+	return r.options.Semantics.Policy != evctl.Strict && !(r.plain && r.lists)
+}
+
 // mention records names that the schema knows, for the lenient policy.
 func (r *reader) mention(at place, names []string, patterns []*logic.Pattern) {
-	if r.options.Semantics.Policy != evctl.Strict {
+	if r.mentions() {
 		r.know(at, r.table.Region(false, names, patterns))
 	}
 }
@@ -131,7 +137,7 @@ func (r *reader) mention(at place, names []string, patterns []*logic.Pattern) {
 // schema that says nothing is as absent, any other knows every name.
 func (r *reader) mentionRest(at place) {
 	switch {
-	case r.options.Semantics.Policy == evctl.Strict:
+	case !r.mentions():
 	case at.node.Kind == jsondoc.Bool && !at.node.Bool:
 		r.know(at, r.table.Region(false, nil, nil))
 	default:

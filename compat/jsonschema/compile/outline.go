@@ -15,7 +15,7 @@ import (
 func Outline(s *evctl.Schema, semantics evctl.Semantics) (*outline.Schema, error) {
 	c := &compiler{
 		table: logic.NewTable(), options: Options{Semantics: semantics},
-		entries: map[*jsondoc.Node]entry{}, resources: map[string]*resource{},
+		resources: map[string]*resource{},
 		documents: map[string]*resource{}, unreadable: map[string]error{},
 		source: s, schema: &Schema{},
 	}
@@ -48,9 +48,7 @@ func (o *outliner) part(p place) *outline.Part {
 	if known := o.parts[p.node]; known != nil {
 		return known
 	}
-	if e := o.entries[p.node]; e.res != nil {
-		p.res = e.res
-	}
+	p = p.entered()
 	part := &outline.Part{Path: p.pointer()}
 	if doc := p.res.doc; doc != o.main {
 		part.Path = p.res.uri + "#" + part.Path

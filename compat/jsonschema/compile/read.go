@@ -75,9 +75,7 @@ func (c *compiler) digestOf(p place) string {
 		}
 	}
 	follow = func(p place) {
-		if e := c.entries[p.node]; e.res != nil {
-			p.res = e.res
-		}
+		p = p.entered()
 		for _, keyword := range []string{"$ref", "$dynamicRef", "$recursiveRef"} {
 			if ref := p.node.Get(keyword); ref != nil && ref.Kind == jsondoc.String {
 				if target, err := c.lookup(p, ref.Text); err == nil {

@@ -14,7 +14,7 @@ import (
 
 // load parses a document and records its resources.
 func (c *compiler) load(s *evctl.Schema, base string) (place, error) {
-	doc, err := jsondoc.Parse(s.File, s.Text)
+	doc, err := jsondoc.Borrow(s.File, s.Text, nil)
 	if err != nil {
 		return place{}, err
 	}
@@ -28,10 +28,9 @@ func (c *compiler) enroll(doc *jsondoc.Document, base string) place {
 		c.schema.Dialect = doc.Root.Get("$schema")
 	}
 	c.memo.read(len(doc.Text))
-	res := c.newResource(base, place{node: doc.Root, res: &resource{doc: doc}}, draft, speaks)
+	res := c.newResource(base, place{node: doc.Root, res: &resource{doc: doc, ledger: newLedger(doc)}}, draft, speaks)
 	c.index(res.root)
-	root := res.root
-	root.res = c.entries[doc.Root].res
+	root := res.root.entered()
 	c.resources[base] = root.res
 	return root
 }
@@ -58,7 +57,17 @@ func (c *compiler) loadRefs(s *evctl.Schema) {
 }
 
 // lookup finds what a reference in p leads to. The error says why it leads nowhere.
-func (c *compiler) lookup(p place, ref string) (place, error) {
+func (c *compiler) lookup(p place, ref string) (target place, err error) {
+	target, known := p.res.targets[ref]
+	if !known {
+		if target, err = c.follow(p, ref); err == nil {
+			p.res.targets[ref] = target
+		}
+	}
+	return target, err
+}
+
+func (c *compiler) follow(p place, ref string) (place, error) {
 	address, fragment, _ := strings.Cut(ref, "#")
 	res := p.res
 	if address != "" {
@@ -111,14 +120,10 @@ func (c *compiler) walk(p place, pointer string) (place, error) {
 		if next == nil {
 			return place{}, errors.New("the document has no such element")
 		}
-		p.node = next
-		if e := c.entries[next]; e.res != nil {
-			p.res = e.res
-		}
+		p = p.to(next).entered()
 	}
 	c.index(p) // a place under an unknown keyword is a schema once referred to
-	p.res = c.entries[p.node].res
-	return p, nil
+	return p.entered(), nil
 }
 
 // A scope is the list of resources entered on the way to a schema, which

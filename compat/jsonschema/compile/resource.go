@@ -13,13 +13,15 @@ import (
 type resource struct {
 	uri       string // absolute, without fragment
 	doc       *jsondoc.Document
+	ledger    *ledger // of doc
 	draft     Draft
 	speaks    jsonschema.Vocabularies
 	known     map[string]*meaning // see Memo
 	root      place
 	anchors   map[string]place
 	dynamic   map[string]place
-	recursive bool // $recursiveAnchor is true at the root
+	targets   map[string]place // of the references that were followed from here
+	recursive bool             // $recursiveAnchor is true at the root
 }
 
 // A shape says how a keyword's value holds schemas: as one, an array of them,
@@ -43,26 +45,17 @@ func shapeOf(keyword string) shape {
 	return shape{}
 }
 
-// An entry tells of a sub-schema what resource it belongs to, whether it is plain
-// (see [Memo]), and what it says then, if the memo knows that. Of those inside a
-// plain one there are no entries.
-type entry struct {
-	res   *resource
-	plain bool
-	known *meaning
-}
-
 // index records the resources and anchors of a sub-schema and those below it.
 func (c *compiler) index(p place) {
 	if plain, known := c.isPlain(p); plain {
-		c.entries[p.node] = entry{p.res, plain, known}
+		p.file(plain, known)
 	}
 }
 
 // isPlain indexes what is below a sub-schema, and the sub-schema itself unless
 // it is plain.
 func (c *compiler) isPlain(p place) (plain bool, known *meaning) {
-	if e := c.entries[p.node]; e.res != nil {
+	if e := p.entry(); e.res != nil {
 		return e.plain, e.known
 	}
 	plain = !names(p.node)
@@ -99,9 +92,9 @@ func (c *compiler) isPlain(p place) (plain bool, known *meaning) {
 		}
 	}
 	if !plain {
-		c.entries[p.node] = entry{res: p.res}
+		p.file(false, nil)
 		for _, below := range c.pending[first:] {
-			c.entries[below.node] = entry{p.res, true, below.known}
+			p.to(below.node).file(true, below.known)
 		}
 	}
 	c.pending = c.pending[:first]
@@ -159,8 +152,8 @@ func (c *compiler) enter(p place) *resource {
 
 func (c *compiler) newResource(uri string, p place, draft Draft, speaks jsonschema.Vocabularies) *resource {
 	res := &resource{
-		uri: uri, doc: p.res.doc, draft: draft, speaks: speaks, known: c.memo.of(draft, speaks, c.options),
-		anchors: map[string]place{}, dynamic: map[string]place{},
+		uri: uri, doc: p.res.doc, ledger: p.res.ledger, draft: draft, speaks: speaks, known: c.memo.of(draft, speaks, c.options),
+		anchors: map[string]place{}, dynamic: map[string]place{}, targets: map[string]place{},
 	}
 	res.root = place{node: p.node, res: res}
 	if _, taken := c.resources[uri]; !taken {

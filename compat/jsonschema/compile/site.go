@@ -1,6 +1,7 @@
 package compile
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
@@ -12,13 +13,14 @@ type Site struct {
 	Doc *jsondoc.Document
 	Lit logic.Lit
 
+	ref      logic.Ref
 	compiler *compiler
 	place    place
 	scope    *scope
 	parts    []Part
-	plain    bool // the parts are listed when somebody asks for them
-	ref      logic.Ref
-	open     bool // being compiled
+	inPlace  *[]Applied // once they are asked for
+	plain    bool       // the parts are listed when somebody asks for them
+	open     bool       // being compiled
 }
 
 // Node returns the text of the sub-schema.
@@ -40,7 +42,43 @@ func (s *Site) MayApplyInPlace() bool {
 }
 
 // MayRefer reports whether the text of the sub-schema looks as if it held a reference.
-func (s *Site) MayRefer() bool { return strings.Contains(s.Doc.Source(s.place.node), `"$`) }
+func (s *Site) MayRefer() bool {
+	text := s.Doc.Source(s.place.node)
+	first := strings.IndexByte(text, '$') // is rare, and quotes are not
+	return first > 0 && strings.Contains(text[first-1:], `"$`)
+}
+
+// An Applied site is a sub-schema with the statements that apply it in place.
+type Applied struct {
+	*Site
+	Via []*Part
+}
+
+// InPlace lists the site and those that it applies to the same value, unless that
+// is null. The list must not be changed.
+func (s *Site) InPlace() []Applied {
+	if s.inPlace != nil {
+		return *s.inPlace
+	}
+	list, known := []Applied{{Site: s}}, map[*Site]bool{}
+	add := func(from Applied, part *Part) {
+		if part != nil && part.Sub != nil && part.Step.Here() && part.Sub != s && !known[part.Sub] {
+			known[part.Sub] = true
+			list = append(list, Applied{part.Sub, append(slices.Clip(from.Via), part)})
+		}
+	}
+	for i := 0; i < len(list); i++ {
+		if list[i].MayApplyInPlace() {
+			parts := list[i].Parts()
+			for j := range parts {
+				add(list[i], &parts[j])
+			}
+		}
+		add(list[i], list[i].Nullable())
+	}
+	s.inPlace = new(slices.Clip(list))
+	return *s.inPlace
+}
 
 // Property returns the sub-schema that properties has for a name. It lists
 // nothing, and reports false where it would have to.
@@ -66,7 +104,8 @@ func (s *Site) Branch(keyword string, n *jsondoc.Node) *Part {
 // generators write what is optional. It is nil if the site has no such union.
 func (s *Site) Nullable() *Part {
 	for _, m := range s.place.node.Members {
-		if items := m.Value.Items; len(items) == 2 && (m.Name == "anyOf" || m.Name == "oneOf") {
+		if (m.Name == "anyOf" || m.Name == "oneOf") && len(m.Value.Items) == 2 {
+			items := m.Value.Items
 			for i, n := range items {
 				if n.TextOf("type") == "null" {
 					return s.Branch(m.Name, items[1-i])
@@ -79,8 +118,11 @@ func (s *Site) Nullable() *Part {
 
 // below returns the site of a sub-schema that was compiled with s, or nil.
 func (s *Site) below(n *jsondoc.Node) *Site {
+	if n == nil {
+		return nil
+	}
 	at := s.place.to(n)
-	if sub := s.compiler.sites[s.scope.key(at)]; sub != nil || n == nil {
+	if sub := s.compiler.siteIn(at, s.scope); sub != nil {
 		return sub
 	}
 	known := s.compiler.recall(at)
@@ -106,14 +148,14 @@ type Part struct {
 	Keyword string
 	Name    string // the property, dependency or pattern, where the keyword lists several
 	Doc     *jsondoc.Document
-	Lit     logic.Lit
 	// Sub is the sub-schema that the part applies as a whole: Lit says that
 	// every value which Step leads to satisfies it. Nil if the part says more.
 	Sub  *Site
 	Step Step
+	Lit  logic.Lit
 
-	node *jsondoc.Node
 	ref  logic.Ref
+	node *jsondoc.Node
 }
 
 // Node returns the text of the keyword's value, or of the member in it.

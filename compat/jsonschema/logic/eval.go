@@ -44,6 +44,8 @@ func (e *evaluation) eval(l Lit, v *value.Value) Truth {
 	n := e.table.Node(l)
 	truth := Yes
 	switch {
+	case n.member != 0 && v.Lacks(n.member):
+		e.steps++
 	case n.Kind.Atom() && n.Of&TypeOf(v) == 0:
 	case n.Kind == Opaque:
 		truth = e.opaque(judged{l.Node(), v})
@@ -77,15 +79,7 @@ func (e *evaluation) node(n *Node, v *value.Value) Truth {
 	case Constant, Mention:
 		return Yes
 	case And:
-		truth := Yes
-		for _, arg := range n.Args {
-			if name := e.table.Node(arg).member; name != 0 && !arg.Negative() && v.Lacks(name) {
-				e.steps++
-			} else if truth = min(truth, e.eval(arg, v)); truth == No {
-				break
-			}
-		}
-		return truth
+		return e.and(n, v)
 	case OneOf:
 		return e.oneOf(n.Args, v)
 	case Typed:
@@ -102,6 +96,26 @@ func (e *evaluation) node(n *Node, v *value.Value) Truth {
 		return e.object(n, v)
 	}
 	return e.array(n, v)
+}
+
+// and passes over what is said of members that the value lacks.
+func (e *evaluation) and(n *Node, v *value.Value) Truth {
+	truth, args, fields := Yes, n.Args, []Field(nil)
+	if r := e.table.recordOf(n); r != nil {
+		args, fields = r.Others, r.Fields
+	}
+	for _, arg := range args {
+		if truth = min(truth, e.eval(arg, v)); truth == No {
+			return No
+		}
+	}
+	e.steps += len(fields) / 4
+	for i := 0; i < len(fields) && truth != No; i++ {
+		if !v.Lacks(fields[i].signature) {
+			truth = min(truth, e.eval(fields[i].Lit, v))
+		}
+	}
+	return truth
 }
 
 func (e *evaluation) oneOf(args []Lit, v *value.Value) Truth {

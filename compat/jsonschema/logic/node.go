@@ -59,6 +59,7 @@ type Node struct {
 	Pattern *Pattern
 	Seen    *Seen // of Unique; nil: as they are
 
+	record *Record // once it is asked for
 	// The value that was judged last: a member is judged again with all that it stands in.
 	last *value.Value
 }

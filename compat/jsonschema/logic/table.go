@@ -92,7 +92,7 @@ func (t *Table) store(n Node) {
 	if len(t.free) == 0 {
 		t.free = make([]Node, min(len(t.nodes), 128))
 	}
-	if n.member, n.last = 0, nil; n.Kind == Every {
+	if n.member, n.last, n.record = 0, nil, nil; n.Kind == Every {
 		if name, single := n.Region.Single(); single {
 			n.member = value.SignatureOf(name)
 		}

@@ -14,14 +14,7 @@ import (
 type Location struct {
 	Trail []*compile.Part // the statements that lead there, from the root
 	Whole bool            // it is the end of the path, not a parent
-	sites []applied
-}
-
-// An applied site is one of a location's sub-schemas, with the statements that
-// apply it in place.
-type applied struct {
-	*compile.Site
-	via []*compile.Part
+	sites []compile.Applied
 }
 
 // Locate follows a path from a schema's root.
@@ -35,7 +28,7 @@ func (l Location) along(path []compile.Step) Location {
 }
 
 // Start is the location of a schema's root.
-func Start(root *compile.Site) Location { return Location{sites: inPlace(root), Whole: true} }
+func Start(root *compile.Site) Location { return Location{sites: root.InPlace(), Whole: true} }
 
 // Down follows one more step. From a parent of the path's end it leads nowhere.
 func (l Location) Down(step compile.Step) Location {
@@ -47,11 +40,11 @@ func (l Location) Down(step compile.Step) Location {
 		l.Whole = false
 		return l
 	}
-	down := Location{Trail: slices.Concat(l.Trail, via, []*compile.Part{part}), sites: inPlace(part.Sub), Whole: true}
+	down := Location{Trail: slices.Concat(l.Trail, via, []*compile.Part{part}), sites: part.Sub.InPlace(), Whole: true}
 	for s, other := range l.statements { // parts of an allOf may speak of the same member
 		if other != part && other.Sub != nil && other.Step == part.Step && len(down.sites) < maxSites {
-			for _, more := range inPlace(other.Sub) {
-				down.sites = append(down.sites, applied{more.Site, slices.Concat(s.via, []*compile.Part{other}, more.via)})
+			for _, more := range other.Sub.InPlace() {
+				down.sites = append(down.sites, compile.Applied{Site: more.Site, Via: slices.Concat(s.Via, []*compile.Part{other}, more.Via)})
 			}
 		}
 	}
@@ -68,13 +61,13 @@ func (l Location) Below(step compile.Step) Location {
 		return l
 	}
 	if sub := l.property(step); sub != nil {
-		return Location{sites: inPlace(sub), Whole: true}
+		return Location{sites: sub.InPlace(), Whole: true}
 	}
 	part, _ := follow(l.sites, step)
 	if part == nil {
 		return Location{sites: l.sites}
 	}
-	return Location{sites: inPlace(part.Sub), Whole: true}
+	return Location{sites: part.Sub.InPlace(), Whole: true}
 }
 
 // property returns the sub-schema that properties has for the member that the
@@ -91,39 +84,18 @@ func (l Location) property(step compile.Step) *compile.Site {
 	return sub
 }
 
-// inPlace lists a site and those that it applies to the same value, unless that is null.
-func inPlace(root *compile.Site) []applied {
-	list, known := []applied{{Site: root}}, map[*compile.Site]bool{}
-	add := func(from applied, part *compile.Part) {
-		if part != nil && part.Sub != nil && part.Step.Here() && part.Sub != root && !known[part.Sub] {
-			known[part.Sub] = true
-			list = append(list, applied{part.Sub, append(slices.Clip(from.via), part)})
-		}
-	}
-	for i := 0; i < len(list); i++ {
-		if list[i].MayApplyInPlace() {
-			parts := list[i].Parts()
-			for j := range parts {
-				add(list[i], &parts[j])
-			}
-		}
-		add(list[i], list[i].Nullable())
-	}
-	return list
-}
-
 // follow finds the statement that leads along the step: one for just these
 // values rather than one for more.
-func follow(sites []applied, step compile.Step) (best *compile.Part, via []*compile.Part) {
+func follow(sites []compile.Applied, step compile.Step) (best *compile.Part, via []*compile.Part) {
 	for _, s := range sites {
 		parts := s.Parts()
 		for i := range parts {
 			part := &parts[i]
 			if part.Sub != nil && part.Step == step {
-				return part, s.via
+				return part, s.Via
 			}
 			if best == nil && part.Sub != nil && part.Keyword != "properties" && leads(part.Step, step) {
-				best, via = part, s.via
+				best, via = part, s.Via
 			}
 		}
 	}
@@ -149,7 +121,7 @@ func leads(part, step compile.Step) bool {
 func (l Location) Find(keyword, name string) (*compile.Part, []*compile.Part) {
 	for s, part := range l.statements {
 		if part.Keyword == keyword && part.Name == name {
-			return part, slices.Concat(l.Trail, s.via, []*compile.Part{part})
+			return part, slices.Concat(l.Trail, s.Via, []*compile.Part{part})
 		}
 	}
 	return nil, l.nearest()
@@ -158,13 +130,13 @@ func (l Location) Find(keyword, name string) (*compile.Part, []*compile.Part) {
 // nearest is the trail to the sub-schema that would hold a statement.
 func (l Location) nearest() []*compile.Part {
 	if len(l.sites) > 1 && len(l.sites[0].Parts()) == 1 && (l.sites[0].MayApplyInPlace() || l.sites[0].Nullable() != nil) { // nothing but a reference, or null beside it
-		return slices.Concat(l.Trail, l.sites[1].via)
+		return slices.Concat(l.Trail, l.sites[1].Via)
 	}
 	return l.Trail
 }
 
 // statements yields those of all sub-schemas at the location.
-func (l Location) statements(yield func(applied, *compile.Part) bool) {
+func (l Location) statements(yield func(compile.Applied, *compile.Part) bool) {
 	for _, s := range l.sites {
 		parts := s.Parts()
 		for i := range parts {

@@ -20,7 +20,7 @@ func (p pair) inside() Location {
 	if p.writer.Sub == nil {
 		return p.there
 	}
-	return Location{Trail: append(slices.Clip(p.there.Trail), p.writer), sites: inPlace(p.writer.Sub), Whole: true}
+	return Location{Trail: append(slices.Clip(p.there.Trail), p.writer), sites: p.writer.Sub.InPlace(), Whole: true}
 }
 
 func isUnion(p *compile.Part) bool { return p.Keyword == "anyOf" || p.Keyword == "oneOf" }
@@ -33,13 +33,13 @@ func (r Reason) Counterpart(there Location) (*compile.Part, []*compile.Part) {
 	if part == nil {
 		return nil, there.nearest()
 	}
-	return part, slices.Concat(there.Trail, s.via, []*compile.Part{part})
+	return part, slices.Concat(there.Trail, s.Via, []*compile.Part{part})
 }
 
 // counterpart picks among statements with the same keyword: the one under the
 // same condition, else at the same pointer, else the first. It is sure unless
 // the condition is another.
-func (r Reason) counterpart(there Location) (in applied, best *compile.Part, sure bool) {
+func (r Reason) counterpart(there Location) (in compile.Applied, best *compile.Part, sure bool) {
 	kin := func(p *compile.Part) bool {
 		return p.Name == r.Part.Name && (p.Keyword == r.Part.Keyword || isUnion(p) && isUnion(r.Part))
 	}
@@ -78,7 +78,7 @@ func (r Reason) pairs(there Location) []pair {
 	}
 	reader, writer := branchesOf(r.site, r.Part), branchesOf(s.Site, part)
 	list := match(differing(reader, writer), differing(writer, reader))
-	there.Trail = slices.Concat(there.Trail, s.via)
+	there.Trail = slices.Concat(there.Trail, s.Via)
 	for i := range list {
 		list[i].there, list[i].sure = there, list[i].sure || !isUnion(part) || r.site.Nullable() != nil && s.Nullable() != nil
 	}
@@ -105,7 +105,7 @@ func Branches(before, after Location, limit int) (list [][2]*compile.Site, work 
 
 // TagOf is [Tag] of a branch and of what it applies in place.
 func TagOf(branch *compile.Site) string {
-	for _, s := range inPlace(branch) {
+	for _, s := range branch.InPlace() {
 		if tag := Tag(s.Node()); tag != "" {
 			return tag
 		}

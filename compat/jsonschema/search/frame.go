@@ -2,7 +2,6 @@ package search
 
 import (
 	"math"
-	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/value"
@@ -13,6 +12,7 @@ type frame struct {
 	*Search
 	roots   []logic.Lit
 	facts   []fact
+	records []record
 	index   index   // by node
 	named   index   // by the region of one name, the latest fact about members in it
 	prior   []int32 // for each fact the one before it about such members, or -1
@@ -25,6 +25,7 @@ type frame struct {
 	looks   int // that the present call of value has taken
 	tried   int // strings, on formats
 	low     int
+	object  object // see newObject
 }
 
 // A fact is a literal that holds, and what it rests on.
@@ -78,19 +79,16 @@ func (f *frame) whyNot(t logic.Types) (d deps) { // why the value has none of th
 }
 
 func (s *Search) frame(roots []logic.Lit) *frame {
-	var f *frame
-	if n := len(s.frames); n > 0 {
-		f, s.frames = s.frames[n-1], s.frames[:n-1]
-		f.index.clear()
-		f.named.clear()
-		*f = frame{
-			index: f.index, named: f.named, prior: f.prior[:0],
-			facts: f.facts[:0], clauses: f.clauses[:0], queue: f.queue[:0], closed: f.closed[:0], clock: 1,
-		}
-	} else {
-		f = &frame{clock: 1}
+	if len(s.frames) == 0 {
+		s.frames = append(s.frames, &frame{Search: s})
 	}
-	f.Search, f.roots, f.types, f.low = s, roots, logic.All, math.MaxInt
+	f := s.frames[len(s.frames)-1]
+	s.frames = s.frames[:len(s.frames)-1]
+	f.index.clear()
+	f.named.clear()
+	f.facts, f.records, f.prior, f.closed, f.clauses = f.facts[:0], f.records[:0], f.prior[:0], f.closed[:0], f.clauses[:0]
+	f.roots, f.types, f.gone = roots, logic.All, [7]deps{}
+	f.clock, f.tried, f.low = 1, 0, math.MaxInt
 	return f
 }
 
@@ -103,6 +101,9 @@ func (f *frame) run() outcome {
 		if core, ok := f.assert(l, dep(i)); !ok {
 			return empty(core)
 		}
+	}
+	for i := range f.clauses {
+		f.cancel(&f.clauses[i])
 	}
 	return f.decide(0)
 }
@@ -154,7 +155,7 @@ func (f *frame) add(x fact) (deps, bool) {
 			f.clauses = append(f.clauses, clause{of: x.lit, rule: some, lits: n.Args, flip: true, why: x.why})
 			return deps{}, true
 		}
-		for _, arg := range n.Args {
+		for _, arg := range f.spellOut(x, n) {
 			f.queue = append(f.queue, fact{arg, x.why})
 		}
 		return deps{}, true
@@ -195,16 +196,6 @@ func (f *frame) note(n *logic.Node, at int32, negative bool) {
 	}
 }
 
-// saidOfName appends what the facts about members of just that name ask of them.
-func (f *frame) saidOfName(lits []sourced, name *logic.Region) []sourced {
-	first := len(lits)
-	for i, ok := f.named.get(int32(name.ID)); ok && i >= 0; i = f.prior[i] {
-		lits = append(lits, sourced{f.table.Node(f.facts[i].lit).Args[0], f.facts[i].why})
-	}
-	slices.Reverse(lits[first:])
-	return lits
-}
-
 func typesOf(values []*value.Value) (of logic.Types) {
 	for _, v := range values {
 		of |= logic.TypeOf(v)
@@ -226,15 +217,15 @@ func (f *frame) restrict(of logic.Types, why deps) (deps, bool) {
 
 // A mark is a point to go back to.
 type mark struct {
-	facts, clauses, closed int
-	clock                  int
-	types                  logic.Types
-	gone                   [7]deps
+	facts, clauses, closed, records int
+	clock                           int
+	types                           logic.Types
+	gone                            [7]deps
 }
 
 func (f *frame) mark() mark {
 	f.clock++
-	return mark{len(f.facts), len(f.clauses), len(f.closed), f.clock, f.types, f.gone}
+	return mark{len(f.facts), len(f.clauses), len(f.closed), len(f.records), f.clock, f.types, f.gone}
 }
 
 func (f *frame) undo(m mark) {
@@ -245,7 +236,7 @@ func (f *frame) undo(m mark) {
 			f.forget(int32(n.Region.ID), f.prior[i])
 		}
 	}
-	f.prior = f.prior[:m.facts]
+	f.prior, f.records = f.prior[:m.facts], f.records[:m.records]
 	f.facts, f.clauses, f.closed = f.facts[:m.facts], f.clauses[:m.clauses], f.closed[:m.closed]
 	for i := range f.clauses {
 		if f.clauses[i].satisfied >= m.clock {

@@ -29,6 +29,12 @@ func (o *object) findMentioned() {
 			}
 		}
 	}
+	for _, r := range o.records {
+		o.work += len(r.Fields)
+		for _, field := range r.Fields {
+			o.mentioned = append(o.mentioned, o.table.Node(field.Lit).Region.Names[0])
+		}
+	}
 	if len(regions) > 0 { // a closed object lists them again, in order
 		longest := slices.MaxFunc(regions, func(a, b *logic.Region) int { return len(a.Names) - len(b.Names) })
 		o.mentioned = slices.DeleteFunc(o.mentioned, longest.Lists)

@@ -34,8 +34,10 @@ type member struct {
 	value   *value.Value
 }
 
+// newObject takes the room of the frame's last one, which is done with.
 func newObject(f *frame) *object {
-	o := &object{frame: f, why: f.whyNot(logic.All &^ logic.Object)}
+	o := &f.object
+	*o = object{frame: f, why: f.whyNot(logic.All &^ logic.Object), every: o.every[:0], choices: o.choices[:0], fixed: o.fixed[:0]}
 	f.demanded.clear()
 	o.work += len(f.facts)
 	for i := range f.facts {
@@ -85,12 +87,13 @@ func (o *object) demand(name *logic.Region, why deps) *member {
 		return o.fixed[i]
 	}
 	o.demanded.put(int32(name.ID), int32(len(o.fixed)))
-	m := &member{name: name.Names[0], region: name, why: why}
-	if o.fixed == nil {
-		o.fixed = make([]*member, 0, 8)
+	o.fixed = slices.Grow(o.fixed, 1)[:len(o.fixed)+1]
+	last := &o.fixed[len(o.fixed)-1]
+	if *last == nil {
+		*last = &member{}
 	}
-	o.fixed = append(o.fixed, m)
-	return m
+	**last = member{name: name.Names[0], region: name, why: why, demands: (*last).demands[:0]}
+	return *last
 }
 
 func (o *object) solve() outcome {

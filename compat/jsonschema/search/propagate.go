@@ -129,6 +129,11 @@ func (f *frame) nodeValue(l logic.Lit, depth int) (logic.Truth, deps) {
 		return logic.TruthOf(!f.facts[i].lit.Negative()), f.facts[i].why
 	}
 	n := f.table.Node(l)
+	if n.OfOneMember() {
+		if why, ok := f.recorded(l.With(l.Negative()), n.Region); ok {
+			return logic.Yes, why
+		}
+	}
 	switch n.Kind {
 	case logic.Constant, logic.Mention:
 		return logic.Yes, deps{}
@@ -203,9 +208,9 @@ func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
 }
 
 func (f *frame) forbidden(name *logic.Region) (deps, bool) {
-	for i, ok := f.named.get(int32(name.ID)); ok && i >= 0; i = f.prior[i] {
-		if f.table.Node(f.facts[i].lit).Args[0] == logic.False {
-			return f.facts[i].why, true
+	for said := range f.about(name) {
+		if said.lit == logic.False {
+			return said.why, true
 		}
 	}
 	f.work += len(f.closed) / 2

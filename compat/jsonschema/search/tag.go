@@ -18,8 +18,8 @@ const (
 // allow it: if they all are as wanted, it is; if none is and the member is
 // required, it is not.
 func (f *frame) discriminate(name *logic.Region, wanted logic.Lit) (logic.Truth, deps) {
-	for i, ok := f.named.get(int32(name.ID)); ok && i >= 0; i = f.prior[i] {
-		switch x := &f.facts[i]; f.byTag(f.table.Node(x.lit).Args[0], wanted, maxTagDepth) {
+	for x := range f.about(name) {
+		switch f.byTag(x.lit, wanted, maxTagDepth) {
 		case logic.Yes:
 			return logic.Yes, x.why
 		case logic.No:
