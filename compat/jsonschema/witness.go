@@ -27,12 +27,10 @@ type proposal struct {
 
 func (q *question) propose(list []reasons.Reason) {
 	q.proposals = nil
+	editor := readable.NewEditor(q.table, q.writes, q.w.Root, q.r.Root)
 	for _, r := range list {
 		p := &proposal{reason: r, at: q.inQuestion(r)}
-		p.shown, p.there = readable.Improve(readable.Proof{
-			Table: q.table, Writes: q.writes, Breaks: r.Claim, Writer: q.w.Root, Reader: q.r.Root,
-			At: p.at, Fixed: r.Value != nil || !speaksOfShape(r.Part.Keyword),
-		}, r.Witness)
+		p.shown, p.there = editor.Improve(readable.Proof{Breaks: r.Claim, At: p.at, Fixed: r.Value != nil || !speaksOfShape(r.Part.Keyword)}, r.Witness)
 		q.proposals = append(q.proposals, p)
 	}
 }

@@ -139,15 +139,24 @@ func allMembers(n *jsondoc.Node, ok func(*jsondoc.Node) bool) bool {
 // texts reports whether the node is a list of different strings; draft 4 wants
 // at least one.
 func (g glance) texts(n *jsondoc.Node) bool {
-	isText := func(n *jsondoc.Node) bool { return n.Kind == jsondoc.String }
 	return n.Kind == jsondoc.Array && (len(n.Items) == 0 && g.dialect > Draft4 || distinctScalars(n)) && allItems(n, isText)
 }
+
+func isText(n *jsondoc.Node) bool { return n.Kind == jsondoc.String }
 
 // distinctScalars reports whether the node is a list of different scalars, not
 // empty. [] and {} count as such, numbers only in their shortest spelling.
 func distinctScalars(n *jsondoc.Node) bool {
 	if n.Kind != jsondoc.Array || len(n.Items) == 0 {
 		return false
+	}
+	if len(n.Items) <= 8 && allItems(n, isText) {
+		for i, item := range n.Items {
+			if slices.ContainsFunc(n.Items[:i], func(other *jsondoc.Node) bool { return other.Text == item.Text }) {
+				return false
+			}
+		}
+		return true
 	}
 	seed, hashes := maphash.MakeSeed(), make([]uint64, 0, 32)
 	for _, item := range n.Items {

@@ -53,6 +53,9 @@ func Parse(literal string) (Decimal, error) {
 			return Decimal{}, fmt.Errorf("exponent %s is beyond the limit of ±%d", clip(exponent), MaxExponent)
 		}
 	}
+	if n, err := strconv.ParseInt(whole+fraction, 10, 64); err == nil {
+		return small(n, e-len(fraction)), nil
+	}
 	coefficient, _ := new(big.Int).SetString(whole+fraction, 10)
 	return normal(coefficient, e-len(fraction)), nil
 }
@@ -76,7 +79,18 @@ func clip(s string) string {
 }
 
 // FromInt returns n.
-func FromInt(n int64) Decimal { return normal(big.NewInt(n), 0) }
+func FromInt(n int64) Decimal { return small(n, 0) }
+
+// small is normal for the numbers that schemas mostly have.
+func small(coefficient int64, exponent int) Decimal {
+	if coefficient == 0 {
+		return Decimal{}
+	}
+	for coefficient%10 == 0 {
+		coefficient, exponent = coefficient/10, exponent+1
+	}
+	return Decimal{big.NewInt(coefficient), exponent}
+}
 
 // normal takes ownership of the coefficient.
 func normal(coefficient *big.Int, exponent int) Decimal {

@@ -30,8 +30,11 @@ func partition(programs []*program, texts []string) *alphabet {
 			continue
 		}
 		key := signature(sets, low, constants)
-		best := readable(low, high)
-		if known, ok := classes[key]; !ok || rank(best) < rank(known) {
+		known, ok := classes[key]
+		if ok && low > '~' && rank(known) <= len(favourites) { // nothing here reads better
+			continue
+		}
+		if best := readable(low, high); !ok || rank(best) < rank(known) {
 			classes[key] = best
 		}
 	}
@@ -106,6 +109,9 @@ const favourites = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWX
 // readable returns the most readable code point of a range.
 func readable(low, high rune) rune {
 	if low == high {
+		return low
+	}
+	if high < ' ' {
 		return low
 	}
 	for _, r := range favourites {

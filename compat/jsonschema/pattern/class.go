@@ -69,16 +69,17 @@ func (s set) complement() set {
 }
 
 func (s set) has(r rune) bool {
-	_, ok := slices.BinarySearchFunc(s, r, func(x span, r rune) int {
-		switch {
-		case x.high < r:
-			return -1
-		case x.low > r:
-			return 1
+	for len(s) > 0 {
+		switch middle := len(s) / 2; {
+		case s[middle].high < r:
+			s = s[middle+1:]
+		case s[middle].low > r:
+			s = s[:middle]
+		default:
+			return true
 		}
-		return 0
-	})
-	return ok
+	}
+	return false
 }
 
 func isWord(r rune) bool {

@@ -2,7 +2,6 @@ package readable
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/value"
@@ -15,19 +14,14 @@ const (
 )
 
 // candidates lists what the texts offer for a leaf: declared examples and
-// defaults, the writer's before the reader's, the leaf's own before those of
-// what it stands in; then samples of its format.
-func (im *improver) candidates(v *value.Value, spot spot) []*value.Value {
-	c := collector{original: v, fixed: slices.Equal(spot.way, im.way)}
-	for _, above := range [][]level{spot.writer, spot.reader} {
-		for depth := len(spot.path); depth >= 0; depth-- {
-			for _, declared := range above[depth].declared {
-				c.offer(below(declared, spot.way[depth:]))
-			}
-		}
+// defaults, then samples of its format. Fixed says that it is the value in question.
+func candidates(v *value.Value, at *spot, fixed bool) []*value.Value {
+	c := collector{original: v, fixed: fixed}
+	for _, offer := range at.offers() {
+		c.add(offer)
 	}
 	if v.Kind == jsondoc.String && len(c.list) < maxCandidates {
-		c.samples(spot.writer[len(spot.path)].Location)
+		c.samples(at.writer.Location)
 	}
 	return c.list
 }
@@ -36,59 +30,6 @@ type collector struct {
 	original *value.Value
 	fixed    bool // the value in question: another kind would be another question
 	list     []*value.Value
-}
-
-// declared lists the examples and defaults at a location.
-func declared(at reasons.Location) []*jsondoc.Node {
-	if !at.Whole {
-		return nil
-	}
-	var list []*jsondoc.Node
-	sites := at.Sites()
-	for _, keyword := range []string{"examples", "example", "default"} {
-		for _, s := range sites {
-			n := s.Node().Get(keyword)
-			switch {
-			case n == nil:
-			case keyword == "examples" && n.Kind == jsondoc.Array:
-				list = append(list, n.Items...)
-			default:
-				list = append(list, n)
-			}
-		}
-	}
-	return list
-}
-
-// below follows the way into a declared value; nil if it ends before.
-func below(n *jsondoc.Node, way []string) *jsondoc.Node {
-	for _, token := range way {
-		if n == nil {
-			return nil
-		}
-		switch n.Kind {
-		case jsondoc.Object:
-			n = n.Get(token)
-		case jsondoc.Array:
-			i, err := strconv.Atoi(token)
-			if err != nil || i >= len(n.Items) {
-				return nil
-			}
-			n = n.Items[i]
-		default:
-			return nil
-		}
-	}
-	return n
-}
-
-func (c *collector) offer(n *jsondoc.Node) {
-	if n == nil || n.Kind == jsondoc.Object || n.Kind == jsondoc.Array || n.End-n.Start > maxSize {
-		return
-	}
-	if v, err := value.Of(n); err == nil {
-		c.add(v)
-	}
 }
 
 func (c *collector) add(v *value.Value) {

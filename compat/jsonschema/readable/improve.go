@@ -11,13 +11,24 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
+// An Editor improves the witnesses of one writer and one reader. It is not safe
+// for concurrent use.
+type Editor struct {
+	table          *logic.Table
+	writes         logic.Lit
+	writer, reader *compile.Site
+	root           *spot
+}
+
+// NewEditor returns an editor of events that satisfy writes. Examples come from
+// the texts of writer and reader.
+func NewEditor(t *logic.Table, writes logic.Lit, writer, reader *compile.Site) *Editor {
+	return &Editor{t, writes, writer, reader, &spot{writer: levelAt(reasons.Start(writer)), reader: levelAt(reasons.Start(reader))}}
+}
+
 // A Proof is what a witness must keep to.
 type Proof struct {
-	Table  *logic.Table
-	Writes logic.Lit // the event satisfies it
-	Breaks logic.Lit // and violates this
-	// Writer and Reader are the texts that examples come from.
-	Writer, Reader *compile.Site
+	Breaks logic.Lit // the event violates it
 	// At is the JSON pointer of the value in question; Fixed says that it stays.
 	At    string
 	Fixed bool
@@ -32,17 +43,16 @@ const (
 // Improve returns an event like v that proves the same, with declared examples,
 // defaults and samples of formats in the place of values that were free, and
 // the pointer of the value in question, which may have another name by then.
-func Improve(p Proof, v *value.Value) (event *value.Value, at string) {
-	im := improver{Proof: p, trials: maxTrials}
+func (e *Editor) Improve(p Proof, v *value.Value) (event *value.Value, at string) {
+	im := improver{Editor: e, Proof: p, trials: maxTrials}
 	v = im.rename(v)
-	im.way = tokens(im.At)
+	im.visit(v, e.root, tokens(im.At), true)
 	return im.fill(v), im.At
 }
 
 // fill puts candidates in the place of leaves: all at once, or one by one if
 // they do not agree with each other.
 func (im *improver) fill(v *value.Value) *value.Value {
-	im.visit(v, im.root())
 	if len(im.leaves) == 0 {
 		return v
 	}
@@ -51,7 +61,7 @@ func (im *improver) fill(v *value.Value) *value.Value {
 	}
 	for _, l := range im.leaves {
 		for _, candidate := range l.candidates {
-			if next := put(v, l.way, candidate); im.proves(v, next, []leaf{l}) {
+			if next := put(v, l.tokens(), candidate); im.proves(v, next, []leaf{l}) {
 				v = next
 				break
 			}
@@ -61,79 +71,49 @@ func (im *improver) fill(v *value.Value) *value.Value {
 }
 
 type improver struct {
+	*Editor
 	Proof
-	way    []string // of At
 	leaves []leaf
 	trials int
 	seen   int
 }
 
-// A leaf is a scalar of the event, the way to it, what the reader says of it and
-// of all that it stands in, and what may stand there instead, the best first.
+// A leaf is a scalar of the event: the way to it, and what may stand there
+// instead, the best first.
 type leaf struct {
-	way        []string
-	path       []compile.Step
-	reader     []level
+	way        []*spot
 	candidates []*value.Value
 }
 
-// A spot is a value of the event: the way to it, and what both texts say of it
-// and of all that it stands in, from the root down.
-type spot struct {
-	way            []string
-	path           []compile.Step
-	writer, reader []level
-}
-
-// A level is what a text says of one value, with the examples and defaults that
-// it declares for it.
-type level struct {
-	reasons.Location
-	declared []*jsondoc.Node
-}
-
-func levelAt(at reasons.Location) level { return level{at, declared(at)} }
-
-// shallow is the depth of most events.
-const shallow = 8
-
-// root is the event itself, with room for what is below it.
-func (im *improver) root() spot {
-	return spot{
-		way:    make([]string, 0, shallow),
-		path:   make([]compile.Step, 0, shallow),
-		writer: append(make([]level, 0, shallow), levelAt(reasons.Start(im.Writer))),
-		reader: append(make([]level, 0, shallow), levelAt(reasons.Start(im.Reader))),
+func (l leaf) tokens() []string {
+	list := make([]string, len(l.way))
+	for i, s := range l.way {
+		list[i] = s.token
 	}
+	return list
 }
 
-// down leads to a member or an item. Its siblings share room with it.
-func (s spot) down(token string, step compile.Step) spot {
-	return spot{
-		way:    append(s.way, token),
-		path:   append(s.path, step),
-		writer: append(s.writer, levelAt(s.writer[len(s.writer)-1].Below(step))),
-		reader: append(s.reader, levelAt(s.reader[len(s.reader)-1].Below(step))),
-	}
-}
-
-// visit lists the leaves of the event that have candidates.
-func (im *improver) visit(v *value.Value, at spot) {
-	if im.seen == maxLeaves {
-		return
+// visit lists the leaves of the event that have candidates. If the spot is on the
+// way to the value in question, rest is what remains of that.
+func (im *improver) visit(v *value.Value, at *spot, rest []string, onWay bool) {
+	below := func(v *value.Value, token string, step compile.Step) {
+		if im.seen < maxLeaves {
+			im.visit(v, at.down(token, step), rest[min(1, len(rest)):], onWay && len(rest) > 0 && rest[0] == token)
+		}
 	}
 	for _, m := range v.Members {
-		im.visit(m.Value, at.down(m.Name, compile.Step{Region: im.Table.Name(m.Name)}))
+		below(m.Value, m.Name, compile.Step{Region: im.table.Name(m.Name)})
 	}
 	for i, item := range v.Items {
-		im.visit(item, at.down(strconv.Itoa(i), compile.Step{Items: true, From: i, To: i + 1}))
+		below(item, strconv.Itoa(i), compile.Step{Items: true, From: i, To: i + 1})
 	}
-	if v.Kind == jsondoc.Object || v.Kind == jsondoc.Array || im.Fixed && slices.Equal(at.way, im.way) {
+	inQuestion := onWay && len(rest) == 0
+	if v.Kind >= jsondoc.Array || im.Fixed && inQuestion {
 		return
 	}
 	im.seen++
-	if list := im.candidates(v, at); len(list) > 0 {
-		im.leaves = append(im.leaves, leaf{slices.Clone(at.way), slices.Clone(at.path), slices.Clone(at.reader), list})
+	if list := candidates(v, at, inQuestion); len(list) > 0 {
+		im.leaves = append(im.leaves, leaf{at.trace(), list})
 	}
 }
 
@@ -143,7 +123,7 @@ func (im *improver) proves(v, next *value.Value, changed []leaf) bool {
 	if im.trials--; im.trials < 0 {
 		return false
 	}
-	if im.Table.Eval(im.Writes, next) != logic.Yes || im.Table.Eval(im.Breaks, next) != logic.No {
+	if im.table.Eval(im.writes, next) != logic.Yes || im.table.Eval(im.Breaks, next) != logic.No {
 		return false
 	}
 	var before leaf
@@ -162,7 +142,7 @@ func (im *improver) proves(v, next *value.Value, changed []leaf) bool {
 }
 
 // shared returns how many steps two ways have in common.
-func shared(a, b []string) int {
+func shared(a, b []*spot) int {
 	n := 0
 	for n < min(len(a), len(b)) && a[n] == b[n] {
 		n++
@@ -175,23 +155,22 @@ func shared(a, b []string) int {
 // on the way to the leaf before it, common steps, is passed over. Held is the
 // number of steps after which all that leads on holds for next.
 func (im *improver) breaksMore(v, next *value.Value, l, before leaf, common int) (more bool, held int) {
-	for i, location := range l.reader {
-		if !location.Whole {
-			break
-		}
+	for i, at := 0, im.root; at.reader.Whole; i++ {
 		if i >= common {
-			more, all := im.breaksHere(v, next, location, func(part *compile.Part) bool {
-				return i < len(l.path) && elsewhere(part, l.path[i])
+			more, all := im.breaksHere(v, next, at.reader, func(part *compile.Part) bool {
+				return i < len(l.way) && elsewhere(part, l.way[i].step)
 			}, func(part *compile.Part) bool {
-				return i == common && i < len(before.path) && !elsewhere(part, before.path[i])
+				return i == common && i < len(before.way) && !elsewhere(part, before.way[i].step)
 			})
 			if more || all {
 				return more, i
 			}
 		}
-		if i < len(l.path) {
-			v, next = child(v, l.path[i]), child(next, l.path[i])
+		if i == len(l.way) {
+			break
 		}
+		at = l.way[i]
+		v, next = step(v, at.token), step(next, at.token)
 	}
 	return false, len(l.way)
 }
@@ -209,8 +188,8 @@ func (im *improver) breaksHere(v, next *value.Value, at level, pass, seen func(*
 			case pass(part):
 			case seen(part):
 				all = all && part.Sub == nil
-			case im.Table.Eval(part.Lit, next) == logic.Yes:
-			case im.Table.Eval(part.Lit, v) == logic.Yes:
+			case im.table.Eval(part.Lit, next) == logic.Yes:
+			case im.table.Eval(part.Lit, v) == logic.Yes:
 				return true, false
 			default:
 				all = all && part.Sub == nil
@@ -230,15 +209,6 @@ func elsewhere(part *compile.Part, step compile.Step) bool {
 	return single && part.Step.Region.Has(name) == logic.No
 }
 
-// child returns the member or item that a step to just one leads to.
-func child(v *value.Value, s compile.Step) *value.Value {
-	if s.Items {
-		return v.Items[s.From]
-	}
-	name, _ := s.Region.Single()
-	return v.Get(name)
-}
-
 // putAll returns v with the first candidates in the place of the leaves, which
 // stand below it in this order; depth is that of v.
 func putAll(v *value.Value, leaves []leaf, depth int) *value.Value {
@@ -247,7 +217,7 @@ func putAll(v *value.Value, leaves []leaf, depth int) *value.Value {
 	}
 	below := func(at *value.Value, token string) *value.Value {
 		n := 0
-		for n < len(leaves) && leaves[n].way[depth] == token {
+		for n < len(leaves) && leaves[n].way[depth].token == token {
 			n++
 		}
 		if n > 0 {

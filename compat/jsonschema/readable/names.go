@@ -18,7 +18,7 @@ const maxRenamed = 4
 // will do, a name that reads like one. The value in question may move with it.
 func (im *improver) rename(v *value.Value) *value.Value {
 	for range maxRenamed {
-		holder, ok := unnamed(v, nil)
+		holder, ok := unnamed(v, make([]string, 0, 8))
 		if !ok {
 			break
 		}
@@ -37,12 +37,12 @@ func unnamed(v *value.Value, way []string) ([]string, bool) {
 		return way, true
 	}
 	for _, m := range v.Members {
-		if found, ok := unnamed(m.Value, append(way[:len(way):len(way)], m.Name)); ok {
+		if found, ok := unnamed(m.Value, append(way, m.Name)); ok {
 			return found, true
 		}
 	}
 	for i, item := range v.Items {
-		if found, ok := unnamed(item, append(way[:len(way):len(way)], strconv.Itoa(i))); ok {
+		if found, ok := unnamed(item, append(way, strconv.Itoa(i))); ok {
 			return found, true
 		}
 	}
@@ -83,15 +83,15 @@ func along(v *value.Value, way []string) *value.Value {
 func (im *improver) declared(v *value.Value, holder []string, name string) bool {
 	var path []compile.Step
 	for _, token := range holder {
-		next := compile.Step{Region: im.Table.Name(token)}
+		next := compile.Step{Region: im.table.Name(token)}
 		if v.Kind == jsondoc.Array {
 			i, _ := strconv.Atoi(token)
 			next = compile.Step{Items: true, From: i, To: i + 1}
 		}
 		path, v = append(path, next), step(v, token)
 	}
-	for _, root := range []*compile.Site{im.Writer, im.Reader} {
-		if len(reasons.Locate(root, path).Declared(im.Table.Name(name))) > 0 {
+	for _, root := range []*compile.Site{im.writer, im.reader} {
+		if len(reasons.Locate(root, path).Declared(im.table.Name(name))) > 0 {
 			return true
 		}
 	}

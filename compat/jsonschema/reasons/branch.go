@@ -2,7 +2,6 @@ package reasons
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
@@ -86,7 +85,7 @@ func (w *walker) enter(p pair, own logic.Lit, b *branch, at position) bool {
 	if p.writer.Sub != nil {
 		b.says = p.writer.Lit
 	}
-	at.in, at.given = b, newGiven(conjuncts(w.Table, slices.Clone(at.given.all), p.writer.Lit))
+	at.in, at.given = b, at.given.with(w.Table, p.writer.Lit)
 	if claim := w.wrap(own, at); !w.breaks(at, claim) {
 		at.broken = w.ask(at, claim).Value
 	}

@@ -2,6 +2,7 @@ package reasons
 
 import (
 	"encoding/binary"
+	"iter"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -10,66 +11,77 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/search"
 )
 
-// conjuncts appends what a literal states for certain, conjunctions spelt out.
-// Statements of the reader that are among them need no search.
-func conjuncts(t *logic.Table, list []logic.Lit, l logic.Lit) []logic.Lit {
-	list = append(list, l)
-	if n := t.Node(l); n.Kind == logic.And && !l.Negative() {
-		list = append(list, n.Args...)
-	}
-	return list
-}
-
-// given is what the writer states for certain of some values.
+// given is what the writer states for certain of some values. Statements of the
+// reader that are among it need no search.
 type given struct {
-	all    []logic.Lit // ascending
-	asked  int
-	byName map[*logic.Region][]logic.Lit // once it is often asked; nil stands for several names
+	all     []logic.Lit     // ascending, without the fields of records
+	records []*logic.Record // of the long conjunctions among all
 }
 
-func newGiven(list []logic.Lit) *given {
-	slices.Sort(list)
-	return &given{all: list}
-}
-
-// about returns at least the statements about the members in a region.
-func (g *given) about(t *logic.Table, r *logic.Region) []logic.Lit {
-	if g.asked++; g.asked < 16 || len(g.all) < 32 || r == nil {
-		return g.all
+// with adds a literal, and its arguments if it is a conjunction.
+func (g given) with(t *logic.Table, l logic.Lit) given {
+	var args []logic.Lit
+	if n := t.Node(l); n.Kind == logic.And && !l.Negative() {
+		args = n.Args
+		if r := t.Record(l); r != nil {
+			args, g.records = r.Others, append(slices.Clip(g.records), r)
+		}
 	}
-	if g.byName == nil {
-		g.byName = make(map[*logic.Region][]logic.Lit, len(g.all))
-		for _, l := range g.all {
-			if n := t.Node(l); n.OfOneMember() {
-				g.byName[n.Region] = append(g.byName[n.Region], l)
-			} else if n.Kind == logic.Every {
-				g.byName[nil] = append(g.byName[nil], l)
+	g.all = slices.Concat(g.all, args, []logic.Lit{l})
+	slices.Sort(g.all)
+	return g
+}
+
+// has reports whether a literal is stated.
+func (g given) has(t *logic.Table, l logic.Lit) bool {
+	if n := t.Node(l); n.OfOneMember() && !l.Negative() {
+		for field := range g.fields(n.Region) {
+			if field.Lit == l {
+				return true
 			}
 		}
 	}
-	return slices.Concat(g.byName[r], g.byName[nil])
+	_, stated := slices.BinarySearch(g.all, l)
+	return stated
+}
+
+// fields yields what records say of just the members in a region.
+func (g given) fields(name *logic.Region) iter.Seq[logic.Field] {
+	return func(yield func(logic.Field) bool) {
+		for _, r := range g.records {
+			for field := range r.About(name) {
+				if !yield(field) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // below returns what is given of the values that just the step leads to.
-func (g *given) below(t *logic.Table, step compile.Step) *given {
-	var list []logic.Lit
-	for _, l := range g.about(t, step.Region) {
+func (g given) below(t *logic.Table, step compile.Step) (next given) {
+	for _, l := range g.all {
 		n := t.Node(l)
 		switch {
 		case l.Negative():
 		case n.Kind == logic.Every && step.Region != nil && n.Region == step.Region,
 			n.Kind == logic.Each && step.Items && n.N <= step.From && step.To <= n.M:
-			list = conjuncts(t, list, n.Args[0])
+			next = next.with(t, n.Args[0])
 		}
 	}
-	return newGiven(list)
+	if step.Region != nil {
+		for field := range g.fields(step.Region) {
+			next = next.with(t, field.Says)
+		}
+	}
+	return next
 }
 
 // follows reports whether l is given, or no member is left that breaks what it says
 // of members, by the statements alone that speak of the same ones: then no event need be
 // looked for.
-func (w *walker) follows(given *given, l logic.Lit) bool {
-	if _, stated := slices.BinarySearch(given.all, l); stated || l == logic.True {
+func (w *walker) follows(given given, l logic.Lit) bool {
+	if l == logic.True || given.has(w.Table, l) {
 		return true
 	}
 	n := w.Table.Node(l)
@@ -80,7 +92,10 @@ func (w *walker) follows(given *given, l logic.Lit) bool {
 		return false
 	}
 	member := []logic.Lit{n.Args[0].Not()}
-	for _, g := range given.about(w.Table, n.Region) {
+	for field := range given.fields(n.Region) {
+		member = append(member, field.Says)
+	}
+	for _, g := range given.all {
 		if m := w.Table.Node(g); m.Kind == logic.Every && !g.Negative() && within(n, m) {
 			member = append(member, m.Args[0])
 		}

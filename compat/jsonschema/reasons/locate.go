@@ -148,13 +148,7 @@ func (l Location) statements(yield func(compile.Applied, *compile.Part) bool) {
 }
 
 // Sites lists the sub-schemas at the location.
-func (l Location) Sites() []*compile.Site {
-	list := make([]*compile.Site, len(l.sites))
-	for i, s := range l.sites {
-		list[i] = s.Site
-	}
-	return list
-}
+func (l Location) Sites() []compile.Applied { return l.sites }
 
 // Has reports whether some statement at the location has the keyword.
 func (l Location) Has(keyword string) bool {

@@ -53,7 +53,7 @@ func Walk(q Question) Result {
 		root = q.Lens.Root()
 	}
 	w.site(q.Reader, position{
-		place: root, writer: []logic.Lit{q.Writer}, types: logic.True, given: newGiven(conjuncts(q.Table, nil, q.Writer)), broken: q.Broken,
+		place: root, writer: []logic.Lit{q.Writer}, types: logic.True, given: given{}.with(q.Table, q.Writer), broken: q.Broken,
 	})
 	for ; len(w.leads) > 0 && !w.More; w.leads = w.leads[1:] {
 		w.follow(w.leads[0])
@@ -101,7 +101,7 @@ type position struct {
 	trail  []*compile.Part
 	writer []logic.Lit
 	types  logic.Lit    // what writer adds to the question's
-	given  *given       // what the writer says of the values at path, as it stands
+	given  given        // what the writer says of the values at path, as it stands
 	broken *value.Value // an event that breaks what led here
 	site   *compile.Site
 	in     *branch       // the innermost one on the way
