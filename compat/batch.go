@@ -83,14 +83,20 @@ type batchLine struct {
 }
 
 func (d *Decider) work(ctx context.Context, lines <-chan batchLine, spare chan<- []byte) {
-	var room []byte
+	var room, latest []byte
 	for line := range lines {
 		if line.err != nil {
-			line.slot <- unreadable(line.err)
+			line.slot <- unreadable(nil, line.err)
 			continue
 		}
+		start := time.Now()
 		room = slices.Grow(room, len(line.text))
-		line.slot <- d.answer(ctx, line.text, room)
+		if c, err := readCase(line.text, room, latest); err != nil {
+			line.slot <- unreadable(c.id, err)
+		} else {
+			line.slot <- d.answer(ctx, c, start)
+			latest = c.change.New.Text
+		}
 		select {
 		case spare <- line.text[:0]:
 		default:
@@ -163,18 +169,11 @@ func writeAnswer(out io.Writer, a answer) error {
 	return err
 }
 
-func unreadable(err error) answer {
-	return answer{Verdict: evctl.Invalid, Reasons: []reason{{Rule: parse.BatchCase.ID, Message: err.Error()}}}
+func unreadable(id json.RawMessage, err error) answer {
+	return answer{ID: id, Verdict: evctl.Invalid, Reasons: []reason{{Rule: parse.BatchCase.ID, Message: err.Error()}}}
 }
 
-func (d *Decider) answer(ctx context.Context, line, room []byte) answer {
-	start := time.Now()
-	c, err := readCase(line, room)
-	if err != nil {
-		a := unreadable(err)
-		a.ID = c.id
-		return a
-	}
+func (d *Decider) answer(ctx context.Context, c batchCase, start time.Time) answer {
 	a, err := d.answerCase(ctx, c)
 	if err != nil {
 		a = answer{ID: c.id, Verdict: evctl.Undecided, Reasons: []reason{{Rule: "compat/undecided", Message: err.Error()}}}

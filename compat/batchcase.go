@@ -18,7 +18,8 @@ type batchCase struct {
 
 // readCase reads one line. The case has its id even if the error says that the
 // rest is unusable. It holds on to neither line nor room, which is overwritten.
-func readCase(line, room []byte) (batchCase, error) {
+// Of a text that is the latest one, as along a history, it makes no copy.
+func readCase(line, room, latest []byte) (batchCase, error) {
 	c := batchCase{id: json.RawMessage("null")}
 	doc, err := jsondoc.Borrow("", line, room)
 	if err != nil {
@@ -27,7 +28,7 @@ func readCase(line, room []byte) (batchCase, error) {
 	if doc.Root.Kind != jsondoc.Object {
 		return c, fmt.Errorf("want a JSON object, found %s", doc.Root.Kind)
 	}
-	r := caseReader{root: doc.Root}
+	r := caseReader{root: doc.Root, latest: latest}
 	if id := doc.Root.Get("id"); id != nil {
 		c.id = id.Canonical()
 	}
@@ -37,8 +38,9 @@ func readCase(line, room []byte) (batchCase, error) {
 
 // caseReader picks members out of a case and keeps the first error.
 type caseReader struct {
-	root *jsondoc.Node
-	err  error
+	root   *jsondoc.Node
+	latest []byte
+	err    error
 }
 
 func (r *caseReader) read(c *batchCase) {
@@ -47,7 +49,7 @@ func (r *caseReader) read(c *batchCase) {
 		r.fail("want a format: json, avro or protobuf")
 	}
 	schema := func(name, text, refs string) *evctl.Schema {
-		return &evctl.Schema{Format: format, File: name + format.Ext(), Text: []byte(text),
+		return &evctl.Schema{Format: format, File: name + format.Ext(), Text: r.kept(text),
 			Message: r.text("message"), Refs: r.refs(refs, format)}
 	}
 	c.change.New = schema("new", r.required("new"), "new")
@@ -73,6 +75,14 @@ func (r *caseReader) read(c *batchCase) {
 		Draft:         r.draft(),
 		Level:         evctl.Level(r.choice("level", "wire", "wire_json", "source")),
 	}
+}
+
+// kept returns a borrowed text as bytes that stay.
+func (r *caseReader) kept(text string) []byte {
+	if text == string(r.latest) {
+		return r.latest
+	}
+	return []byte(text)
 }
 
 func (r *caseReader) mode() evctl.Mode {

@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -21,11 +22,12 @@ type Engine struct {
 
 // Bounds on the schemas that a workshop keeps compiled, in bytes of their text.
 // Compiled, with what was learned about them, they take some twenty times as
-// much. Beyond them the workshop is cleared: what is compiled once more costs
-// less than it costs to look at all that is kept at each garbage collection.
+// much, and each garbage collection looks at all that. So a workshop is cleared
+// early where it turns to another subject, and late where it does not.
 const (
-	minKept = 1 << 20
-	maxKept = 32 << 20
+	keptOfOthers = 128 << 10
+	minKept      = 2 << 20
+	maxKept      = 32 << 20
 )
 
 // Keep tells how many bytes of schemas are about to be compared with each other,
@@ -48,7 +50,7 @@ const maxTime = 10 * time.Second
 // ended; a text that is no schema is a finding, and so is one that takes more
 // than ten seconds.
 func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
-	w := e.borrow()
+	w := e.borrow(old, new)
 	defer e.giveBack(w)
 	bounded, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
@@ -59,7 +61,7 @@ func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evc
 // Renames finds properties that vanish while one with an equal sub-schema
 // appears beside them in the same object. The error means that ctx ended.
 func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
-	w := e.borrow()
+	w := e.borrow(old, new)
 	defer e.giveBack(w)
 	was, is := w.piece(old), w.piece(new)
 	if was.latest != nil && is.latest != nil && !mayRename(ctx, was.latest, is.latest) {
@@ -77,27 +79,35 @@ func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.F
 	return renames(ctx, old, new, before, after), ctx.Err()
 }
 
-func (e *Engine) borrow() *workshop {
+// borrow returns a workshop to compare two schemas in.
+func (e *Engine) borrow(old, new *evctl.Schema) *workshop {
+	w, keep := e.take()
+	if w == nil {
+		return newWorkshop(compile.NewMemo(logic.NewTable()))
+	}
+	if w.bytes > max(keep, keptOfOthers) && w.known(old) == nil && w.known(new) == nil {
+		w = w.cleared()
+	}
+	w.table.Refill()
+	return w
+}
+
+// take returns the workshop that was given back last, or nil, and what Keep has said.
+func (e *Engine) take() (w *workshop, keep int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if n := len(e.idle); n > 0 {
-		w := e.idle[n-1]
-		e.idle = e.idle[:n-1]
-		w.table.Refill()
-		return w
+	if last := len(e.idle) - 1; last >= 0 {
+		w = e.idle[last]
+		e.idle = slices.Delete(e.idle, last, last+1)
 	}
-	return newWorkshop(compile.NewMemo(logic.NewTable()))
+	return w, e.keep
 }
 
 func (e *Engine) giveBack(w *workshop) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	most := maxNodes
-	if w.bytes > max(e.keep, minKept) {
-		most = keptNodes
-		w = newWorkshop(w.memo)
+	if w.bytes > max(e.keep, minKept) || w.table.Len() > maxNodes {
+		w = w.cleared()
 	}
-	if w.table.Len() <= most {
-		e.idle = append(e.idle, w)
-	}
+	e.idle = append(e.idle, w)
 }

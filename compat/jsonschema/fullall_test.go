@@ -32,7 +32,7 @@ func BenchmarkFullAll(b *testing.B) {
 
 // verdicts is the part of Compare that looks for one event in each direction.
 func verdicts(e *Engine, ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
-	w := e.borrow()
+	w := e.borrow(old, new)
 	defer e.giveBack(w)
 	c := &comparison{caller: ctx, ctx: ctx, workshop: w, before: w.piece(old), after: w.piece(new), sem: sem}
 	for _, dir := range dirs {

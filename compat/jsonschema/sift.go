@@ -29,7 +29,7 @@ func (e *Engine) Sift(ctx context.Context, versions []*evctl.Schema, new *evctl.
 }
 
 func (e *Engine) sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
-	w := e.borrow()
+	w := e.borrow(versions[0], new)
 	defer e.giveBack(w)
 	after, err := w.form(ctx, w.piece(new), sem)
 	if err != nil {

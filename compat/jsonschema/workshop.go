@@ -21,7 +21,7 @@ import (
 // beyond them it is thrown away.
 const (
 	maxNodes  = 300_000
-	keptNodes = 10_000
+	keptNodes = 4_000
 )
 
 // A workshop is one table and the schemas compiled into it, so that all
@@ -79,9 +79,31 @@ func newWorkshop(memo *compile.Memo) *workshop {
 	}
 }
 
-// piece returns what the workshop knows of a schema. If another one has said
-// the same before, that is as good: then it is compiled already.
+// cleared returns a workshop without schemas. A table that is small is kept.
+func (w *workshop) cleared() *workshop {
+	if w.table.Len() > keptNodes {
+		return newWorkshop(compile.NewMemo(logic.NewTable()))
+	}
+	return newWorkshop(w.memo)
+}
+
+// piece returns what the workshop knows of a schema, which it reads if that is nothing.
 func (w *workshop) piece(s *evctl.Schema) *piece {
+	if p := w.known(s); p != nil {
+		return p
+	}
+	p := &piece{schema: s, compiled: map[compile.Options]compileResult{}, faulty: map[string][]evctl.Finding{}}
+	p.doc, p.err = compile.Parse(s)
+	w.pieces[s] = p
+	hash := maphash.Bytes(w.seed, s.Text)
+	w.alike[hash] = append(w.alike[hash], p)
+	w.bytes += len(s.Text)
+	return p
+}
+
+// known returns the piece of a schema, or nil. If another one has said the same
+// before, that is as good: then it is compiled already.
+func (w *workshop) known(s *evctl.Schema) *piece {
 	if p := w.pieces[s]; p != nil {
 		return p
 	}
@@ -90,23 +112,13 @@ func (w *workshop) piece(s *evctl.Schema) *piece {
 			return known.piece
 		}
 	}
-	return w.find(s)
-}
-
-func (w *workshop) find(s *evctl.Schema) *piece {
-	hash := maphash.Bytes(w.seed, s.Text)
-	for _, p := range w.alike[hash] {
+	for _, p := range w.alike[maphash.Bytes(w.seed, s.Text)] {
 		if p.same(s) {
 			w.standIns = [2]standIn{{s, p}, w.standIns[0]}
 			return p
 		}
 	}
-	p := &piece{schema: s, compiled: map[compile.Options]compileResult{}, faulty: map[string][]evctl.Finding{}}
-	p.doc, p.err = compile.Parse(s)
-	w.pieces[s] = p
-	w.alike[hash] = append(w.alike[hash], p)
-	w.bytes += len(s.Text)
-	return p
+	return nil
 }
 
 // same reports whether another schema means the same wherever it is read. One

@@ -19,7 +19,7 @@ type ledger struct {
 }
 
 func newLedger(doc *jsondoc.Document) *ledger {
-	return &ledger{numbers: make([]int32, doc.Values), entries: make([]entry, 1, 2+doc.Values/8)}
+	return &ledger{numbers: make([]int32, doc.Values), entries: make([]entry, 1, 2+doc.Values/4)}
 }
 
 // entry returns the zero value if there is none.

@@ -49,7 +49,11 @@ type use struct {
 func (s *speller) correct(m jsondoc.Member) string {
 	switch m.Name {
 	case "type", "description", "title", "properties", "additionalProperties", "required", "items", "enum", "default", "$ref", "$schema",
-		"format", "pattern", "minimum", "maximum", "minLength", "maxLength", "minItems", "definitions", "anyOf", "oneOf", "allOf", "$id":
+		"format", "pattern", "minimum", "maximum", "minLength", "maxLength", "minItems", "definitions", "anyOf", "oneOf", "allOf", "$id",
+		"maxItems", "uniqueItems", "patternProperties", "minProperties", "not", "const", "examples", "if", "then", "else":
+		return ""
+	}
+	if strings.HasPrefix(m.Name, "x-") || slices.Contains(foreign, m.Name) {
 		return ""
 	}
 	u := use{m.Name, m.Value.Kind}
@@ -72,7 +76,7 @@ type word struct {
 
 // meantBy returns the keyword that a member was probably meant to be, or "".
 func meantBy(m jsondoc.Member, words []word) string {
-	if strings.HasPrefix(m.Name, "x-") || slices.Contains(foreign, m.Name) || slices.ContainsFunc(words, func(w word) bool { return w.name == m.Name }) {
+	if slices.ContainsFunc(words, func(w word) bool { return w.name == m.Name }) {
 		return ""
 	}
 	best, name := "", plain(m.Name)

@@ -3,6 +3,7 @@ package oddity
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,7 +28,7 @@ func undeclared(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	}
 	s := survey{doc: doc, draft: d, seen: map[string]bool{}, bare: map[*jsondoc.Node]bool{}, near: map[*jsondoc.Node]declarations{}}
 	s.place([]*jsondoc.Node{doc.Root})
-	if len(s.seen) > maxPlaces {
+	if len(s.seen) > maxPlaces || !slices.Contains(slices.Collect(maps.Values(s.bare)), true) {
 		return nil
 	}
 	var findings []evctl.Finding
