@@ -64,6 +64,9 @@ func (r *Region) Lists(name string) bool {
 	return ok
 }
 
+// Required returns what [Table.Requires] has made of a region, or True if nobody has asked.
+func (r *Region) Required() Lit { return r.required }
+
 // Single returns the region's only name, if it is one listed name.
 func (r *Region) Single() (string, bool) {
 	if r.Complement || len(r.Patterns) > 0 || len(r.Names) != 1 {

@@ -49,7 +49,7 @@ func (f *frame) decide(level int) outcome {
 	case c != nil:
 		f.choices = append(f.choices, c.of)
 		defer func() { f.choices = f.choices[:len(f.choices)-1] }()
-		if c.rule == notOne && !f.oneHolds(c) {
+		if c.rule == notOne && c.holds == 0 {
 			return f.branchBoth(c, level)
 		}
 		return f.branch(c, level)
@@ -144,17 +144,9 @@ func (f *frame) narrowest(among func(*clause) bool) *clause {
 		if c.satisfied != 0 || !among(c) {
 			continue
 		}
-		open, holds := 0, 0
-		for j := range c.lits {
-			switch truth, _ := f.value(c.lit(j), 0); truth {
-			case logic.Unknown:
-				open++
-			case logic.Yes:
-				holds++
-			}
-		}
+		open := c.open
 		switch {
-		case c.rule == notOne && holds > 0: // another must
+		case c.rule == notOne && c.holds > 0: // another must
 			open = min(open, 1)
 		case c.rule != some:
 			open = min(open, 2)
@@ -164,16 +156,6 @@ func (f *frame) narrowest(among func(*clause) bool) *clause {
 		}
 	}
 	return best
-}
-
-// oneHolds reports whether a literal of a negated OneOf is known to hold.
-func (f *frame) oneHolds(c *clause) bool {
-	for i := range c.lits {
-		if truth, _ := f.value(c.lit(i), 0); truth == logic.Yes {
-			return true
-		}
-	}
-	return false
 }
 
 // branch tries the open literals of a clause, cheap ones first. A proof that

@@ -36,12 +36,13 @@ type fact struct {
 
 // A clause is a fact that leaves a choice.
 type clause struct {
-	of        logic.Lit // the fact
-	rule      choice
-	lits      []logic.Lit
-	flip      bool // the literals are to be negated
-	why       deps
-	satisfied int // the clock when it was seen to hold; 0: open
+	of          logic.Lit // the fact
+	rule        choice
+	lits        []logic.Lit
+	flip        bool // the literals are to be negated
+	why         deps
+	open, holds int // literals, when propagate looked last
+	satisfied   int // the clock when it was seen to hold; 0: open
 }
 
 type choice uint8

@@ -7,23 +7,26 @@ import (
 // propagate asserts what clauses leave no choice about, until nothing new
 // follows or the search ends. On a conflict it returns its core and false.
 func (f *frame) propagate() (deps, bool) {
-	for before := -1; before != len(f.facts) && f.spend(0); {
-		before = len(f.facts)
-		for i := 0; i < len(f.clauses); i++ {
-			c := &f.clauses[i]
-			if c.satisfied != 0 {
-				continue
-			}
-			var core deps
-			ok := true
-			if c.rule == some {
-				core, ok = f.propagateSome(c)
-			} else {
-				core, ok = f.propagateOne(c)
-			}
-			if !ok {
-				return core, false
-			}
+	for i, quiet := 0, 0; quiet < len(f.clauses); i, quiet = (i+1)%len(f.clauses), quiet+1 {
+		if i == 0 && !f.spend(0) {
+			break
+		}
+		c, before := &f.clauses[i], len(f.facts)
+		if c.satisfied != 0 {
+			continue
+		}
+		var core deps
+		ok := true
+		if c.rule == some {
+			core, ok = f.propagateSome(c)
+		} else {
+			core, ok = f.propagateOne(c)
+		}
+		if !ok {
+			return core, false
+		}
+		if len(f.facts) != before { // each clause has to be looked at again, this one too
+			quiet = -1
 		}
 	}
 	return deps{}, true
@@ -45,6 +48,7 @@ func (f *frame) propagateSome(c *clause) (deps, bool) {
 			last = l
 		}
 	}
+	c.open, c.holds = open, 0
 	switch open {
 	case 0:
 		return why, false
@@ -71,6 +75,7 @@ func (f *frame) propagateOne(c *clause) (deps, bool) {
 			last = c.lit(i)
 		}
 	}
+	c.open, c.holds = open, trues
 	why := c.why
 	switch {
 	case c.rule == exactly && trues > 1:
@@ -223,8 +228,8 @@ func (f *frame) forbidden(name *logic.Region) (deps, bool) {
 }
 
 func (f *frame) required(name *logic.Region) (fact, bool) {
-	i, ok := f.index.get(f.table.Requires(name).Node())
-	if !ok {
+	i, ok := f.index.get(name.Required().Node())
+	if !ok || name.Required() == logic.True {
 		return fact{}, false
 	}
 	return f.facts[i], true

@@ -157,9 +157,18 @@ func (v *Value) Get(name string) *Value {
 	if v.Lacks(SignatureOf(name)) {
 		return nil
 	}
-	i, ok := slices.BinarySearchFunc(v.Members, name, func(m Member, name string) int { return strings.Compare(m.Name, name) })
-	if !ok {
-		return nil
+	members := v.Members
+	for len(members) > 8 {
+		if middle := len(members) / 2; name < members[middle].Name {
+			members = members[:middle]
+		} else {
+			members = members[middle:]
+		}
 	}
-	return v.Members[i].Value
+	for _, m := range members {
+		if m.Name == name {
+			return m.Value
+		}
+	}
+	return nil
 }
