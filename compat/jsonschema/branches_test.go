@@ -99,6 +99,33 @@ func TestWideSchemas(t *testing.T) {
 	}
 }
 
+// Nothing tells these branches apart but the names that they are closed to, and a
+// lenient reader drops the name that one of them gains.
+func TestWideUnionsOfClosedBranches(t *testing.T) {
+	for _, keyword := range []string{"anyOf", "oneOf"} {
+		for _, beside := range []string{``, `,"m#":{"type":"string"}`, `,"note":{"type":"string"}`} {
+			union := func(branches int, gained string) *evctl.Schema {
+				return schemaOf(`{"type":"object","` + keyword + `":[` + list(branches, func(i int) string {
+					inner := `"v":{"type":"string"}`
+					if i == 50 {
+						inner += gained
+					}
+					return strings.ReplaceAll(`{"properties":{"k#":{"properties":{`+inner+`}}`+beside+`},"additionalProperties":false}`, "#", strconv.Itoa(i))
+				}) + `]}`)
+			}
+			grown := evctl.Compatible // what is left of the new branch's events suits all old ones
+			if keyword == "oneOf" {
+				grown = evctl.Incompatible
+			}
+			for next, want := range map[*evctl.Schema]evctl.Verdict{union(100, `,"x":{"type":"null"}`): evctl.Compatible, union(101, ""): grown} {
+				if j := compare(t, union(100, ""), next, evctl.Semantics{}); j.Verdict != want {
+					t.Errorf("%s of 100 with %q beside a name: got %s, want %s", keyword, beside, j.Verdict, want)
+				}
+			}
+		}
+	}
+}
+
 func TestChangesBesideARequiredPatternThatIsNoAutomaton(t *testing.T) {
 	for _, pattern := range []string{`^[a-z-]{3,}(?<!-)$`, `^(['"]).+\1$`, `^(x)?y\1$`, `^(?<q>ab)-\k<q>$`, `^[0-9]{4,65535}$`, `^(?i:abc)$`} {
 		schema := func(length int) string {

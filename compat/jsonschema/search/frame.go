@@ -17,6 +17,7 @@ type frame struct {
 	named   index   // by the region of one name, the latest fact about members in it
 	prior   []int32 // for each fact the one before it about such members, or -1
 	closed  []int32 // facts that forbid the members of several names
+	demands []int32 // facts that demand a member and leave its name open
 	types   logic.Types
 	gone    [7]deps // why the value is not of the type
 	clauses []clause
@@ -88,7 +89,7 @@ func (s *Search) frame(roots []logic.Lit) *frame {
 	f.index.clear()
 	f.named.clear()
 	f.facts, f.records, f.prior, f.closed, f.clauses = f.facts[:0], f.records[:0], f.prior[:0], f.closed[:0], f.clauses[:0]
-	f.roots, f.types, f.gone = roots, logic.All, [7]deps{}
+	f.roots, f.demands, f.types, f.gone = roots, f.demands[:0], logic.All, [7]deps{}
 	f.clock, f.tried, f.low = 1, 0, math.MaxInt
 	return f
 }
@@ -187,12 +188,13 @@ func (f *frame) add(x fact) (deps, bool) {
 
 // note files what a fact says of members, for lookups by name.
 func (f *frame) note(n *logic.Node, at int32, negative bool) {
-	if negative {
-		return
-	}
-	if n.OfOneMember() {
+	switch single := n.OfOneMember(); {
+	case negative && single:
+	case negative:
+		f.demands = append(f.demands, at)
+	case single:
 		f.prior[at] = f.named.put(int32(n.Region.ID), at)
-	} else if n.Args[0] == logic.False {
+	case n.Args[0] == logic.False:
 		f.closed = append(f.closed, at)
 	}
 }
@@ -218,15 +220,15 @@ func (f *frame) restrict(of logic.Types, why deps) (deps, bool) {
 
 // A mark is a point to go back to.
 type mark struct {
-	facts, clauses, closed, records int
-	clock                           int
-	types                           logic.Types
-	gone                            [7]deps
+	facts, records, clauses, closed, demands int
+	clock                                    int
+	types                                    logic.Types
+	gone                                     [7]deps
 }
 
 func (f *frame) mark() mark {
 	f.clock++
-	return mark{len(f.facts), len(f.clauses), len(f.closed), len(f.records), f.clock, f.types, f.gone}
+	return mark{len(f.facts), len(f.records), len(f.clauses), len(f.closed), len(f.demands), f.clock, f.types, f.gone}
 }
 
 func (f *frame) undo(m mark) {
@@ -237,7 +239,7 @@ func (f *frame) undo(m mark) {
 			f.forget(int32(n.Region.ID), f.prior[i])
 		}
 	}
-	f.prior, f.records = f.prior[:m.facts], f.records[:m.records]
+	f.prior, f.records, f.demands = f.prior[:m.facts], f.records[:m.records], f.demands[:m.demands]
 	f.facts, f.clauses, f.closed = f.facts[:m.facts], f.clauses[:m.clauses], f.closed[:m.closed]
 	for i := range f.clauses {
 		if f.clauses[i].satisfied >= m.clock {

@@ -211,6 +211,9 @@ func (o *object) with(name string, why deps, demands []sourced, then func() outc
 // choose finds members for the demands that leave the name open, from the
 // i-th on: those placed already, those mentioned, those nobody mentions.
 func (o *object) choose(i int) outcome {
+	for i < len(o.choices) && o.met(o.choices[i]) {
+		i++
+	}
 	if i == len(o.choices) {
 		return o.fill(nil, "")
 	}
@@ -240,6 +243,15 @@ func (o *object) choose(i int) outcome {
 		return o.fresh(&freshName{region: n.Region, fact: x, demands: demands, nameDemands: names, then: next})
 	}))
 	return t.outcome()
+}
+
+// met reports whether a demand for any member in a region is met as the object
+// stands. Then no other name is tried for it, which would only ask for more.
+func (o *object) met(demand fact) bool {
+	n := o.table.Node(demand.lit)
+	o.work += len(o.members)
+	return n.Kind == logic.Every && n.Args[0] == logic.False &&
+		slices.ContainsFunc(o.members, func(m *member) bool { return n.Region.Has(m.name) == logic.Yes })
 }
 
 // saidOf lists what every member in just this region must satisfy, if it is a

@@ -198,7 +198,7 @@ func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
 		return logic.Unknown, deps{}
 	}
 	if _, single := n.Region.Single(); !single {
-		return logic.Unknown, deps{}
+		return f.listValue(n)
 	}
 	if why, ok := f.forbidden(n.Region); ok { // then it is not required, and all its values are as wanted
 		return logic.TruthOf(n.Kind == logic.Every), why.or(f.whyNot(logic.All &^ logic.Object))
@@ -210,21 +210,6 @@ func (f *frame) memberValue(n *logic.Node) (logic.Truth, deps) {
 		return logic.Yes, why
 	}
 	return f.discriminate(n.Region, n.Args[0])
-}
-
-func (f *frame) forbidden(name *logic.Region) (deps, bool) {
-	for said := range f.about(name) {
-		if said.lit == logic.False {
-			return said.why, true
-		}
-	}
-	f.work += len(f.closed) / 2
-	for _, i := range f.closed {
-		if f.table.Node(f.facts[i].lit).Region.Has(name.Names[0]) == logic.Yes {
-			return f.facts[i].why, true
-		}
-	}
-	return deps{}, false
 }
 
 func (f *frame) required(name *logic.Region) (fact, bool) {
