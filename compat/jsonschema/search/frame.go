@@ -107,7 +107,11 @@ func (f *frame) run() outcome {
 	for i := range f.clauses {
 		f.cancel(&f.clauses[i])
 	}
-	return f.decide(0)
+	out := f.decide(0)
+	if out.status == Empty && f.ended != nil { // of one alternative, perhaps: the others were not tried
+		return f.exhausted()
+	}
+	return out
 }
 
 // rootsIn turns a core into the roots it names.

@@ -55,6 +55,38 @@ func TestFindStops(t *testing.T) {
 	}
 }
 
+// fading is a context that ends once it has been asked so often.
+type fading struct {
+	context.Context
+	left int
+}
+
+func (c *fading) Err() error {
+	if c.left--; c.left < 0 {
+		return context.DeadlineExceeded
+	}
+	return nil
+}
+
+// A branch may be refuted just as the search ends: the others are still untried.
+func TestAnEndedSearchProvesNothing(t *testing.T) {
+	table := logic.NewTable()
+	like := func(source string) logic.Lit {
+		return table.Make(logic.Node{Kind: logic.Matches, Pattern: table.Pattern(source)}, nil)
+	}
+	query := []logic.Lit{table.Type(logic.String), like("^a"), table.Or(like("^b"), like("^c"), like("^d"), like("z$"), like("^e"))}
+	for calls := 0; ; calls++ {
+		ctx := &fading{t.Context(), calls}
+		a := New(ctx, table, DefaultSteps).Find(query...)
+		if a.Status == Empty {
+			t.Fatalf("ended at call %d: no value, though az is one", calls)
+		}
+		if ctx.left >= 0 {
+			break
+		}
+	}
+}
+
 // TestProvisionalProofs holds the least fixpoint to account: a proof that
 // leans on an open state must not outlive that state's having a value.
 func TestProvisionalProofs(t *testing.T) {
