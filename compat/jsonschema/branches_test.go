@@ -126,6 +126,32 @@ func TestWideUnionsOfClosedBranches(t *testing.T) {
 	}
 }
 
+// No branch cancels where a definition changes that all of them use, or where one
+// changes a property that all had in common.
+func TestWideUnionsThatChangeAlike(t *testing.T) {
+	const was, is = `{"properties":{"v":{"type":"string"}}}`, `{"properties":{"v":{"type":"string"},"w":{"type":"string"}}}`
+	for keyword, told := range map[string]string{"oneOf": `"required":["a#"],`, "anyOf": ``} {
+		union := func(changed int, to string) *evctl.Schema {
+			return schemaOf(`{"` + keyword + `":[` + list(80, func(i int) string {
+				common := was
+				if i < changed {
+					common = to
+				}
+				return strings.ReplaceAll(`{"type":"object",`+told+`"properties":{"a#":{"type":"string"},"b#":{"type":"integer"},"common":`+common+`}}`, "#", strconv.Itoa(i))
+			}) + `]}`)
+		}
+		for _, test := range []struct {
+			changed int
+			to      string
+			want    evctl.Verdict
+		}{{80, is, evctl.Compatible}, {80, `{"properties":{"v":{"type":"null"}}}`, evctl.Incompatible}, {1, is, map[string]evctl.Verdict{"oneOf": evctl.Incompatible, "anyOf": evctl.Compatible}[keyword]}} {
+			if j := compare(t, union(0, was), union(test.changed, test.to), evctl.Semantics{}); j.Verdict != test.want {
+				t.Errorf("%s with %s in %d branches: got %s, want %s", keyword, test.to, test.changed, j.Verdict, test.want)
+			}
+		}
+	}
+}
+
 func TestChangesBesideARequiredPatternThatIsNoAutomaton(t *testing.T) {
 	for _, pattern := range []string{`^[a-z-]{3,}(?<!-)$`, `^(['"]).+\1$`, `^(x)?y\1$`, `^(?<q>ab)-\k<q>$`, `^[0-9]{4,65535}$`, `^(?i:abc)$`} {
 		schema := func(length int) string {

@@ -44,6 +44,9 @@ func (f *frame) decide(level int) outcome {
 			}
 		}
 	}
+	if f.relate() {
+		return f.decide(level)
+	}
 	c := f.pick(candidate)
 	switch {
 	case c != nil:
@@ -141,7 +144,7 @@ func (f *frame) narrowest(among func(*clause) bool) *clause {
 	fewest := 0
 	for i := range f.clauses {
 		c := &f.clauses[i]
-		if c.satisfied != 0 || !among(c) {
+		if c.satisfied != 0 || c.of == logic.True || !among(c) {
 			continue
 		}
 		open := c.open

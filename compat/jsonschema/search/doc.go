@@ -8,7 +8,8 @@
 // narrowest clause that the simplest value breaks. Members and items become states of
 // their own. Proofs of emptiness carry an unsat core, so that a conflict jumps
 // back over the decisions it does not depend on and is remembered for every
-// state that contains it. Values are finite, hence a state met again inside
+// state that contains it. Branches of wide unions are first related to their like
+// on the other side, as in checking circuits for equivalence. Values are finite, hence a state met again inside
 // itself contributes nothing (least fixpoint).
 //
 // What the procedure cannot judge, an unresolved reference or a pattern that

@@ -37,12 +37,13 @@ type fact struct {
 
 // A clause is a fact that leaves a choice.
 type clause struct {
-	of          logic.Lit // the fact
+	of          logic.Lit // the fact; True if the clause follows from others, and needs no choice
 	rule        choice
 	lits        []logic.Lit
 	flip        bool // the literals are to be negated
 	why         deps
 	open, holds int // literals, when propagate looked last
+	related     int // the clock when relate saw to it; 0: it has not
 	satisfied   int // the clock when it was seen to hold; 0: open
 }
 
@@ -246,8 +247,12 @@ func (f *frame) undo(m mark) {
 	f.prior, f.records, f.demands = f.prior[:m.facts], f.records[:m.records], f.demands[:m.demands]
 	f.facts, f.clauses, f.closed = f.facts[:m.facts], f.clauses[:m.clauses], f.closed[:m.closed]
 	for i := range f.clauses {
-		if f.clauses[i].satisfied >= m.clock {
-			f.clauses[i].satisfied = 0
+		c := &f.clauses[i]
+		if c.satisfied >= m.clock {
+			c.satisfied = 0
+		}
+		if c.related >= m.clock {
+			c.related = 0
 		}
 	}
 	f.types, f.gone = m.types, m.gone
