@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"strconv"
 	"testing"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
@@ -21,6 +22,34 @@ func TestFindNamesACore(t *testing.T) {
 	for _, l := range a.Core {
 		if l == noise {
 			t.Errorf("the core %v blames the pattern %d", a.Core, noise)
+		}
+	}
+}
+
+// A core is remembered for every state that contains it, so what a short cut
+// leans on must be in it.
+func TestCoresOfShortCuts(t *testing.T) {
+	table := logic.NewTable()
+	object, text := table.Type(logic.Object), table.Type(logic.String)
+	none := func(complement bool, names ...string) logic.Lit {
+		return table.Every(table.Region(complement, names, nil), logic.False)
+	}
+	var fields, branches, gained []logic.Lit
+	for i := range 9 {
+		name := table.Name(strconv.Itoa(i))
+		fields = append(fields, table.Every(name, text))
+		branches = append(branches, table.And(table.Requires(name), fields[i]))
+		gained = append(gained, table.And(branches[i], table.Every(table.Name("n"), text)))
+	}
+	for name, query := range map[string][]logic.Lit{
+		"records":       {table.And(fields...), table.And(fields[1:]...).Not()},
+		"names outside": {object, none(true, "a"), table.Or(none(false, "b", "c").Not(), none(false, "d", "e").Not())},
+		"names inside":  {none(true, "a", "b"), none(true, "b").Not(), table.Or(none(false, "a", "c"), none(false, "a", "d"))},
+		"like branches": {object, none(false, "n"), table.OneOf(branches...), table.OneOf(gained...).Not()},
+	} {
+		a := New(t.Context(), table, DefaultSteps).Find(query...)
+		if again := New(t.Context(), table, DefaultSteps).Find(a.Core...); a.Status != Empty || again.Status != Empty {
+			t.Errorf("%s: got %+v, and of that core %+v", name, a, again)
 		}
 	}
 }
