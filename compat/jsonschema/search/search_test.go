@@ -34,6 +34,7 @@ func TestCoresOfShortCuts(t *testing.T) {
 	none := func(complement bool, names ...string) logic.Lit {
 		return table.Every(table.Region(complement, names, nil), logic.False)
 	}
+	short := table.And(text, table.Make(logic.Node{Kind: logic.MaxLength, N: 3}, nil))
 	var fields, branches, gained []logic.Lit
 	for i := range 9 {
 		name := table.Name(strconv.Itoa(i))
@@ -45,7 +46,7 @@ func TestCoresOfShortCuts(t *testing.T) {
 		"records":       {table.And(fields...), table.And(fields[1:]...).Not()},
 		"names outside": {object, none(true, "a"), table.Or(none(false, "b", "c").Not(), none(false, "d", "e").Not())},
 		"names inside":  {none(true, "a", "b"), none(true, "b").Not(), table.Or(none(false, "a", "c"), none(false, "a", "d"))},
-		"like branches": {object, none(false, "n"), table.OneOf(branches...), table.OneOf(gained...).Not()},
+		"like branches": {object, table.Every(table.Name("n"), short), table.OneOf(branches...), table.OneOf(gained...).Not()},
 	} {
 		a := New(t.Context(), table, DefaultSteps).Find(query...)
 		if again := New(t.Context(), table, DefaultSteps).Find(a.Core...); a.Status != Empty || again.Status != Empty {
