@@ -198,3 +198,14 @@ func TestValuesOfOtherBranchesAreNoReasons(t *testing.T) {
 		t.Errorf("want one reason: %v", j.Findings)
 	}
 }
+
+// So generators write a oneof of Protobuf.
+func TestRecursivePropertyThatABranchDeclaresAgain(t *testing.T) {
+	tree := func(more string) *evctl.Schema {
+		return schemaOf(`{"type":"object","properties":{"left":{"$ref":"#"},"list":{"items":{"$ref":"#"}},"leaf":{"type":"string"}` + more + `},"oneOf":[
+			{"required":["left"],"properties":{"left":{"$ref":"#"}}},{"required":["list"],"properties":{"list":{"items":{"$ref":"#"}}}},{"required":["leaf"]}]}`)
+	}
+	if j := compare(t, tree(``), tree(`,"note":{"type":"string"}`), evctl.Semantics{}); j.Verdict != evctl.Compatible {
+		t.Errorf("got %s: %+v", j.Verdict, j.Findings)
+	}
+}

@@ -139,7 +139,7 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) logic.Lit {
 	}
 	var to logic.Lit
 	if all {
-		to = w.table.All(parts...)
+		to = w.absorbed(w.table.All(parts...))
 	} else {
 		to = w.table.Any(parts...)
 	}
