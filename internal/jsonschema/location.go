@@ -111,7 +111,9 @@ func (s *space) combine(o op, parts []*location) *location {
 		}
 	}
 	slices.SortFunc(flat, func(a, b *location) int { return a.order() - b.order() })
-	flat = slices.Compact(flat)
+	if flat = slices.Compact(flat); o == all && slices.ContainsFunc(flat, (*location).optional) {
+		flat = slices.DeleteFunc(slices.Clone(flat), func(part *location) bool { return part.repeats(flat) })
+	}
 	if len(flat) == 0 && o == all {
 		return nil
 	}
@@ -129,6 +131,23 @@ func (s *space) combine(o op, parts []*location) *location {
 	}
 	return s.intern(l, key.String())
 }
+
+// repeats reports whether the location is a choice between nothing and what those
+// beside it say or offer anyway. In a schema that refers to itself these would
+// double at each level.
+func (l *location) repeats(beside []*location) bool {
+	if !l.optional() {
+		return false
+	}
+	return !slices.ContainsFunc(l.parts[1:], func(branch *location) bool {
+		offered := slices.ContainsFunc(beside, func(b *location) bool {
+			return b == branch || b.op == some && !b.optional() && slices.Contains(b.parts, branch)
+		})
+		return !offered && (branch.op != all || slices.ContainsFunc(branch.parts, func(p *location) bool { return !slices.Contains(beside, p) }))
+	})
+}
+
+func (l *location) optional() bool { return l.op == some && len(l.parts) > 0 && l.parts[0] == nil }
 
 func (l *location) order() int {
 	if l == nil {

@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
@@ -124,6 +125,20 @@ func TestProjectIsBounded(t *testing.T) {
 		text = `{"x":` + text + `,"y":1}`
 	}
 	p.Project(parse(t, text))
+}
+
+// A property that a branch declares again adds nothing to the formula, so the
+// limit on that is not met at any depth.
+func TestProjectBelowRepeatedDeclarations(t *testing.T) {
+	p, err := NewProjection(schemaOf(`{"properties":{"x":{"$ref":"#"}},
+		"oneOf":[{"required":["x"],"properties":{"x":{"$ref":"#"}}},{"required":["leaf"]}]}`), evctl.Semantics{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	event := strings.Repeat(`{"x":`, 100) + `{"leaf":1,"y":1}` + strings.Repeat(`}`, 100)
+	if got, want := p.Unknown(parse(t, event)), strings.Repeat("/x", 100)+"/y"; !slices.Equal(got, []string{want}) {
+		t.Errorf("unknown are %q, want y", got)
+	}
 }
 
 // A schema may reach itself through the very keyword that says whether it says
