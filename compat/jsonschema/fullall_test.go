@@ -24,10 +24,18 @@ func BenchmarkFullAll(b *testing.B) {
 	for _, policy := range []evctl.Policy{evctl.Strict, evctl.Lenient} {
 		for _, name := range slices.Sorted(maps.Keys(edits)) {
 			sem := evctl.Semantics{Policy: policy}
-			b.Run(name+"/"+string(policy)+"/findings", func(b *testing.B) { fullAll(b, edits[name], sem, (*Engine).Compare) })
+			b.Run(name+"/"+string(policy)+"/findings", func(b *testing.B) { fullAll(b, edits[name], sem, findings) })
 			b.Run(name+"/"+string(policy)+"/verdicts", func(b *testing.B) { fullAll(b, edits[name], sem, verdicts) })
 		}
 	}
+}
+
+// findings is what FULL_ALL does with a version: it is compared unless it is proved compatible.
+func findings(e *Engine, ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
+	if old != new && len(e.Sift(ctx, []*evctl.Schema{old}, new, dirs, sem)) == 0 {
+		return evctl.Judgement{Verdict: evctl.Compatible}, nil
+	}
+	return e.Compare(ctx, old, new, dirs, sem)
 }
 
 // verdicts is the part of Compare that looks for one event in each direction.
@@ -98,6 +106,9 @@ var edits = map[string]func(n int) string{
 	"bound":      func(n int) string { return fmt.Sprintf(`"properties":{"name":{"maxLength":%d}}`, 100+n) },
 	"enum":       func(n int) string { return fmt.Sprintf(`"properties":{"state":{"enum":["new","paid","%d"]}}`, n) },
 	"required":   func(n int) string { return fmt.Sprintf(`"required":["id","r%d"]`, n) },
+	"one-break": func(n int) string { // optional, and a new version breaks all thousand alike
+		return fmt.Sprintf(`"properties":{"added%d":{"type":"string"}},"minProperties":%d`, n, 2*min(1, n/1000))
+	},
 }
 
 // edited returns a schema of six levels with thirty properties each.
