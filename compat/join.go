@@ -10,16 +10,16 @@ import (
 
 // joinDirections makes one finding of those that are one fact, broken in both
 // directions: one fix or one exception deals with it. What only one direction
-// has, its event above all, goes to a side of its own.
+// has, its event above all, goes to a side of its own. It overwrites the list.
 func joinDirections(findings []evctl.Finding) []evctl.Finding {
-	type fact struct {
-		id, file string
+	type graded struct {
+		fact
 		severity evctl.Severity
 	}
-	at := map[fact]int{}
-	var joined []evctl.Finding
+	at := make(map[graded]int, len(findings))
+	joined := findings[:0]
 	for _, f := range findings {
-		same := fact{f.ID(), f.Position.File, f.Severity}
+		same := graded{factOf(&f), f.Severity}
 		i, known := at[same]
 		if !known || f.Direction == "" || joined[i].Direction == "" {
 			at[same] = len(joined)

@@ -15,11 +15,18 @@ type merger struct {
 	index    map[findingKey]int // into findings
 }
 
-// findingKey says when two findings are one fact.
+// A fact is what a finding's fingerprint is made of, and its file, which tells an
+// old version that does not parse from the new one.
+type fact struct{ rule, subject, path, key, below, file string }
+
+func factOf(f *evctl.Finding) fact {
+	return fact{f.Rule, f.Subject, f.Path, f.Key, f.Below, f.Position.File}
+}
+
+// findingKey says when two findings are one.
 type findingKey struct {
-	id        string
+	fact
 	direction evctl.Direction
-	file      string // tells an old version that does not parse from the new one
 }
 
 func newMerger(new *evctl.Schema) *merger {
@@ -43,9 +50,10 @@ func worse(a, b evctl.Verdict) evctl.Verdict {
 // addFindings takes over the newest version's wording, place and witness for a
 // fact already known, and adds the version to those that it breaks.
 func (m *merger) addFindings(old *evctl.Schema, findings []evctl.Finding) {
+	m.findings = slices.Grow(m.findings, len(findings))
 	for _, f := range findings {
 		m.complete(&f, old)
-		key := findingKey{f.ID(), f.Direction, f.Position.File}
+		key := findingKey{factOf(&f), f.Direction}
 		i, known := m.index[key]
 		if !known {
 			m.index[key] = len(m.findings)

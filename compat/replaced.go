@@ -36,12 +36,11 @@ func nameReplaced(findings []evctl.Finding) {
 	if len(findings) < 2 {
 		return
 	}
-	type fact struct{ id, file string }
 	names := narrower()
 	less := map[fact]bool{}
 	for _, f := range findings {
 		if f.Direction != evctl.Forward {
-			less[fact{f.ID(), f.Position.File}] = true
+			less[factOf(&f)] = true
 		}
 	}
 	for i := range findings {
@@ -50,7 +49,7 @@ func nameReplaced(findings []evctl.Finding) {
 		if !known || f.Direction != evctl.Forward {
 			continue
 		}
-		if f.Rule = name; less[fact{f.ID(), f.Position.File}] {
+		if f.Rule = name; less[factOf(&f)] {
 			findings[i] = f
 		}
 	}

@@ -3,6 +3,7 @@ package jsonschema
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -156,6 +157,7 @@ func (c *comparison) tellAll() error {
 		return err
 	}
 	for _, q := range c.broken {
+		c.findings = slices.Grow(c.findings, len(q.proposals))
 		if err := q.tell(); err != nil {
 			return err
 		}

@@ -100,7 +100,7 @@ func (a *assembler) fill(s *jsonschema.Schema, n *jsondoc.Node) {
 	}
 	var met *mark
 	if cut != nil {
-		met = cut.marks[n]
+		met = cut.marks.at(n)
 	}
 	for _, m := range n.Members {
 		switch applies := applicatorOf(m.Name); {
@@ -115,7 +115,7 @@ func (a *assembler) fill(s *jsonschema.Schema, n *jsondoc.Node) {
 
 // needed reports whether some value comes to a schema.
 func (a *assembler) needed(n *jsondoc.Node) bool {
-	return a.bundle.cut == nil || a.bundle.cut.marks[n] != nil
+	return a.bundle.cut == nil || a.bundle.cut.marks.at(n) != nil
 }
 
 // reference returns the target of $ref, or what stands in for one that is missing.

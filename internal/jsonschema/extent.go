@@ -10,6 +10,7 @@ import (
 // A subject is one schema, and what is compiled of it, the latest last.
 type subject struct {
 	doc     *jsondoc.Document
+	uri     string
 	dialect Dialect
 	extents []extent
 }
@@ -33,7 +34,7 @@ func (v *Verifier) know(s *evctl.Schema, doc *jsondoc.Document, draft Dialect) *
 	if v.known == nil {
 		v.known = map[*evctl.Schema]*subject{}
 	}
-	v.known[s] = &subject{doc: doc, dialect: draft}
+	v.known[s] = &subject{doc: doc, uri: baseURI(s), dialect: draft}
 	return v.known[s]
 }
 
@@ -85,8 +86,8 @@ func (v *Verifier) cut(s *evctl.Schema, t *subject, values *reach) *side {
 	if len(s.Refs) > 0 {
 		return nil
 	}
-	x, ok := markAll(t.doc, baseURI(s), t.dialect, values, v.Semantics.Policy)
-	if !ok {
+	x := &v.extractor
+	if !x.markAll(t.doc, t.uri, t.dialect, values, v.Semantics.Policy) {
 		return nil
 	}
 	x.schema(t.doc.Root)

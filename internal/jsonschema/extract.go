@@ -10,36 +10,27 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// extract returns the text of the document without what none of the values comes
-// to: properties of other names, keywords about other kinds of value, definitions
-// that nothing left refers to, and annotations. Whatever is left is as it was,
-// so each of the values is judged as by the whole. It returns false where
-// that cannot be told from the text at a glance: then the document has to be
-// taken whole.
+// markAll marks what is needed of the document. What x.schema then writes is
+// without what none of the values comes to: properties of other names, keywords
+// about other kinds of value, definitions that nothing left refers to, and
+// annotations. Whatever is left is as it was, so each of the values is judged as by
+// the whole. It returns false where that cannot be told from the text at a glance:
+// then the document has to be taken whole.
 //
 // The names that a schema knows do not depend on what is cut, unless a schema
 // counts against a value; policy says whether they matter.
-//
-// Placed says that some reference in the text depends on its address.
-func extract(doc *jsondoc.Document, uri string, dialect Dialect, values *reach, policy evctl.Policy) (text []byte, placed, ok bool) {
-	x, ok := markAll(doc, uri, dialect, values, policy)
-	if !ok {
-		return nil, false, false
-	}
-	x.schema(doc.Root)
-	return x.text, x.placed, true
-}
-
-// markAll marks what is needed of the document.
-func markAll(doc *jsondoc.Document, uri string, dialect Dialect, values *reach, policy evctl.Policy) (*extractor, bool) {
-	x := &extractor{doc: doc, base: uri, dialect: dialect, named: policy != evctl.Strict, marks: map[*jsondoc.Node]*mark{}}
+func (x *extractor) markAll(doc *jsondoc.Document, uri string, dialect Dialect, values *reach, policy evctl.Policy) bool {
+	x.marks.reset(doc)
+	*x = extractor{doc: doc, base: uri, dialect: dialect, named: policy != evctl.Strict, marks: x.marks, writing: writing{x.text[:0]}}
 	if id := identifier(doc.Root, dialect); id != "" {
 		x.base = join(uri, id)
 	}
 	x.mark(doc.Root, values)
-	return x, !x.lost && !(x.named && x.negates)
+	return !x.lost && !(x.named && x.negates)
 }
 
+// An extractor cuts one document after the other in the same room. The zero value
+// is ready to use.
 type extractor struct {
 	doc     *jsondoc.Document
 	base    string
@@ -47,26 +38,9 @@ type extractor struct {
 	named   bool // names that are known matter
 	negates bool // a schema counts against a value
 	lost    bool // something was found that the extractor cannot follow
-	marks   map[*jsondoc.Node]*mark
+	marks   marks
 	writing
 	placed bool // the text refers by address
-}
-
-// A mark stands at a node that is needed.
-type mark struct {
-	met    bool     // some value comes to it, or its names count
-	kinds  kinds    // of these values
-	shapes []*reach // of these values
-	passed bool     // it is on the way to a target of a reference
-}
-
-func (x *extractor) markOf(n *jsondoc.Node) *mark {
-	m := x.marks[n]
-	if m == nil {
-		m = &mark{}
-		x.marks[n] = m
-	}
-	return m
 }
 
 // mark marks the schema and all that such a value can come to from it. Without
@@ -75,7 +49,7 @@ func (x *extractor) mark(n *jsondoc.Node, values *reach) {
 	if !isSchema(n) || x.lost {
 		return
 	}
-	mark := x.markOf(n)
+	mark := x.marks.put(n)
 	if mark.met && slices.Contains(mark.shapes, values) {
 		return
 	}
@@ -202,7 +176,7 @@ func (x *extractor) follow(raw string, values *reach) {
 		x.lost = true
 		return
 	}
-	n, way := x.doc.Root, []*jsondoc.Node{}
+	n, way := x.doc.Root, make([]*jsondoc.Node, 0, 8)
 	if pointer != "" {
 		for token := range strings.SplitSeq(pointer[1:], "/") {
 			next := n.Child(token)
@@ -216,7 +190,7 @@ func (x *extractor) follow(raw string, values *reach) {
 		}
 	}
 	for _, p := range append(way, n) {
-		x.markOf(p).passed = true
+		x.marks.put(p).passed = true
 	}
 	x.mark(n, values)
 }
@@ -260,7 +234,7 @@ func (x *extractor) alone() bool {
 // schema writes a schema without what is not marked. Of a schema that is only
 // passed by it keeps the way.
 func (x *extractor) schema(n *jsondoc.Node) {
-	mark := x.marks[n]
+	mark := x.marks.at(n)
 	switch {
 	case n.Kind != jsondoc.Object:
 		x.copy(x.doc, n)
@@ -285,7 +259,7 @@ func (x *extractor) schema(n *jsondoc.Node) {
 }
 
 func (x *extractor) passes(n *jsondoc.Node) bool {
-	mark := x.marks[n]
+	mark := x.marks.at(n)
 	return mark != nil && mark.passed
 }
 
@@ -318,7 +292,7 @@ func (x *extractor) value(m jsondoc.Member) {
 	case a.shape&named != 0:
 		x.text = append(x.text, '{')
 		for _, sub := range n.Members {
-			if x.marks[sub.Value] != nil || m.Name == "dependencies" && !isSchema(sub.Value) {
+			if x.marks.at(sub.Value) != nil || m.Name == "dependencies" && !isSchema(sub.Value) {
 				x.member(sub.Name)
 				x.schema(sub.Value)
 			}

@@ -43,7 +43,7 @@ func extractsAlike(t *testing.T, schema, value string, sem evctl.Semantics) bool
 		t.Fatal(err)
 	}
 	dialect, _ := Draft(doc, sem)
-	text, _, ok := extract(doc, baseURI(s), dialect, reachOf(v.Root), sem.Policy)
+	text, ok := extract(doc, baseURI(s), dialect, reachOf(v.Root), sem.Policy)
 	whole := newSide(s, doc, sem, nil)
 	if !ok || whole.err != nil {
 		return false
@@ -96,7 +96,7 @@ func TestExtractLeavesOutWhatNothingComesTo(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, _, ok := extract(doc, "evctl:///a.json", Draft7, onlyA, evctl.Strict)
+		text, ok := extract(doc, "evctl:///a.json", Draft7, onlyA, evctl.Strict)
 		part, err := jsondoc.Parse("extract", text)
 		if !ok || err != nil || string(part.Root.Canonical()) != want {
 			t.Errorf("%s: got %s, want %s", schema, text, want)
@@ -110,8 +110,17 @@ func TestExtractLeavesOutWhatNothingComesTo(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, _, ok := extract(doc, "evctl:///a.json", Draft7, onlyA, evctl.Strict); ok {
+		if _, ok := extract(doc, "evctl:///a.json", Draft7, onlyA, evctl.Strict); ok {
 			t.Errorf("%s: cut at a glance", schema)
 		}
 	}
+}
+
+func extract(doc *jsondoc.Document, uri string, dialect Dialect, values *reach, policy evctl.Policy) (text []byte, ok bool) {
+	var x extractor
+	if !x.markAll(doc, uri, dialect, values, policy) {
+		return nil, false
+	}
+	x.schema(doc.Root)
+	return x.text, true
 }

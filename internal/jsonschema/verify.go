@@ -33,12 +33,13 @@ func Verify(writer, reader *evctl.Schema, sem evctl.Semantics, value []byte) (pr
 type Verifier struct {
 	Semantics evctl.Semantics
 
-	mu       sync.Mutex
-	ahead    *reach
-	round    int // counts the calls of Foresee
-	known    map[*evctl.Schema]*subject
-	sides    map[excerpt]*side
-	patterns patterns
+	mu        sync.Mutex
+	ahead     *reach
+	round     int // counts the calls of Foresee
+	known     map[*evctl.Schema]*subject
+	sides     map[excerpt]*side
+	patterns  patterns
+	extractor extractor
 
 	events     map[string]*event
 	judged     map[judgement]verdict
