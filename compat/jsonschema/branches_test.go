@@ -201,11 +201,40 @@ func TestValuesOfOtherBranchesAreNoReasons(t *testing.T) {
 
 // So generators write a oneof of Protobuf.
 func TestRecursivePropertyThatABranchDeclaresAgain(t *testing.T) {
-	tree := func(more string) *evctl.Schema {
-		return schemaOf(`{"type":"object","properties":{"left":{"$ref":"#"},"list":{"items":{"$ref":"#"}},"leaf":{"type":"string"}` + more + `},"oneOf":[
-			{"required":["left"],"properties":{"left":{"$ref":"#"}}},{"required":["list"],"properties":{"list":{"items":{"$ref":"#"}}}},{"required":["leaf"]}]}`)
+	for _, last := range []string{`{"required":["leaf"]}`, `{}`} {
+		tree := func(more string) *evctl.Schema {
+			return schemaOf(`{"type":"object","properties":{"left":{"$ref":"#"},"list":{"items":{"$ref":"#"}},"leaf":{"type":"string"}` + more + `},"anyOf":[
+				{"required":["left"],"properties":{"left":{"$ref":"#"}}},{"required":["list"],"properties":{"list":{"items":{"$ref":"#"}}}},` + last + `]}`)
+		}
+		if j := compare(t, tree(``), tree(`,"note":{"type":"string"}`), evctl.Semantics{}); j.Verdict != evctl.Compatible {
+			t.Errorf("beside %s: got %s: %+v", last, j.Verdict, j.Findings)
+		}
 	}
-	if j := compare(t, tree(``), tree(`,"note":{"type":"string"}`), evctl.Semantics{}); j.Verdict != evctl.Compatible {
-		t.Errorf("got %s: %+v", j.Verdict, j.Findings)
+}
+
+// The reader drops what it forbids in f, at any depth.
+func TestAlternativesThatNestWithoutEnd(t *testing.T) {
+	nested := func(f string) *evctl.Schema {
+		return schemaOf(strings.NewReplacer("_", f, "@a", `{"$ref":"#"}`, "@b", `{"$ref":"#/$defs/b"}`).Replace(
+			`{"properties":{"x":@a,"f":_},"anyOf":[{"properties":{"x":@a,"f":_}},{"properties":{"x":@b,"f":_}}],
+			"$defs":{"b":{"properties":{"x":@b,"f":_},"anyOf":[{"properties":{"x":@a}},{"properties":{"f":_}}]}}}`))
+	}
+	j, err := New().Compare(t.Context(), nested(`{"type":"object"}`), nested(`{"properties":{},"additionalProperties":false}`), both[:1], evctl.Semantics{})
+	if err != nil || j.Verdict != evctl.Compatible {
+		t.Errorf("got %s, %v: %+v", j.Verdict, err, j.Findings)
+	}
+}
+
+// Of more alternatives than are looked at, the names of both sides are given up.
+// That does not make them the same names: the reader drops what it forbids in f.
+func TestNamesThatAreGivenUpAreNotAlike(t *testing.T) {
+	wide := func(f string) *evctl.Schema {
+		return schemaOf(`{"properties":{"f":` + f + `},"allOf":[` + list(2100, func(i int) string {
+			return fmt.Sprintf(`{"properties":{"f":{"maxLength":%d}}}`, i)
+		}) + `]}`)
+	}
+	j, err := New().Compare(t.Context(), wide(`{"type":"object"}`), wide(`{"properties":{},"additionalProperties":false}`), both[:1], evctl.Semantics{})
+	if err != nil || j.Verdict != evctl.Undecided || strings.HasPrefix(j.Findings[0].Key, "unproven") {
+		t.Errorf("got %s, %v: %+v; want a doubt about the names", j.Verdict, err, j.Findings)
 	}
 }

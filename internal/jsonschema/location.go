@@ -28,6 +28,9 @@ const (
 	maxFormula   = 4_000
 )
 
+// maxAlternatives bounds those that are multiplied out.
+const maxAlternatives = 64
+
 // A step leads from a location to one of its values.
 type step struct {
 	name  string
@@ -98,8 +101,60 @@ func (s *space) value(n *jsondoc.Node, p *place) *location {
 	return s.intern(location{op: leaf, constant: n, place: p, size: 1}, "="+p.doc.uri+"@"+strconv.Itoa(n.Start))
 }
 
-// combine joins locations under all or some. Nothing said is neutral to all.
+// combine joins locations under all or some. Alternatives are multiplied out: nested,
+// they would grow at each level of a schema that refers to itself.
 func (s *space) combine(o op, parts []*location) *location {
+	if o == some || !slices.ContainsFunc(parts, func(l *location) bool { return len(l.alternatives()) > 1 }) {
+		return s.join(o, parts)
+	}
+	var product *location
+	for _, part := range parts {
+		product = s.multiply(product, part)
+	}
+	return product
+}
+
+func (s *space) multiply(a, b *location) *location {
+	if len(a.alternatives())*len(b.alternatives()) > maxAlternatives {
+		return s.join(all, []*location{a, b})
+	}
+	var each []*location
+	for _, x := range a.alternatives() {
+		for _, y := range b.alternatives() {
+			each = append(each, s.join(all, []*location{x, y}))
+		}
+	}
+	return s.join(some, each)
+}
+
+// alternatives returns the parts of a choice, or else the location alone.
+func (l *location) alternatives() []*location { return l.partsBy(some) }
+
+func (l *location) partsBy(o op) []*location {
+	if l != nil && l.op == o && len(l.parts) > 0 {
+		return l.parts
+	}
+	return []*location{l}
+}
+
+// madeOf reports whether a conjunction is that of some other alternatives: beside
+// them it lets in no more values, and mentions no more names.
+func (l *location) madeOf(alternatives []*location) bool {
+	if l == nil || l.op != all {
+		return false
+	}
+	left := slices.Clone(l.parts)
+	for _, other := range alternatives {
+		parts := other.partsBy(all)
+		if other != l && !slices.ContainsFunc(parts, func(p *location) bool { return !slices.Contains(l.parts, p) }) {
+			left = slices.DeleteFunc(left, func(p *location) bool { return slices.Contains(parts, p) })
+		}
+	}
+	return len(left) == 0
+}
+
+// join is combine as the parts stand. Nothing said is neutral to all.
+func (s *space) join(o op, parts []*location) *location {
 	flat := make([]*location, 0, len(parts))
 	for _, part := range parts {
 		switch {
@@ -111,8 +166,9 @@ func (s *space) combine(o op, parts []*location) *location {
 		}
 	}
 	slices.SortFunc(flat, func(a, b *location) int { return a.order() - b.order() })
-	if flat = slices.Compact(flat); o == all && slices.ContainsFunc(flat, (*location).optional) {
-		flat = slices.DeleteFunc(slices.Clone(flat), func(part *location) bool { return part.repeats(flat) })
+	flat = slices.Compact(flat)
+	if o == some && len(flat) <= maxAlternatives {
+		flat = slices.DeleteFunc(slices.Clone(flat), func(l *location) bool { return l.madeOf(flat) })
 	}
 	if len(flat) == 0 && o == all {
 		return nil
@@ -131,23 +187,6 @@ func (s *space) combine(o op, parts []*location) *location {
 	}
 	return s.intern(l, key.String())
 }
-
-// repeats reports whether the location is a choice between nothing and what those
-// beside it say or offer anyway. In a schema that refers to itself these would
-// double at each level.
-func (l *location) repeats(beside []*location) bool {
-	if !l.optional() {
-		return false
-	}
-	return !slices.ContainsFunc(l.parts[1:], func(branch *location) bool {
-		offered := slices.ContainsFunc(beside, func(b *location) bool {
-			return b == branch || b.op == some && !b.optional() && slices.Contains(b.parts, branch)
-		})
-		return !offered && (branch.op != all || slices.ContainsFunc(branch.parts, func(p *location) bool { return !slices.Contains(beside, p) }))
-	})
-}
-
-func (l *location) optional() bool { return l.op == some && len(l.parts) > 0 && l.parts[0] == nil }
 
 func (l *location) order() int {
 	if l == nil {

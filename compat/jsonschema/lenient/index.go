@@ -48,7 +48,7 @@ func (l *Lens) newIndex(args []logic.Lit, item bool) *index {
 	x := &index{named: map[string][]logic.Lit{}, at: map[int][]logic.Lit{}}
 	l.spend(len(args))
 	elsewhere := step{item: item, unnamed: true, index: logic.Endless}
-	w := walker{Lens: l, step: &elsewhere, done: map[logic.Lit]logic.Lit{}}
+	w := walker{Lens: l, step: &elsewhere}
 	alike := map[[2]logic.Lit]bool{}
 	for _, arg := range args {
 		n := l.table.Node(arg)
@@ -57,7 +57,7 @@ func (l *Lens) newIndex(args []logic.Lit, item bool) *index {
 		case single, varies(n.Kind):
 			x.others = append(x.others, arg)
 		default:
-			if says := [2]logic.Lit{w.walk(arg), w.walk(arg.Not())}; !alike[says] {
+			if says := [2]logic.Lit{w.atom(arg), w.atom(arg.Not())}; !alike[says] {
 				alike[says] = true
 				x.others = append(x.others, arg)
 			}

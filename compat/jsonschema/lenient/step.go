@@ -51,7 +51,7 @@ type stepKey struct {
 }
 
 // maxFormula bounds the statements in the formula of one location, which grows
-// where alternatives nest in a schema that refers to itself.
+// where more alternatives nest in a schema that refers to itself than are multiplied out.
 const maxFormula = 2_000
 
 // step returns the location that a step leads to: the formula of what the
@@ -64,8 +64,8 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 	}
 	to := logic.True // below a free location all is free
 	if f := l.facts(from); s.item && f.arrays || !s.item && !f.free {
-		w := walker{Lens: l, step: &s, done: map[logic.Lit]logic.Lit{}}
-		to = w.walk(from)
+		w := walker{Lens: l, step: &s, done: map[logic.Lit]terms{}}
+		to = w.walk(from).lit(l.table)
 		if w.unsure || w.count > maxFormula || !l.spend(0) {
 			to = l.beyond
 		}
@@ -78,17 +78,23 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 type walker struct {
 	*Lens
 	step   *step
-	done   map[logic.Lit]logic.Lit
+	done   map[logic.Lit]terms
 	count  int  // of the statements so far
 	unsure bool // what is known below hangs on a pattern that nobody can judge
 }
 
-func (w *walker) walk(at logic.Lit) logic.Lit {
+func (w *walker) walk(at logic.Lit) terms {
+	if n := w.table.Node(at); n.Kind == logic.And || n.Kind == logic.OneOf {
+		return w.combined(n, at)
+	}
+	return only(w.atom(at))
+}
+
+// atom returns what a statement that is no combination says of the step.
+func (w *walker) atom(at logic.Lit) logic.Lit {
 	n, s := w.table.Node(at), w.step
 	negative := at.Negative()
 	switch n.Kind {
-	case logic.And, logic.OneOf:
-		return w.combined(n, at)
 	case logic.Constant, logic.Mention:
 		return constant(!negative)
 	case logic.Opaque: // it may know any name, here and below
@@ -120,31 +126,45 @@ func (w *walker) walk(at logic.Lit) logic.Lit {
 
 // combined walks a conjunction or the branches of a choice that let in a value
 // of the type to step into.
-func (w *walker) combined(n *logic.Node, at logic.Lit) logic.Lit {
+func (w *walker) combined(n *logic.Node, at logic.Lit) terms {
 	if to, ok := w.done[at]; ok {
 		return to
 	}
 	all := (n.Kind == logic.And) != at.Negative()
-	parts := make([]logic.Lit, 0, 8)
+	var to terms
 	for _, arg := range w.speaking(n.Args, at.Node(), w.step) {
 		if w.work++; w.count > maxFormula {
 			break
 		}
-		if arg = arg.With(at.Negative()); all || w.admits(arg, w.step.parent()) {
-			if part := w.walk(arg); part != constant(all) { // which would change nothing
-				parts = append(parts, part)
-				w.count++
-			}
+		if arg = arg.With(at.Negative()); !all && !w.admits(arg, w.step.parent()) {
+			continue
+		}
+		part := w.said(arg, constant(all))
+		if w.count += len(part); all && to != nil && part != nil {
+			to = to.and(w.table, part)
+		} else {
+			to = append(to, part...)
 		}
 	}
-	var to logic.Lit
-	if all {
-		to = w.absorbed(w.table.All(parts...))
-	} else {
-		to = w.table.Any(parts...)
+	if to == nil {
+		to = only(constant(all))
 	}
-	w.done[at] = to
-	return to
+	w.done[at] = to.reduced()
+	return w.done[at]
+}
+
+// said is walk, or nil if that comes to the constant which changes nothing.
+func (w *walker) said(at, neutral logic.Lit) terms {
+	if kind := w.table.Node(at).Kind; kind != logic.And && kind != logic.OneOf {
+		if l := w.atom(at); l != neutral {
+			return only(l)
+		}
+		return nil
+	}
+	if part := w.walk(at); len(part) > 1 || !slices.Equal(part[0], only(neutral)[0]) {
+		return part
+	}
+	return nil
 }
 
 func (s *step) parent() logic.Types {

@@ -56,7 +56,7 @@ func (e *exploration) visit(p Place) {
 
 // lookBelow judges one place by itself and lists the places that it leads to.
 func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
-	if p.reader == p.writer || l.flat(p.reader) { // one formula knows one set of names, a flat one all
+	if p.reader == p.writer && p.reader != l.beyond || l.flat(p.reader) { // one formula knows one set of names, a flat one all
 		return nil, true
 	}
 	if len(l.transparent)-l.before.transparent > maxPlaces || !l.spend(1) || p.reader == l.beyond || p.writer == l.beyond {

@@ -223,20 +223,24 @@ func TestMissingSchemas(t *testing.T) {
 // validators of producer and consumer.
 func TestHalvesInSmallWorlds(t *testing.T) {
 	inEachWorld(t, []evctl.Semantics{lenient}, func(t *rapid.T, w world, sem evctl.Semantics) {
-		in, table := w.inhabit(t, latest(w.schema(t, 2)), sem), logic.NewTable()
-		own, anybody := side(t, table, in.Schema), sides.Side{}
-		reading := sides.New(t.Context(), table, anybody, own)
-		closed, view := sides.New(t.Context(), table, own, anybody).Close(), reading.View(own.Says, reading.Root())
-		for i, event := range w.events {
-			v, err := value.Of(parsed(t, event))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if table.Eval(closed, v) == logic.TruthOf(!in.writes[i]) || table.Eval(view, v) == logic.TruthOf(!in.reads[i]) {
-				t.Fatalf("%s: validators write %v and read %v, the engine does not: %s", event, in.writes[i], in.reads[i], in.Text)
-			}
-		}
+		w.holdHalves(t, w.inhabit(t, latest(w.schema(t, 2)), sem))
 	})
+}
+
+func (w world) holdHalves(t *rapid.T, in inhabitant) {
+	table := logic.NewTable()
+	own, anybody := side(t, table, in.Schema), sides.Side{}
+	reading := sides.New(t.Context(), table, anybody, own)
+	closed, view := sides.New(t.Context(), table, own, anybody).Close(), reading.View(own.Says, reading.Root())
+	for i, event := range w.events {
+		v, err := value.Of(parsed(t, event))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if table.Eval(closed, v) == logic.TruthOf(!in.writes[i]) || table.Eval(view, v) == logic.TruthOf(!in.reads[i]) {
+			t.Fatalf("%s: validators write %v and read %v, the engine does not: %s", event, in.writes[i], in.reads[i], in.Text)
+		}
+	}
 }
 
 func parsed(t *rapid.T, event string) *jsondoc.Node {
