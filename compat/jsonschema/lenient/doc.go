@@ -7,8 +7,8 @@
 // [Lens.View] for the reader's, at the [Place] where its schema applies.
 //
 // A location is the formula of all that a schema says about the values at one
-// path, so locations are literals, interned like any other, and recursive
-// schemas have finitely many. Where the reader knows every name that the
-// writer may write, there and below, the view is the schema itself: this keeps
-// shared nodes shared, which is what makes the comparison fast.
+// path, so locations are literals, interned like any other; in disjunctive normal
+// form recursive schemas have finitely many. Where the reader knows every name
+// that the writer may write, there and below, the view is the schema itself: this
+// keeps shared nodes shared, which is what makes the comparison fast.
 package lenient
