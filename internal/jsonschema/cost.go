@@ -140,17 +140,21 @@ func (b *bundle) names(schema *jsondoc.Node, name string) bool {
 
 // appliedAt returns the schema that the keyword may apply to an item, or nil.
 func appliedAt(m jsondoc.Member, p *place, i int) *jsondoc.Node {
+	prefix := 0
+	if p.doc.dialect >= Draft2020 {
+		prefix = listed(p.node, "prefixItems")
+	}
 	switch m.Name {
 	case "items", "prefixItems":
 		if m.Value.Kind != jsondoc.Array {
-			if i >= listed(p.node, "prefixItems") || p.doc.dialect < Draft2020 {
+			if i >= prefix {
 				return m.Value
 			}
 		} else if i < len(m.Value.Items) {
 			return m.Value.Items[i]
 		}
 	case "additionalItems", "unevaluatedItems":
-		if i >= max(listed(p.node, "items"), listed(p.node, "prefixItems")) && !isSchema(p.node.Get("items")) {
+		if i >= max(listed(p.node, "items"), prefix) && !isSchema(p.node.Get("items")) {
 			return m.Value
 		}
 	case "contains":

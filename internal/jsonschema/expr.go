@@ -59,7 +59,7 @@ func (b *bundle) conjunct(p *place, m jsondoc.Member) []expr {
 	case "anyOf", "oneOf":
 		return []expr{{op: some, parts: b.branches(p, m)}}
 	}
-	if !p.doc.dialect.reads(applicatorOf(m.Name)) {
+	if !p.doc.dialect.reads(applicatorOf(m.Name)) || m.Name == "dependentRequired" && p.doc.dialect < Draft2019 {
 		return nil
 	}
 	switch m.Name {

@@ -220,10 +220,13 @@ func TestMissingSchemas(t *testing.T) {
 }
 
 // TestHalvesInSmallWorlds holds close and view, as the engine has them, to the
-// validators of producer and consumer.
+// validators of producer and consumer; also in drafts that lack some of the keywords.
 func TestHalvesInSmallWorlds(t *testing.T) {
 	inEachWorld(t, []evctl.Semantics{lenient}, func(t *rapid.T, w world, sem evctl.Semantics) {
-		w.holdHalves(t, w.inhabit(t, latest(w.schema(t, 2)), sem))
+		draft := evenly([]string{"draft/2020-12", "draft/2020-12", "draft/2019-09", "draft-07", "draft-06"}).Draw(t, "draft")
+		s := latest(w.schema(t, 2))
+		s.Text = []byte(strings.Replace(string(s.Text), "draft/2020-12", draft, 1))
+		w.holdHalves(t, w.inhabit(t, s, sem))
 	})
 }
 
