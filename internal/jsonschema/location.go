@@ -28,8 +28,8 @@ const (
 	maxFormula   = 4_000
 )
 
-// maxAlternatives bounds those that are multiplied out.
-const maxAlternatives = 64
+// maxMultiplied bounds the schemas in all alternatives that are multiplied out.
+const maxMultiplied = 256
 
 // A step leads from a location to one of its values.
 type step struct {
@@ -115,7 +115,7 @@ func (s *space) combine(o op, parts []*location) *location {
 }
 
 func (s *space) multiply(a, b *location) *location {
-	if len(a.alternatives())*len(b.alternatives()) > maxAlternatives {
+	if weight(a)*len(b.alternatives())+weight(b)*len(a.alternatives()) > maxMultiplied {
 		return s.join(all, []*location{a, b})
 	}
 	var each []*location
@@ -125,6 +125,16 @@ func (s *space) multiply(a, b *location) *location {
 		}
 	}
 	return s.join(some, each)
+}
+
+// weight counts the schemas in locations; one that has none counts as one.
+func weight(locations ...*location) (n int) {
+	for _, l := range locations {
+		if n++; l != nil {
+			n += max(l.size-1, 0)
+		}
+	}
+	return n
 }
 
 // alternatives returns the parts of a choice, or else the location alone.
@@ -167,7 +177,7 @@ func (s *space) join(o op, parts []*location) *location {
 	}
 	slices.SortFunc(flat, func(a, b *location) int { return a.order() - b.order() })
 	flat = slices.Compact(flat)
-	if o == some && len(flat) <= maxAlternatives {
+	if o == some && weight(flat...) <= maxMultiplied {
 		flat = slices.DeleteFunc(slices.Clone(flat), func(l *location) bool { return l.madeOf(flat) })
 	}
 	if len(flat) == 0 && o == all {

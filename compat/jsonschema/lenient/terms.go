@@ -11,8 +11,16 @@ import (
 // to itself; of these there are only so many.
 type terms [][]logic.Lit
 
-// maxTerms bounds the alternatives that are multiplied out.
-const maxTerms = 64
+// maxMultiplied bounds the sub-schemas in all alternatives that are multiplied out.
+const maxMultiplied = 256
+
+// size counts the sub-schemas, and each alternative as one more.
+func (ts terms) size() (n int) {
+	for _, term := range ts {
+		n += 1 + len(term)
+	}
+	return n
+}
 
 func only(l logic.Lit) terms {
 	if l == logic.True {
@@ -38,7 +46,7 @@ func (ts terms) and(t *logic.Table, other terms) terms {
 	if len(ts) < len(other) {
 		ts, other = other, ts
 	}
-	if len(ts)*len(other) > maxTerms {
+	if len(ts) > 1 && ts.size()*len(other)+other.size()*len(ts) > maxMultiplied {
 		return other.and(t, only(ts.lit(t)))
 	}
 	product := make(terms, 0, len(ts)*len(other))
@@ -59,7 +67,7 @@ func (ts terms) reduced() terms {
 		return ts
 	}
 	slices.SortFunc(ts, slices.Compare)
-	if ts = slices.CompactFunc(ts, slices.Equal); len(ts) > maxTerms {
+	if ts = slices.CompactFunc(ts, slices.Equal); ts.size() > maxMultiplied {
 		return ts
 	}
 	return slices.DeleteFunc(slices.Clone(ts), ts.compose)
