@@ -9,8 +9,8 @@ import (
 // A Record is a long conjunction with what it says of single members filed by
 // name: a question is about few of the properties that a schema declares.
 type Record struct {
-	Fields []Field
-	Others []Lit // the other arguments, in their order
+	Fields []Field // one for a name
+	Others []Lit   // the other arguments, in their order
 
 	slots []int32 // 1 + the number of a field, or 0; a power of two of them, less than half taken
 }
@@ -38,47 +38,39 @@ func (t *Table) recordOf(n *Node) *Record {
 }
 
 func (t *Table) newRecord(args []Lit) *Record {
-	r := &Record{Fields: make([]Field, 0, len(args))}
+	r := &Record{Fields: make([]Field, 0, len(args)), slots: make([]int32, 2<<bits.Len(uint(len(args))))}
 	for _, arg := range args {
 		if n := t.Node(arg); n.OfOneMember() && !arg.Negative() {
-			r.Fields = append(r.Fields, Field{arg, n.Args[0], int32(n.Region.ID), n.member})
-		} else {
-			r.Others = append(r.Others, arg)
+			if slot := r.slot(int32(n.Region.ID)); *slot == 0 {
+				r.Fields = append(r.Fields, Field{arg, n.Args[0], int32(n.Region.ID), n.member})
+				*slot = int32(len(r.Fields))
+				continue
+			}
 		}
-	}
-	r.slots = make([]int32, 2<<bits.Len(uint(len(r.Fields))))
-	for i, f := range r.Fields {
-		at := r.home(f.name)
-		for r.slots[at] != 0 {
-			at = r.next(at)
-		}
-		r.slots[at] = int32(i) + 1
+		r.Others = append(r.Others, arg)
 	}
 	return r
 }
 
-func (r *Record) home(name int32) int { return int(uint32(name)*2_654_435_769>>8) & (len(r.slots) - 1) }
-func (r *Record) next(at int) int     { return (at + 1) & (len(r.slots) - 1) }
-
-// About yields the fields of a region of one name.
-func (r *Record) About(name *Region) func(yield func(Field) bool) { return r.about(int32(name.ID)) }
-
-func (r *Record) about(name int32) func(yield func(Field) bool) {
-	return func(yield func(Field) bool) {
-		for at := r.home(name); r.slots[at] != 0; at = r.next(at) {
-			if f := r.Fields[r.slots[at]-1]; f.name == name && !yield(f) {
-				return
-			}
+// slot returns the slot of a name's field, or the free one for it.
+func (r *Record) slot(name int32) *int32 {
+	for at := uint32(name) * 2_654_435_769 >> 8; ; at++ {
+		if slot := &r.slots[at&uint32(len(r.slots)-1)]; *slot == 0 || r.Fields[*slot-1].name == name {
+			return slot
 		}
 	}
+}
+
+// Field returns the field of a region of one name. Where there is none it is the
+// zero value, which says True.
+func (r *Record) Field(name *Region) Field { return r.field(int32(name.ID)) }
+
+func (r *Record) field(name int32) Field {
+	if slot := *r.slot(name); slot != 0 {
+		return r.Fields[slot-1]
+	}
+	return Field{}
 }
 
 // Has reports whether a field of any record is one of this record.
-func (r *Record) Has(f Field) bool {
-	for own := range r.about(f.name) {
-		if own.Lit == f.Lit {
-			return true
-		}
-	}
-	return false
-}
+func (r *Record) Has(f Field) bool { return r.field(f.name).Lit == f.Lit }

@@ -2,7 +2,6 @@ package reasons
 
 import (
 	"encoding/binary"
-	"iter"
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -18,63 +17,59 @@ type given struct {
 	records []*logic.Record // of the long conjunctions among all
 }
 
-// with adds a literal, and its arguments if it is a conjunction.
-func (g given) with(t *logic.Table, l logic.Lit) given {
-	var args []logic.Lit
-	if n := t.Node(l); n.Kind == logic.And && !l.Negative() {
-		args = n.Args
+// with adds literals, and the arguments of those that are conjunctions.
+func (g given) with(t *logic.Table, lits ...logic.Lit) given {
+	g.all, g.records = slices.Concat(g.all, lits), slices.Clip(g.records)
+	for _, l := range lits {
+		n := t.Node(l)
+		if n.Kind != logic.And || l.Negative() {
+			continue
+		}
 		if r := t.Record(l); r != nil {
-			args, g.records = r.Others, append(slices.Clip(g.records), r)
+			g.all, g.records = append(g.all, r.Others...), append(g.records, r)
+		} else {
+			g.all = append(g.all, n.Args...)
 		}
 	}
-	g.all = slices.Concat(g.all, args, []logic.Lit{l})
 	slices.Sort(g.all)
 	return g
 }
 
 // has reports whether a literal is stated.
 func (g given) has(t *logic.Table, l logic.Lit) bool {
-	if n := t.Node(l); n.OfOneMember() && !l.Negative() {
-		for field := range g.fields(n.Region) {
-			if field.Lit == l {
-				return true
-			}
-		}
+	if n := t.Node(l); n.OfOneMember() && slices.ContainsFunc(g.records, func(r *logic.Record) bool { return r.Field(n.Region).Lit == l }) {
+		return true
 	}
 	_, stated := slices.BinarySearch(g.all, l)
 	return stated
 }
 
-// fields yields what records say of just the members in a region.
-func (g given) fields(name *logic.Region) iter.Seq[logic.Field] {
-	return func(yield func(logic.Field) bool) {
-		for _, r := range g.records {
-			for field := range r.About(name) {
-				if !yield(field) {
-					return
-				}
-			}
+// recorded appends what records ask of just the members in a region.
+func (g given) recorded(list []logic.Lit, name *logic.Region) []logic.Lit {
+	for _, r := range g.records {
+		if says := r.Field(name).Says; says != logic.True {
+			list = append(list, says)
 		}
 	}
+	return list
 }
 
 // below returns what is given of the values that just the step leads to.
-func (g given) below(t *logic.Table, step compile.Step) (next given) {
+func (g given) below(t *logic.Table, step compile.Step) given {
+	var said []logic.Lit
 	for _, l := range g.all {
 		n := t.Node(l)
 		switch {
 		case l.Negative():
 		case n.Kind == logic.Every && step.Region != nil && n.Region == step.Region,
 			n.Kind == logic.Each && step.Items && n.N <= step.From && step.To <= n.M:
-			next = next.with(t, n.Args[0])
+			said = append(said, n.Args[0])
 		}
 	}
 	if step.Region != nil {
-		for field := range g.fields(step.Region) {
-			next = next.with(t, field.Says)
-		}
+		said = g.recorded(said, step.Region)
 	}
-	return next
+	return given{}.with(t, said...)
 }
 
 // follows reports whether l is given, or no member is left that breaks what it says
@@ -91,10 +86,7 @@ func (w *walker) follows(given given, l logic.Lit) bool {
 	case n.Kind != logic.Every || l.Negative():
 		return false
 	}
-	member := []logic.Lit{n.Args[0].Not()}
-	for field := range given.fields(n.Region) {
-		member = append(member, field.Says)
-	}
+	member := given.recorded([]logic.Lit{n.Args[0].Not()}, n.Region)
 	for _, g := range given.all {
 		if m := w.Table.Node(g); m.Kind == logic.Every && !g.Negative() && within(n, m) {
 			member = append(member, m.Args[0])

@@ -30,10 +30,8 @@ func (f *frame) spellOut(x fact, n *logic.Node) []logic.Lit {
 // recorded reports whether a statement about one member is a field of a record.
 func (f *frame) recorded(l logic.Lit, name *logic.Region) (why deps, ok bool) {
 	for i := range f.records {
-		for field := range f.records[i].About(name) {
-			if field.Lit == l {
-				return f.records[i].why, true
-			}
+		if f.records[i].Field(name).Lit == l {
+			return f.records[i].why, true
 		}
 	}
 	return deps{}, false
@@ -69,10 +67,8 @@ func (f *frame) about(name *logic.Region) iter.Seq[sourced] {
 			}
 		}
 		for i := len(f.records) - 1; i >= 0; i-- {
-			for field := range f.records[i].About(name) {
-				if !yield(sourced{field.Says, f.records[i].why}) {
-					return
-				}
+			if says := f.records[i].Field(name).Says; says != logic.True && !yield(sourced{says, f.records[i].why}) {
+				return
 			}
 		}
 	}
