@@ -138,9 +138,6 @@ func (r *reader) count(name string) (int, place, bool) {
 	if !ok {
 		return 0, at, false
 	}
-	if n, err := strconv.Atoi(at.node.Text); err == nil && n >= 0 {
-		return min(n, largeCount), at, true
-	}
 	text := d.String()
 	if !d.IsInteger() || strings.HasPrefix(text, "-") {
 		r.fail(at, "%s: found %s, want a whole number from 0", name, at.node.Text)

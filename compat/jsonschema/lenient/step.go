@@ -65,7 +65,9 @@ func (l *Lens) step(from logic.Lit, s step) logic.Lit {
 	to := logic.True // below a free location all is free
 	if f := l.facts(from); s.item && f.arrays || !s.item && !f.free {
 		w := walker{Lens: l, step: &s, done: map[logic.Lit]terms{}}
-		to = w.walk(from).lit(l.table)
+		if said := w.walk(from, logic.True); said != nil {
+			to = said.lit(l.table)
+		}
 		if w.unsure || w.count > maxFormula || !l.spend(0) {
 			to = l.beyond
 		}
@@ -83,11 +85,20 @@ type walker struct {
 	unsure bool // what is known below hangs on a pattern that nobody can judge
 }
 
-func (w *walker) walk(at logic.Lit) terms {
-	if n := w.table.Node(at); n.Kind == logic.And || n.Kind == logic.OneOf {
-		return w.combined(n, at)
+// walk returns what a part of a location says of the step, or nil if that is the
+// constant which changes nothing beside the other parts.
+func (w *walker) walk(at, neutral logic.Lit) terms {
+	n := w.table.Node(at)
+	if n.Kind != logic.And && n.Kind != logic.OneOf {
+		if l := w.atom(at); l != neutral {
+			return only(l)
+		}
+		return nil
 	}
-	return only(w.atom(at))
+	if part := w.combined(n, at); len(part) > 1 || !slices.Equal(part[0], only(neutral)[0]) {
+		return part
+	}
+	return nil
 }
 
 // atom returns what a statement that is no combination says of the step.
@@ -139,7 +150,7 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) terms {
 		if arg = arg.With(at.Negative()); !all && !w.admits(arg, w.step.parent()) {
 			continue
 		}
-		part := w.said(arg, constant(all))
+		part := w.walk(arg, constant(all))
 		if w.count += len(part); all && to != nil && part != nil {
 			to = to.and(w.table, part)
 		} else {
@@ -151,20 +162,6 @@ func (w *walker) combined(n *logic.Node, at logic.Lit) terms {
 	}
 	w.done[at] = to.reduced()
 	return w.done[at]
-}
-
-// said is walk, or nil if that comes to the constant which changes nothing.
-func (w *walker) said(at, neutral logic.Lit) terms {
-	if kind := w.table.Node(at).Kind; kind != logic.And && kind != logic.OneOf {
-		if l := w.atom(at); l != neutral {
-			return only(l)
-		}
-		return nil
-	}
-	if part := w.walk(at); len(part) > 1 || !slices.Equal(part[0], only(neutral)[0]) {
-		return part
-	}
-	return nil
 }
 
 func (s *step) parent() logic.Types {

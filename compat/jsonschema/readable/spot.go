@@ -2,7 +2,6 @@ package readable
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
@@ -46,7 +45,7 @@ func (s *spot) down(token string, step compile.Step) *spot {
 func (l level) down(token string, step compile.Step) level {
 	next := levelAt(l.Below(step))
 	for _, n := range l.declared {
-		if n = inside(n, token); n != nil {
+		if n = n.Child(jsondoc.EscapePointer(token)); n != nil {
 			next.declared = append(next.declared, n)
 		}
 	}
@@ -98,15 +97,4 @@ func declared(at reasons.Location) []*jsondoc.Node {
 		}
 	}
 	return list
-}
-
-// inside returns a member or an item of a declared value, or nil.
-func inside(n *jsondoc.Node, token string) *jsondoc.Node {
-	if n.Kind != jsondoc.Array {
-		return n.Get(token)
-	}
-	if i, err := strconv.Atoi(token); err == nil && i >= 0 && i < len(n.Items) {
-		return n.Items[i]
-	}
-	return nil
 }
