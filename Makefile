@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build cross check test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build cross check check-api api test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -13,8 +13,14 @@ cross: ## macOS and Windows build, too
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl
 	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/evctl
 
-check: ## formatting, vet, staticcheck, tidy modules, fresh generated files, evctl on itself
+check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh generated files, evctl on itself
 	@sh tests/check.sh
+
+check-api: ## compare the exported Go API with the lists in api/
+	@go -C tests/tools run ./apicheck -C ../.. . golangci
+
+api: ## list deliberate additions to the API in api/supported.txt
+	@go -C tests/tools run ./apicheck -C ../.. -write . golangci
 
 test: ## all tests that Go and git can run; the rest is listed as skipped
 	@sh tests/test.sh

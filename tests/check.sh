@@ -8,12 +8,14 @@ unformatted=$(gofmt -l .)
 [ -z "$unformatted" ] || complain "run gofmt -w on: $unformatted"
 
 staticcheck=$(cd tests/tools && go tool -n staticcheck)
-for module in . tests golangci; do
+for module in . tests tests/tools golangci; do
 	(cd "$module" && go vet ./... && go vet -tags corpus ./...) || complain "go vet in $module"
 	(cd "$module" && "$staticcheck" ./...) || complain "staticcheck in $module"
 	(cd "$module" && go mod tidy -diff >/dev/null) || complain "run go mod tidy in $module"
 done
 (cd tests/catalog && go vet .) || complain "go vet in tests/catalog" # the rest of it downloads: make test-catalog
+
+make -s check-api || complain "the exported API differs from api/"
 
 grep -q '^go 1\.26$' go.mod || complain "go.mod must say go 1.26"
 ! grep -q '^toolchain' go.mod || complain "go.mod must not name a toolchain"

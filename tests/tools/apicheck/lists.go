@@ -1,0 +1,111 @@
+package main
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const (
+	supportedFile  = "api/supported.txt"
+	frozenFile     = "api/frozen.txt"
+	unreleasedMark = " // unreleased"
+)
+
+// A list is the content of one file of api/.
+type list struct {
+	header   string          // comment lines
+	released map[string]bool // by feature; false if the line has unreleasedMark
+}
+
+func readList(file string) (list, error) {
+	text, err := os.ReadFile(file)
+	l := list{released: map[string]bool{}}
+	for line := range strings.Lines(string(text)) {
+		switch line = strings.TrimSpace(line); {
+		case strings.HasPrefix(line, "#"):
+			l.header += line + "\n"
+		case line != "":
+			feature, unreleased := strings.CutSuffix(line, unreleasedMark)
+			l.released[feature] = !unreleased
+		}
+	}
+	return l, err
+}
+
+func (l list) has(feature string) bool {
+	_, ok := l.released[feature]
+	return ok
+}
+
+func (l list) format() []byte {
+	text := []byte(l.header)
+	for _, feature := range slices.Sorted(maps.Keys(l.released)) {
+		text = append(text, feature...)
+		if !l.released[feature] {
+			text = append(text, unreleasedMark...)
+		}
+		text = append(text, '\n')
+	}
+	return text
+}
+
+// lists holds one list for each tier.
+type lists struct{ supported, frozen list }
+
+func readLists(root string) (ls lists, err error) {
+	if ls.supported, err = readList(filepath.Join(root, supportedFile)); err != nil {
+		return ls, err
+	}
+	ls.frozen, err = readList(filepath.Join(root, frozenFile))
+	return ls, err
+}
+
+// isFrozen reports whether a feature belongs to a frozen package or to an internal type.
+func (ls lists) isFrozen(feature string) bool {
+	pkg, _, _ := strings.Cut(feature, ",")
+	return ls.frozen.has(pkg) || isInternal(pkg)
+}
+
+// unlisted returns the features that neither list has. A type that becomes
+// comparable, because a private field was removed, is not an addition.
+func (ls lists) unlisted(current features) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(current)), func(feature string) bool {
+		return ls.supported.has(feature) || ls.frozen.has(feature) || strings.HasSuffix(feature, comparableSuffix)
+	})
+}
+
+// update makes the unreleased lines of the supported list match the current API.
+// It never drops a released line, so it cannot hide an incompatible change.
+func (ls lists) update(current features) {
+	maps.DeleteFunc(ls.supported.released, func(_ string, released bool) bool { return !released })
+	for feature := range current {
+		if !ls.isFrozen(feature) && !ls.supported.has(feature) {
+			ls.supported.released[feature] = false
+		}
+	}
+}
+
+func (ls lists) compare(current features) (problems []string) {
+	for _, l := range []list{ls.supported, ls.frozen} {
+		for _, feature := range slices.Sorted(maps.Keys(l.released)) {
+			switch {
+			case current[feature]:
+			case l.released[feature]:
+				problems = append(problems, "incompatible (released, but removed or changed; restore it): "+feature)
+			default:
+				problems = append(problems, "stale (listed, but removed or changed; run make api): "+feature)
+			}
+		}
+	}
+	for _, feature := range ls.unlisted(current) {
+		if ls.isFrozen(feature) {
+			problems = append(problems, "frozen (no new exports here; unexport it or move it to an internal package): "+feature)
+		} else {
+			problems = append(problems, "unlisted (unexport it, or run make api if it is for users): "+feature)
+		}
+	}
+	return problems
+}
