@@ -51,3 +51,9 @@ type Source interface {
 
 // ErrNotFound says that a source has no such subject or version.
 var ErrNotFound = errors.New("not found")
+
+// A Lister lists subjects. It is an optional interface of a [Source].
+type Lister interface {
+	// Subjects returns the names of all subjects, sorted.
+	Subjects() []string
+}

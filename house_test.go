@@ -42,23 +42,29 @@ func packages(t *testing.T) []pkg {
 
 // rooms lists what each top folder may import of this module, besides the
 // vocabulary at the root, internal/ and itself. A folder that is not listed
-// fails the test: new rooms are a decision.
+// fails the test: new rooms are a decision. internal/app counts as a top folder,
+// which gives cmd → ci → internal/app → siblings → evctl. "ci/*" stands for the
+// subpackages of ci without ci itself.
 var rooms = map[string][]string{
-	"":            {},
-	"third_party": {},
-	"internal":    {"third_party"},
-	"compat":      {},
-	"envelope":    {},
-	"registry":    {},
-	"lint":        {},
-	"contracts":   {},
-	"examples":    {"envelope"},
-	"ci":          {"compat", "envelope", "registry", "lint", "contracts"},
-	"cmd":         {"ci", "compat", "envelope", "registry", "lint", "contracts"},
+	"":             {},
+	"third_party":  {},
+	"internal":     {"third_party"},
+	"compat":       {},
+	"envelope":     {},
+	"registry":     {},
+	"lint":         {},
+	"contracts":    {},
+	"examples":     {"envelope"},
+	"internal/app": {"ci/*", "compat", "envelope", "registry", "lint", "contracts"},
+	"ci":           {"internal/app", "compat", "envelope", "registry", "lint", "contracts"},
+	"cmd":          {"ci", "internal/app", "compat", "envelope", "registry", "lint", "contracts"},
 }
 
 func room(importPath string) (string, bool) {
 	rest, ok := strings.CutPrefix(importPath+"/", module+"/")
+	if strings.HasPrefix(rest, "internal/app/") {
+		return "internal/app", ok
+	}
 	top, _, _ := strings.Cut(rest, "/")
 	return top, ok
 }
@@ -77,6 +83,7 @@ func TestImportsPointOneWay(t *testing.T) {
 			case from == "":
 				t.Errorf("the vocabulary must not import %s", imp)
 			case to == "" || to == "internal" || slices.Contains(allowed, to):
+			case slices.Contains(allowed, to+"/*") && imp != module+"/"+to:
 			default:
 				t.Errorf("%s must not import %s", p.ImportPath, imp)
 			}

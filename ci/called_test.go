@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -8,9 +9,11 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // remoteCalls serves a registry that has two versions of order.paid, the second of
@@ -49,13 +52,16 @@ func remoteCalls(t *testing.T) (*config.Config, *httptest.Server) {
 
 func TestVersionsAreToldByWhatTheySay(t *testing.T) {
 	cfg, server := remoteCalls(t)
-	source, close, _, err := schemasOf(t.Context(), cfg)
+	store, err := sources.OpenStore(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer close()
-	c := source.(called)
-	versions, err := numbered{c}.Versions(t.Context(), "order.paid")
+	defer store.Close()
+	c := store.Source.(interface {
+		evctl.Source
+		Called(context.Context, wire.Name) ([]*evctl.Schema, error)
+	})
+	versions, err := store.Prefetching.Versions(t.Context(), "order.paid")
 	if err != nil || len(versions) != 1 || versions[0].Version != 1 || versions[0].ID != 7 || versions[0].GUID != "0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0" {
 		t.Errorf("got %+v, %v", versions, err)
 	}
@@ -87,13 +93,13 @@ func TestServiceStartsWithoutTheRegistry(t *testing.T) {
 		if down {
 			server.Close()
 		}
-		source, close, _, err := schemasOf(t.Context(), cfg)
+		store, err := sources.OpenStore(t.Context(), cfg)
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer close()
+		defer store.Close()
 		var told error
-		v, err := Service{Failed: func(err error) { told = err }}.validator(t.Context(), cfg, source)
+		v, err := Service{Failed: func(err error) { told = err }}.validator(t.Context(), cfg, store)
 		if err != nil || (told != nil) != down {
 			t.Fatalf("down %v: %v, told %v", down, err, told)
 		}
@@ -103,7 +109,7 @@ func TestServiceStartsWithoutTheRegistry(t *testing.T) {
 		if err := v.ValidateRecord(envelope.Writer(), []byte{0, 0, 0, 0, 7}, event); err != nil || (other == nil) != down {
 			t.Errorf("down %v: its id: %v, another: %v", down, err, other)
 		}
-		reopened, err := reopen(cfg)(t.Context())
+		reopened, err := sources.Reopen(cfg)(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

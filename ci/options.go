@@ -78,7 +78,7 @@ func ExitCode(r report.Report, err error, failOn config.FailOn) int {
 			return ExitFindings
 		}
 		return ExitClean
-	case errors.As(err, &usage), errors.As(err, &text), errors.Is(err, config.ErrNothing):
+	case errors.As(publicError(err), &usage), errors.As(err, &text), errors.Is(err, config.ErrNothing):
 		return ExitUsage
 	}
 	return ExitNotRun

@@ -50,7 +50,7 @@ func TestResolve(t *testing.T) {
 		"nowhere@1":         "nowhere@1: not found",
 		"order.paid@x":      `"order.paid@x" is no schema ref: want registry/subject@version, such as events/order.paid@3`,
 		"missing.avsc":      "read missing.avsc: no such file or directory",
-		"schemas.avsc":      "read schemas.avsc: it is no regular file",
+		"schemas.avsc":      "read schemas.avsc: not a regular file",
 		"prod:order.paid@1": "prod:order.paid@1: no remote registry is configured",
 	} {
 		if name == "schemas.avsc" {

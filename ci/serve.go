@@ -9,10 +9,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/serve"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // A Service says where to answer events, and whom.
@@ -65,18 +65,18 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	if err := cfg.ResolveRules(Rules()); err != nil {
 		return &UsageError{Err: err}
 	}
-	source, close, _, err := schemasOf(ctx, cfg)
+	store, err := sources.OpenStore(ctx, cfg)
 	if err != nil {
-		return err
+		return publicError(err)
 	}
-	defer func() { err = errors.Join(err, close()) }()
-	if source == nil {
+	defer func() { err = errors.Join(err, store.Close()) }()
+	if store.Source == nil {
 		return &UsageError{errors.New("no registry is configured: there is nothing to judge payloads by"), "evctl init writes a configuration"}
 	}
-	if err := refuseUnknown(ctx, source, s.Role.Schema()); err != nil {
+	if err := refuseUnknown(ctx, store.Source, s.Role.Schema()); err != nil {
 		return err
 	}
-	v, err := s.validator(ctx, cfg, source)
+	v, err := s.validator(ctx, cfg, store)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 		return &UsageError{Err: err}
 	}
 	if s.Refresh > 0 {
-		go v.RefreshEvery(ctx, s.Refresh, reopen(cfg), s.Failed)
+		go v.RefreshEvery(ctx, s.Refresh, sources.Reopen(cfg), s.Failed)
 	}
 	s.Ready(listener.Addr().String())
 	return serve.Serve(ctx, listener, func(event []byte) error { return v.ValidateAs(s.Role, event) }, options)
@@ -97,43 +97,15 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 
 // validator loads the schemas. Where the registry that is configured cannot be
 // asked what it calls them, events are judged without: nobody waits for it.
-func (s Service) validator(ctx context.Context, cfg *config.Config, source evctl.Source) (*envelope.Validator, error) {
-	options := eventOptions(cfg, source)
-	c, ok := source.(called)
-	if !ok {
-		return envelope.NewValidator(ctx, source, options)
+func (s Service) validator(ctx context.Context, cfg *config.Config, store *sources.Store) (*envelope.Validator, error) {
+	options := eventOptions(cfg, store.Local)
+	if store.Prefetching == nil {
+		return envelope.NewValidator(ctx, store.Source, options)
 	}
-	v, err := envelope.NewValidator(ctx, numbered{c}, options)
+	v, err := envelope.NewValidator(ctx, store.Prefetching, options)
 	if err == nil || ctx.Err() != nil {
 		return v, err
 	}
 	s.Failed(err)
-	return envelope.NewValidator(ctx, c, options)
-}
-
-// An opened registry is closed when it has been read.
-type opened struct {
-	evctl.Source
-	close func() error
-}
-
-// Subjects lists those of the source.
-func (o opened) Subjects() []string {
-	return o.Source.(interface{ Subjects() []string }).Subjects()
-}
-
-func (o opened) Close() error { return o.close() }
-
-// reopen returns what opens the registry as it is by then.
-func reopen(cfg *config.Config) func(context.Context) (evctl.Source, error) {
-	return func(ctx context.Context) (evctl.Source, error) {
-		source, close, _, err := schemasOf(ctx, cfg)
-		if err != nil {
-			return nil, err
-		}
-		if c, ok := source.(called); ok {
-			source = numbered{c}
-		}
-		return opened{source, close}, nil
-	}
+	return envelope.NewValidator(ctx, store.Source, options)
 }

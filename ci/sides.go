@@ -7,7 +7,6 @@ import (
 	"path"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/registry"
@@ -28,15 +27,6 @@ type sides struct {
 	old       bool                // they stand for the old side, for --new
 	subjects  []string            // else at these, sorted
 	chosen    []string            // of all, these alone; nil: every one
-}
-
-// layoutOf is where the configuration says that schemas are.
-func layoutOf(cfg *config.Config) dir.Layout {
-	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir}
-	for _, s := range cfg.Schemas {
-		l.Patterns = append(l.Patterns, dir.Pattern{Path: s.Path, Subject: s.Subject, Since: s.Since, Root: s.Root, Message: s.Message})
-	}
-	return l
 }
 
 func (r *run) openSides(ctx context.Context) (*sides, error) {

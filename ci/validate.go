@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // MaxFindings bounds how many findings of one severity a report of events
@@ -68,15 +69,19 @@ func validated(ctx context.Context, cfg *config.Config, v Validation, streams in
 	if err := cfg.ResolveRules(Rules()); err != nil {
 		return report.Report{}, &UsageError{Err: err}
 	}
-	source, close, notes, err := schemasOf(ctx, cfg)
+	store, err := sources.OpenStore(ctx, cfg)
 	if err != nil {
-		return report.Report{}, err
+		return report.Report{}, publicError(err)
 	}
-	defer func() { err = errors.Join(err, close()) }()
+	defer func() { err = errors.Join(err, store.Close()) }()
+	source, notes := store.Source, []string(nil)
+	if source == nil {
+		notes = []string{"no registry is configured: payloads were not looked at"}
+	}
 	if err := refuseUnknown(ctx, source, v.Role.Schema()); err != nil {
 		return report.Report{}, err
 	}
-	options := eventOptions(cfg, source)
+	options := eventOptions(cfg, store.Local)
 	options.Role, options.Origin = v.Role, v.Origin
 	options.Window = max(minWindow, envelope.DefaultWindow/streams)
 	options.Aggregates = max(minAggregates, envelope.DefaultAggregates/streams)
@@ -116,23 +121,6 @@ func (c *collection) add(f evctl.Finding) {
 	}
 	c.kept[f.Severity]++
 	c.findings = append(c.findings, f)
-}
-
-// schemasOf opens the source of payload schemas, nil if there is none.
-func schemasOf(ctx context.Context, cfg *config.Config) (evctl.Source, func() error, []string, error) {
-	layout := layoutOf(cfg)
-	if layout.Dir == "" && len(layout.Patterns) == 0 {
-		return nil, func() error { return nil }, []string{"no registry is configured: payloads were not looked at"}, nil
-	}
-	registry, close, err := OpenRegistry(ctx, cfg)
-	if err != nil {
-		return nil, nil, nil, err
-	}
-	source, err := callable(cfg, registry)
-	if err != nil {
-		return nil, nil, nil, errors.Join(err, close())
-	}
-	return source, close, nil, nil
 }
 
 // refuseUnknown refuses a ref that leads to no schema.

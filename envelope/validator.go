@@ -17,8 +17,8 @@ type Validator struct {
 }
 
 // NewValidator loads every version of the subjects from the source. Without
-// subjects it asks the source for all it has, by a method Subjects() []string:
-// the sources of FromFS and of package registry/dir have it. A schema that
+// subjects it loads all of them, and the source must be an [evctl.Lister], as
+// those of FromFS and of package registry/dir are. A schema that
 // cannot be compiled is no error here: its events are (envelope/payload-unchecked).
 func NewValidator(ctx context.Context, source evctl.Source, options Options, subjects ...string) (*Validator, error) {
 	if err := options.observable(); err != nil {
@@ -34,7 +34,7 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 }
 
 func subjectsOf(source evctl.Source) ([]string, error) {
-	lister, ok := source.(interface{ Subjects() []string })
+	lister, ok := source.(evctl.Lister)
 	if !ok {
 		return nil, errors.New("the source cannot list its subjects: name those that the validator is for")
 	}

@@ -1,4 +1,4 @@
-package ci
+package sources
 
 import (
 	"context"
@@ -12,13 +12,14 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// inRevision splits the name that git gives to a file of a revision, such as
-// HEAD~2:schemas/order.json; ok is false for a file of that very name.
-func inRevision(workDir, name string) (revision, file string, ok bool) {
+// splitRevision splits git's REVISION:PATH notation, such as HEAD~2:schemas/order.json.
+// ok is false if a file with that literal name exists.
+func splitRevision(workDir, name string) (revision, file string, ok bool) {
 	revision, file, ok = strings.Cut(name, ":")
 	if !ok || revision == "" || filepath.VolumeName(name) != "" {
 		return "", "", false
@@ -30,9 +31,8 @@ func inRevision(workDir, name string) (revision, file string, ok bool) {
 	return revision, file, err != nil
 }
 
-// resolveRevision reads a file as a revision has it, with what it refers to
-// there. As for git, its path starts at the top of the repository, or at workDir
-// if it begins with ./ or ../.
+// resolveRevision loads a file and its references at a git revision. As in git, the
+// path is relative to the repository root, or to workDir if it begins with ./ or ../.
 func resolveRevision(ctx context.Context, cfg *config.Config, workDir, revision, name string) (schema *evctl.Schema, err error) {
 	repo, err := git.Open(ctx, workDir)
 	if err != nil {
@@ -41,42 +41,39 @@ func resolveRevision(ctx context.Context, cfg *config.Config, workDir, revision,
 	defer func() { err = errors.Join(err, repo.Close()) }()
 	tree, err := repo.Tree(ctx, revision)
 	if err != nil {
-		return nil, &UsageError{Err: err, Hint: "want REVISION:PATH as git names it"}
+		return nil, usage.Wrap(err, "want REVISION:PATH, as in git show")
 	}
-	file, err := inRepository(repo.Root(), workDir, name)
+	file, err := repositoryPath(repo.Root(), workDir, name)
 	if err != nil {
 		return nil, err
 	}
 	if info, err := fs.Stat(tree, file); err != nil || !info.Mode().IsRegular() {
-		return nil, &UsageError{fmt.Errorf("read %s:%s: %w", revision, name, cause(err)), "git ls-tree -r --name-only " + revision + " lists files"}
+		return nil, usage.Wrap(fmt.Errorf("read %s:%s: %w", revision, name, statError(err)), "git ls-tree -r --name-only "+revision+" lists files")
 	}
 	if cfg != nil {
-		registry, err := dir.Open(tree, layoutOf(cfg))
+		registry, err := dir.Open(tree, Layout(cfg))
 		if err != nil {
-			return nil, &UsageError{Err: err, Hint: "evctl config verify"}
+			return nil, usage.Wrap(err, "evctl config verify")
 		}
-		if known, err := versionIn(ctx, cfg, registry, file); known != nil || err != nil {
+		if known, err := versionOfFile(ctx, cfg, registry, file); known != nil || err != nil {
 			return known, err
 		}
 	}
-	return loose(ctx, tree, file, revision+":"+name)
+	return readStandalone(ctx, tree, file, revision+":"+name)
 }
 
-// inRepository returns a path as trees have it.
-func inRepository(root, workDir, name string) (string, error) {
+// repositoryPath returns name as a slash-separated path from the repository root.
+func repositoryPath(root, workDir, name string) (string, error) {
 	if !strings.HasPrefix(name, "./") && !strings.HasPrefix(name, "../") {
 		return path.Clean(name), nil
 	}
-	from, err := filepath.Abs(workDir)
-	if err == nil {
-		from, err = filepath.EvalSymlinks(from)
-	}
+	from, err := realPath(workDir)
 	if err != nil {
 		return "", err
 	}
 	rel, err := filepath.Rel(root, filepath.Join(from, filepath.FromSlash(name)))
 	if err != nil || !filepath.IsLocal(rel) {
-		return "", &UsageError{Err: fmt.Errorf("%s is outside the repository", name)}
+		return "", usage.Errorf("", "%s is outside the repository", name)
 	}
 	return filepath.ToSlash(rel), nil
 }

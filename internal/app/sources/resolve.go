@@ -1,4 +1,4 @@
-package ci
+package sources
 
 import (
 	"context"
@@ -15,17 +15,21 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// Resolve turns what a user typed into a schema with its references: a file,
-// relative to workDir; REVISION:PATH, a file as a git revision has it; a ref such
-// as events/order.paid@3 or order.paid (the newest), read from the repository; or
-// REGISTRY:SUBJECT@V, asked of the remote registry that the configuration names.
-// A mistake in name is a [*UsageError].
+// Resolve loads a schema and its references. The name is one of:
+//
+//	order.json              a file, relative to workDir
+//	HEAD~2:order.json       a file at a git revision
+//	events/order.paid@3     a version in the local registry; the latest without @N
+//	events:order.paid@3     a version in the configured remote registry
+//
+// An invalid or unknown name is a usage error. cfg may be nil.
 func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*evctl.Schema, error) {
 	if _, isSchema := evctl.FormatOf(name); isSchema {
-		if revision, file, ok := inRevision(workDir, name); ok {
+		if revision, file, ok := splitRevision(workDir, name); ok {
 			return resolveRevision(ctx, cfg, workDir, revision, file)
 		}
 		return resolveFile(ctx, cfg, workDir, name)
@@ -36,15 +40,15 @@ func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*ev
 		ref, err = parseRef(name)
 	}
 	if err != nil {
-		return nil, &UsageError{err, "want a file ending in .json, .avsc or .proto, REVISION:FILE, REGISTRY/SUBJECT@VERSION or REGISTRY:SUBJECT@VERSION"}
+		return nil, usage.Wrap(err, "want a file ending in .json, .avsc or .proto, REVISION:FILE, REGISTRY/SUBJECT@VERSION or REGISTRY:SUBJECT@VERSION")
 	}
 	if remote {
-		return resolveRemote(ctx, cfg, registry, ref)
+		return ResolveRemote(ctx, cfg, registry, ref)
 	}
 	return resolveRef(ctx, cfg, ref)
 }
 
-// parseRef reads a schema ref in which the version may be left out.
+// parseRef parses a schema ref whose version is optional.
 func parseRef(text string) (evctl.SchemaRef, error) {
 	if strings.Contains(text, "@") {
 		return evctl.ParseSchemaRef(text)
@@ -54,28 +58,29 @@ func parseRef(text string) (evctl.SchemaRef, error) {
 	return ref, err
 }
 
-// resolveFile reads a file: as the version it is where it belongs to the
-// configured registry, else alone, with what it refers to below its folder.
+// resolveFile loads a file as a version of the configured registry if it belongs to
+// that registry, and as a standalone schema otherwise.
 func resolveFile(ctx context.Context, cfg *config.Config, workDir, name string) (*evctl.Schema, error) {
 	file := name
 	if !filepath.IsAbs(file) {
 		file = filepath.Join(workDir, file)
 	}
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
-		return nil, &UsageError{fmt.Errorf("read %s: %w", name, cause(err)), "want a schema file"}
+		return nil, usage.Wrap(fmt.Errorf("read %s: %w", name, statError(err)), "want a schema file")
 	}
-	if schema, err := registered(ctx, cfg, file); schema != nil || err != nil {
+	if schema, err := registeredVersion(ctx, cfg, file); schema != nil || err != nil {
 		return schema, err
 	}
 	root, rel := filepath.Dir(file), filepath.Base(file)
 	if local := filepath.ToSlash(filepath.Clean(name)); fs.ValidPath(local) {
 		root, rel = workDir, local // positions show the name that was typed
 	}
-	return loose(ctx, os.DirFS(root), rel, name)
+	return readStandalone(ctx, os.DirFS(root), rel, name)
 }
 
-// loose reads a file that belongs to no registry, which the user calls name.
-func loose(ctx context.Context, files fs.FS, rel, name string) (*evctl.Schema, error) {
+// readStandalone loads a file outside any registry; references must stay below its
+// directory. Errors call the file name.
+func readStandalone(ctx context.Context, files fs.FS, rel, name string) (*evctl.Schema, error) {
 	layout := dir.Layout{Patterns: []dir.Pattern{{Path: config.Literal(rel), Subject: strings.TrimSuffix(path.Base(rel), path.Ext(rel)), Root: path.Dir(rel)}}}
 	registry, err := dir.Open(files, layout)
 	if err != nil {
@@ -83,14 +88,14 @@ func loose(ctx context.Context, files fs.FS, rel, name string) (*evctl.Schema, e
 	}
 	schema, err := registry.Get(ctx, evctl.SchemaRef{Subject: layout.Patterns[0].Subject})
 	if err != nil {
-		return nil, &UsageError{Err: fmt.Errorf("read %s: %w", name, whyNot(ctx, registry, err))}
+		return nil, usage.Errorf("", "read %s: %w", name, loadError(ctx, registry, err))
 	}
 	schema.Version = 0
 	return schema, nil
 }
 
-// whyNot is what a registry of one file has to say of it, or else err.
-func whyNot(ctx context.Context, registry *dir.Registry, err error) error {
+// loadError returns the first finding of a single-file registry, or else err.
+func loadError(ctx context.Context, registry *dir.Registry, err error) error {
 	findings, failed := registry.Findings(ctx)
 	if failed != nil || len(findings) == 0 {
 		return err
@@ -98,17 +103,18 @@ func whyNot(ctx context.Context, registry *dir.Registry, err error) error {
 	return errors.New(findings[0].Message)
 }
 
-// cause strips what a file error repeats; no error means that it is no file.
-func cause(err error) error {
+// statError drops the path from an error of Stat. A nil error means that the path
+// exists but is not a regular file.
+func statError(err error) error {
 	var failed *fs.PathError
 	if errors.As(err, &failed) {
 		return failed.Err
 	}
-	return errors.New("it is no regular file")
+	return errors.New("not a regular file")
 }
 
-// registered returns the version that a file stands for, or nil.
-func registered(ctx context.Context, cfg *config.Config, file string) (*evctl.Schema, error) {
+// registeredVersion returns the registry version that is stored in a file, or nil.
+func registeredVersion(ctx context.Context, cfg *config.Config, file string) (*evctl.Schema, error) {
 	if cfg == nil {
 		return nil, nil
 	}
@@ -120,15 +126,15 @@ func registered(ctx context.Context, cfg *config.Config, file string) (*evctl.Sc
 	if err != nil || !filepath.IsLocal(rel) {
 		return nil, nil
 	}
-	registry, err := dir.Open(os.DirFS(cfg.Root), layoutOf(cfg))
+	registry, err := dir.Open(os.DirFS(cfg.Root), Layout(cfg))
 	if err != nil {
-		return nil, &UsageError{Err: err, Hint: "evctl config verify"}
+		return nil, usage.Wrap(err, "evctl config verify")
 	}
-	return versionIn(ctx, cfg, registry, filepath.ToSlash(rel))
+	return versionOfFile(ctx, cfg, registry, filepath.ToSlash(rel))
 }
 
-// versionIn returns the version of a registry that a file is, or nil.
-func versionIn(ctx context.Context, cfg *config.Config, registry *dir.Registry, file string) (*evctl.Schema, error) {
+// versionOfFile is registeredVersion for an open registry and a path relative to its root.
+func versionOfFile(ctx context.Context, cfg *config.Config, registry *dir.Registry, file string) (*evctl.Schema, error) {
 	subject, ok := registry.SubjectOf(file)
 	if !ok {
 		return nil, nil
@@ -136,8 +142,8 @@ func versionIn(ctx context.Context, cfg *config.Config, registry *dir.Registry, 
 	versions, err := registry.Versions(ctx, subject)
 	for _, v := range versions {
 		if v.File == file {
-			if inPlace(cfg, v.File) {
-				v.Version = 0 // as edited, it has no number yet
+			if editedInPlace(cfg, v.File) {
+				v.Version = 0 // the edited file has no version number yet
 			}
 			return v, err
 		}
@@ -145,9 +151,8 @@ func versionIn(ctx context.Context, cfg *config.Config, registry *dir.Registry, 
 	return nil, err
 }
 
-// inPlace reports whether a file is edited in place: its versions stand in
-// history.
-func inPlace(cfg *config.Config, file string) bool {
+// editedInPlace reports whether the versions of a file are kept in git history.
+func editedInPlace(cfg *config.Config, file string) bool {
 	placeholder := regexp.MustCompile(`\{\w+\}`)
 	for _, l := range cfg.Schemas {
 		if ok, _ := doublestar.Match(placeholder.ReplaceAllString(l.Path, "*"), file); ok {
@@ -157,20 +162,20 @@ func inPlace(cfg *config.Config, file string) bool {
 	return false
 }
 
-// resolveRef reads a version from the work tree or, of a file edited in place,
-// from the history of HEAD.
+// resolveRef loads a version from the work tree or, for a file that is edited in
+// place, from HEAD's history.
 func resolveRef(ctx context.Context, cfg *config.Config, ref evctl.SchemaRef) (schema *evctl.Schema, err error) {
 	if cfg == nil {
-		return nil, &UsageError{fmt.Errorf("%s: no registry is configured", ref), "name it in evctl.yaml"}
+		return nil, usage.Wrap(fmt.Errorf("%s: no registry is configured", ref), configureHint)
 	}
-	registry, close, err := OpenRegistry(ctx, cfg)
+	registry, close, err := OpenLocal(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, close()) }()
 	schema, err = registry.Get(ctx, ref)
 	if errors.Is(err, evctl.ErrNotFound) {
-		return nil, &UsageError{err, "evctl registry ls lists subjects and versions"}
+		return nil, usage.Wrap(err, "evctl registry ls lists subjects and versions")
 	}
 	return schema, err
 }

@@ -1,0 +1,26 @@
+package ci
+
+import (
+	"context"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// The gate's short names for package sources.
+
+type remote = sources.Remote
+
+func layoutOf(cfg *config.Config) dir.Layout { return sources.Layout(cfg) }
+
+func openRemote(c config.Registry) (remote, error) { return public(sources.OpenRemote(c)) }
+
+func hosts(c config.Registry) string { return sources.Host(c) }
+
+func reached(err error) error { return sources.WithOfflineHint(publicError(err)) }
+
+func resolveRemote(ctx context.Context, cfg *config.Config, name string, ref evctl.SchemaRef) (*evctl.Schema, error) {
+	return public(sources.ResolveRemote(ctx, cfg, name, ref))
+}

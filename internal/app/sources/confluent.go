@@ -1,0 +1,60 @@
+package sources
+
+import (
+	"context"
+	"net/url"
+	"os"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry/confluent"
+)
+
+var (
+	// ErrNotAsked means that a [DryRunner] could not submit a schema.
+	ErrNotAsked = confluent.ErrNotAsked
+	// errUnknownFormat means that a remote subject is in a format that evctl cannot read.
+	errUnknownFormat = confluent.ErrUnknownFormat
+)
+
+// confluentBackend is any registry with the API of Confluent Schema Registry.
+type confluentBackend struct{}
+
+func (confluentBackend) configured(c config.Registry) bool { return c.URL != "" }
+
+func (confluentBackend) host(c config.Registry) string {
+	var hosts []string
+	for _, address := range c.URLs() {
+		if u, err := url.Parse(address); err == nil {
+			hosts = append(hosts, u.Host)
+		}
+	}
+	return strings.Join(hosts, ", ")
+}
+
+func (confluentBackend) open(c config.Registry) (Remote, error) {
+	client, err := confluent.Open(confluent.Config{
+		URLs: c.URLs(), Name: c.Name, Context: c.Context, SubjectTemplate: c.SubjectName,
+	}.Environment(os.Getenv))
+	if err != nil {
+		return nil, usage.Wrap(err, "see registry in evctl.yaml and EVCTL_REGISTRY_… in the environment")
+	}
+	return confluentClient{client}, nil
+}
+
+type confluentClient struct{ *confluent.Registry }
+
+var _ DryRunner = confluentClient{}
+
+func (c confluentClient) byHeader(ctx context.Context, header wire.Name) ([]*evctl.Schema, error) {
+	switch header.Format {
+	case wire.Confluent:
+		return c.ByID(ctx, header.ID)
+	case wire.GUID:
+		return c.ByGUID(ctx, header.Text())
+	}
+	return nil, nil
+}

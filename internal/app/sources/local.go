@@ -1,0 +1,82 @@
+// Package sources opens the places that schemas are read from: the registry in the
+// work tree, its git history, single files and remote registries.
+//
+// To add a remote registry, write a file like glue.go and list it in backends.
+package sources
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// OpenLocal opens the configured registry in the work tree. Files that are edited
+// in place also have the versions in HEAD's history. The caller must call close.
+func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close func() error, err error) {
+	if !hasLocal(cfg) {
+		return nil, nil, usage.Wrap(errors.New("no registry is configured"), configureHint)
+	}
+	layout := Layout(cfg)
+	if r, err = dir.Open(os.DirFS(cfg.Root), layout); err != nil {
+		return nil, nil, usage.Wrap(err, "evctl config verify")
+	}
+	if len(layout.Patterns) == 0 {
+		return r, func() error { return nil }, nil
+	}
+	published, close, err := openPublished(ctx, cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	r.Continue(published)
+	return r, close, nil
+}
+
+// openPublished opens the registry at HEAD, which is empty before the first commit.
+func openPublished(ctx context.Context, cfg *config.Config) (*dir.Registry, func() error, error) {
+	repo, err := git.Open(ctx, cfg.Root)
+	if err != nil {
+		return nil, nil, err
+	}
+	head, err := repo.Head(ctx)
+	var missing *git.Error
+	if errors.As(err, &missing) && missing.Missing == git.Commits {
+		head, err = "", nil
+	}
+	if err != nil {
+		return nil, nil, errors.Join(err, repo.Close())
+	}
+	published, err := dir.Published(ctx, repo, head, Layout(cfg))
+	if err != nil {
+		return nil, nil, errors.Join(err, repo.Close())
+	}
+	return published, repo.Close, nil
+}
+
+// Freeze records in evctl.lock the versions, up to HEAD, of the files that are edited
+// in place, and returns their number.
+func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
+	published, close, err := openPublished(ctx, cfg)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, close()) }()
+	return dir.Freeze(ctx, cfg.Root, published)
+}
+
+// Layout returns the schema locations that the configuration lists.
+func Layout(cfg *config.Config) dir.Layout {
+	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir}
+	for _, s := range cfg.Schemas {
+		l.Patterns = append(l.Patterns, dir.Pattern{Path: s.Path, Subject: s.Subject, Since: s.Since, Root: s.Root, Message: s.Message})
+	}
+	return l
+}
+
+const configureHint = "set registry.dir or schemas in evctl.yaml"
+
+func hasLocal(cfg *config.Config) bool { return cfg.Registry.Dir != "" || len(cfg.Schemas) > 0 }

@@ -1,0 +1,88 @@
+package sources
+
+import (
+	"context"
+	"errors"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// A Listable is a source that can list its subjects.
+type Listable interface {
+	evctl.Source
+	evctl.Lister
+}
+
+// A Store holds the schemas that event payloads are validated against. Without a
+// local registry all fields but Close are nil.
+type Store struct {
+	Local *dir.Registry
+	// Source is Local. With a remote registry it also resolves schema ids on demand.
+	Source Listable
+	// Prefetching is Source with the ids fetched as each subject is loaded. It is nil
+	// without a remote registry.
+	Prefetching Listable
+	Close       func() error
+}
+
+// OpenStore opens the configured registries. The caller must call Close.
+func OpenStore(ctx context.Context, cfg *config.Config) (*Store, error) {
+	if !hasLocal(cfg) {
+		return &Store{Close: func() error { return nil }}, nil
+	}
+	local, close, err := OpenLocal(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	remote, err := OpenRemote(cfg.Registry)
+	if err != nil {
+		return nil, errors.Join(err, close())
+	}
+	store := &Store{Local: local, Source: local, Close: close}
+	if remote != nil {
+		resolver := idResolver{local, remote, Host(cfg.Registry)}
+		store.Source, store.Prefetching = resolver, idPrefetcher{resolver}
+	}
+	return store, nil
+}
+
+// VersionsWithIDs returns every local version, with its ids where the remote registry
+// has it. It returns nothing without a remote registry.
+func (s *Store) VersionsWithIDs(ctx context.Context) (all []*evctl.Schema, err error) {
+	if s.Prefetching == nil {
+		return nil, nil
+	}
+	for _, subject := range s.Prefetching.Subjects() {
+		versions, err := s.Prefetching.Versions(ctx, subject)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, versions...)
+	}
+	return all, nil
+}
+
+// Reopen returns the function that envelope.Validator.RefreshEvery calls to read the
+// registry again. The configuration must have a local registry.
+func Reopen(cfg *config.Config) func(context.Context) (evctl.Source, error) {
+	return func(ctx context.Context) (evctl.Source, error) {
+		store, err := OpenStore(ctx, cfg)
+		if err != nil {
+			return nil, err
+		}
+		if store.Prefetching != nil {
+			return closingSource{store.Prefetching, store.Close}, nil
+		}
+		return closingSource{store.Source, store.Close}, nil
+	}
+}
+
+// A closingSource is an io.Closer, which a refresh closes after loading.
+type closingSource struct {
+	Listable
+	close func() error
+}
+
+func (s closingSource) Close() error { return s.close() }
