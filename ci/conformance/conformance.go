@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/contracts/rules"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // A Report is the standard with what was found of it.
@@ -102,25 +103,21 @@ func worst(verdicts []verdict.Verdict) verdict.Outcome {
 // A Writer prints a report in one format.
 type Writer func(w io.Writer, r *Report, style Style) error
 
-// Lookup returns the writer of a format that is not one of findings.
-func Lookup(name string) (Writer, bool) {
-	switch name {
-	case "text":
-		return Text, true
-	case "json":
-		return JSON, true
-	case "markdown":
-		return Markdown, true
-	case "html":
-		return HTML, true
-	case "junit":
-		return JUnit, true
+func formats() output.Table[Writer] {
+	return output.Table[Writer]{
+		{Name: "text", Write: Text},
+		{Name: "json", Write: JSON},
+		{Name: "markdown", Write: Markdown},
+		{Name: "html", Write: HTML},
+		{Name: "junit", Write: JUnit},
 	}
-	return nil, false
 }
 
-// Formats lists the names that Lookup knows.
-func Formats() []string { return []string{"text", "json", "markdown", "html", "junit"} }
+// Lookup returns the writer of a format that shows every clause.
+func Lookup(name string) (Writer, bool) { return formats().Lookup(name) }
+
+// Formats lists the names that Lookup accepts.
+func Formats() []string { return formats().Names() }
 
 // needsAttention tells the outcomes that somebody must do something about.
 func needsAttention(o verdict.Outcome) bool {

@@ -1,14 +1,10 @@
 package conformance
 
 import (
-	"encoding/json"
 	"io"
+
+	"github.com/evctl/evctl/internal/output"
 )
 
 // JSON writes the report as it is.
-func JSON(w io.Writer, r *Report, _ Style) error {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	return enc.Encode(r)
-}
+func JSON(w io.Writer, r *Report, _ Style) error { return output.JSON(w, r) }

@@ -1,7 +1,6 @@
 package consumers
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // Text writes the table, and for each row what a proposed schema does. The
@@ -71,12 +71,7 @@ func Markdown(w io.Writer, t *Table) error {
 
 // JSON writes the table as it is. Such a file may stand under consumers in
 // another repository's configuration.
-func JSON(w io.Writer, t *Table) error {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	return enc.Encode(t)
-}
+func JSON(w io.Writer, t *Table) error { return output.JSON(w, t) }
 
 func (t *Table) nobody() string {
 	if t.Subject == "" {

@@ -2,41 +2,28 @@ package dashboard
 
 import (
 	_ "embed" // the JSON Schema
-	"encoding/json"
 	"io"
+
+	"github.com/evctl/evctl/internal/output"
 )
 
 // A Writer prints a dashboard in one format.
 type Writer func(w io.Writer, d *Dashboard) error
 
-type format struct {
-	name  string
-	write Writer
-}
-
-// formats are all formats, in the order users are told.
-func formats() []format {
-	return []format{{"html", HTML}, {"json", JSON}, {"markdown", Markdown}, {"openmetrics", OpenMetrics}}
-}
-
-// Formats lists the names that Lookup knows, in the order users are told.
-func Formats() []string {
-	var names []string
-	for _, f := range formats() {
-		names = append(names, f.name)
+func formats() output.Table[Writer] {
+	return output.Table[Writer]{
+		{Name: "html", Write: HTML},
+		{Name: "json", Write: JSON},
+		{Name: "markdown", Write: Markdown},
+		{Name: "openmetrics", Write: OpenMetrics},
 	}
-	return names
 }
+
+// Formats lists the names that Lookup accepts, in the order that help shows them.
+func Formats() []string { return formats().Names() }
 
 // Lookup returns the writer of a format.
-func Lookup(name string) (Writer, bool) {
-	for _, f := range formats() {
-		if f.name == name {
-			return f.write, true
-		}
-	}
-	return nil, false
-}
+func Lookup(name string) (Writer, bool) { return formats().Lookup(name) }
 
 // Schema is the JSON Schema of a dashboard's JSON form.
 //
@@ -45,9 +32,4 @@ var Schema string
 
 // JSON writes the dashboard as one indented JSON document, which evctl report
 // reads again.
-func JSON(w io.Writer, d *Dashboard) error {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	return enc.Encode(d)
-}
+func JSON(w io.Writer, d *Dashboard) error { return output.JSON(w, d) }

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // A Changelog is what differs between two versions of one schema.
@@ -52,16 +53,24 @@ const (
 //go:embed changelog.schema.json
 var ChangelogSchema string
 
-// Changelogs are the formats of a changelog, in the order users are told.
-func Changelogs() []string { return []string{"text", "markdown", "json"} }
+type changelogWriter func(io.Writer, *Changelog, Style) error
 
-// WriteChangelog writes a changelog in one of the formats.
+func changelogFormats() output.Table[changelogWriter] {
+	return output.Table[changelogWriter]{
+		{Name: "text", Write: textChangelog},
+		{Name: "markdown", Write: func(w io.Writer, c *Changelog, _ Style) error { return markdownChangelog(w, c) }},
+		{Name: "json", Write: func(w io.Writer, c *Changelog, _ Style) error { return output.JSON(w, c) }},
+	}
+}
+
+// Changelogs lists the formats of a changelog, in the order that help shows them.
+func Changelogs() []string { return changelogFormats().Names() }
+
+// WriteChangelog writes a changelog in the named format, or as text if the
+// format is unknown.
 func WriteChangelog(w io.Writer, c *Changelog, format string, style Style) error {
-	switch format {
-	case "json":
-		return encode(w, c)
-	case "markdown":
-		return markdownChangelog(w, c)
+	if write, ok := changelogFormats().Lookup(format); ok {
+		return write(w, c, style)
 	}
 	return textChangelog(w, c, style)
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // GitLab writes a Code Quality report, the artifact codequality of a GitLab
@@ -31,7 +32,7 @@ func GitLab(w io.Writer, r *Report, _ Style) error {
 			},
 		})
 	}
-	return encode(w, issues)
+	return output.JSON(w, issues)
 }
 
 type gitlabIssue struct {

@@ -3,10 +3,10 @@ package report
 import (
 	"bytes"
 	_ "embed" // the report's JSON Schema
-	"encoding/json"
 	"io"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // Schema is the JSON Schema of a report's JSON form.
@@ -15,14 +15,7 @@ import (
 var Schema string
 
 // JSON writes the report as one indented JSON document.
-func JSON(w io.Writer, r *Report, _ Style) error { return encode(w, r) }
-
-func encode(w io.Writer, value any) error {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	return enc.Encode(value)
-}
+func JSON(w io.Writer, r *Report, _ Style) error { return output.JSON(w, r) }
 
 // MarshalJSON writes every finding with its fingerprint as "id", and lists
 // that are empty as [].
@@ -48,7 +41,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		out.Findings = append(out.Findings, Identify(f))
 	}
 	var b bytes.Buffer
-	err := encode(&b, out)
+	err := output.JSON(&b, out)
 	return b.Bytes(), err
 }
 

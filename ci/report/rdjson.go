@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // RDJSON writes a DiagnosticResult in the format of reviewdog (proto/rdf of its
@@ -19,7 +20,7 @@ func RDJSON(w io.Writer, r *Report, _ Style) error {
 			result.Diagnostics = append(result.Diagnostics, diagnostic(f))
 		}
 	}
-	return encode(w, result)
+	return output.JSON(w, result)
 }
 
 type rdResult struct {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/rulepage"
 )
 
@@ -34,7 +35,7 @@ func SARIF(w io.Writer, r *Report, style Style) error {
 		ColumnKind:         "unicodeCodePoints",
 		Results:            results,
 	}}}
-	return encode(w, log)
+	return output.JSON(w, log)
 }
 
 type sarif struct {

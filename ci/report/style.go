@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // Style is how a report is to look. The zero value is plain text without
@@ -45,37 +46,26 @@ type Style struct {
 // A Writer prints a report in one format.
 type Writer func(w io.Writer, r *Report, style Style) error
 
-type format struct {
-	name  string
-	write Writer
-}
-
-// formats are all formats, in the order users are told.
-func formats() []format {
-	return []format{
-		{"text", Text}, {"json", JSON}, {"github", GitHub}, {"sarif", SARIF},
-		{"markdown", Markdown}, {"junit", JUnit}, {"gitlab", GitLab}, {"rdjson", RDJSON},
+// formats is the table of finding formats. Every command that reports findings
+// offers all of them.
+func formats() output.Table[Writer] {
+	return output.Table[Writer]{
+		{Name: "text", Write: Text},
+		{Name: "json", Write: JSON},
+		{Name: "github", Write: GitHub},
+		{Name: "sarif", Write: SARIF},
+		{Name: "markdown", Write: Markdown},
+		{Name: "junit", Write: JUnit},
+		{Name: "gitlab", Write: GitLab},
+		{Name: "rdjson", Write: RDJSON},
 	}
 }
 
-// Formats lists the names that Lookup knows, in the order users are told.
-func Formats() []string {
-	var names []string
-	for _, f := range formats() {
-		names = append(names, f.name)
-	}
-	return names
-}
+// Formats lists the names that Lookup accepts, in the order that help shows them.
+func Formats() []string { return formats().Names() }
 
 // Lookup returns the writer of a format.
-func Lookup(name string) (Writer, bool) {
-	for _, f := range formats() {
-		if f.name == name {
-			return f.write, true
-		}
-	}
-	return nil, false
-}
+func Lookup(name string) (Writer, bool) { return formats().Lookup(name) }
 
 // RuleURL is the address of a rule's page.
 func RuleURL(id string) string {

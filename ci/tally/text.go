@@ -2,17 +2,16 @@ package tally
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"text/tabwriter"
+
+	"github.com/evctl/evctl/internal/output"
 )
 
 // JSON writes the tally as one document with the members types and rules.
 func (t *Tally) JSON(w io.Writer) error {
-	enc := json.NewEncoder(w)
-	enc.SetIndent("", "  ")
-	return enc.Encode(map[string]any{"types": t.Kinds(), "rules": t.Rules()})
+	return output.JSON(w, map[string]any{"types": t.Kinds(), "rules": t.Rules()})
 }
 
 // Table writes the tally as two tables for people.

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/suggest"
 )
 
@@ -104,7 +105,7 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 
 // conclude prints what a run over the repository found, and fails on what the
 // configuration says fails.
-func (a *app) conclude(r *report.Report, outputs []output, conf *config.Config, staged bool, start time.Time) error {
+func (a *app) conclude(r *report.Report, outputs []output.Target, conf *config.Config, staged bool, start time.Time) error {
 	style := a.style()
 	style.Elapsed = time.Since(start)
 	style.Rules, style.Exceptions, style.Fails = ci.Rules(), true, conf.FailOn.Fails

@@ -1,19 +1,19 @@
 package main
 
 import (
-	"bytes"
 	"context"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/formats"
 )
 
 func newConsumers(a *app) *cobra.Command {
-	var file, format string
+	var file string
+	var values []string
 	c := &cobra.Command{
 		Use:   "consumers [SUBJECT]",
 		Short: "Who reads a subject, and whom a proposed schema would break",
@@ -29,26 +29,27 @@ anything, whether anybody declares to read it or not.`,
 		Args:              takes(0, 1),
 		ValidArgsFunction: a.completeSubjects,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := among("format", format, []string{"text", "json", "markdown"}); err != nil {
-				return err
-			}
 			subject := ""
 			if len(args) > 0 {
 				subject = args[0]
 			} else if file != "" {
 				return usage("evctl consumers SUBJECT --file FILE", "--file is of one subject, and none is named")
 			}
-			return a.consumers(cmd.Context(), subject, file, format)
+			return a.consumers(cmd.Context(), subject, file, values)
 		},
 	}
 	c.Flags().StringVar(&file, "file", "", "proposed `SCHEMA`: a file or a ref")
-	c.Flags().StringVarP(&format, "format", "f", "text", "`FORMAT`: text, json or markdown")
-	complete(c, "format", fixed("text", "json", "markdown"))
+	formatFlagOf(c, &values, formats.Consumers("").Names())
 	complete(c, "file", a.completeRefs)
 	return c
 }
 
-func (a *app) consumers(ctx context.Context, subject, file, format string) error {
+func (a *app) consumers(ctx context.Context, subject, file string, values []string) error {
+	set := formats.Consumers(tool())
+	targets, err := set.Parse(values)
+	if err != nil {
+		return err
+	}
 	conf, err := a.load()
 	if err != nil {
 		return err
@@ -57,28 +58,13 @@ func (a *app) consumers(ctx context.Context, subject, file, format string) error
 	if err != nil {
 		return err
 	}
-	var out bytes.Buffer
+	style := a.style()
+	style.Rules, style.Fails = ci.Rules(), conf.FailOn.Fails
+	a.locate(&style, conf, false)
+	if err := set.Write(a.stdout, a.dir, targets, table, style); err != nil {
+		return err
+	}
 	r := table.Report(tool())
-	switch format {
-	case "json":
-		err = consumers.JSON(&out, table)
-	case "markdown":
-		err = consumers.Markdown(&out, table)
-	default:
-		if err = consumers.Text(&out, table); err == nil && len(table.Findings) > 0 {
-			out.WriteString("\n")
-			style := a.style()
-			style.Quiet, style.Details, style.Rules = true, !a.quiet, ci.Rules()
-			a.locate(&style, conf, false)
-			err = report.Text(&out, &r, style)
-		}
-	}
-	if err != nil {
-		return err
-	}
-	if _, err := a.stdout.Write(out.Bytes()); err != nil {
-		return err
-	}
 	if ci.ExitCode(r, nil, conf.FailOn) != ci.ExitClean {
 		return invalidOr(r)
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/rfc"
 )
 
 func newContracts(a *app) *cobra.Command {
@@ -46,7 +47,7 @@ func (a *app) verifyContracts(ctx context.Context, formats []string) error {
 		return err
 	}
 	if seen == 0 {
-		return usage("evctl schema contract describes one", "there is no contract where contracts of the configuration looks: %s", strings.Join(conf.Contracts, ", "))
+		return noContracts(conf)
 	}
 	if len(found) == 0 && len(formats) == 0 && !a.quiet {
 		fine := "1 contract is fine"
@@ -56,8 +57,7 @@ func (a *app) verifyContracts(ctx context.Context, formats []string) error {
 		fmt.Fprintln(a.stdout, fine)
 		return nil
 	}
-	family := report.Family{Name: "contract", State: report.LookedAt, Counts: map[string]int{"contracts": seen}}
-	r := report.New(tool(), report.Against{Kind: "none"}, []report.Family{family}, found)
+	r := rfc.ContractsReport(tool(), seen, found)
 	style := a.style()
 	style.Rules = ci.Rules()
 	a.locate(&style, conf, false)
@@ -68,4 +68,9 @@ func (a *app) verifyContracts(ctx context.Context, formats []string) error {
 		return errFindings
 	}
 	return nil
+}
+
+func noContracts(conf *config.Config) error {
+	return usage("a service's contract is a file named contract.yaml; evctl schema contract describes it",
+		"there is no contract in the configured locations: %s", strings.Join(conf.Contracts, ", "))
 }

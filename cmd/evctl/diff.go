@@ -2,19 +2,20 @@ package main
 
 import (
 	"context"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/changelog"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/formats"
 )
 
 func newDiff(a *app) *cobra.Command {
 	var s semantics
-	var format string
+	var values []string
 	c := &cobra.Command{
 		Use:   "diff OLD NEW",
 		Short: "What differs between two schemas, and which of it breaks whom",
@@ -30,19 +31,19 @@ evctl compat is for. A schema is a file, a file as a git revision has it
 		Args:              takes(2, 2),
 		ValidArgsFunction: a.completeRefs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := among("format", format, report.Changelogs()); err != nil {
-				return err
-			}
-			return a.diff(cmd.Context(), args[0], args[1], s, format)
+			return a.diff(cmd.Context(), args[0], args[1], s, values)
 		},
 	}
-	c.Flags().StringVarP(&format, "format", "f", "text", "`FORMAT`: "+strings.Join(report.Changelogs(), ", "))
-	complete(c, "format", fixed(report.Changelogs()...))
+	formatFlagOf(c, &values, formats.Diff().Names())
 	s.flags(c)
 	return c
 }
 
-func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, format string) error {
+func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, values []string) error {
+	targets, err := formats.Diff().Parse(values)
+	if err != nil {
+		return err
+	}
 	conf, err := a.loadFor(oldName, newName)
 	if err != nil {
 		return err
@@ -63,10 +64,12 @@ func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, fo
 		return a.invalid(findings)
 	}
 	log.Tool, log.Old, log.New = tool(), oldName, newName
-	return report.WriteChangelog(a.stdout, log, format, a.style())
+	style := a.style()
+	style.Rules = ci.Rules()
+	return formats.Diff().Write(a.stdout, a.dir, targets, formats.DiffResult{Changelog: log, Findings: findings, Old: old, New: new}, style)
 }
 
-// invalid prints why a schema is none.
+// invalid prints why a schema is invalid.
 func (a *app) invalid(findings []evctl.Finding) error {
 	r := report.New(tool(), report.Against{Kind: "none"}, nil, findings)
 	style := a.style()

@@ -1,22 +1,16 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/app/waivers"
 )
 
 func newExceptions(a *app) *cobra.Command {
@@ -62,43 +56,15 @@ func (a *app) exceptionsList(due bool) error {
 	rows, none := file.List(time.Now(), calendar), "no exceptions"
 	if due {
 		none = "nothing is due"
-		rows = slices.DeleteFunc(rows, func(r exceptions.Row) bool { return !r.NeedsAction() })
+		rows = waivers.Due(rows)
 	}
 	if len(rows) == 0 {
 		fmt.Fprintln(a.stderr, none)
 	}
-	return a.printExceptions(rows, file.Faults())
-}
-
-// exceptionsFile is where the exceptions are.
-func exceptionsFile(conf *config.Config) string {
-	return filepath.Join(conf.Root, filepath.FromSlash(conf.Exceptions.File))
-}
-
-// readExceptions reads the exceptions file; one that does not exist is empty.
-func readExceptions(conf *config.Config) (*exceptions.File, error) {
-	text, err := os.ReadFile(exceptionsFile(conf))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, &usageError{err: fmt.Errorf("read %s: %w", conf.Exceptions.File, cause(err))}
-	}
-	file, err := exceptions.Parse(conf.Exceptions.File, text, resolveRule)
-	if err != nil {
-		return nil, &usageError{err: err}
-	}
-	return file, nil
-}
-
-func (a *app) printExceptions(rows []exceptions.Row, faults []evctl.Finding) error {
-	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-	if len(rows) > 0 {
-		fmt.Fprintln(w, "ID\tSTATE\tRULES\tMATCHES\tOWNER\tNEXT")
-	}
-	for _, row := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", row.ID, row.State, strings.Join(row.Rules, ","), matches(row.Match), row.Owner, next(row))
-	}
-	if err := w.Flush(); err != nil {
+	if err := waivers.WriteList(a.stdout, rows); err != nil {
 		return err
 	}
+	faults := file.Faults()
 	for _, f := range faults {
 		fmt.Fprintf(a.stderr, "%s: %s: %s\n", f.Position, f.Severity, f.Message)
 	}
@@ -108,31 +74,14 @@ func (a *app) printExceptions(rows []exceptions.Row, faults []evctl.Finding) err
 	return nil
 }
 
-func matches(m exceptions.Match) string {
-	words := []string{m.Fingerprint, m.Service, strings.Join(m.Operations, ","), m.Subject, m.Path}
-	var given []string
-	for _, word := range words {
-		if word != "" {
-			given = append(given, word)
-		}
-	}
-	return strings.Join(given, " ")
+func exceptionStore(conf *config.Config) waivers.Store {
+	return waivers.Store{Config: conf, ResolveRule: resolveRule}
 }
 
-// next says what happens to an exception next, and when.
-func next(row exceptions.Row) string {
-	due, expires := row.Due.Format(time.DateOnly), row.ExpiresAt.Format(time.DateOnly)
-	switch {
-	case row.State == string(exceptions.Pending) && row.Overdue():
-		return "decision was due " + due
-	case row.State == string(exceptions.Pending):
-		return "decision due " + due
-	case row.State == string(exceptions.Approved):
-		return fmt.Sprintf("expires %s, in %d days", expires, row.DaysLeft)
-	case row.State == exceptions.Expired:
-		return "expired " + expires
-	case row.State == exceptions.Closed:
-		return "closed " + row.ClosedAt.Format(time.DateOnly)
+func readExceptions(conf *config.Config) (*exceptions.File, error) {
+	file, err := exceptionStore(conf).Read()
+	if err != nil {
+		return nil, &usageError{err: err}
 	}
-	return ""
+	return file, nil
 }

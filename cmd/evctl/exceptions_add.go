@@ -7,8 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/app/explain"
 )
 
 func newExceptionsAdd(a *app) *cobra.Command {
@@ -43,40 +44,22 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	if err != nil {
 		return err
 	}
-	if filing.Renews != "" {
-		filing, err = renewal(conf, filing)
-	} else {
-		filing, err = a.about(ctx, args[0], filing)
+	var name string
+	switch store := exceptionStore(conf); {
+	case filing.Renews != "":
+		name, err = store.Renew(filing, time.Now())
+	case !explain.IsFingerprint(args[0]):
+		return usage("evctl check -v shows the fingerprint of each finding", "%q is no fingerprint: want 12 hex digits", args[0])
+	default:
+		var finding evctl.Finding
+		if finding, err = findFinding(ctx, conf, args[0]); err != nil {
+			return err
+		}
+		name, err = store.Add(filing, finding, time.Now())
 	}
-	if err != nil {
-		return err
-	}
-	name, err := exceptions.Add(exceptionsFile(conf), filing, time.Now(), resolveRule)
 	if err != nil {
 		return &usageError{err: err}
 	}
 	fmt.Fprintf(a.stdout, "%s is filed in %s, pending\n", name, conf.Exceptions.File)
 	return nil
-}
-
-// about fills a filing with the finding that has a fingerprint.
-func (a *app) about(ctx context.Context, id string, filing exceptions.Filing) (exceptions.Filing, error) {
-	if !isFingerprint(id) {
-		return filing, usage("evctl check -v shows the fingerprint of each finding", "%q is no fingerprint: want 12 hex digits", id)
-	}
-	found, _, err := a.findFinding(ctx, id)
-	filing.Rules, filing.Match = []string{found.Rule}, exceptions.Match{Fingerprint: id}
-	return filing, err
-}
-
-// renewal fills a filing with what the exception that it renews is about.
-func renewal(conf *config.Config, filing exceptions.Filing) (exceptions.Filing, error) {
-	file, err := readExceptions(conf)
-	if err != nil {
-		return filing, err
-	}
-	if filing, err = file.Renew(filing); err != nil {
-		return filing, &usageError{err: err}
-	}
-	return filing, nil
 }

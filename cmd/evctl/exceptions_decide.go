@@ -55,10 +55,9 @@ func (a *app) exceptionsDecide(id string, f decideFlags) error {
 	if err != nil {
 		return err
 	}
-	ruling.Approvers = conf.Org.Approvers
-	e, err := exceptions.Decide(exceptionsFile(conf), id, ruling, time.Now(), resolveRule)
+	e, err := exceptionStore(conf).Decide(id, ruling, time.Now())
 	if err != nil {
-		return &usageError{err: fmt.Errorf("%s: %w", conf.Exceptions.File, cause(err))}
+		return &usageError{err: err}
 	}
 	if e.Decision == exceptions.Denied {
 		fmt.Fprintf(a.stdout, "%s is denied by %s\n", e.ID, e.Approver)

@@ -2,16 +2,12 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/contracts/exceptions"
-	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 )
 
 func newExceptionsPrune(a *app) *cobra.Command {
@@ -43,19 +39,9 @@ func (a *app) exceptionsPrune(ctx context.Context, remove bool) error {
 	if err != nil {
 		return err
 	}
-	unused := map[string]bool{}
-	for _, f := range r.Findings {
-		if f.Rule == exceptionrules.Unused.ID {
-			unused[f.Subject] = true
-		}
-	}
-	prune := exceptions.Close
-	if remove {
-		prune = exceptions.Remove
-	}
-	pruned, err := prune(exceptionsFile(conf), unused, now, resolveRule)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return &usageError{err: fmt.Errorf("%s: %w", conf.Exceptions.File, cause(err))}
+	pruned, err := exceptionStore(conf).Prune(r.Findings, remove, now)
+	if err != nil {
+		return &usageError{err: err}
 	}
 	for _, p := range pruned {
 		what := "closed"

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/output"
 )
 
 // exitInterrupted is the one exit code that package ci does not know.
@@ -53,7 +54,8 @@ func (a *app) exit(ctx context.Context, err error) int {
 	}
 	a.complain(err)
 	var mistake *usageError
-	if !a.started || errors.As(err, &mistake) {
+	var target *output.Error
+	if !a.started || errors.As(err, &mistake) || errors.As(err, &target) {
 		return ci.ExitUsage
 	}
 	code := ci.ExitCode(report.Report{}, err, config.FailOn{})

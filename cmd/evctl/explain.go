@@ -2,14 +2,14 @@ package main
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/explain"
 )
 
 func newExplain(a *app) *cobra.Command {
@@ -29,7 +29,7 @@ func newExplain(a *app) *cobra.Command {
 				return a.explainPlan(cmd.Context(), plan, args)
 			case len(args) == 0:
 				return report.Rules(a.stdout, ci.Rules(), a.style())
-			case isFingerprint(args[0]):
+			case explain.IsFingerprint(args[0]):
 				return a.explainFinding(cmd.Context(), args[0])
 			}
 			rule, err := findRule(args[0])
@@ -60,45 +60,27 @@ func (a *app) explainPlan(ctx context.Context, subject string, args []string) er
 	return report.Plans(a.stdout, plans)
 }
 
-// isFingerprint reports whether text is 12 hex digits, as evctl.Finding.ID writes them.
-func isFingerprint(text string) bool {
-	return len(text) == 12 && strings.Trim(text, "0123456789abcdef") == ""
-}
-
-// explainFinding runs the gate and shows one finding with all that is known of
-// it, and then its rule.
 func (a *app) explainFinding(ctx context.Context, id string) error {
-	f, style, err := a.findFinding(ctx, id)
+	conf, err := a.load()
 	if err != nil {
 		return err
 	}
-	style.Details, style.Verbose, style.Quiet, style.Exceptions = true, true, true, true
-	r := report.New(tool(), report.Against{Kind: "none"}, nil, []evctl.Finding{f})
-	if err := report.Text(a.stdout, &r, style); err != nil {
+	finding, err := findFinding(ctx, conf, id)
+	if err != nil {
 		return err
 	}
-	if rule, ok := ci.FindRule(f.Rule); ok {
-		return report.Page(a.stdout, rule, style)
-	}
-	return nil
+	style := a.style()
+	a.locate(&style, conf, false)
+	return explain.WriteFinding(a.stdout, finding, ci.Rules(), style)
 }
 
-// findFinding looks for a fingerprint among what changed, then among everything.
-func (a *app) findFinding(ctx context.Context, id string) (evctl.Finding, report.Style, error) {
-	style := a.style()
-	for _, all := range []bool{false, true} {
-		conf, err := a.load()
-		if err != nil {
-			return evctl.Finding{}, style, err
-		}
-		a.locate(&style, conf, false)
-		r, err := ci.Run(ctx, ci.Options{Config: conf, All: all, Tool: tool()})
-		if err != nil {
-			return evctl.Finding{}, style, err
-		}
-		if i := slices.IndexFunc(r.Findings, func(f evctl.Finding) bool { return f.ID() == id }); i >= 0 {
-			return r.Findings[i], style, nil
-		}
+// findFinding runs the gate and returns the finding with a fingerprint.
+func findFinding(ctx context.Context, conf *config.Config, id string) (evctl.Finding, error) {
+	finding, found, err := explain.Find(id, func(all bool) (report.Report, error) {
+		return ci.Run(ctx, ci.Options{Config: conf, All: all, Tool: tool()})
+	})
+	if err == nil && !found {
+		err = usage("evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", id)
 	}
-	return evctl.Finding{}, style, usage("evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", id)
+	return finding, err
 }

@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"os"
-	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -47,21 +45,6 @@ downloaded; what could not be followed is counted.`,
 	complete(c, "min-confidence", fixed("high", "medium", "low"))
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c
-}
-
-// maxMemory is from where on the collector works harder rather than let the
-// process grow.
-const maxMemory = 800 << 20
-
-// boundMemory keeps what analyses Go code small: up to maxMemory, memory is
-// cheaper than collecting. Whoever sets GOMEMLIMIT or GOGC knows better.
-func boundMemory() {
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(maxMemory)
-	}
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(300)
-	}
 }
 
 func (a *app) lint(ctx context.Context, packages []string, f lintFlags) error {

@@ -2,15 +2,11 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"strconv"
-	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/subjects"
 )
 
 func newRegistry(a *app) *cobra.Command {
@@ -45,40 +41,7 @@ func (a *app) registryList(ctx context.Context) error {
 		return err
 	}
 	defer closing()
-	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "SUBJECT\tFORMAT\tVERSIONS\tMODE\tOWNER")
-	for _, name := range registry.Subjects() {
-		versions, err := registry.Versions(ctx, name)
-		if err != nil {
-			return err
-		}
-		settings := registry.Settings(name)
-		mode := conf.Mode(name)
-		if settings.Mode != nil {
-			mode = *settings.Mode
-		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", name, formatOf(versions), numbers(versions), mode, settings.Owner)
-	}
-	return w.Flush()
-}
-
-func formatOf(versions []*evctl.Schema) evctl.Format {
-	if len(versions) == 0 {
-		return ""
-	}
-	return versions[len(versions)-1].Format
-}
-
-func numbers(versions []*evctl.Schema) string {
-	var words []string
-	for _, v := range versions {
-		word := strconv.Itoa(v.Version)
-		if v.Retired {
-			word = "(" + word + ")"
-		}
-		words = append(words, word)
-	}
-	return strings.Join(words, " ")
+	return subjects.WriteList(ctx, a.stdout, conf, registry)
 }
 
 func newRegistryGet(a *app) *cobra.Command {

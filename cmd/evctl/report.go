@@ -1,19 +1,16 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"fmt"
-	"path/filepath"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/inventory"
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/app/formats"
+	"github.com/evctl/evctl/internal/output"
 )
 
 type reportFlags struct {
@@ -43,18 +40,20 @@ the page with the reason, and evctl ends with the exit code of that.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return a.report(cmd.Context(), args, f) },
 	}
 	flags := c.Flags()
-	flags.StringVarP(&f.output, "output", "o", "", "write to `FILE` instead of standard output; its ending names the format where -f does not")
-	flags.StringArrayVarP(&f.formats, "format", "f", nil, "`FORMAT[=FILE]`: "+strings.Join(dashboard.Formats(), ", ")+"; may be repeated (default: html)")
+	flags.StringVarP(&f.output, "output", "o", "", "write to `FILE` instead of standard output; without -f, its extension selects the format (default: html)")
+	formatFlagOf(c, &f.formats, formats.Dashboard().Names())
 	flags.StringVar(&f.asOf, "as-of", "", "the `DAY`, YYYY-MM-DD, that ages and states are as of (default: today)")
 	flags.BoolVar(&f.offline, "offline", false, "leave remote registries out")
-	complete(c, "format", fixed(dashboard.Formats()...))
 	return c
 }
 
 func (a *app) report(ctx context.Context, sources []string, f reportFlags) error {
-	outputs, err := a.dashboardOutputs(f)
+	targets, err := formats.ParseDashboard(f.formats, f.output)
 	if err != nil {
 		return err
+	}
+	if slices.Contains(targets, output.Target{Format: "html"}) && isTerminal(a.stdout) {
+		return usage("evctl report -o dashboard.html, or -f markdown to read it here", "a page of HTML is not for a terminal")
 	}
 	now := time.Now()
 	if f.asOf != "" {
@@ -73,76 +72,8 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if len(d.Repositories) == 0 {
 		return failure
 	}
-	for _, o := range outputs {
-		if err := a.writeDashboard(&d, o); err != nil {
-			return err
-		}
-	}
-	return failure
-}
-
-// dashboardOutput is one format of a dashboard and where it goes.
-type dashboardOutput struct {
-	format, file string // file is empty for standard output
-}
-
-// dashboardFormat returns the format that the ending of a file names.
-func dashboardFormat(file string) string {
-	switch strings.ToLower(filepath.Ext(file)) {
-	case ".json":
-		return "json"
-	case ".md", ".markdown":
-		return "markdown"
-	case ".prom", ".txt", ".om":
-		return "openmetrics"
-	}
-	return "html"
-}
-
-func (a *app) dashboardOutputs(f reportFlags) ([]dashboardOutput, error) {
-	formats := f.formats
-	if len(formats) == 0 {
-		formats = []string{dashboardFormat(f.output)}
-	}
-	var outputs []dashboardOutput
-	open := "" // the format that names no file
-	for _, text := range formats {
-		format, file, named := strings.Cut(text, "=")
-		if _, ok := dashboard.Lookup(format); !ok {
-			return nil, usage("formats are "+strings.Join(dashboard.Formats(), ", "), "unknown format %q%s", format, suggest.Hint(format, dashboard.Formats()))
-		}
-		if named && file == "" {
-			return nil, usage("--format "+format+"=FILE", "format %q names no file", text)
-		}
-		if file == "" {
-			if open != "" {
-				return nil, usage("--format "+format+"=FILE", "both %s and %s would go to one place", open, format)
-			}
-			open, file = format, f.output
-		}
-		outputs = append(outputs, dashboardOutput{format, file})
-	}
-	if f.output != "" && open == "" {
-		return nil, usage("leave one of them out", "every format names its file, and --output another")
-	}
-	if open == "html" && f.output == "" && isTerminal(a.stdout) {
-		return nil, usage("evctl report -o dashboard.html, or -f markdown to read it here", "a page of HTML is not for a terminal")
-	}
-	return outputs, nil
-}
-
-func (a *app) writeDashboard(d *dashboard.Dashboard, o dashboardOutput) error {
-	write, _ := dashboard.Lookup(o.format)
-	var text bytes.Buffer
-	if err := write(&text, d); err != nil {
-		return fmt.Errorf("write %s: %w", o.format, err)
-	}
-	if o.file == "" {
-		_, err := a.stdout.Write(text.Bytes())
+	if err := formats.Dashboard().Write(a.stdout, a.dir, targets, &d, a.style()); err != nil {
 		return err
 	}
-	if err := atomicfile.Write(a.path(o.file), text.Bytes(), 0o644); err != nil {
-		return &usageError{err: fmt.Errorf("write %s: %w", o.file, cause(err))}
-	}
-	return nil
+	return failure
 }

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"strings"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/app/explain"
 )
 
 // findRule finds a rule by id, alias, or the part of its id after the slash if
@@ -14,18 +12,11 @@ func findRule(name string) (evctl.Rule, error) {
 	if rule, ok := ci.FindRule(name); ok {
 		return rule, nil
 	}
-	var names []string
-	var short []evctl.Rule
-	for _, rule := range ci.Rules() {
-		names = append(names, rule.ID)
-		if _, last, _ := strings.Cut(rule.ID, "/"); last == name {
-			short = append(short, rule)
-		}
+	rule, err := explain.RuleByShortName(ci.Rules(), name)
+	if err != nil {
+		return rule, usage("evctl explain lists all rules", "%w", err)
 	}
-	if len(short) == 1 {
-		return short[0], nil
-	}
-	return evctl.Rule{}, usage("evctl explain lists all rules", "no rule %q%s", name, suggest.Hint(name, names))
+	return rule, nil
 }
 
 // resolveRule turns the name of a rule into its id.

@@ -1,13 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,15 +14,15 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/formats"
 )
 
 type validateFlags struct {
 	as, reader, source, failOn, forkOf string
-	serve, summary, group, from, to    string
+	serve, group, from, to             string
 	service                            ci.Service
-	formats                            []string
+	formats, summary                   []string
 	bulk                               ci.Validation
 	offline                            bool
 }
@@ -94,7 +92,7 @@ answers what was sent before it ends.`,
 	flags.IntVar(&f.bulk.Limit, "limit", 0, "judge `N` events at most, of a topic so many of each partition")
 	flags.BoolVar(&f.bulk.FailFast, "fail-fast", false, "end with the first invalid event")
 	flags.Int64Var(&f.bulk.Offset, "offset", 0, "pass over events that begin before this `BYTE` of what the file unpacks to, or row: where an earlier run ended")
-	flags.StringVar(&f.summary, "summary", "", "write counts by type, version and rule to a `FILE`: a table, JSON if it is named *.json, or a page with plots over time if *.html")
+	summaryFlag(c, &f.summary)
 	flags.StringVar(&f.bulk.Messages.File, "proto", "", "a .proto `FILE`, or a set of descriptors, with the type of Protobuf messages")
 	flags.StringVar(&f.bulk.Messages.Name, "message", "", "with --proto, the full `NAME` of that type: shop.Event")
 	flags.StringVar(&f.serve, "serve", "", "answer events at an `ADDRESS` until interrupted: unix:PATH or 127.0.0.1:PORT")
@@ -117,6 +115,11 @@ func (a *app) validate(ctx context.Context, files []string, f validateFlags) err
 	if err != nil {
 		return err
 	}
+	summaries, err := formats.ParseSummary(f.summary)
+	if err != nil {
+		return err
+	}
+	f.bulk.Tally = formats.NewTally(summaries)
 	if i := slices.Index(files, "-"); i >= 0 && slices.Contains(files[i+1:], "-") {
 		return usage("name - once", "- stands for standard input, which can be read once")
 	}
@@ -142,7 +145,7 @@ func (a *app) validate(ctx context.Context, files []string, f validateFlags) err
 		return err
 	}
 	r.Tool = tool()
-	if err := f.summarize(a, files, r); err != nil {
+	if err := formats.Summary().Write(a.stdout, a.dir, summaries, formats.SummaryResult{Tally: f.bulk.Tally, Report: &r, Inputs: files}, a.style()); err != nil {
 		return err
 	}
 	style := a.style()
@@ -196,9 +199,6 @@ func (f *validateFlags) run(ctx context.Context, a *app, conf *config.Config, ar
 	if f.forkOf != "" {
 		return f.forks(ctx, a, conf, args)
 	}
-	if f.summary != "" {
-		f.bulk.Tally = &tally.Tally{Times: strings.HasSuffix(f.summary, ".html")}
-	}
 	tell, done := a.progressOf("validating")
 	defer done()
 	f.bulk.Progress = tell
@@ -237,26 +237,6 @@ func (f *validateFlags) topic(ctx context.Context, conf *config.Config, topic ci
 	}
 	topic.Group, topic.Environ = f.group, os.Getenv
 	return ci.ValidateTopic(ctx, conf, topic, f.bulk)
-}
-
-// summarize writes the summary that was asked for.
-func (f *validateFlags) summarize(a *app, args []string, r report.Report) error {
-	if f.bulk.Tally == nil {
-		return nil
-	}
-	var b bytes.Buffer
-	write := f.bulk.Tally.Table
-	switch {
-	case strings.HasSuffix(f.summary, ".json"):
-		write = f.bulk.Tally.JSON
-	case f.bulk.Tally.Times:
-		run := tally.Run{Tool: r.Tool, Inputs: args, Notes: r.Notes, Unchecked: r.Families[0].Counts["unchecked"]}
-		write = func(w io.Writer) error { return f.bulk.Tally.HTML(w, run) }
-	}
-	if err := write(&b); err != nil {
-		return err
-	}
-	return os.WriteFile(a.path(f.summary), b.Bytes(), 0o644)
 }
 
 func (f *validateFlags) forks(ctx context.Context, a *app, conf *config.Config, files []string) (report.Report, error) {

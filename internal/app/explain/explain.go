@@ -1,0 +1,65 @@
+// Package explain looks up rules by name and findings by fingerprint.
+package explain
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/suggest"
+)
+
+// RuleByShortName returns the only rule whose id is FAMILY/name. The error
+// suggests a similar id.
+func RuleByShortName(rules []evctl.Rule, name string) (evctl.Rule, error) {
+	var ids []string
+	var matches []evctl.Rule
+	for _, rule := range rules {
+		ids = append(ids, rule.ID)
+		if _, short, _ := strings.Cut(rule.ID, "/"); short == name {
+			matches = append(matches, rule)
+		}
+	}
+	if len(matches) != 1 {
+		return evctl.Rule{}, fmt.Errorf("no rule %q%s", name, suggest.Hint(name, ids))
+	}
+	return matches[0], nil
+}
+
+// IsFingerprint reports whether text has the form of evctl.Finding.ID: 12
+// lowercase hex digits.
+func IsFingerprint(text string) bool {
+	return len(text) == 12 && strings.Trim(text, "0123456789abcdef") == ""
+}
+
+// Find returns the finding with a fingerprint. It checks the changed files
+// first, which is faster, and then the whole repository.
+func Find(fingerprint string, check func(all bool) (report.Report, error)) (_ evctl.Finding, found bool, _ error) {
+	for _, all := range []bool{false, true} {
+		r, err := check(all)
+		if err != nil {
+			return evctl.Finding{}, false, err
+		}
+		if i := slices.IndexFunc(r.Findings, func(f evctl.Finding) bool { return f.ID() == fingerprint }); i >= 0 {
+			return r.Findings[i], true, nil
+		}
+	}
+	return evctl.Finding{}, false, nil
+}
+
+// WriteFinding writes a finding with all details, followed by the page of its
+// rule if rules has it.
+func WriteFinding(w io.Writer, f evctl.Finding, rules []evctl.Rule, style report.Style) error {
+	style.Details, style.Verbose, style.Quiet, style.Exceptions = true, true, true, true
+	r := report.New("", report.Against{Kind: "none"}, nil, []evctl.Finding{f})
+	if err := report.Text(w, &r, style); err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(rules, func(rule evctl.Rule) bool { return rule.ID == f.Rule }); i >= 0 {
+		return report.Page(w, rules[i], style)
+	}
+	return nil
+}

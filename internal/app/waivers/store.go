@@ -1,0 +1,98 @@
+// Package waivers reads, lists and edits a repository's exceptions file for the
+// evctl exceptions commands. Package contracts/exceptions defines the file and
+// its rules.
+package waivers
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/contracts/exceptions/rules"
+)
+
+// A Store is the exceptions file of a repository. The user can fix every error
+// that its methods return.
+type Store struct {
+	Config *config.Config
+	// ResolveRule returns the id of the rule that has the given id or alias.
+	ResolveRule func(name string) (id string, ok bool)
+}
+
+func (s Store) path() string {
+	return filepath.Join(s.Config.Root, filepath.FromSlash(s.Config.Exceptions.File))
+}
+
+// wrap prefixes err with the configured name of the file instead of its
+// absolute path. It returns nil for nil.
+func (s Store) wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	if path, ok := errors.AsType[*fs.PathError](err); ok {
+		err = path.Err
+	}
+	return fmt.Errorf("%s: %w", s.Config.Exceptions.File, err)
+}
+
+// Read parses the file. A missing file is empty.
+func (s Store) Read() (*exceptions.File, error) {
+	text, err := os.ReadFile(s.path())
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read %w", s.wrap(err))
+	}
+	return exceptions.Parse(s.Config.Exceptions.File, text, s.ResolveRule)
+}
+
+// Add files a pending exception for a finding and returns the exception's id.
+func (s Store) Add(filing exceptions.Filing, finding evctl.Finding, now time.Time) (string, error) {
+	filing.Rules, filing.Match = []string{finding.Rule}, exceptions.Match{Fingerprint: finding.ID()}
+	return exceptions.Add(s.path(), filing, now, s.ResolveRule)
+}
+
+// Renew files a pending exception with the same scope as filing.Renews and
+// returns the new id.
+func (s Store) Renew(filing exceptions.Filing, now time.Time) (string, error) {
+	file, err := s.Read()
+	if err != nil {
+		return "", err
+	}
+	if filing, err = file.Renew(filing); err != nil {
+		return "", err
+	}
+	return exceptions.Add(s.path(), filing, now, s.ResolveRule)
+}
+
+// Decide approves or denies a pending exception. The approver must be one of
+// the configured approvers.
+func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (exceptions.Exception, error) {
+	ruling.Approvers = s.Config.Org.Approvers
+	decided, err := exceptions.Decide(s.path(), id, ruling, now, s.ResolveRule)
+	return decided, s.wrap(err)
+}
+
+// Prune closes or removes the exceptions that are expired or unused. The
+// findings must come from a check of the whole repository.
+func (s Store) Prune(findings []evctl.Finding, remove bool, now time.Time) ([]exceptions.Pruned, error) {
+	unused := map[string]bool{}
+	for _, f := range findings {
+		if f.Rule == rules.Unused.ID {
+			unused[f.Subject] = true
+		}
+	}
+	prune := exceptions.Close
+	if remove {
+		prune = exceptions.Remove
+	}
+	pruned, err := prune(s.path(), unused, now, s.ResolveRule)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return pruned, s.wrap(err)
+}
