@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="22" failures="1">
+<testsuites name="evctl rfc" tests="22" failures="1" errors="2">
   <testsuite name="shop" tests="22" failures="1" errors="2" skipped="13">
     <testcase classname="rfc/key-001" name="KEY-001 shop pay">
       <failure message="shop/openapi.yaml:3:10: POST /pay takes no Idempotency-Key, want a required header"></failure>
