@@ -85,7 +85,7 @@ func (a *app) eachSubject(ctx context.Context, visit func(registry, subject stri
 func (a *app) completePending(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	var words []string
 	if conf, err := a.load(); err == nil {
-		if file, err := readExceptions(conf); err == nil {
+		if file, err := exceptionStore(conf).Read(); err == nil {
 			for _, e := range file.Exceptions {
 				if e.Decision == exceptions.Pending {
 					words = append(words, e.ID+"\t"+e.Reason)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
-	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/waivers"
 )
 
@@ -45,7 +44,7 @@ func (a *app) exceptionsList(due bool) error {
 	if err != nil {
 		return err
 	}
-	file, err := readExceptions(conf)
+	file, err := exceptionStore(conf).Read()
 	if err != nil {
 		return err
 	}
@@ -76,12 +75,4 @@ func (a *app) exceptionsList(due bool) error {
 
 func exceptionStore(conf *config.Config) waivers.Store {
 	return waivers.Store{Config: conf, ResolveRule: resolveRule}
-}
-
-func readExceptions(conf *config.Config) (*exceptions.File, error) {
-	file, err := exceptionStore(conf).Read()
-	if err != nil {
-		return nil, &usageError{err: err}
-	}
-	return file, nil
 }

@@ -58,7 +58,7 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 		name, err = store.Add(filing, finding, time.Now())
 	}
 	if err != nil {
-		return &usageError{err: err}
+		return err
 	}
 	fmt.Fprintf(a.stdout, "%s is filed in %s, pending\n", name, conf.Exceptions.File)
 	return nil

@@ -57,7 +57,7 @@ func (a *app) exceptionsDecide(id string, f decideFlags) error {
 	}
 	e, err := exceptionStore(conf).Decide(id, ruling, time.Now())
 	if err != nil {
-		return &usageError{err: err}
+		return err
 	}
 	if e.Decision == exceptions.Denied {
 		fmt.Fprintf(a.stdout, "%s is denied by %s\n", e.ID, e.Approver)

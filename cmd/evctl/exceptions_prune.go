@@ -41,7 +41,7 @@ func (a *app) exceptionsPrune(ctx context.Context, remove bool) error {
 	}
 	pruned, err := exceptionStore(conf).Prune(r.Findings, remove, now)
 	if err != nil {
-		return &usageError{err: err}
+		return err
 	}
 	for _, p := range pruned {
 		what := "closed"

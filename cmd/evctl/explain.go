@@ -76,11 +76,7 @@ func (a *app) explainFinding(ctx context.Context, id string) error {
 
 // findFinding runs the gate and returns the finding with a fingerprint.
 func findFinding(ctx context.Context, conf *config.Config, id string) (evctl.Finding, error) {
-	finding, found, err := explain.Find(id, func(all bool) (report.Report, error) {
+	return explain.Find(id, func(all bool) (report.Report, error) {
 		return ci.Run(ctx, ci.Options{Config: conf, All: all, Tool: tool()})
 	})
-	if err == nil && !found {
-		err = usage("evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", id)
-	}
-	return finding, err
 }

@@ -12,11 +12,7 @@ func findRule(name string) (evctl.Rule, error) {
 	if rule, ok := ci.FindRule(name); ok {
 		return rule, nil
 	}
-	rule, err := explain.RuleByShortName(ci.Rules(), name)
-	if err != nil {
-		return rule, usage("evctl explain lists all rules", "%w", err)
-	}
-	return rule, nil
+	return explain.RuleByShortName(ci.Rules(), name)
 }
 
 // resolveRule turns the name of a rule into its id.

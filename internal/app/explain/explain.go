@@ -2,13 +2,13 @@
 package explain
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/suggest"
 )
 
@@ -24,7 +24,7 @@ func RuleByShortName(rules []evctl.Rule, name string) (evctl.Rule, error) {
 		}
 	}
 	if len(matches) != 1 {
-		return evctl.Rule{}, fmt.Errorf("no rule %q%s", name, suggest.Hint(name, ids))
+		return evctl.Rule{}, usage.Errorf("evctl explain lists all rules", "no rule %q%s", name, suggest.Hint(name, ids))
 	}
 	return matches[0], nil
 }
@@ -37,17 +37,17 @@ func IsFingerprint(text string) bool {
 
 // Find returns the finding with a fingerprint. It checks the changed files
 // first, which is faster, and then the whole repository.
-func Find(fingerprint string, check func(all bool) (report.Report, error)) (_ evctl.Finding, found bool, _ error) {
+func Find(fingerprint string, check func(all bool) (report.Report, error)) (evctl.Finding, error) {
 	for _, all := range []bool{false, true} {
 		r, err := check(all)
 		if err != nil {
-			return evctl.Finding{}, false, err
+			return evctl.Finding{}, err
 		}
 		if i := slices.IndexFunc(r.Findings, func(f evctl.Finding) bool { return f.ID() == fingerprint }); i >= 0 {
-			return r.Findings[i], true, nil
+			return r.Findings[i], nil
 		}
 	}
-	return evctl.Finding{}, false, nil
+	return evctl.Finding{}, usage.Errorf("evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", fingerprint)
 }
 
 // WriteFinding writes a finding with all details, followed by the page of its

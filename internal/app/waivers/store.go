@@ -15,10 +15,10 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/app/usage"
 )
 
-// A Store is the exceptions file of a repository. The user can fix every error
-// that its methods return.
+// A Store is the exceptions file of a repository. Its methods return usage errors.
 type Store struct {
 	Config *config.Config
 	// ResolveRule returns the id of the rule that has the given id or alias.
@@ -29,31 +29,36 @@ func (s Store) path() string {
 	return filepath.Join(s.Config.Root, filepath.FromSlash(s.Config.Exceptions.File))
 }
 
-// wrap prefixes err with the configured name of the file instead of its
-// absolute path. It returns nil for nil.
-func (s Store) wrap(err error) error {
-	if err == nil {
-		return nil
-	}
+// fileError prefixes err with the configured name of the file instead of its
+// absolute path.
+func (s Store) fileError(err error) error {
 	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		err = path.Err
 	}
 	return fmt.Errorf("%s: %w", s.Config.Exceptions.File, err)
 }
 
+// asUsage marks a non-nil error as a usage error.
+func asUsage[T any](result T, err error) (T, error) {
+	if err != nil {
+		err = usage.Wrap(err, "")
+	}
+	return result, err
+}
+
 // Read parses the file. A missing file is empty.
 func (s Store) Read() (*exceptions.File, error) {
 	text, err := os.ReadFile(s.path())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read %w", s.wrap(err))
+		return nil, usage.Errorf("", "read %w", s.fileError(err))
 	}
-	return exceptions.Parse(s.Config.Exceptions.File, text, s.ResolveRule)
+	return asUsage(exceptions.Parse(s.Config.Exceptions.File, text, s.ResolveRule))
 }
 
 // Add files a pending exception for a finding and returns the exception's id.
 func (s Store) Add(filing exceptions.Filing, finding evctl.Finding, now time.Time) (string, error) {
 	filing.Rules, filing.Match = []string{finding.Rule}, exceptions.Match{Fingerprint: finding.ID()}
-	return exceptions.Add(s.path(), filing, now, s.ResolveRule)
+	return asUsage(exceptions.Add(s.path(), filing, now, s.ResolveRule))
 }
 
 // Renew files a pending exception with the same scope as filing.Renews and
@@ -64,9 +69,9 @@ func (s Store) Renew(filing exceptions.Filing, now time.Time) (string, error) {
 		return "", err
 	}
 	if filing, err = file.Renew(filing); err != nil {
-		return "", err
+		return "", usage.Wrap(err, "")
 	}
-	return exceptions.Add(s.path(), filing, now, s.ResolveRule)
+	return asUsage(exceptions.Add(s.path(), filing, now, s.ResolveRule))
 }
 
 // Decide approves or denies a pending exception. The approver must be one of
@@ -74,7 +79,10 @@ func (s Store) Renew(filing exceptions.Filing, now time.Time) (string, error) {
 func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (exceptions.Exception, error) {
 	ruling.Approvers = s.Config.Org.Approvers
 	decided, err := exceptions.Decide(s.path(), id, ruling, now, s.ResolveRule)
-	return decided, s.wrap(err)
+	if err != nil {
+		return decided, usage.Wrap(s.fileError(err), "")
+	}
+	return decided, nil
 }
 
 // Prune closes or removes the exceptions that are expired or unused. The
@@ -91,8 +99,8 @@ func (s Store) Prune(findings []evctl.Finding, remove bool, now time.Time) ([]ex
 		prune = exceptions.Remove
 	}
 	pruned, err := prune(s.path(), unused, now, s.ResolveRule)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, usage.Wrap(s.fileError(err), "")
 	}
-	return pruned, s.wrap(err)
+	return pruned, nil
 }
