@@ -31,10 +31,10 @@ func TestLooks(t *testing.T) {
 			d := readArchive(t, archive)
 			for _, f := range formats() {
 				var got bytes.Buffer
-				if err := f.write(&got, &d); err != nil {
+				if err := f.Write(&got, &d); err != nil {
 					t.Fatal(err)
 				}
-				ruletest.Compare(t, archive, f.name, strings.NewReplacer(string(own.Style), "…", pageJS, "…", attribute(own.StyleHash), "…", attribute(own.ScriptHash), "…").Replace(got.String()))
+				ruletest.Compare(t, archive, f.Name, strings.NewReplacer(string(own.Style), "…", pageJS, "…", attribute(own.StyleHash), "…", attribute(own.ScriptHash), "…").Replace(got.String()))
 			}
 			if ruletest.Update() {
 				if err := os.WriteFile(file, txtar.Format(archive), 0o644); err != nil {
