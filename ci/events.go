@@ -2,7 +2,6 @@ package ci
 
 import (
 	"context"
-	"errors"
 	"io/fs"
 	"slices"
 
@@ -10,11 +9,11 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/validate"
 )
 
-// events checks the samples of events that the configuration names: all of
-// them if a schema changed, else those that changed themselves.
+// events checks the configured sample files: all of them if a schema changed, and
+// otherwise the changed ones.
 func (r *run) events(ctx context.Context, s *sides, schemasChanged bool) ([]evctl.Finding, error) {
 	globs := r.config.Envelope.Events
 	if len(globs) == 0 {
@@ -36,27 +35,15 @@ func (r *run) events(ctx context.Context, s *sides, schemasChanged bool) ([]evct
 		r.ledger.skipped("envelope", report.NotLookedAt, "no sample and no schema changed")
 		return nil, nil
 	}
-	options := eventOptions(r.config, s.current)
-	options.Rules = nil // severities are settled for all families at once
-	checker := envelope.NewChecker(s.current, options)
-	var found collection
-	var sum envelope.Summary
-	for _, file := range files {
-		f, err := s.files.Open(file)
-		if err != nil {
-			return nil, err
-		}
-		one, err := checker.ReadStream(ctx, file, f, found.add)
-		if err := errors.Join(err, f.Close()); err != nil {
-			return nil, err
-		}
-		sum.Add(one)
+	result, err := validate.Samples(ctx, r.config, s.current, s.files, files)
+	if err != nil {
+		return nil, err
 	}
-	for what, n := range counts(sum) {
+	for what, n := range result.Counts {
 		r.ledger.saw("envelope", what, n)
 	}
-	r.notes = append(r.notes, remarks(sum, found.left)...)
-	return found.findings, nil
+	r.notes = append(r.notes, result.Notes...)
+	return result.Findings, nil
 }
 
 // samples lists the files that the globs match, sorted, each once.

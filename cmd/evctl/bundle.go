@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/atomicfile"
 )
 
@@ -14,12 +14,11 @@ func newBundle(a *app) *cobra.Command {
 	var offline bool
 	c := &cobra.Command{
 		Use:   "bundle",
-		Short: "Pack the registry's schemas into one file for go:embed",
-		Long: `Pack the schemas of the embedded registry into one file, and with them how the
-configuration has events judged, for a producer that carries its contracts with
-it: envelope.FromBundle reads both. Where registry.url is configured, the ids and
-GUIDs go along by which that registry calls the schemas. Equal schemas, names and
-configuration make equal bytes, and a bundle that was changed is refused.`,
+		Short: "Write the registry's schemas to one file for go:embed",
+		Long: `Write the schemas of the embedded registry and the validation settings to one file,
+which a producer embeds and loads with envelope.FromBundle. If a remote registry is
+configured, the bundle includes its schema ids and GUIDs. The same schemas, ids and
+settings always give the same bytes. A bundle that was modified fails to load.`,
 		Example: `  evctl bundle -o internal/contracts/contracts.zip`,
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -30,7 +29,7 @@ configuration make equal bytes, and a bundle that was changed is refused.`,
 			if offline && conf != nil {
 				conf.Registry.LeaveRemote()
 			}
-			bundle, err := ci.Bundle(cmd.Context(), conf)
+			bundle, err := validate.Bundle(cmd.Context(), conf)
 			if err != nil {
 				return err
 			}
@@ -45,6 +44,6 @@ configuration make equal bytes, and a bundle that was changed is refused.`,
 		},
 	}
 	c.Flags().StringVarP(&out, "output", "o", "contracts.zip", "`FILE` to write; - is standard output")
-	c.Flags().BoolVar(&offline, "offline", false, "leave the remote registry out, and what it calls the schemas")
+	c.Flags().BoolVar(&offline, "offline", false, "do not contact the remote registry; the bundle has no schema ids")
 	return c
 }

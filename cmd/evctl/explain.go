@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/explain"
+	"github.com/evctl/evctl/internal/app/validate"
 )
 
 func newExplain(a *app) *cobra.Command {
@@ -53,7 +54,7 @@ func (a *app) explainPlan(ctx context.Context, subject string, args []string) er
 	if err != nil {
 		return err
 	}
-	plans, err := ci.Plans(ctx, conf, subject)
+	plans, err := validate.Plans(ctx, conf, subject)
 	if err != nil {
 		return err
 	}

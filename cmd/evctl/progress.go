@@ -5,23 +5,23 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/validate"
 )
 
 // progressOf shows on a terminal how far a validation came. Call tell with what
 // is known, and done at the end.
-func (a *app) progressOf(what string) (tell func(ci.Progress), done func()) {
-	var last atomic.Pointer[ci.Progress]
+func (a *app) progressOf(what string) (tell func(validate.Progress), done func()) {
+	var last atomic.Pointer[validate.Progress]
 	done = a.showing(func(elapsed time.Duration) string {
 		if p := last.Load(); p != nil {
 			return what + progressText(*p, elapsed)
 		}
 		return what
 	})
-	return func(p ci.Progress) { last.Store(&p) }, done
+	return func(p validate.Progress) { last.Store(&p) }, done
 }
 
-func progressText(p ci.Progress, elapsed time.Duration) string {
+func progressText(p validate.Progress, elapsed time.Duration) string {
 	seconds := elapsed.Seconds()
 	text := fmt.Sprintf(" %s, %d events (%.0f/s), %d invalid", bytesText(p.Bytes), p.Events, float64(p.Events)/seconds, p.Invalid)
 	if p.Size > 0 && p.Bytes > 0 {

@@ -108,7 +108,7 @@ func TestTopicIsReadToItsEnd(t *testing.T) {
 	})
 	fill(t, cluster)
 	r := validate(t, cluster, ci.Topic{}, ci.Validation{})
-	if !slices.Contains(r.Notes, "records without a value, which are no events: 1") {
+	if !slices.Contains(r.Notes, "tombstones skipped (records without a value): 1") {
 		t.Errorf("got notes %q", r.Notes)
 	}
 	if got := r.Families[0].Counts; got["events"] != 240 || got["invalid"] != 1 || got["aggregates"] != 8 {

@@ -263,14 +263,14 @@ func TestValidateMessages(t *testing.T) {
 		}
 	}
 	limited, err := validate(t, ci.Validation{Messages: of, Limit: 2}, "a.binpb", file)
-	if err != nil || !strings.Contains(strings.Join(limited.Notes, "\n"), "--offset 97 goes on there") {
+	if err != nil || !strings.Contains(strings.Join(limited.Notes, "\n"), "resume with --offset 97") {
 		t.Errorf("%v, notes %q", err, limited.Notes)
 	}
 	rest, err := validate(t, ci.Validation{Messages: of, Offset: 97}, "a.binpb", file)
 	if err != nil || rest.Families[0].Counts["events"] != 2 || len(rest.Findings) != 1 || rest.Findings[0].Position.Line != 4 {
 		t.Errorf("%v, from there on %v, %v", err, rest.Families[0].Counts, rest.Findings)
 	}
-	if _, err := validate(t, ci.Validation{}, "a.binpb", file); err == nil || !strings.Contains(err.Error(), "of which type is not known") {
+	if _, err := validate(t, ci.Validation{}, "a.binpb", file); err == nil || !strings.Contains(err.Error(), "a Protobuf file needs a message type") {
 		t.Errorf("without a type: %v", err)
 	}
 	if _, err := validate(t, ci.Validation{Messages: ci.MessageType{File: of.File, Name: "shop.Nothing"}}, "a.binpb", file); err == nil || !strings.Contains(err.Error(), "no message shop.Nothing") {

@@ -100,7 +100,7 @@ func TestValidateParquet(t *testing.T) {
 	if n, _ := run(ci.Validation{}); n != 6 {
 		t.Errorf("%d events, want 6", n)
 	}
-	if n, notes := run(ci.Validation{Limit: 5}); n != 5 || !strings.Contains(notes, "was judged up to row 5: --offset 5 goes on there") {
+	if n, notes := run(ci.Validation{Limit: 5}); n != 5 || !strings.Contains(notes, "was checked up to row 5: resume with --offset 5") {
 		t.Errorf("%d events, want 5; %s", n, notes)
 	}
 	if n, _ := run(ci.Validation{Offset: 5}); n != 1 {

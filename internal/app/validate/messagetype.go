@@ -1,4 +1,4 @@
-package ci
+package validate
 
 import (
 	"context"
@@ -8,23 +8,21 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/protobuf"
 )
 
-// A MessageType tells of which type the messages of Protobuf files are.
+// A MessageType names the Protobuf message type of an input.
 type MessageType struct {
-	// File is a .proto file, whose imports are looked for in its folder and those
-	// above it, the nearest first, up to the working directory; or else a serialized
-	// FileDescriptorSet.
+	// File is a .proto file or a serialized FileDescriptorSet. Imports are searched in
+	// the file's directory and then in its parents, up to the working directory.
 	File string
-	Name string // full name of the message
+	Name string // fully qualified
 }
 
-// load reads the type.
 func (t MessageType) load(ctx context.Context) (protobuf.Message, error) {
 	text, err := readBounded(t.File)
 	if err != nil {
@@ -44,7 +42,7 @@ func (t MessageType) load(ctx context.Context) (protobuf.Message, error) {
 
 func (t MessageType) compile(ctx context.Context, text []byte) (protobuf.Message, error) {
 	schema := &evctl.Schema{File: t.File, Format: evctl.Protobuf, Text: text, Refs: map[string]*evctl.Schema{}}
-	folders := foldersOf(t.File)
+	dirs := importDirs(t.File)
 	todo := protobuf.Imports(text)
 	for len(todo) > 0 {
 		path := todo[0]
@@ -52,12 +50,12 @@ func (t MessageType) compile(ctx context.Context, text []byte) (protobuf.Message
 		if schema.Refs[path] != nil || protobuf.Bundled(path) {
 			continue
 		}
-		found, err := imported(folders, path)
+		found, err := readImport(dirs, path)
 		if err != nil {
 			return protobuf.Message{}, err
 		}
 		if schema.Refs[path] = found; len(schema.Refs) > protobuf.MaxFiles {
-			return protobuf.Message{}, fmt.Errorf("it imports more than %d files", protobuf.MaxFiles)
+			return protobuf.Message{}, fmt.Errorf("imports more than %d files", protobuf.MaxFiles)
 		}
 		todo = append(todo, protobuf.Imports(found.Text)...)
 	}
@@ -68,25 +66,25 @@ func (t MessageType) compile(ctx context.Context, text []byte) (protobuf.Message
 	return file.Typed(t.Name)
 }
 
-// foldersOf lists the folder of a file and those above it, up to the working
-// directory if that is one of them.
-func foldersOf(file string) []string {
-	folder := filepath.Dir(file)
-	folders := []string{folder}
-	for filepath.IsLocal(folder) && folder != "." {
-		folder = filepath.Dir(folder)
-		folders = append(folders, folder)
+// importDirs lists the directory of a file and, if that is below the working
+// directory, its parents up to there.
+func importDirs(file string) []string {
+	dir := filepath.Dir(file)
+	dirs := []string{dir}
+	for filepath.IsLocal(dir) && dir != "." {
+		dir = filepath.Dir(dir)
+		dirs = append(dirs, dir)
 	}
-	return folders
+	return dirs
 }
 
-// imported reads what an import path stands for.
-func imported(folders []string, path string) (*evctl.Schema, error) {
+// readImport reads an import from the first directory that has it.
+func readImport(dirs []string, path string) (*evctl.Schema, error) {
 	if !filepath.IsLocal(path) {
-		return nil, fmt.Errorf("import %q leads out of its folder", path)
+		return nil, fmt.Errorf("import %q points outside the import directories", path)
 	}
-	for _, folder := range folders {
-		file := filepath.Join(folder, path)
+	for _, dir := range dirs {
+		file := filepath.Join(dir, path)
 		text, err := readBounded(file)
 		if err == nil {
 			return &evctl.Schema{File: file, Format: evctl.Protobuf, Text: text}, nil
@@ -95,7 +93,7 @@ func imported(folders []string, path string) (*evctl.Schema, error) {
 			return nil, err
 		}
 	}
-	return nil, &UsageError{fmt.Errorf("import %q is in none of the folders %s", path, strings.Join(folders, ", ")), "a set of descriptors holds all that is imported: buf build -o events.binpb"}
+	return nil, usage.Wrap(fmt.Errorf("import %q was not found in %s", path, strings.Join(dirs, ", ")), "use a descriptor set, which includes all imports: buf build -o events.binpb")
 }
 
 func readBounded(name string) ([]byte, error) {
@@ -110,12 +108,3 @@ func readBounded(name string) ([]byte, error) {
 	}
 	return text, err
 }
-
-// heldBy reports whether a file holds length-delimited Protobuf messages
-// by its name: unless it names another format, if their type is known.
-func (t MessageType) heldBy(name string) bool {
-	ext := formatExt(name)
-	return isMessages(ext) || t.File != "" && !slices.Contains(eventExts(), ext)
-}
-
-func isMessages(ext string) bool { return ext == ".binpb" || ext == ".pb" }

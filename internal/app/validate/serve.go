@@ -1,4 +1,4 @@
-package ci
+package validate
 
 import (
 	"context"
@@ -13,25 +13,26 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/serve"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
 )
 
-// A Service says where to answer events, and whom.
+// A Service configures the validation server.
 type Service struct {
 	Role    envelope.Role
 	Address string // see serve.Listen
 	Users   []int  // see serve.Options
 	TLS     TLSFiles
 	Grace   time.Duration   // see serve.Options
-	Refresh time.Duration   // between two looks at the registry; 0 for one at the start
+	Refresh time.Duration   // interval between reloads of the registry; 0 loads it once
 	Ready   func(at string) // called when clients can connect
-	Failed  func(error)     // called when a refresh changes nothing
+	Failed  func(error)     // called when a reload or the fetch of schema ids fails
 }
 
-// TLSFiles are paths of PEM files; all are empty where no TLS is spoken. A
-// certificate that is renewed counts from the next client on.
+// TLSFiles are the paths of PEM files; the zero value disables TLS. The certificate
+// is read for each connection, so a renewal needs no restart.
 type TLSFiles struct {
 	Certificate, Key string
-	ClientCA         string // whose certificates clients must show; empty if they need none
+	ClientCA         string // if set, clients need a certificate signed by one of these CAs
 }
 
 func (f TLSFiles) config() (*tls.Config, error) {
@@ -43,7 +44,7 @@ func (f TLSFiles) config() (*tls.Config, error) {
 		return &pair, err
 	}
 	if _, err := certificate(nil); err != nil {
-		return nil, fmt.Errorf("read the certificate and its key: %w", err)
+		return nil, fmt.Errorf("load the TLS certificate and key: %w", err)
 	}
 	c := &tls.Config{GetCertificate: certificate}
 	if f.ClientCA == "" {
@@ -51,29 +52,29 @@ func (f TLSFiles) config() (*tls.Config, error) {
 	}
 	text, err := os.ReadFile(f.ClientCA)
 	if err != nil {
-		return nil, fmt.Errorf("read the certificates of clients: %w", err)
+		return nil, fmt.Errorf("load the client CA: %w", err)
 	}
 	c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
 	if !c.ClientCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("read the certificates of clients: %s holds none", f.ClientCA)
+		return nil, fmt.Errorf("load the client CA: %s contains no PEM certificate", f.ClientCA)
 	}
 	return c, nil
 }
 
-// Serve answers events until ctx ends, by the schemas that the registry holds.
+// Serve validates the events that clients send, until ctx is done.
 func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
-	if err := cfg.ResolveRules(Rules()); err != nil {
-		return &UsageError{Err: err}
+	if err := resolveRules(cfg); err != nil {
+		return err
 	}
 	store, err := sources.OpenStore(ctx, cfg)
 	if err != nil {
-		return publicError(err)
+		return err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
 	if store.Source == nil {
-		return &UsageError{errors.New("no registry is configured: there is nothing to judge payloads by"), "evctl init writes a configuration"}
+		return usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), "evctl init writes a configuration")
 	}
-	if err := refuseUnknown(ctx, store.Source, s.Role.Schema()); err != nil {
+	if err := requireSchema(ctx, store.Source, s.Role.Schema()); err != nil {
 		return err
 	}
 	v, err := s.validator(ctx, cfg, store)
@@ -82,11 +83,11 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	}
 	options := serve.Options{MaxBytes: v.MaxBytes(), Users: s.Users, Grace: s.Grace}
 	if options.TLS, err = s.TLS.config(); err != nil {
-		return &UsageError{Err: err}
+		return usage.Wrap(err, "")
 	}
 	listener, err := serve.Listen(s.Address, options)
 	if err != nil {
-		return &UsageError{Err: err}
+		return usage.Wrap(err, "")
 	}
 	if s.Refresh > 0 {
 		go v.RefreshEvery(ctx, s.Refresh, sources.Reopen(cfg), s.Failed)
@@ -95,10 +96,10 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	return serve.Serve(ctx, listener, func(event []byte) error { return v.ValidateAs(s.Role, event) }, options)
 }
 
-// validator loads the schemas. Where the registry that is configured cannot be
-// asked what it calls them, events are judged without: nobody waits for it.
+// validator loads the schemas. If the remote registry cannot supply their ids, it
+// reports the error to Failed and continues without ids, so that the server starts.
 func (s Service) validator(ctx context.Context, cfg *config.Config, store *sources.Store) (*envelope.Validator, error) {
-	options := eventOptions(cfg, store.Local)
+	options := envelopeOptions(cfg, store.Local)
 	if store.Prefetching == nil {
 		return envelope.NewValidator(ctx, store.Source, options)
 	}

@@ -1,4 +1,4 @@
-package ci
+package validate
 
 import (
 	"context"
@@ -8,19 +8,21 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
 )
 
-// Plans tells how the payloads of a subject, or of one version of it, are judged.
+// Plans describes how the payloads of a subject, or of one version, are validated.
 func Plans(ctx context.Context, cfg *config.Config, name string) (plans []envelope.Plan, err error) {
 	if cfg == nil {
 		cfg = config.Default()
 	}
-	registry, close, err := OpenRegistry(ctx, cfg)
+	registry, close, err := sources.OpenLocal(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, close()) }()
-	schemas, err := named(ctx, registry, name)
+	schemas, err := selectVersions(ctx, registry, name)
 	if err != nil {
 		return nil, err
 	}
@@ -34,16 +36,16 @@ func Plans(ctx context.Context, cfg *config.Config, name string) (plans []envelo
 	return plans, nil
 }
 
-// named returns the version that a ref names, or all versions of a subject.
-func named(ctx context.Context, source evctl.Source, name string) ([]*evctl.Schema, error) {
+// selectVersions returns the version that a ref names, or all versions of a subject.
+func selectVersions(ctx context.Context, source evctl.Source, name string) ([]*evctl.Schema, error) {
 	ref := evctl.SchemaRef{Subject: name}
 	if strings.Contains(name, "@") {
 		var err error
 		if ref, err = evctl.ParseSchemaRef(name); err != nil {
-			return nil, &UsageError{err, "evctl registry ls lists subjects and versions"}
+			return nil, usage.Wrap(err, "evctl registry ls lists subjects and versions")
 		}
 	}
-	if err := refuseUnknown(ctx, source, ref); err != nil {
+	if err := requireSchema(ctx, source, ref); err != nil {
 		return nil, err
 	}
 	if ref.Version == 0 {

@@ -1,4 +1,4 @@
-package ci
+package validate
 
 import (
 	"context"
@@ -16,9 +16,9 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 )
 
-// remoteCalls serves a registry that has two versions of order.paid, the second of
-// which says what the first in the folder says.
-func remoteCalls(t *testing.T) (*config.Config, *httptest.Server) {
+// remoteWithIDs serves a registry with two versions of order.paid. Its version 2 has
+// the content of the local version 1.
+func remoteWithIDs(t *testing.T) (*config.Config, *httptest.Server) {
 	t.Helper()
 	answers := map[string]string{
 		"/subjects/order.paid/versions":                           "[1,2]",
@@ -50,8 +50,8 @@ func remoteCalls(t *testing.T) (*config.Config, *httptest.Server) {
 	return cfg, server
 }
 
-func TestVersionsAreToldByWhatTheySay(t *testing.T) {
-	cfg, server := remoteCalls(t)
+func TestRemoteIDsAreMatchedByContent(t *testing.T) {
+	cfg, server := remoteWithIDs(t)
 	store, err := sources.OpenStore(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -66,11 +66,11 @@ func TestVersionsAreToldByWhatTheySay(t *testing.T) {
 		t.Errorf("got %+v, %v", versions, err)
 	}
 	if plain, err := c.Versions(t.Context(), "order.paid"); err != nil || plain[0].ID != 0 {
-		t.Errorf("the folder itself has %+v, %v", plain, err)
+		t.Errorf("without prefetching: %+v, %v", plain, err)
 	}
 	for name, want := range map[wire.Name]string{
 		{Format: wire.Confluent, ID: 7}: "events/order.paid@1 schemas/events/order.paid/1.json",
-		{Format: wire.Confluent, ID: 6}: server.Listener.Addr().String() + "/order.paid@1 order.paid@1.json", // which the folder has not
+		{Format: wire.Confluent, ID: 6}: server.Listener.Addr().String() + "/order.paid@1 order.paid@1.json", // remote only
 		{Format: wire.Confluent, ID: 5}: "",
 		{Format: wire.GUID, UUID: [16]byte{0x0f, 0x1e, 0x2d, 0x3c, 0x4b, 0x5a, 0x69, 0x78, 0x87, 0x96, 0xa5, 0xb4, 0xc3, 0xd2, 0xe1, 0xf0}}: "events/order.paid@1 schemas/events/order.paid/1.json",
 		{Format: wire.Glue}: "",
@@ -86,9 +86,9 @@ func TestVersionsAreToldByWhatTheySay(t *testing.T) {
 	}
 }
 
-// A server of verdicts starts without the registry, and says so.
+// The server starts while the remote registry is down, and reports the failure.
 func TestServiceStartsWithoutTheRegistry(t *testing.T) {
-	cfg, server := remoteCalls(t)
+	cfg, server := remoteWithIDs(t)
 	for _, down := range []bool{false, true} {
 		if down {
 			server.Close()
@@ -98,10 +98,10 @@ func TestServiceStartsWithoutTheRegistry(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer store.Close()
-		var told error
-		v, err := Service{Failed: func(err error) { told = err }}.validator(t.Context(), cfg, store)
-		if err != nil || (told != nil) != down {
-			t.Fatalf("down %v: %v, told %v", down, err, told)
+		var failure error
+		v, err := Service{Failed: func(err error) { failure = err }}.validator(t.Context(), cfg, store)
+		if err != nil || (failure != nil) != down {
+			t.Fatalf("down %v: %v, failure %v", down, err, failure)
 		}
 		event := []byte(`{"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"order.paid","schema_version":1,"aggregate_type":"order",` +
 			`"aggregate_id":"o","aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.125Z","producer":"p","correlation_id":"r","payload":{}}`)

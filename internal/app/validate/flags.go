@@ -1,0 +1,80 @@
+package validate
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/usage"
+)
+
+// CheckFlags rejects flags that the selected mode (the default, --serve or --fork-of)
+// would ignore. isSet reports whether a flag was given.
+func CheckFlags(isSet func(flag string) bool) error {
+	streams := []string{"source", "sample", "unordered", "limit", "fail-fast", "offset", "summary", "group", "from", "to"}
+	roles := []string{"as", "reader"}
+	server := []string{"allow-uid", "tls-cert", "tls-key", "tls-client-ca", "refresh"}
+	mode, ignored := "", server
+	switch {
+	case isSet("serve"):
+		mode, ignored = "serve", append(streams, "proto", "message", "format", "fail-on", "fork-of")
+	case isSet("fork-of"):
+		mode, ignored = "fork-of", slices.Concat(streams, roles, server)
+	}
+	i := slices.IndexFunc(ignored, isSet)
+	switch {
+	case i < 0:
+		return nil
+	case mode == "":
+		return usage.Errorf("add --serve ADDRESS", "--%s requires --serve", ignored[i])
+	}
+	return usage.Errorf("remove one of the two flags", "--%s cannot be used with --%s", ignored[i], mode)
+}
+
+// Parse checks the values of the flags, completes Options and Service from them, and
+// resolves their file names against Dir. Call it once, before Run or [Serve].
+func (r *Request) Parse() (err error) {
+	o, tls := &r.Options, &r.Service.TLS
+	files := append([]string{r.ForkOf}, r.Args...)
+	if i := slices.Index(files, "-"); i >= 0 && slices.Contains(files[i+1:], "-") {
+		return usage.Errorf("use - only once", "standard input (-) can be read only once")
+	}
+	if o.Origin, err = envelope.ParseOrigin(r.Source); err != nil {
+		return usage.Errorf("want topic or outbox", "--source: %s", err)
+	}
+	if o.Sample < 0 || o.Limit < 0 || o.Offset < 0 {
+		return usage.Errorf("omit the flag to check all events", "--sample, --limit and --offset must not be negative")
+	}
+	if (o.Messages.File == "") != (o.Messages.Name == "") {
+		return usage.Errorf("add the missing flag", "--proto and --message must be used together")
+	}
+	if o.Role, err = r.role(); err != nil {
+		return err
+	}
+	r.Service.Role = o.Role
+	if (tls.Certificate == "") != (tls.Key == "") || tls.ClientCA != "" && tls.Key == "" {
+		return usage.Errorf("add the missing flag", "--tls-cert and --tls-key must be used together, and --tls-client-ca requires both")
+	}
+	for _, file := range []*string{&o.Messages.File, &tls.Certificate, &tls.Key, &tls.ClientCA} {
+		if *file != "" {
+			*file = inDir(r.Dir, *file)
+		}
+	}
+	return nil
+}
+
+func (r *Request) role() (envelope.Role, error) {
+	switch {
+	case r.As != "reader" && r.Reader != "":
+		return envelope.Role{}, usage.Errorf("add --as reader", "--reader requires --as reader")
+	case r.As != "reader":
+		return envelope.Writer(), nil
+	case r.Reader == "":
+		return envelope.Reader(evctl.SchemaRef{}), nil
+	}
+	ref, err := evctl.ParseSchemaRef(r.Reader)
+	if err != nil {
+		return envelope.Role{}, usage.Errorf("evctl registry ls lists subjects and versions", "--reader: %s", err)
+	}
+	return envelope.Reader(ref), nil
+}

@@ -1,0 +1,40 @@
+package validate
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/records"
+	"github.com/evctl/evctl/internal/app/usage"
+)
+
+// protobufReader reads length-delimited Protobuf messages, which may be compressed.
+// The format has no magic bytes, so it is recognized by the file name.
+type protobufReader struct{}
+
+func protobufExtensions() []string { return []string{".binpb", ".pb"} }
+
+func (protobufReader) extensions(messages MessageType) []string {
+	if messages.File == "" {
+		return nil
+	}
+	return protobufExtensions()
+}
+
+func (protobufReader) accepts(f *inputFile) bool {
+	ext := formatExt(f.Name)
+	return slices.Contains(protobufExtensions(), ext) || f.toJSON != nil && !slices.Contains(Extensions(f.messages), ext)
+}
+
+func (protobufReader) attach(f *inputFile, stream *envelope.Stream) error {
+	if f.toJSON == nil {
+		return usage.Errorf("add --proto FILE --message NAME", "a Protobuf file needs a message type")
+	}
+	messages, err := records.Unpack(f.sequential)
+	if err != nil {
+		return err
+	}
+	f.decoder = messages
+	stream.Records, stream.JSON = records.Messages(messages, f.maxBytes), f.toJSON
+	return nil
+}

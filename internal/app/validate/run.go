@@ -1,0 +1,97 @@
+package validate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/evctl/evctl/envelope"
+)
+
+// A run holds the state of one validation.
+type run struct {
+	Options
+	checker *envelope.Checker
+	*opener
+	found collector
+	sum   envelope.Summary
+	notes []string
+}
+
+func (r *run) checkInputs(ctx context.Context, inputs []Input) error {
+	r.noteSkippedOrder()
+	size := totalSize(inputs)
+	for i, input := range inputs {
+		stopped, err := r.checkInput(ctx, input, size)
+		if err != nil {
+			return err
+		}
+		if left := len(inputs) - i - 1; stopped && left > 0 {
+			r.notes = append(r.notes, fmt.Sprintf("inputs not checked: %d", left))
+			return nil
+		}
+	}
+	return nil
+}
+
+// totalSize returns 0 if the size of any input is unknown.
+func totalSize(inputs []Input) (size int64) {
+	for _, input := range inputs {
+		if input.Size == 0 {
+			return 0
+		}
+		size += input.Size
+	}
+	return size
+}
+
+func (r *run) noteSkippedOrder() {
+	if r.Sample > 1 {
+		r.notes = append(r.notes, fmt.Sprintf("one event in %d was checked; event order was not checked", r.Sample))
+	} else if r.Unordered {
+		r.notes = append(r.notes, "event order was not checked")
+	}
+}
+
+// checkInput reports whether Limit or FailFast stopped the run. total is the size
+// of all inputs.
+func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped bool, err error) {
+	before, offset := r.sum, int64(0)
+	stream := envelope.Stream{
+		Name: input.Name, From: r.Offset, Sample: r.Sample, Unordered: r.Unordered, FailFast: r.FailFast,
+		Progress: func(sum envelope.Summary, at int64) {
+			offset = at
+			if r.Progress != nil {
+				r.Progress(Progress{Events: before.Events + sum.Events, Invalid: before.Invalid + sum.Invalid, Bytes: r.bytesRead.Load(), Size: total})
+			}
+		},
+	}
+	file, err := r.open(&stream, input, "validate")
+	if err != nil {
+		return false, err
+	}
+	defer func() { err = errors.Join(err, file.close()) }()
+	if r.Limit > 0 {
+		stream.Limit = r.Limit - before.Events
+	}
+	r.attachTally(&stream)
+	sum, err := r.checker.Read(ctx, stream, r.found.add)
+	r.sum.Add(sum)
+	resume := fmt.Sprintf("checked up to %s %d: resume with --offset %d", file.unit, offset, offset)
+	switch {
+	case err != nil && offset == 0:
+		return false, fmt.Errorf("validate %s: %w", input.Name, err)
+	case err != nil:
+		return false, fmt.Errorf("validate %s: %w (%s)", input.Name, err, resume)
+	}
+	if stopped = r.Limit > 0 && r.sum.Events >= r.Limit || r.FailFast && sum.Invalid > 0; stopped {
+		r.notes = append(r.notes, input.Name+" was "+resume)
+	}
+	return stopped, nil
+}
+
+func (r *run) attachTally(stream *envelope.Stream) {
+	if r.Tally != nil {
+		stream.Seen, stream.Times = r.Tally.Event, r.Tally.Times
+	}
+}

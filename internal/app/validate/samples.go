@@ -1,0 +1,41 @@
+package validate
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// A SampleResult is the outcome of [Samples].
+type SampleResult struct {
+	Findings []evctl.Finding
+	Counts   map[string]int
+	Notes    []string
+}
+
+// Samples checks NDJSON files for the gate. Findings have their default severity:
+// the gate applies the configured ones to all families at once.
+func Samples(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS, files []string) (SampleResult, error) {
+	options := envelopeOptions(cfg, registry)
+	options.Rules = nil
+	checker := envelope.NewChecker(registry, options)
+	var found collector
+	var total envelope.Summary
+	for _, file := range files {
+		f, err := fsys.Open(file)
+		if err != nil {
+			return SampleResult{}, err
+		}
+		sum, err := checker.ReadStream(ctx, file, f, found.add)
+		if err := errors.Join(err, f.Close()); err != nil {
+			return SampleResult{}, err
+		}
+		total.Add(sum)
+	}
+	return SampleResult{found.findings, counts(total), limitNotes(total, found.omitted)}, nil
+}

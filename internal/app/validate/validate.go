@@ -1,0 +1,207 @@
+// Package validate checks events in files, in Kafka topics and on a socket against
+// the envelope rules and the schemas of the configured registry.
+//
+// [Request] is the validate command. To add an input format, write a file like
+// parquet.go and list it in readers.
+package validate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/ci/tally"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// MaxFindings limits the findings of each severity in a report. Further ones are
+// only counted.
+const MaxFindings = 10_000
+
+// An Input is a stream of events.
+type Input struct {
+	Name string // used in positions
+	Size int64  // in bytes; 0 if unknown
+	Open func() (io.ReadCloser, error)
+}
+
+// Options select the events to check and how to check them.
+type Options struct {
+	Role   envelope.Role
+	Origin envelope.Origin
+	// Messages is the message type of Protobuf inputs. If it is set, an input without
+	// the extension of another format is read as Protobuf.
+	Messages MessageType
+
+	Offset    int64        // skip events that start before this decompressed byte or Parquet row
+	Limit     int          // check at most this many events; 0 for all
+	Unordered bool         // skip the ordering checks
+	Sample    int          // check one event in this many, without ordering checks; 0 and 1 for all
+	FailFast  bool         // stop at the first invalid event
+	Tally     *tally.Tally // if set, counts events by type, version and rule
+	// Progress, if set, is called periodically, by one goroutine at a time.
+	Progress func(Progress)
+}
+
+// Progress reports how much input has been checked.
+type Progress struct {
+	Events, Invalid int
+	Bytes, Size     int64 // bytes read, and in total; Size is 0 if unknown
+}
+
+// Inputs checks each input as a separate stream. Without a configuration or a
+// registry it checks only the envelope, and adds a note that says so.
+func Inputs(ctx context.Context, cfg *config.Config, inputs []Input, o Options) (report.Report, error) {
+	return execute(ctx, cfg, o, 1, func(ctx context.Context, r *run) error { return r.checkInputs(ctx, inputs) })
+}
+
+// execute prepares a run, calls read and builds the report. The memory for ordering
+// checks is divided by streams, the number of streams that are read concurrently.
+func execute(ctx context.Context, cfg *config.Config, o Options, streams int, read func(context.Context, *run) error) (out report.Report, err error) {
+	if cfg == nil {
+		cfg = config.Default()
+	}
+	if err := resolveRules(cfg); err != nil {
+		return report.Report{}, err
+	}
+	store, err := sources.OpenStore(ctx, cfg)
+	if err != nil {
+		return report.Report{}, err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
+	source, notes := store.Source, []string(nil)
+	if source == nil {
+		notes = []string{"no registry is configured: payloads were not checked"}
+	}
+	if err := requireSchema(ctx, source, o.Role.Schema()); err != nil {
+		return report.Report{}, err
+	}
+	options := envelopeOptions(cfg, store.Local)
+	options.Role, options.Origin = o.Role, o.Origin
+	options.Window = max(minWindow, envelope.DefaultWindow/streams)
+	options.Aggregates = max(minAggregates, envelope.DefaultAggregates/streams)
+	r := run{Options: o, checker: envelope.NewChecker(source, options)}
+	if r.opener, err = newOpener(ctx, o.Messages, options.MaxBytes); err != nil {
+		return report.Report{}, err
+	}
+	if err := read(ctx, &r); err != nil {
+		return report.Report{}, err
+	}
+	family := report.Family{Name: "envelope", State: report.LookedAt, Counts: counts(r.sum)}
+	out = report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, r.found.findings)
+	out.Notes = slices.Concat(notes, r.notes, limitNotes(r.sum, r.found.omitted))
+	return out, nil
+}
+
+// The minimum number of event ids and aggregates that each stream tracks.
+const (
+	minWindow     = 1 << 12
+	minAggregates = 1 << 14
+)
+
+// A collector keeps up to MaxFindings findings of each severity.
+type collector struct {
+	findings []evctl.Finding
+	kept     map[evctl.Severity]int
+	omitted  int
+}
+
+func (c *collector) add(f evctl.Finding) {
+	if c.kept[f.Severity] == MaxFindings {
+		c.omitted++
+		return
+	}
+	if c.kept == nil {
+		c.kept = map[evctl.Severity]int{}
+	}
+	c.kept[f.Severity]++
+	c.findings = append(c.findings, f)
+}
+
+// resolveRules checks the rule names in the configuration and resolves their aliases.
+func resolveRules(cfg *config.Config) error {
+	if err := cfg.ResolveRules(rules.All()); err != nil {
+		return usage.Wrap(err, "")
+	}
+	return nil
+}
+
+// envelopeOptions returns the validation settings of the configuration and of the
+// registry's subjects. The registry may be nil.
+func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Options {
+	options := envelope.Options{
+		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, Version: cfg.Envelope.Version,
+		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules,
+	}
+	if registry == nil {
+		return options
+	}
+	options.Policies = map[string]evctl.Policy{}
+	for _, subject := range registry.Subjects() {
+		if policy := registry.Settings(subject).Policy; policy != "" {
+			options.Policies[subject] = policy
+		}
+	}
+	return options
+}
+
+// requireSchema returns a usage error if ref is set and the source does not have it.
+func requireSchema(ctx context.Context, source evctl.Source, ref evctl.SchemaRef) error {
+	if source == nil || ref.Subject == "" {
+		return nil
+	}
+	_, err := source.Get(ctx, ref)
+	if !errors.Is(err, evctl.ErrNotFound) {
+		return err
+	}
+	versions, listErr := source.Versions(ctx, ref.Subject)
+	if listErr != nil && !errors.Is(listErr, evctl.ErrNotFound) {
+		return listErr
+	}
+	var known []string
+	for _, v := range versions {
+		known = append(known, strconv.Itoa(v.Version))
+	}
+	if len(known) == 0 {
+		return usage.Wrap(err, "evctl registry ls lists subjects and versions")
+	}
+	return usage.Wrap(err, fmt.Sprintf("versions of %s are %s", ref.Subject, strings.Join(known, ", ")))
+}
+
+// counts returns the number of events and the other non-zero counts of a summary.
+func counts(s envelope.Summary) map[string]int {
+	all := map[string]int{"invalid": s.Invalid, "unchecked": s.Unchecked, "redelivered": s.Redelivered, "aggregates": s.Aggregates, "unregistered": s.Unregistered}
+	for name, n := range all {
+		if n == 0 {
+			delete(all, name)
+		}
+	}
+	all["events"] = s.Events
+	return all
+}
+
+// limitNotes describe what was not checked or not reported.
+func limitNotes(s envelope.Summary, omitted int) []string {
+	var notes []string
+	add := func(n int, format string, args ...any) {
+		if n > 0 {
+			notes = append(notes, fmt.Sprintf(format, append([]any{n}, args...)...))
+		}
+	}
+	add(omitted, "findings omitted: %d; a report holds at most %d of each severity", MaxFindings)
+	add(s.Unverified, "%d events have an old aggregate version and an id outside the window of %d recent ids: they may be redeliveries or conflicts", s.Window)
+	add(s.Untracked, "events whose order was not checked because there are too many aggregates: %d")
+	add(s.Unordered, "events whose order was not checked because they lack a valid id, aggregate or version: %d")
+	return notes
+}
