@@ -3,11 +3,11 @@ package envelope
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // A Checker judges events with the schemas of a source, which it fetches when
@@ -167,15 +167,7 @@ func (j *judge) show(value *jsondoc.Node) string {
 	case j.options.Redact:
 		return article(value.Kind)
 	case value.Kind == jsondoc.Number:
-		return clip(value.Text)
+		return text.Clip(value.Text, maxQuoted)
 	}
 	return quote(value.Text)
-}
-
-// clip shortens a number's literal for a message.
-func clip(literal string) string {
-	if len(literal) > maxQuoted {
-		return fmt.Sprintf("%s…", literal[:maxQuoted])
-	}
-	return literal
 }

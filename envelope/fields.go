@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // A field is one member of the envelope. Its check runs on a value of the right
@@ -91,7 +92,7 @@ func (j *judge) hasType(f field, value *jsondoc.Node) bool {
 	case f.name == "aggregate_id" && value.Kind == jsondoc.Number:
 		number, want := "a number", "a string"
 		if !j.options.Redact {
-			number, want = "the number "+clip(value.Text), "the string "+quote(value.Text)
+			number, want = "the number "+text.Clip(value.Text, maxQuoted), "the string "+quote(value.Text)
 		}
 		j.reportField(rules.AggregateIDString, f.name, value, "aggregate_id is %s, want %s", number, want)
 		return false

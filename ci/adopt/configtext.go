@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // config writes a commented evctl.yaml for what was found. What is only an
@@ -78,16 +80,9 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 	b.WriteString("# Files that are edited in place: a version is each state of the file on the\n" +
 		"# base branch that says something new. First match wins.\nschemas:\n")
 	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
-		fmt.Fprintf(b, "  - {path: %q, subject: \"{subject}\"}   # %s\n", pattern, plural(s.Loose[pattern], "file"))
+		fmt.Fprintf(b, "  - {path: %q, subject: \"{subject}\"}   # %s\n", pattern, text.Count(s.Loose[pattern], "file", "files"))
 	}
 	b.WriteString("\n")
-}
-
-func plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }
 
 // Lines describes the survey, one fact a line.
@@ -95,13 +90,13 @@ func (s *Survey) Lines() []string {
 	var lines []string
 	for _, dir := range slices.Sorted(maps.Keys(s.Registries)) {
 		names := slices.Sorted(slices.Values(s.Registries[dir]))
-		lines = append(lines, fmt.Sprintf("%s in %s", plural(s.Versions, "version"), dir+"/"+strings.Join(names, ", "+dir+"/")))
+		lines = append(lines, fmt.Sprintf("%s in %s", text.Count(s.Versions, "version", "versions"), dir+"/"+strings.Join(names, ", "+dir+"/")))
 	}
 	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
-		lines = append(lines, fmt.Sprintf("%s like %s", plural(s.Loose[pattern], "schema file"), pattern))
+		lines = append(lines, fmt.Sprintf("%s like %s", text.Count(s.Loose[pattern], "schema file", "schema files"), pattern))
 	}
 	if n := len(s.Documents); n > 0 {
-		lines = append(lines, plural(n, "OpenAPI document"))
+		lines = append(lines, text.Count(n, "OpenAPI document", "OpenAPI documents"))
 	}
 	if len(lines) == 0 {
 		lines = append(lines, "no schema yet: evctl registry new SUBJECT starts one")

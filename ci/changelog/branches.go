@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // branches compares those of a union, or the parts of an allOf, whatever their order.
@@ -51,11 +52,11 @@ func topic(s statement) string {
 }
 
 func about(s statement) string {
-	text := reasons.About(s.Node)
-	if text == reasons.Other {
+	summary := reasons.About(s.Node)
+	if summary == reasons.Other {
 		return brief(s.shown())
 	}
-	return clip(text)
+	return text.Clip(summary, maxBrief)
 }
 
 // nullable reports whether a union has one branch beside null.

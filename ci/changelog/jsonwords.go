@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/text"
 )
 
 func isDefinitions(keyword string) bool { return keyword == "$defs" || keyword == "definitions" }
@@ -54,7 +55,7 @@ func typed(s statement) string {
 	if len(branches) == 0 {
 		return ""
 	}
-	return ": " + clip(strings.Join(branches, " or "))
+	return ": " + text.Clip(strings.Join(branches, " or "), maxBrief)
 }
 
 // valueWords words a value of an enumeration that came or went.
@@ -63,7 +64,7 @@ func valueWords(at place, was, is statement) string {
 	if s.keyword != "enum" {
 		words = "known value %s of the open list%s %s"
 	}
-	return fmt.Sprintf(words, clip(string(s.Canonical())), of(at.name), kindOf(was, is))
+	return fmt.Sprintf(words, text.Clip(string(s.Canonical()), maxBrief), of(at.name), kindOf(was, is))
 }
 
 // entryWords is keywordWords for an entry.

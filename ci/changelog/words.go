@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/excerpt"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // A wording says in words what a change is, such as `optional property "note"
@@ -46,7 +47,7 @@ func fromTo(kind report.ChangeKind, what string, old, new *node) string {
 	was, is := brief(old), brief(new)
 	if was == is {
 		was, is = excerpt.Apart(old.String(), new.String())
-		was, is = clip(was), clip(is)
+		was, is = text.Clip(was, maxBrief), text.Clip(is, maxBrief)
 	}
 	return fmt.Sprintf("%s changed from %s to %s", what, was, is)
 }
@@ -56,22 +57,15 @@ const maxBrief = 60
 
 // brief is a value in short: a list of types as one reads it, text as it is.
 func brief(n *node) string {
-	text := n.String()
+	value := n.String()
 	if n.set != nil {
 		parts := make([]string, len(n.set))
 		for i, member := range n.set {
 			parts[i] = unquote(member)
 		}
-		text = strings.Join(parts, " or ")
-	} else if n.parts == nil && len(text) <= maxBrief && !strings.ContainsAny(text, " \\") {
-		text = unquote(text)
+		value = strings.Join(parts, " or ")
+	} else if n.parts == nil && len(value) <= maxBrief && !strings.ContainsAny(value, " \\") {
+		value = unquote(value)
 	}
-	return clip(text)
-}
-
-func clip(text string) string {
-	if runes := []rune(text); len(runes) > maxBrief {
-		text = string(runes[:maxBrief]) + "…"
-	}
-	return text
+	return text.Clip(value, maxBrief)
 }

@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/policy"
 )
 
 // Version is the version of the JSON shape. It rises when a field changes its
 // meaning or goes away, not when one is added.
 const Version = 1
 
-// DecisionLimit is how many business days a decision may take (RFC: decision
-// within five business days).
-const DecisionLimit = 5
+// DecisionLimit is how many business days a decision may take.
+const DecisionLimit = policy.DecisionDays
 
 // A Dashboard is what is known of some repositories as of a day. Its lists are
 // flat: each entry names its repository. dashboard.schema.json describes its

@@ -6,13 +6,15 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/evctl/evctl/internal/policy"
 )
 
 // The states of an exception, the most urgent first.
 const (
 	stateExpired = "expired"
 	stateOverdue = "overdue"      // filed, and not decided in time
-	stateSoon    = "expires soon" // within soonDays
+	stateSoon    = "expires soon" // within policy.WarningDays
 	stateWaiting = "waiting"
 	stateActive  = "active"
 	stateDenied  = "denied"
@@ -22,10 +24,6 @@ const (
 func states() []string {
 	return []string{stateExpired, stateOverdue, stateSoon, stateWaiting, stateActive, stateDenied, stateClosed}
 }
-
-// soonDays is how long before its last day an exception asks for attention; the
-// gate warns as early.
-const soonDays = 14
 
 const noOwner = "(no owner)"
 
@@ -62,7 +60,7 @@ func (r exceptionRow) state() (string, tone) {
 		return stateDenied, mute
 	case r.HasLeft && r.Left < 0:
 		return stateExpired, bad
-	case r.HasLeft && r.Left <= soonDays:
+	case r.HasLeft && r.Left <= policy.WarningDays:
 		return stateSoon, warn
 	}
 	return stateActive, good

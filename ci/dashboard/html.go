@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/webpage"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 //go:embed page.html
@@ -23,7 +24,7 @@ var pageJS string
 // escaped.
 func HTML(w io.Writer, d *Dashboard) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"left": left, "minus": func(n int) int { return -n }, "link": link, "plural": plural, "debts": newDebtTable, "short": short,
+		"left": left, "minus": func(n int) int { return -n }, "link": link, "plural": textfmt.Count, "debts": newDebtTable, "short": short,
 	}).Parse(pageHTML)
 	if err != nil {
 		return err

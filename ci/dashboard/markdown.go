@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // MaxRows bounds each list of the Markdown form; what is left out is counted.
@@ -110,7 +112,7 @@ func (r exceptionRow) lastDay() string {
 func (r exceptionRow) decision() string {
 	parts := []string{r.Decision}
 	if r.Took != nil {
-		parts = append(parts, plural(*r.Took, "business day", "business days"))
+		parts = append(parts, textfmt.Count(*r.Took, "business day", "business days"))
 	}
 	if r.Late {
 		parts = append(parts, "late")

@@ -3,6 +3,8 @@ package dashboard
 import (
 	"fmt"
 	"strconv"
+
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // A goal is one of the RFC's success metrics and where it stands.
@@ -29,7 +31,7 @@ func unknown(g goal, missing string) goal {
 // what is missing.
 func (d *Dashboard) goals() []goal {
 	inTime, decided := decidedInTime(d.exceptionRows())
-	decisions := goal{ID: "decisions", Name: "Exceptions decided in time", Target: "within 5 business days", Value: share(inTime, decided, "")}
+	decisions := goal{ID: "decisions", Name: "Exceptions decided in time", Target: fmt.Sprintf("within %d business days", DecisionLimit), Value: share(inTime, decided, "")}
 	if decided == 0 {
 		decisions = unknown(decisions, "no exception with a day of filing has been decided")
 	} else {
@@ -97,7 +99,7 @@ func (d *Dashboard) duplicates() goal {
 	if services == 0 {
 		return unknown(g, "no service's metrics hold dup_detector_suspected_duplicates_total")
 	}
-	g.Value, g.Detail = number(sum), "since the counters began, of "+plural(services, "service", "services")
+	g.Value, g.Detail = number(sum), "since the counters began, of "+textfmt.Count(services, "service", "services")
 	return met(g, sum == 0)
 }
 
@@ -118,7 +120,7 @@ func (d *Dashboard) unknownOutcomes() goal {
 	}
 	percent := old / operations * 100
 	g.Value = strconv.FormatFloat(percent, 'g', 2, 64) + " %"
-	g.Detail = number(old) + " of " + number(operations) + " operations, of " + plural(services, "service", "services")
+	g.Detail = number(old) + " of " + number(operations) + " operations, of " + textfmt.Count(services, "service", "services")
 	return met(g, percent < 0.001)
 }
 
@@ -145,11 +147,11 @@ func (d *Dashboard) retries() goal {
 	if edges == 0 {
 		return unknown(g, "no service's metrics hold rpc_retry_ratio")
 	}
-	g.Detail = fmt.Sprintf("the worst of %s: %s", plural(edges, "edge", "edges"), or(worst.Edge, worst.Service))
+	g.Detail = fmt.Sprintf("the worst of %s: %s", textfmt.Count(edges, "edge", "edges"), or(worst.Edge, worst.Service))
 	g.Value = strconv.FormatFloat(worst.Value*100, 'g', 3, 64) + " % at most"
 	if over > 0 {
 		g.State, g.Tone = "at risk", warn
-		g.Detail += "; " + plural(over, "edge is", "edges are") + " at 10 % or more, and ratios alone do not tell the fleet's"
+		g.Detail += "; " + textfmt.Count(over, "edge is", "edges are") + " at 10 % or more, and ratios alone do not tell the fleet's"
 		return g
 	}
 	return met(g, true)

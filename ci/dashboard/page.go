@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/policy"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // A page is what the writers for people show: the dashboard's entries, sorted
@@ -110,10 +112,10 @@ func (s Subject) row(day Day) subjectRow {
 	r.Age, r.HasAge = s.Changed.To(day)
 	var parts []string
 	if s.Errors > 0 {
-		parts, r.Tone = append(parts, plural(s.Errors, "error", "errors")), bad
+		parts, r.Tone = append(parts, textfmt.Count(s.Errors, "error", "errors")), bad
 	}
 	if s.Warnings > 0 {
-		parts = append(parts, plural(s.Warnings, "warning", "warnings"))
+		parts = append(parts, textfmt.Count(s.Warnings, "warning", "warnings"))
 		if r.Tone == good {
 			r.Tone = warn
 		}
@@ -139,12 +141,12 @@ func (r Repository) row() sourceRow {
 	case r.Unjudged != "":
 		row.State, row.Tone = "not judged", bad
 	case r.Summary.Error > 0:
-		row.State, row.Tone = plural(r.Summary.Error, "error", "errors"), bad
+		row.State, row.Tone = textfmt.Count(r.Summary.Error, "error", "errors"), bad
 		if r.Summary.Warning > 0 {
-			row.State += ", " + plural(r.Summary.Warning, "warning", "warnings")
+			row.State += ", " + textfmt.Count(r.Summary.Warning, "warning", "warnings")
 		}
 	case r.Summary.Warning > 0:
-		row.State, row.Tone = plural(r.Summary.Warning, "warning", "warnings"), warn
+		row.State, row.Tone = textfmt.Count(r.Summary.Warning, "warning", "warnings"), warn
 	case r.Summary.Known+r.Summary.Excepted > 0: // what is waived has not passed
 		row.State, row.Tone = "no new findings", warn
 	}
@@ -171,7 +173,7 @@ func (p *page) tiles() []tile {
 	passed, applies := p.Conformance.Total.Passed(), p.Conformance.Total.Applies
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "waive nothing any more", "#exceptions", badIf(counts[stateExpired], bad)},
-		{"Expiring in " + strconv.Itoa(soonDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
+		{"Expiring in " + strconv.Itoa(policy.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
 		{"Not decided yet", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
 		{"Open exceptions", strconv.Itoa(open), "of " + strconv.Itoa(len(p.Exceptions)) + " ever filed", "#exceptions", note},
 		{"Decided in time", percent(inTime, decided), share(inTime, decided, "no decision yet"), "#exceptions", badIf(decided-inTime, warn)},
@@ -217,14 +219,14 @@ func oldest(rows []debtRow) string {
 	if days == 0 {
 		return "nothing old"
 	}
-	return "the oldest is " + plural(days, "day", "days") + " old"
+	return "the oldest is " + textfmt.Count(days, "day", "days") + " old"
 }
 
 // left words the days until a last day.
 func left(days int) string {
 	switch {
 	case days < 0:
-		return plural(-days, "day", "days") + " ago"
+		return textfmt.Count(-days, "day", "days") + " ago"
 	case days == 0:
 		return "today"
 	case days == 1:

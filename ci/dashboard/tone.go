@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"fmt"
-	"strconv"
 )
 
 // A tone says how a number or a row feels; it never stands without words.
@@ -97,13 +96,6 @@ func stack(total int, parts ...column) []span {
 		spans = append(spans, span{x, sum*1000/total - x, p.Tone})
 	}
 	return spans
-}
-
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return strconv.Itoa(n) + " " + many
 }
 
 // share words a part of a whole, "7 of 9", or says that there is none.

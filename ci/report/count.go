@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // against says what the run compared with, or "".
@@ -35,7 +37,7 @@ func counted(counts map[string]int) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		words := strings.ReplaceAll(name, "-", " ")
-		parts = append(parts, fmt.Sprintf("%d %s", counts[name], plural(counts[name], strings.TrimSuffix(words, "s"), words)))
+		parts = append(parts, textfmt.Count(counts[name], strings.TrimSuffix(words, "s"), words))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -62,7 +64,7 @@ func headline(s Summary) string {
 	var parts []string
 	add := func(n int, one, many string) {
 		if n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, plural(n, one, many)))
+			parts = append(parts, textfmt.Count(n, one, many))
 		}
 	}
 	add(s.Error, "error", "errors")
@@ -98,12 +100,5 @@ func strictly(s Summary) string {
 	if s.Strict == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d %s would break a reader that rejects unknown fields", s.Strict, plural(s.Strict, "change", "changes"))
-}
-
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return one
-	}
-	return many
+	return fmt.Sprintf("%d %s would break a reader that rejects unknown fields", s.Strict, textfmt.Plural(s.Strict, "change", "changes"))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // The most that the Markdown writers write, in bytes. GitHub refuses a comment
@@ -65,7 +66,7 @@ func markdownFindings(b *strings.Builder, all []evctl.Finding, style Style, room
 		}
 		if i == openRows {
 			n := len(all) - openRows
-			fmt.Fprintf(b, "<details><summary>%d more %s</summary>\n\n", n, plural(n, "finding", "findings"))
+			fmt.Fprintf(b, "<details><summary>%d more %s</summary>\n\n", n, textfmt.Plural(n, "finding", "findings"))
 			closing = "</details>\n\n"
 		}
 		b.WriteString(text)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/jsondoc"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // A line is one labelled piece of what a finding has to say below its message.
@@ -103,7 +104,7 @@ func was(old *evctl.OldPosition) string {
 func breaks(f evctl.Finding) string {
 	versions := "the old schema"
 	if len(f.Breaks) > 0 {
-		versions = plural(len(f.Breaks), "version", "versions") + " " + numbers(f.Breaks)
+		versions = textfmt.Plural(len(f.Breaks), "version", "versions") + " " + numbers(f.Breaks)
 	}
 	var text string
 	switch f.Direction {

@@ -17,7 +17,7 @@ var pageCSS string
 // HTML writes the tally as one self-contained web page without a script. The
 // Tally has counted over time: its Times was set.
 func (t *Tally) HTML(w io.Writer, run Run) error {
-	parsed, err := template.New("page").Funcs(template.FuncMap{"plural": plural, "percent": percent, "thousands": thousands, "version": versionText}).Parse(pageHTML)
+	parsed, err := template.New("page").Funcs(template.FuncMap{"plural": quantity, "percent": percent, "thousands": thousands, "version": versionText}).Parse(pageHTML)
 	if err != nil {
 		return err
 	}

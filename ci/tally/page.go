@@ -108,7 +108,7 @@ func key(rules []ruleRow) []ruleRow {
 		return rules
 	}
 	named, others := rules[:maxColours], rules[maxColours:]
-	all := ruleRow{Rule: plural(len(others), "other rule", "other rules"), Tone: "other"}
+	all := ruleRow{Rule: quantity(len(others), "other rule", "other rules"), Tone: "other"}
 	for _, r := range others {
 		all.Findings += r.Findings
 	}
@@ -147,10 +147,10 @@ func (p *page) tiles(invalid, undated int) []tile {
 		findings += r.Findings
 	}
 	return []tile{
-		{"Events", thousands(p.Events), plural(len(p.Kinds), "type and version", "types and versions"), "note"},
+		{"Events", thousands(p.Events), quantity(len(p.Kinds), "type and version", "types and versions"), "note"},
 		{"Invalid", thousands(invalid), percent(invalid, p.Events) + " of all", toneOf(invalid, "bad")},
 		{"Not looked at", thousands(p.Unchecked), "payloads of events without an error", toneOf(p.Unchecked, "warn")},
-		{"Findings", thousands(findings), "of " + plural(len(p.Rules), "rule", "rules"), toneOf(findings, "warn")},
+		{"Findings", thousands(findings), "of " + quantity(len(p.Rules), "rule", "rules"), toneOf(findings, "warn")},
 		{"Without a time", thousands(undated), "events that no plot shows", toneOf(undated, "warn")},
 	}
 }
@@ -173,7 +173,7 @@ func (p *page) plots(a *axis) []plot {
 	if len(p.Rules) > 0 {
 		all := plot{ID: "findings", Title: "Findings by rule", Height: 190, axis: a}
 		high, at := highest(a, (*slot).total)
-		all.Desc = fmt.Sprintf("%s The most are %s, from %s on.", over, plural(high, "finding", "findings"), at)
+		all.Desc = fmt.Sprintf("%s The most are %s, from %s on.", over, quantity(high, "finding", "findings"), at)
 		top, base := all.scale(high, thousands), make([]float64, len(a.slots))
 		for _, k := range p.Key {
 			all.stack(k.Tone, top, base, k.of)
@@ -191,7 +191,7 @@ func (p *page) plots(a *axis) []plot {
 	events := plot{ID: "events", Title: "Events", Height: 70, axis: a}
 	count := func(s *slot) int { return s.events }
 	high, at := highest(a, count)
-	events.Desc = fmt.Sprintf("%s The most are %s, from %s on.", over, plural(high, "event", "events"), at)
+	events.Desc = fmt.Sprintf("%s The most are %s, from %s on.", over, quantity(high, "event", "events"), at)
 	events.stack("note", events.scale(high, thousands), make([]float64, len(a.slots)), count)
 	events.hint(p.hintOf)
 	return append(plots, events)
@@ -222,7 +222,7 @@ func (p *plot) hint(text func(begins string, s *slot) string) {
 }
 
 func (p *page) hintOf(begins string, s *slot) string {
-	text := fmt.Sprintf("%s: %s, %s invalid", begins, plural(s.events, "event", "events"), thousands(s.invalid))
+	text := fmt.Sprintf("%s: %s, %s invalid", begins, quantity(s.events, "event", "events"), thousands(s.invalid))
 	for _, k := range p.Key {
 		if n := k.of(s); n > 0 {
 			text += fmt.Sprintf("\n%s: %s", k.Rule, thousands(n))

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // span words a width.
@@ -13,18 +15,14 @@ func span(seconds int64) string {
 		seconds int64
 	}{{"week", week}, {"day", day}, {"hour", hour}, {"minute", 60}} {
 		if seconds%unit.seconds == 0 {
-			return plural(int(seconds/unit.seconds), unit.name, unit.name+"s")
+			return quantity(int(seconds/unit.seconds), unit.name, unit.name+"s")
 		}
 	}
-	return plural(int(seconds), "second", "seconds")
+	return quantity(int(seconds), "second", "seconds")
 }
 
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return thousands(n) + " " + many
-}
+// quantity is text.Count with the digits grouped: "1,200 events".
+func quantity(n int, one, many string) string { return thousands(n) + " " + text.Plural(n, one, many) }
 
 // thousands writes a number in groups of three digits.
 func thousands(n int) string {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // unionMessage words a break of anyOf or oneOf by what their branches are about.
@@ -41,7 +42,7 @@ const maxTold = 4
 func branches(union *compile.Part) (names []string) {
 	known := map[string]bool{}
 	for _, n := range union.Node().Items {
-		if name := clip(reasons.About(n)); !known[name] {
+		if name := textfmt.Clip(reasons.About(n), maxQuote); !known[name] {
 			known[name], names = true, append(names, name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/readable"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/internal/excerpt"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // message words a reason with both sides.
@@ -16,7 +17,7 @@ func (c *cause) message() string {
 	keyword := c.Part.Keyword
 	switch {
 	case c.Value != nil:
-		return fmt.Sprintf("reader does not know the value %s, which the writer may write", clip(c.Value.Key()))
+		return fmt.Sprintf("reader does not know the value %s, which the writer may write", textfmt.Clip(c.Value.Key(), maxQuote))
 	case c.Name != "":
 		return fmt.Sprintf("reader allows no property %q, which the writer may write", c.Name)
 	case keyword == "type":
@@ -56,7 +57,7 @@ func (c *cause) sides(keyword string) (reader, writer string) {
 		return reader, "has " + writer
 	}
 	if a, b := excerpt.Apart(string(c.Part.Node().Canonical()), string(c.other.Node().Canonical())); a != b {
-		return clip(a), "has " + clip(b)
+		return textfmt.Clip(a, maxQuote), "has " + textfmt.Clip(b, maxQuote)
 	}
 	return reader, "means other values by the same"
 }
@@ -108,7 +109,7 @@ func types(p *compile.Part) string {
 
 // text returns a statement's value as it stands in the file, in short.
 func text(p *compile.Part) string {
-	quoted := clip(string(p.Node().Canonical()))
+	quoted := textfmt.Clip(string(p.Node().Canonical()), maxQuote)
 	if kin := kinOf(p.Keyword); kin != "" {
 		if flag := beside(p, kin); flag != nil && flag.Bool { // draft 4
 			quoted += " (exclusive)"
@@ -117,12 +118,5 @@ func text(p *compile.Part) string {
 	return quoted
 }
 
-// maxQuote bounds what a message quotes of a schema, in bytes.
+// maxQuote bounds what a message quotes of a schema, in characters.
 const maxQuote = 80
-
-func clip(s string) string {
-	if len(s) <= maxQuote {
-		return s
-	}
-	return strings.ToValidUTF8(s[:maxQuote], "") + "…"
-}

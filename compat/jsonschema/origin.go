@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/internal/jsondoc"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // origin rewords a finding whose statement is not what has changed: to leave
@@ -23,7 +24,7 @@ func (c *cause) origin(f *evctl.Finding) {
 		f.Remedy = "declare the same properties as published where " + keyword + " applies"
 	case (keyword == "then" || keyword == "else") && (c.other == nil || !sameText(beside(c.Part, "if"), beside(c.other, "if"))):
 		f.Message = fmt.Sprintf("reader has if %s with %s %s, writer has no %s under this condition",
-			clip(string(beside(c.Part, "if").Canonical())), keyword, text(c.Part), keyword)
+			textfmt.Clip(string(beside(c.Part, "if").Canonical()), maxQuote), keyword, text(c.Part), keyword)
 		f.Remedy = "leave if and " + keyword + " as published"
 	case c.other != nil && c.Value == nil && keyword != "false" && c.other.Keyword == keyword && sameText(c.Part.Node(), c.other.Node()):
 		f.Remedy = keyword + " reads as before: leave what it refers to, and what stands beside it, as published"

@@ -6,13 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/policy"
 	"github.com/evctl/evctl/internal/suggest"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
-
-// decisionDays is how many business days the approvers have (RFC: decision
-// within five business days).
-const decisionDays = 5
 
 // A Calendar tells business days from others. The zero value knows Monday to
 // Friday and no holidays. Days are those of UTC, as in the exceptions file.
@@ -108,7 +105,7 @@ func (c Calendar) BusinessDays(from, to time.Time) int {
 // day is in time: the fifth business day after it.
 func (c Calendar) Due(filed time.Time) time.Time {
 	day := startOf(filed)
-	for left := decisionDays; left > 0; {
+	for left := policy.DecisionDays; left > 0; {
 		day = day.AddDate(0, 0, 1)
 		if c.IsBusinessDay(day) {
 			left--

@@ -5,9 +5,6 @@ import (
 	"time"
 )
 
-// warningDays is how long before its last day an exception is reported.
-const warningDays = 14
-
 // graceDays is how long an exception may wait for the change it was filed for.
 const graceDays = 14
 

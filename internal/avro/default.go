@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // checkDefaults holds every field's default against its type, and takes away
@@ -34,21 +35,16 @@ func (p *parser) checkDefaults() {
 // want says what a default should have been.
 func want(t *Type, n *jsondoc.Node) string {
 	if t.Kind == Enum {
-		return fmt.Sprintf("found %s, want a symbol of enum %s: %s", Spell(n), t.Name, clip(strings.Join(t.Symbols, ", ")))
+		return fmt.Sprintf("found %s, want a symbol of enum %s: %s", Spell(n), t.Name, text.Clip(strings.Join(t.Symbols, ", "), maxQuote))
 	}
 	return fmt.Sprintf("found %s, want %s", Spell(n), t.Describe())
 }
 
 // Spell returns a value as JSON, cut to what a message holds.
-func Spell(n *jsondoc.Node) string { return clip(string(n.Canonical())) }
+func Spell(n *jsondoc.Node) string { return text.Clip(string(n.Canonical()), maxQuote) }
 
-func clip(text string) string {
-	const most = 60
-	if len(text) <= most {
-		return text
-	}
-	return strings.ToValidUTF8(text[:most-3], "") + "..."
-}
+// maxQuote is how many characters of a value a message quotes.
+const maxQuote = 60
 
 // matcher remembers its answers: nested unions ask the same question often.
 type matcher struct{ seen map[match]bool }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // Word boundaries for regexp2, whose own are those of Unicode.
@@ -20,11 +22,11 @@ func translate(pattern string, backtrack bool) (string, error) {
 	t := translator{in: []rune(pattern), backtrack: backtrack}
 	for t.pos < len(t.in) {
 		if err := t.step(); err != nil {
-			return "", fmt.Errorf("pattern %q: %w", clip(pattern), err)
+			return "", fmt.Errorf("pattern %q: %w", text.Clip(pattern, maxClip), err)
 		}
 	}
 	if t.class {
-		return "", fmt.Errorf("pattern %q: missing ]", clip(pattern))
+		return "", fmt.Errorf("pattern %q: missing ]", text.Clip(pattern, maxClip))
 	}
 	return t.out.String(), nil
 }

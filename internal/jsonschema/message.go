@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // A messenger words one failure from the schema's text and the value found.
@@ -116,9 +117,9 @@ func (m messenger) wanted() string {
 	case "pattern":
 		return "a match of " + quote(m.want.Text)
 	case "format":
-		return "a valid " + clip(m.want.Text)
+		return "a valid " + text.Clip(m.want.Text, maxClip)
 	case "contentEncoding", "contentMediaType":
-		return "content of " + clip(m.want.Text)
+		return "content of " + text.Clip(m.want.Text, maxClip)
 	case "contentSchema":
 		return "content that matches contentSchema"
 	}
@@ -171,7 +172,7 @@ func (m messenger) count(found int, noun string) string {
 	if m.want != nil {
 		want = literal(m.want)
 	}
-	return fmt.Sprintf("found %s, want %s %s", plural(found, noun), word, want)
+	return fmt.Sprintf("found %s, want %s %s", text.Count(found, noun, noun+"s"), word, want)
 }
 
 func (m messenger) matches() string {
@@ -241,36 +242,18 @@ func describe(n *jsondoc.Node) string {
 	case jsondoc.Null:
 		return "null"
 	case jsondoc.Array:
-		return "an array of " + plural(len(n.Items), "item")
+		return "an array of " + text.Count(len(n.Items), "item", "items")
 	case jsondoc.Object:
-		return "an object of " + plural(len(n.Members), "member")
+		return "an object of " + text.Count(len(n.Members), "member", "members")
 	}
 	return n.Kind.String() + " " + literal(n)
 }
 
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
-
 // literal returns the value as JSON, clipped.
-func literal(n *jsondoc.Node) string { return clip(string(n.Canonical())) }
+func literal(n *jsondoc.Node) string { return text.Clip(string(n.Canonical()), maxClip) }
 
 func quote(s string) string {
 	return literal(&jsondoc.Node{Kind: jsondoc.String, Text: s})
 }
 
-const maxClip = 80 // bytes of a quoted text in a message
-
-func clip(s string) string {
-	if len(s) <= maxClip {
-		return s
-	}
-	cut := maxClip
-	for cut > 0 && !utf8.RuneStart(s[cut]) {
-		cut--
-	}
-	return s[:cut] + "…"
-}
+const maxClip = 80 // characters of a quoted text in a message

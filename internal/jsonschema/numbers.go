@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // Limits of a number literal. The libraries expand numbers to exact fractions,
@@ -48,7 +49,7 @@ func checkNumber(literal string) error {
 		return nil
 	}
 	if e, err := strconv.Atoi(exponent); err != nil || e > maxExponent || e < -maxExponent {
-		return fmt.Errorf("exponent %s of a number is beyond the limit of ±%d", clip(exponent), maxExponent)
+		return fmt.Errorf("exponent %s of a number is beyond the limit of ±%d", text.Clip(exponent, maxClip), maxExponent)
 	}
 	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/dlclark/regexp2/v2"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // Limits of one match of a pattern that needs backtracking.
@@ -41,7 +43,7 @@ func compilePattern(pattern string) (matcher, error) {
 		re, err = regexp2.Compile(translated, regexp2.Unicode, stack)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("pattern %q: %w", clip(pattern), err)
+		return nil, fmt.Errorf("pattern %q: %w", text.Clip(pattern, maxClip), err)
 	}
 	re.MatchTimeout = matchTimeout
 	return backtracking{re, pattern}, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v5"
 
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // first is santhosh-tekuri/jsonschema v5.
@@ -45,11 +46,11 @@ func newCompiler(assertFormats bool, texts map[string]any) *jsonschema.Compiler 
 		}
 	}
 	c.LoadURL = func(uri string) (io.ReadCloser, error) {
-		text, ok := texts[uri]
+		source, ok := texts[uri]
 		if !ok {
-			return nil, fmt.Errorf("%s is not among the schema's references", clip(uri))
+			return nil, fmt.Errorf("%s is not among the schema's references", text.Clip(uri, maxClip))
 		}
-		raw, err := json.Marshal(text)
+		raw, err := json.Marshal(source)
 		return io.NopCloser(bytes.NewReader(raw)), err
 	}
 	return c

@@ -9,6 +9,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // second is santhosh-tekuri/jsonschema v6 with patterns of our choice.
@@ -20,7 +21,7 @@ func (l loader) Load(uri string) (any, error) {
 	if text, ok := l[uri]; ok {
 		return text, nil
 	}
-	return nil, fmt.Errorf("%s is not among the schema's references", clip(uri))
+	return nil, fmt.Errorf("%s is not among the schema's references", text.Clip(uri, maxClip))
 }
 
 func compileSecond(b *bundle, address string, texts map[string]any) (lib library, err error) {

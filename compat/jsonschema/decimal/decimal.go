@@ -12,6 +12,8 @@ import (
 	"math/big"
 	"strconv"
 	"strings"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // Limits of a literal.
@@ -38,7 +40,7 @@ func Parse(literal string) (Decimal, error) {
 	digits := strings.TrimPrefix(whole, "-")
 	leadingZero := len(digits) > 1 && digits[0] == '0'
 	if !isDigits(digits) || leadingZero || hasFraction && !isDigits(fraction) {
-		return Decimal{}, fmt.Errorf("%q is no JSON number", clip(literal))
+		return Decimal{}, fmt.Errorf("%q is no JSON number", text.Clip(literal, maxQuote))
 	}
 	if n := len(digits) + len(fraction); n > MaxDigits {
 		return Decimal{}, fmt.Errorf("number of %d digits is over the limit of %d", n, MaxDigits)
@@ -46,11 +48,11 @@ func Parse(literal string) (Decimal, error) {
 	e := 0
 	if hasExponent {
 		if !isDigits(strings.TrimLeft(exponent, "+-")) || len(strings.TrimLeft(exponent, "+-")) < len(exponent)-1 {
-			return Decimal{}, fmt.Errorf("%q is no JSON number", clip(literal))
+			return Decimal{}, fmt.Errorf("%q is no JSON number", text.Clip(literal, maxQuote))
 		}
 		var err error
 		if e, err = strconv.Atoi(exponent); err != nil || e > MaxExponent || e < -MaxExponent {
-			return Decimal{}, fmt.Errorf("exponent %s is beyond the limit of ±%d", clip(exponent), MaxExponent)
+			return Decimal{}, fmt.Errorf("exponent %s is beyond the limit of ±%d", text.Clip(exponent, maxQuote), MaxExponent)
 		}
 	}
 	if n, err := strconv.ParseInt(whole+fraction, 10, 64); err == nil {
@@ -71,12 +73,8 @@ func isDigits(s string) bool {
 	return s != "" && strings.Trim(s, "0123456789") == ""
 }
 
-func clip(s string) string {
-	if len(s) > 40 {
-		return s[:40] + "…"
-	}
-	return s
-}
+// maxQuote is how many characters of a value a message quotes.
+const maxQuote = 40
 
 // FromInt returns n.
 func FromInt(n int64) Decimal { return small(n, 0) }

@@ -3,6 +3,8 @@ package decimal
 import (
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 func parse(t testing.TB, literal string) Decimal {
@@ -30,7 +32,7 @@ func TestParse(t *testing.T) {
 		"1e10001": "limit of ±10000", "1e-10001": "limit of ±10000", "1e99999999999999999999": "limit of ±10000", strings.Repeat("1", 10_001): "limit of 10000",
 	} {
 		if _, err := Parse(literal); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %s", clip(literal), err, want)
+			t.Errorf("%s: got %v, want %s", text.Clip(literal, maxQuote), err, want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // class reads what follows an opening bracket.
@@ -202,7 +203,7 @@ func (p *parser) property(negated bool) (set, error) {
 	p.pos++
 	s, ok := lookup(full)
 	if !ok {
-		return nil, p.unsupported(`\p{` + clip(full) + `}`)
+		return nil, p.unsupported(`\p{` + text.Clip(full, maxQuote) + `}`)
 	}
 	if negated {
 		return s.complement(), nil

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"strings"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // parser reads ECMA-262, 22.2.1 Patterns, with the u flag, and takes lone
@@ -63,7 +65,7 @@ func (p *parser) take(text string) bool {
 }
 
 func (p *parser) errorf(format string, args ...any) error {
-	return fmt.Errorf("pattern %q at %d: %s", clip(p.source), p.pos+1, fmt.Sprintf(format, args...))
+	return fmt.Errorf("pattern %q at %d: %s", text.Clip(p.source, maxQuote), p.pos+1, fmt.Sprintf(format, args...))
 }
 
 func (p *parser) unsupported(construct string) error { return &Unsupported{p.source, construct} }

@@ -12,7 +12,8 @@ package pattern
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 // Limits of a pattern.
@@ -37,7 +38,7 @@ type Unsupported struct {
 }
 
 func (e *Unsupported) Error() string {
-	return fmt.Sprintf("pattern %q: %s is not supported", clip(e.Pattern), e.Construct)
+	return fmt.Sprintf("pattern %q: %s is not supported", text.Clip(e.Pattern, maxQuote), e.Construct)
 }
 
 // Compile reads a pattern. The error is an *Unsupported, or says what is wrong
@@ -68,9 +69,5 @@ func (p *Pattern) Match(s string) bool {
 	return newMachine(p.program).match(s)
 }
 
-func clip(s string) string {
-	if len(s) <= 60 {
-		return s
-	}
-	return strings.ToValidUTF8(s[:60], "") + "…"
-}
+// maxQuote is how many characters of a value a message quotes.
+const maxQuote = 60

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/evctl/evctl/internal/text"
 )
 
 func compile(t testing.TB, source string) *Pattern {
@@ -98,7 +100,7 @@ func TestCompileRefuses(t *testing.T) {
 		_, err := Compile(source)
 		var unsupported *Unsupported
 		if err == nil || errors.As(err, &unsupported) || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %s", clip(source), err, want)
+			t.Errorf("%s: got %v, want %s", text.Clip(source, maxQuote), err, want)
 		}
 	}
 }
