@@ -100,7 +100,7 @@ func (r *run) tally(verdicts []judged) []evctl.Finding {
 	}
 	asked, recalled := 0, 0
 	for _, v := range verdicts {
-		asked, recalled = asked+v.asked, recalled+v.recalled
+		asked, recalled = asked+v.schemas, recalled+v.cached
 	}
 	if asked > 0 && recalled == asked && r.selected.family("compat") {
 		r.ledger["compat"].State = report.Cached

@@ -48,9 +48,6 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	return result.Findings(), nil
 }
 
-// guessesContracts reports whether nobody chose where contracts are.
-func guessesContracts(cfg *config.Config) bool { return cfg.Position("contracts") == cfg.Position() }
-
 // isChanged reports whether a file, or one below a folder, changed.
 func (r *run) isChanged(name string) bool {
 	if r.scope.changed[name] {
@@ -115,7 +112,7 @@ func serviceOptions(cfg *config.Config, fsys fs.FS, now time.Time) (contracts.Op
 	if err != nil {
 		return contracts.Options{}, err
 	}
-	o := contracts.Options{Globs: cfg.Contracts, Guess: guessesContracts(cfg), Others: cfg.Consumers, Topics: cfg.Org.Topics, Now: now, Judged: judged}
+	o := contracts.Options{Globs: cfg.Contracts, Guess: decide.GuessesContracts(cfg), Others: cfg.Consumers, Topics: cfg.Org.Topics, Now: now, Judged: judged}
 	if cfg.Org.Adopted != "" {
 		o.Adopted, err = time.Parse(time.DateOnly, cfg.Org.Adopted)
 	}

@@ -159,16 +159,14 @@ func (r *run) consumes(ctx context.Context, s *sides, now evctl.Source, list []c
 			return nil, err
 		}
 		for _, change := range readings(known, published, c) {
-			change.Semantics = r.config.Semantics.Evctl()
-			if policy := s.current.Settings(c.Subject).Policy; policy != "" {
-				change.Semantics.Policy = policy
-			}
-			answer, err := decider.Decide(ctx, change)
+			q := decide.NewQuestion(r.config, c.Subject, s.current.Settings(c.Subject))
+			q.Old, q.New, q.Mode, q.Consumers = change.Old, change.New, change.Mode, consumers.Readers([]consumers.Consumer{c})
+			answer, err := q.Ask(ctx, decider)
 			if err != nil {
 				return nil, err
 			}
 			r.ledger.saw("compat", "versions", len(change.Old))
-			for _, f := range impact.Judge(ctx, change, answer.Findings, consumers.Readers([]consumers.Consumer{c})) {
+			for _, f := range answer.Findings {
 				if len(f.Consumers) > 0 || strings.HasPrefix(f.Rule, "parse/") {
 					found = append(found, f)
 				}

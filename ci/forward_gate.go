@@ -20,7 +20,3 @@ func openRemote(c config.Registry) (remote, error) { return public(sources.OpenR
 func hosts(c config.Registry) string { return sources.Host(c) }
 
 func reached(err error) error { return sources.WithOfflineHint(publicError(err)) }
-
-func resolveRemote(ctx context.Context, cfg *config.Config, name string, ref evctl.SchemaRef) (*evctl.Schema, error) {
-	return public(sources.ResolveRemote(ctx, cfg, name, ref))
-}

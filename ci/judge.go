@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/compat/impact"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -22,12 +23,9 @@ type judged struct {
 	findings []evctl.Finding
 	passed   []passed          // new versions without an error
 	rests    []string          // exceptions that retired versions rest on
-	readers  []impact.Consumer // nil if no contract declares any
-	events   bool              // witnesses are shown as whole events
-	schemas  int               // versions judged
+	schemas  int               // versions checked
 	versions int               // versions they were compared with
-	asked    int               // questions put to the decider
-	recalled int               // those that an earlier run has answered
+	cached   int               // of schemas, those answered from the cache
 }
 
 // passed is a version that passes, and what a reader that rejects unknown
@@ -36,13 +34,6 @@ type passed struct {
 	schema *evctl.Schema
 	fresh  bool // the change brings it; else it is published already
 	strict []evctl.Finding
-}
-
-// needs is what a decision about one version must tell beyond the verdict.
-type needs struct {
-	fresh  bool // it is new: count what breaks readers that reject unknown fields
-	closed bool // such readers are there: what breaks them is an error
-	remote bool // a registry may refuse it for their sake, and wants an explanation
 }
 
 // judge compares the new versions of every subject with the published ones, in
@@ -59,8 +50,8 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	group.SetLimit(max(runtime.GOMAXPROCS(0), parallelRequests)) // some wait for the remote registry
 	for _, subject := range s.looksAt() {
 		group.Go(func() error {
-			j := judged{subject: subject, readers: declared.Readers(subject), events: r.options.WholeEvents}
-			err := r.judgeSubject(ctx, decider, s, &j)
+			j := judged{subject: subject}
+			err := r.judgeSubject(ctx, decider, s, declared.Readers(subject), &j)
 			mu.Lock()
 			defer mu.Unlock()
 			out = append(out, j)
@@ -72,7 +63,7 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	return out, err
 }
 
-func (r *run) judgeSubject(ctx context.Context, decider evctl.Decider, s *sides, j *judged) error {
+func (r *run) judgeSubject(ctx context.Context, decider evctl.Decider, s *sides, readers []impact.Consumer, j *judged) error {
 	subject := j.subject
 	old, err := s.published.Versions(ctx, subject)
 	if err != nil {
@@ -85,77 +76,42 @@ func (r *run) judgeSubject(ctx context.Context, decider evctl.Decider, s *sides,
 	settings := r.settings(s, j)
 	old = retire(old, settings)
 	candidates := unpublished(old, now)
-	asked := needs{fresh: len(candidates) > 0, closed: settings.Closed, remote: s.remote != nil}
-	if !asked.fresh && s.all {
+	fresh := len(candidates) > 0
+	if !fresh && s.all {
 		candidates, old = newest(old, now)
 	}
-	change := evctl.Change{Old: old, Mode: r.mode(s, subject), Semantics: r.config.Semantics.Evctl()}
-	if settings.Policy != "" {
-		change.Semantics.Policy = settings.Policy
-	}
-	for _, candidate := range candidates {
-		change.New = candidate
-		if err := j.decide(ctx, decider, change, asked); err != nil {
+	q := decide.NewQuestion(r.config, subject, settings)
+	q.Old, q.Consumers = old, readers
+	q.ListStrict = fresh || s.remote != nil // a registry may refuse what only strict readers reject
+	for _, q.New = range candidates {
+		answer, err := q.Ask(ctx, decider)
+		if err != nil {
 			return err
 		}
-		change.Old = append(slices.Clone(change.Old), candidate)
+		if r.options.WholeEvents {
+			decide.Enclose(answer.Findings, q.Old, q.New)
+		}
+		j.add(q, answer, fresh)
+		q.Old = append(slices.Clone(q.Old), q.New)
 	}
 	return nil
 }
 
-// decide asks for one version, and under the lenient policy, if somebody needs
-// it, also what a reader that rejects unknown fields would say. That costs as
-// much again.
-func (j *judged) decide(ctx context.Context, decider evctl.Decider, change evctl.Change, asked needs) error {
-	answer, err := decider.Decide(ctx, change)
-	if err != nil {
-		return err
-	}
-	j.note(answer)
-	if j.events {
-		Enclose(answer.Findings, change.Old, change.New)
-	}
+// add records the answer about one version.
+func (j *judged) add(q decide.Question, answer decide.Answer, fresh bool) {
 	j.schemas++
-	for _, old := range change.Old {
-		if !old.Retired && len(change.Mode.Directions()) > 0 {
+	if answer.Cached {
+		j.cached++
+	}
+	for _, old := range q.Old {
+		if !old.Retired && len(q.Mode.Directions()) > 0 {
 			j.versions++
 		}
 	}
-	var strict []evctl.Finding
-	if asked != (needs{}) && answer.Verdict == evctl.Compatible && change.New.Format == evctl.JSON && change.Semantics.Policy != evctl.Strict {
-		if strict, err = j.closedReaders(ctx, decider, change, answer.Findings); err != nil {
-			return err
-		}
-	}
-	if asked.closed {
-		answer.Findings, strict = append(answer.Findings, strict...), nil
-	}
-	if j.readers != nil {
-		answer.Findings = impact.Judge(ctx, change, answer.Findings, j.readers)
-	}
 	j.findings = append(j.findings, answer.Findings...)
-	if !fails(answer.Findings) {
-		j.passed = append(j.passed, passed{change.New, asked.fresh, strict})
+	if !decide.HasError(answer.Findings) {
+		j.passed = append(j.passed, passed{q.New, fresh, answer.Strict})
 	}
-	return nil
-}
-
-func (j *judged) note(answer evctl.Judgement) {
-	j.asked++
-	if answer.Cached {
-		j.recalled++
-	}
-}
-
-// closedReaders returns what the strict policy adds to the findings known.
-func (j *judged) closedReaders(ctx context.Context, decider evctl.Decider, change evctl.Change, known []evctl.Finding) ([]evctl.Finding, error) {
-	change.Semantics.Policy = evctl.Strict
-	answer, err := decider.Decide(ctx, change)
-	j.note(answer)
-	return slices.DeleteFunc(answer.Findings, func(f evctl.Finding) bool {
-		return f.Severity < evctl.Error || f.Direction == "" ||
-			slices.ContainsFunc(known, func(k evctl.Finding) bool { return k.ID() == f.ID() && k.Direction == f.Direction })
-	}), err
 }
 
 // retire marks the versions that the subject's settings take out of comparisons,
@@ -170,10 +126,6 @@ func retire(versions []*evctl.Schema, settings dir.Settings) []*evctl.Schema {
 		}
 	}
 	return out
-}
-
-func fails(findings []evctl.Finding) bool {
-	return slices.ContainsFunc(findings, func(f evctl.Finding) bool { return f.Severity == evctl.Error })
 }
 
 // unpublished returns the versions that the published ones do not hold in this

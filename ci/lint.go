@@ -127,7 +127,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 // analysedCode analyses the Go modules of the work tree for those who only want
 // to know whether there is a dual write; nil if there are none, or no service.
 func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
-	services, err := contracts.Files(files, cfg.Contracts, guessesContracts(cfg))
+	services, err := contracts.Files(files, cfg.Contracts, decide.GuessesContracts(cfg))
 	if err != nil || len(services) == 0 {
 		return nil, err
 	}

@@ -73,7 +73,7 @@ func (r *run) hasInput(s *sides) error {
 	if err != nil || len(files) > 0 {
 		return err
 	}
-	files, err = contracts.Files(s.files, r.config.Contracts, guessesContracts(r.config), r.config.Consumers...)
+	files, err = contracts.Files(s.files, r.config.Contracts, decide.GuessesContracts(r.config), r.config.Consumers...)
 	if err != nil || len(files) > 0 {
 		return err
 	}
@@ -127,4 +127,19 @@ func (s *sides) looksAt() []string {
 		return s.current.Subjects()
 	}
 	return s.subjects
+}
+
+// readers reads the declared consumers of a side, once.
+func (r *run) readers(ctx context.Context, s *sides) (*consumers.Declared, error) {
+	if s.declared == nil {
+		declared, err := decide.ReadConsumers(ctx, consumers.Sources{Config: r.config, Files: s.files, Offline: r.options.Staged || r.options.Offline})
+		if err != nil {
+			return nil, err
+		}
+		s.declared = declared
+		if len(declared.Unasked)+len(declared.Unread) > 0 {
+			r.notes = append(r.notes, "not all consumers are known: "+declared.Unknown())
+		}
+	}
+	return s.declared, nil
 }

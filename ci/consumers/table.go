@@ -64,7 +64,7 @@ func NewTable(subject string, list []Consumer, past *Past) *Table {
 }
 
 // Propose adds what a change does to each consumer, given what a Decider found
-// about it.
+// about it. It applies no configured severities; ci.ReadersOf does.
 func (t *Table) Propose(ctx context.Context, file string, change evctl.Change, found []evctl.Finding) {
 	t.Proposed = file
 	var all []Consumer

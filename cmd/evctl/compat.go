@@ -99,27 +99,20 @@ func (a *app) compat(ctx context.Context, oldName, newName string, f compatFlags
 	if err != nil {
 		return err
 	}
+	overrides, err := f.overrides()
+	if err != nil {
+		return err
+	}
 	conf, err := a.loadFor(oldName, newName)
 	if err != nil {
 		return err
 	}
-	change, err := a.change(ctx, conf, oldName, newName, f.semantics)
-	if err != nil {
-		return err
-	}
 	start := time.Now()
-	judgement, err := compat.New().Remember(cache(), build()).Decide(ctx, change)
+	r, change, err := decide.Compare(ctx, compat.New().Remember(cache(), build()), decide.Request{
+		Config: conf, WorkDir: a.workDir(), Old: oldName, New: newName, Overrides: overrides, WholeEvents: events, Tool: tool(),
+	})
 	if err != nil {
 		return err
-	}
-	if judgement, err = ci.Impact(ctx, conf, change, judgement); err != nil {
-		return err
-	}
-	r := report.New(tool(), report.Against{Kind: "file", Name: oldName, Mode: change.Mode.String(), Policy: policyName(change.Semantics)},
-		families(judgement, len(change.Old)+1), judgement.Findings)
-	r.Summary.Verdict = judgement.Verdict
-	if events && !ci.Enclose(r.Findings, change.Old, change.New) {
-		r.Notes = append(r.Notes, "events without their envelope: it takes objects and bytes only, of subjects such as order.paid")
 	}
 	style := a.style()
 	style.Elapsed, style.Rules = time.Since(start), ci.Rules()
@@ -145,56 +138,14 @@ func textOf(s *evctl.Schema, others func(string) ([]byte, error)) func(string) (
 	}
 }
 
-// change is what the arguments ask about: a schema beside another one, or beside
-// all versions of a subject.
-func (a *app) change(ctx context.Context, conf *config.Config, oldName, newName string, s semantics) (evctl.Change, error) {
-	if !ci.NamesSubject(oldName) {
-		old, new, err := a.pair(ctx, conf, oldName, newName, s.message)
-		if err != nil {
-			return evctl.Change{}, err
-		}
-		mode, sem, err := s.resolve(conf, new.Subject)
-		return evctl.Change{Old: []*evctl.Schema{old}, New: new, Mode: mode, Semantics: sem}, err
-	}
-	change, err := ci.Proposal(ctx, conf, a.workDir(), oldName, newName)
-	if err != nil {
-		return change, err
-	}
-	mode, sem, err := s.resolve(conf, change.New.Subject)
-	if s.mode != "" {
-		change.Mode = mode
-	}
-	sem.Policy = cmp.Or(evctl.Policy(s.policy), change.Semantics.Policy)
-	change.Semantics = sem
-	if s.message != "" {
-		change.New = withMessage(change.New, s.message)
-		for i, old := range change.Old {
-			change.Old[i] = withMessage(old, s.message)
-		}
-	}
-	return change, err
-}
-
-// families says what a question about so many schemas looked at.
-func families(j evctl.Judgement, schemas int) []report.Family {
-	counts := map[string]int{"schemas": schemas}
-	compat := report.Family{Name: "compat", State: report.LookedAt, Counts: counts}
-	switch {
-	case j.Verdict == evctl.Invalid:
-		compat = report.Family{Name: "compat", State: report.NotLookedAt, Note: "a schema is invalid"}
-	case j.Cached:
-		compat.State = report.Cached
-	}
-	return []report.Family{{Name: "parse", State: report.LookedAt, Counts: counts}, compat}
-}
-
-// verdictError turns a verdict into what the command ends with. A compatible
-// verdict beside an error, such as a probable rename, does not pass.
+// verdictError returns the error that ends the command. As in evctl check, the
+// findings decide: a probable rename fails beside a compatible verdict, and a rule
+// that the configuration lowers does not.
 func verdictError(r report.Report) error {
 	switch {
 	case r.Summary.Verdict == evctl.Invalid:
 		return errInvalid
-	case r.Summary.Verdict != evctl.Compatible || r.Summary.Error > 0:
+	case r.Summary.Error > 0:
 		return errFindings
 	}
 	return nil

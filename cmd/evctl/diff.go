@@ -48,15 +48,17 @@ func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, va
 	if err != nil {
 		return err
 	}
-	old, new, err := a.pair(ctx, conf, oldName, newName, s.message)
+	overrides, err := s.overrides()
 	if err != nil {
 		return err
 	}
-	_, sem, err := s.resolve(conf, new.Subject)
+	q, err := decide.Pair(ctx, conf, a.workDir(), oldName, newName)
 	if err != nil {
 		return err
 	}
-	log, findings, err := changelog.Compare(ctx, compat.New(), old, new, sem)
+	overrides.Apply(&q.Change)
+	old, new := q.Old[0], q.New
+	log, findings, err := changelog.Compare(ctx, compat.New(), old, new, q.Semantics)
 	if err != nil {
 		return err
 	}

@@ -41,33 +41,17 @@ func (s *semantics) flags(c *cobra.Command) {
 	complete(c, "level", fixed(levels...))
 }
 
-// resolve joins the flags with the configuration, which may be nil.
-func (s *semantics) resolve(conf *config.Config, subject string) (evctl.Mode, evctl.Semantics, error) {
-	mode, sem := evctl.FullAll, evctl.Semantics{}
-	if conf != nil {
-		mode, sem = conf.Mode(subject), conf.Semantics.Evctl()
-	}
+// overrides validates the flags.
+func (s *semantics) overrides() (decide.Overrides, error) {
+	o := decide.Overrides{Policy: evctl.Policy(s.policy), Formats: s.formats, Draft: s.draft, Level: evctl.Level(s.level), Message: s.message}
 	if s.mode != "" {
-		var err error
-		if mode, err = evctl.ParseMode(s.mode); err != nil {
-			return mode, sem, usage("--mode FULL_ALL is the default", "--mode: %s", err)
+		mode, err := evctl.ParseMode(s.mode)
+		if err != nil {
+			return o, usage("--mode FULL_ALL is the default", "--mode: %s", err)
 		}
+		o.Mode = &mode
 	}
-	for _, choice := range []struct {
-		flag, value string
-		known       []string
-	}{{"policy", s.policy, policies}, {"formats", s.formats, asserts}, {"level", s.level, levels}, {"draft", s.draft, drafts}} {
-		if err := among(choice.flag, choice.value, choice.known); err != nil {
-			return mode, sem, err
-		}
-	}
-	sem.Policy = evctl.Policy(cmp.Or(s.policy, string(sem.Policy)))
-	sem.Level = evctl.Level(cmp.Or(s.level, string(sem.Level)))
-	sem.Draft = cmp.Or(s.draft, sem.Draft)
-	if s.formats != "" {
-		sem.AssertFormats = s.formats == "assert"
-	}
-	return mode, sem, nil
+	return o, cmp.Or(among("policy", s.policy, policies), among("formats", s.formats, asserts), among("level", s.level, levels), among("draft", s.draft, drafts))
 }
 
 // among refuses a flag's value that is none of those known.
@@ -78,34 +62,4 @@ func among(flag, value string, known []string) error {
 		}
 	}
 	return usage("want "+strings.Join(known, ", "), "unknown value %q of --%s%s", value, flag, suggest.Hint(value, known))
-}
-
-func policyName(s evctl.Semantics) string { return cmp.Or(string(s.Policy), string(evctl.Lenient)) }
-
-// pair resolves the two schemas of a comparison.
-func (a *app) pair(ctx context.Context, conf *config.Config, oldName, newName, message string) (old, new *evctl.Schema, err error) {
-	if old, err = ci.Resolve(ctx, conf, a.workDir(), oldName); err != nil {
-		return nil, nil, err
-	}
-	if new, err = ci.Resolve(ctx, conf, a.workDir(), newName); err != nil {
-		return nil, nil, err
-	}
-	if message != "" {
-		old, new = withMessage(old, message), withMessage(new, message)
-	}
-	return inUse(old), inUse(new), nil
-}
-
-// inUse returns a version that is compared even if it is retired: it was asked for by name.
-func inUse(s *evctl.Schema) *evctl.Schema {
-	s = new(*s)
-	s.Retired = false
-	return s
-}
-
-// withMessage returns a schema that stands for another message.
-func withMessage(s *evctl.Schema, message string) *evctl.Schema {
-	with := *s
-	with.Message = message
-	return &with
 }

@@ -1,4 +1,4 @@
-package ci
+package decide
 
 import (
 	"cmp"
@@ -15,10 +15,9 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// Enclose shows the witness of each finding also as a whole event: the payload
-// of an envelope of version 2 that names the schema it was written with. A
-// witness that no envelope takes, such as a list, or that of a subject which is
-// no event type, stays as it is; then Enclose reports false.
+// Enclose adds to each witness a whole event: the witness as the payload of a
+// version 2 envelope that names the writer's schema. It reports false if some
+// witness fits no envelope.
 func Enclose(findings []evctl.Finding, old []*evctl.Schema, new *evctl.Schema) (all bool) {
 	all = true
 	for i := range findings {
@@ -36,9 +35,8 @@ func Enclose(findings []evctl.Finding, old []*evctl.Schema, new *evctl.Schema) (
 	return all
 }
 
-// writerOf is the version that wrote the event of a finding of one direction: the
-// new one, or the newest that it breaks. A version without a number has the one
-// that comes next.
+// writerOf returns the version that wrote a finding's witness: the new one, or the
+// newest that it breaks. An unnumbered version gets the next number.
 func writerOf(f evctl.Finding, old []*evctl.Schema, new *evctl.Schema) evctl.SchemaRef {
 	ref := new.SchemaRef
 	last := 0
@@ -99,5 +97,5 @@ func payloadOf(w *evctl.Witness) json.RawMessage {
 func isEnvelope(event []byte) bool {
 	checker := envelope.NewChecker(nil, envelope.Options{Version: 2, Rules: map[string]evctl.Severity{"envelope/payload-unchecked": evctl.Off}})
 	findings, err := checker.Check(context.Background(), "event", event)
-	return err == nil && !fails(findings)
+	return err == nil && !HasError(findings)
 }

@@ -1,0 +1,105 @@
+package decide
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+)
+
+// GuessesContracts reports whether the configuration leaves the contracts' location
+// to the default pattern, which may also match other tools' files.
+func GuessesContracts(cfg *config.Config) bool { return cfg.Position("contracts") == cfg.Position() }
+
+// ReadConsumers reads the consumers that contracts declare.
+func ReadConsumers(ctx context.Context, s consumers.Sources) (*consumers.Declared, error) {
+	s.Guess = GuessesContracts(s.Config)
+	declared, err := consumers.Read(ctx, s)
+	var missing *consumers.PlaceError
+	if errors.As(err, &missing) {
+		err = usage.Wrap(err, "check out that repository first, or remove it from consumers")
+	}
+	return declared, sources.WithOfflineHint(err)
+}
+
+// WorkTreeConsumers is ReadConsumers for the work tree.
+func WorkTreeConsumers(ctx context.Context, cfg *config.Config, offline bool) (*consumers.Declared, error) {
+	return ReadConsumers(ctx, consumers.Sources{Config: cfg, Files: os.DirFS(cfg.Root), Offline: offline})
+}
+
+// ConsumerTable lists the consumers of a subject, or of all subjects if it is empty.
+// With a proposed schema (see [Proposal]) it adds the effect on each consumer.
+func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, proposed string) (*consumers.Table, error) {
+	declared, err := WorkTreeConsumers(ctx, cfg, false)
+	if err != nil {
+		return nil, err
+	}
+	past, err := consumers.ReadPast(cfg, os.DirFS(cfg.Root), declared)
+	if err != nil {
+		return nil, err
+	}
+	list := declared.Consumers
+	if subject != "" {
+		list = declared.Of(subject)
+	}
+	table := consumers.NewTable(subject, list, past)
+	if proposed == "" {
+		if subject != "" && len(list) == 0 {
+			_, _, _, err = versionsOf(ctx, cfg, subject)
+		}
+		return table, err
+	}
+	if err := resolveRules(cfg); err != nil {
+		return nil, err
+	}
+	q, err := Proposal(ctx, cfg, workDir, subject, proposed)
+	if err != nil {
+		return nil, err
+	}
+	q.Consumers = consumers.Readers(list)
+	answer, err := q.Ask(ctx, compat.New())
+	if err != nil {
+		return nil, err
+	}
+	table.Proposed = proposed
+	for i := range table.Rows {
+		row := &table.Rows[i]
+		row.Effect, row.Findings = effect(answer.For(ctx, consumers.Readers([]consumers.Consumer{row.Consumer})))
+	}
+	for _, f := range answer.Findings {
+		table.Findings = append(table.Findings, report.Identify(f))
+	}
+	return table, nil
+}
+
+// effect sums up the findings that affect a consumer.
+func effect(findings []evctl.Finding) (worst consumers.Effect, hits int) {
+	worst = consumers.Unharmed
+	for _, f := range findings {
+		if len(f.Consumers) == 0 {
+			continue
+		}
+		hits++
+		if f.Severity == evctl.Error {
+			worst = consumers.Breaks
+		} else if worst == consumers.Unharmed {
+			worst = consumers.Warned
+		}
+	}
+	return worst, hits
+}
+
+func resolveRules(cfg *config.Config) error {
+	if cfg == nil || len(cfg.Rules) == 0 {
+		return nil
+	}
+	return cfg.ResolveRules(rules.All())
+}

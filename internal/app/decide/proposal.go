@@ -1,0 +1,131 @@
+package decide
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// NamesSubject reports whether an argument is a subject with all its versions, and
+// not a file or a single version.
+func NamesSubject(name string) bool {
+	_, isFile := evctl.FormatOf(name)
+	return !isFile && !strings.Contains(name, "@")
+}
+
+// Proposal asks whether a schema, named as for [sources.Resolve], may be the next
+// version of a subject. REGISTRY:SUBJECT uses only the remote registry's versions.
+// A schema that is a version already is compared with the versions before it.
+func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed string) (Question, error) {
+	if cfg == nil {
+		return Question{}, usage.Errorf("set registry.dir or schemas in evctl.yaml", "%s: no registry is configured", name)
+	}
+	subject, versions, settings, err := versionsOf(ctx, cfg, name)
+	if err != nil {
+		return Question{}, err
+	}
+	schema, err := sources.Resolve(ctx, cfg, workDir, proposed)
+	if err != nil {
+		return Question{}, err
+	}
+	next := *schema
+	if next.Subject != subject || next.Version == 0 || strings.Contains(name, ":") {
+		next.Subject, next.Version = subject, versions[len(versions)-1].Version+1
+	}
+	next.Message = cmp.Or(settings.Message, next.Message)
+	q := NewQuestion(cfg, subject, settings)
+	q.New = &next
+	q.Old = slices.DeleteFunc(slices.Clone(versions), func(v *evctl.Schema) bool { return v.Version >= next.Version })
+	return q, nil
+}
+
+// versionsOf loads a subject from the work tree and the remote registry. A subject
+// without versions is a usage error.
+func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject string, versions []*evctl.Schema, settings dir.Settings, err error) {
+	remote, err := sources.OpenRemote(cfg.Registry)
+	if err != nil {
+		return "", nil, settings, err
+	}
+	local, close, err := openLocal(ctx, cfg)
+	if err != nil {
+		return "", nil, settings, err
+	}
+	defer func() { err = errors.Join(err, close()) }()
+	var source evctl.Source = local
+	subject = strings.TrimPrefix(name, cfg.Registry.Name+"/")
+	if prefix, rest, onlyRemote := strings.Cut(name, ":"); onlyRemote {
+		if _, err := sources.ResolveRemote(ctx, cfg, prefix, evctl.SchemaRef{Subject: rest}); err != nil {
+			return "", nil, settings, err
+		}
+		subject, source = rest, remote
+	} else if remote != nil {
+		source = registry.Join(local, remote)
+	}
+	if versions, err = source.Versions(ctx, subject); err != nil {
+		return "", nil, settings, sources.WithOfflineHint(err)
+	}
+	if len(versions) == 0 {
+		err = usage.Wrap(fmt.Errorf("no subject %q%s", subject, suggest.Hint(subject, local.Subjects())), "evctl registry ls lists subjects")
+	}
+	return subject, versions, local.Settings(subject), err
+}
+
+// openLocal opens the work tree's registry, which is optional beside a remote one.
+func openLocal(ctx context.Context, cfg *config.Config) (*dir.Registry, func() error, error) {
+	if cfg.HasPlaces() || !cfg.Registry.Remote() {
+		return sources.OpenLocal(ctx, cfg)
+	}
+	empty, err := dir.Open(os.DirFS(cfg.Root), dir.Layout{})
+	return empty, func() error { return nil }, err
+}
+
+// Pair asks whether one schema may follow another, both named as for
+// [sources.Resolve]. If either belongs to a subject, that subject's settings apply.
+// cfg may be nil.
+func Pair(ctx context.Context, cfg *config.Config, workDir, oldName, newName string) (Question, error) {
+	var pair [2]*evctl.Schema
+	for i, name := range []string{oldName, newName} {
+		schema, err := sources.Resolve(ctx, cfg, workDir, name)
+		if err != nil {
+			return Question{}, err
+		}
+		pair[i] = new(*schema)
+		pair[i].Retired = false // a version that is named is compared
+	}
+	subject, settings := pair[1].Subject, dir.Settings{}
+	if cfg == nil {
+		cfg = config.Default()
+	} else if local, err := dir.Open(os.DirFS(cfg.Root), sources.Layout(cfg)); err == nil {
+		for _, s := range pair {
+			if owner, _ := local.SubjectOf(s.File); owner == s.Subject || s.Version > 0 {
+				subject, settings = s.Subject, local.Settings(s.Subject)
+			}
+		}
+	}
+	q := NewQuestion(cfg, subject, settings)
+	q.Old, q.New = pair[:1], pair[1]
+	q.New.Message = cmp.Or(q.New.Message, settings.Message)
+	return q, nil
+}
+
+// Subject returns the subject of the first schema that is a registered version, or "".
+func Subject(change evctl.Change) string {
+	for _, s := range append(slices.Clone(change.Old), change.New) {
+		if s.Version > 0 {
+			return s.Subject
+		}
+	}
+	return ""
+}

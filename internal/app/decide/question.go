@@ -1,0 +1,120 @@
+// Package decide answers a compatibility question: may a schema follow the
+// published versions of its subject?
+//
+// [Question.Ask] is the only place where a subject's mode and policy, closed
+// readers, rule severities and declared consumers meet the compatibility engines,
+// so every command gives the same answer. Exceptions and the baseline belong to
+// the gate.
+package decide
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/compat/impact"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// A Question is a change with the settings that apply to its subject.
+type Question struct {
+	evctl.Change
+	ClosedReaders bool                      // readers reject unknown fields
+	Severities    map[string]evctl.Severity // by rule id
+	Consumers     []impact.Consumer         // nil if no contract declares any
+	// ListStrict asks for Answer.Strict, which doubles the work.
+	ListStrict bool
+}
+
+// NewQuestion returns a question without schemas, with the subject's settings over
+// those of the configuration. The rule names in cfg must be resolved.
+func NewQuestion(cfg *config.Config, subject string, settings dir.Settings) Question {
+	q := Question{ClosedReaders: settings.Closed, Severities: cfg.Rules}
+	q.Mode, q.Semantics = cfg.Mode(subject), cfg.Semantics.Evctl()
+	if settings.Mode != nil {
+		q.Mode = *settings.Mode
+	}
+	q.Semantics.Policy = cmp.Or(settings.Policy, q.Semantics.Policy)
+	return q
+}
+
+// An Answer is a verdict with its findings at their configured severities.
+type Answer struct {
+	evctl.Judgement
+	// Strict lists what would break only a reader that rejects unknown fields.
+	Strict []evctl.Finding
+
+	question Question
+	reasons  []evctl.Finding // before consumers and severities
+}
+
+// Ask answers the question. An error means that no verdict was reached.
+func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error) {
+	judgement, err := decider.Decide(ctx, q.Change)
+	if err != nil {
+		return Answer{}, err
+	}
+	a := Answer{Judgement: judgement, question: q, reasons: judgement.Findings}
+	if q.needsStrict(a) {
+		if err := a.addStrict(ctx, decider); err != nil {
+			return Answer{}, err
+		}
+	}
+	a.Findings = a.For(ctx, q.Consumers)
+	return a, nil
+}
+
+// needsStrict reports whether the strict policy can add to the answer. Closed
+// readers need it even beside other findings, since those may be waived.
+func (q Question) needsStrict(a Answer) bool {
+	lenientJSON := q.New.Format == evctl.JSON && q.Semantics.Policy != evctl.Strict
+	return lenientJSON && (q.ClosedReaders && a.Verdict != evctl.Invalid || q.ListStrict && a.Verdict == evctl.Compatible)
+}
+
+// addStrict asks again under the strict policy and keeps the errors that are new.
+func (a *Answer) addStrict(ctx context.Context, decider evctl.Decider) error {
+	change := a.question.Change
+	change.Semantics.Policy = evctl.Strict
+	strict, err := decider.Decide(ctx, change)
+	if err != nil {
+		return err
+	}
+	a.Cached = a.Cached && strict.Cached
+	known := map[string]bool{}
+	for _, f := range a.reasons {
+		known[f.ID()] = true
+	}
+	added := slices.DeleteFunc(strict.Findings, func(f evctl.Finding) bool {
+		return f.Severity < evctl.Error || f.Direction == "" || known[f.ID()]
+	})
+	if !a.question.ClosedReaders {
+		a.Strict = added
+	} else if len(added) > 0 {
+		a.reasons = append(a.reasons, added...)
+		if a.Verdict != evctl.Incompatible {
+			a.Verdict = strict.Verdict
+		}
+	}
+	return nil
+}
+
+// For returns the findings as they are if only these consumers are declared.
+func (a Answer) For(ctx context.Context, consumers []impact.Consumer) []evctl.Finding {
+	findings := slices.Clone(a.reasons)
+	if consumers != nil && a.Verdict != evctl.Invalid {
+		findings = impact.Judge(ctx, a.question.Change, findings, consumers)
+	}
+	for i, f := range findings {
+		if severity, ok := a.question.Severities[f.Rule]; ok {
+			findings[i].Severity = severity
+		}
+	}
+	return slices.DeleteFunc(findings, func(f evctl.Finding) bool { return f.Severity == evctl.Off })
+}
+
+// HasError reports whether one of the findings is an error.
+func HasError(findings []evctl.Finding) bool {
+	return slices.ContainsFunc(findings, func(f evctl.Finding) bool { return f.Severity == evctl.Error })
+}
