@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/app/decide"
 )
 
 // services judges the services that the change touches by the RFC.

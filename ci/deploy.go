@@ -11,9 +11,9 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )

@@ -1,9 +1,6 @@
 package ci
 
 import (
-	"context"
-
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"

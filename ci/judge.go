@@ -21,11 +21,11 @@ import (
 type judged struct {
 	subject  string
 	findings []evctl.Finding
-	passed   []passed          // new versions without an error
-	rests    []string          // exceptions that retired versions rest on
-	schemas  int               // versions checked
-	versions int               // versions they were compared with
-	cached   int               // of schemas, those answered from the cache
+	passed   []passed // new versions without an error
+	rests    []string // exceptions that retired versions rest on
+	schemas  int      // versions checked
+	versions int      // versions they were compared with
+	cached   int      // of schemas, those answered from the cache
 }
 
 // passed is a version that passes, and what a reader that rejects unknown

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/decide"
 )
 
 // Lint judges the Go code of a repository alone. It needs git only for what is

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"os"
 	"runtime"
@@ -13,9 +12,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/decide"
 )
 
 type compatFlags struct {

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/changelog"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/formats"
 )
 

@@ -2,14 +2,12 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/suggest"
 )
 
