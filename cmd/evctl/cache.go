@@ -9,12 +9,12 @@ import (
 	"github.com/evctl/evctl/internal/diskcache"
 )
 
-// maxCache bounds the verdicts and compiled forms kept on disk, in bytes.
+// maxCache limits the size of the disk cache, in bytes.
 const maxCache = 64 << 20
 
-// cache opens the folder of verdicts: $EVCTL_CACHE, else evctl in the user's
-// cache folder. It is nil, and nothing is kept, with EVCTL_CACHE=off or without
-// such a folder.
+// cache opens the verdict cache in $EVCTL_CACHE, or else in the user's cache
+// directory. It returns nil, which disables caching, with EVCTL_CACHE=off or if
+// there is no such directory.
 func cache() *diskcache.Cache {
 	dir := os.Getenv("EVCTL_CACHE")
 	if dir == "off" {
@@ -30,8 +30,7 @@ func cache() *diskcache.Cache {
 	return diskcache.Open(filepath.Join(dir, "verdicts"), maxCache)
 }
 
-// build names the program so that another build has another name, also one of
-// the same version.
+// build identifies this binary in cache keys. Two builds of one version differ.
 func build() string {
 	name := tool()
 	if info, ok := debug.ReadBuildInfo(); ok {

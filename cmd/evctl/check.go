@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/suggest"
 )
@@ -88,7 +89,7 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 	if err := setFailOn(conf, f.failOn); err != nil {
 		return err
 	}
-	boundMemory()
+	memory.LimitForAnalysis()
 	start := time.Now()
 	done := a.progress("checking")
 	r, err := ci.Run(ctx, ci.Options{

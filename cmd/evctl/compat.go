@@ -2,9 +2,6 @@ package main
 
 import (
 	"context"
-	"os"
-	"runtime"
-	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/memory"
 )
 
 type compatFlags struct {
@@ -156,9 +154,6 @@ func (a *app) batch(ctx context.Context, file string) error {
 		return err
 	}
 	defer in.Close()
-	if os.Getenv("GOGC") == "" {
-		debug.SetMemoryLimit(768 << 20)               // collect more often where there is much to hold
-		defer runtime.KeepAlive(make([]byte, 12<<20)) // and less often where there is little: it counts, and is never touched
-	}
+	defer memory.TuneForBatch()()
 	return compat.New().Batch(ctx, in, a.stdout)
 }

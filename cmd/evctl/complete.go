@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // A completer proposes words for an argument or a flag.
@@ -69,7 +70,7 @@ func (a *app) eachSubject(ctx context.Context, visit func(registry, subject stri
 	if err != nil {
 		return
 	}
-	registry, closing, err := ci.OpenRegistry(ctx, conf)
+	registry, closing, err := sources.OpenLocal(ctx, conf)
 	if err != nil {
 		return
 	}

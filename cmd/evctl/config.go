@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -37,7 +38,7 @@ func newConfig(a *app) *cobra.Command {
 			if err := conf.Verify(ci.Rules(), root); err != nil {
 				return &usageError{err: err}
 			}
-			if _, err := dir.Open(root, ci.Layout(conf)); err != nil {
+			if _, err := dir.Open(root, sources.Layout(conf)); err != nil {
 				return &usageError{err: err}
 			}
 			if _, err := ci.Calendar(conf, root); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/memory"
 )
 
 type lintFlags struct {
@@ -68,7 +69,7 @@ func (a *app) lint(ctx context.Context, packages []string, f lintFlags) error {
 	if len(packages) > 0 {
 		conf.Lint.Packages = packages
 	}
-	boundMemory()
+	memory.LimitForAnalysis()
 	start := time.Now()
 	done := a.progress("analysing")
 	r, err := ci.Lint(ctx, ci.Options{Config: conf, Against: f.against, Staged: f.staged, Changed: f.changed, New: f.onlyNew, Tool: tool()})

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/lint/unit"
 )
 
@@ -25,9 +26,7 @@ import (
 const grace = time.Second
 
 func main() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(300) // a run is short: some memory for a fifth of the time
-	}
+	memory.TuneForShortRun()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, func() {
 		stop() // a second interrupt kills

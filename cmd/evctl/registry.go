@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/subjects"
 )
 
@@ -36,7 +36,7 @@ func (a *app) registryList(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	registry, closing, err := ci.OpenRegistry(ctx, conf)
+	registry, closing, err := sources.OpenLocal(ctx, conf)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func newRegistryGet(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			schema, err := ci.Resolve(cmd.Context(), conf, a.workDir(), args[0])
+			schema, err := sources.Resolve(cmd.Context(), conf, a.workDir(), args[0])
 			if err != nil {
 				return err
 			}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 func newRegistryFreeze(a *app) *cobra.Command {
@@ -19,7 +19,7 @@ func newRegistryFreeze(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			n, err := ci.Freeze(cmd.Context(), conf)
+			n, err := sources.Freeze(cmd.Context(), conf)
 			if err != nil {
 				return err
 			}

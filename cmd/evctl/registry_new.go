@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -28,7 +28,7 @@ func newRegistryNew(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			files, err := dir.New(conf.Root, ci.Layout(conf), args[0], evctl.Format(format), owner)
+			files, err := dir.New(conf.Root, sources.Layout(conf), args[0], evctl.Format(format), owner)
 			if errors.Is(err, fs.ErrExist) {
 				return usage("add a version beside those it has", "subject %s exists", args[0])
 			}

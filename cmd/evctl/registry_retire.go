@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/suggest"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -47,7 +47,7 @@ func (a *app) registryRetire(ctx context.Context, subject string, versions []str
 	if err != nil {
 		return err
 	}
-	registry, closing, err := ci.OpenRegistry(ctx, conf)
+	registry, closing, err := sources.OpenLocal(ctx, conf)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/formats"
+	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/rfc"
 )
 
@@ -53,7 +54,7 @@ func (a *app) rfc(ctx context.Context, services []string, f rfcFlags) error {
 	if err := setFailOn(conf, f.failOn); err != nil {
 		return err
 	}
-	boundMemory()
+	memory.LimitForAnalysis()
 	done := a.progress("judging")
 	checked, err := ci.Conformance(ctx, conf, services, f.strict, time.Now())
 	done()

@@ -35,6 +35,11 @@ type reader interface {
 	attach(*inputFile, *envelope.Stream) error
 }
 
+func readerFor(f *inputFile) reader {
+	all := readers()
+	return all[slices.IndexFunc(all, func(r reader) bool { return r.accepts(f) })]
+}
+
 // Extensions returns the sorted extensions of the files that can be read, given
 // the message type, which may be zero.
 func Extensions(messages MessageType) []string {
@@ -96,9 +101,7 @@ func (o *opener) open(stream *envelope.Stream, input Input, verb string) (*input
 	if input.Size > 0 {
 		f.random, _ = file.(io.ReaderAt)
 	}
-	all := readers()
-	format := all[slices.IndexFunc(all, func(r reader) bool { return r.accepts(f) })]
-	if err := format.attach(f, stream); err != nil {
+	if err := readerFor(f).attach(f, stream); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s %s: %w", verb, input.Name, err), f.close())
 	}
 	return f, nil
