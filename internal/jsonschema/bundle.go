@@ -70,6 +70,21 @@ func load(s *evctl.Schema, sem evctl.Semantics) (*bundle, error) {
 
 // loadParsed is load with the schema's own document at hand.
 func loadParsed(s *evctl.Schema, parsed *jsondoc.Document, sem evctl.Semantics) (*bundle, error) {
+	b, err := index(s, parsed, sem)
+	if err != nil {
+		return nil, err
+	}
+	if len(b.order) > maxSchemas {
+		return nil, fmt.Errorf("%d sub-schemas are over the limit of %d", len(b.order), maxSchemas)
+	}
+	for _, p := range b.order {
+		p.conjuncts = b.conjoin(p)
+	}
+	return b, b.compilePatterns()
+}
+
+// index returns a bundle that resolves references and cannot validate yet.
+func index(s *evctl.Schema, parsed *jsondoc.Document, sem evctl.Semantics) (*bundle, error) {
 	b := &bundle{
 		sem:       sem,
 		addresses: map[string]*document{},
@@ -99,13 +114,7 @@ func loadParsed(s *evctl.Schema, parsed *jsondoc.Document, sem evctl.Semantics) 
 			b.resolve(b.order[i], ref.raw)
 		}
 	}
-	if len(b.order) > maxSchemas {
-		return nil, fmt.Errorf("%d sub-schemas are over the limit of %d", len(b.order), maxSchemas)
-	}
-	for _, p := range b.order {
-		p.conjuncts = b.conjoin(p)
-	}
-	return b, b.compilePatterns()
+	return b, nil
 }
 
 // loadPart is loadParsed for what is marked of a schema without Refs, and only
