@@ -58,34 +58,15 @@ func (r *refs) find(name string) (*jsondoc.Document, error) {
 				broken = fmt.Errorf("reference %s: %w", key, err)
 				continue
 			}
-			r.scan(doc, doc.Root, "")
+			eachDeclaration(doc, func(name string) {
+				if r.declares[name] == nil { // the first document wins
+					r.declares[name] = doc
+				}
+			})
 		}
 	}
 	if doc := r.declares[name]; doc != nil {
 		return doc, nil
 	}
 	return nil, broken
-}
-
-// scan notes every name that a document declares; the first document wins.
-func (r *refs) scan(doc *jsondoc.Document, n *jsondoc.Node, namespace string) {
-	for _, item := range n.Items {
-		r.scan(doc, item, namespace)
-	}
-	if n.Kind != jsondoc.Object {
-		return
-	}
-	if typ := n.Get("type"); typ != nil && (typ.Text == "record" || typ.Text == "error" || typ.Text == "enum" || typ.Text == "fixed") {
-		if full, err := (at{doc: doc, namespace: namespace}).name(n); err == nil {
-			if r.declares[full] == nil {
-				r.declares[full] = doc
-			}
-			namespace = (&Type{Name: full}).Namespace()
-		}
-	}
-	for _, member := range []string{"type", "items", "values", "fields"} {
-		if inner := n.Get(member); inner != nil {
-			r.scan(doc, inner, namespace)
-		}
-	}
 }
