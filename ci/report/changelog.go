@@ -91,7 +91,7 @@ func textChangelog(w io.Writer, c *Changelog, style Style) error {
 		t.line(strings.TrimRight(mark+" "+pad(clean(change.Summary), width)+"  "+t.effect(change, len(c.Elsewhere) == 0), " "))
 	}
 	for _, f := range c.Elsewhere {
-		t.finding(f.Finding)
+		t.problem(problem{Finding: f.Finding})
 	}
 	if len(c.Changes) == 0 {
 		t.line("no difference")
@@ -166,7 +166,7 @@ func markdownChangelog(w io.Writer, c *Changelog) error {
 		b.WriteString("\n")
 	}
 	for _, f := range c.Elsewhere {
-		b.WriteString(markdownFinding(f.Finding, Style{}))
+		b.WriteString(markdownFinding(problem{Finding: f.Finding}, Style{}))
 	}
 	if len(c.Changes) == 0 {
 		b.WriteString("No difference.\n\n")

@@ -37,7 +37,8 @@ func StepSummary(w io.Writer, r *Report, style Style) error {
 
 func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### evctl: %s\n\n", strings.Join(append([]string{headline(r.Summary)}, asides(r.Summary)...), " · "))
+	problems, summary := problemsOf(r)
+	fmt.Fprintf(&b, "### evctl: %s\n\n", strings.Join(append([]string{headline(summary)}, asides(summary)...), " · "))
 	if r.Answer != "" {
 		fmt.Fprintf(&b, "**%s %s**\n\n", escapeMarkdown(r.Question), r.Answer)
 	}
@@ -45,16 +46,16 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
 	}
 	foot := markdownFoot(r, limit/8)
-	findings := slices.DeleteFunc(slices.Clone(r.Findings), evctl.Finding.Waived)
-	slices.SortStableFunc(findings, func(a, b evctl.Finding) int { return int(b.Severity - a.Severity) })
-	markdownFindings(&b, findings, style, limit-b.Len()-len(foot))
+	problems = slices.DeleteFunc(problems, problem.Waived)
+	slices.SortStableFunc(problems, func(a, b problem) int { return int(b.Severity - a.Severity) })
+	markdownFindings(&b, problems, style, limit-b.Len()-len(foot))
 	b.WriteString(foot)
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
 // markdownFindings writes as many as there is room for.
-func markdownFindings(b *strings.Builder, all []evctl.Finding, style Style, room int) {
+func markdownFindings(b *strings.Builder, all []problem, style Style, room int) {
 	const frame = 300 // for the fold and the line about what is left out
 	room -= frame
 	closing := ""
@@ -74,31 +75,40 @@ func markdownFindings(b *strings.Builder, all []evctl.Finding, style Style, room
 	b.WriteString(closing)
 }
 
-func markdownFinding(f evctl.Finding, style Style) string {
+func markdownFinding(p problem, style Style) string {
+	f := p.Finding
 	var b strings.Builder
-	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", f.Severity, escapeMarkdown(f.Message), f.Rule, RuleURL(f.Rule))
+	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", f.Severity, escapeMarkdown(p.title()), f.Rule, RuleURL(f.Rule))
 	if place := f.Position.String(); place != "" {
 		fmt.Fprintf(&b, "<br>%s", markdownPlace(f.Position, style.Blob))
 	}
 	b.WriteString("\n")
 	lines := story(f)
-	if len(lines) == 0 {
+	if len(lines)+len(p.caused) == 0 {
 		return b.String() + "\n"
 	}
 	b.WriteString("  <details><summary>details</summary>\n\n")
-	for _, l := range lines {
-		fmt.Fprintf(&b, "  **%s**\n", l.label)
-		if l.prose() {
-			fmt.Fprintf(&b, "  %s\n\n", indent(escapeMarkdown(l.text)))
-			continue
-		}
-		fmt.Fprintf(&b, "%s\n", fenced(l.text))
-	}
-	if style.Exceptions && canBeFiled(f) {
-		fmt.Fprintf(&b, "  **except**\n  `evctl exceptions add %s`\n\n", f.ID())
+	markdownDetails(&b, f, lines, style)
+	for _, c := range p.caused {
+		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escapeMarkdown(c.Message), c.Rule, RuleURL(c.Rule))
+		markdownDetails(&b, c, evidence(c), style)
 	}
 	b.WriteString("  </details>\n\n")
 	return b.String()
+}
+
+func markdownDetails(b *strings.Builder, f evctl.Finding, lines []line, style Style) {
+	for _, l := range lines {
+		fmt.Fprintf(b, "  **%s**\n", l.label)
+		if l.prose() {
+			fmt.Fprintf(b, "  %s\n\n", indent(escapeMarkdown(l.text)))
+			continue
+		}
+		fmt.Fprintf(b, "%s\n", fenced(l.text))
+	}
+	if style.Exceptions && canBeFiled(f) {
+		fmt.Fprintf(b, "  **except**\n  `evctl exceptions add %s`\n\n", f.ID())
+	}
 }
 
 func markdownPlace(p evctl.Position, blob string) string {

@@ -17,24 +17,27 @@ import (
 //	file:line:col: severity: message [family/rule]
 //
 // and with style.Details the source and the finding's story follow, indented.
+// The findings that a rename causes are listed under it and count as one.
 // Findings that are waived, and those of severity info, appear with
 // style.Verbose only; the closing lines count them.
 func Text(w io.Writer, r *Report, style Style) error {
 	t := text{style: style, ink: newInk(w, style), excerpts: excerpts{source: style.Source}, old: excerpts{source: style.Old}}
 	shown := 0
-	for _, f := range r.Findings {
-		if (f.Waived() || f.Severity == evctl.Info) && !style.Verbose {
-			continue
+	counted := *r
+	var problems []problem
+	problems, counted.Summary = problemsOf(r)
+	for _, p := range problems {
+		if t.shows(p.Finding) {
+			t.problem(p)
+			shown++
 		}
-		t.finding(f)
-		shown++
 	}
 	switch {
 	case !style.Quiet:
 		if shown > 0 && !style.Details {
 			t.line("")
 		}
-		t.closing(r)
+		t.closing(&counted)
 	case r.Answer != "":
 		t.line(clean(r.Question), " ", r.Answer)
 	}
@@ -54,18 +57,37 @@ func (t *text) line(parts ...string) {
 	t.b.WriteString(strings.Join(parts, "") + "\n")
 }
 
-func (t *text) finding(f evctl.Finding) {
-	message := f.Message
+func (t *text) shows(f evctl.Finding) bool {
+	return t.style.Verbose || !f.Waived() && f.Severity != evctl.Info
+}
+
+func (t *text) problem(p problem) {
+	f, message := p.Finding, p.title()
 	if t.style.Pointers && f.Path != "" {
 		message = f.Path + ": " + message
 	}
 	t.line(t.ink.bold(t.place(f)), t.ink.severity(f.Severity, f.Severity.String()+":"), " ",
 		t.ink.bold(clean(message)), " ", t.ink.rule(f.Rule))
-	if !t.style.Details {
-		return
+	if t.style.Details {
+		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(f.Severity, marks) })
+		t.details(f, story(f))
 	}
-	t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(f.Severity, marks) })
-	for _, l := range story(f) {
+	for _, c := range p.caused {
+		if !t.shows(c) {
+			continue
+		}
+		t.line("   ", t.ink.dim("causes "), " ", clean(c.Message), " ", t.ink.rule(c.Rule))
+		if t.style.Details {
+			t.details(c, evidence(c))
+		}
+	}
+	if t.style.Details {
+		t.line("")
+	}
+}
+
+func (t *text) details(f evctl.Finding, lines []line) {
+	for _, l := range lines {
 		t.labelled(l.label, l.text)
 		t.wasThere(l.place, f.Position)
 		t.mark(l, f.Severity)
@@ -73,7 +95,6 @@ func (t *text) finding(f evctl.Finding) {
 	if t.style.Exceptions && canBeFiled(f) {
 		t.labelled("except", "evctl exceptions add "+f.ID())
 	}
-	t.line("")
 }
 
 // place is where a finding is, ready to be followed by its severity: the file,

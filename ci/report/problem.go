@@ -1,0 +1,107 @@
+package report
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/jsondoc"
+)
+
+// A problem is what text and Markdown show and count once: a finding, and the
+// findings that the same edit causes.
+type problem struct {
+	evctl.Finding
+	caused []evctl.Finding
+}
+
+// problemsOf groups the findings that a rename causes under that rename. The
+// summary is the report's, without the grouped findings.
+func problemsOf(r *Report) ([]problem, Summary) {
+	all := make([]problem, len(r.Findings))
+	renames := map[string][]*problem{} // by file
+	for i, f := range r.Findings {
+		if all[i].Finding = f; f.Rule == renameRule && !f.Waived() {
+			renames[f.Position.File] = append(renames[f.Position.File], &all[i])
+		}
+	}
+	var grouped Summary
+	isGrouped := make([]bool, len(all))
+	for i, f := range r.Findings {
+		candidates := renames[f.Position.File]
+		if at := slices.IndexFunc(candidates, func(p *problem) bool { return causes(p.Finding, f) }); at >= 0 {
+			candidates[at].caused = append(candidates[at].caused, f)
+			grouped.add(f)
+			isGrouped[i] = true
+		}
+	}
+	var problems []problem
+	for i, p := range all {
+		if !isGrouped[i] {
+			problems = append(problems, p)
+		}
+	}
+	s := r.Summary
+	s.Error, s.Warning, s.Info = s.Error-grouped.Error, s.Warning-grouped.Warning, s.Info-grouped.Info
+	return problems, s
+}
+
+const renameRule = "compat/probable-rename"
+
+// causes reports whether f is about the old or the new name of a rename. A
+// finding that is more severe than the rename, or waived, stays on its own.
+func causes(rename, f evctl.Finding) bool {
+	if f.Rule == renameRule || family(f) != family(rename) || f.Subject != rename.Subject || f.Waived() || f.Severity > rename.Severity {
+		return false
+	}
+	if rename.Below != "" { // the property is in a referenced document
+		newName := jsondoc.UnescapePointer(path.Base(rename.Below))
+		return within(f.Path, rename.Path) && (f.Key == rename.Key || f.Key == newName)
+	}
+	if rename.Old != nil && len(f.Breaks) > 0 && !slices.Contains(f.Breaks, rename.Old.Version) {
+		return false
+	}
+	return about(f.Path, f.Key, rename.Path) || rename.Old != nil && f.Old != nil && about(f.Old.Path, f.Key, rename.Old.Path)
+}
+
+// about reports whether a finding's path and key name a field: the path is inside
+// the field, or is a keyword such as "required" of the object that has it.
+func about(pointer, key, field string) bool {
+	object, named := strings.CutSuffix(field, "/properties/"+jsondoc.EscapePointer(key))
+	return field != "" && within(pointer, field) || named && path.Dir(pointer) == path.Clean("/"+object)
+}
+
+func within(pointer, parent string) bool { return strings.HasPrefix(pointer+"/", parent+"/") }
+
+// title is the message, followed by who cannot read what.
+func (p problem) title() string {
+	var backward, forward bool
+	for _, f := range append([]evctl.Finding{p.Finding}, p.caused...) {
+		if unreadable(f) {
+			backward, forward = backward || f.Direction != evctl.Forward, forward || f.Direction != evctl.Backward
+		}
+	}
+	switch {
+	case backward && forward:
+		return p.Message + ": old and new readers cannot read each other's events"
+	case backward:
+		return p.Message + ": new readers cannot read old events"
+	case forward:
+		return p.Message + ": old readers cannot read new events"
+	}
+	return p.Message
+}
+
+// unreadable reports whether a finding is an error that shows an event which a
+// reader cannot read. The event of a removed Protobuf field is readable: it shows
+// what a later field could misread.
+func unreadable(f evctl.Finding) bool {
+	return family(f) == "compat" && f.Rule != "compat/field-removed" && f.Severity == evctl.Error &&
+		f.Direction != "" && f.Witness != nil && event(f.Witness) != ""
+}
+
+// evidence is the story of a caused finding, without a fix of its own.
+func evidence(f evctl.Finding) []line {
+	return slices.DeleteFunc(story(f), func(l line) bool { return l.label == "fix" || l.label == "was" })
+}
