@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -13,10 +14,12 @@ type Base struct {
 	Ref    string // as one would type it: origin/main, HEAD^
 	Commit string // empty if HEAD is the first commit: nothing came before it
 	Branch string // the base branch's name: main; empty if only the commit is known
-	// OnIt means that HEAD is the base branch itself and Commit its first
-	// parent. What is staged or not committed yet compares with HEAD then.
+	// OnIt means that HEAD is the base branch itself. Commit is then the commit
+	// before the push that CI runs for, which after a force push is no ancestor
+	// of HEAD, or else HEAD's first parent. What is staged or not committed yet
+	// compares with HEAD.
 	OnIt   bool
-	Source string // what told: an environment variable, origin/HEAD, a branch's name
+	Source string // where the base was found: an environment variable, origin/HEAD, a branch's name
 }
 
 // BaseRef finds the base of the current change: the target of the pull or
@@ -27,37 +30,71 @@ func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 	if err != nil {
 		return Base{}, err
 	}
-	if target := r.requestTarget(); target != nil {
-		return r.targetBase(ctx, target)
+	job := r.job()
+	if job.target.value != "" {
+		return r.targetBase(ctx, head, job)
 	}
 	refs, err := r.branches(ctx)
 	if err != nil {
 		return Base{}, err
 	}
-	name, source := r.defaultName()
+	name, source := job.defaultBranch.value, job.defaultBranch.source
 	base, ok := defaultBranch(refs, name, source)
+	if !ok && name != "" && job.runsFor(name, head) {
+		base, ok = Base{Commit: head, Branch: name, Source: source}, true
+	}
 	if !ok {
-		return Base{}, noBase(refs, name)
+		return Base{}, r.noBase(ctx, name)
 	}
-	if refs.current == base.Branch || refs.current == "" && base.Commit == head {
-		return r.firstParent(ctx, head, base)
+	// A later push may have moved the branch past the commit that the job checked out.
+	started := job.runsFor(base.Branch, head)
+	switch onIt := refs.current == base.Branch || refs.current == "" && (base.Commit == head || started); {
+	case !onIt:
+		return base, nil
+	case started && job.before.value != "":
+		return r.beforePush(ctx, job.before, base)
 	}
-	return base, nil
+	return r.firstParent(ctx, head, base)
 }
 
-func (r *Repo) targetBase(ctx context.Context, t *target) (Base, error) {
-	base := Base{Branch: t.branch, Source: t.source}
-	for _, ref := range []string{"origin/" + t.branch, t.commit, t.branch} {
+// targetBase returns the tip of a request's target branch. The commit that CI
+// names replaces a tip that is behind it (a merge queue, a fork's stale copy),
+// and a tip that contains HEAD and would leave nothing to check.
+func (r *Repo) targetBase(ctx context.Context, head string, j job) (Base, error) {
+	branch := j.target.value
+	var found []Base
+	for _, ref := range []string{"origin/" + branch, j.targetCommit, branch} {
 		commit, ok, err := r.lookup(ctx, ref)
 		if err != nil {
 			return Base{}, err
 		}
-		if ok && ref != "origin/" {
-			base.Ref, base.Commit = ref, commit
-			return base, nil
+		if ok {
+			found = append(found, Base{Ref: ref, Commit: commit, Branch: branch, Source: j.target.source})
 		}
 	}
-	return Base{}, &Error{BaseBranch, "the clone has no origin/" + t.branch + ", the base that " + t.source + " names", fetchHint("origin/" + t.branch)}
+	if len(found) == 0 {
+		return Base{}, &Error{BaseBranch, "the clone has no origin/" + branch + ", the base that " + j.target.source + " names", r.fetchHint(ctx, "origin/"+branch)}
+	}
+	if len(found) > 1 && found[1].Ref == j.targetCommit {
+		tip, named := found[0].Commit, found[1].Commit
+		if tip != named && (r.contains(ctx, named, tip) || r.contains(ctx, tip, head)) {
+			return found[1], nil
+		}
+	}
+	return found[0], nil
+}
+
+// beforePush returns the commit that a push replaced. Without that commit the
+// pushed changes are unknown, so its absence is an error.
+func (r *Repo) beforePush(ctx context.Context, before setting, base Base) (Base, error) {
+	commit, ok, err := r.lookup(ctx, before.value)
+	if err != nil {
+		return Base{}, err
+	}
+	if !ok {
+		return Base{}, &Error{History, "the clone lacks " + before.value + ", the commit of " + base.Branch + " before this push", r.fetchHint(ctx, before.value) + ", or " + againstHint}
+	}
+	return Base{Ref: commit, Commit: commit, Branch: base.Branch, OnIt: true, Source: before.source}, nil
 }
 
 // branches are the refs among which the base is looked for.
@@ -109,14 +146,15 @@ func defaultBranch(b branches, name, source string) (Base, bool) {
 }
 
 // noBase says what to fetch, as far as that is known.
-func noBase(b branches, name string) *Error {
-	switch _, cloned := b.commits["origin/"+b.current]; {
-	case name != "":
-		return &Error{BaseBranch, "the clone has no origin/" + name + ", the default branch", fetchHint("origin/" + name)}
-	case cloned:
-		return &Error{BaseBranch, "the clone holds no base branch: neither origin/HEAD nor main nor master", fetchHint("origin/main")}
+func (r *Repo) noBase(ctx context.Context, name string) *Error {
+	if name != "" {
+		return &Error{BaseBranch, "the clone has no origin/" + name + ", the default branch", r.fetchHint(ctx, "origin/"+name)}
 	}
-	return &Error{BaseBranch, "found no base branch: neither origin/HEAD nor main nor master", "git remote set-head origin --auto, or name the base with --against"}
+	hint := againstHint
+	if slices.Contains(r.remotes(ctx), "origin") {
+		hint = r.defaultBranchHint() + ", or " + hint
+	}
+	return &Error{BaseBranch, "found no base branch: neither origin/HEAD nor main nor master", hint}
 }
 
 func (r *Repo) firstParent(ctx context.Context, head string, base Base) (Base, error) {
@@ -126,7 +164,7 @@ func (r *Repo) firstParent(ctx context.Context, head string, base Base) (Base, e
 		return Base{}, err
 	}
 	if !ok && r.cutAt(head) {
-		return Base{}, &Error{History, "the shallow clone ends at HEAD, so what it changed is not known", "git fetch --deepen=1, or fetch-depth: 2 in actions/checkout"}
+		return Base{}, &Error{History, "the shallow clone ends at HEAD, so what it changed is not known", unshallowHint}
 	}
 	base.Commit = parent
 	return base, nil

@@ -29,7 +29,7 @@ const (
 type Error struct {
 	Missing Missing
 	Message string // one line
-	Hint    string // the command or setting that mends it; may be empty
+	Hint    string // the command or setting that fixes it; may be empty
 }
 
 func (e *Error) Error() string {
@@ -46,9 +46,9 @@ func openError(dir string, err error) error {
 	case errors.Is(err, exec.ErrNotFound):
 		return &Error{Git, "git is not installed, or not in PATH", "install git 2.25 or newer"}
 	case strings.Contains(said, "dubious ownership"):
-		return &Error{Ownership, "git does not trust " + dir + ", which belongs to another user", "git config --global --add safe.directory '" + unsafeDirectory(said, dir) + "'"}
+		return &Error{Ownership, "git does not trust " + dir + ", which belongs to another user", "git config --global --add safe.directory " + quote(unsafeDirectory(said, dir))}
 	case strings.Contains(said, "not a git repository"):
-		return &Error{Repository, dir + " is not in a git repository", "git init"}
+		return &Error{Repository, dir + " is not in a git repository", initHint(dir)}
 	}
 	return failure("open "+dir, err)
 }
@@ -56,13 +56,13 @@ func openError(dir string, err error) error {
 // unsafeDirectory returns the path in git's own advice on dubious ownership.
 func unsafeDirectory(said, dir string) string {
 	_, rest, ok := strings.Cut(said, "dubious ownership in repository at '")
-	if path, _, closed := strings.Cut(rest, "'"); ok && closed {
+	if path, _, closed := strings.Cut(rest, "'\n"); ok && closed {
 		return path
 	}
 	return dir
 }
 
-// failure words an error that has no mend of its own.
+// failure describes an error that has no hint.
 func failure(what string, err error) error {
 	said := stderrOf(err)
 	if said == "" {

@@ -93,7 +93,7 @@ func TestOpenErrors(t *testing.T) {
 
 	t.Setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1")
 	_, err = Open(s.Context(), filepath.Join(s.Dir, "a"))
-	s.wantError(err, Ownership, "git config --global --add safe.directory '"+filepath.Join(s.Dir, "a")+"'")
+	s.wantError(err, Ownership, "git config --global --add safe.directory "+filepath.Join(s.Dir, "a"))
 	os.Unsetenv("GIT_TEST_ASSUME_DIFFERENT_OWNER")
 
 	ctx, cancel := context.WithCancel(s.Context())

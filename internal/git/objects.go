@@ -53,7 +53,7 @@ func (r *Repo) blob(id string) ([]byte, int64, error) {
 	if context.Cause(r.ctx) != nil {
 		return nil, 0, r.ctx.Err()
 	}
-	return nil, 0, &Error{Object, "object " + id + " is not in this clone", "git fetch --refetch origin"}
+	return nil, 0, &Error{Object, "object " + id + " is not in this clone", "git fetch --refetch --no-filter origin"}
 }
 
 // objects talks to one long-lived git cat-file --batch.

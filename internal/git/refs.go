@@ -10,16 +10,20 @@ import (
 func (r *Repo) Head(ctx context.Context) (string, error) {
 	commit, ok, err := r.lookup(ctx, "HEAD")
 	if err == nil && !ok {
-		err = &Error{Commits, "the repository has no commits", "git commit"}
+		err = &Error{Commits, "the repository has no commits", "git commit --allow-empty -m 'Initial commit'"}
 	}
 	return commit, err
 }
 
-// Resolve returns the commit that a ref, a tag or an abbreviated id names.
+// Resolve returns the commit that a ref, a tag or an abbreviated id names. A
+// branch that exists only as origin/NAME, as in a CI checkout, is found by NAME.
 func (r *Repo) Resolve(ctx context.Context, ref string) (string, error) {
 	commit, ok, err := r.lookup(ctx, ref)
+	if err == nil && !ok && !strings.HasPrefix(ref, "HEAD") {
+		commit, ok, err = r.lookup(ctx, "refs/remotes/origin/"+ref)
+	}
 	if err == nil && !ok {
-		err = &Error{Ref, fmt.Sprintf("%q names no commit in this clone", ref), fetchHint(ref)}
+		err = &Error{Ref, fmt.Sprintf("%q names no commit in this clone", ref), r.fetchHint(ctx, ref)}
 	}
 	return commit, err
 }
@@ -67,24 +71,14 @@ func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	case exitCode(err) != 1:
 		return "", failure("find the merge-base with "+ref, err)
 	case r.shallow:
-		return "", &Error{History, "the shallow clone does not reach back to where HEAD and " + ref + " part", deepenHint(ref)}
+		return "", &Error{History, "the shallow clone does not contain the merge-base of HEAD and " + ref, unshallowHint}
 	}
 	return "", &Error{Ancestor, "HEAD and " + ref + " share no history", ""}
 }
 
-// fetchHint tells how to get a ref that the clone does not have.
-func fetchHint(ref string) string {
-	if branch, ok := strings.CutPrefix(ref, "origin/"); ok {
-		return fmt.Sprintf("git fetch --depth=200 origin +refs/heads/%s:refs/remotes/origin/%s, or fetch-depth: 0 in actions/checkout", branch, branch)
-	}
-	return "git fetch origin " + ref
-}
-
-// deepenHint tells how to lengthen the history of a shallow clone.
-func deepenHint(ref string) string {
-	fetch := "git fetch --deepen=200 origin"
-	if branch, ok := strings.CutPrefix(ref, "origin/"); ok {
-		fetch += " " + branch
-	}
-	return fetch + ", or fetch-depth: 0 in actions/checkout"
+// contains reports whether ancestor is commit or one of its ancestors, as far
+// as the clone knows.
+func (r *Repo) contains(ctx context.Context, commit, ancestor string) bool {
+	_, err := r.run(ctx, "merge-base", "--is-ancestor", ancestor, commit)
+	return err == nil
 }

@@ -1,36 +1,48 @@
 package git
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
-// target is where a pull or merge request wants to go.
-type target struct {
-	branch string
-	commit string // the branch's commit when the request was last looked at
-	source string
+// A job is what a CI system says about the event that started it. Outside CI
+// every field is empty.
+type job struct {
+	target        setting // the branch that a pull request, merge request or merge queue merges into
+	targetCommit  string  // a commit of that branch that HEAD builds on
+	defaultBranch setting
+	branch        string  // the branch that the job runs for; empty for a tag or a request
+	commit        string  // the commit that the job runs for
+	before        setting // the branch's commit before a push; empty for a new branch
 }
 
-// requestTarget reads the environment of a CI job, unless the job runs for
-// another repository than this one.
-func (r *Repo) requestTarget() *target {
-	if branch := os.Getenv("CI_MERGE_REQUEST_TARGET_BRANCH_NAME"); branch != "" && r.inside(os.Getenv("CI_PROJECT_DIR")) {
-		return &target{branch, os.Getenv("CI_MERGE_REQUEST_DIFF_BASE_SHA"), "CI_MERGE_REQUEST_TARGET_BRANCH_NAME"}
+// A setting is a value and the variable that it was read from.
+type setting struct{ value, source string }
+
+func variable(name string) setting { return setting{os.Getenv(name), name} }
+
+// job reads the environment of GitLab CI or GitHub Actions, unless the job runs
+// for another repository than this one.
+func (r *Repo) job() job {
+	var j job
+	if r.inside(os.Getenv("CI_PROJECT_DIR")) {
+		j = gitlabJob()
 	}
-	if !r.inside(os.Getenv("GITHUB_WORKSPACE")) {
-		return nil
+	if j.target.value == "" && j.defaultBranch.value == "" && r.inside(os.Getenv("GITHUB_WORKSPACE")) {
+		j = githubJob()
 	}
-	event := githubEvent(os.Getenv("GITHUB_EVENT_PATH"))
-	if branch := os.Getenv("GITHUB_BASE_REF"); branch != "" {
-		return &target{branch, event.PullRequest.Base.SHA, "GITHUB_BASE_REF"}
+	if strings.Trim(j.before.value, "0") == "" {
+		j.before = setting{}
 	}
-	if group := event.MergeGroup; group.BaseRef != "" {
-		return &target{strings.TrimPrefix(group.BaseRef, "refs/heads/"), group.BaseSHA, "GITHUB_EVENT_PATH"}
-	}
-	return nil
+	return j
+}
+
+// runsFor reports whether the job was started for this commit of the branch.
+func (j job) runsFor(branch, commit string) bool {
+	return j.branch == branch && (j.commit == "" || j.commit == commit)
 }
 
 func (r *Repo) inside(workspace string) bool {
@@ -43,18 +55,44 @@ func (r *Repo) inside(workspace string) bool {
 	return within(r.root, workspace)
 }
 
-// defaultName returns the default branch that a CI job is told, and by what.
-func (r *Repo) defaultName() (name, source string) {
-	if name := os.Getenv("CI_DEFAULT_BRANCH"); name != "" && r.inside(os.Getenv("CI_PROJECT_DIR")) {
-		return name, "CI_DEFAULT_BRANCH"
+func gitlabJob() job {
+	return job{
+		target: variable("CI_MERGE_REQUEST_TARGET_BRANCH_NAME"),
+		// Only merged results pipelines and merge trains set the first variable.
+		targetCommit:  cmp.Or(os.Getenv("CI_MERGE_REQUEST_TARGET_BRANCH_SHA"), os.Getenv("CI_MERGE_REQUEST_DIFF_BASE_SHA")),
+		defaultBranch: variable("CI_DEFAULT_BRANCH"),
+		branch:        os.Getenv("CI_COMMIT_BRANCH"),
+		commit:        os.Getenv("CI_COMMIT_SHA"),
+		before:        variable("CI_COMMIT_BEFORE_SHA"),
 	}
-	if r.inside(os.Getenv("GITHUB_WORKSPACE")) {
-		return githubEvent(os.Getenv("GITHUB_EVENT_PATH")).Repository.DefaultBranch, "GITHUB_EVENT_PATH"
+}
+
+func githubJob() job {
+	const path = "GITHUB_EVENT_PATH"
+	e := githubEvent(os.Getenv(path))
+	j := job{
+		target:        variable("GITHUB_BASE_REF"),
+		targetCommit:  e.PullRequest.Base.SHA,
+		defaultBranch: setting{e.Repository.DefaultBranch, path},
+		commit:        cmp.Or(e.After, os.Getenv("GITHUB_SHA")),
+		before:        setting{e.Before, path},
 	}
-	return "", ""
+	if group := e.MergeGroup; j.target.value == "" && group.BaseRef != "" {
+		j.target, j.targetCommit = setting{strings.TrimPrefix(group.BaseRef, "refs/heads/"), path}, group.BaseSHA
+	}
+	if branch, ok := strings.CutPrefix(cmp.Or(os.Getenv("GITHUB_REF"), e.Ref), "refs/heads/"); ok {
+		j.branch = branch
+	}
+	if j.defaultBranch.value == "" && os.Getenv("GITHUB_EVENT_NAME") == "schedule" {
+		j.defaultBranch = setting{j.branch, "GITHUB_REF"} // schedules run on the default branch
+	}
+	return j
 }
 
 type event struct {
+	Ref        string `json:"ref"`
+	Before     string `json:"before"`
+	After      string `json:"after"`
 	Repository struct {
 		DefaultBranch string `json:"default_branch"`
 	} `json:"repository"`
@@ -69,8 +107,8 @@ type event struct {
 	} `json:"merge_group"`
 }
 
-// githubEvent reads the event that started a job. GitHub writes the file; one
-// that is missing or unreadable tells nothing.
+// githubEvent reads the event that started a job. A file that is missing or
+// unreadable is an empty event.
 func githubEvent(path string) event {
 	var e event
 	if text, err := os.ReadFile(path); err == nil {

@@ -72,7 +72,7 @@ func (r *Repo) Index(ctx context.Context) (*Tree, error) {
 			continue
 		}
 		if stage != "0" {
-			return nil, &Error{Merge, "the index holds a conflict in " + name, "git add " + name + ", once it is resolved"}
+			return nil, &Error{Merge, "the index holds a conflict in " + name, "git add " + quote(":/"+name) + ", once it is resolved"}
 		}
 		t.add(name, mode, id)
 	}

@@ -130,7 +130,7 @@ func TestIndexConflict(t *testing.T) {
 	s.Git("a", "config", "merge.conflictStyle", "merge")
 	s.Git("a", "read-tree", "-m", "side~1", "main", "side")
 	_, err := s.open("a").Index(s.Context())
-	s.wantError(err, Merge, "git add file")
+	s.wantError(err, Merge, "git add :/file")
 }
 
 // A partial clone fetches what it lacks, unless it is to stay offline: then the
