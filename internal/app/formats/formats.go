@@ -66,7 +66,7 @@ func (s Set[T]) Write(stdout io.Writer, dir string, targets []output.Target, res
 		}
 		write, _ := report.Lookup(t.Format)
 		r, style := s.findings(result, style)
-		return write(w, r, style)
+		return write(w, forCodeScanning(t.Format, r), style)
 	})
 	if err == nil && slices.ContainsFunc(targets, func(t output.Target) bool { return t.Format == output.Annotations }) {
 		err = appendStepSummary(s.findings(result, style))

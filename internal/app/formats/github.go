@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/output"
 )
@@ -12,10 +14,23 @@ import (
 // ParseFindings is Parse for [Findings], except that the default in a GitHub
 // workflow is text and annotations.
 func ParseFindings(values []string) ([]output.Target, error) {
-	if len(values) == 0 && os.Getenv("GITHUB_ACTIONS") == "true" {
+	if len(values) == 0 && inWorkflow() {
 		values = []string{"text", output.Annotations}
 	}
 	return Findings().Parse(values)
+}
+
+func inWorkflow() bool { return os.Getenv("GITHUB_ACTIONS") == "true" }
+
+// forCodeScanning removes waived findings from SARIF that is written in a GitHub
+// workflow. Code scanning ignores suppressions and would open an alert for each.
+func forCodeScanning(format string, r *report.Report) *report.Report {
+	if format != "sarif" || !inWorkflow() {
+		return r
+	}
+	open := *r
+	open.Findings = slices.DeleteFunc(slices.Clone(r.Findings), evctl.Finding.Waived)
+	return &open
 }
 
 // appendStepSummary adds the report to the summary of the workflow step, if
