@@ -1,5 +1,6 @@
 # For https://pre-commit.com. `evctl` builds itself on first use; `evctl-system`
-# runs the evctl on PATH and starts at once.
+# runs the evctl on PATH and starts at once. Both run on every commit: a schema
+# can have any file name, and pre-commit's file filters never match a deletion.
 - id: evctl
   name: evctl check
   description: Check the event contracts that a commit touches.
@@ -7,7 +8,7 @@
   language: golang
   pass_filenames: false
   require_serial: true
-  files: '\.(avsc|proto|json|go)$|(^|/)(\.?evctl[^/]*|contract|subject)\.ya?ml$'
+  always_run: true
 - id: evctl-system
   name: evctl check
   description: Check the event contracts that a commit touches, with the evctl on PATH.
@@ -15,4 +16,4 @@
   language: system
   pass_filenames: false
   require_serial: true
-  files: '\.(avsc|proto|json|go)$|(^|/)(\.?evctl[^/]*|contract|subject)\.ya?ml$'
+  always_run: true

@@ -1,13 +1,16 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build cross check check-api api test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
 
 build: ## bin/evctl
 	go build -o bin/evctl ./cmd/evctl
+
+dist: ## archives, Debian packages and checksums in dist/; VERSION and PLATFORMS may be set
+	GOFLAGS="$(GOFLAGS) -trimpath" sh packaging/dist.sh
 
 cross: ## macOS and Windows build, too
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"runtime/debug"
 	"strings"
 	"text/tabwriter"
 
@@ -102,22 +101,4 @@ func (a *app) printNotes(notes []adopt.Note) {
 			fmt.Fprintln(a.stdout, "     ", strings.TrimSuffix(line, "\n"))
 		}
 	}
-}
-
-// pinned is the ref of evctl that workflows use: the version of this binary, or
-// the commit it was built from.
-func pinned() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "main"
-	}
-	if v := info.Main.Version; strings.HasPrefix(v, "v") && !strings.Contains(v, "+") {
-		return v
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value
-		}
-	}
-	return "main"
 }

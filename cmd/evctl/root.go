@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ func newRoot(a *app) *cobra.Command {
   evctl compat old.json new.json        # may this schema follow that one?
   evctl explain compat/probable-rename  # why a rule exists and what to do`,
 		Args:              noSuchCommand,
-		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		RunE:              a.versionOrHelp,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
@@ -33,12 +34,21 @@ func newRoot(a *app) *cobra.Command {
 	flags.StringVar(&a.color, "color", "auto", "colours: auto, always or never")
 	flags.BoolVarP(&a.quiet, "quiet", "q", false, "findings alone")
 	flags.BoolVarP(&a.verbose, "verbose", "v", false, "everything: details, waived findings, notes")
+	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
 	root.SetIn(a.stdin)
 	root.SetOut(a.stdout)
 	root.SetErr(a.stderr)
 	a.addCommands(root)
 	return root
+}
+
+func (a *app) versionOrHelp(cmd *cobra.Command, _ []string) error {
+	if version, _ := cmd.Flags().GetBool("version"); !version {
+		return cmd.Help()
+	}
+	_, err := fmt.Fprintln(a.stdout, tool())
+	return err
 }
 
 func (a *app) addCommands(root *cobra.Command) {

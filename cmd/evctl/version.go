@@ -1,12 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
 )
+
+// release is the version that make dist sets at link time.
+var release string
 
 func newVersion(a *app) *cobra.Command {
 	return &cobra.Command{
@@ -15,34 +20,44 @@ func newVersion(a *app) *cobra.Command {
 		Example: "  evctl version\n  evctl version -v   # with every module linked in",
 		Args:    takes(0, 0),
 		RunE: func(*cobra.Command, []string) error {
-			info, ok := debug.ReadBuildInfo()
-			if !ok {
-				info = &debug.BuildInfo{}
-			}
-			printVersion(a.stdout, info, a.verbose)
+			printVersion(a.stdout, buildInfo(), a.verbose)
 			return nil
 		},
 	}
 }
 
-// tool is the name and version that reports carry.
-func tool() string {
+// buildInfo describes this binary. Main.Version is never empty.
+func buildInfo() *debug.BuildInfo {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return "evctl"
+		info = &debug.BuildInfo{}
 	}
-	return "evctl " + moduleVersion(info)
+	info.Main.Version = cmp.Or(release, info.Main.Version, "(devel)")
+	return info
 }
 
-func moduleVersion(info *debug.BuildInfo) string {
-	if info.Main.Version == "" {
-		return "(devel)"
+// tool is the name and version that reports carry.
+func tool() string { return "evctl " + buildInfo().Main.Version }
+
+// pinned is the git ref of evctl that workflows use.
+func pinned() string { return gitRef(buildInfo()) }
+
+// gitRef returns the tag that a binary was built from, or else its commit. A
+// pseudo-version is no git ref, and GitHub does not resolve its short commit id.
+func gitRef(info *debug.BuildInfo) string {
+	if tag := regexp.MustCompile(`^v\d+\.\d+\.\d+(-[a-z]+[.\d]{0,4})?$`); tag.MatchString(info.Main.Version) {
+		return info.Main.Version
 	}
-	return info.Main.Version
+	for _, s := range info.Settings {
+		if s.Key == "vcs.revision" {
+			return s.Value
+		}
+	}
+	return "main"
 }
 
 func printVersion(w io.Writer, info *debug.BuildInfo, dependencies bool) {
-	fmt.Fprintln(w, "evctl", moduleVersion(info))
+	fmt.Fprintln(w, "evctl", info.Main.Version)
 	setting := map[string]string{}
 	for _, s := range info.Settings {
 		setting[s.Key] = s.Value

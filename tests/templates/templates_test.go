@@ -1,6 +1,6 @@
 // Package templates exercises the files of ci/templates as far as a machine
-// without GitHub and GitLab can: the scripts run against real git repositories,
-// the YAML is parsed and its shape checked.
+// without GitHub and GitLab can: each event is played with the checkout and
+// variables that the platform's documentation gives, against real git repositories.
 package templates
 
 import (
@@ -116,7 +116,7 @@ func TestCheckScriptPassesArguments(t *testing.T) {
 func TestReportScriptWritesEverything(t *testing.T) {
 	dir := t.TempDir()
 	evctl := filepath.Join(dir, "evctl")
-	// It writes a file for each -f FORMAT=FILE and cannot judge something.
+	// It writes a file for each -f FORMAT=FILE and cannot check something.
 	fake := "#!/bin/sh\nfor arg; do case $arg in *=*) echo \"${arg%%=*}\" >\"${arg#*=}\";; esac; done\nexit 3\n"
 	if err := os.WriteFile(evctl, []byte(fake), 0o755); err != nil {
 		t.Fatal(err)
@@ -217,58 +217,21 @@ func TestTemplatesAreYAML(t *testing.T) {
 	}
 }
 
-// TestActionUsesWhatIsThere holds action.yml to the scripts beside it: every
-// script it names exists, every step is a `uses` or a `run` with a shell.
-func TestActionUsesWhatIsThere(t *testing.T) {
-	text, err := os.ReadFile(action + "action.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var tree struct {
-		Runs struct {
-			Using string
-			Steps []struct{ Uses, Run, Shell string }
-		}
-	}
-	if err := yaml.Unmarshal(text, &tree); err != nil {
-		t.Fatal(err)
-	}
-	if tree.Runs.Using != "composite" || len(tree.Runs.Steps) == 0 {
-		t.Fatalf("not a composite action: %+v", tree)
-	}
-	scripts := 0
-	for i, step := range tree.Runs.Steps {
-		if (step.Uses == "") == (step.Run == "") || step.Run != "" && step.Shell == "" {
-			t.Errorf("step %d is neither a use nor a run with a shell: %+v", i, step)
-		}
-		for word := range strings.FieldsSeq(step.Run) {
-			name, ok := strings.CutPrefix(strings.Trim(word, `"`), "$GITHUB_ACTION_PATH/")
-			if !ok || !strings.HasSuffix(name, ".sh") {
-				continue
-			}
-			scripts++
-			if _, err := os.Stat(action + name); err != nil {
-				t.Errorf("step %d: %v", i, err)
-			}
-		}
-	}
-	if scripts != 3 {
-		t.Errorf("found %d scripts in the action, want 3", scripts)
-	}
-}
-
 func TestPreCommitHooksAreWellFormed(t *testing.T) {
 	text, err := os.ReadFile("../../.pre-commit-hooks.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var hooks []struct{ ID, Entry, Language string }
+	var hooks []struct {
+		ID, Entry, Language string
+		AlwaysRun           bool `yaml:"always_run"`
+	}
 	if err := yaml.Unmarshal(text, &hooks); err != nil {
 		t.Fatal(err)
 	}
 	want := map[string]string{"evctl": "golang", "evctl-system": "system"}
 	for _, hook := range hooks {
-		if want[hook.ID] != hook.Language || hook.Entry != "evctl check --staged" {
+		if want[hook.ID] != hook.Language || hook.Entry != "evctl check --staged" || !hook.AlwaysRun {
 			t.Errorf("unexpected hook %+v", hook)
 		}
 		delete(want, hook.ID)

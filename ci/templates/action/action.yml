@@ -1,8 +1,7 @@
-# Builds evctl from the ref that pins this action, fetches the base branch as
-# deep as needed, and checks the pull request; or, with a folder to write to,
-# reports where the repository stands.
+# Installs evctl, fetches the history and the Go modules that it reads, and runs
+# evctl check, or evctl report if `report` names a folder.
 name: evctl
-description: Check event contracts - compatibility, envelope, registry - and show the event that breaks.
+description: Check event contracts - schemas, envelopes, Go code and RFC rules - and show the event that breaks.
 inputs:
   args:
     description: More arguments for evctl check, or for evctl report.
@@ -14,48 +13,68 @@ inputs:
     description: The folder that holds evctl.yaml.
     default: "."
   sarif:
-    description: Upload findings to code scanning, where the token may.
+    description: Upload findings to code scanning, if the token permits it.
     default: "true"
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v5
+    - id: release
+      shell: bash
+      env:
+        REF: ${{ github.action_ref }}
+        RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases/download
+      run: sh "$GITHUB_ACTION_PATH/download.sh" "$RELEASES" "$REF" "$RUNNER_TEMP/evctl-action"
+    - id: modules
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      run: |
+        if [ -n "$(git ls-files ':/go.mod' ':/*/go.mod')" ]; then echo found=true >>"$GITHUB_OUTPUT"; fi
+    - if: steps.release.outputs.installed != 'true' || steps.modules.outputs.found == 'true'
+      uses: actions/setup-go@v5
       with:
         go-version: "1.26"
-        cache: false
-    - id: source
+        cache: ${{ steps.modules.outputs.found == 'true' }}
+        cache-dependency-path: "**/go.sum"
+    - if: steps.release.outputs.installed != 'true'
+      id: source
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH/../../.."
-        find . \( -name '*.go' -o -name go.sum \) -print0 | sort -z | xargs -0 cat | sha256sum | sed 's/^\(.\{16\}\).*/hash=\1/' >> "$GITHUB_OUTPUT"
-    - id: binary
+        hash=$(find . -name .git -prune -o -type f -print0 | sort -z | xargs -0 cat | git hash-object --stdin)
+        echo "hash=$hash" >>"$GITHUB_OUTPUT"
+    - if: steps.release.outputs.installed != 'true'
+      id: binary
       uses: actions/cache@v4
       with:
-        path: ~/.cache/evctl-action
+        path: ${{ runner.temp }}/evctl-action
         key: evctl-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
-    - if: steps.binary.outputs.cache-hit != 'true'
+    - if: steps.release.outputs.installed != 'true' && steps.binary.outputs.cache-hit != 'true'
       shell: bash
-      run: |
-        mkdir -p ~/.cache/evctl-action
-        CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH/../../.." -trimpath -o ~/.cache/evctl-action/evctl ./cmd/evctl
-    - if: github.event_name == 'pull_request' || github.event_name == 'merge_group'
+      run: CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH/../../.." -o "$RUNNER_TEMP/evctl-action/" ./cmd/evctl
+    - shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      env:
+        BASE: ${{ github.base_ref || github.event.merge_group.base_ref }}
+        BEFORE: ${{ github.event_name == 'push' && github.event.before || '' }}
+      run: sh "$GITHUB_ACTION_PATH/fetch-base.sh" "$BASE" "$BEFORE"
+    - if: steps.modules.outputs.found == 'true'
       shell: bash
       working-directory: ${{ inputs.working-directory }}
-      run: sh "$GITHUB_ACTION_PATH/fetch-base.sh" "${GITHUB_BASE_REF:-}"
+      run: sh "$GITHUB_ACTION_PATH/modules.sh"
     - if: inputs.report != ''
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
         OUTPUT: ${{ github.workspace }}/${{ inputs.report }}
-      run: sh "$GITHUB_ACTION_PATH/report.sh" ~/.cache/evctl-action/evctl "$OUTPUT" ${{ inputs.args }}
+      run: sh "$GITHUB_ACTION_PATH/report.sh" "$RUNNER_TEMP/evctl-action/evctl" "$OUTPUT" ${{ inputs.args }}
     - if: inputs.report == ''
       id: check
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
-        FORK: ${{ github.event.pull_request.head.repo.fork }}
+        FORK: ${{ github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name != github.repository }}
         SARIF: ${{ inputs.sarif == 'true' && format('{0}/evctl.sarif', runner.temp) || '' }}
-      run: sh "$GITHUB_ACTION_PATH/check.sh" ~/.cache/evctl-action/evctl ${{ inputs.args }}
+      run: sh "$GITHUB_ACTION_PATH/check.sh" "$RUNNER_TEMP/evctl-action/evctl" ${{ inputs.args }}
     - if: always() && steps.check.outputs.sarif != ''
       continue-on-error: true # a token without security-events: write
       uses: github/codeql-action/upload-sarif@v3

@@ -1,24 +1,31 @@
 #!/bin/sh
-# Fetches the base branch deep enough to see where this branch left it.
+# Fetches the commits that evctl check reads and the clone lacks.
 #
-#   fetch-base.sh BRANCH
+#   fetch-base.sh [BRANCH [COMMIT]]
 #
-# A shallow clone is deepened step by step, and made whole as a last resort.
+# BRANCH is the target of a pull request or merge queue, COMMIT the one before a
+# push. A shallow clone gets its whole history, because the versions of a schema
+# that is edited in place are its commits. A complete clone stays complete.
 set -eu
-base=${1:?fetch-base.sh: name the base branch}
-ref="+refs/heads/$base:refs/remotes/origin/$base"
+base=${1:-}
+base=${base#refs/heads/}
+before=${2:-}
+has() { git rev-parse --verify --quiet "$1^{commit}" >/dev/null; }
 
-git fetch --quiet --no-tags --depth=1 origin "$ref" 2>/dev/null || git fetch --quiet --no-tags origin "$ref"
-for depth in 50 200 1000; do
-	if git merge-base HEAD "refs/remotes/origin/$base" >/dev/null 2>&1; then exit 0; fi
-	[ "$(git rev-parse --is-shallow-repository)" = true ] || break
-	git fetch --quiet --no-tags --deepen="$depth" origin "$ref"
-done
-if git merge-base HEAD "refs/remotes/origin/$base" >/dev/null 2>&1; then exit 0; fi
+refspec="+refs/heads/${base:-*}:refs/remotes/origin/${base:-*}"
 if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
-	git fetch --quiet --no-tags --unshallow origin "$ref"
+	git fetch --quiet --no-tags --unshallow origin "$refspec"
+elif [ -n "$base" ] && ! has "refs/remotes/origin/$base"; then
+	git fetch --quiet --no-tags origin "$refspec"
 fi
-git merge-base HEAD "refs/remotes/origin/$base" >/dev/null || {
+
+# No branch leads to the commit that a force push replaced. If the server has
+# dropped it, evctl check says whether it is needed.
+case $before in
+*[!0]*) has "$before" || git fetch --quiet --no-tags origin "$before" || true ;;
+esac
+
+if [ -n "$base" ] && ! git merge-base HEAD "refs/remotes/origin/$base" >/dev/null; then
 	echo "evctl: this branch and $base share no history" >&2
 	exit 1
-}
+fi

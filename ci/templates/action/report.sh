@@ -4,7 +4,7 @@
 #
 #   report.sh EVCTL FOLDER [ARG…]
 #
-# A repository that could not be judged is on the page; the exit code says so.
+# A repository that could not be checked is on the page; the exit code says so.
 set -eu
 evctl=$1
 folder=$2

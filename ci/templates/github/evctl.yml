@@ -1,16 +1,18 @@
-# Checks event contracts in every pull request, and on the base branch.
+# Checks event contracts in pull requests, merge queues and pushes to the base branch.
 name: evctl
 on:
   pull_request:
+  merge_group:
   push:
     branches: [main, master]
 
 permissions:
   contents: read
-  security-events: write # SARIF upload; without it the upload is passed over
+  security-events: write # SARIF upload; without it the upload is skipped
 
+# Only a pull request cancels its earlier run: each push has commits of its own.
 concurrency:
-  group: evctl-${{ github.ref }}
+  group: evctl-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 
 jobs:
@@ -20,7 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          persist-credentials: true # the action fetches the base branch itself
+          fetch-depth: 0 # published versions are read from the history
       - uses: evctl/evctl/ci/templates/action@@EVCTL_REF@
         env:
           # Only for a remote registry. A pull request from a fork has no

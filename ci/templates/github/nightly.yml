@@ -1,4 +1,4 @@
-# Judges everything once a night, and shows where the repository stands:
+# Checks everything once a night, and shows where the repository stands:
 # exceptions expire and registries drift also when nobody opens a pull request.
 name: evctl nightly
 on:

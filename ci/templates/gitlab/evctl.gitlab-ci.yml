@@ -1,5 +1,6 @@
-# Checks event contracts in merge requests, and everything once a night, with a
-# dashboard (add a pipeline schedule). Include this file from .gitlab-ci.yml:
+# Checks event contracts in merge requests and pushes to the default branch, and
+# everything once a night, with a dashboard (add a pipeline schedule). Include
+# this file from .gitlab-ci.yml:
 #
 #   include:
 #     - local: .gitlab/evctl.gitlab-ci.yml
@@ -11,22 +12,49 @@
   variables:
     CGO_ENABLED: "0"
     GIT_DEPTH: "0" # versions are read from the base branch's history
-    GOPATH: $CI_PROJECT_DIR/.evctl-cache/go
-    GOCACHE: $CI_PROJECT_DIR/.evctl-cache/build
   cache:
     key: evctl-@EVCTL_REF@
     paths: [.evctl-cache/]
+    when: always
   before_script:
+    # GitLab restores caches into the checkout, where evctl would read them as
+    # part of the change. The cache is kept outside while the job runs.
+    - |
+      cache="$CI_BUILDS_DIR/evctl-cache-$CI_JOB_ID"
+      mkdir -p .evctl-cache
+      mv .evctl-cache "$cache"
+      export GOPATH="$cache/go" GOCACHE="$cache/build" GOFLAGS="${GOFLAGS:-} -modcacherw"
+      export PATH="$GOPATH/bin:$PATH"
     - go install github.com/evctl/evctl/cmd/evctl@@EVCTL_REF@
-    - export PATH="$GOPATH/bin:$PATH"
+    # Commits that the clone may lack: the base of a fork's merge request, and
+    # the commit that a force push replaced.
+    - |
+      for commit in ${CI_MERGE_REQUEST_DIFF_BASE_SHA:-} ${CI_COMMIT_BEFORE_SHA:-}; do
+        case $commit in
+        *[!0]*) git cat-file -e "$commit" || git fetch --quiet origin "$commit" || true ;;
+        esac
+      done
+    # The dependencies of Go code. What is missing is reported as lint/incomplete.
+    - |
+      git -c core.quotepath=off ls-files go.mod '*/go.mod' | while IFS= read -r file; do
+        case /$file in */vendor/* | */third_party/* | */testdata/* | */node_modules/* | */[._]*) continue ;; esac
+        module=$(dirname "$file")
+        [ -d "$module/vendor" ] || go mod download -C "$module" || true
+      done
+  after_script:
+    - mv "$CI_BUILDS_DIR/evctl-cache-$CI_JOB_ID" .evctl-cache
 
 evctl:
   extends: .evctl
   rules:
+    # A merge request from a fork has no secrets: it is compared with git alone.
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID != $CI_MERGE_REQUEST_PROJECT_ID
+      variables:
+        EVCTL_FORK_ARGS: --offline
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
-    - evctl check -v -f text -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json
+    - evctl check -v -f text -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-}
   artifacts:
     when: always # a job that fails has the most to show
     expire_in: 30 days

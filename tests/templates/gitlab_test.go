@@ -1,0 +1,130 @@
+package templates
+
+import (
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/ci/templates"
+)
+
+// variables are the predefined variables of a pipeline, by GitLab's reference.
+type variables = map[string]string
+
+func mergeRequest(s *server, sha, project string) variables {
+	return variables{"CI_PIPELINE_SOURCE": "merge_request_event", "CI_COMMIT_SHA": sha, "CI_COMMIT_BEFORE_SHA": zero,
+		"CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main", "CI_MERGE_REQUEST_DIFF_BASE_SHA": s.tip,
+		"CI_MERGE_REQUEST_PROJECT_ID": "1", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": project}
+}
+
+func onMain(source, before, sha string) variables {
+	return variables{"CI_PIPELINE_SOURCE": source, "CI_COMMIT_BRANCH": "main", "CI_COMMIT_SHA": sha, "CI_COMMIT_BEFORE_SHA": before}
+}
+
+func TestGitLabEvents(t *testing.T) {
+	for name, event := range map[string]func(s *server, amount string) variables{
+		"merge request": func(s *server, amount string) variables {
+			return mergeRequest(s, s.change("topic", "main", amount), "1")
+		},
+		"fork": func(s *server, amount string) variables {
+			return mergeRequest(s, s.change("main", "main", amount), "2")
+		},
+		"merged results": func(s *server, amount string) variables {
+			target := s.Commit("origin", "NEWS", "main moves on")
+			v := mergeRequest(s, s.merge("refs/merge-requests/1/merge", s.change("topic", s.tip, amount)), "1")
+			v["CI_MERGE_REQUEST_TARGET_BRANCH_SHA"] = target
+			return v
+		},
+		"push of several commits": func(s *server, amount string) variables {
+			return onMain("push", s.tip, s.change("main", "main", amount))
+		},
+		"force push": func(s *server, amount string) variables {
+			return onMain("push", s.tip, s.change("main", "main~1", amount))
+		},
+		"push that another follows": func(s *server, amount string) variables {
+			sha := s.change("main", "main", amount)
+			s.Commit("origin", "NEWS", "main moves on")
+			return onMain("push", s.tip, sha)
+		},
+		"schedule": func(s *server, amount string) variables {
+			return onMain("schedule", zero, s.change("main", "main", amount))
+		},
+	} {
+		for _, amount := range []string{"long", "string"} {
+			t.Run(name+"/"+amount, func(t *testing.T) {
+				s := newServer(t)
+				v := event(s, amount)
+				job, want := "evctl", []string{"evctl"}
+				if name == "schedule" {
+					job, want = "evctl-nightly", []string{"evctl-nightly", "evctl-report"}
+				}
+				jobs, log, code := s.gitlab(v, job)
+				verdict(t, amount, log, code)
+				if !slices.Equal(jobs, want) || (v["EVCTL_FORK_ARGS"] == "--offline") != (name == "fork") {
+					t.Errorf("the pipeline has the jobs %v, want %v, and the variables %v", jobs, want, v)
+				}
+				if job == "evctl" && strings.Contains(read(t, s.Path("work", "evctl-codequality.json")), breakage) != (code == 1) {
+					t.Error("the Code Quality report differs from the verdict")
+				}
+			})
+		}
+	}
+}
+
+func TestGitLabDownloadsGoModulesIntoItsCache(t *testing.T) {
+	s := newServer(t)
+	dependency := s.addModule()
+	_, log, code := s.gitlab(onMain("push", s.tip, s.Git("origin", "rev-parse", "main")), "evctl")
+	if _, err := os.Stat(s.Path("work", ".evctl-cache/go", dependency)); err != nil || code != 0 || strings.Contains(log, "lint/incomplete") {
+		t.Errorf("exit code %d, %v\n%s", code, err, log)
+	}
+}
+
+// gitlab lists the jobs of a pipeline and runs one, with a restored cache that
+// holds a broken schema. It adds the variables that the job gets to v.
+func (s *server) gitlab(v variables, name string) (jobs []string, log string, code int) {
+	pipeline := parse[map[string]struct {
+		Variables variables
+		Rules     []struct {
+			If        string
+			Variables variables
+		}
+		Script []string
+		Before []string `yaml:"before_script"`
+		After  []string `yaml:"after_script"`
+	}](s.t, templates.GitLab("main"))
+	shared := pipeline[".evctl"]
+	maps.Copy(v, shared.Variables)
+	maps.Copy(v, variables{"GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_JOB_ID": "7", "CI_BUILDS_DIR": s.Dir, "CI_PROJECT_DIR": s.Path("work")})
+	for _, job := range slices.Sorted(maps.Keys(pipeline)) {
+		for _, rule := range pipeline[job].Rules {
+			if isTrue(evaluate(s.t, rule.If, v)) {
+				jobs = append(jobs, job)
+				maps.Copy(v, rule.Variables)
+				break
+			}
+		}
+	}
+	if v["GIT_DEPTH"] != "0" {
+		s.Fatal("the job does not clone the whole history")
+	}
+	s.checkout(v["CI_COMMIT_SHA"], "+refs/heads/*:refs/remotes/origin/*", "+"+v["CI_COMMIT_SHA"]+":refs/pipelines/1")
+	s.Write("work", ".evctl-cache/go/pkg/mod/other/broken.avsc", "{")
+
+	// Only go install is replaced: it installs the binary under test.
+	goCommand, err := exec.LookPath("go")
+	if err != nil {
+		s.Fatal(err)
+	}
+	v["GO"], v["EVCTL"] = goCommand, evctl
+	const install = `go() { if [ "$1" = install ]; then mkdir -p "$GOPATH/bin"; ln -s "$EVCTL" "$GOPATH/bin/"; else "$GO" "$@"; fi; }`
+	log, code = s.script(v, strings.Join(slices.Concat([]string{install}, shared.Before, pipeline[name].Script), "\n"))
+	s.script(v, strings.Join(shared.After, "\n"))
+	if _, err := os.Stat(s.Path("work", ".evctl-cache/go/bin/evctl")); err != nil {
+		s.Errorf("the cache is not put back: %v", err)
+	}
+	return jobs, log, code
+}
