@@ -1,6 +1,6 @@
 #!/bin/sh
-# Plays two pull requests against the schemas in examples/, in a throw-away
-# repository: one that evctl lets through, and one that it stops.
+# Plays two pull requests against the service in examples/orders, in a temporary
+# repository: one passes, and one is stopped. Needs git and Go, and no network.
 #
 #   examples/demo.sh EVCTL      EVCTL is the binary to run
 #
@@ -12,9 +12,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 repo=$(mktemp -d)
 trap 'rm -rf "$repo"' EXIT INT TERM
 
-# Nothing of the caller's git or CI environment may leak into the demo.
-unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE GITHUB_ACTIONS GITHUB_BASE_REF GITLAB_CI \
-	CI_MERGE_REQUEST_TARGET_BRANCH_NAME CI_MERGE_REQUEST_DIFF_BASE_SHA CI 2>/dev/null || true
+# The caller's git and CI environment must not reach the demo.
+for name in $(env | sed -nE 's/^((GIT|CI_)[A-Z0-9_]*)=.*/\1/p'); do unset "$name"; done
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null
 export GIT_AUTHOR_NAME=demo GIT_AUTHOR_EMAIL=demo@example.com
 export GIT_COMMITTER_NAME=demo GIT_COMMITTER_EMAIL=demo@example.com
@@ -24,8 +23,7 @@ say() { printf '\n\033[1m%s\033[0m\n' "$*"; }
 
 pull_request() { # NAME WANTED-EXIT-CODE TITLE
 	git checkout -q -b "$1" main
-	cp -R "$here/pull-requests/$1/." .
-	git add -A
+	git apply --index "$here/pull-requests/$1.patch"
 	git commit -q -m "$3"
 	say "Pull request: $3"
 	git --no-pager diff --stat main
@@ -39,23 +37,29 @@ pull_request() { # NAME WANTED-EXIT-CODE TITLE
 	echo "exit $code"
 }
 
+# The service without its exception and adoption date: the demo must not depend
+# on today's date.
 cd "$repo"
 git init -q -b main
-cp -R "$here/schemas" "$here/events" "$here/consumers" .
-cat >evctl.yaml <<YAML
+cp -R "$here/orders/." .
+rm evctl.exceptions.yaml
+grep -v 'waivers:' "$here/orders/contract.yaml" >contract.yaml
+cat >evctl.yaml <<'YAML'
 version: 1
 registry: {name: events, dir: schemas}
-envelope: {events: ["events/*.ndjson"]}
+envelope: {version: 2, events: ["events/*.ndjson"]}
+contracts: [contract.yaml]
+org: {topics: platform/topics.yaml}
+rules: {lint/missing-idempotency-key: error}
 YAML
 git add -A
-git commit -q -m "Four event types, published"
+git commit -q -m "Add the orders service"
 
-pull_request passes 0 "Let an order carry a gift note, and a settlement its payout"
-pull_request breaks 1 "Rename a few fields, take a new payment method"
+pull_request passes 0 "Add a gift note, and publish order.paid through the outbox"
+pull_request stopped 1 "Allow fractions, charge and publish directly, retry in the mesh"
 
 say "In your own repository:"
 cat <<'TEXT'
-  go install github.com/evctl/evctl/cmd/evctl@latest
-  evctl init        # looks around, writes evctl.yaml, a hook and a workflow
-  evctl check       # what the pull request will say
+  evctl init        # writes evctl.yaml, a git hook and a CI workflow
+  evctl check       # the verdict that the pull request will get
 TEXT

@@ -3,8 +3,11 @@
 package demo
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,21 +17,35 @@ func TestDemoPassesOnePullRequestAndStopsTheOther(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-C", "../..", "-o", binary, "./cmd/evctl").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
 	}
-	out, err := exec.Command("sh", "../../examples/demo.sh", binary).CombinedOutput()
-	text := string(out)
+	demo := exec.Command("sh", "../../examples/demo.sh", binary)
+	// No module can be downloaded, and the variables of a CI job must not matter.
+	demo.Env = append(os.Environ(), "GOPROXY=off", "GOMODCACHE="+t.TempDir(), "GITHUB_BASE_REF=elsewhere", "CI_DEFAULT_BRANCH=elsewhere")
+	out, err := demo.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%v\n%s", err, text)
+		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, want := range []string{
-		"exit 0", "exit 1",
-		"schemas/events/ledger.entry_posted/4.json", "[compat/probable-rename]", // an optional field renamed
-		"[compat/enum-value-added]",    // an enum grown
-		`"customer_id"`,                // a required field renamed
-		"[registry/version-immutable]", // a published version edited
-		"breaks", "event", "hits    billing", "no declared consumer", "evctl init", "evctl check",
-	} {
-		if !strings.Contains(text, want) {
-			t.Errorf("the demo does not show %q:\n%s", want, text)
-		}
+	passes, stopped, ok := strings.Cut(string(out), "\nexit 0\n")
+	if !ok || !strings.Contains(stopped, "\nexit 1\n") {
+		t.Fatalf("want exit 0, then exit 1:\n%s", out)
 	}
+	if got := rules(passes); got != nil {
+		t.Errorf("the first pull request has the findings %v", got)
+	}
+	want := []string{"compat/type-widened", "envelope/occurred-at-utc", "lint/dual-write", "lint/missing-idempotency-key", "rfc/rty-001"}
+	if got := rules(stopped); !slices.Equal(got, want) {
+		t.Errorf("got the findings %v, want %v\n%s", got, want, out)
+	}
+	const screen = 60
+	if n := strings.Count(string(out), "\n"); n > 2*screen {
+		t.Errorf("the demo has %d lines, more than two screens of %d", n, screen)
+	}
+}
+
+// rules returns the rule ids of the findings in a text report, sorted.
+func rules(text string) (ids []string) {
+	for _, match := range regexp.MustCompile(`(?m) \[([a-z]+/[a-z0-9-]+)\]$`).FindAllStringSubmatch(text, -1) {
+		ids = append(ids, match[1])
+	}
+	slices.Sort(ids)
+	return ids
 }
