@@ -35,6 +35,9 @@ func Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
 // Compile parses s and all that it imports and links them. proto2, proto3 and
 // edition 2023 are known. The error is a [*SyntaxError] if the texts are at
 // fault; it lists all problems of the stage that failed in each file.
+//
+// A missing import is a problem only where a type cannot be resolved without it.
+// In a file that lacks an import, custom options that do not resolve are dropped.
 func (c *Compiler) Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
 	return c.compile(ctx, s, allOptions)
 }

@@ -43,9 +43,6 @@ func TestProblems(t *testing.T) {
 		"end": {"syntax = \"proto3\";\nmessage M {\n", nil, "new.proto:3:1: unexpected end of file"},
 		"edition": {"edition = \"2024\";\n", nil,
 			"new.proto:1:11: edition 2024 is not supported: evctl reads proto2, proto3 and edition 2023"},
-		"import": {"syntax = \"proto3\";\nimport \"a.proto\";\nimport \"/etc/passwd\";\n", nil,
-			"new.proto:2:8: import \"a.proto\" is neither in the registry nor one of the bundled files (google/protobuf, google/type, confluent)\n" +
-				"new.proto:3:8: import \"/etc/passwd\" is neither in the registry nor one of the bundled files (google/protobuf, google/type, confluent)"},
 		"in an import": {"syntax = \"proto3\";\nimport \"a.proto\";\n", map[string]string{"a.proto": "message {"},
 			"schemas/a.proto:1:9: unexpected '{'"},
 		"cycle": {"syntax = \"proto3\";\nimport \"a.proto\";\n", map[string]string{"a.proto": "syntax = \"proto3\"; import \"a.proto\";"},

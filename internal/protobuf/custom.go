@@ -17,9 +17,17 @@ const (
 	allOptions      optionSet = true  // custom ones as well
 )
 
-// dropCustomOptions takes the options away that extensions define. They carry
-// no event, and to interpret them is the better part of a compilation.
-func dropCustomOptions(file *descriptorpb.FileDescriptorProto) {
+// dropCustomOptions removes the options that name an extension for which keep is
+// false, and returns the names of those extensions.
+func dropCustomOptions(file *descriptorpb.FileDescriptorProto, keep func(extension string) bool) (dropped []string) {
+	unwanted := func(part *descriptorpb.UninterpretedOption_NamePart) bool {
+		if !part.GetIsExtension() || keep(part.GetNamePart()) {
+			return false
+		}
+		dropped = append(dropped, part.GetNamePart())
+		return true
+	}
+	dropCustom := func(options proto.Message) { dropOptions(options, unwanted) }
 	dropCustom(file.GetOptions())
 	_ = walk.DescriptorProtos(file, func(_ protoreflect.FullName, m proto.Message) error {
 		switch d := m.(type) {
@@ -43,10 +51,13 @@ func dropCustomOptions(file *descriptorpb.FileDescriptorProto) {
 		}
 		return nil
 	})
+	slices.Sort(dropped)
+	return slices.Compact(dropped)
 }
 
-// dropCustom does so for one element; options may be nil.
-func dropCustom(options proto.Message) {
+// dropOptions removes the options of one element that have an unwanted part in
+// their name; options may be nil.
+func dropOptions(options proto.Message, unwanted func(*descriptorpb.UninterpretedOption_NamePart) bool) {
 	m := options.ProtoReflect()
 	if !m.IsValid() {
 		return
@@ -59,14 +70,10 @@ func dropCustom(options proto.Message) {
 	kept := 0
 	for i := range list.Len() {
 		v := list.Get(i)
-		if o, ok := v.Message().Interface().(*descriptorpb.UninterpretedOption); !ok || !isCustom(o) {
+		if o, ok := v.Message().Interface().(*descriptorpb.UninterpretedOption); !ok || !slices.ContainsFunc(o.GetName(), unwanted) {
 			list.Set(kept, v)
 			kept++
 		}
 	}
 	list.Truncate(kept)
-}
-
-func isCustom(o *descriptorpb.UninterpretedOption) bool {
-	return slices.ContainsFunc(o.GetName(), (*descriptorpb.UninterpretedOption_NamePart).GetIsExtension)
 }

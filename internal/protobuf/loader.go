@@ -70,7 +70,7 @@ type dependency struct {
 	path    string
 	unit    *unit
 	refusal string
-	missing bool // the refusal is that nothing has this path
+	missing bool // no file has this path; there is no refusal
 }
 
 func (l *loader) dependency(ctx context.Context, path string) (dependency, error) {
@@ -86,8 +86,7 @@ func (l *loader) dependency(ctx context.Context, path string) (dependency, error
 			l.units[path] = u
 			return dependency{path: path, unit: u}, nil
 		}
-		return dependency{path: path, missing: true,
-			refusal: fmt.Sprintf("import %q is neither in the registry nor one of the bundled files (google/protobuf, google/type, confluent)", path)}, nil
+		return dependency{path: path, missing: true}, nil
 	}
 	u, err := l.load(ctx, path, standardOptions)
 	return dependency{path: path, unit: u}, err

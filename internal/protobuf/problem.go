@@ -16,7 +16,7 @@ import (
 type Problem struct {
 	Position evctl.Position
 	Message  string
-	Import   string // the path, if the problem is an import that does not resolve
+	Import   string // the path, if the problem is a missing import that a type needs
 }
 
 // A SyntaxError lists what keeps texts from being a schema, by position. It
@@ -32,13 +32,20 @@ func (e *SyntaxError) Error() string {
 	return text
 }
 
-// syntaxError sorts problems, or returns nil if there are none.
+// syntaxError sorts problems and keeps one for each missing import. It returns nil
+// if there are none.
 func syntaxError(list []Problem) error {
 	if len(list) == 0 {
 		return nil
 	}
 	slices.SortFunc(list, func(a, b Problem) int {
 		return cmp.Or(a.Position.Compare(b.Position), cmp.Compare(a.Message, b.Message))
+	})
+	reported := map[string]bool{}
+	list = slices.DeleteFunc(list, func(p Problem) bool {
+		again := p.Import != "" && reported[p.Import]
+		reported[p.Import] = true
+		return again
 	})
 	return &SyntaxError{Problems: slices.Compact(list)}
 }
@@ -73,15 +80,15 @@ func (p *problems) at(span ast.SourceSpan) Problem {
 	return Problem{Position: p.source.position(span.Start(), span.End())}
 }
 
-// importProblem reports an import that leads nowhere, at its statement.
-func (p *problems) importProblem(tree *ast.FileNode, dep dependency, unresolved string) {
+// atImport reports a problem at the statement that imports a path.
+func (p *problems) atImport(tree *ast.FileNode, path string, problem Problem) {
 	for _, decl := range tree.Decls {
-		if node, ok := decl.(*ast.ImportNode); ok && node.Name.AsString() == dep.path {
-			problem := p.at(tree.NodeInfo(node.Name))
-			problem.Message, problem.Import = dep.refusal, unresolved
-			p.list = append(p.list, problem)
+		if node, ok := decl.(*ast.ImportNode); ok && node.Name.AsString() == path {
+			problem.Position = p.at(tree.NodeInfo(node.Name)).Position
+			break
 		}
 	}
+	p.list = append(p.list, problem)
 }
 
 func wording(text string) string {

@@ -27,6 +27,7 @@ type unit struct {
 	name     string
 	source   *source
 	imports  []*unit
+	missing  []missingImport // that the file could take names from
 	linked   linker.File
 	tree     linker.Result               // linked, with positions; nil for standard files
 	file     protoreflect.FileDescriptor // linked, with tables for look-ups; nil if there are problems
@@ -81,8 +82,14 @@ func (u *unit) link(j job, found *problems) error {
 	if err != nil || len(found.list) > 0 {
 		return err
 	}
-	if j.options == standardOptions {
-		dropCustomOptions(parsed.FileDescriptorProto())
+	file := parsed.FileDescriptorProto()
+	u.removeMissingImports(file, j.imports)
+	var droppedOptions []string
+	switch {
+	case j.options == standardOptions: // to interpret custom options is most of a compilation
+		droppedOptions = dropCustomOptions(file, func(string) bool { return false })
+	case len(u.missing) > 0:
+		droppedOptions = dropCustomOptions(file, u.visibleExtensions(file))
 	}
 	var files linker.Files
 	for _, dep := range u.imports {
@@ -94,6 +101,7 @@ func (u *unit) link(j job, found *problems) error {
 	}
 	symbols := &linker.Symbols{}
 	if u.tree, err = linker.Link(parsed, files, symbols, handler); err != nil {
+		found.blameImports(j.tree.file, u.missing, droppedOptions)
 		return err
 	}
 	u.linked = u.tree
@@ -106,7 +114,7 @@ func (u *unit) link(j job, found *problems) error {
 	return u.describe()
 }
 
-// takeImports reports imports that lead nowhere, and whether all others have
+// takeImports reports import cycles, and whether all imports that exist have
 // compiled.
 func (u *unit) takeImports(j job, tree *ast.FileNode, found *problems) bool {
 	ready := true
@@ -115,13 +123,10 @@ func (u *unit) takeImports(j job, tree *ast.FileNode, found *problems) bool {
 		case dep.unit != nil:
 			u.imports = append(u.imports, dep.unit)
 			ready = ready && dep.unit.file != nil
-			continue
-		case dep.missing:
-			found.importProblem(tree, dep, dep.path)
-		default:
-			found.importProblem(tree, dep, "")
+		case !dep.missing:
+			found.atImport(tree, dep.path, Problem{Message: dep.refusal})
+			ready = false
 		}
-		ready = false
 	}
 	return ready
 }

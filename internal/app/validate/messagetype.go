@@ -51,6 +51,9 @@ func (t MessageType) compile(ctx context.Context, text []byte) (protobuf.Message
 			continue
 		}
 		found, err := readImport(dirs, path)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue // the compiler reports it if a type needs it
+		}
 		if err != nil {
 			return protobuf.Message{}, err
 		}
@@ -60,6 +63,10 @@ func (t MessageType) compile(ctx context.Context, text []byte) (protobuf.Message
 		todo = append(todo, protobuf.Imports(found.Text)...)
 	}
 	file, err := protobuf.Compile(ctx, schema)
+	if syntax, ok := errors.AsType[*protobuf.SyntaxError](err); ok && syntax.Problems[0].Import != "" {
+		err = usage.Wrap(fmt.Errorf("import %q was not found in %s", syntax.Problems[0].Import, strings.Join(dirs, ", ")),
+			"use a descriptor set, which includes all imports: buf build -o events.binpb")
+	}
 	if err != nil {
 		return protobuf.Message{}, err
 	}
@@ -93,7 +100,7 @@ func readImport(dirs []string, path string) (*evctl.Schema, error) {
 			return nil, err
 		}
 	}
-	return nil, usage.Wrap(fmt.Errorf("import %q was not found in %s", path, strings.Join(dirs, ", ")), "use a descriptor set, which includes all imports: buf build -o events.binpb")
+	return nil, fs.ErrNotExist
 }
 
 func readBounded(name string) ([]byte, error) {
