@@ -11,7 +11,7 @@ import (
 type Semantics struct {
 	Policy        Policy
 	AssertFormats bool   // `format` rejects values; else it is an annotation
-	Draft         string // dialect of a JSON Schema without $schema: 4, 6, 7, 2019-09, 2020-12; empty means 7
+	Draft         string // dialect of a JSON Schema without $schema: 4, 6, 7, 2019-09, 2020-12; empty means 7, or what its keywords need
 	Level         Level  // which Protobuf answer decides
 }
 

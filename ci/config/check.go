@@ -28,7 +28,7 @@ func (c *Config) check() error {
 	}{
 		{string(c.Semantics.Policy), "lenient strict", []any{"semantics", "policy"}},
 		{c.Semantics.Formats, "annotate assert", []any{"semantics", "formats"}},
-		{c.Semantics.Draft, "4 6 7 2019-09 2020-12", []any{"semantics", "draft"}},
+		{cmp.Or(c.Semantics.Draft, "7"), "4 6 7 2019-09 2020-12", []any{"semantics", "draft"}},
 		{string(c.Semantics.Protobuf), "wire wire_json source", []any{"semantics", "protobuf"}},
 		{c.Lint.MinConfidence, "low medium high", []any{"lint", "min-confidence"}},
 		{c.Exceptions.SameChange, "deny allow", []any{"exceptions", "same-change"}},

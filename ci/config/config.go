@@ -90,7 +90,7 @@ type Layout struct {
 type Semantics struct {
 	Policy   evctl.Policy `yaml:"policy"`  // lenient, strict
 	Formats  string       `yaml:"formats"` // annotate, assert
-	Draft    string       `yaml:"draft"`   // 4, 6, 7, 2019-09, 2020-12
+	Draft    string       `yaml:"draft"`   // 4, 6, 7, 2019-09, 2020-12; empty: inferred for each schema
 	Protobuf evctl.Level  `yaml:"protobuf"`
 }
 
@@ -136,7 +136,7 @@ type Exceptions struct {
 func Default() *Config {
 	return &Config{
 		Version:       1,
-		Semantics:     Semantics{Policy: evctl.Lenient, Formats: "annotate", Draft: "7", Protobuf: evctl.WireJSON},
+		Semantics:     Semantics{Policy: evctl.Lenient, Formats: "annotate", Protobuf: evctl.WireJSON},
 		Compatibility: Mode{evctl.FullAll},
 		Envelope:      Envelope{MaxBytes: 900_000},
 		Lint:          Lint{Packages: []string{"./..."}, MinConfidence: "medium"},

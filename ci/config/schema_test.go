@@ -96,7 +96,7 @@ func TestSchemaTellsTheDefaults(t *testing.T) {
 	c := Default()
 	told := 0
 	for path, want := range map[string]any{
-		"semantics/policy": string(c.Semantics.Policy), "semantics/formats": c.Semantics.Formats, "semantics/draft": c.Semantics.Draft,
+		"semantics/policy": string(c.Semantics.Policy), "semantics/formats": c.Semantics.Formats,
 		"semantics/protobuf": string(c.Semantics.Protobuf), "envelope/max-bytes": float64(c.Envelope.MaxBytes),
 		"lint/packages": []any{"./..."}, "lint/min-confidence": c.Lint.MinConfidence, "contracts": []any{"**/contract.yaml"},
 		"exceptions/file": c.Exceptions.File, "exceptions/same-change": c.Exceptions.SameChange, "fail-on": c.FailOn.String(),

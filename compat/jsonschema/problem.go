@@ -126,10 +126,10 @@ func inFile(s *evctl.Schema, findings []evctl.Finding) []evctl.Finding {
 
 // oddities reports what is odd about a schema by itself.
 func (p *piece) oddities(compiled *compile.Schema) []evctl.Finding {
-	if p.seenOdd {
+	if p.oddDraft == compiled.Draft {
 		return p.odd
 	}
-	p.seenOdd = true
+	p.oddDraft = compiled.Draft
 	p.odd = oddity.Find(p.doc, compiled.Draft)
 	if d := compiled.Dialect; d != nil {
 		f := schema.UnknownDialect.At(p.doc.Position(d.Start, d.End),

@@ -52,7 +52,7 @@ type piece struct {
 	addresses []string                   // that it may refer to; nil until somebody asks
 	faulty    map[string][]evctl.Finding // by draft
 	odd       []evctl.Finding
-	seenOdd   bool
+	oddDraft  compile.Draft // that odd was found under; 0 before
 }
 
 // A standIn is a piece that is as good as another schema.

@@ -99,7 +99,7 @@ func index(s *evctl.Schema, parsed *jsondoc.Document, sem evctl.Semantics) (*bun
 		sem.Draft = draft.String()
 	}
 	var err error
-	if b.root, err = b.add(parsed, baseURI(s), sem); err != nil {
+	if b.root, err = b.add(parsed, baseURI(s), 0, sem); err != nil {
 		return nil, err
 	}
 	b.root.asserts = speaks.AssertFormat
@@ -166,11 +166,11 @@ func baseURI(s *evctl.Schema) string {
 	return (&url.URL{Scheme: "evctl", Path: "/" + strings.TrimPrefix(s.File, "/")}).String()
 }
 
-func (b *bundle) add(parsed *jsondoc.Document, uri string, sem evctl.Semantics) (*document, error) {
+func (b *bundle) add(parsed *jsondoc.Document, uri string, root Dialect, sem evctl.Semantics) (*document, error) {
 	if err := checkNumbers(parsed.Root); err != nil {
 		return nil, err
 	}
-	dialect, _ := Draft(parsed, sem)
+	dialect, _ := DraftUnder(root, parsed, sem)
 	doc := &document{Document: parsed, uri: uri, dialect: dialect}
 	b.documents = append(b.documents, doc)
 	b.addresses[uri] = doc
@@ -180,8 +180,6 @@ func (b *bundle) add(parsed *jsondoc.Document, uri string, sem evctl.Semantics) 
 // addRefs registers the documents in s.Refs under their key as written, and
 // under the key resolved against the base URI and the $id of the text.
 func (b *bundle) addRefs(s *evctl.Schema) error {
-	inherited := b.sem
-	inherited.Draft = b.root.dialect.String()
 	known := map[*evctl.Schema]*document{}
 	bases := []string{b.root.uri}
 	if id := b.root.id(); id != "" {
@@ -198,7 +196,7 @@ func (b *bundle) addRefs(s *evctl.Schema) error {
 			}
 			parsed, err := jsondoc.Parse(ref.File, ref.Text)
 			if err == nil {
-				doc, err = b.add(parsed, uri, inherited)
+				doc, err = b.add(parsed, uri, b.root.dialect, b.sem)
 			}
 			if err != nil {
 				return fmt.Errorf("reference %s: %w", key, err)

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -51,29 +52,25 @@ func (d Dialect) uri() string {
 
 // Draft returns the dialect of a schema document, and whether its $schema is
 // one that evctl knows; a missing $schema counts as known. Without a known
-// $schema it is sem.Draft, else draft-07, but draft 4 where exclusiveMinimum
-// or exclusiveMaximum is a boolean, which no later draft allows.
-//
-// A document without $schema that another one refers to has the dialect of the
-// referring document's root: pass that one's name in sem.Draft.
+// $schema it is sem.Draft, or else inferred from the keywords: 2020-12 if one is
+// newer than draft 7, draft 4 if a bound is a boolean, otherwise draft 7.
 func Draft(doc *jsondoc.Document, sem evctl.Semantics) (Dialect, bool) {
+	return DraftUnder(0, doc, sem)
+}
+
+// DraftUnder is Draft for a document that a schema of the dialect root refers to,
+// which takes the place of sem.Draft and of draft 7. A root of 0 means none.
+func DraftUnder(root Dialect, doc *jsondoc.Document, sem evctl.Semantics) (Dialect, bool) {
 	declared := doc.Root.Get("$schema")
 	if declared != nil && declared.Kind == jsondoc.String {
 		if d, ok := dialectOf(declared.Text); ok {
 			return d, true
 		}
 	}
-	return fallback(doc, sem), declared == nil
-}
-
-func fallback(doc *jsondoc.Document, sem evctl.Semantics) Dialect {
-	if d, ok := dialectNamed(sem.Draft); ok {
-		return d
+	if chosen, ok := dialectNamed(sem.Draft); ok {
+		return cmp.Or(root, chosen), declared == nil
 	}
-	if Any(doc, Draft7, hasBooleanBound) {
-		return Draft4
-	}
-	return Draft7
+	return infer(doc, root), declared == nil
 }
 
 // selfDescribing begins the $schema of Iglu's self-describing schemas, draft 4

@@ -43,7 +43,7 @@ var projections = []struct {
 	{"minProperties over unknown names", `{"properties":{"a":true},"minProperties":1}`, `{"b":1}`, `{}`, []string{"/b"}},
 	{"patternProperties match", `{"patternProperties":{"^x-":true}}`, `{"x-a":1,"y":1}`, `{"x-a":1}`, []string{"/y"}},
 	{"required of an undeclared name", `{"required":["a"]}`, `{"a":{"b":1},"c":1}`, `{"a":{"b":1}}`, []string{"/c"}},
-	{"dependentRequired is no keyword of draft 7", `{"dependentRequired":{"a":["b"]}}`, `{"c":1}`, `{"c":1}`, nil},
+	{"dependentRequired is no keyword of draft 7", `{"$schema":"http://json-schema.org/draft-07/schema#","dependentRequired":{"a":["b"]}}`, `{"c":1}`, `{"c":1}`, nil},
 	{"prefixItems is none of 2019-09", `{"$schema":"https://json-schema.org/draft/2019-09/schema","prefixItems":[true],"unevaluatedItems":{"properties":{}}}`, `[{"a":1}]`, `[{}]`, []string{"/0/a"}},
 	{"dependentRequired names both", `{"$schema":"https://json-schema.org/draft/2020-12/schema","dependentRequired":{"a":["b"]}}`, `{"a":1,"b":1,"c":1}`, `{"a":1,"b":1}`, []string{"/c"}},
 	{"dependencies in 2020-12", `{"$schema":"https://json-schema.org/draft/2020-12/schema","dependencies":{"a":["b"]}}`, `{"a":1,"b":1,"c":1}`, `{"a":1,"b":1}`, []string{"/c"}},

@@ -23,14 +23,14 @@ func (c *compiler) dialectOf(doc *jsondoc.Document) (draft Draft, speaks jsonsch
 	if draft, speaks, known = jsonschema.CustomDialect(doc, c.source.Refs); known {
 		return draft, speaks, true
 	}
-	sem := c.options.Semantics
+	var inherited Draft
 	if root := c.resources[c.source.BaseURI()]; root != nil {
-		sem.Draft = root.draft.String()
+		inherited = root.draft
 		if doc.Root.Get("$schema") == nil {
 			speaks = root.speaks
 		}
 	}
-	draft, known = jsonschema.Draft(doc, sem)
+	draft, known = jsonschema.DraftUnder(inherited, doc, c.options.Semantics)
 	return draft, speaks, known
 }
 

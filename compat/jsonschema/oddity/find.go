@@ -1,6 +1,8 @@
 package oddity
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/jsonschema"
@@ -11,5 +13,5 @@ const maxFindings = 20
 
 // Find returns findings in the order of the text, without the file's name.
 func Find(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
-	return append(misspelt(doc, d), undeclared(doc, d)...)
+	return slices.Concat(misspelt(doc, d), undeclared(doc, d), ignored(doc, d))
 }

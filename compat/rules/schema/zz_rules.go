@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	//go:embed testdata/keyword-ignored.txtar
+	examplekeywordIgnored string
 	//go:embed testdata/logical-type-ignored.txtar
 	exampleLogicalTypeIgnored string
 	//go:embed testdata/misspelt-keyword.txtar
@@ -24,6 +26,7 @@ var (
 // All returns the rules of the family schema/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(keywordIgnored, examplekeywordIgnored),
 		with(LogicalTypeIgnored, exampleLogicalTypeIgnored),
 		with(MisspeltKeyword, exampleMisspeltKeyword),
 		with(RequiredUndeclared, exampleRequiredUndeclared),
