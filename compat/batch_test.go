@@ -103,8 +103,8 @@ func TestBatchShowsEachVersionItsOwnEvent(t *testing.T) {
 	got := batch(t, `{"id":1,"format":"json","history":["{\"type\":\"null\"}","{\"type\":\"boolean\"}"],`+
 		`"new":"{\"type\":\"string\",\"maxLenght\":1}","mode":"BACKWARD_ALL"}`)[0]
 	for _, want := range []string{
-		`writer wrote null","witness":{"value":null,"projected":null},"version":1}`,
-		`writer wrote boolean","witness":{"value":false,"projected":false},"version":2}`,
+		`from null to string","witness":{"value":null,"projected":null},"version":1}`,
+		`from boolean to string","witness":{"value":false,"projected":false},"version":2}`,
 		`schema/misspelt-keyword`,
 	} {
 		if strings.Count(got, want) != 1 {

@@ -228,7 +228,15 @@ var peerExplained = map[string]string{
 	"protobuf-buf-0443": sameShape,
 	"protobuf-buf-0449": sameShape,
 	"protobuf-buf-0456": sameShape,
+	"protobuf-buf-0422": harmlessOneofMove,
+	"protobuf-buf-0423": harmlessOneofMove,
+	"protobuf-buf-0426": harmlessOneofMove,
+	"protobuf-buf-0427": harmlessOneofMove,
+	"protobuf-buf-0658": harmlessOneofMove,
+	"protobuf-buf-0659": harmlessOneofMove,
 }
+
+const harmlessOneofMove = "fields leave a oneof or enter one alone: the new reader reads all old events, and the linter knows no direction"
 
 func TestCorpusPeers(t *testing.T) {
 	lines := corpus(t, "peers.jsonl.gz")

@@ -98,7 +98,7 @@ func (p problem) title() string {
 // what a later field could misread.
 func unreadable(f evctl.Finding) bool {
 	return family(f) == "compat" && f.Rule != "compat/field-removed" && f.Severity == evctl.Error &&
-		f.Direction != "" && f.Witness != nil && event(f.Witness) != ""
+		f.Direction != "" && f.Witness != nil && (event(f.Witness) != "" || f.Witness.Read != "")
 }
 
 // evidence is the story of a caused finding, without a fix of its own.

@@ -10,29 +10,29 @@ import (
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
-// unionMessage words a break of anyOf or oneOf by what their branches are about.
-func (c *cause) unionMessage() string {
+// unionMessage describes a change of anyOf or oneOf by its branches.
+func (c *cause) unionMessage(element string) string {
 	keyword, reader := c.Part.Keyword, branches(c.Part)
-	wants := fmt.Sprintf("reader wants %s (%s), ", either(reader), keyword)
 	if c.other == nil {
-		return wants + "writer has no " + keyword
+		return c.readerOnly(fmt.Sprintf("%s (%s)", keyword, either(reader)), element)
 	}
 	writer := branches(c.other)
 	if slices.Equal(reader, writer) && c.other.Keyword != keyword {
-		return wants + "writer has " + c.other.Keyword
+		return c.changed(element, keyword, c.other.Keyword)
 	}
 	if slices.Equal(reader, writer) {
-		return wants + "writer means other values by the same"
+		return c.indirect(keyword, element)
 	}
+	message := c.changed(keyword+" of "+element, either(reader), either(writer))
 	slices.Sort(reader)
 	unknown := slices.DeleteFunc(slices.Clone(writer), func(name string) bool {
 		_, known := slices.BinarySearch(reader, name)
 		return known
 	})
 	if len(writer) > maxTold && len(unknown) > 0 && len(unknown) < len(writer) {
-		return fmt.Sprintf("reader has no branch of %s for %s, which the writer may write", keyword, either(unknown))
+		return fmt.Sprintf("the %s branch for %s was %s %s", keyword, either(unknown), c.choose("removed from", "added to"), element)
 	}
-	return wants + "writer may write " + either(writer)
+	return message
 }
 
 // maxTold bounds how many branches a message names.

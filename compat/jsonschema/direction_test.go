@@ -12,8 +12,8 @@ func TestDirectionsKeepTheirEvents(t *testing.T) {
 	old := `{"type":"object","properties":{"a":{"type":"string"}},"required":["a"]}`
 	new := `{"type":"object","properties":{"a":{"type":"integer"}},"required":["a"]}`
 	want := map[evctl.Direction]struct{ message, event string }{
-		evctl.Backward: {"reader wants integer, writer wrote string", `{"a":""}`},
-		evctl.Forward:  {"reader wants string, writer wrote integer", `{"a":0}`},
+		evctl.Backward: {`property "a" changed from string to integer`, `{"a":""}`},
+		evctl.Forward:  {`property "a" changed from string to integer`, `{"a":0}`},
 	}
 	j := compare(t, schemaOf(old), schemaOf(new), evctl.Semantics{})
 	if len(j.Findings) != len(want) {

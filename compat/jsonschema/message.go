@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/readable"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
@@ -12,54 +13,109 @@ import (
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
-// message words a reason with both sides.
+// message describes the change, from the old schema to the new one.
 func (c *cause) message() string {
-	keyword := c.Part.Keyword
+	keyword, element := c.Part.Keyword, elementAt(steps(c.Trail))
 	switch {
 	case c.Value != nil:
-		return fmt.Sprintf("reader does not know the value %s, which the writer may write", textfmt.Clip(c.Value.Key(), maxQuote))
+		return fmt.Sprintf("value %s was %s %s", textfmt.Clip(c.Value.Key(), maxQuote), c.choose("removed from", "added to"), element)
 	case c.Name != "":
-		return fmt.Sprintf("reader allows no property %q, which the writer may write", c.Name)
+		return fmt.Sprintf("property %q was %s a closed object", c.Name, c.choose("removed from", "added to"))
 	case keyword == "type":
-		return fmt.Sprintf("reader wants %s, writer wrote %s", types(c.Part), c.writerTypes())
+		return c.typeMessage(element)
+	case keyword == "required" && c.there.Lacks(c.Part.Name):
+		return fmt.Sprintf("required property %q was %s", c.Part.Name, c.choose("added", "removed"))
 	case keyword == "required":
-		return fmt.Sprintf("reader requires property %q, writer may leave it out", c.Part.Name)
+		return fmt.Sprintf("property %q became %s", c.Part.Name, c.choose("required", "optional"))
 	case keyword == "false":
 		return c.forbidden()
 	case keyword == "anyOf" || keyword == "oneOf":
-		return c.unionMessage()
+		return c.unionMessage(element)
 	case keyword == "uniqueItems":
-		return "reader wants items that all differ, writer may repeat one"
+		return c.allows(element, "duplicate items")
 	case strings.HasPrefix(keyword, "unevaluated") && c.other != nil && text(c.other) == text(c.Part):
-		return fmt.Sprintf("reader has %s %s, writer may write what the reader's other keywords do not evaluate", keyword, text(c.Part))
+		return fmt.Sprintf("the keywords beside %s %s in %s changed what they evaluate", keyword, text(c.Part), element)
 	case keyword == "":
-		return "reader rejects events that the writer may write"
+		return "the schema changed to allow " + c.choose("fewer", "more") + " events"
 	}
 	if strings.HasPrefix(keyword, "depend") && c.Part.Name != "" {
-		keyword = fmt.Sprintf("%s of %q", keyword, c.Part.Name)
+		keyword = fmt.Sprintf("%s for %q", keyword, c.Part.Name)
 	}
-	reader, writer := c.sides(keyword)
-	return fmt.Sprintf("reader has %s %s, writer %s", keyword, reader, writer)
+	return c.keywordMessage(keyword, element)
 }
 
-// sides quotes the reader's statement, and says what the writer has in its place.
-func (c *cause) sides(keyword string) (reader, writer string) {
-	reader = text(c.Part)
+// elementAt names the values that a list of steps to members and items leads to.
+func elementAt(steps []*compile.Part) string {
+	if len(steps) == 0 {
+		return "the schema"
+	}
+	last, parent := steps[len(steps)-1], steps[:len(steps)-1]
+	var name string
+	switch {
+	case last.Keyword == "properties":
+		return fmt.Sprintf("property %q", last.Name)
+	case last.Keyword == "patternProperties":
+		name = fmt.Sprintf("each property that matches %q", last.Name)
+	case !last.Step.Items:
+		name = "each additional property"
+	case last.Step.To == last.Step.From+1:
+		name = fmt.Sprintf("item %d", last.Step.From)
+	default:
+		name = "each item"
+	}
+	if len(parent) == 0 {
+		return name
+	}
+	return name + " of " + elementAt(parent)
+}
+
+// choose returns the words for a new schema that is the reader, which allows less
+// than the old one, or for one that is the writer, which allows more.
+func (c *cause) choose(less, more string) string {
+	if c.direction == evctl.Backward {
+		return less
+	}
+	return more
+}
+
+// changed orders what the reader and the writer have from old to new.
+func (c *cause) changed(what, reader, writer string) string {
+	return fmt.Sprintf("%s changed from %s to %s", what, c.choose(writer, reader), c.choose(reader, writer))
+}
+
+// allows describes values that only the writer allows.
+func (c *cause) allows(element, values string) string {
+	return element + c.choose(" no longer allows ", " now allows ") + values
+}
+
+// readerOnly describes a keyword that only the reader has.
+func (c *cause) readerOnly(keyword, element string) string {
+	return keyword + c.choose(" was added to ", " was removed from ") + element
+}
+
+// indirect describes a keyword whose text does not show the change.
+func (c *cause) indirect(keyword, element string) string {
+	return fmt.Sprintf("%s of %s changed to allow %s values", keyword, element, c.choose("fewer", "more"))
+}
+
+// keywordMessage quotes the keyword's value on both sides.
+func (c *cause) keywordMessage(keyword, element string) string {
+	reader := text(c.Part)
 	if c.other == nil {
 		if kin := kinOf(keyword); kin != "" && c.there.Whole {
 			if bound, _ := c.there.Find(kin, ""); bound != nil {
-				return reader, "has " + kin + " " + text(bound)
+				return c.changed(element, keyword+" "+reader, kin+" "+text(bound))
 			}
 		}
-		return reader, "has no " + keyword
+		return c.readerOnly(keyword+" "+reader, element)
 	}
-	if writer = text(c.other); writer != reader {
-		return reader, "has " + writer
+	if writer := text(c.other); writer != reader {
+		return c.changed(keyword+" of "+element, reader, writer)
 	}
 	if a, b := excerpt.Apart(string(c.Part.Node().Canonical()), string(c.other.Node().Canonical())); a != b {
-		return textfmt.Clip(a, maxQuote), "has " + textfmt.Clip(b, maxQuote)
+		return c.changed(keyword+" of "+element, textfmt.Clip(a, maxQuote), textfmt.Clip(b, maxQuote))
 	}
-	return reader, "means other values by the same"
+	return c.indirect(keyword, element)
 }
 
 // kinOf returns the other keyword for the same bound of a number, or "".
@@ -71,35 +127,36 @@ func kinOf(keyword string) string {
 	return ""
 }
 
-// forbidden words a sub-schema false by what it forbids.
+// forbidden describes a sub-schema false by what it forbids.
 func (c *cause) forbidden() string {
-	last := c.holder()
-	if last == nil {
-		return "reader allows no event at all"
+	trail := steps(c.Trail)
+	if len(trail) == 0 {
+		return c.allows("the schema", "events")
 	}
+	last, values := trail[len(trail)-1], "this value"
 	switch last.Keyword {
 	case "properties":
-		return fmt.Sprintf("reader allows no property %q, which the writer may write", last.Name)
+		values = fmt.Sprintf("property %q", last.Name)
 	case "patternProperties":
-		return fmt.Sprintf("reader allows no property that matches %q, writer may write one", last.Name)
+		values = fmt.Sprintf("properties that match %q", last.Name)
 	case "additionalProperties", "unevaluatedProperties":
-		return "reader allows no properties but those it declares, writer may write others"
+		values = "additional properties"
 	case "items", "prefixItems", "additionalItems", "unevaluatedItems":
-		return fmt.Sprintf("reader allows no item %d or beyond, writer may write more", last.Step.From)
+		values = fmt.Sprintf("items from index %d on", last.Step.From)
 	}
-	return "reader allows no value here, writer may write one"
+	return c.allows(elementAt(trail[:len(trail)-1]), values)
 }
 
-// writerTypes words the writer's types. Where other keywords than its own type tell
-// them, it is that of the value in question.
-func (c *cause) writerTypes() string {
+// typeMessage names both types. If the writer's types follow from other keywords
+// than "type", it names the type of the value in question.
+func (c *cause) typeMessage(element string) string {
 	if c.other == nil && (c.there.Whole && c.there.Has("type") || slices.ContainsFunc([]string{"enum", "const", "anyOf", "oneOf"}, c.there.Has)) {
-		return readable.At(c.Witness, c.inQuestion(c.Reason)).Kind.String()
+		return c.allows(element, "type "+readable.At(c.Witness, c.inQuestion(c.Reason)).Kind.String())
 	}
-	return types(c.other)
+	return c.changed(element, types(c.Part), types(c.other))
 }
 
-// types words the keyword type; a schema without it allows any.
+// types describes the keyword type; a schema without it allows any.
 func types(p *compile.Part) string {
 	if p == nil {
 		return "any type"

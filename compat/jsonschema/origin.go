@@ -13,21 +13,21 @@ import (
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
-// origin rewords a finding whose statement is not what has changed: to leave
-// that as published would mend nothing.
+// origin rewords a finding whose keyword is not what changed, so that restoring
+// the keyword would fix nothing.
 func (c *cause) origin(f *evctl.Finding) {
 	keyword := c.Part.Keyword
 	switch {
 	case c.undeclared(f):
 	case c.dropped():
-		f.Message = fmt.Sprintf("reader has %s %s as the writer does, and applies it after dropping the properties that it does not know", keyword, text(c.Part))
+		f.Message = fmt.Sprintf("the declared properties changed where %s %s applies, and a reader drops unknown properties first", keyword, text(c.Part))
 		f.Remedy = "declare the same properties as published where " + keyword + " applies"
 	case (keyword == "then" || keyword == "else") && (c.other == nil || !sameText(beside(c.Part, "if"), beside(c.other, "if"))):
-		f.Message = fmt.Sprintf("reader has if %s with %s %s, writer has no %s under this condition",
-			textfmt.Clip(string(beside(c.Part, "if").Canonical()), maxQuote), keyword, text(c.Part), keyword)
+		f.Message = c.readerOnly(fmt.Sprintf("the condition if %s %s %s",
+			textfmt.Clip(string(beside(c.Part, "if").Canonical()), maxQuote), keyword, text(c.Part)), elementAt(steps(c.Trail)))
 		f.Remedy = "leave if and " + keyword + " as published"
 	case c.other != nil && c.Value == nil && keyword != "false" && c.other.Keyword == keyword && sameText(c.Part.Node(), c.other.Node()):
-		f.Remedy = keyword + " reads as before: leave what it refers to, and what stands beside it, as published"
+		f.Remedy = keyword + " itself is unchanged: restore what it refers to and the keywords beside it"
 	}
 }
 
@@ -40,15 +40,15 @@ func (c *cause) undeclared(f *evctl.Finding) bool {
 		if inReader == inWriter || c.Part.Keyword == "false" {
 			continue
 		}
-		name, side, root := r.Name, "writer", c.w.Root
+		name, side, root := r.Name, c.choose("old", "new"), c.w.Root
 		if inWriter {
-			name, side, root = writer[i].Name, "reader", c.r.Root
+			name, side, root = writer[i].Name, c.choose("new", "old"), c.r.Root
 		}
 		object := reasons.Locate(root, c.Path[:i])
 		if !object.Lacks(name) {
 			return false
 		}
-		f.Message += fmt.Sprintf("; %s does not declare %q", side, name)
+		f.Message += fmt.Sprintf("; the %s schema does not declare %q", side, name)
 		f.Remedy = fmt.Sprintf("keep %q declared as published", name)
 		if inReader == (c.direction == evctl.Backward) {
 			f.Remedy = fmt.Sprintf("leave %q undeclared: the published schema allows other values under that name", name)

@@ -74,9 +74,9 @@ func (c *cause) ofProperty() bool {
 
 func (c *cause) newProperty() string {
 	if c.sem.Policy == evctl.Strict {
-		return "publish the new one under a new subject"
+		return "publish the new type under a new subject"
 	}
-	return "add an optional property of the new one beside it"
+	return "add an optional property with the new type"
 }
 
 // openEnum prints the way out of an enumeration that cannot grow: the whole

@@ -65,17 +65,17 @@ func TestFindingsNameWhatChanged(t *testing.T) {
 		policy                          evctl.Policy
 		with, old, new, message, remedy string
 	}{
-		{evctl.Strict, `{"properties":{?}}`, a, b, `writer does not declare "b"`, `lenient policy`},
-		{evctl.Strict, `{"properties":{?}}`, b, a, `writer does not declare "b"`, `keep "b" declared`},
-		{evctl.Lenient, `{"type":"object"?}`, ``, `,"properties":{` + a + `}`, `writer does not declare "a"`, `leave "a" undeclared`},
+		{evctl.Strict, `{"properties":{?}}`, a, b, `schema does not declare "b"`, `lenient policy`},
+		{evctl.Strict, `{"properties":{?}}`, b, a, `schema does not declare "b"`, `keep "b" declared`},
+		{evctl.Lenient, `{"type":"object"?}`, ``, `,"properties":{` + a + `}`, `schema does not declare "a"`, `leave "a" undeclared`},
 		{evctl.Lenient, `{"additionalProperties":{"type":"null"},"properties":{?}}`, a, b, `does not declare "b"`, `leave "b" undeclared`},
-		{evctl.Lenient, `{"minProperties":1,"properties":{?}}`, a, b, `after dropping`, `same properties`},
-		{evctl.Lenient, `{"uniqueItems":true,"items":{"type":"object","properties":{?}}}`, a, b, `after dropping`, `same properties`},
+		{evctl.Lenient, `{"minProperties":1,"properties":{?}}`, a, b, `drops unknown properties`, `same properties`},
+		{evctl.Lenient, `{"uniqueItems":true,"items":{"type":"object","properties":{?}}}`, a, b, `drops unknown properties`, `same properties`},
 		{evctl.Lenient, `{"if":{"minimum":?},"then":{"multipleOf":2}}`, `5`, `0`, `if {"minimum":0}`, `leave if`},
-		{evctl.Lenient, `{"not":{"$ref":"#/definitions/d"},"definitions":{"d":{"const":?}}}`, `1`, `2`, `by the same`, `what it refers to`},
+		{evctl.Lenient, `{"not":{"$ref":"#/definitions/d"},"definitions":{"d":{"const":?}}}`, `1`, `2`, `changed to allow`, `what it refers to`},
 		{evctl.Lenient, `{"$schema":"http://json-schema.org/draft-04/schema#","minimum":0,"exclusiveMinimum":?}`, `false`, `true`, `0 (exclusive)`, `beside it`},
-		{evctl.Lenient, `{"?":0}`, `minimum`, `exclusiveMinimum`, `writer has minimum 0`, `exclusiveMinimum`},
-		{evctl.Lenient, `{"pattern":"^` + long + `?"}`, `a`, `ab`, `xab", writer has …x`, `leave pattern`},
+		{evctl.Lenient, `{"?":0}`, `minimum`, `exclusiveMinimum`, `from minimum 0`, `exclusiveMinimum`},
+		{evctl.Lenient, `{"pattern":"^` + long + `?"}`, `a`, `ab`, `xa" to …x`, `leave pattern`},
 		{evctl.Lenient, `{"oneOf":[{"enum":["a"?]},{"type":"string","minLength":5}]}`, ``, `,"b"`, `"b"`, `write only the values`},
 	} {
 		in := func(text string) *evctl.Schema { return schemaOf(strings.Replace(test.with, "?", text, 1)) }

@@ -175,7 +175,7 @@ func (r *renamer) report(gone, appeared *compile.Part) {
 	}
 	r.seen[pair] = true
 	f := rules.ProbableRename.At(evctl.Position{File: r.new.File},
-		"property %q is gone and %q, which allows the same values, is new beside it", gone.Name, appeared.Name)
+		"property %q was probably renamed to %q", gone.Name, appeared.Name)
 	if f.Path = appeared.Pointer(); appeared.Doc != r.main {
 		f.Path, f.Below = r.near.Pointer(), f.Path
 		if there := elsewhere(r.new, r.main, []*compile.Part{appeared}); there.File != "" {

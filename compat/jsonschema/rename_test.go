@@ -12,8 +12,8 @@ func TestRenamesPairTheNearestNames(t *testing.T) {
 	old := `{"properties":{"createdAt":{"type":"string"},"mergedAt":{"type":"string"},"n":{"type":"integer"}}}`
 	new := `{"properties":{"merged_at":{"type":"string"},"created_at":{"type":"string"},"m":true}}`
 	want := map[string]string{
-		"createdAt": `property "createdAt" is gone and "created_at", which allows the same values, is new beside it`,
-		"mergedAt":  `property "mergedAt" is gone and "merged_at", which allows the same values, is new beside it`,
+		"createdAt": `property "createdAt" was probably renamed to "created_at"`,
+		"mergedAt":  `property "mergedAt" was probably renamed to "merged_at"`,
 	}
 	got, err := New().Renames(t.Context(), schemaOf(old), schemaOf(new))
 	if err != nil {

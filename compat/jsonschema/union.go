@@ -92,16 +92,16 @@ func declares(doc *jsondoc.Document, n *jsondoc.Node, name string, depth int) bo
 }
 
 func (s *sharing) message(keyword string) string {
-	does, doesNot := "the new schema", "the old one"
-	if !s.added {
-		does, doesNot = "the old schema", "the new one"
+	change := "removed from"
+	if s.added {
+		change = "added to"
 	}
-	return fmt.Sprintf("branches of %s share the name %q: in branch %d %s declares it, %s does not", keyword, s.name, s.branch+1, does, doesNot)
+	return fmt.Sprintf("property %q was %s branch %d of %s, and another branch declares it", s.name, change, s.branch+1, keyword)
 }
 
 func (s *sharing) remedy() string {
 	if s.added {
-		return "use a name that no branch has yet: under this one, events of the branch could carry anything or nothing before"
+		return "use a name that no branch declares: the branches share their property names, so this one already has a meaning in every branch"
 	}
 	return fmt.Sprintf("keep %q declared in branch %d", s.name, s.branch+1)
 }

@@ -53,24 +53,24 @@ func TestSharedNames(t *testing.T) {
 func TestUnionMessages(t *testing.T) {
 	for _, test := range []struct{ old, new, want string }{
 		{`{"anyOf":[{"type":"string"},{"type":"null"}]}`, `{"anyOf":[{"type":"string"}]}`,
-			"reader wants string (anyOf), writer may write string or null"},
+			"anyOf of the schema changed from string or null to string"},
 		{`{"type":["string","number"]}`, `{"oneOf":[{"const":"a"},{"enum":["b","c",1]}]}`,
-			`reader wants "a" or "b" and 2 other values (oneOf), writer has no oneOf`},
+			`oneOf ("a" or "b" and 2 other values) was added to the schema`},
 		{`{"oneOf":[{"type":"array","items":{"type":"string"}},{"type":"object","properties":{"k":{"const":"x"}}}]}`,
 			`{"oneOf":[{"type":"array","items":{"type":"string"}},{"type":"object","required":["id"],"properties":{"id":{}}},{"type":"null"}]}`,
-			`reader wants array of string or object with id or null (oneOf), writer may write array of string or object with k "x"`},
+			`oneOf of the schema changed from array of string or object with k "x" to array of string or object with id or null`},
 		{`{"anyOf":[{"$ref":"#/definitions/a"}],"definitions":{"a":{"type":"string"}}}`,
 			`{"anyOf":[{"$ref":"#/definitions/a"}],"definitions":{"a":{"type":"string","maxLength":3}}}`,
-			"reader has maxLength 3, writer has no maxLength"},
+			"maxLength 3 was added to the schema"},
 		{`{"oneOf":[{"type":"string","maxLength":1},{"type":"string","minLength":3}]}`, `{"oneOf":[{"type":"string","maxLength":3},{"type":"string","minLength":3}]}`,
-			"reader wants string (oneOf), writer means other values by the same"},
+			"oneOf of the schema changed to allow fewer values"},
 		{`{"anyOf":[{"const":1},{"const":2},{"const":3},{"const":4},{"const":5}]}`, `{"anyOf":[{"const":1},{"const":2},{"const":3},{"const":4}]}`,
-			"reader has no branch of anyOf for 5, which the writer may write"},
-		{`{"anyOf":[{"type":"string"},{"type":"null"}]}`, `{"type":"string"}`, "reader wants string, writer wrote null"},
-		{`{"allOf":[{"properties":{"x":{"type":"string"}}},{"properties":{"x":{"maxLength":4}}}]}`, `{"properties":{"x":{"maxLength":3}}}`, "reader has maxLength 3, writer has 4"},
+			"the anyOf branch for 5 was removed from the schema"},
+		{`{"anyOf":[{"type":"string"},{"type":"null"}]}`, `{"type":"string"}`, "the schema no longer allows type null"},
+		{`{"allOf":[{"properties":{"x":{"type":"string"}}},{"properties":{"x":{"maxLength":4}}}]}`, `{"properties":{"x":{"maxLength":3}}}`, `maxLength of property "x" changed from 4 to 3`},
 		{`{"anyOf":[{"type":"string"},{"type":"string"},{"type":"null"},{"type":"boolean"},{"type":"array"},{"type":"object"},{"type":"number"}]}`,
 			`{"anyOf":[{"pattern":"^a"}]}`,
-			"reader wants string like ^a (anyOf), writer may write string or null or boolean or array or 2 more"},
+			"anyOf of the schema changed from string or null or boolean or array or 2 more to string like ^a"},
 	} {
 		j, err := New().Compare(t.Context(), schemaOf(test.old), schemaOf(test.new), []evctl.Direction{evctl.Backward}, evctl.Semantics{})
 		if err != nil || len(j.Findings) != 1 || j.Findings[0].Message != test.want {

@@ -15,15 +15,17 @@ import (
 func (c *cause) through(f *evctl.Finding) {
 	reader := elsewhere(c.reader, c.r.Root.Doc, append(slices.Clone(c.Trail), c.Part))
 	writer := elsewhere(c.writer, c.w.Root.Doc, c.trail)
+	before, after := c.choose(writer.Message, reader.Message), c.choose(reader.Message, writer.Message)
 	switch {
-	case reader.Message == writer.Message && reader.Message != "":
-		f.Message += "; via " + reader.Message
-	case reader.Message != "" && writer.Message != "":
-		f.Message += "; reader via " + reader.Message + ", writer via " + writer.Message
-	case reader.Message != "":
-		f.Message += "; reader via " + reader.Message
-	case writer.Message != "":
-		f.Message += "; writer via " + writer.Message
+	case before == "" && after == "":
+	case before == after:
+		f.Message += "; via " + after
+	case before == "":
+		f.Message += "; now via " + after
+	case after == "":
+		f.Message += "; formerly via " + before
+	default:
+		f.Message += "; via " + before + ", now " + after
 	}
 	f.Witness.Via = reader.Message
 	for _, place := range []evctl.Related{reader, writer} {

@@ -25,17 +25,17 @@ func (c *comparer) fileOptions() {
 		if was[name] == now[name] {
 			continue
 		}
-		is := code(c.new, c.old, "option %s is %s, in the old schema %s", name, orNothing(now[name]), orNothing(was[name]))
+		is := code(c.new, c.old, "option %s changed from %s to %s", name, orNothing(was[name]), orNothing(now[name]))
 		is.path, is.oldPath, is.key = "/options/"+name, "", name
 		is.remedy = fmt.Sprintf("keep %s as it is, or change the code of every consumer with the schema", name)
-		is.effects = both(source, &evctl.Witness{Error: "no event shows it: generated code has another place, other names or other types"})
+		is.effects = both(source, &evctl.Witness{Error: "no event is affected: the location, names or types of generated code change"})
 		c.report(is)
 	}
 }
 
 func orNothing(text string) string {
 	if text == "" {
-		return "not set"
+		return "unset"
 	}
 	return text
 }
@@ -46,7 +46,7 @@ func (c *comparer) fieldOptions(o, n protoreflect.FieldDescriptor) {
 	if was == now {
 		return
 	}
-	is := code(n, o, "field %s has %s in code, in the old schema %s", n.Name(), now, was)
+	is := code(n, o, "the code options of field %q changed from %s to %s", n.Name(), was, now)
 	is.remedy = "keep the field's ctype and jstype"
 	c.report(is)
 }
@@ -59,7 +59,7 @@ func (c *comparer) oneofNames(p *place) {
 			continue
 		}
 		if n := p.new.Oneofs().ByName(o.Name()); n == nil || n.IsSynthetic() {
-			is := code(p.new, o, "message %s has no oneof %s any more", p.new.Name(), o.Name())
+			is := code(p.new, o, "oneof %q was removed from message %s", o.Name(), p.new.Name())
 			is.path, is.oldPath = path(o), ""
 			is.remedy = fmt.Sprintf("keep the oneof's name %s, or change the code of every consumer with the schema", o.Name())
 			c.report(is)
@@ -71,9 +71,9 @@ func (c *comparer) oneofNames(p *place) {
 func (c *comparer) extensionRanges(p *place) {
 	lost, _ := extensionNumbers(p.old).without(extensionNumbers(p.new))
 	for _, s := range lost {
-		is := code(p.new, p.old, "message %s leaves the numbers %s to extensions no more", p.new.Name(), s)
+		is := code(p.new, p.old, "extension range %s was removed from message %s", s, p.new.Name())
 		is.key = s.String()
-		is.remedy = fmt.Sprintf("keep `extensions %s;`: whoever extends the message there does not compile without it", s)
+		is.remedy = fmt.Sprintf("keep `extensions %s;`: extensions in this range do not compile without it", s)
 		c.report(is)
 	}
 }
@@ -100,14 +100,14 @@ func (c *comparer) renamedSubject(o, n protoreflect.MessageDescriptor) {
 	if c.newName(o.FullName()) == n.FullName() || o.FullName() == n.FullName() {
 		return
 	}
-	is := code(n, o, "the message is called %s, in the old schema %s", n.FullName(), o.FullName())
+	is := code(n, o, "message %s was renamed to %s", o.FullName(), n.FullName())
 	is.remedy = fmt.Sprintf("keep the name %s: generated code uses it, and so does google.protobuf.Any", o.FullName())
 	c.report(is)
 }
 
 // movedType notes a type that another file declares now.
 func (c *comparer) movedType(o, n protoreflect.Descriptor) {
-	is := code(n, o, "%s has moved to %s", o.FullName(), n.ParentFile().Path())
+	is := code(n, o, "%s moved to %s", o.FullName(), n.ParentFile().Path())
 	is.in, is.key = c.new, "file"
 	is.remedy = "leave the type in its file: programs include or import that"
 	c.report(is)
@@ -121,7 +121,7 @@ func (c *comparer) extensionName(p *place, o, n protoreflect.FieldDescriptor) {
 	}
 	is := fieldOf(rules.FieldRenamed, o, n)
 	is.key = fmt.Sprint(n.Number())
-	is.message = fmt.Sprintf("extension %d of %s is called %s, in the old schema %s", n.Number(), p.new.Name(), n.FullName(), o.FullName())
+	is.message = fmt.Sprintf("extension %s of %s was renamed to %s", o.FullName(), p.new.Name(), n.FullName())
 	is.remedy = fmt.Sprintf("keep the name %s, or put the new name on an extension with a new number", o.FullName())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -75,9 +76,21 @@ var explained = map[string]string{
 	"protobuf-buf-0443": sameStructure,
 	"protobuf-buf-0449": sameStructure,
 	"protobuf-buf-0456": sameStructure,
+	"protobuf-buf-0422": harmlessOneofMove,
+	"protobuf-buf-0423": harmlessOneofMove,
+	"protobuf-buf-0426": harmlessOneofMove,
+	"protobuf-buf-0427": harmlessOneofMove,
+	"protobuf-buf-0658": harmlessOneofMove,
+	"protobuf-buf-0659": harmlessOneofMove,
 	"cp-010 wire_json BACKWARD": "a wider integer is a string in JSON; the report asks readers with a schema only, " +
 		"the linter refuses it both ways",
 }
+
+const harmlessOneofMove = "fields leave a oneof or enter one alone: the new reader reads all old events, and the linter knows no direction"
+
+// singleOneofMove matches the cases of the matrix in which one field enters or
+// leaves a oneof of its own.
+var singleOneofMove = regexp.MustCompile(`: ((singular|optional) -> oneof|oneof -> (singular|optional))$`)
 
 const sameStructure = "a field's type has another name and the same structure: no event reads otherwise"
 
@@ -91,6 +104,9 @@ func TestCorpusWireJSON(t *testing.T) {
 			}
 			if c.Format != "protobuf" || c.Buf.WireJSON == nil {
 				return
+			}
+			if singleOneofMove.MatchString(c.Name) {
+				explained[c.ID] = harmlessOneofMove
 			}
 			old, new := c.schemas()
 			j, err := New().Compare(context.Background(), old, new, directions[c.Direction], evctl.Semantics{Policy: evctl.Strict})

@@ -3,7 +3,6 @@ package protobuf
 import (
 	"fmt"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
@@ -11,10 +10,6 @@ import (
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/protobuf"
 )
-
-func unmarshal(data []byte, m proto.Message) error {
-	return proto.UnmarshalOptions{AllowPartial: true}.Unmarshal(data, m)
-}
 
 // rest queues what the new file declares beside the subject's message, paired
 // with the old schema by name.
@@ -74,7 +69,7 @@ type declarer interface {
 // a field used it, the field has been compared.
 func (c *comparer) typeGone(o protoreflect.Descriptor) {
 	is := issue{rule: rules.GeneratedCodeChanged, in: c.nearest(o), was: o, path: path(o)}
-	is.message = fmt.Sprintf("the new schema has no type %s", o.FullName())
+	is.message = fmt.Sprintf("%s was removed", o.FullName())
 	is.remedy = fmt.Sprintf("keep %s, or change the code of every consumer with the schema", o.FullName())
 	is.effects = both(source, codeWitness(o))
 	c.report(is)
@@ -139,9 +134,9 @@ func (c *comparer) method(o, n protoreflect.MethodDescriptor) {
 		return
 	}
 	is := issue{rule: rules.RPCChanged, in: n, was: o, path: path(n), oldPath: path(o)}
-	is.message = fmt.Sprintf("method %s is %s, in the old schema %s", n.Name(), now, was)
+	is.message = fmt.Sprintf("method %s changed from %s to %s", n.Name(), was, now)
 	is.remedy = "leave the method as it is, and add one with a new name"
-	is.effects = both(wire|json|source, &evctl.Witness{Error: "any call: client and server of different versions expect other messages of each other"})
+	is.effects = both(wire|json|source, &evctl.Witness{Error: "any call: client and server of different versions expect different messages"})
 	c.report(is)
 }
 
@@ -169,7 +164,7 @@ func (c *comparer) jsonFormat(o, n protoreflect.Descriptor) {
 		return
 	}
 	is := issue{rule: rules.JSONFormatChanged, in: n, was: o, path: path(n), oldPath: path(o)}
-	is.message = fmt.Sprintf("%s promises no ProtoJSON any more (json_format LEGACY_BEST_EFFORT)", n.Name())
+	is.message = fmt.Sprintf("json_format of %s changed from ALLOW to LEGACY_BEST_EFFORT", n.Name())
 	is.remedy = "keep json_format ALLOW"
 	is.effects = both(json, &evctl.Witness{Error: "two fields or values may now share one name in JSON, of which a reader finds one"})
 	c.report(is)

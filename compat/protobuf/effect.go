@@ -122,7 +122,7 @@ func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
 	if full {
 		return
 	}
-	f := is.rule.At(c.new.Position(is.in), "%s: breaks %s", is.message, e.breaks)
+	f := is.rule.At(c.new.Position(is.in), "%s (breaks %s)", is.message, e.breaks)
 	f.Severity = e.breaks.severity(c.deciding)
 	f.Levels = e.breaks.names()
 	f.Path, f.Key, f.Direction, f.Witness, f.Remedy = is.path, is.key, dir, e.witness, is.remedy

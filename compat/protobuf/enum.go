@@ -92,11 +92,11 @@ func (c *comparer) removedValue(e enumPair, number protoreflect.EnumNumber) {
 			free = append(free, fmt.Sprintf("name %s", name))
 		}
 	}
-	is.message = fmt.Sprintf("enum %s has no %s = %d any more", e.new.Name(), o.Name(), number)
+	is.message = fmt.Sprintf("value %s = %d was removed from enum %s", o.Name(), number, e.new.Name())
 	if len(free) > 0 {
-		is.message += ", and does not reserve " + strings.Join(free, " and ")
+		is.message += " without reserving " + strings.Join(free, " and ")
 	}
-	is.remedy = fmt.Sprintf("write `reserved %d; reserved \"%s\";` into %s, once no event with it is left to be read", number, o.Name(), e.new.Name())
+	is.remedy = fmt.Sprintf("add `reserved %d; reserved \"%s\";` to %s, once no stored event has the value", number, o.Name(), e.new.Name())
 	is.effects = effects{evctl.Backward: {breaks, c.valueWitness(e, evctl.Backward, number, breaks)}}
 	c.report(is)
 }
@@ -104,7 +104,7 @@ func (c *comparer) removedValue(e enumPair, number protoreflect.EnumNumber) {
 func (c *comparer) renumberedValue(e enumPair, o, n protoreflect.EnumValueDescriptor) {
 	is := issue{rule: rules.EnumValueRenumbered, in: n, was: o, path: path(e.new), key: string(n.Name())}
 	is.path, is.oldPath = path(n), path(o)
-	is.message = fmt.Sprintf("enum value %s has number %d, in the old schema %d", n.Name(), n.Number(), o.Number())
+	is.message = fmt.Sprintf("the number of enum value %s changed from %d to %d", n.Name(), o.Number(), n.Number())
 	is.remedy = fmt.Sprintf("keep %s = %d", o.Name(), o.Number())
 	is.effects = effects{
 		evctl.Backward: {wire | json, c.valueWitness(e, evctl.Backward, o.Number(), wire)},
@@ -119,12 +119,12 @@ func (c *comparer) addedValue(e enumPair, n protoreflect.EnumValueDescriptor) {
 	}
 	is := issue{rule: rules.EnumValueAdded, in: n, was: e.old, path: path(n), oldPath: path(e.old)}
 	breaks := json
-	how := "a reader of JSON refuses or drops the name"
+	kind := "enum"
 	if e.old.IsClosed() {
 		breaks |= wire
-		how = "a reader takes the field for absent, since the enum is closed"
+		kind = "closed enum"
 	}
-	is.message = fmt.Sprintf("enum value %s = %d is new: %s", n.Name(), n.Number(), how)
+	is.message = fmt.Sprintf("value %s = %d was added to %s %s", n.Name(), n.Number(), kind, e.new.Name())
 	is.remedy = "let every reader know the value before a writer uses it: publish it in a version of its own under BACKWARD, or keep to level wire if nobody reads JSON"
 	is.effects = effects{evctl.Forward: {breaks, c.valueWitness(e, evctl.Forward, n.Number(), breaks)}}
 	c.report(is)
@@ -135,7 +135,7 @@ func (c *comparer) addedValue(e enumPair, n protoreflect.EnumValueDescriptor) {
 func (c *comparer) valueNames(e enumPair, o, n protoreflect.EnumValueDescriptor) {
 	was, is := e.oldNames[o.Number()], e.newNames[n.Number()]
 	f := issue{rule: rules.EnumValueRenamed, in: n, was: o, path: path(e.new), oldPath: path(o), key: fmt.Sprint(n.Number())}
-	f.message = fmt.Sprintf("enum %s writes %d as %s, in the old schema as %s", e.new.Name(), n.Number(), is[0], was[0])
+	f.message = fmt.Sprintf("the name of value %d in enum %s changed from %s to %s", n.Number(), e.new.Name(), aliases(was), aliases(is))
 	f.remedy = fmt.Sprintf("keep %s first and declare the new name after it, with allow_alias", was[0])
 	f.effects = effects{}
 	if slices.ContainsFunc(was, func(name protoreflect.Name) bool { return !slices.Contains(is, name) }) {
@@ -145,6 +145,14 @@ func (c *comparer) valueNames(e enumPair, o, n protoreflect.EnumValueDescriptor)
 		f.effects[evctl.Forward] = effect{json, c.valueWitness(e, evctl.Forward, n.Number(), json)}
 	}
 	c.report(f)
+}
+
+func aliases(names []protoreflect.Name) string {
+	text := string(names[0])
+	for _, name := range names[1:min(len(names), 10)] {
+		text += "/" + string(name)
+	}
+	return text
 }
 
 // valueWitness is an event that carries an enum value.
@@ -199,7 +207,7 @@ func (c *comparer) openness(e enumPair) {
 	}
 	word := map[bool]string{true: "closed", false: "open"}
 	is := issue{rule: rules.EnumOpennessChanged, in: e.new, was: e.old, path: path(e.new), oldPath: path(e.old)}
-	is.message = fmt.Sprintf("enum %s is %s, in the old schema %s", e.new.Name(), word[e.new.IsClosed()], word[e.old.IsClosed()])
+	is.message = fmt.Sprintf("enum %s changed from %s to %s", e.new.Name(), word[e.old.IsClosed()], word[e.new.IsClosed()])
 	is.remedy = fmt.Sprintf("keep the enum %s", word[e.old.IsClosed()])
 	dir := evctl.Backward
 	if e.old.IsClosed() {

@@ -54,7 +54,7 @@ func (c *comparer) typeName(o, n protoreflect.FieldDescriptor, oldType, newType 
 		return
 	}
 	is := fieldOf(rules.GeneratedCodeChanged, o, n)
-	is.message = fmt.Sprintf("the type of %s is called %s, in the old schema %s", n.Name(), newType.FullName(), oldType.FullName())
+	is.message = fmt.Sprintf("the type of field %q changed its name from %s to %s", n.Name(), oldType.FullName(), newType.FullName())
 	is.remedy = fmt.Sprintf("keep the type's name %s, or change the code of every consumer with the schema", oldType.FullName())
 	is.effects = both(source, codeWitness(oldType))
 	c.report(is)
@@ -62,7 +62,7 @@ func (c *comparer) typeName(o, n protoreflect.FieldDescriptor, oldType, newType 
 
 // codeWitness stands where no event shows a change.
 func codeWitness(d protoreflect.Descriptor) *evctl.Witness {
-	return &evctl.Witness{Error: fmt.Sprintf("no event shows it: code generated from the old schema names %s", d.FullName())}
+	return &evctl.Witness{Error: fmt.Sprintf("no event is affected: code generated from the old schema names %s", d.FullName())}
 }
 
 func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
@@ -72,12 +72,12 @@ func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
 	is := fieldOf(rules.FieldRenamed, o, n)
 	is.key = fmt.Sprint(n.Number())
 	is.path, is.oldPath = jsonPath(p.new.FullName()), path(o)
-	is.message = fmt.Sprintf("field %d is called %q, in the old schema %q", n.Number(), n.Name(), o.Name())
+	is.message = fmt.Sprintf("field %q was renamed to %q", o.Name(), n.Name())
 	is.remedy = fmt.Sprintf("keep the name %s, or put the new name on a field with a new number", o.Name())
 	breaks := json | source
 	if o.Name() == n.Name() {
 		is.rule, is.path, is.key = rules.FieldJSONNameChanged, path(n), ""
-		is.message = fmt.Sprintf("field %s is %q in JSON, in the old schema %q", n.Name(), n.JSONName(), o.JSONName())
+		is.message = fmt.Sprintf("the JSON name of field %q changed from %q to %q", n.Name(), o.JSONName(), n.JSONName())
 		is.remedy = fmt.Sprintf("set json_name = %q", o.JSONName())
 		breaks = json
 	}
@@ -123,16 +123,16 @@ func (c *comparer) presence(p *place, o, n protoreflect.FieldDescriptor, lost ef
 	if o.HasPresence() == n.HasPresence() || realOneof(o) != nil || realOneof(n) != nil {
 		return
 	}
-	dir, side := evctl.Backward, "the old schema tells an unset field from a zero, the new one does not"
+	dir, change := evctl.Backward, "explicit to implicit"
 	if n.HasPresence() {
-		dir, side = evctl.Forward, "the new schema tells an unset field from a zero, the old one does not"
+		dir, change = evctl.Forward, "implicit to explicit"
 	}
 	if lost[dir].breaks&wire != 0 {
 		return
 	}
 	is := fieldOf(rules.FieldPresenceChanged, o, n)
-	is.message = fmt.Sprintf("field %s: %s", n.Name(), side)
-	is.remedy = fmt.Sprintf("declare %s as before; whoever must tell unset from zero needs optional on both sides", n.Name())
+	is.message = fmt.Sprintf("field %q changed from %s presence, so only one side distinguishes unset from zero", n.Name(), change)
+	is.remedy = fmt.Sprintf("declare %s as before; to distinguish unset from zero, both sides need optional", n.Name())
 	is.effects = effects{dir: {value | source, c.zeroWitness(p, dir, o, n)}}
 	if c.deciding&source != 0 {
 		is.effects[opposite(dir)] = effect{source, codeWitness(o)}
@@ -144,21 +144,13 @@ func (c *comparer) presence(p *place, o, n protoreflect.FieldDescriptor, lost ef
 func (c *comparer) zeroWitness(p *place, dir evctl.Direction, o, n protoreflect.FieldDescriptor) *evctl.Witness {
 	fd := writerField(dir, o, n)
 	m := dynamicpb.NewMessage(p.end(dir, true))
-	if fd.Message() == nil {
+	if fd.Message() == nil && !unnamedIn(fd, zero(fd)) {
 		m.Set(fd, zero(fd))
 		if t := c.try(p, dir, m, wire); t.broken {
 			return t.witness()
 		}
 	}
 	return nil
-}
-
-// defaultOf returns what an absent field of one value reads as.
-func defaultOf(fd protoreflect.FieldDescriptor) protoreflect.Value {
-	if fd.IsList() {
-		return zero(fd)
-	}
-	return fd.Default()
 }
 
 func zero(fd protoreflect.FieldDescriptor) protoreflect.Value {
@@ -176,23 +168,23 @@ func (c *comparer) validation(p *place, o, n protoreflect.FieldDescriptor) {
 		return
 	}
 	is := fieldOf(rules.StringValidationChanged, o, n)
-	is.remedy = "keep the syntax, or declare bytes for what may be no text"
+	is.remedy = "keep the syntax, or declare bytes for values that may not be UTF-8"
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
 		m := dynamicpb.NewMessage(p.end(dir, true))
 		m.Set(writerField(dir, o, n), protoreflect.ValueOfString("\xff"))
 		if t := c.try(p, dir, m, wire); t.broken {
 			is.effects[dir] = effect{value, t.witness()}
-			is.message = fmt.Sprintf("field %s must be UTF-8 for %s only", n.Name(), map[evctl.Direction]string{
-				evctl.Backward: "readers of the new schema", evctl.Forward: "readers of the old schema"}[dir])
+			is.message = fmt.Sprintf("UTF-8 validation of field %q was turned %s", n.Name(), map[evctl.Direction]string{evctl.Backward: "on", evctl.Forward: "off"}[dir])
 		}
 	}
 	c.report(is)
 }
 
-// defaults compares what a reader sees where the field is absent.
+// defaults compares what a reader sees where the field is absent. A writer that
+// requires the field never omits it.
 func (c *comparer) defaults(p *place, o, n protoreflect.FieldDescriptor) {
-	if o.Message() != nil || shape(o) != shape(n) || !o.HasPresence() || !n.HasPresence() {
+	if o.Message() != nil || shape(o) != shape(n) {
 		return
 	}
 	if scalarMeaning(o, o.Default()) == scalarMeaning(n, n.Default()) {
@@ -200,13 +192,16 @@ func (c *comparer) defaults(p *place, o, n protoreflect.FieldDescriptor) {
 	}
 	f := fieldOf(rules.DefaultChanged, o, n)
 	oldText, newText := scalarText(o, o.Default()), scalarText(n, n.Default())
-	f.message = fmt.Sprintf("an event without %s reads as %s, under the old schema as %s", n.Name(), newText, oldText)
+	f.message = fmt.Sprintf("the default of field %q changed from %s to %s", n.Name(), oldText, newText)
 	f.remedy = fmt.Sprintf("keep the default %s", oldText)
 	oldReading := fmt.Sprintf(" # %s: %s by default", o.Name(), oldText)
 	newReading := fmt.Sprintf(" # %s: %s by default", n.Name(), newText)
-	f.effects = effects{
-		evctl.Backward: {wire | json, c.absent(p, evctl.Backward, oldReading, newReading)},
-		evctl.Forward:  {wire | json, c.absent(p, evctl.Forward, newReading, oldReading)},
+	f.effects = effects{}
+	if o.Cardinality() != protoreflect.Required {
+		f.effects[evctl.Backward] = effect{wire | json, c.absent(p, evctl.Backward, oldReading, newReading)}
+	}
+	if n.Cardinality() != protoreflect.Required {
+		f.effects[evctl.Forward] = effect{wire | json, c.absent(p, evctl.Forward, newReading, oldReading)}
 	}
 	c.report(f)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/compat/rules"
 )
 
-// removedField judges a field whose number the new version does not have.
+// removedField checks a field whose number the new version does not have.
 func (c *comparer) removedField(p *place, o protoreflect.FieldDescriptor) {
 	if o.Cardinality() == protoreflect.Required {
 		c.requiredRemoved(p, o, p.new)
@@ -26,23 +26,27 @@ func (c *comparer) removedField(p *place, o protoreflect.FieldDescriptor) {
 	breaks := source
 	switch {
 	case number && name:
-		is.message = fmt.Sprintf("field %d %q is gone", o.Number(), o.Name())
+		is.message = fmt.Sprintf("field %q was removed", o.Name())
 	case number:
 		breaks |= json
-		is.message = fmt.Sprintf("field %d %q is gone and its name is not reserved", o.Number(), o.Name())
+		is.message = fmt.Sprintf("field %q was removed without reserving its name", o.Name())
 	case name:
 		breaks |= wire
-		is.message = fmt.Sprintf("field %d %q is gone and its number is not reserved", o.Number(), o.Name())
+		is.message = fmt.Sprintf("field %q was removed without reserving its number %d", o.Name(), o.Number())
 	default:
 		breaks |= wire | json
-		is.message = fmt.Sprintf("field %d %q is gone, and neither its number nor its name is reserved", o.Number(), o.Name())
+		is.message = fmt.Sprintf("field %q was removed without reserving its number %d or its name", o.Name(), o.Number())
 	}
-	is.remedy = fmt.Sprintf("write `reserved %d; reserved \"%s\";` into %s, so that no later field reads old values as its own", o.Number(), o.Name(), p.new.Name())
+	is.remedy = fmt.Sprintf("add `reserved %d; reserved \"%s\";` to %s, so that no later field reuses them", o.Number(), o.Name(), p.new.Name())
 	is.effects = both(breaks, c.droppedWitness(p, o, breaks))
+	if breaks != source { // the new writer cannot write the field
+		is.effects[evctl.Forward] = effect{breaks, &evctl.Witness{
+			Error: fmt.Sprintf("no event is affected yet: old readers would read a later field with the same number or name as %q", o.Name())}}
+	}
 	c.report(is)
 }
 
-// droppedWitness is an old event whose field the new version passes over: what
+// droppedWitness is an old event whose field the new version skips: what
 // a later field under the same number or name would take for its own.
 func (c *comparer) droppedWitness(p *place, o protoreflect.FieldDescriptor, breaks levels) *evctl.Witness {
 	m := dynamicpb.NewMessage(p.old)
@@ -58,7 +62,7 @@ func (c *comparer) droppedWitness(p *place, o protoreflect.FieldDescriptor, brea
 
 func (c *comparer) renumbered(p *place, o, n protoreflect.FieldDescriptor) {
 	is := fieldOf(rules.FieldRenumbered, o, n)
-	is.message = fmt.Sprintf("field %q has number %d, in the old schema %d", n.Name(), n.Number(), o.Number())
+	is.message = fmt.Sprintf("the number of field %q changed from %d to %d", n.Name(), o.Number(), n.Number())
 	is.remedy = fmt.Sprintf("keep number %d", o.Number())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
@@ -69,7 +73,7 @@ func (c *comparer) renumbered(p *place, o, n protoreflect.FieldDescriptor) {
 	c.report(is)
 }
 
-// addedField judges a field whose number the old version does not have.
+// addedField checks a field whose number the old version does not have.
 func (c *comparer) addedField(p *place, n protoreflect.FieldDescriptor) {
 	if n.Cardinality() != protoreflect.Required {
 		return
@@ -90,24 +94,29 @@ func (c *comparer) required(p *place, o, n protoreflect.FieldDescriptor) {
 
 func (c *comparer) requiredAdded(p *place, n protoreflect.FieldDescriptor, was protoreflect.Descriptor) {
 	is := issue{rule: rules.RequiredFieldAdded, in: n, was: was, path: path(n), oldPath: path(was)}
-	is.message = fmt.Sprintf("field %d %q is required, in the old schema it is not", n.Number(), n.Name())
-	is.remedy = "declare it optional; a required field can never be added or dropped again"
+	is.message = fmt.Sprintf("required field %q was added", n.Name())
+	if _, existed := was.(protoreflect.FieldDescriptor); existed {
+		is.message = fmt.Sprintf("field %q became required", n.Name())
+	}
+	is.remedy = "declare the field optional"
 	is.effects = effects{evctl.Backward: {wire | json, c.missing(p, evctl.Backward, n)}}
 	c.report(is)
 }
 
 func (c *comparer) requiredRemoved(p *place, o protoreflect.FieldDescriptor, in protoreflect.Descriptor) {
 	is := issue{rule: rules.RequiredFieldRemoved, in: in, was: o, path: path(o)}
-	is.message = fmt.Sprintf("field %d %q is required in the old schema, in the new one it is not", o.Number(), o.Name())
+	is.message = fmt.Sprintf("required field %q was removed", o.Name())
+	if _, kept := in.(protoreflect.FieldDescriptor); kept {
+		is.message = fmt.Sprintf("field %q is no longer required", o.Name())
+	}
 	is.remedy = fmt.Sprintf("keep %s required until no reader of the old schema runs", o.Name())
-	is.effects = both(wire|json, c.missing(p, evctl.Forward, o))
+	is.effects = effects{evctl.Forward: {wire | json, c.missing(p, evctl.Forward, o)}}
 	c.report(is)
 }
 
 // missing is an event without a field that its reader requires.
 func (c *comparer) missing(p *place, dir evctl.Direction, fd protoreflect.FieldDescriptor) *evctl.Witness {
 	event := dynamicpb.NewMessage(p.end(dir, true))
-	fillRequired(event, maxSampleDepth)
 	addCompanion(p, event)
 	if same := event.Descriptor().Fields().ByNumber(fd.Number()); same != nil {
 		event.Clear(same)
@@ -117,7 +126,7 @@ func (c *comparer) missing(p *place, dir evctl.Direction, fd protoreflect.FieldD
 		return nil
 	}
 	reader := dynamicpb.NewMessage(p.end(dir, false))
-	fillRequired(reader, maxSampleDepth)
+	fillRequired(reader)
 	reader.Clear(fd)
 	if err := proto.CheckInitialized(reader); err != nil {
 		w.Error = errorText(err)
@@ -131,7 +140,7 @@ func addCompanion(p *place, event *dynamicpb.Message) {
 	for _, o := range byNumber(p.old.Fields()) {
 		n := p.new.Fields().ByNumber(o.Number())
 		if n == nil || o.Name() != n.Name() || shape(o) != shape(n) || o.Message() != nil || o.Enum() != nil ||
-			o.Cardinality() != n.Cardinality() || scalarMeaning(o, defaultOf(o)) != scalarMeaning(n, defaultOf(n)) {
+			o.Cardinality() != n.Cardinality() || !o.IsList() && scalarMeaning(o, o.Default()) != scalarMeaning(n, n.Default()) {
 			continue
 		}
 		setElement(event, event.Descriptor().Fields().ByNumber(o.Number()), 0, maxSampleDepth)

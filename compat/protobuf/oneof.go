@@ -47,57 +47,59 @@ func renamedOnly(p *place, from, to protoreflect.OneofDescriptor) bool {
 	return true
 }
 
+// oneofMove reports a move. A direction loses data only if its writer can set the
+// field together with another one of the reader's oneof.
 func (c *comparer) oneofMove(p *place, o, n protoreflect.FieldDescriptor, from, to protoreflect.OneofDescriptor) {
 	is := fieldOf(rules.FieldOneofChanged, o, n)
-	is.message = fmt.Sprintf("field %d %q is %s, in the old schema %s", n.Number(), n.Name(), oneofText(to), oneofText(from))
+	is.message = fmt.Sprintf("field %q moved %s", n.Name(), moveText(from, to))
 	is.remedy = fmt.Sprintf("leave %s where it is, and add a field with a new number", n.Name())
-	is.effects = effects{}
-	if to != nil {
-		is.effects[evctl.Backward] = effect{wire | json | source, c.oneofWitness(p, evctl.Backward, o, n, to)}
-	}
-	if from != nil {
-		e := effect{wire | json | source, c.oneofWitness(p, evctl.Forward, n, o, from)}
-		is.effects[evctl.Forward] = e
-		if to == nil {
-			is.effects[evctl.Backward] = effect{e.breaks, first(c.zeroWitness(p, evctl.Backward, o, n), e.witness)}
+	is.effects = effects{evctl.Backward: c.oneofEffect(p, evctl.Backward, o, n), evctl.Forward: c.oneofEffect(p, evctl.Forward, o, n)}
+	for dir, e := range is.effects {
+		if c.asked[dir] && e.breaks&wire != 0 && is.effects[opposite(dir)].breaks&c.deciding == 0 {
+			delete(is.effects, opposite(dir)) // a remark beside the error adds nothing
 		}
 	}
 	c.report(is)
 }
 
-func oneofText(o protoreflect.OneofDescriptor) string {
-	if o == nil {
-		return "in no oneof"
+func moveText(from, to protoreflect.OneofDescriptor) string {
+	switch {
+	case from == nil:
+		return fmt.Sprintf("into oneof %q", to.Name())
+	case to == nil:
+		return fmt.Sprintf("out of oneof %q", from.Name())
 	}
-	return "in oneof " + string(o.Name())
+	return fmt.Sprintf("from oneof %q to oneof %q", from.Name(), to.Name())
 }
 
-// oneofWitness is an event that sets a field and another one, which the reader
-// has in one oneof, so that it keeps the last.
-func (c *comparer) oneofWitness(p *place, dir evctl.Direction, w, r protoreflect.FieldDescriptor, oneof protoreflect.OneofDescriptor) *evctl.Witness {
-	for i := range oneof.Fields().Len() {
-		other := oneof.Fields().Get(i)
-		partner := w.ContainingMessage().Fields().ByNumber(other.Number())
-		if other == r || partner == nil || realOneof(w) != nil && realOneof(partner) == realOneof(w) {
-			continue
-		}
+func (c *comparer) oneofEffect(p *place, dir evctl.Direction, o, n protoreflect.FieldDescriptor) effect {
+	w, r := writerField(dir, o, n), writerField(opposite(dir), o, n)
+	if partner := oneofPartner(w, r); partner != nil {
 		m := dynamicpb.NewMessage(w.ContainingMessage())
 		setElement(m, w, 0, maxSampleDepth)
 		setElement(m, partner, 0, maxSampleDepth)
-		if t := c.try(p, dir, m, wire); t.broken {
-			return t.witness()
+		return effect{wire | json | source, c.try(p, dir, m, wire).witness()}
+	}
+	if w.HasPresence() && !r.HasPresence() && !r.IsList() && !r.IsMap() {
+		if witness := c.zeroWitness(p, dir, o, n); witness != nil {
+			return effect{value | source, witness}
 		}
 	}
-	if t := c.zeroWitness(p, opposite(dir), pick(dir, w, r), pick(dir, r, w)); t != nil {
-		return t
-	}
-	return &evctl.Witness{Error: fmt.Sprintf("no event shows it yet: a reader keeps one field of oneof %s, so an event loses the field as soon as it sets another", oneof.Name())}
+	return effect{source, codeWitness(o)}
 }
 
-// pick returns the old side's field of a writer's and a reader's.
-func pick(dir evctl.Direction, w, r protoreflect.FieldDescriptor) protoreflect.FieldDescriptor {
-	if dir == evctl.Backward {
-		return w
+// oneofPartner returns a field that the writer can set together with w, and that
+// shares a oneof with r in the reader; nil if there is none.
+func oneofPartner(w, r protoreflect.FieldDescriptor) protoreflect.FieldDescriptor {
+	oneof := realOneof(r)
+	if oneof == nil {
+		return nil
 	}
-	return r
+	for i := range oneof.Fields().Len() {
+		partner := w.ContainingMessage().Fields().ByNumber(oneof.Fields().Get(i).Number())
+		if partner != nil && partner != w && (realOneof(w) == nil || realOneof(partner) != realOneof(w)) {
+			return partner
+		}
+	}
+	return nil
 }

@@ -78,8 +78,8 @@ func likeness(fd protoreflect.FieldDescriptor) string {
 
 func (c *comparer) rename(o, n protoreflect.FieldDescriptor) evctl.Finding {
 	f := rules.ProbableRename.At(c.new.Position(n),
-		"field %d %q vanishes and %d %q of the same type appears: readers of either miss what the other holds",
-		o.Number(), o.Name(), n.Number(), n.Name())
+		"field %q was probably renamed to %q, and its number changed from %d to %d",
+		o.Name(), n.Name(), o.Number(), n.Number())
 	f.Path, f.Key = path(n), string(o.Name())
 	f.Old = &evctl.OldPosition{Position: c.old.Position(o), Path: path(o)}
 	f.Remedy = fmt.Sprintf("keep %s = %d; or keep it beside %s and write both until every consumer has moved", o.Name(), o.Number(), n.Name())

@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/types/dynamicpb"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
@@ -86,54 +83,19 @@ func (r reservations) without(other reservations) (spans []span, names []protore
 func (c *comparer) reserved(old, new protoreflect.Descriptor, was, is reservations) {
 	spans, names := was.without(is)
 	for _, s := range spans {
-		key := s.String()
-		w := reusedNumber(new, s)
-		c.liftReserved(old, new, "number "+key, key, wire, w)
+		c.liftReserved(old, new, "number "+s.String(), s.String(), wire)
 	}
 	for _, name := range names {
-		c.liftReserved(old, new, fmt.Sprintf("name %q", name), string(name), json,
-			&evctl.Witness{Error: fmt.Sprintf("JSON from before the reservation still carries %q for what it meant then", name)})
+		c.liftReserved(old, new, fmt.Sprintf("name %q", name), string(name), json)
 	}
 }
 
-func (c *comparer) liftReserved(old, new protoreflect.Descriptor, what, key string, breaks levels, w *evctl.Witness) {
+// liftReserved has no event to show: neither version writes the older events
+// that the reservation protects.
+func (c *comparer) liftReserved(old, new protoreflect.Descriptor, what, key string, breaks levels) {
 	is := issue{rule: rules.ReservationRemoved, in: new, was: old, path: path(new), oldPath: path(old), key: key}
-	is.message = fmt.Sprintf("%s is not reserved any more in %s", what, new.Name())
-	is.remedy = "keep the reservation for ever: events from before it may still be read"
-	is.effects = both(breaks, w)
+	is.message = fmt.Sprintf("the reservation of %s was removed from %s", what, new.Name())
+	is.remedy = "keep the reservation: events that are older than it may still be read"
+	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("events and readers that are older than the reservation use %s with its former meaning", what)})
 	c.report(is)
-}
-
-// reusedNumber is an event from before the reservation: the reader takes its
-// bytes for the field that has the number now, or would once there is one.
-func reusedNumber(new protoreflect.Descriptor, s span) *evctl.Witness {
-	md, ok := new.(protoreflect.MessageDescriptor)
-	if !ok {
-		return &evctl.Witness{Error: fmt.Sprintf("events from before the reservation still carry %d for what it meant then", s.first)}
-	}
-	number := protowire.Number(s.first)
-	fields := byNumber(md.Fields())
-	for _, fd := range fields {
-		if int64(fd.Number()) >= s.first && int64(fd.Number()) <= s.last {
-			number = fd.Number()
-			break
-		}
-	}
-	return reuse(md, number)
-}
-
-func reuse(md protoreflect.MessageDescriptor, number protowire.Number) *evctl.Witness {
-	data := protowire.AppendTag(nil, number, protowire.BytesType)
-	data = protowire.AppendString(data, "abc")
-	w := &evctl.Witness{Hex: fmt.Sprintf("%x", data), Written: strings.Join(unknownText(data), " ")}
-	reader := dynamicpb.NewMessage(md)
-	if err := unmarshal(data, reader); err != nil {
-		w.Error = errorText(err)
-		return w
-	}
-	w.Read = readText(reader)
-	if md.Fields().ByNumber(number) == nil {
-		w.Error = fmt.Sprintf("no event shows it yet: the next field under number %d takes such bytes for its own", number)
-	}
-	return w
 }

@@ -9,8 +9,8 @@ import (
 
 const (
 	maxEnumSamples = 100
-	maxSampleDepth = 3 // of messages within messages
-	maxRequired    = 8 // fields filled in for a message; an event may lack others
+	maxSampleDepth = 3   // of messages within messages
+	maxRequired    = 256 // required fields that are filled in for one event
 )
 
 // samples returns values of one element of a field, an ordinary one first,
@@ -59,18 +59,20 @@ func enumSamples(e protoreflect.EnumDescriptor) []protoreflect.Value {
 			list = append(list, protoreflect.ValueOfEnum(n))
 		}
 	}
-	if len(list) == 0 && !e.IsClosed() {
-		list = append(list, protoreflect.ValueOfEnum(1))
+	switch {
+	case len(list) > 0:
+		return list
+	case e.IsClosed(): // a field of a closed enum has presence, so its zero is written
+		return []protoreflect.Value{protoreflect.ValueOfEnum(0)}
 	}
-	return list
+	return []protoreflect.Value{protoreflect.ValueOfEnum(1)}
 }
 
-// sampleMessage sets one field of a message and what is required. Variants
+// sampleMessage sets one field of a message. Variants
 // agree in the lowest field and differ in the next one, so that as entries of a
 // map they would have one key.
 func sampleMessage(md protoreflect.MessageDescriptor, variant, depth int) *dynamicpb.Message {
 	m := dynamicpb.NewMessage(md)
-	fillRequired(m, depth)
 	if depth == 0 || md.FullName() == "google.protobuf.Any" {
 		return m
 	}
@@ -99,7 +101,7 @@ func lowestFields(fields protoreflect.FieldDescriptors) (lowest, next protorefle
 }
 
 // setElement gives a field one element.
-func setElement(m *dynamicpb.Message, fd protoreflect.FieldDescriptor, variant, depth int) {
+func setElement(m protoreflect.Message, fd protoreflect.FieldDescriptor, variant, depth int) {
 	switch {
 	case fd.IsMap():
 		entry := sampleMessage(fd.Message(), variant, depth)
@@ -107,9 +109,8 @@ func setElement(m *dynamicpb.Message, fd protoreflect.FieldDescriptor, variant, 
 	case fd.Message() != nil:
 		set(m, fd, protoreflect.ValueOfMessage(sampleMessage(fd.Message(), variant, depth)))
 	default:
-		if values := samples(fd); len(values) > 0 {
-			set(m, fd, values[min(variant, len(values)-1)])
-		}
+		values := samples(fd)
+		set(m, fd, values[min(variant, len(values)-1)])
 	}
 }
 
@@ -135,14 +136,41 @@ func putEntry(m protoreflect.Message, fd protoreflect.FieldDescriptor, entry pro
 	m.Mutable(fd).Map().Set(key, v)
 }
 
-func fillRequired(m *dynamicpb.Message, depth int) {
-	fields := m.Descriptor().Fields()
-	for i := range min(m.Descriptor().RequiredNumbers().Len(), maxRequired) {
-		fd := fields.ByNumber(m.Descriptor().RequiredNumbers().Get(i))
-		if depth > 0 && !m.Has(fd) {
-			setElement(m, fd, 0, depth-1)
+// fillRequired sets the required fields of a message and of the messages in it,
+// up to maxRequired in all: a message may require itself.
+func fillRequired(root protoreflect.Message) {
+	left := maxRequired
+	for queue := []protoreflect.Message{root}; len(queue) > 0; queue = queue[1:] {
+		m := queue[0]
+		required := m.Descriptor().RequiredNumbers()
+		for i := 0; i < required.Len() && left > 0; i++ {
+			if fd := m.Descriptor().Fields().ByNumber(required.Get(i)); !m.Has(fd) {
+				setElement(m, fd, 0, 0)
+				left--
+			}
+		}
+		queue = append(queue, children(m)...)
+	}
+}
+
+// children returns the messages that the fields of m hold.
+func children(m protoreflect.Message) (list []protoreflect.Message) {
+	for _, fd := range present(m) {
+		switch v := m.Get(fd); {
+		case fd.Message() == nil, fd.IsMap() && fd.MapValue().Message() == nil:
+		case fd.IsMap():
+			for _, k := range sortedKeys(v.Map()) {
+				list = append(list, v.Map().Get(k).Message())
+			}
+		case fd.IsList():
+			for i := range v.List().Len() {
+				list = append(list, v.List().Get(i).Message())
+			}
+		default:
+			list = append(list, v.Message())
 		}
 	}
+	return list
 }
 
 func byNumber(fields protoreflect.FieldDescriptors) []protoreflect.FieldDescriptor {

@@ -46,7 +46,7 @@ func (c *comparer) fieldShape(p *place, o, n protoreflect.FieldDescriptor) effec
 	if o.Kind() == n.Kind() {
 		is.rule = rules.FieldCardinalityChanged
 	}
-	is.message = fmt.Sprintf("field %d %q is %s, in the old schema %s", n.Number(), n.Name(), typeText(n), typeText(o))
+	is.message = fmt.Sprintf("field %q changed from %s to %s", n.Name(), typeText(o), typeText(n))
 	is.remedy = fmt.Sprintf("keep %s under number %d, and add a field with a new number and name", typeText(o), o.Number())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
@@ -127,9 +127,6 @@ func events(w, r protoreflect.FieldDescriptor) []*dynamicpb.Message {
 		return append(list, m)
 	}
 	values := samples(w)
-	if len(values) == 0 {
-		return nil // a closed enum of zero alone
-	}
 	for _, v := range values {
 		add(v)
 	}
@@ -197,7 +194,7 @@ func (c *comparer) formWitness(p *place, dir evctl.Direction, o, n protoreflect.
 	setElement(reader, writerField(opposite(dir), o, n), 0, maxSampleDepth)
 	other, err := c.writeJSON(opposite(dir), p.wrap(opposite(dir), reader), false)
 	if err == nil {
-		w.Error = fmt.Sprintf("the reader's own schema writes %s: who reads JSON without the schema meets another type", other)
+		w.Error = fmt.Sprintf("the reader's own schema writes %s: a consumer that reads JSON without the schema gets another type", other)
 	}
 	return w
 }

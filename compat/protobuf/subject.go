@@ -1,13 +1,10 @@
 package protobuf
 
 import (
-	"encoding/hex"
 	"fmt"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
@@ -21,7 +18,7 @@ func (c *comparer) packages() {
 		return
 	}
 	f := issue{rule: rules.PackageChanged, in: c.new, was: c.old, path: "/package"}
-	f.message = fmt.Sprintf("the package is %q, in the old schema %q", is, was)
+	f.message = fmt.Sprintf("the package changed from %q to %q", was, is)
 	f.remedy = fmt.Sprintf("keep package %s", was)
 	f.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
@@ -30,27 +27,17 @@ func (c *comparer) packages() {
 	c.report(f)
 }
 
-// anyWitness is an event packed into google.protobuf.Any, which names its type
-// with the package.
+// anyWitness explains the break: an event names its package only when it is
+// packed into google.protobuf.Any.
 func (c *comparer) anyWitness(dir evctl.Direction) *evctl.Witness {
 	file := c.old
 	if dir == evctl.Forward {
 		file = c.new
 	}
-	subject, ok := file.Subject()
-	if !ok {
-		return &evctl.Witness{Error: "the other side knows no type of this package"}
+	if subject, ok := file.Subject(); ok {
+		return &evctl.Witness{Error: fmt.Sprintf("google.protobuf.Any names the writer's message %s, and the reader looks it up by that name", subject.FullName())}
 	}
-	packed := &anypb.Any{TypeUrl: "type.googleapis.com/" + string(subject.FullName())}
-	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(packed)
-	if err != nil {
-		return nil
-	}
-	w := &evctl.Witness{Hex: hex.EncodeToString(data), Written: text(packed.ProtoReflect())}
-	if _, err := c.types(dir, false).FindMessageByURL(packed.TypeUrl); err != nil {
-		w.Error = fmt.Sprintf("inside google.protobuf.Any: the reader knows no message %s", subject.FullName())
-	}
-	return w
+	return &evctl.Witness{Error: "the reader knows no type of the writer's package"}
 }
 
 // subject queues the messages that the subject stands for. Without a name it
@@ -111,13 +98,13 @@ func moved(name, from, to protoreflect.FullName) protoreflect.FullName {
 
 func (c *comparer) subjectGone(o, n protoreflect.MessageDescriptor, breaks levels) {
 	is := issue{rule: rules.MessageRemoved, in: c.new, was: o}
-	side, other := "new", o
+	side, change, other := "new", "removed", o
 	if o == nil {
-		side, other = "old", n
+		side, change, other = "old", "added", n
 		is.in, is.was = n, c.old
 	}
 	is.path = path(other)
-	is.message = fmt.Sprintf("the subject stands for message %s, which the %s schema does not have", other.FullName(), side)
+	is.message = fmt.Sprintf("the subject's message %s was %s", other.FullName(), change)
 	is.remedy = "keep the message, or publish the event under a subject of its own"
 	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("any event: the %s side has no message to read it with", side)})
 	c.report(is)
@@ -130,7 +117,7 @@ func (c *comparer) indexes(o, n protoreflect.MessageDescriptor) {
 		return
 	}
 	is := issue{rule: rules.MessageOrderChanged, in: n, was: o, path: path(n), oldPath: path(o)}
-	is.message = fmt.Sprintf("message %s has index %v in its file, in the old schema %v", n.Name(), now, was)
+	is.message = fmt.Sprintf("the index of message %s in its file changed from %v to %v", n.Name(), was, now)
 	is.remedy = "leave messages in the order that they were published in, and add new ones at the end"
 	is.effects = both(frame, nil)
 	c.report(is)

@@ -60,7 +60,6 @@ func (p *place) end(dir evctl.Direction, writer bool) protoreflect.MessageDescri
 
 // wrap returns the event that holds m, a message of the writer at p.
 func (p *place) wrap(dir evctl.Direction, m *dynamicpb.Message) *dynamicpb.Message {
-	fillRequired(m, maxSampleDepth)
 	for ; p.parent != nil; p = p.parent {
 		fd := p.newField
 		if dir == evctl.Backward {
@@ -72,9 +71,9 @@ func (p *place) wrap(dir evctl.Direction, m *dynamicpb.Message) *dynamicpb.Messa
 		} else {
 			set(outer, fd, protoreflect.ValueOfMessage(m))
 		}
-		fillRequired(outer, maxSampleDepth)
 		m = outer
 	}
+	fillRequired(m)
 	return m
 }
 
