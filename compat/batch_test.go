@@ -24,10 +24,10 @@ func TestBatchAnswersEachLine(t *testing.T) {
 	for line, want := range map[string]string{
 		`{"id":"a","format":"avro","old":"\"int\"","new":"\"long\"","mode":"BACKWARD"}`: `{"id":"a","verdict":"compatible","reasons":[]}`,
 		`{"id":7,"format":"avro","old":"\"int\"","new":"\"long\"","mode":"FORWARD","note":"passed over"}`: `{"id":7,"verdict":"incompatible","reasons":[` +
-			`{"rule":"compat/field-type-changed","direction":"FORWARD","path":"","message":"reader wants int, writer wrote long","witness":{"datum":0,"hex":"00","error":"reader wants int, writer wrote long"}}]}`,
+			`{"rule":"compat/field-type-changed","direction":"FORWARD","path":"","message":"the schema changed from int to long","witness":{"datum":0,"hex":"00","error":"reader wants int, writer wrote long"}}]}`,
 		`{"id":"h","format":"avro","history":["\"long\"","\"int\"","\"long\""],"new":"\"int\"","mode":"BACKWARD_ALL"}`: `{"id":"h","verdict":"incompatible","reasons":[` +
-			`{"rule":"compat/field-type-changed","direction":"BACKWARD","path":"","message":"reader wants int, writer wrote long","witness":{"datum":0,"hex":"00","error":"reader wants int, writer wrote long"},"version":1},` +
-			`{"rule":"compat/field-type-changed","direction":"BACKWARD","path":"","message":"reader wants int, writer wrote long","witness":{"datum":0,"hex":"00","error":"reader wants int, writer wrote long"},"version":3}]}`,
+			`{"rule":"compat/field-type-changed","direction":"BACKWARD","path":"","message":"the schema changed from long to int","witness":{"datum":0,"hex":"00","error":"reader wants int, writer wrote long"},"version":1},` +
+			`{"rule":"compat/field-type-changed","direction":"BACKWARD","path":"","message":"the schema changed from long to int","witness":{"datum":0,"hex":"00","error":"reader wants int, writer wrote long"},"version":3}]}`,
 		`{"id":"r","format":"avro","old":"\"a.E\"","new":"\"a.E\"","refs":{"old":{"e":"{\"type\":\"enum\",\"name\":\"a.E\",\"symbols\":[\"X\"]}"},"new":{"e":"{\"type\":\"enum\",\"name\":\"a.E\",\"symbols\":[\"X\",\"Y\"]}"}},"mode":"BACKWARD"}`: `{"id":"r","verdict":"compatible","reasons":[]}`,
 		`{"id":"s","format":"avro","old":"\"int\"","new":"\"nope\""}`: `{"id":"s","verdict":"invalid","reasons":[` +
 			`{"rule":"parse/unresolved-ref","path":"","message":"new.avsc:1:1: nothing declares the type \"nope\""}]}`,

@@ -53,7 +53,7 @@ func New() *Decider {
 //
 // The verdict answers the question of reading alone. Findings of severity
 // Error may stand beside a compatible verdict: a probable rename, say, or a
-// decimal whose scale changed, which a reader reads, but not as meant.
+// timestamp whose unit changed, which a reader reads, but not as meant.
 func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgement, error) {
 	return d.decide(ctx, change, d.prepare(change), true)
 }

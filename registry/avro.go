@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/avro"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
@@ -22,6 +23,28 @@ func avroForm(n *jsondoc.Node, namespace string) *jsondoc.Node {
 		return avroObject(n, namespace)
 	}
 	return n
+}
+
+// avroDocument is avroForm for a whole document, which may be a protocol. The
+// order of a protocol's types is kept, because it decides the root.
+func avroDocument(root *jsondoc.Node) *jsondoc.Node {
+	if !avro.IsProtocol(root) {
+		return avroForm(root, "")
+	}
+	namespace := avro.ProtocolNamespace(root)
+	form := &jsondoc.Node{Kind: jsondoc.Object}
+	for _, m := range root.Members {
+		switch {
+		case m.Name == "namespace", m.Name == "messages" && len(m.Value.Members) == 0:
+			continue
+		case m.Name == "protocol":
+			m.Value = avroName(m.Value.Text, namespace)
+		case m.Name == "types", m.Name == "schema":
+			m.Value = avroForm(m.Value, namespace)
+		}
+		form.Members = append(form.Members, m)
+	}
+	return form
 }
 
 func avroForms(items []*jsondoc.Node, namespace string) []*jsondoc.Node {

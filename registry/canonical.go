@@ -23,7 +23,7 @@ func Canonical(format evctl.Format, text []byte) []byte {
 		return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 	}
 	if format == evctl.Avro {
-		return avroForm(doc.Root, "").Canonical()
+		return avroDocument(doc.Root).Canonical()
 	}
 	return doc.Root.Canonical()
 }

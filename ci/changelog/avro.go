@@ -11,6 +11,11 @@ import (
 // avroWords words changes of an Avro schema.
 func avroWords(kind report.ChangeKind, path []string, old, new *node) string {
 	place, rest := "", path
+	if len(path) > 1 && path[0] == "types" { // of a protocol
+		if place, rest = path[1], path[2:]; len(rest) == 0 {
+			return fmt.Sprintf("type %s %s", place, kind)
+		}
+	}
 	for len(rest) > 0 {
 		switch {
 		case rest[0] == "fields" && len(rest) > 1:

@@ -2,9 +2,11 @@ package changelog
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/avro"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
@@ -30,7 +32,13 @@ func parse(ctx context.Context, s *evctl.Schema) (tree, error) {
 	if err != nil {
 		return tree{}, err
 	}
-	return tree{root: fromJSON("", doc.Root), json: doc.Root}, nil
+	root := doc.Root
+	if avro.IsProtocol(root) { // findings name its types, whatever their order
+		types := jsondoc.Member{Name: "types", Value: &jsondoc.Node{Kind: jsondoc.Object, Members: avro.ProtocolTypes(root)}}
+		others := slices.DeleteFunc(slices.Clone(root.Members), func(m jsondoc.Member) bool { return m.Name == types.Name })
+		root = &jsondoc.Node{Kind: jsondoc.Object, Members: append(others, types)}
+	}
+	return tree{root: fromJSON("", root), json: root}, nil
 }
 
 // fromJSON turns a value into a node. Objects have named parts; so have arrays

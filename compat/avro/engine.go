@@ -22,8 +22,9 @@ func (*Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl
 		return evctl.Judgement{Verdict: evctl.Invalid, Findings: invalid}, nil
 	}
 	judgement := evctl.Judgement{Verdict: evctl.Compatible, Findings: notes(n)}
+	types := pairTypes(o, n)
 	for _, dir := range dirs {
-		r := newResolver(ctx, dir, o.Root, n.Root)
+		r := newResolver(ctx, dir, types)
 		if err := r.run(); err != nil {
 			return evctl.Judgement{}, err
 		}
@@ -50,8 +51,8 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 	if len(invalid)+len(invalidOld) > 0 {
 		return nil, nil
 	}
-	r := newResolver(ctx, evctl.Backward, o.Root, n.Root)
-	if r.resolve(r.reader, r.writer, nil) != nil {
+	r := newResolver(ctx, evctl.Backward, pairTypes(o, n))
+	if r.resolveAll() != nil {
 		return nil, ctx.Err()
 	}
 	var findings []evctl.Finding

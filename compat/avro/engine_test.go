@@ -133,7 +133,7 @@ func TestComparisonIsBounded(t *testing.T) {
 		"smallest event of 2^60 parts": {doubling(60, `"int"`), doubling(60, `"string"`), evctl.Incompatible},
 		"a fixed of a gigabyte":        {record("R", field("a", `{"type": "fixed", "name": "F", "size": 1073741824}`)), record("R", field("a", `"int"`)), evctl.Incompatible},
 		"unions of 5000 names":         {names(5000, "a"), names(5000, "b"), evctl.Undecided},
-		"a scale of 2^31":              {huge("1"), huge("2147483647"), evctl.Compatible},
+		"a scale of 2^31":              {huge("1"), huge("2147483647"), evctl.Incompatible},
 		"2000 reasons":                 {fields(2000, `"int"`), fields(2000, `"string"`), evctl.Incompatible},
 	} {
 		start := time.Now()

@@ -1,6 +1,7 @@
 package avro
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/evctl/evctl"
@@ -18,20 +19,41 @@ func (r *resolver) byDirection(backward, forward evctl.Rule) evctl.Rule {
 	return backward
 }
 
-// newSide returns what belongs to the new schema.
-func (r *resolver) newSide(reader, writer model.Place) model.Place {
-	if r.dir == evctl.Forward {
-		return writer
+// oldAndNew orders a reader's and a writer's element by version.
+func oldAndNew[T any](dir evctl.Direction, reader, writer T) (old, new T) {
+	if dir == evctl.Forward {
+		return reader, writer
 	}
-	return reader
+	return writer, reader
+}
+
+// element names the place that at leads to, as the new version calls it.
+func (r *resolver) element(at *frame) string {
+	switch {
+	case at == nil && r.byName && r.root.Name != "":
+		return "type " + r.root.Name
+	case at == nil:
+		return "the schema"
+	case at.of.Kind == model.Array:
+		return "items of " + r.element(at.parent)
+	case at.of.Kind == model.Map:
+		return "values of " + r.element(at.parent)
+	case at.of.Kind == model.Union:
+		return r.element(at.parent)
+	}
+	_, field := oldAndNew(r.dir, at.field, at.of.Fields[at.index])
+	return fmt.Sprintf("field %q", field.Name)
+}
+
+// changed words a change from the old to the new one of two values.
+func (r *resolver) changed(what string, reader, writer any) string {
+	old, new := oldAndNew(r.dir, reader, writer)
+	return fmt.Sprintf("%s changed from %v to %v", what, old, new)
 }
 
 // finding reports at the new side's place and remembers the old side's.
 func (r *resolver) finding(rule evctl.Rule, reader, writer model.Place, format string, args ...any) evctl.Finding {
-	at, old := reader, writer
-	if r.dir == evctl.Forward {
-		at, old = writer, reader
-	}
+	old, at := oldAndNew(r.dir, reader, writer)
 	f := rule.At(at.Position, format, args...)
 	f.Path, f.Direction = at.Path, r.dir
 	f.Old = &evctl.OldPosition{Position: old.Position, Path: old.Path}
@@ -46,42 +68,69 @@ func (r *resolver) add(f evctl.Finding, leaf func() *datum, at *frame) {
 }
 
 // breaks adds a finding with its witness: an event that holds the leaf, and the
-// finding's message as the reader's error.
-func (r *resolver) breaks(f evctl.Finding, leaf func() *datum, at *frame) {
+// reader's error.
+func (r *resolver) breaks(f evctl.Finding, readerError string, leaf func() *datum, at *frame) {
 	r.verdict = evctl.Incompatible
 	if r.reasons++; r.reasons <= maxFindings {
-		f.Witness = &evctl.Witness{Error: f.Message}
+		f.Witness = cmp.Or(f.Witness, &evctl.Witness{})
+		f.Witness.Error = readerError
 		r.append(f, leaf, at)
 	}
 }
 
 func (r *resolver) append(f evctl.Finding, leaf func() *datum, at *frame) {
 	r.findings = append(r.findings, f)
-	if w := f.Witness; w != nil && leaf != nil {
-		r.pending = append(r.pending, func() { r.show(w, leaf, at) })
+	if w, endless := f.Witness, r.vacuous(); w != nil && leaf != nil {
+		r.pending = append(r.pending, func() { r.show(w, leaf, at, endless) })
 	}
+}
+
+// unreadable reports a type of the writer that the reader has no match for.
+func (r *resolver) unreadable(f evctl.Finding, readerError string, wt *model.Type, at *frame) {
+	r.unmatched[wt] = true
+	r.breaks(f, readerError, func() *datum { return r.smallest(wt) }, at)
+}
+
+// places returns where two types that do not match are reported. In a protocol,
+// a named type is declared apart from its use, so the field is the place.
+func (r *resolver) places(rt, wt *model.Type, at *frame) (reader, writer model.Place) {
+	if r.byName && rt.Name != wt.Name {
+		for ; at != nil; at = at.parent {
+			if at.field != nil {
+				return at.field.Place, at.of.Fields[at.index].Place
+			}
+		}
+	}
+	return rt.Place, wt.Place
 }
 
 func (r *resolver) mismatch(rt, wt *model.Type, at *frame) {
 	rule, remedy := rules.FieldTypeChanged, "keep the type, and give the new one to a new field with a default"
-	message := fmt.Sprintf("reader wants %s, writer wrote %s", rt, wt)
+	message := r.changed(r.element(at), rt, wt)
+	readerError := fmt.Sprintf("reader wants %s, writer wrote %s", rt, wt)
 	switch {
 	case rt.Kind == model.Fixed && wt.Kind == model.Fixed && rt.Size != wt.Size:
-		rule = rules.FixedSizeChanged
-		message = fmt.Sprintf("reader wants %d bytes of %s, writer wrote %d of %s", rt.Size, rt, wt.Size, wt)
+		_, new := oldAndNew(r.dir, rt, wt)
+		rule, message = rules.FixedSizeChanged, r.changed("size of "+new.String(), rt.Size, wt.Size)+" bytes"
+		readerError = fmt.Sprintf("reader wants %d bytes of %s, writer wrote %d of %s", rt.Size, rt, wt.Size, wt)
 	case rt.Name != "" && rt.Kind == wt.Kind:
 		rule, remedy = rules.TypeRenamed, "keep the name; an alias in the new schema helps new readers only"
+		if at == nil {
+			message = r.changed("name of the "+rt.Kind.String(), rt.Name, wt.Name)
+		}
 	}
-	f := r.finding(rule, rt.Place, wt.Place, "%s", message)
+	reader, writer := r.places(rt, wt, at)
+	f := r.finding(rule, reader, writer, "%s", message)
 	f.Remedy = remedy
-	r.breaks(f, func() *datum { return r.smallest(wt) }, at)
+	r.unreadable(f, readerError, wt, at)
 }
 
 // noBranch reports a type that no branch of the reader's union reads.
 func (r *resolver) noBranch(rt, wt *model.Type, at *frame) {
-	f := r.finding(rules.FieldTypeChanged, rt.Place, wt.Place, "reader wants %s, writer wrote %s", rt.Describe(), wt)
+	reader, writer := r.places(rt, wt, at)
+	f := r.finding(rules.FieldTypeChanged, reader, writer, "%s", r.changed(r.element(at), rt.Describe(), wt))
 	f.Remedy = "keep the type among the union's branches"
-	r.breaks(f, func() *datum { return r.smallest(wt) }, at)
+	r.unreadable(f, fmt.Sprintf("reader wants %s, writer wrote %s", rt.Describe(), wt), wt, at)
 }
 
 // foreignBranch reports a branch of the writer's union that the reader's type,
@@ -89,56 +138,70 @@ func (r *resolver) noBranch(rt, wt *model.Type, at *frame) {
 func (r *resolver) foreignBranch(rt, union *model.Type, i int, at *frame) {
 	rule := r.byDirection(rules.UnionBranchRemoved, rules.UnionBranchAdded)
 	wt := union.Branches[i]
-	f := r.finding(rule, rt.Place, union.Uses[i], "reader wants %s, writer may write %s", rt.Describe(), wt)
+	reader, _ := r.places(rt, union, at)
+	f := r.finding(rule, reader, union.Uses[i], "union branch %s was %s %s", wt, r.writerOnly(), r.element(at))
 	r.foreign.add(union, i)
 	f.Key = wt.String()
 	f.Remedy = "keep the union's branches; give a new type a new field with a default"
-	r.breaks(f, func() *datum { return r.smallest(wt) }, at)
+	r.unreadable(f, fmt.Sprintf("reader wants %s, writer may write %s", rt.Describe(), wt), wt, at)
+}
+
+// writerOnly words what happened to something that only the writer has.
+func (r *resolver) writerOnly() string {
+	if r.dir == evctl.Forward {
+		return "added to"
+	}
+	return "removed from"
 }
 
 func (r *resolver) missingField(rt, wt *model.Type, field *model.Field, at *frame) {
-	rule := r.byDirection(rules.RequiredFieldAdded, rules.RequiredFieldRemoved)
-	f := r.finding(rule, field.Place, wt.Place, "reader requires field %q of %s, writer does not write it", field.Name, rt)
-	f.Key = field.Name
+	f := r.finding(rules.RequiredFieldAdded, field.Place, wt.Place, "field %q without a default was added to %s", field.Name, rt)
 	f.Remedy = fmt.Sprintf("give %q a default", field.Name)
 	if r.dir == evctl.Forward {
+		f = r.finding(rules.RequiredFieldRemoved, field.Place, wt.Place, "field %q without a default was removed from %s", field.Name, wt)
 		f.Remedy = fmt.Sprintf("keep writing %q: published readers have no default for it", field.Name)
 	}
-	r.breaks(f, func() *datum { return r.smallest(wt) }, at)
+	f.Key = field.Name
+	readerError := fmt.Sprintf("reader requires field %q of %s, writer does not write it", field.Name, rt)
+	r.breaks(f, readerError, func() *datum { return r.smallest(wt) }, at)
 }
 
 func (r *resolver) missingSymbol(rt, wt *model.Type, symbol int, at *frame) {
 	name := wt.Symbols[symbol]
 	rule := r.byDirection(rules.EnumValueRemoved, rules.EnumValueAdded)
-	f := r.finding(rule, rt.Place, wt.Place, "reader's %s has no symbol %s and no default, writer may write it", rt, name)
+	_, new := oldAndNew(r.dir, rt, wt)
+	f := r.finding(rule, rt.Place, wt.Place, "symbol %s was %s %s", name, r.writerOnly(), new)
 	r.foreign.add(wt, symbol)
 	f.Key = name
 	f.Remedy = fmt.Sprintf("keep the symbol %s, or give the enum a default", name)
 	if r.dir == evctl.Forward {
 		f.Remedy = "leave the enum as published: its readers have no default. An enum that has one from its first version on can grow"
 	}
-	r.breaks(f, func() *datum { return &datum{of: wt, index: symbol} }, at)
+	readerError := fmt.Sprintf("reader's %s has no symbol %s and no default, writer may write it", rt, name)
+	r.breaks(f, readerError, func() *datum { return &datum{of: wt, index: symbol} }, at)
 }
+
+const byAlias = " with an alias, which not every implementation follows"
 
 // fieldAlias notes a field that is read by its alias.
 func (r *resolver) fieldAlias(rf, wf *model.Field) {
 	if rf.Name == wf.Name {
 		return
 	}
-	f := r.finding(rules.AliasNeeded, rf.Place, wf.Place,
-		"reader's field %q reads writer's %q by its alias; not every implementation does", rf.Name, wf.Name)
+	old, new := oldAndNew(r.dir, rf.Name, wf.Name)
+	f := r.finding(rules.AliasNeeded, rf.Place, wf.Place, "field %q was renamed to %q%s", old, new, byAlias)
 	f.Remedy = "keep the name, or make sure that the readers' library follows aliases"
 	r.add(f, nil, nil)
 }
 
 // carrier notes decimals that match, by the specification, over types that do
 // not.
-func (r *resolver) carrier(rt, wt *model.Type) {
+func (r *resolver) carrier(rt, wt *model.Type, at *frame) {
 	if rt.Logical.Name != "decimal" || rt.Logical != wt.Logical || rt.Kind == wt.Kind && rt.Name == wt.Name && rt.Size == wt.Size {
 		return
 	}
 	f := r.finding(rules.DecimalCarrierChanged, rt.Place, wt.Place,
-		"reader's decimal in %s reads writer's in %s, since precision and scale are equal; not every implementation does", carried(rt), carried(wt))
+		"%s, which not every implementation reads", r.changed("underlying type of decimal "+r.element(at), carried(rt), carried(wt)))
 	f.Remedy = "keep the type that carries the decimal, or make sure that the readers' library goes by precision and scale"
 	r.add(f, nil, nil)
 }
@@ -171,16 +234,16 @@ func (r *resolver) sharedName(union, chosen, wt *model.Type) {
 
 // naming notes names that match only by rules on which implementations differ.
 func (r *resolver) naming(rt, wt *model.Type) {
+	old, new := oldAndNew(r.dir, rt, wt)
 	switch {
 	case rt.Name == wt.Name:
 	case rt.HasAlias(wt.Name):
-		f := r.finding(rules.AliasNeeded, rt.Place, wt.Place,
-			"reader's %s reads writer's %s by its alias; not every implementation does", rt, wt)
+		f := r.finding(rules.AliasNeeded, rt.Place, wt.Place, "%s was renamed to %s%s", old, new.Name, byAlias)
 		f.Remedy = "keep the name, or make sure that the readers' library follows aliases"
 		r.add(f, nil, nil)
 	case rt.ShortName() == wt.ShortName():
 		f := r.finding(rules.NamespaceChanged, rt.Place, wt.Place,
-			"reader's %s reads writer's %s by its unqualified name; some implementations want the full one", rt, wt)
+			"%s was renamed to %s; some implementations require the same namespace", old, new.Name)
 		f.Remedy = "keep the namespace, or make sure that the readers' library goes by the unqualified name"
 		r.add(f, nil, nil)
 	}

@@ -24,9 +24,9 @@ type finite struct {
 	queue   []*model.Type
 }
 
-func finiteTypes(root *model.Type, avoid choices) map[*model.Type]int {
+func finiteTypes(roots []*model.Type, avoid choices) map[*model.Type]int {
 	f := finite{avoid: avoid, rank: map[*model.Type]int{}, missing: map[*model.Type]int{}, users: map[*model.Type][]*model.Type{}}
-	for _, t := range reachable(root) {
+	for _, t := range model.Reachable(roots...) {
 		f.visit(t)
 	}
 	for len(f.queue) > 0 {
@@ -72,27 +72,4 @@ func (f *finite) add(t *model.Type) {
 		f.rank[t] = len(f.rank)
 		f.queue = append(f.queue, t)
 	}
-}
-
-// reachable lists the types of a schema, each once.
-func reachable(root *model.Type) []*model.Type {
-	list := []*model.Type{root}
-	seen := map[*model.Type]bool{root: true}
-	add := func(t *model.Type) {
-		if t != nil && !seen[t] {
-			seen[t] = true
-			list = append(list, t)
-		}
-	}
-	for i := 0; i < len(list); i++ {
-		t := list[i]
-		add(t.Items)
-		for _, b := range t.Branches {
-			add(b)
-		}
-		for _, f := range t.Fields {
-			add(f.Type)
-		}
-	}
-	return list
 }

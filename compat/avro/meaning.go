@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/big"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -18,32 +17,44 @@ import (
 // was written, although the types resolve.
 func (r *resolver) meaning(rt, wt *model.Type, at *frame) {
 	rl, wl := rt.Logical, wt.Logical
-	if rl == wl {
-		return
-	}
-	rc, _ := clock(rl)
-	wc, _ := clock(wl)
-	leaf := r.sample(wt)
 	switch {
-	case rl.Name == "decimal" && wl.Name == "decimal" && rl.Scale != wl.Scale:
-		r.differs(rules.DecimalScaleChanged, pair{rt, wt}, leaf, at, "decimals of scale %d", rl.Scale, wl.Scale)
+	case timeUnitDiffers(rt, wt):
+		r.remark(rules.TimeUnitChanged, pair{rt, wt}, at, r.changed("time unit of "+r.element(at), timeName(rt), timeName(wt)))
+	case rl == wl:
 	case rl.Name == "decimal" && wl.Name == "decimal":
-		if wl.Precision > rl.Precision { // a reader with room to spare reads what was meant
-			leaf.bytes = digits(rl.Precision+1, leaf.bytes)
-			r.differs(rules.DecimalPrecisionChanged, pair{rt, wt}, leaf, at, "decimals of at most %d digits", rl.Precision, wl.Precision)
-		}
-	case rc != "" && rc == wc:
-		r.differs(rules.TimeUnitChanged, pair{rt, wt}, leaf, at, "%s", rl.Name, wl.Name)
+		r.decimals(rt, wt, at)
 	default:
-		r.differs(rules.LogicalTypeChanged, pair{rt, wt}, leaf, at, "%s", logicalName(rt), logicalName(wt))
+		r.remark(rules.LogicalTypeChanged, pair{rt, wt}, at, r.changed(r.element(at), logicalName(rt), logicalName(wt)))
 	}
 }
 
-func (r *resolver) differs(rule evctl.Rule, p pair, leaf *datum, at *frame, what string, reader, writer any) {
-	f := r.finding(rule, p.reader.Place, p.writer.Place, "reader reads "+what+", writer writes "+what, reader, writer)
+// decimals reports another scale or precision. By the specification, such
+// decimals do not match.
+func (r *resolver) decimals(rt, wt *model.Type, at *frame) {
+	rl, wl, leaf := rt.Logical, wt.Logical, r.sample(wt)
+	rule, message := rules.DecimalScaleChanged, r.changed("decimal scale of "+r.element(at), rl.Scale, wl.Scale)
+	if rl.Scale == wl.Scale {
+		rule, message = rules.DecimalPrecisionChanged, r.changed("decimal precision of "+r.element(at), rl.Precision, wl.Precision)
+		if wl.Precision > rl.Precision {
+			leaf.bytes = digits(rl.Precision+1, leaf.bytes)
+		}
+	}
+	readerError := fmt.Sprintf("reader wants decimal(%d, %d), writer wrote decimal(%d, %d)", rl.Precision, rl.Scale, wl.Precision, wl.Scale)
+	r.breaks(r.misread(rule, pair{rt, wt}, leaf, message), readerError, func() *datum { return leaf }, at)
+}
+
+// remark reports a change of meaning that does not affect the verdict.
+func (r *resolver) remark(rule evctl.Rule, p pair, at *frame, message string) {
+	leaf := r.sample(p.writer)
+	r.add(r.misread(rule, p, leaf, message), func() *datum { return leaf }, at)
+}
+
+// misread returns a finding that shows the leaf as it is written and as it is read.
+func (r *resolver) misread(rule evctl.Rule, p pair, leaf *datum, message string) evctl.Finding {
+	f := r.finding(rule, p.reader.Place, p.writer.Place, "%s", message)
 	f.Remedy = "keep the logical type, and give the new one to a new field with a default"
-	f.Witness = &evctl.Witness{Written: spell(leaf, p.writer.Logical), Read: spell(leaf, p.reader.Logical)}
-	r.add(f, func() *datum { return leaf }, at)
+	f.Witness = &evctl.Witness{Written: spell(leaf, effective(p.writer)), Read: spell(leaf, effective(p.reader))}
+	return f
 }
 
 // logicalName describes a type for a message on logical types.
@@ -54,26 +65,11 @@ func logicalName(t *model.Type) string {
 	return t.Logical.Name
 }
 
-// clock splits a logical type's name: timestamp-millis is a timestamp in
-// milliseconds. Without a unit both are zero.
-func clock(l model.Logical) (name string, unit time.Duration) {
-	i := max(strings.LastIndexByte(l.Name, '-'), 0)
-	switch l.Name[i:] {
-	case "-millis":
-		return l.Name[:i], time.Millisecond
-	case "-micros":
-		return l.Name[:i], time.Microsecond
-	case "-nanos":
-		return l.Name[:i], time.Nanosecond
-	}
-	return "", 0
-}
-
 // sample returns a datum whose reading depends on the logical type.
 func (r *resolver) sample(t *model.Type) *datum {
 	d := *r.smallest(t)
 	d.number = 1
-	if _, unit := clock(t.Logical); unit != 0 {
+	if _, unit := clock(effective(t)); unit != 0 {
 		d.number = int64(90 * time.Minute / unit)
 	}
 	if t.Kind == model.Fixed || t.Kind == model.Bytes {
@@ -105,6 +101,8 @@ func spell(d *datum, l model.Logical) string {
 		return decimal(d.bytes, l.Scale)
 	case l.Name == "date":
 		return epoch.AddDate(0, 0, int(d.number)).Format(time.DateOnly)
+	case name == "duration":
+		return at.Sub(epoch).String()
 	case name == "time":
 		return at.Format("15:04:05.999999999")
 	case name == "timestamp":
@@ -135,8 +133,8 @@ func (r *resolver) fieldDefault(rf, wf *model.Field) {
 	if r.dir == evctl.Forward || rf.Default == nil || wf.Default == nil || equalJSON(rf.Default, wf.Default) {
 		return
 	}
-	f := r.finding(rules.DefaultChanged, rf.Place, wf.Place, "default of field %q is %s, was %s",
-		rf.Name, model.Spell(rf.Default), model.Spell(wf.Default))
+	f := r.finding(rules.DefaultChanged, rf.Place, wf.Place, "default of field %q changed from %s to %s",
+		rf.Name, model.Spell(wf.Default), model.Spell(rf.Default))
 	f.Path += "/default"
 	f.Witness = &evctl.Witness{Written: model.Spell(wf.Default), Read: model.Spell(rf.Default),
 		Error: fmt.Sprintf("an event from before %q came: readers of the old schema see the one value, of the new schema the other", rf.Name)}
@@ -148,7 +146,7 @@ func (r *resolver) enumDefault(rt, wt *model.Type) {
 	if r.dir == evctl.Forward || !rt.HasDefault || !wt.HasDefault || rt.Default == wt.Default {
 		return
 	}
-	f := r.finding(rules.EnumDefaultChanged, rt.Place, wt.Place, "default of %s is %s, was %s", rt, rt.Default, wt.Default)
+	f := r.finding(rules.EnumDefaultChanged, rt.Place, wt.Place, "default of %s changed from %s to %s", rt, wt.Default, rt.Default)
 	f.Path += "/default"
 	f.Witness = &evctl.Witness{Written: wt.Default, Read: rt.Default,
 		Error: "an event with a symbol that neither schema has: readers of the old schema see the one value, of the new schema the other"}

@@ -15,7 +15,15 @@ func Outline(s *evctl.Schema) (*outline.Schema, error) {
 		return nil, err
 	}
 	o := &outliner{file: s.File, parts: map[*model.Type]*outline.Part{}}
-	root := o.part(parsed.Root)
+	var root *outline.Part
+	if p := parsed.Protocol; p != nil && !p.ExplicitRoot && len(p.Events) > 1 {
+		root = o.at(p.Place) // an event is one of the protocol's records
+		for _, event := range p.Events {
+			root.Perhaps = append(root.Perhaps, o.part(event))
+		}
+	} else {
+		root = o.part(parsed.Root)
+	}
 	for len(o.open) > 0 {
 		t := o.open[len(o.open)-1]
 		o.open = o.open[:len(o.open)-1]

@@ -34,8 +34,7 @@ func renames(old, new *model.Type) []evctl.Finding {
 }
 
 func rename(gone, came *model.Field) evctl.Finding {
-	f := rules.ProbableRename.At(came.Position,
-		"field %q vanishes and %q of the same type appears: readers of either miss what the other holds", gone.Name, came.Name)
+	f := rules.ProbableRename.At(came.Position, "field %q was probably renamed to %q", gone.Name, came.Name)
 	f.Path, f.Key = came.Path, gone.Name
 	f.Old = &evctl.OldPosition{Position: gone.Position, Path: gone.Path}
 	f.Remedy = "give " + strconv.Quote(came.Name) + " the alias " + strconv.Quote(gone.Name) +

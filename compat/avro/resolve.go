@@ -3,6 +3,7 @@ package avro
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
@@ -21,10 +22,12 @@ var errSteps = errors.New("over the limit of steps")
 // writer's wrote? It visits each pair of types once; a pair that meets itself
 // again, as in a recursive schema, holds unless something else breaks it.
 type resolver struct {
-	ctx            context.Context
-	dir            evctl.Direction
-	reader, writer *model.Type
-	finite         map[*model.Type]int
+	ctx context.Context
+	dir evctl.Direction
+	pairing
+	writers []*model.Type // of all pairs
+	root    *model.Type   // the writer of the pair that is being compared
+	finite  map[*model.Type]int
 
 	// For witnesses, which are built once all that breaks is known.
 	foreign choices             // the writer's, that the reader does not read
@@ -33,34 +36,40 @@ type resolver struct {
 	pending []func()
 	shown   int // nodes and bytes of the witnesses built
 
-	steps    int
-	reasons  int // findings that break readers, listed or not
-	remarks  int // the others
-	seen     map[pair]bool
-	records  []pair // that were matched, in the order met
-	verdict  evctl.Verdict
-	findings []evctl.Finding
+	steps     int
+	reasons   int // findings that break readers, listed or not
+	remarks   int // the others
+	seen      map[pair]bool
+	unmatched map[*model.Type]bool // writer's types that are reported as unreadable
+	records   []pair               // that were matched, in the order met
+	verdict   evctl.Verdict
+	findings  []evctl.Finding
 }
 
-func newResolver(ctx context.Context, dir evctl.Direction, old, new *model.Type) *resolver {
-	r := &resolver{ctx: ctx, dir: dir, reader: new, writer: old, verdict: evctl.Compatible,
-		foreign: choices{}, data: map[*model.Type]*datum{}, seen: map[pair]bool{}}
-	if dir == evctl.Forward {
-		r.reader, r.writer = old, new
+func newResolver(ctx context.Context, dir evctl.Direction, types pairing) *resolver {
+	r := &resolver{ctx: ctx, dir: dir, pairing: types, verdict: evctl.Compatible,
+		foreign: choices{}, data: map[*model.Type]*datum{}, seen: map[pair]bool{}, unmatched: map[*model.Type]bool{}}
+	r.pairs = slices.Clone(r.pairs)
+	for i, p := range r.pairs {
+		if dir == evctl.Forward {
+			r.pairs[i] = pair{reader: p.writer, writer: p.reader}
+		}
+		r.writers = append(r.writers, r.pairs[i].writer)
 	}
-	r.finite = finiteTypes(r.writer, nil)
+	r.writers = append(r.writers, r.removed...)
+	r.finite = finiteTypes(r.writers, nil)
 	return r
 }
 
 func (r *resolver) run() error {
-	err := r.resolve(r.reader, r.writer, nil)
+	err := r.resolveAll()
 	switch {
 	case errors.Is(err, errSteps):
 		r.undecided()
 	case err != nil:
 		return err
 	}
-	r.clean = finiteTypes(r.writer, r.foreign)
+	r.clean = finiteTypes(r.writers, r.foreign)
 	for _, build := range r.pending {
 		build()
 	}
@@ -75,7 +84,7 @@ func (r *resolver) more() {
 		n   int
 	}{{"breaks", r.reasons - maxFindings}, {"remarks", r.remarks - maxFindings}} {
 		if left.n > 0 {
-			f := rules.MoreReasons.At(r.newSide(r.reader.Place, r.writer.Place).Position, "%d more %s are not listed", left.n, left.key)
+			f := rules.MoreReasons.At(r.newFile.Position, "%d more %s are not listed", left.n, left.key)
 			f.Key, f.Direction = left.key, r.dir
 			r.findings = append(r.findings, f)
 		}
@@ -84,7 +93,7 @@ func (r *resolver) more() {
 
 // vacuous reports whether no finite event of the writer exists at all.
 func (r *resolver) vacuous() bool {
-	_, ok := r.finite[r.writer]
+	_, ok := r.finite[r.root]
 	return !ok
 }
 
@@ -130,7 +139,7 @@ func (r *resolver) resolve(rt, wt *model.Type, at *frame) error {
 		return nil
 	}
 	r.meaning(rt, wt, at)
-	r.carrier(rt, wt)
+	r.carrier(rt, wt, at)
 	return r.inside(rt, wt, at)
 }
 
@@ -196,7 +205,7 @@ func (r *resolver) record(rt, wt *model.Type, at *frame) error {
 		}
 		r.fieldAlias(f, w)
 		r.fieldDefault(f, w)
-		if err := r.resolve(f.Type, w.Type, &frame{parent: at, of: wt, index: w.Index}); err != nil {
+		if err := r.resolve(f.Type, w.Type, &frame{parent: at, of: wt, index: w.Index, field: f}); err != nil {
 			return err
 		}
 	}
@@ -220,7 +229,7 @@ func (r *resolver) enum(rt, wt *model.Type, at *frame) {
 
 func (r *resolver) undecided() {
 	r.verdict = worse(r.verdict, evctl.Undecided)
-	f := rules.Undecided.At(r.newSide(r.reader.Place, r.writer.Place).Position,
+	f := rules.Undecided.At(r.newFile.Position,
 		"gave up after %d steps: the schemas are too large to compare", maxSteps)
 	f.Direction = r.dir
 	r.findings = append(r.findings, f)

@@ -13,7 +13,8 @@ import (
 type frame struct {
 	parent *frame
 	of     *model.Type
-	index  int // of the field or branch
+	index  int          // of the field or branch
+	field  *model.Field // the reader's, if the step is a field
 }
 
 // pointer leads to the leaf in the event's JSON form.
@@ -60,11 +61,11 @@ func (r *resolver) event(leaf *datum, at *frame) *datum {
 // show adds the event to a witness. It stays absent, with the reason in the
 // error, if there is no finite one, if the smallest is over maxWitness, or if
 // those before it have used maxShown up.
-func (r *resolver) show(w *evctl.Witness, leaf func() *datum, at *frame) {
+func (r *resolver) show(w *evctl.Witness, leaf func() *datum, at *frame, endless bool) {
 	var e encoder
 	var err error
 	switch {
-	case r.vacuous():
+	case endless:
 		err = errEndless
 	case r.shown > maxShown:
 		err = errShown

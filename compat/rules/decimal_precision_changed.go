@@ -5,9 +5,11 @@ import "github.com/evctl/evctl"
 // DecimalPrecisionChanged is a decimal with another number of digits.
 var DecimalPrecisionChanged = evctl.Rule{
 	ID:       "compat/decimal-precision-changed",
-	Severity: evctl.Warning,
+	Severity: evctl.Error,
 	Doc: `A decimal admits another number of digits.
 
-Numbers read as written, but one side may meet more digits than it has room for:
-a database column, say, that was sized by the schema.`,
+By the Avro specification, two decimals match only if precision and scale are
+equal. Some libraries refuse the data; others read it and may get more digits than
+they have room for, such as in a database column that was sized by the schema. Add
+a field with the new precision.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var DecimalScaleChanged = evctl.Rule{
 	ID:       "compat/decimal-scale-changed",
 	Severity: evctl.Error,
-	Doc: `A decimal has another scale: the bytes still read, as another number.
+	Doc: `A decimal has another scale: readers refuse it, or read another number.
 
-Nothing fails, and amounts are off by powers of ten. The bytes of a decimal hold
-its digits only, the point stands in the schema; a reader that resolves bytes to
-bytes applies its own. Add a field with the new scale.`,
+By the Avro specification, two decimals match only if precision and scale are
+equal. A library that reads the bytes anyway applies its own scale, and amounts
+are off by powers of ten. Add a field with the new scale.`,
 }

@@ -10,5 +10,8 @@ var MessageRemoved = evctl.Rule{
 
 Readers of the one version have nothing to read events of the other with. Keep the
 message; an event of another kind belongs to another subject. The other messages of
-the file are free to come and go.`,
+the file are free to come and go.
+
+In Avro IDL and Avro protocols, every top-level record that no other type uses
+counts as such a message.`,
 }

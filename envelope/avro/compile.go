@@ -40,6 +40,9 @@ func Compile(s *evctl.Schema) (*Program, error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile %s: %w", s.SchemaRef, err)
 	}
+	if p := parsed.Protocol; p != nil && !p.ExplicitRoot && len(p.Types) == 0 {
+		return nil, fmt.Errorf("compile %s: %s declares no type to check events against", s.SchemaRef, s.File)
+	}
 	c := compiler{}
 	root := c.node(parsed.Root)
 	c.findEmpty()

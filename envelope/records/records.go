@@ -19,6 +19,8 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/evctl/evctl/internal/textenc"
 )
 
 // maxWindow bounds the memory that a zstd stream may ask for, in bytes. It is
@@ -35,7 +37,8 @@ var (
 	parquetMagic = []byte("PAR1")
 )
 
-// Open returns a reader of what r holds, unpacked. Streams of several members or
+// Open returns a reader of what r holds, unpacked, and converted to UTF-8 if it
+// starts with a UTF-16 byte order mark. Streams of several members or
 // frames are read to the end. Close releases what unpacking needs, and leaves r
 // open.
 func Open(r io.Reader) (io.ReadCloser, error) {
@@ -48,7 +51,11 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 		return nil, errors.Join(errors.New("parquet: it is read from its end: name the file itself, not packed"), unpacked.Close())
 	}
 	if !begins(ahead, avroMagic) {
-		return readCloser{ahead, unpacked}, nil
+		text, err := textenc.NewReader(ahead)
+		if err != nil {
+			return nil, errors.Join(err, unpacked.Close())
+		}
+		return readCloser{text, unpacked}, nil
 	}
 	lines, err := openContainer(ahead)
 	if err != nil {
@@ -61,7 +68,7 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 func IsPlain(file io.ReaderAt) bool {
 	var first [4]byte
 	n, _ := file.ReadAt(first[:], 0)
-	return n == len(first) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, avroMagic, parquetMagic},
+	return n == len(first) && !textenc.HasWideMark(first[:]) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, avroMagic, parquetMagic},
 		func(magic []byte) bool { return bytes.HasPrefix(first[:], magic) })
 }
 

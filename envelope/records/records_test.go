@@ -83,3 +83,15 @@ func FuzzOpen(f *testing.F) {
 		io.Copy(io.Discard, io.LimitReader(unpacked, 1<<20))
 	})
 }
+
+func TestUTF16IsConverted(t *testing.T) {
+	const raw = "\xff\xfe{\x00}\x00\n\x00"
+	r, err := Open(strings.NewReader(raw))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	if got, err := io.ReadAll(r); string(got) != "{}\n" || err != nil || IsPlain(strings.NewReader(raw)) {
+		t.Errorf("got %q, %v; IsPlain is %v", got, err, IsPlain(strings.NewReader(raw)))
+	}
+}

@@ -16,8 +16,9 @@ func (s *Schema) Canonical() []byte {
 
 // A canonical declares each named type where it comes first.
 type canonical struct {
-	text     []byte
-	declared map[*Type]bool
+	text          []byte
+	declared      map[*Type]bool
+	nullNamespace string // if set, the namespace given to names without one
 }
 
 func (c *canonical) add(text string) { c.text = append(c.text, text...) }
@@ -44,7 +45,7 @@ func (c *canonical) write(t *Type) {
 	case t.Name == "":
 		c.quote(t.Kind.String())
 	case c.declared[t]:
-		c.quote(t.Name)
+		c.quote(qualify(t.Name, c.nullNamespace))
 	default:
 		c.declared[t] = true
 		c.declare(t)
@@ -53,7 +54,7 @@ func (c *canonical) write(t *Type) {
 
 func (c *canonical) declare(t *Type) {
 	c.add(`{"name":`)
-	c.quote(t.Name)
+	c.quote(qualify(t.Name, c.nullNamespace))
 	c.add(`,"type":`)
 	c.quote(t.Kind.String())
 	switch t.Kind {

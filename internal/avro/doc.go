@@ -1,5 +1,5 @@
-// Package avro reads Avro schemas (specification 1.12) into a small model with
-// positions: types, names, aliases, fields with their defaults, and logical
+// Package avro reads Avro schemas and protocols (specification 1.12) into a
+// small model with positions: types, names, aliases, fields with their defaults, and logical
 // types, references between documents resolved.
 //
 // Call [Parse]. What is wrong is an [*Error], or stands in [Schema.Faults] if data

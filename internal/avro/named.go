@@ -10,6 +10,10 @@ import (
 // declare reads what named types have in common and makes the name known, also
 // to the type's own body. The at it returns is in the type's namespace.
 func (p *parser) declare(kind Kind, n *jsondoc.Node, a at) (*Type, at, error) {
+	if t := p.predeclared[n]; t != nil {
+		a.namespace = t.Namespace()
+		return t, a, nil
+	}
 	name, err := a.name(n)
 	if err != nil {
 		return nil, a, err

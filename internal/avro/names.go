@@ -21,7 +21,7 @@ func Declared(s *evctl.Schema) []string {
 // The text is the protocol that package schemafile makes of the file.
 func Imports(s *evctl.Schema) []string {
 	doc, err := jsondoc.Parse(s.File, s.Text)
-	if err != nil || !isProtocol(doc.Root) {
+	if err != nil || !IsProtocol(doc.Root) {
 		return nil
 	}
 	var paths []string
@@ -33,23 +33,29 @@ func Imports(s *evctl.Schema) []string {
 	return paths
 }
 
-func isProtocol(root *jsondoc.Node) bool {
-	return root.Get("protocol") != nil && root.Get("type") == nil
-}
-
 // eachDeclaration visits the full name of every named type in a document.
 func eachDeclaration(doc *jsondoc.Document, visit func(name string)) {
-	if !isProtocol(doc.Root) {
+	if !IsProtocol(doc.Root) {
 		scanNames(doc.Root, at{doc: doc}, visit)
 		return
 	}
+	a := at{doc: doc, namespace: ProtocolNamespace(doc.Root)}
 	for _, n := range doc.Root.ItemsOf("types") {
-		scanNames(n, at{doc: doc, namespace: protocolNamespace(doc.Root)}, visit)
+		scanNames(n, a, visit)
 	}
 }
 
-func protocolNamespace(root *jsondoc.Node) string {
-	return (&Type{Name: qualify(root.TextOf("protocol"), root.TextOf("namespace"))}).Namespace()
+// namedKind returns the kind of the named type that n declares, if any.
+func namedKind(n *jsondoc.Node) (Kind, bool) {
+	switch n.TextOf("type") {
+	case "record", "error":
+		return Record, true
+	case "enum":
+		return Enum, true
+	case "fixed":
+		return Fixed, true
+	}
+	return Null, false
 }
 
 func scanNames(n *jsondoc.Node, a at, visit func(name string)) {
@@ -59,8 +65,7 @@ func scanNames(n *jsondoc.Node, a at, visit func(name string)) {
 	if n.Kind != jsondoc.Object {
 		return
 	}
-	switch n.TextOf("type") {
-	case "record", "error", "enum", "fixed":
+	if _, ok := namedKind(n); ok {
 		if full, err := a.name(n); err == nil {
 			visit(full)
 			a.namespace = (&Type{Name: full}).Namespace()

@@ -12,17 +12,24 @@ import (
 // MaxFixed is the largest size of a fixed type in bytes.
 const MaxFixed = 1 << 30
 
-// Parse reads a schema. Types that its text does not declare are looked up in
-// the documents of s.Refs, whatever these are called; only documents that are
+// Parse reads a schema or a protocol. Types that its text does not declare are
+// looked up in the documents of s.Refs, whatever these are called; only documents that are
 // needed are read. An error is a *jsondoc.Error or an *Error.
 func Parse(s *evctl.Schema) (*Schema, error) {
-	p := &parser{schema: &Schema{}, types: map[string]*Type{}, refs: newRefs(s.Refs)}
-	root, err := p.document(s.File, s.Text)
+	p := &parser{schema: &Schema{}, types: map[string]*Type{}, predeclared: map[*jsondoc.Node]*Type{}, refs: newRefs(s.Refs)}
+	doc, err := jsondoc.Parse(s.File, s.Text)
+	if err != nil {
+		return nil, err
+	}
+	if IsProtocol(doc.Root) {
+		p.schema.Root, err = p.protocol(doc, s.Message)
+	} else {
+		p.schema.Root, err = p.parse(doc.Root, at{doc: doc})
+	}
 	if err != nil {
 		return nil, err
 	}
 	p.checkDefaults()
-	p.schema.Root = root
 	return p.schema, nil
 }
 
@@ -32,6 +39,8 @@ type parser struct {
 	types  map[string]*Type // by full name
 	refs   *refs
 	fields []fieldDefault // to be checked when all names are known
+
+	predeclared map[*jsondoc.Node]*Type // top-level types of protocols, by declaration
 }
 
 // fieldDefault is a field whose default waits for its type to be complete.
@@ -66,14 +75,6 @@ func (a at) errorf(n *jsondoc.Node, format string, args ...any) *Error {
 }
 
 func (p *parser) fault(err *Error) { p.schema.Faults = append(p.schema.Faults, err) }
-
-func (p *parser) document(file string, text []byte) (*Type, error) {
-	doc, err := jsondoc.Parse(file, text)
-	if err != nil {
-		return nil, err
-	}
-	return p.parse(doc.Root, at{doc: doc})
-}
 
 // parse reads a type wherever one may stand.
 func (p *parser) parse(n *jsondoc.Node, a at) (*Type, error) {
@@ -120,7 +121,7 @@ func (p *parser) object(n *jsondoc.Node, a at) (*Type, error) {
 	}
 	t, err := p.named(name, a.down("type"))
 	if err == nil && t.Name == "" {
-		t.Place = a.place(n)
+		t.Place, t.ConnectName = a.place(n), n.TextOf("connect.name")
 		p.logical(t, n, a)
 	}
 	return t, err

@@ -33,7 +33,12 @@ func (p *parser) lookup(n *jsondoc.Node, a at) (*Type, error) {
 	}
 	if doc != nil && !p.refs.started[doc] {
 		p.refs.started[doc] = true
-		if _, err := p.parse(doc.Root, at{doc: doc}); err != nil {
+		if IsProtocol(doc.Root) {
+			_, err = p.protocolTypes(doc)
+		} else {
+			_, err = p.parse(doc.Root, at{doc: doc})
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

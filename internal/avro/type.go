@@ -2,6 +2,8 @@ package avro
 
 import (
 	"fmt"
+	"iter"
+	"maps"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -36,7 +38,7 @@ func (k Kind) String() string { return kindNames[k] }
 
 // A Place is where an element is declared.
 type Place struct {
-	Path     string // JSON pointer into the document that Position names
+	Path     string // JSON pointer into the document that Position names; but see ProtocolTypes
 	Position evctl.Position
 }
 
@@ -48,6 +50,9 @@ type Type struct {
 	Name    string // full name of a record, enum or fixed
 	Logical Logical
 	aliases map[string]bool // full names
+	// ConnectName is the connect.name of a primitive type, by which Kafka Connect
+	// and Debezium state its meaning.
+	ConnectName string
 
 	Fields     []*Field // of a record, in order
 	fields     map[string]*Field
@@ -83,6 +88,9 @@ func (t *Type) Field(name string) *Field { return t.fields[name] }
 
 // HasAlias reports whether the full name is one of the type's aliases.
 func (t *Type) HasAlias(name string) bool { return t.aliases[name] }
+
+// Aliases yields the type's aliases as full names, in no order.
+func (t *Type) Aliases() iter.Seq[string] { return maps.Keys(t.aliases) }
 
 // Symbol returns the symbol's place in the enum, or -1.
 func (t *Type) Symbol(name string) int {
@@ -125,8 +133,9 @@ func (t *Type) Describe() string {
 
 // A Schema is a parsed document.
 type Schema struct {
-	Root  *Type
-	Notes []Note
+	Root     *Type
+	Protocol *Protocol // nil if the document is a single schema
+	Notes    []Note
 	// Faults are errors that leave the data readable: a wrong default, which
 	// counts as none, a record without a list of fields, which counts as empty,
 	// an enum without symbols. A published schema may have them; a new one must

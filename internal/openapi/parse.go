@@ -11,11 +11,16 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/textenc"
 )
 
 // Parse reads a document. The error is an [*Error].
 func Parse(file string, text []byte) (*Document, error) {
-	r := &reader{file: file, text: bytes.TrimPrefix(text, []byte("\xef\xbb\xbf")), left: MaxSteps, index: map[*yaml.Node]map[string]*yaml.Node{}}
+	text, err := textenc.ToUTF8(text)
+	r := &reader{file: file, text: text, left: MaxSteps, index: map[*yaml.Node]map[string]*yaml.Node{}}
+	if err != nil {
+		return nil, r.errorAt(nil, "%v", err)
+	}
 	if len(text) > MaxBytes {
 		return nil, r.errorAt(nil, "%d bytes are over the limit of %d for one OpenAPI document", len(text), MaxBytes)
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/avroidl"
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/textenc"
 	"github.com/evctl/evctl/internal/yamldoc"
@@ -98,7 +99,11 @@ func fromYAML(file string, text []byte) ([]byte, error) {
 }
 
 func fromIDL(file string, text []byte) ([]byte, error) {
-	return nil, errorAt(file, text, 0, "Avro IDL is not supported: convert the file to .avsc")
+	protocol, err := avroidl.ToProtocol(text)
+	if invalid, ok := errors.AsType[*avroidl.Error](err); ok {
+		return nil, &Error{evctl.Position{File: file, Line: invalid.Line, Column: invalid.Column}, invalid.Message}
+	}
+	return protocol, err
 }
 
 func errorAt(file string, text []byte, offset int, message string) *Error {

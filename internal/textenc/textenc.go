@@ -10,6 +10,11 @@ import (
 	"unicode/utf8"
 )
 
+var (
+	errUTF16 = errors.New("invalid UTF-16: save the file as UTF-8")
+	errUTF32 = errors.New("the file is encoded as UTF-32: save it as UTF-8")
+)
+
 // ToUTF8 returns raw without a byte order mark, converted if it is UTF-16. UTF-16
 // is recognized by its mark, or by two leading ASCII characters. Other text is
 // neither copied nor validated. With an error comes the text before the fault.
@@ -18,8 +23,8 @@ func ToUTF8(raw []byte) ([]byte, error) {
 	switch {
 	case has("\xef\xbb\xbf"):
 		return raw[3:], nil
-	case has("\xff\xfe\x00\x00"), has("\x00\x00\xfe\xff"):
-		return nil, errors.New("the file is encoded as UTF-32: save it as UTF-8")
+	case isUTF32(raw):
+		return nil, errUTF32
 	case has("\xff\xfe"):
 		return fromUTF16(raw[2:], binary.LittleEndian)
 	case has("\xfe\xff"):
@@ -33,8 +38,21 @@ func ToUTF8(raw []byte) ([]byte, error) {
 	return raw, nil
 }
 
+func isUTF32(raw []byte) bool {
+	return bytes.HasPrefix(raw, []byte("\xff\xfe\x00\x00")) || bytes.HasPrefix(raw, []byte("\x00\x00\xfe\xff"))
+}
+
 func fromUTF16(raw []byte, order binary.ByteOrder) ([]byte, error) {
-	text := make([]byte, 0, len(raw)/2)
+	text, rest := decodeUTF16(raw, order)
+	if len(rest) > 0 {
+		return text, errUTF16
+	}
+	return text, nil
+}
+
+// decodeUTF16 converts raw up to the first incomplete or invalid character.
+func decodeUTF16(raw []byte, order binary.ByteOrder) (text, rest []byte) {
+	text = make([]byte, 0, len(raw)/2)
 	for ; len(raw) >= 2; raw = raw[2:] {
 		r := rune(order.Uint16(raw))
 		if utf16.IsSurrogate(r) {
@@ -48,8 +66,5 @@ func fromUTF16(raw []byte, order binary.ByteOrder) ([]byte, error) {
 		}
 		text = utf8.AppendRune(text, r)
 	}
-	if len(raw) > 0 {
-		return text, errors.New("invalid UTF-16: save the file as UTF-8")
-	}
-	return text, nil
+	return text, raw
 }

@@ -92,18 +92,14 @@ func TestVerdictsAgree(t *testing.T) {
 
 // twmbDiffers reports whether twmb/avro has its own view of something found: it
 // reads a missing field of a union with null as null, without a default, which
-// the specification calls an error; and it refuses decimals whose scale or
-// precision differ, where other implementations read the bytes.
+// the specification calls an error.
 func twmbDiffers(j evctl.Judgement, new string) bool {
 	doc, err := jsondoc.Parse("", []byte(new))
 	if err != nil {
 		return false
 	}
 	for _, f := range j.Findings {
-		switch f.Rule {
-		case "compat/decimal-scale-changed", "compat/decimal-precision-changed":
-			return true
-		case "compat/required-field-added":
+		if f.Rule == "compat/required-field-added" {
 			field, _ := doc.Root.At(f.Path)
 			for _, branch := range field.Get("type").Items {
 				if branch.Text == "null" {
