@@ -99,7 +99,7 @@ var homes = map[string][]string{
 	"github.com/bufbuild/protocompile":      {"internal/protobuf"},
 	"github.com/go-json-experiment/json":    {"internal/jsondoc"},
 	"github.com/goccy/go-yaml":              {"internal/yamldoc"},
-	"go.yaml.in/yaml":                       {"internal/openapi"},
+	"go.yaml.in/yaml":                       {"internal/yamltree", "internal/openapi"},
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz"},
 	"github.com/aws":                        {"registry/glue"},
 	"github.com/prometheus":                 {"envelope/prommetrics"},

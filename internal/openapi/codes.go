@@ -1,6 +1,10 @@
 package openapi
 
-import "go.yaml.in/yaml/v3"
+import (
+	"go.yaml.in/yaml/v4"
+
+	"github.com/evctl/evctl/internal/yamltree"
+)
 
 // codes collects the machine-readable codes that a response's body may carry:
 // strings that its schemas and examples give the members code, type and error.
@@ -17,12 +21,12 @@ type codes struct {
 var carriers = []string{"code", "type", "error"}
 
 func (c *codes) content(node *yaml.Node) (err error) {
-	entries(node, func(_, media *yaml.Node) {
+	yamltree.Entries(node, func(_, media *yaml.Node) {
 		if err == nil {
 			err = c.schema(member(media, "schema"), 0)
 		}
 		c.example(member(media, "example"), 0)
-		entries(member(media, "examples"), func(_, example *yaml.Node) {
+		yamltree.Entries(member(media, "examples"), func(_, example *yaml.Node) {
 			if example, open := c.resolve(example); open == nil {
 				c.example(member(example, "value"), 0)
 			}
@@ -112,5 +116,5 @@ func (c *codes) add(node *yaml.Node) {
 		return
 	}
 	c.values[value] = true
-	c.found = append(c.found, Text{value, c.position(node)})
+	c.found = append(c.found, Text{value, c.tree.Position(node)})
 }

@@ -5,48 +5,13 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
+
+	"github.com/evctl/evctl/internal/yamltree"
 )
 
-// bare follows aliases; check has refused circles of them.
-func bare(node *yaml.Node) *yaml.Node {
-	for node != nil && node.Kind == yaml.AliasNode {
-		node = node.Alias
-	}
-	return node
-}
-
-// entries visits the members of a mapping in the order of the file, then those
-// that it merges (<<) and does not replace.
-func entries(node *yaml.Node, visit func(key, value *yaml.Node)) {
-	seen := map[string]bool{}
-	eachEntry(bare(node), seen, visit)
-}
-
-func eachEntry(node *yaml.Node, seen map[string]bool, visit func(key, value *yaml.Node)) {
-	if node == nil || node.Kind != yaml.MappingNode {
-		return
-	}
-	var merged []*yaml.Node
-	for i := 0; i+1 < len(node.Content); i += 2 {
-		key, value := node.Content[i], bare(node.Content[i+1])
-		switch {
-		case key.Tag == "!!merge" && value.Kind == yaml.SequenceNode:
-			merged = append(merged, value.Content...)
-		case key.Tag == "!!merge":
-			merged = append(merged, value)
-		case !seen[key.Value]:
-			seen[key.Value] = true
-			visit(key, value)
-		}
-	}
-	for _, m := range merged {
-		eachEntry(bare(m), seen, visit)
-	}
-}
-
 func find(node *yaml.Node, name string) (key, value *yaml.Node) {
-	entries(node, func(k, v *yaml.Node) {
+	yamltree.Entries(node, func(k, v *yaml.Node) {
 		if k.Value == name {
 			key, value = k, v
 		}
@@ -67,19 +32,19 @@ func keyOf(node *yaml.Node, name string) *yaml.Node {
 }
 
 func items(node *yaml.Node) []*yaml.Node {
-	node = bare(node)
+	node = yamltree.Resolve(node)
 	if node == nil || node.Kind != yaml.SequenceNode {
 		return nil
 	}
 	out := make([]*yaml.Node, len(node.Content))
 	for i, item := range node.Content {
-		out[i] = bare(item)
+		out[i] = yamltree.Resolve(item)
 	}
 	return out
 }
 
 func text(node *yaml.Node) string {
-	if node = bare(node); node == nil || node.Kind != yaml.ScalarNode || node.Tag == "!!null" {
+	if node = yamltree.Resolve(node); node == nil || node.Kind != yaml.ScalarNode || node.Tag == "!!null" {
 		return ""
 	}
 	return node.Value
@@ -98,7 +63,7 @@ func number(node *yaml.Node) *int {
 // not get there.
 func (r *reader) resolve(node *yaml.Node) (value *yaml.Node, open *Open) {
 	seen := map[*yaml.Node]bool{}
-	for node = bare(node); ; {
+	for node = yamltree.Resolve(node); ; {
 		refNode := r.indexed(node)["$ref"]
 		ref := text(refNode)
 		if ref == "" {
@@ -110,13 +75,13 @@ func (r *reader) resolve(node *yaml.Node) (value *yaml.Node, open *Open) {
 		}
 		switch {
 		case !isLocal:
-			return nil, &Open{ref, "leads out of the document, which is not followed", r.position(refNode)}
+			return nil, &Open{ref, "leads out of the document, which is not followed", r.tree.Position(refNode)}
 		case seen[node]:
-			return nil, &Open{ref, "leads in a circle", r.position(refNode)}
+			return nil, &Open{ref, "leads in a circle", r.tree.Position(refNode)}
 		}
 		seen[node] = true
 		if node = r.lookUp(local); node == nil {
-			return nil, &Open{ref, "leads to nothing", r.position(refNode)}
+			return nil, &Open{ref, "leads to nothing", r.tree.Position(refNode)}
 		}
 	}
 }
@@ -157,7 +122,7 @@ func (r *reader) indexed(node *yaml.Node) map[string]*yaml.Node {
 	index, ok := r.index[node]
 	if !ok {
 		index = map[string]*yaml.Node{}
-		entries(node, func(key, value *yaml.Node) { index[key.Value] = value })
+		yamltree.Entries(node, func(key, value *yaml.Node) { index[key.Value] = value })
 		r.index[node] = index
 	}
 	return index

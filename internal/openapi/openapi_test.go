@@ -105,7 +105,7 @@ func TestParseRefuses(t *testing.T) {
 		{"a circle of aliases", "openapi: 3.1.0\npaths: &a [*a]", "api.yaml:2:8: nested deeper than the limit of 100"},
 		{"a bomb", "openapi: 3.1.0\n" + bomb(), "api.yaml:2:20: aliases expand to more than the limit of 1000000 values"},
 		{"nesting", "openapi: 3.1.0\na: " + strings.Repeat("[", 120) + strings.Repeat("]", 120), "api.yaml:2:104: nested deeper than the limit of 100"},
-		{"50 MB", strings.Repeat("x", 50<<20), "api.yaml:1:1: 52428800 bytes are over the limit of 4194304 for one OpenAPI document"},
+		{"50 MB", strings.Repeat("x", 50<<20), "api.yaml:1:1: 52428800 bytes are over the limit of 4194304 for one YAML file"},
 		{"Latin-1", "openapi: \xe9", "api.yaml:1:1: found invalid UTF-8"},
 	} {
 		_, err := Parse("api.yaml", []byte(test.text))

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
+
+	"github.com/evctl/evctl/internal/yamltree"
 )
 
 var methods = []string{"get", "put", "post", "delete", "options", "head", "patch", "trace"}
@@ -14,19 +16,19 @@ func (r *reader) operations() ([]Operation, error) {
 	var out []Operation
 	shared := map[*yaml.Node]*Response{}
 	var failed error
-	entries(member(r.root, "paths"), func(path, item *yaml.Node) {
+	yamltree.Entries(member(r.root, "paths"), func(path, item *yaml.Node) {
 		if failed != nil || strings.HasPrefix(path.Value, "x-") {
 			return
 		}
 		item, open := r.resolve(item)
 		if open != nil {
-			out = append(out, Operation{Path: path.Value, Position: r.position(path), Open: []Open{*open}})
+			out = append(out, Operation{Path: path.Value, Position: r.tree.Position(path), Open: []Open{*open}})
 			return
 		}
 		if failed = r.visit(item); failed != nil {
 			return
 		}
-		entries(item, func(key, value *yaml.Node) {
+		yamltree.Entries(item, func(key, value *yaml.Node) {
 			if failed == nil && slices.Contains(methods, key.Value) {
 				var o Operation
 				o, failed = r.operation(path.Value, key, value, member(item, "parameters"), shared)
@@ -38,12 +40,12 @@ func (r *reader) operations() ([]Operation, error) {
 }
 
 func (r *reader) operation(path string, method, node, common *yaml.Node, shared map[*yaml.Node]*Response) (Operation, error) {
-	o := Operation{Method: strings.ToUpper(method.Value), Path: path, ID: text(member(node, "operationId")), Position: r.position(method)}
+	o := Operation{Method: strings.ToUpper(method.Value), Path: path, ID: text(member(node, "operationId")), Position: r.tree.Position(method)}
 	if len(o.ID) > MaxName {
 		return o, r.errorAt(member(node, "operationId"), "operationId of %d bytes is over the limit of %d", len(o.ID), MaxName)
 	}
 	if key, ttl := find(member(node, "x-idempotency"), "ttl"); ttl != nil {
-		o.TTL = Text{text(ttl), r.position(key)}
+		o.TTL = Text{text(ttl), r.tree.Position(key)}
 	}
 	err := r.visit(node)
 	seen := map[string]bool{}
@@ -55,7 +57,7 @@ func (r *reader) operation(path string, method, node, common *yaml.Node, shared 
 			r.parameter(p, &o, seen)
 		}
 	}
-	entries(member(node, "responses"), func(status, response *yaml.Node) {
+	yamltree.Entries(member(node, "responses"), func(status, response *yaml.Node) {
 		if err == nil && !strings.HasPrefix(status.Value, "x-") {
 			err = r.addResponse(status, response, &o, shared)
 		}
@@ -78,7 +80,7 @@ func (r *reader) visit(node *yaml.Node) error {
 // parameter adds a parameter unless one of its name and kind was seen already;
 // names of headers are compared without case.
 func (r *reader) parameter(node *yaml.Node, o *Operation, seen map[string]bool) {
-	place := r.position(node)
+	place := r.tree.Position(node)
 	node, open := r.resolve(node)
 	if open != nil {
 		o.Open = append(o.Open, *open)
@@ -117,7 +119,7 @@ func (r *reader) addResponse(status, node *yaml.Node, o *Operation, shared map[*
 	known := shared[target]
 	if known == nil {
 		known = &Response{}
-		entries(member(target, "headers"), func(name, _ *yaml.Node) { known.Headers = append(known.Headers, name.Value) })
+		yamltree.Entries(member(target, "headers"), func(name, _ *yaml.Node) { known.Headers = append(known.Headers, name.Value) })
 		body := codes{reader: r, seen: map[*yaml.Node]bool{}, values: map[string]bool{}}
 		if err := body.content(member(target, "content")); err != nil {
 			return err
@@ -129,7 +131,7 @@ func (r *reader) addResponse(status, node *yaml.Node, o *Operation, shared map[*
 		o.Open = append(o.Open, body.open...)
 	}
 	response := *known
-	response.Status, response.Position = status.Value, r.position(status)
+	response.Status, response.Position = status.Value, r.tree.Position(status)
 	o.Responses = append(o.Responses, response)
 	return nil
 }

@@ -16,14 +16,14 @@ import (
 	"github.com/evctl/evctl/internal/avroidl"
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/textenc"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/yamltree"
 )
 
 // Limits of a schema in YAML.
 const (
-	maxYAMLBytes = 4 << 20
-	maxYAMLDepth = jsondoc.MaxDepth
-	maxYAMLNodes = 1_000_000 // values, with aliases expanded
+	maxYAMLBytes  = 4 << 20
+	maxYAMLDepth  = jsondoc.MaxDepth
+	maxYAMLValues = 1_000_000 // keys and values, with aliases expanded
 )
 
 // An Error is a file that cannot be converted.
@@ -85,14 +85,8 @@ func fromYAML(file string, text []byte) ([]byte, error) {
 	if json.Valid(text) {
 		return text, nil
 	}
-	doc, err := yamldoc.Limits{Bytes: maxYAMLBytes, Depth: maxYAMLDepth, Nodes: maxYAMLNodes}.Parse(file, text)
-	if err == nil && !doc.Root().Exists() {
-		return nil, errorAt(file, text, 0, "the file is empty, want a schema")
-	}
-	if err == nil {
-		text, err = doc.JSON()
-	}
-	if invalid, ok := errors.AsType[*yamldoc.Error](err); ok {
+	text, err := yamltree.ToJSON(file, text, yamltree.Limits{Bytes: maxYAMLBytes, Depth: maxYAMLDepth, Values: maxYAMLValues})
+	if invalid, ok := errors.AsType[*yamltree.Error](err); ok {
 		return nil, &Error{invalid.Position, invalid.Message}
 	}
 	return text, err

@@ -2,6 +2,7 @@ package schemafile_test
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
@@ -60,6 +61,8 @@ func TestDecode(t *testing.T) {
 		{"a.Yml", "200: a\nnull: ~\ntrue: no\n? k\n: v\nempty:\n", evctl.JSON, `{"200":"a","empty":null,"k":"v","null":null,"true":"no"}`},
 		{"a.yaml", "a: &x {p: 1, q: 2}\nb:\n  <<: *x\n  q: 3\nc: [*x]\n", evctl.JSON, `{"a":{"p":1,"q":2},"b":{"p":1,"q":3},"c":[{"p":1,"q":2}]}`},
 		{"a.yaml", "a: |\n  x\n  y\nb: >-\n  x\n  y\nc: x\n  y\nd: |-\n  12\n", evctl.JSON, `{"a":"x\ny\n","b":"x y","c":"x y","d":"12"}`},
+		{"a.yaml", "%YAML 1.2\n---\na: {b: one\n    two, c: d}\n---\n", evctl.JSON, `{"a":{"b":"one two","c":"d"}}`},
+		{"a.yaml", `a: "x\/y"`, evctl.JSON, `{"a":"x/y"}`},
 		{"a.yaml", "a: [0x1F, .5, '1', !!str 2, 2020-01-01, 1.2.3, True]\n", evctl.JSON, `{"a":[31,0.5,"1","2","2020-01-01","1.2.3",true]}`},
 	} {
 		for name, raw := range variants(c.text) {
@@ -131,10 +134,11 @@ func TestDecodeErrors(t *testing.T) {
 		{"a.avsc", "{}\n /* open", "a.avsc:2:2: the comment is not closed"},
 		{"a.json", "\xff\xfe{\x00\n\x00\x00\xd8", "a.json:2:1: invalid UTF-16"},
 		{"a.json", "\xff\xfe\x00\x00{\x00\x00\x00", "UTF-32"},
+		{"a.yaml", "a: 1\né: b: c\n", "a.yaml:2:6: mapping values are not allowed"},
 		{"a.yaml", "# nothing\n", "the file is empty"},
 		{"a.yaml", "a: 1\n---\nb: 2\n", "a.yaml:3:1: found a second document"},
 		{"a.yaml", "a: 1\na: 2\n", "a.yaml:2:1: "},
-		{"a.yaml", "maximum: .inf\n", "a.yaml:1:10: JSON has no number .inf"},
+		{"a.yaml", "maximum: .inf\n", "a.yaml:1:10: JSON has no value .inf"},
 		{"a.yaml", "a: &a [*a]\n", "limit"},
 		{"a.yaml", "a: &a " + strings.Repeat("x", 1<<16) + "\nb: [" + strings.Repeat("*a, ", 300) + "1]\n", "expands to more than the limit"},
 	} {
@@ -181,7 +185,10 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw string) {
 		for _, file := range []string{"a.yaml", "a.avsc", "a"} {
 			schemafile.DeclaresJSONSchema(file, []byte(raw))
-			_, _, err := schemafile.Decode(file, []byte(raw))
+			_, text, err := schemafile.Decode(file, []byte(raw))
+			if file == "a.yaml" && err == nil && !json.Valid(text) {
+				t.Errorf("not JSON: %s", text)
+			}
 			if _, ok := errors.AsType[*schemafile.Error](err); err != nil && !ok {
 				t.Errorf("%s: error of type %T", file, err)
 			}

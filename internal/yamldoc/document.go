@@ -4,8 +4,8 @@
 // Call [Decode] to fill a struct; unknown and duplicate keys are errors with
 // the nearest known key. Call [Parse] first, and [Document.Decode] and
 // [Document.Position] later, where a value is to be judged after it was read.
-// Size, nesting and alias expansion are limited. Files may be UTF-8 or UTF-16.
-// [Document.JSON] converts a document for readers of JSON.
+// Hostile documents meet limits on size, nesting and alias expansion. The
+// package is not for JSON (see jsondoc), and writes nothing.
 package yamldoc
 
 import (
@@ -35,7 +35,6 @@ type Document struct {
 	from, to int      // the part of Text that is this document
 	above    int      // lines of Text before it
 	aliases  map[*ast.AliasNode]ast.Node
-	limits   Limits
 }
 
 // An Error is a text that is not the YAML expected of it.
@@ -58,12 +57,7 @@ func Decode(file string, text []byte, into any) error {
 
 // Parse reads one YAML document. The error is an [*Error].
 func Parse(file string, text []byte) (*Document, error) {
-	return Limits{MaxBytes, MaxDepth, MaxNodes}.Parse(file, text)
-}
-
-// Parse reads one YAML document within the limits. The error is an [*Error].
-func (l Limits) Parse(file string, text []byte) (*Document, error) {
-	docs, err := l.parseAll(file, text)
+	docs, err := ParseAll(file, text)
 	switch {
 	case err != nil:
 		return nil, err
@@ -77,12 +71,8 @@ func (l Limits) Parse(file string, text []byte) (*Document, error) {
 
 // ParseAll reads the YAML documents of a text, without those that are empty.
 // The error is an [*Error].
-func ParseAll(file string, text []byte) ([]*Document, error) {
-	return Limits{MaxBytes, MaxDepth, MaxNodes}.parseAll(file, text)
-}
-
-func (l Limits) parseAll(file string, text []byte) (docs []*Document, err error) {
-	whole := &Document{File: file, limits: l}
+func ParseAll(file string, text []byte) (docs []*Document, err error) {
+	whole := &Document{File: file}
 	if whole.Text, err = textenc.ToUTF8(text); err != nil {
 		return nil, whole.errorAtByte(len(whole.Text), err.Error())
 	}
@@ -91,7 +81,7 @@ func (l Limits) parseAll(file string, text []byte) (docs []*Document, err error)
 	}
 	whole.Text = bytes.ReplaceAll(whole.Text, []byte("\r\n"), []byte("\n")) // the lexer counts a comment's CRLF twice
 	whole.lines = lineStarts(whole.Text)
-	left := l.Nodes
+	left := MaxNodes
 	for _, d := range whole.split() {
 		if err := d.parse(); err != nil {
 			return nil, err
@@ -165,8 +155,8 @@ func lineStarts(text []byte) []int {
 
 func (d *Document) checkBytes() error {
 	switch {
-	case len(d.Text) > d.limits.Bytes:
-		return &Error{evctl.Position{File: d.File}, fmt.Sprintf("%d bytes are over the limit of %d for one YAML file", len(d.Text), d.limits.Bytes)}
+	case len(d.Text) > MaxBytes:
+		return &Error{evctl.Position{File: d.File}, fmt.Sprintf("%d bytes are over the limit of %d for one YAML file", len(d.Text), MaxBytes)}
 	case !utf8.Valid(d.Text):
 		return d.errorAtByte(validPrefix(d.Text), "found invalid UTF-8")
 	}

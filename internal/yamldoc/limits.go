@@ -5,19 +5,12 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Limits of a configuration file.
+// Limits of a document from outside.
 const (
 	MaxBytes = 1 << 20 // bytes of one file
 	MaxDepth = 100     // nested sequences and mappings
 	MaxNodes = 200_000 // values, each alias counted as what it stands for
 )
-
-// Limits bound the work that one file causes.
-type Limits struct {
-	Bytes int // of the file, as UTF-8
-	Depth int // nested sequences and mappings
-	Nodes int // values, each alias counted as what it stands for
-}
 
 // checkNesting bounds what the parser would recurse into, before it does.
 func (d *Document) checkNesting(tokens token.Tokens) error {
@@ -34,8 +27,8 @@ func (d *Document) checkNesting(tokens token.Tokens) error {
 		case token.SequenceEntryType, token.MappingKeyType, token.TagType, token.AnchorType:
 			opened++
 		}
-		if flow > d.limits.Depth || opened > d.limits.Depth {
-			return d.errorAt(tok, "nested deeper than the limit of %d", d.limits.Depth)
+		if flow > MaxDepth || opened > MaxDepth {
+			return d.errorAt(tok, "nested deeper than the limit of %d", MaxDepth)
 		}
 	}
 	return nil
@@ -57,25 +50,15 @@ type expansion struct {
 	left    int
 }
 
-func (e *expansion) visitEntry(entry *ast.MappingValueNode, depth int) *Error {
-	switch entry.Key.(type) {
-	case *ast.AnchorNode, *ast.AliasNode:
-		if err := e.visit(entry.Key, depth); err != nil {
-			return err
-		}
-	}
-	return e.visit(entry.Value, depth)
-}
-
 func (e *expansion) visit(node ast.Node, depth int) *Error {
 	if node == nil {
 		return nil
 	}
 	if e.left--; e.left < 0 {
-		return e.doc.errorAt(node.GetToken(), "aliases expand to more than the limit of %d values", e.doc.limits.Nodes)
+		return e.doc.errorAt(node.GetToken(), "aliases expand to more than the limit of %d values", MaxNodes)
 	}
-	if depth > e.doc.limits.Depth {
-		return e.doc.errorAt(node.GetToken(), "nested deeper than the limit of %d", e.doc.limits.Depth)
+	if depth > MaxDepth {
+		return e.doc.errorAt(node.GetToken(), "nested deeper than the limit of %d", MaxDepth)
 	}
 	switch n := node.(type) {
 	case *ast.AnchorNode:
@@ -96,12 +79,12 @@ func (e *expansion) visit(node ast.Node, depth int) *Error {
 		return e.visit(n.Value, depth)
 	case *ast.MappingNode:
 		for _, value := range n.Values {
-			if err := e.visitEntry(value, depth+1); err != nil {
+			if err := e.visit(value.Value, depth+1); err != nil {
 				return err
 			}
 		}
 	case *ast.MappingValueNode:
-		return e.visitEntry(n, depth+1)
+		return e.visit(n.Value, depth+1)
 	case *ast.SequenceNode:
 		for _, value := range n.Values {
 			if err := e.visit(value, depth+1); err != nil {

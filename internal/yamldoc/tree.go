@@ -41,14 +41,6 @@ func (n Node) Position() evctl.Position {
 	return n.doc.position(n.at)
 }
 
-// ValuePosition returns where the value itself starts.
-func (n Node) ValuePosition() evctl.Position {
-	if n.node == nil {
-		return evctl.Position{}
-	}
-	return n.doc.position(start(n.node))
-}
-
 // Get follows keys through mappings.
 func (n Node) Get(keys ...string) Node {
 	for _, key := range keys {
@@ -79,7 +71,7 @@ func (n Node) Entries() []Entry {
 			merged = append(merged, value)
 			continue
 		}
-		key := n.doc.keyText(e.Key)
+		key := e.Key.GetToken().Value
 		seen[key] = true
 		out = append(out, Entry{key, value})
 	}
@@ -98,24 +90,6 @@ func (n Node) Entries() []Entry {
 		}
 	}
 	return out
-}
-
-// keyText returns a key as a string, whatever its type, tag or anchor.
-func (d *Document) keyText(key ast.Node) string {
-	if explicit, ok := key.(*ast.MappingKeyNode); ok {
-		key = explicit.Value
-	}
-	n := Node{doc: d, node: key}
-	if null, ok := n.value().(*ast.NullNode); ok {
-		return null.GetToken().Value
-	}
-	return n.Text()
-}
-
-// IsList reports whether the value is a list.
-func (n Node) IsList() bool {
-	_, ok := n.value().(*ast.SequenceNode)
-	return ok
 }
 
 // Items returns the values of a list. Of anything else there are none.

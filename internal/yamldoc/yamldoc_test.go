@@ -147,3 +147,10 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestUTF16(t *testing.T) {
+	var got struct{ A string }
+	if err := Decode("a.yaml", []byte("\xff\xfea\x00:\x00 \x00\xe9\x00"), &got); err != nil || got.A != "é" {
+		t.Errorf("got %q, %v", got.A, err)
+	}
+}
