@@ -15,7 +15,7 @@ import (
 func newExceptions(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "exceptions",
-		Short:   "Filed, decided and expiring waivers of findings",
+		Short:   "Request, approve and list temporary waivers of findings",
 		Example: "  evctl exceptions ls --due\n  evctl exceptions add 7c1f0a9be2d4 --reason 'nobody reads it, see PAY-812' --owner @payments",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -28,14 +28,14 @@ func newExceptionsList(a *app) *cobra.Command {
 	due := false
 	c := &cobra.Command{
 		Use:   "ls",
-		Short: "List the exceptions and when they end",
-		Long: `List the exceptions. With --due only those that somebody must act upon: pending for
+		Short: "List exceptions with their states and expiry dates",
+		Long: `List the exceptions. With --due, list only those that need action: pending for
 more than five business days, expired, or expiring within 14 days.`,
 		Example: "  evctl exceptions ls\n  evctl exceptions ls --due",
 		Args:    takes(0, 0),
 		RunE:    func(*cobra.Command, []string) error { return a.exceptionsList(due) },
 	}
-	c.Flags().BoolVar(&due, "due", false, "those alone that somebody must act upon")
+	c.Flags().BoolVar(&due, "due", false, "list only the exceptions that need action")
 	return c
 }
 

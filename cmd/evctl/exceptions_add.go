@@ -16,26 +16,27 @@ func newExceptionsAdd(a *app) *cobra.Command {
 	var f exceptions.Filing
 	c := &cobra.Command{
 		Use:   "add [ID]",
-		Short: "File an exception for one finding; it waives nothing until it is approved",
-		Long: `File an exception for the finding with the fingerprint ID. It is pending until an
-approver decides (evctl exceptions decide). With --renews it follows an approved
-exception, and is about the same as that one; a date that was approved does not
-move.`,
+		Short: "Request an exception for one finding; it waives nothing until it is approved",
+		Long: `Request an exception for the finding whose fingerprint is ID. The exception is
+pending until an approver decides on it (evctl exceptions decide).
+
+The expiry date of an approved exception cannot be changed. To get more time,
+use --renews, which requests a new exception with the same rules and match.`,
 		Example: `  evctl exceptions add 7c1f0a9be2d4 --reason "nobody has read legacy_id since May" --owner @payments --url https://tracker.example.com/PAY-812
   evctl exceptions add --renews EX-2026-014 --reason "the partner moves in May" --owner @payments`,
 		Args: takes(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.exceptionsAdd(cmd.Context(), args, f) },
 	}
-	c.Flags().StringVar(&f.Reason, "reason", "", "why the finding may stay for a while")
-	c.Flags().StringVar(&f.Owner, "owner", "", "who asks, and pays the debt back")
-	c.Flags().StringVar(&f.URL, "url", "", "where it was discussed")
-	c.Flags().StringVar(&f.Renews, "renews", "", "the `EXCEPTION` that this one follows, in place of ID")
+	c.Flags().StringVar(&f.Reason, "reason", "", "why the finding cannot be fixed yet")
+	c.Flags().StringVar(&f.Owner, "owner", "", "the person or team that requests the exception and will fix the finding")
+	c.Flags().StringVar(&f.URL, "url", "", "link to the ticket or discussion")
+	c.Flags().StringVar(&f.Renews, "renews", "", "renew this approved `EXCEPTION`; use instead of ID")
 	return c
 }
 
 func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exceptions.Filing) error {
 	if (len(args) == 0) == (filing.Renews == "") {
-		return usage("evctl check -v shows the fingerprint of each finding", "an exception is about a finding, or renews another one")
+		return usage("evctl check -v shows the fingerprint of each finding", "give either the fingerprint of a finding or --renews")
 	}
 	if filing.Reason == "" || filing.Owner == "" {
 		return usage(`--reason "…" --owner @team`, "an exception needs a reason and an owner")
@@ -49,7 +50,7 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	case filing.Renews != "":
 		name, err = store.Renew(filing, time.Now())
 	case !explain.IsFingerprint(args[0]):
-		return usage("evctl check -v shows the fingerprint of each finding", "%q is no fingerprint: want 12 hex digits", args[0])
+		return usage("evctl check -v shows the fingerprint of each finding", "%q is not a valid fingerprint: want 12 hex digits", args[0])
 	default:
 		var finding evctl.Finding
 		if finding, err = findFinding(ctx, conf, args[0]); err != nil {

@@ -14,16 +14,18 @@ func newExceptionsPrune(a *app) *cobra.Command {
 	remove := false
 	c := &cobra.Command{
 		Use:   "prune",
-		Short: "Close the exceptions that expired or match nothing any more",
-		Long: `Close the exceptions that have expired, and those that match no finding of a run
-over everything. With --remove they leave the file, as do denied and closed
-ones; a comment with the id stays, so that no id is given twice. Comments and
-other entries stay as they are.`,
+		Short: "Close expired and unused exceptions",
+		Long: `Close the exceptions that have expired or that match no finding of
+evctl check --all.
+
+With --remove, delete them from the file instead, along with denied and closed
+exceptions. A comment replaces each deleted entry, so that its id is not reused.
+Comments and other entries are not changed.`,
 		Example: "  evctl exceptions prune\n  evctl exceptions prune --remove",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsPrune(cmd.Context(), remove) },
 	}
-	c.Flags().BoolVar(&remove, "remove", false, "take them out of the file")
+	c.Flags().BoolVar(&remove, "remove", false, "delete the entries instead of closing them")
 	return c
 }
 

@@ -33,7 +33,7 @@ func (f *File) Renew(filing Filing) (Filing, error) {
 	case old == nil:
 		return filing, fmt.Errorf("there is no valid exception %s", filing.Renews)
 	case old.Decision != Approved:
-		return filing, fmt.Errorf("%s is %s, want an approved exception to renew", old.ID, old.Decision)
+		return filing, fmt.Errorf("%s is %s: only an approved exception can be renewed", old.ID, old.Decision)
 	}
 	filing.Rules, filing.Match = old.Rules, old.Match
 	return filing, nil
@@ -54,8 +54,8 @@ func Add(path string, filing Filing, now time.Time, resolve func(string) (string
 	return id, atomicfile.Write(path, text, 0o644)
 }
 
-const heading = `# Exceptions: waivers of findings, filed, decided and expiring.
-# evctl exceptions add FINGERPRINT files one; evctl explain exception/invalid says what an entry needs.
+const heading = `# Exceptions: temporary waivers of findings.
+# Add one with evctl exceptions add FINGERPRINT. For the fields, see evctl explain exception/invalid.
 version: 1
 `
 
@@ -81,7 +81,7 @@ func appendEntry(name string, text []byte, filing Filing, now time.Time, resolve
 	after, err := Parse(name, []byte(out), resolve)
 	switch {
 	case err != nil, len(after.Exceptions)+len(after.faults) < len(before.Exceptions)+len(before.faults)+1:
-		return nil, "", errors.New("cannot append to it: want the key exceptions last in the file, its entries on lines of their own")
+		return nil, "", errors.New("cannot append an entry: \"exceptions\" must be the last key in the file, and each entry must start on its own line")
 	case after.Find(id) == nil:
 		return nil, "", errors.New(after.faults[len(after.faults)-1].Message)
 	}

@@ -99,19 +99,19 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 	}
 	approver := person(e.Approver)
 	if approver == person(e.Owner) {
-		add(rules.SelfApproved, "approver", "%s is approved by its owner %s, want another person", e.ID, e.Owner)
+		add(rules.SelfApproved, "approver", "%s is approved by its owner %s; another person must approve it", e.ID, e.Owner)
 	}
 	if !slices.ContainsFunc(run.Approvers, func(a string) bool { return person(a) == approver }) {
-		add(rules.UnapprovedApprover, "approver", "%s is approved by %s, the base branch lets %s approve", e.ID, e.Approver, names(run.Approvers))
+		add(rules.UnapprovedApprover, "approver", "%s is approved by %s, but org.approvers on the base branch lists %s", e.ID, e.Approver, names(run.Approvers))
 	}
 	if last := LatestExpiry(e.DecidedAt); e.ExpiresAt.After(last) {
-		add(rules.TooLong, "expires_at", "%s decided on %s runs until %s, want %s at the latest", e.ID, format(e.DecidedAt), format(e.ExpiresAt), format(last))
+		add(rules.TooLong, "expires_at", "%s was decided on %s and expires on %s; the latest expiry date allowed is %s", e.ID, format(e.DecidedAt), format(e.ExpiresAt), format(last))
 	}
 	switch before := run.Base.Find(e.ID); {
 	case before != nil && before.Decision == Approved && e.ExpiresAt.After(before.ExpiresAt):
-		add(rules.Stretched, "expires_at", "%s runs until %s on the base branch and until %s here, want a new exception that renews it", e.ID, format(before.ExpiresAt), format(e.ExpiresAt))
+		add(rules.Stretched, "expires_at", "%s expires on %s on the base branch, but on %s in this change; restore the date and file a renewal", e.ID, format(before.ExpiresAt), format(e.ExpiresAt))
 	case !run.SameChange && !run.Base.approves(e):
-		add(rules.SameChange, "decision", "the approval of %s is new in this change, the base branch does not have it", e.ID)
+		add(rules.SameChange, "decision", "the approval of %s is not on the base branch yet, so it has no effect", e.ID)
 	}
 	return out
 }
@@ -120,7 +120,7 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool) []evctl.Finding {
 	switch {
 	case state.State == string(Pending) && run.Calendar.overdue(e, run.Now):
-		return []evctl.Finding{e.finding(rules.Overdue, "filed_at", "%s was filed on %s and is undecided, the decision was due on %s", e.ID, format(e.FiledAt), format(run.Calendar.Due(e.FiledAt)))}
+		return []evctl.Finding{e.finding(rules.Overdue, "filed_at", "%s was filed on %s and is still pending; the decision was due on %s", e.ID, format(e.FiledAt), format(run.Calendar.Due(e.FiledAt)))}
 	case e.Decision != Approved || state.State == Closed:
 		return nil
 	}

@@ -36,7 +36,7 @@ func ParseCalendar(name string, text []byte) (Calendar, error) {
 		return Calendar{}, err
 	}
 	if content.Version != 1 {
-		return Calendar{}, &yamldoc.Error{Position: doc.Position("version"), Message: "want version: 1, the only one there is"}
+		return Calendar{}, &yamldoc.Error{Position: doc.Position("version"), Message: "unsupported version: want version: 1"}
 	}
 	var c Calendar
 	for i, name := range content.Workdays {
@@ -52,7 +52,7 @@ func ParseCalendar(name string, text []byte) (Calendar, error) {
 	for i, text := range content.Holidays {
 		day, err := time.Parse(time.DateOnly, text)
 		if err != nil {
-			return Calendar{}, &yamldoc.Error{Position: doc.Position("holidays", i), Message: text + " is no day, want YYYY-MM-DD"}
+			return Calendar{}, &yamldoc.Error{Position: doc.Position("holidays", i), Message: text + " is not a valid date: want YYYY-MM-DD"}
 		}
 		c.holidays = append(c.holidays, dayNumber(day))
 	}

@@ -10,9 +10,9 @@ import (
 func TestParseCalendar(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                             "",
-		"version: 2\n":                 "c.yaml:1:1: want version: 1, the only one there is",
+		"version: 2\n":                 "c.yaml:1:1: unsupported version: want version: 1",
 		"workdays: [monday, tusday]\n": `c.yaml:1:20: unknown day tusday: did you mean "tuesday"?`,
-		"holidays:\n  - 2027-02-29\n":  "c.yaml:2:5: 2027-02-29 is no day, want YYYY-MM-DD",
+		"holidays:\n  - 2027-02-29\n":  "c.yaml:2:5: 2027-02-29 is not a valid date: want YYYY-MM-DD",
 		"holiday: []\n":                `c.yaml:1:1: unknown key "holiday": did you mean "holidays"?`,
 	} {
 		_, err := ParseCalendar("c.yaml", []byte(text))

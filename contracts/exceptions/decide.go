@@ -70,17 +70,17 @@ func (e *Exception) decide(r Ruling, now time.Time) error {
 	case state == string(Denied) || state == Closed:
 		return fmt.Errorf("%s is %s: file a new exception", e.ID, state)
 	case state != string(Pending):
-		return fmt.Errorf("%s is %s already: its date does not move, file one that renews it", e.ID, state)
+		return fmt.Errorf("%s is already %s: to get more time, file a renewal with evctl exceptions add --renews", e.ID, state)
 	case !slices.ContainsFunc(r.Approvers, func(a string) bool { return person(a) == person(r.Approver) }):
-		return fmt.Errorf("%s may not decide, %s may", r.Approver, names(r.Approvers))
+		return fmt.Errorf("%s is not an approver: org.approvers lists %s", r.Approver, names(r.Approvers))
 	case person(r.Approver) == person(e.Owner):
-		return fmt.Errorf("%s owns %s, want another person to decide", r.Approver, e.ID)
+		return fmt.Errorf("%s owns %s; another person must decide", r.Approver, e.ID)
 	case today.Before(e.FiledAt):
-		return fmt.Errorf("%s was filed on %s, which is after today", e.ID, format(e.FiledAt))
+		return fmt.Errorf("%s was filed on %s, which is in the future", e.ID, format(e.FiledAt))
 	case r.Decision == Approved && r.ExpiresAt.Before(today):
-		return fmt.Errorf("%s is over, want a day from today on", format(r.ExpiresAt))
+		return fmt.Errorf("expiry date %s is in the past", format(r.ExpiresAt))
 	case r.Decision == Approved && r.ExpiresAt.After(last):
-		return fmt.Errorf("%s is too late, want %s at the latest", format(r.ExpiresAt), format(last))
+		return fmt.Errorf("expiry date %s is too late: the latest allowed is %s", format(r.ExpiresAt), format(last))
 	}
 	e.Decision, e.DecidedAt, e.Approver = r.Decision, today, r.Approver
 	if r.Decision == Approved {

@@ -103,14 +103,14 @@ func TestDecideRefusesWhatWouldNotCount(t *testing.T) {
 		now            time.Time
 	}{
 		{twoEntries, "EX-2026-009", "there is no valid exception EX-2026-009", ruling(t), now},
-		{twoEntries, "EX-2026-001", "@orders may not decide, only @platform, o may", with(func(r *Ruling) { r.Approver = "@orders" }), now},
-		{twoEntries, "EX-2026-001", "@platform may not decide, nobody may", with(func(r *Ruling) { r.Approvers = nil }), now},
-		{twoEntries, "EX-2026-002", "@O owns EX-2026-002, want another person to decide", with(func(r *Ruling) { r.Approver = "@O" }), now},
-		{twoEntries, "EX-2026-001", "2027-07-01 is too late, want 2027-06-30 at the latest", with(func(r *Ruling) { r.ExpiresAt = day(t, "2027-07-01") }), now},
-		{twoEntries, "EX-2026-001", "2026-11-29 is over, want a day from today on", with(func(r *Ruling) { r.ExpiresAt = day(t, "2026-11-29") }), now},
-		{twoEntries, "EX-2026-001", "EX-2026-001 was filed on 2026-11-20, which is after today", ruling(t), day(t, "2026-11-19")},
-		{decided, "EX-2026-001", "EX-2026-001 is approved already: its date does not move, file one that renews it", ruling(t), now},
-		{decided, "EX-2026-001", "EX-2026-001 is expired already: its date does not move, file one that renews it", ruling(t), day(t, "2027-04-01")},
+		{twoEntries, "EX-2026-001", "@orders is not an approver: org.approvers lists only @platform, o", with(func(r *Ruling) { r.Approver = "@orders" }), now},
+		{twoEntries, "EX-2026-001", "@platform is not an approver: org.approvers lists nobody", with(func(r *Ruling) { r.Approvers = nil }), now},
+		{twoEntries, "EX-2026-002", "@O owns EX-2026-002; another person must decide", with(func(r *Ruling) { r.Approver = "@O" }), now},
+		{twoEntries, "EX-2026-001", "expiry date 2027-07-01 is too late: the latest allowed is 2027-06-30", with(func(r *Ruling) { r.ExpiresAt = day(t, "2027-07-01") }), now},
+		{twoEntries, "EX-2026-001", "expiry date 2026-11-29 is in the past", with(func(r *Ruling) { r.ExpiresAt = day(t, "2026-11-29") }), now},
+		{twoEntries, "EX-2026-001", "EX-2026-001 was filed on 2026-11-20, which is in the future", ruling(t), day(t, "2026-11-19")},
+		{decided, "EX-2026-001", "EX-2026-001 is already approved: to get more time, file a renewal with evctl exceptions add --renews", ruling(t), now},
+		{decided, "EX-2026-001", "EX-2026-001 is already expired: to get more time, file a renewal with evctl exceptions add --renews", ruling(t), day(t, "2027-04-01")},
 		{strings.Replace(twoEntries, "decision: pending # for now", "decision: pending\n    closed_at: 2026-11-21", 1), "EX-2026-001", "EX-2026-001 is closed: file a new exception", ruling(t), now},
 	} {
 		if _, _, err := decide("x.yaml", c.text, c.id, c.ruling, c.now, resolve); err == nil || err.Error() != c.want {
@@ -214,11 +214,11 @@ func TestRenewals(t *testing.T) {
 	const approved = "decision: approved, decided_at: 2026-10-06, approver: p, expires_at: 2026-12-31"
 	for text, want := range map[string]string{
 		entry("EX-2026-001", approved) + entry("EX-2026-002", "decision: pending, renews: EX-2026-001"):                                                                       "filed on 2026-10-05 before EX-2026-001 was decided on 2026-10-06",
-		entry("EX-2026-001", "decision: pending, renews: EX-2026-001"):                                                                                                        "renews EX-2026-001, want an approved exception that stands above it",
-		entry("EX-2026-001", "decision: pending, renews: EX-2026-002") + entry("EX-2026-002", approved):                                                                       "renews EX-2026-002, want an approved exception that stands above it",
-		entry("EX-2026-001", "decision: pending") + entry("EX-2026-002", "decision: pending, renews: EX-2026-001"):                                                            "renews EX-2026-001, want an approved exception that stands above it",
+		entry("EX-2026-001", "decision: pending, renews: EX-2026-001"):                                                                                                        "renews EX-2026-001, which is not an approved exception earlier in the file",
+		entry("EX-2026-001", "decision: pending, renews: EX-2026-002") + entry("EX-2026-002", approved):                                                                       "renews EX-2026-002, which is not an approved exception earlier in the file",
+		entry("EX-2026-001", "decision: pending") + entry("EX-2026-002", "decision: pending, renews: EX-2026-001"):                                                            "renews EX-2026-001, which is not an approved exception earlier in the file",
 		strings.ReplaceAll(entry("EX-2026-001", approved), "10-0", "09-0") + entry("EX-2026-002", "decision: pending, renews: EX-2026-001"):                                   "",
-		strings.ReplaceAll(entry("EX-2026-001", approved), "10-0", "09-0") + strings.Replace(entry("EX-2026-002", "decision: pending, renews: EX-2026-001"), "a/b", "a/c", 1): "renews EX-2026-001 and is about other rules, want an exception of its own for those",
+		strings.ReplaceAll(entry("EX-2026-001", approved), "10-0", "09-0") + strings.Replace(entry("EX-2026-002", "decision: pending, renews: EX-2026-001"), "a/b", "a/c", 1): "renews EX-2026-001 but adds rules; file a separate exception for the added rules",
 		entry("EX-2026-001", "decision: pending, closed_at: 2026-10-04"):                                                                                                      "closed on 2026-10-04 before it was filed on 2026-10-05",
 	} {
 		file, err := Parse("x.yaml", []byte("exceptions:\n"+text), resolve)

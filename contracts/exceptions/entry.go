@@ -12,7 +12,7 @@ import (
 )
 
 // errShape is a file whose entries cannot be told apart by their lines.
-var errShape = errors.New("cannot change it line by line: want each entry to start on a line of its own, after a dash")
+var errShape = errors.New("cannot edit the exceptions file: each entry must start on its own line, after a dash")
 
 // keyOrder is where a new key of an entry goes: after the last of those before
 // it that the entry has.
@@ -38,7 +38,7 @@ func findEntry(name, text, id string) (entryText, error) {
 			return e, nil
 		}
 	}
-	return entryText{}, fmt.Errorf("there is no %s", id)
+	return entryText{}, fmt.Errorf("exception %s not found", id)
 }
 
 // offset returns where a position is, in bytes.

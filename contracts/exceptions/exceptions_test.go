@@ -74,7 +74,7 @@ func TestExpiresAtTheEndOfTheDayUTC(t *testing.T) {
 
 func TestParseRefusesWhatIsNoExceptionsFile(t *testing.T) {
 	for text, want := range map[string]string{
-		"version: 2\n":                        "x.yaml:1:1: want version: 1, the only one there is",
+		"version: 2\n":                        "x.yaml:1:1: unsupported version: want version: 1",
 		"exceptions:\n  - {id: a, rule: b}\n": `x.yaml:2:13: unknown key "rule": did you mean "rules"?`,
 		"exceptions: 7\n":                     "x.yaml:1:13: want a list, found an integer",
 	} {

@@ -18,6 +18,6 @@ type Loosening struct {
 func (l Loosening) Finding() evctl.Finding {
 	f := rules.GuardLoosened.At(l.Position, "%s was %s on the base branch, and is %s now", l.Setting, l.Was, l.Is)
 	f.Subject, f.Path, f.Key = "evctl.yaml", l.Pointer, l.Is
-	f.Remedy = "put it back, or merge an approved exception for this finding first"
+	f.Remedy = "restore the setting, or first merge an approved exception for this finding"
 	return f
 }

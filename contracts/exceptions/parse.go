@@ -45,7 +45,7 @@ func Parse(name string, text []byte, resolve func(string) (id string, ok bool)) 
 		return nil, err
 	}
 	if content.Version != 1 {
-		return nil, &yamldoc.Error{Position: doc.Position("version"), Message: "want version: 1, the only one there is"}
+		return nil, &yamldoc.Error{Position: doc.Position("version"), Message: "unsupported version: want version: 1"}
 	}
 	file := &File{Name: name}
 	seen := map[string]bool{}
@@ -91,10 +91,10 @@ func (r *reader) read() {
 	r.readRules()
 	r.readMatch()
 	if strings.TrimSpace(r.Reason) == "" {
-		r.fault("reason", "no reason, want one that a reader can judge")
+		r.fault("reason", "reason is missing: say why the finding cannot be fixed yet")
 	}
 	if r.Owner == "" {
-		r.fault("owner", "no owner, want who asks for the exception")
+		r.fault("owner", "owner is missing: name who requests the exception")
 	}
 	r.e.FiledAt = r.day("filed_at", r.FiledAt, true)
 	r.readDecision()
@@ -115,20 +115,20 @@ func (r *reader) readRenewal() {
 	old := r.above.Find(r.e.Renews)
 	switch {
 	case old == nil || old.Decision != Approved:
-		r.fault("renews", "renews %s, want an approved exception that stands above it", r.e.Renews)
+		r.fault("renews", "renews %s, which is not an approved exception earlier in the file", r.e.Renews)
 	case r.e.FiledAt.Before(old.DecidedAt):
 		r.fault("renews", "filed on %s before %s was decided on %s", format(r.e.FiledAt), old.ID, format(old.DecidedAt))
 	case slices.ContainsFunc(r.e.Rules, func(id string) bool { return !slices.Contains(old.Rules, id) }):
-		r.fault("renews", "renews %s and is about other rules, want an exception of its own for those", old.ID)
+		r.fault("renews", "renews %s but adds rules; file a separate exception for the added rules", old.ID)
 	}
 }
 
 func (r *reader) readID() {
 	switch {
 	case !isID(r.ID):
-		r.fault("id", "id %q, want one like EX-2026-014", r.ID)
+		r.fault("id", "invalid id %q: want the form EX-2026-014", r.ID)
 	case r.seen[r.ID]:
-		r.fault("id", "id %s is used by an entry above, want a new one", r.ID)
+		r.fault("id", "duplicate id %s: an earlier entry uses it", r.ID)
 	}
 	r.seen[r.ID] = true
 }
@@ -142,16 +142,16 @@ func isID(text string) bool {
 
 func (r *reader) readRules() {
 	if len(r.Rules) == 0 {
-		r.fault("rules", "no rules, want the ids of those it waives")
+		r.fault("rules", "rules is missing: list the ids of the rules to waive")
 	}
 	for _, name := range r.Rules {
 		id, ok := r.resolve(name)
 		r.e.Rules = append(r.e.Rules, id)
 		switch family, _, _ := strings.Cut(id, "/"); {
 		case !ok:
-			r.fault("rules", "unknown rule %q, see evctl explain for the list", name)
+			r.fault("rules", "unknown rule %q; evctl explain lists the rules", name)
 		case family == "parse" || family == "exception" && id != rules.GuardLoosened.ID:
-			r.fault("rules", "rule %s cannot be waived, since nothing could be judged then", id)
+			r.fault("rules", "rule %s cannot be waived, because other checks depend on it", id)
 		default:
 			continue
 		}
@@ -164,13 +164,13 @@ func (r *reader) readMatch() {
 	others := m.Service != "" || len(m.Operations) > 0 || m.Subject != "" || m.Path != ""
 	switch {
 	case m.Fingerprint != "" && others:
-		r.fault("match", "fingerprint beside other fields, want the fingerprint alone or none")
+		r.fault("match", "match cannot combine a fingerprint with other fields")
 	case m.Fingerprint == "" && m.Service == "" && m.Subject == "":
-		r.fault("match", "matches everything, want a fingerprint, a subject or a service")
+		r.fault("match", "match needs a fingerprint, a subject or a service")
 	case m.Service != "" && m.Subject != "":
-		r.fault("match", "service and subject together match nothing, want one of them")
+		r.fault("match", "match cannot have both a service and a subject")
 	case len(m.Operations) > 0 && m.Service == "":
-		r.fault("match", "operations without a service, want the service that has them")
+		r.fault("match", "match.operations requires match.service")
 	}
 }
 
@@ -180,7 +180,7 @@ func (r *reader) readDecision() {
 		return
 	case Approved, Denied:
 	default:
-		r.fault("decision", "decision %q, want %s, %s or %s", r.Decision, Pending, Approved, Denied)
+		r.fault("decision", "invalid decision %q: want %s, %s or %s", r.Decision, Pending, Approved, Denied)
 		return
 	}
 	r.e.DecidedAt = r.day("decided_at", r.entry.DecidedAt, true)
@@ -188,7 +188,7 @@ func (r *reader) readDecision() {
 		r.fault("decided_at", "decided on %s before it was filed on %s", format(r.e.DecidedAt), format(r.e.FiledAt))
 	}
 	if r.e.Approver == "" {
-		r.fault("approver", "no approver, want who decided")
+		r.fault("approver", "approver is missing: name who decided")
 	}
 	r.e.ExpiresAt = r.day("expires_at", r.entry.ExpiresAt, r.Decision == Approved)
 	if r.Decision == Approved && !r.e.ExpiresAt.IsZero() && r.e.ExpiresAt.Before(r.e.DecidedAt) {
@@ -204,9 +204,9 @@ func (r *reader) day(key, text string, required bool) time.Time {
 	day, err := time.Parse(time.DateOnly, text)
 	switch {
 	case text == "":
-		r.fault(key, "no %s, want a day as YYYY-MM-DD", key)
+		r.fault(key, "%s is missing: want a date as YYYY-MM-DD", key)
 	case err != nil:
-		r.fault(key, "%s is %q, want a day as YYYY-MM-DD", key, text)
+		r.fault(key, "%s is %q, want a date as YYYY-MM-DD", key, text)
 	}
 	return day
 }

@@ -6,12 +6,11 @@ import "github.com/evctl/evctl"
 var Expired = evctl.Rule{
 	ID:       "exception/expired",
 	Severity: evctl.Error,
-	Doc: `An approved exception is past its last day and waives nothing any more.
+	Doc: `An approved exception has expired and waives nothing.
 
-An exception buys time; when the time is over the finding counts again. It is an error where the exception
-speaks of a finding of this run, and in a run over everything (` + "`evctl check --all`" + `); elsewhere it is a warning, so that a
-change that has nothing to do with it can go on.
+The findings that it waived count again. The expired exception is itself an error if it matches a finding of this run,
+and under ` + "`evctl check --all`" + `. Otherwise it is a warning, so that unrelated changes can be merged.
 
-Mend the finding and delete the entry. If more time is needed, file a new exception with an id and a reason of its own:
-moving the date of the old one is a new approval and needs the approvers again.`,
+Fix the finding and delete the entry. If you need more time, file a renewal with its own id and reason:
+` + "`evctl exceptions add --renews ID`" + `. Do not change the date of the old exception.`,
 }

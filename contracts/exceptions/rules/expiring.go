@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var Expiring = evctl.Rule{
 	ID:       "exception/expiring",
 	Severity: evctl.Warning,
-	Doc: `An approved exception ends within 14 days.
+	Doc: `An approved exception expires within 14 days.
 
-On the day after its last day (UTC) the finding it waives becomes an error again, and whoever opens the next pull request
-finds out. The owner should know before that.
+On the day after the expiry date (UTC), the waived finding counts again and can block the next pull request. This rule
+warns the owner in advance.
 
-Mend the finding, or file a follow-up exception now: a decision may take five business days.`,
+Fix the finding, or file a renewal today: a decision may take five business days.`,
 }

@@ -6,13 +6,20 @@ import "github.com/evctl/evctl"
 var GuardLoosened = evctl.Rule{
 	ID:       "exception/guard-loosened",
 	Severity: evctl.Error,
-	Doc: `A change to the configuration lets more pass than the base branch does.
+	Doc: `A change makes the configuration less strict than it is on the base branch.
 
-Turning a rule off is the shortest way around a finding, and the only one that nobody would ever look at again. A lower severity
-of a rule, a higher ` + "`fail-on`, `exceptions.same-change: allow`, a larger `envelope.max-bytes`" + `, formats that are no longer asserted,
-a weaker Protobuf level, a higher ` + "`lint.min-confidence`" + ` or a later ` + "`org.adopted`" + ` is therefore a finding of its own. Its severity is
-that of the base branch's configuration. A weaker mode or policy is ` + "`registry/mode-drift`" + `.
+Turning a rule off bypasses its findings with no approval and no expiry date. So each of these changes is a finding:
 
-Take the setting back, or file an exception for this finding (` + "`evctl exceptions add FINGERPRINT`" + `) and make the change once it is
-approved. It is the one rule of this family that can be waived.`,
+- a lower severity for a rule, or a higher ` + "`fail-on`" + `;
+- ` + "`exceptions.same-change: allow`" + `;
+- a larger ` + "`envelope.max-bytes`" + `;
+- turning off format assertion, or a weaker Protobuf level;
+- a higher ` + "`lint.min-confidence`" + `;
+- a later ` + "`org.adopted`" + `.
+
+The severity of this finding comes from the configuration on the base branch. A weaker compatibility mode or policy is
+reported as ` + "`registry/mode-drift`" + ` instead.
+
+Restore the setting, or file an exception for this finding (` + "`evctl exceptions add FINGERPRINT`" + `) and make the change
+after it is approved. This is the only ` + "`exception/`" + ` rule that can be waived.`,
 }

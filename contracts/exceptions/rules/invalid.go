@@ -6,20 +6,21 @@ import "github.com/evctl/evctl"
 var Invalid = evctl.Rule{
 	ID:       "exception/invalid",
 	Severity: evctl.Error,
-	Doc: `An entry of the exceptions file is incomplete or contradicts itself.
+	Doc: `An entry in the exceptions file is incomplete or inconsistent.
 
-A waiver that cannot be read the same way by everybody waives nothing, so the entry is ignored until it is mended.
+The entry waives nothing until it is fixed.
 
 An exception needs:
 
-- an id of the form ` + "`EX-2026-014`" + `, used once;
-- the rules it waives, by id (` + "`compat/field-removed`" + `) or by clause (` + "`KEY-011`" + `). Rules of the families
-  ` + "`exception/` and `parse/`" + ` cannot be waived, since nothing could be judged then; ` + "`exception/guard-loosened`" + ` can;
+- a unique id of the form ` + "`EX-2026-014`" + `;
+- the rules that it waives, by id (` + "`compat/field-removed`" + `) or by clause (` + "`KEY-011`" + `). Rules of the families
+  ` + "`exception/`" + ` and ` + "`parse/`" + ` cannot be waived, because other checks depend on them; ` + "`exception/guard-loosened`" + ` can;
 - a match: the fingerprint of one finding, or at least a subject or a service;
-- a reason, an owner and the day it was filed;
-- a decision: ` + "`pending`, `approved` or `denied`" + `. A decided one names the day and the approver, an approved one also its last day;
-- if it renews another: ` + "`renews`" + `, the id of an approved exception above it, about the same rules or fewer;
-- if it ended before its time: ` + "`closed_at`" + `, the day.
+- a reason, an owner and the filing date;
+- a decision: ` + "`pending`" + `, ` + "`approved`" + ` or ` + "`denied`" + `. A decided exception also needs the decision date and the approver,
+  and an approved one needs an expiry date;
+- for a renewal: ` + "`renews`" + `, the id of an approved exception earlier in the file that covers all of the renewal's rules;
+- if it was closed early: the date, in ` + "`closed_at`" + `.
 
 ` + "`evctl exceptions add FINGERPRINT`" + ` writes a complete entry.`,
 }

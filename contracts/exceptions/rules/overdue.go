@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var Overdue = evctl.Rule{
 	ID:       "exception/overdue",
 	Severity: evctl.Warning,
-	Doc: `An exception waits for a decision for more than five business days.
+	Doc: `An exception has been pending for more than five business days.
 
-Whoever filed it is blocked, and learns that filing does not help. The RFC promises an answer within five business days; the day
-of filing does not count, nor do weekends and the holidays of ` + "`org.calendar`" + `.
+Its owner is blocked until someone decides. The standard requires a decision within five business days. The filing day,
+weekends and the holidays in ` + "`org.calendar`" + ` do not count.
 
-Decide: ` + "`evctl exceptions decide ID --approve --approver NAME`, or `--deny`" + `. A denial is an answer, too. What nobody
-needs any more is closed by its owner: set ` + "`closed_at`" + `.`,
+Decide with ` + "`evctl exceptions decide ID --approve --approver NAME`" + `, or with ` + "`--deny`" + `. If the exception is not needed,
+its owner can close it by setting ` + "`closed_at`" + `.`,
 }

@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var SameChange = evctl.Rule{
 	ID:       "exception/same-change",
 	Severity: evctl.Warning,
-	Doc: `An approval is new in the change under review, so it does not count yet.
+	Doc: `An approval was added in the change under review, so it has no effect yet.
 
-If a change could bring the waiver of its own findings along, the gate would be a formality. An approval counts once it is on
-the base branch. Widening, prolonging or re-approving an old exception is a new approval too; a new reason or link is not.
+Otherwise a change could waive its own findings. An approval takes effect once it is on the base branch. Widening,
+extending or re-approving an existing exception counts as a new approval; editing its reason or link does not.
 
-Merge the exception first, in a change of its own that the approvers review. A team whose reviewers own the exceptions file
-anyway may set ` + "`exceptions.same-change: allow`" + `; that setting, too, is read from the base branch.`,
+Merge the exception first, in a separate change that the approvers review. If the approvers already review every change
+to the exceptions file, you can set ` + "`exceptions.same-change: allow`" + `. That setting is also read from the base branch.`,
 }

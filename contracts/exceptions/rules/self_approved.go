@@ -6,11 +6,9 @@ import "github.com/evctl/evctl"
 var SelfApproved = evctl.Rule{
 	ID:       "exception/self-approved",
 	Severity: evctl.Error,
-	Doc: `An exception is approved by the one who asked for it.
+	Doc: `An exception is approved by its own owner.
 
-A waiver is a decision of those who carry the risk for everybody, not of the one who gains time by it. Until another
-person approves, the exception waives nothing.
+A waiver needs an independent review. The exception waives nothing until another person approves it.
 
-Let somebody of ` + "`org.approvers`" + ` decide and put their name in ` + "`approver`" + `. Names are compared without case and without a
-leading ` + "`@`" + `.`,
+Ask someone in ` + "`org.approvers`" + ` to decide, and put that name in ` + "`approver`" + `. Name comparison ignores case and a leading ` + "`@`" + `.`,
 }

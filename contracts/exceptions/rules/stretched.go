@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var Stretched = evctl.Rule{
 	ID:       "exception/stretched",
 	Severity: evctl.Error,
-	Doc: `An approved exception runs longer than it does on the base branch.
+	Doc: `An approved exception has a later expiry date than it has on the base branch.
 
-The approvers agreed to one date. Moving it keeps an old reason alive that nobody judged again, and hides how long the debt has
-been there. So the exception waives nothing in this change, even where a change may approve its own exceptions.
+The approvers agreed to the original date. Changing it skips a new review and hides how long the finding has been
+waived. The exception therefore waives nothing in this change, even with ` + "`exceptions.same-change: allow`" + `.
 
-Put the old date back and file a new exception that names the old one: ` + "`evctl exceptions add --renews EX-2026-014`" + `. Its two
-quarters count from its own decision; until then the old one holds as it was approved.`,
+Restore the date and file a renewal: ` + "`evctl exceptions add --renews EX-2026-014`" + `. The renewal's two quarters count from
+its own decision. Until then, the old exception applies as approved.`,
 }

@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var TooLong = evctl.Rule{
 	ID:       "exception/too-long",
 	Severity: evctl.Error,
-	Doc: `An exception runs longer than the second calendar quarter after its decision.
+	Doc: `An exception expires later than the end of the second calendar quarter after its decision.
 
-One decided on any day from July to September may run until the 31st of March. A waiver that nobody has to look at again becomes the
-rule. Until the date is within the limit, the exception waives nothing.
+For example, an exception decided on any day from July to September must expire by March 31. The limit makes sure that
+every waiver is reviewed again. The exception waives nothing until its date is within the limit.
 
-Set ` + "`expires_at`" + ` to the last day that the message names, or earlier.`,
+Set ` + "`expires_at`" + ` to the date in the message, or to an earlier one.`,
 }

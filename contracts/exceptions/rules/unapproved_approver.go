@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var UnapprovedApprover = evctl.Rule{
 	ID:       "exception/unapproved-approver",
 	Severity: evctl.Error,
-	Doc: `An exception is approved by somebody who is not among the approvers.
+	Doc: `An exception is approved by someone who is not an approver.
 
-Who may approve stands in ` + "`org.approvers`" + ` of the configuration on the base branch. The copy in the change under review does
-not count, or a change could appoint its own judge. Until an approver decides, the exception waives nothing.
+The approvers are listed in ` + "`org.approvers`" + ` on the base branch. The list in the change under review is ignored, so that
+a change cannot add its own approver. The exception waives nothing until a listed approver decides.
 
-Ask one of those named to decide, or first merge a change that adds the approver.`,
+Ask a listed approver to decide, or first merge a change that adds the approver.`,
 }

@@ -8,10 +8,10 @@ var Unused = evctl.Rule{
 	Severity: evctl.Warning,
 	Doc: `An approved exception matches no finding.
 
-The debt is paid, or the entry never matched what it was meant for. An entry left behind would silently waive the same
-mistake if somebody made it again.
+Either the finding was fixed or the entry never matched it. If the entry stays, it would silently waive the same mistake
+in the future.
 
-Delete the entry. It is reported only by runs that look at everything its rules could find (` + "`evctl check --all`" + `): in a
-pull request that does not touch the subject, not finding it means nothing. Nor is it reported in the first 14 days after the
-decision, since the change that needs the exception is merged after it.`,
+Delete the entry. This rule is reported only by runs that check everything that the exception's rules apply to
+(` + "`evctl check --all`" + `). It is not reported in the first 14 days after the decision, because the change that needs the
+exception is merged later.`,
 }
