@@ -74,13 +74,13 @@ func TestHeadersBeforeEventsTakeNoMemory(t *testing.T) {
 	header, value := guidHeader(plainSchema), plainEvent("shipped")
 	framed := slices.Concat(header, value)
 	reader := envelope.Reader(evctl.SchemaRef{Subject: "parcel.shipped", Version: 1})
-	for name, judge := range map[string]func() error{
+	for name, validate := range map[string]func() error{
 		"a record header":    func() error { return v.ValidateRecord(envelope.Writer(), header, value) },
 		"a prefix":           func() error { return v.ValidateRecord(envelope.Writer(), nil, framed) },
 		"none, for a reader": func() error { return v.ValidateRecord(reader, nil, value) },
 	} {
 		if n := testing.AllocsPerRun(100, func() {
-			if err := judge(); err != nil {
+			if err := validate(); err != nil {
 				t.Fatal(err)
 			}
 		}); n > 0 {

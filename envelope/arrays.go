@@ -56,7 +56,7 @@ func (a *arrays) next() (frame, error) {
 		n, ended = b.element(chunk)
 		fr.size += n
 		a.buf = append(a.buf, chunk[:min(n, a.limit+1-len(a.buf))]...)
-		a.pass(chunk[:n])
+		a.advance(chunk[:n])
 	}
 	a.occupied, a.hungry = true, false
 	fr.text = bytes.TrimRight(a.buf, " \t\r\n")
@@ -73,8 +73,8 @@ func (a *arrays) ahead() ([]byte, error) {
 	return a.r.unread(), nil
 }
 
-// pass goes on behind the chunk.
-func (a *arrays) pass(chunk []byte) {
+// advance moves the position past the chunk.
+func (a *arrays) advance(chunk []byte) {
 	a.offset += int64(len(chunk))
 	if last := bytes.LastIndexByte(chunk, '\n'); last >= 0 {
 		a.line += bytes.Count(chunk, []byte("\n"))
@@ -112,7 +112,7 @@ func (a *arrays) gap() error {
 		default:
 			return nil
 		}
-		a.pass(next)
+		a.advance(next)
 	}
 }
 

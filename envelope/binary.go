@@ -23,7 +23,7 @@ type codec struct {
 
 // binaryPayload judges a payload in base64: a bare datum or message, or one
 // behind the header of a registry's serializer.
-func (j *judge) binaryPayload(ctx context.Context, library *library, c *contract, payload *jsondoc.Node) error {
+func (j *fullValidator) binaryPayload(ctx context.Context, store *schemaStore, c *compiledSchema, payload *jsondoc.Node) error {
 	ref := c.schema.SchemaRef
 	if payload.Kind != jsondoc.String {
 		j.reportField(rules.FieldType, "payload", payload, "payload is %s, %s is %s and wants base64", article(payload.Kind), ref, c.schema.Format)
@@ -35,7 +35,7 @@ func (j *judge) binaryPayload(ctx context.Context, library *library, c *contract
 		return nil
 	}
 	name, found := c.bytes.fault(data, j.role.reads, j.options.MaxBytes)
-	said, err := j.heading(ctx, library, name, payload, "/payload", found == nil)
+	said, err := j.checkHeaderName(ctx, store, name, payload, "/payload", found == nil)
 	if err == nil && said != differs && found != nil {
 		j.report(rules.PayloadValid, payload, "/payload"+found.Path(), "bytes", "%s: %v", ref, found)
 	}

@@ -21,7 +21,7 @@ func binarySource(t testing.TB) evctl.Source {
 }
 
 // binaryEvent writes an event whose payload stands last, and one where it comes
-// before what tells its contract.
+// before what tells its compiled schema.
 func binaryEvent(subject, payload string) (last, first []byte) {
 	rest := strings.ReplaceAll(`"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"SUBJECT","schema_version":1,"schema_ref":"events/SUBJECT@1",`+
 		`"aggregate_type":"parcel","aggregate_id":"p","aggregate_version":1,"writer_epoch":1,"origin_region":"eu","occurred_at":"2026-03-01T09:30:00.125Z",`+

@@ -14,8 +14,8 @@ import (
 // it first meets an event that needs them. It is safe for concurrent use.
 type Checker struct {
 	options Options
-	library *library
-	pass    *pass
+	store   *schemaStore
+	fast    *fastValidator
 }
 
 // NewChecker returns a Checker. Without a source (nil) it judges the envelope
@@ -24,7 +24,7 @@ type Checker struct {
 // headers of serializers mean that its own schemas do not explain.
 func NewChecker(source evctl.Source, options Options) *Checker {
 	options = options.withDefaults()
-	return &Checker{options: options, library: newLibrary(source, options), pass: newPass(options)}
+	return &Checker{options: options, store: newSchemaStore(source, options), fast: newFastValidator(options)}
 }
 
 // Check judges one event and returns every fault, sorted. File is the name that
@@ -57,17 +57,17 @@ func (r *result) invalid() bool {
 	return false
 }
 
-// A judge gathers what is wrong with one event.
-type judge struct {
+// A fullValidator collects all findings of one parsed event.
+type fullValidator struct {
 	options Options
 	role    Role
 	file    string
 	result
 }
 
-// check judges an event behind a heading, which may be nil.
-func (c *Checker) check(ctx context.Context, file string, event []byte, h *heading, role Role) (result, error) {
-	j := &judge{options: c.options, role: role, file: file}
+// check validates an event. The header may be nil.
+func (c *Checker) check(ctx context.Context, file string, event []byte, h *wireHeader, role Role) (result, error) {
+	j := &fullValidator{options: c.options, role: role, file: file}
 	if len(event) > c.options.MaxBytes {
 		j.oversized(len(event))
 		return j.result, nil
@@ -85,21 +85,21 @@ func (c *Checker) check(ctx context.Context, file string, event []byte, h *headi
 	}
 	j.result.ref = j.ref()
 	j.fields()
-	err := j.payload(ctx, c.library)
+	err := j.payload(ctx, c.store)
 	if err == nil {
-		err = j.headed(ctx, c.library, h)
+		err = j.checkHeader(ctx, c.store, h)
 	}
 	evctl.SortFindings(j.findings)
 	return j.result, err
 }
 
-func (j *judge) oversized(size int) {
+func (j *fullValidator) oversized(size int) {
 	j.add(rules.EventSize.At(evctl.Position{File: j.file, Line: 1, Column: 1},
 		"the event has %d bytes, the limit is %d", size, j.options.MaxBytes))
 }
 
 // parse reads the event, and reports why it is none.
-func (j *judge) parse(text []byte) bool {
+func (j *fullValidator) parse(text []byte) bool {
 	doc, err := jsondoc.Parse(j.file, text)
 	if err != nil {
 		pos, message := evctl.Position{File: j.file, Line: 1, Column: 1}, err.Error()
@@ -124,7 +124,7 @@ func (j *judge) parse(text []byte) bool {
 
 // ref returns the schema that the event names by type and version, as far as
 // both are legal.
-func (j *judge) ref() evctl.SchemaRef {
+func (j *fullValidator) ref() evctl.SchemaRef {
 	ref := evctl.SchemaRef{Registry: j.options.Registry, Subject: j.subject}
 	if v := j.event.Get("schema_version"); v != nil && v.Kind == jsondoc.Number {
 		if n, ok := integer(v); ok && n > 0 {
@@ -134,18 +134,18 @@ func (j *judge) ref() evctl.SchemaRef {
 	return ref
 }
 
-func (j *judge) reportField(rule evctl.Rule, name string, at *jsondoc.Node, format string, args ...any) {
+func (j *fullValidator) reportField(rule evctl.Rule, name string, at *jsondoc.Node, format string, args ...any) {
 	j.report(rule, at, "/"+name, "", format, args...)
 }
 
 // report adds a finding. The key tells findings of the rule at one path apart.
-func (j *judge) report(rule evctl.Rule, at *jsondoc.Node, path, key, format string, args ...any) {
+func (j *fullValidator) report(rule evctl.Rule, at *jsondoc.Node, path, key, format string, args ...any) {
 	f := rule.At(j.doc.Position(at.Start, at.End), format, args...)
 	f.Path, f.Key = path, key
 	j.add(f)
 }
 
-func (j *judge) add(f evctl.Finding) {
+func (j *fullValidator) add(f evctl.Finding) {
 	f.Subject = j.subject
 	if adjust(&f, j.options.Rules) {
 		j.findings = append(j.findings, f)
@@ -162,7 +162,7 @@ func adjust(f *evctl.Finding, severities map[string]evctl.Severity) bool {
 
 // show quotes a string, clips a number, and names the type of what must not be
 // repeated.
-func (j *judge) show(value *jsondoc.Node) string {
+func (j *fullValidator) show(value *jsondoc.Node) string {
 	switch {
 	case j.options.Redact:
 		return article(value.Kind)

@@ -37,7 +37,7 @@ func (r *reading) content() content {
 	if r.extra {
 		return hashed(r.m.Hash(r.m.Space(0)))
 	}
-	return hashed(r.m.HashWalk(&program.Walk{Names: r.fields, Seen: r.seen, Plain: r.skimmed, Starts: r.start[:], Ends: r.end[:]}))
+	return hashed(r.m.HashWalk(&program.Walk{Names: r.fields, Seen: r.seen, Plain: r.scanned, Starts: r.start[:], Ends: r.end[:]}))
 }
 
 // An archive reads earlier events of a stream again.

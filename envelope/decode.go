@@ -16,7 +16,7 @@ type decoder func(behind wire.Format, value []byte) ([]byte, error)
 // unwrap takes the header away from a record, and makes JSON of its event if that
 // is none: then the header names the schema of the whole event, and nothing that
 // the event must agree with.
-func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *heading, error) {
+func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, error) {
 	limit := s.checker.options.MaxBytes
 	text, h := unwrap(r.Header, r.Text, limit)
 	if s.Decode == nil || h.name.Format == wire.Bare || isObject(text) {
@@ -28,9 +28,9 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *heading, error)
 		inside, err = f.Inflate(limit)
 	}
 	if err != nil {
-		return text, h.kept(), nil // the heading says so
+		return text, h.kept(), nil // the wire header says so
 	}
-	schemas, err := s.checker.library.directory().find(ctx, f.Name)
+	schemas, err := s.checker.store.directory().find(ctx, f.Name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,12 +44,12 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *heading, error)
 			event, err = decode(f.Format, inside)
 		}
 		if err != nil {
-			return text, &heading{name: f.Name, broken: fmt.Errorf("by %s: %w", schema.SchemaRef, err)}, nil
+			return text, &wireHeader{name: f.Name, broken: fmt.Errorf("by %s: %w", schema.SchemaRef, err)}, nil
 		}
 		return event, nil, nil
 	}
 	if len(schemas) == 0 {
-		return text, &heading{name: f.Name, broken: errors.New("it is no object of JSON, and nobody here knows that schema")}, nil
+		return text, &wireHeader{name: f.Name, broken: errors.New("it is no object of JSON, and nobody here knows that schema")}, nil
 	}
 	return text, h.kept(), nil
 }

@@ -15,26 +15,26 @@ type field struct {
 	name     string
 	kind     jsondoc.Kind
 	required int // from this version of the envelope on; 0 means optional
-	check    func(*judge, string, *jsondoc.Node)
+	check    func(*fullValidator, string, *jsondoc.Node)
 }
 
 // members are the fields of both versions, in the order they are written.
 func members() []field {
 	const text, number = jsondoc.String, jsondoc.Number
 	return []field{
-		{"event_id", text, 1, (*judge).eventID},
-		{"event_type", text, 1, (*judge).eventType},
-		{"schema_version", number, 1, (*judge).count},
-		{"schema_ref", text, 2, (*judge).schemaRef},
-		{"aggregate_type", text, 1, (*judge).filled},
-		{"aggregate_id", text, 1, (*judge).filled},
-		{"aggregate_version", number, 1, (*judge).count},
-		{"writer_epoch", number, 2, (*judge).count},
-		{"origin_region", text, 2, (*judge).filled},
-		{"occurred_at", text, 1, (*judge).occurredAt},
-		{"producer", text, 1, (*judge).filled},
+		{"event_id", text, 1, (*fullValidator).eventID},
+		{"event_type", text, 1, (*fullValidator).eventType},
+		{"schema_version", number, 1, (*fullValidator).count},
+		{"schema_ref", text, 2, (*fullValidator).schemaRef},
+		{"aggregate_type", text, 1, (*fullValidator).filled},
+		{"aggregate_id", text, 1, (*fullValidator).filled},
+		{"aggregate_version", number, 1, (*fullValidator).count},
+		{"writer_epoch", number, 2, (*fullValidator).count},
+		{"origin_region", text, 2, (*fullValidator).filled},
+		{"occurred_at", text, 1, (*fullValidator).occurredAt},
+		{"producer", text, 1, (*fullValidator).filled},
 		{"correlation_id", text, 1, nil},
-		{"traceparent", text, 0, (*judge).traceparent},
+		{"traceparent", text, 0, (*fullValidator).traceparent},
 		{"payload", jsondoc.Object, 1, nil}, // judged with its schema
 	}
 }
@@ -51,7 +51,7 @@ func versionOf(event *jsondoc.Node) int {
 }
 
 // fields reports what is missing, of the wrong type, or wrong in itself.
-func (j *judge) fields() {
+func (j *fullValidator) fields() {
 	for _, f := range members() {
 		value := j.event.Get(f.name)
 		switch {
@@ -64,7 +64,7 @@ func (j *judge) fields() {
 	j.unknownFields()
 }
 
-func (j *judge) missing(f field) {
+func (j *fullValidator) missing(f field) {
 	switch {
 	case f.required == 0 || f.required > j.version:
 	case f.required == 2:
@@ -77,7 +77,7 @@ func (j *judge) missing(f field) {
 
 // hasType reports a value of another type than the field's. Which type a
 // payload has is its schema's business, beyond object or string.
-func (j *judge) hasType(f field, value *jsondoc.Node) bool {
+func (j *fullValidator) hasType(f field, value *jsondoc.Node) bool {
 	switch {
 	case f.name == "payload" && value.Kind == jsondoc.String:
 		return true
@@ -117,7 +117,7 @@ func article(k jsondoc.Kind) string {
 	return "a " + k.String()
 }
 
-func (j *judge) unknownFields() {
+func (j *fullValidator) unknownFields() {
 	if j.role.reads && j.options.Semantics.Policy != evctl.Strict {
 		return
 	}
@@ -134,7 +134,7 @@ members:
 	}
 }
 
-func (j *judge) eventID(name string, value *jsondoc.Node) {
+func (j *fullValidator) eventID(name string, value *jsondoc.Node) {
 	switch {
 	case !isUUID(value.Text):
 		j.reportField(rules.EventIDUUID, name, value, "event_id is %s, want a UUID of version 7", j.show(value))
@@ -147,32 +147,32 @@ func (j *judge) eventID(name string, value *jsondoc.Node) {
 	}
 }
 
-func (j *judge) eventType(name string, value *jsondoc.Node) {
+func (j *fullValidator) eventType(name string, value *jsondoc.Node) {
 	if !isEventType(value.Text) {
 		j.reportField(rules.EventTypeName, name, value,
 			"event_type is %s, want lower-case parts joined by dots, such as order.paid", j.show(value))
 	}
 }
 
-func (j *judge) count(name string, value *jsondoc.Node) {
+func (j *fullValidator) count(name string, value *jsondoc.Node) {
 	if n, _ := integer(value); n < 1 {
 		j.reportField(rules.CountFromOne, name, value, "%s is %d, want 1 or more", name, n)
 	}
 }
 
-func (j *judge) filled(name string, value *jsondoc.Node) {
+func (j *fullValidator) filled(name string, value *jsondoc.Node) {
 	if value.Text == "" {
 		j.reportField(rules.FieldEmpty, name, value, "%s is empty, want a name", name)
 	}
 }
 
-func (j *judge) occurredAt(name string, value *jsondoc.Node) {
+func (j *fullValidator) occurredAt(name string, value *jsondoc.Node) {
 	if _, err := parseTimestamp(value.Text); err != nil {
 		j.reportField(rules.OccurredAtUTC, name, value, "occurred_at: %s is no UTC time with milliseconds such as %s", j.show(value), exampleTime)
 	}
 }
 
-func (j *judge) traceparent(name string, value *jsondoc.Node) {
+func (j *fullValidator) traceparent(name string, value *jsondoc.Node) {
 	if !isTraceparent(value.Text) {
 		j.reportField(rules.TraceparentW3C, name, value,
 			"traceparent is %s, want version, trace id, parent id and flags as W3C defines them, ids not all zero", j.show(value))
@@ -181,7 +181,7 @@ func (j *judge) traceparent(name string, value *jsondoc.Node) {
 
 // schemaRef compares the ref with what the event says elsewhere. Where it says
 // nothing there, only the form counts.
-func (j *judge) schemaRef(name string, value *jsondoc.Node) {
+func (j *fullValidator) schemaRef(name string, value *jsondoc.Node) {
 	ref, err := evctl.ParseSchemaRef(value.Text)
 	if err != nil || ref.Registry == "" {
 		j.reportField(rules.SchemaRefAgrees, name, value, "schema_ref is %s, want registry/event_type@schema_version", j.show(value))

@@ -63,7 +63,7 @@ type ForkSummary struct {
 // forty thousand events and more, 60 bytes and the aggregate's name of each, goes
 // into files in the folder for temporary ones until it returns.
 func (c *Checker) Forks(ctx context.Context, first, second Dump, report func(evctl.Finding)) (sum ForkSummary, err error) {
-	f := forks{options: c.options, pass: c.pass}
+	f := forks{options: c.options, fast: c.fast}
 	defer func() { err = errors.Join(err, f.mine.close(), f.other.close()) }()
 	if err := f.read(ctx, first, &f.mine); err != nil {
 		return f.summary, err
@@ -89,7 +89,7 @@ func (c *Checker) Forks(ctx context.Context, first, second Dump, report func(evc
 
 type forks struct {
 	options     Options
-	pass        *pass
+	fast        *fastValidator
 	summary     ForkSummary
 	mine, other shards
 	found       []pair
@@ -124,7 +124,7 @@ func (f *forks) read(ctx context.Context, dump Dump, into *shards) error {
 
 func (f *forks) add(into *shards, fr frame) error {
 	f.summary.Events++
-	s, aggregate, ok := f.pass.ordered(fr)
+	s, aggregate, ok := f.fast.ordered(fr)
 	if !ok {
 		s, aggregate, ok = f.parsed(fr)
 	}
@@ -140,7 +140,7 @@ func (f *forks) add(into *shards, fr frame) error {
 
 // parsed returns the stamp of any event, and the name of its aggregate.
 func (f *forks) parsed(fr frame) (s stamp, aggregate string, ok bool) {
-	j := &judge{options: f.options}
+	j := &fullValidator{options: f.options}
 	if fr.size > f.options.MaxBytes || !j.parse(fr.text) {
 		return stamp{}, "", false
 	}

@@ -18,8 +18,8 @@ type frame struct {
 	next   int64 // offset behind it, if that is not offset + size
 	pause  bool  // what comes next was not read yet
 
-	heading *heading // what stood before the text; nil if nothing did
-	lent    bool     // the text lies in what framer.swap returns
+	header *wireHeader // what stood before the text; nil if nothing did
+	lent   bool        // the text lies in what framer.swap returns
 }
 
 // A framer cuts a stream into events. An event ends with its line if its

@@ -28,11 +28,11 @@ type InvalidError struct {
 
 // A question is what an event is judged by, beside its bytes.
 type question struct {
-	role    Role
-	heading heading
+	role   Role
+	header wireHeader
 }
 
-func unusual(role *Role, h *heading) *question {
+func unusual(role *Role, h *wireHeader) *question {
 	switch {
 	case !h.none():
 		return &question{*role, *h}
@@ -50,7 +50,7 @@ func (e *InvalidError) Findings() []evctl.Finding {
 		return *found
 	}
 	asked := cmp.Or(e.asked, &question{role: Writer()})
-	r, err := e.checker.check(context.Background(), "event", e.event, &asked.heading, asked.role)
+	r, err := e.checker.check(context.Background(), "event", e.event, &asked.header, asked.role)
 	if err != nil || len(r.findings) == 0 {
 		r.findings = []evctl.Finding{e.first()}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // namesOf are what headers may call the schema.
-func namesOf(c *contract) (names []wire.Name) {
+func namesOf(c *compiledSchema) (names []wire.Name) {
 	for _, format := range []wire.Format{wire.Confluent, wire.GUID, wire.Glue, wire.SingleObject} {
 		if name := c.told(format); name.Format != wire.Bare {
 			names = append(names, name)
@@ -33,7 +33,7 @@ func namesOf(c *contract) (names []wire.Name) {
 // A directory says which schemas the names in headers mean. It is safe for
 // concurrent use.
 type directory struct {
-	list func(context.Context) ([]*contract, error)                // all that the source has; nil once it is read, or cannot be
+	list func(context.Context) ([]*compiledSchema, error)          // all that the source has; nil once it is read, or cannot be
 	ask  func(context.Context, wire.Name) ([]*evctl.Schema, error) // of what that does not tell; nil if nobody can be asked
 
 	reading sync.Mutex // held while others are asked
@@ -49,8 +49,8 @@ const (
 	maxNames  = 100_000
 )
 
-// newDirectory is that of a library which is not sealed.
-func newDirectory(l *library) *directory {
+// newDirectory is that of a store which is not sealed.
+func newDirectory(l *schemaStore) *directory {
 	d := &directory{known: map[wire.Name][]*evctl.Schema{}, list: l.all}
 	if s, ok := l.source.(interface {
 		Called(context.Context, wire.Name) ([]*evctl.Schema, error)
@@ -76,12 +76,12 @@ func (d *directory) find(ctx context.Context, name wire.Name) ([]*evctl.Schema, 
 	d.reading.Lock()
 	defer d.reading.Unlock()
 	if d.list != nil {
-		contracts, err := d.list(ctx)
+		compiled, err := d.list(ctx)
 		if err != nil {
 			return nil, err
 		}
 		d.list = nil
-		d.add(contracts)
+		d.add(compiled)
 	}
 	schemas, known := d.get(name)
 	if known || d.ask == nil {
@@ -105,30 +105,30 @@ func (d *directory) find(ctx context.Context, name wire.Name) ([]*evctl.Schema, 
 	return schemas, nil
 }
 
-// add notes the names of contracts.
-func (d *directory) add(contracts []*contract) {
+// add notes the names of compiled schemas.
+func (d *directory) add(compiled []*compiledSchema) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	slices.SortFunc(contracts, func(a, b *contract) int {
+	slices.SortFunc(compiled, func(a, b *compiledSchema) int {
 		return cmp.Or(cmp.Compare(a.schema.Subject, b.schema.Subject), cmp.Compare(a.schema.Version, b.schema.Version))
 	})
-	for _, c := range contracts {
+	for _, c := range compiled {
 		for _, name := range c.names() {
 			d.known[name] = append(d.known[name], c.schema)
 		}
 	}
 }
 
-// all returns the contracts of all versions, none of a source that does not list
+// all returns the compiled schemas of all versions, none of a source that does not list
 // its subjects.
-func (l *library) all(ctx context.Context) (contracts []*contract, err error) {
+func (l *schemaStore) all(ctx context.Context) (compiled []*compiledSchema, err error) {
 	if l.sealed {
-		for ref, c := range l.contracts {
+		for ref, c := range l.compiled {
 			if ref == c.schema.SchemaRef {
-				contracts = append(contracts, c)
+				compiled = append(compiled, c)
 			}
 		}
-		return contracts, nil
+		return compiled, nil
 	}
 	subjects, _ := subjectsOf(l.source)
 	for _, subject := range subjects {
@@ -137,14 +137,14 @@ func (l *library) all(ctx context.Context) (contracts []*contract, err error) {
 			return nil, fmt.Errorf("get versions of %s: %w", subject, err)
 		}
 		for _, v := range versions {
-			c, err := l.contract(ctx, v.SchemaRef)
+			c, err := l.schemaFor(ctx, v.SchemaRef)
 			if err != nil {
 				return nil, err
 			}
 			if c.schema != nil {
-				contracts = append(contracts, c)
+				compiled = append(compiled, c)
 			}
 		}
 	}
-	return contracts, nil
+	return compiled, nil
 }

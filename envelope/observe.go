@@ -61,12 +61,12 @@ func (o Options) observable() error {
 	return nil
 }
 
-// passesOver reports whether a sample leaves the event out.
-func (c *Checker) passesOver(event []byte) bool {
+// skips reports whether a sample leaves the event out.
+func (c *Checker) skips(event []byte) bool {
 	if c.options.Mode != Sample || len(event) > c.options.MaxBytes {
 		return false
 	}
-	id, ok := c.pass.idOf(event)
+	id, ok := c.fast.idOf(event)
 	return ok && share(id) >= c.options.Rate
 }
 
@@ -82,7 +82,7 @@ func share(id []byte) float64 {
 
 // idOf finds the event's id without a look at what follows it. It is not there
 // if what stands before it is no JSON.
-func (p *pass) idOf(event []byte) (id []byte, ok bool) {
+func (p *fastValidator) idOf(event []byte) (id []byte, ok bool) {
 	m := program.Get(event)
 	defer m.Free()
 	i := m.Space(0)

@@ -5,13 +5,13 @@ import "github.com/evctl/evctl/envelope/program"
 // ordered is what stampOf tells of an event, and the name of its aggregate, read
 // from the bytes whatever the payload; false if it is no event that plainly says
 // where it belongs, which stampOf decides.
-func (p *pass) ordered(f frame) (s stamp, aggregate string, ok bool) {
+func (p *fastValidator) ordered(f frame) (s stamp, aggregate string, ok bool) {
 	if f.size > p.options.MaxBytes {
 		return stamp{}, "", false
 	}
 	m := program.Get(f.text)
 	defer m.Free()
-	r := reading{pass: p, m: m}
+	r := reading{fastValidator: p, m: m}
 	if end := r.members(m.Space(0)); end < 0 || m.End(end) < 0 || !r.places() {
 		return stamp{}, "", false
 	}

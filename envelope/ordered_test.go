@@ -5,12 +5,12 @@ import (
 	"testing"
 )
 
-// What a pass tells of an event is what its parts tell, however it is written.
+// What the fastValidator tells of an event is what its parts tell, however it is written.
 func TestStampsOfAPassAreThoseOfAParsedEvent(t *testing.T) {
 	const event = `{"event_id":"01938c22-10aa-7c43-9b1e-000000000001","event_type":"t","schema_version":1,"schema_ref":"r/t@1",` +
 		`"aggregate_type":"parcel","aggregate_id":"p/1","aggregate_version":7,"writer_epoch":2,"origin_region":"eu","occurred_at":"x",` +
 		`"producer":"p","correlation_id":"","payload":{"a":[1,-0.50,{"b":null}],"c":"d"}}`
-	p := newPass(Options{}.withDefaults())
+	p := newFastValidator(Options{}.withDefaults())
 	var first stamp
 	for _, text := range []string{
 		event,
@@ -20,7 +20,7 @@ func TestStampsOfAPassAreThoseOfAParsedEvent(t *testing.T) {
 		strings.Replace(event, `"c":"d"`, `"c":"\u0064"`, 1),
 		strings.Replace(event, `"payload"`, `"pay\u006coad"`, 1),
 	} {
-		j := &judge{}
+		j := &fullValidator{}
 		if !j.parse([]byte(text)) {
 			t.Fatal(text)
 		}

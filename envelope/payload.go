@@ -13,13 +13,13 @@ import (
 
 // payload judges the payload by the schema that the event names, or that its
 // reader reads with.
-func (j *judge) payload(ctx context.Context, library *library) error {
+func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 	payload := j.event.Get("payload")
-	ref := j.contractRef()
+	ref := j.payloadRef()
 	if payload == nil || payload.Kind != jsondoc.Object && payload.Kind != jsondoc.String {
 		return nil // reported as missing or of a wrong type
 	}
-	if library.empty() || ref.Subject == "" || ref.Version == 0 && !j.role.names() {
+	if store.empty() || ref.Subject == "" || ref.Version == 0 && !j.role.names() {
 		j.unchecked = true
 		return nil
 	}
@@ -31,7 +31,7 @@ func (j *judge) payload(ctx context.Context, library *library) error {
 		j.report(rules.SchemaKnown, at, "/event_type", "", "the event is of type %s, its reader reads %s", quote(j.subject), ref.Subject)
 		return nil
 	}
-	c, err := library.contract(ctx, ref)
+	c, err := store.schemaFor(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -39,12 +39,12 @@ func (j *judge) payload(ctx context.Context, library *library) error {
 		j.notRegistered(ref, c.newest)
 		return nil
 	}
-	return j.payloadBy(ctx, library, c, payload)
+	return j.payloadBy(ctx, store, c, payload)
 }
 
-// contractRef is the schema to judge by. A schema_ref names the registry where
-// the options do not.
-func (j *judge) contractRef() evctl.SchemaRef {
+// payloadRef is the schema to validate the payload against. The registry comes from
+// the options, or else from schema_ref.
+func (j *fullValidator) payloadRef() evctl.SchemaRef {
 	if j.role.names() {
 		return j.role.with
 	}
@@ -52,7 +52,7 @@ func (j *judge) contractRef() evctl.SchemaRef {
 }
 
 // eventRef is the schema that the event names.
-func (j *judge) eventRef() evctl.SchemaRef {
+func (j *fullValidator) eventRef() evctl.SchemaRef {
 	ref := j.ref()
 	if r := j.event.Get("schema_ref"); r != nil && ref.Registry == "" {
 		if named, err := evctl.ParseSchemaRef(r.Text); err == nil {
@@ -65,7 +65,7 @@ func (j *judge) eventRef() evctl.SchemaRef {
 // names reports whether the role judges by a schema of its own.
 func (r Role) names() bool { return r.reads && r.with.Subject != "" }
 
-func (j *judge) notRegistered(ref evctl.SchemaRef, newest int) {
+func (j *fullValidator) notRegistered(ref evctl.SchemaRef, newest int) {
 	j.unregistered = true
 	name := "schema_version"
 	if newest == 0 {
@@ -83,7 +83,7 @@ func (j *judge) notRegistered(ref evctl.SchemaRef, newest int) {
 	j.report(rules.SchemaKnown, at, path, "", "%s is not registered, nor any other version", ref)
 }
 
-func (j *judge) payloadBy(ctx context.Context, library *library, c *contract, payload *jsondoc.Node) error {
+func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *compiledSchema, payload *jsondoc.Node) error {
 	ref, json := c.schema.SchemaRef, c.schema.Format == evctl.JSON
 	switch {
 	case json && payload.Kind != jsondoc.Object:
@@ -91,7 +91,7 @@ func (j *judge) payloadBy(ctx context.Context, library *library, c *contract, pa
 	case c.err != nil:
 		j.notChecked(ref, payload, c.err)
 	case !json:
-		return j.binaryPayload(ctx, library, c, payload)
+		return j.binaryPayload(ctx, store, c, payload)
 	case j.role.reads && c.known != nil:
 		j.violations(ref, payload, j.validate(c.reader, c.known.Project(payload)))
 	case j.role.reads:
@@ -105,7 +105,7 @@ func (j *judge) payloadBy(ctx context.Context, library *library, c *contract, pa
 	return nil
 }
 
-func (j *judge) validate(compiled func() (*jsonschema.Validator, error), payload *jsondoc.Node) error {
+func (j *fullValidator) validate(compiled func() (*jsonschema.Validator, error), payload *jsondoc.Node) error {
 	v, err := compiled()
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (j *judge) validate(compiled func() (*jsonschema.Validator, error), payload
 	return v.Validate(payload)
 }
 
-func (j *judge) notChecked(ref evctl.SchemaRef, payload *jsondoc.Node, reason error) {
+func (j *fullValidator) notChecked(ref evctl.SchemaRef, payload *jsondoc.Node, reason error) {
 	j.unchecked = true
 	j.reportField(rules.PayloadUnchecked, "payload", payload, "the payload was not checked against %s: %v", ref, reason)
 }
@@ -125,7 +125,7 @@ func (j *judge) notChecked(ref evctl.SchemaRef, payload *jsondoc.Node, reason er
 const maxFaults = 1000
 
 // full reports, at the limit, how many faults are left out.
-func (j *judge) full(i, total int, rule evctl.Rule, payload *jsondoc.Node) bool {
+func (j *fullValidator) full(i, total int, rule evctl.Rule, payload *jsondoc.Node) bool {
 	if i == maxFaults {
 		j.report(rule, payload, "/payload", "more", "%d more faults of this kind are left out", total-i)
 	}
@@ -133,7 +133,7 @@ func (j *judge) full(i, total int, rule evctl.Rule, payload *jsondoc.Node) bool 
 }
 
 // violations reports what a schema says against the payload.
-func (j *judge) violations(ref evctl.SchemaRef, payload *jsondoc.Node, err error) {
+func (j *fullValidator) violations(ref evctl.SchemaRef, payload *jsondoc.Node, err error) {
 	var invalid *jsonschema.ValidationError
 	switch {
 	case err == nil:
@@ -151,7 +151,7 @@ func (j *judge) violations(ref evctl.SchemaRef, payload *jsondoc.Node, err error
 }
 
 // unknownNames reports what a producer may not write under the lenient policy.
-func (j *judge) unknownNames(ref evctl.SchemaRef, payload *jsondoc.Node, known *jsonschema.Projection) {
+func (j *fullValidator) unknownNames(ref evctl.SchemaRef, payload *jsondoc.Node, known *jsonschema.Projection) {
 	pointers := known.Unknown(payload)
 	for i, pointer := range pointers {
 		if j.full(i, len(pointers), rules.PayloadUnknownField, payload) {

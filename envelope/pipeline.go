@@ -138,7 +138,7 @@ func ahead(group *sync.WaitGroup, read func() *batch, batches int) (take func() 
 
 func (c *cut) work(ctx context.Context, take func() *batch) {
 	for b := take(); b != nil; b = take() {
-		c.judge(ctx, b)
+		c.validateBatch(ctx, b)
 		b.judged <- struct{}{}
 		runtime.Gosched() // it is collected while it is in the cache
 	}

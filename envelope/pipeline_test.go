@@ -40,7 +40,7 @@ func mixed(events int) string {
 }
 
 // run reads a stream. One that is a text it reads again as a stored file, by
-// contracts that are compiled by then, to the same end.
+// schemas that are compiled by then, to the same end.
 func run(t *testing.T, in envelope.Stream) (envelope.Summary, []evctl.Finding) {
 	t.Helper()
 	schemas := source(t, map[string][]byte{"schemas/events/parcel.shipped/1.json": []byte(`{"type":"object","properties":

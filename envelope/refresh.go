@@ -17,23 +17,23 @@ import (
 // copied.
 func (v *Validator) Refresh(ctx context.Context, source evctl.Source, subjects ...string) error {
 	before := v.current.Load()
-	after := &Checker{options: before.options, library: newLibrary(source, before.options), pass: before.pass}
-	if err := after.library.loadAll(ctx, subjects, before.library); err != nil {
+	after := &Checker{options: before.options, store: newSchemaStore(source, before.options), fast: before.fast}
+	if err := after.store.loadAll(ctx, subjects, before.store); err != nil {
 		return fmt.Errorf("refresh contracts: %w", err)
 	}
-	if lost := before.library.lost(after.library); lost != "" {
+	if lost := before.store.lost(after.store); lost != "" {
 		return fmt.Errorf("refresh contracts: the source does not have %s any more", lost)
 	}
 	v.current.Store(after)
 	return nil
 }
 
-// lost names the first version that the later library lacks, if there is one.
-func (l *library) lost(later *library) string {
-	for i := range l.shelves {
-		for _, versions := range l.shelves[i].versions {
+// lost names the first version that the later store lacks, if there is one.
+func (l *schemaStore) lost(later *schemaStore) string {
+	for i := range l.indexes {
+		for _, versions := range l.indexes[i].versions {
 			for _, c := range versions {
-				if later.contracts[c.schema.SchemaRef] == nil {
+				if later.compiled[c.schema.SchemaRef] == nil {
 					return c.schema.SchemaRef.String()
 				}
 			}

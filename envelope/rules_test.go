@@ -18,12 +18,12 @@ import (
 )
 
 func TestRules(t *testing.T) {
-	ruletest.Run(t, "rules/testdata", rules.All(), judge)
+	ruletest.Run(t, "rules/testdata", rules.All(), checkArchive)
 }
 
-// judge reads an archive as a user's files: schemas/ is the registry, command
+// checkArchive reads an archive as a user's files: schemas/ is the registry, command
 // and evctl.yaml hold options, the rest are events.
-func judge(t *testing.T, files map[string][]byte) []evctl.Finding {
+func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 	checker := envelope.NewChecker(source(t, files), options(t, files))
 	var findings []evctl.Finding
 	if there, ok := files["there.ndjson"]; ok { // --fork-of there.ndjson

@@ -97,7 +97,7 @@ type Judged struct {
 // Read judges a stream as ReadStream does.
 func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding)) (Summary, error) {
 	in.Unordered = in.Unordered || in.Sample > 1
-	s := &stream{Stream: in, checker: c, report: report, history: newHistory(c.options), compiled: newCompiled(c)}
+	s := &stream{Stream: in, checker: c, report: report, history: newHistory(c.options), compiled: newStoreSnapshot(c)}
 	next, swap := func(f *frame) error { return s.record(ctx, f) }, func(spare []byte) []byte { return spare }
 	if in.Records == nil {
 		f := newFramer(in.Reader, c.options.MaxBytes)
@@ -120,7 +120,7 @@ type stream struct {
 	report   func(evctl.Finding)
 	history  *history
 	archive  archive
-	compiled *compiled
+	compiled *storeSnapshot
 	decoders map[*evctl.Schema]decoder
 
 	_       [128]byte // workers read what is above; no line of the cache has that and what each event changes
@@ -133,7 +133,7 @@ func (s *stream) record(ctx context.Context, f *frame) error {
 	r, err := s.Records()
 	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last}
 	if err == nil && s.Framed {
-		f.text, f.heading, err = s.unwrap(ctx, r)
+		f.text, f.header, err = s.unwrap(ctx, r)
 	}
 	f.size = len(f.text)
 	return err
@@ -235,7 +235,7 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 	}
 	r := &e.result
 	if r.event == nil { // it was found valid without being taken apart
-		j := &judge{options: s.checker.options, file: s.Name}
+		j := &fullValidator{options: s.checker.options, file: s.Name}
 		j.parse(e.text)
 		r.doc, r.event, r.subject = j.doc, j.event, j.event.Get("event_type").Text
 	}

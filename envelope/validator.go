@@ -25,7 +25,7 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 		return nil, err
 	}
 	c := NewChecker(source, options)
-	if err := c.library.loadAll(ctx, subjects, nil); err != nil {
+	if err := c.store.loadAll(ctx, subjects, nil); err != nil {
 		return nil, err
 	}
 	v := &Validator{}
@@ -51,12 +51,14 @@ func (v *Validator) MaxBytes() int { return v.current.Load().options.MaxBytes }
 // Validate judges an event by the producer's half: call it with the very bytes
 // that go into the outbox, before the insert. The error is an *InvalidError, which
 // refers to them.
-func (v *Validator) Validate(event []byte) error { return v.current.Load().judge(&Role{}, event, nil) }
+func (v *Validator) Validate(event []byte) error {
+	return v.current.Load().validateAndObserve(&Role{}, event, nil)
+}
 
 // ValidateAs judges an event by the given half. Findings below severity Error
 // alone make no error, nor does anything where Options.Mode is not Enforce.
 func (v *Validator) ValidateAs(role Role, event []byte) error {
-	return v.current.Load().judge(&role, event, nil)
+	return v.current.Load().validateAndObserve(&role, event, nil)
 }
 
 // ValidateRecord judges the value of a Kafka record as ValidateAs does an event.
@@ -66,16 +68,16 @@ func (v *Validator) ValidateAs(role Role, event []byte) error {
 func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 	c := v.current.Load()
 	event, h := unwrap(header, value, c.options.MaxBytes)
-	return c.judge(&role, event, &h)
+	return c.validateAndObserve(&role, event, &h)
 }
 
-// judge judges an event behind a heading, which may be nil, and tells the observer.
-func (c *Checker) judge(role *Role, event []byte, h *heading) error {
+// validateAndObserve validates an event and calls the observer. The header may be nil.
+func (c *Checker) validateAndObserve(role *Role, event []byte, h *wireHeader) error {
 	if c.options.Observer == nil {
 		_, err := c.validate(role, event, h)
 		return err
 	}
-	if c.passesOver(event) {
+	if c.skips(event) {
 		return nil
 	}
 	start := time.Now()
@@ -90,20 +92,20 @@ func (c *Checker) judge(role *Role, event []byte, h *heading) error {
 
 // validate judges an event by the half, and returns its type if that is
 // registered and was found.
-func (c *Checker) validate(role *Role, event []byte, h *heading) (subject string, err error) {
+func (c *Checker) validate(role *Role, event []byte, h *wireHeader) (subject string, err error) {
 	if len(event) <= c.options.MaxBytes {
-		var with *contract
+		var with *compiledSchema
 		if role.names() {
-			with, _ = c.library.contract(context.Background(), role.with) // sealed: no I/O, no error
+			with, _ = c.store.schemaFor(context.Background(), role.with) // sealed: no I/O, no error
 		}
 		m := program.Get(event)
 		var r reading
-		r.begin(c.pass, m, role.reads, with, c.library)
-		said := r.judge()
+		r.begin(c.fast, m, role.reads, with, c.store)
+		said := r.validate()
 		by, fault := r.named, m.Fault()
 		m.Free()
 		switch {
-		case said == valid && (h == nil || h.agreesWith(*role, by, c.library)):
+		case said == valid && (h == nil || h.agreesWith(*role, by, c.store)):
 			return by.subject(), nil
 		case said == invalid:
 			return by.subject(), &InvalidError{checker: c, asked: unusual(role, h), event: event, keyword: fault.Keyword, offset: fault.Offset}
@@ -113,12 +115,12 @@ func (c *Checker) validate(role *Role, event []byte, h *heading) (subject string
 }
 
 // invalid judges an event and finds all faults.
-func (c *Checker) invalid(role Role, event []byte, h *heading) (subject string, err error) {
+func (c *Checker) invalid(role Role, event []byte, h *wireHeader) (subject string, err error) {
 	r, err := c.check(context.Background(), "event", event, h, role)
 	if err != nil {
 		return "", err
 	}
-	subject = c.library.contracts[evctl.SchemaRef{Subject: r.subject}].subject()
+	subject = c.store.compiled[evctl.SchemaRef{Subject: r.subject}].subject()
 	for _, f := range r.findings {
 		if f.Severity >= evctl.Error {
 			e := &InvalidError{event: event[:min(len(event), c.options.MaxBytes)]}

@@ -12,8 +12,8 @@ const (
 	windowKeys
 )
 
-// A sighting is what the window remembers of an event.
-type sighting struct {
+// A seenEvent is what the window remembers of an event.
+type seenEvent struct {
 	keys     [windowKeys]digest
 	before   [windowKeys]uint32 // the number of the event before it in its bucket
 	content  content
@@ -29,7 +29,7 @@ type sighting struct {
 // Numbers count modulo 2^32; one that has come round leads to events of other keys.
 type window struct {
 	size    int
-	events  []sighting           // a ring once it is full
+	events  []seenEvent          // a ring once it is full
 	newest  int                  // in events
 	number  uint32               // of the newest
 	buckets [windowKeys][]bucket // a power of two of them; none until the key is asked for
@@ -54,7 +54,7 @@ func (w *window) bucket(by int, key digest) *bucket {
 }
 
 // aged returns the event that so many have come after.
-func (w *window) aged(age uint32) *sighting {
+func (w *window) aged(age uint32) *seenEvent {
 	i := w.newest - int(age)
 	if i < 0 {
 		i += len(w.events)
@@ -63,7 +63,7 @@ func (w *window) aged(age uint32) *sighting {
 }
 
 // find returns nil for what is not remembered.
-func (w *window) find(by int, key digest) *sighting {
+func (w *window) find(by int, key digest) *seenEvent {
 	if w.buckets[by] == nil {
 		w.index(by)
 	}
@@ -127,7 +127,7 @@ func (w *window) add(s *stamp, sequence int64) {
 		if len(w.events) == cap(w.events) { // append alone would copy each five times
 			w.events = slices.Grow(w.events, min(3*len(w.events), w.size-len(w.events)))
 		}
-		w.newest, w.events = len(w.events), append(w.events, sighting{})
+		w.newest, w.events = len(w.events), append(w.events, seenEvent{})
 	} else {
 		if w.newest++; w.newest == w.size {
 			w.newest = 0

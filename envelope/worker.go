@@ -11,18 +11,18 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// compiled is what a run knows of the contracts that its Checker has fetched: a
-// sealed copy, so that a pass finds them by bytes. It is renewed as they grow.
-type compiled struct {
-	from *library
+// A storeSnapshot is a sealed copy of the schemas that a Checker has fetched, so that
+// the fastValidator can look them up by bytes. It is renewed as the store grows.
+type storeSnapshot struct {
+	from *schemaStore
 	mu   sync.Mutex
-	copy *library
+	copy *schemaStore
 }
 
-func newCompiled(c *Checker) *compiled { return &compiled{from: c.library} }
+func newStoreSnapshot(c *Checker) *storeSnapshot { return &storeSnapshot{from: c.store} }
 
-// library returns a copy that holds all that was fetched when it was called.
-func (c *compiled) library() *library {
+// store returns a copy that holds all that was fetched when it was called.
+func (c *storeSnapshot) store() *schemaStore {
 	if c.from.sealed {
 		return c.from
 	}
@@ -30,23 +30,23 @@ func (c *compiled) library() *library {
 	defer c.mu.Unlock()
 	c.from.mu.RLock()
 	defer c.from.mu.RUnlock()
-	if c.copy != nil && len(c.copy.absent) == len(c.from.contracts) {
+	if c.copy != nil && len(c.copy.absent) == len(c.from.compiled) {
 		return c.copy
 	}
 	c.copy = c.from.snapshot()
 	return c.copy
 }
 
-// snapshot returns a sealed copy. Its absent are the contracts as they were
+// snapshot returns a sealed copy. Its absent are the compiled schemas as they were
 // asked for.
-func (l *library) snapshot() *library {
-	s := &library{semantics: l.semantics, contracts: map[evctl.SchemaRef]*contract{}, absent: map[evctl.SchemaRef]*contract{}}
-	for ref, c := range l.contracts {
+func (l *schemaStore) snapshot() *schemaStore {
+	s := &schemaStore{semantics: l.semantics, compiled: map[evctl.SchemaRef]*compiledSchema{}, absent: map[evctl.SchemaRef]*compiledSchema{}}
+	for ref, c := range l.compiled {
 		own := *c
-		s.absent[ref], s.contracts[ref] = &own, &own
+		s.absent[ref], s.compiled[ref] = &own, &own
 		if ref.Registry == "" {
 			ref.Registry = c.schema.Registry
-			s.contracts[ref] = &own
+			s.compiled[ref] = &own
 		}
 	}
 	s.seal()
@@ -54,33 +54,33 @@ func (l *library) snapshot() *library {
 	return s
 }
 
-// judge judges each event of a batch alone.
-func (s *stream) judge(ctx context.Context, b *batch) {
-	known, with := s.contracts()
+// validateBatch validates each event of a batch independently.
+func (s *stream) validateBatch(ctx context.Context, b *batch) {
+	known, with := s.loadedSchemas()
 	m := program.Get(nil)
 	defer m.Free()
 	for ; b.done < len(b.entries); b.done++ {
 		e := &b.entries[b.done]
-		if s.JSON != nil && !s.convert(e) || known != nil && s.pass(m, with, known, e) {
+		if s.JSON != nil && !s.convert(e) || known != nil && s.validateFast(m, with, known, e) {
 			continue
 		}
 		if b.err = s.check(ctx, e); b.err != nil {
 			return
 		}
-		if known == nil && !s.checker.library.empty() {
-			known, with = s.contracts()
+		if known == nil && !s.checker.store.empty() {
+			known, with = s.loadedSchemas()
 		}
 	}
 }
 
-// contracts returns those fetched so far, and the one that a reader names; nil
-// while they are of no use to a pass.
-func (s *stream) contracts() (known *library, with *contract) {
-	known, role := s.compiled.library(), s.checker.options.Role
+// loadedSchemas returns the schemas fetched so far, and the reader's schema if it
+// names one. It returns nil while the fastValidator cannot use them.
+func (s *stream) loadedSchemas() (known *schemaStore, with *compiledSchema) {
+	known, role := s.compiled.store(), s.checker.options.Role
 	if role.names() {
-		with = known.contracts[role.with]
+		with = known.compiled[role.with]
 	}
-	if len(known.contracts) == 0 || role.names() && with == nil {
+	if len(known.compiled) == 0 || role.names() && with == nil {
 		return nil, nil
 	}
 	return known, with
@@ -90,7 +90,7 @@ func (s *stream) contracts() (known *library, with *contract) {
 func (s *stream) convert(e *entry) bool {
 	text, err := s.JSON(e.text)
 	if err != nil {
-		j := &judge{options: s.checker.options, file: s.Name}
+		j := &fullValidator{options: s.checker.options, file: s.Name}
 		j.add(rules.EventJSON.At(evctl.Position{File: s.Name, Line: 1, Column: 1}, "no event: %v", err))
 		e.result = j.result
 		return false
@@ -99,17 +99,17 @@ func (s *stream) convert(e *entry) bool {
 	return true
 }
 
-// pass judges a valid event from its bytes. It returns false for any other, and
-// where it cannot tell.
-func (s *stream) pass(m *program.Machine, with *contract, known *library, e *entry) bool {
+// validateFast accepts a valid event from its bytes. It returns false if the event is
+// invalid or needs the fullValidator.
+func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *schemaStore, e *entry) bool {
 	if e.size > s.checker.options.MaxBytes {
 		return false
 	}
 	m.Reset(e.text)
 	role := &s.checker.options.Role
 	var r reading
-	r.begin(s.checker.pass, m, role.reads, with, known)
-	if r.judge() != valid || r.warned || e.heading != nil && !e.heading.agreesWith(*role, r.named, known) {
+	r.begin(s.checker.fast, m, role.reads, with, known)
+	if r.validate() != valid || r.warned || e.header != nil && !e.header.agreesWith(*role, r.named, known) {
 		return false
 	}
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
@@ -155,13 +155,13 @@ func timeOf(text []byte) time.Time {
 func (s *stream) check(ctx context.Context, e *entry) error {
 	c := s.checker
 	if e.size > c.options.MaxBytes {
-		j := &judge{options: c.options, file: s.Name}
+		j := &fullValidator{options: c.options, file: s.Name}
 		j.oversized(e.size)
 		e.result = j.result
 		return nil
 	}
 	var err error
-	if e.result, err = c.check(ctx, s.Name, e.text, e.heading, c.options.Role); err != nil {
+	if e.result, err = c.check(ctx, s.Name, e.text, e.header, c.options.Role); err != nil {
 		return err
 	}
 	if e.result.event != nil {

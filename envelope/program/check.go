@@ -48,7 +48,7 @@ func (m *Machine) holds(c *check, i, end, depth int) bool {
 	m.fault.Unsure = false
 	switch c.op {
 	case slowly:
-		return m.judge(c.slow, i, end)
+		return m.validateParsed(c.slow, i, end)
 	case constant:
 		return slices.ContainsFunc(c.values, func(v *jsondoc.Node) bool { return m.equals(v, i) >= 0 })
 	case not:
@@ -93,8 +93,8 @@ type slow struct {
 	names      bool // of a writer: they must all be known, none is dropped
 }
 
-// judge parses the value and asks the library.
-func (m *Machine) judge(s *slow, i, end int) bool {
+// validateParsed parses the value and asks the library.
+func (m *Machine) validateParsed(s *slow, i, end int) bool {
 	m.fault.Unsure = false
 	doc, err := jsondoc.Parse("", m.text[i:end])
 	if err != nil {

@@ -15,7 +15,7 @@
 // schema does not know are refused (Writer) or passed over (Reader).
 //
 // An object's members are read in three ways, each taking what the one before
-// leaves: skim, in assembly where there is AVX2 (not with the build tag purego);
+// leaves: scanFieldsAVX2, in assembly where there is AVX2 (not with the build tag purego);
 // the quick checks; and the careful ones, which alone find faults.
 //
 // The package says where a document is invalid first, and by which keyword; it

@@ -45,7 +45,7 @@ func (d *dfa) lead() (sets []*[256]bool, state int, ok bool) {
 
 // forms returns quicker checks of the automaton's texts; either may be nil. They
 // are fixed if all have one length and their bytes do not depend on each other.
-func (d *dfa) forms() (*fixed, *stencil) {
+func (d *dfa) forms() (*fixed, *asciiTemplate) {
 	sets, state, ok := d.lead()
 	if !ok {
 		return nil, nil

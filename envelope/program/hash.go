@@ -102,7 +102,7 @@ func (m *Machine) HashWalk(w *Walk) uint64 { return m.hashWalk(0, w) }
 
 func (m *Machine) hashWalk(seed uint64, w *Walk) uint64 {
 	sum, left := uint64(0), w.Seen
-	if len(w.Names.lanes) > 0 && bits.Len64(w.Plain) <= min(len(w.Names.hashes), len(w.Starts), len(w.Ends)) {
+	if len(w.Names.fields) > 0 && bits.Len64(w.Plain) <= min(len(w.Names.hashes), len(w.Starts), len(w.Ends)) {
 		var summed uint64
 		sum, summed = sumPlain(m, w)
 		left &^= summed

@@ -14,9 +14,9 @@ import (
 // most probably come.
 type Names struct {
 	members []member
-	lanes   []lane   // of the first 64 members; none where nothing can skim
-	also    uint64   // members whose lane leaves quick.also to be asked, by bit
-	hashes  []uint64 // of the names
+	fields  []simdField // of the first 64 members; none where there is no AVX2
+	also    uint64      // members whose simdField leaves quick.also to be asked, by bit
+	hashes  []uint64    // of the names
 	index   index
 	table   *table
 }
@@ -34,9 +34,9 @@ func NewNames(names ...string) *Names {
 		n.members = append(n.members, member{key: newKey(name), quick: quick{way: careful}})
 		n.hashes = append(n.hashes, ProcessSecret().Sum(0, []byte(name)))
 	}
-	if canSkim() {
+	if useAVX2() {
 		for _, m := range n.members[:min(len(names), 64)] {
-			n.lanes = append(n.lanes, newLane(m.key, m.quick))
+			n.fields = append(n.fields, newSIMDField(m.key, m.quick))
 		}
 	}
 	return n
@@ -45,8 +45,8 @@ func NewNames(names ...string) *Names {
 // set gives one of the first 64 members its quick check.
 func (n *Names) set(at int, q quick) {
 	n.members[at].quick = q
-	if at < len(n.lanes) {
-		n.lanes[at] = newLane(n.members[at].key, q)
+	if at < len(n.fields) {
+		n.fields[at] = newSIMDField(n.members[at].key, q)
 	}
 	if q.also != nil {
 		n.also |= 1 << at
@@ -67,7 +67,7 @@ func (n *Names) Positive(at int) {
 // is an also, of which it says yes to what stands between the quotes; then a walk
 // needs Starts and Ends.
 func (n *Names) Shaped(at int, s *Shape, also func(said []byte) bool) {
-	n.set(at, quick{way: ofShape, shape: s.fixed, stencil: s.stencil, max: math.MaxInt, also: also})
+	n.set(at, quick{way: ofShape, shape: s.fixed, asciiTemplate: s.asciiTemplate, max: math.MaxInt, also: also})
 }
 
 // Name reads the name at i, its colon and the space behind. It returns which of
@@ -175,8 +175,8 @@ func (m *Machine) Fail(i int, keyword string) int { return m.fail(i, keyword) }
 
 // A Shape is a form that all strings of one length have.
 type Shape struct {
-	fixed   *fixed
-	stencil *stencil
+	fixed         *fixed
+	asciiTemplate *asciiTemplate
 }
 
 // NewShape reads an anchored expression of package regexp over ASCII, of which

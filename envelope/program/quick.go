@@ -10,17 +10,17 @@ import (
 // A quick is a check of the most common form of a value. Where it says no,
 // nothing is known.
 type quick struct {
-	way      way
-	zero     bool     // is a number within the bounds
-	words    uint8    // for a lane
-	stencil  *stencil // for a lane
-	shape    *fixed
-	also     func(said []byte) bool // of strings that have the shape, if not nil
-	names    *table
-	dfa      *dfa
-	min, max int // length of a string
-	digits   int // a positive integer of so many digits is within the bounds
-	below    int // so is a negative one
+	way           way
+	zero          bool           // is a number within the bounds
+	words         uint8          // for a simdField
+	asciiTemplate *asciiTemplate // for a simdField
+	shape         *fixed
+	also          func(said []byte) bool // of strings that have the shape, if not nil
+	names         *table
+	dfa           *dfa
+	min, max      int // length of a string
+	digits        int // a positive integer of so many digits is within the bounds
+	below         int // so is a negative one
 }
 
 // A way reads the value at i. It returns the offset behind it, or -1.
@@ -40,7 +40,7 @@ func (n *node) quick() quick {
 }
 
 func (t *text) quick() quick {
-	q := quick{way: careful, stencil: t.stencil, min: t.min, max: t.max}
+	q := quick{way: careful, asciiTemplate: t.asciiTemplate, min: t.min, max: t.max}
 	if t.max < 0 {
 		q.max = math.MaxInt
 	}
@@ -50,7 +50,7 @@ func (t *text) quick() quick {
 	case enumOnly:
 		q.way, q.names = ofList, t.enum.table
 	case anyText, lengthOnly:
-		q.way, q.stencil = ofLength, &stencil{class: plainClass(), most: math.MaxInt}
+		q.way, q.asciiTemplate = ofLength, &asciiTemplate{class: plainClass(), most: math.MaxInt}
 	case automaton:
 		q.way, q.dfa = ofPattern, t.patterns[0].dfa
 	case checkAll:

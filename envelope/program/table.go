@@ -60,7 +60,7 @@ func newTableName(name string) tableName {
 	return t
 }
 
-// hash is computed by skim, too.
+// hash is computed by scanFieldsAVX2, too.
 func (t *table) hash(first, second, third uint64) int {
 	return int((first ^ bits.RotateLeft64(second, 21) ^ bits.RotateLeft64(third, 42)) * t.mix >> t.shift)
 }

@@ -2,14 +2,14 @@ package program
 
 // A text is what a schema asks of strings.
 type text struct {
-	plan     textPlan
-	fixed    *fixed   // tried before, with the plan fixedWidth
-	stencil  *stencil // of the one pattern, if it has one
-	enum     *enum    // the first
-	min, max int      // in code points; max < 0 means no limit
-	patterns []*pattern
-	enums    []*enum
-	formats  []format
+	plan          textPlan
+	fixed         *fixed         // tried before, with the plan fixedWidth
+	asciiTemplate *asciiTemplate // of the one pattern, if it has one
+	enum          *enum          // the first
+	min, max      int            // in code points; max < 0 means no limit
+	patterns      []*pattern
+	enums         []*enum
+	formats       []format
 }
 
 // A textPlan is the quick way to try first. Where it does not tell, all is
@@ -45,7 +45,7 @@ func (t *text) choose() {
 	case len(t.patterns) == 1 && t.patterns[0].dfa != nil:
 		t.plan = automaton
 		var f *fixed
-		if f, t.stencil = t.patterns[0].dfa.forms(); f != nil && f.size >= t.min && (t.max < 0 || f.size <= t.max) {
+		if f, t.asciiTemplate = t.patterns[0].dfa.forms(); f != nil && f.size >= t.min && (t.max < 0 || f.size <= t.max) {
 			t.plan, t.fixed = fixedWidth, f
 		}
 	}

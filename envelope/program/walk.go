@@ -32,12 +32,12 @@ const (
 // behind the object. The caller looks whether the name came before, and notes in
 // Seen that it came.
 func (m *Machine) Next(w *Walk, i int) (at, value int) {
-	before, skims := w.Seen, len(w.Names.lanes) > 0
+	before, simd := w.Seen, len(w.Names.fields) > 0
 	for at = unread; at == unread; i = value {
-		if seen := w.Seen; skims {
-			next, nested := skim(m, w, i)
+		if seen := w.Seen; simd {
+			next, nested := scanFieldsAVX2(m, w, i)
 			if doubted := w.Seen &^ seen & w.Names.also; doubted != 0 && !m.confirms(w, doubted) {
-				w.Seen, skims = seen, false
+				w.Seen, simd = seen, false
 			} else if i = next; nested == Closed {
 				at, value = Closed, i
 				break
@@ -47,7 +47,7 @@ func (m *Machine) Next(w *Walk, i int) (at, value int) {
 				break
 			}
 		}
-		at, value = m.step(w, i, skims)
+		at, value = m.step(w, i, simd)
 	}
 	read := bits.OnesCount64(w.Seen ^ before)
 	w.Plain |= w.Seen ^ before
@@ -56,7 +56,7 @@ func (m *Machine) Next(w *Walk, i int) (at, value int) {
 	return at, value
 }
 
-// confirms asks quick.also about the members that were skimmed.
+// confirms asks quick.also about the members that were read by scanFieldsAVX2.
 func (m *Machine) confirms(w *Walk, members uint64) bool {
 	for ; members != 0; members &= members - 1 {
 		at := bits.TrailingZeros64(members)
@@ -67,7 +67,7 @@ func (m *Machine) confirms(w *Walk, members uint64) bool {
 	return true
 }
 
-// step is Next without lanes, for one member or for all.
+// step is Next without simdFields, for one member or for all.
 func (m *Machine) step(w *Walk, i int, one bool) (at, value int) {
 	for names := w.Names; ; {
 		end := -1

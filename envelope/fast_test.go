@@ -170,7 +170,7 @@ func TestUnknownTypesAreTyped(t *testing.T) {
 	}
 }
 
-// A payload that comes before its type is tried by the contract of the event
+// A payload that comes before its type is tried by the compiled schema of the event
 // before. Where that fails, nothing of the attempt remains.
 func TestWrongGuessOfTheContractLeavesNothing(t *testing.T) {
 	v, err := envelope.NewValidator(t.Context(), source(t, map[string][]byte{

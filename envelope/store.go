@@ -14,15 +14,15 @@ import (
 	"github.com/evctl/evctl/internal/jsonschema"
 )
 
-// A contract is what a payload is judged by.
-type contract struct {
+// A compiledSchema is a schema version, prepared for validating payloads.
+type compiledSchema struct {
 	schema *evctl.Schema // nil if the version is not registered
 	newest int           // then the newest that is, 0 if the subject is unknown
 
-	err    error    // why the schema cannot judge a payload
-	legal  bool     // the subject is one that event_type can have
-	home   *library // set when it is sealed
-	ref    []byte   // the schema_ref of its events
+	err    error        // why the schema cannot judge a payload
+	legal  bool         // the subject is one that event_type can have
+	home   *schemaStore // set when it is sealed
+	ref    []byte       // the schema_ref of its events
 	writes *program.Program
 	reads  *program.Program
 	known  *jsonschema.Projection // nil under the strict policy
@@ -35,18 +35,18 @@ type contract struct {
 	reader func() (*jsonschema.Validator, error)
 }
 
-// subject is the event type of the contract; empty if there is none.
-func (c *contract) subject() string {
+// subject is the event type of the compiled schema; empty if there is none.
+func (c *compiledSchema) subject() string {
 	if c == nil || c.schema == nil {
 		return ""
 	}
 	return c.schema.Subject
 }
 
-// compile prepares a schema. One that cannot be compiled is a contract too: it
-// says so of each event.
-func compile(schema *evctl.Schema, semantics evctl.Semantics) *contract {
-	c := &contract{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
+// compile prepares a schema. If that fails, the result holds the error, which is
+// reported for each event.
+func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
+	c := &compiledSchema{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
 	c.names = sync.OnceValue(func() []wire.Name { return namesOf(c) })
 	if schema.Format != evctl.JSON {
 		c.bytes, c.err = compileBinary(schema)
@@ -69,24 +69,24 @@ func compile(schema *evctl.Schema, semantics evctl.Semantics) *contract {
 // maxAbsent bounds the refs remembered as not registered: events choose them.
 const maxAbsent = 10_000
 
-// A library keeps contracts by the ref they were asked for.
-type library struct {
+// A schemaStore caches compiled schemas by the ref that was requested.
+type schemaStore struct {
 	source    evctl.Source // nil if there is none, or once all is loaded
 	semantics func(subject string) evctl.Semantics
-	sealed    bool    // all is loaded
-	shelves   []shelf // then
+	sealed    bool          // all is loaded
+	indexes   []schemaIndex // then
 	directory func() *directory
 
-	mu        sync.RWMutex
-	contracts map[evctl.SchemaRef]*contract
-	absent    map[evctl.SchemaRef]*contract
+	mu       sync.RWMutex
+	compiled map[evctl.SchemaRef]*compiledSchema
+	absent   map[evctl.SchemaRef]*compiledSchema
 }
 
-func newLibrary(source evctl.Source, options Options) *library {
-	l := &library{
+func newSchemaStore(source evctl.Source, options Options) *schemaStore {
+	l := &schemaStore{
 		source: source, semantics: options.semantics,
-		contracts: map[evctl.SchemaRef]*contract{},
-		absent:    map[evctl.SchemaRef]*contract{},
+		compiled: map[evctl.SchemaRef]*compiledSchema{},
+		absent:   map[evctl.SchemaRef]*compiledSchema{},
 	}
 	asking := newDirectory(l)
 	l.directory = func() *directory { return asking }
@@ -94,11 +94,11 @@ func newLibrary(source evctl.Source, options Options) *library {
 }
 
 // empty reports whether there is nothing to judge payloads by.
-func (l *library) empty() bool { return l.source == nil && !l.sealed }
+func (l *schemaStore) empty() bool { return l.source == nil && !l.sealed }
 
-func (l *library) contract(ctx context.Context, ref evctl.SchemaRef) (*contract, error) {
+func (l *schemaStore) schemaFor(ctx context.Context, ref evctl.SchemaRef) (*compiledSchema, error) {
 	l.mu.RLock()
-	c := l.contracts[ref]
+	c := l.compiled[ref]
 	if c == nil {
 		c = l.absent[ref]
 	}
@@ -114,26 +114,26 @@ func (l *library) contract(ctx context.Context, ref evctl.SchemaRef) (*contract,
 	return l.fetch(ctx, ref)
 }
 
-// missing answers for a ref that a sealed library does not hold.
-func (l *library) missing(ref evctl.SchemaRef) *contract {
+// missing answers for a ref that a sealed store does not hold.
+func (l *schemaStore) missing(ref evctl.SchemaRef) *compiledSchema {
 	ref.Version = 0
-	if newest := l.contracts[ref]; newest != nil {
-		return &contract{newest: newest.schema.Version}
+	if newest := l.compiled[ref]; newest != nil {
+		return &compiledSchema{newest: newest.schema.Version}
 	}
-	return &contract{}
+	return &compiledSchema{}
 }
 
-func (l *library) fetch(ctx context.Context, ref evctl.SchemaRef) (*contract, error) {
+func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiledSchema, error) {
 	schema, err := l.source.Get(ctx, ref)
 	if err == nil {
 		c := compile(schema, l.semantics(schema.Subject))
-		l.contracts[ref] = c
+		l.compiled[ref] = c
 		return c, nil
 	}
 	if !errors.Is(err, evctl.ErrNotFound) {
 		return nil, fmt.Errorf("get schema %s: %w", ref, err)
 	}
-	c := &contract{}
+	c := &compiledSchema{}
 	if ref.Version != 0 {
 		newest := ref
 		newest.Version = 0
@@ -152,8 +152,8 @@ func (l *library) fetch(ctx context.Context, ref evctl.SchemaRef) (*contract, er
 }
 
 // loadAll loads the subjects, all of the source if none is named, and seals the
-// library. What an earlier one has compiled is not compiled again.
-func (l *library) loadAll(ctx context.Context, subjects []string, earlier *library) error {
+// store. What an earlier one has compiled is not compiled again.
+func (l *schemaStore) loadAll(ctx context.Context, subjects []string, earlier *schemaStore) error {
 	if len(subjects) == 0 {
 		var err error
 		if subjects, err = subjectsOf(l.source); err != nil {
@@ -170,7 +170,7 @@ func (l *library) loadAll(ctx context.Context, subjects []string, earlier *libra
 }
 
 // load fetches every version of the subject, which must have one.
-func (l *library) load(ctx context.Context, subject string, earlier *library) error {
+func (l *schemaStore) load(ctx context.Context, subject string, earlier *schemaStore) error {
 	versions, err := l.source.Versions(ctx, subject)
 	if err != nil {
 		return fmt.Errorf("get versions of %s: %w", subject, err)
@@ -185,19 +185,19 @@ func (l *library) load(ctx context.Context, subject string, earlier *library) er
 		}
 		for _, registry := range []string{"", schema.Registry} {
 			for _, version := range []int{0, schema.Version} {
-				l.contracts[evctl.SchemaRef{Registry: registry, Subject: subject, Version: version}] = c
+				l.compiled[evctl.SchemaRef{Registry: registry, Subject: subject, Version: version}] = c
 			}
 		}
 	}
 	return nil
 }
 
-// copyOf returns a copy of the contract of an equal schema, nil if there is none.
-func (l *library) copyOf(schema *evctl.Schema) *contract {
+// copyOf returns a copy of the compiled schema of an equal schema, nil if there is none.
+func (l *schemaStore) copyOf(schema *evctl.Schema) *compiledSchema {
 	if l == nil {
 		return nil
 	}
-	c := l.contracts[schema.SchemaRef]
+	c := l.compiled[schema.SchemaRef]
 	if c == nil || !sameText(c.schema, schema) || !maps.EqualFunc(c.schema.Refs, schema.Refs, sameText) {
 		return nil
 	}
@@ -211,16 +211,16 @@ func sameText(a, b *evctl.Schema) bool {
 }
 
 // seal ends all fetching.
-func (l *library) seal() {
+func (l *schemaStore) seal() {
 	l.source, l.sealed = nil, true
-	for _, c := range l.contracts {
+	for _, c := range l.compiled {
 		c.home = l
 	}
-	l.shelves = shelve(l.contracts)
+	l.indexes = indexSchemas(l.compiled)
 	l.directory = sync.OnceValue(func() *directory {
 		d := &directory{known: map[wire.Name][]*evctl.Schema{}}
-		contracts, _ := l.all(context.Background()) // sealed: no I/O, no error
-		d.add(contracts)
+		compiled, _ := l.all(context.Background()) // sealed: no I/O, no error
+		d.add(compiled)
 		return d
 	})
 }

@@ -8,9 +8,10 @@ import (
 	"github.com/evctl/evctl/envelope/rules"
 )
 
-// A pass judges events from their bytes: it says yes or no, and where the first
-// fault is. It agrees with judge, which finds and words all faults.
-type pass struct {
+// A fastValidator validates an event directly from its bytes, and reports only the
+// first violation. It agrees with fullValidator, which finds and describes all of
+// them.
+type fastValidator struct {
 	options Options
 	fields  *program.Names
 	uuid    *program.Shape
@@ -46,8 +47,8 @@ const (
 	required1    = required2 &^ onlyVersion2
 )
 
-func newPass(options Options) *pass {
-	p := &pass{options: options, uuid: program.NewShape("^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}$")}
+func newFastValidator(options Options) *fastValidator {
+	p := &fastValidator{options: options, uuid: program.NewShape("^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}$")}
 	p.base64, p.secret = base64.StdEncoding.Strict(), program.ProcessSecret()
 	var names []string
 	for _, f := range members() {
@@ -71,25 +72,25 @@ func newPass(options Options) *pass {
 	return p
 }
 
-// A verdict is what a pass tells of an event.
+// A verdict is the result of the fastValidator for an event.
 type verdict int
 
 const (
 	valid verdict = iota
 	invalid
-	unsure // judge must decide
+	unsure // the fullValidator must decide
 )
 
 // begin prepares the zero value in place: a literal would be made and then copied.
-// With is the contract of a reader that names one, else nil; home holds all contracts.
-func (r *reading) begin(p *pass, m *program.Machine, reads bool, with *contract, home *library) {
-	r.pass, r.m, r.reads, r.with, r.home = p, m, reads, with, home
+// With is the compiled schema of a reader that names one, else nil; home holds all compiled schemas.
+func (r *reading) begin(p *fastValidator, m *program.Machine, reads bool, with *compiledSchema, home *schemaStore) {
+	r.fastValidator, r.m, r.reads, r.with, r.home = p, m, reads, with, home
 	if with != nil && with.schema != nil {
 		r.named = with
 	}
 }
 
-func (r *reading) judge() verdict {
+func (r *reading) validate() verdict {
 	m := r.m
 	end := r.event(m.Space(0))
 	if end >= 0 {
@@ -106,23 +107,23 @@ func (r *reading) judge() verdict {
 
 // A reading is one event being read.
 type reading struct {
-	*pass
-	m        *program.Machine
-	reads    bool // by the consumer's half
-	home     *library
-	unsure   bool
-	seen     uint64
-	skimmed  uint64          // see program.Walk.Plain
-	start    [fieldCount]int // of the values
-	end      [fieldCount]int
-	named    *contract // by the event
-	namedBy  uint64    // the fields of naming that had come then
-	agreed   bool      // all three are known to name it
-	with     *contract // of a reader that names one
-	contract *contract // by which the payload was judged, if it was
-	plain    bool      // the event id is no UUID of version 7
-	warned   bool      // there is a finding that is no error
-	extra    bool      // there are members that are no fields
+	*fastValidator
+	m          *program.Machine
+	reads      bool // by the consumer's half
+	home       *schemaStore
+	unsure     bool
+	seen       uint64
+	scanned    uint64          // see program.Walk.Plain
+	start      [fieldCount]int // of the values
+	end        [fieldCount]int
+	named      *compiledSchema // by the event
+	namedBy    uint64          // the fields of naming that had come then
+	agreed     bool            // all three are known to name it
+	with       *compiledSchema // of a reader that names one
+	usedSchema *compiledSchema // that the payload was validated against, if any
+	plain      bool            // the event id is no UUID of version 7
+	warned     bool            // there is a finding that is no error
+	extra      bool            // there are members that are no fields
 }
 
 // event reads the envelope at i.
@@ -139,7 +140,7 @@ func (r *reading) event(i int) int {
 	w.Names, w.Starts, w.Ends = r.fields, r.start[:], r.end[:]
 	for more := true; more; {
 		at, value := m.Next(&w, i)
-		r.seen, r.skimmed = w.Seen, w.Plain
+		r.seen, r.scanned = w.Seen, w.Plain
 		switch {
 		case value < 0:
 			return value
@@ -171,7 +172,7 @@ func (r *reading) written(field int) []byte { return r.m.Slice(r.start[field]+1,
 
 // said is written without its escapes. It holds until the next string is read.
 func (r *reading) said(field int) []byte {
-	if r.skimmed>>field&1 != 0 {
+	if r.scanned>>field&1 != 0 {
 		return r.written(field)
 	}
 	said, _ := r.m.Text(r.start[field])

@@ -15,34 +15,34 @@ func (r *reading) payload(i int) int {
 	if c := r.byNow(); c != nil {
 		return r.payloadBy(c, i)
 	}
-	// most probably it is of the contract of the event before
+	// most probably it is of the compiled schema of the event before
 	if c := r.before(); c != nil && r.with == nil {
 		if end := r.payloadBy(c, i); end >= 0 {
 			return end
 		}
-		r.unsure, r.contract = false, nil
+		r.unsure, r.usedSchema = false, nil
 	}
 	return r.m.PassOver(i, 1)
 }
 
-// before returns the contract of the event that the machine read before, if it
-// is of the same library.
-func (r *reading) before() *contract {
-	if c, ok := r.m.Memo.(*contract); ok && c.home == r.home {
+// before returns the compiled schema of the event that the machine read before, if it
+// is of the same store.
+func (r *reading) before() *compiledSchema {
+	if c, ok := r.m.Memo.(*compiledSchema); ok && c.home == r.home {
 		return c
 	}
 	return nil
 }
 
-// byNow returns the contract if the fields that tell it have come.
-func (r *reading) byNow() *contract {
+// byNow returns the compiled schema if the fields that tell it have come.
+func (r *reading) byNow() *compiledSchema {
 	if r.namedBy != r.seen&naming {
 		r.name()
 	}
 	return r.named
 }
 
-// name finds the contract by the fields that have come: most often it is that of
+// name finds the compiled schema by the fields that have come: most often it is that of
 // the event before.
 func (r *reading) name() {
 	if r.namedBy = r.seen & naming; r.with != nil || r.namedBy|1<<schemaRef != naming {
@@ -64,19 +64,19 @@ func (r *reading) name() {
 	r.named = c
 }
 
-// refers reports whether a schema_ref is that of a contract, which may be nil.
-func (r *reading) refers(ref []byte, c *contract) bool {
+// refers reports whether a schema_ref is that of a compiled schema, which may be nil.
+func (r *reading) refers(ref []byte, c *compiledSchema) bool {
 	return c != nil && bytes.Equal(ref, c.ref) && c.schema.Registry != "" && (r.options.Registry == "" || r.options.Registry == c.schema.Registry)
 }
 
-// find looks for the contract that the event names.
-func (r *reading) find(ref, subject []byte, version int64) *contract {
+// find looks for the compiled schema that the event names.
+func (r *reading) find(ref, subject []byte, version int64) *compiledSchema {
 	registry := []byte(r.options.Registry)
 	if len(registry) == 0 {
 		registry, _, _ = bytes.Cut(ref, []byte("/"))
 	}
-	for i := range r.home.shelves {
-		if s := &r.home.shelves[i]; s.registry == string(registry) {
+	for i := range r.home.indexes {
+		if s := &r.home.indexes[i]; s.registry == string(registry) {
 			return s.find(subject, version)
 		}
 	}
@@ -84,8 +84,8 @@ func (r *reading) find(ref, subject []byte, version int64) *contract {
 }
 
 // payloadBy judges the payload at i.
-func (r *reading) payloadBy(c *contract, i int) int {
-	r.contract = c
+func (r *reading) payloadBy(c *compiledSchema, i int) int {
+	r.usedSchema = c
 	switch {
 	case c.err != nil:
 		r.unsure = true
@@ -115,7 +115,7 @@ func (r *reading) binary(c *codec, i int) int {
 	}
 	name, fault := c.fault(data, r.reads, r.options.MaxBytes)
 	if name.Format != wire.Bare {
-		return r.headed(name, fault == nil, i, end)
+		return r.checkHeader(name, fault == nil, i, end)
 	}
 	if fault != nil {
 		return r.m.Fail(i, rules.PayloadValid.ID)
@@ -123,14 +123,14 @@ func (r *reading) binary(c *codec, i int) int {
 	return end
 }
 
-// headed judges the header of a payload at i. Where a reader names its own schema,
-// judge looks for that of the event.
-func (r *reading) headed(name wire.Name, valid bool, i, end int) int {
+// checkHeader checks the header of a payload at i. Where a reader names its own schema,
+// validate looks for that of the event.
+func (r *reading) checkHeader(name wire.Name, valid bool, i, end int) int {
 	if r.with != nil {
 		r.unsure = true
 		return -1
 	}
-	said := r.home.agreement(r.contract, name)
+	said := r.home.agreement(r.usedSchema, name)
 	lowered, is := r.options.Rules[rules.HeaderAgrees.ID]
 	switch {
 	case said == differs && is && lowered < evctl.Error:
@@ -173,7 +173,7 @@ func (r *reading) whole(i int) int {
 	case !r.agreed && !r.agrees():
 		return r.m.Fail(r.start[schemaRef], rules.SchemaRefAgrees.ID)
 	}
-	if r.contract == c {
+	if r.usedSchema == c {
 		return i
 	}
 	trusted := r.m.Trust(true)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// skimmed has a member for each thing that a lane does, and for some beyond that.
-const skimmed = `{"properties":{
+// simdSchema has a member for each thing that a simdField does, and for some beyond that.
+const simdSchema = `{"properties":{
  "text":{"type":["string","null"]}, "short":{"type":"string","minLength":2,"maxLength":4}, "":{"type":"string"},
  "uuid":{"type":"string","pattern":"^[0-9a-fA-F]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$"},
  "account":{"type":"string","pattern":"^acc_[0-9a-zA-Z_-]+$","maxLength":40}, "code":{"type":"string","pattern":"^[A-Z]{2,3}$"},
@@ -16,8 +16,8 @@ const skimmed = `{"properties":{
  "count":{"type":"integer","minimum":1,"maximum":500}, "any":{"type":"integer"}, "flag":{"type":"boolean"},
  "q\"":{"type":"null"}, "inner":{"$ref":"#"}}}`
 
-// skimmedMembers are valid, and lanes take them.
-func skimmedMembers() []string {
+// simdMembers are valid, and simdFields take them.
+func simdMembers() []string {
 	return []string{
 		`"text":"` + strings.Repeat("word ", 50) + `"`, `"short":"ab"`, `"":""`, `"uuid":"01938C1f-5a20-7d11-8c3e-0123456789ab"`,
 		`"account":"acc_` + strings.Repeat("x-", 18) + `"`, `"code": "EUR"`, `"url":"https://a"`, `"odd":"cx"`,
@@ -26,9 +26,9 @@ func skimmedMembers() []string {
 	}
 }
 
-func skimmedTexts() []string {
-	texts := []string{"{" + strings.Join(skimmedMembers(), ",\n ") + "}"}
-	for _, member := range append(skimmedMembers(), `"text":null,"flag":true,"any":0`, `"enum":false,"enun":1`, `"enum":"a\\"`, `"odd":"gxyz"`,
+func simdTexts() []string {
+	texts := []string{"{" + strings.Join(simdMembers(), ",\n ") + "}"}
+	for _, member := range append(simdMembers(), `"text":null,"flag":true,"any":0`, `"enum":false,"enun":1`, `"enum":"a\\"`, `"odd":"gxyz"`,
 		`"a_name_that_is_beyond_any_lane":1,"q\"":null`, `"inner":{"enum":"a","any":10},"short":"abcd"`) {
 		texts = append(texts, "{"+member+"}")
 	}
@@ -36,11 +36,11 @@ func skimmedTexts() []string {
 }
 
 // sameAsWithoutLanes returns a check that a program says of a text what it would
-// without skimming: the same end or fault, and the same hash.
+// without SIMD: the same end or fault, and the same hash.
 func sameAsWithoutLanes(t testing.TB) func(testing.TB, []byte) {
-	with, without := programOf(t, skimmed, Reader), programOf(t, skimmed, Reader)
-	for o := without.root.object; o != nil && o.lanes != nil; {
-		o.lanes = nil
+	with, without := programOf(t, simdSchema, Reader), programOf(t, simdSchema, Reader)
+	for o := without.root.object; o != nil && o.fields != nil; {
+		o.fields = nil
 		o = o.props[o.table.find([]byte("inner"))].node.object
 	}
 	type said struct {
@@ -64,24 +64,24 @@ func sameAsWithoutLanes(t testing.TB) func(testing.TB, []byte) {
 	}
 }
 
-func TestLanesTakeCommonMembers(t *testing.T) {
-	text := skimmedTexts()[0]
+func TestSIMDFieldsTakeCommonMembers(t *testing.T) {
+	text := simdTexts()[0]
 	m := Get([]byte(text))
 	defer m.Free()
-	w := Walk{Names: programOf(t, skimmed, Writer).root.object.Names}
-	if (len(w.Names.lanes) > 0) != canSkim() {
-		t.Fatalf("%d lanes", len(w.Names.lanes))
+	w := Walk{Names: programOf(t, simdSchema, Writer).root.object.Names}
+	if (len(w.Names.fields) > 0) != useAVX2() {
+		t.Fatalf("%d lanes", len(w.Names.fields))
 	}
-	if canSkim() {
-		if next, nested := skim(m, &w, 1); nested != Closed || next != len(text) {
+	if useAVX2() {
+		if next, nested := scanFieldsAVX2(m, &w, 1); nested != Closed || next != len(text) {
 			t.Errorf("stopped at %q", text[next:])
 		}
 	}
 }
 
-// Behind a value of each kind skim is at the next lane: there is no table here in
+// Behind a value of each kind scanFieldsAVX2 is at the next simdField: there is no table here in
 // which it could find its way again.
-func TestLanesFollowEachOther(t *testing.T) {
+func TestSIMDFieldsFollowEachOther(t *testing.T) {
 	kinds := [][2]string{
 		{`{"type":"string"}`, `"a"`}, {`{"type":"string"}`, ` "` + strings.Repeat("a", 300) + `"`}, {`{"pattern":"^x-[a-z]+$"}`, `"x-a"`},
 		{`{"pattern":"^x[0-9]$"}`, `"x1"`}, {`{"enum":["a","b"]}`, `"b"`}, {`{"type":"integer"}`, "-1"}, {`{"type":"boolean"}`, "false"},
@@ -91,8 +91,8 @@ func TestLanesFollowEachOther(t *testing.T) {
 		w.Names.table = newTable(nil)
 		text := `{"a":` + kind[1] + `, "b":` + kind[1] + `}`
 		m := Get([]byte(text))
-		if canSkim() {
-			if next, nested := skim(m, &w, 1); nested != Closed || w.Seen != 0b11 {
+		if useAVX2() {
+			if next, nested := scanFieldsAVX2(m, &w, 1); nested != Closed || w.Seen != 0b11 {
 				t.Errorf("stopped at %q", text[next:])
 			}
 		}
@@ -101,9 +101,9 @@ func TestLanesFollowEachOther(t *testing.T) {
 }
 
 // Each byte left out, replaced by every other, and with every other before it.
-func TestSkimmingChangesNoVerdict(t *testing.T) {
+func TestSIMDScanChangesNoVerdict(t *testing.T) {
 	check := sameAsWithoutLanes(t)
-	for _, text := range skimmedTexts()[1:] {
+	for _, text := range simdTexts()[1:] {
 		for i := range len(text) {
 			check(t, []byte(text[:i]+text[i+1:]))
 			for c := range 256 {
@@ -114,8 +114,8 @@ func TestSkimmingChangesNoVerdict(t *testing.T) {
 	}
 }
 
-func FuzzSkim(f *testing.F) {
-	for _, text := range skimmedTexts() {
+func FuzzSIMDScan(f *testing.F) {
+	for _, text := range simdTexts() {
 		f.Add([]byte(text))
 	}
 	check := sameAsWithoutLanes(f)

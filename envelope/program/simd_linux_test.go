@@ -8,7 +8,7 @@ import (
 )
 
 // Texts lie against pages that cannot be read: a load beyond either end faults.
-func TestSkimmingStaysInTheText(t *testing.T) {
+func TestSIMDScanStaysInTheText(t *testing.T) {
 	size := os.Getpagesize()
 	pages, err := syscall.Mmap(-1, 0, 3*size, syscall.PROT_NONE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
 	if err != nil {
@@ -20,7 +20,7 @@ func TestSkimmingStaysInTheText(t *testing.T) {
 		t.Fatal(err)
 	}
 	check := sameAsWithoutLanes(t)
-	for _, text := range skimmedTexts() {
+	for _, text := range simdTexts() {
 		text += strings.Repeat(" ", reach)
 		for n := range len(text) {
 			for _, room := range [][]byte{page[:n], page[size-n:]} {

@@ -2,10 +2,10 @@ package program
 
 import "math"
 
-// A stencil describes strings of plain ASCII: a head, each byte of which is of
+// An asciiTemplate describes strings of plain ASCII: a head, each byte of which is of
 // its own set, and a run of bytes of one class. Most patterns of identifiers are
 // one: ^acc_[0-9a-z]+$, a UUID, any text.
-type stencil struct {
+type asciiTemplate struct {
 	head        []headBlock
 	headSize    int
 	class       class
@@ -39,10 +39,10 @@ func classOf(set *[256]bool) (c class) {
 	return c
 }
 
-// trace returns a stencil of texts that the automaton accepts, perhaps not of
+// trace returns an asciiTemplate of texts that the automaton accepts, perhaps not of
 // all. The sets lead from the beginning to the state, see lead.
-func (d *dfa) trace(sets []*[256]bool, state int) *stencil {
-	s := &stencil{least: len(sets), most: len(sets)}
+func (d *dfa) trace(sets []*[256]bool, state int) *asciiTemplate {
+	s := &asciiTemplate{least: len(sets), most: len(sets)}
 	if set, more := d.repeats(state); more > 0 {
 		s.class, s.most = classOf(set), s.least+more
 		for len(sets) > 0 && *sets[len(sets)-1] == *set {

@@ -14,16 +14,16 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// A heading is what the header of a registry's serializer says of an event; the
-// zero value if there is none.
-type heading struct {
+// A wireHeader is the parsed header that a registry's serializer puts before an event.
+// The zero value means that there is none.
+type wireHeader struct {
 	name   wire.Name
 	err    error // why it says nothing
 	broken error // why what stands behind it is no event
 }
 
 // where says what stands before the event.
-func (h *heading) where() string {
+func (h *wireHeader) where() string {
 	if h.name.Format == wire.Bare {
 		return ""
 	}
@@ -31,32 +31,32 @@ func (h *heading) where() string {
 }
 
 // none reports that nothing stood before the event.
-func (h *heading) none() bool {
+func (h *wireHeader) none() bool {
 	return h == nil || h.name.Format == wire.Bare && h.err == nil && h.broken == nil
 }
 
 // kept returns a copy that outlives the event, nil if there is none.
-func (h *heading) kept() *heading {
+func (h *wireHeader) kept() *wireHeader {
 	if h.none() {
 		return nil
 	}
-	own := new(heading)
+	own := new(wireHeader)
 	*own = *h
 	return own
 }
 
 // unwrap takes the value of a Kafka record apart, see [wire.ParseRecord]. What is
 // no JSON behind a prefix is left as it is.
-func unwrap(header, value []byte, limit int) ([]byte, heading) {
+func unwrap(header, value []byte, limit int) ([]byte, wireHeader) {
 	if header == nil && (len(value) == 0 || value[0] == '{') {
-		return value, heading{}
+		return value, wireHeader{}
 	}
 	f, err := wire.ParseRecord(header, value)
 	switch {
 	case header != nil:
-		return value, heading{name: f.Name, err: err}
+		return value, wireHeader{name: f.Name, err: err}
 	case err == nil && f.Format == wire.Bare:
-		return value, heading{}
+		return value, wireHeader{}
 	}
 	var inside []byte
 	if err == nil {
@@ -66,9 +66,9 @@ func unwrap(header, value []byte, limit int) ([]byte, heading) {
 		err = errors.New("it is no object of JSON")
 	}
 	if err != nil {
-		return value, heading{name: f.Name, broken: err}
+		return value, wireHeader{name: f.Name, broken: err}
 	}
-	return inside, heading{name: f.Name}
+	return inside, wireHeader{name: f.Name}
 }
 
 // isObject reports whether a text begins as an object of JSON does.
@@ -85,9 +85,9 @@ const (
 	unknown                  // nobody here knows that name
 )
 
-// agreement compares a name with the contract's own, and with the schemas that are
+// agreement compares a name with the compiled schema's own, and with the schemas that are
 // known by it.
-func (c *contract) agreement(name wire.Name, known []*evctl.Schema) agreement {
+func (c *compiledSchema) agreement(name wire.Name, known []*evctl.Schema) agreement {
 	is := func(s *evctl.Schema) bool { return s.SchemaRef == c.schema.SchemaRef }
 	switch {
 	case slices.Contains(c.names(), name) || slices.ContainsFunc(known, is):
@@ -100,7 +100,7 @@ func (c *contract) agreement(name wire.Name, known []*evctl.Schema) agreement {
 
 // told is the one name of a format that the schema is known to have. The GUIDs
 // that are computed are guesses: one of them is right, or none is.
-func (c *contract) told(format wire.Format) wire.Name {
+func (c *compiledSchema) told(format wire.Format) wire.Name {
 	uuid := c.schema.GUID
 	if format == wire.Glue {
 		uuid = c.schema.GlueID
@@ -116,15 +116,15 @@ func (c *contract) told(format wire.Format) wire.Name {
 	return wire.Name{}
 }
 
-// agreesWith reports whether the heading of a valid event names the contract, by
+// agreesWith reports whether the wire header of a valid event names the compiled schema, by
 // what is known without asking anybody. Where a reader names its own schema, judge
 // looks for that of the event.
-func (h *heading) agreesWith(role Role, c *contract, home *library) bool {
+func (h *wireHeader) agreesWith(role Role, c *compiledSchema, home *schemaStore) bool {
 	return h.none() || h.err == nil && !role.names() && home.agreement(c, h.name) == agrees
 }
 
 // agreement compares with what is known without asking anybody.
-func (l *library) agreement(c *contract, name wire.Name) agreement {
+func (l *schemaStore) agreement(c *compiledSchema, name wire.Name) agreement {
 	if name.Format == wire.Bare || slices.Contains(c.names(), name) {
 		return agrees
 	}
@@ -132,8 +132,8 @@ func (l *library) agreement(c *contract, name wire.Name) agreement {
 	return c.agreement(name, known)
 }
 
-// headed judges the heading of the event, which may be nil.
-func (j *judge) headed(ctx context.Context, library *library, h *heading) error {
+// checkHeader checks the wire header of the event, which may be nil.
+func (j *fullValidator) checkHeader(ctx context.Context, store *schemaStore, h *wireHeader) error {
 	if h.none() {
 		return nil
 	}
@@ -141,30 +141,30 @@ func (j *judge) headed(ctx context.Context, library *library, h *heading) error 
 		j.report(rules.HeaderAgrees, j.event, "", "", "%v", h.err)
 		return nil
 	}
-	_, err := j.heading(ctx, library, h.name, j.event, "", true)
+	_, err := j.checkHeaderName(ctx, store, h.name, j.event, "", true)
 	return err
 }
 
-// heading judges what a header before the event, or before its payload, calls the
-// schema that the event names. It reports a name that nobody knows only if told
-// to.
-func (j *judge) heading(ctx context.Context, library *library, name wire.Name, at *jsondoc.Node, path string, all bool) (agreement, error) {
+// checkHeaderName checks the schema name in the wire header of an event or payload
+// against the schema that the event names. It reports an unknown name only if all is
+// set.
+func (j *fullValidator) checkHeaderName(ctx context.Context, store *schemaStore, name wire.Name, at *jsondoc.Node, path string, all bool) (agreement, error) {
 	ref := j.eventRef()
-	if name.Format == wire.Bare || library.empty() || ref.Subject == "" || ref.Version == 0 {
+	if name.Format == wire.Bare || store.empty() || ref.Subject == "" || ref.Version == 0 {
 		return agrees, nil
 	}
-	c, err := library.contract(ctx, ref)
+	c, err := store.schemaFor(ctx, ref)
 	switch {
 	case err != nil:
 		return agrees, err
 	case c.schema == nil && !j.role.names():
 		return agrees, nil // it is reported as not registered
 	case c.schema == nil:
-		c = &contract{schema: &evctl.Schema{SchemaRef: ref}, names: func() []wire.Name { return nil }}
+		c = &compiledSchema{schema: &evctl.Schema{SchemaRef: ref}, names: func() []wire.Name { return nil }}
 	}
 	var known []*evctl.Schema
 	if !slices.Contains(c.names(), name) {
-		if known, err = library.directory().find(ctx, name); err != nil {
+		if known, err = store.directory().find(ctx, name); err != nil {
 			return agrees, err
 		}
 	}
@@ -179,7 +179,7 @@ func (j *judge) heading(ctx context.Context, library *library, name wire.Name, a
 }
 
 // spell is what a header of the format would say of the schema.
-func (c *contract) spell(format wire.Format) string {
+func (c *compiledSchema) spell(format wire.Format) string {
 	if name := c.told(format); name.Format != wire.Bare {
 		return spell(name, c.schema)
 	}

@@ -22,8 +22,8 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 #define VALUE   BX  // offset of its value
 #define POS     DX  // offset in the value, then behind it
 #define WALK    R8
-#define LANE    R9
-#define AT      R10 // number of the lane
+#define FIELD   R9
+#define AT      R10 // number of the simdField
 #define SEEN    R11
 #define BITS    Y8
 #define NIBBLES Y9
@@ -31,20 +31,20 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 #define DIGITS  Y11
 #define ZEROS   Y12
 
-// KEY jumps unless the key of LANE stands at NAME.
+// KEY jumps unless the key of FIELD stands at NAME.
 #define KEY(otherwise) \
 	VMOVDQU   (BASE)(NAME*1), Y0;         \
-	VPCMPEQB  lane_key(LANE), Y0, Y0;     \
+	VPCMPEQB  simdField_key(FIELD), Y0, Y0;     \
 	VPMOVMSKB Y0, AX;                     \
-	ANDNL     lane_keyBits(LANE), AX, AX; \
+	ANDNL     simdField_keyBits(FIELD), AX, AX; \
 	JNZ       otherwise
 
-// CHOOSE sets LANE by AT, or jumps if there is none.
+// CHOOSE sets FIELD by AT, or jumps if there is none.
 #define CHOOSE(otherwise) \
 	CMPQ   AT, count-24(SP);      \
 	JAE    otherwise;             \
-	IMUL3Q $lane__size, AT, LANE; \
-	ADDQ   lanes-32(SP), LANE
+	IMUL3Q $simdField__size, AT, FIELD; \
+	ADDQ   fields-32(SP), FIELD
 
 // NOTE takes the member whose separator stands at POS. It jumps if the walk has no
 // room for where its value stands.
@@ -76,7 +76,7 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 	VPADDB   (range*64)(R12), Y0, marks; \
 	VPCMPGTB (range*64+32)(R12), marks, marks
 
-// HASH is wordsOf, into R12 to R14, and table.hash, into CX, for the table at LANE
+// HASH is wordsOf, into R12 to R14, and table.hash, into CX, for the table at FIELD
 // and the string whose inside begins at POS. It moves POS behind the string.
 #define HASH \
 	VPCMPEQB  (BASE)(POS*1), QUOTES, Y0; \
@@ -97,8 +97,8 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 	RORXQ     $(64-42), R14, CX;         \
 	XORQ      R12, AX;                   \
 	XORQ      AX, CX;                    \
-	IMULQ     table_mix(LANE), CX;       \
-	MOVBLZX   table_shift(LANE), AX;     \
+	IMULQ     table_mix(FIELD), CX;       \
+	MOVBLZX   table_shift(FIELD), AX;     \
 	SHRXQ     AX, CX, CX
 
 // SLOT loads the number of the name in slot CX of a table, and moves CX on. It
@@ -113,8 +113,8 @@ GLOBL consts<>(SB), RODATA|NOPTR, $32
 	JCS     stop;                       \
 	MOVQ    AX, number
 
-// func skim(m *Machine, w *Walk, i int) (next, nested int)
-TEXT ·skim(SB), NOSPLIT, $40-40
+// func scanFieldsAVX2(m *Machine, w *Walk, i int) (next, nested int)
+TEXT ·scanFieldsAVX2(SB), NOSPLIT, $40-40
 	MOVQ m+0(FP), AX
 	MOVQ w+8(FP), WALK
 	MOVQ i+16(FP), NAME
@@ -131,10 +131,10 @@ TEXT ·skim(SB), NOSPLIT, $40-40
 	MOVQ AX, tail-16(SP)
 
 	MOVQ    Walk_Names(WALK), AX
-	MOVQ    (Names_lanes+8)(AX), CX
+	MOVQ    (Names_fields+8)(AX), CX
 	MOVQ    CX, count-24(SP)
-	MOVQ    Names_lanes(AX), CX
-	MOVQ    CX, lanes-32(SP)
+	MOVQ    Names_fields(AX), CX
+	MOVQ    CX, fields-32(SP)
 	MOVQ    (Walk_Starts+8)(WALK), CX
 	CMPQ    CX, (Walk_Ends+8)(WALK)
 	CMOVQGT (Walk_Ends+8)(WALK), CX
@@ -161,18 +161,18 @@ name:
 named:
 	BTQ  AT, SEEN
 	JCS  stop
-	MOVQ lane_keySize(LANE), VALUE
+	MOVQ simdField_keySize(FIELD), VALUE
 	LEAQ 1(NAME)(VALUE*1), POS
 	ADDQ NAME, VALUE
 	CMPB (BASE)(VALUE*1), $'"'
 	JNE  spaced
 
 string:
-	CMPB lane_kind(LANE), $const_laneRun
+	CMPB simdField_kind(FIELD), $const_fieldRun
 	JNE  headed
 
 run:
-	VBROADCASTI128 (lane_stencil+stencil_class)(LANE), Y2
+	VBROADCASTI128 (simdField_asciiTemplate+asciiTemplate_class)(FIELD), Y2
 	RUN(Y2)
 	LEAQ (POS)(AX*1), POS
 	JCS  long
@@ -181,9 +181,9 @@ quote:
 	LEAQ -1(POS), AX
 	SUBQ VALUE, AX
 	INCQ POS
-	CMPQ AX, (lane_stencil+stencil_least)(LANE)
+	CMPQ AX, (simdField_asciiTemplate+asciiTemplate_least)(FIELD)
 	JLT  stop
-	CMPQ AX, (lane_stencil+stencil_most)(LANE)
+	CMPQ AX, (simdField_asciiTemplate+asciiTemplate_most)(FIELD)
 	JGT  stop
 	MOVWLZX -1(BASE)(POS*1), AX
 	CMPL AX, $0x2c22 // ",
@@ -194,7 +194,7 @@ comma:
 
 next:
 	INCQ AT
-	ADDQ $lane__size, LANE
+	ADDQ $simdField__size, FIELD
 	CMPQ AT, count-24(SP)
 	JB   member
 
@@ -234,10 +234,10 @@ long:
 	JMP     run
 
 headed:
-	CMPB lane_kind(LANE), $const_laneHead
+	CMPB simdField_kind(FIELD), $const_fieldHead
 	JNE  list
-	MOVQ (lane_stencil+stencil_headSize)(LANE), CX
-	MOVQ (lane_stencil+stencil_head)(LANE), R12
+	MOVQ (simdField_asciiTemplate+asciiTemplate_headSize)(FIELD), CX
+	MOVQ (simdField_asciiTemplate+asciiTemplate_head)(FIELD), R12
 	LEAQ (BASE)(POS*1), R13
 	ADDQ CX, POS
 
@@ -272,11 +272,11 @@ space:
 	JMP     stop
 
 unexpected:
-	MOVQ Walk_Names(WALK), LANE
-	MOVQ Names_table(LANE), LANE
+	MOVQ Walk_Names(WALK), FIELD
+	MOVQ Names_table(FIELD), FIELD
 	LEAQ 1(NAME), POS
 	HASH
-	MOVQ LANE, R12
+	MOVQ FIELD, R12
 
 probeNames:
 	SLOT(R12, AT)
@@ -285,15 +285,15 @@ probeNames:
 	JMP named
 
 list:
-	CMPB lane_kind(LANE), $const_laneList
+	CMPB simdField_kind(FIELD), $const_fieldList
 	JNE  stop
-	MOVQ lane_names(LANE), LANE
+	MOVQ simdField_names(FIELD), FIELD
 	HASH
 
 probeList:
-	SLOT(LANE, AX)
+	SLOT(FIELD, AX)
 	IMUL3Q $tableName__size, AX, AX
-	ADDQ   table_names(LANE), AX
+	ADDQ   table_names(FIELD), AX
 	CMPQ   R12, tableName_first(AX)
 	JNE    probeList
 	CMPQ   R13, tableName_second(AX)
@@ -302,7 +302,7 @@ probeList:
 	JNE    probeList
 	CMPQ   tableName_size(AX), $0
 	JLT    probeList
-	CHOOSE(stop) // LANE has held the table
+	CHOOSE(stop) // FIELD has held the table
 	JMP    accepted
 
 spaced:
@@ -318,7 +318,7 @@ unquoted:
 	JA    word
 	XORL  CX, CX
 	MOVQ  VALUE, POS
-	CMPQ  (lane_digits+8)(LANE), $0
+	CMPQ  (simdField_digits+8)(FIELD), $0
 	JEQ   digits // which then need not wait for the sign
 	CMPB  (BASE)(VALUE*1), $'-'
 	SETEQ CX
@@ -327,14 +327,14 @@ unquoted:
 digits:
 	RUN(DIGITS)
 	LEAQ  -1(AX), R12
-	CMPQ  R12, lane_digits(LANE)(CX*8)
+	CMPQ  R12, simdField_digits(FIELD)(CX*8)
 	JAE   stop
 	CMPB  (BASE)(POS*1), $'0'
 	LEAQ  (POS)(AX*1), POS
 	JNE   accepted
 	ORQ   CX, R12 // a sign, or more digits
 	JNZ   stop
-	CMPB  lane_zero(LANE), $0
+	CMPB  simdField_zero(FIELD), $0
 	JNE   accepted
 	JMP   stop
 
@@ -355,7 +355,7 @@ word:
 	INCQ POS
 
 spelt:
-	TESTB CX, lane_words(LANE)
+	TESTB CX, simdField_words(FIELD)
 	JNZ   accepted
 	JMP   stop
 

@@ -4,7 +4,7 @@ package program
 
 import "sync"
 
-// skim reads members from the name at i on, as long as their lanes accept them
+// scanFieldsAVX2 reads members from the name at i on, as long as their simdFields accept them
 // and a comma or the closing brace follows at once. It notes them in the walk as
 // step does, and returns where the next name is due. If that is Walk.Next with an
 // array or object, nested is the offset of this; if the object has ended at next,
@@ -12,7 +12,7 @@ import "sync"
 // text.
 //
 //go:noescape
-func skim(m *Machine, w *Walk, i int) (next, nested int)
+func scanFieldsAVX2(m *Machine, w *Walk, i int) (next, nested int)
 
 // sumPlain adds up what hashValue gives for the plain members of a walk, each
 // behind the hash of its name. It tells which it took: all, unless the walk is of
@@ -31,7 +31,7 @@ var processor struct {
 	avx2 bool
 }
 
-func canSkim() bool {
+func useAVX2() bool {
 	processor.once.Do(func() { processor.avx2 = hasAVX2() })
 	return processor.avx2
 }
