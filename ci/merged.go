@@ -76,11 +76,24 @@ func (m *merged) Open(name string) (fs.File, error) {
 }
 
 // ReadFile returns a file's contents.
-func (m *merged) ReadFile(name string) ([]byte, error) {
-	if m.takes[name] {
-		return fs.ReadFile(m.theirs, name)
+func (m *merged) ReadFile(name string) ([]byte, error) { return fs.ReadFile(m.side(name), name) }
+
+// ReadLink returns the target of a symbolic link.
+func (m *merged) ReadLink(name string) (string, error) { return fs.ReadLink(m.side(name), name) }
+
+// Lstat describes a file without following a symbolic link.
+func (m *merged) Lstat(name string) (fs.FileInfo, error) {
+	if m.folders[name] {
+		return m.stat(name)
 	}
-	return fs.ReadFile(m.ours, name)
+	return fs.Lstat(m.side(name), name)
+}
+
+func (m *merged) side(name string) fs.FS {
+	if m.takes[name] {
+		return m.theirs
+	}
+	return m.ours
 }
 
 // ReadDir lists a folder, sorted by name. A folder that is empty after the

@@ -17,6 +17,8 @@ const (
 	Added    Kind = 'A'
 	Deleted  Kind = 'D'
 	Renamed  Kind = 'R' // perhaps edited as well
+	// Submodule is a submodule that was added, removed or moved to another commit.
+	Submodule Kind = 'S'
 )
 
 // A Change is one file that differs.
@@ -29,13 +31,13 @@ type Change struct {
 // Changed returns the files that differ from a commit, by path: those of the
 // index if staged, else those of the work tree, with files that are neither
 // tracked nor ignored; those of HEAD in a bare repository. An empty commit
-// stands for an empty tree. Submodules are left out.
+// stands for an empty tree.
 func (r *Repo) Changed(ctx context.Context, commit string, staged bool) ([]Change, error) {
 	base, err := r.treeish(ctx, commit)
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"diff", "--raw", "-z", "--no-abbrev", "-M", "--no-ext-diff", "--no-textconv", "--ignore-submodules=all"}
+	args := []string{"diff", "--raw", "-z", "--no-abbrev", "-M", "--no-ext-diff", "--no-textconv", "--ignore-submodules=dirty"}
 	switch {
 	case r.bare:
 		args = append(args, base, "HEAD")
@@ -77,7 +79,11 @@ func (r *Repo) treeish(ctx context.Context, commit string) (string, error) {
 	return empty, nil
 }
 
-const submodule = "160000"
+// File modes as git prints them.
+const (
+	submodule = "160000"
+	symlink   = "120000"
+)
 
 // parseRaw reads the output of diff --raw -z.
 func parseRaw(out string) []Change {
@@ -95,9 +101,10 @@ func parseRaw(out string) []Change {
 		case "R":
 			change, used = Change{Kind: Renamed, Path: fields[2], Old: fields[1]}, 3
 		}
-		if oldMode != submodule && newMode != submodule {
-			changes = append(changes, change)
+		if oldMode == submodule || newMode == submodule {
+			change.Kind = Submodule
 		}
+		changes = append(changes, change)
 		fields = fields[used:]
 	}
 	return changes

@@ -56,7 +56,7 @@ func below(dir string) string {
 func (t *Tree) file(f listed) *entry {
 	e := &entry{tree: t, path: f.path, id: f.id, mode: 0o444}
 	switch f.mode {
-	case "120000":
+	case symlink:
 		e.mode = fs.ModeSymlink | 0o777
 	case "100755":
 		e.mode = 0o555

@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // A Repo is an open repository. It is safe for concurrent use.
@@ -30,6 +31,7 @@ type Repo struct {
 	shallow   bool
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
 	logs      sync.Map // from logged to []step: what ReadHistories has read
+	lastTree  atomic.Pointer[Tree]
 
 	mu       sync.Mutex
 	objects  *objects // nil until the first is read

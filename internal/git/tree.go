@@ -13,8 +13,9 @@ import (
 // read when it is made, contents when a file is opened. Symbolic links are
 // listed but cannot be opened; submodules are left out.
 type Tree struct {
-	repo  *Repo
-	files []listed // by path, in the order of bytes: what a folder holds is in a row
+	repo   *Repo
+	commit string   // set if the tree holds all files of a commit
+	files  []listed // by path, in the order of bytes: what a folder holds is in a row
 }
 
 // listed is a file as git lists it.
@@ -23,6 +24,7 @@ type listed struct{ path, mode, id string }
 var (
 	_ fs.ReadDirFS  = (*Tree)(nil)
 	_ fs.ReadFileFS = (*Tree)(nil)
+	_ fs.ReadLinkFS = (*Tree)(nil)
 )
 
 // Tree returns the files of a commit, or only those in or at some paths. An
@@ -36,7 +38,12 @@ func (r *Repo) Tree(ctx context.Context, commit string, paths ...string) (*Tree,
 	if err != nil {
 		return nil, err
 	}
-	paths = slices.DeleteFunc(slices.Clone(paths), func(p string) bool { return p == "." })
+	if slices.Contains(paths, ".") {
+		paths = nil
+	}
+	if last := r.lastTree.Load(); last != nil && last.commit == id && len(paths) == 0 {
+		return last, nil
+	}
 	out, err := r.run(ctx, append([]string{"ls-tree", "-r", "-z", "--full-tree", id, "--"}, paths...)...)
 	if err != nil {
 		return nil, failure("list the files of "+commit, err)
@@ -51,6 +58,10 @@ func (r *Repo) Tree(ctx context.Context, commit string, paths ...string) (*Tree,
 		}
 	}
 	t.sort()
+	if len(paths) == 0 {
+		t.commit = id
+		r.lastTree.Store(t)
+	}
 	return t, nil
 }
 
@@ -150,4 +161,37 @@ func (t *Tree) ReadDir(name string) ([]fs.DirEntry, error) {
 		return nil, &fs.PathError{Op: "readdir", Path: name, Err: fmt.Errorf("not a directory")}
 	}
 	return t.list(name), nil
+}
+
+// Len returns the number of files.
+func (t *Tree) Len() int { return len(t.files) }
+
+// Links returns the paths of all symbolic links.
+func (t *Tree) Links() []string {
+	var links []string
+	for _, f := range t.files {
+		if f.mode == symlink {
+			links = append(links, f.path)
+		}
+	}
+	return links
+}
+
+// ReadLink returns the target of a symbolic link.
+func (t *Tree) ReadLink(name string) (string, error) {
+	i, ok := t.search(name)
+	if !ok || t.files[i].mode != symlink {
+		return "", &fs.PathError{Op: "readlink", Path: name, Err: fs.ErrInvalid}
+	}
+	target, err := t.repo.Blob(t.files[i].id)
+	return string(target), err
+}
+
+// Lstat describes a file without following a symbolic link.
+func (t *Tree) Lstat(name string) (fs.FileInfo, error) {
+	e, err := t.find("lstat", name)
+	if err != nil {
+		return nil, err
+	}
+	return e.Info()
 }

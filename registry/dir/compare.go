@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/gaterules"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -23,7 +24,11 @@ type Inherited func(subject string) (evctl.Mode, evctl.Policy)
 // [Registry.Continue]. With subjects, only theirs are read.
 func Compare(ctx context.Context, base *Registry, published evctl.Source, current *Registry, inherited Inherited, subjects ...string) ([]evctl.Finding, error) {
 	var findings []evctl.Finding
-	passed := func(name string) bool { return len(subjects) > 0 && !slices.Contains(subjects, name) }
+	wanted := map[string]bool{}
+	for _, name := range subjects {
+		wanted[name] = true
+	}
+	passed := func(name string) bool { return len(subjects) > 0 && !wanted[name] }
 	for _, name := range slices.DeleteFunc(base.Subjects(), passed) {
 		if current.subjects[name] == nil {
 			findings = append(findings, base.removed(name))
@@ -44,7 +49,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 		if err != nil {
 			return nil, err
 		}
-		findings = append(findings, edited...)
+		findings = slices.Concat(findings, edited, newMajorVersion(name, base, current))
 	}
 	evctl.SortFindings(findings)
 	return findings, nil
@@ -69,7 +74,7 @@ func removedVersions(ctx context.Context, name string, base, current *Registry) 
 	}
 	var findings []evctl.Finding
 	for _, v := range before {
-		if current.subjects[name].files[v.Version] != "" {
+		if current.subjects[name].number(base.subjects[name].labels[v.Version]) != 0 {
 			continue
 		}
 		f := rules.VersionRemoved.At(evctl.Position{File: v.File}, "version %d of %s is published, and its file is gone", v.Version, name)
@@ -98,7 +103,11 @@ func editedVersions(ctx context.Context, name string, base *Registry, published 
 	}
 	var findings []evctl.Finding
 	for _, v := range changed {
-		started, public := exactly(old, v.Version), exactly(now, v.Version)
+		started := exactly(old, base.subjects[name].number(current.subjects[name].labels[v.Version]))
+		public := exactly(now, v.Version)
+		if public == nil {
+			findings = append(findings, current.unpinned(v)...)
+		}
 		if public == nil || started != nil && unchanged(started, v) == "" {
 			continue
 		}
@@ -117,14 +126,15 @@ func exactly(versions []*evctl.Schema, version int) *evctl.Schema {
 }
 
 // unchanged returns "" if two versions say the same, else the file that
-// differs: the version's own, or one it refers to that is no version itself.
+// differs: the version's own, or one that it refers to. A version that is referred
+// to reports its own edits.
 func unchanged(old, current *evctl.Schema) string {
 	if !registry.Same(old, current) {
 		return current.File
 	}
 	for _, key := range slices.Sorted(maps.Keys(current.Refs)) {
 		ref, before := current.Refs[key], old.Refs[key]
-		if before != nil && ref.Subject == "" && !registry.Same(before, ref) {
+		if before != nil && (ref.Subject == "" || before.Subject != "" && before.File != ref.File) && !registry.Same(before, ref) {
 			return ref.File
 		}
 	}
@@ -145,6 +155,29 @@ func immutable(v, public *evctl.Schema, file string, collides bool, next int) ev
 	f.Subject, f.Path, f.Key = v.Subject, pointer, path.Base(v.File)
 	f.Old = &evctl.OldPosition{Version: v.Version, Position: evctl.Position{File: public.File}, Path: pointer}
 	return f
+}
+
+// newMajorVersion reports a subject that starts a major version beside published ones.
+func newMajorVersion(name string, base, current *Registry) []evctl.Finding {
+	s := current.subjects[name]
+	if s.family == "" || base.subjects[name] != nil {
+		return nil
+	}
+	for _, other := range slices.Backward(base.Subjects()) {
+		if other == s.family || base.subjects[other].family == s.family {
+			f := gaterules.NewMajorVersion.At(evctl.Position{File: s.files[1]}, "%s starts subject %s, and is not compared with %s", path.Base(s.files[1]), name, other)
+			f.Subject = name
+			return []evctl.Finding{f}
+		}
+	}
+	return nil
+}
+
+// unpinned reports the references of a new version that do not name a version.
+func (r *Registry) unpinned(v *evctl.Schema) []evctl.Finding {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.subjects[v.Subject].closures[v].unpinned
 }
 
 // loosened reports a subject.yaml that asks for less than it did.

@@ -7,9 +7,9 @@
 // change must not do to published versions. [New], [Retire] and [Freeze] write
 // files.
 //
-// Two layouts are read: DIR/REGISTRY/SUBJECT/N.json (or .avsc, .proto) with an
-// optional subject.yaml, and files edited in place, whose versions stand in
-// git's history. References resolve inside the registry or the declared root;
-// nothing is fetched. Schemas are parsed only as far as references need: that
-// they are valid, and compatible, others say.
+// Versions are files, such as DIR/REGISTRY/SUBJECT/N.json with an optional
+// subject.yaml, or the states in git's history of a file edited in place. YAML and
+// Avro IDL are converted to JSON when they are read. References resolve inside the
+// repository; nothing is fetched. Schemas are parsed only as far as references
+// need: other packages check validity and compatibility.
 package dir

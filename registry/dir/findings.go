@@ -23,7 +23,7 @@ func (r *Registry) Findings(ctx context.Context, names ...string) ([]evctl.Findi
 		if err != nil {
 			return nil, err
 		}
-		for _, f := range s.findings {
+		for _, f := range slices.Concat(s.findings, s.referenceFindings(ctx)) {
 			f.Subject = name
 			findings = append(findings, f)
 		}
@@ -68,9 +68,29 @@ func (r *Registry) isShared(ctx context.Context, f evctl.Finding) (bool, error) 
 		if err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(s.versions, func(v *evctl.Schema) bool { return refersTo(v, []string{f.Position.File}) }) {
+		if slices.ContainsFunc(s.versions, func(v *evctl.Schema) bool { return refersTo(v, f.Position.File) }) {
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// referenceFindings returns what is wrong with the references of the versions.
+func (s *subject) referenceFindings(ctx context.Context) []evctl.Finding {
+	var findings []evctl.Finding
+	for _, v := range s.versions {
+		if c := s.closures[v]; c != nil {
+			findings = slices.Concat(findings, c.findings, c.neededImports(ctx))
+		}
+	}
+	return findings
+}
+
+func refersTo(s *evctl.Schema, file string) bool {
+	for _, ref := range s.Refs {
+		if ref.File == file {
+			return true
+		}
+	}
+	return false
 }

@@ -9,13 +9,14 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/registry"
 )
 
 // history is where files edited in place have their versions.
 type history struct {
-	repo   *git.Repo
-	commit string
+	repo    *git.Repo
+	commit  string
+	earlier map[string]*Registry // by commit; nil if it cannot be read
+	listed  int                  // files in earlier
 }
 
 // loadInPlace returns the versions of a file that is edited in place.
@@ -24,49 +25,52 @@ func (r *Registry) loadInPlace(ctx context.Context, s *subject) ([]*evctl.Schema
 	if r.history != nil {
 		return r.loadHistory(ctx, s, file)
 	}
-	text, err := r.readFile(file)
-	if err != nil {
-		s.report(unreadable(file, err))
+	d := r.document(file)
+	if d.err != nil {
+		s.report(unreadable(file, d.err))
 		return []*evctl.Schema{}, nil
 	}
-	current := r.schema(s, 0, file, text)
-	current.Version = r.lock.number(current)
+	s.current = r.schema(s, 0, d.schema)
+	s.current.Version = r.lock.number(s.current)
 	if r.before == nil {
-		return []*evctl.Schema{current}, nil
+		return []*evctl.Schema{s.current}, nil
 	}
-	return r.continued(ctx, s, current)
+	return r.continued(ctx, s, s.current)
 }
 
+// loadHistory numbers the distinct contents of a file in the order of their first
+// appearance, and records every revision.
 func (r *Registry) loadHistory(ctx context.Context, s *subject, file string) ([]*evctl.Schema, error) {
 	h := r.history
-	revisions, err := h.repo.FirstParentHistory(ctx, h.commit, file, s.pattern.Since)
+	revisions, err := h.repo.FirstParentHistory(ctx, h.commit, file, s.since())
 	if err != nil {
-		revisions = r.lock.revisions(s.name)
+		revisions = r.lock.revisions(s.lockName)
 		if !isIncomplete(err) || len(revisions) == 0 {
 			return nil, fmt.Errorf("versions of %s: %w", s.name, err)
 		}
 	}
 	var versions []*evctl.Schema
-	commits, forms := map[*evctl.Schema]string{}, map[string]bool{}
+	numbers := map[string]int{} // by digest
 	for _, revision := range revisions {
-		text, missing := h.repo.Blob(revision.Blob)
+		raw, missing := h.repo.Blob(revision.Blob)
 		if missing != nil { // the lack of history, if there is one, says more
 			return nil, fmt.Errorf("versions of %s: %w", s.name, cmp.Or(err, missing))
 		}
-		version := r.schema(s, len(versions)+1, revision.Path, text)
-		if form := digest(version); !forms[form] {
-			forms[form] = true
+		version := r.schema(s, 0, decode(revision.Path, raw))
+		form := digest(version)
+		r.digests.Store(version, form)
+		if numbers[form] == 0 {
 			versions = append(versions, version)
-			commits[version] = revision.Commit
+			numbers[form] = len(versions)
 		}
+		version.Version = numbers[form]
+		s.revisions = append(s.revisions, State{version, revision.Commit})
 	}
-	s.commits = commits
 	return versions, nil
 }
 
-// ReadHistories reads ahead, with one run of git in place of one a subject,
-// where the versions of many subjects stand in history. What goes wrong is said
-// when a subject is read.
+// ReadHistories reads the histories of many subjects with one run of git instead of
+// one each. Errors are reported when a subject is read.
 func (r *Registry) ReadHistories(ctx context.Context, subjects []string) {
 	const few = 4
 	if r.history == nil || len(subjects) <= few {
@@ -75,7 +79,7 @@ func (r *Registry) ReadHistories(ctx context.Context, subjects []string) {
 	files := map[string][]string{} // by the ref from which versions count
 	for _, name := range subjects {
 		if s := r.subjects[name]; s != nil && s.inPlace() {
-			files[s.pattern.Since] = append(files[s.pattern.Since], s.files[0])
+			files[s.since()] = append(files[s.since()], s.files[0])
 		}
 	}
 	for since, paths := range files {
@@ -89,24 +93,15 @@ func isIncomplete(err error) bool {
 	return errors.As(err, &lacks) && (lacks.Missing == git.History || lacks.Missing == git.Ref)
 }
 
-// Continue numbers files edited in place after what is published: the same
-// form is the same version, another form the next one. Their published
-// versions become versions of this registry too, when a subject is read. Call
-// it once, before that.
-func (r *Registry) Continue(published *Registry) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.before = published
-}
-
-// continued joins the published versions of a file with what it says now.
+// continued joins the published versions of a file with its current content.
 func (r *Registry) continued(ctx context.Context, s *subject, current *evctl.Schema) ([]*evctl.Schema, error) {
 	before, err := r.before.Versions(ctx, s.name)
 	if err != nil || len(before) == 0 {
 		return []*evctl.Schema{current}, err
 	}
 	s.inherited = before
-	at := slices.IndexFunc(before, func(v *evctl.Schema) bool { return registry.Same(v, current) })
+	form := digest(current)
+	at := slices.IndexFunc(before, func(v *evctl.Schema) bool { return v.Format == current.Format && r.before.digestOf(v) == form })
 	if at < 0 {
 		current.Version = before[len(before)-1].Version + 1
 		return append(slices.Clone(before), current), nil
@@ -115,4 +110,39 @@ func (r *Registry) continued(ctx context.Context, s *subject, current *evctl.Sch
 	versions := slices.Clone(before)
 	versions[at] = current
 	return versions, nil
+}
+
+// maxListed bounds the file names that are kept of earlier commits.
+const maxListed = 1_000_000
+
+// at returns the registry of an earlier commit, or r if that cannot be read.
+func (r *Registry) at(ctx context.Context, commit string) *Registry {
+	h := r.history
+	if commit == h.commit {
+		return r
+	}
+	then, known := h.earlier[commit]
+	if !known {
+		tree, err := h.repo.Tree(ctx, commit)
+		if err != nil {
+			return r
+		}
+		if h.listed += tree.Len(); h.listed > maxListed {
+			clear(h.earlier)
+			h.listed = tree.Len()
+		}
+		if then, err = Open(tree, r.layout); err == nil {
+			then.blobs = r.blobs
+		}
+		h.earlier[commit] = then
+	}
+	return cmp.Or(then, r)
+}
+
+// digestOf is digest for a version of r, which history has usually computed.
+func (r *Registry) digestOf(v *evctl.Schema) string {
+	if form, ok := r.digests.Load(v); ok {
+		return form.(string)
+	}
+	return digest(v)
 }

@@ -1,110 +1,175 @@
 package dir
 
 import (
-	"context"
+	"cmp"
+	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/gaterules"
+	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/registry"
 )
 
-// index is what references may lead to, by name. A name that several documents
-// carry is ambiguous, and an error where it is used.
-type index struct {
-	ids   map[string][]*evctl.Schema // JSON Schema: absolute $id without fragment
-	names map[string][]*evctl.Schema // Avro: full name of a declared type
+// An index lists the files that declare each Avro name or JSON Schema id.
+type index map[string][]string
+
+// indexKey selects the files of an index: the subjects' files if root is empty, and
+// otherwise the other files below root.
+type indexKey struct {
+	format evctl.Format
+	root   string
 }
 
-// indexed reads every schema once, at the first reference that needs a name.
-func (r *Registry) indexed(ctx context.Context) *index {
-	if r.index != nil {
-		return r.index
+// indexed reads the files of an index when a reference first needs it.
+func (r *Registry) indexed(key indexKey) index {
+	if x, ok := r.indexes[key]; ok {
+		return x
 	}
-	x := &index{ids: map[string][]*evctl.Schema{}, names: map[string][]*evctl.Schema{}}
-	r.index = x
-	for _, name := range r.Subjects() {
-		s := r.subjects[name]
-		if r.load(ctx, s) != nil || len(s.versions) == 0 {
-			continue
-		}
-		versions := s.versions
-		if s.inPlace() {
-			versions = versions[len(versions)-1:]
-		}
-		for _, v := range versions {
-			x.add(v)
-		}
-	}
-	r.indexRoots(x)
-	return x
-}
-
-func (x *index) add(s *evctl.Schema) {
-	if s.Format == evctl.Protobuf {
-		return
-	}
-	doc, err := jsondoc.Parse(s.File, s.Text)
-	if err != nil {
-		return
-	}
-	if s.Format == evctl.Avro {
-		x.declared(s, doc.Root, "")
-		return
-	}
-	for _, keyword := range []string{"$id", "id"} {
-		if id := doc.Root.Get(keyword); id != nil && strings.Contains(id.Text, ":") {
-			uri, _, _ := strings.Cut(id.Text, "#")
-			x.ids[uri] = append(x.ids[uri], s)
+	x := index{}
+	add := func(file string) {
+		if format, known := schemafile.FormatOf(file); known && format != key.format {
 			return
 		}
-	}
-}
-
-// declared notes the named types of an Avro schema, nested ones too.
-func (x *index) declared(s *evctl.Schema, n *jsondoc.Node, namespace string) {
-	for _, item := range n.Items {
-		x.declared(s, item, namespace)
-	}
-	if name, typ := n.Get("name"), n.Get("type"); name != nil && typ != nil && slices.Contains([]string{"record", "error", "enum", "fixed"}, typ.Text) {
-		if space := n.Get("namespace"); space != nil {
-			namespace = space.Text
-		}
-		full := name.Text
-		if at := strings.LastIndexByte(full, '.'); at >= 0 {
-			namespace = full[:at]
-		} else if namespace != "" {
-			full = namespace + "." + full
-		}
-		if found := x.names[full]; len(found) == 0 || found[len(found)-1] != s {
-			x.names[full] = append(found, s)
-		}
-	}
-	for _, member := range []string{"type", "items", "values", "fields"} {
-		if inner := n.Get(member); inner != nil {
-			x.declared(s, inner, namespace)
-		}
-	}
-}
-
-// indexRoots adds the documents below declared roots that are no subject.
-func (r *Registry) indexRoots(x *index) {
-	for _, m := range r.matchers {
-		if m.Root == "" {
-			continue
-		}
-		walkFiles(r.fsys, m.Root, func(file string) {
-			format, ok := evctl.FormatOf(file)
-			if !ok || r.files[file] != "" || format == evctl.Protobuf {
-				return
+		for _, name := range r.document(file).declared() {
+			if !slices.Contains(x[name], file) {
+				x[name] = append(x[name], file)
 			}
-			if text, err := r.readFile(file); err == nil {
-				x.add(&evctl.Schema{Format: format, File: file, Text: text})
+		}
+	}
+	if key.root == "" {
+		for _, name := range r.Subjects() {
+			for _, version := range slices.Sorted(maps.Keys(r.subjects[name].files)) {
+				add(r.subjects[name].files[version])
+			}
+		}
+	} else {
+		walkFiles(r.fsys, key.root, func(file string) {
+			_, known := schemafile.FormatOf(file)
+			if role, _ := r.Role(file); known && role != Member && role != Copy {
+				add(file)
 			}
 		})
 	}
+	r.indexes[key] = x
+	return x
+}
+
+// byName finds the document that declares a name, or nil: among the subjects, and if
+// everywhere is set also among other files. Of several, an imported file is
+// preferred, then a file that declares the name at its top, then the nearest.
+func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, at func() evctl.Position, everywhere bool) (*evctl.Schema, error) {
+	r := c.registry
+	found := r.indexed(indexKey{format, ""})[name]
+	imported := []string(nil)
+	if format == evctl.Avro {
+		imported = c.imported()
+	}
+	if everywhere && (len(found) == 0 || len(imported) > 0) {
+		for _, root := range c.roots() {
+			found = slices.Concat(found, r.indexed(indexKey{format, root})[name])
+		}
+	}
+	for _, file := range found {
+		c.consulted[file] = true
+	}
+	chosen, pinned := c.oneVersionEach(found, format)
+	chosen = best(chosen, func(file string) int {
+		const isImported, isTop = 1 << 20, 1 << 10
+		rank := sharedFolders(file, from.File)
+		if slices.Contains(imported, file) || file == pinned {
+			rank += isImported
+		}
+		if format == evctl.Avro && r.document(file).declared()[0] == name {
+			rank += isTop
+		}
+		return rank
+	})
+	switch {
+	case len(chosen) == 0:
+		return nil, nil
+	case !c.allSame(chosen):
+		return nil, fmt.Errorf("%s and %s both declare it: remove or rename one", chosen[0], chosen[1])
+	}
+	target, err := c.load(chosen[0])
+	if err == nil && pinned == "" && from == c.schema {
+		c.noteUnpinned(name, target, found, at)
+	}
+	return target, err
+}
+
+// oneVersionEach keeps one file of each subject: the version that subject.yaml pins,
+// or else the first, which no later version can change.
+func (c *closure) oneVersionEach(files []string, format evctl.Format) (kept []string, pinned string) {
+	r := c.registry
+	for _, pin := range c.subject.pins[c.schema.Version] {
+		if s := r.subjects[pin.Subject]; s != nil && format == evctl.Avro && slices.Contains(files, s.files[pin.Version]) {
+			return []string{s.files[pin.Version]}, s.files[pin.Version]
+		}
+	}
+	seen := map[string]bool{}
+	for _, file := range files {
+		group := file
+		if s := r.subjects[r.files[file]]; s != nil {
+			group = cmp.Or(s.family, s.name)
+		}
+		if !seen[group] {
+			seen[group] = true
+			kept = append(kept, file)
+		}
+	}
+	return kept, ""
+}
+
+// noteUnpinned records that later versions of the target declare the name too.
+func (c *closure) noteUnpinned(name string, target *evctl.Schema, declaring []string, at func() evctl.Position) {
+	later := func(file string) bool { return file != target.File && c.registry.files[file] == target.Subject }
+	if target.Subject == "" || !slices.ContainsFunc(declaring, later) {
+		return
+	}
+	f := gaterules.UnpinnedRef.At(at(), "%q means %s, not a later version of that subject", name, target.SchemaRef)
+	f.Subject, f.Key = c.schema.Subject, name
+	f.Remedy = fmt.Sprintf("name the version in $ref, as in %s", target.SchemaRef)
+	if target.Format == evctl.Avro {
+		f.Remedy = fmt.Sprintf("name the version in subject.yaml, as in references: {%d: [%s]}", c.schema.Version, target.SchemaRef)
+	}
+	c.unpinned = append(c.unpinned, f)
+}
+
+// allSame reports whether the files have one content, so that any of them will do.
+func (c *closure) allSame(files []string) bool {
+	first := c.registry.document(files[0])
+	return !slices.ContainsFunc(files[1:], func(file string) bool {
+		d := c.registry.document(file)
+		return d.err != nil || first.err != nil || !registry.Same(first.schema, d.schema)
+	})
+}
+
+// best returns the files of the highest rank.
+func best(files []string, rank func(file string) int) []string {
+	var top []string
+	highest := -1
+	for _, file := range files {
+		if r := rank(file); r > highest {
+			top, highest = []string{file}, r
+		} else if r == highest {
+			top = append(top, file)
+		}
+	}
+	return top
+}
+
+// sharedFolders counts the leading folders that two paths have in common.
+func sharedFolders(a, b string) int {
+	same := 0
+	for same < min(len(a), len(b)) && a[same] == b[same] {
+		same++
+	}
+	return strings.Count(a[:same], "/")
 }
 
 // walkFiles visits the regular files below a folder; folders that cannot be

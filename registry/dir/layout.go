@@ -5,10 +5,11 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/evctl/evctl/internal/discover"
 )
 
 // A Layout says which files are which versions. All paths are relative to the
@@ -17,16 +18,22 @@ type Layout struct {
 	Name     string    // the registry's name, the first part of a schema ref
 	Dir      string    // folder of the embedded layout, such as schemas; empty if there is none
 	Patterns []Pattern // files elsewhere; the first match wins
+	// Exclude lists globs of files and folders that are not subjects. References may
+	// still lead to them.
+	Exclude []string
+	// ImportRoots are further folders from which Protobuf imports count, and into
+	// which any schema may refer.
+	ImportRoots []string
 }
 
 // A Pattern says which files stand for which subjects. Path is a glob in which
-// {subject}, {version} and other {names} capture part of one path element;
-// Subject may use them. Without {version} the files are edited in place.
+// {subject}, {version} and other {names} capture part of one path element, and
+// {name...} one or more whole elements; Subject may use them. Without {version} the files are edited in place.
 type Pattern struct {
 	Path    string
 	Subject string // {subject} if empty
 	Since   string // git ref from which versions count; empty means the beginning
-	Root    string // folder for references and imports; the pattern's own if empty
+	Root    string // folder that confines references and imports; the whole repository if empty
 	Message string // Protobuf message
 }
 
@@ -47,11 +54,19 @@ func (l Layout) Paths() []string {
 			paths = append(paths, path.Clean(p.Root))
 		}
 	}
+	paths = append(paths, l.ImportRoots...)
 	if slices.Contains(paths, ".") {
 		return []string{"."}
 	}
 	slices.Sort(paths)
 	return slices.Compact(paths)
+}
+
+// Excludes reports whether Exclude covers a file or one of the folders above it.
+func (l Layout) Excludes(file string) bool {
+	return slices.ContainsFunc(l.Exclude, func(glob string) bool {
+		return doublestar.MatchUnvalidated(glob, file) || doublestar.MatchUnvalidated(path.Join(glob, "**"), file)
+	})
 }
 
 // lockFile records versions for where history is not available.
@@ -60,9 +75,11 @@ const lockFile = "evctl.lock"
 // matcher is a compiled Pattern.
 type matcher struct {
 	Pattern
-	glob     string // the path with * for every placeholder
-	captures *regexp.Regexp
+	glob     string         // the path with * for every placeholder
+	captures *regexp.Regexp // nil if Path is a literal
 	inPlace  bool
+	order    int  // in Layout.Patterns
+	matched  bool // some file matches
 }
 
 func compile(p Pattern) (*matcher, error) {
@@ -85,6 +102,9 @@ func compile(p Pattern) (*matcher, error) {
 			return nil, fmt.Errorf("layout %q has no {%s}, which its subject %q needs", p.Path, name, p.Subject)
 		}
 	}
+	if !strings.ContainsAny(p.Path, `*?[{\`) {
+		return m, nil
+	}
 	var err error
 	if m.captures, err = regexp.Compile("^" + translate(p.Path) + "$"); err != nil {
 		return nil, fmt.Errorf("layout %q is no glob: %w", p.Path, err)
@@ -98,9 +118,12 @@ func translate(glob string) string {
 	alternatives := 0
 	for rest := glob; rest != ""; {
 		used := 1
-		switch name := placeholder(rest); {
+		switch name, deep, size := placeholder(rest); {
+		case deep:
+			used = size
+			fmt.Fprintf(&b, "(?P<%s>.+)", name)
 		case name != "":
-			used = len("{}") + len(name)
+			used = size
 			fmt.Fprintf(&b, "(?P<%s>[^/]+)", name)
 		case strings.HasPrefix(rest, "**/"):
 			used = 3
@@ -131,22 +154,44 @@ func translate(glob string) string {
 	return b.String()
 }
 
-// match returns the subject and version that a path stands for. The version is
-// 0 for a file edited in place.
-func (m *matcher) match(file string) (subject string, version int, ok bool) {
-	if matched, err := doublestar.Match(m.glob, file); err != nil || !matched {
-		return "", 0, false
+// match returns the subject of a path, and what {version} captures without its
+// ending. The letter case of the file's ending, and .yml for .yaml, do not matter.
+func (m *matcher) match(file string) (subject, version string, ok bool) {
+	for _, spelling := range spellings(file) {
+		if m.captures == nil {
+			if spelling == m.Path {
+				return m.Subject, "", true
+			}
+			continue
+		}
+		if !doublestar.MatchUnvalidated(m.glob, spelling) {
+			continue
+		}
+		if found := m.captures.FindStringSubmatch(spelling); found != nil {
+			captured := func(name string) string { return found[m.captures.SubexpIndex(name)] }
+			if !m.inPlace {
+				version = discover.Stem(captured("version"))
+			}
+			return expand(m.Subject, func(name string, _ bool) string { return captured(name) }), version, true
+		}
 	}
-	found := m.captures.FindStringSubmatch(file)
-	if found == nil {
-		return "", 0, false
+	return "", "", false
+}
+
+// spellings returns a file's name, and that name with equivalent endings.
+func spellings(file string) []string {
+	ending := path.Ext(file)
+	if strings.EqualFold(path.Ext(strings.TrimSuffix(file, ending)), ".schema") {
+		ending = file[len(file)-len(".schema"+ending):]
 	}
-	subject = expand(m.Subject, func(name string) string { return found[m.captures.SubexpIndex(name)] })
-	if m.inPlace {
-		return subject, 0, true
+	stem, lower := strings.TrimSuffix(file, ending), strings.ToLower(ending)
+	all := []string{file}
+	for _, other := range []string{lower, strings.Replace(lower, ".yml", ".yaml", 1), strings.Replace(lower, ".yaml", ".yml", 1)} {
+		if other != ending && !slices.Contains(all, stem+other) {
+			all = append(all, stem+other)
+		}
 	}
-	version, ok = versionOf(found[m.captures.SubexpIndex("version")])
-	return subject, version, ok
+	return all
 }
 
 // base returns the folder that the pattern's files are below.
@@ -155,8 +200,33 @@ func (m *matcher) base() string {
 	return base
 }
 
-// versionOf reads a number from 1, written without zeros in front.
-func versionOf(text string) (int, bool) {
-	n, err := strconv.Atoi(text)
-	return n, err == nil && n >= 1 && strconv.Itoa(n) == text
+// compileLayout compiles the patterns. Literal ones are looked up by path, since a
+// repository without a configuration has one for each file.
+func (r *Registry) compileLayout() error {
+	r.literals = map[string]*matcher{}
+	for i, p := range r.layout.Patterns {
+		m, err := compile(p)
+		if err != nil {
+			return err
+		}
+		m.order = i
+		r.matchers = append(r.matchers, m)
+		if m.captures != nil {
+			r.globs = append(r.globs, m)
+		} else if r.literals[p.Path] == nil {
+			r.literals[p.Path] = m
+		}
+	}
+	return nil
+}
+
+// matchersFor returns the patterns that may match a file, in their order.
+func (r *Registry) matchersFor(file string) []*matcher {
+	for _, spelling := range spellings(file) {
+		if m := r.literals[spelling]; m != nil {
+			at, _ := slices.BinarySearchFunc(r.globs, m, func(a, b *matcher) int { return a.order - b.order })
+			return slices.Insert(slices.Clone(r.globs), at, m)
+		}
+	}
+	return r.globs
 }

@@ -4,12 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/registry/rules"
+	"github.com/evctl/evctl/internal/discover"
 )
 
 const settingsName = "subject.yaml"
@@ -24,93 +25,93 @@ func (l Layout) embedded(file string) (subject, name string, ok bool) {
 	if !ok {
 		return "", "", false
 	}
-	subject, name, ok = strings.Cut(rest, "/")
-	return subject, name, ok
+	return strings.Cut(rest, "/")
 }
 
-func (r *Registry) listEmbedded() error {
+// A claim is a file that the layout assigns to a subject.
+type claim struct {
+	file, subject string
+	pattern       *matcher // nil in the embedded layout
+	name          string   // what stands for the version in the path; empty for a file edited in place
+	link          bool     // a symbolic link, or another file that is not regular
+}
+
+// list finds the subjects.
+func (r *Registry) list() error {
+	var claims []claim
+	add := func(file string, entry fs.DirEntry) {
+		if c, ok := r.claim(file, true); ok {
+			c.link = !entry.Type().IsRegular()
+			claims = append(claims, c)
+		}
+	}
+	if err := r.listEmbedded(add); err != nil {
+		return fmt.Errorf("read registry: %w", err)
+	}
+	if err := r.listPatterns(add); err != nil {
+		return fmt.Errorf("read schemas: %w", err)
+	}
+	r.assign(claims)
+	return nil
+}
+
+func (r *Registry) listEmbedded(add func(string, fs.DirEntry)) error {
+	if r.layout.Dir == "" {
+		return nil
+	}
 	folders, err := fs.ReadDir(r.fsys, r.layout.root())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("read registry: %w", err)
 	}
 	for _, folder := range folders {
 		if !folder.IsDir() || strings.HasPrefix(folder.Name(), ".") {
 			continue
 		}
-		if err := r.listSubject(folder.Name()); err != nil {
-			return fmt.Errorf("read registry: %w", err)
+		entries, err := fs.ReadDir(r.fsys, path.Join(r.layout.root(), folder.Name()))
+		if err != nil {
+			return err
+		}
+		for _, entry := range entries {
+			switch file := path.Join(r.layout.root(), folder.Name(), entry.Name()); {
+			case entry.IsDir():
+			case discover.OwnName(file) != settingsName:
+				add(file, entry)
+			case !r.layout.Excludes(file) && (r.settings[folder.Name()] == "" || entry.Name() == settingsName):
+				r.settings[folder.Name()] = file
+			}
 		}
 	}
-	return nil
+	return err
 }
 
-func (r *Registry) listSubject(name string) error {
-	folder := path.Join(r.layout.root(), name)
-	entries, err := fs.ReadDir(r.fsys, folder)
-	if err != nil {
-		return err
-	}
-	s := &subject{name: name, folder: folder, files: map[int]string{}}
-	for _, entry := range entries {
-		file := path.Join(folder, entry.Name())
-		format, isSchema := evctl.FormatOf(file)
-		stem := strings.TrimSuffix(entry.Name(), path.Ext(file))
-		version, numbered := versionOf(stem)
-		switch {
-		case entry.Name() == settingsName:
-			s.settings = file
-			r.files[file] = name
-		case entry.IsDir() || !isSchema:
-		case !entry.Type().IsRegular():
-			r.report(name, entry.Name(), unreadable(file, errLink))
-		case !numbered:
-			r.report(name, entry.Name(), rules.StrayFile.At(evctl.Position{File: file}, "%s is no version: want a number, such as 1%s", entry.Name(), format.Ext()))
-		case s.files[version] != "":
-			r.report(name, "", rules.MixedFormats.At(evctl.Position{File: file}, "version %d is already %s", version, path.Base(s.files[version])))
-		default:
-			s.files[version] = file
-			r.files[file] = name
-		}
-	}
-	if len(s.files) > 0 || s.settings != "" {
-		r.subjects[name] = s
-	}
-	return nil
-}
-
-// skipped are folders that no layout means.
+// skipped are folders that no pattern enters.
 var skipped = []string{".git", "node_modules"}
 
-func (r *Registry) listPatterns() error {
-	if len(r.matchers) == 0 {
-		return nil
-	}
-	var bases []string
+func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
+	bases := map[string]bool{}
 	for _, m := range r.matchers {
-		if base := m.base(); !slices.Contains(bases, base) {
-			bases = append(bases, base)
-		}
+		bases[m.base()] = true
 	}
-	slices.Sort(bases)
-	done := ""
-	for _, base := range bases {
-		if done != "" && (base == done || done == "." || strings.HasPrefix(base, done+"/")) {
-			continue
-		}
-		done = base
+	walked := map[string]bool{}
+	for _, base := range slices.Sorted(maps.Keys(bases)) {
 		err := fs.WalkDir(r.fsys, base, func(file string, entry fs.DirEntry, err error) error {
-			switch {
-			case errors.Is(err, fs.ErrNotExist) && file == base:
-				return nil
+			switch _, _, embedded := r.layout.embedded(file); {
+			case err != nil && file == base:
+				if _, err := fs.ReadLink(r.fsys, base); err == nil {
+					return nil // a commit's links cannot be followed
+				}
+				if errors.Is(err, fs.ErrNotExist) {
+					return nil
+				}
+				return err
 			case err != nil:
-				return fmt.Errorf("read schemas: %w", err)
-			case entry.IsDir() && slices.Contains(skipped, entry.Name()):
+				return err
+			case entry.IsDir() && (walked[file] || slices.Contains(skipped, entry.Name())):
 				return fs.SkipDir
-			case !entry.IsDir():
-				r.listFile(file, entry.Type().IsRegular())
+			case entry.IsDir():
+				walked[file] = true
+			case !embedded:
+				add(file, entry)
 			}
 			return nil
 		})
@@ -121,80 +122,30 @@ func (r *Registry) listPatterns() error {
 	return nil
 }
 
-// listFile files a path under the subject of the first pattern that matches.
-func (r *Registry) listFile(file string, regular bool) {
-	if _, ok := evctl.FormatOf(file); !ok {
-		return
+// claim matches a file against the layout. The first pattern wins, except that a
+// name that is not a version may go to a later one. While listing, it records which
+// patterns match.
+func (r *Registry) claim(file string, listing bool) (c claim, ok bool) {
+	if subject, name, embedded := r.layout.embedded(file); embedded {
+		c, ok = claim{file: file, subject: subject, name: discover.Stem(name)}, !strings.Contains(name, "/")
+		return c, ok && !r.layout.Excludes(file)
 	}
-	if _, _, ok := r.layout.embedded(file); ok {
-		return
-	}
-	for _, m := range r.matchers {
-		name, version, ok := m.match(file)
-		if !ok {
+	settled := false
+	for _, m := range r.matchersFor(file) {
+		subject, name, matches := m.match(file)
+		if !matches || m.captures != nil && (discover.OwnName(file) != "" || discover.IsDocumentation(file)) {
 			continue
 		}
-		if !regular {
-			r.report(name, file, unreadable(file, errLink))
-			return
+		if listing {
+			m.matched = true
 		}
-		s := r.subjects[name]
-		if s == nil {
-			s = &subject{name: name, pattern: m, files: map[int]string{}}
-			r.subjects[name] = s
-		}
-		if other := s.clash(m, version); other != "" {
-			r.report(name, file, rules.SubjectClaimedTwice.At(evctl.Position{File: file}, "%s stands for %s, and so does %s", file, name, other))
-			return
-		}
-		s.files[version] = file
-		r.files[file] = name
-		return
-	}
-}
-
-// clash returns what already stands for the version, if anything does.
-func (s *subject) clash(m *matcher, version int) string {
-	switch {
-	case s.pattern == nil:
-		return s.folder
-	case s.files[version] != "":
-		return s.files[version]
-	case s.pattern.inPlace != m.inPlace:
-		return "another layout"
-	}
-	return ""
-}
-
-const maxName = 200 // characters; a topic's name may have 249
-
-// isLegal reports whether a name consists of letters, digits, '.', '_' and '-',
-// in parts that do not begin with '.' or '-', nor the first with '_'.
-func isLegal(name string) bool {
-	for part := range strings.SplitSeq(name, "/") {
-		if part == "" || strings.Trim(part, wordChars+".-") != "" || part[0] == '.' || part[0] == '-' {
-			return false
+		_, isVersion := discover.ParseVersion(name)
+		usable := m.inPlace || isVersion
+		if !ok || !settled && usable && (!discover.IsAlias(c.name) || strings.Contains(m.Path, c.name)) {
+			c, ok, settled = claim{file: file, subject: subject, pattern: m, name: name}, true, usable
 		}
 	}
-	return name[0] != '_'
-}
-
-func (r *Registry) checkNames() {
-	folded := map[string]string{}
-	for _, name := range r.Subjects() {
-		s := r.subjects[name]
-		at := evctl.Position{File: s.anyFile()}
-		lower := strings.ToLower(name)
-		switch other := folded[lower]; {
-		case !isLegal(name):
-			r.report(name, "", rules.IllegalName.At(at, "subject %q: want letters, digits, '.', '_' and '-' only, a letter or digit first", name))
-		case len(name) > maxName:
-			r.report(name, "", rules.IllegalName.At(at, "subject %q is %d characters long: want at most %d", name, len(name), maxName))
-		case other != "":
-			r.report(name, "case", rules.IllegalName.At(at, "subjects %q and %q differ in case only", other, name))
-		}
-		folded[lower] = name
-	}
+	return c, ok && !r.layout.Excludes(file)
 }
 
 func (r *Registry) report(subject, key string, f evctl.Finding) {

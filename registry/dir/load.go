@@ -34,16 +34,16 @@ func (r *Registry) load(ctx context.Context, s *subject) error {
 	before := 0
 	for _, version := range slices.Sorted(maps.Keys(s.files)) {
 		file := s.files[version]
-		if version != before+1 {
+		if version != before+1 && s.family == "" {
 			s.report(gap(file, before, version))
 		}
 		before = version
-		text, err := r.readFile(file)
-		if err != nil {
-			s.report(unreadable(file, err))
+		d := r.document(file)
+		if d.err != nil {
+			s.report(unreadable(file, d.err))
 			continue
 		}
-		s.versions = append(s.versions, r.schema(s, version, file, text))
+		s.versions = append(s.versions, r.schema(s, version, d.schema))
 	}
 	s.checkFormats()
 	return nil
@@ -66,15 +66,15 @@ func (s *subject) checkFormats() {
 	}
 }
 
-func (r *Registry) schema(s *subject, version int, file string, text []byte) *evctl.Schema {
-	format, _ := evctl.FormatOf(file)
+// schema makes a document a version of a subject.
+func (r *Registry) schema(s *subject, version int, d *evctl.Schema) *evctl.Schema {
 	message := s.Settings.Message
 	if s.pattern != nil {
 		message = s.pattern.Message
 	}
 	return &evctl.Schema{
 		SchemaRef: evctl.SchemaRef{Registry: r.layout.Name, Subject: s.name, Version: version},
-		Format:    format, File: file, Text: text, Message: message, Retired: s.Settings.IsRetired(version),
+		Format:    d.Format, File: d.File, Text: d.Text, Message: message, Retired: s.Settings.IsRetired(version),
 	}
 }
 
@@ -93,7 +93,7 @@ func (r *Registry) readSettings(s *subject) {
 		return
 	}
 	var findings []evctl.Finding
-	s.Settings, findings = readSettings(s.settings, text, slices.Sorted(maps.Keys(s.files)))
+	s.Settings, s.pins, findings = readSettings(s.settings, text, slices.Sorted(maps.Keys(s.files)))
 	for _, f := range findings {
 		s.report(f)
 	}

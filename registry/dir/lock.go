@@ -110,19 +110,18 @@ func (r *Registry) freeze(ctx context.Context, s *subject) ([]locked, error) {
 	if r.history == nil {
 		return nil, fmt.Errorf("freeze %s: opened without history", s.name)
 	}
-	revisions, err := r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[0], s.pattern.Since)
+	revisions, err := r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[0], s.since())
 	if err != nil {
 		return nil, fmt.Errorf("freeze %s: %w", s.name, err)
 	}
 	forms := map[string]bool{}
 	var entries []locked
 	for _, revision := range revisions {
-		text, err := r.history.repo.Blob(revision.Blob)
+		raw, err := r.history.repo.Blob(revision.Blob)
 		if err != nil {
 			return nil, fmt.Errorf("freeze %s: %w", s.name, err)
 		}
-		form := digest(r.schema(s, 0, revision.Path, text))
-		if !forms[form] {
+		if form := digest(decode(revision.Path, raw)); !forms[form] {
 			forms[form] = true
 			entries = append(entries, locked{len(forms), form, revision.Blob, revision.Commit, revision.Path})
 		}

@@ -4,24 +4,29 @@ import "strings"
 
 const wordChars = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz"
 
-// placeholder returns the name in the {name} that text begins with, or "".
-func placeholder(text string) string {
+// placeholder parses the {name} or {name...} that text begins with. The name is
+// empty if there is none.
+func placeholder(text string) (name string, deep bool, size int) {
 	rest, opened := strings.CutPrefix(text, "{")
-	name, _, closed := strings.Cut(rest, "}")
-	if !opened || !closed || strings.Trim(name, wordChars) != "" {
-		return ""
+	if !opened {
+		return "", false, 0
 	}
-	return name
+	inner, _, closed := strings.Cut(rest, "}")
+	name, deep = strings.CutSuffix(inner, "...")
+	if !closed || name == "" || strings.Trim(name, wordChars) != "" {
+		return "", false, 0
+	}
+	return name, deep, len("{}") + len(inner)
 }
 
 // expand replaces each placeholder of a text.
-func expand(text string, value func(name string) string) string {
+func expand(text string, value func(name string, deep bool) string) string {
 	var b strings.Builder
 	for text != "" {
 		used := 1
-		if name := placeholder(text); name != "" {
-			used = len("{}") + len(name)
-			b.WriteString(value(name))
+		if name, deep, size := placeholder(text); name != "" {
+			used = size
+			b.WriteString(value(name, deep))
 		} else {
 			b.WriteByte(text[0])
 		}
@@ -32,13 +37,18 @@ func expand(text string, value func(name string) string) string {
 
 // widen turns a path with placeholders into the glob of all that it matches.
 func widen(path string) string {
-	return expand(path, func(string) string { return "*" })
+	return expand(path, func(_ string, deep bool) string {
+		if deep {
+			return "**/*"
+		}
+		return "*"
+	})
 }
 
 // placeholders lists the names in a text.
 func placeholders(text string) []string {
 	var names []string
-	expand(text, func(name string) string {
+	expand(text, func(name string, _ bool) string {
 		names = append(names, name)
 		return ""
 	})

@@ -1,14 +1,15 @@
 package dir
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/registry/rules"
 )
 
@@ -18,29 +19,34 @@ const maxRefs = 1000
 // maxFindings bounds what is reported about the references of one schema.
 const maxFindings = 100
 
-// resolve fills the Refs of a subject's versions, once.
+// resolve fills the Refs of a subject's versions, once. An old version of a file
+// edited in place is resolved among the files of the commit that introduced it.
 func (r *Registry) resolve(ctx context.Context, s *subject) {
-	if s.resolved {
+	if s.closures != nil {
 		return
 	}
-	s.resolved = true
+	s.closures = map[*evctl.Schema]*closure{}
+	commits := map[*evctl.Schema]string{}
+	for _, revision := range s.revisions {
+		commits[revision.Schema] = revision.Commit
+	}
 	for i, v := range s.versions {
-		if slices.Contains(s.inherited, v) {
+		if i < len(s.inherited) && s.inherited[i] == v {
 			continue
 		}
 		c := r.closure(ctx, s, v)
-		if commit := s.commits[v]; commit != "" && i < len(s.versions)-1 && c.leadsOut() {
-			c = r.closureAt(ctx, commit, c)
+		if commit := commits[v]; commit != "" && i < len(s.versions)-1 && c.leadsOut() {
+			c = r.at(ctx, commit).closure(ctx, s, v)
 		}
 		if len(c.refs) > 0 {
 			v.Refs = c.refs
 		}
-		s.findings = append(s.findings, c.findings...)
+		s.closures[v] = c
 	}
 }
 
 func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *closure {
-	c := &closure{ctx: ctx, registry: r, subject: s, schema: v, refs: map[string]*evctl.Schema{}}
+	c := &closure{ctx: ctx, registry: r, subject: s, schema: v, refs: map[string]*evctl.Schema{}, consulted: map[string]bool{}}
 	switch v.Format {
 	case evctl.JSON:
 		c.json()
@@ -52,28 +58,20 @@ func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *cl
 	return c
 }
 
-// closureAt resolves an old version of a file edited in place among the files
-// of its own time. Where they cannot be read, those of today stand.
-func (r *Registry) closureAt(ctx context.Context, commit string, today *closure) *closure {
-	then, err := Published(ctx, r.history.repo, commit, r.layout)
-	if err != nil {
-		return today
-	}
-	then.history = nil
-	return then.closure(ctx, today.subject, today.schema)
-}
-
-func (c *closure) leadsOut() bool { return len(c.refs)+len(c.findings) > 0 }
+func (c *closure) leadsOut() bool { return len(c.refs)+len(c.findings)+len(c.missing) > 0 }
 
 // closure collects every document that one schema refers to.
 type closure struct {
-	ctx      context.Context
-	registry *Registry
-	subject  *subject
-	schema   *evctl.Schema
-	refs     map[string]*evctl.Schema
-	findings []evctl.Finding
-	full     bool // maxRefs is reached
+	ctx       context.Context
+	registry  *Registry
+	subject   *subject
+	schema    *evctl.Schema
+	refs      map[string]*evctl.Schema
+	consulted map[string]bool // files that decide what a reference means; they need not exist
+	findings  []evctl.Finding
+	missing   []evctl.Finding // imports that were not found, which may only supply options
+	unpinned  []evctl.Finding
+	full      bool // maxRefs is reached
 }
 
 // add keeps a document under its key, without the references of its own: the
@@ -95,26 +93,33 @@ func (c *closure) add(key string, target *evctl.Schema) (*evctl.Schema, bool) {
 	return &document, true
 }
 
-// roots are the folders that references may lead into.
+// roots are the folders that references may lead into. The embedded layout is
+// self-contained, because it is bundled for producers.
 func (c *closure) roots() []string {
 	var roots []string
 	if p := c.subject.pattern; p != nil {
-		if p.Root != "" {
-			roots = append(roots, p.Root)
-		} else {
-			roots = append(roots, p.base())
-		}
+		roots = append(roots, path.Clean(cmp.Or(p.Root, ".")))
 	}
 	if c.registry.layout.Dir != "" {
 		roots = append(roots, c.registry.layout.root())
 	}
-	return roots
+	return append(roots, c.registry.layout.ImportRoots...)
 }
 
-// file returns a document by its path, as a registered version if it is one.
+// file returns a document by its path, if references may lead there.
 func (c *closure) file(file string) (*evctl.Schema, error) {
 	if !fs.ValidPath(file) || !within(file, c.roots()) {
 		return nil, errOutside
+	}
+	return c.load(file)
+}
+
+// load returns a document by its path, as a registered version if it is one. A
+// symbolic link stands for its target, in a commit as in the work tree.
+func (c *closure) load(file string) (*evctl.Schema, error) {
+	c.consulted[file] = true
+	if target, ok := discover.LinkTarget(c.registry.fsys, file); ok {
+		return c.file(target)
 	}
 	if name, ok := c.registry.files[file]; ok {
 		s := c.registry.subjects[name]
@@ -144,17 +149,22 @@ func within(file string, roots []string) bool {
 // unresolved reports a reference that leads nowhere, once for each document
 // that holds it: registered ones report their own.
 func (c *closure) unresolved(from *evctl.Schema, at evctl.Position, pointer, ref string, cause error) {
-	if from.File != c.schema.File && from.Subject != "" || len(c.findings) >= maxFindings {
+	if from.File != c.schema.File && from.Subject != "" || len(c.findings)+len(c.missing) >= maxFindings {
 		return
 	}
-	rule, reason := rules.RefUnresolved, cause.Error()
+	rule, reason, remedy := rules.RefUnresolved, cause.Error(), "add the missing file to the repository, or correct the reference"
 	switch {
 	case errors.Is(cause, errOutside):
-		rule = rules.RefOutsideRoot
+		rule, remedy = rules.RefOutsideRoot, "copy the file into the repository, and list its folder under import-roots in evctl.yaml"
 	case errors.Is(cause, fs.ErrNotExist):
 		reason = "no such file"
 	}
 	f := rule.At(at, "%q: %s", ref, reason)
-	f.Path, f.Key = pointer, ref
+	f.Path, f.Key, f.Remedy = pointer, ref, remedy
+	if errors.Is(cause, errNoImport) {
+		f.Remedy = "add the file to the repository (for a buf dependency: buf export), and list its root under import-roots in evctl.yaml if it is not found"
+		c.missing = append(c.missing, f)
+		return
+	}
 	c.findings = append(c.findings, f)
 }

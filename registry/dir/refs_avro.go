@@ -3,6 +3,9 @@ package dir
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"path"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/avro"
@@ -19,7 +22,10 @@ func (c *closure) avro() {
 		if !errors.As(err, &unknown) || unknown.Unresolved == "" {
 			return // what else is wrong, the engines say
 		}
-		target, err := c.byName(unknown.Unresolved)
+		target, err := c.byName(evctl.Avro, unknown.Unresolved, c.schema, func() evctl.Position { return unknown.Position }, true)
+		if target == nil && err == nil {
+			err = errors.New("no other schema declares this type")
+		}
 		if err == nil {
 			if _, isNew := c.add(unknown.Unresolved, target); isNew {
 				continue
@@ -32,14 +38,14 @@ func (c *closure) avro() {
 	}
 }
 
-// byName finds the one document that declares a type.
-func (c *closure) byName(name string) (*evctl.Schema, error) {
-	found := c.registry.indexed(c.ctx).names[name]
-	switch {
-	case len(found) == 0:
-		return nil, fmt.Errorf("no other schema declares this type")
-	case len(found) > 1:
-		return nil, fmt.Errorf("%s and %s both declare this type: keep one, or declare it here", found[0].File, found[1].File)
+// imported returns the files that the schema and its references import with Avro IDL
+// import statements.
+func (c *closure) imported() []string {
+	var files []string
+	for _, s := range append(slices.Collect(maps.Values(c.refs)), c.schema) {
+		for _, name := range avro.Imports(s) {
+			files = append(files, path.Join(path.Dir(s.File), name))
+		}
 	}
-	return found[0], nil
+	return files
 }

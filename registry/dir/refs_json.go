@@ -1,6 +1,9 @@
 package dir
 
 import (
+	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"net/url"
 	"path"
@@ -30,7 +33,7 @@ func (c *closure) json() {
 			continue // the engines say so
 		}
 		for _, ref := range jsonschema.Refs(doc, from.base) {
-			key, target, err := c.jsonTarget(from.document, ref)
+			key, target, err := c.jsonTarget(from.document, ref, func() evctl.Position { return doc.PositionOf(ref.Pointer) })
 			if err != nil {
 				c.unresolved(from.document, doc.PositionOf(ref.Pointer), ref.Pointer, ref.Raw, err)
 				continue
@@ -49,31 +52,46 @@ func (c *closure) json() {
 	}
 }
 
-// jsonTarget finds what a reference means, and the key for it: the $id of a
-// registered document, a schema ref, or a path from the document that holds it.
-func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref) (string, *evctl.Schema, error) {
+// jsonTarget finds what a reference means, and the key for it: a schema ref, an
+// absolute $id, a path from the document that holds it, or a relative $id.
+func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref, at func() evctl.Position) (string, *evctl.Schema, error) {
 	raw, _, _ := strings.Cut(ref.Raw, "#")
 	if target, err := c.bySchemaRef(raw); target != nil || err != nil {
 		return raw, target, err
 	}
-	if target, err := c.byID(ref.URI); target != nil || err != nil {
-		return ref.URI, target, err
+	byID := func(id string, everywhere bool) (*evctl.Schema, error) {
+		return c.byName(evctl.JSON, id, from, at, everywhere)
 	}
-	target, err := c.byPath(from, raw)
-	return ref.URI, target, err
+	if !strings.HasPrefix(ref.URI, "evctl:") {
+		if target, err := byID(ref.URI, false); target != nil || err != nil {
+			return ref.URI, target, err
+		}
+	}
+	target, missing := c.byPath(from, raw)
+	if missing == nil {
+		return ref.URI, target, nil
+	}
+	for _, id := range []string{ref.URI, raw} {
+		if target, err := byID(id, true); target != nil || err != nil {
+			return ref.URI, target, err
+		}
+	}
+	return ref.URI, nil, missing
 }
 
 func (c *closure) byPath(from *evctl.Schema, raw string) (*evctl.Schema, error) {
 	u, err := url.Parse(raw)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("is no URI reference")
+		return nil, errors.New("not a valid URI reference")
 	case u.Scheme == "evctl" && u.Host == "":
 		return c.file(strings.TrimPrefix(u.Path, "/"))
+	case u.Scheme == "file" && u.Host+u.Opaque != "": // file://money.json and file:money.json are relative by custom
+		return c.file(path.Join(path.Dir(from.File), u.Host, u.Opaque, u.Path))
 	case u.Scheme == "file":
 		return nil, errOutside
 	case u.IsAbs() || u.Host != "":
-		return nil, fmt.Errorf("no document in the registry has this $id, and nothing is fetched")
+		return nil, errors.New("no schema in the repository has this $id, and evctl fetches nothing")
 	case strings.HasPrefix(u.Path, "/"):
 		return c.file(strings.TrimPrefix(path.Clean(u.Path), "/"))
 	}
@@ -106,17 +124,28 @@ func (c *closure) bySchemaRef(raw string) (*evctl.Schema, error) {
 	return nil, fmt.Errorf("subject %q has no version %d", ref.Subject, ref.Version)
 }
 
-// byID finds the registered document that calls itself by this address.
-func (c *closure) byID(uri string) (*evctl.Schema, error) {
-	if strings.HasPrefix(uri, "evctl:") {
-		return nil, nil // a path
+// jsonIDs returns the addresses under which references may find a document: its $id
+// as written and resolved against its file, or the address of an Iglu schema.
+func jsonIDs(s *evctl.Schema) []string {
+	if !bytes.Contains(s.Text, []byte(`id"`)) && !bytes.Contains(s.Text, []byte(`"self"`)) {
+		return nil
 	}
-	found := c.registry.indexed(c.ctx).ids[uri]
-	if len(found) > 1 {
-		return nil, fmt.Errorf("%s and %s both have this $id: name the version, as in %s", found[0].SchemaRef, found[1].SchemaRef, found[len(found)-1].SchemaRef)
+	doc, err := jsondoc.Parse(s.File, s.Text)
+	if err != nil {
+		return nil
 	}
-	if len(found) == 1 {
-		return found[0], nil
+	var ids []string
+	if self := doc.Root.Get("self"); self.TextOf("vendor") != "" {
+		key := path.Join(self.TextOf("vendor"), self.TextOf("name"), self.TextOf("format"), self.TextOf("version"))
+		ids = append(ids, "iglu:"+key, "http://iglucentral.com/schemas/"+key)
 	}
-	return nil, nil
+	id, _, _ := strings.Cut(cmp.Or(doc.Root.TextOf("$id"), doc.Root.TextOf("id")), "#")
+	if id == "" {
+		return ids
+	}
+	if u, err := url.Parse(id); err == nil && !u.IsAbs() {
+		base := url.URL{Scheme: "evctl", Path: "/" + s.File}
+		ids = append(ids, base.ResolveReference(u).String())
+	}
+	return append(ids, id)
 }

@@ -1,13 +1,17 @@
 package dir
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/protobuf"
 )
@@ -17,11 +21,11 @@ import (
 func (c *closure) protobuf() {
 	for queue := []*evctl.Schema{c.schema}; len(queue) > 0; queue = queue[1:] {
 		from := queue[0]
-		for _, name := range c.imports(from) {
-			if c.refs[name] != nil || len(c.findings) >= maxFindings {
+		for _, name := range c.registry.importsOf(from) {
+			if c.refs[name] != nil || len(c.findings)+len(c.missing) >= maxFindings {
 				continue
 			}
-			target, err := c.protoFile(name)
+			target, err := c.protoFile(from, name)
 			if err != nil && protobuf.Bundled(name) {
 				continue
 			}
@@ -36,29 +40,116 @@ func (c *closure) protobuf() {
 	}
 }
 
-func (c *closure) imports(from *evctl.Schema) []string {
-	if d := c.registry.read[from.File]; d != nil && from != c.schema {
-		return d.imports()
-	}
-	return protobuf.Imports(from.Text)
-}
+var errNoImport = errors.New("no such file")
 
-// protoFile looks an import up below the declared root, the registry, and the
-// folder that holds all registries.
-func (c *closure) protoFile(name string) (*evctl.Schema, error) {
+// protoFile finds an import below the configured roots, the modules of the buf
+// workspace, the pattern's folder, or else anywhere that references may lead.
+func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, error) {
 	if !fs.ValidPath(name) || strings.Contains(name, `\`) {
 		return nil, errOutside
 	}
-	for _, root := range append(c.roots(), c.registry.layout.Dir) {
-		if root == "" {
-			continue
-		}
-		target, err := c.file(path.Join(root, name))
-		if err == nil {
+	r, p := c.registry, c.subject.pattern
+	bundled := protobuf.Bundled(name)
+	var roots []string
+	if p != nil && p.Root != "" {
+		roots = append(roots, p.Root)
+	}
+	roots = append(roots, r.layout.ImportRoots...)
+	if p != nil && !bundled {
+		roots = append(roots, r.modulesOf(path.Dir(c.schema.File))...)
+	}
+	if p != nil && p.Root == "" {
+		roots = append(roots, p.base())
+	}
+	if r.layout.Dir != "" {
+		roots = append(roots, r.layout.root(), r.layout.Dir)
+	}
+	for _, root := range roots {
+		if target, err := c.file(path.Join(root, name)); err == nil {
 			return target, nil
 		}
 	}
-	return nil, fmt.Errorf("no such file below %s", strings.Join(c.roots(), " or "))
+	var found []string
+	if p != nil && p.Root == "" && !bundled {
+		found = r.endingIn(name)
+	}
+	found = best(found, func(file string) int { return rootRank(strings.TrimSuffix(file, name), from.File) })
+	switch {
+	case len(found) == 0:
+		return nil, fmt.Errorf("%w below %s", errNoImport, describeRoots(c.roots()))
+	case !c.allSame(found):
+		return nil, fmt.Errorf("%s and %s both fit: list the right root under import-roots in evctl.yaml", found[0], found[1])
+	}
+	return c.load(found[0])
+}
+
+func describeRoots(roots []string) string {
+	if slices.Contains(roots, ".") {
+		return "any folder of the repository"
+	}
+	return strings.Join(roots, " or ")
+}
+
+// rootRank orders the import roots of a file: its own source folder as Maven and
+// Gradle name it, then other folders above the file, then by nearness.
+func rootRank(root, file string) int {
+	const above, sourceFolder = 1 << 10, 1 << 20
+	rank := sharedFolders(root, file)
+	if strings.HasPrefix(file, root) {
+		rank += above
+		if name := path.Base(root); name == "proto" || name == "protobuf" {
+			rank += sourceFolder
+		}
+	}
+	return rank
+}
+
+// modulesOf returns the roots of the buf modules that a folder's files may import,
+// their own module first.
+func (r *Registry) modulesOf(folder string) []string {
+	roots, known := r.bufRoots[folder]
+	if !known {
+		roots = discover.ReadBuf(r.fsys, folder).Roots
+		if folder != "." {
+			roots = append(roots, r.modulesOf(path.Dir(folder))...)
+		}
+		own := func(root string) int {
+			if within(folder+"/", []string{root}) {
+				return 0
+			}
+			return 1
+		}
+		slices.SortStableFunc(roots, func(a, b string) int { return own(a) - own(b) })
+		r.bufRoots[folder] = roots
+	}
+	return roots
+}
+
+// endingIn returns the .proto files whose path ends in an import path.
+func (r *Registry) endingIn(name string) []string {
+	if r.protos == nil {
+		r.protos = map[string][]string{}
+		walkFiles(r.fsys, ".", func(file string) {
+			if isProto(file) {
+				r.protos[path.Base(file)] = append(r.protos[path.Base(file)], file)
+			}
+		})
+	}
+	return slices.DeleteFunc(slices.Clone(r.protos[path.Base(name)]), func(file string) bool { return !strings.HasSuffix("/"+file, "/"+name) })
+}
+
+// neededImports returns the missing imports without which the schema does not compile.
+func (c *closure) neededImports(ctx context.Context) []evctl.Finding {
+	if len(c.missing) == 0 {
+		return nil
+	}
+	var syntax *protobuf.SyntaxError
+	if _, err := protobuf.Compile(ctx, c.schema); !errors.As(err, &syntax) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.missing), func(f evctl.Finding) bool {
+		return !slices.ContainsFunc(syntax.Problems, func(p protobuf.Problem) bool { return p.Import == f.Key })
+	})
 }
 
 // importPosition finds an import statement in the text.

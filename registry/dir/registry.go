@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -18,16 +19,24 @@ import (
 type Registry struct {
 	layout   Layout
 	matchers []*matcher
+	globs    []*matcher          // the matchers that are not literal
+	literals map[string]*matcher // the others, by path
 	fsys     fs.FS
 	history  *history // nil: files edited in place have only the version they show
 	lock     lock
 	before   *Registry // what is published, where files edited in place go on from it
+	blobs    blobCache // shared with the registries of earlier commits
+	digests  sync.Map  // from a version in history to its digest
 
 	mu       sync.Mutex
 	subjects map[string]*subject
 	files    map[string]string // file to subject
+	settings map[string]string // embedded folder name to its subject.yaml
+	unused   map[string]unused // files at configured paths that are not versions
 	problems []evctl.Finding   // found while listing
-	index    *index            // what references may lead to; made when needed
+	indexes  map[indexKey]index
+	protos   map[string][]string // .proto files by base name; made when needed
+	bufRoots map[string][]string // by folder
 	read     map[string]*document
 }
 
@@ -36,44 +45,54 @@ var _ evctl.Source = (*Registry)(nil)
 // subject is one subject and the files that stand for it.
 type subject struct {
 	name     string
+	lockName string         // the name in evctl.lock: see Follow
+	family   string         // the name without the major version, if versions have one
 	folder   string         // of the embedded layout
 	pattern  *matcher       // of other layouts; else nil
 	files    map[int]string // by version; of a file edited in place, by 0
+	labels   map[int]string // the versions as file names spell them, normalized
 	settings string         // the file subject.yaml, if there is one
+	renamed  bool           // its name was taken, and is qualified by its folder
 
 	read      bool // the fields below are filled
 	Settings  Settings
+	pins      map[int][]evctl.SchemaRef // by version: references in subject.yaml
 	versions  []*evctl.Schema
-	inherited []*evctl.Schema          // versions that another registry resolved
-	commits   map[*evctl.Schema]string // where versions come from history
+	inherited []*evctl.Schema            // versions that another registry resolved
+	current   *evctl.Schema              // what a file edited in place says, without history
+	revisions []State                    // of a file edited in place, oldest first, unresolved
+	states    []State                    // made when needed
+	closures  map[*evctl.Schema]*closure // of versions; nil until they are resolved
 	findings  []evctl.Finding
 	err       error
-	resolved  bool // versions have their Refs
 }
 
 // inPlace reports whether the versions stand in history only.
-func (s *subject) inPlace() bool { return s.pattern != nil && s.pattern.inPlace }
+func (s *subject) inPlace() bool { return s.files[0] != "" }
+
+// since returns the git ref from which the versions count, or "".
+func (s *subject) since() string {
+	if s.pattern == nil {
+		return ""
+	}
+	return s.pattern.Since
+}
 
 // Open lists the subjects of a file system. The error says that the layout or
 // a folder cannot be read; what is wrong with single files are Findings.
 func Open(fsys fs.FS, layout Layout) (*Registry, error) {
-	r := &Registry{layout: layout, fsys: fsys, subjects: map[string]*subject{}, files: map[string]string{}}
-	for _, p := range layout.Patterns {
-		m, err := compile(p)
-		if err != nil {
-			return nil, err
-		}
-		r.matchers = append(r.matchers, m)
+	r := &Registry{
+		layout: layout, fsys: fsys, blobs: blobCache{},
+		subjects: map[string]*subject{}, files: map[string]string{}, settings: map[string]string{}, unused: map[string]unused{},
+		indexes: map[indexKey]index{}, bufRoots: map[string][]string{}, read: map[string]*document{},
+	}
+	if err := r.compileLayout(); err != nil {
+		return nil, err
 	}
 	if err := r.readLock(); err != nil {
 		return nil, err
 	}
-	if layout.Dir != "" {
-		if err := r.listEmbedded(); err != nil {
-			return nil, err
-		}
-	}
-	if err := r.listPatterns(); err != nil {
+	if err := r.list(); err != nil {
 		return nil, err
 	}
 	r.checkNames()
@@ -85,7 +104,7 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 // empty commit publishes nothing. Where a shallow clone lacks history and
 // evctl.lock does not help, reading a subject fails with a *git.Error.
 func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout) (*Registry, error) {
-	tree, err := repo.Tree(ctx, commit, layout.Paths()...)
+	tree, err := repo.Tree(ctx, commit)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +112,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 	if err != nil {
 		return nil, err
 	}
-	r.history = &history{repo: repo, commit: commit}
+	r.history = &history{repo: repo, commit: commit, earlier: map[string]*Registry{}}
 	return r, nil
 }
 
@@ -103,18 +122,21 @@ func (r *Registry) Subjects() []string { return slices.Sorted(maps.Keys(r.subjec
 // SubjectOf returns the subject that a file belongs to: as a version, or as
 // its subject.yaml. The file need not exist any more.
 func (r *Registry) SubjectOf(file string) (string, bool) {
+	if r.layout.Excludes(file) {
+		return "", false
+	}
 	if name, ok := r.files[file]; ok {
 		return name, true
 	}
 	if name, _, ok := r.layout.embedded(file); ok {
 		return name, true
 	}
-	for _, m := range r.matchers {
-		if name, _, ok := m.match(file); ok {
-			return name, true
-		}
+	c, ok := r.claim(file, false)
+	version, isVersion := discover.ParseVersion(c.name)
+	if !ok || c.name != "" && !isVersion {
+		return "", false
 	}
-	return "", false
+	return lineName(c.subject, version), true
 }
 
 // Settings returns what subject.yaml says; the zero value if there is none.

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -31,14 +32,14 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 	if err := checkEntry(s, entry); err != nil {
 		return "", err
 	}
-	file := s.folder + "/" + settingsName
+	file := cmp.Or(s.settings, s.folder+"/"+settingsName)
 	target := filepath.Join(root, filepath.FromSlash(file))
 	text, err := os.ReadFile(target)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
 	changed := insertRetired(text, entry)
-	settings, findings := readSettings(file, changed, versionsOf(s))
+	settings, _, findings := readSettings(file, changed, versionsOf(s))
 	if len(findings) > 0 || len(settings.Retired) != len(s.Settings.Retired)+1 || !settings.IsRetired(entry.Versions[0]) {
 		return "", fmt.Errorf("%s: cannot add to the list retired: write the entry by hand", file)
 	}

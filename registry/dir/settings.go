@@ -54,6 +54,15 @@ type settingsFile struct {
 	Deprecated  reasonText   `yaml:"deprecated"`
 	Sunset      dayText      `yaml:"sunset"`
 	Retired     []Retirement `yaml:"retired"`
+	// References lists, by version, the versions of other subjects that its Avro names mean.
+	References map[int][]refText `yaml:"references"`
+}
+
+type refText struct{ evctl.SchemaRef }
+
+func (r *refText) UnmarshalText(text []byte) (err error) {
+	r.SchemaRef, err = evctl.ParseSchemaRef(string(text))
+	return err
 }
 
 type modeText struct{ *evctl.Mode }
@@ -111,14 +120,14 @@ func (r *reasonText) UnmarshalText(text []byte) error {
 }
 
 // readSettings reads subject.yaml. What is wrong with it is a finding.
-func readSettings(file string, text []byte, versions []int) (Settings, []evctl.Finding) {
+func readSettings(file string, text []byte, versions []int) (Settings, map[int][]evctl.SchemaRef, []evctl.Finding) {
 	doc, err := yamldoc.Parse(file, text)
 	if err != nil {
-		return Settings{}, []evctl.Finding{invalidSettings(file, err)}
+		return Settings{}, nil, []evctl.Finding{invalidSettings(file, err)}
 	}
 	var raw settingsFile
 	if err := doc.Decode(&raw); err != nil {
-		return Settings{}, []evctl.Finding{invalidSettings(file, err)}
+		return Settings{}, nil, []evctl.Finding{invalidSettings(file, err)}
 	}
 	for i := range raw.Retired {
 		raw.Retired[i].Position = doc.Position("retired", i)
@@ -127,7 +136,13 @@ func readSettings(file string, text []byte, versions []int) (Settings, []evctl.F
 		Owner: raw.Owner, Topic: raw.Topic, Message: raw.Message, Encoding: string(raw.Encoding), Description: raw.Description,
 		Deprecated: string(raw.Deprecated), Mode: raw.Mode.Mode, Policy: evctl.Policy(raw.Policy), Closed: raw.Readers == "closed", Sunset: string(raw.Sunset), Retired: raw.Retired,
 	}
-	return settings, checkRetired(doc, raw.Retired, versions)
+	pins := map[int][]evctl.SchemaRef{}
+	for version, refs := range raw.References {
+		for _, ref := range refs {
+			pins[version] = append(pins[version], ref.SchemaRef)
+		}
+	}
+	return settings, pins, checkRetired(doc, raw.Retired, versions)
 }
 
 func checkRetired(doc *yamldoc.Document, retired []Retirement, versions []int) []evctl.Finding {

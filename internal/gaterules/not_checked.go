@@ -1,0 +1,18 @@
+package gaterules
+
+import "github.com/evctl/evctl"
+
+// NotChecked reports a file that evctl should have checked and did not.
+var NotChecked = evctl.Rule{
+	ID:       "registry/not-checked",
+	Severity: evctl.Error,
+	Doc: `A file that may be a contract was not checked.
+
+A passing run must mean that every changed contract was checked. The message names
+the cause: no path in evctl.yaml covers the file, its ending is unknown, it is
+reached through a symbolic link or a submodule, or a configured path matches
+nothing. Fix the cause, or list the file under ` + "`exclude`" + ` in evctl.yaml.
+
+For a changed file this is an error that neither the baseline nor ` + "`--new`" + ` hides.
+With ` + "`--all`" + `, unchanged files are reported as warnings.`,
+}

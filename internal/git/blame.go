@@ -1,0 +1,41 @@
+package git
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Blame returns, for each line of a file at a commit, the commit on the
+// first-parent history that last changed the line.
+func (r *Repo) Blame(ctx context.Context, commit, file string) ([]string, error) {
+	out, err := r.run(ctx, "blame", "--first-parent", "--root", "-l", "-s", "--ignore-revs-file=", commit, "--", file)
+	if err != nil {
+		return nil, failure("blame "+file, err)
+	}
+	var commits []string
+	for line := range strings.Lines(string(out)) {
+		id, _, _ := strings.Cut(line, " ")
+		commits = append(commits, strings.TrimPrefix(id, "^"))
+	}
+	return commits, nil
+}
+
+// Times returns when each of the commits was made.
+func (r *Repo) Times(ctx context.Context, commits []string) (map[string]time.Time, error) {
+	cmd := r.command(ctx, "log", "--no-walk", "--format=%H %ct", "--stdin")
+	cmd.Stdin = strings.NewReader(strings.Join(commits, "\n") + "\n")
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, failure("read commit times", err)
+	}
+	times := map[string]time.Time{}
+	for line := range strings.Lines(string(out)) {
+		id, at, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if seconds, err := strconv.ParseInt(at, 10, 64); err == nil {
+			times[id] = time.Unix(seconds, 0).UTC()
+		}
+	}
+	return times, nil
+}

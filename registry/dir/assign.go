@@ -1,0 +1,212 @@
+package dir
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/registry/rules"
+)
+
+// A member is a claimed file that is a version, or is edited in place.
+type member struct {
+	claim
+	version discover.Version // zero for a file edited in place
+}
+
+// lineName returns the subject of a version: each major version has its own.
+func lineName(subject string, v discover.Version) string {
+	if len(v.Parts) < 2 {
+		return subject
+	}
+	return fmt.Sprintf("%s.v%d", subject, v.Parts[0])
+}
+
+// assign turns the claims into subjects, and records the files that it leaves out.
+func (r *Registry) assign(claims []claim) {
+	versioned := map[string]string{} // version file to its claimed subject
+	numbered := map[string]bool{}    // claimed subjects that have versions
+	for _, c := range claims {
+		if _, ok := discover.ParseVersion(c.name); ok && !c.link {
+			versioned[c.file], numbered[c.subject] = c.subject, true
+		}
+	}
+	groups := map[string][]member{}
+	for _, c := range claims {
+		version, isVersion := discover.ParseVersion(c.name)
+		_, knownEnding := schemafile.FormatOf(c.file)
+		target := ""
+		if c.link {
+			target, _ = discover.LinkTarget(r.fsys, c.file)
+		}
+		switch {
+		case numbered[c.subject] && discover.IsAlias(c.name), versioned[target] != "":
+			r.unused[c.file] = unused{role: Copy}
+		case c.name != "" && !isVersion && !discover.IsAlias(c.name):
+			r.stray(c, knownEnding)
+		case c.link:
+			r.report(c.subject, c.key(), unreadable(c.file, errLink))
+			r.unused[c.file] = unused{Skipped, "it is a symbolic link"}
+		case !knownEnding && c.name != path.Base(c.file) && discover.ContentOf(r.fsys, c.file) != discover.Schema:
+			r.unused[c.file] = unused{Skipped, unknownEnding(c.file)}
+		default:
+			name := lineName(c.subject, version)
+			groups[name] = append(groups[name], member{c, version})
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		r.addGroup(name, groups[name], groups)
+	}
+	for name, file := range r.settings {
+		if _, used := r.files[file]; !used && r.subjects[name] == nil {
+			r.subjects[name] = &subject{name: name, folder: path.Dir(file), settings: file}
+			r.files[file] = name
+		}
+	}
+}
+
+// key tells the findings about the files of one subject apart.
+func (c claim) key() string {
+	if c.pattern == nil {
+		return path.Base(c.file)
+	}
+	return c.file
+}
+
+func unknownEnding(file string) string {
+	return fmt.Sprintf("evctl cannot read %s: it reads JSON Schema, Avro and Protobuf", path.Base(file))
+}
+
+// stray records a file whose name should be a version and is not.
+func (r *Registry) stray(c claim, knownEnding bool) {
+	if !knownEnding {
+		if _, ok := discover.ParseVersion(strings.TrimSuffix(c.name, path.Ext(c.name))); ok && !discover.IsDocumentation(c.file) {
+			r.unused[c.file] = unused{Skipped, unknownEnding(c.file)}
+		}
+		return
+	}
+	if c.link && c.pattern == nil {
+		r.report(c.subject, c.key(), unreadable(c.file, errLink))
+	} else if format, ok := evctl.FormatOf(c.file); ok && c.pattern == nil {
+		r.report(c.subject, c.key(), rules.StrayFile.At(evctl.Position{File: c.file}, "%s is not a version: want a number, such as 1%s", c.key(), format.Ext()))
+	}
+	r.unused[c.file] = unused{Stray, fmt.Sprintf("%q is not a version such as 2, v2, 2.1.0 or 1-0-2", c.name)}
+}
+
+// origin identifies the files that belong together whatever their subject is called:
+// the versions in one place, or one file edited in place.
+func (m member) origin() string {
+	if m.version.Parts == nil {
+		return m.file
+	}
+	at := strings.LastIndex(m.file, m.name)
+	return m.file[:at] + "\x00" + discover.Stem(m.file[at+len(m.name):])
+}
+
+// addGroup adds the files that claim one subject name. If unrelated files claim the
+// same version, each gets a subject of its own, so that all are still checked.
+func (r *Registry) addGroup(name string, members []member, taken map[string][]member) {
+	first := map[string]member{} // by version
+	var clash []member
+	for _, m := range members {
+		other, seen := first[m.version.String()]
+		if !seen && len(first) > 0 && (m.version.Parts == nil) != (members[0].version.Parts == nil) {
+			other, seen = members[0], true
+		}
+		if !seen {
+			first[m.version.String()] = m
+		} else if clash == nil && other.origin() != m.origin() {
+			clash = []member{other, m}
+		}
+	}
+	if clash == nil {
+		r.addSubject(name, members)
+		return
+	}
+	byOrigin := map[string][]member{}
+	for _, m := range members {
+		byOrigin[m.origin()] = append(byOrigin[m.origin()], m)
+	}
+	perFolder := map[string]int{}
+	for _, group := range byOrigin {
+		perFolder[path.Dir(group[0].file)]++
+	}
+	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
+		m := byOrigin[origin][0]
+		if m.pattern == nil {
+			r.addSubject(name, byOrigin[origin])
+			continue
+		}
+		own := path.Join(path.Dir(m.file), name)
+		if perFolder[path.Dir(m.file)] > 1 || own != name && taken[own] != nil || r.subjects[own] != nil {
+			own = m.file
+		}
+		r.addSubject(own, byOrigin[origin]).renamed = true
+		other := clash[0]
+		if other.origin() == origin {
+			other = clash[1]
+		}
+		f := rules.SubjectClaimedTwice.At(evctl.Position{File: m.file}, "%s and %s both map to subject %s; this one is checked as %s", m.file, other.file, name, own)
+		if other.pattern == m.pattern {
+			f.Severity = evctl.Warning
+		}
+		f.Remedy = "give the files distinct subjects in evctl.yaml; {subject...} in a path includes the folders"
+		r.report(own, m.file, f)
+	}
+}
+
+// addSubject numbers the members: plain versions keep their number, and those of a
+// major version count from 1.
+func (r *Registry) addSubject(name string, members []member) *subject {
+	first := members[0]
+	s := &subject{name: name, lockName: name, pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
+	r.subjects[name] = s
+	if first.pattern == nil {
+		s.folder, s.settings = path.Dir(first.file), r.settings[first.subject]
+		if s.settings != "" {
+			r.files[s.settings] = name
+		}
+	}
+	if len(first.version.Parts) > 1 {
+		s.family = first.subject
+	}
+	slices.SortStableFunc(members, func(a, b member) int { return slices.Compare(a.version.Parts, b.version.Parts) })
+	number := 0
+	for _, m := range members {
+		if other := s.files[number]; other != "" && s.labels[number] == m.version.String() {
+			r.duplicate(name, m, other)
+			continue
+		}
+		if m.version.Plain() {
+			number = m.version.Parts[0]
+		} else if m.version.Parts != nil {
+			number++
+		}
+		s.files[number], s.labels[number] = m.file, m.version.String()
+		r.files[m.file] = name
+	}
+	return s
+}
+
+// duplicate handles a second file for one version: it is a copy if it says the same.
+func (r *Registry) duplicate(subject string, m member, other string) {
+	a, b := r.document(m.file), r.document(other)
+	if cmp.Or(a.err, b.err) == nil && registry.Same(a.schema, b.schema) {
+		r.unused[m.file] = unused{role: Copy}
+		return
+	}
+	r.unused[m.file] = unused{Skipped, fmt.Sprintf("%s is the same version", path.Base(other))}
+	at := evctl.Position{File: m.file}
+	if m.pattern == nil {
+		r.report(subject, "", rules.MixedFormats.At(at, "version %s is already %s", m.version, path.Base(other)))
+	} else {
+		r.report(subject, m.file, rules.SubjectClaimedTwice.At(at, "%s and %s are both version %s of %s", m.file, other, m.version, subject))
+	}
+}

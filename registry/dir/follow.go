@@ -1,0 +1,93 @@
+package dir
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Follow gives the subjects of r, an earlier state, the names that they have in
+// current, where a name changed only because it includes a folder. moves maps old
+// paths to new ones. Any other new name is a new subject. Call it before a subject is read.
+func (r *Registry) Follow(current *Registry, moves map[string]string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	renamed := map[*subject]string{}
+	for _, s := range r.subjects {
+		file := s.anyFile()
+		successor := current.subjects[current.files[cmp.Or(moves[file], file)]]
+		if successor != nil && successor.name != s.name && continues(s, successor) {
+			renamed[s] = successor.name
+		}
+	}
+	for s := range renamed {
+		delete(r.subjects, s.name)
+	}
+	order := slices.SortedFunc(maps.Keys(renamed), func(a, b *subject) int { return strings.Compare(a.name, b.name) })
+	for _, s := range order {
+		if r.subjects[renamed[s]] == nil {
+			s.name = renamed[s]
+		}
+		r.subjects[s.name] = s
+		for _, file := range s.files {
+			r.files[file] = s.name
+		}
+	}
+}
+
+// continues reports whether two subjects of one file differ in their folders only,
+// or are both named after their path.
+func continues(before, after *subject) bool {
+	byPath := func(s *subject) bool {
+		return s.renamed || s.inPlace() && s.pattern != nil && s.pattern.captures == nil && strings.HasPrefix(s.files[0], s.name)
+	}
+	return path.Base(before.name) == path.Base(after.name) || byPath(before) && byPath(after) ||
+		(before.renamed || after.renamed) && before.anyFile() == after.anyFile()
+}
+
+// Continue numbers the versions of r after those that are published. For a file
+// edited in place, the same content is the same version and other content is the
+// next one; its published versions become versions of r too. Within a major
+// version, published files keep their numbers. Call it once, before a subject is read.
+func (r *Registry) Continue(published *Registry) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.before = published
+	for name, s := range r.subjects {
+		if before := published.subjects[name]; before != nil && s.family != "" && before.family != "" {
+			s.renumber(before)
+		}
+	}
+}
+
+func (s *subject) renumber(published *subject) {
+	files, labels, next := map[int]string{}, map[int]string{}, len(published.files)
+	for _, old := range slices.Sorted(maps.Keys(s.files)) {
+		number := published.number(s.labels[old])
+		if number == 0 {
+			next++
+			number = next
+		}
+		files[number], labels[number] = s.files[old], s.labels[old]
+	}
+	s.files, s.labels = files, labels
+}
+
+// number returns the version whose file has a label, or 0. s may be nil.
+func (s *subject) number(label string) int {
+	if s == nil {
+		return 0
+	}
+	if n, err := strconv.Atoi(label); err == nil && s.labels[n] == label {
+		return n
+	}
+	for n, other := range s.labels {
+		if other == label {
+			return n
+		}
+	}
+	return 0
+}

@@ -1,0 +1,163 @@
+package dir
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/registry"
+)
+
+// A State is a schema, with everything that it refers to, as it was published.
+type State struct {
+	*evctl.Schema
+	// Commit introduced the state. It is empty for a version that is a file of its
+	// own, and for content that is not published.
+	Commit string
+}
+
+// States returns what events of a subject may have been written with, oldest first.
+// Where versions are files, these are the versions. A file edited in place has a
+// state for each distinct content of itself and the files that it refers to, placed
+// where it was last in force; a change of those files alone keeps the version number.
+func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s, err := r.whole(ctx, name)
+	if err != nil || s.states != nil {
+		return slices.Clone(s.states), err
+	}
+	switch {
+	case s.revisions != nil:
+		s.states = distinct(r.timeline(ctx, s))
+	case s.current != nil && r.before != nil:
+		published, err := r.before.States(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		s.states = append(published, State{Schema: s.current})
+		if last := len(published) - 1; last >= 0 && published[last].Same(s.current) {
+			s.states = append(published[:last], State{s.current, published[last].Commit})
+		}
+	default:
+		for _, v := range s.versions {
+			s.states = append(s.states, State{Schema: v})
+		}
+	}
+	return slices.Clone(s.states), nil
+}
+
+// timeline resolves a file at each commit that changed it or a file that it refers to.
+func (r *Registry) timeline(ctx context.Context, s *subject) []State {
+	own := map[string]*evctl.Schema{} // by commit
+	files := map[string]bool{}
+	var commits []string
+	refers := false
+	for _, revision := range s.revisions {
+		own[revision.Commit], files[revision.File] = revision.Schema, true
+		commits = append(commits, revision.Commit)
+		c := s.closures[revision.Schema]
+		refers = refers || c != nil && c.leadsOut()
+	}
+	if !refers {
+		return s.revisions
+	}
+	first, tip := commits[0], r.history.commit
+	resolved := map[string]*evctl.Schema{} // by commit
+	for {
+		known := len(files)
+		var states []State
+		var text *evctl.Schema
+		for _, commit := range append(commits, tip) {
+			if own[commit] != nil {
+				text = own[commit]
+			}
+			if resolved[commit] == nil {
+				resolved[commit] = r.stateAt(ctx, s, text, commit, files)
+			}
+			states = append(states, State{resolved[commit], commit})
+		}
+		if len(files) == known {
+			return states
+		}
+		later, err := r.history.repo.Commits(ctx, tip, first, slices.Sorted(maps.Keys(files)))
+		if err != nil || !containsAll(later, own, first) {
+			return states // a shallow clone with a lock knows only the file's own versions
+		}
+		commits = append([]string{first}, later...)
+	}
+}
+
+// containsAll reports whether commits holds every key of own except first.
+func containsAll(commits []string, own map[string]*evctl.Schema, first string) bool {
+	found := 1
+	for _, commit := range commits {
+		if own[commit] != nil && commit != first {
+			found++
+		}
+	}
+	return found == len(own)
+}
+
+// stateAt resolves a text among the files of a commit, and adds these to files.
+func (r *Registry) stateAt(ctx context.Context, s *subject, text *evctl.Schema, commit string, files map[string]bool) *evctl.Schema {
+	state := *text
+	state.Refs = r.at(ctx, commit).closure(ctx, s, &state).refs
+	for _, ref := range state.Refs {
+		files[ref.File] = true
+	}
+	if len(state.Refs) == 0 {
+		state.Refs = nil
+	}
+	return &state
+}
+
+// distinct keeps each content once, where its last unbroken run began.
+func distinct(timeline []State) []State {
+	digests := map[*byte]string{} // documents share their texts
+	keys := make([]string, len(timeline))
+	for i, state := range timeline {
+		parts := []string{strconv.Itoa(state.Version)}
+		for _, ref := range state.Refs {
+			if len(ref.Text) == 0 {
+				continue
+			}
+			if digests[&ref.Text[0]] == "" {
+				digests[&ref.Text[0]] = digest(ref)
+			}
+			parts = append(parts, digests[&ref.Text[0]])
+		}
+		slices.Sort(parts[1:])
+		keys[i] = strings.Join(parts, " ")
+	}
+	var states []State
+	seen := map[string]bool{}
+	for i := len(timeline) - 1; i >= 0; i-- {
+		state := timeline[i]
+		for i > 0 && keys[i-1] == keys[i] {
+			i--
+		}
+		if state.Commit = timeline[i].Commit; !seen[keys[i]] {
+			seen[keys[i]] = true
+			states = append(states, state)
+		}
+	}
+	slices.Reverse(states)
+	return states
+}
+
+// Same reports whether a schema says what the state says, also through its references.
+func (a State) Same(b *evctl.Schema) bool {
+	if !registry.Same(a.Schema, b) || a.Message != b.Message || len(a.Refs) != len(b.Refs) {
+		return false
+	}
+	for name, ref := range a.Refs {
+		if other := b.Refs[name]; other == nil || !registry.Same(ref, other) {
+			return false
+		}
+	}
+	return true
+}
