@@ -93,6 +93,9 @@ type ExceptionState struct {
 type BaselineState struct {
 	Since string `json:"since"` // YYYY-MM-DD
 	Owner string `json:"owner,omitempty"`
+	// Commit is set if the finding is inherited from the base branch, and not listed in
+	// the baseline file: the commit that introduced it.
+	Commit string `json:"commit,omitempty"`
 }
 
 // A Witness is a concrete event that one side writes and the other cannot

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -17,7 +18,11 @@ import (
 // change has none either, it is what the base branch's files tell.
 func (r *run) baseConfig() *config.Config {
 	dir := path.Dir(r.config.File)
-	for _, name := range []string{r.config.File, path.Join(dir, "evctl.yaml"), path.Join(dir, ".evctl.yaml")} {
+	names := []string{r.config.File}
+	for _, name := range discover.ConfigNames() {
+		names = append(names, path.Join(dir, name))
+	}
+	for _, name := range names {
 		text, err := fs.ReadFile(r.scope.published, name)
 		if err != nil {
 			continue

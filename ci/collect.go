@@ -2,18 +2,21 @@ package ci
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/compat/rules/parse"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
+	"github.com/evctl/evctl/internal/app/decide"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // collect asks every family that is wanted, on two sides.
 func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	found := r.loosened(s)
-	if !s.all && len(s.subjects) == 0 {
+	if len(s.looksAt()) == 0 && (!s.all || s.old) {
 		for _, name := range []string{"parse", "schema", "compat", "registry"} {
 			r.ledger.skipped(name, report.NotLookedAt, "no schema changed")
 		}
@@ -46,11 +49,17 @@ func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	return withoutRepeats(append(found, services...)), err
 }
 
-// withoutRepeats drops what a contract says of a retired version where the
-// subject's own settings are reported for it.
+// withoutRepeats drops the findings that another rule reports as well: what a contract
+// says of a retired version, and what an engine says of a reference that the
+// registry did not resolve.
 func withoutRepeats(found []evctl.Finding) []evctl.Finding {
+	unresolved := map[string]bool{}
+	at := func(f evctl.Finding) string { return fmt.Sprint(f.Subject, " ", f.Position.File, " ", f.Position.Line) }
 	told := map[string]bool{}
 	for _, f := range found {
+		if f.Rule == registryrules.RefUnresolved.ID || f.Rule == registryrules.RefOutsideRoot.ID {
+			unresolved[at(f)] = true
+		}
 		if f.Rule == registryrules.RetiredVersionRead.ID {
 			for _, name := range f.Consumers {
 				told[name+" "+f.Subject+"@"+f.Key] = true
@@ -58,7 +67,7 @@ func withoutRepeats(found []evctl.Finding) []evctl.Finding {
 		}
 	}
 	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
-		return f.Rule == contractrules.VersionRetired.ID && told[f.Subject+" "+f.Key]
+		return f.Rule == contractrules.VersionRetired.ID && told[f.Subject+" "+f.Key] || f.Rule == parse.UnresolvedRef.ID && unresolved[at(f)]
 	})
 }
 
@@ -107,6 +116,13 @@ func (r *run) tally(verdicts []judged) []evctl.Finding {
 	}
 	for _, v := range verdicts {
 		found = append(found, v.findings...)
+		r.coverage.gaps = append(r.coverage.gaps, v.gaps...)
+		for _, id := range v.introduced {
+			r.coverage.pinned[id] = true
+		}
+		if len(v.skipped) > 0 {
+			r.notes = append(r.notes, decide.SkippedNote(v.subject, v.skipped))
+		}
 		for _, id := range v.rests {
 			r.waivers.run.Used[id] = true
 		}
@@ -121,21 +137,4 @@ func (r *run) tally(verdicts []judged) []evctl.Finding {
 		r.strict += len(changes)
 	}
 	return found
-}
-
-// oldFindings returns the fingerprints of what the old side has and the versions
-// that each breaks there, for --new.
-func (r *run) oldFindings(ctx context.Context, s *sides) (map[string][]int, error) {
-	if !r.options.New {
-		return nil, nil
-	}
-	old := *r
-	old.base = nil // what the change loosens is new
-	old.ledger = newLedger(r.selected)
-	found, err := old.collect(ctx, &sides{base: s.git, git: s.git, published: s.git, current: s.git, files: r.scope.published, all: true, old: true})
-	broken := map[string][]int{}
-	for _, f := range found {
-		broken[f.ID()] = append(broken[f.ID()], f.Breaks...)
-	}
-	return broken, err
 }

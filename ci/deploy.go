@@ -10,7 +10,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
@@ -148,7 +147,6 @@ func publishedBy(c *service.Contract) []string {
 // consumes judges whether the service reads what is published.
 func (r *run) consumes(ctx context.Context, s *sides, now evctl.Source, list []consumers.Consumer) ([]evctl.Finding, error) {
 	var found []evctl.Finding
-	decider := compat.New()
 	for _, c := range list {
 		published, err := now.Versions(ctx, c.Subject)
 		if err != nil {
@@ -161,7 +159,7 @@ func (r *run) consumes(ctx context.Context, s *sides, now evctl.Source, list []c
 		for _, change := range readings(known, published, c) {
 			q := decide.NewQuestion(r.config, c.Subject, s.current.Settings(c.Subject))
 			q.Old, q.New, q.Mode, q.Consumers = change.Old, change.New, change.Mode, consumers.Readers([]consumers.Consumer{c})
-			answer, err := q.Ask(ctx, decider)
+			answer, err := q.Ask(ctx, r.decider)
 			if err != nil {
 				return nil, err
 			}

@@ -12,7 +12,7 @@ import (
 
 // NamesSubject reports whether an argument is a subject with all its versions, and
 // not a file or a single version.
-func NamesSubject(name string) bool { return decide.NamesSubject(name) }
+func NamesSubject(name string) bool { return decide.NamesSubject(".", name) }
 
 // Proposal returns the change that makes a schema, named as for [Resolve], the next
 // version of a subject, under the subject's mode and policy. REGISTRY:SUBJECT uses

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // guards reports the settings under which more passes than under the base
@@ -32,6 +33,31 @@ func (r *run) guards() []evctl.Finding {
 	}
 	if len(found) > 0 && r.selected.family("exception") {
 		r.ledger.saw("exception", "settings", len(found))
+	}
+	return found
+}
+
+// newExcludes reports the excludes that the change adds for published subjects. They
+// take effect after the merge.
+func (r *run) newExcludes(s *sides) []evctl.Finding {
+	if r.base == nil || r.base.File == "" || s.base == nil {
+		return nil
+	}
+	var found []evctl.Finding
+	for i, glob := range r.config.Exclude {
+		if slices.Contains(r.base.Exclude, glob) {
+			continue
+		}
+		layout := r.publishedLayout()
+		layout.Exclude = append(slices.Clone(layout.Exclude), glob)
+		if rest, err := dir.Open(r.scope.ancestor, layout); err == nil && len(rest.Subjects()) == len(s.base.Subjects()) {
+			continue
+		}
+		f := exceptions.Loosening{Position: r.config.Position("exclude", i), Setting: "exclude", Pointer: "/exclude", Was: "without " + glob, Is: "with " + glob}.Finding()
+		if len(r.base.Org.Approvers) == 0 {
+			f.Severity = evctl.Warning // nobody could approve an exception
+		}
+		found = append(found, f)
 	}
 	return found
 }

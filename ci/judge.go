@@ -10,22 +10,25 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/compat/impact"
+	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// judged is what became of one subject.
+// judged is the result for one subject.
 type judged struct {
 	subject  string
 	findings []evctl.Finding
 	passed   []passed // new versions without an error
 	rests    []string // exceptions that retired versions rest on
+	gaps     []gap    // new versions that could not be compared
+	skipped  []int    // published versions that are not valid
 	schemas  int      // versions checked
 	versions int      // versions they were compared with
 	cached   int      // of schemas, those answered from the cache
+	// introduced holds the fingerprints that the change causes although their version
+	// numbers may be those of an older finding: see markIntroduced.
+	introduced []string
 }
 
 // passed is a version that passes, and what a reader that rejects unknown
@@ -43,15 +46,19 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !s.old {
+		if s.moved, err = r.movedTypes(ctx, s); err != nil {
+			return nil, err
+		}
+	}
 	var mu sync.Mutex
 	var out []judged
-	decider := compat.New().Remember(r.options.Cache, r.options.Build)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(max(runtime.GOMAXPROCS(0), parallelRequests)) // some wait for the remote registry
 	for _, subject := range s.looksAt() {
 		group.Go(func() error {
 			j := judged{subject: subject}
-			err := r.judgeSubject(ctx, decider, s, declared.Readers(subject), &j)
+			err := r.judgeSubject(ctx, s, declared, &j)
 			mu.Lock()
 			defer mu.Unlock()
 			out = append(out, j)
@@ -63,48 +70,82 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	return out, err
 }
 
-func (r *run) judgeSubject(ctx context.Context, decider evctl.Decider, s *sides, readers []impact.Consumer, j *judged) error {
-	subject := j.subject
-	old, err := s.published.Versions(ctx, subject)
+func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.Declared, j *judged) error {
+	history, err := decide.History(ctx, s.git, s.published, j.subject)
 	if err != nil {
 		return err
 	}
-	now, err := s.current.Versions(ctx, subject)
+	now, err := s.current.States(ctx, j.subject)
 	if err != nil {
 		return err
 	}
 	settings := r.settings(s, j)
-	old = retire(old, settings)
-	candidates := unpublished(old, now)
+	q := decide.NewQuestion(r.config, j.subject, settings)
+	q.Consumers, q.History = declared.Readers(j.subject), true
+	inPlace := s.current.InPlace(j.subject)
+	candidates := unpublished(history, now, inPlace)
 	fresh := len(candidates) > 0
 	if !fresh && s.all {
-		candidates, old = newest(old, now)
+		candidates, history = newest(history, now, inPlace)
 	}
-	q := decide.NewQuestion(r.config, subject, settings)
-	q.Old, q.Consumers = old, readers
+	q.Old = retire(decide.Schemas(history), func(version int) bool {
+		irrelevant := s.broken != nil && q.Mode.All && !slices.Contains(s.broken[j.subject], version)
+		return irrelevant || settings.IsRetired(version)
+	})
 	q.ListStrict = fresh || s.remote != nil // a registry may refuse what only strict readers reject
 	for _, q.New = range candidates {
-		answer, err := q.Ask(ctx, decider)
+		answer, err := r.ask(ctx, q)
 		if err != nil {
 			return err
 		}
-		if r.options.WholeEvents {
-			decide.Enclose(answer.Findings, q.Old, q.New)
-		}
 		j.add(q, answer, fresh)
+		if fresh && len(answer.Findings) > 0 {
+			if err := r.markIntroduced(ctx, q, j); err != nil {
+				return err
+			}
+		}
 		q.Old = append(slices.Clone(q.Old), q.New)
 	}
-	return nil
+	return r.judgeMovedTypes(ctx, s, declared, j)
+}
+
+func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error) {
+	answer, err := q.Ask(ctx, r.decider)
+	if err == nil && r.options.WholeEvents {
+		decide.Enclose(answer.Findings, q.Old, q.New)
+	}
+	return answer, err
+}
+
+// markIntroduced compares with the latest published state alone, if an earlier one has
+// the same version number. The numbers in a finding then do not tell whether it is new.
+func (r *run) markIntroduced(ctx context.Context, q decide.Question, j *judged) error {
+	last := len(q.Old) - 1
+	if last < 1 || !slices.ContainsFunc(q.Old[:last], func(s *evctl.Schema) bool { return s.Version == q.Old[last].Version }) {
+		return nil
+	}
+	q.Old, q.ListStrict = q.Old[last:], false
+	answer, err := q.Ask(ctx, r.decider)
+	for _, f := range answer.Findings {
+		if f.Old != nil || len(f.Breaks) > 0 {
+			j.introduced = append(j.introduced, f.ID())
+		}
+	}
+	return err
 }
 
 // add records the answer about one version.
 func (j *judged) add(q decide.Question, answer decide.Answer, fresh bool) {
 	j.schemas++
+	j.skipped = append(j.skipped, answer.Skipped...)
+	if answer.Unchecked != "" && fresh {
+		j.gaps = append(j.gaps, gap{file: q.New.File, family: "compat", subject: j.subject, cause: answer.Unchecked})
+	}
 	if answer.Cached {
 		j.cached++
 	}
 	for _, old := range q.Old {
-		if !old.Retired && len(q.Mode.Directions()) > 0 {
+		if !old.Retired && len(q.Mode.Directions()) > 0 && answer.Verdict != evctl.Invalid {
 			j.versions++
 		}
 	}
@@ -114,12 +155,11 @@ func (j *judged) add(q decide.Question, answer decide.Answer, fresh bool) {
 	}
 }
 
-// retire marks the versions that the subject's settings take out of comparisons,
-// and no others.
-func retire(versions []*evctl.Schema, settings dir.Settings) []*evctl.Schema {
+// retire marks the versions that are left out of comparisons, and no others.
+func retire(versions []*evctl.Schema, isRetired func(version int) bool) []*evctl.Schema {
 	out := slices.Clone(versions)
 	for i, v := range out {
-		if retired := settings.IsRetired(v.Version); retired != v.Retired {
+		if retired := isRetired(v.Version); retired != v.Retired {
 			marked := *v
 			marked.Retired = retired
 			out[i] = &marked
@@ -128,35 +168,40 @@ func retire(versions []*evctl.Schema, settings dir.Settings) []*evctl.Schema {
 	return out
 }
 
-// unpublished returns the versions that the published ones do not hold in this
-// form: new ones, and published ones that were edited.
-func unpublished(old, now []*evctl.Schema) []*evctl.Schema {
-	return slices.DeleteFunc(slices.Clone(now), func(s *evctl.Schema) bool {
-		return s.Retired || slices.ContainsFunc(old, func(o *evctl.Schema) bool { return o.Version == s.Version && sameThroughRefs(o, s) })
+// unpublished returns what the change proposes: new versions and edited ones. A file
+// edited in place is new unless it says what the base branch says now, so a return
+// to an earlier state is a change.
+func unpublished(history, now []dir.State, inPlace bool) []*evctl.Schema {
+	if inPlace && len(now) > 0 {
+		current := now[len(now)-1]
+		if current.Commit != "" {
+			return nil
+		}
+		return []*evctl.Schema{current.Schema}
+	}
+	published := map[int]dir.State{}
+	for _, state := range history {
+		published[state.Version] = state
+	}
+	return slices.DeleteFunc(decide.Schemas(now), func(s *evctl.Schema) bool {
+		state, ok := published[s.Version]
+		return s.Retired || ok && state.Same(s)
 	})
 }
 
 // newest returns the newest version that is not retired, and what came before.
-func newest(old, now []*evctl.Schema) (candidate, before []*evctl.Schema) {
+func newest(history, now []dir.State, inPlace bool) (candidate []*evctl.Schema, before []dir.State) {
 	for _, s := range slices.Backward(now) {
-		if !s.Retired {
-			before = slices.DeleteFunc(slices.Clone(old), func(o *evctl.Schema) bool { return o.Version >= s.Version })
-			return []*evctl.Schema{s}, before
+		if s.Retired {
+			continue
 		}
-	}
-	return nil, old
-}
-
-// sameThroughRefs reports whether two versions say the same, and what they
-// refer to as well.
-func sameThroughRefs(a, b *evctl.Schema) bool {
-	if !registry.Same(a, b) || a.Message != b.Message || len(a.Refs) != len(b.Refs) {
-		return false
-	}
-	for name, ref := range a.Refs {
-		if other := b.Refs[name]; other == nil || !registry.Same(ref, other) {
-			return false
+		end := slices.IndexFunc(history, func(o dir.State) bool {
+			return inPlace && o.Commit == s.Commit || !inPlace && o.Version >= s.Version
+		})
+		if end < 0 {
+			end = len(history)
 		}
+		return []*evctl.Schema{s.Schema}, history[:end]
 	}
-	return true
+	return nil, history
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/git"
+	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // Lint judges the Go code of a repository alone. It needs git only for what is
@@ -49,12 +51,13 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 
 // lintAlone is report for the one family.
 func (r *run) lintAlone(ctx context.Context) (report.Report, error) {
-	r.ledger = newLedger(r.selected)
+	r.ledger, r.coverage = newLedger(r.selected), newCoverage()
 	r.base = r.baseConfig()
 	if err := r.readWaivers(); err != nil {
 		return report.Report{}, err
 	}
-	found, err := r.lintCode(ctx, &sides{files: r.scope.current, all: r.options.All})
+	s := &sides{files: r.scope.current, all: r.options.All}
+	found, err := r.lintCode(ctx, s)
 	if err != nil {
 		return report.Report{}, err
 	}
@@ -64,22 +67,13 @@ func (r *run) lintAlone(ctx context.Context) (report.Report, error) {
 	case r.analysed != nil && r.analysed.Folders == nil && len(found) > 0: // nothing could be analysed
 		return report.Report{}, errors.New(found[0].Position.File + ": " + found[0].Message)
 	}
-	old := map[string][]int{}
-	if r.options.New {
-		before := *r
-		before.ledger = newLedger(r.selected)
-		was, err := before.lintCode(ctx, &sides{files: r.scope.ancestor, all: true, old: true})
-		if err != nil {
-			return report.Report{}, err
-		}
-		for _, f := range was {
-			old[f.ID()] = nil
-		}
-	}
 	if found, err = r.settle(found); err != nil {
 		return report.Report{}, err
 	}
-	found, hidden := without(found, old)
+	found, hidden, err := r.inherit(ctx, s, found)
+	if err != nil {
+		return report.Report{}, err
+	}
 	out := report.New(r.options.Tool, report.Against{Kind: "none"}, r.ledger.list(), found)
 	out.Notes = r.notes
 	out.Hide(hidden)
@@ -122,7 +116,24 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	r.ledger.saw("lint", "unresolved-publish-calls", a.publishes)
 	r.ledger.saw("lint", "unresolved-write-calls", a.writes)
 	r.ledger["lint"].Note = a.note()
-	return a.narrowed(), nil
+	found := a.narrowed()
+	r.coverCode(found)
+	return found, nil
+}
+
+// coverCode records the changed Go files that an incomplete analysis did not check.
+func (r *run) coverCode(found []evctl.Finding) {
+	for _, f := range found {
+		if f.Rule != lintrules.Incomplete.ID {
+			continue
+		}
+		touched := slices.ContainsFunc(r.scope.changes, func(c git.Change) bool {
+			return isGo(c.Path) && (blinds(f) || path.Dir(c.Path) == path.Dir(f.Position.File))
+		})
+		if touched {
+			r.coverage.pinned[f.ID()] = true
+		}
+	}
 }
 
 // analysedCode analyses the Go modules of the work tree for those who only want

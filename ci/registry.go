@@ -13,13 +13,14 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	if !r.selected.family("registry") {
 		return nil, nil
 	}
-	found, err := dir.Compare(ctx, s.base, s.published, s.current, r.inherited, s.subjects...)
+	found, err := dir.Compare(ctx, s.base, s.published, s.current, r.defaults, s.subjects...)
 	if err != nil {
 		return nil, err
 	}
+	found = s.moved.withoutRemovals(found)
 	names := s.subjects
 	if s.all {
-		names = nil // everything, also folders that hold no version
+		names = s.chosen // nil is everything, also folders that hold no version
 	}
 	about, err := s.current.Findings(ctx, names...)
 	if err != nil {
@@ -46,7 +47,7 @@ func (r *run) mode(s *sides, subject string) evctl.Mode {
 	return r.config.Mode(subject)
 }
 
-// inherited is the mode and policy of a subject whose settings name none.
-func (r *run) inherited(subject string) (evctl.Mode, evctl.Policy) {
+// defaults returns the mode and policy of a subject whose settings name none.
+func (r *run) defaults(subject string) (evctl.Mode, evctl.Policy) {
 	return r.config.Mode(subject), r.config.Semantics.Policy
 }

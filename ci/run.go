@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/contracts/service"
 )
 
@@ -46,7 +47,7 @@ func begin(ctx context.Context, o Options) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{options: o, config: cfg, selected: selected, scope: s}
+	r := &run{options: o, config: cfg, selected: selected, scope: s, decider: compat.New().Remember(o.Cache, o.Build)}
 	if err := r.prepare(); err != nil {
 		return nil, errors.Join(err, s.repo.Close())
 	}
@@ -59,7 +60,7 @@ func (r *run) prepare() error {
 	if err := r.scope.lookBack(cfg); err != nil {
 		return err
 	}
-	r.ledger = newLedger(r.selected)
+	r.ledger, r.coverage = newLedger(r.selected), newCoverage()
 	r.base = r.baseConfig()
 	if r.scope.tip == "" {
 		r.notes = append(r.notes, "this is the first commit: nothing was published before it")
@@ -87,7 +88,9 @@ type run struct {
 	base     *config.Config // of the base branch; nil if it has none
 	selected selection
 	scope    *scope
+	decider  evctl.Decider
 	ledger   ledger
+	coverage *coverage
 	unasked  bool // there is a remote registry, and it is left out
 	waivers  waivers
 	analysed *service.Lint // nil if no Go code was analysed
@@ -104,14 +107,14 @@ func (r *run) report(ctx context.Context) (report.Report, error) {
 	if err != nil {
 		return report.Report{}, err
 	}
-	old, err := r.oldFindings(ctx, sides)
+	found = r.cover(ctx, sides, slices.Concat(found, r.guards(), r.newExcludes(sides)))
+	if found, err = r.settle(found); err != nil {
+		return report.Report{}, err
+	}
+	found, hidden, err := r.inherit(ctx, sides, found)
 	if err != nil {
 		return report.Report{}, err
 	}
-	if found, err = r.settle(append(found, r.guards()...)); err != nil {
-		return report.Report{}, err
-	}
-	found, hidden := without(found, old)
 	out := report.New(r.options.Tool, r.against(sides), r.ledger.list(), found)
 	out.Notes = r.notes
 	out.Summary.Strict = r.strict
@@ -125,19 +128,4 @@ func (r *run) against(s *sides) report.Against {
 		a.Registry = hosts(r.config.Registry)
 	}
 	return a
-}
-
-// without parts the findings that the old side has too from the others: those
-// with a fingerprint that it has, which break no version beyond those it breaks
-// there.
-func without(findings []evctl.Finding, old map[string][]int) (kept, hidden []evctl.Finding) {
-	for _, f := range findings {
-		broken, has := old[f.ID()]
-		if !has || slices.ContainsFunc(f.Breaks, func(version int) bool { return !slices.Contains(broken, version) }) {
-			kept = append(kept, f)
-			continue
-		}
-		hidden = append(hidden, f)
-	}
-	return kept, hidden
 }

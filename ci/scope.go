@@ -5,28 +5,33 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 )
 
 // scope is what a run compares with what.
 type scope struct {
-	repo      *git.Repo
-	layout    dir.Layout
-	ref       string // what the change is compared with, as one would type it
-	tip       string // the commit whose versions are published; empty if nothing is
-	since     string // the commit from which something counts as changed
-	published fs.FS  // the files at tip
-	ancestor  fs.FS  // the files at since
-	current   fs.FS  // the files as they would be after the merge
-	changed   map[string]bool
+	repo       *git.Repo
+	layout     dir.Layout
+	ref        string // what the change is compared with, as one would type it
+	tip        string // the commit whose versions are published; empty if nothing is
+	since      string // the commit from which something counts as changed
+	published  fs.FS  // the files at tip
+	ancestor   fs.FS  // the files at since
+	current    fs.FS  // the files as they would be after the merge
+	changes    []git.Change
+	changed    map[string]bool // old and new paths
+	submodules []string        // that the change adds, removes or moves
+	unignored  fs.FS           // current, without the files that git ignores
 }
 
 // openScope finds the two sides of a run. The repository must be closed.
@@ -42,6 +47,9 @@ func openScope(ctx context.Context, cfg *config.Config, o Options) (*scope, erro
 	s := &scope{repo: repo, layout: layoutOf(cfg), changed: map[string]bool{}}
 	if err := s.find(ctx, o); err != nil {
 		return nil, errors.Join(err, repo.Close())
+	}
+	if s.unignored = s.current; !o.Staged && !repo.IsBare() {
+		s.unignored = git.WithoutIgnored(ctx, repo.Root(), s.current)
 	}
 	return s, nil
 }
@@ -62,8 +70,12 @@ func (s *scope) find(ctx context.Context, o Options) error {
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
+	s.changes = changes
 	for _, c := range changes {
 		s.changed[c.Path] = true
+		if c.Kind == git.Submodule {
+			s.submodules = append(s.submodules, c.Path)
+		}
 		if c.Old != "" {
 			s.changed[c.Old] = true
 		}
@@ -93,7 +105,7 @@ func (s *scope) lookBack(cfg *config.Config) error {
 	if s.layout = layoutOf(cfg); cfg.File != "" || cfg.HasPlaces() {
 		return nil
 	}
-	_, err := config.Discover(cfg.Root, s.current)
+	_, err := config.Discover(cfg.Root, s.unignored)
 	return err
 }
 
@@ -153,8 +165,8 @@ func (s *scope) edited(ctx context.Context, head string) (bool, error) {
 		return false, err
 	}
 	changes = slices.DeleteFunc(changes, func(c git.Change) bool {
-		_, schema := evctl.FormatOf(c.Path)
-		return !schema
+		_, schema := schemafile.FormatOf(c.Path)
+		return !schema && !discover.NamesVersion(c.Path) || discover.OwnName(c.Path) != ""
 	})
 	if len(changes) == 0 {
 		return false, nil
@@ -176,6 +188,29 @@ func (s *scope) edited(ctx context.Context, head string) (bool, error) {
 		}
 		return ok
 	}), nil
+}
+
+// moves maps the old paths of moved files to the new ones. Besides git's renames, a
+// deleted and an added file are a move if no other has their name.
+func (s *scope) moves() map[string]string {
+	moves := map[string]string{}
+	deleted, added := map[string][]string{}, map[string][]string{}
+	for _, c := range s.changes {
+		switch name := path.Base(c.Path); c.Kind {
+		case git.Renamed:
+			moves[c.Old] = c.Path
+		case git.Deleted:
+			deleted[name] = append(deleted[name], c.Path)
+		case git.Added:
+			added[name] = append(added[name], c.Path)
+		}
+	}
+	for name, from := range deleted {
+		if len(from) == 1 && len(added[name]) == 1 {
+			moves[from[0]] = added[name][0]
+		}
+	}
+	return moves
 }
 
 func (s *scope) ours(ctx context.Context, staged bool) (fs.FS, error) {

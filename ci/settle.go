@@ -16,9 +16,10 @@ import (
 )
 
 // settle is what becomes of findings once they are collected: severities of
-// the configuration, then exceptions, then the baseline.
+// the configuration, then gaps in coverage, then exceptions, then the baseline.
 func (r *run) settle(found []evctl.Finding) ([]evctl.Finding, error) {
-	found = r.except(r.severities(r.wanted(found)))
+	found = r.severities(r.wanted(found))
+	found = r.except(append(found, r.severities(r.unexplained(found))...))
 	return found, r.baseline(found)
 }
 
@@ -70,6 +71,11 @@ func (r *run) baseline(found []evctl.Finding) error {
 		r.notes = append(r.notes, fmt.Sprintf("%d of %s do not count: the base branch's copy does not list them, and a baseline only shrinks", n, name))
 	}
 	counts.Mark(found)
+	for i, f := range found {
+		if r.coverage.pinned[f.ID()] && !r.options.WriteBaseline {
+			found[i].Baseline = nil
+		}
+	}
 	return nil
 }
 

@@ -1,15 +1,20 @@
 package ci
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schemafile"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -23,35 +28,35 @@ type sides struct {
 	remote    remote // nil if it is not asked
 	current   *dir.Registry
 	files     fs.FS               // of the current side
+	moved     *movedTypes         // nil if no Protobuf message changed its file
 	declared  *consumers.Declared // by contracts; nil until somebody asks
 	all       bool                // look at every subject
-	old       bool                // they stand for the old side, for --new
+	old       bool                // current is the base branch: see inherit
+	broken    map[string][]int    // on the old side: the only versions to compare with, by subject
 	subjects  []string            // else at these, sorted
 	chosen    []string            // of all, these alone; nil: every one
 }
 
 func (r *run) openSides(ctx context.Context) (*sides, error) {
-	layout := layoutOf(r.config)
-	current, err := dir.Open(r.scope.current, layout)
+	current, err := dir.Open(r.scope.unignored, r.layout())
 	if err != nil {
 		return nil, &UsageError{err, "evctl config verify"}
 	}
-	quiet := !r.options.All && !r.options.New && !r.touchesSchemas()
-	if quiet && len(layout.Patterns) == 0 && len(current.Subjects()) > 0 {
+	if !r.options.All && len(current.Subjects()) > 0 && !r.touchesSchemas() {
 		return &sides{current: current, files: r.scope.current}, nil
 	}
-	if r.base != nil {
-		layout = layoutOf(r.base) // what was published stays where it was
-	}
-	published, err := dir.Published(ctx, r.scope.repo, r.scope.tip, layout)
+	published, err := dir.Published(ctx, r.scope.repo, r.scope.tip, r.publishedLayout())
 	if err != nil {
 		return nil, err
 	}
+	base, err := dir.Open(r.scope.ancestor, r.publishedLayout())
+	if err != nil {
+		return nil, err
+	}
+	moves := r.scope.moves()
+	published.Follow(current, moves)
+	base.Follow(current, moves)
 	current.Continue(published)
-	base, err := dir.Open(r.scope.ancestor, layout)
-	if err != nil {
-		return nil, err
-	}
 	s := &sides{base: base, git: published, published: published, current: current, files: r.scope.current, all: r.options.All}
 	if err := r.hasInput(s); err != nil {
 		return nil, err
@@ -63,7 +68,38 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	return s, err
 }
 
-// hasInput refuses a configuration that leads to no schema, event or contract, on
+// layout returns where the change has its schemas. A file that only the change
+// excludes is still compared, if it can be.
+func (r *run) layout() dir.Layout {
+	layout := layoutOf(r.config)
+	if r.base != nil && r.base.File != "" {
+		layout.Exclude = slices.DeleteFunc(slices.Clone(layout.Exclude), func(glob string) bool { return !slices.Contains(r.base.Exclude, glob) })
+	}
+	return layout
+}
+
+// publishedLayout returns where the base branch has its schemas: where its own
+// configuration says, and in the places that the change adds.
+func (r *run) publishedLayout() dir.Layout {
+	layout := r.layout()
+	if r.base == nil {
+		return layout
+	}
+	was := layoutOf(r.base)
+	if was.Dir != "" {
+		layout.Name, layout.Dir = was.Name, was.Dir
+	}
+	layout.Patterns = append(was.Patterns, layout.Patterns...)
+	known := map[dir.Pattern]bool{}
+	layout.Patterns = slices.DeleteFunc(layout.Patterns, func(p dir.Pattern) bool {
+		defer func() { known[p] = true }()
+		return known[p]
+	})
+	layout.ImportRoots = slices.Concat(was.ImportRoots, layout.ImportRoots)
+	return layout
+}
+
+// hasInput refuses a configuration that leads to no schema, event, contract or Go code, on
 // neither side: a run over nothing is not a pass. A hook is left alone, since
 // what is configured may not be staged yet.
 func (r *run) hasInput(s *sides) error {
@@ -78,24 +114,42 @@ func (r *run) hasInput(s *sides) error {
 	if err != nil || len(files) > 0 {
 		return err
 	}
-	if len(r.options.Only) > 0 && r.selected.family("lint") { // who asks for it by name needs no schema
+	if r.selected.family("lint") {
 		if modules, err := goModules(s.files); err != nil || len(modules) > 0 {
 			return err
 		}
 	}
-	return &UsageError{fmt.Errorf("nothing to check: no file is where %s says", r.config.File), "evctl config verify looks for what is missing"}
+	if !r.config.HasPlaces() {
+		return &UsageError{errors.New("nothing to check: found no schema, event, contract or Go code"), "list the schema files under schemas in evctl.yaml"}
+	}
+	return &UsageError{fmt.Errorf("nothing to check: no file is where %s says", r.config.File), "correct the paths under registry and schemas, or add a schema there"}
 }
 
-// touchesSchemas reports whether the change holds a file that could matter to a
-// registry; it opens none.
+// touchesSchemas reports whether the change holds a file that could matter to a registry.
 func (r *run) touchesSchemas() bool {
 	for file := range r.scope.changed {
-		_, schema := evctl.FormatOf(file)
-		if schema || path.Ext(file) == ".yaml" || path.Base(file) == "evctl.lock" {
+		if path.Base(file) == "evctl.lock" || r.couldBeSchema(file) {
 			return true
 		}
 	}
 	return false
+}
+
+// couldBeSchema reports whether a pattern or a reference could make a file a schema.
+func (r *run) couldBeSchema(file string) bool {
+	_, known := schemafile.FormatOf(file)
+	switch ending := path.Ext(file); {
+	case known || discover.NamesVersion(file):
+		return true
+	case ending == ".go" || discover.IsDocumentation(file):
+		return false
+	case ending == "" || ending == ".schema":
+		return true
+	}
+	return slices.ContainsFunc([]fs.FS{r.scope.current, r.scope.ancestor}, func(side fs.FS) bool {
+		raw := bytes.TrimLeft(discover.Read(side, file), "\xef\xbb\xbf \t\r\n")
+		return bytes.HasPrefix(raw, []byte("{")) || schemafile.DeclaresJSONSchema(file, raw)
+	})
 }
 
 // join adds the remote registry to what is published, if there is one and it

@@ -12,17 +12,14 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/discover"
 )
 
 // foreign folders hold files that are not the repository's own.
 var foreign = []string{"node_modules", "vendor", "testdata"}
 
-// configurations are names of the tool's own file. Where nobody chose the globs,
-// a folder that has one is judged by it, and not from above.
-var configurations = []string{"evctl.yaml", ".evctl.yaml"}
-
 // fileName is what a contract is called where nobody chose the globs.
-const fileName = "contract.yaml"
+const fileName = "contract.{yaml,yml}"
 
 // find lists the files that the globs match, sorted, each once. It does not go
 // into foreign folders, those given and those whose names begin with a dot,
@@ -61,8 +58,9 @@ func skips(folder string) bool {
 	return strings.HasPrefix(folder, ".") || slices.Contains(foreign, folder)
 }
 
+// hasConfiguration reports whether a folder has an evctl.yaml, which checks it instead.
 func hasConfiguration(fsys fs.FS, folder string) bool {
-	return slices.ContainsFunc(configurations, func(name string) bool {
+	return slices.ContainsFunc(discover.ConfigNames(), func(name string) bool {
 		_, err := fs.Stat(fsys, path.Join(folder, name))
 		return err == nil
 	})

@@ -147,11 +147,12 @@ func (s *Files) resolve(schema *evctl.Schema) {
 // or a file by its path from the one that refers. It returns nil if that is
 // nothing, or ambiguous.
 func (s *Files) target(from *evctl.Schema, ref jsonschema.Ref) (key string, target *evctl.Schema) {
-	switch found := s.ids[ref.URI]; {
-	case len(found) == 1:
-		return ref.URI, found[0]
-	case len(found) > 1:
-		return ref.URI, nil
+	if found := s.ids[ref.URI]; len(found) > 0 {
+		if slices.ContainsFunc(found, func(v *evctl.Schema) bool { return v.Subject != found[0].Subject }) {
+			return ref.URI, nil
+		}
+		// An $id means the first version that has it, as in registry/dir.
+		return ref.URI, slices.MinFunc(found, func(a, b *evctl.Schema) int { return a.Version - b.Version })
 	}
 	raw, _, _ := strings.Cut(ref.Raw, "#")
 	if named, err := evctl.ParseSchemaRef(raw); err == nil {

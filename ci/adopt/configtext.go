@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // config writes a commented evctl.yaml for what was found. What is only an
@@ -24,8 +25,8 @@ compatibility: FULL_ALL
 # overrides:
 #   - {subject: "internal.*", compatibility: BACKWARD}
 
-# lenient: producers write only what their schema knows, consumers drop what
-# theirs does not know. strict: documents are taken as they are.
+# lenient: producers write only declared fields, and consumers ignore unknown
+# fields. strict: every document that the schema accepts counts.
 semantics: {policy: lenient}
 
 # Samples of events, checked against the envelope and their schemas.
@@ -68,19 +69,34 @@ func (s *Survey) writeRegistry(b *strings.Builder) {
 	fmt.Fprintf(b, "# Published versions, one file each: %s/%s/SUBJECT/1.json 2.json …\n", dirs[0], name)
 	fmt.Fprintf(b, "registry:\n  name: %s\n  dir: %s\n", name, dirs[0])
 	b.WriteString("  # url: https://registry.example.com   # a Confluent-compatible registry, joined with git\n\n")
-	for _, other := range dirs[1:] {
-		fmt.Fprintf(b, "# also found, not configured: %s\n", other)
-	}
 }
 
 func (s *Survey) writeLayouts(b *strings.Builder) {
-	if len(s.Loose) == 0 {
-		return
+	var layout dir.Layout
+	for _, glob := range slices.Sorted(maps.Keys(s.Loose)) { // for a Survey that Look did not make
+		layout.Patterns = append(layout.Patterns, dir.Pattern{Path: glob, Subject: "{subject}"})
 	}
-	b.WriteString("# Files that are edited in place: a version is each state of the file on the\n" +
-		"# base branch that says something new. First match wins.\nschemas:\n")
-	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
-		fmt.Fprintf(b, "  - {path: %q, subject: \"{subject}\"}   # %s\n", pattern, text.Count(s.Loose[pattern], "file", "files"))
+	if s.schemas != nil {
+		layout = s.schemas.layout
+	}
+	b.WriteString("# Other schema files; the first match wins. {version} matches 2, v2, 2.1.0 or 1-0-2.\n" +
+		"# Without it, a file is edited in place and its versions come from git's history.\n")
+	if len(layout.Patterns) == 0 {
+		b.WriteString("# schemas:\n#   - {path: \"events/{subject}.avsc\"}\n")
+	} else {
+		b.WriteString("schemas:\n")
+	}
+	for _, p := range layout.Patterns {
+		fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(s.Loose[p.Path], "file", "files"))
+	}
+	b.WriteString("\n# Files and folders that are not checked. Any other changed schema must be covered above.\n")
+	if len(layout.Exclude) == 0 {
+		b.WriteString("# exclude: [\"docs/examples\"]\n")
+	} else {
+		b.WriteString("exclude:\n")
+	}
+	for _, glob := range layout.Exclude {
+		fmt.Fprintf(b, "  - %q   # %s\n", glob, s.schemas.reasons[glob])
 	}
 	b.WriteString("\n")
 }
@@ -94,6 +110,11 @@ func (s *Survey) Lines() []string {
 	}
 	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
 		lines = append(lines, fmt.Sprintf("%s like %s", text.Count(s.Loose[pattern], "schema file", "schema files"), pattern))
+	}
+	if s.schemas != nil {
+		for _, glob := range s.schemas.layout.Exclude {
+			lines = append(lines, fmt.Sprintf("excluded: %s (%s)", glob, s.schemas.reasons[glob]))
+		}
 	}
 	if n := len(s.Documents); n > 0 {
 		lines = append(lines, text.Count(n, "OpenAPI document", "OpenAPI documents"))

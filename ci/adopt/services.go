@@ -36,7 +36,7 @@ func (s *Survey) planContracts(p *Plan) {
 			p.Notes = append(p.Notes, Note{Path: document, Why: fmt.Sprintf("no contract is proposed: %v", err)})
 			continue
 		}
-		p.Files = append(p.Files, File{target, text, 0o644, "what the service behind " + path.Base(document) + " promises; evctl rfc judges it"})
+		p.Files = append(p.Files, File{target, text, 0o644, "what the service behind " + path.Base(document) + " promises; evctl rfc checks it"})
 	}
 }
 

@@ -2,22 +2,21 @@
 //
 // Call [Look], show the [Survey], then [Survey.Plan] for the files that are
 // missing, and [Plan.Write] to write them. A file that exists is never touched;
-// the plan says what to add to it by hand. The package judges no schema: the
-// caller runs the gate between looking and writing.
+// the plan says what to add to it by hand. The package checks no schema: the
+// caller runs the gate with the configuration.
 package adopt
 
 import (
 	"context"
 	"io/fs"
+	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -36,10 +35,9 @@ type Survey struct {
 	HooksDir   string         // absolute, where git looks for hooks
 	Framework  string         // pre-commit, husky, or "" for plain git
 	Host       string         // github, gitlab, or ""
-}
 
-// maxFiles bounds how many files Look visits.
-const maxFiles = 200_000
+	schemas *schemaPlan
+}
 
 // Look surveys the repository that dir lies in.
 func Look(ctx context.Context, dir string) (*Survey, error) {
@@ -53,7 +51,7 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 		return nil, err
 	}
 	s.Host = host(s.Root, repo.Origin(ctx))
-	s.ConfigFile = s.first("evctl.yaml", ".evctl.yaml")
+	s.ConfigFile = s.first(discover.ConfigNames()...)
 	s.Codeowners = s.first(".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")
 	switch {
 	case s.first(".pre-commit-config.yaml") != "":
@@ -61,7 +59,15 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 	case s.first(".husky") != "":
 		s.Framework = "husky"
 	}
-	return s, s.walk(ctx)
+	files := git.WithoutIgnored(ctx, s.Root, os.DirFS(s.Root))
+	if s.schemas, err = planSchemas(ctx, files); err != nil {
+		return nil, err
+	}
+	if layout := s.schemas.layout; layout.Dir != "" {
+		s.Registries[layout.Dir], s.Versions = []string{layout.Name}, s.schemas.versions
+	}
+	maps.Copy(s.Loose, s.schemas.counts)
+	return s, s.findDocuments(ctx, files)
 }
 
 func host(root, origin string) string {
@@ -88,60 +94,18 @@ func (s *Survey) first(names ...string) string {
 	return ""
 }
 
-// passedOver are folders that hold other people's files.
-var passedOver = []string{"node_modules", "vendor", "testdata", "third_party", "dist", "build", "target"}
-
-func (s *Survey) walk(ctx context.Context) error {
-	seen := 0
-	return fs.WalkDir(os.DirFS(s.Root), ".", func(file string, d fs.DirEntry, err error) error {
+// findDocuments lists the OpenAPI documents, outside other people's code and build output.
+func (s *Survey) findDocuments(ctx context.Context, files fs.FS) error {
+	return fs.WalkDir(files, ".", func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case err != nil:
-			return nil // a folder that cannot be read is not ours to judge
-		case d.IsDir() && file != "." && (strings.HasPrefix(d.Name(), ".") || slices.Contains(passedOver, d.Name())):
+		case err != nil: // a folder that cannot be read is skipped
+		case d.IsDir() && file != "." && (discover.ForeignFolder(file+"/") != "" || slices.Contains([]string{"third_party", "dist", "build", "target"}, d.Name())):
 			return fs.SkipDir
-		case d.IsDir():
-			return nil
+		case slices.Contains(documentNames, d.Name()):
+			s.Documents = append(s.Documents, file)
 		}
-		if seen++; seen > maxFiles {
-			return fs.SkipAll
-		}
-		s.file(file)
 		return nil
 	})
-}
-
-// file counts one file, if it is a schema or an OpenAPI document.
-func (s *Survey) file(file string) {
-	if slices.Contains(documentNames, path.Base(file)) {
-		s.Documents = append(s.Documents, file)
-		return
-	}
-	format, ok := evctl.FormatOf(file)
-	if !ok {
-		return
-	}
-	if dir, registry, ok := embedded(file); ok {
-		s.Versions++
-		if !slices.Contains(s.Registries[dir], registry) {
-			s.Registries[dir] = append(s.Registries[dir], registry)
-		}
-		return
-	}
-	switch {
-	case format == evctl.JSON && strings.HasSuffix(file, ".schema.json"):
-		s.Loose["**/{subject}.schema.json"]++
-	case format != evctl.JSON:
-		s.Loose["**/{subject}"+format.Ext()]++
-	}
-}
-
-// embedded splits DIR/REGISTRY/SUBJECT/VERSION.ext.
-func embedded(file string) (dir, registry string, ok bool) {
-	base := path.Base(file)
-	version, err := strconv.Atoi(strings.TrimSuffix(base, path.Ext(base)))
-	folder := path.Dir(path.Dir(file)) // DIR/REGISTRY
-	dir = path.Dir(folder)
-	return dir, path.Base(folder), err == nil && version > 0 && folder != "." && dir != "."
 }

@@ -82,8 +82,13 @@ func (c *Config) checkLayouts() error {
 		if l.Path == "" {
 			return c.errorAt([]any{"schemas", i}, "no path, want the files that are schemas")
 		}
-		if l.Subject == "" && !strings.Contains(l.Path, "{subject}") {
+		if l.Subject == "" && !strings.Contains(l.Path, "{subject}") && !strings.Contains(l.Path, "{subject...}") {
 			return c.errorAt([]any{"schemas", i, "path"}, "no subject, want {subject} in the path or a key subject")
+		}
+	}
+	for i, glob := range c.Exclude {
+		if glob == "" || !doublestar.ValidatePattern(glob) {
+			return c.errorAt([]any{"exclude", i}, "%q is not a valid glob", glob)
 		}
 	}
 	for i, o := range c.Overrides {
@@ -167,7 +172,7 @@ func (c *Config) Verify(rules []evctl.Rule, fsys fs.FS) error {
 		{&c.Org.Calendar, []any{"org", "calendar"}},
 		{&c.Org.Quarantine, []any{"org", "quarantine"}},
 		{&c.Org.Replay, []any{"org", "replay"}},
-	}, c.Kafka.certificates()...) {
+	}, append(c.Kafka.certificates(), places(c.ImportRoots, "import-roots")...)...) {
 		if *p.path != "" && !c.exists(fsys, *p.path) {
 			faults = append(faults, c.errorAt(p.keys, "%s does not exist", *p.path))
 		}

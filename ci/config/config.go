@@ -4,7 +4,7 @@
 // (an unknown key is an error with its place and the key that was meant) and
 // fills in what a repository without one gets. [Config.Verify] checks what a
 // run would notice late. evctl.schema.json describes the file for editors. The
-// package reads no registry and no git.
+// package reads no registry, and asks git only which files it ignores.
 package config
 
 import (
@@ -29,7 +29,9 @@ var Schema []byte
 type Config struct {
 	Version       int        `yaml:"version"` // 1
 	Registry      Registry   `yaml:"registry"`
-	Schemas       []Layout   `yaml:"schemas"` // first match wins
+	Schemas       []Layout   `yaml:"schemas"`      // first match wins
+	Exclude       []string   `yaml:"exclude"`      // globs of files and folders that are not checked
+	ImportRoots   []string   `yaml:"import-roots"` // further folders for Protobuf imports and references
 	Semantics     Semantics  `yaml:"semantics"`
 	Compatibility Mode       `yaml:"compatibility"`
 	Overrides     []Override `yaml:"overrides"` // first match wins
@@ -76,13 +78,13 @@ type Glue struct {
 	Region   string `yaml:"region"`
 }
 
-// A Layout says which files that are edited in place are which subjects. Path
-// and Subject may hold {placeholders}; {version} may stand in Path.
+// A Layout says which files are which subjects. Path and Subject may hold
+// {placeholders}. Without {version} in Path, the files are edited in place.
 type Layout struct {
 	Path    string `yaml:"path"`
 	Subject string `yaml:"subject"`
 	Since   string `yaml:"since"`   // the git ref from which versions count
-	Root    string `yaml:"root"`    // where imports and references are looked up
+	Root    string `yaml:"root"`    // confines imports and references; empty means the repository
 	Message string `yaml:"message"` // the Protobuf message that the subject stands for
 }
 
@@ -140,7 +142,7 @@ func Default() *Config {
 		Compatibility: Mode{evctl.FullAll},
 		Envelope:      Envelope{MaxBytes: 900_000},
 		Lint:          Lint{Packages: []string{"./..."}, MinConfidence: "medium"},
-		Contracts:     []string{"**/contract.yaml"},
+		Contracts:     []string{"**/contract.{yaml,yml}"},
 		Exceptions:    Exceptions{File: "evctl.exceptions.yaml", SameChange: "deny"},
 		FailOn:        FailOn{evctl.Error},
 	}

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,25 +11,26 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/internal/discover"
 )
 
-// ErrNothing says that a repository has neither a configuration nor schemas nor contracts.
-var ErrNothing = errors.New("nothing to check: no evctl.yaml, no folder schemas/REGISTRY/SUBJECT, no *.schema.json, *.avsc or *.proto file, no contract.yaml; evctl init writes a configuration")
+// ErrNothing says that a repository has no configuration, schemas, contracts or Go code.
+var ErrNothing = errors.New("nothing to check: found no evctl.yaml, schema file, contract.yaml or go.mod; evctl init writes a configuration")
 
-// Discover is the configuration of a repository without a file: the embedded
-// registry in schemas if it is there, else every loose schema file. Fsys holds
-// the repository's files, root is where they are. Beside ErrNothing stands the
-// configuration that holds for what the repository once held.
+// Discover returns the configuration of a repository without a file: the embedded
+// registry in schemas, and every other schema file. Fsys holds the repository's
+// files, root is where they are. With ErrNothing it also returns the defaults.
 func Discover(root string, fsys fs.FS) (*Config, error) {
 	if isBare(fsys) {
 		return nil, fmt.Errorf("%s is a bare repository: want a work tree, such as git worktree add makes", root)
 	}
 	c := Default()
 	c.Root = root
-	if err := c.Fill(fsys); err != nil {
+	found, err := c.fill(fsys)
+	if err != nil {
 		return nil, err
 	}
-	if c.HasPlaces() {
+	if c.HasPlaces() || found.GoModule {
 		return c, nil
 	}
 	services, err := contracts.Files(fsys, c.Contracts, true)
@@ -41,30 +43,35 @@ func Discover(root string, fsys fs.FS) (*Config, error) {
 // HasPlaces reports whether it is known where schemas are.
 func (c *Config) HasPlaces() bool { return c.Registry.Dir != "" || len(c.Schemas) > 0 }
 
-// Fill looks for schemas where the configuration names no place for them: below
+// Fill searches for schemas if the configuration names no place for them: below
 // the folder of its file, in the repository's files.
 func (c *Config) Fill(fsys fs.FS) error {
 	if c.HasPlaces() {
 		return nil
 	}
+	_, err := c.fill(fsys)
+	return err
+}
+
+func (c *Config) fill(fsys fs.FS) (discover.Result, error) {
 	below, err := fs.Sub(fsys, c.dir())
 	if err != nil {
-		return err
+		return discover.Result{}, err
 	}
-	registries, err := embedded(below)
-	switch {
-	case err != nil:
-		return err
-	case slices.Contains(registries, c.Registry.Name):
-		registries = []string{c.Registry.Name}
+	found, err := discover.Scan(below)
+	if err != nil {
+		return found, err
+	}
+	files := found.Schemas
+	switch registries := registriesOf(slices.Concat(files, found.Numbered)); {
+	case slices.Contains(registries, c.Registry.Name) || len(registries) == 1 && c.Registry.Name == "":
+		c.Registry.Name, c.Registry.Dir = cmp.Or(c.Registry.Name, registries[0]), path.Join(c.dir(), "schemas")
+		files = slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(file, "schemas/"+c.Registry.Name+"/") })
 	case len(registries) > 1:
-		return fmt.Errorf("schemas holds more than one registry (%s): name one as registry.name in evctl.yaml", strings.Join(registries, ", "))
-	case len(registries) == 0 || c.Registry.Name != "":
-		c.Schemas, err = loose(below, c.dir())
-		return err
+		return found, fmt.Errorf("schemas holds more than one registry (%s): name one as registry.name in evctl.yaml", strings.Join(registries, ", "))
 	}
-	c.Registry.Name, c.Registry.Dir = registries[0], path.Join(c.dir(), "schemas")
-	return nil
+	c.Schemas = layoutsOf(files, c.dir())
+	return found, nil
 }
 
 // isBare reports whether the files are those of a bare git repository.
@@ -77,75 +84,72 @@ func isBare(fsys fs.FS) bool {
 	return true
 }
 
-// registryOf returns the registry of a version at
-// schemas/REGISTRY/SUBJECT/VERSION.EXT, or "" for any other file.
-func registryOf(file string) string {
-	parts := strings.Split(file, "/")
-	if len(parts) != 4 {
-		return ""
-	}
-	version := strings.TrimSuffix(parts[3], path.Ext(file))
-	if _, ok := evctl.FormatOf(file); !ok || version == "" || version[0] == '0' || strings.Trim(version, "0123456789") != "" {
-		return ""
-	}
-	return parts[1]
-}
-
-// embedded lists the folders of schemas that hold subjects.
-func embedded(fsys fs.FS) ([]string, error) {
+// registriesOf returns the registries of the files at schemas/REGISTRY/SUBJECT/N.EXT.
+func registriesOf(files []string) []string {
 	var names []string
-	err := fs.WalkDir(fsys, "schemas", func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
+	for _, file := range files {
+		parts := strings.Split(file, "/")
+		if len(parts) != 4 || parts[0] != "schemas" {
+			continue
 		}
-		if name := registryOf(file); name != "" && !slices.Contains(names, name) {
-			names = append(names, name)
+		if stem := discover.Stem(parts[3]); stem != parts[3] && strings.Trim(stem, "0123456789") == "" && discover.NamesVersion(file) {
+			names = append(names, parts[1])
 		}
-		return nil
-	})
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
 	}
-	return names, err
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
-// foreign folders hold files that are not the repository's own.
-var foreign = []string{"node_modules", "vendor", "testdata"}
-
-// loose makes each schema file a subject, named by its path without extension.
-// Fsys is the folder dir of the repository.
-func loose(fsys fs.FS, dir string) ([]Layout, error) {
+// layoutsOf names subjects after their paths, which are below dir. A file with a
+// schema's ending is a subject; other files that are named like versions make their
+// folder one.
+func layoutsOf(files []string, dir string) []Layout {
+	versions := slices.DeleteFunc(slices.Clone(files), func(file string) bool { return !discover.NamesVersion(file) || discover.SchemaEnding(file) != "" })
+	folders := discover.Folders(versions)
+	claims := map[string][]string{}
+	var single []string
+	for _, file := range files {
+		_, besideVersions := slices.BinarySearch(folders, path.Dir(file))
+		versionOrCopy := besideVersions && (discover.NamesVersion(file) || discover.IsAlias(discover.Stem(path.Base(file))))
+		if (!versionOrCopy || discover.SchemaEnding(file) != "") && !strings.ContainsAny(file, "{}") {
+			single = append(single, file)
+			claims[discover.SubjectName(file)] = append(claims[discover.SubjectName(file)], file)
+		}
+	}
 	var layouts []Layout
-	err := fs.WalkDir(fsys, ".", func(file string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
+	for _, file := range single {
+		subject := discover.SubjectName(file)
+		if file != owner(claims[subject]) {
+			subject = file
 		}
-		if name := d.Name(); d.IsDir() {
-			if file != "." && (strings.HasPrefix(name, ".") || slices.Contains(foreign, name)) {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if subject, ok := looseSubject(file); ok {
-			layouts = append(layouts, Layout{Path: Literal(path.Join(dir, file)), Subject: subject})
-		}
-		return nil
-	})
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
+		layouts = append(layouts, Layout{Path: Literal(path.Join(dir, file)), Subject: subject})
 	}
-	return layouts, err
+	for _, folder := range folders {
+		subject := folder
+		if folder == "." {
+			subject = "schema"
+		}
+		if !strings.ContainsAny(folder, "{}") {
+			layouts = append(layouts, Layout{Path: path.Join(Literal(path.Join(dir, folder)), "{version}"), Subject: subject})
+		}
+	}
+	return layouts
 }
 
-func looseSubject(file string) (string, bool) {
-	format, ok := evctl.FormatOf(file)
-	if !ok || strings.ContainsAny(file, "{}") {
-		return "", false
+// owner returns which of the files that differ only in their ending gets the name
+// without an ending, or "". Baselines hold such names of .avsc, .proto and
+// .schema.json files, so these come first.
+func owner(files []string) string {
+	if len(files) > 1 {
+		files = slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+			_, standard := evctl.FormatOf(file)
+			return !standard || discover.SchemaEnding(file) == ""
+		})
 	}
-	if format == evctl.JSON {
-		return strings.CutSuffix(file, ".schema.json")
+	if len(files) != 1 {
+		return ""
 	}
-	return strings.TrimSuffix(file, path.Ext(file)), true
+	return files[0]
 }
 
 // Literal returns the glob, and the path of a Layout, that matches one file.

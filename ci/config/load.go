@@ -1,6 +1,7 @@
 package config
 
 import (
+	"context"
 	"fmt"
 	"io/fs"
 	"os"
@@ -8,14 +9,13 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
-// names are what the file may be called, the first one first.
-var names = [...]string{"evctl.yaml", ".evctl.yaml"}
-
 // Load reads the configuration that holds in dir: the named file, relative to
-// dir, or else the nearest evctl.yaml or .evctl.yaml from dir up to the root of
+// dir, or else the nearest evctl.yaml or .evctl.yaml (or .yml) from dir up to the root of
 // the git repository. Without one it looks at what the repository holds; see
 // [Discover]. The error about a text is a [*yamldoc.Error].
 func Load(dir, file string) (*Config, error) {
@@ -33,8 +33,9 @@ func Load(dir, file string) (*Config, error) {
 	if file == "" {
 		file = lookUp(dir, root)
 	}
+	files := git.WithoutIgnored(context.Background(), root, os.DirFS(root))
 	if file == "" {
-		return Discover(root, os.DirFS(root))
+		return Discover(root, files)
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -49,7 +50,7 @@ func Load(dir, file string) (*Config, error) {
 		return nil, err
 	}
 	c.Root = root
-	return c, c.Fill(os.DirFS(root))
+	return c, c.Fill(files)
 }
 
 // repository is the nearest folder from dir upwards that holds .git, a folder
@@ -67,7 +68,7 @@ func repository(dir string) string {
 
 func lookUp(dir, root string) string {
 	for at := dir; ; at = filepath.Dir(at) {
-		for _, name := range names {
+		for _, name := range discover.ConfigNames() {
 			file := filepath.Join(at, name)
 			if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
 				return file
@@ -113,6 +114,8 @@ func (c *Config) anchor() error {
 	}
 	paths = append(paths, c.Kafka.relative()...)
 	paths = append(paths, places(c.Envelope.Events, "envelope", "events")...)
+	paths = append(paths, places(c.Exclude, "exclude")...)
+	paths = append(paths, places(c.ImportRoots, "import-roots")...)
 	paths = append(paths, places(c.Contracts, "contracts")...)
 	paths = append(paths, places(c.Consumers, "consumers")...)
 	for _, p := range paths {

@@ -90,7 +90,8 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 	switch worst := worst(findings, f.Name); {
 	case worst == evctl.Error:
 		mark = t.ink.severity(worst, "✗")
-	case worst == evctl.Warning:
+	case worst == evctl.Warning || f.Counts["unchecked-files"] > 0:
+		worst = evctl.Warning
 		mark = t.ink.severity(worst, "!")
 	case f.Hidden > 0 || slices.ContainsFunc(findings, func(o evctl.Finding) bool { return o.Waived() && family(o) == f.Name }):
 		mark = t.ink.severity(evctl.Warning, "•")

@@ -223,6 +223,8 @@ func waiver(f evctl.Finding) (label, text string) {
 		return "waived", fmt.Sprintf("not yet: %s is pending", e.ID)
 	case e != nil:
 		return "waived", fmt.Sprintf("no longer: %s is %s", e.ID, e.State)
+	case f.Baseline != nil && f.Baseline.Commit != "":
+		return "known", fmt.Sprintf("inherited from commit %.7s of %s", f.Baseline.Commit, f.Baseline.Since)
 	case f.Baseline != nil:
 		return "known", strings.TrimSuffix(fmt.Sprintf("since %s, %s", f.Baseline.Since, f.Baseline.Owner), ", ")
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/internal/discover"
 )
 
 func newConfig(a *app) *cobra.Command {
@@ -29,7 +29,7 @@ func newConfig(a *app) *cobra.Command {
 		Short:   "Check the configuration: unknown keys and rules, files that do not exist, globs that match nothing",
 		Example: "  evctl config verify\n  evctl config verify -c ci/evctl.yaml",
 		Args:    takes(0, 0),
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			conf, err := a.load()
 			if err != nil {
 				return err
@@ -38,7 +38,7 @@ func newConfig(a *app) *cobra.Command {
 			if err := conf.Verify(ci.Rules(), root); err != nil {
 				return &usageError{err: err}
 			}
-			if _, err := dir.Open(root, sources.Layout(conf)); err != nil {
+			if err := sources.VerifyLayout(cmd.Context(), conf); err != nil {
 				return &usageError{err: err}
 			}
 			if _, err := ci.Calendar(conf, root); err != nil {
@@ -95,7 +95,7 @@ func (a *app) isFile(name string) bool {
 func (a *app) inRepository() bool {
 	dir, err := filepath.Abs(a.workDir())
 	for err == nil {
-		for _, name := range []string{".git", "evctl.yaml", ".evctl.yaml"} {
+		for _, name := range append(discover.ConfigNames(), ".git") {
 			if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
 				return true
 			}

@@ -11,20 +11,21 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 func newInit(a *app) *cobra.Command {
 	var dryRun bool
 	c := &cobra.Command{
 		Use:   "init",
-		Short: "Bring evctl into a repository: configuration, hook, workflow",
-		Long: `Bring evctl into a repository: look around, run the gate once, and write a
-configuration, a hook and a workflow where there is none. No file is changed.`,
+		Short: "Set up evctl in a repository: configuration, hook, workflow",
+		Long: `Find the repository's schemas, write a configuration, a git hook and a CI workflow,
+and run evctl check --all with that configuration. Existing files are not changed.`,
 		Example: "  evctl init --dry-run\n  evctl init",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun) },
 	}
-	c.Flags().BoolVar(&dryRun, "dry-run", false, "say what would be written, and write nothing")
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the files that would be written, without writing them")
 	return c
 }
 
@@ -37,9 +38,6 @@ func (a *app) adopt(ctx context.Context, dryRun bool) error {
 	for _, line := range survey.Lines() {
 		fmt.Fprintln(a.stdout, " ", line)
 	}
-	if err := a.tryOut(ctx); err != nil {
-		return err
-	}
 	plan := survey.Plan(pinned())
 	if dryRun {
 		a.printFiles("would write:", plan.Files)
@@ -50,17 +48,22 @@ func (a *app) adopt(ctx context.Context, dryRun bool) error {
 		a.printFiles("wrote:", plan.Files)
 	}
 	a.printNotes(plan.Notes)
-	return nil
+	return a.tryOut(ctx, survey.Root, plan)
 }
 
-// tryOut runs the gate on everything and offers the baseline. A gate that
-// cannot run yet, for want of a commit say, is no reason to stop.
-func (a *app) tryOut(ctx context.Context) error {
+// tryOut checks everything with the planned configuration, or the existing one. A
+// gate that cannot run yet, as before the first commit, is not an error.
+func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan) error {
 	fmt.Fprintln(a.stdout, "\nevctl check --all says:")
 	conf, err := a.load()
+	if len(plan.Files) > 0 && plan.Files[0].Path == "evctl.yaml" {
+		conf, err = sources.ParseConfig(ctx, root, plan.Files[0].Path, plan.Files[0].Text)
+	}
 	var r report.Report
 	if err == nil {
-		r, err = ci.Run(ctx, ci.Options{Config: conf, All: true, Offline: true, Tool: tool()})
+		done := a.progress("checking")
+		r, err = ci.Run(ctx, ci.Options{Config: conf, All: true, Offline: true, Tool: tool(), Cache: cache(), Build: build()})
+		done()
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -73,7 +76,7 @@ func (a *app) tryOut(ctx context.Context) error {
 		return err
 	}
 	if n := r.Summary.Error + r.Summary.Warning; n > 0 {
-		fmt.Fprintln(a.stdout, "\nto begin with these as known debt: evctl check --baseline write")
+		fmt.Fprintln(a.stdout, "\nPull requests fail only for new findings. To make --all pass too, record these: evctl check --baseline write")
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ var skipped = []string{".git", "node_modules"}
 
 func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 	bases := map[string]bool{}
-	for _, m := range r.matchers {
+	for _, m := range r.globs {
 		bases[m.base()] = true
 	}
 	walked := map[string]bool{}
@@ -117,6 +117,18 @@ func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 		})
 		if err != nil {
 			return err
+		}
+	}
+	for _, folder := range discover.Folders(slices.Collect(maps.Keys(r.literals))) {
+		if walked[folder] {
+			continue
+		}
+		entries, _ := fs.ReadDir(r.fsys, folder) // a literal path that leads nowhere is unmatched
+		for _, entry := range entries {
+			file := path.Join(folder, entry.Name())
+			if _, _, embedded := r.layout.embedded(file); !entry.IsDir() && !embedded {
+				add(file, entry)
+			}
 		}
 	}
 	return nil

@@ -139,6 +139,12 @@ func (r *Registry) SubjectOf(file string) (string, bool) {
 	return lineName(c.subject, version), true
 }
 
+// InPlace reports whether a subject is one file whose versions are in git's history.
+func (r *Registry) InPlace(name string) bool {
+	s := r.subjects[name]
+	return s != nil && s.inPlace()
+}
+
 // Settings returns what subject.yaml says; the zero value if there is none.
 func (r *Registry) Settings(name string) Settings {
 	r.mu.Lock()

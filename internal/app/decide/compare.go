@@ -66,6 +66,9 @@ func Compare(ctx context.Context, decider evctl.Decider, r Request) (report.Repo
 	against := report.Against{Kind: "file", Name: r.Old, Mode: q.Mode.String(), Policy: string(q.Semantics.Policy)}
 	out := report.New(r.Tool, against, families(answer.Judgement, len(q.Old)+1), answer.Findings)
 	out.Summary.Verdict = answer.Verdict
+	if len(answer.Skipped) > 0 {
+		out.Notes = append(out.Notes, SkippedNote(q.New.Subject, answer.Skipped))
+	}
 	if answer.Verdict != evctl.Compatible && !HasError(answer.Findings) {
 		out.Notes = append(out.Notes, "no finding is an error, because the configuration lowers its rule")
 	}
@@ -80,7 +83,7 @@ func (r Request) question(ctx context.Context) (Question, error) {
 		return Question{}, err
 	}
 	build := Pair
-	if NamesSubject(r.Old) {
+	if NamesSubject(r.WorkDir, r.Old) {
 		build = Proposal
 	}
 	q, err := build(ctx, r.Config, r.WorkDir, r.Old, r.New)

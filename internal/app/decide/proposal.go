@@ -20,9 +20,8 @@ import (
 
 // NamesSubject reports whether an argument is a subject with all its versions, and
 // not a file or a single version.
-func NamesSubject(name string) bool {
-	_, isFile := evctl.FormatOf(name)
-	return !isFile && !strings.Contains(name, "@")
+func NamesSubject(workDir, name string) bool {
+	return !sources.NamesFile(workDir, name) && !strings.Contains(name, "@")
 }
 
 // Proposal asks whether a schema, named as for [sources.Resolve], may be the next
@@ -42,18 +41,24 @@ func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed s
 	}
 	next := *schema
 	if next.Subject != subject || next.Version == 0 || strings.Contains(name, ":") {
-		next.Subject, next.Version = subject, versions[len(versions)-1].Version+1
+		if last := len(versions) - 1; last > 0 && versions[last].Commit == "" && versions[0].Commit != "" && versions[last].File == next.File {
+			versions = versions[:last] // the proposed file itself, edited in place
+		}
+		next.Subject, next.Version = subject, 1
+		for _, v := range versions {
+			next.Version = max(next.Version, v.Version+1)
+		}
 	}
 	next.Message = cmp.Or(settings.Message, next.Message)
 	q := NewQuestion(cfg, subject, settings)
-	q.New = &next
-	q.Old = slices.DeleteFunc(slices.Clone(versions), func(v *evctl.Schema) bool { return v.Version >= next.Version })
+	q.New, q.History = &next, true
+	q.Old = slices.DeleteFunc(Schemas(versions), func(v *evctl.Schema) bool { return v.Version >= next.Version })
 	return q, nil
 }
 
 // versionsOf loads a subject from the work tree and the remote registry. A subject
 // without versions is a usage error.
-func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject string, versions []*evctl.Schema, settings dir.Settings, err error) {
+func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject string, versions []dir.State, settings dir.Settings, err error) {
 	remote, err := sources.OpenRemote(cfg.Registry)
 	if err != nil {
 		return "", nil, settings, err
@@ -63,6 +68,7 @@ func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject s
 		return "", nil, settings, err
 	}
 	defer func() { err = errors.Join(err, close()) }()
+	history := local
 	var source evctl.Source = local
 	subject = strings.TrimPrefix(name, cfg.Registry.Name+"/")
 	if prefix, rest, onlyRemote := strings.Cut(name, ":"); onlyRemote {
@@ -70,10 +76,11 @@ func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject s
 			return "", nil, settings, err
 		}
 		subject, source = rest, remote
+		history, _ = dir.Open(nil, dir.Layout{}) // an empty layout reads nothing
 	} else if remote != nil {
 		source = registry.Join(local, remote)
 	}
-	if versions, err = source.Versions(ctx, subject); err != nil {
+	if versions, err = History(ctx, history, source, subject); err != nil {
 		return "", nil, settings, sources.WithOfflineHint(err)
 	}
 	if len(versions) == 0 {
@@ -107,7 +114,7 @@ func Pair(ctx context.Context, cfg *config.Config, workDir, oldName, newName str
 	subject, settings := pair[1].Subject, dir.Settings{}
 	if cfg == nil {
 		cfg = config.Default()
-	} else if local, err := dir.Open(os.DirFS(cfg.Root), sources.Layout(cfg)); err == nil {
+	} else if local, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg)); err == nil {
 		for _, s := range pair {
 			if owner, _ := local.SubjectOf(s.File); owner == s.Subject || s.Version > 0 {
 				subject, settings = s.Subject, local.Settings(s.Subject)

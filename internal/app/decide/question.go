@@ -24,6 +24,9 @@ type Question struct {
 	ClosedReaders bool                      // readers reject unknown fields
 	Severities    map[string]evctl.Severity // by rule id
 	Consumers     []impact.Consumer         // nil if no contract declares any
+	// History says that Old holds published versions, which the caller cannot change:
+	// those that were never valid are skipped.
+	History bool
 	// ListStrict asks for Answer.Strict, which doubles the work.
 	ListStrict bool
 }
@@ -45,6 +48,9 @@ type Answer struct {
 	evctl.Judgement
 	// Strict lists what would break only a reader that rejects unknown fields.
 	Strict []evctl.Finding
+	// Unchecked says why the schema, or a part of it, was not compared; "" if it was.
+	Unchecked string
+	Skipped   []int // published versions that are not valid schemas
 
 	question Question
 	reasons  []evctl.Finding // before consumers and severities
@@ -52,11 +58,11 @@ type Answer struct {
 
 // Ask answers the question. An error means that no verdict was reached.
 func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error) {
-	judgement, err := decider.Decide(ctx, q.Change)
-	if err != nil {
+	a := Answer{question: q}
+	if err := a.compare(ctx, decider); err != nil {
 		return Answer{}, err
 	}
-	a := Answer{Judgement: judgement, question: q, reasons: judgement.Findings}
+	a.reasons = a.Findings
 	if q.needsStrict(a) {
 		if err := a.addStrict(ctx, decider); err != nil {
 			return Answer{}, err

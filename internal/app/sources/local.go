@@ -7,7 +7,6 @@ package sources
 import (
 	"context"
 	"errors"
-	"os"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
@@ -22,13 +21,17 @@ func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close 
 		return nil, nil, usage.Wrap(errors.New("no registry is configured"), configureHint)
 	}
 	layout := Layout(cfg)
-	if r, err = dir.Open(os.DirFS(cfg.Root), layout); err != nil {
+	if r, err = dir.Open(WorkTree(ctx, cfg), layout); err != nil {
 		return nil, nil, usage.Wrap(err, "evctl config verify")
 	}
 	if len(layout.Patterns) == 0 {
 		return r, func() error { return nil }, nil
 	}
 	published, close, err := openPublished(ctx, cfg)
+	var missing *git.Error
+	if errors.As(err, &missing) && (missing.Missing == git.Repository || missing.Missing == git.Git) && layout.Dir != "" {
+		return r, func() error { return nil }, nil // the embedded layout needs no git
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -70,7 +73,7 @@ func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 
 // Layout returns the schema locations that the configuration lists.
 func Layout(cfg *config.Config) dir.Layout {
-	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir}
+	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots}
 	for _, s := range cfg.Schemas {
 		l.Patterns = append(l.Patterns, dir.Pattern{Path: s.Path, Subject: s.Subject, Since: s.Since, Root: s.Root, Message: s.Message})
 	}

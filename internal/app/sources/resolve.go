@@ -8,14 +8,13 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
-
-	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -28,7 +27,7 @@ import (
 //
 // An invalid or unknown name is a usage error. cfg may be nil.
 func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*evctl.Schema, error) {
-	if _, isSchema := evctl.FormatOf(name); isSchema {
+	if NamesFile(workDir, name) {
 		if revision, file, ok := splitRevision(workDir, name); ok {
 			return resolveRevision(ctx, cfg, workDir, revision, file)
 		}
@@ -40,12 +39,28 @@ func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*ev
 		ref, err = parseRef(name)
 	}
 	if err != nil {
-		return nil, usage.Wrap(err, "want a file ending in .json, .avsc or .proto, REVISION:FILE, REGISTRY/SUBJECT@VERSION or REGISTRY:SUBJECT@VERSION")
+		return nil, usage.Wrap(err, "want a schema file, REVISION:FILE, REGISTRY/SUBJECT@VERSION or REGISTRY:SUBJECT@VERSION")
 	}
 	if remote {
 		return ResolveRemote(ctx, cfg, registry, ref)
 	}
 	return resolveRef(ctx, cfg, ref)
+}
+
+// NamesFile reports whether a name for [Resolve] is a file and not a schema ref: it
+// has a schema's ending, or such a file exists in the work tree.
+func NamesFile(workDir, name string) bool {
+	if _, ok := schemafile.FormatOf(name); ok {
+		return true
+	}
+	if _, file, ok := splitRevision(workDir, name); ok {
+		name = file
+	}
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(workDir, name)
+	}
+	info, err := os.Stat(name)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // parseRef parses a schema ref whose version is optional.
@@ -68,25 +83,60 @@ func resolveFile(ctx context.Context, cfg *config.Config, workDir, name string) 
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 		return nil, usage.Wrap(fmt.Errorf("read %s: %w", name, statError(err)), "want a schema file")
 	}
-	if schema, err := registeredVersion(ctx, cfg, file); schema != nil || err != nil {
-		return schema, err
+	real, err := realPath(file)
+	if err != nil {
+		return nil, err
 	}
-	root, rel := filepath.Dir(file), filepath.Base(file)
+	if cfg != nil {
+		if rel, err := filepath.Rel(cfg.Root, real); err == nil && filepath.IsLocal(rel) {
+			return readInRepository(ctx, cfg, WorkTree(ctx, cfg), filepath.ToSlash(rel), name)
+		}
+	}
+	root, rel := filepath.Dir(real), filepath.Base(real)
 	if local := filepath.ToSlash(filepath.Clean(name)); fs.ValidPath(local) {
 		root, rel = workDir, local // positions show the name that was typed
 	}
-	return readStandalone(ctx, os.DirFS(root), rel, name)
+	return readStandalone(ctx, os.DirFS(root), dir.Layout{}, rel, name)
 }
 
-// readStandalone loads a file outside any registry; references must stay below its
-// directory. Errors call the file name.
-func readStandalone(ctx context.Context, files fs.FS, rel, name string) (*evctl.Schema, error) {
-	layout := dir.Layout{Patterns: []dir.Pattern{{Path: config.Literal(rel), Subject: strings.TrimSuffix(path.Base(rel), path.Ext(rel)), Root: path.Dir(rel)}}}
+// readInRepository loads a file as the version that it is, or else as a standalone schema.
+func readInRepository(ctx context.Context, cfg *config.Config, files fs.FS, file, name string) (*evctl.Schema, error) {
+	if cfg == nil {
+		return readStandalone(ctx, files, dir.Layout{}, file, name)
+	}
+	registry, err := dir.Open(files, Layout(cfg))
+	if err != nil {
+		return nil, usage.Wrap(err, "evctl config verify")
+	}
+	subject, _ := registry.SubjectOf(file)
+	states, err := registry.States(ctx, subject)
+	for _, state := range states {
+		if state.File == file {
+			if registry.InPlace(subject) {
+				state.Version = 0 // the edited file has no version number yet
+			}
+			return state.Schema, nil
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return readStandalone(ctx, files, dir.Layout{ImportRoots: cfg.ImportRoots}, file, name)
+}
+
+// readStandalone loads a file outside any registry, with the files that it refers to.
+// Errors call the file name.
+func readStandalone(ctx context.Context, files fs.FS, layout dir.Layout, rel, name string) (*evctl.Schema, error) {
+	subject := strings.NewReplacer("{", "", "}", "").Replace(discover.Stem(path.Base(rel)))
+	layout.Patterns = []dir.Pattern{{Path: config.Literal(rel), Subject: subject}}
 	registry, err := dir.Open(files, layout)
 	if err != nil {
 		return nil, err
 	}
-	schema, err := registry.Get(ctx, evctl.SchemaRef{Subject: layout.Patterns[0].Subject})
+	schema, err := registry.Get(ctx, evctl.SchemaRef{Subject: subject})
+	if _, reason := registry.Role(rel); reason != "" {
+		return nil, usage.Errorf("want a schema file", "read %s: %s", name, reason)
+	}
 	if err != nil {
 		return nil, usage.Errorf("", "read %s: %w", name, loadError(ctx, registry, err))
 	}
@@ -111,55 +161,6 @@ func statError(err error) error {
 		return failed.Err
 	}
 	return errors.New("not a regular file")
-}
-
-// registeredVersion returns the registry version that is stored in a file, or nil.
-func registeredVersion(ctx context.Context, cfg *config.Config, file string) (*evctl.Schema, error) {
-	if cfg == nil {
-		return nil, nil
-	}
-	real, err := filepath.EvalSymlinks(file)
-	if err != nil {
-		return nil, err
-	}
-	rel, err := filepath.Rel(cfg.Root, real)
-	if err != nil || !filepath.IsLocal(rel) {
-		return nil, nil
-	}
-	registry, err := dir.Open(os.DirFS(cfg.Root), Layout(cfg))
-	if err != nil {
-		return nil, usage.Wrap(err, "evctl config verify")
-	}
-	return versionOfFile(ctx, cfg, registry, filepath.ToSlash(rel))
-}
-
-// versionOfFile is registeredVersion for an open registry and a path relative to its root.
-func versionOfFile(ctx context.Context, cfg *config.Config, registry *dir.Registry, file string) (*evctl.Schema, error) {
-	subject, ok := registry.SubjectOf(file)
-	if !ok {
-		return nil, nil
-	}
-	versions, err := registry.Versions(ctx, subject)
-	for _, v := range versions {
-		if v.File == file {
-			if editedInPlace(cfg, v.File) {
-				v.Version = 0 // the edited file has no version number yet
-			}
-			return v, err
-		}
-	}
-	return nil, err
-}
-
-// editedInPlace reports whether the versions of a file are kept in git history.
-func editedInPlace(cfg *config.Config, file string) bool {
-	placeholder := regexp.MustCompile(`\{\w+\}`)
-	for _, l := range cfg.Schemas {
-		if ok, _ := doublestar.Match(placeholder.ReplaceAllString(l.Path, "*"), file); ok {
-			return !strings.Contains(l.Path, "{version}")
-		}
-	}
-	return false
 }
 
 // resolveRef loads a version from the work tree or, for a file that is edited in

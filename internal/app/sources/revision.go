@@ -14,7 +14,6 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // splitRevision splits git's REVISION:PATH notation, such as HEAD~2:schemas/order.json.
@@ -50,16 +49,7 @@ func resolveRevision(ctx context.Context, cfg *config.Config, workDir, revision,
 	if info, err := fs.Stat(tree, file); err != nil || !info.Mode().IsRegular() {
 		return nil, usage.Wrap(fmt.Errorf("read %s:%s: %w", revision, name, statError(err)), "git ls-tree -r --name-only "+revision+" lists files")
 	}
-	if cfg != nil {
-		registry, err := dir.Open(tree, Layout(cfg))
-		if err != nil {
-			return nil, usage.Wrap(err, "evctl config verify")
-		}
-		if known, err := versionOfFile(ctx, cfg, registry, file); known != nil || err != nil {
-			return known, err
-		}
-	}
-	return readStandalone(ctx, tree, file, revision+":"+name)
+	return readInRepository(ctx, cfg, tree, file, revision+":"+name)
 }
 
 // repositoryPath returns name as a slash-separated path from the repository root.

@@ -1,0 +1,243 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/registry/rules"
+)
+
+// schemaPlan is the part of the configuration that says where schemas are.
+type schemaPlan struct {
+	files    fs.FS
+	layout   dir.Layout
+	reasons  map[string]string // for each entry of layout.Exclude
+	counts   map[string]int    // schema files by the path of their pattern
+	versions int               // files of the embedded registry
+}
+
+// planSchemas chooses paths that cover every schema of the repository and nothing else.
+func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
+	found, err := discover.Scan(files)
+	if err != nil {
+		return nil, err
+	}
+	p := &schemaPlan{files: files, reasons: map[string]string{}}
+	schemas := slices.Concat(found.Schemas, slices.DeleteFunc(found.Numbered, func(file string) bool {
+		return discover.ContentOf(files, file) != discover.Schema
+	}))
+	p.excludeSources(schemas)
+	schemas = slices.DeleteFunc(schemas, p.layout.Excludes)
+	schemas = p.chooseRegistry(schemas)
+	for _, withFolders := range []bool{false, true} {
+		p.choosePatterns(schemas, withFolders)
+		if err := p.excludeOthers(schemas); err != nil {
+			return nil, err
+		}
+		if unique, err := p.hasUniqueNames(ctx); unique || err != nil {
+			return p, err
+		}
+	}
+	return p, nil
+}
+
+func (p *schemaPlan) exclude(file, reason string) {
+	if !p.layout.Excludes(file) {
+		p.layout.Exclude = append(p.layout.Exclude, config.Literal(file))
+		p.reasons[config.Literal(file)] = reason
+	}
+}
+
+// excludeSources excludes what buf excludes, and folders of templates that schemas
+// are generated from.
+func (p *schemaPlan) excludeSources(schemas []string) {
+	seen := map[string]bool{}
+	for _, file := range schemas {
+		for folder := path.Dir(file); discover.SchemaEnding(file) == ".proto" && !seen[folder]; folder = path.Dir(folder) {
+			seen[folder] = true
+			for _, excluded := range discover.ReadBuf(p.files, folder).Excludes {
+				p.exclude(excluded, "excluded by buf.yaml")
+			}
+		}
+		parts := strings.Split(path.Dir(file), "/")
+		at := slices.IndexFunc(parts, func(name string) bool { return strings.Contains(strings.ToLower(name), "template") })
+		if at >= 0 && !p.layout.Excludes(file) && discover.ContentOf(p.files, file) == discover.Malformed {
+			p.exclude(path.Join(parts[:at+1]...), "templates, not valid schemas")
+		}
+	}
+}
+
+// chooseRegistry takes the folder DIR/REGISTRY with the most files SUBJECT/N.EXT as the
+// embedded registry, and returns the schemas outside it.
+func (p *schemaPlan) chooseRegistry(schemas []string) []string {
+	counts := map[string]int{}
+	for _, file := range schemas {
+		stem := discover.Stem(path.Base(file))
+		folder := path.Dir(path.Dir(file))
+		if discover.NamesVersion(file) && stem != path.Base(file) && strings.Trim(stem, "0123456789") == "" && path.Dir(folder) != "." {
+			counts[folder]++
+		}
+	}
+	root := ""
+	for _, folder := range slices.Sorted(maps.Keys(counts)) {
+		nested := func(file string) bool { // which the embedded layout would not read
+			return strings.HasPrefix(file, folder+"/") && discover.NamesVersion(file) && path.Dir(path.Dir(file)) != folder
+		}
+		if counts[folder] > counts[root] && !slices.ContainsFunc(schemas, nested) {
+			root = folder
+		}
+	}
+	if root == "" {
+		return schemas
+	}
+	p.layout.Dir, p.layout.Name, p.versions = path.Dir(root), path.Base(root), counts[root]
+	return slices.DeleteFunc(schemas, func(file string) bool { return strings.HasPrefix(file, root+"/") && path.Dir(file) != root })
+}
+
+// choosePatterns covers the schemas with few patterns: one for the versions below each
+// top folder, one for each schema ending, and one for the other files below each top
+// folder. Subjects include their folders only if withFolders is set.
+func (p *schemaPlan) choosePatterns(schemas []string, withFolders bool) {
+	p.layout.Patterns, p.counts = nil, map[string]int{}
+	versionFolders := discover.Folders(slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return !discover.NamesVersion(file) }))
+	type key struct{ top, ending string }
+	versions, others, endings := map[key][]string{}, map[key][]string{}, map[string]int{}
+	for _, file := range schemas {
+		top, _, _ := strings.Cut(path.Dir(file), "/")
+		_, besideVersions := slices.BinarySearch(versionFolders, path.Dir(file))
+		switch ending := discover.SchemaEnding(file); {
+		case besideVersions && discover.IsAlias(discover.Stem(path.Base(file))):
+		case discover.NamesVersion(file):
+			versions[key{top: top}] = append(versions[key{top: top}], file)
+		case ending != "":
+			endings[strings.Replace(ending, ".yml", ".yaml", 1)]++
+		default:
+			k := key{top, strings.Replace(strings.ToLower(file[len(discover.Stem(file)):]), ".yml", ".yaml", 1)}
+			others[k] = append(others[k], file)
+		}
+	}
+	add := func(glob, subject string, files int) {
+		p.layout.Patterns = append(p.layout.Patterns, dir.Pattern{Path: glob, Subject: subject})
+		p.counts[glob] = files
+	}
+	below := func(folder, rest string, files int) {
+		subject := "{subject}"
+		if withFolders {
+			subject = path.Join(folder, subject)
+		}
+		add(path.Join(config.Literal(folder), rest), subject, files)
+	}
+	byKey := func(a, b key) int { return strings.Compare(a.top+" "+a.ending, b.top+" "+b.ending) }
+	for _, k := range slices.SortedFunc(maps.Keys(versions), byKey) {
+		folders := discover.Folders(versions[k])
+		if folders[0] == k.top {
+			add(path.Join(config.Literal(k.top), "{version}"), cmp.Or(strings.TrimPrefix(k.top, "."), "schema"), len(versions[k]))
+			folders = folders[1:]
+		}
+		if len(folders) > 0 {
+			below(commonFolder(folders), "{subject...}/{version}", len(versions[k]))
+		}
+	}
+	for _, ending := range slices.Sorted(maps.Keys(endings)) {
+		if withFolders {
+			add("{subject...}"+ending, "{subject}", endings[ending])
+		} else {
+			add("**/{subject}"+ending, "{subject}", endings[ending])
+		}
+	}
+	for _, k := range slices.SortedFunc(maps.Keys(others), byKey) {
+		if folder := commonFolder(others[k]); folder != "." && k.ending != "" && p.mostlySchemas(folder, k.ending, len(others[k])) {
+			below(folder, "{subject...}"+k.ending, len(others[k]))
+			continue
+		}
+		for _, file := range others[k] {
+			add(config.Literal(file), discover.Stem(file), 1)
+		}
+	}
+}
+
+// commonFolder returns the deepest folder above all the paths.
+func commonFolder(paths []string) string {
+	folder := path.Dir(paths[0])
+	for _, other := range paths {
+		for folder != "." && !strings.HasPrefix(other, folder+"/") {
+			folder = path.Dir(folder)
+		}
+	}
+	return folder
+}
+
+// mostlySchemas reports whether a glob for a folder's files with an ending would need
+// fewer excludes than there are schemas.
+func (p *schemaPlan) mostlySchemas(folder, ending string, schemas int) bool {
+	others := 0
+	_ = fs.WalkDir(p.files, folder, func(file string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() && strings.EqualFold(path.Ext(file), ending) && discover.ContentOf(p.files, file) != discover.Schema {
+			others++
+		}
+		return nil
+	})
+	return others < schemas
+}
+
+// excludeOthers excludes what the patterns match besides the schemas: other people's
+// files, test data, and documents of other kinds.
+func (p *schemaPlan) excludeOthers(schemas []string) error {
+	registry, err := dir.Open(p.files, p.layout)
+	if err != nil {
+		return err
+	}
+	wanted := map[string]bool{}
+	for _, file := range schemas {
+		wanted[file] = true
+	}
+	return fs.WalkDir(p.files, ".", func(file string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return nil
+		}
+		if d.IsDir() && (d.Name() == ".git" || d.Name() == "node_modules") {
+			return fs.SkipDir
+		}
+		role, _ := registry.Role(file)
+		switch folder := discover.ForeignFolder(file); {
+		case role != dir.Member && role != dir.Skipped || wanted[file] || discover.OwnName(file) != "":
+		case folder != "":
+			p.exclude(folder, "not the repository's own schemas")
+		case d.Type()&fs.ModeSymlink != 0:
+			p.exclude(file, "a symbolic link")
+		case role == dir.Skipped || discover.ContentOf(p.files, file) != discover.Schema:
+			p.exclude(file, "not a schema that evctl reads")
+		}
+		return nil
+	})
+}
+
+// hasUniqueNames reports whether the patterns give each subject a legal name of its own.
+func (p *schemaPlan) hasUniqueNames(ctx context.Context) (bool, error) {
+	registry, err := dir.Open(p.files, p.layout)
+	if err != nil {
+		return false, err
+	}
+	findings, err := registry.Findings(ctx)
+	for _, f := range findings {
+		if f.Rule == rules.SubjectClaimedTwice.ID || f.Rule == rules.IllegalName.ID {
+			return false, nil
+		}
+	}
+	for _, name := range registry.Subjects() { // versions in several folders share a subject without a clash
+		versions, _ := registry.Versions(ctx, name)
+		if slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return path.Dir(v.File) != path.Dir(versions[0].File) }) {
+			return false, nil
+		}
+	}
+	return true, err
+}

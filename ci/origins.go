@@ -1,0 +1,75 @@
+package ci
+
+import (
+	"context"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// origins finds the commits that introduced the base branch's findings.
+type origins struct {
+	run    *run
+	sides  *sides
+	blames map[string][]string               // by file: the commit of each line
+	pairs  map[[2]*evctl.Schema]findingIndex // what one state breaks of another
+}
+
+// commit returns the commit that published the first version with a break, or else
+// the one that last changed the finding's line. It falls back to the base commit.
+func (o origins) commit(ctx context.Context, f evctl.Finding) string {
+	at := f.Position
+	if state, ok := o.firstBreaking(ctx, f); ok {
+		if state.Commit != "" {
+			return state.Commit
+		}
+		at = evctl.Position{File: state.File}
+	}
+	tip := o.run.scope.tip
+	lines, known := o.blames[at.File]
+	if !known && at.File != "" {
+		lines, _ = o.run.scope.repo.Blame(ctx, tip, at.File)
+		o.blames[at.File] = lines
+	}
+	if line := max(at.Line, 1); line <= len(lines) {
+		return lines[line-1]
+	}
+	return tip
+}
+
+// firstBreaking returns the first state that has a finding against the newest version
+// that the finding breaks.
+func (o origins) firstBreaking(ctx context.Context, f evctl.Finding) (dir.State, bool) {
+	if len(f.Breaks) == 0 || o.sides.git == nil {
+		return dir.State{}, false
+	}
+	states, _ := o.sides.git.States(ctx, f.Subject)
+	last := len(states) - 1
+	broken := last - 1
+	for broken >= 0 && states[broken].Version != slices.Max(f.Breaks) {
+		broken--
+	}
+	if broken < 0 {
+		return dir.State{}, false
+	}
+	for _, state := range states[broken+1 : last] {
+		if index := o.pair(ctx, states[broken].Schema, state.Schema); slices.ContainsFunc(identities(f), func(key string) bool { return index.byKey[key] != nil }) {
+			return state, true
+		}
+	}
+	return states[last], true
+}
+
+func (o origins) pair(ctx context.Context, old, new *evctl.Schema) findingIndex {
+	index, known := o.pairs[[2]*evctl.Schema{old, new}]
+	if !known {
+		q := decide.NewQuestion(o.run.config, new.Subject, o.sides.current.Settings(new.Subject))
+		q.Old, q.New = []*evctl.Schema{old}, new
+		answer, _ := q.Ask(ctx, o.run.decider) // without an answer, a later state is named
+		index = newFindingIndex(answer.Findings)
+		o.pairs[[2]*evctl.Schema{old, new}] = index
+	}
+	return index
+}

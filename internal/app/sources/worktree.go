@@ -1,0 +1,45 @@
+package sources
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// WorkTree returns the repository's files without those that git ignores. The
+// embedded layout alone is read as it is, since it needs no git.
+func WorkTree(ctx context.Context, cfg *config.Config) fs.FS {
+	if len(cfg.Schemas) == 0 {
+		return os.DirFS(cfg.Root)
+	}
+	return git.WithoutIgnored(ctx, cfg.Root, os.DirFS(cfg.Root))
+}
+
+// VerifyLayout reports the schema paths that are invalid or match no file.
+func VerifyLayout(ctx context.Context, cfg *config.Config) error {
+	r, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
+	if err != nil {
+		return err
+	}
+	var errs []error
+	for _, i := range r.Unmatched() {
+		errs = append(errs, fmt.Errorf("%s: %s matches no file", cfg.Position("schemas", i, "path"), cfg.Schemas[i].Path))
+	}
+	return errors.Join(errs...)
+}
+
+// ParseConfig reads a configuration as if it were a file of the repository at root.
+func ParseConfig(ctx context.Context, root, file, text string) (*config.Config, error) {
+	cfg, err := config.Parse(file, []byte(text))
+	if err != nil {
+		return nil, err
+	}
+	cfg.Root = root
+	return cfg, cfg.Fill(git.WithoutIgnored(ctx, root, os.DirFS(root)))
+}
