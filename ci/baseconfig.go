@@ -32,7 +32,7 @@ func (r *run) baseConfig() *config.Config {
 			err = base.Fill(r.scope.published)
 		}
 		if err != nil {
-			r.notes = append(r.notes, fmt.Sprintf("the base branch's configuration does not count: %v", err))
+			r.notes = append(r.notes, fmt.Sprintf("the base branch's configuration is ignored: %v", err))
 			return nil
 		}
 		return base
@@ -59,15 +59,15 @@ func (r *run) loosened(s *sides) []evctl.Finding {
 	}
 	was, is := r.base.Compatibility.Mode, r.config.Compatibility.Mode
 	if registry.Looser(is, was) {
-		report("compatibility", "", "mode was %s, and is %s now", was, is)
+		report("compatibility", "", "the mode was loosened from %s to %s", was, is)
 		return found
 	}
 	if r.base.Semantics.Policy == evctl.Strict && r.config.Semantics.Policy != evctl.Strict {
-		report("semantics", "", "policy was strict, and is lenient now")
+		report("semantics", "", "the policy was loosened from strict to lenient")
 	}
 	for _, subject := range s.git.Subjects() {
 		if was, is := r.base.Mode(subject), r.config.Mode(subject); registry.Looser(is, was) {
-			report("overrides", subject, "mode of %s was %s, and is %s now", subject, was, is)
+			report("overrides", subject, "the mode of %s was loosened from %s to %s", subject, was, is)
 		}
 	}
 	return found

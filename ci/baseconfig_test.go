@@ -33,7 +33,7 @@ func TestAChangeCannotMoveTheRegistryAway(t *testing.T) {
 func TestAChangeCannotLoosenItsOwnMode(t *testing.T) {
 	r := published(t).branch("loosen").commit("evctl.yaml", settings+"compatibility: NONE\n")
 	f := find(t, r.must(), "registry/mode-drift")
-	if f.Severity != evctl.Warning || f.Position.Line != 3 || f.Message != "mode was FULL_ALL, and is NONE now" {
+	if f.Severity != evctl.Warning || f.Position.Line != 3 || f.Message != "the mode was loosened from FULL_ALL to NONE" {
 		t.Errorf("got %+v", f)
 	}
 	r.commit("evctl.yaml", settings+"overrides: [{subject: \"order.*\", compatibility: BACKWARD}]\n")

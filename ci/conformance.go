@@ -24,7 +24,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, nil
 	}
 	if !s.all && !r.touchesServices() {
-		r.skipServices(report.NotLookedAt, "no contract and no file of one changed")
+		r.skipServices(report.NotLookedAt, "no contract or file that it names changed")
 		return nil, nil
 	}
 	o, err := serviceOptions(r.config, s.files, r.options.Now)
@@ -88,7 +88,7 @@ func (r *run) sawServices(result contracts.Result) {
 		r.skipServices(report.NotConfigured, "")
 		return
 	case len(result.Services)+len(result.Invalid) == 0:
-		r.skipServices(report.NotLookedAt, "no contract and no file of one changed")
+		r.skipServices(report.NotLookedAt, "no contract or file that it names changed")
 		return
 	}
 	if r.selected.family("contract") {

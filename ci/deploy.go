@@ -55,7 +55,7 @@ func (r *run) deploy(ctx context.Context, name string) (report.Report, error) {
 	}
 	if contract := declared.Contract(name); contract != nil {
 		if len(contract.Spec.Publishes)+len(contract.Spec.Consumes) == 0 {
-			return report.Report{}, &UsageError{fmt.Errorf("%s: service %s publishes and consumes nothing", contract.File, name), "say under publishes and consumes what it does"}
+			return report.Report{}, &UsageError{fmt.Errorf("%s: service %s publishes and consumes nothing", contract.File, name), "list its events under publishes or consumes"}
 		}
 		s.chosen = publishedBy(contract)
 		s.subjects = s.chosen

@@ -16,7 +16,7 @@ func newLedger(s selection) ledger {
 	for _, name := range Families() {
 		f := &report.Family{Name: name, State: report.NotLookedAt, Counts: map[string]int{}}
 		if !s.family(name) {
-			f.Note = "left out by --only or --skip"
+			f.Note = "skipped by --only or --skip"
 		}
 		l[name] = f
 	}

@@ -136,8 +136,8 @@ func (a *analysis) checkExceptions(file *exceptions.File) {
 		if id == "" || slices.Contains(filed, id) {
 			continue
 		}
-		f := lintrules.BadDirective.At(d.Pos, "//evctl:ignore names %s, and %s holds no such exception%s", id, a.config.Exceptions.File, suggest.Hint(id, filed))
-		f.Key, f.Confidence, f.Remedy = id, link.High.String(), "evctl exceptions add files one"
+		f := lintrules.BadDirective.At(d.Pos, "//evctl:ignore names %s, but %s has no such exception%s", id, a.config.Exceptions.File, suggest.Hint(id, filed))
+		f.Key, f.Confidence, f.Remedy = id, link.High.String(), "file one with evctl exceptions add"
 		a.findings = append(a.findings, f)
 	}
 	a.sort()
@@ -152,7 +152,7 @@ func (a *analysis) checkSinks() {
 			continue
 		}
 		if !there {
-			fault = "no package that is imported declares " + sink.Match
+			fault = "no imported package declares " + sink.Match
 		}
 		f := lintrules.Incomplete.At(a.config.Position("lint", "sinks", i), "%s", fault)
 		f.Subject, f.Confidence, f.Remedy = sink.Match, link.High.String(), "write the function as go doc names it, with its import path"
@@ -195,10 +195,10 @@ func (a *analysis) reported() int {
 func (a *analysis) note() string {
 	var parts []string
 	if n := a.packages - a.reported(); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d others neither changed nor import what did", n))
+		parts = append(parts, fmt.Sprintf("%d other packages are not affected by the change", n))
 	}
 	if n := len(a.skipped); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d functions are too long to be followed whole, the first is %s", n, a.skipped[0]))
+		parts = append(parts, fmt.Sprintf("%d functions are too long to analyse completely, such as %s", n, a.skipped[0]))
 	}
 	if a.broken > 0 {
 		parts = append(parts, fmt.Sprintf("%d packages do not type-check and were analysed in part", a.broken))
@@ -212,7 +212,7 @@ func failed(module string, err error) evctl.Finding {
 	f.Subject, f.Confidence = module, link.High.String()
 	f.Remedy = "run go mod download"
 	if errors.Is(err, golang.ErrNoGo) {
-		f.Remedy = "install Go, or leave the family out with --skip lint"
+		f.Remedy = "install Go, or pass --skip lint"
 	}
 	return f
 }

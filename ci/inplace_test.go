@@ -28,7 +28,7 @@ func TestFilesEditedInPlace(t *testing.T) {
 	if c := family(t, out, "compat"); len(out.Findings) != 0 || c.State != report.LookedAt || c.Counts["schemas"] != 0 {
 		t.Errorf("compat is %+v, findings %v", c, out.Findings)
 	}
-	if f := find(t, r.commit(inPlaceFile, "").must(), "registry/subject-removed"); !strings.HasSuffix(f.Message, inPlaceFile+" is gone") {
+	if f := find(t, r.commit(inPlaceFile, "").must(), "registry/subject-removed"); !strings.HasSuffix(f.Message, "removed with "+inPlaceFile) {
 		t.Errorf("got %q", f.Message)
 	}
 }

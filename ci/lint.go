@@ -63,7 +63,7 @@ func (r *run) lintAlone(ctx context.Context) (report.Report, error) {
 	}
 	switch {
 	case r.ledger["lint"].State == report.NotConfigured:
-		return report.Report{}, &UsageError{errors.New("no Go module below " + r.config.Root), "go mod init makes one"}
+		return report.Report{}, &UsageError{errors.New("no Go module below " + r.config.Root), "create one with go mod init"}
 	case r.analysed != nil && r.analysed.Folders == nil && len(found) > 0: // nothing could be analysed
 		return report.Report{}, errors.New(found[0].Position.File + ": " + found[0].Message)
 	}

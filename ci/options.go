@@ -100,7 +100,7 @@ func newSelection(o Options, rules []evctl.Rule) (selection, error) {
 		return s, err
 	}
 	if !slices.ContainsFunc(rules, func(r evctl.Rule) bool { return s.rule(r.ID) }) {
-		return s, &UsageError{errors.New("--only and --skip leave nothing to look at"), "leave one of them out"}
+		return s, &UsageError{errors.New("--only and --skip select no rule"), "remove one of the two flags"}
 	}
 	return s, nil
 }

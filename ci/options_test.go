@@ -65,7 +65,7 @@ func TestACallersMistake(t *testing.T) {
 		"nothing":        {[]string{"README.md", "hello"}, all, "nothing to check"},
 		"exceptions":     {[]string{"evctl.yaml", settings, "evctl.exceptions.yaml", "exceptions: 7\n"}, all, "evctl.exceptions.yaml:1:13: want a list, found an integer"},
 		"baseline":       {[]string{"evctl.yaml", settings, v1, paid, "evctl.baseline.yaml", "findings: 7\n"}, all, "evctl.baseline.yaml:1:11: want a list, found an integer"},
-		"baseline only":  {[]string{"evctl.yaml", settings}, func(o *Options) { o.WriteBaseline, o.Only = true, []string{"compat"} }, "a baseline holds what a whole run finds"},
+		"baseline only":  {[]string{"evctl.yaml", settings}, func(o *Options) { o.WriteBaseline, o.Only = true, []string{"compat"} }, "needs a check of everything"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, err := newRepo(t).commit(c.files...).run(c.run)
@@ -146,7 +146,7 @@ func TestOnlyAndSkip(t *testing.T) {
 			}
 		}
 	}
-	if c := family(t, r.must(skip("compat")), "compat"); c.State != report.NotLookedAt || c.Note != "left out by --only or --skip" {
+	if c := family(t, r.must(skip("compat")), "compat"); c.State != report.NotLookedAt || c.Note != "skipped by --only or --skip" {
 		t.Errorf("compat is %+v", c)
 	}
 }
@@ -155,7 +155,7 @@ func TestNewHidesWhatTheOldSideHas(t *testing.T) {
 	r := published(t).commit(v3, renamedRequired)
 	r.branch("change").commit(v4, renamedRequired)
 	before, after := r.must(), r.must(newOnly)
-	if len(before.Findings) == 0 || after.Summary.Hidden == 0 || after.Summary.Error+after.Summary.Hidden != before.Summary.Error || family(t, after, "compat").Hidden == 0 {
+	if len(before.Findings) == 0 || after.Summary.Hidden == 0 || after.Summary.Error+after.Summary.Hidden != before.Summary.Error+before.Summary.Known || family(t, after, "compat").Hidden == 0 {
 		t.Errorf("%+v, with --new %+v", before.Summary, after.Summary)
 	}
 	// the same place, broken once more, is new

@@ -86,7 +86,7 @@ func (q *inquiry) askMode(ctx context.Context) error {
 	case errors.Is(err, sources.ErrNoMode):
 		return nil
 	case err != nil && word != "":
-		q.notes = append(q.notes, fmt.Sprintf("the registry holds %s to a mode that evctl does not know: %s", q.subject, word))
+		q.notes = append(q.notes, fmt.Sprintf("the registry has a mode for %s that evctl does not know: %s", q.subject, word))
 		return nil
 	case err != nil:
 		return err

@@ -114,7 +114,7 @@ func TestTheNetworkIsLeftAlone(t *testing.T) {
 	r := newRepo(t).commit("evctl.yaml", s.settings(), v1, paid).branch("change").commit(v2, wider)
 	for _, set := range []func(*Options){staged, func(o *Options) { o.Offline = true }} {
 		out := r.must(set)
-		if s.asked.Load() != 0 || len(out.Notes) != 1 || !strings.HasPrefix(out.Notes[0], "compared with git only: under --") || out.Against.Registry != "" {
+		if s.asked.Load() != 0 || len(out.Notes) != 1 || !strings.HasPrefix(out.Notes[0], "compared with git only: --") || out.Against.Registry != "" {
 			t.Errorf("asked %d times, notes %v", s.asked.Load(), out.Notes)
 		}
 	}

@@ -56,7 +56,7 @@ func TestRetirementWaitsForReplays(t *testing.T) {
 	for spec, want := range map[string]string{
 		"  consumes: [{topic: orders.events, events: {order.paid: [2]}, replays: true, replayWindow: 365d}]\n": "the replays of billing for 365d",
 		"  consumes: [{topic: orders.events, events: {order.paid: [2]}, replays: true}]\n":                     "",
-		"  consumes: [{topic: other, events: {order.paid: [2]}}]\n":                                            "nobody says for how long its events can come: topic other: the topics file has no retention.ms of it",
+		"  consumes: [{topic: other, events: {order.paid: [2]}}]\n":                                            "not known how long its events can be read: topic other: the topics file has no retention.ms of it",
 	} {
 		out := retirement(t, "billing/contract.yaml", contractOf("billing", spec)).must(only("registry"))
 		if want == "" && len(out.Findings) == 0 {

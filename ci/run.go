@@ -36,7 +36,7 @@ func begin(ctx context.Context, o Options) (*run, error) {
 		o.Now = time.Now()
 	}
 	if o.WriteBaseline && (o.Staged || o.New || len(o.Only)+len(o.Skip) > 0) {
-		return nil, &UsageError{errors.New("a baseline holds what a whole run finds"), "leave out --staged, --new, --only and --skip"}
+		return nil, &UsageError{errors.New("--baseline write needs a check of everything"), "remove --staged, --new, --only and --skip"}
 	}
 	o.All = o.All || o.WriteBaseline
 	selected, err := newSelection(o, Rules())

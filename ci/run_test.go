@@ -212,7 +212,7 @@ func TestOnTheBaseBranchOtherFilesDoNotCountAsEdits(t *testing.T) {
 }
 
 func TestAllLooksAtFoldersWithoutAVersion(t *testing.T) {
-	out := published(t).commit("schemas/events/order.lost/v1.json", "{}").commit("README.md", "hello").must(all)
+	out := published(t).commit("schemas/events/order.lost/draft.json", "{}").commit("README.md", "hello").must(all)
 	if f := find(t, out, "registry/stray-file"); f.Subject != "order.lost" {
 		t.Errorf("got %+v", f)
 	}
@@ -315,7 +315,7 @@ func TestSamplesOfEvents(t *testing.T) {
 	if f := family(t, r.commit(v2JSON, widerJSON).must(), "envelope"); f.Counts["events"] != 2 {
 		t.Errorf("envelope is %+v", f)
 	}
-	if f := family(t, r.commit("events/a.ndjson", "", "events/b.ndjson", "").must(all), "envelope"); f.State != report.NotLookedAt || f.Note != "no file matches envelope.events" {
+	if f := family(t, r.commit("events/a.ndjson", "", "events/b.ndjson", "").must(all), "envelope"); f.State != report.NotLookedAt || f.Counts["unchecked-files"] != 1 {
 		t.Errorf("envelope is %+v", f)
 	}
 }
@@ -334,7 +334,7 @@ func TestInWorktreesAndSubmodules(t *testing.T) {
 	if out := inner.must(); code(out, nil) != ExitFindings || out.Findings[0].Position.File != v3 {
 		t.Errorf("in a submodule: %v", out.Findings)
 	}
-	if out := outer.must(); len(out.Findings) != 0 {
+	if out := outer.must(); !slices.Equal(names(out), []string{"registry/not-checked"}) {
 		t.Errorf("around a submodule: %v", out.Findings)
 	}
 }

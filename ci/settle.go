@@ -55,7 +55,7 @@ func (r *run) baseline(found []evctl.Finding) error {
 	}
 	before, err := readBaseline(r.scope.published, name)
 	if err != nil {
-		r.notes = append(r.notes, fmt.Sprintf("the base branch's baseline does not count: %v", err))
+		r.notes = append(r.notes, fmt.Sprintf("the base branch's baseline is ignored: %v", err))
 		before = &baseline.File{}
 	}
 	if r.options.WriteBaseline {
@@ -68,7 +68,7 @@ func (r *run) baseline(found []evctl.Finding) error {
 	}
 	counts := now.Honoured(before)
 	if n := len(now.Entries) - len(counts.Entries); n > 0 {
-		r.notes = append(r.notes, fmt.Sprintf("%d of %s do not count: the base branch's copy does not list them, and a baseline only shrinks", n, name))
+		r.notes = append(r.notes, fmt.Sprintf("ignored %d entries of %s that the base branch does not have: a baseline can only shrink", n, name))
 	}
 	counts.Mark(found)
 	for i, f := range found {

@@ -165,7 +165,7 @@ func (r *run) join(s *sides) error {
 		if r.options.Staged {
 			flag = "--staged"
 		}
-		r.notes = append(r.notes, fmt.Sprintf("compared with git only: under %s the registry %s is not asked", flag, hosts(r.config.Registry)))
+		r.notes = append(r.notes, fmt.Sprintf("compared with git only: %s skips the registry %s", flag, hosts(r.config.Registry)))
 		return nil
 	}
 	s.remote, s.joined = remote, registry.Join(s.git, remote)

@@ -31,7 +31,7 @@ func (r *run) readWaivers() error {
 	}
 	before, err := readExceptions(r.scope.published, base.Exceptions.File)
 	if err != nil {
-		r.notes = append(r.notes, fmt.Sprintf("the base branch's exceptions do not count: %v", err))
+		r.notes = append(r.notes, fmt.Sprintf("the base branch's exceptions are ignored: %v", err))
 		before = nil
 	}
 	calendar, err := Calendar(r.config, r.scope.current)
@@ -102,7 +102,7 @@ func (r *run) settings(s *sides, j *judged) dir.Settings {
 			continue
 		}
 		f := rules.InvalidSettings.At(s.current.SettingsPosition(j.subject, "retired"),
-			"versions %v are retired by %s, which is no approved exception", entry.Versions, entry.Exception)
+			"versions %v are retired by %s, which is not an approved exception", entry.Versions, entry.Exception)
 		f.Subject, f.Path, f.Key = j.subject, "/retired", entry.Exception
 		j.findings = append(j.findings, f)
 	}

@@ -52,7 +52,7 @@ func Parse(name string, text []byte) (*File, error) {
 		return nil, err
 	}
 	if content.Version != 1 {
-		return nil, &yamldoc.Error{Position: doc.Position("version"), Message: "want version: 1, the only one there is"}
+		return nil, &yamldoc.Error{Position: doc.Position("version"), Message: "unsupported version: want version: 1"}
 	}
 	for i, e := range content.Findings {
 		if !isFingerprint(e.ID) {

@@ -103,7 +103,7 @@ func TestShrinkDropsOnlyWhatWasLookedFor(t *testing.T) {
 
 func TestParseNamesThePlaceOfAFault(t *testing.T) {
 	for text, want := range map[string]string{
-		"version: 2": "b:1:1: want version: 1, the only one there is",
+		"version: 2": "b:1:1: unsupported version: want version: 1",
 		"findings:\n  - {id: xyz, since: 2026-01-01}":                      `b:2:6: id "xyz", want the 12 hex digits of a fingerprint`,
 		"findings:\n  - {id: \"0123456789ab\", since: then}":               `b:2:26: since "then", want a day as YYYY-MM-DD`,
 		"findings:\n  - {id: \"0123456789ab\", rul: x, since: 2026-01-01}": `b:2:26: unknown key "rul": did you mean "rule"?`,

@@ -19,7 +19,7 @@ import (
 // check judges the values that their types let through.
 func (c *Config) check() error {
 	if c.Version != 1 {
-		return c.errorAt([]any{"version"}, "want version: 1, the only one there is")
+		return c.errorAt([]any{"version"}, "unsupported version: want version: 1")
 	}
 	for _, choice := range []struct {
 		value  string
@@ -54,15 +54,15 @@ func (c *Config) checkRegistry() error {
 	}
 	switch {
 	case r.SubjectName != "" && strings.Count(r.SubjectName, "{subject}") != 1:
-		return c.errorAt([]any{"registry", "subject-name"}, "%q, want {subject} in it, once", r.SubjectName)
+		return c.errorAt([]any{"registry", "subject-name"}, "%q must contain {subject} exactly once", r.SubjectName)
 	case r.URL != "" && r.Glue != Glue{}:
-		return c.errorAt([]any{"registry", "glue"}, "url and glue name two registries, want one")
+		return c.errorAt([]any{"registry", "glue"}, "url and glue are both set: keep one")
 	case r.Glue != Glue{} && r.Glue.Registry == "" && r.Name == "":
-		return c.errorAt([]any{"registry", "glue"}, "no registry, want its name in AWS Glue")
+		return c.errorAt([]any{"registry", "glue"}, "the name of the Glue registry is missing")
 	case strings.Contains(r.Name, "/"):
-		return c.errorAt([]any{"registry", "name"}, "%q holds a slash, which ends the name in a schema ref", r.Name)
+		return c.errorAt([]any{"registry", "name"}, "%q must not contain a slash", r.Name)
 	case r.Dir != "" && r.Name == "":
-		return c.errorAt([]any{"registry"}, "no name, want the folder below %s that holds the subjects", r.Dir)
+		return c.errorAt([]any{"registry"}, "name is missing: want the folder below %s that contains the subjects", r.Dir)
 	}
 	return nil
 }
@@ -70,9 +70,9 @@ func (c *Config) checkRegistry() error {
 func (c *Config) checkAddress(address string, keys ...any) error {
 	switch u, err := url.Parse(address); {
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
-		return c.errorAt(keys, "%q is no address, want one like https://registry.example", address)
+		return c.errorAt(keys, "%q is not a valid URL: want one like https://registry.example", address)
 	case u.User != nil:
-		return c.errorAt(keys, "the address holds credentials, want them in the environment")
+		return c.errorAt(keys, "the URL contains credentials: put them in the environment")
 	}
 	return nil
 }
@@ -80,10 +80,10 @@ func (c *Config) checkAddress(address string, keys ...any) error {
 func (c *Config) checkLayouts() error {
 	for i, l := range c.Schemas {
 		if l.Path == "" {
-			return c.errorAt([]any{"schemas", i}, "no path, want the files that are schemas")
+			return c.errorAt([]any{"schemas", i}, "path is missing")
 		}
 		if l.Subject == "" && !strings.Contains(l.Path, "{subject}") && !strings.Contains(l.Path, "{subject...}") {
-			return c.errorAt([]any{"schemas", i, "path"}, "no subject, want {subject} in the path or a key subject")
+			return c.errorAt([]any{"schemas", i, "path"}, "no subject name: put {subject} in the path, or add the key subject")
 		}
 	}
 	for i, glob := range c.Exclude {
@@ -93,10 +93,10 @@ func (c *Config) checkLayouts() error {
 	}
 	for i, o := range c.Overrides {
 		if !doublestar.ValidatePattern(o.Subject) || o.Subject == "" {
-			return c.errorAt([]any{"overrides", i, "subject"}, "%q is no glob", o.Subject)
+			return c.errorAt([]any{"overrides", i, "subject"}, "%q is not a valid glob", o.Subject)
 		}
 		if c.Position("overrides", i, "compatibility") == c.Position("overrides", i) {
-			return c.errorAt([]any{"overrides", i}, "no compatibility, want a mode")
+			return c.errorAt([]any{"overrides", i}, "compatibility is missing")
 		}
 	}
 	return nil
@@ -116,7 +116,7 @@ func (c *Config) checkRest() error {
 		return c.errorAt([]any{"envelope", "version"}, "unknown version %d, want 1 or 2", v)
 	}
 	if c.Envelope.MaxBytes <= 0 {
-		return c.errorAt([]any{"envelope", "max-bytes"}, "%d is no size, want bytes above 0", c.Envelope.MaxBytes)
+		return c.errorAt([]any{"envelope", "max-bytes"}, "%d is not a valid size: want a number of bytes above 0", c.Envelope.MaxBytes)
 	}
 	for i, place := range c.Consumers {
 		if isAddress(place) {
@@ -127,11 +127,11 @@ func (c *Config) checkRest() error {
 	}
 	for i, glob := range c.Envelope.Events {
 		if !doublestar.ValidatePattern(glob) {
-			return c.errorAt([]any{"envelope", "events", i}, "%q is no glob", glob)
+			return c.errorAt([]any{"envelope", "events", i}, "%q is not a valid glob", glob)
 		}
 	}
 	if _, err := time.Parse(time.DateOnly, c.Org.Adopted); c.Org.Adopted != "" && err != nil {
-		return c.errorAt([]any{"org", "adopted"}, "%q is no day, want YYYY-MM-DD", c.Org.Adopted)
+		return c.errorAt([]any{"org", "adopted"}, "%q is not a valid date: want YYYY-MM-DD", c.Org.Adopted)
 	}
 	return nil
 }

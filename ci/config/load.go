@@ -124,7 +124,7 @@ func (c *Config) anchor() error {
 			continue
 		}
 		if path.IsAbs(*p.path) || strings.Contains(*p.path, `\`) {
-			return c.errorAt(p.keys, "path %q, want one relative to this file, with slashes", *p.path)
+			return c.errorAt(p.keys, "path %q must be relative to this file and use forward slashes", *p.path)
 		}
 		joined := path.Join(c.dir(), *p.path)
 		if !fs.ValidPath(joined) && !besides {

@@ -98,7 +98,7 @@ func TestSchemaTellsTheDefaults(t *testing.T) {
 	for path, want := range map[string]any{
 		"semantics/policy": string(c.Semantics.Policy), "semantics/formats": c.Semantics.Formats,
 		"semantics/protobuf": string(c.Semantics.Protobuf), "envelope/max-bytes": float64(c.Envelope.MaxBytes),
-		"lint/packages": []any{"./..."}, "lint/min-confidence": c.Lint.MinConfidence, "contracts": []any{"**/contract.yaml"},
+		"lint/packages": []any{"./..."}, "lint/min-confidence": c.Lint.MinConfidence, "contracts": []any{c.Contracts[0]},
 		"exceptions/file": c.Exceptions.File, "exceptions/same-change": c.Exceptions.SameChange, "fail-on": c.FailOn.String(),
 		"": c.Compatibility.String(),
 	} {

@@ -34,7 +34,7 @@ func (t *text) closing(r *Report) {
 	case t.style.Details:
 		t.line(t.ink.dim("run "), "evctl explain ", id)
 	default:
-		t.line("-v shows the event behind each finding, and the way out")
+		t.line("-v shows the event behind each finding, and how to fix it")
 	}
 }
 

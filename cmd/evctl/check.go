@@ -27,10 +27,11 @@ func newCheck(a *app) *cobra.Command {
 	var f checkFlags
 	c := &cobra.Command{
 		Use:   "check",
-		Short: "The gate: judge what changed against the base branch",
-		Long: `Judge what the work tree changes against the base branch: schemas, events and
-exceptions, by the rules of all families. Without a configuration it looks for
-schemas itself.`,
+		Short: "Check what changed against the base branch",
+		Long: `Check the schemas, sample events, Go code, service contracts and exceptions that
+changed since the base branch. Findings that the base branch already has are shown
+as known and do not fail. A changed schema that cannot be checked is an error.
+Without a configuration, evctl searches the repository for schemas.`,
 		Example: `  evctl check                          # in a pull request, or before one
   evctl check --staged                 # in a hook: the index, without network
   evctl check --all                    # every subject, changed or not
@@ -40,17 +41,17 @@ schemas itself.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.check(cmd.Context(), f) },
 	}
 	flags := c.Flags()
-	flags.StringVar(&f.against, "against", "", "compare with the merge-base with `REF`; =REF means exactly it (default: the base branch)")
-	flags.BoolVar(&f.staged, "staged", false, "judge the index, not the work tree; never uses the network")
-	flags.BoolVar(&f.offline, "offline", false, "leave the remote registry out")
-	flags.BoolVar(&f.all, "all", false, "judge every subject, not only those that changed")
-	flags.StringSliceVar(&f.only, "only", nil, "these `FAMILIES` or rules alone")
-	flags.StringSliceVar(&f.skip, "skip", nil, "all but these `FAMILIES` or rules")
-	flags.BoolVar(&f.onlyNew, "new", false, "hide findings that the base has too")
-	flags.StringVar(&f.baseline, "baseline", "", "`write` today's findings as known debt, or shrink the list")
+	flags.StringVar(&f.against, "against", "", "use `REF` as the base branch; =REF compares with that commit, not the merge-base (default: the base branch)")
+	flags.BoolVar(&f.staged, "staged", false, "check the staged files, without using the network")
+	flags.BoolVar(&f.offline, "offline", false, "skip the remote registry")
+	flags.BoolVar(&f.all, "all", false, "check everything, and also fail on findings that the base branch has")
+	flags.StringSliceVar(&f.only, "only", nil, "run only these rule `FAMILIES` or rules")
+	flags.StringSliceVar(&f.skip, "skip", nil, "skip these rule `FAMILIES` or rules")
+	flags.BoolVar(&f.onlyNew, "new", false, "hide findings that the base branch has too")
+	flags.StringVar(&f.baseline, "baseline", "", "`write` the current findings to the baseline file, or remove fixed ones from it")
 	formatFlag(c, &f.formats)
 	witnessFlag(c, &f.witness)
-	flags.StringVar(&f.failOn, "fail-on", "", "least `SEVERITY` that fails: error, warning, info or never (default: as configured, error)")
+	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the check: error, warning, info or never (default: as configured, error)")
 	complete(c, "only", completeFamilies)
 	complete(c, "skip", completeFamilies)
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))

@@ -19,14 +19,14 @@ import (
 func newConfig(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "config",
-		Short:   "The configuration, evctl.yaml",
+		Short:   "Work with the configuration file, evctl.yaml",
 		Example: "  evctl config verify\n  evctl schema config   # its JSON Schema",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	c.AddCommand(&cobra.Command{
 		Use:     "verify",
-		Short:   "Check the configuration: unknown keys and rules, files that do not exist, globs that match nothing",
+		Short:   "Report unknown keys and rules, missing files, and globs that match nothing",
 		Example: "  evctl config verify\n  evctl config verify -c ci/evctl.yaml",
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -45,7 +45,7 @@ func newConfig(a *app) *cobra.Command {
 				return err
 			}
 			if conf.File == "" {
-				fmt.Fprintln(a.stdout, "there is no evctl.yaml; the defaults hold")
+				fmt.Fprintln(a.stdout, "there is no evctl.yaml; the defaults apply")
 				return nil
 			}
 			fmt.Fprintln(a.stdout, conf.File, "is fine")

@@ -39,14 +39,14 @@ func TestChanged(t *testing.T) {
 	}
 }
 
-func TestChangedPassesSubmodulesOver(t *testing.T) {
+func TestChangedListsSubmodules(t *testing.T) {
 	s := newSandbox(t)
 	s.Repo("inner")
 	s.Commit("inner", "file", "1")
 	s.Repo("a")
 	base := s.Commit("a", "file", "1")
 	s.Git("a", "submodule", "--quiet", "add", "../inner", "sub")
-	want := []Change{{Added, ".gitmodules", ""}}
+	want := []Change{{Added, ".gitmodules", ""}, {Submodule, "sub", ""}}
 	if got := must(s.open("a").Changed(s.Context(), base, true))(t); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -62,7 +62,7 @@ func (r *Registry) removed(name string) evctl.Finding {
 	if s.pattern != nil {
 		gone = file
 	}
-	f := rules.SubjectRemoved.At(evctl.Position{File: file}, "subject %s is published, and %s is gone", name, gone)
+	f := rules.SubjectRemoved.At(evctl.Position{File: file}, "published subject %s was removed with %s", name, gone)
 	f.Subject = name
 	return f
 }
@@ -77,7 +77,7 @@ func removedVersions(ctx context.Context, name string, base, current *Registry) 
 		if current.subjects[name].number(base.subjects[name].labels[v.Version]) != 0 {
 			continue
 		}
-		f := rules.VersionRemoved.At(evctl.Position{File: v.File}, "version %d of %s is published, and its file is gone", v.Version, name)
+		f := rules.VersionRemoved.At(evctl.Position{File: v.File}, "published version %d of %s was removed", v.Version, name)
 		f.Subject, f.Key = name, path.Base(v.File)
 		f.Old = &evctl.OldPosition{Version: v.Version, Position: evctl.Position{File: v.File}}
 		findings = append(findings, f)
@@ -143,13 +143,13 @@ func unchanged(old, current *evctl.Schema) string {
 
 func immutable(v, public *evctl.Schema, file string, collides bool, next int) evctl.Finding {
 	at, pointer := firstDifference(public, v)
-	message := fmt.Sprintf("version %d of %s is published, and its text was changed", v.Version, v.Subject)
+	message := fmt.Sprintf("published version %d of %s was changed", v.Version, v.Subject)
 	switch {
 	case collides:
-		message = fmt.Sprintf("version %d of %s was published meanwhile with another text: take number %d", v.Version, v.Subject, next)
+		message = fmt.Sprintf("version %d of %s was published in the meantime with other content: use number %d", v.Version, v.Subject, next)
 	case file != v.File:
 		at, pointer = evctl.Position{File: file}, ""
-		message = fmt.Sprintf("version %d of %s is published, and refers to this file, which was changed", v.Version, v.Subject)
+		message = fmt.Sprintf("this file changes published version %d of %s, which refers to it", v.Version, v.Subject)
 	}
 	f := rules.VersionImmutable.At(at, "%s", message)
 	f.Subject, f.Path, f.Key = v.Subject, pointer, path.Base(v.File)
@@ -191,7 +191,7 @@ func loosened(name string, base, current *Registry, inherited Inherited) []evctl
 		findings = append(findings, f)
 	}
 	if before, after := or(was.Mode, mode), or(is.Mode, mode); registry.Looser(after, before) {
-		report("mode", fmt.Sprintf("mode of %s was %s, and is %s now", name, before, after))
+		report("mode", fmt.Sprintf("the mode of %s was loosened from %s to %s", name, before, after))
 	}
 	before, after := was.Policy, is.Policy
 	if before == "" {
@@ -201,10 +201,10 @@ func loosened(name string, base, current *Registry, inherited Inherited) []evctl
 		after = policy
 	}
 	if before == evctl.Strict && after != evctl.Strict {
-		report("policy", fmt.Sprintf("policy of %s was strict, and is lenient now", name))
+		report("policy", fmt.Sprintf("the policy of %s was loosened from strict to lenient", name))
 	}
 	if was.Closed && !is.Closed {
-		report("readers", fmt.Sprintf("readers of %s were closed, and are open now", name))
+		report("readers", fmt.Sprintf("readers of %s were changed from closed to open", name))
 	}
 	return findings
 }

@@ -155,7 +155,7 @@ func TestPatterns(t *testing.T) {
 
 func TestPatternErrors(t *testing.T) {
 	for path, want := range map[string]string{
-		"a/[": "is no glob", "{subject}/{subject}.json": "holds {subject} twice", "a.json": "has no {subject}",
+		"a/[": "is not a valid glob", "{subject}/{subject}.json": "holds {subject} twice", "a.json": "has no {subject}",
 	} {
 		if _, err := Open(files(), Layout{Patterns: []Pattern{{Path: path}}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", path, err, want)
@@ -174,7 +174,7 @@ func TestReferences(t *testing.T) {
 		"schemas/events/ship.left/1.avsc", `{"type":"record","name":"Left","namespace":"s","fields":[{"name":"at","type":["null","s.Point"]}]}`,
 		"schemas/events/point/1.avsc", `{"type":"record","name":"s.Point","fields":[{"name":"unit","type":"Unit"}]}`,
 		"schemas/events/units/1.avsc", `["null",{"type":"enum","name":"Unit","namespace":"s","symbols":["M"]}]`,
-		"schemas/events/paid/1.proto", `syntax="proto3"; import "money/1.proto"; message P {}`,
+		"schemas/events/paid/1.proto", `syntax="proto3"; import "money/1.proto"; message P { Money m = 1; }`,
 		"schemas/events/money.pb/1.proto", `syntax="proto3";`,
 		"schemas/events/common/a.proto", `syntax="proto3"; import "common/b.proto"; import "google/protobuf/any.proto";`,
 		"schemas/events/common/b.proto", `syntax="proto3"; import "events/common/a.proto";`,
@@ -286,7 +286,7 @@ func TestPaths(t *testing.T) {
 
 func TestManyBrokenReferences(t *testing.T) {
 	text := `{"anyOf":[` + strings.TrimSuffix(strings.Repeat(`{"$ref":"gone.json"},`, 10_000), ",") + `]}`
-	r := open(t, files("schemas/events/a/1.json", text, "schemas/events/b/1.proto", strings.Repeat("import \"gone.proto\";\n", 10_000)), events)
+	r := open(t, files("schemas/events/a/1.json", text, "schemas/events/b/1.proto", "import \"gone.proto\";\nmessage B { optional Gone g = 1; }\n"), events)
 	findings, err := r.Findings(t.Context())
 	if err != nil || len(findings) != maxFindings+1 {
 		t.Errorf("got %d findings, %v, want %d", len(findings), err, maxFindings+1)

@@ -118,8 +118,8 @@ func TestRetireRefuses(t *testing.T) {
 		{"", both, "want versions, a reason"},
 		{"", unknown, "has no version 9"},
 		{"retired: [{versions: [1], reason: r, evidence: e}]", good, "already retired"},
-		{"retired: [{versions: [2], reason: r, evidence: e}]", good, "write the entry by hand"},
-		{"ownr: a", good, "write the entry by hand"},
+		{"retired: [{versions: [2], reason: r, evidence: e}]", good, "add the entry by hand"},
+		{"ownr: a", good, "add the entry by hand"},
 	} {
 		root := t.TempDir()
 		if _, err := retire(t, root, test.settings, test.entry); err == nil || !strings.Contains(err.Error(), test.want) {

@@ -93,7 +93,7 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 	case len(chosen) == 0:
 		return nil, nil
 	case !c.allSame(chosen):
-		return nil, fmt.Errorf("%s and %s both declare it: remove or rename one", chosen[0], chosen[1])
+		return nil, fmt.Errorf("%w: %s and %s both declare it", errAmbiguous, chosen[0], chosen[1])
 	}
 	target, err := c.load(chosen[0])
 	if err == nil && pinned == "" && from == c.schema {

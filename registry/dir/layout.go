@@ -88,7 +88,7 @@ func compile(p Pattern) (*matcher, error) {
 	}
 	m := &matcher{Pattern: p, glob: widen(p.Path), inPlace: !strings.Contains(p.Path, "{version}")}
 	if !doublestar.ValidatePattern(m.glob) {
-		return nil, fmt.Errorf("layout %q is no glob", p.Path)
+		return nil, fmt.Errorf("layout %q is not a valid glob", p.Path)
 	}
 	known := map[string]bool{}
 	for _, name := range placeholders(p.Path) {
@@ -107,7 +107,7 @@ func compile(p Pattern) (*matcher, error) {
 	}
 	var err error
 	if m.captures, err = regexp.Compile("^" + translate(p.Path) + "$"); err != nil {
-		return nil, fmt.Errorf("layout %q is no glob: %w", p.Path, err)
+		return nil, fmt.Errorf("layout %q is not a valid glob: %w", p.Path, err)
 	}
 	return m, nil
 }

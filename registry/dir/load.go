@@ -117,7 +117,7 @@ func (r *Registry) settingsPosition(s *subject, key string) evctl.Position {
 // report adds a finding; its subject is filled in when it is handed out.
 func (s *subject) report(f evctl.Finding) { s.findings = append(s.findings, f) }
 
-var errLink = errors.New("it is a symbolic link or no regular file")
+var errLink = errors.New("it is a symbolic link or another special file")
 
 func unreadable(file string, err error) evctl.Finding {
 	return rules.UnreadableFile.At(evctl.Position{File: file}, "cannot be read: %v", err)

@@ -135,7 +135,10 @@ func (c *closure) load(file string) (*evctl.Schema, error) {
 	return d.schema, d.err
 }
 
-var errOutside = errors.New("leads out of the declared root")
+var (
+	errOutside   = errors.New("outside the folders that this schema may refer to")
+	errAmbiguous = errors.New("ambiguous")
+)
 
 func within(file string, roots []string) bool {
 	for _, root := range roots {
@@ -158,6 +161,9 @@ func (c *closure) unresolved(from *evctl.Schema, at evctl.Position, pointer, ref
 		rule, remedy = rules.RefOutsideRoot, "copy the file into the repository, and list its folder under import-roots in evctl.yaml"
 	case errors.Is(cause, fs.ErrNotExist):
 		reason = "no such file"
+	}
+	if errors.Is(cause, errAmbiguous) {
+		remedy = "remove or rename one of the two"
 	}
 	f := rule.At(at, "%q: %s", ref, reason)
 	f.Path, f.Key, f.Remedy = pointer, ref, remedy

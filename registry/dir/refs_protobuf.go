@@ -78,7 +78,7 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 	case len(found) == 0:
 		return nil, fmt.Errorf("%w below %s", errNoImport, describeRoots(c.roots()))
 	case !c.allSame(found):
-		return nil, fmt.Errorf("%s and %s both fit: list the right root under import-roots in evctl.yaml", found[0], found[1])
+		return nil, fmt.Errorf("%w: %s and %s both fit, and import-roots in evctl.yaml names neither root", errAmbiguous, found[0], found[1])
 	}
 	return c.load(found[0])
 }

@@ -41,7 +41,7 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 	changed := insertRetired(text, entry)
 	settings, _, findings := readSettings(file, changed, versionsOf(s))
 	if len(findings) > 0 || len(settings.Retired) != len(s.Settings.Retired)+1 || !settings.IsRetired(entry.Versions[0]) {
-		return "", fmt.Errorf("%s: cannot add to the list retired: write the entry by hand", file)
+		return "", fmt.Errorf("%s: cannot edit the retired list: add the entry by hand", file)
 	}
 	return file, atomicfile.Write(target, changed, 0o644)
 }

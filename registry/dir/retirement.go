@@ -77,12 +77,12 @@ func (l *Life) read(name string, version int) (evctl.Finding, bool) {
 	for _, r := range l.Readers {
 		if slices.Contains(r.Versions, version) {
 			names = append(names, r.Name)
-			places = append(places, evctl.Related{Position: r.Position, Message: r.Name + " declares to read it"})
+			places = append(places, evctl.Related{Position: r.Position, Message: r.Name + " lists it in its contract"})
 		}
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	f := rules.RetiredVersionRead.At(evctl.Position{}, "version %d of %s is retired, and %s still reads it", version, name, strings.Join(names, ", "))
+	f := rules.RetiredVersionRead.At(evctl.Position{}, "version %d of %s is retired, but %s still reads it", version, name, strings.Join(names, ", "))
 	f.Consumers, f.Related = names, places
 	return f, len(names) > 0
 }
@@ -93,20 +93,20 @@ func (l *Life) last(name string, version int, sunset string) (time.Time, string,
 		return at, "its successor was published", nil
 	}
 	early := func(message string, args ...any) *evctl.Finding {
-		f := rules.RetiredTooEarly.At(evctl.Position{}, "version %d of %s is retired as the newest that is published, and %s", version, name, fmt.Sprintf(message, args...))
+		f := rules.RetiredTooEarly.At(evctl.Position{}, "version %d of %s is retired, but it is the newest published version and %s", version, name, fmt.Sprintf(message, args...))
 		for _, p := range l.Publishers {
-			f.Related = append(f.Related, evctl.Related{Position: p.Position, Message: p.Name + " declares to publish it"})
+			f.Related = append(f.Related, evctl.Related{Position: p.Position, Message: p.Name + " publishes it"})
 		}
 		return &f
 	}
 	day, err := time.Parse(time.DateOnly, sunset)
 	switch {
 	case len(l.Publishers) > 0:
-		return day, "", early("%s still declares to publish it", l.Publishers[0].Name)
+		return day, "", early("%s still publishes it", l.Publishers[0].Name)
 	case err != nil:
-		return day, "", early("the subject has no sunset, the day from which nobody publishes it")
+		return day, "", early("the subject has no sunset date")
 	case l.Now.Before(day):
-		return day, "", early("its sunset is only on %s", sunset)
+		return day, "", early("its sunset is not until %s", sunset)
 	}
 	return day, "its sunset was", nil
 }
@@ -125,19 +125,19 @@ func (l *Life) early(name string, version int, since time.Time, what string) []e
 		}
 	}
 	if longest != nil && (longest.For == Endless || l.Now.Before(since.Add(longest.For))) {
-		until := "for ever"
+		until := "forever"
 		if longest.For != Endless {
 			until = fmt.Sprintf("for %s, until %s", longest.Text, day(since.Add(longest.For)))
 		}
-		f := rules.RetiredTooEarly.At(evctl.Position{}, "version %d of %s is retired, and events can still come from %s %s: %s on %s",
+		f := rules.RetiredTooEarly.At(evctl.Position{}, "version %d of %s is retired, but its events can still come from %s %s: %s on %s",
 			version, name, longest.Who, until, what, since.UTC().Format(time.DateOnly))
 		if longest.Position.File != "" {
-			f.Related = []evctl.Related{{Position: longest.Position, Message: "for how long"}}
+			f.Related = []evctl.Related{{Position: longest.Position, Message: "the period is declared here"}}
 		}
 		return []evctl.Finding{f}
 	}
 	if len(unknown) > 0 {
-		f := rules.RetirementUnproven.At(evctl.Position{}, "version %d of %s is retired, and nobody says for how long its events can come: %s", version, name, strings.Join(unknown, "; "))
+		f := rules.RetirementUnproven.At(evctl.Position{}, "version %d of %s is retired, but it is not known how long its events can be read: %s", version, name, strings.Join(unknown, "; "))
 		return []evctl.Finding{f}
 	}
 	return nil

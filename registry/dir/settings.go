@@ -101,7 +101,7 @@ type dayText string
 func (d *dayText) UnmarshalText(text []byte) error {
 	*d = dayText(text)
 	if _, err := time.Parse(time.DateOnly, string(text)); err != nil {
-		return fmt.Errorf("%q is no day, want YYYY-MM-DD", text)
+		return fmt.Errorf("%q is not a valid date: want YYYY-MM-DD", text)
 	}
 	return nil
 }
@@ -163,7 +163,7 @@ func checkRetired(doc *yamldoc.Document, retired []Retirement, versions []int) [
 			report("reason", "retired entry gives no reason", i)
 		}
 		if (r.Exception == "") == (r.Evidence == "") {
-			report("evidence", "retired entry needs either the exception that allows it or the evidence that nobody reads the versions", i)
+			report("evidence", "retired entry needs exactly one of exception and evidence", i)
 		}
 	}
 	return findings

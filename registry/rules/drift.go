@@ -8,9 +8,8 @@ var Drift = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `Git and the remote registry disagree about what is published.
 
-One of the two serves a version that the other does not know, or other text
-under the same number; producers and consumers then hold different contracts.
-Find out which one events were written with, and bring the other in line.
-A version that git has and the registry does not have yet is no drift while it is
-newer than all of the registry's.`,
+One has a version that the other lacks, or different content under the same number,
+so producers and consumers may use different contracts. Find out which content events
+were written with, and correct the other side. A version that is only in git is not
+drift while it is newer than all of the registry's.`,
 }

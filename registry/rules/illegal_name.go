@@ -6,10 +6,9 @@ import "github.com/evctl/evctl"
 var IllegalName = evctl.Rule{
 	ID:       "registry/illegal-name",
 	Severity: evctl.Error,
-	Doc: `A subject's name cannot be used everywhere.
+	Doc: `A subject name is not valid everywhere.
 
-Names become folders, topics, addresses and parts of schema refs. Use letters,
-digits, ` + "`" + `.` + "`" + `, ` + "`" + `_` + "`" + ` and ` + "`" + `-` + "`" + `, begin with a letter or digit, stay within 200
-characters, and let no two names differ in case only: some file systems cannot
-hold both.`,
+Subject names become folders, topics, URLs and parts of schema refs. Use letters,
+digits, ` + "`" + `.` + "`" + `, ` + "`" + `_` + "`" + ` and ` + "`" + `-` + "`" + `, start with a letter or digit, and stay within 200 characters.
+Two names must not differ only in case, because some file systems cannot hold both.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var InvalidSettings = evctl.Rule{
 	ID:       "registry/invalid-settings",
 	Severity: evctl.Error,
-	Doc: `A subject.yaml cannot be understood.
+	Doc: `A subject.yaml is not valid.
 
-A key that is misspelt would silently not count, so unknown keys are errors.
-The known ones are owner, mode, policy, readers, topic, message, encoding,
-description, deprecated, sunset and retired.`,
+Unknown keys are errors, because a misspelled key would have no effect. The keys are
+owner, mode, policy, readers, topic, message, encoding, description, deprecated,
+sunset, retired and references.`,
 }

@@ -8,7 +8,7 @@ var MixedFormats = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `A subject has versions in more than one schema language.
 
-No reader of one language can read the events of the other, so the versions
-cannot be compared. Publish the new language as a subject of its own, and one
-file only for each version.`,
+A reader of one language cannot read events of another, so the versions cannot be
+compared. Publish the new language under a new subject, and keep one file for each
+version.`,
 }

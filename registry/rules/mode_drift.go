@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var ModeDrift = evctl.Rule{
 	ID:       "registry/mode-drift",
 	Severity: evctl.Warning,
-	Doc: `A subject's compatibility mode or policy became looser, or differs from the registry's.
+	Doc: `A subject's compatibility mode or policy was loosened, or differs from the registry's.
 
-A change that loosens the rules it is judged by passes without being judged. If
-it is meant, let it be reviewed on its own. Where the remote registry asks for
-less than the configuration, anyone who registers directly gets past this check;
-where it asks for more, it will refuse what passes here. Set the same mode in
-both.`,
+A looser mode lets later changes break consumers, so review it on its own. If the
+remote registry's mode is looser than the configured one, a schema that is registered
+directly bypasses this check. If it is stricter, the registry refuses changes that
+pass here. Set the same mode in both.`,
 }

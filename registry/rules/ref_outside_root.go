@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var RefOutsideRoot = evctl.Rule{
 	ID:       "registry/ref-outside-root",
 	Severity: evctl.Error,
-	Doc: `A schema refers to a file outside the declared root.
+	Doc: `A schema refers to a file outside the folders that it may use.
 
-A reference that leaves the root could read anything on the machine that runs
-the check, and nobody else would find the file. Move the file below the root, or
-declare a wider ` + "`" + `root` + "`" + ` in the layout.`,
+References stay inside the repository. They also stay inside ` + "`" + `root` + "`" + `, if the schema's
+path declares one, and inside the embedded registry, which is bundled for producers.
+Move the file there, or list its folder under ` + "`" + `import-roots` + "`" + ` in evctl.yaml.`,
 }

@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var RefUnresolved = evctl.Rule{
 	ID:       "registry/ref-unresolved",
 	Severity: evctl.Error,
-	Doc: `A schema refers to something that is not in the registry.
+	Doc: `A reference or import cannot be resolved.
 
-References and imports lead to versions in the registry (` + "`" + `events/money@2` + "`" + `), to
-the ` + "`" + `$id` + "`" + ` of a registered document, or to files below the declared root. Nothing
-is ever fetched: a schema must mean the same tomorrow and offline. Copy the
-document into the registry, or write the reference as a schema ref with its
-version, which stays unambiguous when the next version comes.`,
+A reference can name a version (` + "`" + `events/money@2` + "`" + `), a path, or the ` + "`" + `$id` + "`" + ` or Avro name of
+a schema in the repository. evctl never fetches a schema, so a reference means the same
+offline and in the future. Add the missing file, or correct the reference. A Protobuf
+import that only supplies options may be missing.`,
 }

@@ -6,12 +6,11 @@ import "github.com/evctl/evctl"
 var RetiredTooEarly = evctl.Rule{
 	ID:       "registry/retired-too-early",
 	Severity: evctl.Error,
-	Doc: `A version is retired while its events can still come.
+	Doc: `A version is retired while its events can still be read.
 
-Events outlive the schema that wrote them: in the topic until its retention and the last segment are over, in the archive, and as far
-back as a replay may reach. Until then the newest schema must be able to read them, so their version belongs into the comparison.
-
-A version may go when the longest of these times has passed since its successor was merged, or since the ` + "`sunset`" + ` of the subject, if it was the
-newest and nobody publishes the subject any more. The finding names the day. To retire it sooner, file an exception and name it in the
-entry.`,
+Events stay in the topic until its retention ends, in the archive, and within reach of
+a replay. Until then the newest schema must be able to read them. A version can be
+retired once the longest of these periods has passed since its successor was merged.
+For the newest version, the period starts at the subject's ` + "`" + `sunset` + "`" + `. The finding gives
+the date. To retire a version earlier, file an exception and name it in the entry.`,
 }

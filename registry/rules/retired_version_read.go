@@ -6,11 +6,9 @@ import "github.com/evctl/evctl"
 var RetiredVersionRead = evctl.Rule{
 	ID:       "registry/retired-version-read",
 	Severity: evctl.Error,
-	Doc: `A version is retired that a consumer still declares to read.
+	Doc: `A retired version is still listed in a consumer's contract.
 
-A retired version leaves the comparison: from then on a change may break its readers and nobody is told. A consumer that lists the
-version in its contract says that its code reads with it, today.
-
-Wait until the consumers that the finding names have moved and no longer list the version. If one cannot move, file an exception and
-name it in the entry: the owner of the subject then answers for breaking that consumer.`,
+Retired versions are not compared, so a later change could break this consumer
+unnoticed. Wait until the named consumers have removed the version from their
+contracts. If one cannot, file an exception and name it in the entry.`,
 }

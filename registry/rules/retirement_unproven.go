@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var RetirementUnproven = evctl.Rule{
 	ID:       "registry/retirement-unproven",
 	Severity: evctl.Warning,
-	Doc: `Nobody says for how long the events of a retired version can still come.
+	Doc: `It is not known how long events of a retired version can still be read.
 
-Whether a version may leave the comparison follows from what is on file: who declares to read it, how long the topic keeps events, how
-long the archive does, how far back replays reach. Where one of these is missing the retirement rests on the ` + "`evidence`" + ` in its entry alone.
-
-Say it where it belongs: ` + "`org.topics`" + ` names the file with each topic's ` + "`retention.ms`" + `, ` + "`org.replay`" + ` the one with ` + "`archive`" + ` and ` + "`window`" + `, and contracts say
-who publishes, who consumes and who replays.`,
+evctl checks a retirement against declared consumers, topic retention, the archive and
+the replay window. If one of these is not declared, only the entry's ` + "`" + `evidence` + "`" + ` supports
+the retirement. Declare ` + "`" + `retention.ms` + "`" + ` in the file that ` + "`" + `org.topics` + "`" + ` names, ` + "`" + `archive` + "`" + ` and
+` + "`" + `window` + "`" + ` in the file that ` + "`" + `org.replay` + "`" + ` names, and publishers and consumers in contracts.`,
 }

@@ -6,8 +6,10 @@ import "github.com/evctl/evctl"
 var SubjectClaimedTwice = evctl.Rule{
 	ID:       "registry/subject-claimed-twice",
 	Severity: evctl.Error,
-	Doc: `Two files stand for the same version of a subject.
+	Doc: `Two files map to the same version of one subject.
 
-The layouts in evctl.yaml give both files one name. Tell them apart in the
-layout's ` + "`" + `subject` + "`" + `, or exclude one by a narrower path.`,
+Unrelated files are still checked, each under a name that includes its folder, but no
+contract or registry knows these names. Give the files distinct subjects in evctl.yaml:
+` + "`" + `{subject...}` + "`" + ` in a path includes the folders. This is a warning if one path matches both
+files, and an error otherwise.`,
 }

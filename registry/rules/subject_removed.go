@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var SubjectRemoved = evctl.Rule{
 	ID:       "registry/subject-removed",
 	Severity: evctl.Error,
-	Doc: `A published subject is gone.
+	Doc: `A published subject was removed.
 
-Its events outlive the code that wrote them. Put the folder back and mark the
-subject ` + "`" + `deprecated` + "`" + ` in subject.yaml. A subject that is renamed is a new event
-type: keep the old one, and publish the new one beside it.`,
+Its events outlive the code that wrote them. Restore the files, and mark the subject
+` + "`" + `deprecated` + "`" + ` in subject.yaml. A renamed subject is a new event type: keep the old one and
+publish the new one beside it.`,
 }

@@ -8,6 +8,6 @@ var UnreadableFile = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `A schema file cannot be read.
 
-It is over the size limit, a symbolic link, or missing from this clone. Nothing
-is known about a version that was not read, so it does not pass.`,
+The file is over the size limit, is a symbolic link, or is missing from this clone.
+A version that was not read cannot pass.`,
 }

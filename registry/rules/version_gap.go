@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var VersionGap = evctl.Rule{
 	ID:       "registry/version-gap",
 	Severity: evctl.Error,
-	Doc: `The versions of a subject are not 1, 2, 3 without a gap.
+	Doc: `A subject's versions are not numbered 1, 2, 3 without a gap.
 
-A missing number means a version that nobody can read, or a file with a wrong
-name. Number the files from 1, one after the other.`,
+A missing number means a lost version or a misnamed file. Number the files
+consecutively from 1.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var VersionRemoved = evctl.Rule{
 	ID:       "registry/version-removed",
 	Severity: evctl.Error,
-	Doc: `A published version is gone.
+	Doc: `A published version was removed.
 
-Events written with it are still in topics, archives and outboxes, and whoever
-replays them needs it. Put the file back. To leave a version out of comparisons,
-retire it in subject.yaml instead; ` + "`" + `evctl registry retire` + "`" + ` writes the entry.`,
+Events written with it are still in topics, archives and outboxes, and a replay needs
+it. Restore the file. To leave a version out of comparisons, retire it in subject.yaml
+with ` + "`" + `evctl registry retire` + "`" + `.`,
 }

@@ -8,8 +8,7 @@ var WouldRefuse = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The remote registry refuses a version that passes here.
 
-The registry has the last word when the version is registered, so the pipeline
-would fail after the merge. Its compatibility check takes documents as they are
-(the strict policy here) and knows fewer formats of proof. Its reason is quoted;
-the event shows a reader that rejects unknown fields break, where there is one.`,
+Registering the version would fail after the merge. A registry usually checks as the
+strict policy does, and refuses some compatible changes. The finding quotes its reason
+and, where there is one, shows an event that breaks a reader that rejects unknown fields.`,
 }

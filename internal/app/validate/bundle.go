@@ -1,11 +1,15 @@
 package validate
 
 import (
+	"archive/zip"
+	"bytes"
 	"context"
 	"errors"
+	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
+	"path"
+	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -13,6 +17,8 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // Bundle writes the local registry's schemas and the validation settings into one
@@ -36,5 +42,68 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, err error) 
 	if err != nil {
 		return nil, err
 	}
-	return envelope.WriteBundle(os.DirFS(filepath.Join(cfg.Root, filepath.FromSlash(cfg.Registry.Dir))), options, withIDs...)
+	files, err := bundledFiles(ctx, cfg, store.Local)
+	if err != nil {
+		return nil, err
+	}
+	return envelope.WriteBundle(files, options, withIDs...)
+}
+
+// bundledFiles returns the registry's folder in the only form that producers read:
+// UTF-8 files named REGISTRY/SUBJECT/N.json, .avsc or .proto.
+func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) (fs.FS, error) {
+	prefix := path.Clean(cfg.Registry.Dir) + "/"
+	texts := map[string][]byte{}
+	err := fs.WalkDir(os.DirFS(cfg.Root), path.Clean(prefix), func(file string, d fs.DirEntry, err error) error {
+		role, _ := local.Role(file)
+		if _, ok := evctl.FormatOf(file); err != nil || d.IsDir() || !ok || role == dir.Member || role == dir.Copy {
+			return err
+		}
+		raw, err := os.ReadFile(cfg.Path(file))
+		if _, text, err := schemafile.Decode(file, raw); err == nil {
+			raw = text
+		}
+		texts[strings.TrimPrefix(file, prefix)] = raw
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	name := func(s *evctl.Schema) string {
+		return path.Join(s.Registry, s.Subject, strconv.Itoa(s.Version)+s.Format.Ext())
+	}
+	for _, subject := range local.Subjects() {
+		versions, err := local.Versions(ctx, subject)
+		if err != nil {
+			return nil, err
+		}
+		for _, v := range versions {
+			if !strings.HasPrefix(v.File, path.Join(cfg.Registry.Dir, cfg.Registry.Name)+"/") {
+				continue
+			}
+			texts[name(v)] = v.Text
+			for key, ref := range v.Refs {
+				_, readable := evctl.FormatOf(ref.File)
+				renamed := ref.Version > 0 && prefix+name(ref) != ref.File
+				if key == ref.BaseURI() && (!readable || renamed) {
+					return nil, usage.Errorf("refer to a version, as in events/money@1, or to a .json file", "%s: a bundle cannot keep the reference to %s", v.File, ref.File)
+				}
+			}
+		}
+	}
+	var buffer bytes.Buffer
+	archive := zip.NewWriter(&buffer)
+	for file, text := range texts {
+		w, err := archive.CreateHeader(&zip.FileHeader{Name: file})
+		if err == nil {
+			_, err = w.Write(text)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := archive.Close(); err != nil {
+		return nil, err
+	}
+	return zip.NewReader(bytes.NewReader(buffer.Bytes()), int64(buffer.Len()))
 }

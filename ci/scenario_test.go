@@ -1,0 +1,128 @@
+package ci
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/gaterules"
+	"github.com/evctl/evctl/internal/ruletest"
+)
+
+// play makes a repository of files named STEP/PATH. The steps are commits in the order
+// of their names, and "pr" is a branch after all of them. The text "(deleted)" removes
+// a file, and "-> TARGET" is a symbolic link. It returns the commits' steps by id.
+func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
+	r := newRepo(t)
+	steps := map[string][]string{}
+	for name := range files {
+		if step, file, ok := strings.Cut(name, "/"); ok {
+			steps[step] = append(steps[step], file)
+		}
+	}
+	commits := map[string]string{}
+	for _, step := range slices.Sorted(maps.Keys(steps)) {
+		if step == "pr" {
+			r.branch("change")
+		}
+		for _, file := range steps[step] {
+			text, at := string(files[step+"/"+file]), filepath.Join(r.root, file)
+			_ = os.Remove(at)
+			if target, link := strings.CutPrefix(text, "-> "); link {
+				if err := errors.Join(os.MkdirAll(filepath.Dir(at), 0o755), os.Symlink(strings.TrimSpace(target), at)); err != nil {
+					t.Fatal(err)
+				}
+			} else if text != "(deleted)\n" {
+				r.write(file, text)
+			}
+		}
+		r.commit()
+		head, err := exec.Command("git", "-C", r.root, "rev-parse", "HEAD").Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		commits[strings.TrimSpace(string(head))] = step
+	}
+	return r, commits
+}
+
+func TestGateRules(t *testing.T) {
+	ruletest.Run(t, "../internal/gaterules/testdata", gaterules.All(), func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		r, _ := play(t, files)
+		return r.must().Findings
+	})
+}
+
+// Each archive in testdata/scenarios holds cases: files named CASE/STEP/PATH (see play),
+// and CASE/want with the outcome of each run that its lines with a colon name.
+func TestScenarios(t *testing.T) {
+	archives, err := filepath.Glob("testdata/scenarios/*.txtar")
+	if err != nil || len(archives) == 0 {
+		t.Fatalf("found no scenarios: %v", err)
+	}
+	for _, file := range archives {
+		archive, err := txtar.ParseFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cases := map[string]map[string][]byte{}
+		for _, f := range archive.Files {
+			name, rest, _ := strings.Cut(f.Name, "/")
+			if cases[name] == nil {
+				cases[name] = map[string][]byte{}
+			}
+			cases[name][rest] = f.Data
+		}
+		for _, name := range slices.Sorted(maps.Keys(cases)) {
+			t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar")+"/"+name, func(t *testing.T) {
+				r, commits := play(t, cases[name])
+				var got strings.Builder
+				for line := range strings.Lines(string(cases[name]["want"])) {
+					if command, _, ok := strings.Cut(line, ": exit "); ok {
+						got.WriteString(outcome(t, r, command, commits))
+					}
+				}
+				if want := string(cases[name]["want"]); got.String() != want || want == "" {
+					t.Errorf("got\n%swant\n%s", got.String(), want)
+				}
+			})
+		}
+	}
+}
+
+// outcome runs a check and prints its exit code, and its errors and warnings.
+func outcome(t *testing.T, r *repo, command string, commits map[string]string) string {
+	flags := map[string]func(*Options){"check": func(*Options) {}, "--all": all, "--new": newOnly, "--staged": staged, "--only=compat": only("compat")}
+	var options []func(*Options)
+	for flag := range strings.FieldsSeq(command) {
+		options = append(options, flags[flag])
+	}
+	out, err := r.run(options...)
+	if err != nil {
+		return fmt.Sprintf("%s: exit %d\n  %v\n", command, code(report.Report{}, err), err)
+	}
+	text := fmt.Sprintf("%s: exit %d\n", command, code(out, nil))
+	for _, f := range out.Findings {
+		state := f.Severity.String()
+		switch {
+		case f.Severity < evctl.Warning:
+			continue
+		case f.Baseline != nil:
+			state = strings.TrimSpace("known " + commits[f.Baseline.Commit])
+		case f.Waived():
+			state = "excepted"
+		}
+		text += fmt.Sprintf("  %s: %s %s\n", f.Position.File, state, f.Rule)
+	}
+	return text
+}
