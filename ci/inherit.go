@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 	registryrules "github.com/evctl/evctl/registry/rules"
@@ -187,9 +188,9 @@ func (r *run) markInherited(ctx context.Context, s *sides, inherited []inheritan
 	for i, in := range inherited {
 		commits[i] = o.commit(ctx, in.was)
 	}
-	times, err := r.scope.repo.Times(ctx, slices.Compact(slices.Sorted(slices.Values(commits))))
+	times, err := git.Times(ctx, r.scope.repo, slices.Compact(slices.Sorted(slices.Values(commits))))
 	if err != nil { // a lock may name commits that a shallow clone lacks
-		if times, err = r.scope.repo.Times(ctx, []string{r.scope.tip}); err != nil {
+		if times, err = git.Times(ctx, r.scope.repo, []string{r.scope.tip}); err != nil {
 			return err
 		}
 	}

@@ -98,6 +98,14 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		if err != nil {
 			return err
 		}
+		for s.old && inPlace && answer.Verdict == evctl.Invalid && len(q.Old) > 0 {
+			// The change fixes a file that is invalid, and inherits from its last valid state.
+			j.findings = append(j.findings, answer.Findings...)
+			q.Old, q.New = q.Old[:len(q.Old)-1], q.Old[len(q.Old)-1]
+			if answer, err = r.ask(ctx, q); err != nil {
+				return err
+			}
+		}
 		j.add(q, answer, fresh)
 		if fresh && len(answer.Findings) > 0 {
 			if err := r.markIntroduced(ctx, q, j); err != nil {

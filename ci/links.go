@@ -25,7 +25,7 @@ func (r *run) aliases(s *sides, file string) []string {
 	if c.links == nil {
 		c.links = map[string]string{}
 		links := slices.Collect(maps.Keys(r.scope.changed))
-		if tree, ok := r.scope.published.(*git.Tree); ok {
+		if tree, ok := r.scope.published.(git.Files); ok {
 			links = append(links, tree.Links()...)
 		}
 		for _, link := range links {

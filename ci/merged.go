@@ -27,7 +27,7 @@ var (
 // merge joins ours with what theirs changed since the ancestor, except for the
 // files that ours changed too.
 func merge(ours fs.FS, theirs, ancestor *git.Tree, changes []git.Change) (fs.FS, error) {
-	m := &merged{ours: ours, theirs: theirs, takes: map[string]bool{}, folders: map[string]bool{}}
+	m := &merged{ours: ours, theirs: git.Files{Tree: theirs}, takes: map[string]bool{}, folders: map[string]bool{}}
 	mine := map[string]bool{}
 	for _, c := range changes {
 		mine[c.Path], mine[c.Old] = true, true

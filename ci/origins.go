@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -30,7 +31,7 @@ func (o origins) commit(ctx context.Context, f evctl.Finding) string {
 	tip := o.run.scope.tip
 	lines, known := o.blames[at.File]
 	if !known && at.File != "" {
-		lines, _ = o.run.scope.repo.Blame(ctx, tip, at.File)
+		lines, _ = git.Blame(ctx, o.run.scope.repo, tip, at.File)
 		o.blames[at.File] = lines
 	}
 	if line := max(at.Line, 1); line <= len(lines) {

@@ -80,7 +80,7 @@ func (s *scope) find(ctx context.Context, o Options) error {
 			s.changed[c.Old] = true
 		}
 	}
-	s.published, s.ancestor, s.current = published, published, ours
+	s.published, s.ancestor, s.current = git.Files{Tree: published}, git.Files{Tree: published}, ours
 	if s.since == s.tip {
 		return nil
 	}
@@ -88,7 +88,7 @@ func (s *scope) find(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	s.ancestor = ancestor
+	s.ancestor = git.Files{Tree: ancestor}
 	s.current, err = merge(ours, published, ancestor, changes)
 	return err
 }
@@ -216,9 +216,11 @@ func (s *scope) moves() map[string]string {
 func (s *scope) ours(ctx context.Context, staged bool) (fs.FS, error) {
 	switch {
 	case staged:
-		return s.repo.Index(ctx)
+		tree, err := s.repo.Index(ctx)
+		return git.Files{Tree: tree}, err
 	case s.repo.IsBare():
-		return s.repo.Tree(ctx, "HEAD")
+		tree, err := s.repo.Tree(ctx, "HEAD")
+		return git.Files{Tree: tree}, err
 	}
 	return s.repo.Worktree()
 }

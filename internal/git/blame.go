@@ -9,7 +9,7 @@ import (
 
 // Blame returns, for each line of a file at a commit, the commit on the
 // first-parent history that last changed the line.
-func (r *Repo) Blame(ctx context.Context, commit, file string) ([]string, error) {
+func Blame(ctx context.Context, r *Repo, commit, file string) ([]string, error) {
 	out, err := r.run(ctx, "blame", "--first-parent", "--root", "-l", "-s", "--ignore-revs-file=", commit, "--", file)
 	if err != nil {
 		return nil, failure("blame "+file, err)
@@ -23,7 +23,7 @@ func (r *Repo) Blame(ctx context.Context, commit, file string) ([]string, error)
 }
 
 // Times returns when each of the commits was made.
-func (r *Repo) Times(ctx context.Context, commits []string) (map[string]time.Time, error) {
+func Times(ctx context.Context, r *Repo, commits []string) (map[string]time.Time, error) {
 	cmd := r.command(ctx, "log", "--no-walk", "--format=%H %ct", "--stdin")
 	cmd.Stdin = strings.NewReader(strings.Join(commits, "\n") + "\n")
 	out, err := cmd.Output()

@@ -216,9 +216,9 @@ func (r *Repo) revisionAt(ctx context.Context, commit, path string) (Revision, b
 	return Revision{Commit: commit, Path: path, Blob: blob, Time: time.Unix(unix, 0).UTC(), Author: author}, true, err
 }
 
-// Commits returns the commits on the first-parent history of tip, after the commit
+// Touching returns the commits on the first-parent history of tip, after the commit
 // stop, that changed one of the paths, oldest first.
-func (r *Repo) Commits(ctx context.Context, tip, stop string, paths []string) ([]string, error) {
+func Touching(ctx context.Context, r *Repo, tip, stop string, paths []string) ([]string, error) {
 	cmd := r.command(ctx, "rev-list", "--first-parent", "--reverse", tip, "^"+stop, "--stdin")
 	cmd.Stdin = strings.NewReader("--\n" + strings.Join(paths, "\n") + "\n")
 	out, err := cmd.Output()

@@ -24,7 +24,6 @@ type listed struct{ path, mode, id string }
 var (
 	_ fs.ReadDirFS  = (*Tree)(nil)
 	_ fs.ReadFileFS = (*Tree)(nil)
-	_ fs.ReadLinkFS = (*Tree)(nil)
 )
 
 // Tree returns the files of a commit, or only those in or at some paths. An
@@ -161,37 +160,4 @@ func (t *Tree) ReadDir(name string) ([]fs.DirEntry, error) {
 		return nil, &fs.PathError{Op: "readdir", Path: name, Err: fmt.Errorf("not a directory")}
 	}
 	return t.list(name), nil
-}
-
-// Len returns the number of files.
-func (t *Tree) Len() int { return len(t.files) }
-
-// Links returns the paths of all symbolic links.
-func (t *Tree) Links() []string {
-	var links []string
-	for _, f := range t.files {
-		if f.mode == symlink {
-			links = append(links, f.path)
-		}
-	}
-	return links
-}
-
-// ReadLink returns the target of a symbolic link.
-func (t *Tree) ReadLink(name string) (string, error) {
-	i, ok := t.search(name)
-	if !ok || t.files[i].mode != symlink {
-		return "", &fs.PathError{Op: "readlink", Path: name, Err: fs.ErrInvalid}
-	}
-	target, err := t.repo.Blob(t.files[i].id)
-	return string(target), err
-}
-
-// Lstat describes a file without following a symbolic link.
-func (t *Tree) Lstat(name string) (fs.FileInfo, error) {
-	e, err := t.find("lstat", name)
-	if err != nil {
-		return nil, err
-	}
-	return e.Info()
 }

@@ -41,7 +41,7 @@ func (r *Registry) document(file string) *document {
 		return d
 	}
 	var key [2]string
-	if tree, ok := r.fsys.(*git.Tree); ok {
+	if tree, ok := r.fsys.(git.Files); ok {
 		key[0] = file
 		key[1], _ = tree.Blob(file)
 	}

@@ -127,11 +127,12 @@ func (r *Registry) at(ctx context.Context, commit string) *Registry {
 		if err != nil {
 			return r
 		}
-		if h.listed += tree.Len(); h.listed > maxListed {
+		files := git.Files{Tree: tree}
+		if h.listed += files.Len(); h.listed > maxListed {
 			clear(h.earlier)
-			h.listed = tree.Len()
+			h.listed = files.Len()
 		}
-		if then, err = Open(tree, r.layout); err == nil {
+		if then, err = Open(files, r.layout); err == nil {
 			then.blobs = r.blobs
 		}
 		h.earlier[commit] = then

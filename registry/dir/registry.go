@@ -108,7 +108,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 	if err != nil {
 		return nil, err
 	}
-	r, err := Open(tree, layout)
+	r, err := Open(git.Files{Tree: tree}, layout)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -83,7 +84,7 @@ func (r *Registry) timeline(ctx context.Context, s *subject) []State {
 		if len(files) == known {
 			return states
 		}
-		later, err := r.history.repo.Commits(ctx, tip, first, slices.Sorted(maps.Keys(files)))
+		later, err := git.Touching(ctx, r.history.repo, tip, first, slices.Sorted(maps.Keys(files)))
 		if err != nil || !containsAll(later, own, first) {
 			return states // a shallow clone with a lock knows only the file's own versions
 		}

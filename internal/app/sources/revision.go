@@ -49,7 +49,7 @@ func resolveRevision(ctx context.Context, cfg *config.Config, workDir, revision,
 	if info, err := fs.Stat(tree, file); err != nil || !info.Mode().IsRegular() {
 		return nil, usage.Wrap(fmt.Errorf("read %s:%s: %w", revision, name, statError(err)), "git ls-tree -r --name-only "+revision+" lists files")
 	}
-	return readInRepository(ctx, cfg, tree, file, revision+":"+name)
+	return readInRepository(ctx, cfg, git.Files{Tree: tree}, file, revision+":"+name)
 }
 
 // repositoryPath returns name as a slash-separated path from the repository root.
