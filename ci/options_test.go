@@ -65,7 +65,7 @@ func TestACallersMistake(t *testing.T) {
 		"nothing":        {[]string{"README.md", "hello"}, all, "nothing to check"},
 		"exceptions":     {[]string{"evctl.yaml", settings, "evctl.exceptions.yaml", "exceptions: 7\n"}, all, "evctl.exceptions.yaml:1:13: want a list, found an integer"},
 		"baseline":       {[]string{"evctl.yaml", settings, v1, paid, "evctl.baseline.yaml", "findings: 7\n"}, all, "evctl.baseline.yaml:1:11: want a list, found an integer"},
-		"baseline only":  {[]string{"evctl.yaml", settings}, func(o *Options) { o.WriteBaseline, o.Only = true, []string{"compat"} }, "needs a check of everything"},
+		"baseline only":  {[]string{"evctl.yaml", settings}, func(o *Options) { o.WriteBaseline, o.Only = true, []string{"compat"} }, "--baseline write needs a check of everything"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, err := newRepo(t).commit(c.files...).run(c.run)
