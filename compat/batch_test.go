@@ -35,7 +35,7 @@ func TestBatchAnswersEachLine(t *testing.T) {
 			`{"rule":"parse/batch-case","path":"","message":"draft is \"draft-03\": want 4, 6, 7, 2019-09 or 2020-12"}]}`,
 		`nonsense`: `{"id":null,"verdict":"invalid","reasons":[{"rule":"parse/batch-case","path":"","message":"not a JSON object: 1:2: invalid character 'o' in literal null (expecting 'u')"}]}`,
 		`[]`:       `{"id":null,"verdict":"invalid","reasons":[{"rule":"parse/batch-case","path":"","message":"want a JSON object, found array"}]}`,
-		``:         `{"id":null,"verdict":"invalid","reasons":[{"rule":"parse/batch-case","path":"","message":"not a JSON object: 1:1: the text ends before the JSON value does"}]}`,
+		``:         `{"id":null,"verdict":"invalid","reasons":[{"rule":"parse/batch-case","path":"","message":"not a JSON object: 1:1: unexpected end of JSON input"}]}`,
 		`{"id":1,"format":"avro","old":"\"int\"","new":"\"int\"","mode":"SIDEWAYS"}`: `{"id":1,"verdict":"invalid","reasons":[{"rule":"parse/batch-case","path":"",` +
 			`"message":"unknown compatibility mode \"SIDEWAYS\": want NONE, BACKWARD, FORWARD or FULL, each but NONE also with _ALL"}]}`,
 	} {

@@ -100,15 +100,15 @@ func (a *arrays) gap() error {
 		case c == '[' && !a.open:
 			a.open, a.occupied, a.hungry = true, false, false
 		case !a.open:
-			return a.wrong("want another array, or nothing, behind an array")
+			return a.wrong("unexpected text after the array: expected another array or the end of the input")
 		case c == ',' && a.occupied:
 			a.occupied, a.hungry = false, true
 		case c == ']' && !a.hungry:
 			a.open = false
 		case c == ',' || c == ']':
-			return a.wrong("want an event behind the comma")
+			return a.wrong("expected an event after the comma")
 		case a.occupied:
-			return a.wrong("want a comma between events of an array")
+			return a.wrong("expected a comma between the events of the array")
 		default:
 			return nil
 		}

@@ -29,9 +29,9 @@ func TestArrays(t *testing.T) {
 		"over the limit": {text: `[{"a":"0123456789012345"},{}]`, want: []string{`1:1:1:24:{"a":"01234567890123`, "1:26:26:2:{}"}},
 		"not closed":     {text: "[{},\n", want: []string{"1:1:1:2:{}"}, err: "line 2, column 1: the array is not closed: unexpected EOF"},
 		"cut short":      {text: `[{"a`, err: "line 1, column 5: the array is not closed: unexpected EOF"},
-		"no comma":       {text: "[{} {}]", want: []string{"1:1:1:2:{}"}, err: "line 1, column 5: want a comma between events of an array"},
-		"comma at end":   {text: "[{},]", want: []string{"1:1:1:2:{}"}, err: "line 1, column 5: want an event behind the comma"},
-		"something else": {text: "[{}] {}", want: []string{"1:1:1:2:{}"}, err: "line 1, column 6: want another array, or nothing, behind an array"},
+		"no comma":       {text: "[{} {}]", want: []string{"1:1:1:2:{}"}, err: "line 1, column 5: expected a comma between the events of the array"},
+		"comma at end":   {text: "[{},]", want: []string{"1:1:1:2:{}"}, err: "line 1, column 5: expected an event after the comma"},
+		"something else": {text: "[{}] {}", want: []string{"1:1:1:2:{}"}, err: "line 1, column 6: unexpected text after the array: expected another array or the end of the input"},
 	} {
 		for _, r := range []io.Reader{strings.NewReader(test.text), iotest.OneByteReader(strings.NewReader(test.text))} {
 			got, err := framed(newFramer(r, 20))

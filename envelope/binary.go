@@ -26,12 +26,12 @@ type codec struct {
 func (j *fullValidator) binaryPayload(ctx context.Context, store *schemaStore, c *compiledSchema, payload *jsondoc.Node) error {
 	ref := c.schema.SchemaRef
 	if payload.Kind != jsondoc.String {
-		j.reportField(rules.FieldType, "payload", payload, "payload is %s, %s is %s and wants base64", article(payload.Kind), ref, c.schema.Format)
+		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is %s and requires a base64 string", article(payload.Kind), ref, c.schema.Format)
 		return nil
 	}
 	data, err := base64.StdEncoding.Strict().DecodeString(payload.Text)
 	if err != nil || strings.ContainsAny(payload.Text, "\r\n") { // which the decoder passes over
-		j.reportField(rules.FieldType, "payload", payload, "payload is %s, %s is %s and wants base64", j.show(payload), ref, c.schema.Format)
+		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is %s and requires a base64 string", j.show(payload), ref, c.schema.Format)
 		return nil
 	}
 	name, found := c.bytes.fault(data, j.role.reads, j.options.MaxBytes)
@@ -72,7 +72,7 @@ func (c *codec) message(format wire.Format, payload []byte) (rest []byte, err er
 		indexes, rest, err = wire.Indexes(payload)
 	}
 	if err == nil && (rank != c.rank || !slices.Equal(indexes, c.indexes)) {
-		err = errors.New("the message is another one of its file")
+		err = errors.New("the wire header selects a different message type of the .proto file")
 	}
 	return rest, err
 }

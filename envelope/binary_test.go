@@ -101,9 +101,9 @@ func TestHeadersNameTheSchemaThatTheEventNames(t *testing.T) {
 		{"weighed", `"AAAAACrgEgI="`, ""},
 		{"weighed", `"AQ8eLTxLWml4h5altMPS4fDgEgI="`, ""},
 		{"moved", `"AAAAACoACgFC"`, ""},
-		{"weighed", `"AAAAACvgEgI="`, "the Confluent prefix is of schema id 43, want schema id 42"},
-		{"moved", `"AAAAACsACgFC"`, "the Confluent prefix is of schema id 43, want schema id 42"},
-		{"weighed", `"AQAAAAAAAAAAAAAAAAAAAADgEgI="`, "the Confluent GUID header is of schema GUID 00000000-0000-0000-0000-000000000000, want schema GUID 0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0"},
+		{"weighed", `"AAAAACvgEgI="`, "the schema in the Confluent prefix is schema id 43, want schema id 42"},
+		{"moved", `"AAAAACsACgFC"`, "the schema in the Confluent prefix is schema id 43, want schema id 42"},
+		{"weighed", `"AQAAAAAAAAAAAAAAAAAAAADgEgI="`, "the schema in the Confluent GUID header is schema GUID 00000000-0000-0000-0000-000000000000, want schema GUID 0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0"},
 	} {
 		event, _ := binaryEvent(test.subject, test.payload)
 		err := v.Validate(event)

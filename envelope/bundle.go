@@ -55,11 +55,10 @@ func (b bundled) options() Options {
 	}
 }
 
-// WriteBundle packs all schemas below fsys, laid out as for FromFS, into one
-// file for go:embed, and with them how events are judged: of the options
-// Semantics, Policies, Registry, Version, MaxBytes and Rules. Named are versions
-// whose ids a registry has told: these go along, too. Equal schemas,
-// options and names make equal bytes. The bundle carries a hash of its contents.
+// WriteBundle writes all schemas in fsys, laid out as for FromFS, to one file for
+// go:embed. The bundle includes the options Semantics, Policies, Registry, Version,
+// MaxBytes and Rules, the registry ids of the schemas in named, and a checksum. The
+// same input always gives the same bytes.
 func WriteBundle(fsys fs.FS, o Options, named ...*evctl.Schema) ([]byte, error) {
 	b := bundler{sum: sha256.New()}
 	b.zip = zip.NewWriter(&b.out)
@@ -110,9 +109,8 @@ func note(sum hash.Hash, file string, text []byte) {
 	fmt.Fprintf(sum, "%s\x00%d\x00%s", file, len(text), text)
 }
 
-// FromBundle reads what WriteBundle has written, and refuses it if the contents
-// are not those that were hashed. The options that it was packed with are those
-// of Files.Options.
+// FromBundle reads a bundle written by WriteBundle. It returns an error if the
+// checksum does not match. [Files.Options] returns the bundle's options.
 func FromBundle(data []byte) (*Files, error) {
 	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -121,7 +119,7 @@ func FromBundle(data []byte) (*Files, error) {
 	sum := sha256.New()
 	for _, f := range r.File {
 		if f.UncompressedSize64 > maxSchemaBytes {
-			return nil, fmt.Errorf("read bundle: %s: %d bytes are over the limit of %d for one schema", f.Name, f.UncompressedSize64, maxSchemaBytes)
+			return nil, fmt.Errorf("read bundle: %s: size of %d bytes exceeds the limit of %d for a schema", f.Name, f.UncompressedSize64, maxSchemaBytes)
 		}
 		text, err := fs.ReadFile(r, f.Name)
 		if err != nil {
@@ -130,7 +128,7 @@ func FromBundle(data []byte) (*Files, error) {
 		note(sum, f.Name, text)
 	}
 	if hex.EncodeToString(sum.Sum(nil)) != r.Comment {
-		return nil, errors.New("read bundle: its contents are not what was packed, pack it again with evctl bundle")
+		return nil, errors.New("read bundle: checksum mismatch: the bundle was modified; create it again with evctl bundle")
 	}
 	files, err := FromFS(r)
 	if err != nil {

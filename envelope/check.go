@@ -10,25 +10,26 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
-// A Checker judges events with the schemas of a source, which it fetches when
-// it first meets an event that needs them. It is safe for concurrent use.
+// A Checker validates events. It fetches each schema from its source when an event
+// first needs it. It is safe for concurrent use.
 type Checker struct {
 	options Options
 	store   *schemaStore
 	fast    *fastValidator
 }
 
-// NewChecker returns a Checker. Without a source (nil) it judges the envelope
-// alone, and each payload counts as unchecked. A source with a method
-// Called(context.Context, wire.Name) ([]*evctl.Schema, error) is asked what the
-// headers of serializers mean that its own schemas do not explain.
+// NewChecker returns a Checker. If source is nil, only the envelope is validated, and
+// every payload counts as unchecked. If source has a method Called(context.Context,
+// wire.Name) ([]*evctl.Schema, error), it is used to resolve wire headers that match
+// none of the source's own schemas.
 func NewChecker(source evctl.Source, options Options) *Checker {
 	options = options.withDefaults()
 	return &Checker{options: options, store: newSchemaStore(source, options), fast: newFastValidator(options)}
 }
 
-// Check judges one event and returns every fault, sorted. File is the name that
-// positions carry. The error means that it could not judge: the source failed.
+// Check validates one event and returns all findings, sorted. File is the file name
+// for their positions. An error means that the source failed, and the event was not
+// validated.
 func (c *Checker) Check(ctx context.Context, file string, event []byte) ([]evctl.Finding, error) {
 	r, err := c.check(ctx, file, event, nil, c.options.Role)
 	return r.findings, err
@@ -73,7 +74,7 @@ func (c *Checker) check(ctx context.Context, file string, event []byte, h *wireH
 		return j.result, nil
 	}
 	if h != nil && h.broken != nil {
-		j.add(rules.EventJSON.At(evctl.Position{File: file, Line: 1, Column: 1}, "no event%s: %v", h.where(), h.broken))
+		j.add(rules.EventJSON.At(evctl.Position{File: file, Line: 1, Column: 1}, "cannot read the event%s: %v", h.where(), h.broken))
 		return j.result, nil
 	}
 	if !j.parse(event) {
@@ -95,7 +96,7 @@ func (c *Checker) check(ctx context.Context, file string, event []byte, h *wireH
 
 func (j *fullValidator) oversized(size int) {
 	j.add(rules.EventSize.At(evctl.Position{File: j.file, Line: 1, Column: 1},
-		"the event has %d bytes, the limit is %d", size, j.options.MaxBytes))
+		"event size of %d bytes exceeds the limit of %d", size, j.options.MaxBytes))
 }
 
 // parse reads the event, and reports why it is none.
@@ -110,7 +111,7 @@ func (j *fullValidator) parse(text []byte) bool {
 				pos = syntax.Position
 			}
 		}
-		j.add(rules.EventJSON.At(pos, "no JSON object: %s", message))
+		j.add(rules.EventJSON.At(pos, "not a valid JSON object: %s", message))
 		return false
 	}
 	j.doc = doc

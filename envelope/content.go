@@ -70,7 +70,7 @@ func (a *archive) same(past content, e *entry) bool {
 	return past == e.stamp.content
 }
 
-var errChanged = errors.New("the file has changed while it was read: validate a copy of it")
+var errChanged = errors.New("the file was modified while being read; validate a copy of it")
 
 func (a *archive) read(c content) error {
 	size := int(c % (1 << sizeBits))
@@ -81,7 +81,7 @@ func (a *archive) read(c content) error {
 	case err == io.EOF:
 		return errChanged
 	default:
-		return fmt.Errorf("read the earlier event of this id: %w", err)
+		return fmt.Errorf("reread the earlier event with this id: %w", err)
 	}
 }
 

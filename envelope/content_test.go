@@ -31,7 +31,7 @@ func TestStoredFileChanges(t *testing.T) {
 	for name, now := range map[string]string{"cut short": text[:len(text)/2], "shifted": text[7:], "zeros": strings.Repeat("\x00", len(text))} {
 		in := envelope.Stream{Name: "e", Reader: strings.NewReader(text), Stored: strings.NewReader(now), Workers: 1}
 		sum, err := envelope.NewChecker(schemas, envelope.Options{}).Read(t.Context(), in, func(f evctl.Finding) { t.Error(f) })
-		if err == nil || !strings.HasPrefix(err.Error(), "e:3: the file has changed") || sum.Events != 2 || sum.Redelivered != 0 {
+		if err == nil || !strings.HasPrefix(err.Error(), "e:3: the file was modified") || sum.Events != 2 || sum.Redelivered != 0 {
 			t.Errorf("%s: got %+v, %v", name, sum, err)
 		}
 	}

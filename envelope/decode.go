@@ -44,12 +44,12 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, err
 			event, err = decode(f.Format, inside)
 		}
 		if err != nil {
-			return text, &wireHeader{name: f.Name, broken: fmt.Errorf("by %s: %w", schema.SchemaRef, err)}, nil
+			return text, &wireHeader{name: f.Name, broken: fmt.Errorf("decode with schema %s: %w", schema.SchemaRef, err)}, nil
 		}
 		return event, nil, nil
 	}
 	if len(schemas) == 0 {
-		return text, &wireHeader{name: f.Name, broken: errors.New("it is no object of JSON, and nobody here knows that schema")}, nil
+		return text, &wireHeader{name: f.Name, broken: errors.New("the value is not a JSON object, and its schema is unknown")}, nil
 	}
 	return text, h.kept(), nil
 }

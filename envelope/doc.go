@@ -1,31 +1,29 @@
-// Package envelope knows the outer shape that every event travels in, in
-// versions 1 and 2, and tells whether an event keeps to it and to the schema it
-// names.
+// Package envelope validates events against the event envelope, version 1 or 2, and
+// against the payload schema that each event names.
 //
-// A producer builds a [Validator] when it starts and calls Validate on the bytes
-// it is about to insert into its outbox; a consumer calls ValidateAs with the
-// schema it reads with. Whoever looks at files uses a [Checker]: Check judges
-// one event, ReadStream a stream of them, also across events (order, gaps,
-// re-deliveries, stale writers). All of them report findings of the rules in
-// envelope/rules. [Envelope] is the shape as a Go type, [Schema] as JSON Schema.
+// A producer creates a [Validator] at startup, and calls Validate on the bytes that it
+// is about to insert into its outbox. A consumer calls ValidateAs with the schema that
+// it reads with. Tools that read files use a [Checker]: Check validates one event, and
+// ReadStream validates a stream, including order, gaps, redeliveries and stale
+// writers. All findings belong to the rules in package envelope/rules. [Envelope] is
+// the envelope as a Go type, and [Schema] returns its JSON Schema.
 //
-// A Validator reads valid events straight from their bytes, by programs that
-// package envelope/program compiles from the schemas. A Checker, and a Validator
-// that is asked for the faults of an event, parse it and word them all.
+// A Validator accepts a valid event directly from its bytes, without parsing it into a
+// tree. An invalid event is parsed only when its findings are requested.
 //
-// [Options] choose whether a Validator refuses invalid events or lets an observer
-// know, of all or of a sample. Packages envelope/franz, envelope/httpguard and
-// envelope/serve put it where events pass: a Kafka client, a relay, a socket.
+// [Options.Mode] selects whether a Validator rejects invalid events or only reports
+// them to an observer. Packages envelope/franz, envelope/httpguard and envelope/serve
+// use a Validator in a Kafka client, an HTTP handler and a socket server.
 //
-// The two halves of the lenient policy are enforced here: a producer writes only
-// the names that its schema knows, a consumer drops the names that its schema
-// does not know and validates what is left.
+// The package enforces both sides of the lenient policy. A producer may write only the
+// fields that its schema declares. A consumer ignores the fields that its schema does
+// not declare, and validates the rest.
 //
-// Payloads in Avro and Protobuf come in base64; their bytes are checked by
-// envelope/avro and envelope/protobuf, behind a header that envelope/wire knows
-// or without one, and are not decoded. A program that is built with the tag
-// evctl_json_only carries neither: it takes such payloads for unchecked, which is an
-// error. The package neither publishes nor stores
-// anything, but for temporary files of [Checker.Forks], and finds schemas only
-// through an [evctl.Source].
+// Avro and Protobuf payloads are base64 strings, with or without a wire header (see
+// envelope/wire). Their bytes are validated but not decoded. The build tag
+// evctl_json_only omits support for both: such payloads are then reported as
+// unchecked, which is an error.
+//
+// The package gets schemas only from an [evctl.Source]. It publishes nothing, and
+// writes no files except the temporary files of [Checker.Forks].
 package envelope

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// An Envelope is one event. The fields of version 2 are absent from an event of
-// version 1 and required together in version 2.
+// An Envelope is one event. The fields marked "version 2" are all absent in version 1,
+// and all required in version 2.
 type Envelope struct {
-	EventID          string    `json:"event_id"`             // UUID, version 7; drawn once, kept when the event is sent again
+	EventID          string    `json:"event_id"`             // version 7 UUID; generated once, kept when the event is resent
 	EventType        string    `json:"event_type"`           // order.paid: the subject of the schema
 	SchemaVersion    int64     `json:"schema_version"`       // from 1
 	SchemaRef        string    `json:"schema_ref,omitempty"` // version 2: registry/event_type@schema_version
 	AggregateType    string    `json:"aggregate_type"`
-	AggregateID      string    `json:"aggregate_id"`            // the key of the record, a string also for numeric keys
-	AggregateVersion int64     `json:"aggregate_version"`       // from 1, gap-free for each aggregate and epoch
-	WriterEpoch      int64     `json:"writer_epoch,omitempty"`  // version 2: from 1, raised by each failover
+	AggregateID      string    `json:"aggregate_id"`            // the record key; a string even for numeric keys
+	AggregateVersion int64     `json:"aggregate_version"`       // from 1, consecutive per aggregate and epoch
+	WriterEpoch      int64     `json:"writer_epoch,omitempty"`  // version 2: from 1, incremented at each failover
 	OriginRegion     string    `json:"origin_region,omitempty"` // version 2
 	OccurredAt       Timestamp `json:"occurred_at"`
 	Producer         string    `json:"producer"` // the service that wrote the event
@@ -39,8 +39,7 @@ func (e *Envelope) Version() int {
 // timestampLayout is RFC 3339 in UTC with milliseconds, the one form allowed.
 const timestampLayout = "2006-01-02T15:04:05.000Z"
 
-// A Timestamp is a time that is written in UTC with milliseconds. What is finer
-// than a millisecond is cut off.
+// A Timestamp is a time that is encoded in UTC, truncated to milliseconds.
 type Timestamp time.Time
 
 // Time returns t as a time.Time.
@@ -48,15 +47,15 @@ func (t Timestamp) Time() time.Time { return time.Time(t) }
 
 func (t Timestamp) String() string { return time.Time(t).UTC().Format(timestampLayout) }
 
-// MarshalText writes the one form that an envelope allows.
+// MarshalText formats t as the envelope requires: 2026-03-01T09:30:00.125Z.
 func (t Timestamp) MarshalText() ([]byte, error) {
 	if year := time.Time(t).UTC().Year(); year < 0 || year > 9999 {
-		return nil, fmt.Errorf("year %d has no RFC 3339 form", year)
+		return nil, fmt.Errorf("year %d is outside the range of RFC 3339", year)
 	}
 	return []byte(t.String()), nil
 }
 
-// UnmarshalText reads that form and no other.
+// UnmarshalText accepts only the format that MarshalText writes.
 func (t *Timestamp) UnmarshalText(text []byte) error {
 	parsed, err := parseTimestamp(string(text))
 	*t = Timestamp(parsed)
@@ -66,13 +65,13 @@ func (t *Timestamp) UnmarshalText(text []byte) error {
 //go:embed schema/v1.json schema/v2.json
 var schemas embed.FS
 
-// Schema returns the published JSON Schema (draft 2020-12) of a version of the
-// envelope: 1 or 2. It says what JSON Schema can say; that schema_ref repeats
-// event_type and schema_version, that a date exists and that integers carry no
-// fraction (2.0) is checked by this package alone.
+// Schema returns the JSON Schema (draft 2020-12) of envelope version 1 or 2. This
+// package also checks what the schema cannot express: that schema_ref matches
+// event_type and schema_version, that the date exists, and that integers are written
+// without a fraction (2, not 2.0).
 func Schema(version int) ([]byte, error) {
 	if version != 1 && version != 2 {
-		return nil, fmt.Errorf("the envelope has no version %d: want 1 or 2", version)
+		return nil, fmt.Errorf("unknown envelope version %d: want 1 or 2", version)
 	}
 	return schemas.ReadFile(fmt.Sprintf("schema/v%d.json", version))
 }

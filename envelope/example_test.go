@@ -63,7 +63,7 @@ func ExampleValidator_Validate() {
 	// INSERT INTO outbox (id, aggregateid, payload) VALUES …
 	// <nil>
 	// /payload/amount_minor: events/order.paid@1: found string "42.00", want integer
-	// /payload/total: the producer writes "total", events/order.paid@1 does not know that name
+	// /payload/total: field "total" is not declared in events/order.paid@1
 }
 
 // A service that runs already observes first: nothing is refused, and what would

@@ -17,7 +17,7 @@ type fastValidator struct {
 	uuid    *program.Shape
 	base64  *base64.Encoding
 	secret  *program.Secret
-	lenient bool // what is invalid may be a warning by the options: judge must tell
+	lenient bool // what is invalid may be a warning by the options: the fullValidator must decide
 }
 
 // The fields, in the order of members.
@@ -223,7 +223,7 @@ func (r *reading) field(at, i int) int {
 	return r.payload(i)
 }
 
-// text reads a string. One with escapes is no name: judge looks at it.
+// text reads a string. One with escapes is no name: the fullValidator checks it.
 func (r *reading) text(i int) ([]byte, int) {
 	if r.m.Byte(i) != '"' {
 		return nil, r.m.Fail(i, rules.FieldType.ID)

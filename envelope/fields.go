@@ -69,9 +69,9 @@ func (j *fullValidator) missing(f field) {
 	case f.required == 0 || f.required > j.version:
 	case f.required == 2:
 		j.report(rules.FieldRequired, j.event, "", f.name,
-			"%s is missing, version 2 of the envelope needs schema_ref, writer_epoch and origin_region", f.name)
+			"%s is missing: envelope version 2 requires schema_ref, writer_epoch and origin_region", f.name)
 	default:
-		j.report(rules.FieldRequired, j.event, "", f.name, "%s is missing, every event needs it", f.name)
+		j.report(rules.FieldRequired, j.event, "", f.name, "required field %s is missing", f.name)
 	}
 }
 
@@ -83,7 +83,7 @@ func (j *fullValidator) hasType(f field, value *jsondoc.Node) bool {
 		return true
 	case f.kind == jsondoc.Number && value.Kind == jsondoc.Number:
 		if _, ok := integer(value); !ok {
-			j.reportField(rules.FieldType, f.name, value, "%s is %s, want a whole number of at most 64 bits, without fraction or exponent", f.name, j.show(value))
+			j.reportField(rules.FieldType, f.name, value, "%s is %s, want a 64-bit integer without fraction or exponent", f.name, j.show(value))
 			return false
 		}
 		return true
@@ -130,27 +130,27 @@ members:
 			}
 		}
 		j.report(rules.FieldUnknown, j.doc.Key(m), "/"+jsondoc.EscapePointer(m.Name), m.Name,
-			"%s is no field of the envelope, version %d", quote(m.Name), j.version)
+			"%s is not a field of envelope version %d", quote(m.Name), j.version)
 	}
 }
 
 func (j *fullValidator) eventID(name string, value *jsondoc.Node) {
 	switch {
 	case !isUUID(value.Text):
-		j.reportField(rules.EventIDUUID, name, value, "event_id is %s, want a UUID of version 7", j.show(value))
+		j.reportField(rules.EventIDUUID, name, value, "event_id is %s, want a version 7 UUID", j.show(value))
 	case !isUUIDv7(value.Text):
 		rule := rules.EventIDV7
 		if j.version > 1 {
 			rule.Severity = evctl.Error
 		}
-		j.reportField(rule, name, value, "event_id is a UUID of version %c, version 7 is wanted", value.Text[14])
+		j.reportField(rule, name, value, "event_id is a version %c UUID, want a version 7 UUID", value.Text[14])
 	}
 }
 
 func (j *fullValidator) eventType(name string, value *jsondoc.Node) {
 	if !isEventType(value.Text) {
 		j.reportField(rules.EventTypeName, name, value,
-			"event_type is %s, want lower-case parts joined by dots, such as order.paid", j.show(value))
+			"event_type is %s, want a dot-separated lower-case name such as order.paid", j.show(value))
 	}
 }
 
@@ -162,20 +162,20 @@ func (j *fullValidator) count(name string, value *jsondoc.Node) {
 
 func (j *fullValidator) filled(name string, value *jsondoc.Node) {
 	if value.Text == "" {
-		j.reportField(rules.FieldEmpty, name, value, "%s is empty, want a name", name)
+		j.reportField(rules.FieldEmpty, name, value, "%s is empty, want a non-empty string", name)
 	}
 }
 
 func (j *fullValidator) occurredAt(name string, value *jsondoc.Node) {
 	if _, err := parseTimestamp(value.Text); err != nil {
-		j.reportField(rules.OccurredAtUTC, name, value, "occurred_at: %s is no UTC time with milliseconds such as %s", j.show(value), exampleTime)
+		j.reportField(rules.OccurredAtUTC, name, value, "occurred_at is %s, want a UTC time with milliseconds such as %s", j.show(value), exampleTime)
 	}
 }
 
 func (j *fullValidator) traceparent(name string, value *jsondoc.Node) {
 	if !isTraceparent(value.Text) {
 		j.reportField(rules.TraceparentW3C, name, value,
-			"traceparent is %s, want version, trace id, parent id and flags as W3C defines them, ids not all zero", j.show(value))
+			"traceparent is %s, want the W3C format version-traceid-parentid-flags with non-zero ids", j.show(value))
 	}
 }
 
@@ -194,7 +194,7 @@ func (j *fullValidator) schemaRef(name string, value *jsondoc.Node) {
 		{"version", "0", strconv.Itoa(ref.Version), strconv.Itoa(want.Version)},
 	} {
 		if part.want != part.unset && part.got != part.want {
-			j.reportField(rules.SchemaRefAgrees, name, value, "schema_ref names %s %s, the event is of %s %s",
+			j.reportField(rules.SchemaRefAgrees, name, value, "schema_ref has %s %s, but the event has %s %s",
 				part.what, quote(part.got), part.what, quote(part.want))
 		}
 	}

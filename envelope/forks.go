@@ -12,12 +12,12 @@ import (
 	"github.com/evctl/evctl/envelope/rules"
 )
 
-// A Dump is a stream of events under the name that positions carry.
+// A Dump is a stream of events, with the file name to use in positions.
 type Dump struct {
 	Name string
 	Read io.Reader
 
-	// Records and JSON take the place of Read, as in a [Stream].
+	// Records and JSON, if set, are used instead of Read, as in a [Stream].
 	Records func() (Record, error)
 	JSON    func(record []byte) ([]byte, error)
 }
@@ -44,24 +44,24 @@ const (
 	maxAggregate = 1 << 10 // bytes of an aggregate's name that a finding repeats
 )
 
-// A ForkSummary counts what two dumps hold.
+// A ForkSummary holds the counts of a comparison of two dumps.
 type ForkSummary struct {
 	Events     int // read from both
-	Both       int // versions of aggregates that both dumps hold
+	Both       int // aggregate versions that are in both dumps
 	Forks      int
 	Unreported int // forks beyond the first ten thousand
-	Unordered  int // events that lack what they are compared by
-	Untracked  int // events beyond what can be compared
+	Unordered  int // events without a valid id, aggregate or version
+	Untracked  int // events not compared because of the memory limit
 }
 
-// Forks compares two dumps of one stream, such as those of two regions, and
-// reports each version of an aggregate that has another epoch or other content
-// in the second one, in the order of that one. It judges nothing else: events
-// need no schema. The error means that it could not read on.
+// Forks compares two dumps of one stream, such as those of two regions. It reports
+// each aggregate version whose epoch or content differs, in the order of the second
+// dump. It checks nothing else, and needs no schemas. An error means that a dump could
+// not be read to its end.
 //
-// Its memory does not grow with the dumps. What it needs to remember of some
-// forty thousand events and more, 60 bytes and the aggregate's name of each, goes
-// into files in the folder for temporary ones until it returns.
+// Memory use does not grow with the dumps. Above about 40,000 events, Forks keeps its
+// state in temporary files until it returns: 60 bytes plus the aggregate's name per
+// event.
 func (c *Checker) Forks(ctx context.Context, first, second Dump, report func(evctl.Finding)) (sum ForkSummary, err error) {
 	f := forks{options: c.options, fast: c.fast}
 	defer func() { err = errors.Join(err, f.mine.close(), f.other.close()) }()
@@ -106,7 +106,7 @@ func (f *forks) read(ctx context.Context, dump Dump, into *shards) error {
 		frame, err := next()
 		if err == io.EOF {
 			if n := f.summary.Events - events; n > 0 && f.summary.Unordered-unordered == n {
-				return fmt.Errorf("read %s: no event says which version of which aggregate it is", dump.Name)
+				return fmt.Errorf("read %s: no event has a valid id, aggregate and aggregate version", dump.Name)
 			}
 			return nil
 		}
@@ -191,13 +191,13 @@ func (f *forks) keepFirst() {
 }
 
 func fork(first, second string, p pair) evctl.Finding {
-	what := "other content"
+	what := "different content in the two dumps"
 	if p.mine.epoch != p.other.epoch {
-		what = fmt.Sprintf("epoch %d here and %d there", p.other.epoch, p.mine.epoch)
+		what = fmt.Sprintf("epoch %d in this dump and epoch %d in the other", p.other.epoch, p.mine.epoch)
 	}
 	f := rules.Fork.At(evctl.Position{File: second, Line: int(p.other.line), Column: 1},
 		"version %d of %s has %s", p.other.version, quote(p.other.aggregate), what)
 	f.Path, f.Key = "/aggregate_version", fmt.Sprintf("%s@%d", p.other.aggregate, p.other.version)
-	f.Related = []evctl.Related{{Position: evctl.Position{File: first, Line: int(p.mine.line), Column: 1}, Message: "the same version there"}}
+	f.Related = []evctl.Related{{Position: evctl.Position{File: first, Line: int(p.mine.line), Column: 1}, Message: "the same version in the other dump"}}
 	return f
 }

@@ -37,13 +37,13 @@ func TestForks(t *testing.T) {
 	for _, test := range []struct{ name, first, second, want string }{
 		{"the same", version("a", 1, 1, "x"), version("a", 1, 1, "x"), ""},
 		{"on one side alone", version("a", 1, 1, "x"), version("a", 2, 1, "y"), ""},
-		{"other content", version("a", 1, 1, "x"), version("a", 1, 1, "y"), `version 1 of "order/a" has other content`},
-		{"another epoch", version("a", 1, 1, "x"), version("a", 1, 2, "x"), `version 1 of "order/a" has epoch 2 here and 1 there`},
+		{"other content", version("a", 1, 1, "x"), version("a", 1, 1, "y"), `version 1 of "order/a" has different content in the two dumps`},
+		{"another epoch", version("a", 1, 1, "x"), version("a", 1, 2, "x"), `version 1 of "order/a" has epoch 2 in this dump and epoch 1 in the other`},
 		{"the higher epoch counts", version("a", 1, 2, "x") + version("a", 1, 1, "z"), version("a", 1, 1, "y") + version("a", 1, 2, "x"), ""},
-		{"no epoch is the first", version("a", 1, 1, "x"), strings.Replace(version("a", 1, 1, "x"), `"writer_epoch":1,`, "", 1), `other content`},
+		{"no epoch is the first", version("a", 1, 1, "x"), strings.Replace(version("a", 1, 1, "x"), `"writer_epoch":1,`, "", 1), `different content`},
 		{"spelled otherwise", version("a", 1, 1, "x"), `{"aggregate_version" : 1, "payload": {"note":"\u0078"}, "writer_epoch":1,"aggregate_id":"\u0061", "aggregate_type":"order","event_id":"e"}`, ""},
 		{"of another type", version("a", 1, 1, "x"), strings.Replace(version("a", 1, 1, "y"), "order", "cart", 1), ""},
-		{"an array", "[" + version("a", 1, 1, "x") + "," + version("b", 1, 1, "x") + "]", version("b", 1, 1, "y"), `version 1 of "order/b" has other content`},
+		{"an array", "[" + version("a", 1, 1, "x") + "," + version("b", 1, 1, "x") + "]", version("b", 1, 1, "y"), `version 1 of "order/b" has different content in the two dumps`},
 	} {
 		found, sum, err := compared(t, strings.NewReader(test.first), strings.NewReader(test.second))
 		var said []string
@@ -118,7 +118,7 @@ func TestForksEnd(t *testing.T) {
 	if _, _, err := compared(t, strings.NewReader(""), io.MultiReader(strings.NewReader(version("a", 1, 1, "x")), failingReader{broken})); !errors.Is(err, broken) {
 		t.Errorf("got %v", err)
 	}
-	if _, _, err := compared(t, strings.NewReader(version("a", 1, 1, "x")), strings.NewReader("no\nevents\n")); err == nil || !strings.Contains(err.Error(), "no event says which version") {
+	if _, _, err := compared(t, strings.NewReader(version("a", 1, 1, "x")), strings.NewReader("no\nevents\n")); err == nil || !strings.Contains(err.Error(), "no event has a valid id") {
 		t.Errorf("got %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

@@ -55,7 +55,7 @@ func newFramer(r io.Reader, limit int) *framer {
 }
 
 // errSpent tells that what was read is lent, but for the start of the next event.
-var errSpent = errors.New("memory is lent")
+var errSpent = errors.New("the read buffer is still in use")
 
 // next returns io.EOF after the last event. It returns errSpent if swap must be
 // called before it can go on.

@@ -27,7 +27,7 @@ func (h *wireHeader) where() string {
 	if h.name.Format == wire.Bare {
 		return ""
 	}
-	return " behind the " + h.name.Format.String() + " of " + h.name.Schema()
+	return " after the " + h.name.Format.String() + " with " + h.name.Schema()
 }
 
 // none reports that nothing stood before the event.
@@ -63,7 +63,7 @@ func unwrap(header, value []byte, limit int) ([]byte, wireHeader) {
 		inside, err = f.Inflate(limit)
 	}
 	if err == nil && !isObject(inside) {
-		err = errors.New("it is no object of JSON")
+		err = errors.New("the value is not a JSON object")
 	}
 	if err != nil {
 		return value, wireHeader{name: f.Name, broken: err}
@@ -117,7 +117,7 @@ func (c *compiledSchema) told(format wire.Format) wire.Name {
 }
 
 // agreesWith reports whether the wire header of a valid event names the compiled schema, by
-// what is known without asking anybody. Where a reader names its own schema, judge
+// what is known without asking anybody. Where a reader names its own schema, fullValidator
 // looks for that of the event.
 func (h *wireHeader) agreesWith(role Role, c *compiledSchema, home *schemaStore) bool {
 	return h.none() || h.err == nil && !role.names() && home.agreement(c, h.name) == agrees
@@ -171,9 +171,9 @@ func (j *fullValidator) checkHeaderName(ctx context.Context, store *schemaStore,
 	said := c.agreement(name, known)
 	switch {
 	case said == differs:
-		j.report(rules.HeaderAgrees, at, path, "", "the %s is of %s, want %s", name.Format, spell(name, known...), c.spell(name.Format))
+		j.report(rules.HeaderAgrees, at, path, "", "the schema in the %s is %s, want %s", name.Format, spell(name, known...), c.spell(name.Format))
 	case said == unknown && all:
-		j.report(rules.HeaderKnown, at, path, "", "the %s is of %s, which nobody here knows", name.Format, name.Schema())
+		j.report(rules.HeaderKnown, at, path, "", "the %s refers to unknown %s", name.Format, name.Schema())
 	}
 	return said, nil
 }

@@ -45,14 +45,14 @@ var framedRecords = map[string]struct {
 	"its GUID, before the value": {prefix: guidHeader(plainSchema)},
 	"the GUID of another":        {header: guidHeader("{}"), rule: "envelope/header-agrees", says: "(events/parcel.lost@1), want events/parcel.shipped@1"},
 	"another before the value":   {prefix: guidHeader("{}"), rule: "envelope/header-agrees", says: "(events/parcel.lost@1), want events/parcel.shipped@1"},
-	"a GUID of nobody":           {header: guidHeader("nobody"), rule: "envelope/header-known", says: "which nobody here knows"},
+	"a GUID of nobody":           {header: guidHeader("nobody"), rule: "envelope/header-known", says: "refers to unknown schema GUID"},
 	"an id":                      {prefix: []byte{0, 0, 0, 0, 7}, rule: "envelope/header-known", says: "schema id 7"},
 	"an id in the record header": {header: []byte{0, 0, 0, 0, 7}, rule: "envelope/header-known", says: "schema id 7"},
 	"a header cut short":         {header: []byte{1, 2}, rule: "envelope/header-agrees", says: "record header __value_schema_id: Confluent GUID header"},
 	"an empty header":            {header: []byte{}, rule: "envelope/header-agrees", says: "starts with"},
-	"a prefix cut short":         {prefix: []byte{1}, rule: "envelope/event-json", says: "no event behind the Confluent GUID header"},
-	"a prefix of 8 bytes":        {prefix: []byte{0, 0, 0, 0, 0, 0, 0, 0, 7}, rule: "envelope/event-json", says: "no event: Confluent prefix: schema id 0"},
-	"an unknown compression":     {prefix: append([]byte{3, 1}, make([]byte, 16)...), rule: "envelope/event-json", says: "no event: glue header"},
+	"a prefix cut short":         {prefix: []byte{1}, rule: "envelope/event-json", says: "invalid event; cannot read the event after the Confluent GUID header"},
+	"a prefix of 8 bytes":        {prefix: []byte{0, 0, 0, 0, 0, 0, 0, 0, 7}, rule: "envelope/event-json", says: "cannot read the event: Confluent prefix: invalid schema id 0"},
+	"an unknown compression":     {prefix: append([]byte{3, 1}, make([]byte, 16)...), rule: "envelope/event-json", says: "cannot read the event: glue header"},
 	"a header and a prefix":      {header: guidHeader(plainSchema), prefix: []byte{0, 0, 0, 0, 7}, rule: "envelope/event-json"},
 }
 
@@ -156,7 +156,7 @@ func TestCheckersAskWhatIdsMean(t *testing.T) {
 		next++
 		return envelope.Record{Text: append([]byte{0, 0, 1, byte(next >> 8), byte(next)}, plainEvent("shipped")...)}, nil
 	}}, func(evctl.Finding) {})
-	if err == nil || !strings.Contains(err.Error(), "1000 names before it are not known there") {
+	if err == nil || !strings.Contains(err.Error(), "stopped after 1000 schema ids") {
 		t.Errorf("ids without end: got %v", err)
 	}
 	_, err = c.Read(context.Background(), envelope.Stream{Name: "s", Framed: true, Records: func() (envelope.Record, error) {

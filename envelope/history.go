@@ -5,7 +5,7 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// What a stream remembers unless Options say otherwise.
+// The defaults for Options.Window and Options.Aggregates.
 const (
 	DefaultWindow     = 1 << 16
 	DefaultAggregates = 1 << 20

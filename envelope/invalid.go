@@ -12,11 +12,10 @@ import (
 	"github.com/evctl/evctl/envelope/rules"
 )
 
-// An InvalidError is an event that must not be written, or cannot be read. It
-// knows its first fault; the others are looked for when they are asked for, in
-// the caller's bytes, of which it keeps no copy: whoever changes those, or shows
-// the error to somebody who might read it later, asks for Findings before. It is
-// safe for concurrent use.
+// An InvalidError reports an invalid event. It records the first violation, and finds
+// the others on demand in the event's bytes, which it does not copy. Call Findings
+// before modifying or reusing those bytes, and before passing the error to code that
+// may read it later. It is safe for concurrent use.
 type InvalidError struct {
 	checker *Checker  // nil if all findings are known
 	asked   *question // nil for a bare event of the writer, whose errors are the smaller for it
@@ -42,9 +41,9 @@ func unusual(role *Role, h *wireHeader) *question {
 	return nil
 }
 
-// Findings are all faults, sorted by position. Path is a JSON pointer into the
-// event, Position a place in its bytes. They may repeat values of it, unless
-// Options.Redact is set.
+// Findings returns all violations, sorted by position. Path is a JSON pointer into the
+// event, and Position refers to the event's bytes. Messages may quote values of the
+// event, unless Options.Redact is set.
 func (e *InvalidError) Findings() []evctl.Finding {
 	if found := e.found.Load(); found != nil {
 		return *found
@@ -58,8 +57,8 @@ func (e *InvalidError) Findings() []evctl.Finding {
 	return *e.found.Load()
 }
 
-// First returns the rule that the event breaks first, and the offset of that in
-// its bytes. It costs nothing.
+// First returns the first rule that the event violates, and the byte offset of the
+// violation. It does not parse the event.
 func (e *InvalidError) First() (rule string, offset int) {
 	if e.checker != nil {
 		return e.rule().ID, e.offset
@@ -68,8 +67,7 @@ func (e *InvalidError) First() (rule string, offset int) {
 	return f.Rule, e.offsetOf(f.Position.Line, f.Position.Column)
 }
 
-// Is reports whether the event is of a type or version that is not registered,
-// for evctl.ErrNotFound.
+// Is matches evctl.ErrNotFound if the event's type or version is not registered.
 func (e *InvalidError) Is(target error) bool {
 	rule, _ := e.First()
 	return target == evctl.ErrNotFound && rule == rules.SchemaKnown.ID
@@ -101,13 +99,17 @@ const maxListed = 3
 func (e *InvalidError) Error() string {
 	var b strings.Builder
 	findings := e.Findings()
-	fmt.Fprintf(&b, "invalid event %s", findings[0].Subject)
+	b.WriteString(strings.TrimSpace("invalid event " + findings[0].Subject))
 	for i, f := range findings {
 		if i == maxListed {
 			fmt.Fprintf(&b, "; and %d more", len(findings)-i)
 			break
 		}
-		fmt.Fprintf(&b, "; %s: %s [%s]", f.Path, f.Message, f.Rule)
+		b.WriteString("; ")
+		if f.Path != "" {
+			b.WriteString(f.Path + ": ")
+		}
+		fmt.Fprintf(&b, "%s [%s]", f.Message, f.Rule)
 	}
 	return b.String()
 }

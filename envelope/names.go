@@ -92,7 +92,7 @@ func (d *directory) find(ctx context.Context, name wire.Name) ([]*evctl.Schema, 
 		d.missed++
 	}
 	if err == nil && d.missed > maxMissed {
-		err = fmt.Errorf("%d names before it are not known there: do the headers speak of another registry?", maxMissed)
+		err = fmt.Errorf("stopped after %d schema ids that the registry does not know; the events may come from a different registry", maxMissed)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("look up %s: %w", name.Schema(), err)

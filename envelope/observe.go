@@ -8,26 +8,26 @@ import (
 	"github.com/evctl/evctl/envelope/program"
 )
 
-// A Mode says what a Validator does about an invalid event.
+// A Mode selects what a Validator does with an invalid event.
 type Mode int
 
-// The modes. A service that runs already begins with Observe, and turns to
-// Enforce when nothing is reported any more.
+// The modes. To add validation to a running service, start with Observe, and switch to
+// Enforce once no invalid events are reported.
 const (
-	Enforce Mode = iota // refuse it
-	Observe             // tell Options.Observer of it, and let it pass
-	Sample              // as Observe, of a share of the events alone; the others are not looked at
+	Enforce Mode = iota // return an error
+	Observe             // report it to Options.Observer, and return nil
+	Sample              // like Observe, but validate only the fraction Options.Rate of the events
 )
 
-// A Judgement is what a Validator made of one event.
+// A Judgement is the result of validating one event.
 type Judgement struct {
-	Subject string        // the event type if it is registered and was found, else empty: there are no more than subjects
+	Subject string        // the event type if it is registered, else empty; safe to use as a metric label
 	Err     error         // an *InvalidError, or nil
-	Refused bool          // Err was returned to who asked
-	Elapsed time.Duration // taken to judge it
+	Refused bool          // Err was returned to the caller
+	Elapsed time.Duration // time taken to validate the event
 }
 
-// Rule is the id of the rule that the event breaks first; empty if it is valid.
+// Rule returns the id of the first rule that the event violates, or "" if it is valid.
 func (j Judgement) Rule() string {
 	var invalid *InvalidError
 	if !errors.As(j.Err, &invalid) {
@@ -37,7 +37,7 @@ func (j Judgement) Rule() string {
 	return rule
 }
 
-// Result is valid, refused, or observed: invalid, and let pass.
+// Result returns "valid", "refused", or "observed" (invalid, but not rejected).
 func (j Judgement) Result() string {
 	switch {
 	case j.Err == nil:
@@ -54,9 +54,9 @@ func (o Options) observable() error {
 	case o.Mode < Enforce || o.Mode > Sample:
 		return fmt.Errorf("unknown mode %d", o.Mode)
 	case o.Mode != Enforce && o.Observer == nil:
-		return errors.New("a validator that does not enforce needs an observer: set Options.Observer")
+		return errors.New("the modes Observe and Sample require Options.Observer")
 	case o.Mode == Sample && !(o.Rate > 0 && o.Rate <= 1):
-		return fmt.Errorf("the rate of a sample is %v, want more than 0 and at most 1", o.Rate)
+		return fmt.Errorf("the sampling rate is %v, want greater than 0 and at most 1", o.Rate)
 	}
 	return nil
 }

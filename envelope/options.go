@@ -6,19 +6,19 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// DefaultMaxBytes is the size an event may have unless Options say otherwise,
-// below the 1 MiB that brokers take by default.
+// DefaultMaxBytes is the default for Options.MaxBytes. It is below the 1 MiB that
+// brokers accept by default.
 const DefaultMaxBytes = 900_000
 
-// Options are the choices of a Checker or a Validator. The zero value judges
-// events as their producer, under the lenient policy, each by the version of
-// the envelope that it shows, and a stream as a topic.
+// Options configure a Checker or a Validator. With the zero value, events are
+// validated for a producer under the lenient policy, the envelope version is detected
+// per event, and a stream may contain redeliveries.
 type Options struct {
-	Semantics evctl.Semantics // must be those of the compatibility check
-	// Policies holds the policy of each subject that has one of its own.
+	Semantics evctl.Semantics // must match those of the compatibility check
+	// Policies overrides the policy for individual subjects.
 	Policies map[string]evctl.Policy
 	Registry string // first part of each schema_ref; empty accepts any
-	Version  int    // 2: every event must be of version 2
+	Version  int    // 2: every event must use envelope version 2
 	// MaxBytes is the largest event, in bytes as written. A larger one is
 	// reported and not parsed. 0 means DefaultMaxBytes.
 	MaxBytes int
@@ -26,25 +26,23 @@ type Options struct {
 	Origin   Origin
 	// Rules changes severities, by rule id. Off drops the finding.
 	Rules map[string]evctl.Severity
-	// Mode says what a Validator does about an invalid event.
+	// Mode selects what a Validator does with an invalid event.
 	Mode Mode
-	// Rate is the share of the events that mode Sample judges, above 0 and at
-	// most 1. Which ones hangs on their id alone: a retry, a relay and a consumer
-	// that sample at one rate look at the same events.
+	// Rate is the fraction of events that mode Sample validates, greater than 0 and at
+	// most 1. The choice depends only on the event id, so a retry, a relay and a consumer
+	// with the same rate validate the same events.
 	Rate float64
-	// Observer, if set, is told of each event that a Validator judges. It is
-	// called by the goroutine that validates, so it must be quick, and safe for
-	// concurrent use. Packages envelope/prommetrics and envelope/otelmetrics have
-	// some.
+	// Observer, if set, is called for each event that a Validator validates. It runs on
+	// the validating goroutine, so it must be fast and safe for concurrent use. Packages
+	// envelope/prommetrics and envelope/otelmetrics provide observers.
 	Observer func(Judgement)
-	// Redact keeps values of events out of the messages: they name types, and
-	// names of members.
+	// Redact omits the values of events from messages. Types and member names remain.
 	Redact bool
-	// Window is how many recent events a stream remembers to tell re-deliveries
-	// from conflicts, at most 150 bytes each. 0 means DefaultWindow.
+	// Window is the number of recent events that a stream remembers, to distinguish
+	// redeliveries from conflicts. Each takes at most 150 bytes. 0 means DefaultWindow.
 	Window int
-	// Aggregates is how many aggregates a stream follows, at most 85 bytes
-	// each. 0 means DefaultAggregates.
+	// Aggregates is the number of aggregates that a stream tracks. Each takes at most 85
+	// bytes. 0 means DefaultAggregates.
 	Aggregates int
 }
 
@@ -69,24 +67,23 @@ func (o Options) semantics(subject string) evctl.Semantics {
 	return s
 }
 
-// A Role is the half of the policy by which an event is judged. The zero value
-// is Writer().
+// A Role selects whether an event is validated for its producer or for a consumer. The
+// zero value is Writer().
 type Role struct {
 	reads bool
 	with  evctl.SchemaRef
 }
 
-// Writer is the producer's half: the event must be valid, and under the lenient
-// policy hold no name that its own schema does not know.
+// Writer returns the producer's role. The event must be valid and, under the lenient
+// policy, contain only fields that its schema declares.
 func Writer() Role { return Role{} }
 
-// Reader is the consumer's half: under the lenient policy the names that the
-// schema does not know are dropped first. The zero ref reads each event with
-// the version it names; version 0 means the newest published.
+// Reader returns the role of a consumer that reads with the given schema. Under the
+// lenient policy, fields that the schema does not declare are ignored. The zero ref
+// means the schema that each event names; version 0 means the latest version.
 func Reader(with evctl.SchemaRef) Role { return Role{reads: true, with: with} }
 
-// Schema is the ref that a reader reads every event with; the zero ref if there
-// is none.
+// Schema returns the ref that was passed to Reader, or the zero ref.
 func (r Role) Schema() evctl.SchemaRef { return r.with }
 
 func (r Role) String() string {
@@ -96,16 +93,16 @@ func (r Role) String() string {
 	return "writer"
 }
 
-// An Origin says where a stream was taken from.
+// An Origin is the kind of storage that a stream comes from.
 type Origin int
 
 // The origins.
 const (
-	Topic  Origin = iota // at least once: an event may come again
-	Outbox               // a table: each event once
+	Topic  Origin = iota // at-least-once delivery: redeliveries are allowed
+	Outbox               // a table: duplicates are errors
 )
 
-// ParseOrigin reads topic or outbox.
+// ParseOrigin parses "topic" or "outbox".
 func ParseOrigin(text string) (Origin, error) {
 	switch text {
 	case "topic":

@@ -28,7 +28,7 @@ func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 		if at == nil {
 			at = j.event
 		}
-		j.report(rules.SchemaKnown, at, "/event_type", "", "the event is of type %s, its reader reads %s", quote(j.subject), ref.Subject)
+		j.report(rules.SchemaKnown, at, "/event_type", "", "the event has type %s, but the reader's schema is for %s", quote(j.subject), ref.Subject)
 		return nil
 	}
 	c, err := store.schemaFor(ctx, ref)
@@ -77,17 +77,17 @@ func (j *fullValidator) notRegistered(ref evctl.SchemaRef, newest int) {
 		path = ""
 	}
 	if newest > 0 {
-		j.report(rules.SchemaKnown, at, path, "", "%s is not registered, the newest version is %d", ref, newest)
+		j.report(rules.SchemaKnown, at, path, "", "%s is not registered; the latest version is %d", ref, newest)
 		return
 	}
-	j.report(rules.SchemaKnown, at, path, "", "%s is not registered, nor any other version", ref)
+	j.report(rules.SchemaKnown, at, path, "", "%s is not registered; the subject has no versions", ref)
 }
 
 func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *compiledSchema, payload *jsondoc.Node) error {
 	ref, json := c.schema.SchemaRef, c.schema.Format == evctl.JSON
 	switch {
 	case json && payload.Kind != jsondoc.Object:
-		j.reportField(rules.FieldType, "payload", payload, "payload is %s, %s is JSON Schema and wants an object", article(payload.Kind), ref)
+		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is JSON Schema and requires an object", article(payload.Kind), ref)
 	case c.err != nil:
 		j.notChecked(ref, payload, c.err)
 	case !json:
@@ -127,7 +127,7 @@ const maxFaults = 1000
 // full reports, at the limit, how many faults are left out.
 func (j *fullValidator) full(i, total int, rule evctl.Rule, payload *jsondoc.Node) bool {
 	if i == maxFaults {
-		j.report(rule, payload, "/payload", "more", "%d more faults of this kind are left out", total-i)
+		j.report(rule, payload, "/payload", "more", "%d more violations of this rule are not shown", total-i)
 	}
 	return i == maxFaults
 }
@@ -159,6 +159,6 @@ func (j *fullValidator) unknownNames(ref evctl.SchemaRef, payload *jsondoc.Node,
 		}
 		at, _ := payload.At(pointer)
 		name := jsondoc.UnescapePointer(pointer[strings.LastIndexByte(pointer, '/')+1:])
-		j.report(rules.PayloadUnknownField, at, "/payload"+pointer, "", "the producer writes %s, %s does not know that name", quote(name), ref)
+		j.report(rules.PayloadUnknownField, at, "/payload"+pointer, "", "field %s is not declared in %s", quote(name), ref)
 	}
 }

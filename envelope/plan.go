@@ -7,18 +7,19 @@ import (
 	"github.com/evctl/evctl/envelope/program"
 )
 
-// A Plan tells how payloads of a schema are judged by one half of the policy.
+// A Plan describes how the payloads of a schema are validated in one role.
 type Plan struct {
 	Schema evctl.SchemaRef
 	Half   string // writer or reader
-	// Left are the parts of the schema that are not compiled: a library judges the
-	// values there, which is slower and as correct.
+	// Left lists the parts of the schema that are not compiled. A general-purpose
+	// validator checks those values, with the same result but more slowly.
 	Left []program.Step
-	// Err says why payloads are not looked at, or by whom else.
+	// Err is set if the schema could not be compiled.
 	Err error
 }
 
-// PlansOf tells how a Validator with these options judges payloads of the schema.
+// PlansOf describes how a Validator with these options validates payloads of the
+// schema.
 func PlansOf(schema *evctl.Schema, options Options) []Plan {
 	plans := []Plan{{Schema: schema.SchemaRef, Half: "writer"}, {Schema: schema.SchemaRef, Half: "reader"}}
 	c := compile(schema, options.semantics(schema.Subject))

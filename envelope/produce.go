@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// NewEventID returns a UUID of version 7 (RFC 9562, section 5.7): the time in
+// NewEventID returns a version 7 UUID (RFC 9562, section 5.7): the time in
 // milliseconds and 74 random bits.
 func NewEventID() string {
 	var id [16]byte
@@ -21,10 +21,9 @@ func NewEventID() string {
 	return h[:8] + "-" + h[8:12] + "-" + h[12:16] + "-" + h[16:20] + "-" + h[20:]
 }
 
-// Marshal writes an event for the outbox: it draws the id and sets the time
-// where they are empty, in e too, and validates what it has written by the
-// producer's half. An event that is sent again keeps its id: marshal it once
-// and store the bytes.
+// Marshal encodes an event for the outbox and validates the result as a producer. If
+// the event id or the time is empty, Marshal first sets it in e. A resent event must
+// keep its id, so marshal an event once and store the bytes.
 func (v *Validator) Marshal(e *Envelope) ([]byte, error) {
 	if e.EventID == "" {
 		e.EventID = NewEventID()
@@ -39,7 +38,7 @@ func (v *Validator) Marshal(e *Envelope) ([]byte, error) {
 	return event, v.Validate(event)
 }
 
-// ValidateEnvelope judges an event by the producer's half before it is written.
+// ValidateEnvelope validates an event that is not yet encoded, as a producer.
 func (v *Validator) ValidateEnvelope(e *Envelope) error {
 	event, err := json.Marshal(e)
 	if err != nil {

@@ -80,7 +80,7 @@ func TestBundle(t *testing.T) {
 		t.Errorf("packed with %+v, got %+v", options, got)
 	}
 	changed := []byte(strings.Replace(string(bundle), "events/order.paid/1.json", "events/order.lost/1.json", -1))
-	if _, err := envelope.FromBundle(changed); err == nil || !strings.Contains(err.Error(), "pack it again") {
+	if _, err := envelope.FromBundle(changed); err == nil || !strings.Contains(err.Error(), "create it again") {
 		t.Errorf("a changed bundle: %v", err)
 	}
 	if _, err := envelope.FromBundle([]byte("no zip")); err == nil {

@@ -10,19 +10,18 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// Refresh loads the subjects again, as NewValidator does, and judges by what it
-// found from then on, all at once. Schemas that are as they were are not compiled
-// again. If it fails, nothing changes. A published version never disappears: a
-// source that lacks one that v has is an error, such as a folder that is half
-// copied.
+// Refresh reloads the subjects, as NewValidator does, and switches to the new schemas
+// atomically. Unchanged schemas are not recompiled. On an error, v is unchanged.
+// Published versions never disappear, so it is an error if the source lacks a version
+// that v has, as a partly copied directory would.
 func (v *Validator) Refresh(ctx context.Context, source evctl.Source, subjects ...string) error {
 	before := v.current.Load()
 	after := &Checker{options: before.options, store: newSchemaStore(source, before.options), fast: before.fast}
 	if err := after.store.loadAll(ctx, subjects, before.store); err != nil {
-		return fmt.Errorf("refresh contracts: %w", err)
+		return fmt.Errorf("refresh schemas: %w", err)
 	}
 	if lost := before.store.lost(after.store); lost != "" {
-		return fmt.Errorf("refresh contracts: the source does not have %s any more", lost)
+		return fmt.Errorf("refresh schemas: published version %s is missing from the source", lost)
 	}
 	v.current.Store(after)
 	return nil
@@ -42,10 +41,10 @@ func (l *schemaStore) lost(later *schemaStore) string {
 	return ""
 }
 
-// RefreshEvery opens the source and refreshes v from it at each interval, until
-// ctx ends. An error changes nothing: it goes to failed, and the next interval
-// brings the next try. A source that is an io.Closer is closed once it is read. It
-// does not return before ctx ends; call it in a goroutine of its own.
+// RefreshEvery opens the source and refreshes v from it at each interval. Errors are
+// passed to failed, and the refresh is retried at the next interval. A source that is
+// an io.Closer is closed after each refresh. RefreshEvery blocks until ctx is done, so
+// run it in its own goroutine.
 func (v *Validator) RefreshEvery(ctx context.Context, interval time.Duration, open func(context.Context) (evctl.Source, error), failed func(error), subjects ...string) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
@@ -64,7 +63,7 @@ func (v *Validator) RefreshEvery(ctx context.Context, interval time.Duration, op
 func (v *Validator) refreshFrom(ctx context.Context, open func(context.Context) (evctl.Source, error), subjects []string) error {
 	source, err := open(ctx)
 	if err != nil {
-		return fmt.Errorf("refresh contracts: %w", err)
+		return fmt.Errorf("refresh schemas: %w", err)
 	}
 	err = v.Refresh(ctx, source, subjects...)
 	if closer, ok := source.(io.Closer); ok {

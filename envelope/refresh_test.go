@@ -33,7 +33,7 @@ func TestRefreshLosesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, less := range []*envelope.Files{source("events/order.paid/1.json"), source("events/order.lost/1.json"), source()} {
-		if err := v.Refresh(t.Context(), less); err == nil || !strings.HasPrefix(err.Error(), "refresh contracts: ") {
+		if err := v.Refresh(t.Context(), less); err == nil || !strings.HasPrefix(err.Error(), "refresh schemas: ") {
 			t.Errorf("refreshed from %v: %v", less.Subjects(), err)
 		}
 	}

@@ -69,7 +69,7 @@ func options(t *testing.T, files map[string][]byte) envelope.Options {
 	flags := flag.NewFlagSet("validate", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	as, from := flags.String("as", "writer", ""), flags.String("source", "topic", "")
-	flags.String("fork-of", "", "") // read by judge
+	flags.String("fork-of", "", "") // read by checkArchive
 	if command := strings.Fields(string(files["command"])); len(command) > 0 {
 		if err := flags.Parse(command[2:]); err != nil {
 			t.Fatal(err)

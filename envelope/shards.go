@@ -95,11 +95,11 @@ func survivors(r io.Reader) (found map[digest]survivor, left int, err error) {
 		if _, err := io.ReadFull(r, head[:]); err == io.EOF {
 			return found, left, nil
 		} else if err != nil {
-			return nil, 0, fmt.Errorf("read back a shard: %w", err)
+			return nil, 0, fmt.Errorf("read temporary file: %w", err)
 		}
 		name := make([]byte, binary.BigEndian.Uint16(head[fixed-2:]))
 		if _, err := io.ReadFull(r, name); err != nil {
-			return nil, 0, fmt.Errorf("read back a shard: %w", err)
+			return nil, 0, fmt.Errorf("read temporary file: %w", err)
 		}
 		v := survivor{
 			epoch:     int64(binary.BigEndian.Uint64(head[16:])),

@@ -11,73 +11,74 @@ import (
 	"github.com/evctl/evctl/envelope/wire"
 )
 
-// ReadStream judges every event that r holds: one after another as in NDJSON or
-// as indented documents, or arrays of them. Each is judged alone and against
-// those before it. Findings go to report in the order of the events. Positions
-// carry the name. The error means that it could not read on or could not judge,
-// or that ctx has ended; the summary tells how far it came.
+// ReadStream validates every event in r, which holds NDJSON, indented documents or
+// JSON arrays of events. Each event is checked on its own and against earlier events.
+// Findings are passed to report in input order, with name as their file name. An error
+// means that reading or fetching a schema failed, or that ctx is done; the summary
+// then covers the events so far.
 //
-// Memory is bounded: some events of at most Options.MaxBytes for each worker, an
-// entry for each of Options.Aggregates aggregates, and the last Options.Window
-// events. What lies beyond is counted in the summary.
+// Memory is bounded by a few events of at most Options.MaxBytes per worker, one entry
+// for each of Options.Aggregates aggregates, and the last Options.Window events. The
+// summary counts the events that these limits affect.
 func (c *Checker) ReadStream(ctx context.Context, name string, r io.Reader, report func(evctl.Finding)) (Summary, error) {
 	return c.Read(ctx, Stream{Name: name, Reader: r}, report)
 }
 
-// A Stream is what Checker.Read judges, and how.
+// A Stream is the input and the settings of Checker.Read.
 type Stream struct {
-	Name   string    // that positions carry
-	Reader io.Reader // what ReadStream takes
+	Name   string    // file name for positions
+	Reader io.Reader // input, as for ReadStream
 
-	// Stored, if set, holds the bytes of Reader at the same offsets, as a plain file
-	// does. Then events are not hashed: one whose id comes again is read there once
-	// more. What has been read must not change during the run.
+	// Stored, if set, holds the same bytes as Reader at the same offsets, as an
+	// uncompressed file does. Events are then not hashed: when an id repeats, the earlier
+	// event is reread. Bytes already read must not change during the run.
 	Stored io.ReaderAt
 
-	// Records takes the place of Reader: it returns one event after another,
-	// then io.EOF.
+	// Records, if set, is used instead of Reader. It returns one event per call, then
+	// io.EOF.
 	Records func() (Record, error)
-	// Place tells where the event at a line stands, if it is not that line of
+	// Place, if set, maps a line number to the position to report, instead of that line of
 	// Name.
 	Place func(line int) (name string, first int)
 
-	Workers   int   // that judge side by side; 0 means one for each processor
-	From      int64 // events that begin before this offset, in bytes, are passed over
-	Limit     int   // events to judge at most; 0 means all
-	Sample    int   // judge one in so many, each alone: not their order. 0 and 1 mean all
-	Unordered bool  // judge each event alone, as with Sample: they come in no order
-	FailFast  bool  // end with the first invalid event
+	Workers   int   // goroutines that validate; 0 means one per CPU
+	From      int64 // skip events that start before this byte offset
+	Limit     int   // maximum number of events to validate; 0 means all
+	Sample    int   // validate one event in N, without ordering checks; 0 and 1 mean all
+	Unordered bool  // skip the ordering checks
+	FailFast  bool  // stop at the first invalid event
 	// Seen, if set, is called for each event, before its findings are reported.
 	Seen  func(Judged)
-	Times bool // tell Seen when events occurred
-	// Framed says that records may carry the header of a registry's serializer, see
-	// [wire.ParseRecord]. It must lead to the schema that the event names.
+	Times bool // set Judged.Occurred for Seen
+	// Framed means that records may have a wire header; see [wire.ParseRecord]. The header
+	// must name the same schema as the event.
 	Framed bool
-	// Decode, if set, reads framed events that are no JSON. It returns what makes JSON
-	// of a value that is written by the schema, nil if that is the schema of no event.
+	// Decode, if set, handles framed events that are not JSON. It returns a function that
+	// converts a value written with the schema to JSON, or nil if the schema does not
+	// describe an event.
 	Decode func(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error)
-	// JSON, if set, is called by the workers to make an event of a record's text,
-	// which may have another form. An error makes the event invalid.
+	// JSON, if set, is called by the workers to convert a record's text to a JSON event.
+	// An error makes the event invalid.
 	JSON func(record []byte) ([]byte, error)
-	// Progress, if set, is called now and then, and at the end, with what was
-	// judged and where the last event of it ends.
+	// Progress, if set, is called periodically and at the end, with the counts so far and
+	// the offset at which the last validated event ends.
 	Progress func(sum Summary, offset int64)
 }
 
 // A Record is one event of a stream.
 type Record struct {
-	Text   []byte // valid until the next is asked for; with Stream.Framed perhaps behind a header
+	Text   []byte // valid until the next record is read; with Stream.Framed, may start with a wire header
 	Header []byte // the record header [wire.Header], nil if there is none; with Stream.Framed
 	Line   int    // of its first byte, from 1
 	Offset int64  // in the stream
-	Next   int64  // where the one behind it begins; 0 means behind Text
-	Last   bool   // the next is not at hand yet: judge this one now
+	Next   int64  // offset of the next record; 0 means directly after Text
+	Last   bool   // the next record is not available yet, so validate this one without waiting
 }
 
-// Split cuts what r holds into events as ReadStream does. What it returns gives one
-// after another, then io.EOF; Next of a Record is where its own text ends. Of a text
-// of more than maxBytes, only the beginning is there. An error says where the stream
-// is no JSON array, or that it cannot be read.
+// Split splits r into events as ReadStream does. The returned function yields one
+// event per call, then io.EOF. Record.Next is the offset at which the event's text
+// ends. An event larger than maxBytes is truncated. Other errors report a malformed
+// JSON array or a failed read.
 func Split(r io.Reader, maxBytes int) func() (Record, error) {
 	f := newFramer(r, maxBytes)
 	return func() (Record, error) {
@@ -86,15 +87,15 @@ func Split(r io.Reader, maxBytes int) func() (Record, error) {
 	}
 }
 
-// Judged is what is known of an event that was judged.
+// Judged describes a validated event.
 type Judged struct {
-	Ref      evctl.SchemaRef // that it names, as far as it is legal
+	Ref      evctl.SchemaRef // the valid parts of the ref that the event names
 	Invalid  bool
 	Findings []evctl.Finding
-	Occurred time.Time // with Stream.Times, if the event tells it in RFC 3339
+	Occurred time.Time // with Stream.Times, if occurred_at is in RFC 3339 format
 }
 
-// Read judges a stream as ReadStream does.
+// Read validates a stream as ReadStream does.
 func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding)) (Summary, error) {
 	in.Unordered = in.Unordered || in.Sample > 1
 	s := &stream{Stream: in, checker: c, report: report, history: newHistory(c.options), compiled: newStoreSnapshot(c)}
@@ -249,7 +250,7 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 	f.Subject, f.Path, f.Key = r.subject, "/"+field, aggregate
 	if earlier > 0 {
 		there := s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{line: earlier})
-		f.Related = []evctl.Related{{Position: there, Message: "the event before"}}
+		f.Related = []evctl.Related{{Position: there, Message: "the earlier event"}}
 	}
 	if adjust(&f, s.checker.options.Rules) {
 		r.findings = append(r.findings, f)
@@ -263,28 +264,28 @@ func describe(rel relation, e stamp, aggregate, id string, due int64) (rule evct
 	switch rel {
 	case gap:
 		return rules.VersionGap, "aggregate_version",
-			fmt.Sprintf("version %d of %s comes where %d is due: %s", e.version, aggregate, due, missing(due, e.version-1))
+			fmt.Sprintf("got version %d of %s, expected version %d: %s", e.version, aggregate, due, missing(due, e.version-1))
 	case late:
 		return rules.VersionOrder, "aggregate_version",
-			fmt.Sprintf("version %d of %s comes after version %d", e.version, aggregate, due)
+			fmt.Sprintf("version %d of %s arrived after version %d", e.version, aggregate, due)
 	case conflict:
 		return rules.VersionConflict, "aggregate_version",
-			fmt.Sprintf("version %d of %s in epoch %d is event %s, another event has it already", e.version, aggregate, e.epoch, id)
+			fmt.Sprintf("version %d of %s in epoch %d is used by event %s and by an earlier event", e.version, aggregate, e.epoch, id)
 	case stale:
 		return rules.StaleWriter, "writer_epoch",
-			fmt.Sprintf("epoch %d writes version %d of %s, epoch %d has taken over", e.epoch, e.version, aggregate, due)
+			fmt.Sprintf("a writer with epoch %d wrote version %d of %s after epoch %d took over", e.epoch, e.version, aggregate, due)
 	case reused:
 		return rules.EventIDReused, "event_id",
-			fmt.Sprintf("event %s has other content than the event of that id before", id)
+			fmt.Sprintf("event id %s was already used for an event with different content", id)
 	case repeated:
-		return rules.OutboxDuplicate, "event_id", fmt.Sprintf("event %s stands in the outbox already", id)
+		return rules.OutboxDuplicate, "event_id", fmt.Sprintf("event %s is already in the outbox", id)
 	}
 	return evctl.Rule{}, "", ""
 }
 
 func missing(from, to int64) string {
 	if from == to {
-		return fmt.Sprintf("%d is missing", from)
+		return fmt.Sprintf("version %d is missing", from)
 	}
-	return fmt.Sprintf("%d to %d are missing", from, to)
+	return fmt.Sprintf("versions %d to %d are missing", from, to)
 }

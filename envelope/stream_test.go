@@ -125,7 +125,7 @@ func TestErrorsAreNotFindings(t *testing.T) {
 func TestEventsBeyondTheParsersLimit(t *testing.T) {
 	checker := envelope.NewChecker(nil, envelope.Options{MaxBytes: 1 << 30})
 	_, findings := read(t, checker, &endless{left: 17 << 20})
-	if len(findings) != 1 || findings[0].Position.String() != "e.ndjson:1:1" || !strings.Contains(findings[0].Message, "over the limit of 16777216") {
+	if len(findings) != 1 || findings[0].Position.String() != "e.ndjson:1:1" || !strings.Contains(findings[0].Message, "exceeds the limit of 16777216") {
 		t.Errorf("got %v", findings)
 	}
 }
@@ -148,7 +148,7 @@ func (e *endless) Read(p []byte) (int, error) {
 func TestDeepEventsAreRefused(t *testing.T) {
 	deep := `{"payload":` + strings.Repeat(`[{"a":`, 50_000)
 	_, findings := read(t, envelope.NewChecker(nil, envelope.Options{}), strings.NewReader(deep+"\n"))
-	if len(findings) != 1 || findings[0].Message != "no JSON object: nested deeper than the limit of 500" {
+	if len(findings) != 1 || findings[0].Message != "not a valid JSON object: nesting depth exceeds the limit of 500" {
 		t.Errorf("got %v", findings)
 	}
 }
@@ -159,7 +159,7 @@ func TestHugeLinesAreNotHeld(t *testing.T) {
 		b.ReportAllocs()
 		for range b.N {
 			s, findings := read(t, checker, &endless{left: 50 << 20})
-			if s.Invalid != 1 || findings[0].Message != "the event has 52428800 bytes, the limit is 1000" {
+			if s.Invalid != 1 || findings[0].Message != "event size of 52428800 bytes exceeds the limit of 1000" {
 				t.Errorf("got %+v %v", s, findings)
 			}
 		}
@@ -205,7 +205,7 @@ func TestRecordsInAnotherForm(t *testing.T) {
 		},
 	}
 	sum, findings := run(t, in)
-	if sum.Valid != 2 || sum.Invalid != 1 || len(findings) != 1 || findings[0].Position.Line != 2 || !strings.HasPrefix(findings[0].Message, "no event: ") {
+	if sum.Valid != 2 || sum.Invalid != 1 || len(findings) != 1 || findings[0].Position.Line != 2 || !strings.HasPrefix(findings[0].Message, "cannot read the event: ") {
 		t.Errorf("got %+v, %v", sum, findings)
 	}
 }

@@ -1,22 +1,22 @@
 package envelope
 
-// A Summary counts what a stream held. Events = Valid + Invalid + Unchecked.
+// A Summary holds the counts of a stream. Events = Valid + Invalid + Unchecked.
 type Summary struct {
 	Events    int `json:"events"`
 	Valid     int `json:"valid"`
-	Invalid   int `json:"invalid"`   // with an error, alone or in the stream
-	Unchecked int `json:"unchecked"` // no error, but the payload was not looked at
+	Invalid   int `json:"invalid"`   // events with an error, including ordering errors
+	Unchecked int `json:"unchecked"` // no error, but the payload was not checked
 
 	Unregistered int `json:"unregistered"` // events whose schema is not registered
 	Redelivered  int `json:"redelivered"`  // events seen before, unchanged
-	Aggregates   int `json:"aggregates"`   // followed
-	// Unverified counts events older than the newest of their aggregate of
-	// which the window holds nothing: re-deliveries or conflicts, nobody knows.
+	Aggregates   int `json:"aggregates"`   // aggregates tracked
+	// Unverified counts events that are older than their aggregate's latest version and
+	// are not in the window. They may be redeliveries or conflicts.
 	Unverified int `json:"unverified"`
-	// Untracked counts events of aggregates beyond Options.Aggregates: their
-	// order was not looked at.
+	// Untracked counts events of aggregates beyond Options.Aggregates. Their order was not
+	// checked.
 	Untracked int `json:"untracked"`
-	// Unordered counts events that lack what their order is judged by.
+	// Unordered counts events that lack the fields needed to check their order.
 	Unordered int `json:"unordered"`
 	Window    int `json:"window"`    // events remembered at most
 	Forgotten int `json:"forgotten"` // events that left the window

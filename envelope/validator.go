@@ -10,16 +10,16 @@ import (
 	"github.com/evctl/evctl/envelope/program"
 )
 
-// A Validator judges events by schemas that it has loaded and compiled when it
-// was built. It does no I/O but in Refresh, and is safe for concurrent use.
+// A Validator validates events against schemas that it loaded and compiled when it was
+// created. It does no I/O except in Refresh, and is safe for concurrent use.
 type Validator struct {
 	current atomic.Pointer[Checker]
 }
 
-// NewValidator loads every version of the subjects from the source. Without
-// subjects it loads all of them, and the source must be an [evctl.Lister], as
-// those of FromFS and of package registry/dir are. A schema that
-// cannot be compiled is no error here: its events are (envelope/payload-unchecked).
+// NewValidator loads every version of the subjects from the source. If no subjects are
+// given, it loads all of them, and the source must be an [evctl.Lister], as those of
+// FromFS and package registry/dir are. A schema that cannot be compiled is not an
+// error here, but its events fail with envelope/payload-unchecked.
 func NewValidator(ctx context.Context, source evctl.Source, options Options, subjects ...string) (*Validator, error) {
 	if err := options.observable(); err != nil {
 		return nil, err
@@ -36,35 +36,35 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 func subjectsOf(source evctl.Source) ([]string, error) {
 	lister, ok := source.(evctl.Lister)
 	if !ok {
-		return nil, errors.New("the source cannot list its subjects: name those that the validator is for")
+		return nil, errors.New("the source cannot list its subjects: pass the subjects to NewValidator")
 	}
 	subjects := lister.Subjects()
 	if len(subjects) == 0 {
-		return nil, errors.New("the source has no subject")
+		return nil, errors.New("the source has no subjects")
 	}
 	return subjects, nil
 }
 
-// MaxBytes is the size, in bytes, above which an event is invalid unread.
+// MaxBytes returns the size limit in bytes. A larger event is invalid and is not
+// parsed.
 func (v *Validator) MaxBytes() int { return v.current.Load().options.MaxBytes }
 
-// Validate judges an event by the producer's half: call it with the very bytes
-// that go into the outbox, before the insert. The error is an *InvalidError, which
-// refers to them.
+// Validate validates an event as its producer. Call it with the exact bytes that go
+// into the outbox, before the insert. The error is an *InvalidError, which refers to
+// those bytes.
 func (v *Validator) Validate(event []byte) error {
 	return v.current.Load().validateAndObserve(&Role{}, event, nil)
 }
 
-// ValidateAs judges an event by the given half. Findings below severity Error
-// alone make no error, nor does anything where Options.Mode is not Enforce.
+// ValidateAs validates an event in the given role. It returns an error only if a
+// finding has severity Error and Options.Mode is Enforce.
 func (v *Validator) ValidateAs(role Role, event []byte) error {
 	return v.current.Load().validateAndObserve(&role, event, nil)
 }
 
-// ValidateRecord judges the value of a Kafka record as ValidateAs does an event.
-// The event may stand behind the header of a registry's serializer, and the record
-// have the header [wire.Header], which is nil if it has not: both must name the
-// schema that the event names.
+// ValidateRecord is like ValidateAs, for the value of a Kafka record. The value may
+// start with a wire header. The header argument is the value of the record header
+// [wire.Header], or nil. Either must name the same schema as the event.
 func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 	c := v.current.Load()
 	event, h := unwrap(header, value, c.options.MaxBytes)

@@ -56,7 +56,7 @@ func isEventType(s string) bool {
 func parseTimestamp(s string) (time.Time, error) {
 	t, err := time.Parse(timestampLayout, s)
 	if err != nil || t.Format(timestampLayout) != s { // Parse alone takes 1-digit hours and commas
-		return time.Time{}, fmt.Errorf("%s is no UTC time with milliseconds such as %s", quote(s), exampleTime)
+		return time.Time{}, fmt.Errorf("%s is not a UTC time with milliseconds such as %s", quote(s), exampleTime)
 	}
 	return t, nil
 }

@@ -7,19 +7,19 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// A Violation is a finding about one event, taken apart for programs.
+// A Violation is a finding about one event, in structured form.
 type Violation struct {
 	Rule     string         `json:"rule"`               // id
 	Pointer  string         `json:"pointer"`            // JSON pointer into the event; empty for the event itself
-	Offset   int            `json:"offset"`             // in the event's bytes, of the value or name at fault
+	Offset   int            `json:"offset"`             // of the offending value or name in the event's bytes
 	Length   int            `json:"length,omitempty"`   // in bytes, if that is known
-	Expected string         `json:"expected,omitempty"` // what is wanted, if the message says so
-	Found    string         `json:"found,omitempty"`    // what is there
+	Expected string         `json:"expected,omitempty"` // the expected value, if the message states one
+	Found    string         `json:"found,omitempty"`    // the actual value, if the message states one
 	Message  string         `json:"message"`
 	Severity evctl.Severity `json:"severity"`
 }
 
-// Violations are all faults, in the order of Findings.
+// Violations returns all violations, in the order of Findings.
 func (e *InvalidError) Violations() []Violation {
 	var all []Violation
 	for _, f := range e.Findings() {

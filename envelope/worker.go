@@ -91,7 +91,7 @@ func (s *stream) convert(e *entry) bool {
 	text, err := s.JSON(e.text)
 	if err != nil {
 		j := &fullValidator{options: s.checker.options, file: s.Name}
-		j.add(rules.EventJSON.At(evctl.Position{File: s.Name, Line: 1, Column: 1}, "no event: %v", err))
+		j.add(rules.EventJSON.At(evctl.Position{File: s.Name, Line: 1, Column: 1}, "cannot read the event: %v", err))
 		e.result = j.result
 		return false
 	}

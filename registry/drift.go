@@ -42,14 +42,14 @@ func (j *Joined) Drift(ctx context.Context, subject string) ([]evctl.Finding, er
 	for _, v := range git {
 		switch other := find(remote, v.Version); {
 		case other == nil && v.Version < newest:
-			report(evctl.Warning, v.File, v.Version, "git has version %d of %s, the registry has %d and not this one", v.Version, subject, newest)
+			report(evctl.Warning, v.File, v.Version, "version %d of %s is in git but not in the registry, whose latest version is %d", v.Version, subject, newest)
 		case other != nil && !agree(ctx, v, other):
-			report(rules.Drift.Severity, v.File, v.Version, "version %d of %s is another text in the registry", v.Version, subject)
+			report(rules.Drift.Severity, v.File, v.Version, "version %d of %s differs between git and the registry", v.Version, subject)
 		}
 	}
 	for _, v := range remote {
 		if find(git, v.Version) == nil {
-			report(evctl.Warning, git[len(git)-1].File, v.Version, "the registry has version %d of %s, git does not", v.Version, subject)
+			report(evctl.Warning, git[len(git)-1].File, v.Version, "version %d of %s is in the registry but not in git", v.Version, subject)
 		}
 	}
 	evctl.SortFindings(findings)
@@ -89,11 +89,11 @@ func ModeDrift(subject string, at evctl.Position, ours, theirs evctl.Mode, remot
 	if ours == theirs {
 		return nil
 	}
-	effect := "it will refuse changes that pass here"
+	effect := "the registry will reject changes that evctl accepts"
 	if Looser(theirs, ours) {
-		effect = "who registers directly gets past this check"
+		effect = "the registry accepts changes that evctl rejects"
 	}
-	f := rules.ModeDrift.At(at, "mode of %s is %s here and %s in the registry: %s", subject, ours, remote, effect)
+	f := rules.ModeDrift.At(at, "the compatibility mode of %s is %s in this repository but %s in the registry: %s", subject, ours, remote, effect)
 	f.Subject, f.Key = subject, "registry"
 	return []evctl.Finding{f}
 }
@@ -102,7 +102,7 @@ func ModeDrift(subject string, at evctl.Position, ours, theirs evctl.Mode, remot
 // remote registry refuses. strict is our judgement under the strict policy,
 // from which the event is taken; it may be empty.
 func WouldRefuse(s *evctl.Schema, reason string, strict evctl.Judgement) evctl.Finding {
-	f := rules.WouldRefuse.At(evctl.Position{File: s.File}, "the registry refuses this version of %s: %s", s.Subject, reason)
+	f := rules.WouldRefuse.At(evctl.Position{File: s.File}, "the registry rejects this version of %s: %s", s.Subject, reason)
 	f.Subject = s.Subject
 	for _, cause := range strict.Findings {
 		if cause.Witness != nil {

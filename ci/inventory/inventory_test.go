@@ -196,7 +196,7 @@ func TestSourcesThatAreNone(t *testing.T) {
 		"are about acme/orders":            {"r", "./r"},
 		"both run.json and run.json are":   {"run.json", "run.json"},
 		"read gone.json: no such file":     {"r", "gone.json"},
-		"the text ends before":             {"empty.json"},
+		"unexpected end of JSON input":     {"empty.json"},
 		"want version 1":                   {"two.json"},
 		"found no findings, want the repo": {"array.json"},
 	} {

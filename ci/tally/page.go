@@ -80,7 +80,7 @@ func (t *Tally) page(run Run) page {
 		p.Slots = append(p.Slots, p.row(a.moment(i), s))
 	}
 	if t.times.undated.events > 0 {
-		p.Slots = append(p.Slots, p.row("without a time", &t.times.undated))
+		p.Slots = append(p.Slots, p.row("no timestamp", &t.times.undated))
 	}
 	return p
 }
@@ -149,9 +149,9 @@ func (p *page) tiles(invalid, undated int) []tile {
 	return []tile{
 		{"Events", thousands(p.Events), quantity(len(p.Kinds), "type and version", "types and versions"), "note"},
 		{"Invalid", thousands(invalid), percent(invalid, p.Events) + " of all", toneOf(invalid, "bad")},
-		{"Not looked at", thousands(p.Unchecked), "payloads of events without an error", toneOf(p.Unchecked, "warn")},
+		{"Unchecked", thousands(p.Unchecked), "no errors, but the payload was not checked", toneOf(p.Unchecked, "warn")},
 		{"Findings", thousands(findings), "of " + quantity(len(p.Rules), "rule", "rules"), toneOf(findings, "warn")},
-		{"Without a time", thousands(undated), "events that no plot shows", toneOf(undated, "warn")},
+		{"No timestamp", thousands(undated), "not shown in the charts", toneOf(undated, "warn")},
 	}
 }
 
@@ -165,15 +165,15 @@ func toneOf(n int, tone string) string {
 
 // plots draws all findings, the share of invalid events, and the events.
 func (p *page) plots(a *axis) []plot {
-	over := fmt.Sprintf("Each column stands for %s.", p.Width)
+	over := fmt.Sprintf("Each bar covers %s.", p.Width)
 	if len(a.Cuts) > 0 {
-		over += " Spans of time without events are cut out where the axis is broken."
+		over += " Breaks in the axis mark omitted periods without events."
 	}
 	plots := []plot{}
 	if len(p.Rules) > 0 {
 		all := plot{ID: "findings", Title: "Findings by rule", Height: 190, axis: a}
 		high, at := highest(a, (*slot).total)
-		all.Desc = fmt.Sprintf("%s The most are %s, from %s on.", over, quantity(high, "finding", "findings"), at)
+		all.Desc = fmt.Sprintf("%s The peak is %s, starting at %s.", over, quantity(high, "finding", "findings"), at)
 		top, base := all.scale(high, thousands), make([]float64, len(a.slots))
 		for _, k := range p.Key {
 			all.stack(k.Tone, top, base, k.of)
@@ -181,9 +181,9 @@ func (p *page) plots(a *axis) []plot {
 		all.hint(p.hintOf)
 		plots = append(plots, all)
 
-		share := plot{ID: "invalid", Title: "Invalid events, as a share of all", Height: 70, axis: a}
+		share := plot{ID: "invalid", Title: "Share of invalid events", Height: 70, axis: a}
 		high, at = highest(a, (*slot).share)
-		share.Desc = fmt.Sprintf("%s The highest share is %s, from %s on.", over, percent(high, million), at)
+		share.Desc = fmt.Sprintf("%s The highest share is %s, starting at %s.", over, percent(high, million), at)
 		share.stack("bad", share.scale(high, partsPerMillion), make([]float64, len(a.slots)), (*slot).share)
 		share.hint(p.hintOf)
 		plots = append(plots, share)
@@ -191,7 +191,7 @@ func (p *page) plots(a *axis) []plot {
 	events := plot{ID: "events", Title: "Events", Height: 70, axis: a}
 	count := func(s *slot) int { return s.events }
 	high, at := highest(a, count)
-	events.Desc = fmt.Sprintf("%s The most are %s, from %s on.", over, quantity(high, "event", "events"), at)
+	events.Desc = fmt.Sprintf("%s The peak is %s, starting at %s.", over, quantity(high, "event", "events"), at)
 	events.stack("note", events.scale(high, thousands), make([]float64, len(a.slots)), count)
 	events.hint(p.hintOf)
 	return append(plots, events)

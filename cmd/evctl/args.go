@@ -49,7 +49,7 @@ func oneOf(names []string) cobra.PositionalArgs {
 			return err
 		}
 		if !slices.Contains(names, args[0]) {
-			return usage("usage: "+cmd.UseLine(), "unknown %q%s", args[0], suggest.Hint(args[0], names))
+			return usage("usage: "+cmd.UseLine(), "unknown argument %q%s", args[0], suggest.Hint(args[0], names))
 		}
 		return nil
 	}

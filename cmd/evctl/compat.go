@@ -27,18 +27,21 @@ func newCompat(a *app) *cobra.Command {
 	var f compatFlags
 	c := &cobra.Command{
 		Use:   "compat OLD NEW",
-		Short: "May one schema follow another?",
-		Long: `Tell whether NEW may follow OLD: whether readers and writers that use one can
-live with those that use the other. A schema is a file (.json, .avsc, .proto), a
-file as a git revision has it (HEAD~1:schemas/order.json), a ref
-(events/order.paid@3) or REGISTRY:SUBJECT@VERSION of the configured remote
-registry. A subject without a version, as OLD, stands for all its versions: NEW
-is to be the next, and the mode says which of them count. Exit 0: compatible; 1:
-incompatible or undecided; 2: not a schema.
+		Short: "Check whether a new schema is compatible with an old one",
+		Long: `Check whether NEW is compatible with OLD: whether consumers that use one schema
+can read events written with the other.
 
-With --can-i-deploy, tell whether a service may be deployed: whether all that its
-contract publishes follows the published versions, and all that it consumes can
-be read. Exit 0: yes; 1: no; 3: nobody can say.`,
+A schema is a file (.json, .avsc, .proto), a file at a git revision
+(HEAD~1:schemas/order.json), a ref (events/order.paid@3), or
+REGISTRY:SUBJECT@VERSION in the configured remote registry. If OLD is a subject
+without a version, NEW is checked as its next version, against the versions that
+the compatibility mode selects. The exit code is 0 if compatible, 1 if
+incompatible or undecided, and 2 if a schema is invalid.
+
+With --can-i-deploy, check whether a service is safe to deploy: the schemas that
+its contract publishes must be compatible with the published versions, and it must
+be able to read the events that it consumes. The exit code is 0 for yes, 1 for no,
+and 3 if the check could not run.`,
 		Example: `  evctl compat old.avsc new.avsc
   evctl compat events/order.paid@3 schemas/events/order.paid/4.json --mode BACKWARD
   evctl compat events/order.paid proposed.avsc
@@ -64,7 +67,7 @@ be read. Exit 0: yes; 1: no; 3: nobody can say.`,
 			return a.compat(cmd.Context(), args[0], args[1], f)
 		},
 	}
-	c.Flags().StringVar(&f.batch, "batch", "", "answer the cases in `FILE` (- is standard input), one JSON object a line")
+	c.Flags().StringVar(&f.batch, "batch", "", "compare the schema pairs in `FILE` (- is standard input), one JSON object per line")
 	formatFlag(c, &f.formats)
 	witnessFlag(c, &f.witness)
 	f.semantics.flags(c)
@@ -76,12 +79,12 @@ be read. Exit 0: yes; 1: no; 3: nobody can say.`,
 // what they would say.
 func batchAlone(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return usage("--batch reads schemas from its cases", "--batch takes no OLD and NEW, got %q", args[0])
+		return usage("put the schemas in the batch file", "--batch takes no arguments, got %q", args[0])
 	}
 	var err error
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if flag.Name != "batch" && cmd.InheritedFlags().Lookup(flag.Name) == nil {
-			err = usage("a case has members of its own for this", "--%s has no effect with --batch", flag.Name)
+			err = usage("set this option in each line of the batch file", "--%s has no effect with --batch", flag.Name)
 		}
 	})
 	return err

@@ -8,9 +8,9 @@ func newCompletion(a *app) *cobra.Command {
 	shells := []string{"bash", "zsh", "fish"}
 	return &cobra.Command{
 		Use:   "completion " + alternatives(shells),
-		Short: "Shell completion, with live rules, subjects and refs",
-		Long: `Print the script that completes commands, flags, rules, subjects and refs in a
-shell. In bash it needs the package bash-completion, version 2.`,
+		Short: "Print a shell completion script",
+		Long: `Print a shell script that completes commands, flags, rules, subjects and refs.
+The script for bash requires version 2 of the bash-completion package.`,
 		Example: `  source <(evctl completion bash)
   evctl completion zsh > "${fpath[1]}/_evctl"
   evctl completion fish > ~/.config/fish/completions/evctl.fish`,

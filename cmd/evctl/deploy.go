@@ -18,9 +18,9 @@ type deployFlags struct {
 }
 
 func (f *deployFlags) flags(c *cobra.Command) {
-	c.Flags().StringVar(&f.service, "can-i-deploy", "", "answer yes or no for a `SERVICE`: all that its contract publishes and consumes")
+	c.Flags().StringVar(&f.service, "can-i-deploy", "", "check all schemas that the contract of `SERVICE` publishes and consumes, and answer yes or no")
 	c.Flags().StringVar(&f.against, "against", "", "with --can-i-deploy: compare with git `REF` instead of the base branch")
-	c.Flags().BoolVar(&f.offline, "offline", false, "with --can-i-deploy: leave the remote registry out")
+	c.Flags().BoolVar(&f.offline, "offline", false, "with --can-i-deploy: do not contact the remote registry")
 }
 
 // check refuses what has no effect with or without the question.
@@ -34,7 +34,7 @@ func (f *deployFlags) check(cmd *cobra.Command, args []string) error {
 		return nil
 	}
 	if len(args) > 0 {
-		return usage("what a service publishes and consumes stands in its contract", "--can-i-deploy takes no OLD and NEW, got %q", args[0])
+		return usage("remove the arguments: the service's contract lists the schemas to check", "--can-i-deploy takes no OLD and NEW arguments, got %q", args[0])
 	}
 	var err error
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
@@ -42,7 +42,7 @@ func (f *deployFlags) check(cmd *cobra.Command, args []string) error {
 		case "can-i-deploy", "against", "offline", "format", "witness":
 		default:
 			if cmd.InheritedFlags().Lookup(flag.Name) == nil {
-				err = usage("evctl.yaml and subject.yaml say it for each subject", "--%s has no effect with --can-i-deploy", flag.Name)
+				err = usage("set this option in evctl.yaml or subject.yaml", "--%s has no effect with --can-i-deploy", flag.Name)
 			}
 		}
 	})
@@ -63,7 +63,7 @@ func (a *app) canDeploy(ctx context.Context, f compatFlags) error {
 		return err
 	}
 	start := time.Now()
-	done := a.progress("judging")
+	done := a.progress("checking")
 	r, err := ci.CanDeploy(ctx, ci.Options{
 		Config: conf, Against: f.deploy.against, Offline: f.deploy.offline, WholeEvents: events, Now: start, Tool: tool(),
 	}, f.deploy.service)

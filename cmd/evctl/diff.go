@@ -19,12 +19,12 @@ func newDiff(a *app) *cobra.Command {
 	var values []string
 	c := &cobra.Command{
 		Use:   "diff OLD NEW",
-		Short: "What differs between two schemas, and which of it breaks whom",
-		Long: `List what NEW adds, removes and changes, with the direction that each of it
-breaks: BACKWARD, when the new schema cannot read old events; FORWARD, when the
-old schema cannot read new ones. The exit code does not judge: that is what
-evctl compat is for. A schema is a file, a file as a git revision has it
-(HEAD~1:schemas/order.json), or a ref.`,
+		Short: "List the changes between two schemas, and mark the breaking ones",
+		Long: `List what NEW adds, removes and changes, and the direction that each change
+breaks: BACKWARD if the new schema cannot read old events, FORWARD if the old
+schema cannot read new events. Breaking changes do not affect the exit code; use
+evctl compat to fail on them. A schema is a file, a file at a git revision
+(HEAD~1:schemas/order.json), or a ref (events/order.paid@3).`,
 		Example: `  evctl diff events/order.paid@2 events/order.paid@3
   evctl diff events/order.paid@2 schemas/events/order.paid/3.json -f markdown
   evctl diff main:schemas/order.proto schemas/order.proto

@@ -50,7 +50,7 @@ func (a *app) exit(ctx context.Context, err error) int {
 		fmt.Fprintln(a.stderr, "evctl: interrupted")
 		return exitInterrupted
 	case errors.Is(err, context.DeadlineExceeded):
-		err = fmt.Errorf("gave up after %s: %w", a.timeout, err)
+		err = fmt.Errorf("timed out after %s: %w", a.timeout, err)
 	}
 	a.complain(err)
 	var mistake *usageError
@@ -60,7 +60,7 @@ func (a *app) exit(ctx context.Context, err error) int {
 	}
 	code := ci.ExitCode(report.Report{}, err, config.FailOn{})
 	if code == ci.ExitNotRun {
-		fmt.Fprintln(a.stderr, "  nothing was judged; this is not a pass")
+		fmt.Fprintln(a.stderr, "  the check did not run; this is not a pass")
 	}
 	return code
 }

@@ -6,19 +6,19 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const exitCodes = `evctl ends with
+const exitCodes = `evctl exits with one of these codes:
 
-  0    it looked, and nothing is at or above --fail-on
+  0    the check ran and has no findings at or above --fail-on
   1    there are findings, or the schemas are incompatible or undecided
-  2    the caller's mistake: a flag, the configuration, nothing to look at
-  3    the gate did not run: a registry is down, the history too shallow, the
-       time over. This is never a pass
+  2    usage error: an invalid flag or configuration, or nothing to check
+  3    the check could not run: a registry is unreachable, the git history is
+       too shallow, or --timeout expired. This is never a pass
   130  interrupted
 
 Data goes to standard output; errors and progress to standard error.`
 
 func newExitCodes(a *app) *cobra.Command {
-	c := &cobra.Command{Use: "exit-codes", Short: "What the exit codes mean"}
+	c := &cobra.Command{Use: "exit-codes", Short: "Describe the exit codes"}
 	c.SetHelpFunc(func(*cobra.Command, []string) { fmt.Fprintln(a.stdout, exitCodes) })
 	return c
 }

@@ -17,11 +17,11 @@ func newExplain(a *app) *cobra.Command {
 	var plan string
 	c := &cobra.Command{
 		Use:   "explain [RULE|ID]",
-		Short: "What a rule means, why it hurts and what to do; or the story of one finding",
-		Example: `  evctl explain                      # all rules
+		Short: "Explain a rule or a finding, and how to fix it",
+		Example: `  evctl explain                      # list all rules
   evctl explain compat/probable-rename
   evctl explain 7c1f0a9be2d4         # a finding, by its fingerprint
-  evctl explain --plan order.paid    # what of its schemas is compiled`,
+  evctl explain --plan order.paid    # which parts use the fast validator`,
 		Args:              takes(0, 1),
 		ValidArgsFunction: completeRules,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -40,7 +40,7 @@ func newExplain(a *app) *cobra.Command {
 			return report.Page(a.stdout, rule, a.style())
 		},
 	}
-	c.Flags().StringVar(&plan, "plan", "", "tell how events of a `SUBJECT` or subject@version are validated")
+	c.Flags().StringVar(&plan, "plan", "", "list the parts of the schemas of `SUBJECT` (or subject@version) that need the slower fallback validator")
 	complete(c, "plan", a.completeRefs)
 	return c
 }
@@ -48,7 +48,7 @@ func newExplain(a *app) *cobra.Command {
 // explainPlan tells what of a subject's schemas the validator compiles.
 func (a *app) explainPlan(ctx context.Context, subject string, args []string) error {
 	if len(args) > 0 {
-		return usage("evctl explain --plan "+subject, "--plan takes no rule")
+		return usage("evctl explain --plan "+subject, "--plan cannot be used with a rule or finding argument")
 	}
 	conf, err := a.load()
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 func newMan() *cobra.Command {
 	return &cobra.Command{
 		Use:     "man DIR",
-		Short:   "Write manual pages, one a command",
+		Short:   "Write a manual page for each command",
 		Example: "  evctl man /usr/local/share/man/man1",
 		Hidden:  true,
 		Args:    takes(1, 1),

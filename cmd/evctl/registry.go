@@ -12,7 +12,7 @@ import (
 func newRegistry(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "registry",
-		Short:   "The subjects and versions in this repository",
+		Short:   "Manage the subjects and schema versions in this repository",
 		Example: "  evctl registry ls\n  evctl registry get events/order.paid@3\n  evctl registry new invoice.sent",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -24,7 +24,7 @@ func newRegistry(a *app) *cobra.Command {
 func newRegistryList(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "ls",
-		Short:   "List subjects, their versions, mode and owner",
+		Short:   "List subjects with their versions, compatibility mode and owner",
 		Example: "  evctl registry ls",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.registryList(cmd.Context()) },
@@ -47,7 +47,7 @@ func (a *app) registryList(ctx context.Context) error {
 func newRegistryGet(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:               "get REF",
-		Short:             "Print one version of a subject, the newest if none is named",
+		Short:             "Print a version of a subject's schema (default: the latest)",
 		Example:           "  evctl registry get events/order.paid@3\n  evctl registry get order.paid",
 		Args:              takes(1, 1),
 		ValidArgsFunction: a.completeRefs,

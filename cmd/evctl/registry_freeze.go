@@ -11,7 +11,7 @@ import (
 func newRegistryFreeze(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "freeze",
-		Short:   "Write evctl.lock: the versions of files that are edited in place",
+		Short:   "Record the versions of schema files that are edited in place in evctl.lock",
 		Example: "  evctl registry freeze",
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -24,10 +24,10 @@ func newRegistryFreeze(a *app) *cobra.Command {
 				return err
 			}
 			if n == 0 {
-				fmt.Fprintln(a.stderr, "no file is edited in place, so there is nothing to freeze")
+				fmt.Fprintln(a.stderr, "nothing to freeze: no schema files are edited in place")
 				return nil
 			}
-			fmt.Fprintf(a.stdout, "evctl.lock holds %d versions\n", n)
+			fmt.Fprintf(a.stdout, "wrote %d versions to evctl.lock\n", n)
 			return nil
 		},
 	}

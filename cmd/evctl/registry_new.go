@@ -16,7 +16,7 @@ func newRegistryNew(a *app) *cobra.Command {
 	var format, owner string
 	c := &cobra.Command{
 		Use:     "new SUBJECT",
-		Short:   "Start a subject: its folder, settings and a first version",
+		Short:   "Create a subject with its directory, settings and first version",
 		Example: "  evctl registry new invoice.sent --owner @billing\n  evctl registry new fee.charged --format protobuf",
 		Args:    takes(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -30,7 +30,7 @@ func newRegistryNew(a *app) *cobra.Command {
 			}
 			files, err := dir.New(conf.Root, sources.Layout(conf), args[0], evctl.Format(format), owner)
 			if errors.Is(err, fs.ErrExist) {
-				return usage("add a version beside those it has", "subject %s exists", args[0])
+				return usage("to change its schema, add a new version file to its directory", "subject %s already exists", args[0])
 			}
 			if err != nil {
 				return &usageError{err: err}
@@ -41,8 +41,8 @@ func newRegistryNew(a *app) *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVarP(&format, "format", "f", "json", "`FORMAT`: json, avro or protobuf")
-	c.Flags().StringVar(&owner, "owner", "", "who answers for the subject, such as @payments")
+	c.Flags().StringVarP(&format, "format", "f", "json", "schema `FORMAT`: json, avro or protobuf")
+	c.Flags().StringVar(&owner, "owner", "", "team or person that owns the subject, such as @payments")
 	complete(c, "format", fixed("json", "avro", "protobuf"))
 	return c
 }

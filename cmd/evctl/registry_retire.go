@@ -16,11 +16,11 @@ func newRegistryRetire(a *app) *cobra.Command {
 	var entry dir.Retirement
 	c := &cobra.Command{
 		Use:   "retire SUBJECT VERSION…",
-		Short: "Take versions out of comparisons: nobody reads them any more",
-		Long: `Add versions to the retired list of a subject's subject.yaml, so that new schemas
-are no longer compared with them. evctl check judges whether they may go: no
-contract lists them, and their events can no longer come; else it takes an
-exception.`,
+		Short: "Exclude unused versions from compatibility checks",
+		Long: `Add versions to the retired list in a subject's subject.yaml, so that new schemas
+are not compared with them. evctl check accepts the retirement only if no contract
+lists the versions and their events can no longer be delivered or replayed.
+Otherwise it requires an exception.`,
 		Example: `  evctl registry retire order.paid 1 2 --reason "all consumers read 3" --evidence https://lag.example.com/order.paid
   evctl registry retire order.paid 1 --reason "partner moved" --exception EX-2026-014`,
 		Args:              takes(2, unlimited),
@@ -29,9 +29,9 @@ exception.`,
 			return a.registryRetire(cmd.Context(), args[0], args[1:], entry)
 		},
 	}
-	c.Flags().StringVar(&entry.Reason, "reason", "", "why")
-	c.Flags().StringVar(&entry.Evidence, "evidence", "", "what shows that nobody reads them")
-	c.Flags().StringVar(&entry.Exception, "exception", "", "`ID` of the exception that allows it")
+	c.Flags().StringVar(&entry.Reason, "reason", "", "why the versions are retired")
+	c.Flags().StringVar(&entry.Evidence, "evidence", "", "link to evidence that no consumer reads the versions")
+	c.Flags().StringVar(&entry.Exception, "exception", "", "`ID` of the exception that allows the retirement")
 	return c
 }
 
@@ -39,7 +39,7 @@ func (a *app) registryRetire(ctx context.Context, subject string, versions []str
 	for _, text := range versions {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 {
-			return usage("want numbers such as 1 2", "%q is no version", text)
+			return usage("give versions as numbers, such as 1 2", "%q is not a valid version", text)
 		}
 		entry.Versions = append(entry.Versions, n)
 	}

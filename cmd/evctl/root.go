@@ -16,10 +16,10 @@ import (
 func newRoot(a *app) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "evctl",
-		Short: "Governs event contracts: schemas, events and the code that publishes them",
-		Example: `  evctl check                           # what changed against the base branch
-  evctl compat old.json new.json        # may this schema follow that one?
-  evctl explain compat/probable-rename  # why a rule exists and what to do`,
+		Short: "Check event contracts: schemas, events and the code that publishes them",
+		Example: `  evctl check                           # check the changes since the base branch
+  evctl compat old.json new.json        # check two schemas for compatibility
+  evctl explain compat/probable-rename  # explain a rule and how to fix its findings`,
 		Args:              noSuchCommand,
 		RunE:              a.versionOrHelp,
 		SilenceErrors:     true,
@@ -29,11 +29,11 @@ func newRoot(a *app) *cobra.Command {
 	}
 	flags := root.PersistentFlags()
 	flags.StringVarP(&a.dir, "dir", "C", "", "run as if started in `DIR`")
-	flags.StringVarP(&a.config, "config", "c", "", "configuration `FILE` (default: evctl.yaml, looked for up to the repository's root)")
-	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "give up after this long, with exit code 3; 0 means never (validate and --batch: never, unless set)")
-	flags.StringVar(&a.color, "color", "auto", "colours: auto, always or never")
-	flags.BoolVarP(&a.quiet, "quiet", "q", false, "findings alone")
-	flags.BoolVarP(&a.verbose, "verbose", "v", false, "everything: details, waived findings, notes")
+	flags.StringVarP(&a.config, "config", "c", "", "configuration `FILE` (default: evctl.yaml, searched for up to the repository root)")
+	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "stop with exit code 3 after this long; 0 means no limit, the default for validate and --batch")
+	flags.StringVar(&a.color, "color", "auto", "when to use color: auto, always or never")
+	flags.BoolVarP(&a.quiet, "quiet", "q", false, "print only findings")
+	flags.BoolVarP(&a.verbose, "verbose", "v", false, "also print details, waived findings and notes")
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
 	root.SetIn(a.stdin)
@@ -59,9 +59,9 @@ func (a *app) addCommands(root *cobra.Command) {
 		}
 		root.AddCommand(commands...)
 	}
-	group("gate", "The gate:", newCheck(a), newLint(a), newRFC(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
+	group("gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
 	group("schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newRegistry(a), newBundle(a), newContracts(a))
-	group("more", "More:", newConfig(a), newSchema(a), newCompletion(a), newVersion(a))
+	group("more", "Other commands:", newConfig(a), newSchema(a), newCompletion(a), newVersion(a))
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID("more")
@@ -71,10 +71,10 @@ func (a *app) addCommands(root *cobra.Command) {
 func (a *app) start(cmd *cobra.Command, _ []string) error {
 	colors := []string{"auto", "always", "never"}
 	if !slices.Contains(colors, a.color) {
-		return usage("want auto, always or never", "unknown value %q of --color%s", a.color, suggest.Hint(a.color, colors))
+		return usage("want auto, always or never", "invalid value %q for --color%s", a.color, suggest.Hint(a.color, colors))
 	}
 	if a.timeout < 0 {
-		return usage("0 means never", "--timeout: %s is less than nothing", a.timeout)
+		return usage("use 0 for no limit", "--timeout must not be negative, got %s", a.timeout)
 	}
 	a.started = true
 	if a.timeout > 0 && (cmd.Flags().Changed("timeout") || !streams(cmd)) {

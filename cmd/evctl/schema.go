@@ -41,7 +41,7 @@ func newSchema(a *app) *cobra.Command {
 	names := schemaNames()
 	return &cobra.Command{
 		Use:       "schema " + alternatives(names),
-		Short:     "JSON Schemas of what evctl reads and writes",
+		Short:     "Print the JSON Schema of a file format that evctl reads or writes",
 		Example:   "  evctl schema report > report.schema.json\n  evctl schema envelope-v2",
 		ValidArgs: names,
 		Args:      oneOf(names),

@@ -26,11 +26,11 @@ var (
 
 func (s *semantics) flags(c *cobra.Command) {
 	flags := c.Flags()
-	flags.StringVar(&s.mode, "mode", "", "`MODE`: NONE, BACKWARD, FORWARD or FULL, also with _ALL (default: as configured, FULL_ALL)")
-	flags.StringVar(&s.policy, "policy", "", "`POLICY`: lenient or strict (default: as configured, lenient)")
-	flags.StringVar(&s.formats, "formats", "", "JSON Schema's format keyword: annotate or assert")
-	flags.StringVar(&s.draft, "draft", "", "`DRAFT` of a JSON Schema that names none: "+strings.Join(drafts, ", "))
-	flags.StringVar(&s.level, "level", "", "what a Protobuf change must keep working: wire, wire_json or source")
+	flags.StringVar(&s.mode, "mode", "", "compatibility `MODE`: NONE, BACKWARD[_ALL], FORWARD[_ALL] or FULL[_ALL] (default: as configured, or FULL_ALL)")
+	flags.StringVar(&s.policy, "policy", "", "`POLICY` for undeclared fields: lenient or strict (default: as configured, or lenient)")
+	flags.StringVar(&s.formats, "formats", "", "how to treat JSON Schema's format keyword: annotate (ignore it) or assert (enforce it)")
+	flags.StringVar(&s.draft, "draft", "", "`DRAFT` to assume for a JSON Schema without $schema: "+strings.Join(drafts, ", "))
+	flags.StringVar(&s.level, "level", "", "Protobuf compatibility level: wire, wire_json or source")
 	flags.StringVar(&s.message, "message", "", "full `NAME` of the Protobuf message to compare (default: the first)")
 	complete(c, "mode", fixed(modes...))
 	complete(c, "policy", fixed(policies...))
@@ -59,5 +59,5 @@ func among(flag, value string, known []string) error {
 			return nil
 		}
 	}
-	return usage("want "+strings.Join(known, ", "), "unknown value %q of --%s%s", value, flag, suggest.Hint(value, known))
+	return usage("want "+strings.Join(known, ", "), "invalid value %q for --%s%s", value, flag, suggest.Hint(value, known))
 }

@@ -101,7 +101,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags.StringVar(&f.Service.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`")
 	flags.DurationVar(&f.Service.Refresh, "refresh", 0, "reload the schemas every `DURATION`, such as 1m (default: load them once)")
 	flags.BoolVar(&f.offline, "offline", false, "do not contact the remote registry to resolve the schema ids in wire headers")
-	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails: error, warning, info or never (default: as configured, error)")
+	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails: error, warning, info or never (default: as configured, or error)")
 	complete(c, "as", fixed("writer", "reader"))
 	complete(c, "reader", a.completeRefs)
 	complete(c, "source", fixed("topic", "outbox"))

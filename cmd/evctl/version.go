@@ -16,8 +16,8 @@ var release string
 func newVersion(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "version",
-		Short:   "Version of evctl and what it was built from",
-		Example: "  evctl version\n  evctl version -v   # with every module linked in",
+		Short:   "Print the version and build information",
+		Example: "  evctl version\n  evctl version -v   # also list the linked modules",
 		Args:    takes(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			printVersion(a.stdout, buildInfo(), a.verbose)

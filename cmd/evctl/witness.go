@@ -6,7 +6,7 @@ var witnesses = []string{"payload", "event"}
 
 // witnessFlag adds --witness to a command.
 func witnessFlag(c *cobra.Command, form *string) {
-	c.Flags().StringVar(form, "witness", "payload", "show events that break as `FORM`: payload, or event, which is the payload in its envelope")
+	c.Flags().StringVar(form, "witness", "payload", "`FORM` of the example that shows a breaking change: payload, or event (the payload in its envelope)")
 	complete(c, "witness", fixed(witnesses...))
 }
 

@@ -1,23 +1,19 @@
-// Package franz keeps a franz-go client from producing records that are no valid
-// events.
+// Package franz prevents a franz-go client from producing invalid events.
 //
-// Call [NewClient] in place of kgo.NewClient: the client that it returns has all
-// methods of a *kgo.Client, and fails an invalid record with the
-// *envelope.InvalidError before it is buffered. Where something else builds the
-// client, such as kgo.NewGroupTransactSession, pass a [Hook] to kgo.WithHooks:
-// records are refused as well, but with an error of kgo's own, and [Refusal]
-// tells why.
+// Call [NewClient] instead of kgo.NewClient. The client has all methods of a
+// *kgo.Client, and fails an invalid record with an *envelope.InvalidError before the
+// record is buffered. If other code creates the client, such as
+// kgo.NewGroupTransactSession, pass a [Hook] to kgo.WithHooks. Invalid records then
+// fail with one of kgo's errors, and [Refusal] returns the cause.
 //
-// Hooks of kgo return no error. This one takes the topic from a record that it
-// refuses, and kgo fails each record without a topic at once: whatever a program
-// calls to produce, the record meets the hook, stays out of every batch, and has
-// its promise called in turn with those of others. A wrapper around the client
-// could be passed by, and would call promises at the same time as kgo does.
+// A kgo hook cannot return an error, so the Hook clears the topic of an invalid
+// record, which makes kgo fail it immediately. This covers every way to produce, keeps
+// the record out of all batches, and keeps kgo's guarantee that promises are called
+// one at a time. A wrapper around the client would do none of this.
 //
-// The value of a record is the event, bare or behind the header of a registry's
-// serializer, which may also stand among the record's headers: it must name the
-// schema that the event names. A consumer calls [Validate] with what it has
-// fetched. The package looks at neither key nor topic.
+// The record's value is the event. It may have a wire header, as a prefix or as a
+// record header, which must name the same schema as the event. Keys and topics are not
+// checked. A consumer calls [Validate] on the records that it fetches.
 package franz
 
 import (
@@ -32,11 +28,12 @@ import (
 	"github.com/evctl/evctl/envelope/wire"
 )
 
-// A Hook refuses records. It must be the last of a client's hooks that change
-// records. Its validator's mode holds: one that observes lets everything pass.
+// A Hook rejects invalid records. It must come after all hooks that modify records.
+// The validator's mode applies: in mode Observe, no record is rejected.
 type Hook struct {
 	Validator *envelope.Validator
-	// Skip, if set, tells records that are no events, by their topic for one.
+	// Skip, if set, reports whether a record is exempt from validation, for example
+	// because of its topic.
 	Skip func(*kgo.Record) bool
 }
 
@@ -57,7 +54,7 @@ func (h *Hook) OnProduceRecordBuffered(r *kgo.Record) {
 	}
 }
 
-// Validate judges the event of a record by the half, see
+// Validate validates a record's event in the given role. See
 // [envelope.Validator.ValidateRecord].
 func Validate(v *envelope.Validator, role envelope.Role, r *kgo.Record) error {
 	for _, h := range slices.Backward(r.Headers) {
@@ -80,20 +77,20 @@ func refusalOf(r *kgo.Record) *refusal {
 	return found
 }
 
-// Refusal returns why a Hook refused the record, or nil if it did not. The error
-// wraps an *envelope.InvalidError.
+// Refusal returns the reason why a Hook rejected the record, or nil if it did not. The
+// error wraps an *envelope.InvalidError.
 func Refusal(r *kgo.Record) error {
 	found := refusalOf(r)
 	if found == nil {
 		return nil
 	}
-	return fmt.Errorf("refuse a record for topic %s: %w", found.topic, found.err)
+	return fmt.Errorf("record for topic %s was rejected: %w", found.topic, found.err)
 }
 
-// A Client is a kgo client that refuses invalid events.
+// A Client is a kgo client that rejects invalid events.
 type Client struct{ *kgo.Client }
 
-// NewClient returns a client with the hook, which is put behind other hooks.
+// NewClient returns a client that runs the hook after all other hooks.
 func NewClient(h *Hook, opts ...kgo.Opt) (*Client, error) {
 	client, err := kgo.NewClient(append(opts[:len(opts):len(opts)], kgo.WithHooks(h))...)
 	if err != nil {
@@ -102,8 +99,8 @@ func NewClient(h *Hook, opts ...kgo.Opt) (*Client, error) {
 	return &Client{client}, nil
 }
 
-// Produce is kgo's Produce; the promise of a refused record is called with what
-// Refusal says, and its record has its topic again.
+// Produce is like kgo's Produce. The promise of a rejected record receives the error
+// from Refusal, and the record with its topic restored.
 func (c *Client) Produce(ctx context.Context, r *kgo.Record, promise func(*kgo.Record, error)) {
 	c.Client.Produce(ctx, r, explained(promise))
 }
@@ -113,8 +110,8 @@ func (c *Client) TryProduce(ctx context.Context, r *kgo.Record, promise func(*kg
 	c.Client.TryProduce(ctx, r, explained(promise))
 }
 
-// ProduceSync is kgo's ProduceSync, with errors as in Produce. Valid records are
-// produced even if others are refused.
+// ProduceSync is like kgo's ProduceSync, with errors as in Produce. Valid records are
+// produced even if others are rejected.
 func (c *Client) ProduceSync(ctx context.Context, records ...*kgo.Record) kgo.ProduceResults {
 	results := c.Client.ProduceSync(ctx, records...)
 	for i, r := range results {

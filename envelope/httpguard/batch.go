@@ -10,10 +10,11 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// Limits bound a batch, in every mode of the validator. Zero means the default.
+// Limits are the maximum sizes of a batch. They apply in every mode of the validator.
+// Zero means the default.
 type Limits struct {
-	Events int // 1,000
-	Bytes  int // of the body; 8 MiB
+	Events int // default 1,000
+	Bytes  int // of the request body; default 8 MiB
 }
 
 func (l Limits) withDefaults() Limits {
@@ -26,16 +27,15 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// Faults are what is wrong with one event of a batch.
+// Faults lists the violations of one event in a batch.
 type Faults struct {
 	Index      int                  `json:"index"` // of the event, from 0
 	Violations []envelope.Violation `json:"violations"`
 }
 
-// NewBatch returns middleware as New does, for routes that take many events at
-// once: one a line (NDJSON), or a JSON array of them. One event is a batch, too.
-// If any event is refused, the request is, and the problem tells which. It holds
-// the body.
+// NewBatch is like New, for routes that accept one or more events per request, as
+// NDJSON or as a JSON array. If any event is invalid, the whole request is rejected,
+// and the Problem lists the invalid events. The body is buffered in memory.
 func NewBatch(v *envelope.Validator, limits Limits) func(http.Handler) http.Handler {
 	limits = limits.withDefaults()
 	return func(next http.Handler) http.Handler {
@@ -57,7 +57,7 @@ func NewBatch(v *envelope.Validator, limits Limits) func(http.Handler) http.Hand
 // judge returns nil if the events of the body may go on.
 func judge(v *envelope.Validator, body []byte, limits Limits) *Problem {
 	if len(body) > limits.Bytes {
-		return tooLarge("the body has more than %d bytes", limits.Bytes)
+		return tooLarge("the request body exceeds the limit of %d bytes", limits.Bytes)
 	}
 	var p *Problem
 	next, left := envelope.Split(bytes.NewReader(body), v.MaxBytes()), maxListed
@@ -65,13 +65,13 @@ func judge(v *envelope.Validator, body []byte, limits Limits) *Problem {
 		event, err := next()
 		switch {
 		case err == io.EOF && i == 0:
-			return noBatch(v, body, errors.New("the body holds no event"))
+			return noBatch(v, body, errors.New("the request body contains no events"))
 		case err == io.EOF:
 			return p
 		case err != nil:
 			return noBatch(v, body, err)
 		case i == limits.Events:
-			return tooLarge("the body has more than %d events", limits.Events)
+			return tooLarge("the request body exceeds the limit of %d events", limits.Events)
 		}
 		if err := v.Validate(body[event.Offset:event.Next]); err != nil {
 			p = p.with(i, err, &left)

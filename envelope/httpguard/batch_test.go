@@ -37,12 +37,12 @@ func TestBatches(t *testing.T) {
 		"one is no JSON":      {body: event("7") + "\n{", status: 400, faults: "1 envelope/event-json ", detail: "event 1: "},
 		"one is too large":    {body: event(strings.Repeat("7", 1000)) + "\n" + event("8"), status: 413, faults: "0 envelope/event-size ", detail: "event 0: "},
 		"two in a line":       {body: event("7") + event("8"), status: 400, faults: "0 envelope/event-json ", detail: "event 0: "},
-		"nothing":             {status: 400, detail: "the body holds no event"},
-		"an empty array":      {body: "[]", status: 400, detail: "the body holds no event"},
+		"nothing":             {status: 400, detail: "the request body contains no events"},
+		"an empty array":      {body: "[]", status: 400, detail: "the request body contains no events"},
 		"an array cut short":  {body: "[" + event("7") + ",", status: 400, detail: "the array is not closed"},
-		"an event behind one": {body: "[" + event("7") + "]" + event("8"), status: 400, detail: "behind an array"},
-		"five":                {body: strings.Repeat("{}\n", 5), status: 413, detail: "more than 4 events"},
-		"too large":           {body: strings.Repeat(" ", 2001), status: 413, detail: "more than 2000 bytes"},
+		"an event behind one": {body: "[" + event("7") + "]" + event("8"), status: 400, detail: "after the array"},
+		"five":                {body: strings.Repeat("{}\n", 5), status: 413, detail: "limit of 4 events"},
+		"too large":           {body: strings.Repeat(" ", 2001), status: 413, detail: "limit of 2000 bytes"},
 	} {
 		answer, said := postTo(t, server, "/batches", strings.NewReader(test.body))
 		if test.status == http.StatusAccepted {

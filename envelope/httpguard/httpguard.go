@@ -1,15 +1,13 @@
-// Package httpguard keeps a relay from taking HTTP requests whose body is no
+// Package httpguard provides HTTP middleware that rejects requests whose body is not a
 // valid event.
 //
-// Wrap the routes that take events with what [New] returns. An invalid event is
-// answered with a problem (RFC 9457) that lists what is wrong; a valid one goes
-// on to the next handler, which reads the body as if nobody had. The mode of the
-// validator holds: with one that observes, every request goes on.
+// Wrap the routes that accept events with [New], or with [NewBatch] for several events
+// per request. The response to an invalid event is a problem document (RFC 9457) that
+// lists the violations. A valid event goes to the next handler, which can read the
+// whole body. The validator's mode applies: in mode Observe, no event is rejected.
 //
-// A body is one event, or, behind what [NewBatch] returns, many of them, which go
-// on together or not at all. Unpack what comes under a Content-Encoding before it gets
-// here. The package authenticates nobody, and sets no time-outs: those of
-// http.Server hold.
+// The middleware does not decode a Content-Encoding, authenticate clients or set
+// timeouts. Use other middleware and the fields of http.Server for those.
 package httpguard
 
 import (
@@ -23,8 +21,8 @@ import (
 	"github.com/evctl/evctl/envelope/rules"
 )
 
-// New returns middleware that judges bodies by the producer's half. It holds at
-// most the validator's MaxBytes of a body.
+// New returns middleware that validates each request body as a producer's event. It
+// buffers at most the validator's MaxBytes of a body.
 func New(v *envelope.Validator) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -68,22 +66,22 @@ func again(r *http.Request, body []byte) *http.Request {
 // maxListed bounds the violations that an answer lists.
 const maxListed = 100
 
-// A Problem is the answer to a request that is refused, of media type
+// A Problem is the response to a rejected request. Its media type is
 // application/problem+json.
 type Problem struct {
-	Type       string               `json:"type"` // InvalidEvent, or about:blank if the body could not be read
+	Type       string               `json:"type"` // InvalidEvent, or about:blank if the request body could not be read
 	Title      string               `json:"title"`
-	Status     int                  `json:"status"` // 400: no JSON, 413: too large, else 422
+	Status     int                  `json:"status"` // 400: not JSON, 413: too large, else 422
 	Detail     string               `json:"detail,omitempty"`
 	Violations []envelope.Violation `json:"violations,omitempty"` // the first hundred, by position
-	Events     []Faults             `json:"events,omitempty"`     // of a batch in their place: the invalid ones, with a hundred violations in all
+	Events     []Faults             `json:"events,omitempty"`     // for a batch: the invalid events, 100 violations at most
 }
 
-// InvalidEvent is the type of problems with the event itself.
+// InvalidEvent is the Type of a Problem that is caused by an invalid event.
 const InvalidEvent = "https://github.com/evctl/evctl/blob/main/docs/guides/producers.md#relays"
 
 func unreadable(err error) Problem {
-	p := Problem{Type: "about:blank", Status: http.StatusBadRequest, Detail: "the body could not be read"}
+	p := Problem{Type: "about:blank", Status: http.StatusBadRequest, Detail: "the request body could not be read"}
 	var large *http.MaxBytesError
 	if errors.As(err, &large) {
 		p.Status = http.StatusRequestEntityTooLarge
@@ -95,7 +93,7 @@ func unreadable(err error) Problem {
 func refused(err error) Problem {
 	var invalid *envelope.InvalidError
 	if !errors.As(err, &invalid) {
-		return Problem{Type: "about:blank", Title: "The event could not be judged", Status: http.StatusInternalServerError}
+		return Problem{Type: "about:blank", Title: "The event could not be validated", Status: http.StatusInternalServerError}
 	}
 	p := Problem{Type: InvalidEvent, Title: "Invalid event", Status: http.StatusUnprocessableEntity}
 	switch rule, _ := invalid.First(); rule {

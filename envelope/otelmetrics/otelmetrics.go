@@ -1,9 +1,8 @@
-// Package otelmetrics counts what a validator of events judges, for
-// OpenTelemetry.
+// Package otelmetrics exports event validation metrics to OpenTelemetry.
 //
-// Call [New] with a meter and set its Observe as envelope.Options.Observer.
-// Attributes take no value from an event but registered event types and rule ids,
-// so that bad events make no series without end.
+// Call [New] with a meter, and use the result's Observe method as
+// envelope.Options.Observer. Attribute values are limited to registered event types,
+// rule ids and results, so invalid events cannot create unbounded series.
 package otelmetrics
 
 import (
@@ -17,13 +16,13 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// Metrics are:
+// Metrics holds these instruments:
 //
-//	evctl.events               events judged, by event_type and result: valid, refused or observed (invalid, and let pass)
-//	evctl.events.invalid       of these the invalid ones, by event_type and the rule that each breaks first
-//	evctl.validation.duration  time taken to judge an event in seconds, a histogram
+//	evctl.events               events validated, by event_type and result: valid, refused or observed (invalid, but not rejected)
+//	evctl.events.invalid       invalid events, by event_type and the first rule violated
+//	evctl.validation.duration  histogram of the seconds taken to validate an event
 //
-// An event_type that is not registered is empty.
+// event_type is empty for a type that is not registered.
 type Metrics struct {
 	events  metric.Int64Counter
 	invalid metric.Int64Counter
@@ -36,14 +35,14 @@ type Metrics struct {
 // A label tells series of an instrument apart.
 type label struct{ subject, name, value string }
 
-// New makes the instruments of the meter.
+// New creates the instruments with the meter.
 func New(meter metric.Meter) (*Metrics, error) {
 	events, err1 := meter.Int64Counter("evctl.events", metric.WithUnit("{event}"),
-		metric.WithDescription("Events judged, by what became of them."))
+		metric.WithDescription("Events validated, by result."))
 	invalid, err2 := meter.Int64Counter("evctl.events.invalid", metric.WithUnit("{event}"),
-		metric.WithDescription("Invalid events, by the rule that each breaks first."))
+		metric.WithDescription("Invalid events, by the first rule violated."))
 	seconds, err3 := meter.Float64Histogram("evctl.validation.duration", metric.WithUnit("s"),
-		metric.WithDescription("Time taken to judge an event."),
+		metric.WithDescription("Time taken to validate an event."),
 		metric.WithExplicitBucketBoundaries(250e-9, 1e-6, 4e-6, 16e-6, 64e-6, 256e-6, 1e-3, 4e-3))
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
@@ -51,7 +50,7 @@ func New(meter metric.Meter) (*Metrics, error) {
 	return &Metrics{events: events, invalid: invalid, seconds: seconds, set: map[label]metric.MeasurementOption{}}, nil
 }
 
-// Observe counts one event; it is an observer of package envelope.
+// Observe records one event. Use it as envelope.Options.Observer.
 func (m *Metrics) Observe(j envelope.Judgement) {
 	ctx := context.Background()
 	m.events.Add(ctx, 1, m.attributes(label{j.Subject, "result", j.Result()}))

@@ -21,7 +21,7 @@ func (k *compiler) node(places []*jsonschema.Place, l *jsonschema.Location) *nod
 	n := &node{}
 	k.nodes[key] = n
 	if len(k.nodes) > maxNodes {
-		k.giveUp("more than %d combinations of sub-schemas", maxNodes)
+		k.giveUp("more than %d combinations of subschemas", maxNodes)
 		return n
 	}
 	k.todo = append(k.todo, func() { k.fill(n, places, l) })

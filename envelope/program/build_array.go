@@ -34,7 +34,7 @@ func (k *compiler) array(f *flat, l *jsonschema.Location) *array {
 		}
 	}
 	if prefix > maxPrefix {
-		k.giveUp("arrays of which more than %d items differ", maxPrefix)
+		k.giveUp("more than %d positional item schemas", maxPrefix)
 		prefix = 0
 	}
 	for i := range prefix {
@@ -75,7 +75,7 @@ func (k *compiler) itemSchema(p *jsonschema.Place, i int) *jsondoc.Node {
 
 func (k *compiler) contains(a *array, p *jsonschema.Place, schema *jsondoc.Node, l *jsonschema.Location) {
 	if len(a.contains) == maxContains {
-		k.giveUp("more than %d contains", maxContains)
+		k.giveUp("more than %d contains keywords", maxContains)
 		return
 	}
 	c := contains{min: 1, max: -1}
@@ -91,7 +91,7 @@ func (k *compiler) contains(a *array, p *jsonschema.Place, schema *jsondoc.Node,
 	if l != nil && k.half == Reader {
 		// items differ in what is known of them only where items tells them apart
 		if at = k.known.Item(l, 0); k.known.Prefix() > 0 && !k.alike(l) {
-			k.giveUp("contains, and items that differ in their names")
+			k.giveUp("contains combined with items that declare different properties")
 		}
 	}
 	c.node = k.node([]*jsonschema.Place{k.tree.At(schema)}, at)

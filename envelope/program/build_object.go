@@ -24,7 +24,7 @@ func (k *compiler) object(f *flat, l *jsonschema.Location) *object {
 		b.prop(name)
 	}
 	if k.props += len(b.list); k.props > maxProps || len(b.list) > maxNames {
-		k.giveUp("more than %d names", maxProps)
+		k.giveUp("more than %d properties", maxProps)
 		return b.o
 	}
 	b.finish()
@@ -144,7 +144,7 @@ func (b *objectBuilder) finish() {
 	for _, name := range b.list {
 		known := b.knows(name)
 		if !known && o.policy == refuse {
-			b.k.giveUp("the name %q, which is mentioned and not known", name)
+			b.k.giveUp("property %q is referred to but not declared", name)
 		}
 		o.props = append(o.props, prop{
 			drop: !known,

@@ -26,7 +26,7 @@ func (b *objectBuilder) others() {
 	case b.indifferent(nil, b.sources):
 		b.manyPatterns(patterns)
 	default:
-		k.giveUp("names below several patterns")
+		k.giveUp("nested properties under several patternProperties")
 	}
 }
 
@@ -35,13 +35,13 @@ func (b *objectBuilder) matchers() []*pattern {
 	for _, source := range b.sources {
 		p := b.k.pattern(source)
 		if p == nil {
-			b.k.giveUp("the pattern %s of names", source)
+			b.k.giveUp("unsupported patternProperties pattern %s", source)
 			return nil
 		}
 		patterns = append(patterns, p)
 	}
 	if len(patterns) > maxPatterns {
-		b.k.giveUp("more than %d patterns of names", maxPatterns)
+		b.k.giveUp("more than %d patternProperties", maxPatterns)
 	}
 	return patterns
 }

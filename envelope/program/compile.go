@@ -131,14 +131,14 @@ func (k *compiler) compile() (root *node, reason string) {
 	place := k.tree.Root()
 	switch {
 	case place == nil:
-		return nil, "the schema is no object"
+		return nil, "the schema is not an object"
 	case !k.tree.Static():
-		return nil, "a dynamic reference, or a dialect of its own"
+		return nil, "a dynamic reference or a custom dialect"
 	}
 	for _, p := range k.tree.Places() {
 		k.mustCompile = k.mustCompile || k.backtracks(p) || k.dangles(p)
 		if keyword := malformed(k.tree, p); keyword != "" {
-			return nil, fmt.Sprintf("%s at %s/%s is unusual", keyword, p.Pointer(), keyword)
+			return nil, fmt.Sprintf("%s at %s/%s has an unsupported value", keyword, p.Pointer(), keyword)
 		}
 	}
 	var location *jsonschema.Location

@@ -55,7 +55,7 @@ func (f *flat) refuse(keyword string) {
 func (k *compiler) add(f *flat, p *jsonschema.Place) {
 	switch {
 	case slices.Contains(f.active, p):
-		k.giveUp("the schema at %s refers to itself in place", p.Pointer())
+		k.giveUp("the schema at %s is in a reference cycle", p.Pointer())
 		return
 	case slices.Contains(f.done, p) || f.never != "" || k.reason != "":
 		return

@@ -1,8 +1,8 @@
-// Package prommetrics counts what a validator of events judges, for Prometheus.
+// Package prommetrics exports event validation metrics to Prometheus.
 //
-// Call [New] and set its Observe as envelope.Options.Observer. Labels take no
-// value from an event but registered event types and rule ids, so that bad events
-// make no series without end.
+// Call [New], and use the result's Observe method as envelope.Options.Observer. Label
+// values are limited to registered event types, rule ids and results, so invalid
+// events cannot create unbounded series.
 package prommetrics
 
 import (
@@ -11,31 +11,31 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// Metrics are:
+// Metrics holds these collectors:
 //
-//	evctl_events_total{event_type,result}          events judged; result is valid, refused or observed (invalid, and let pass)
-//	evctl_invalid_events_total{event_type,rule}    of these the invalid ones, by the rule that each breaks first
-//	evctl_validation_seconds                       time taken to judge an event, a histogram
+//	evctl_events_total{event_type,result}        events validated; result is valid, refused or observed (invalid, but not rejected)
+//	evctl_invalid_events_total{event_type,rule}  invalid events, by the first rule violated
+//	evctl_validation_seconds                     histogram of the time taken to validate an event
 //
-// An event_type that is not registered is empty.
+// event_type is empty for a type that is not registered.
 type Metrics struct {
 	events  *prometheus.CounterVec
 	invalid *prometheus.CounterVec
 	seconds prometheus.Histogram
 }
 
-// New registers the metrics. It fails if they are registered already: let all
-// validators of a process share them.
+// New registers the metrics. It fails if they are already registered, so share one
+// Metrics among all validators of a process.
 func New(registerer prometheus.Registerer) (*Metrics, error) {
 	m := &Metrics{
 		events: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "evctl_events_total", Help: "Events judged, by what became of them.",
+			Name: "evctl_events_total", Help: "Events validated, by result.",
 		}, []string{"event_type", "result"}),
 		invalid: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "evctl_invalid_events_total", Help: "Invalid events, by the rule that each breaks first.",
+			Name: "evctl_invalid_events_total", Help: "Invalid events, by the first rule violated.",
 		}, []string{"event_type", "rule"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "evctl_validation_seconds", Help: "Time taken to judge an event.",
+			Name: "evctl_validation_seconds", Help: "Time taken to validate an event.",
 			Buckets: prometheus.ExponentialBuckets(250e-9, 4, 8), // to 4 ms
 		}),
 	}
@@ -47,7 +47,7 @@ func New(registerer prometheus.Registerer) (*Metrics, error) {
 	return m, nil
 }
 
-// Observe counts one event; it is an observer of package envelope.
+// Observe records one event. Use it as envelope.Options.Observer.
 func (m *Metrics) Observe(j envelope.Judgement) {
 	m.events.WithLabelValues(j.Subject, j.Result()).Inc()
 	if rule := j.Rule(); rule != "" {

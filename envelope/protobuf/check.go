@@ -59,7 +59,7 @@ func (p *Program) decodes(data []byte) bool {
 // message checks the fields up to end, or up to the end of the group.
 func (c *checker) message(m *message, at, end, depth int, group protowire.Number) int {
 	if depth > MaxDepth {
-		return c.fail(at, "nested deeper than %d", MaxDepth)
+		return c.fail(at, "nesting depth exceeds the limit of %d", MaxDepth)
 	}
 	var came seen
 	next := 0 // fields mostly come in order
@@ -79,11 +79,11 @@ func (c *checker) message(m *message, at, end, depth int, group protowire.Number
 		}
 		number, wire := protowire.DecodeTag(tag)
 		if number < protowire.MinValidNumber || number > protowire.MaxValidNumber || tag>>3 > math.MaxInt32 {
-			return c.fail(at, "field number %d", tag>>3)
+			return c.fail(at, "invalid field number %d", tag>>3)
 		}
 		if wire == protowire.EndGroupType {
 			if number != group {
-				return c.fail(at, "the end of group %d, which is not open", number)
+				return c.fail(at, "end of group %d without a matching start", number)
 			}
 			return c.finish(m, &came, begin)
 		}
@@ -108,7 +108,7 @@ func (c *checker) message(m *message, at, end, depth int, group protowire.Number
 		}
 	}
 	if group != 0 {
-		return c.fail(at, "the bytes end within group %d", group)
+		return c.fail(at, "unexpected end of data in group %d", group)
 	}
 	return c.finish(m, &came, at)
 }
@@ -147,7 +147,7 @@ func (c *checker) finish(m *message, came *seen, at int) int {
 	if bit := came.lacks(&m.required); bit >= 0 {
 		for i := range m.fields {
 			if m.fields[i].bit == bit {
-				c.missing = fault.New(at, "%s lacks its required field %s", m.name, m.fields[i].name)
+				c.missing = fault.New(at, "%s is missing required field %s", m.name, m.fields[i].name)
 			}
 		}
 	}
@@ -194,12 +194,12 @@ func (c *checker) skip(number protowire.Number, wire protowire.Type, at, end, de
 	case protowire.StartGroupType:
 		return c.skipGroup(number, at, end, depth+1)
 	}
-	return c.fail(at, "wire type %d", wire)
+	return c.fail(at, "invalid wire type %d", wire)
 }
 
 func (c *checker) skipGroup(group protowire.Number, at, end, depth int) int {
 	if depth > MaxDepth {
-		return c.fail(at, "nested deeper than %d", MaxDepth)
+		return c.fail(at, "nesting depth exceeds the limit of %d", MaxDepth)
 	}
 	for at < end {
 		tag, begin := c.varint(at, end)
@@ -209,17 +209,17 @@ func (c *checker) skipGroup(group protowire.Number, at, end, depth int) int {
 		number, wire := protowire.DecodeTag(tag)
 		switch {
 		case number < protowire.MinValidNumber || number > protowire.MaxValidNumber || tag>>3 > math.MaxInt32:
-			return c.fail(at, "field number %d", tag>>3)
+			return c.fail(at, "invalid field number %d", tag>>3)
 		case wire == protowire.EndGroupType && number == group:
 			return begin
 		case wire == protowire.EndGroupType:
-			return c.fail(at, "the end of group %d, which is not open", number)
+			return c.fail(at, "end of group %d without a matching start", number)
 		}
 		if at = c.skip(number, wire, begin, end, depth); at == failed {
 			return failed
 		}
 	}
-	return c.fail(at, "the bytes end within group %d", group)
+	return c.fail(at, "unexpected end of data in group %d", group)
 }
 
 func (c *checker) field(f *field, wire protowire.Type, tag, at, end, depth int) int {
@@ -252,7 +252,7 @@ func (c *checker) value(f *field, at, end, depth int) int {
 	case f.message != nil:
 		return c.message(f.message, begin, after, depth+1, 0)
 	case f.text && !utf8.Valid(c.data[begin:after]):
-		return c.fail(begin, "a string that is not UTF-8")
+		return c.fail(begin, "string is not valid UTF-8")
 	}
 	return after
 }

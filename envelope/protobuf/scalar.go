@@ -8,15 +8,15 @@ func (c *checker) number(f *field, at, end int) int {
 	switch f.value {
 	case signed32:
 		if int64(int32(v)) != int64(v) {
-			return c.fail(at, "%d is no number of 32 bits", int64(v))
+			return c.fail(at, "%d does not fit in 32 bits", int64(v))
 		}
 	case unsigned32:
 		if v>>32 != 0 {
-			return c.fail(at, "%d is no number of 32 bits", v)
+			return c.fail(at, "%d does not fit in 32 bits", v)
 		}
 	case boolean:
 		if v > 1 {
-			return c.fail(at, "%d is no bool, want 0 or 1", v)
+			return c.fail(at, "%d is not a valid bool, want 0 or 1", v)
 		}
 	case enumerated:
 		if int64(int32(v)) != int64(v) || !f.enum.has(int32(v)) {
@@ -34,7 +34,7 @@ func (c *checker) varint(at, end int) (uint64, int) {
 	var v uint64
 	for i := range 10 {
 		if at+i >= end {
-			return 0, c.fail(at, "the bytes end within a number")
+			return 0, c.fail(at, "unexpected end of data in a varint")
 		}
 		b := c.data[at+i]
 		if i == 9 && b > 1 {
@@ -45,12 +45,12 @@ func (c *checker) varint(at, end int) (uint64, int) {
 			return v, at + i + 1
 		}
 	}
-	return 0, c.fail(at, "a number of more than 64 bits")
+	return 0, c.fail(at, "varint overflows 64 bits")
 }
 
 func (c *checker) fixed(at, end, size int) int {
 	if end-at < size {
-		return c.fail(at, "the bytes end within a number of %d bytes", size)
+		return c.fail(at, "unexpected end of data in a fixed-width number of %d bytes", size)
 	}
 	return at + size
 }
@@ -62,7 +62,7 @@ func (c *checker) sized(at, end int) (begin, after int) {
 	case begin == failed:
 		return failed, failed
 	case size > uint64(end-begin):
-		return failed, c.fail(at, "a length of %d, %d bytes are left", size, end-begin)
+		return failed, c.fail(at, "invalid length %d: %d bytes remain", size, end-begin)
 	}
 	return begin, begin + int(size)
 }

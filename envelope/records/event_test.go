@@ -38,7 +38,7 @@ func TestDecoder(t *testing.T) {
 		{evctl.Protobuf, protobufEvent, "\x02\x02\x0a\x01a\x12\x01b\x1a\x02{}", `{"event_id":"a","event_type":"b","payload":{}}`, ""},
 		{evctl.Protobuf, protobufEvent, "\x00", "", "message [0] of the file is no event"},
 		{evctl.Protobuf, protobufEvent, "\x02\x0e", "", "message [7] of the file is no event"},
-		{evctl.Protobuf, protobufEvent, "", "", "message indexes: the value ends within them"},
+		{evctl.Protobuf, protobufEvent, "", "", "message indexes: unexpected end of data"},
 	} {
 		got, err := decoder(t, test.format, test.schema)(wire.Confluent, []byte(test.value))
 		if string(got) != test.want && err == nil || (err == nil) != (test.wantError == "") || err != nil && err.Error() != test.wantError {
@@ -62,7 +62,7 @@ func TestGlueCountsMessagesByName(t *testing.T) {
 		"\x01":                             "message [1 0] of the file is no event", // the entry of its map
 		"\x02":                             "message [0] of the file is no event",
 		"\x03":                             "message index 3: the file has 3 messages",
-		"\x80":                             "message index: want a varint of 31 bits",
+		"\x80":                             "message index: not a valid 31-bit varint",
 	} {
 		got, err := decode(wire.Glue, []byte(value))
 		if string(got) != want && fmt.Sprint(err) != want {

@@ -8,6 +8,6 @@ var AggregateIDString = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The aggregate id is not a string.
 
-The aggregate id is the key of the record, byte for byte, also where the column is a number. A JSON number loses digits
-above 2^53 in many readers, and 1001 and 1001.0 are one number but two keys. Quote it in the producer.`,
+The aggregate id is the record key, byte for byte, even if the database column is numeric. Many JSON parsers lose digits
+of numbers above 2^53, and 1001 and 1001.0 are the same number but different keys. Write the id as a string.`,
 }

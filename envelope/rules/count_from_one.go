@@ -6,8 +6,9 @@ import "github.com/evctl/evctl"
 var CountFromOne = evctl.Rule{
 	ID:       "envelope/count-from-one",
 	Severity: evctl.Error,
-	Doc: `A version or an epoch is below one.
+	Doc: `A version or an epoch is less than 1.
 
-schema_version, aggregate_version and writer_epoch start at 1. A zero is what an unset variable leaves, and a consumer
-whose high-water mark starts at zero takes such an event for one it has applied, and drops it.`,
+schema_version, aggregate_version and writer_epoch start at 1. Zero usually means that the field was never set. A
+consumer whose high-water mark starts at zero treats such an event as already applied, and drops it. Set the field in
+the producer.`,
 }

@@ -1,6 +1,6 @@
-// Package rules holds what can be wrong with an event or a stream of events:
-// one rule a file, each with the archive that tests it. Package envelope does
-// the checking; [All] lists the rules for explain, the pages and the reports.
+// Package rules defines the rules for events and event streams, one per file, each
+// tested by an archive in testdata. Package envelope performs the checks. [All] lists
+// the rules.
 package rules
 
 //go:generate go run ../../internal/rulegen

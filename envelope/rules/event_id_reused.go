@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var EventIDReused = evctl.Rule{
 	ID:       "envelope/event-id-reused",
 	Severity: evctl.Error,
-	Doc: `One event id stands for two different events.
+	Doc: `Two different events have the same event id.
 
-Consumers that have applied the id drop the second event unread, so its effect is lost. Member order and spacing do not
-count as a difference; everything else does. Never edit an event, and draw a new id for each.`,
+Consumers deduplicate by id, so they drop the second event and its effect is lost. Events are compared by value: member
+order and whitespace are ignored. Never edit an event, and generate a new id for each new event.`,
 }

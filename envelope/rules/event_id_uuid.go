@@ -8,7 +8,7 @@ var EventIDUUID = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The event id is not a UUID.
 
-Consumers keep the ids of the events they have applied, most of them in a column of type uuid, and drop what comes
-twice. A counter or a business key collides between services and regions; the nil and the max UUID are what a forgotten
-assignment leaves. Draw a fresh UUIDv7 once for each event, before the outbox insert, never again when it is resent.`,
+Consumers drop duplicates by storing the ids of applied events, usually in a column of type uuid. Counters and business
+keys collide across services and regions. The nil and max UUIDs are rejected too, because they usually mean that the id
+was never set. Generate a UUIDv7 once per event, before the outbox insert, and keep it when the event is resent.`,
 }

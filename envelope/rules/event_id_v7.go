@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var EventIDV7 = evctl.Rule{
 	ID:       "envelope/event-id-v7",
 	Severity: evctl.Warning,
-	Doc: `The event id is not a UUID of version 7.
+	Doc: `The event id is not a version 7 UUID.
 
-Version 7 begins with the time, so that new rows go to the end of the index of each outbox and inbox; random ids touch
-all of it. A warning in events of version 1, an error in those of version 2. Switch the generator; ids that exist stay
-as they are.`,
+A version 7 UUID starts with a timestamp, so new rows go to the end of each outbox and inbox index. Random ids spread
+writes over the whole index. This is a warning for envelope version 1 and an error for version 2. Switch to a UUIDv7
+generator; do not change existing ids.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var EventJSON = evctl.Rule{
 	ID:       "envelope/event-json",
 	Severity: evctl.Error,
-	Doc: `The event is not one JSON object.
+	Doc: `The event is not a single valid JSON object.
 
-The text is not JSON, or it is JSON that two readers may understand differently: a name that stands twice, invalid
-UTF-8, a second value after the first, nesting beyond the limit. Whoever comes first decides what the event means, so
-nothing else about it is checked. Write the event with a JSON encoder, one object, UTF-8 without a byte order mark.`,
+The text is not JSON, or parsers may disagree about its meaning: it has a duplicate name, invalid UTF-8, a second value
+after the first, or nesting beyond the limit. No other rule is checked for such an event. Write the event with a JSON
+encoder, as one object in UTF-8 without a byte order mark.`,
 }

@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var EventSize = evctl.Rule{
 	ID:       "envelope/event-size",
 	Severity: evctl.Error,
-	Doc: `The event is larger than allowed.
+	Doc: `The event exceeds the size limit.
 
-The broker refuses a record above its limit, and a relay that cannot publish one outbox row stops for all rows behind
-it. So the limit holds where the event is written, below the limit of the topic (max-bytes in the section envelope of
-evctl.yaml). The size is that of the text as it stands. An event over the limit is not parsed; put the bulk into a
-store and its address into the event.`,
+A broker rejects a record above its limit, and one outbox row that cannot be published blocks all later rows. The
+producer must therefore enforce a limit below the topic's (envelope.max-bytes in evctl.yaml). The limit applies to the
+event's bytes as written, and a larger event is not parsed. Store large data elsewhere and put a reference to it in the
+event.`,
 }

@@ -6,9 +6,10 @@ import "github.com/evctl/evctl"
 var EventTypeName = evctl.Rule{
 	ID:       "envelope/event-type-name",
 	Severity: evctl.Error,
-	Doc: `The event type is not a dotted lower-case name.
+	Doc: `The event type is not a dot-separated lower-case name.
 
-The event type names the subject that holds its schema, and stands in topics, metrics and dead letters. It is two or
-more parts joined by dots, each of lower-case letters, digits and underscores and starting with a letter: the domain,
-then what happened, as in order.paid. Rename it in the producer and in the registry together.`,
+The event type is the name of the subject that holds the event's schema, and appears in topics, metrics and dead
+letters. It has two or more parts separated by dots: the domain, then what happened, as in order.paid. Each part starts
+with a letter and consists of lower-case letters, digits and underscores. Rename the type in the producer and in the
+registry together.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var FieldEmpty = evctl.Rule{
 	ID:       "envelope/field-empty",
 	Severity: evctl.Error,
-	Doc: `A field that identifies something is empty.
+	Doc: `An identifying field of the envelope is empty.
 
-Events are grouped by aggregate_type and aggregate_id, and the aggregate id is the key of the record: all events with
-an empty one share a partition and an order that means nothing. An empty producer or origin_region leaves nobody to
-ask. Fill the field in where the event is built.`,
+Events are grouped by aggregate_type and aggregate_id, and the aggregate id is the record key. All events with an empty
+id share one partition, and their order is meaningless. With an empty producer or origin_region, the event cannot be
+traced to its source. Set the field where the event is built.`,
 }

@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var FieldRequired = evctl.Rule{
 	ID:       "envelope/field-required",
 	Severity: evctl.Error,
-	Doc: `A field of the envelope is missing.
+	Doc: `A required field of the envelope is missing.
 
-Consumers read the envelope before they know the payload: to route, to drop what they have applied, to keep the order
-of an aggregate. A field that is absent now and then makes each of them guess. An event with any of schema_ref,
-writer_epoch and origin_region is of version 2, and needs all three: an event with half of them survives neither a
-failover nor a schema change. So does every event when evctl.yaml says version 2.`,
+Consumers use the envelope to route, deduplicate and order events before they read the payload, so its fields must
+always be present. Envelope version 2 also requires schema_ref, writer_epoch and origin_region, which consumers need
+after a failover or a schema change. An event uses version 2 if it has any of these three fields, or if evctl.yaml
+requires version 2. Set the field in the producer.`,
 }

@@ -8,7 +8,7 @@ var FieldType = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `A field of the envelope has the wrong JSON type.
 
-Versions and epochs are whole numbers of at most 64 bits, written without fraction or exponent; the payload is an
-object, or a base64 string if its schema is Avro or Protobuf; all else is a string. A null is no value: leave an
-optional field out instead.`,
+Versions and epochs are 64-bit integers, written without a fraction or an exponent. The payload is an object, or a
+base64 string if its schema is Avro or Protobuf. All other fields are strings. null is not allowed: omit an optional
+field instead.`,
 }

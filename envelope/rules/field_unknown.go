@@ -8,7 +8,8 @@ var FieldUnknown = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The envelope has a field that its version does not define.
 
-A producer writes only what the contract knows, under either policy: a stray field becomes something consumers rely on,
-and clashes with the field of that name in the next version of the envelope. Move it into the payload and register it
-there. A consumer under the lenient policy drops such fields without a word; under the strict policy it refuses them.`,
+Under both policies, a producer may write only the envelope's own fields. Consumers come to rely on an extra field, and
+it can clash with a field that a later envelope version adds. Move the field into the payload and declare it in the
+payload's schema. A consumer ignores such a field under the lenient policy, and rejects the event under the strict
+policy.`,
 }

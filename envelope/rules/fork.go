@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var Fork = evctl.Rule{
 	ID:       "envelope/fork",
 	Severity: evctl.Error,
-	Doc: `Two regions tell two stories of an aggregate.
+	Doc: `Two dumps of a stream have different events for the same aggregate version.
 
-Both dumps hold the same version of the aggregate, one with another epoch or other content than the other. After a
-failover both sides accepted writes: each change was confirmed to somebody, and consumers that follow one region have
-another state than those that follow the other. Take the event of the higher epoch as what happened, apply what the
-other one says as a new event or compensate it, and fence the old writers off before an epoch opens. Where a dump
-itself holds several epochs of a version, its highest counts.`,
+The two events differ in epoch or content. This happens when both regions accept writes after a failover: both changes
+were confirmed to clients, and the consumers in the two regions have different state. Keep the event with the higher
+epoch, and reapply or compensate the other change with a new event. To prevent forks, fence the old writers before
+starting a new epoch. If one dump has several epochs of a version, the highest is compared.`,
 }

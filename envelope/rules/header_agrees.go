@@ -6,12 +6,13 @@ import "github.com/evctl/evctl"
 var HeaderAgrees = evctl.Rule{
 	ID:       "envelope/header-agrees",
 	Severity: evctl.Error,
-	Doc: `The header of a serializer names another schema than the event.
+	Doc: `The wire header and the envelope name different schemas.
 
-What stands before an event or a payload, or in the record header ` + "`__value_schema_id`" + `, is a registry's id or GUID of
-a schema, or an Avro fingerprint. It must lead to event_type at schema_version: a consumer that reads by the header and one
-that reads by the envelope take the same bytes for two things otherwise. Serialise with the version that the envelope names.
+A registry's serializer writes a schema id, GUID or Avro fingerprint before the event or its payload, or in the record
+header ` + "`__value_schema_id`" + `. This must identify the schema named by event_type and schema_version. Otherwise a consumer
+that uses the header and one that uses the envelope decode the same bytes differently. Serialize with the version that
+the envelope names.
 
-A serializer that was given the whole event names a schema of the whole event, and events that were mirrored from another
-cluster name schemas by the ids of its registry. Where that is on purpose, set the rule to off.`,
+A mismatch is expected if the serializer uses a schema for the whole event, or if the events were mirrored from a
+cluster with a different registry. In those cases, set the rule to off.`,
 }

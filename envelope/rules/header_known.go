@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var HeaderKnown = evctl.Rule{
 	ID:       "envelope/header-known",
 	Severity: evctl.Warning,
-	Doc: `The header of a serializer names a schema that nobody here knows.
+	Doc: `The wire header names an unknown schema.
 
-The event was judged by the schema that its envelope names; whether the header says the same could not be told. A folder of
-schemas knows the GUIDs and Avro fingerprints of its own texts, but no ids. Set ` + "`registry.url` or `registry.glue`" + `, so that
-the registry is asked what it calls its schemas (` + "`evctl bundle`" + ` packs the answers); or, where the ids are those of
-another registry, set the rule to off. A producer that must not write such headers sets it to error.`,
+The event was validated against the schema that its envelope names, but evctl could not check that the header names the
+same schema. GUIDs and Avro fingerprints can be computed from local schema files; ids must come from the registry. Set
+` + "`registry.url`" + ` or ` + "`registry.glue`" + ` so that evctl can look them up (` + "`evctl bundle`" + ` stores them in the bundle). If the ids
+belong to a different registry, set the rule to off. To reject such events, set it to error.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var OccurredAtUTC = evctl.Rule{
 	ID:       "envelope/occurred-at-utc",
 	Severity: evctl.Error,
-	Doc: `The time is not RFC 3339 in UTC with milliseconds.
+	Doc: `occurred_at is not an RFC 3339 time in UTC with milliseconds.
 
-One form, as in 2026-03-01T09:30:00.125Z: upper-case T and Z, exactly three digits of a second, a date that exists.
-Texts in one form sort as the times do, and no reader has to know a time zone. A leap second (:60) is refused since
-most languages cannot read it back. Convert to UTC and format with a fixed layout.`,
+The only accepted form is 2026-03-01T09:30:00.125Z: a valid date, upper-case T and Z, and exactly three fractional
+digits. Timestamps in this form sort chronologically as strings, and need no time zone handling. A leap second (:60) is
+rejected because most languages cannot parse it. Convert the time to UTC and format it with a fixed layout.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var OutboxDuplicate = evctl.Rule{
 	ID:       "envelope/outbox-duplicate",
 	Severity: evctl.Error,
-	Doc: `The outbox holds an event twice.
+	Doc: `The outbox contains the same event twice.
 
-A topic may deliver an event again; an outbox is a table with the event id as its key, so a second row means that the
-key is missing or spans more than the id (a partitioned table needs the partition key in it). Every relay run then
-publishes both. Make the id unique for the rows that can meet.`,
+A topic may redeliver an event, but an outbox table is keyed by event id. A second row means that the unique key is
+missing or has additional columns (a partitioned table requires the partition key in it). The relay then publishes both
+rows. Add a constraint that prevents two rows with the same event id.`,
 }

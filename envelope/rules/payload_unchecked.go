@@ -8,6 +8,7 @@ var PayloadUnchecked = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The payload was not checked.
 
-A schema that cannot be compiled checks nothing, in JSON Schema, Avro or Protobuf. Everything
-else about the event was checked, but what was not looked at does not pass. Mend the schema; or, to accept events unread, set the rule to warning: they are still counted as unchecked, not as valid.`,
+The payload's schema (JSON Schema, Avro or Protobuf) could not be compiled. The rest of the event was checked, but an
+unchecked payload does not pass. Fix the schema. To accept such events anyway, set the rule to warning; they are still
+counted as unchecked, not as valid.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var PayloadUnknownField = evctl.Rule{
 	ID:       "envelope/payload-unknown-field",
 	Severity: evctl.Error,
-	Doc: `The producer writes a name that its schema does not know.
+	Doc: `The payload has a field that its schema does not declare.
 
-Under the lenient policy adding a field later is compatible only because nobody has written that name before, with some
-other type. So a producer writes what its schema declares and nothing more, also where the schema does not forbid it.
-Declare the field in a new version of the schema, or stop writing it.`,
+Under the lenient policy, adding a field to a schema is compatible only because no earlier event contains that field,
+possibly with a different type. A producer must therefore write only declared fields, even if the schema allows
+additional properties. Declare the field in a new version of the schema, or stop writing it.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var PayloadValid = evctl.Rule{
 	ID:       "envelope/payload-valid",
 	Severity: evctl.Error,
-	Doc: `The payload breaks its registered schema.
+	Doc: `The payload is not valid against its registered schema.
 
-A producer is held to the schema that the event names, lists of known values (x-extensible-enum) included. A consumer
-under the lenient policy first drops the names that its schema does not know, then validates the rest. Correct the
-producer; or, if the schema is wrong, publish a new version that is compatible.`,
+For a producer, the payload is validated against the schema that the event names, and an x-extensible-enum allows only
+its listed values. For a consumer under the lenient policy, fields that its schema does not declare are dropped before
+validation. Fix the producer or, if the schema is wrong, publish a new compatible version.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var SchemaKnown = evctl.Rule{
 	ID:       "envelope/schema-known",
 	Severity: evctl.Error,
-	Doc: `No registered schema tells what the event should be.
+	Doc: `The event's schema is not registered.
 
-Each event names its schema by event_type and schema_version, and that version must be published before the first event
-is written with it; else consumers meet a payload nobody agreed on. Publish the version, or correct the number. For a
-consumer: the event is of another type than the one its schema reads.`,
+An event names its schema by event_type and schema_version. That version must be published before the first event uses
+it, or consumers receive a payload without a contract. Publish the version, or correct schema_version. For a consumer,
+this rule also reports an event whose type differs from the subject of the consumer's schema.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var SchemaRefAgrees = evctl.Rule{
 	ID:       "envelope/schema-ref-agrees",
 	Severity: evctl.Error,
-	Doc: `The schema ref names another schema than the event.
+	Doc: `schema_ref does not match event_type and schema_version.
 
-schema_ref is registry/event_type@schema_version, nothing else. If it disagrees, one consumer reads the payload with
-one schema and the next with another. Build all three from one constant.`,
+schema_ref must be exactly registry/event_type@schema_version. If the fields disagree, different consumers read the
+payload with different schemas. Derive all three fields from one constant.`,
 }

@@ -6,11 +6,12 @@ import "github.com/evctl/evctl"
 var StaleWriter = evctl.Rule{
 	ID:       "envelope/stale-writer",
 	Severity: evctl.Error,
-	Doc: `A writer of an older epoch goes on writing.
+	Doc: `A writer with an older epoch is still writing.
 
-After a failover a higher epoch has taken over the aggregate. An event of a lower epoch that was not in the stream
-before comes from a writer that was not fenced off: its change exists in a database that no longer counts. Fence old
-writers in the database before the new epoch opens, and reconcile the event: apply it again or compensate it. An event
-without writer_epoch counts as epoch 1. An event seen before is a re-delivery; one that left the window of remembered
-events cannot be told apart, and is reported here.`,
+After a failover, a higher epoch owns the aggregate. A new event with a lower epoch comes from a writer that was not
+fenced, and its change exists only in the former primary database. Fence old writers in the database before starting the
+new epoch, and reapply or compensate the event.
+
+An event without writer_epoch has epoch 1. A redelivered event is not reported, unless the original has left the window
+of recent events that evctl remembers.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var TraceparentW3C = evctl.Rule{
 	ID:       "envelope/traceparent-w3c",
 	Severity: evctl.Error,
-	Doc: `The traceparent is not one that W3C Trace Context defines.
+	Doc: `traceparent is not a valid W3C Trace Context value.
 
-It is version, trace id, parent id and flags in lower-case hex: 2, 32, 16 and 2 digits joined by hyphens. Version ff, a
-trace id or a parent id of zeros only is invalid, and tracers drop the whole trace. Longer texts are legal from version
-01 on. Leave the field out when there is no trace; do not make one up.`,
+The value consists of the version, trace id, parent id and flags: 2, 32, 16 and 2 lower-case hex digits, separated by
+hyphens. Versions 01 and later may append more fields. Version ff and all-zero ids are invalid, and make tracers drop
+the whole trace. If there is no trace, omit the field.`,
 }

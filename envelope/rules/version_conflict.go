@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var VersionConflict = evctl.Rule{
 	ID:       "envelope/version-conflict",
 	Severity: evctl.Error,
-	Doc: `Two events claim one version of an aggregate.
+	Doc: `Two events have the same aggregate version.
 
-Same aggregate, epoch and version, but another event id: two writers changed the aggregate at once, or one wrote an
-event twice with fresh ids. Half of the consumers apply the first, half the second. Bump the version in the same
-statement that changes the row, with a condition on the old version, and draw the event id once. Versions may be used
-again only by a higher epoch.`,
+The events have the same aggregate, epoch and version, but different event ids. Either two writers changed the aggregate
+concurrently, or one wrote the same event twice with new ids. Some consumers apply the first event and others the
+second. Increment the version in the statement that changes the row, with a condition on the old version, and generate
+the event id once. Only a higher epoch may reuse a version.`,
 }

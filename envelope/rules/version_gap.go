@@ -8,7 +8,7 @@ var VersionGap = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `Versions of an aggregate are missing from the stream.
 
-Within one epoch the versions of an aggregate follow one another without a gap: that is how a consumer notices a lost
-event, and why it waits when one is missing. The first version seen may be any, since a stream may begin anywhere. Find
-the missing events in the outbox or its archive and publish them again.`,
+Within an epoch, the versions of an aggregate are consecutive. Consumers rely on this to detect a lost event, and wait
+when one is missing. The first version in a stream may be any number, because a stream can start anywhere. Find the
+missing events in the outbox or its archive, and publish them again.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var VersionOrder = evctl.Rule{
 	ID:       "envelope/version-order",
 	Severity: evctl.Error,
-	Doc: `A version of an aggregate comes after a higher one.
+	Doc: `A version of an aggregate arrived after a higher version.
 
-The event was not in the stream before, so this is no re-delivery: it was overtaken. Consumers that apply the next
-version only have stopped at the gap, those that keep a high-water mark drop the late event. Publish an aggregate
-from one place at a time, keyed by aggregate id, and wait for each acknowledgement or use an idempotent producer.`,
+The event was not seen earlier in the stream, so it is out of order and not a redelivery. Consumers that apply only the
+next version stop at the gap, and consumers with a high-water mark drop the late event. Publish each aggregate from one
+process at a time, keyed by aggregate id, and wait for each acknowledgement or use an idempotent producer.`,
 }

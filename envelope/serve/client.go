@@ -15,21 +15,21 @@ import (
 // buffer is what is read and written at once for a client, in bytes.
 const buffer = 1 << 16
 
-// A Verdict is the answer to an event. A valid one has no other member.
+// A Verdict is the response to an event. For a valid event, only Valid is set.
 type Verdict struct {
 	Valid  bool                 `json:"valid"`
 	Faults []envelope.Violation `json:"faults,omitempty"` // by position, the first maxFaults
-	More   int                  `json:"more,omitempty"`   // faults that are left out
-	Error  string               `json:"error,omitempty"`  // why it was not judged
+	More   int                  `json:"more,omitempty"`   // number of violations omitted
+	Error  string               `json:"error,omitempty"`  // why the event was not validated
 }
 
 // maxFaults bounds the faults of a verdict.
 const maxFaults = 20
 
-// Health is the answer to the event health.
+// Health is the response to the request "health".
 type Health struct {
 	Health  string `json:"health"` // ok
-	Events  int64  `json:"events"` // judged since the start
+	Events  int64  `json:"events"` // validated since the start
 	Invalid int64  `json:"invalid"`
 	Clients int64  `json:"clients"` // connected
 	Seconds int64  `json:"seconds"` // since the start
@@ -87,7 +87,7 @@ func (s *server) judge(p protocol, event []byte, size int) error {
 	s.events.Add(1)
 	if size > s.options.MaxBytes {
 		s.invalid.Add(1)
-		message := fmt.Sprintf("the event has %d bytes, the limit is %d", size, s.options.MaxBytes)
+		message := fmt.Sprintf("event size of %d bytes exceeds the limit of %d", size, s.options.MaxBytes)
 		return p.answer(Verdict{Faults: []envelope.Violation{{Rule: rules.EventSize.ID, Message: message, Severity: rules.EventSize.Severity}}})
 	}
 	err := s.validate(event)

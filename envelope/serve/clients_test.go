@@ -43,7 +43,7 @@ func TestFrames(t *testing.T) {
 		{strings.Replace(event, "7}", `"7"}`, 1), `{"valid":false,"faults":[{"rule":"envelope/payload-valid","pointer":"/payload/weight",`},
 		{"", `{"valid":false,"faults":[{"rule":"envelope/event-json",`},
 		{event + "\n" + event, `{"valid":false,"faults":[{"rule":"envelope/event-json",`},
-		{strings.Repeat("[", limit+1), `{"valid":false,"faults":[{"rule":"envelope/event-size","pointer":"","offset":0,"message":"the event has 100001 bytes`},
+		{strings.Repeat("[", limit+1), `{"valid":false,"faults":[{"rule":"envelope/event-size","pointer":"","offset":0,"message":"event size of 100001 bytes`},
 		{"health", `{"health":"ok","events":7,"invalid":4,"clients":1,`},
 	} {
 		if _, err := io.WriteString(conn, frame(test.in)); err != nil {

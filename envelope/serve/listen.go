@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// Listen opens unix:PATH, or HOST:PORT where HOST is an IP address. A Unix socket
-// is for the user of this process alone, unless the options allow others. An
-// address that is not a loopback one takes TLS that verifies clients.
+// Listen listens on unix:PATH, or on HOST:PORT where HOST is an IP address. A Unix
+// socket accepts only the user of this process and Options.Users. An address other
+// than loopback requires TLS with verified client certificates.
 func Listen(address string, o Options) (net.Listener, error) {
 	if path, ok := strings.CutPrefix(address, "unix:"); ok {
 		return listenUnix(path, o)
@@ -24,9 +24,9 @@ func Listen(address string, o Options) (net.Listener, error) {
 	case err != nil:
 		return nil, fmt.Errorf("%s: want unix:PATH, 127.0.0.1:PORT or [::1]:PORT", address)
 	case !at.Addr().IsLoopback() && (o.TLS == nil || o.TLS.ClientAuth != tls.RequireAndVerifyClientCert):
-		return nil, fmt.Errorf("%s: other machines may connect there: want unix:PATH, 127.0.0.1:PORT, [::1]:PORT, or TLS that verifies certificates of clients", address)
+		return nil, fmt.Errorf("%s is reachable from other machines: use unix:PATH, 127.0.0.1:PORT, [::1]:PORT, or TLS with client certificates", address)
 	case len(o.Users) > 0:
-		return nil, fmt.Errorf("%s: users are told apart on a Unix socket alone: want unix:PATH", address)
+		return nil, fmt.Errorf("%s: allowing users by id requires a Unix socket: use unix:PATH", address)
 	}
 	l, err := net.Listen("tcp", address)
 	if err != nil || o.TLS == nil {
@@ -44,7 +44,7 @@ func listenUnix(path string, o Options) (net.Listener, error) {
 		mode = 0o666 // peers are asked for once they connect
 	}
 	if o.TLS != nil {
-		return nil, errors.New("a Unix socket stays on this machine: it takes no TLS")
+		return nil, errors.New("TLS cannot be used with a Unix socket")
 	}
 	if err := removeStale(path); err != nil {
 		return nil, err
@@ -69,11 +69,11 @@ func removeStale(path string) error {
 		return err
 	}
 	if info.Mode().Type() != fs.ModeSocket {
-		return fmt.Errorf("%s is there and is no socket", path)
+		return fmt.Errorf("%s exists and is not a socket", path)
 	}
 	if c, err := net.DialTimeout("unix", path, time.Second); err == nil {
 		c.Close()
-		return fmt.Errorf("%s is served already", path)
+		return fmt.Errorf("%s is already in use by another server", path)
 	}
 	return os.Remove(path)
 }

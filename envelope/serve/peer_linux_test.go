@@ -81,7 +81,7 @@ func TestUsersAreToldApart(t *testing.T) {
 	}{
 		{open, 0, `{"health":"ok"`},
 		{open, 65534, `{"health":"ok"`},
-		{open, 65533, `{"valid":false,"error":"user 65533 is not one of those that may ask"}`},
+		{open, 65533, `{"valid":false,"error":"user 65533 is not allowed to connect"}`},
 		{closed, 0, `{"health":"ok"`},
 		{closed, 65534, "dial unix"},
 	} {

@@ -1,23 +1,22 @@
-// Package serve lets programs in any language validate events through a socket:
-// events in, verdicts out, in the same order.
+// Package serve validates events over a socket, for programs in any language.
+// Responses come in the order of the events.
 //
-// Call [Listen] and then [Serve]. A client speaks one of two ways, which the
-// first byte that it sends tells apart:
+// Call [Listen] and then [Serve]. The first byte that a client sends selects one of
+// two protocols:
 //
-//   - Lines: one event a line, one verdict a line, see [Verdict].
-//   - Frames: four bytes of length, big-endian, before each event and before each
-//     verdict. A verdict of length 0 says valid. The first frame is shorter than
-//     16 MiB, so that it begins with a zero byte, as no line of JSON does.
+//   - Lines: one event per line, and one [Verdict] per line.
+//   - Frames: each event and each verdict has a 4-byte big-endian length prefix. A
+//     verdict of length 0 means valid. The first frame must be shorter than 16 MiB, so
+//     that it starts with a zero byte.
 //
-// The event health, that word alone, is answered with [Health]. A client may send
-// many events before it takes a verdict; who does not take verdicts is not read
-// from, so that neither side holds more than its buffers. Whoever sends no more
-// than 64 KiB before taking their verdicts never waits for itself.
+// The request "health", without quotes, returns [Health]. A client may send many
+// events before it reads their verdicts. The server stops reading from a client that
+// does not read, so memory use is bounded. A client that sends at most 64 KiB before
+// it reads never deadlocks.
 //
-// A client that is idle, slow within an event, or slow to take verdicts is let
-// go, see [Options]. On a Unix socket the kernel tells who a client is; on TCP
-// from other machines certificates do. The package neither stores nor repairs
-// events.
+// Idle and slow clients are disconnected; see [Options]. Clients are identified by
+// peer credentials on a Unix socket, and by certificates on TCP from other machines.
+// The package does not store or modify events.
 package serve
 
 import (
@@ -34,18 +33,18 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// Options say who may ask and how much. The zero value has the defaults.
+// Options set access control and limits. The zero value selects the defaults.
 type Options struct {
-	MaxBytes   int           // of an event; a larger one is invalid and not held. Default envelope.DefaultMaxBytes
+	MaxBytes   int           // size limit of an event; a larger one is invalid and not buffered. Default envelope.DefaultMaxBytes
 	MaxClients int           // connections served at once; further ones wait. Default 256
-	Idle       time.Duration // that a client may send nothing between events. Default 10 minutes
-	Patience   time.Duration // for an event to come whole, for verdicts to be taken, for TLS to be agreed on. Default 30 seconds
-	Grace      time.Duration // for clients to send what they have begun, once the server is to end. Default 5 seconds
-	// Users are ids of users that may connect to a Unix socket, besides the one
-	// of this process. It takes Linux.
+	Idle       time.Duration // timeout between events. Default 10 minutes
+	Patience   time.Duration // timeout for reading an event, writing verdicts and the TLS handshake. Default 30 seconds
+	Grace      time.Duration // time for clients to finish sending at shutdown. Default 5 seconds
+	// Users are the ids of users that may connect to a Unix socket, in addition to the
+	// user of this process. It is supported only on Linux.
 	Users []int
-	// TLS, if set, is spoken on TCP. One that requires and verifies certificates
-	// of clients lets other machines connect.
+	// TLS, if set, is used on TCP. Other machines may connect only if it requires and
+	// verifies client certificates.
 	TLS *tls.Config
 }
 
@@ -69,13 +68,14 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// A Validator judges one event: an *envelope.Validator, by its half of the
-// policy. The error of an invalid event tells its faults. Events are valid until
-// it returns.
+// A Validator validates one event, usually by calling an *envelope.Validator in some
+// role. The error for an invalid event lists its violations. The event's bytes must
+// not be used after the call returns.
 type Validator func(event []byte) error
 
-// Serve answers connections until ctx ends, which is no error: it then takes no
-// new ones, answers what the others have sent, and closes them within the grace.
+// Serve handles connections until ctx is done, which is not an error. It then stops
+// accepting, answers the events already sent, and closes all connections within
+// Options.Grace.
 func Serve(ctx context.Context, l net.Listener, validate Validator, o Options) error {
 	s := &server{options: o.withDefaults(), validate: validate, start: time.Now()}
 	var clients sync.WaitGroup
@@ -144,11 +144,11 @@ func (s *server) admit(raw net.Conn) error {
 			return err
 		}
 		if user != self() && !slices.Contains(s.options.Users, user) {
-			return fmt.Errorf("user %d is not one of those that may ask", user)
+			return fmt.Errorf("user %d is not allowed to connect", user)
 		}
 	}
 	return nil
 }
 
 // errPeers is what Listen says where nobody tells who a client is.
-var errPeers = errors.New("allowing users by their ids takes Linux")
+var errPeers = errors.New("allowing users by id is supported only on Linux")

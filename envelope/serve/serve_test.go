@@ -86,7 +86,7 @@ func TestVerdictsComeInOrder(t *testing.T) {
 			{strings.Replace(event, "7}", `"7"}`, 1) + "\n", `{"valid":false,"faults":[{"rule":"envelope/payload-valid","pointer":"/payload/weight",`},
 			{"\n", `{"valid":false,"faults":[{"rule":"envelope/event-json",`},
 			{"{\n", `{"valid":false,"faults":[{"rule":"envelope/event-json",`},
-			{strings.Repeat("[", 200_000) + "\n", `{"valid":false,"faults":[{"rule":"envelope/event-size","pointer":"","offset":0,"message":"the event has 20000`},
+			{strings.Repeat("[", 200_000) + "\n", `{"valid":false,"faults":[{"rule":"envelope/event-size","pointer":"","offset":0,"message":"event size of 20000`},
 			{event + "\n", `{"valid":true}`},
 			{"health\n", `{"health":"ok","events":7,"invalid":4,"clients":1,`},
 		} {
@@ -169,7 +169,7 @@ func TestListen(t *testing.T) {
 	}
 	path := filepath.Join(dir, "s")
 	served(t, "unix:"+path, 100)
-	if _, err := serve.Listen("unix:"+path, serve.Options{}); err == nil || !strings.Contains(err.Error(), "served already") {
+	if _, err := serve.Listen("unix:"+path, serve.Options{}); err == nil || !strings.Contains(err.Error(), "already in use") {
 		t.Errorf("got %v", err)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {

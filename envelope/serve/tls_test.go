@@ -99,10 +99,10 @@ func TestListenIsCareful(t *testing.T) {
 		options serve.Options
 		want    string
 	}{
-		{"0.0.0.0:0", serve.Options{}, "other machines may connect there"},
-		{"0.0.0.0:0", serve.Options{TLS: oneSided}, "other machines may connect there"},
-		{"127.0.0.1:0", serve.Options{Users: []int{1}}, "want unix:PATH"},
-		{"unix:" + t.TempDir() + "/s", serve.Options{TLS: oneSided}, "takes no TLS"},
+		{"0.0.0.0:0", serve.Options{}, "is reachable from other machines"},
+		{"0.0.0.0:0", serve.Options{TLS: oneSided}, "is reachable from other machines"},
+		{"127.0.0.1:0", serve.Options{Users: []int{1}}, "requires a Unix socket"},
+		{"unix:" + t.TempDir() + "/s", serve.Options{TLS: oneSided}, "TLS cannot be used"},
 	} {
 		l, err := serve.Listen(test.address, test.options)
 		if err == nil {

@@ -7,12 +7,12 @@ import (
 	"github.com/evctl/evctl/internal/guid"
 )
 
-// A Format is a way to name the schema of a message.
+// A Format is a kind of wire header.
 type Format int
 
 // The formats.
 const (
-	Bare         Format = iota // no header that a registry's serializer writes
+	Bare         Format = iota // no wire header
 	Confluent                  // 0x00, a schema id of 4 bytes, message indexes for Protobuf
 	GUID                       // 0x01, a schema GUID of 16 bytes, message indexes for Protobuf
 	Glue                       // 0x03, a compression, a schema version UUID of 16 bytes
@@ -23,8 +23,8 @@ var formatNames = [...]string{"no header", "Confluent prefix", "Confluent GUID h
 
 func (f Format) String() string { return formatNames[f] }
 
-// A Name is what a header calls a schema. The fields that its format does not
-// have are zero, so that two equal names are of one schema.
+// A Name is the schema identifier in a header. Fields that its format does not use are
+// zero, so names can be compared with ==.
 type Name struct {
 	Format      Format
 	ID          uint32   // Confluent: the schema id
@@ -32,17 +32,17 @@ type Name struct {
 	Fingerprint uint64   // SingleObject: CRC-64-AVRO
 }
 
-// Text is the text form of the UUID.
+// Text returns the UUID in its standard text form.
 func (n Name) Text() string { return guid.Format(n.UUID) }
 
-// A Frame is a message taken apart.
+// A Frame is a message split into its header and payload.
 type Frame struct {
 	Name
 	Compressed bool   // Glue: Payload is a zlib stream
 	Payload    []byte // what follows the header; for Protobuf it starts with the message indexes
 }
 
-// Schema spells the name, for messages.
+// Schema describes the name for use in messages, such as "schema id 42".
 func (n Name) Schema() string {
 	switch n.Format {
 	case Confluent:
@@ -57,12 +57,12 @@ func (n Name) Schema() string {
 	return "no schema"
 }
 
-// Parse takes a record's value apart. The first byte decides: a value that
-// starts like no header is Bare, one that starts like a header and ends within
-// it is an error. Payload shares the memory of value.
+// Parse splits a record's value into header and payload. The first byte selects the
+// format; any other value is Bare. A truncated header is an error. Payload shares
+// memory with value.
 //
-// Apicurio's own prefix of 0x00 and 8 bytes is an error, unless the id fills more
-// than 4 of them: then it cannot be told from Confluent's, and is read as that.
+// Apicurio's prefix of 0x00 and an 8-byte id is an error if the id fits in 4 bytes. A
+// larger id is indistinguishable from Confluent's prefix, and is parsed as that.
 func Parse(value []byte) (Frame, error) {
 	if len(value) == 0 {
 		return Frame{Payload: value}, nil
@@ -80,13 +80,13 @@ func Parse(value []byte) (Frame, error) {
 	return Frame{Payload: value}, nil
 }
 
-// Header is the record header that names the schema of a record's value in
-// place of a prefix. The one of the key is __key_schema_id.
+// Header is the record header that names the value's schema instead of a prefix. The
+// header for the key is __key_schema_id.
 const Header = "__value_schema_id"
 
-// ParseRecord takes the value of a Kafka record apart whose [Header] holds these
-// bytes; it is nil where the record has none, or one without a value. A value
-// that the header speaks of has no prefix of its own.
+// ParseRecord is like Parse, for a Kafka record. The header argument is the value of
+// the record's [Header], or nil if that is absent or null. A record with the header
+// has no prefix in its value.
 func ParseRecord(header, value []byte) (Frame, error) {
 	if header == nil {
 		return Parse(value)
@@ -112,7 +112,7 @@ func parseConfluent(value []byte) (Frame, error) {
 	}
 	id := binary.BigEndian.Uint32(value[1:5])
 	if id == 0 {
-		return Frame{}, fmt.Errorf("%s: schema id 0, which no registry gives; is it Apicurio's own prefix, whose id has 8 bytes?", Confluent)
+		return Frame{}, fmt.Errorf("%s: invalid schema id 0; this may be Apicurio's prefix with an 8-byte id, which is not supported", Confluent)
 	}
 	return Frame{Name: Name{Format: Confluent, ID: id}, Payload: value[5:]}, nil
 }
@@ -150,5 +150,5 @@ func parseSingleObject(value []byte) (Frame, error) {
 }
 
 func short(f Format, value []byte, want int) error {
-	return fmt.Errorf("%s: the value ends after %d bytes, the header has %d", f, len(value), want)
+	return fmt.Errorf("%s: the value is truncated: it has %d bytes, but the header needs %d", f, len(value), want)
 }

@@ -7,15 +7,15 @@ import (
 	"math"
 )
 
-// MaxIndexes is how deep a message may be nested that a frame names.
+// MaxIndexes is the maximum nesting depth of the message that a frame names.
 const MaxIndexes = 32
 
-var errIndexes = errors.New("message indexes: the value ends within them")
+var errIndexes = errors.New("message indexes: unexpected end of data")
 
-// Indexes reads the message indexes at the start of a Protobuf payload: the
-// place of the message among those of the file, then among those of each
-// parent. It returns what follows. The numbers are zigzag varints; plain ones,
-// which old clients wrote, are accepted where zigzag gives no index.
+// Indexes reads the message indexes at the start of a Protobuf payload, and returns
+// them with the remaining bytes. They are the message's position in the file, then in
+// each enclosing message. The indexes are zigzag varints. Plain varints, which old
+// clients wrote, are accepted if zigzag decoding gives no valid index.
 func Indexes(payload []byte) (indexes []int, rest []byte, err error) {
 	indexes, rest, err = readIndexes(payload, binary.Varint)
 	if err == nil {
@@ -42,7 +42,7 @@ func readIndexes(payload []byte, read func([]byte) (int64, int)) ([]int, []byte,
 	case count == 0:
 		return []int{0}, payload, nil
 	case count < 0 || count > MaxIndexes:
-		return nil, nil, fmt.Errorf("message indexes: %d of them, want 1 to %d", count, MaxIndexes)
+		return nil, nil, fmt.Errorf("message indexes: the count is %d, want 1 to %d", count, MaxIndexes)
 	}
 	indexes := make([]int, count)
 	for i := range indexes {
@@ -51,20 +51,20 @@ func readIndexes(payload []byte, read func([]byte) (int64, int)) ([]int, []byte,
 			return nil, nil, errIndexes
 		}
 		if index < 0 || index > 1<<20 {
-			return nil, nil, fmt.Errorf("message indexes: %d is no index", index)
+			return nil, nil, fmt.Errorf("message indexes: invalid index %d", index)
 		}
 		indexes[i], payload = int(index), payload[n:]
 	}
 	return indexes, payload, nil
 }
 
-// Rank reads what stands at the start of a Protobuf payload behind Glue's header,
-// in the place of indexes: a varint, the place of the message among all of the
-// file, nested ones too, in the order of their full names. It returns what follows.
+// Rank reads the varint that starts a Protobuf payload after a Glue header, and
+// returns it with the remaining bytes. It is the message's position among all messages
+// of the file, including nested ones, sorted by full name.
 func Rank(payload []byte) (rank int, rest []byte, err error) {
 	v, n := binary.Uvarint(payload)
 	if n <= 0 || v > math.MaxInt32 {
-		return 0, nil, errors.New("message index: want a varint of 31 bits")
+		return 0, nil, errors.New("message index: not a valid 31-bit varint")
 	}
 	return int(v), payload[n:], nil
 }

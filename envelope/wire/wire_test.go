@@ -82,7 +82,7 @@ func TestInflate(t *testing.T) {
 	if out, err := f.Inflate(1000); err != nil || len(out) != 1000 {
 		t.Errorf("got %d bytes, %v", len(out), err)
 	}
-	if _, err := f.Inflate(999); err == nil || !strings.Contains(err.Error(), "more than 999 bytes") {
+	if _, err := f.Inflate(999); err == nil || !strings.Contains(err.Error(), "limit of 999 bytes") {
 		t.Errorf("over the limit: %v", err)
 	}
 	f.Payload = []byte("no zlib")

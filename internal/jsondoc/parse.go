@@ -63,7 +63,7 @@ func Borrow(file string, text, room []byte) (*Document, error) {
 func parse(file string, text []byte, source func([]byte) string, room []byte) (*Document, error) {
 	d := &Document{File: file, Text: text}
 	if len(text) > MaxBytes {
-		return nil, &Error{evctl.Position{File: file}, fmt.Sprintf("%d bytes are over the limit of %d for one JSON document", len(text), MaxBytes)}
+		return nil, &Error{evctl.Position{File: file}, fmt.Sprintf("size of %d bytes exceeds the limit of %d for a JSON document", len(text), MaxBytes)}
 	}
 	if bytes.HasPrefix(text, bom) {
 		return nil, d.errorAt(0, "found a byte order mark, want JSON: save the file as UTF-8 without BOM")
@@ -88,7 +88,7 @@ func decode(d *Document) (*Node, error) {
 		return nil, p.wrap(err)
 	}
 	if _, err := p.dec.ReadToken(); err != io.EOF {
-		return nil, d.errorAt(d.skipSpace(root.End), "found more text after the end of the document: want one JSON value")
+		return nil, d.errorAt(d.skipSpace(root.End), "unexpected text after the end of the JSON value")
 	}
 	return root, nil
 }
@@ -100,7 +100,7 @@ type parser struct {
 
 func (p *parser) value(depth int) (*Node, error) {
 	if depth > MaxDepth {
-		return nil, p.doc.errorAt(int(p.dec.InputOffset()), fmt.Sprintf("nested deeper than the limit of %d", MaxDepth))
+		return nil, p.doc.errorAt(int(p.dec.InputOffset()), fmt.Sprintf("nesting depth exceeds the limit of %d", MaxDepth))
 	}
 	tok, err := p.dec.ReadToken()
 	if err != nil {
@@ -182,7 +182,7 @@ func (p *parser) wrap(err error) error {
 		return p.doc.errorAt(p.doc.skipSpace(int(syntactic.ByteOffset)), message)
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return p.doc.errorAt(len(p.doc.Text), "the text ends before the JSON value does")
+		return p.doc.errorAt(len(p.doc.Text), "unexpected end of JSON input")
 	}
 	return p.doc.errorAt(int(p.dec.InputOffset()), err.Error())
 }

@@ -33,14 +33,14 @@ func TestParseRefuses(t *testing.T) {
 	for name, test := range map[string]struct{ text, want string }{
 		"duplicate name":  {`{"a":1,"a":2}`, "a.json:1:8: duplicate"},
 		"trailing text":   {"{}\n  x", "a.json:2:3: "},
-		"trailing value":  {"{} {}", "a.json:1:4: found more text"},
+		"trailing value":  {"{} {}", "a.json:1:4: unexpected text"},
 		"truncated":       {`{"a":`, "a.json:1:6: "},
 		"empty":           {"", "a.json:1:1: "},
 		"byte order mark": {"\xef\xbb\xbf{}", "a.json:1:1: found a byte order mark"},
 		"invalid UTF-8":   {"{\"a\":\"\xff\"}", "a.json:1:7: invalid UTF-8"},
 		"NUL":             {"\x00", "a.json:1:1: invalid character"},
 		"too deep":        {deep, "limit of 500"},
-		"too large":       {strings.Repeat(" ", MaxBytes) + "1", "over the limit of 16777216"},
+		"too large":       {strings.Repeat(" ", MaxBytes) + "1", "exceeds the limit of 16777216"},
 		"leading zero":    {"01", "a.json:1:2: "},
 		"trailing comma":  {"[1,]", "a.json:1:3: "},
 	} {

@@ -16,7 +16,7 @@ import (
 
 // ErrUnknownTopic says that the cluster has no such topic, or does not show it
 // to this user.
-var ErrUnknownTopic = errors.New("there is no such topic")
+var ErrUnknownTopic = errors.New("topic not found")
 
 // An Error says why the brokers gave no usable answer, with the way out.
 type Error struct {
@@ -55,17 +55,17 @@ func (c *Client) explain(ctx context.Context, what string, err error) error {
 	)
 	switch {
 	case errors.As(err, &unknown):
-		return &Error{text("its certificate is signed by an unknown authority"), "name the authority's PEM file in " + EnvCA + " or kafka.tls.ca", err}
+		return &Error{text("the broker's certificate is signed by an unknown authority"), "set " + EnvCA + " or kafka.tls.ca to the CA's PEM file", err}
 	case errors.As(err, &name):
-		return &Error{text(name.Error()), "connect by a name that the certificate holds", err}
+		return &Error{text(name.Error()), "use a host name that the broker's certificate is valid for", err}
 	case errors.As(err, &alert):
-		return &Error{text(alert.Error()), "does it want a certificate of the client? name it in " + EnvCert + " and " + EnvKey + " or kafka.tls", err}
+		return &Error{text(alert.Error()), "if the broker requires a client certificate, set " + EnvCert + " and " + EnvKey + " or kafka.tls", err}
 	case errors.As(err, &plain):
-		return &Error{text("it does not speak TLS"), "leave out " + EnvTLS + ", " + EnvCA + " and kafka.tls", err}
+		return &Error{text("the broker does not use TLS"), "unset " + EnvTLS + ", " + EnvCA + " and kafka.tls", err}
 	case errors.As(err, &hung) || errors.Is(err, io.EOF):
-		return &Error{text("it ends the connection at once"), "is TLS or SASL amiss? see " + EnvTLS + ", " + EnvSASL + " and kafka in evctl.yaml", err}
+		return &Error{text("the broker closed the connection"), "check the TLS and SASL settings: " + EnvTLS + ", " + EnvSASL + " and kafka in evctl.yaml", err}
 	case errors.As(err, &dialling) && dialling.Op == "dial":
-		return &Error{text("no broker answers: " + dialling.Err.Error()), "", err}
+		return &Error{text("cannot connect to any broker: " + dialling.Err.Error()), "", err}
 	}
 	return &Error{text(err.Error()), "", err}
 }
@@ -74,11 +74,11 @@ func (c *Client) explain(ctx context.Context, what string, err error) error {
 func (c *Client) refusal(text func(string) string, said *kerr.Error) error {
 	switch said {
 	case kerr.UnknownTopicOrPartition:
-		return &Error{text(ErrUnknownTopic.Error()), "a user without the right to see a topic is told the same", ErrUnknownTopic}
+		return &Error{text(ErrUnknownTopic.Error()), "check the topic name, and that the user has permission to describe the topic", ErrUnknownTopic}
 	case kerr.SaslAuthenticationFailed, kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState:
-		return &Error{text(said.Description), "see " + EnvSASL + ", " + EnvUser + " and " + EnvPassword + ", or kafka.sasl in evctl.yaml", said}
+		return &Error{text(said.Description), "check " + EnvSASL + ", " + EnvUser + " and " + EnvPassword + ", or kafka.sasl in evctl.yaml", said}
 	case kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed:
-		return &Error{text("the user may not do this: " + said.Message), "", said}
+		return &Error{text("permission denied: " + said.Message), "", said}
 	}
 	return &Error{text(said.Message + ": " + said.Description), "", said}
 }

@@ -130,7 +130,7 @@ func (c *Client) partitions(ctx context.Context, topic string) ([]int32, error) 
 		}
 	}
 	if len(partitions) == 0 {
-		return nil, errors.New("the topic has no partition")
+		return nil, errors.New("the topic has no partitions")
 	}
 	slices.Sort(partitions)
 	return partitions, nil

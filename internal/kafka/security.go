@@ -67,7 +67,7 @@ func (s Secret) read(environ func(string) string) (string, error) {
 	if s.File == "" {
 		secret := environ(s.Env)
 		if secret == "" {
-			return "", fmt.Errorf("the variable %s is not set", s.Env)
+			return "", fmt.Errorf("environment variable %s is not set", s.Env)
 		}
 		return secret, nil
 	}
@@ -81,7 +81,7 @@ func (s Secret) read(environ func(string) string) (string, error) {
 	case err != nil:
 		return "", err
 	case len(text) > maxSecret:
-		return "", fmt.Errorf("%s: more than %d bytes are no secret", s.File, maxSecret)
+		return "", fmt.Errorf("%s: size exceeds the limit of %d bytes for a password or token file", s.File, maxSecret)
 	case secret == "":
 		return "", fmt.Errorf("%s is empty", s.File)
 	default:
@@ -147,7 +147,7 @@ func (s Settings) mechanism(environ func(string) string) (sasl.Mechanism, error)
 	if s.Mechanism == OAuthBearer {
 		secret = s.Token
 	} else if s.User == "" {
-		return nil, fmt.Errorf("SASL %s: no user, set %s", s.Mechanism, EnvUser)
+		return nil, fmt.Errorf("SASL %s requires a user name: set %s", s.Mechanism, EnvUser)
 	}
 	if _, err := secret.read(environ); err != nil {
 		return nil, fmt.Errorf("SASL %s: %w", s.Mechanism, err)
@@ -179,19 +179,19 @@ func (s Settings) transport() (*tls.Config, error) {
 	if s.CA != "" {
 		pem, err := os.ReadFile(s.CA)
 		if err != nil {
-			return nil, fmt.Errorf("read the authorities of brokers: %w", err)
+			return nil, fmt.Errorf("read Kafka CA file: %w", err)
 		}
 		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read the authorities of brokers: %s holds no certificate", s.CA)
+			return nil, fmt.Errorf("read Kafka CA file: %s contains no PEM certificates", s.CA)
 		}
 	}
 	if (s.Cert == "") != (s.Key == "") {
-		return nil, errors.New("the client's certificate and its key go together")
+		return nil, errors.New("the Kafka client certificate and key must be set together")
 	}
 	if s.Cert != "" {
 		pair, err := tls.LoadX509KeyPair(s.Cert, s.Key)
 		if err != nil {
-			return nil, fmt.Errorf("read the client's certificate: %w", err)
+			return nil, fmt.Errorf("read Kafka client certificate: %w", err)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}

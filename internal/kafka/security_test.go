@@ -35,16 +35,16 @@ func TestSecurity(t *testing.T) {
 		"the environment first": {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{File: empty}}, env: environment{EnvPassword: "secret"}, options: 1},
 		"bearer":                {env: environment{EnvSASL: OAuthBearer, EnvToken: "t"}, options: 1},
 		"bearer, from a file":   {env: environment{EnvSASL: OAuthBearer, EnvTokenFile: secret, EnvToken: ""}, options: 1},
-		"no token":              {env: environment{EnvSASL: OAuthBearer}, err: "the variable EVCTL_KAFKA_TOKEN is not set"},
-		"no user":               {env: environment{EnvSASL: Plain, EnvPassword: "secret"}, err: "no user, set EVCTL_KAFKA_USER"},
-		"no password":           {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{Env: "MINE"}}, err: "the variable MINE is not set"},
+		"no token":              {env: environment{EnvSASL: OAuthBearer}, err: "environment variable EVCTL_KAFKA_TOKEN is not set"},
+		"no user":               {env: environment{EnvSASL: Plain, EnvPassword: "secret"}, err: "requires a user name: set EVCTL_KAFKA_USER"},
+		"no password":           {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{Env: "MINE"}}, err: "environment variable MINE is not set"},
 		"an empty secret":       {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{File: empty}}, err: "is empty"},
-		"a large secret":        {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{File: large}}, err: "more than 65536 bytes"},
+		"a large secret":        {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{File: large}}, err: "limit of 65536 bytes"},
 		"no secret":             {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{File: empty + ".lost"}}, err: "no such file"},
 		"other mechanism":       {env: environment{EnvSASL: "kerberos"}, err: "want one of plain, scram-sha-256, scram-sha-512, oauthbearer"},
-		"no authority":          {env: environment{EnvCA: empty}, err: "holds no certificate"},
-		"half a pair":           {env: environment{EnvCert: empty}, err: "go together"},
-		"no such file":          {env: environment{EnvCA: empty + ".lost"}, err: "read the authorities of brokers"},
+		"no authority":          {env: environment{EnvCA: empty}, err: "contains no PEM certificates"},
+		"half a pair":           {env: environment{EnvCert: empty}, err: "must be set together"},
+		"no such file":          {env: environment{EnvCA: empty + ".lost"}, err: "read Kafka CA file"},
 	} {
 		options, err := security(test.settings, func(name string) string { return test.env[name] })
 		switch {

@@ -39,7 +39,7 @@ func newDelta(data []byte) (*delta, error) {
 	}
 	block, minis, count := heads[0], heads[1], heads[2]
 	if block > 1<<16 || minis == 0 || minis > block || block%minis != 0 || block/minis%8 != 0 || count > maxPageValues {
-		return nil, fmt.Errorf("differences of %d numbers in blocks of %d by %d", count, block, minis)
+		return nil, fmt.Errorf("invalid delta encoding header: %d values, block size %d, %d miniblocks", count, block, minis)
 	}
 	d.minis, d.size, d.count = int(minis), int(block/minis), int(count)
 	first, err := d.zigzag()
@@ -58,7 +58,7 @@ func (d *delta) zigzag() (int64, error) {
 
 func (d *delta) next() (int64, error) {
 	if d.count == 0 {
-		return 0, errors.New("fewer numbers than values")
+		return 0, errors.New("delta encoding has fewer values than the page declares")
 	}
 	d.count--
 	if !d.begun {
@@ -174,21 +174,21 @@ func newPrefixes(data []byte, node *Node) (*prefixes, error) {
 func (p *prefixes) next() (Value, error) {
 	n, err := p.common.next()
 	if err == nil && (n < 0 || n > int64(len(p.last))) {
-		err = errors.New("more in common with the value before than that has")
+		err = errors.New("prefix length exceeds the length of the previous value")
 	}
 	if err != nil {
 		return Value{}, err
 	}
 	rest, err := p.rest.next()
 	if err == nil && int(n)+len(rest.B) > maxText {
-		err = fmt.Errorf("a value is over the limit of %d bytes", maxText)
+		err = fmt.Errorf("a value exceeds the limit of %d bytes", maxText)
 	}
 	if err != nil {
 		return Value{}, err
 	}
 	p.last = append(p.last[:n], rest.B...)
 	if p.node.kind == Fixed && len(p.last) != p.node.length {
-		return Value{}, fmt.Errorf("a value of %d bytes where %d are due", len(p.last), p.node.length)
+		return Value{}, fmt.Errorf("a fixed-length value has %d bytes, expected %d", len(p.last), p.node.length)
 	}
 	return Value{B: p.last}, nil
 }

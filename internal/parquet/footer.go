@@ -52,7 +52,7 @@ type chunk struct {
 func Open(r io.ReaderAt, size int64, unpack Unpack) (*File, error) {
 	var tail [8]byte
 	if size < int64(len(magic)+len(tail)) {
-		return nil, errors.New("it is too short for a Parquet file")
+		return nil, errors.New("too short to be a Parquet file")
 	}
 	if err := readAt(r, tail[:], size-int64(len(tail))); err != nil {
 		return nil, fmt.Errorf("footer: %w", err)
@@ -60,13 +60,13 @@ func Open(r io.ReaderAt, size int64, unpack Unpack) (*File, error) {
 	switch string(tail[4:]) {
 	case magic:
 	case "PARE":
-		return nil, errors.New("its footer is encrypted")
+		return nil, errors.New("encrypted footers are not supported")
 	default:
-		return nil, errors.New("there is no Parquet footer at its end: was it cut short?")
+		return nil, errors.New("no Parquet footer found; the file may be truncated")
 	}
 	length := int64(binary.LittleEndian.Uint32(tail[:4]))
 	if length > maxFooter || length > size-int64(len(magic)+len(tail)) {
-		return nil, fmt.Errorf("footer: %d bytes are over the limit of %d, or more than the file has", length, maxFooter)
+		return nil, fmt.Errorf("footer: size of %d bytes exceeds the limit of %d or the size of the file", length, maxFooter)
 	}
 	text := make([]byte, length)
 	if err := readAt(r, text, size-int64(len(tail))-length); err != nil {
@@ -113,7 +113,7 @@ func (f *File) footer(text []byte, data int64) error {
 	case t.err != nil:
 		return t.err
 	case encrypted:
-		return errors.New("its columns are encrypted")
+		return errors.New("encrypted columns are not supported")
 	}
 	if err := f.tree(elements); err != nil {
 		return fmt.Errorf("schema: %w", err)
@@ -129,18 +129,18 @@ func (f *File) footer(text []byte, data int64) error {
 // check holds a row group against the schema and the file.
 func (f *File) check(g rowGroup, data int64) error {
 	if len(g.chunks) != len(f.leaves) || g.rows < 0 {
-		return fmt.Errorf("%d columns of %d rows, the schema has %d", len(g.chunks), g.rows, len(f.leaves))
+		return fmt.Errorf("invalid metadata: %d columns and %d rows, for a schema with %d columns", len(g.chunks), g.rows, len(f.leaves))
 	}
 	for i, c := range g.chunks {
 		leaf := f.leaves[i]
 		switch {
 		case c.kind != leaf.kind:
-			return fmt.Errorf("column %s: its type is %d, in the schema %d", leaf.Name, c.kind, leaf.kind)
+			return fmt.Errorf("column %s: physical type %d does not match type %d in the schema", leaf.Name, c.kind, leaf.kind)
 		case c.values == 0: // there may be no pages
 		case c.start < int64(len(magic)) || c.size < 0 || c.start > data || c.size > data-c.start:
-			return fmt.Errorf("column %s: %d bytes at %d are not within the %d bytes of data", leaf.Name, c.size, c.start, data)
+			return fmt.Errorf("column %s: %d bytes at offset %d are outside the file's %d bytes of data", leaf.Name, c.size, c.start, data)
 		case c.values < 0:
-			return fmt.Errorf("column %s: %d values", leaf.Name, c.values)
+			return fmt.Errorf("column %s: invalid value count %d", leaf.Name, c.values)
 		}
 	}
 	return nil
@@ -170,7 +170,7 @@ func (t *thrift) chunk(kind byte) (c chunk) {
 		switch id {
 		case 1:
 			if len(t.binary(kind)) > 0 {
-				t.fail(errors.New("its columns are in other files"))
+				t.fail(errors.New("columns stored in external files are not supported"))
 			}
 		case 3:
 			c = t.metaData(kind)

@@ -151,13 +151,13 @@ func (c *Column) readHeader() (header, error) {
 func (c *Column) checkHeader(h header) error {
 	switch {
 	case h.size < 0 || h.size > c.end-c.at:
-		return fmt.Errorf("its %d bytes are not within the %d of its column", h.size, c.end-c.at)
+		return fmt.Errorf("invalid page size %d: %d bytes remain in the column chunk", h.size, c.end-c.at)
 	case h.unpacked < 0 || max(h.unpacked, h.size) > MaxHeld:
-		return fmt.Errorf("its %d bytes, %d packed, are over the limit of %d", h.unpacked, h.size, MaxHeld)
+		return fmt.Errorf("page size of %d bytes (%d compressed) exceeds the limit of %d", h.unpacked, h.size, MaxHeld)
 	case h.values < 0 || h.values > maxPageValues:
-		return fmt.Errorf("its %d values are over the limit of %d", h.values, maxPageValues)
+		return fmt.Errorf("value count %d exceeds the limit of %d", h.values, maxPageValues)
 	case h.defined < 0 || h.repeat < 0 || h.defined+h.repeat > min(h.size, h.unpacked):
-		return errors.New("its levels are longer than itself")
+		return errors.New("repetition and definition levels are longer than the page")
 	}
 	return nil
 }
@@ -166,7 +166,7 @@ func (c *Column) checkHeader(h header) error {
 func (c *Column) nextPage() error {
 	for {
 		if c.at >= c.end {
-			return errors.New("its pages end before its values do")
+			return errors.New("the pages have fewer values than the column chunk declares")
 		}
 		at := c.at
 		h, err := c.readHeader()
@@ -199,7 +199,7 @@ func (c *Column) body(h header) error {
 	}
 	c.at += h.size
 	if h.summed && crc32.ChecksumIEEE(stored) != h.sum {
-		return errors.New("its checksum is wrong")
+		return errors.New("checksum mismatch")
 	}
 	lead := h.defined + h.repeat // of version 2: never packed
 	data := stored
@@ -213,7 +213,7 @@ func (c *Column) body(h header) error {
 		}
 	}
 	if int64(len(data)) != h.unpacked {
-		return fmt.Errorf("it has %d bytes where its header says %d", len(data), h.unpacked)
+		return fmt.Errorf("the page has %d bytes, but its header declares %d", len(data), h.unpacked)
 	}
 	if h.kind == dictionaryPage {
 		return c.readDictionary(h, data)
@@ -242,7 +242,7 @@ func (c *Column) levels(h header, data []byte) (_ []byte, err error) {
 			continue
 		}
 		if l.encoding != rle {
-			return nil, fmt.Errorf("levels in encoding %d are not read", l.encoding)
+			return nil, fmt.Errorf("unsupported level encoding %d", l.encoding)
 		}
 		var levels []byte
 		if levels, data, err = prefixed(data); err != nil {
@@ -268,7 +268,7 @@ func prefixed(data []byte) (head, rest []byte, err error) {
 // readDictionary keeps the dictionary of the column.
 func (c *Column) readDictionary(h header, data []byte) error {
 	if c.words.data != nil || c.Node.kind == Boolean || h.encoding != plain && h.encoding != plainDictionary {
-		return fmt.Errorf("a second dictionary, or one of truth values or in encoding %d", h.encoding)
+		return fmt.Errorf("dictionary page is a duplicate, is for a boolean column, or has unsupported encoding %d", h.encoding)
 	}
 	c.words.data = data
 	if c.Node.kind != Bytes {

@@ -38,7 +38,7 @@ func (r *Rows) Next() error {
 	for _, c := range r.Columns {
 		repeats, _, err := c.Peek()
 		if err == io.EOF || err == nil && repeats > 0 {
-			err = fmt.Errorf("column %s: its values do not end where its rows do", c.Node.Name)
+			err = fmt.Errorf("column %s: the number of values does not match the number of rows", c.Node.Name)
 		}
 		if err != nil {
 			return err
@@ -51,7 +51,7 @@ func (r *Rows) Next() error {
 func (r *Rows) nextGroup() error {
 	for _, c := range r.Columns {
 		if c.have || c.left > 0 {
-			return fmt.Errorf("row group %d: column %s: it holds values behind its rows", r.group, c.Node.Name)
+			return fmt.Errorf("row group %d: column %s: extra values after the last row", r.group, c.Node.Name)
 		}
 	}
 	if r.group == len(r.file.groups) {
@@ -110,7 +110,7 @@ type Column struct {
 // hold counts bytes that are held; negative, those that no longer are.
 func (c *Column) hold(bytes int) error {
 	if c.rows.held+bytes > MaxHeld {
-		return fmt.Errorf("with the pages of the other columns it is over the limit of %d bytes", MaxHeld)
+		return fmt.Errorf("the current pages of all columns together exceed the memory limit of %d bytes", MaxHeld)
 	}
 	c.rows.held += bytes
 	return nil
@@ -148,7 +148,7 @@ func (c *Column) read() error {
 		return fmt.Errorf("levels: %w", err)
 	}
 	if c.repeats, c.defined = int(repeats), int(defined); c.repeats > c.Node.Repeats || c.defined > c.Node.Present {
-		return errors.New("a level above that of the schema")
+		return errors.New("repetition or definition level exceeds the schema's maximum")
 	}
 	if c.defined == c.Node.Present {
 		c.value, err = c.page.values.next()

@@ -204,13 +204,13 @@ func (t *thrift) whole(kind byte) (m Meaning) {
 // tree makes the schema of its elements.
 func (f *File) tree(elements []element) error {
 	if len(elements) == 0 {
-		return errors.New("there is none")
+		return errors.New("no elements")
 	}
 	elements[0].node.Optional, elements[0].node.Repeated = false, false
 	b := &builder{file: f, rest: elements}
 	var err error
 	if f.Root, err = b.node(&Node{}, 0); err == nil && (len(b.rest) > 0 || !f.Root.IsGroup()) {
-		err = errors.New("its elements are no tree")
+		err = errors.New("the elements do not form a tree")
 	}
 	return err
 }
@@ -222,7 +222,7 @@ type builder struct {
 
 func (b *builder) node(parent *Node, depth int) (*Node, error) {
 	if len(b.rest) == 0 || depth > maxLevels {
-		return nil, fmt.Errorf("its elements are no tree, or it is nested deeper than %d", maxLevels)
+		return nil, fmt.Errorf("the elements do not form a tree, or the nesting depth exceeds the limit of %d", maxLevels)
 	}
 	e := b.rest[0]
 	b.rest = b.rest[1:]
@@ -252,7 +252,7 @@ func (b *builder) node(parent *Node, depth int) (*Node, error) {
 
 func (b *builder) leaf(n *Node, children int) error {
 	if n.kind > Fixed || children != 0 || n.kind == Fixed && (n.length < 1 || n.length > maxHeader) {
-		return fmt.Errorf("column %s: type %d of length %d with %d children", n.Name, n.kind, n.length, children)
+		return fmt.Errorf("column %s: invalid definition: type %d, length %d, %d children", n.Name, n.kind, n.length, children)
 	}
 	if b.file.leaves = append(b.file.leaves, n); len(b.file.leaves) > maxColumns {
 		return fmt.Errorf("more than %d columns", maxColumns)

@@ -28,7 +28,7 @@ const (
 const maxNesting = 32
 
 // errShort says that a structure goes on behind the bytes at hand.
-var errShort = errors.New("it is cut short")
+var errShort = errors.New("unexpected end of data")
 
 // thrift reads structures from bytes, each byte once. After an error all values
 // are zero and no more fields come.
@@ -60,7 +60,7 @@ func (t *thrift) varint() uint64 {
 	case size == 0:
 		t.fail(errShort)
 	case size < 0:
-		t.fail(errors.New("a number of more than 64 bits"))
+		t.fail(errors.New("varint overflows 64 bits"))
 	default:
 		t.at += size
 	}
@@ -75,7 +75,7 @@ func (t *thrift) zigzag() int64 {
 // want fails if a value is of another kind.
 func (t *thrift) want(kind byte, wanted ...byte) {
 	if !slices.Contains(wanted, kind) {
-		t.fail(fmt.Errorf("type %d of Thrift where %d is due", kind, wanted[0]))
+		t.fail(fmt.Errorf("got Thrift type %d, expected %d", kind, wanted[0]))
 	}
 }
 
@@ -108,7 +108,7 @@ func (t *thrift) binary(kind byte) []byte {
 func (t *thrift) fields(kind byte, visit func(id int, kind byte)) {
 	t.want(kind, thriftStruct)
 	if t.depth++; t.depth > maxNesting {
-		t.fail(fmt.Errorf("nested deeper than %d", maxNesting))
+		t.fail(fmt.Errorf("nesting depth exceeds the limit of %d", maxNesting))
 	}
 	for id := 0; t.err == nil; {
 		head := t.byte()
@@ -129,7 +129,7 @@ func (t *thrift) fields(kind byte, visit func(id int, kind byte)) {
 func (t *thrift) list(kind byte, each func(kind byte)) {
 	t.want(kind, thriftList, thriftSet)
 	if t.depth++; t.depth > maxNesting {
-		t.fail(fmt.Errorf("nested deeper than %d", maxNesting))
+		t.fail(fmt.Errorf("nesting depth exceeds the limit of %d", maxNesting))
 	}
 	head := t.byte()
 	n := uint64(head >> 4)
@@ -166,7 +166,7 @@ func (t *thrift) skip(kind byte) {
 	case thriftStruct:
 		t.fields(kind, func(_ int, kind byte) { t.skip(kind) })
 	default:
-		t.fail(fmt.Errorf("type %d of Thrift", kind))
+		t.fail(fmt.Errorf("unknown Thrift type %d", kind))
 	}
 }
 

@@ -44,7 +44,7 @@ func (c *Column) decoder(encoding int, data []byte) (values, error) {
 	case encoding == byteStreamSplit && kind != Boolean && kind != Bytes && kind != Int96:
 		return &split{node: c.Node, data: data, count: len(data) / c.Node.stride()}, nil
 	}
-	return nil, fmt.Errorf("encoding %d of type %d is not read", encoding, kind)
+	return nil, fmt.Errorf("unsupported encoding %d for physical type %d", encoding, kind)
 }
 
 // value reads one of a fixed width.
@@ -125,7 +125,7 @@ func (c *Column) indexed(data []byte) (values, error) {
 		return &indexed{c, runs{width: 1}}, nil
 	}
 	if data[0] > 32 {
-		return nil, fmt.Errorf("places in the dictionary of %d bits", data[0])
+		return nil, fmt.Errorf("invalid bit width %d for dictionary indexes", data[0])
 	}
 	return &indexed{c, runs{data: data[1:], width: int(data[0])}}, nil
 }
@@ -136,7 +136,7 @@ func (i *indexed) next() (Value, error) {
 		return Value{}, err
 	}
 	if at >= uint64(i.column.words.count) {
-		return Value{}, fmt.Errorf("place %d in a dictionary of %d", at, i.column.words.count)
+		return Value{}, fmt.Errorf("index %d is out of range for a dictionary of %d values", at, i.column.words.count)
 	}
 	return i.column.words.at(i.column.Node, int(at)), nil
 }
@@ -201,7 +201,7 @@ func (r *runs) next() (uint64, error) {
 func (r *runs) run() error {
 	head, n := binary.Uvarint(r.data)
 	if n <= 0 || head>>1 > maxPageValues {
-		return errors.New("a run of numbers is cut short, or of too many")
+		return errors.New("RLE run is truncated or too long")
 	}
 	r.data = r.data[n:]
 	size, packed := (r.width+7)/8, head&1 == 1

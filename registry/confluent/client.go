@@ -75,7 +75,7 @@ func Open(c Config) (*Registry, error) {
 		c.Timeout = 5 * time.Second
 	}
 	if c.SubjectTemplate != "" && strings.Count(c.SubjectTemplate, subjectPart) != 1 {
-		return nil, fmt.Errorf("subject template %q: want {subject} in it, once", c.SubjectTemplate)
+		return nil, fmt.Errorf("subject template %q must contain {subject} exactly once", c.SubjectTemplate)
 	}
 	bases, err := addresses(c.URLs)
 	if err != nil {
@@ -94,7 +94,7 @@ func Open(c Config) (*Registry, error) {
 	}
 	switch {
 	case c.Token != "" && c.User != "":
-		return nil, errors.New("both a user and a token are set for the registry: want one")
+		return nil, errors.New("both a user and a token are set for the registry: set only one")
 	case c.Token != "":
 		options = append(options, sr.BearerToken(c.Token))
 	case c.User != "":
@@ -109,18 +109,18 @@ func Open(c Config) (*Registry, error) {
 
 func addresses(urls []string) ([]*url.URL, error) {
 	if len(urls) == 0 {
-		return nil, errors.New("no address of a registry")
+		return nil, errors.New("no registry URL is set")
 	}
 	var bases []*url.URL
 	for _, text := range urls {
 		u, err := url.Parse(text)
 		switch {
 		case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
-			return nil, errors.New("the registry's address is no http:// or https:// URL") // it may hold a secret
+			return nil, errors.New("the registry URL is not a valid http:// or https:// URL") // it may hold a secret
 		case u.User != nil:
-			return nil, fmt.Errorf("the address of %s holds credentials: want them in EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD", u.Host)
+			return nil, fmt.Errorf("the registry URL for %s contains credentials: move them to EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD", u.Host)
 		case u.RawQuery != "" || u.Fragment != "":
-			return nil, fmt.Errorf("the address of %s holds a query or fragment", u.Host)
+			return nil, fmt.Errorf("the registry URL for %s must not have a query or fragment", u.Host)
 		}
 		bases = append(bases, u)
 	}
@@ -140,12 +140,12 @@ func transport(c Config) (*http.Transport, error) {
 			pool = x509.NewCertPool()
 		}
 		if !pool.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read the registry's CA: %s holds no certificate in PEM", c.CA)
+			return nil, fmt.Errorf("read the registry's CA: %s contains no PEM certificates", c.CA)
 		}
 		t.TLSClientConfig.RootCAs = pool
 	}
 	if (c.Cert == "") != (c.Key == "") {
-		return nil, errors.New("a client certificate needs both the certificate and the key")
+		return nil, errors.New("the registry client certificate and key must be set together")
 	}
 	if c.Cert != "" {
 		pair, err := tls.LoadX509KeyPair(c.Cert, c.Key)

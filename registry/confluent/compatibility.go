@@ -30,7 +30,7 @@ func (r *Registry) Mode(ctx context.Context, subject string) (evctl.Mode, string
 		err = r.client.Do(ctx, http.MethodGet, "/config", nil, &config)
 	}
 	if err != nil {
-		return evctl.Mode{}, "", r.wrap(ctx, "read the mode of "+theirs, err)
+		return evctl.Mode{}, "", r.wrap(ctx, "read the compatibility mode of "+theirs, err)
 	}
 	mode, err := evctl.ParseMode(config.Level)
 	return mode, oneLine(config.Level), err
@@ -66,7 +66,7 @@ func (r *Registry) WouldRefuse(ctx context.Context, subject string, s *evctl.Sch
 	case errors.As(err, &said) && said.StatusCode == http.StatusUnprocessableEntity:
 		return true, messageOf(said), nil
 	case err != nil:
-		return false, "", r.wrap(ctx, "ask about "+theirs, err)
+		return false, "", r.wrap(ctx, "check compatibility of "+theirs, err)
 	case opinion.Compatible:
 		return false, "", nil
 	}
@@ -97,7 +97,7 @@ const maxReasons = 3 // of a refusal, in one message
 
 func reasonOf(messages []string) string {
 	if len(messages) == 0 {
-		return "it gives no reason"
+		return "no reason given"
 	}
 	more := len(messages) - maxReasons
 	reason := oneLine(strings.Join(messages[:min(len(messages), maxReasons)], "; "))

@@ -166,7 +166,7 @@ func TestHostileReference(t *testing.T) {
 	loop := `,"schemaType":"JSON","schema":"{}","references":[{"name":"a","subject":"a","version":1},{"name":"up","subject":"..","version":1}]`
 	f := newFake(t, map[string]string{"GET /subjects/a/versions/1": version("a", 1, loop)})
 	_, err := open(t, Config{URLs: []string{f.URL}}).Get(t.Context(), evctl.SchemaRef{Subject: "a", Version: 1})
-	if err == nil || !strings.Contains(err.Error(), `subject ".." cannot be asked for`) {
+	if err == nil || !strings.Contains(err.Error(), `subject ".." is not valid in a registry URL`) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -205,7 +205,7 @@ func TestWouldRefuse(t *testing.T) {
 	}}
 	for subject, want := range map[string]string{
 		"ok": "false ", "new": "false ", "no": "true {errorType:'X', description:'y'}; two; three (and 2 more)",
-		"mute": "true it gives no reason", "old": "true latest", "bad": "true Invalid schema",
+		"mute": "true no reason given", "old": "true latest", "bad": "true Invalid schema",
 	} {
 		refused, reason, err := r.WouldRefuse(t.Context(), subject, s)
 		if got := fmt.Sprint(refused, " ", reason); err != nil || got != want {
@@ -248,17 +248,17 @@ func TestUselessAnswers(t *testing.T) {
 		body   string
 		want   []string
 	}{
-		"html":         {200, "text/html", "<html>\n<body>Log in</body></html>", []string{"web page"}},
-		"json type":    {200, "application/json", "<!doctype html>", []string{"web page"}},
-		"not json":     {200, "application/json", "hello", []string{"no JSON"}},
+		"html":         {200, "text/html", "<html>\n<body>Log in</body></html>", []string{"HTML page"}},
+		"json type":    {200, "application/json", "<!doctype html>", []string{"HTML page"}},
+		"not json":     {200, "application/json", "hello", []string{"not valid JSON"}},
 		"wrong json":   {200, "application/json", `{"a":1}`, []string{"list subjects"}},
 		"unauthorised": {401, "application/json", `{"error_code":401,"message":"Unauthorized"}`, []string{"401", "EVCTL_REGISTRY_USER"}},
 		"forbidden":    {403, "application/json", `{"error_code":40301,"message":"Denied"}`, []string{"403 Forbidden: Denied"}},
-		"wrong path":   {404, "text/html", "<html>nginx</html>", []string{"404 Not Found: a web page", "is the address right?"}},
+		"wrong path":   {404, "text/html", "<html>nginx</html>", []string{"404 Not Found: the response is an HTML page", "check the registry URL"}},
 		"long":         {400, "text/plain", strings.Repeat("x\n", 5000), []string{"400 Bad Request: x x x"}},
-		"redirect":     {302, "", "", []string{"redirects to https://elsewhere.example/"}},
+		"redirect":     {302, "", "", []string{"redirect to https://elsewhere.example/"}},
 		"huge":         {200, "application/json", strings.Repeat(" ", maxAnswer+1), []string{"limit of 33554432 bytes"}},
-		"empty":        {200, "application/json", "", []string{"no JSON"}},
+		"empty":        {200, "application/json", "", []string{"not valid JSON"}},
 	} {
 		tries := 0
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -350,7 +350,7 @@ func TestHangingServer(t *testing.T) {
 	defer close(release)
 	r := open(t, Config{URLs: []string{server.URL}, Timeout: 50 * time.Millisecond})
 	_, err := r.Subjects(t.Context())
-	wantError(t, "hang", err, "does not answer within 50ms")
+	wantError(t, "hang", err, "did not respond within 50ms")
 
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
@@ -434,16 +434,16 @@ func TestOpenErrors(t *testing.T) {
 	}
 	one := []string{"https://r.example"}
 	for want, c := range map[string]Config{
-		"no address of a registry":         {},
-		"no http:// or https:// URL":       {URLs: []string{"ftp://r.example"}},
-		"holds credentials":                {URLs: []string{"https://me:secret@r.example"}},
-		"query or fragment":                {URLs: []string{"https://r.example?a=b"}},
-		"want {subject} in it, once":       {URLs: one, SubjectTemplate: "value"},
-		"both a user and a token":          {URLs: one, User: "a", Token: "b"},
-		"holds no certificate in PEM":      {URLs: one, CA: empty},
-		"read the registry's CA":           {URLs: one, CA: empty + "x"},
-		"both the certificate and the key": {URLs: one, Cert: empty},
-		"read the client certificate":      {URLs: one, Cert: empty, Key: empty},
+		"no registry URL is set":              {},
+		"not a valid http:// or https:// URL": {URLs: []string{"ftp://r.example"}},
+		"contains credentials":                {URLs: []string{"https://me:secret@r.example"}},
+		"query or fragment":                   {URLs: []string{"https://r.example?a=b"}},
+		"{subject} exactly once":              {URLs: one, SubjectTemplate: "value"},
+		"both a user and a token":             {URLs: one, User: "a", Token: "b"},
+		"contains no PEM certificates":        {URLs: one, CA: empty},
+		"read the registry's CA":              {URLs: one, CA: empty + "x"},
+		"must be set together":                {URLs: one, Cert: empty},
+		"read the client certificate":         {URLs: one, Cert: empty, Key: empty},
 	} {
 		if _, err := Open(c); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
 			t.Errorf("got %v, want %q", err, want)

@@ -18,9 +18,9 @@ import (
 // not read. Other subjects can be read.
 var ErrUnknownFormat = errors.New("unknown schema language")
 
-// ErrNotAsked says that the registry cannot be asked about a schema, because
-// it refers to files that the registry does not hold.
-var ErrNotAsked = errors.New("the registry cannot be asked")
+// ErrNotAsked means that the registry cannot check a schema, because the schema refers
+// to files that the registry does not have.
+var ErrNotAsked = errors.New("the registry cannot check this schema")
 
 // An Error says why the registry gave no usable answer.
 type Error struct {
@@ -58,7 +58,7 @@ func (r *Registry) wrap(ctx context.Context, what string, err error) error {
 	if isNotFound(said) {
 		return fmt.Errorf("%s: %w", what, evctl.ErrNotFound)
 	}
-	own.Message = fmt.Sprintf("%s: it answers %d %s", what, said.StatusCode, http.StatusText(said.StatusCode))
+	own.Message = fmt.Sprintf("%s: HTTP %d %s", what, said.StatusCode, http.StatusText(said.StatusCode))
 	if text := messageOf(said); text != "" {
 		own.Message += ": " + text
 	}
@@ -66,9 +66,9 @@ func (r *Registry) wrap(ctx context.Context, what string, err error) error {
 	case http.StatusUnauthorized:
 		own.Hint = "set EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, or EVCTL_REGISTRY_TOKEN"
 	case http.StatusForbidden:
-		own.Hint = "the credentials may not read this"
+		own.Hint = "use credentials that have read permission"
 	case http.StatusNotFound:
-		own.Hint = "is the address right?"
+		own.Hint = "check the registry URL"
 	}
 	return own
 }
@@ -85,7 +85,7 @@ func messageOf(said *sr.ResponseError) string {
 		return oneLine(said.Message)
 	}
 	if strings.HasPrefix(string(said.Raw), "<") {
-		return "a web page"
+		return "the response is an HTML page"
 	}
 	return oneLine(string(said.Raw))
 }
@@ -98,7 +98,7 @@ func cause(err error) string {
 	}
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
-		return "the answer is no JSON"
+		return "the response is not valid JSON"
 	}
 	if inner := errors.Unwrap(err); inner != nil && strings.Contains(err.Error(), placeholder) {
 		return inner.Error()

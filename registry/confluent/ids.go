@@ -29,7 +29,7 @@ func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error)
 		return nil, nil
 	}
 	if err == nil && len(named) > maxNamed {
-		err = r.wrap(ctx, what, fmt.Errorf("%d of them are over the limit of %d", len(named), maxNamed))
+		err = r.wrap(ctx, what, fmt.Errorf("%d versions exceed the limit of %d", len(named), maxNamed))
 	}
 	if err != nil {
 		return nil, err

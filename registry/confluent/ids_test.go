@@ -39,7 +39,7 @@ func TestByID(t *testing.T) {
 			t.Errorf("id %d: got %d, %s", id, found[0].ID, found[0].GUID)
 		}
 	}
-	if _, err := r.ByID(t.Context(), 9); err == nil || !strings.Contains(err.Error(), "over the limit of 100") {
+	if _, err := r.ByID(t.Context(), 9); err == nil || !strings.Contains(err.Error(), "exceed the limit of 100") {
 		t.Errorf("an id of too many versions: %v", err)
 	}
 	for guid, want := range map[string]string{guidSeven: "events/paid@2", "of-nobody": "", "too-old": ""} {

@@ -52,7 +52,7 @@ func (r *retrying) RoundTrip(req *http.Request) (*http.Response, error) {
 
 // attempt asks one address. The answer no longer depends on the connection.
 func (r *retrying) attempt(req *http.Request, base *url.URL) (*http.Response, error) {
-	ctx, cancel := context.WithTimeoutCause(req.Context(), r.timeout, fmt.Errorf("%s does not answer within %s", base.Host, r.timeout))
+	ctx, cancel := context.WithTimeoutCause(req.Context(), r.timeout, fmt.Errorf("%s did not respond within %s", base.Host, r.timeout))
 	defer cancel()
 	out := req.Clone(ctx)
 	target, err := url.Parse(strings.TrimSuffix(base.String(), "/") + req.URL.EscapedPath())
@@ -80,7 +80,7 @@ func (r *retrying) attempt(req *http.Request, base *url.URL) (*http.Response, er
 }
 
 // errAnswer is an answer that another try would not change.
-var errAnswer = errors.New("no answer of a schema registry")
+var errAnswer = errors.New("not a schema registry response")
 
 func readBody(resp *http.Response) error {
 	defer resp.Body.Close()
@@ -89,11 +89,11 @@ func readBody(resp *http.Response) error {
 	case err != nil:
 		return err
 	case len(text) > maxAnswer:
-		return fmt.Errorf("%w: it is longer than the limit of %d bytes", errAnswer, maxAnswer)
+		return fmt.Errorf("%w: size exceeds the limit of %d bytes", errAnswer, maxAnswer)
 	case resp.StatusCode/100 == 3:
-		return fmt.Errorf("%w: it redirects to %s", errAnswer, oneLine(resp.Header.Get("Location")))
+		return fmt.Errorf("%w: got a redirect to %s", errAnswer, oneLine(resp.Header.Get("Location")))
 	case resp.StatusCode/100 == 2 && isHTML(resp, text):
-		return fmt.Errorf("%w: it is a web page: is the address right?", errAnswer)
+		return fmt.Errorf("%w: got an HTML page; check the registry URL", errAnswer)
 	}
 	resp.Body = io.NopCloser(bytes.NewReader(text))
 	return nil

@@ -128,7 +128,7 @@ func (r *Registry) follow(ctx context.Context, a *answer, refs map[string]*evctl
 			continue
 		}
 		if len(refs) >= maxRefs {
-			return fmt.Errorf("more than the limit of %d", maxRefs)
+			return fmt.Errorf("count exceeds the limit of %d", maxRefs)
 		}
 		if err := checkSubject(ref.Subject); err != nil {
 			return err
@@ -174,7 +174,7 @@ func (r *Registry) fetch(ctx context.Context, theirs string, version int) (*answ
 		return nil, r.wrap(ctx, fmt.Sprintf("read %s version %s", theirs, number), err)
 	}
 	if a.Version < 1 || version > 0 && a.Version != version {
-		return nil, r.wrap(ctx, fmt.Sprintf("read %s version %s", theirs, number), fmt.Errorf("the answer is version %d", a.Version))
+		return nil, r.wrap(ctx, fmt.Sprintf("read %s version %s", theirs, number), fmt.Errorf("the registry returned version %d", a.Version))
 	}
 	a.Subject, key.Version = theirs, a.Version
 	r.mu.Lock()
@@ -202,7 +202,7 @@ func (r *Registry) theirs(subject string) (string, error) {
 // client cleans its paths.
 func checkSubject(subject string) error {
 	if subject == "" || subject == "." || subject == ".." {
-		return fmt.Errorf("subject %q cannot be asked for: %w", subject, evctl.ErrNotFound)
+		return fmt.Errorf("subject %q is not valid in a registry URL: %w", subject, evctl.ErrNotFound)
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func newClient(region string) (*client, error) {
 	// The region comes from a file that a pull request may change, and goes into
 	// the name of the host that gets the session's token.
 	if cfg.Region == "" || strings.Trim(cfg.Region, "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
-		return nil, fmt.Errorf("the region is %q, want one like eu-west-1 in registry.glue.region or AWS_REGION", cfg.Region)
+		return nil, fmt.Errorf("invalid AWS region %q: set registry.glue.region or AWS_REGION to a region such as eu-west-1", cfg.Region)
 	}
 	public := "https://glue." + cfg.Region + ".amazonaws.com"
 	if strings.HasPrefix(cfg.Region, "cn-") {
@@ -69,7 +69,7 @@ func (c *client) call(ctx context.Context, operation string, in, out any) error 
 	}
 	credentials, err := c.Credentials.Retrieve(ctx)
 	if err != nil {
-		return fmt.Errorf("find credentials, such as AWS_PROFILE or AWS_ACCESS_KEY_ID: %w", err)
+		return fmt.Errorf("load AWS credentials (set AWS_PROFILE or AWS_ACCESS_KEY_ID): %w", err)
 	}
 	for attempt := 1; ; attempt++ {
 		err := c.query(ctx, credentials, operation, body, out)
@@ -111,7 +111,7 @@ func (c *client) query(ctx context.Context, credentials aws.Credentials, operati
 		return refused
 	}
 	if err := answer.Decode(out); err != nil {
-		return fmt.Errorf("want an answer in JSON within the limit of %d bytes: %w", maxAnswer, err)
+		return fmt.Errorf("the response is not valid JSON or exceeds the limit of %d bytes: %w", maxAnswer, err)
 	}
 	return nil
 }

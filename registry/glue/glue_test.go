@@ -55,9 +55,9 @@ func TestNewestVersion(t *testing.T) {
 		"has no registry events":     {missing, missing},
 		"AccessDeniedException: not": {`400 {"__type":"AccessDeniedException","Message":"not allowed"}`},
 		"status 502":                 {`503`, `502 <html>`},
-		"want an answer in JSON":     {`200 <html>`},
-		"the limit is 100000":        {`200 {"LatestSchemaVersion":4000000000}`},
-		`in the format "XML"`:        {three, version(3, "AVAILABLE", "XML")},
+		"is not valid JSON":          {`200 <html>`},
+		"the limit of 100000":        {`200 {"LatestSchemaVersion":4000000000}`},
+		`unsupported format "XML"`:   {three, version(3, "AVAILABLE", "XML")},
 	} {
 		s, err := answering(t, "eu-west-1", answers...).Get(t.Context(), evctl.SchemaRef{Subject: "a.b"})
 		got := fmt.Sprint(err)
@@ -71,7 +71,7 @@ func TestNewestVersion(t *testing.T) {
 }
 
 func TestARegionNamesNoOtherHost(t *testing.T) {
-	if _, err := answering(t, "evil.example/").Versions(t.Context(), "a.b"); err == nil || !strings.Contains(err.Error(), "want one like eu-west-1") {
+	if _, err := answering(t, "evil.example/").Versions(t.Context(), "a.b"); err == nil || !strings.Contains(err.Error(), "a region such as eu-west-1") {
 		t.Errorf("got %v", err)
 	}
 }

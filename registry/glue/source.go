@@ -75,15 +75,15 @@ func (r *Registry) summary(ctx context.Context, subject string) (s summary, err 
 	}
 	switch {
 	case errors.Is(err, evctl.ErrNotFound):
-		err = fmt.Errorf("AWS Glue has no registry %s in this account and region: see registry.glue", r.config.Registry)
+		err = fmt.Errorf("AWS Glue has no registry %s in this account and region: check registry.glue in evctl.yaml", r.config.Registry)
 	case s.LatestSchemaVersion < 0 || s.LatestSchemaVersion > maxVersions:
-		err = fmt.Errorf("AWS Glue says that %s has %d versions, the limit is %d", subject, s.LatestSchemaVersion, maxVersions)
+		err = fmt.Errorf("AWS Glue schema %s has %d versions, which exceeds the limit of %d", subject, s.LatestSchemaVersion, maxVersions)
 	}
 	return s, err
 }
 
 // ErrNoMode is what Mode says of a subject that is not there: Glue has no default.
-var ErrNoMode = errors.New("the subject has no mode yet")
+var ErrNoMode = errors.New("the subject has no compatibility mode yet")
 
 // Mode returns the compatibility mode that Glue holds a subject to, and its own
 // word for it. A word that is none of ours, DISABLED, is an error.
@@ -167,7 +167,7 @@ func (r *Registry) version(ctx context.Context, which object) (*evctl.Schema, er
 	}
 	format := evctl.Format(strings.ToLower(v.DataFormat))
 	if format != evctl.JSON && format != evctl.Avro && format != evctl.Protobuf {
-		return nil, fmt.Errorf("AWS Glue has %q in the format %q, want JSON, AVRO or PROTOBUF", theirs, v.DataFormat)
+		return nil, fmt.Errorf("AWS Glue schema %q has unsupported format %q, want JSON, AVRO or PROTOBUF", theirs, v.DataFormat)
 	}
 	return &evctl.Schema{
 		SchemaRef: evctl.SchemaRef{Registry: r.config.Name, Subject: subject, Version: v.VersionNumber},

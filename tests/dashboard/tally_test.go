@@ -98,8 +98,8 @@ func TestBulkPageDrawsItsNumbers(t *testing.T) {
 	if got := drawn * scale[0] / scale[1]; got < dated*0.99 || got > dated*1.01 || dated < 500 {
 		t.Errorf("columns of %.1f findings are drawn, the table has %.0f", got, dated)
 	}
-	if last := ask[string](t, ctx, `Array.from(document.querySelectorAll("tbody th")).pop().textContent`); last != "without a time" {
-		t.Errorf("the last row is %q, want events without a time", last)
+	if last := ask[string](t, ctx, `Array.from(document.querySelectorAll("tbody th")).pop().textContent`); last != "no timestamp" {
+		t.Errorf("the last row is %q, want events without a timestamp", last)
 	}
 	if clean, _ := open(t, bulkPage(t, 0)); ask[int](t, clean, `document.querySelectorAll("figure").length`) != 1 {
 		t.Error("without findings, the events alone are drawn")

@@ -93,7 +93,7 @@ func event(t *rapid.T) string {
 // beyondSchema is the fault that JSON Schema cannot express: two fields that
 // disagree.
 func beyondSchema(f evctl.Finding) bool {
-	return f.Rule == "envelope/schema-ref-agrees" && strings.HasPrefix(f.Message, "schema_ref names")
+	return f.Rule == "envelope/schema-ref-agrees" && strings.HasPrefix(f.Message, "schema_ref has")
 }
 
 func TestChecksAgreeWithThePublishedSchemas(t *testing.T) {

@@ -89,7 +89,7 @@ func stored(t *testing.T, at kgo.Opt, topic string, n int) []string {
 
 func isRefused(err error) bool {
 	var invalid *envelope.InvalidError
-	return errors.As(err, &invalid) && strings.HasPrefix(err.Error(), "refuse a record for topic "+topic+": ")
+	return errors.As(err, &invalid) && strings.HasPrefix(err.Error(), "record for topic "+topic+" was rejected: ")
 }
 
 func TestInvalidRecordsAreNotProduced(t *testing.T) {

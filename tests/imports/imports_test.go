@@ -142,7 +142,7 @@ func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {
 	program := built(t, judging, jsonOnly)
 	for _, test := range []struct{ file, schema, payload, want string }{
 		{"1.json", "{}", "{}", "<nil>"},
-		{"1.avsc", `"long"`, `"Ag=="`, "built for payloads in JSON alone, by the tag evctl_json_only"},
+		{"1.avsc", `"long"`, `"Ag=="`, "built with the tag evctl_json_only"},
 	} {
 		file := filepath.Join(schemas, test.file)
 		if err := os.WriteFile(file, []byte(test.schema), 0o600); err != nil {

@@ -371,7 +371,7 @@ func TestConfiguredSASL(t *testing.T) {
 	for name, test := range map[string]struct{ yaml, err string }{
 		"from a file":    {"{mechanism: scram-sha-512, user: me, password-file: password}", ""},
 		"of a variable":  {"{mechanism: plain, user: me, password-env: MINE}", ""},
-		"another's":      {"{mechanism: plain, user: me, password-env: WRONG}", "is TLS or SASL amiss? see EVCTL_KAFKA_TLS, EVCTL_KAFKA_SASL and kafka in evctl.yaml"},
+		"another's":      {"{mechanism: plain, user: me, password-env: WRONG}", "check the TLS and SASL settings: EVCTL_KAFKA_TLS, EVCTL_KAFKA_SASL and kafka in evctl.yaml"},
 		"that is absent": {"{mechanism: plain, user: me, password-file: lost}", "no such file"},
 	} {
 		cfg, err := config.Parse("evctl.yaml", []byte("version: 1\nkafka: {sasl: "+test.yaml+"}"))
@@ -450,7 +450,7 @@ func TestWhatCannotBeRead(t *testing.T) {
 	defer cancel()
 	none := func(string) string { return "" }
 	for want, topic := range map[string]ci.Topic{
-		"there is no such topic": {Brokers: cluster.ListenAddrs(), Name: "lost", Environ: none},
+		"topic not found": {Brokers: cluster.ListenAddrs(), Name: "lost", Environ: none},
 		`SASL mechanism "kerberos": want one of plain`: {Brokers: cluster.ListenAddrs(), Name: "parcels", Environ: func(name string) string {
 			return map[string]string{ours.EnvSASL: "kerberos"}[name]
 		}},

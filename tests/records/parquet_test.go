@@ -75,7 +75,7 @@ func TestParquetChecksum(t *testing.T) {
 		t.Fatal(err)
 	}
 	file[bytes.Index(file, []byte("order.paid"))] ^= 1
-	if _, err := rows(file, 0); err == nil || !strings.Contains(err.Error(), "row group 1: column event_type: page at byte") || !strings.HasSuffix(err.Error(), "its checksum is wrong") {
+	if _, err := rows(file, 0); err == nil || !strings.Contains(err.Error(), "row group 1: column event_type: page at byte") || !strings.HasSuffix(err.Error(), "checksum mismatch") {
 		t.Errorf("got %v", err)
 	}
 }
