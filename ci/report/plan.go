@@ -22,7 +22,7 @@ func Plans(w io.Writer, plans []envelope.Plan) error {
 		case len(p.Left) == 0:
 			fmt.Fprintf(out, "  %s: compiled\n", p.Half)
 		default:
-			fmt.Fprintf(out, "  %s: compiled, but for what a library judges on the parsed value:\n", p.Half)
+			fmt.Fprintf(out, "  %s: compiled, except for these parts, which use the slower fallback validator:\n", p.Half)
 		}
 		for _, step := range p.Left {
 			fmt.Fprintf(out, "    %s#%s: %s\n", step.Document, step.Pointer, step.Reason)

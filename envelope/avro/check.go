@@ -32,14 +32,14 @@ func (p *Program) Check(data []byte) *fault.Fault {
 	c := checker{data: data}
 	end := c.check(p.root, 0, 0)
 	if end != failed && end < len(data) {
-		c.fail(end, "%d bytes follow the datum", len(data)-end)
+		c.fail(end, "%d extra bytes after the value", len(data)-end)
 	}
 	return c.fault
 }
 
 func (c *checker) check(n *node, at, depth int) int {
 	if depth > MaxDepth {
-		return c.fail(at, "nested deeper than %d", MaxDepth)
+		return c.fail(at, "nesting depth exceeds the limit of %d", MaxDepth)
 	}
 	if n.empty {
 		return at
@@ -79,7 +79,7 @@ func (c *checker) boolean(at int) int {
 	case at >= len(c.data):
 		return c.short(at, "a boolean")
 	case c.data[at] > 1:
-		return c.fail(at, "byte %#02x is no boolean, want 0 or 1", c.data[at])
+		return c.fail(at, "%#02x is not a valid boolean, want 0 or 1", c.data[at])
 	}
 	return at + 1
 }
@@ -87,7 +87,7 @@ func (c *checker) boolean(at int) int {
 func (c *checker) integer(at int) int {
 	v, end := c.long(at)
 	if end != failed && int64(int32(v)) != v {
-		return c.fail(at, "%d is no int of 32 bits", v)
+		return c.fail(at, "%d does not fit in a 32-bit int", v)
 	}
 	return end
 }
@@ -112,7 +112,7 @@ func (c *checker) long(at int) (int64, int) {
 			return int64(u>>1) ^ -int64(u&1), at + i + 1
 		}
 	}
-	return 0, c.fail(at, "a number of more than 64 bits")
+	return 0, c.fail(at, "varint overflows 64 bits")
 }
 
 func (c *checker) skip(n *node, at, size int) int {
@@ -129,7 +129,7 @@ func (c *checker) sized(at int) (begin, end int) {
 	case begin == failed:
 		return failed, failed
 	case size < 0 || size > int64(len(c.data)-begin):
-		return failed, c.fail(at, "a length of %d, %d bytes are left", size, len(c.data)-begin)
+		return failed, c.fail(at, "invalid length %d: %d bytes remain", size, len(c.data)-begin)
 	}
 	return begin, begin + int(size)
 }
@@ -139,7 +139,7 @@ func (c *checker) text(at int) int {
 	if end == failed || utf8.Valid(c.data[begin:end]) {
 		return end
 	}
-	return c.fail(begin, "a string that is not UTF-8")
+	return c.fail(begin, "string is not valid UTF-8")
 }
 
 // record checks short strings and numbers itself, which most values are, in half
@@ -174,7 +174,7 @@ func (c *checker) record(n *node, at, depth int) int {
 func (c *checker) enum(n *node, at int) int {
 	v, end := c.long(at)
 	if end != failed && (v < 0 || v >= int64(n.symbols)) {
-		return c.fail(at, "symbol %d of %s, which has %d", v, n.name, n.symbols)
+		return c.fail(at, "index %d is out of range for enum %s, which has %d symbols", v, n.name, n.symbols)
 	}
 	return end
 }
@@ -185,7 +185,7 @@ func (c *checker) union(n *node, at, depth int) int {
 		return failed
 	}
 	if v < 0 || v >= int64(len(n.branches)) {
-		return c.fail(at, "branch %d of a union, which has %d", v, len(n.branches))
+		return c.fail(at, "index %d is out of range for a union of %d branches", v, len(n.branches))
 	}
 	return c.check(n.branches[v], begin, depth+1)
 }
@@ -206,7 +206,7 @@ func (c *checker) blocks(n *node, at, depth int) int {
 			count = -count // still negative for the smallest of 64 bits
 		}
 		if count < 0 || !c.fits(n, count, len(c.data)-begin) {
-			return c.fail(at, "a block of more items than bytes or the limit of %d items without any allow", MaxEmpty)
+			return c.fail(at, "block has more items than the remaining bytes can hold, or more than %d zero-length items", MaxEmpty)
 		}
 		end := begin
 		for range count {
@@ -216,7 +216,7 @@ func (c *checker) blocks(n *node, at, depth int) int {
 			index++
 		}
 		if size != failed && size != int64(end-begin) {
-			return c.fail(begin, "a block of %d bytes, its size says %d", end-begin, size)
+			return c.fail(begin, "block has %d bytes, but its size field says %d", end-begin, size)
 		}
 		at = end
 	}
@@ -260,5 +260,5 @@ func (c *checker) fail(at int, format string, args ...any) int {
 }
 
 func (c *checker) short(at int, what string) int {
-	return c.fail(at, "the bytes end within %s", what)
+	return c.fail(at, "unexpected end of data in %s", what)
 }

@@ -176,7 +176,7 @@ func agree(t *testing.T, p *Program, data []byte) {
 	if !ok {
 		return
 	}
-	if fault == nil && err != nil || fault != nil && err == nil && !strings.Contains(fault.Message(), "nested deeper") {
+	if fault == nil && err != nil || fault != nil && err == nil && !strings.Contains(fault.Message(), "nesting depth exceeds") {
 		t.Fatalf("%x: checker %v, library %v", data, fault, err)
 	}
 	if p.Check(data, Writer) == nil && fault != nil {

@@ -76,7 +76,7 @@ func appendBytes(out []byte, n *parquet.Node, b []byte, payload bool) ([]byte, e
 	kind := avro.Bytes
 	switch {
 	case n.Meaning == parquet.Decimal && (len(b) > maxDecimal || n.Scale < 0 || n.Scale > maxDecimal):
-		return nil, fmt.Errorf("a decimal of %d bytes and scale %d is over the limit of %d", len(b), n.Scale, maxDecimal)
+		return nil, fmt.Errorf("decimal of %d bytes with scale %d exceeds the limit of %d", len(b), n.Scale, maxDecimal)
 	case n.Meaning == parquet.Decimal:
 		return appendDecimal(out, b, n.Scale), nil
 	case n.Meaning == parquet.UUID && len(b) == 16:
@@ -104,7 +104,7 @@ func unpackPage(codec parquet.Codec, packed []byte, size int) ([]byte, error) {
 	switch codec {
 	case codecSnappy:
 		if n, err := snappy.DecodedLen(packed); err != nil || n != size || n > 64*len(packed) { // which no text is packed to
-			return nil, errors.Join(fmt.Errorf("snappy: %d bytes of %d packed, where %d are due", n, len(packed), size), err)
+			return nil, errors.Join(fmt.Errorf("snappy: invalid decompressed size %d for %d compressed bytes (the page header declares %d)", n, len(packed), size), err)
 		}
 		return snappy.Decode(nil, packed)
 	case codecGzip:
@@ -125,14 +125,14 @@ func unpackPage(codec parquet.Codec, packed []byte, size int) ([]byte, error) {
 	if names := [...]string{3: "LZO", 4: "brotli", 5: "LZ4", 7: "LZ4_RAW"}; int(codec) < len(names) && codec > 0 {
 		name = names[codec]
 	}
-	return nil, fmt.Errorf("codec %s is not read: write with snappy, gzip, zstd or none", name)
+	return nil, fmt.Errorf("unsupported codec %s: use snappy, gzip, zstd or none", name)
 }
 
 // exactly reads size bytes and the end.
 func exactly(r io.Reader, size int) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(r, int64(size)+1))
 	if err == nil && len(data) != size {
-		err = fmt.Errorf("unpacked it has not the %d bytes that its header says", size)
+		err = fmt.Errorf("decompressed size does not match the %d bytes in the page header", size)
 	}
 	return data, err
 }

@@ -32,10 +32,12 @@ func codecOf(name string) (codec, error) {
 	case "zstandard":
 		return unzstd, nil
 	}
-	return nil, fmt.Errorf("codec %q is not read: write with null, deflate, snappy, zstandard or bzip2", name)
+	return nil, fmt.Errorf("unsupported codec %q: use null, deflate, snappy, zstandard or bzip2", name)
 }
 
-func oversized() error { return fmt.Errorf("unpacked it is over the limit of %d bytes", maxBlock) }
+func oversized() error {
+	return fmt.Errorf("decompressed size exceeds the limit of %d bytes", maxBlock)
+}
 
 func drain(r io.Reader) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(r, maxBlock+1))
@@ -60,7 +62,7 @@ func unsnap(stored []byte) ([]byte, error) {
 	}
 	data, err := snappy.Decode(nil, packed)
 	if err == nil && crc32.ChecksumIEEE(data) != sum {
-		err = errors.New("its checksum is wrong")
+		err = errors.New("checksum mismatch")
 	}
 	return data, err
 }

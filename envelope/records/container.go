@@ -53,12 +53,12 @@ func (c *container) next() error {
 	d := datum{data: c.data}
 	line, err := d.event(c.room[:0], c.schema)
 	if err != nil {
-		return fmt.Errorf("block %d, %d records before its end: %w", c.blocks, c.left, err)
+		return fmt.Errorf("block %d, with %d records remaining: %w", c.blocks, c.left, err)
 	}
 	c.room = append(line, '\n')
 	c.line, c.data = c.room, d.data
 	if c.left--; c.left == 0 && len(c.data) > 0 {
-		return fmt.Errorf("block %d: %d bytes follow its last record", c.blocks, len(c.data))
+		return fmt.Errorf("block %d: %d extra bytes after the last record", c.blocks, len(c.data))
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (c *container) block() error {
 		return fmt.Errorf("block %d: %w", c.blocks, whole(err))
 	}
 	if size < 0 || size > maxBlock {
-		return fmt.Errorf("block %d: its size of %d bytes is over the limit of %d, or none", c.blocks, size, maxBlock)
+		return fmt.Errorf("block %d: size of %d bytes is invalid or exceeds the limit of %d", c.blocks, size, maxBlock)
 	}
 	stored, err := readAll(c.r, int(size))
 	var sync [16]byte
@@ -89,13 +89,13 @@ func (c *container) block() error {
 		return fmt.Errorf("block %d: %w", c.blocks, whole(err))
 	}
 	if sync != c.sync {
-		return fmt.Errorf("block %d: the sync marker behind it is not that of the file", c.blocks)
+		return fmt.Errorf("block %d: sync marker does not match the file header", c.blocks)
 	}
 	if c.data, err = c.unpack(stored); err != nil {
 		return fmt.Errorf("block %d: %w", c.blocks, err)
 	}
 	if count < 0 || count > int64(len(c.data)) {
-		return fmt.Errorf("block %d: %d records cannot stand in %d bytes", c.blocks, count, len(c.data))
+		return fmt.Errorf("block %d: invalid record count %d for %d bytes", c.blocks, count, len(c.data))
 	}
 	c.left = int(count)
 	return nil

@@ -27,20 +27,20 @@ func TestContainerRefuses(t *testing.T) {
 	const endless = `{"type":"record","name":"R","fields":[{"name":"a","type":"int"},{"name":"r","type":"R"}]}`
 	for name, test := range map[string]struct{ in, want string }{
 		"no header":          {string(avroMagic), "avro: header: unexpected EOF"},
-		"no schema":          {string(avroMagic) + "\x00" + strings.Repeat("\x00", 16), "avro: header: there is no avro.schema in it"},
+		"no schema":          {string(avroMagic) + "\x00" + strings.Repeat("\x00", 16), "avro: header: avro.schema is missing"},
 		"broken schema":      {string(header(`{"type":"recor"}`, "")), "avro.schema:1:"},
-		"no record":          {string(header(`"int"`, "")), "avro: header: its data are of type int, an event is a record"},
-		"codec":              {string(header(one, "xz")), `codec "xz" is not read: write with`},
-		"much metadata":      {string(avroMagic) + string(binary.AppendVarint(nil, 1<<40)), "more than 1000 entries of metadata"},
-		"long metadata":      {string(avroMagic) + "\x02" + string(binary.AppendVarint(nil, 1<<40)), "over the limit of 20971520 bytes"},
-		"large block":        {string(header(one, "")) + blockOf(1, 1<<40, ""), "block 1: its size of 1099511627776 bytes is over the limit"},
-		"negative block":     {string(header(one, "")) + blockOf(1, -1, ""), "block 1: its size of -1 bytes"},
-		"many records":       {string(header(one, "")) + blockOf(1<<40, 1, "\x02"), "block 1: 1099511627776 records cannot stand in 1 bytes"},
-		"bytes left":         {string(header(one, "")) + blockOf(1, 2, "\x02\x02"), "block 1: 1 bytes follow its last record"},
+		"no record":          {string(header(`"int"`, "")), "avro: header: the schema has type int, but events must be records"},
+		"codec":              {string(header(one, "xz")), `unsupported codec "xz": use`},
+		"much metadata":      {string(avroMagic) + string(binary.AppendVarint(nil, 1<<40)), "more than 1000 metadata entries"},
+		"long metadata":      {string(avroMagic) + "\x02" + string(binary.AppendVarint(nil, 1<<40)), "exceeds the limit of 20971520 bytes"},
+		"large block":        {string(header(one, "")) + blockOf(1, 1<<40, ""), "block 1: size of 1099511627776 bytes is invalid or exceeds the limit"},
+		"negative block":     {string(header(one, "")) + blockOf(1, -1, ""), "block 1: size of -1 bytes"},
+		"many records":       {string(header(one, "")) + blockOf(1<<40, 1, "\x02"), "block 1: invalid record count 1099511627776 for 1 bytes"},
+		"bytes left":         {string(header(one, "")) + blockOf(1, 2, "\x02\x02"), "block 1: 1 extra bytes after the last record"},
 		"sync":               {string(header(one, "")) + string(binary.AppendVarint(nil, 1)) + "\x02\x02" + strings.Repeat("x", 16), "sync marker"},
-		"a long of nulls":    {string(header(long, "")) + blockOf(1, 10, string(binary.AppendVarint(nil, 1<<61))+"\x00"), "over the limit of 16777216 bytes of JSON"},
-		"a bomb":             {string(header(one, "snappy")) + blockOf(1, 9, "\xff\xff\xff\xff\x0f\x00\x00\x00\x00"), "over the limit of 67108864 bytes"},
-		"a record in itself": {string(header(endless, "")) + blockOf(1, 300, strings.Repeat("\x02", 300)), "nested deeper than 200"},
+		"a long of nulls":    {string(header(long, "")) + blockOf(1, 10, string(binary.AppendVarint(nil, 1<<61))+"\x00"), "exceeds the limit of 16777216 bytes when converted to JSON"},
+		"a bomb":             {string(header(one, "snappy")) + blockOf(1, 9, "\xff\xff\xff\xff\x0f\x00\x00\x00\x00"), "exceeds the limit of 67108864 bytes"},
+		"a record in itself": {string(header(endless, "")) + blockOf(1, 300, strings.Repeat("\x02", 300)), "nesting depth exceeds the limit of 200"},
 	} {
 		if _, err := all(strings.NewReader(test.in)); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: got %v, want %s", name, err, test.want)

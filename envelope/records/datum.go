@@ -77,7 +77,7 @@ func (d *datum) branch(t *avro.Type) (*avro.Type, error) {
 	}
 	n, err := d.long()
 	if err == nil && (n < 0 || n >= int64(len(t.Branches))) {
-		err = fmt.Errorf("branch %d of a union of %d", n, len(t.Branches))
+		err = fmt.Errorf("index %d is out of range for a union of %d branches", n, len(t.Branches))
 	}
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func (d *datum) branch(t *avro.Type) (*avro.Type, error) {
 
 func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 	if depth > maxDepth {
-		return nil, fmt.Errorf("nested deeper than %d", maxDepth)
+		return nil, fmt.Errorf("nesting depth exceeds the limit of %d", maxDepth)
 	}
 	if len(out) > maxRecord {
 		return nil, oversizedRecord()
@@ -98,7 +98,7 @@ func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 	case avro.Boolean:
 		b, err := d.take(1)
 		if err == nil && b[0] > 1 {
-			err = fmt.Errorf("byte %#02x is no boolean", b[0])
+			err = fmt.Errorf("%#02x is not a valid boolean", b[0])
 		}
 		if err != nil {
 			return nil, err
@@ -117,7 +117,7 @@ func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 	case avro.Enum:
 		n, err := d.long()
 		if err == nil && (n < 0 || n >= int64(len(t.Symbols))) {
-			err = fmt.Errorf("symbol %d of %s, which has %d", n, t, len(t.Symbols))
+			err = fmt.Errorf("index %d is out of range for %s, which has %d symbols", n, t, len(t.Symbols))
 		}
 		if err != nil {
 			return nil, err
@@ -136,7 +136,7 @@ func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 }
 
 func oversizedRecord() error {
-	return fmt.Errorf("a record is over the limit of %d bytes of JSON", maxRecord)
+	return fmt.Errorf("record exceeds the limit of %d bytes when converted to JSON", maxRecord)
 }
 
 func (d *datum) record(out []byte, t *avro.Type, depth int) ([]byte, error) {

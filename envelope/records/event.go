@@ -47,7 +47,7 @@ func avroDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) (
 		d := datum{data: value}
 		event, err := d.event(nil, parsed.Root)
 		if err == nil && len(d.data) > 0 {
-			err = fmt.Errorf("%d bytes follow the event", len(d.data))
+			err = fmt.Errorf("%d extra bytes after the event", len(d.data))
 		}
 		return event, err
 	}, nil
@@ -74,7 +74,7 @@ func protobufDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byt
 		}
 		d, ok := file.At(indexes)
 		if !ok || !isEvent(d) {
-			return nil, fmt.Errorf("message %v of the file is no event", indexes)
+			return nil, fmt.Errorf("message indexes %v do not select a message with the envelope's fields", indexes)
 		}
 		return MessageJSON(protobuf.Message{Descriptor: d, Types: types})(message)
 	}, nil
@@ -90,7 +90,7 @@ func indexesOf(format wire.Format, value []byte, ranked []protoreflect.MessageDe
 		return nil, nil, err
 	}
 	if rank >= len(ranked) {
-		return nil, nil, fmt.Errorf("message index %d: the file has %d messages", rank, len(ranked))
+		return nil, nil, fmt.Errorf("message index %d is out of range: the .proto file has %d messages", rank, len(ranked))
 	}
 	return protobuf.MessageIndexes(ranked[rank]), message, nil
 }

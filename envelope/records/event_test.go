@@ -33,11 +33,11 @@ func TestDecoder(t *testing.T) {
 		want, wantError string
 	}{
 		{evctl.Avro, avroEvent, "\x02a\x02\x02b\x00\x00\x00", `{"event_id":"a","event_type":"b","at":"1970-01-01T00:00:00.000Z","many":[],"payload":{}}`, ""},
-		{evctl.Avro, avroEvent, "\x02a\x02\x02b\x00\x00\x00\x00", "", "1 bytes follow the event"},
-		{evctl.Avro, avroEvent, "\x02a\x04", "", "field event_type: branch 2 of a union of 2"},
+		{evctl.Avro, avroEvent, "\x02a\x02\x02b\x00\x00\x00\x00", "", "1 extra bytes after the event"},
+		{evctl.Avro, avroEvent, "\x02a\x04", "", "field event_type: index 2 is out of range for a union of 2 branches"},
 		{evctl.Protobuf, protobufEvent, "\x02\x02\x0a\x01a\x12\x01b\x1a\x02{}", `{"event_id":"a","event_type":"b","payload":{}}`, ""},
-		{evctl.Protobuf, protobufEvent, "\x00", "", "message [0] of the file is no event"},
-		{evctl.Protobuf, protobufEvent, "\x02\x0e", "", "message [7] of the file is no event"},
+		{evctl.Protobuf, protobufEvent, "\x00", "", "message indexes [0] do not select a message with the envelope's fields"},
+		{evctl.Protobuf, protobufEvent, "\x02\x0e", "", "message indexes [7] do not select a message with the envelope's fields"},
 		{evctl.Protobuf, protobufEvent, "", "", "message indexes: unexpected end of data"},
 	} {
 		got, err := decoder(t, test.format, test.schema)(wire.Confluent, []byte(test.value))
@@ -59,9 +59,9 @@ func TestGlueCountsMessagesByName(t *testing.T) {
 	decode := decoder(t, evctl.Protobuf, protobufEvent)
 	for value, want := range map[string]string{
 		"\x00\x0a\x01a\x12\x01b\x1a\x02{}": `{"event_id":"a","event_type":"b","payload":{}}`,
-		"\x01":                             "message [1 0] of the file is no event", // the entry of its map
-		"\x02":                             "message [0] of the file is no event",
-		"\x03":                             "message index 3: the file has 3 messages",
+		"\x01":                             "message indexes [1 0] do not select a message with the envelope's fields", // the entry of its map
+		"\x02":                             "message indexes [0] do not select a message with the envelope's fields",
+		"\x03":                             "message index 3 is out of range: the .proto file has 3 messages",
 		"\x80":                             "message index: not a valid 31-bit varint",
 	} {
 		got, err := decode(wire.Glue, []byte(value))

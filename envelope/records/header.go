@@ -28,14 +28,14 @@ func openContainer(r *bufio.Reader) (*container, error) {
 	}
 	text, ok := meta["avro.schema"]
 	if !ok {
-		return nil, errors.New("header: there is no avro.schema in it")
+		return nil, errors.New("header: avro.schema is missing")
 	}
 	schema, err := avro.Parse(&evctl.Schema{File: "avro.schema", Format: evctl.Avro, Text: text})
 	if err != nil {
 		return nil, fmt.Errorf("header: %w", err)
 	}
 	if schema.Root.Kind != avro.Record {
-		return nil, fmt.Errorf("header: its data are of type %s, an event is a record", schema.Root)
+		return nil, fmt.Errorf("header: the schema has type %s, but events must be records", schema.Root)
 	}
 	c.schema = schema.Root
 	if c.unpack, err = codecOf(string(meta["avro.codec"])); err != nil {
@@ -70,7 +70,7 @@ type bounded struct {
 
 func (b *bounded) take(n int) error {
 	if n < 0 || n > b.left {
-		return fmt.Errorf("it is over the limit of %d bytes", maxHeader)
+		return fmt.Errorf("size exceeds the limit of %d bytes", maxHeader)
 	}
 	b.left -= n
 	return nil
@@ -118,7 +118,7 @@ func (b *bounded) metadata() (map[string][]byte, error) {
 			count = -count
 		}
 		if count < 0 || count > int64(maxEntries-len(meta)) {
-			return nil, fmt.Errorf("more than %d entries of metadata", maxEntries)
+			return nil, fmt.Errorf("more than %d metadata entries", maxEntries)
 		}
 		for range count {
 			key, err := b.bytes()

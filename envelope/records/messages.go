@@ -54,7 +54,7 @@ func (m *messages) next() (envelope.Record, error) {
 	start := m.at
 	size, err := length(m)
 	if err == nil && size > m.limit {
-		err = fmt.Errorf("its length of %d bytes is over the limit of %d", size, m.limit)
+		err = fmt.Errorf("length of %d bytes exceeds the limit of %d", size, m.limit)
 	}
 	if err == nil {
 		m.data = append(m.data[:0], make([]byte, size)...)
@@ -75,7 +75,7 @@ func length(r io.ByteReader) (n uint64, err error) {
 		case err != nil:
 			return 0, err
 		case shift == 63 && b > 1:
-			return 0, errors.New("its length is no varint of 64 bits")
+			return 0, errors.New("length prefix is not a valid 64-bit varint")
 		case b < 0x80:
 			return n | uint64(b)<<shift, nil
 		}

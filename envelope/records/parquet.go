@@ -232,7 +232,7 @@ func (t *table) entry(key, value *parquet.Node) error {
 	column := t.rows.Columns[key.Leaf]
 	_, defined, err := column.Peek()
 	if err == nil && defined < key.Present {
-		err = errors.New("a map without a key")
+		err = errors.New("map entry has no key")
 	}
 	if err != nil {
 		return err

@@ -48,7 +48,7 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 	}
 	ahead := bufio.NewReaderSize(unpacked, readAhead)
 	if begins(ahead, parquetMagic) {
-		return nil, errors.Join(errors.New("parquet: it is read from its end: name the file itself, not packed"), unpacked.Close())
+		return nil, errors.Join(errors.New("parquet: the file cannot be read as a stream: pass an uncompressed Parquet file"), unpacked.Close())
 	}
 	if !begins(ahead, avroMagic) {
 		text, err := textenc.NewReader(ahead)

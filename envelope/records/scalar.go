@@ -61,7 +61,7 @@ func (d *datum) text(out []byte, t *avro.Type) (_ []byte, err error) {
 	}
 	switch {
 	case t.Logical.Name == "decimal" && (len(b) > maxDecimal || t.Logical.Scale > maxDecimal):
-		return nil, fmt.Errorf("a decimal of %d bytes and scale %d is over the limit of %d", len(b), t.Logical.Scale, maxDecimal)
+		return nil, fmt.Errorf("decimal of %d bytes with scale %d exceeds the limit of %d", len(b), t.Logical.Scale, maxDecimal)
 	case t.Logical.Name == "decimal":
 		return appendDecimal(out, b, t.Logical.Scale), nil
 	case t.Logical.Name == "uuid" && t.Kind == avro.Fixed:
@@ -90,7 +90,7 @@ func (d *datum) long() (int64, error) {
 		return 0, io.ErrUnexpectedEOF
 	}
 	if size < 0 {
-		return 0, errors.New("a number of more than 64 bits")
+		return 0, errors.New("varint overflows 64 bits")
 	}
 	d.data = d.data[size:]
 	return n, nil
@@ -99,7 +99,7 @@ func (d *datum) long() (int64, error) {
 func (d *datum) sized() ([]byte, error) {
 	n, err := d.long()
 	if err == nil && (n < 0 || n > int64(len(d.data))) {
-		err = fmt.Errorf("a length of %d, %d bytes are left", n, len(d.data))
+		err = fmt.Errorf("invalid length %d: %d bytes remain", n, len(d.data))
 	}
 	if err != nil {
 		return nil, err
@@ -114,7 +114,7 @@ func appendSized(out, b []byte, kind avro.Kind) ([]byte, error) {
 		return append(base64.StdEncoding.AppendEncode(out, b), '"'), nil
 	}
 	if !utf8.Valid(b) {
-		return nil, errors.New("a string that is not UTF-8")
+		return nil, errors.New("string is not valid UTF-8")
 	}
 	return jsondoc.AppendString(out, string(b)), nil
 }

@@ -68,4 +68,4 @@ func agree(t *rapid.T, text string, program *checker.Program, peer *avro.Schema,
 }
 
 // laxer matches what twmb passes over.
-var laxer = regexp.MustCompile("its size says|not UTF-8|is no boolean")
+var laxer = regexp.MustCompile("its size field says|not valid UTF-8|not a valid boolean")

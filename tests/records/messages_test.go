@@ -206,9 +206,9 @@ func TestMessages(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		string(file[:whole[1]]) + "\xff\xff\xff\xff\x0f":   "message 2, at byte 93: its length of 4294967295 bytes is over the limit of 1000",
-		"\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02":         "message 1, at byte 0: its length is no varint of 64 bits",
-		"\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x7f": "message 1, at byte 0: its length is no varint of 64 bits",
+		string(file[:whole[1]]) + "\xff\xff\xff\xff\x0f":   "message 2, at byte 93: length of 4294967295 bytes exceeds the limit of 1000",
+		"\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02":         "message 1, at byte 0: length prefix is not a valid 64-bit varint",
+		"\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x7f": "message 1, at byte 0: length prefix is not a valid 64-bit varint",
 		"\x05ab": "message 1, at byte 0: unexpected EOF",
 	} {
 		if _, err := read([]byte(text), 1000); err == nil || err.Error() != want {

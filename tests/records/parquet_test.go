@@ -134,7 +134,7 @@ func TestParquetThroughAPipe(t *testing.T) {
 	w := gzip.NewWriter(&packed)
 	io.WriteString(w, whole)
 	w.Close()
-	for want, text := range map[string]string{"parquet: ": whole[:100], "name the file itself": packed.String()} {
+	for want, text := range map[string]string{"parquet: ": whole[:100], "pass an uncompressed Parquet file": packed.String()} {
 		if _, err := ci.Validate(t.Context(), nil, ci.Validation{Inputs: []ci.Events{piped("stdin", text)}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
