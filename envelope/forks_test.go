@@ -40,7 +40,7 @@ func TestForks(t *testing.T) {
 		{"other content", version("a", 1, 1, "x"), version("a", 1, 1, "y"), `version 1 of "order/a" has different content in the two dumps`},
 		{"another epoch", version("a", 1, 1, "x"), version("a", 1, 2, "x"), `version 1 of "order/a" has epoch 2 in this dump and epoch 1 in the other`},
 		{"the higher epoch counts", version("a", 1, 2, "x") + version("a", 1, 1, "z"), version("a", 1, 1, "y") + version("a", 1, 2, "x"), ""},
-		{"no epoch is the first", version("a", 1, 1, "x"), strings.Replace(version("a", 1, 1, "x"), `"writer_epoch":1,`, "", 1), `different content`},
+		{"no epoch is the first", version("a", 1, 1, "x"), strings.Replace(version("a", 1, 1, "x"), `"writer_epoch":1,`, "", 1), `different content in the two dumps`},
 		{"spelled otherwise", version("a", 1, 1, "x"), `{"aggregate_version" : 1, "payload": {"note":"\u0078"}, "writer_epoch":1,"aggregate_id":"\u0061", "aggregate_type":"order","event_id":"e"}`, ""},
 		{"of another type", version("a", 1, 1, "x"), strings.Replace(version("a", 1, 1, "y"), "order", "cart", 1), ""},
 		{"an array", "[" + version("a", 1, 1, "x") + "," + version("b", 1, 1, "x") + "]", version("b", 1, 1, "y"), `version 1 of "order/b" has different content in the two dumps`},
