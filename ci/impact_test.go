@@ -85,7 +85,7 @@ func TestCanDeploy(t *testing.T) {
 			t.Errorf("%s: got %q, %v, %v", service, out.Answer, err, out.Findings)
 		}
 	}
-	for service, want := range map[string]string{"idle": "publishes and consumes nothing", "none": "no contract of this name"} {
+	for service, want := range map[string]string{"idle": "publishes and consumes nothing", "none": "no contract has this name"} {
 		out, err := CanDeploy(t.Context(), Options{Dir: r.root, Now: now}, service)
 		if err == nil || !strings.Contains(err.Error(), want) || code(out, err) != ExitUsage {
 			t.Errorf("%s: got %v", service, err)

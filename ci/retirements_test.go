@@ -56,7 +56,7 @@ func TestRetirementWaitsForReplays(t *testing.T) {
 	for spec, want := range map[string]string{
 		"  consumes: [{topic: orders.events, events: {order.paid: [2]}, replays: true, replayWindow: 365d}]\n": "the replays of billing for 365d",
 		"  consumes: [{topic: orders.events, events: {order.paid: [2]}, replays: true}]\n":                     "",
-		"  consumes: [{topic: other, events: {order.paid: [2]}}]\n":                                            "not known how long its events can be read: topic other: the topics file has no retention.ms of it",
+		"  consumes: [{topic: other, events: {order.paid: [2]}}]\n":                                            "not known how long its events can be read: topic other: the topics file has no retention.ms for this topic",
 	} {
 		out := retirement(t, "billing/contract.yaml", contractOf("billing", spec)).must(only("registry"))
 		if want == "" && len(out.Findings) == 0 {
@@ -71,7 +71,7 @@ func TestRetirementWaitsForReplays(t *testing.T) {
 // Where nobody declares what they read, nothing proves that nobody reads.
 func TestRetirementNeedsDeclarations(t *testing.T) {
 	out := retirement(t).must(only("registry"))
-	if len(out.Findings) != 1 || out.Findings[0].Rule != "registry/retirement-unproven" || !strings.Contains(out.Findings[0].Message, "the consumers: no contract declares any") {
+	if len(out.Findings) != 1 || out.Findings[0].Rule != "registry/retirement-unproven" || !strings.Contains(out.Findings[0].Message, "the consumers: no contract declares a consumer") {
 		t.Errorf("got %v", out.Findings)
 	}
 }
@@ -98,7 +98,7 @@ func TestLimitsAreReadStrictly(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	r.write("replay.yaml", "archive: 30 days\n")
-	if _, err := r.run(only("registry")); err == nil || !strings.Contains(err.Error(), "is no duration") {
+	if _, err := r.run(only("registry")); err == nil || !strings.Contains(err.Error(), "is not a valid duration") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -35,7 +35,7 @@ type Service struct {
 }
 
 // ErrUnknownService says that no contract has a name that Options ask for.
-var ErrUnknownService = errors.New("no contract of this name")
+var ErrUnknownService = errors.New("no contract has this name")
 
 // Check judges the services whose contracts the globs find below the root of
 // fsys. A contract that cannot be read is a finding, and the others are judged
@@ -89,7 +89,7 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 			return nil, Result{}, err
 		}
 		if c != nil && names[c.Metadata.Name] != "" {
-			findings = append(findings, invalid(c.Position("metadata", "name"), "service %s has a contract in %s already, want one", c.Metadata.Name, names[c.Metadata.Name]))
+			findings = append(findings, invalid(c.Position("metadata", "name"), "service %s has a contract in %s already; service names must be unique", c.Metadata.Name, names[c.Metadata.Name]))
 			c = nil
 		}
 		out.Invalid = append(out.Invalid, findings...)
@@ -169,7 +169,7 @@ func unjoin(err error) []error {
 func invalid(at evctl.Position, message string, args ...any) evctl.Finding {
 	f := contract.Invalid.At(at, message, args...)
 	f.Subject = at.File
-	f.Key = f.Message
+	f.Key = invalidKey(f.Message)
 	return f
 }
 
@@ -191,8 +191,8 @@ func known(fleet []*service.Service, names []string) error {
 	return nil
 }
 
-// testify adds what other tools report under the rule's name.
-func testify(s *service.Service, rule evctl.Rule, sheet *verdict.Sheet) {
+// addExternalFindings adds what other tools report under the rule's name.
+func addExternalFindings(s *service.Service, rule evctl.Rule, sheet *verdict.Sheet) {
 	found, _ := s.Reported(append([]string{rule.ID}, rule.Aliases...)...)
 	for _, r := range found {
 		sheet.Fail(r.Position, "%s", r.Message)
@@ -206,10 +206,10 @@ func judge(s *service.Service, o Options) Service {
 	for i, rule := range rules.All() {
 		var sheet verdict.Sheet
 		checks[i](s, &sheet)
-		testify(s, rule, &sheet)
+		addExternalFindings(s, rule, &sheet)
 		for _, v := range sheet.Verdicts {
 			v.Rule, v.Clause, v.Service = rule.ID, rule.Aliases[0], out.Name
-			weigh(&v, rule, o)
+			setSeverity(&v, rule, o)
 			out.Verdicts = append(out.Verdicts, v)
 		}
 	}

@@ -44,8 +44,8 @@ func judged(t *testing.T, fsys fstest.MapFS, o contracts.Options) contracts.Resu
 	return result
 }
 
-// Seed 004 prints two operations for operators that take no key.
-func TestOperatorEndpointsOfTheSeed(t *testing.T) {
+// Operator endpoints need an idempotency key like any other.
+func TestOperatorEndpointsNeedKeys(t *testing.T) {
 	result := judged(t, fstest.MapFS{
 		"contract.yaml": contract("ledger", "  openapi: openapi.yaml\n"),
 		"openapi.yaml": file(`openapi: 3.0.3

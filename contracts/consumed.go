@@ -68,13 +68,13 @@ func consumed(ctx context.Context, c *service.Contract, o Options) ([]evctl.Find
 
 // silent is an entry that names no event types.
 func silent(c *service.Contract, list, topic string, i int) evctl.Finding {
-	f := contract.EventUnknown.At(c.Position("spec", list, i), "%s %s at topic %s and does not say which event types", c.Metadata.Name, list, topic)
+	f := contract.EventUnknown.At(c.Position("spec", list, i), "%s %s topic %s but does not list the event types", c.Metadata.Name, list, topic)
 	f.Subject, f.Key = c.Metadata.Name, list+" "+topic
 	return f
 }
 
 func unknown(c *service.Contract, event string, keys []any, verb string) evctl.Finding {
-	f := contract.EventUnknown.At(c.Position(keys...), "%s %s %s, of which no registry that was asked has a version", c.Metadata.Name, verb, event)
+	f := contract.EventUnknown.At(c.Position(keys...), "%s %s %s, which was not found in any registry that was queried", c.Metadata.Name, verb, event)
 	f.Subject, f.Key = c.Metadata.Name, event
 	return f
 }
@@ -122,7 +122,7 @@ func (j *consumption) want() string {
 		}
 	}
 	if len(numbers) == 0 {
-		return "and no version of it is left"
+		return "and it has no active version"
 	}
 	return "want one of " + strings.Join(numbers, ", ")
 }
@@ -141,7 +141,7 @@ func (j *consumption) fields(ctx context.Context) []evctl.Finding {
 		})
 		if !known {
 			found = append(found, j.finding(contract.ReadsUnknown, j.event+" "+name, []any{"reads", i},
-				"no version of %s that it lists has the field %s%s", j.event, name, suggest.Hint(name, beside)))
+				"no listed version of %s has the field %s%s", j.event, name, suggest.Hint(name, beside)))
 		}
 	}
 	return found

@@ -20,8 +20,8 @@ func Propose(name, owner, file string, document []byte) (string, error) {
 	}
 	s := &service.Service{Contract: &service.Contract{}, API: service.Input[*openapi.Document]{Value: doc, State: service.Present}}
 	var b strings.Builder
-	fmt.Fprintf(&b, `# What the service promises. evctl rfc judges it, clause by clause; evctl schema
-# contract describes this file.
+	fmt.Fprintf(&b, `# The service contract, which evctl rfc checks against the standard.
+# evctl schema contract prints the JSON Schema of this file.
 apiVersion: %s
 kind: %s
 metadata: {name: %s, owner: %s}
@@ -30,15 +30,15 @@ spec:
 `, service.APIVersion, service.Kind, strconv.Quote(name), strconv.Quote(owner), strconv.Quote(file))
 	endpoints := s.Endpoints()
 	if ttl := commonTTL(endpoints); ttl != "" {
-		fmt.Fprintf(&b, "  idempotency: {ttl: %s} # as the document publishes it\n", ttl)
+		fmt.Fprintf(&b, "  idempotency: {ttl: %s} # from the OpenAPI document\n", ttl)
 	}
 	if len(endpoints) > 0 {
-		b.WriteString("  # Say moneyMoving: true where money moves, and idempotency: {mode: none} where\n  # nothing changes.\n  operations:\n")
+		b.WriteString("  # Set moneyMoving: true on operations that move money, and\n  # idempotency: {mode: none} on those that change nothing.\n  operations:\n")
 	}
 	named := 0
 	for _, e := range endpoints {
 		if e.ID == "" {
-			fmt.Fprintf(&b, "    # %s has no operationId, and cannot be named here\n", strings.Join(strings.Fields(e.Name()), " "))
+			fmt.Fprintf(&b, "    # %s has no operationId, so it cannot be listed here\n", strings.Join(strings.Fields(e.Name()), " "))
 			continue
 		}
 		named++

@@ -85,7 +85,7 @@ func (l *linter) disable(s Settings) error {
 	for _, name := range s.Disable {
 		id := "lint/" + strings.TrimPrefix(name, "lint/")
 		if !slices.ContainsFunc(rules.All(), func(r evctl.Rule) bool { return r.ID == id }) {
-			return fmt.Errorf("disable names %q, which is no rule", name)
+			return fmt.Errorf("disable: unknown rule %q", name)
 		}
 		l.disabled = append(l.disabled, id)
 	}
@@ -113,7 +113,7 @@ func (l *linter) GetLoadMode() string { return register.LoadModeTypesInfo }
 // BuildAnalyzers returns the one analyzer that runs all rules.
 func (l *linter) BuildAnalyzers() ([]*analysis.Analyzer, error) {
 	return []*analysis.Analyzer{{
-		Name: "evctl", Doc: "judges code that writes state and publishes events",
+		Name: "evctl", Doc: "checks code that writes state and publishes events",
 		URL: "https://github.com/evctl/evctl/blob/main/docs/guides/lint.md",
 		Run: l.run, FactTypes: []analysis.Fact{new(summary)},
 	}}, nil

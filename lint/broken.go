@@ -33,13 +33,13 @@ func (o Options) broken(b load.Broken) evctl.Finding {
 	if at.Filename == "" {
 		p = evctl.Position{File: path.Join(o.relative(o.Dir), "go.mod")}
 	}
-	how := "was analysed in part"
+	how := "was only partly analysed"
 	if b.Whole {
 		how = "was not analysed"
 	}
 	message, _, _ = strings.Cut(message, "\n")
 	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
 	f.Severity, f.Confidence = evctl.Warning, link.High.String()
-	f.Subject, f.Remedy = b.Path, "mend the code; if imports are missing, run go mod download"
+	f.Subject, f.Remedy = b.Path, "fix the compile error; if imports are missing, run go mod download"
 	return f
 }

@@ -59,7 +59,7 @@ func betweenJSON(ctx context.Context, j judge, old, new *evctl.Schema) ([]report
 	}
 	w := &walk{old: before, new: after, met: map[[2]*jsondoc.Node]*span{}}
 	if w.schemas(place{}, before.root, after.root); !w.spend(0) {
-		return nil, fmt.Errorf("list the changes from %s to %s: over the limit of %d statements, or of %d levels through references; evctl compat tells what breaks",
+		return nil, fmt.Errorf("list the changes from %s to %s: over the limit of %d keywords or %d levels of references; use evctl compat to find breaking changes",
 			old.File, new.File, maxWork/statementWork, maxDepth)
 	}
 	changes, err := j.all(ctx, w)

@@ -62,7 +62,7 @@ func typed(s statement) string {
 func valueWords(at place, was, is statement) string {
 	s, words := cmp.Or(is, was), "value %s%s %s"
 	if s.keyword != "enum" {
-		words = "known value %s of the open list%s %s"
+		words = "known value %s of the open enum%s %s"
 	}
 	return fmt.Sprintf(words, text.Clip(string(s.Canonical()), maxBrief), of(at.name), kindOf(was, is))
 }
@@ -133,9 +133,9 @@ func tendency(kind report.ChangeKind, keyword string, old, new *node) string {
 	case keyword != "const" && cmp.Or(new, old).text == "false":
 		return ""
 	case kind == report.Added:
-		return ", which allows less"
+		return ", which accepts fewer values"
 	case kind == report.Removed:
-		return ", which allows more"
+		return ", which accepts more values"
 	case !upper && !lower:
 		return ""
 	}
@@ -145,9 +145,9 @@ func tendency(kind report.ChangeKind, keyword string, old, new *node) string {
 		return ""
 	}
 	if (is.Cmp(was) > 0) == upper {
-		return ", which allows more"
+		return ", which accepts more values"
 	}
-	return ", which allows less"
+	return ", which accepts fewer values"
 }
 
 // number reads a number short enough to compare.

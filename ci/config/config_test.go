@@ -116,7 +116,7 @@ func TestParseNamesThePlaceOfAFault(t *testing.T) {
 		"version: 1\nschemas: [{path: /a.avsc, subject: a}]":                               `evctl.yaml:2:12: path "/a.avsc" must be relative to this file and use forward slashes`,
 		"version: 1\nlint: {sinks: [{match: acme.F, effect: publsh}]}":                     `evctl.yaml:2:16: unknown effect "publsh": did you mean "publish"?`,
 		"version: 1\nlint: {sinks: [{match: Emit}]}":                                       `evctl.yaml:2:16: match "Emit", want a function like example.com/bus.Emit or (*example.com/bus.Client).Emit`,
-		"version: 1\nlint: {sinks: [{match: acme.F, args: {topic: first}}]}":               `evctl.yaml:2:46: "first" is no argument, want its number, counted from 0, or recv`,
+		"version: 1\nlint: {sinks: [{match: acme.F, args: {topic: first}}]}":               `evctl.yaml:2:46: "first" is not a valid argument: want a zero-based index or recv`,
 		"version: 1\nsemantics: {policy: lenien}":                                          `evctl.yaml:2:13: unknown value "lenien": did you mean "lenient"?`,
 		"version: 1\nsemantics: {protobuf: xml}":                                           `evctl.yaml:2:13: unknown value "xml": want one of wire, wire_json, source`,
 		"version: 1\ncompatibility: FULLL":                                                 `evctl.yaml:2:16: unknown compatibility mode "FULLL": want NONE, BACKWARD, FORWARD or FULL, each but NONE also with _ALL`,

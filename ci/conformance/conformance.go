@@ -136,7 +136,7 @@ func about(v verdict.Verdict) string {
 func said(v verdict.Verdict) string {
 	text := v.Message
 	if v.Due != "" {
-		text += ", an error after " + v.Due
+		text += "; becomes an error after " + v.Due
 	}
 	if v.Views != "" && needsAttention(v.Outcome) {
 		text += " (see " + v.Views + ")"

@@ -23,7 +23,7 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 			}
 		}
 	}
-	b.WriteString("\n<details><summary>all clauses</summary>\n\n| clause | level | asks for | outcome |\n|---|---|---|---|\n")
+	b.WriteString("\n<details><summary>all clauses</summary>\n\n| clause | level | requirement | outcome |\n|---|---|---|---|\n")
 	for _, c := range r.Clauses {
 		outcome := string(c.Outcome)
 		if c.Rule == "" {

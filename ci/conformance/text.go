@@ -77,7 +77,7 @@ func textMissing(b *strings.Builder, r *Report, style Style) {
 		}
 	}
 	if len(order) > 0 {
-		b.WriteString("\nMissing to judge:\n")
+		b.WriteString("\nMissing inputs:\n")
 	}
 	for _, l := range order {
 		fmt.Fprintf(b, "  %s: %s  %s\n    for %s\n", report.Clean(l.service), report.Clean(l.why), l.at, strings.Join(clauses[l], ", "))

@@ -53,7 +53,7 @@ func (p *Past) Claims(subject, topic string) []Claim {
 	var out []Claim
 	topics := p.topicsOf(subject, topic)
 	if len(topics) == 0 {
-		out = append(out, Claim{Who: "the topic of " + subject, Why: "no contract and no subject.yaml names it"})
+		out = append(out, Claim{Who: "the topic of " + subject, Why: "no contract or subject.yaml names the topic"})
 	}
 	for _, name := range topics {
 		out = append(out, p.topic(name))
@@ -93,7 +93,7 @@ func (p *Past) topic(name string) Claim {
 	case p.topics.State != service.Present:
 		claim.Why = p.topics.Why
 	case !ok || settings.Retention == 0:
-		claim.Why = "the topics file has no retention.ms of it"
+		claim.Why = "the topics file has no retention.ms for this topic"
 	default:
 		claim.For, claim.Position = service.Duration{Duration: plus(settings.Retention, settings.Segment), Set: true}, settings.Position
 	}
@@ -127,6 +127,6 @@ func (p *Past) Replay(c Consumer) Claim {
 			return claim
 		}
 	}
-	claim.Why = fmt.Sprintf("neither its contract nor org.replay says how far back they reach, nor how long the archive of %s keeps events", c.Topic)
+	claim.Why = fmt.Sprintf("neither the contract nor org.replay sets a replay window or an archive retention for %s", c.Topic)
 	return claim
 }

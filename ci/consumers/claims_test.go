@@ -72,7 +72,7 @@ func TestClaims(t *testing.T) {
 
 func TestLimitsThatCannotBeRead(t *testing.T) {
 	for text, want := range map[string]string{
-		"archive: soon\n":                 `"soon" is no duration`,
+		"archive: soon\n":                 `"soon" is not a valid duration`,
 		"windw: 1d\n":                     `unknown key "windw": did you mean "window"?`,
 		"topics: {t: {archiv: 1d}}\n":     `unknown key "archiv": did you mean "archive"?`,
 		"archive: [\n":                    "r.yaml:",

@@ -72,11 +72,11 @@ func Readers(list []Consumer) []impact.Consumer {
 func (d *Declared) Unknown() string {
 	switch {
 	case len(d.Unasked) > 0:
-		return d.Unasked[0] + " is not asked"
+		return d.Unasked[0] + " was not queried"
 	case len(d.Unread) > 0:
 		return d.Unread[0].Position.File + " cannot be read"
 	case len(d.Consumers) == 0:
-		return "no contract declares any"
+		return "no contract declares a consumer"
 	}
 	return ""
 }

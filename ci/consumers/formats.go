@@ -62,7 +62,7 @@ func Markdown(w io.Writer, t *Table) error {
 		if len(f.Consumers) > 0 {
 			hits = strings.Join(f.Consumers, ", ")
 		}
-		fmt.Fprintf(&b, "- **%s** %s [`%s`](%s), %s; hits %s\n", f.Severity, report.EscapeMarkdown(f.Message), f.Rule, report.RuleURL(f.Rule),
+		fmt.Fprintf(&b, "- **%s** %s [`%s`](%s), %s; affects %s\n", f.Severity, report.EscapeMarkdown(f.Message), f.Rule, report.RuleURL(f.Rule),
 			report.EscapeMarkdown(f.Position.String()), report.EscapeMarkdown(hits))
 	}
 	_, err := io.WriteString(w, b.String())
@@ -77,7 +77,7 @@ func (t *Table) nobody() string {
 	if t.Subject == "" {
 		return "no contract declares a consumer"
 	}
-	return "no contract declares to read " + t.Subject
+	return "no contract declares a consumer of " + t.Subject
 }
 
 func (t *Table) columns() []string {

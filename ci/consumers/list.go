@@ -40,7 +40,7 @@ func fetch(ctx context.Context, address string) ([]byte, error) {
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("consumers: %s answers %s", address, response.Status)
+		return nil, fmt.Errorf("consumers: %s returned %s", address, response.Status)
 	}
 	text, err := io.ReadAll(io.LimitReader(response.Body, MaxList+1))
 	if err == nil && len(text) > MaxList {
@@ -62,7 +62,7 @@ func parseList(file string, text []byte) ([]Consumer, error) {
 	l := lister{doc: doc}
 	list := doc.Root.Get("consumers")
 	if list == nil || list.Kind != jsondoc.Array {
-		return nil, l.wrong(doc.Root, "no list of consumers, want what evctl consumers -f json writes")
+		return nil, l.wrong(doc.Root, "want the output of evctl consumers -f json")
 	}
 	var out []Consumer
 	for _, n := range list.Items {
@@ -91,7 +91,7 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 	c := Consumer{Service: text("service"), Owner: text("owner"), Subject: text("subject"), Topic: text("topic"), Group: text("group"),
 		Position: l.doc.Position(n.Start, n.End)}
 	if c.Service == "" || c.Subject == "" {
-		return c, l.wrong(n, "a consumer without service or subject")
+		return c, l.wrong(n, "a consumer must have a service and a subject")
 	}
 	replays := n.Get("replays")
 	c.Replays = replays != nil && replays.Bool
@@ -102,14 +102,14 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 	}
 	for _, field := range n.ItemsOf("reads") {
 		if field.Kind != jsondoc.String || !strings.HasPrefix(field.Text, "/") {
-			return c, l.wrong(field, "no field, want a JSON pointer")
+			return c, l.wrong(field, "invalid field: want a JSON pointer")
 		}
 		c.Reads = append(c.Reads, field.Text)
 	}
 	for _, version := range n.ItemsOf("versions") {
 		number, err := strconv.Atoi(version.Text)
 		if err != nil || version.Kind != jsondoc.Number || number < 1 {
-			return c, l.wrong(version, "no version, want a number above 0")
+			return c, l.wrong(version, "invalid version: want a positive integer")
 		}
 		c.Versions = append(c.Versions, number)
 	}

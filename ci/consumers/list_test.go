@@ -66,12 +66,12 @@ func TestListsRoundTrip(t *testing.T) {
 
 func TestListsAreReadStrictly(t *testing.T) {
 	for text, want := range map[string]string{
-		`[]`:                                "no list of consumers",
-		`{"consumers": {}}`:                 "no list of consumers",
-		`{"consumers": [{"service": "a"}]}`: "1:16: a consumer without service or subject",
-		`{"consumers": [{"service": "a", "subject": "b", "versions": [0]}]}`:        "no version",
-		`{"consumers": [{"service": "a", "subject": "b", "reads": ["x"]}]}`:         "no field",
-		`{"consumers": [{"service": "a", "subject": "b", "replayWindow": "long"}]}`: "is no duration",
+		`[]`:                                "want the output of evctl consumers",
+		`{"consumers": {}}`:                 "want the output of evctl consumers",
+		`{"consumers": [{"service": "a"}]}`: "1:16: a consumer must have a service and a subject",
+		`{"consumers": [{"service": "a", "subject": "b", "versions": [0]}]}`:        "invalid version",
+		`{"consumers": [{"service": "a", "subject": "b", "reads": ["x"]}]}`:         "invalid field",
+		`{"consumers": [{"service": "a", "subject": "b", "replayWindow": "long"}]}`: "is not a valid duration",
 		`{"consumers": [], "consumers": []}`:                                        "duplicate",
 	} {
 		_, err := parseList("l.json", []byte(text))

@@ -64,7 +64,7 @@ func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error
 			return err
 		}
 		if err := d.readList(place, text); err != nil {
-			return &PlaceError{place, "no list of consumers: " + err.Error()}
+			return &PlaceError{place, "not a valid consumer list: " + err.Error()}
 		}
 		return nil
 	}
@@ -97,7 +97,7 @@ func readFile(s Sources, file string) ([]byte, error) {
 type PlaceError struct{ Place, Why string }
 
 func (e *PlaceError) Error() string {
-	return e.Place + ": " + e.Why + ", so nobody knows who reads there"
+	return e.Place + ": " + e.Why + ", so the consumers declared there are unknown"
 }
 
 // readFolder reads the contracts of other repositories. Their files are named
@@ -107,7 +107,7 @@ func (d *Declared) readFolder(cfg *config.Config, fsys fs.FS, folder string) err
 	if !isFolder(fsys, folder) { // not in git, or outside of it
 		disk := filepath.Join(cfg.Root, filepath.FromSlash(folder))
 		if info, err := os.Stat(disk); err != nil || !info.IsDir() {
-			return &PlaceError{folder, "no folder with contracts"}
+			return &PlaceError{folder, "not a directory of contracts"}
 		}
 		from, below, prefix = os.DirFS(disk), ".", folder
 	}

@@ -123,7 +123,7 @@ func (d *Dashboard) conformance() conformance {
 		}
 		for _, column := range c.Clauses {
 			v := verdicts[column.ID]
-			row.Cells = append(row.Cells, cell{v.Outcome.Look(), or(string(v.Outcome), "not judged"), v.Why})
+			row.Cells = append(row.Cells, cell{v.Outcome.Look(), or(string(v.Outcome), "not checked"), v.Why})
 		}
 		c.Services = append(c.Services, row.close())
 	}

@@ -19,7 +19,7 @@ func DayOf(t time.Time) Day {
 // ParseDay reads YYYY-MM-DD.
 func ParseDay(text string) (Day, error) {
 	if _, err := time.Parse(time.DateOnly, text); err != nil {
-		return "", fmt.Errorf("%q is no day, want YYYY-MM-DD", text)
+		return "", fmt.Errorf("%q is not a valid date: want YYYY-MM-DD", text)
 	}
 	return Day(text), nil
 }

@@ -163,7 +163,7 @@ func expiryChart(rows []exceptionRow, day Day) chart {
 			columns[len(columns)-1].Count++
 		}
 	}
-	return chart{"expiry", "When they expire", "Approved exceptions by the month of their last day; those that are over stand first.", columns}
+	return chart{"expiry", "Expiry dates", "Approved exceptions by month of expiry; expired exceptions come first.", columns}
 }
 
 // decisionChart counts decided exceptions by the business days it took.

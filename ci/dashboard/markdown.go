@@ -33,7 +33,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	})
 	b.schemas(&p)
 	b.section("Repositories", len(p.Sources), "No repository was read.")
-	b.table([]string{"repository", "state", "commit", "looked at", "not looked at", "notes"}, len(p.Sources), func(i int) []string {
+	b.table([]string{"repository", "state", "commit", "checked", "not checked", "notes"}, len(p.Sources), func(i int) []string {
 		s := p.Sources[i]
 		notes := append([]string{}, s.Notes...)
 		if s.Unjudged != "" {
@@ -69,19 +69,19 @@ func (b *markdown) table(head []string, n int, row func(i int) []string) {
 		b.line("| %s |", strings.Join(row(i), " | "))
 	}
 	if n > MaxRows {
-		b.line("\n%d more are left out here.", n-MaxRows)
+		b.line("\n%d more are not shown.", n-MaxRows)
 	}
 }
 
 func (b *markdown) exceptions(p *page) {
-	b.section("Exceptions", len(p.Exceptions), "No exception is filed.")
+	b.section("Exceptions", len(p.Exceptions), "No exceptions are filed.")
 	var open []exceptionRow
 	for _, r := range p.Exceptions {
 		if r.Open() {
 			open = append(open, r)
 		}
 	}
-	b.table([]string{"exception", "state", "owner", "last day", "waives", "decision", "repository"}, len(open), func(i int) []string {
+	b.table([]string{"exception", "state", "owner", "expires", "waives", "decision", "repository"}, len(open), func(i int) []string {
 		r := open[i]
 		return []string{text(r.ID), text(r.State), text(or(r.Owner, "–")), text(r.lastDay()), code(strings.Join(r.Rules, " ")), text(r.decision()), text(r.Repository)}
 	})
@@ -89,7 +89,7 @@ func (b *markdown) exceptions(p *page) {
 		return
 	}
 	b.line("")
-	b.table(append(append([]string{"owner"}, p.States...), "oldest", "next last day"), len(p.Owners), func(i int) []string {
+	b.table(append(append([]string{"owner"}, p.States...), "oldest", "next expiry"), len(p.Owners), func(i int) []string {
 		o := p.Owners[i]
 		cells := []string{text(o.Owner)}
 		for _, s := range p.States {
@@ -138,7 +138,7 @@ func (b *markdown) debt(p *page) {
 
 func (b *markdown) conformance(p *page) {
 	c := p.Conformance
-	b.section("Conformance", len(c.Services), "No service contract was judged.")
+	b.section("Conformance", len(c.Services), "No service contract was checked.")
 	head := []string{"", "pass"}
 	for _, o := range p.Outcomes[1:] {
 		head = append(head, string(o))

@@ -33,7 +33,7 @@ func (d *Dashboard) goals() []goal {
 	inTime, decided := decidedInTime(d.exceptionRows())
 	decisions := goal{ID: "decisions", Name: "Exceptions decided in time", Target: fmt.Sprintf("within %d business days", DecisionLimit), Value: share(inTime, decided, "")}
 	if decided == 0 {
-		decisions = unknown(decisions, "no exception with a day of filing has been decided")
+		decisions = unknown(decisions, "no exception with a filing date has been decided")
 	} else {
 		decisions = met(decisions, inTime == decided)
 	}
@@ -71,11 +71,11 @@ func (d *Dashboard) coverage(g goal, c *Coverage) goal {
 	case c.Compliant == c.Total:
 		return met(g, true)
 	case c.Due == "":
-		g.State, g.Tone, g.Detail = "not yet", warn, "no configuration names the day of adoption (org.adopted)"
+		g.State, g.Tone, g.Detail = "not yet", warn, "org.adopted is not set in any configuration"
 	case d.Day <= c.Due:
-		g.State, g.Tone, g.Detail = "not yet", note, "there is time until "+string(c.Due)
+		g.State, g.Tone, g.Detail = "not yet", note, "the deadline is "+string(c.Due)
 	default:
-		g.Detail = "there was time until " + string(c.Due)
+		g.Detail = "the deadline was " + string(c.Due)
 		return met(g, false)
 	}
 	return g
@@ -94,12 +94,12 @@ func (d *Dashboard) measured(name string) (sum float64, services int) {
 }
 
 func (d *Dashboard) duplicates() goal {
-	g := goal{ID: "duplicates", Name: "Suspected duplicate effects", Target: "0 a quarter"}
+	g := goal{ID: "duplicates", Name: "Suspected duplicate effects", Target: "0 per quarter"}
 	sum, services := d.measured(Duplicates)
 	if services == 0 {
-		return unknown(g, "no service's metrics hold dup_detector_suspected_duplicates_total")
+		return unknown(g, "no service reports dup_detector_suspected_duplicates_total")
 	}
-	g.Value, g.Detail = number(sum), "since the counters began, of "+textfmt.Count(services, "service", "services")
+	g.Value, g.Detail = number(sum), "since the counters started, across "+textfmt.Count(services, "service", "services")
 	return met(g, sum == 0)
 }
 
@@ -112,15 +112,15 @@ func (d *Dashboard) unknownOutcomes() goal {
 	operations, counting := d.measured(Operations)
 	switch {
 	case services == 0:
-		return unknown(g, "no service's metrics hold ops_unknown_outcome_total with an age_bucket over 24 hours")
+		return unknown(g, "no service reports ops_unknown_outcome_total with an age_bucket over 24 hours")
 	case counting == 0:
-		return unknown(g, number(old)+" of them, and no contract names the metric that counts operations (operationsTotal)")
+		return unknown(g, number(old)+" unknown outcomes, but no contract sets metrics.operationsTotal, so the rate is unknown")
 	case operations < enough:
-		return unknown(g, fmt.Sprintf("%s of %s operations: it takes %s to tell", number(old), number(operations), number(enough)))
+		return unknown(g, fmt.Sprintf("%s of %s operations; at least %s operations are needed to measure the rate", number(old), number(operations), number(enough)))
 	}
 	percent := old / operations * 100
 	g.Value = strconv.FormatFloat(percent, 'g', 2, 64) + " %"
-	g.Detail = number(old) + " of " + number(operations) + " operations, of " + textfmt.Count(services, "service", "services")
+	g.Detail = number(old) + " of " + number(operations) + " operations, across " + textfmt.Count(services, "service", "services")
 	return met(g, percent < 0.001)
 }
 
@@ -145,13 +145,13 @@ func (d *Dashboard) retries() goal {
 		}
 	}
 	if edges == 0 {
-		return unknown(g, "no service's metrics hold rpc_retry_ratio")
+		return unknown(g, "no service reports rpc_retry_ratio")
 	}
-	g.Detail = fmt.Sprintf("the worst of %s: %s", textfmt.Count(edges, "edge", "edges"), or(worst.Edge, worst.Service))
+	g.Detail = fmt.Sprintf("the highest of %s: %s", textfmt.Count(edges, "edge", "edges"), or(worst.Edge, worst.Service))
 	g.Value = strconv.FormatFloat(worst.Value*100, 'g', 3, 64) + " % at most"
 	if over > 0 {
 		g.State, g.Tone = "at risk", warn
-		g.Detail += "; " + textfmt.Count(over, "edge is", "edges are") + " at 10 % or more, and ratios alone do not tell the fleet's"
+		g.Detail += "; " + textfmt.Count(over, "edge is", "edges are") + " at 10 % or more; the fleet-wide ratio cannot be computed from per-edge ratios"
 		return g
 	}
 	return met(g, true)

@@ -13,7 +13,7 @@ import (
 func OpenMetrics(w io.Writer, d *Dashboard) error {
 	p := newPage(d)
 	var m metrics
-	m.family("evctl_dashboard_day_timestamp_seconds", "The day that the numbers are as of.")
+	m.family("evctl_dashboard_day_timestamp_seconds", "The date that the report describes.")
 	m.sample(float64(d.Day.Time().Unix()))
 	m.family("evctl_exceptions", "Exceptions by owner and state.")
 	for _, o := range p.Owners {
@@ -26,7 +26,7 @@ func OpenMetrics(w io.Writer, d *Dashboard) error {
 		m.sample(float64(o.Oldest), "owner", o.Owner)
 	}
 	inTime, decided := decidedInTime(p.Exceptions)
-	m.family("evctl_exception_decisions", "Decided exceptions, in time or late.")
+	m.family("evctl_exception_decisions", "Decided exceptions, by whether the decision was on time.")
 	m.sample(float64(inTime), "decided", "in_time")
 	m.sample(float64(decided-inTime), "decided", "late")
 	m.family("evctl_known_debt_findings", "Findings in the baselines by owner.")
@@ -95,7 +95,7 @@ func (m *metrics) conformance(p *page) {
 			m.sample(float64(s.Counts[o]), "repository", s.Repository, "service", s.Name, "outcome", strings.ReplaceAll(string(o), " ", "_"))
 		}
 	}
-	m.family("evctl_goal_met", "Success metrics of the RFC: 1 met, 0 not yet, missed or at risk; none if not known.")
+	m.family("evctl_goal_met", "Success metrics of the RFC: 1 if met; 0 if not yet met, missed or at risk; absent if unknown.")
 	for _, g := range p.Goals {
 		switch g.State {
 		case "met":
@@ -110,8 +110,8 @@ func (m *metrics) measures(d *Dashboard) {
 	for _, of := range []struct{ name, measure, help string }{
 		{"evctl_suspected_duplicates", Duplicates, "Suspected duplicate effects by service."},
 		{"evctl_unknown_outcomes_24h", Unknown, "Operations whose outcome is unknown for more than 24 hours, by service."},
-		{"evctl_operations", Operations, "Operations by service, since its counters began."},
-		{"evctl_retry_ratio", RetryRatio, "Share of calls that are retries by edge."},
+		{"evctl_operations", Operations, "Operations by service, since its counters started."},
+		{"evctl_retry_ratio", RetryRatio, "Share of calls that are retries, by caller and callee."},
 	} {
 		m.family(of.name, of.help)
 		for _, x := range d.Measures {
@@ -128,7 +128,7 @@ func (m *metrics) measures(d *Dashboard) {
 }
 
 func (m *metrics) repositories(p *page) {
-	m.family("evctl_repository_judged", "1 if the repository was judged, 0 if it could not be.")
+	m.family("evctl_repository_judged", "1 if the repository was checked, 0 if the check could not run.")
 	for _, s := range p.Sources {
 		judged := 1.0
 		if s.Unjudged != "" {

@@ -77,7 +77,7 @@ func newPage(d *Dashboard) page {
 	for _, s := range d.Subjects {
 		row := s.row(d.Day)
 		if unjudged[s.Repository] {
-			row.State, row.Tone = "not judged", mute
+			row.State, row.Tone = "not checked", mute
 		}
 		row.Read = d.readers(s.Name)
 		p.Subjects = append(p.Subjects, row)
@@ -139,7 +139,7 @@ func (r Repository) row() sourceRow {
 	row.Looked, row.Other = strings.Join(looked, ", "), strings.Join(other, ", ")
 	switch {
 	case r.Unjudged != "":
-		row.State, row.Tone = "not judged", bad
+		row.State, row.Tone = "not checked", bad
 	case r.Summary.Error > 0:
 		row.State, row.Tone = textfmt.Count(r.Summary.Error, "error", "errors"), bad
 		if r.Summary.Warning > 0 {
@@ -163,7 +163,7 @@ func (p *page) tiles() []tile {
 			next = r
 		}
 	}
-	ahead := "none ahead"
+	ahead := "no upcoming expiry"
 	if next.Expires != "" {
 		ahead = "next: " + next.ID + ", " + left(next.Left)
 	}
@@ -172,19 +172,19 @@ func (p *page) tiles() []tile {
 	waiting := counts[stateWaiting] + counts[stateOverdue]
 	passed, applies := p.Conformance.Total.Passed(), p.Conformance.Total.Applies
 	return []tile{
-		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "waive nothing any more", "#exceptions", badIf(counts[stateExpired], bad)},
+		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
 		{"Expiring in " + strconv.Itoa(policy.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
-		{"Not decided yet", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
-		{"Open exceptions", strconv.Itoa(open), "of " + strconv.Itoa(len(p.Exceptions)) + " ever filed", "#exceptions", note},
+		{"Pending decisions", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
+		{"Open exceptions", strconv.Itoa(open), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
 		{"Decided in time", percent(inTime, decided), share(inTime, decided, "no decision yet"), "#exceptions", badIf(decided-inTime, warn)},
 		{"Known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
-		{"Clauses that pass", percent(passed, applies), share(passed, applies, "none judged"), "#conformance", badIf(p.Conformance.Total.Failed(), bad)},
+		{"Clauses that pass", percent(passed, applies), share(passed, applies, "none checked"), "#conformance", badIf(p.Conformance.Total.Failed(), bad)},
 		p.judgedTile(),
 	}
 }
 
 func (p *page) judgedTile() tile {
-	t := tile{"Repositories judged", strconv.Itoa(len(p.Sources)), "all of them", "#repositories", good}
+	t := tile{"Repositories checked", strconv.Itoa(len(p.Sources)), "all of them", "#repositories", good}
 	if i := slices.IndexFunc(p.Sources, func(r sourceRow) bool { return r.Unjudged != "" }); i >= 0 {
 		n := 0
 		for _, r := range p.Sources {
@@ -192,7 +192,7 @@ func (p *page) judgedTile() tile {
 				n++
 			}
 		}
-		t.Value, t.Detail, t.Tone = strconv.Itoa(len(p.Sources)-n), strconv.Itoa(n)+" could not be", bad
+		t.Value, t.Detail, t.Tone = strconv.Itoa(len(p.Sources)-n), strconv.Itoa(n)+" could not be checked", bad
 	}
 	return t
 }
@@ -217,7 +217,7 @@ func oldest(rows []debtRow) string {
 		days = max(days, r.Oldest)
 	}
 	if days == 0 {
-		return "nothing old"
+		return "no known findings"
 	}
 	return "the oldest is " + textfmt.Count(days, "day", "days") + " old"
 }

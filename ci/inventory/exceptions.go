@@ -32,7 +32,7 @@ func (s *source) exceptions(context.Context) error {
 		return err
 	}
 	if n := len(file.Faults()); n > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("%s has %d faults; entries with faults are left out here", name, n))
+		s.notes = append(s.notes, fmt.Sprintf("%s has %d errors; invalid entries are not shown", name, n))
 	}
 	for _, row := range file.List(s.Now, calendar) {
 		s.out.Exceptions = append(s.out.Exceptions, s.exception(row))
@@ -89,7 +89,7 @@ func (s *source) history(ctx context.Context) error {
 	}
 	events, err := exceptions.History(ctx, s.repo, s.config.Exceptions.File)
 	if err != nil {
-		return fmt.Errorf("the history of exceptions: %w", err)
+		return fmt.Errorf("read the history of exceptions: %w", err)
 	}
 	calendar, err := ci.Calendar(s.config, s.files)
 	if err != nil {

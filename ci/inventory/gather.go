@@ -40,7 +40,7 @@ func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboa
 		}
 		for _, r := range part.Repositories {
 			if before, twice := names[r.Name]; twice {
-				return dashboard.Dashboard{}, &ci.UsageError{Err: fmt.Errorf("both %s and %s are about %s", before, source, r.Name), Hint: "name each repository once"}
+				return dashboard.Dashboard{}, &ci.UsageError{Err: fmt.Errorf("both %s and %s describe repository %s", before, source, r.Name), Hint: "name each repository once"}
 			}
 			names[r.Name] = source
 		}
@@ -58,7 +58,7 @@ func gather(ctx context.Context, source string, o Options) (part dashboard.Dashb
 	info, err := os.Stat(file)
 	switch {
 	case err != nil:
-		return part, nil, &ci.UsageError{Err: fmt.Errorf("read %s: %w", source, cause(err)), Hint: "want a repository's folder, or the JSON of an earlier run"}
+		return part, nil, &ci.UsageError{Err: fmt.Errorf("read %s: %w", source, cause(err)), Hint: "want a repository directory, or a JSON report from an earlier run"}
 	case info.IsDir():
 		part, failure, err = repository(ctx, file, o)
 		return part, failure, err

@@ -183,7 +183,7 @@ func TestShallowCloneSaysWhatIsMissing(t *testing.T) {
 	s := repositoryWithAll(t)
 	s.Git(".", "clone", "-q", "--depth=1", "file://"+s.Path("r"), "shallow")
 	d, _ := Gather(t.Context(), []string{"shallow"}, options(s))
-	if len(d.Exceptions) != 1 || len(d.Events) != 0 || !strings.Contains(strings.Join(d.Repositories[0].Notes, "\n"), "the history of exceptions: ") {
+	if len(d.Exceptions) != 1 || len(d.Events) != 0 || !strings.Contains(strings.Join(d.Repositories[0].Notes, "\n"), "read the history of exceptions: ") {
 		t.Errorf("got %+v", d.Repositories)
 	}
 }
@@ -192,13 +192,13 @@ func TestSourcesThatAreNone(t *testing.T) {
 	s := repositoryWithAll(t)
 	s.Write(".", "run.json", `{"version":1,"findings":[]}`, "sub/run.json", `{"version":1,"findings":[]}`)
 	for want, sources := range map[string][]string{
-		"no such file":                     {"gone"},
-		"are about acme/orders":            {"r", "./r"},
-		"both run.json and run.json are":   {"run.json", "run.json"},
-		"read gone.json: no such file":     {"r", "gone.json"},
-		"unexpected end of JSON input":     {"empty.json"},
-		"want version 1":                   {"two.json"},
-		"found no findings, want the repo": {"array.json"},
+		"no such file":                        {"gone"},
+		"describe repository acme/orders":     {"r", "./r"},
+		"both run.json and run.json describe": {"run.json", "run.json"},
+		"read gone.json: no such file":        {"r", "gone.json"},
+		"unexpected end of JSON input":        {"empty.json"},
+		"want version 1":                      {"two.json"},
+		"so it is not an evctl report":        {"array.json"},
 	} {
 		s.Write(".", "empty.json", "", "two.json", `{"version":2,"findings":[]}`, "array.json", "[]")
 		_, err := Gather(t.Context(), sources, options(s))

@@ -34,7 +34,7 @@ func readRun(source, file string) (dashboard.Dashboard, error) {
 	}
 	d, err := parseRun(source, text)
 	if err != nil {
-		return d, &ci.UsageError{Err: err, Hint: "want what evctl check -f json or evctl report -f json wrote"}
+		return d, &ci.UsageError{Err: err, Hint: "want the output of evctl check -f json or evctl report -f json"}
 	}
 	return d, nil
 }
@@ -57,7 +57,7 @@ func parseRun(source string, text []byte) (dashboard.Dashboard, error) {
 		return d, checkDashboard(doc, &d)
 	}
 	if doc.Root.Get("findings") == nil {
-		return dashboard.Dashboard{}, &jsondoc.Error{Position: doc.Position(0, 0), Message: "found no findings, want the report of a run"}
+		return dashboard.Dashboard{}, &jsondoc.Error{Position: doc.Position(0, 0), Message: "the file has no \"findings\" field, so it is not an evctl report"}
 	}
 	var r report.Report
 	if err := decode(doc, report.Version, &r); err != nil {
@@ -161,7 +161,7 @@ func checkDays(doc *jsondoc.Document, pointer string, days ...dashboard.Day) err
 // as findings name them, clauses that failed, findings by subject.
 func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashboard.Dashboard, error) {
 	entry := dashboard.Repository{Name: name, From: from, Families: r.Families, Summary: r.Summary,
-		Notes: append(r.Notes, "from a report, which tells exceptions, clauses and subjects only where it has a finding")}
+		Notes: append(r.Notes, "read from an evctl check report, which lists only the exceptions, clauses and subjects that have findings")}
 	d := dashboard.Dashboard{Repositories: []dashboard.Repository{entry}}
 	known := map[string]*dashboard.Exception{}
 	for i, f := range r.Findings {

@@ -18,10 +18,10 @@ import (
 func (s *source) services(ctx context.Context) error {
 	result, err := ci.Conformance(ctx, s.config, nil, false, s.Now)
 	if err != nil {
-		return fmt.Errorf("judge the contracts: %w", err)
+		return fmt.Errorf("check the contracts: %w", err)
 	}
 	if n := len(result.Invalid); n > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("%d faults in contracts, and in what they share; what cannot be read is left out here", n))
+		s.notes = append(s.notes, fmt.Sprintf("%d errors in contracts or the files that they share; unreadable contracts are not shown", n))
 	}
 	adopted, _ := time.Parse(time.DateOnly, s.config.Org.Adopted)
 	for _, of := range result.Services {

@@ -16,12 +16,13 @@ func newConsumers(a *app) *cobra.Command {
 	var values []string
 	c := &cobra.Command{
 		Use:   "consumers [SUBJECT]",
-		Short: "Who reads a subject, and whom a proposed schema would break",
-		Long: `List the consumers that contracts declare: which versions of a subject they read,
-which of its fields, and how far back they replay. Contracts are those of the
-repository and those in the places under consumers of the configuration. With
---file, tell what a proposed schema would do to each; exit 1 if it breaks
-anything, whether anybody declares to read it or not.`,
+		Short: "List the consumers of a subject, and which of them a proposed schema would break",
+		Long: `List the consumers that service contracts declare: the versions and fields of a
+subject that each one reads, and how far back it replays. Contracts are read from
+this repository and from the locations under "consumers" in evctl.yaml.
+
+With --file, show the effect of a proposed schema on each consumer. Exit with
+status 1 if the schema is incompatible, even if no declared consumer is affected.`,
 		Example: `  evctl consumers order.paid
   evctl consumers order.paid --file draft.json
   evctl consumers order.paid --file events/order.paid@3 -f markdown
@@ -33,12 +34,12 @@ anything, whether anybody declares to read it or not.`,
 			if len(args) > 0 {
 				subject = args[0]
 			} else if file != "" {
-				return usage("evctl consumers SUBJECT --file FILE", "--file is of one subject, and none is named")
+				return usage("evctl consumers SUBJECT --file FILE", "--file requires a SUBJECT argument")
 			}
 			return a.consumers(cmd.Context(), subject, file, values)
 		},
 	}
-	c.Flags().StringVar(&file, "file", "", "proposed `SCHEMA`: a file or a ref")
+	c.Flags().StringVar(&file, "file", "", "the proposed `SCHEMA`: a file or a schema reference")
 	formatFlagOf(c, &values, formats.Consumers("").Names())
 	complete(c, "file", a.completeRefs)
 	return c

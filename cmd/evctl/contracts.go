@@ -15,15 +15,15 @@ import (
 func newContracts(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "contracts",
-		Short:   "Service contracts, contract.yaml",
-		Example: "  evctl contracts verify\n  evctl schema contract   # their JSON Schema",
+		Short:   "Work with service contracts (contract.yaml)",
+		Example: "  evctl contracts verify\n  evctl schema contract   # print the JSON Schema of contract.yaml",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	var formats []string
 	verify := &cobra.Command{
 		Use:     "verify",
-		Short:   "Check the contracts: unknown keys, files that do not exist or do not parse, operations that nobody has",
+		Short:   "Check contracts for unknown keys, missing or invalid files, and unknown operations",
 		Example: "  evctl contracts verify\n  evctl contracts verify -f sarif=contracts.sarif",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.verifyContracts(cmd.Context(), formats) },
@@ -50,9 +50,9 @@ func (a *app) verifyContracts(ctx context.Context, formats []string) error {
 		return noContracts(conf)
 	}
 	if len(found) == 0 && len(formats) == 0 && !a.quiet {
-		fine := "1 contract is fine"
+		fine := "1 contract is valid"
 		if seen > 1 {
-			fine = fmt.Sprintf("%d contracts are fine", seen)
+			fine = fmt.Sprintf("%d contracts are valid", seen)
 		}
 		fmt.Fprintln(a.stdout, fine)
 		return nil
@@ -72,5 +72,5 @@ func (a *app) verifyContracts(ctx context.Context, formats []string) error {
 
 func noContracts(conf *config.Config) error {
 	return usage("a service's contract is a file named contract.yaml; evctl schema contract describes it",
-		"there is no contract in the configured locations: %s", strings.Join(conf.Contracts, ", "))
+		"no contract found in the configured locations: %s", strings.Join(conf.Contracts, ", "))
 }

@@ -22,27 +22,27 @@ func newLint(a *app) *cobra.Command {
 	var f lintFlags
 	c := &cobra.Command{
 		Use:   "lint [PACKAGES]",
-		Short: "Judge Go code that writes state and publishes events",
-		Long: `Judge the Go modules of the repository: dual writes, publishes inside of
-transactions, calls without an idempotency key. Calls are followed through
-interfaces, closures and packages. Nothing is compiled and nothing is
-downloaded; what could not be followed is counted.`,
+		Short: "Check Go code that writes state and publishes events",
+		Long: `Check the Go modules of the repository for dual writes, publishes inside
+transactions, calls without an idempotency key, and related mistakes. The
+analysis follows calls through interfaces, closures and packages, and reports how
+many calls it could not follow. It compiles nothing and downloads nothing.`,
 		Example: `  evctl lint                           # ./... of each module
   evctl lint ./internal/orders/...
-  evctl lint --staged --changed        # in a hook: what the commit touches
-  evctl lint --new                     # what the change adds
+  evctl lint --staged --changed        # in a hook: packages that the commit changes
+  evctl lint --new                     # only findings that the change adds
   evctl lint --min-confidence high -f sarif=lint.sarif`,
 		Args: takes(0, unlimited),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.lint(cmd.Context(), args, f) },
 	}
 	flags := c.Flags()
-	flags.BoolVar(&f.staged, "staged", false, "judge the index, not the work tree")
-	flags.BoolVar(&f.changed, "changed", false, "report only packages that the change touches, and those that import them")
-	flags.BoolVar(&f.onlyNew, "new", false, "hide findings that the base has too")
-	flags.StringVar(&f.against, "against", "", "with --new and --changed, compare with the merge-base with `REF` (default: the base branch)")
-	flags.StringVar(&f.confidence, "min-confidence", "", "least `CONFIDENCE` that is reported: high, medium or low (default: as configured, medium)")
+	flags.BoolVar(&f.staged, "staged", false, "check the files staged in git instead of the working tree")
+	flags.BoolVar(&f.changed, "changed", false, "report only changed packages and the packages that import them")
+	flags.BoolVar(&f.onlyNew, "new", false, "hide findings that also exist on the base branch")
+	flags.StringVar(&f.against, "against", "", "with --new or --changed, compare with the merge base of HEAD and `REF` (default: the base branch)")
+	flags.StringVar(&f.confidence, "min-confidence", "", "lowest `CONFIDENCE` to report: high, medium or low (default: lint.min-confidence in evctl.yaml, or medium)")
 	formatFlag(c, &f.formats)
-	flags.StringVar(&f.failOn, "fail-on", "", "least `SEVERITY` that fails: error, warning, info or never (default: as configured, error)")
+	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the run: error, warning, info or never (default: fail-on in evctl.yaml, or error)")
 	complete(c, "min-confidence", fixed("high", "medium", "low"))
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c

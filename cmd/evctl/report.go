@@ -23,15 +23,15 @@ func newReport(a *app) *cobra.Command {
 	var f reportFlags
 	c := &cobra.Command{
 		Use:   "report [REPO|RUN.json]…",
-		Short: "The dashboard: exceptions, debt, conformance and schemas of repositories",
-		Long: `Show where repositories stand: exceptions by owner, age, expiry and decision
-time, known debt, conformance by service and clause, the RFC's success metrics,
-schemas and versions. The page is one HTML file that needs nothing else.
+		Short: "Write a dashboard of exceptions, known debt, conformance and schemas",
+		Long: `Write a dashboard for one or more repositories: exceptions by owner, age, expiry
+and decision time; baseline findings; conformance by service and clause; the
+RFC's success metrics; and schemas. The HTML output is one self-contained file.
 
-A folder is a repository, which is judged as a whole; a file is what an earlier
-evctl check -f json or evctl report -f json wrote. Without either it is the
-repository of the current directory. A repository that cannot be judged is on
-the page with the reason, and evctl ends with the exit code of that.`,
+Each argument is a repository directory, which is checked in full, or a file
+written by evctl check -f json or evctl report -f json. The default is the current
+repository. If a repository cannot be checked, the dashboard shows the error and
+evctl exits with that error's exit code.`,
 		Example: `  evctl report -o dashboard.html
   evctl report -o fleet.html ../orders ../ledger runs/billing.json
   evctl report -f html=dashboard.html -f openmetrics=evctl.prom -f markdown
@@ -42,8 +42,8 @@ the page with the reason, and evctl ends with the exit code of that.`,
 	flags := c.Flags()
 	flags.StringVarP(&f.output, "output", "o", "", "write to `FILE` instead of standard output; without -f, its extension selects the format (default: html)")
 	formatFlagOf(c, &f.formats, formats.Dashboard().Names())
-	flags.StringVar(&f.asOf, "as-of", "", "the `DAY`, YYYY-MM-DD, that ages and states are as of (default: today)")
-	flags.BoolVar(&f.offline, "offline", false, "leave remote registries out")
+	flags.StringVar(&f.asOf, "as-of", "", "compute ages and states as of `DAY`, given as YYYY-MM-DD (default: today)")
+	flags.BoolVar(&f.offline, "offline", false, "do not contact remote registries")
 	return c
 }
 
@@ -53,7 +53,7 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 		return err
 	}
 	if slices.Contains(targets, output.Target{Format: "html"}) && isTerminal(a.stdout) {
-		return usage("evctl report -o dashboard.html, or -f markdown to read it here", "a page of HTML is not for a terminal")
+		return usage("use -o dashboard.html to write a file, or -f markdown to read the report in the terminal", "refusing to write HTML to a terminal")
 	}
 	now := time.Now()
 	if f.asOf != "" {

@@ -22,22 +22,22 @@ func newRFC(a *app) *cobra.Command {
 	var f rfcFlags
 	c := &cobra.Command{
 		Use:   "rfc [SERVICE]…",
-		Short: "The standard, clause by clause, for the services of this repository",
-		Long: `Judge services by the idempotency and retry RFC and print every clause of it with
-what each verdict rests on. A clause that no rule looks at says so. Services are
-those whose contract.yaml is in the repository.`,
+		Short: "Check services against the idempotency and retry standard",
+		Long: `Check services against the idempotency and retry standard (the RFC), and print
+every clause with its verdicts and their evidence. Clauses that have no rule are
+marked. By default, every service with a contract.yaml in the repository is checked.`,
 		Example: `  evctl rfc                        # all services, all clauses
   evctl rfc orders -q              # only what needs attention
-  evctl rfc --explain-missing      # what to add where nothing could be judged
+  evctl rfc --explain-missing      # list the inputs that inconclusive clauses need
   evctl rfc --strict -f junit=rfc.xml -f html=rfc.html`,
 		Args: takes(0, unlimited),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.rfc(cmd.Context(), args, f) },
 	}
 	flags := c.Flags()
 	formatFlagOf(c, &f.formats, formats.RFC().Names())
-	flags.BoolVar(&f.missing, "explain-missing", false, "say what to add where a verdict could not be reached")
-	flags.BoolVar(&f.strict, "strict", false, "what cannot be judged is an error")
-	flags.StringVar(&f.failOn, "fail-on", "", "least `SEVERITY` that fails: error, warning, info or never (default: as configured, error)")
+	flags.BoolVar(&f.missing, "explain-missing", false, "list the inputs to add for clauses that could not be checked")
+	flags.BoolVar(&f.strict, "strict", false, "treat inconclusive verdicts as errors")
+	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the run: error, warning, info or never (default: fail-on in evctl.yaml, or error)")
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c
 }

@@ -13,35 +13,37 @@ var Con003 = evctl.Rule{
 	ID:       "rfc/con-003",
 	Severity: evctl.Error,
 	Aliases:  []string{"CON-003"},
-	Doc: `A consumer with effects forgets events that the topic can still deliver.
+	Doc: `A consumer with side effects keeps its deduplication records for less time than the topic keeps events.
 
-Reset an offset, and everything the topic holds comes again. What the inbox has forgotten by then is done a second time: an
-inbox of a day on a topic of a week once shipped 41,000 orders twice.
+After an offset reset, the topic delivers every event that it still holds. If the inbox has dropped an event's id by
+then, the consumer repeats the side effect. With a one-day inbox and a seven-day topic, six days of orders are shipped
+twice.
 
-Keep the inbox at least as long as the topic's ` + "`retention.ms`" + ` (an error below that), better a day longer, and longer than retention plus
-` + "`segment.ms`" + `, since a record stays readable until its segment is dropped (warnings). A state guard, or a high-water mark with
-` + "`pruned: never`" + `, remembers for ever and needs no window. For queues without a topic file, ` + "`redelivery`" + ` says for how long messages come
-again. The columns of the tables are taken from the contract: the migrations are not read.
+Keep inbox records for at least the topic's ` + "`retention.ms`" + `; less is an error. To avoid a warning, add one day or
+` + "`segment.ms`" + `, whichever is longer, because a record stays readable until its segment is deleted. A state guard, or a
+high-water mark with ` + "`pruned: never`" + `, does not expire and needs no retention. For a queue that is not in the topics
+file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The rule relies on the contract and does not read
+migrations.
 
-- Clause: CON-003, MUST, seed 000 §11: "with a window ≥ topic retention, or use state-guarded writes"; warnings after §4.6
+- Clause: CON-003, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
 - Inputs: contract, topics file
 - Confidence: exact for what is declared`,
 }
 
 func checkCon003(s *service.Service, v *verdict.Sheet) {
 	if len(s.Spec.Consumes) == 0 {
-		v.NotApplicable(s.Position("spec", "consumes"), "it consumes nothing")
+		v.NotApplicable(s.Position("spec", "consumes"), "the service consumes no topics")
 	}
 	for i, c := range s.Spec.Consumes {
 		v.On(c.Topic, s.MoneyMoving())
 		at := s.Position("spec", "consumes", i, "dedupe")
 		switch {
 		case !c.SideEffecting:
-			v.NotApplicable(at, "the consumer has no effects")
+			v.NotApplicable(at, "the consumer has no side effects")
 		case c.Dedupe.Mode == "":
-			v.Fail(at, "consumer of %s has effects and declares no dedupe, want an inbox, a high-water mark or a state guard", c.Topic)
+			v.Fail(at, "consumer of %s has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard", c.Topic)
 		case remembers(&c.Dedupe):
-			v.Pass(at, "its guard is never pruned")
+			v.Pass(at, "the dedupe state never expires")
 		default:
 			window(s, v, i, c)
 		}
@@ -69,10 +71,10 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 		v.Broken(at, "%s", s.Org.Topics.Why)
 		return
 	case s.Org.Topics.State == service.Absent:
-		v.Inconclusive(at, "%s, so nobody knows for how long %s delivers", s.Org.Topics.Why, c.Topic)
+		v.Inconclusive(at, "%s, so the retention of topic %s is unknown", s.Org.Topics.Why, c.Topic)
 		return
 	case !ok || topic.Retention == 0:
-		v.Inconclusive(at, "the topics file has no retention.ms of %s", c.Topic)
+		v.Inconclusive(at, "the topics file has no retention.ms for %s", c.Topic)
 		return
 	}
 	kept := c.Dedupe.Retention
@@ -80,13 +82,13 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	full := service.Duration{Duration: plus(topic.Retention, max(topic.Segment, 24*time.Hour))}
 	switch {
 	case !kept.Set:
-		v.Fail(at, "consumer of %s declares no retention of its %s, want %s or more", c.Topic, c.Dedupe.Mode, life)
+		v.Fail(at, "consumer of %s declares no dedupe.retention for its %s, want %s or more", c.Topic, c.Dedupe.Mode, life)
 	case kept.Duration < topic.Retention:
-		v.Fail(at, "consumer of %s remembers for %s, the topic delivers for %s", c.Topic, kept, life).Because(topic.Position, "how long the topic delivers")
+		v.Fail(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s", c.Topic, kept, life).Because(topic.Position, "the topic's retention")
 	case kept.Duration < full.Duration:
-		v.Warn(at, "consumer of %s remembers for %s, the topic delivers for %s and until a segment is dropped, want %s", c.Topic, kept, life, full).Because(topic.Position, "how long the topic delivers")
+		v.Warn(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s plus one open segment; want %s", c.Topic, kept, life, full).Because(topic.Position, "the topic's retention")
 	default:
-		v.Pass(at, "%s, the topic delivers for %s", kept, life).Because(topic.Position, "how long the topic delivers")
+		v.Pass(at, "dedupe retention is %s, topic retention is %s", kept, life).Because(topic.Position, "the topic's retention")
 	}
 }
 

@@ -16,32 +16,32 @@ var Env002 = evctl.Rule{
 	ID:       "rfc/env-002",
 	Severity: evctl.Error,
 	Aliases:  []string{"ENV-002"},
-	Doc: `A service that promises version 2 of the envelope publishes events without its fields.
+	Doc: `A service declares envelope version 2 but publishes events without its fields.
 
-Without ` + "`writer_epoch`" + ` a consumer cannot tell the writer that was failed over from its successor, without ` + "`origin_region`" + ` it cannot tell
-an event from its copy, and without ` + "`schema_ref`" + ` it guesses which schema was meant.
+Consumers need ` + "`writer_epoch`" + ` to tell the writer before a failover from the one after it, ` + "`origin_region`" + ` to tell an
+event from its replica, and ` + "`schema_ref`" + ` to find the schema.
 
-Set ` + "`schema_ref`, `writer_epoch` (an integer from 1) and `origin_region`" + ` on every event of a topic whose publication says
-` + "`envelope: v2`" + `; ` + "`traceparent`" + ` should be there too (a warning). The rule reads the sample events that the publication lists under
-` + "`samples`" + `. What the envelope rules report of the same file is not reported twice.
+Set ` + "`schema_ref`" + `, ` + "`writer_epoch`" + ` (an integer, at least 1) and ` + "`origin_region`" + ` on every event of a ` + "`publishes`" + ` entry with
+` + "`envelope: v2`" + `. A missing ` + "`traceparent`" + ` is a warning. The rule checks the events in the entry's ` + "`samples`" + `. Problems that
+the envelope rules report for the same file are not reported twice.
 
-- Clause: ENV-002, DESIGN, seed 004 R3.3: "Two fields make regions and failovers safe"
+- Clause: ENV-002, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
 - Inputs: contract, sample events
 - Confidence: exact for the samples`,
 }
 
 func checkEnv002(s *service.Service, v *verdict.Sheet) {
 	if len(s.Spec.Publishes) == 0 {
-		v.NotApplicable(s.Position("spec", "publishes"), "it publishes nothing")
+		v.NotApplicable(s.Position("spec", "publishes"), "the service publishes no events")
 	}
 	for i, p := range s.Spec.Publishes {
 		v.On(p.Topic, s.MoneyMoving())
 		at := s.Position("spec", "publishes", i)
 		switch {
 		case p.Envelope != "v2":
-			v.NotApplicable(s.Position("spec", "publishes", i, "envelope"), "it does not promise version 2 of the envelope")
+			v.NotApplicable(s.Position("spec", "publishes", i, "envelope"), "the contract does not declare envelope: v2")
 		case len(p.Samples) == 0:
-			v.Inconclusive(at, "the publication to %s lists no samples", p.Topic)
+			v.Inconclusive(at, "the publishes entry for %s lists no samples", p.Topic)
 		default:
 			samples(s, v, p, s.Position("spec", "publishes", i, "samples"))
 		}
@@ -63,7 +63,7 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 			}
 			looked++
 			if missing := lacks(e.Root); len(missing) > 0 {
-				failed := v.Fail(e.Position, "event of %s lacks %s, want all of version 2 of the envelope", p.Topic, strings.Join(missing, ", "))
+				failed := v.Fail(e.Position, "event of type %s lacks %s, required by envelope version 2", p.Topic, strings.Join(missing, ", "))
 				if slices.Contains(s.Org.Judged, file) && len(missing) < len(fields) {
 					failed.View("envelope/field-required") // which takes the event for version 2, too
 				}
@@ -76,11 +76,11 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 	}
 	switch {
 	case looked == 0:
-		v.Inconclusive(at, "the samples hold no event of %s", strings.Join(p.Events, ", "))
+		v.Inconclusive(at, "the samples contain no event of %s", strings.Join(p.Events, ", "))
 	case untraced.File != "":
-		v.Warn(untraced, "event of %s has no traceparent, want the request's", p.Topic)
+		v.Warn(untraced, "event of type %s has no traceparent; copy it from the request", p.Topic)
 	default:
-		v.Pass(at, "%d sample events have all fields", looked)
+		v.Pass(at, "%d sample events have all required fields", looked)
 	}
 }
 

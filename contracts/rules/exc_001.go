@@ -11,22 +11,21 @@ var Exc001 = evctl.Rule{
 	ID:       "rfc/exc-001",
 	Severity: evctl.Error,
 	Aliases:  []string{"EXC-001"},
-	Doc: `A contract relies on a waiver that nobody filed, or that the wrong person approved.
+	Doc: `A contract relies on a waiver that is not filed or not validly approved.
 
-A deviation that only its author knows is debt without a creditor. Filed, it has an owner, a reason, somebody else who decided, and an
-end.
+Every deviation from the standard needs a recorded owner, a reason, an independent approver and an expiry date.
 
-List in ` + "`waivers`" + ` the ids of entries of the exceptions file. ` + "`evctl exceptions add`" + ` files one. Where an entry is there and something is
-wrong with it, the rules of exceptions report that, and this one points there.
+` + "`waivers`" + ` must list ids from the exceptions file; ` + "`evctl exceptions add`" + ` creates an entry. If an entry exists but has a
+problem, the ` + "`exception/`" + ` rules report it and this rule refers to their finding.
 
-- Clause: EXC-001, MUST, seed 000 §11: "Filed with the API platform group"
+- Clause: EXC-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#exceptions))
 - Inputs: contract, exceptions
 - Confidence: exact`,
 }
 
 func checkExc001(s *service.Service, v *verdict.Sheet) {
 	if len(s.Waivers()) == 0 {
-		v.NotApplicable(s.Position("spec", "waivers"), "it has no waivers")
+		v.NotApplicable(s.Position("spec", "waivers"), "the contract lists no waivers")
 	}
 	for i, id := range s.Waivers() {
 		v.On(id, false)
@@ -37,11 +36,11 @@ func checkExc001(s *service.Service, v *verdict.Sheet) {
 		case wrong && about.Path != "/expires_at": // of which EXC-003 speaks
 			v.Fail(about.Position, "%s", about.Message).View(about.Rule)
 		case wrong:
-			v.Pass(about.Position, "it is filed")
+			v.Pass(about.Position, "the exception is filed")
 		case filed:
 			v.Pass(row.Position, "filed by %s, %s", row.Owner, row.State)
 		default:
-			v.Fail(at, "waiver %s is not in the exceptions file, want it filed there", id)
+			v.Fail(at, "waiver %s is not in the exceptions file; file it with evctl exceptions add", id)
 		}
 	}
 }

@@ -14,35 +14,35 @@ var Exc002 = evctl.Rule{
 	ID:       "rfc/exc-002",
 	Severity: evctl.Warning,
 	Aliases:  []string{"EXC-002"},
-	Doc: `An exception waited for its decision for more than five business days.
+	Doc: `An exception waited more than five business days for a decision.
 
-A team that gets no answer ships anyway. The platform group promises an answer in five business days, by the calendar that
-` + "`org.calendar`" + ` names (Monday to Friday if it names none), so that filing an exception is faster than going around it.
+Teams bypass a process that does not answer. Approvers must decide within five business days, counted by the calendar in
+` + "`org.calendar`" + ` (default: Monday to Friday).
 
-Decide, with ` + "`evctl exceptions decide`" + `. An exception that is still undecided is reported by exception/overdue, and this rule points
-there; one that was decided late stays a warning for as long as it is listed.
+Decide with ` + "`evctl exceptions decide`" + `. An exception that is still pending is reported by ` + "`exception/overdue`" + `, and this
+rule refers to that finding. An exception that was decided late remains a warning while the contract lists it.
 
-- Clause: EXC-002, MUST, seed 000 §11: "decision within 5 business days"
+- Clause: EXC-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#exceptions))
 - Inputs: exceptions, calendar
 - Confidence: exact`,
 }
 
 func checkExc002(s *service.Service, v *verdict.Sheet) {
 	if len(s.Waivers()) == 0 {
-		v.NotApplicable(s.Position("spec", "waivers"), "it has no waivers")
+		v.NotApplicable(s.Position("spec", "waivers"), "the contract lists no waivers")
 	}
 	for i, id := range s.Waivers() {
 		v.On(id, false)
 		row, filed := s.Org.Exception(id)
 		switch {
 		case !filed:
-			v.NotApplicable(s.Position("spec", "waivers", i), "it is not filed in full, which is what EXC-001 is about")
+			v.NotApplicable(s.Position("spec", "waivers", i), "the exception is missing or invalid; see EXC-001")
 		case !row.Overdue():
 			v.Pass(row.Position, "%d business days", row.Took)
 		case row.Decision == exceptions.Pending:
-			v.Fail(row.Position, "%s is undecided after %d business days, want 5 at most", id, row.Took).View("exception/overdue")
+			v.Fail(row.Position, "%s is still pending after %d business days, want at most 5", id, row.Took).View("exception/overdue")
 		default:
-			v.Fail(row.Position, "%s was decided on %s, %d business days after it was filed, want 5 at most", id, row.DecidedAt.Format(time.DateOnly), row.Took)
+			v.Fail(row.Position, "%s was decided on %s, %d business days after it was filed, want at most 5", id, row.DecidedAt.Format(time.DateOnly), row.Took)
 		}
 	}
 }

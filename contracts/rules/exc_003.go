@@ -14,22 +14,21 @@ var Exc003 = evctl.Rule{
 	ID:       "rfc/exc-003",
 	Severity: evctl.Error,
 	Aliases:  []string{"EXC-003"},
-	Doc: `An exception has no end, ends later than the second quarter after its decision, or is over.
+	Doc: `An exception has no expiry date, expires more than two quarters after its decision, or has expired.
 
-An exception buys time. One without an end is a change of the standard that nobody decided, and one that is over and still relied on
-is a failure that somebody got used to.
+Exceptions are temporary. One that never expires changes the standard without a review, and an expired one covers nothing.
 
-End it with the second calendar quarter after its decision, or earlier; file a new one that renews it if more time is needed. The rules of
-exceptions report what is wrong, and this one points there.
+Set the expiry date no later than the end of the second calendar quarter after the decision. If you need more time, file
+a renewal. The ` + "`exception/`" + ` rules report the problem, and this rule refers to their finding.
 
-- Clause: EXC-003, MUST, seed 000 §11: "expiry ≤ 2 quarters"
+- Clause: EXC-003, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#exceptions))
 - Inputs: exceptions
 - Confidence: exact`,
 }
 
 func checkExc003(s *service.Service, v *verdict.Sheet) {
 	if len(s.Waivers()) == 0 {
-		v.NotApplicable(s.Position("spec", "waivers"), "it has no waivers")
+		v.NotApplicable(s.Position("spec", "waivers"), "the contract lists no waivers")
 	}
 	for i, id := range s.Waivers() {
 		v.On(id, false)
@@ -42,11 +41,11 @@ func checkExc003(s *service.Service, v *verdict.Sheet) {
 		case wrong:
 			v.Fail(about.Position, "%s", about.Message).View(about.Rule)
 		case !filed:
-			v.NotApplicable(s.Position("spec", "waivers", i), "it is not filed in full, which is what EXC-001 is about")
+			v.NotApplicable(s.Position("spec", "waivers", i), "the exception is missing or invalid; see EXC-001")
 		case row.State != string(exceptions.Approved):
-			v.NotApplicable(row.Position, "it is %s and waives nothing", row.State)
+			v.NotApplicable(row.Position, "the exception is %s and waives nothing", row.State)
 		default:
-			v.Pass(row.Position, "until %s", row.ExpiresAt.Format(time.DateOnly))
+			v.Pass(row.Position, "valid until %s", row.ExpiresAt.Format(time.DateOnly))
 		}
 	}
 }

@@ -11,17 +11,17 @@ var Key001 = evctl.Rule{
 	ID:       "rfc/key-001",
 	Severity: evctl.Error,
 	Aliases:  []string{"KEY-001"},
-	Doc: `An operation that changes something takes no required Idempotency-Key header.
+	Doc: `A mutating operation does not require an Idempotency-Key header.
 
-A client that gets no answer has one safe way to find out what happened: send the same request again and be recognised. Without
-a key the second attempt is a second order, a second charge, a second replay of a dead letter. An optional key protects only
-those who know about it.
+A client that gets no response has to retry. Without a key, the service cannot recognize the retry and creates a second
+order or a second charge. An optional key protects only the clients that send it.
 
-Declare a header parameter Idempotency-Key with ` + "`required: true`" + ` on every POST and PATCH, and on a PUT or DELETE whose operation
-says ` + "`sideEffects: external`" + `. Operations with ` + "`idempotency.mode: natural_key`" + ` have their key in the body; one that changes nothing
-(a search by POST, say) may say ` + "`mode: none`" + `, unless it moves money or names effects.
+Declare the header parameter Idempotency-Key with ` + "`required: true`" + ` on every POST and PATCH, and on each PUT or DELETE
+whose operation has ` + "`sideEffects: external`" + `. An operation with ` + "`idempotency.mode: natural_key`" + ` carries its key in the
+body instead. An operation that changes nothing, such as a search by POST, can set ` + "`mode: none`" + `, unless it moves money
+or declares side effects.
 
-- Clause: KEY-001, MUST, seed 000 §11: "Mutating endpoints MUST accept Idempotency-Key"
+- Clause: KEY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI, contract
 - Confidence: exact`,
 }
@@ -32,15 +32,15 @@ func checkKey001(s *service.Service, v *verdict.Sheet) {
 		harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0
 		switch {
 		case e.Idempotency.Mode == "natural_key":
-			v.NotApplicable(e.Position, "its key is the natural key %s", e.Idempotency.Column)
+			v.NotApplicable(e.Position, "the operation uses the natural key %s", e.Idempotency.Column)
 		case e.Idempotency.Mode == "none" && harmless:
-			v.NotApplicable(e.Position, "the contract says that it changes nothing")
+			v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
 		case ok && key.Required:
-			v.Pass(key.Position, "the header is required")
+			v.Pass(key.Position, "the Idempotency-Key header is required")
 		case ok:
-			v.Fail(key.Position, "%s %s takes Idempotency-Key and does not require it, want required: true", e.Method, e.Path)
+			v.Fail(key.Position, "%s %s has an optional Idempotency-Key header, want required: true", e.Method, e.Path)
 		default:
-			v.Missing(e, e.Position, "%s %s takes no Idempotency-Key, want a required header", e.Method, e.Path)
+			v.Missing(e, e.Position, "%s %s has no Idempotency-Key header; declare it as a required parameter", e.Method, e.Path)
 		}
 	}
 }

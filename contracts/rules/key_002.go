@@ -14,16 +14,17 @@ var Key002 = evctl.Rule{
 	ID:       "rfc/key-002",
 	Severity: evctl.Error,
 	Aliases:  []string{"KEY-002"},
-	Doc: `The published schema of the key accepts other lengths than 16 to 64 characters.
+	Doc: `The schema of the Idempotency-Key header does not limit keys to 16 to 64 characters.
 
-A key shorter than 16 characters collides by accident; one longer than 64 does not fit the column, or the next service on the
-way. A limit that only the code knows is found by the client in production.
+Keys shorter than 16 characters can collide by accident. Keys longer than 64 may not fit the database column or a
+downstream service. If the limit is not documented, clients discover it in production.
 
-Give the parameter's schema ` + "`minLength` and `maxLength`" + `, or a pattern from ` + "`^` to `$`" + ` that bounds the length. With
-` + "`key.format: opaque`" + ` it must accept all of 16 to 64; with ` + "`uuidv7`" + ` at least 36, and more where derived keys
-(` + "`ROOT:step`" + `) arrive. The column that stores the key is not looked at: that needs the migrations.
+Give the parameter's schema ` + "`minLength`" + ` and ` + "`maxLength`" + `, or a pattern anchored with ` + "`^`" + ` and ` + "`$`" + ` that bounds the length.
+With ` + "`key.format: opaque`" + `, the schema must accept every length from 16 to 64. With ` + "`uuidv7`" + `, it must accept 36
+characters, and more if the service receives derived keys (` + "`ROOT:step`" + `). The rule does not check the column that stores
+the key.
 
-- Clause: KEY-002, MUST, seed 000 §11 and Phase 2: "(required; 16–64 chars)"
+- Clause: KEY-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI, contract
 - Confidence: exact`,
 }
@@ -40,11 +41,11 @@ func checkKey002(s *service.Service, v *verdict.Sheet) {
 		}
 		switch format := e.Idempotency.Key.Format; {
 		case shortest < 16 || longest > 64 || longest < shortest:
-			v.Fail(key.Position, "the key's schema accepts %s, want 16 to 64", got)
+			v.Fail(key.Position, "the Idempotency-Key schema accepts %s, want 16 to 64", got)
 		case format == "opaque" && (shortest > 16 || longest < 64):
-			v.Fail(key.Position, "the key's schema accepts %s, want all of 16 to 64 for opaque keys", got)
+			v.Fail(key.Position, "the Idempotency-Key schema accepts %s, but opaque keys need every length from 16 to 64", got)
 		case format == "uuidv7" && (shortest > 36 || longest < 36):
-			v.Fail(key.Position, "the key's schema accepts %s, want the 36 of a UUID among them", got)
+			v.Fail(key.Position, "the Idempotency-Key schema accepts %s, but a UUID has 36", got)
 		default:
 			v.Pass(key.Position, "%s", got)
 		}

@@ -14,19 +14,19 @@ var Key004 = evctl.Rule{
 	ID:       "rfc/key-004",
 	Severity: evctl.Error,
 	Aliases:  []string{"KEY-004"},
-	Doc: `The answers 400, 409 and 422 to a key are not all documented, or share a code.
+	Doc: `The 400, 409 and 422 responses for idempotency keys are not all documented, or share an error code.
 
-A client does three different things about a malformed key, a request that is still running, and a key that was used for something
-else: mend the call, wait, or stop. If the three look alike, every SDK guesses differently. The status is not enough, since 422 also
-carries business errors; the code decides.
+A client must react differently to a malformed key (fix the request), a request that is still in progress (wait) and a
+key reused for another request (stop). The status alone is not enough, because 422 is also used for business errors, so
+each case needs its own code.
 
-Document 400 with ` + "`idempotency_key_missing` or `idempotency_key_malformed`" + `, 409 with ` + "`idempotency_key_in_progress`" + `, and 422
-with ` + "`idempotency_key_reused`" + `, as an enum, const or example of the body's ` + "`code`, `type` or `error`" + `. No such code may stand on two
-statuses. The code for an expired key is KEY-006's.
+Document 400 with ` + "`idempotency_key_missing`" + ` or ` + "`idempotency_key_malformed`" + `, 409 with ` + "`idempotency_key_in_progress`" + `, and
+422 with ` + "`idempotency_key_reused`" + `. Give the code as an enum, const or example of the body's ` + "`code`" + `, ` + "`type`" + ` or ` + "`error`" + `
+property. Each code must appear under only one status. KEY-006 covers expired keys.
 
-- Clause: KEY-004, MUST, seed 000 Phase 2: "If those collapse into one generic error, every SDK handles them differently."
+- Clause: KEY-004, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI
-- Confidence: exact. The seed names the code for reuse; the others are this tool's proposal`,
+- Confidence: exact. The standard names the code for reuse; the other codes are evctl's convention`,
 }
 
 // answers are the codes of which each status must carry one.
@@ -45,7 +45,7 @@ func checkKey004(s *service.Service, v *verdict.Sheet) {
 			v.Missing(e, e.Position, "%s %s: %s", e.Method, e.Path, strings.Join(wrong, "; "))
 			continue
 		}
-		v.Pass(e.Position, "400, 409 and 422 have codes of their own")
+		v.Pass(e.Position, "responses 400, 409 and 422 each have their own error code")
 	}
 }
 
@@ -58,14 +58,14 @@ func answersOf(e service.Endpoint) (wrong []string) {
 		response, ok := e.Response(answer.status)
 		switch {
 		case !ok:
-			wrong = append(wrong, "no response "+answer.status+", want one with "+strings.Join(answer.codes, " or "))
+			wrong = append(wrong, "no response "+answer.status+", want one with error code "+strings.Join(answer.codes, " or "))
 		case !slices.ContainsFunc(answer.codes, response.Has):
-			wrong = append(wrong, answer.status+" has no code "+strings.Join(answer.codes, " or "))
+			wrong = append(wrong, answer.status+" lacks the error code "+strings.Join(answer.codes, " or "))
 		}
 		for _, code := range answer.codes {
 			for _, other := range e.Responses {
 				if other.Status != answer.status && other.Has(code) && len(wrong) < maxComplaints {
-					wrong = append(wrong, other.Status+" has the code "+code+" of "+answer.status)
+					wrong = append(wrong, other.Status+" has the error code "+code+", which belongs under "+answer.status)
 				}
 			}
 		}

@@ -11,27 +11,27 @@ var Key005 = evctl.Rule{
 	ID:       "rfc/key-005",
 	Severity: evctl.Error,
 	Aliases:  []string{"KEY-005"},
-	Doc: `The answer 409 to a key in use does not say when to come back.
+	Doc: `The 409 response for a key in use has no Retry-After header.
 
-Whoever gets 409 is told to ask again, and without a time everybody asks again at once: the retries pile up on the row that is
+A client that gets 409 is expected to retry. Without a delay, clients retry immediately and queue up on the row that is
 already locked.
 
-Declare the header Retry-After on the response 409 (seconds, or a date).
+Declare the Retry-After header (seconds or a date) on the 409 response.
 
-- Clause: KEY-005, MUST, seed 000 Phase 2: "same key still in progress (Retry-After: 1)"
+- Clause: KEY-005, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI
-- Confidence: exact for what is documented; a probe shows what is sent`,
+- Confidence: exact for what is documented; the rule does not check what the service sends`,
 }
 
 func checkKey005(s *service.Service, v *verdict.Sheet) {
 	for e := range verdict.Keyed(v, s) {
 		switch response, ok := e.Response("409"); {
 		case !ok:
-			v.NotApplicable(e.Position, "it documents no 409, which is what KEY-004 is about")
+			v.NotApplicable(e.Position, "the operation documents no 409 response; see KEY-004")
 		case response.HasHeader("Retry-After"):
-			v.Pass(response.Position, "409 has Retry-After")
+			v.Pass(response.Position, "response 409 has a Retry-After header")
 		default:
-			v.Fail(response.Position, "409 has no header Retry-After, want one")
+			v.Fail(response.Position, "response 409 has no Retry-After header")
 		}
 	}
 }

@@ -14,16 +14,15 @@ var Key006 = evctl.Rule{
 	ID:       "rfc/key-006",
 	Severity: evctl.Error,
 	Aliases:  []string{"KEY-006"},
-	Doc: `The answer to an expired key is missing, stands on two statuses, or is not the one that the contract promises.
+	Doc: `The response for an expired key is missing, appears under two statuses, or differs from the contract.
 
-A key older than the retention must be refused, never run again: whether it was done nobody knows any more. The client has to see
-that this is not an ordinary error, and on the same status everywhere.
+A key older than the retention period must be rejected, because the service cannot tell whether the request already ran.
+Clients need a distinct error code for this case, with the same status in every service.
 
-Document the code ` + "`idempotency_key_expired`" + ` on exactly one of 422 and 410, the one that ` + "`idempotency.expiredStatus`" + ` of the contract
-names (422 if it says nothing). Services of one repository that disagree get a warning.
+Document the code ` + "`idempotency_key_expired`" + ` under exactly one of 422 and 410: the status in the contract's
+` + "`idempotency.expiredStatus`" + ` (default 422). Services in one repository that use different statuses get a warning.
 
-- Clause: KEY-006, MUST, seed 000 Phase 2: "key older than retention (error: idempotency_key_expired)". The seed allows 410 and 422 in one
-  place and returns 422 in another; one organisation uses one
+- Clause: KEY-006, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI, contract
 - Confidence: exact`,
 }
@@ -47,15 +46,15 @@ func checkKey006(s *service.Service, v *verdict.Sheet) {
 		promise := s.Position("spec", "idempotency", "expiredStatus")
 		switch other := others[e.Idempotency.ExpiredStatus]; {
 		case len(on) == 0:
-			v.Missing(e, e.Position, "%s %s documents no code %s, want it on %s", e.Method, e.Path, expiredCode, want)
+			v.Missing(e, e.Position, "%s %s does not document the error code %s; add it to response %s", e.Method, e.Path, expiredCode, want)
 		case len(on) > 1:
-			v.Fail(at, "%s stands on %s, want it on %s alone", expiredCode, strings.Join(on, " and "), want)
+			v.Fail(at, "%s is documented under %s, want it only under %s", expiredCode, strings.Join(on, " and "), want)
 		case on[0] != want:
-			v.Fail(at, "%s stands on %s, the contract promises %s", expiredCode, on[0], want).Because(promise, "what the contract says of expired keys")
+			v.Fail(at, "%s is documented under %s, but the contract declares %s", expiredCode, on[0], want).Because(promise, "the contract's status for expired keys")
 		case other != "":
-			v.Warn(at, "expired keys get %s here and another status in %s, want one everywhere", want, other)
+			v.Warn(at, "expired keys get status %s here but a different status in %s; use the same status in all services", want, other)
 		default:
-			v.Pass(at, "%s on %s", expiredCode, want)
+			v.Pass(at, "%s is documented under %s", expiredCode, want)
 		}
 	}
 }

@@ -13,15 +13,15 @@ var Key013 = evctl.Rule{
 	ID:       "rfc/key-013",
 	Severity: evctl.Error,
 	Aliases:  []string{"KEY-013"},
-	Doc: `A client retries longer than the service remembers its keys.
+	Doc: `A client retries for longer than the service keeps its idempotency keys.
 
-After the time to live the service does not know the key any more, and takes the retry for a new request. An app with a queue for
-journeys by plane, and a service that keeps keys for a day, once made 41 orders of one.
+After the time to live (TTL), the service treats a retry as a new request. For example, an app that queues requests
+offline for a week creates duplicate orders if keys are kept for one day.
 
-Keep ` + "`retryHorizon`" + ` of every client at least one hour below ` + "`idempotency.ttl`" + `, of the operation with the shortest one. A client that
-keeps its keys on disk comes back after days: it needs a time to live of 72 hours or more.
+Keep every client's ` + "`retryHorizon`" + ` at least one hour below the shortest ` + "`idempotency.ttl`" + ` of any operation. A client
+that stores its keys on disk can retry days later, so it needs a TTL of at least 72 hours.
 
-- Clause: KEY-013, DEFAULT, seed 000 §4.1: "the SDK enforces retry_horizon ≤ TTL − 1h"
+- Clause: KEY-013, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: contract
 - Confidence: exact for what is declared`,
 }
@@ -47,15 +47,15 @@ func checkKey013(s *service.Service, v *verdict.Sheet) {
 		at := s.Position("spec", "clients", i, "retryHorizon")
 		switch {
 		case !ttl.Set:
-			v.Fail(source, "client %s retries, and the contract says no ttl, want one", c.Name)
+			v.Fail(source, "client %s retries, but the contract declares no idempotency.ttl", c.Name)
 		case !c.RetryHorizon.Set:
-			v.Inconclusive(at, "client %s says no retryHorizon", c.Name)
+			v.Inconclusive(at, "client %s declares no retryHorizon", c.Name)
 		case c.RetryHorizon.Duration > ttl.Duration-horizonMargin:
-			v.Fail(at, "client %s retries for %s, keys live for %s, want one hour less", c.Name, c.RetryHorizon, ttl).Because(source, "how long keys live")
+			v.Fail(at, "client %s retries for %s, but keys expire after %s; retries must end at least one hour before keys expire", c.Name, c.RetryHorizon, ttl).Because(source, "the TTL of idempotency keys")
 		case c.KeyPersistence == "disk" && ttl.Duration < offlineTTL:
-			v.Fail(at, "client %s keeps keys on disk and may come back after days, keys live for %s, want 72h or more", c.Name, ttl).Because(source, "how long keys live")
+			v.Fail(at, "client %s stores keys on disk and may retry days later, but keys expire after %s; want a ttl of 72h or more", c.Name, ttl).Because(source, "the TTL of idempotency keys")
 		default:
-			v.Pass(at, "%s within %s", c.RetryHorizon, ttl)
+			v.Pass(at, "retry horizon %s is within the TTL of %s", c.RetryHorizon, ttl)
 		}
 	}
 }

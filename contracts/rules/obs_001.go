@@ -14,18 +14,18 @@ var Obs001 = evctl.Rule{
 	ID:       "rfc/obs-001",
 	Severity: evctl.Error,
 	Aliases:  []string{"OBS-001"},
-	Doc: `A service does not expose one of the four metrics of the standard.
+	Doc: `A service does not expose one of the four required metrics.
 
-Duplicates are silent. Replays, reused keys, stuck operations and unknown outcomes are the only places where one sees that
-the machinery works, or that it does not.
+Duplicate effects cause no errors. Only the counts of replays, reused keys, stuck operations and unknown outcomes show
+whether idempotency works.
 
-Expose ` + "`idempotency.replay_total`, `idempotency.fingerprint_mismatch_total`, `idempotency.stuck_in_progress` and" + `
-` + "`ops.unknown_outcome_total`" + `. Dots may be underscores, a namespace may stand before the name, and OpenMetrics may keep ` + "`_total`" + ` for
-the samples. A TYPE line without samples is a warning: initialise the metric with 0. The rule reads ` + "`metrics.file`" + ` of the contract, which
-holds what a scrape answers; nothing is scraped.
+Expose ` + "`idempotency.replay_total`" + `, ` + "`idempotency.fingerprint_mismatch_total`" + `, ` + "`idempotency.stuck_in_progress`" + ` and
+` + "`ops.unknown_outcome_total`" + `. Underscores can replace the dots, the names can have a namespace prefix, and in OpenMetrics
+the ` + "`_total`" + ` suffix can appear on the samples only. A TYPE line without samples is a warning: initialize the metric to
+0. The rule reads a saved scrape from the contract's ` + "`metrics.file`" + `; evctl does not scrape the service.
 
-- Clause: OBS-001, MUST, seed 000 §11: "Services MUST emit idempotency.replay_total, …"
-- Inputs: metrics in the text format
+- Clause: OBS-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
+- Inputs: metrics in the Prometheus text format
 - Confidence: exact`,
 }
 
@@ -52,11 +52,11 @@ func checkObs001(s *service.Service, v *verdict.Sheet) {
 	file := evctl.Position{File: s.Resolve(s.Spec.Metrics.File), Line: 1, Column: 1}
 	switch {
 	case len(missing) > 0:
-		v.Fail(file, "no metric %s, want all four", strings.Join(missing, ", ")).Because(at, "where the contract names the metrics")
+		v.Fail(file, "required metric %s is missing", strings.Join(missing, ", ")).Because(at, "the contract's metrics setting")
 	case len(empty) > 0:
-		v.Warn(file, "no sample of %s, want 0 from the start", strings.Join(empty, ", "))
+		v.Warn(file, "metric %s has no sample; initialize it to 0", strings.Join(empty, ", "))
 	default:
-		v.Pass(file, "all four are there")
+		v.Pass(file, "all four required metrics are present")
 	}
 }
 

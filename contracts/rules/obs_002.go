@@ -15,17 +15,17 @@ var Obs002 = evctl.Rule{
 	ID:       "rfc/obs-002",
 	Severity: evctl.Warning,
 	Aliases:  []string{"OBS-002"},
-	Doc: `A metric of the standard has another type than its name says, or ends in _total twice.
+	Doc: `A required metric has the wrong type, or its name ends in _total twice.
 
-Dashboards and alerts of the whole organisation use these names. ` + "`rate()`" + ` of a gauge and the level of a counter are both nonsense that
-looks like a number, and ` + "`_total_total`" + ` (an exporter that appended what was there) matches no query.
+Dashboards and alerts across the organization query these names. ` + "`rate()`" + ` of a gauge and the raw value of a counter give
+misleading numbers. A name that ends in ` + "`_total_total`" + `, because an exporter appended the suffix again, matches no query.
 
-Make the ` + "`_total`" + ` metrics counters and ` + "`idempotency_stuck_in_progress`" + ` a gauge. ` + "`ops_unknown_outcome_total`" + ` by ` + "`age_bucket`" + ` counts what is
-open right now: by its name a counter, by its meaning a gauge. Both are accepted, the counter with a warning where it has
-that label, because a bucket must be able to fall.
+Make the ` + "`_total`" + ` metrics counters and ` + "`idempotency_stuck_in_progress`" + ` a gauge. ` + "`ops_unknown_outcome_total`" + ` can be
+either. With the ` + "`age_bucket`" + ` label it counts the operations that are currently open, and the value must be able to
+decrease, so a counter with that label is a warning.
 
-- Clause: OBS-002, INFERRED from seed 000, appendix: "ops.unknown_outcome_total{age_bucket}"
-- Inputs: metrics in the text format
+- Clause: OBS-002, INFERRED ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
+- Inputs: metrics in the Prometheus text format
 - Confidence: exact`,
 }
 
@@ -38,7 +38,7 @@ func checkObs002(s *service.Service, v *verdict.Sheet) {
 		v.On(name, s.MoneyMoving())
 		f, ok := metric(s.Metrics.Value, name)
 		if !ok {
-			v.NotApplicable(s.Position("spec", "metrics"), "it is not there, which is what OBS-001 is about")
+			v.NotApplicable(s.Position("spec", "metrics"), "the metric is missing; see OBS-001")
 			continue
 		}
 		typed(v, name, f)
@@ -59,7 +59,7 @@ func typed(v *verdict.Sheet, name string, f exposition.Family) {
 	case !slices.Contains(want, f.Type):
 		v.Fail(f.Position, "%s is of type %s, want %s", f.Name, f.Type, strings.Join(want, " or "))
 	case f.Type == "counter" && slices.Contains(f.Labels, "age_bucket"):
-		v.Warn(f.Position, "%s counts open operations by age_bucket and is a counter, want a gauge, since buckets must fall", f.Name)
+		v.Warn(f.Position, "%s is a counter with an age_bucket label; want a gauge, because the count in a bucket can decrease", f.Name)
 	default:
 		v.Pass(f.Position, "a %s", f.Type)
 	}

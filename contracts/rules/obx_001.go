@@ -15,19 +15,22 @@ var Obx001 = evctl.Rule{
 	ID:       "rfc/obx-001",
 	Severity: evctl.Error,
 	Aliases:  []string{"OBX-001"},
-	Doc: `A service writes to its database and to the broker in one breath.
+	Doc: `A service writes to its database and publishes to a broker as two separate steps (a dual write).
 
-Between the two writes lies a crash: either the change is there and its event is lost, or the event is out and the change was rolled
-back. No retry mends that, because nobody knows which of the two happened.
+If the service crashes between the steps, either the change is stored and its event is lost, or the event is published
+and the change is rolled back. A retry cannot fix this, because the caller does not know which step succeeded.
 
-Insert the event into an outbox in the transaction of the change, and let a relay or change data capture publish it. This rule looks at no
-code itself: it is a view of what the analysis of Go code reports, which names the place. Services in other languages hand in the SARIF of a tool of theirs,
-` + "`spec.evidence`" + `, whose rules bear the names ` + "`OBX-001`, `lint/dual-write` or `lint/publish-in-tx`" + `; a tool that declares one of them and has no result
-for it found nothing. Without either it is inconclusive.
+Insert the event into an outbox table in the same transaction as the change, and publish it with a relay or change data
+capture.
 
-- Clause: OBX-001, MUST, seed 000 §11: "Events MUST be published via outbox or CDC; dual writes are blocked by lint."
+For Go, this rule reports the results of ` + "`evctl lint`" + `. For other languages, list the SARIF output of another analyzer in
+` + "`spec.evidence`" + `; its rules must be named ` + "`OBX-001`" + `, ` + "`lint/dual-write`" + ` or ` + "`lint/publish-in-tx`" + `. The clause passes if the
+analyzer declares one of these rules and reports no result for it. With neither Go code nor SARIF, the verdict is
+inconclusive.
+
+- Clause: OBX-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
 - Inputs: contract, Go code, SARIF
-- Confidence: heuristic, as the analysis is`,
+- Confidence: heuristic, like the code analysis`,
 }
 
 // dualWrites are the rules of the analysis that this one is a view of.
@@ -36,7 +39,7 @@ var dualWrites = []string{"lint/dual-write", "lint/publish-in-tx"}
 func checkObx001(s *service.Service, v *verdict.Sheet) {
 	at := s.Position("spec", "publishes")
 	if len(s.Spec.Publishes) == 0 {
-		v.NotApplicable(at, "it publishes nothing")
+		v.NotApplicable(at, "the service publishes no events")
 		return
 	}
 	v.On("", s.MoneyMoving())
@@ -51,13 +54,13 @@ func checkObx001(s *service.Service, v *verdict.Sheet) {
 	case len(found) > 0:
 		return
 	case looked && (s.Org.Lint == nil || !covers(s.Org.Lint.Folders, folder)):
-		v.Pass(at, "the tool that looked at its code found no dual write")
+		v.Pass(at, "the analyzer in spec.evidence found no dual write")
 		return
 	case s.Org.Lint == nil:
 		v.Inconclusive(at, "no Go code was analysed in this run")
 		return
 	case !covers(s.Org.Lint.Folders, folder):
-		v.Inconclusive(at, "no Go code below %s was analysed", folder)
+		v.Inconclusive(at, "no Go code under %s was analysed", folder)
 		return
 	}
 	for _, f := range s.Org.Lint.Findings {

@@ -11,26 +11,26 @@ var Reg001 = evctl.Rule{
 	ID:       "rfc/reg-001",
 	Severity: evctl.Error,
 	Aliases:  []string{"REG-001"},
-	Doc: `A published event type has no registered schema, or one that may change incompatibly.
+	Doc: `A published event type has no registered schema, or its compatibility mode is not FULL_ALL.
 
-Consumers read what the topic holds: today's events with yesterday's code, and in a replay last year's events with today's code.
-Only FULL_ALL keeps both directions and every version. A mode like BACKWARD lets a rename pass that breaks three consumers.
+Old consumers read new events, and during a replay new consumers read old events. Only FULL_ALL checks both directions
+against every version. A mode such as BACKWARD allows changes that break running consumers.
 
-Register one schema per event type, under the event type's name, and leave ` + "`compatibility: FULL_ALL`" + ` (the default) in force for it.
+Register one schema per event type, under the event type's name, and keep the default ` + "`compatibility: FULL_ALL`" + `.
 
-- Clause: REG-001, DESIGN, seed 004 R3.3: "one schema per event type, compatibility mode FULL_ALL, checked in CI and at runtime"
+- Clause: REG-001, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
 - Inputs: contract, registry, configuration
 - Confidence: exact`,
 }
 
 func checkReg001(s *service.Service, v *verdict.Sheet) {
 	if len(s.Spec.Publishes) == 0 {
-		v.NotApplicable(s.Position("spec", "publishes"), "it publishes nothing")
+		v.NotApplicable(s.Position("spec", "publishes"), "the service publishes no events")
 	}
 	for i, p := range s.Spec.Publishes {
 		if len(p.Events) == 0 {
 			v.On(p.Topic, s.MoneyMoving())
-			v.Inconclusive(s.Position("spec", "publishes", i), "the contract names no event types of %s", p.Topic)
+			v.Inconclusive(s.Position("spec", "publishes", i), "the contract lists no event types for %s", p.Topic)
 		}
 		for j, event := range p.Events {
 			v.On(event, s.MoneyMoving())
@@ -39,11 +39,11 @@ func checkReg001(s *service.Service, v *verdict.Sheet) {
 			case s.Org.Subjects == nil:
 				v.NotConfigured(at, "no registry is configured")
 			case subject.Versions == 0:
-				v.Fail(at, "event type %s has no schema in the registry, want one of that name", event)
+				v.Fail(at, "event type %s has no schema in the registry; register one under that name", event)
 			case subject.Mode != evctl.FullAll:
 				v.Fail(at, "compatibility of %s is %s, want FULL_ALL", event, subject.Mode)
 			default:
-				v.Pass(at, "registered, FULL_ALL")
+				v.Pass(at, "registered with compatibility FULL_ALL")
 			}
 		}
 	}

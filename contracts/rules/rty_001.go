@@ -16,19 +16,21 @@ var Rty001 = evctl.Rule{
 	ID:       "rfc/rty-001",
 	Severity: evctl.Error,
 	Aliases:  []string{"RTY-001"},
-	Doc: `More than one layer retries on a path, or the one that does is not the outermost holder of the key.
+	Doc: `More than one layer retries on a request path, or a layer retries that did not create the idempotency key.
 
-Retries multiply. Three layers that each try four times turn one request into 64 at the service that is already in trouble, and a
-layer that knows nothing of keys repeats what nobody can recognise.
+Retries multiply: three layers with four attempts each turn one request into 64 at a service that is already failing. A
+layer that sends no key also repeats requests that the service cannot deduplicate.
 
-Let the client that made the key retry, and set every other layer to zero attempts in so many words: an Istio route without
-` + "`retries`" + ` retries twice, an Envoy ` + "`retry_policy`" + ` without a number once. The message gives the product of attempts on the worst path,
-from a client over mesh and gateway to the service, and on to whom it calls. Relays, resolvers and consumers are holders of keys of
-their own, and not part of such a path. A contract without the block ` + "`retries`" + ` is inconclusive; an empty one says that there are no such layers.
+Let only the client that created the key retry, and explicitly set every other layer to zero retries. An Istio route
+without ` + "`retries`" + ` retries twice by default, and an Envoy ` + "`retry_policy`" + ` without a count retries once.
 
-- Clause: RTY-001, MUST, seed 000 §11: "Retries MUST occur at exactly one layer (the outermost key holder)."
+The message gives the total number of attempts on the worst path: from a client through mesh and gateway to the service,
+and on to the services that it calls. Relays, resolvers and consumers have their own keys and are not part of a path. A
+contract without a ` + "`retries`" + ` block is inconclusive; an empty block declares that there are no such layers.
+
+- Clause: RTY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#retries))
 - Inputs: contract; Istio VirtualService, Envoy routes, Gateway API and BackendTrafficPolicy, gRPC service config
-- Confidence: declared, as far as clients and call sites go; exact for mesh files`,
+- Confidence: as declared for clients and call sites; exact for mesh files`,
 }
 
 // A hop is one layer on a path.
@@ -62,7 +64,7 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 	}
 	switch s.Layers.State {
 	case service.Present:
-		v.Pass(at, "only holders of keys retry")
+		v.Pass(at, "only the layers that create an idempotency key retry")
 	case service.Absent:
 		v.Inconclusive(at, "%s", s.Layers.Why)
 	default:
@@ -135,7 +137,7 @@ func layersTo(s *service.Service, name string) []hop {
 		for _, l := range one.LayersTo(name) {
 			label := l.Name
 			if l.Default {
-				label += " (its default)"
+				label += " (by default)"
 			}
 			if known, ok := byName[l.Name]; !ok || l.Retries > known.retries {
 				byName[l.Name] = hop{label, l.Retries, false, l.Position}
@@ -174,7 +176,7 @@ func complaint(path []hop) string {
 		words = append(words, fmt.Sprintf("%s %s", h.name, times(h.retries)))
 	}
 	if len(words) == 1 {
-		return words[0] + ", want the outermost holder of the key alone to retry"
+		return words[0] + ", but only the client that creates the idempotency key may retry"
 	}
 	return fmt.Sprintf("%d layers retry, want one: %s", len(words), strings.Join(words, ", "))
 }

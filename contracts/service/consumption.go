@@ -23,14 +23,14 @@ func (c *Contract) checkConsumption(i int, s Subscription) []error {
 			continue
 		}
 		if len(versions) == 0 {
-			report([]any{"events", event}, "no version of %s, want those that it reads", event)
+			report([]any{"events", event}, "no version of %s is listed: list the versions that the service reads", event)
 		}
 		for j, version := range versions {
 			switch {
 			case version < 1:
-				report([]any{"events", event, j}, "%d is no version, want 1 or more", version)
+				report([]any{"events", event, j}, "%d is not a valid version: want 1 or more", version)
 			case slices.Contains(versions[:j], version):
-				report([]any{"events", event, j}, "version %d stands here twice", version)
+				report([]any{"events", event, j}, "version %d is listed twice", version)
 			}
 		}
 	}
@@ -38,13 +38,13 @@ func (c *Contract) checkConsumption(i int, s Subscription) []error {
 	for j, field := range s.Reads {
 		switch {
 		case !pointer.MatchString(field):
-			report([]any{"reads", j}, "%q is no field, want a JSON pointer such as /amount_minor or /items/*/sku", field)
+			report([]any{"reads", j}, "%q is not a valid field: want a JSON pointer such as /amount_minor or /items/*/sku", field)
 		case slices.Contains(s.Reads[:j], field):
-			report([]any{"reads", j}, "%s stands here twice", field)
+			report([]any{"reads", j}, "%s is listed twice", field)
 		}
 	}
 	if len(s.Reads) > 0 && len(s.Events) == 0 {
-		report([]any{"reads"}, "fields of no event, want the event types under events")
+		report([]any{"reads"}, "reads requires events: list the event types that have these fields")
 	}
 	if s.ReplayWindow.Set && !s.Replays {
 		report([]any{"replayWindow"}, "a window of %s without replays: true", s.ReplayWindow)

@@ -23,7 +23,7 @@ const Forever = time.Duration(1<<63 - 1)
 func (d *Duration) UnmarshalText(text []byte) error {
 	value, err := parseDuration(string(text))
 	if err != nil {
-		return fmt.Errorf("%q is no duration, want one like 30s, 72h, 30d or forever", text)
+		return fmt.Errorf("%q is not a valid duration: want a value such as 30s, 72h, 30d or forever", text)
 	}
 	*d = Duration{value, true, string(text)}
 	return nil

@@ -71,16 +71,16 @@ func (s *Service) readSARIF(doc *jsondoc.Document) {
 	version, runs := doc.Root.TextOf("version"), doc.Root.Get("runs")
 	switch {
 	case version != "2.1.0":
-		wrong("/version", "this is no SARIF log of version 2.1.0: version is %q", version)
+		wrong("/version", "not a SARIF 2.1.0 log: version is %q", version)
 		return
 	case runs == nil || runs.Kind != jsondoc.Array || len(runs.Items) == 0:
-		wrong("/runs", "the SARIF log holds no run")
+		wrong("/runs", "the SARIF log contains no runs")
 		return
 	}
 	for _, run := range runs.Items {
 		if failed(run) {
 			at := doc.Position(run.Start, run.End)
-			s.fault(Unreadable, at.File, at, "the tool says that it did not run to its end: executionSuccessful is false")
+			s.fault(Unreadable, at.File, at, "the analyzer did not finish: executionSuccessful is false")
 			continue
 		}
 		s.Reports = append(s.Reports, s.report(doc, run))

@@ -29,7 +29,7 @@ const (
 // loadLayers reads mesh, gateway and client configuration.
 func (s *Service) loadLayers() error {
 	r := s.Spec.Retries
-	s.Layers.Why = "the contract has no retries, the block that names every layer that may retry"
+	s.Layers.Why = "the contract has no retries block; add one that lists every layer that may retry"
 	if s.doc.Root().Get("spec", "retries").Exists() {
 		s.Layers.State = Present
 	}
@@ -48,7 +48,7 @@ func (s *Service) loadLayers() error {
 		}
 	}
 	if len(r.Nginx) > 0 && s.Layers.State != Broken {
-		s.Layers.State, s.Layers.Why = Outside, "nginx configuration is not read"
+		s.Layers.State, s.Layers.Why = Outside, "nginx configuration is not supported"
 	}
 	return nil
 }
@@ -247,7 +247,7 @@ const maxRetries = 1000
 func count(node yamldoc.Node) (int, error) {
 	n, err := strconv.Atoi(node.Text())
 	if err != nil || n < 0 || n > maxRetries {
-		return 0, &yamldoc.Error{Position: node.Position(), Message: fmt.Sprintf("%q retries, want a number from 0 to %d", node.Text(), maxRetries)}
+		return 0, &yamldoc.Error{Position: node.Position(), Message: fmt.Sprintf("invalid retry count %q: want a number from 0 to %d", node.Text(), maxRetries)}
 	}
 	return n, nil
 }

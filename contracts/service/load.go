@@ -91,7 +91,7 @@ func (s *Service) loadAPI() error {
 		s.API.Why = "the contract names no OpenAPI document"
 		return nil
 	case isAddress(name):
-		s.API.State, s.API.Why = Outside, name+" is an address, and nothing is fetched"
+		s.API.State, s.API.Why = Outside, name+" is a URL, and evctl does not fetch URLs"
 		return nil
 	}
 	text, err := s.read(name, "spec", "openapi")
@@ -113,10 +113,10 @@ func (s *Service) loadMetrics() error {
 	m := s.Spec.Metrics
 	switch {
 	case m.File == "" && m.Scrape != "":
-		s.Metrics.State, s.Metrics.Why = Outside, "metrics.scrape is an address, and nothing is fetched; metrics.file may hold what it answers"
+		s.Metrics.State, s.Metrics.Why = Outside, "metrics.scrape is a URL, and evctl does not fetch URLs; save a scrape and name it in metrics.file"
 		return nil
 	case m.File == "":
-		s.Metrics.Why = "the contract names no metrics"
+		s.Metrics.Why = "the contract names no metrics file"
 		return nil
 	}
 	text, err := s.read(m.File, "spec", "metrics", "file")
@@ -153,7 +153,7 @@ func (s *Service) read(name string, keys ...any) ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	case info.IsDir():
-		s.fault(Unreadable, name, s.Position(keys...), "%s is a folder, want a file", name)
+		s.fault(Unreadable, name, s.Position(keys...), "%s is a directory, want a file", name)
 		return nil, nil
 	case info.Size() > MaxFileBytes:
 		s.fault(Unreadable, name, evctl.Position{File: file, Line: 1, Column: 1}, "%d bytes are over the limit of %d for one file", info.Size(), int64(MaxFileBytes))
@@ -170,7 +170,7 @@ func (s *Service) read(name string, keys ...any) ([]byte, error) {
 func (s *Service) exists(name string, keys ...any) bool {
 	file := s.resolve(name)
 	if path.IsAbs(name) || !fs.ValidPath(file) {
-		s.fault(Missing, name, s.Position(keys...), "path %q leads out of the repository, want one relative to the contract", name)
+		s.fault(Missing, name, s.Position(keys...), "path %q is outside the repository; paths are relative to the contract", name)
 		return false
 	}
 	s.Files = append(s.Files, file)

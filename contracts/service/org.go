@@ -85,7 +85,7 @@ func (o *Org) AboutException(id string, rules ...string) (evctl.Finding, bool) {
 // to Kafka settings with the names of AsyncAPI's Kafka binding 0.5.0.
 func (o *Org) LoadTopics(fsys fs.FS, file string) error {
 	if file == "" {
-		o.Topics.Why = "org.topics of evctl.yaml names no file"
+		o.Topics.Why = "org.topics is not set in evctl.yaml"
 		return nil
 	}
 	o.Topics.State, o.Topics.Why = Broken, file+" cannot be read"
@@ -122,7 +122,7 @@ func parseTopics(file string, text []byte) (map[string]Topic, error) {
 	}
 	list := doc.Root().Get("topics")
 	if !list.IsMapping() {
-		return nil, &yamldoc.Error{Position: doc.Position("topics"), Message: "no mapping topics, want one of names to settings"}
+		return nil, &yamldoc.Error{Position: doc.Position("topics"), Message: "want a key \"topics\" that maps topic names to their settings"}
 	}
 	out := map[string]Topic{}
 	for _, entry := range list.Entries() {
@@ -149,7 +149,7 @@ func milliseconds(node yamldoc.Node) (time.Duration, error) {
 	n, err := strconv.ParseInt(node.Text(), 10, 64)
 	switch {
 	case err != nil || n < -1:
-		return 0, &yamldoc.Error{Position: node.Position(), Message: fmt.Sprintf("%q is no time in milliseconds, want -1 or more", node.Text())}
+		return 0, &yamldoc.Error{Position: node.Position(), Message: fmt.Sprintf("%q is not a valid number of milliseconds: want -1 or more", node.Text())}
 	case n == -1 || n > int64(Forever/time.Millisecond):
 		return Forever, nil
 	}

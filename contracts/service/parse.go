@@ -93,25 +93,25 @@ func fill(i Idempotency) Idempotency {
 func (c *Contract) checkNames() error {
 	var faults []error
 	if c.Metadata.Name == "" {
-		faults = append(faults, c.errorAt([]any{"metadata", "name"}, "no name, want the service's"))
+		faults = append(faults, c.errorAt([]any{"metadata", "name"}, "metadata.name is missing"))
 	}
 	if c.Metadata.Owner == "" {
-		faults = append(faults, c.errorAt([]any{"metadata", "owner"}, "no owner, want the team that answers for the service"))
+		faults = append(faults, c.errorAt([]any{"metadata", "owner"}, "metadata.owner is missing: name the team that owns the service"))
 	}
 	for i, p := range c.Spec.Publishes {
 		if p.Topic == "" {
-			faults = append(faults, c.errorAt([]any{"spec", "publishes", i}, "no topic, want the one that is published to"))
+			faults = append(faults, c.errorAt([]any{"spec", "publishes", i}, "this entry of publishes has no topic"))
 		}
 	}
 	for i, s := range c.Spec.Consumes {
 		if s.Topic == "" {
-			faults = append(faults, c.errorAt([]any{"spec", "consumes", i}, "no topic, want the one that is consumed"))
+			faults = append(faults, c.errorAt([]any{"spec", "consumes", i}, "this entry of consumes has no topic"))
 		}
 		faults = append(faults, c.checkConsumption(i, s)...)
 	}
 	for i, client := range c.Spec.Clients {
 		if client.Name == "" {
-			faults = append(faults, c.errorAt([]any{"spec", "clients", i}, "no name, want the client's"))
+			faults = append(faults, c.errorAt([]any{"spec", "clients", i}, "this entry of clients has no name"))
 		}
 	}
 	return errors.Join(faults...)

@@ -1,7 +1,7 @@
 // Package standard lists the clauses of the idempotency and retry RFC and of
 // the designs around it, whether there is a rule for them or not, so that
-// nobody takes what is not looked at for kept. Call [Clauses]. What a clause
-// means is said by the seed it names; rules are in contracts/rules.
+// an unchecked clause is not mistaken for a passing one. Call [Clauses]. The
+// standard is docs/standard.md; the rules are in contracts/rules.
 package standard
 
 import (
@@ -13,7 +13,7 @@ import (
 type Clause struct {
 	ID     string // KEY-001
 	Level  string // MUST, DEFAULT, DESIGN or INFERRED
-	Source string // seed and section
+	Source string // its section of the standard, such as docs/standard.md#retries
 	Title  string
 }
 
@@ -29,8 +29,8 @@ func Clauses() []Clause {
 			continue
 		}
 		id, rest, _ := strings.Cut(head, " ")
-		level, source, _ := strings.Cut(rest, " ")
-		out = append(out, Clause{id, level, source, title})
+		level, section, _ := strings.Cut(rest, " ")
+		out = append(out, Clause{id, level, "docs/standard.md#" + section, title})
 	}
 	return out
 }

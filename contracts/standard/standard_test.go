@@ -1,6 +1,7 @@
 package standard_test
 
 import (
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,7 +22,7 @@ func TestClauses(t *testing.T) {
 		if last[:min(3, len(last))] == c.ID[:3] && last > c.ID {
 			t.Errorf("%s stands after %s", c.ID, last)
 		}
-		if !slices.Contains([]string{"MUST", "DEFAULT", "DESIGN", "INFERRED"}, c.Level) || c.Title == "" || !strings.HasPrefix(c.Source, "00") {
+		if !slices.Contains([]string{"MUST", "DEFAULT", "DESIGN", "INFERRED"}, c.Level) || c.Title == "" {
 			t.Errorf("%+v lacks something", c)
 		}
 		seen[c.ID], last = c, c.ID
@@ -37,10 +38,31 @@ func TestClauses(t *testing.T) {
 		if want := "- Clause: " + clause.ID + ", " + clause.Level; !strings.Contains(rule.Doc, want) {
 			t.Errorf("the page of %s does not say %q", rule.ID, want)
 		}
+		if !strings.Contains(rule.Doc, clause.Source+")") {
+			t.Errorf("the page of %s does not link to %s", rule.ID, clause.Source)
+		}
 		for _, part := range []string{"\n- Inputs: ", "\n- Confidence: "} {
 			if !strings.Contains(rule.Doc, part) {
 				t.Errorf("the page of %s does not say%s", rule.ID, part)
 			}
+		}
+	}
+}
+
+func TestSourcesAreSectionsOfTheStandard(t *testing.T) {
+	text, err := os.ReadFile("../../docs/standard.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sections := map[string]bool{}
+	for line := range strings.Lines(strings.ToLower(string(text))) {
+		if strings.HasPrefix(line, "#") {
+			sections["docs/standard.md#"+strings.Join(strings.Fields(line)[1:], "-")] = true
+		}
+	}
+	for _, c := range standard.Clauses() {
+		if !sections[c.Source] {
+			t.Errorf("%s cites %s, which does not exist", c.ID, c.Source)
 		}
 	}
 }

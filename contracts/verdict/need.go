@@ -27,7 +27,7 @@ func Endpoints(sheet *Sheet, s *service.Service) iter.Seq[service.Endpoint] {
 	return func(yield func(service.Endpoint) bool) {
 		at := s.Position("spec", "openapi")
 		if s.API.State == service.Absent && len(s.Spec.Operations) > 0 {
-			sheet.Inconclusive(s.Position("spec", "operations"), "the contract names operations and no OpenAPI document")
+			sheet.Inconclusive(s.Position("spec", "operations"), "the contract lists operations but names no OpenAPI document")
 			return
 		}
 		if !Need(sheet, s.API, at) {
@@ -35,7 +35,7 @@ func Endpoints(sheet *Sheet, s *service.Service) iter.Seq[service.Endpoint] {
 		}
 		all := s.Endpoints()
 		if len(all) == 0 {
-			sheet.NotApplicable(at, "no operation changes anything")
+			sheet.NotApplicable(at, "the service has no mutating operations")
 		}
 		for _, e := range all {
 			sheet.On(e.Name(), e.Declared.MoneyMoving)
@@ -61,7 +61,7 @@ func Keyed(sheet *Sheet, s *service.Service) iter.Seq2[service.Endpoint, openapi
 			case len(e.Open) > 0:
 				sheet.Inconclusive(e.Open[0].Position, "reference %s %s", e.Open[0].Ref, e.Open[0].Why).View("rfc/key-001")
 			default:
-				sheet.NotApplicable(e.Position, "it takes no key, which is what KEY-001 is about")
+				sheet.NotApplicable(e.Position, "the operation has no Idempotency-Key header; see KEY-001")
 			}
 		}
 		if s.API.State != service.Present {

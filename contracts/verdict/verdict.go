@@ -57,7 +57,7 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		message = "inconclusive: " + message
 	}
 	if v.Due != "" {
-		message += ", an error after " + v.Due
+		message += "; becomes an error after " + v.Due
 	}
 	return evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
 		Position: v.Position, Related: v.Evidence, Exception: v.Waiver}, true

@@ -58,7 +58,7 @@ func parse(r reader, text []byte) ([]Family, error) {
 	case len(text) > MaxBytes:
 		return nil, r.errorf("%d bytes are over the limit of %d for metrics", len(text), MaxBytes)
 	case !utf8.Valid(text):
-		return nil, r.errorf("found invalid UTF-8")
+		return nil, r.errorf("invalid UTF-8")
 	}
 	r.number = 0
 	for line := range bytes.Lines(text) {

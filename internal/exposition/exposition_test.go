@@ -47,19 +47,19 @@ stuck gauge [] 0 m.txt:5:1
 
 func TestParseRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		"a 1\nb{ 2\n":                       `m.txt:2:4: found "2", want the name of a label`,
-		"a{b=\"\\\"} 1\n":                   `m.txt:1:5: the quotes are not closed in this line`,
-		"a{b=1} 1":                          `m.txt:1:5: found "1} 1", want a text in double quotes`,
-		"a{b=\"1\" c=\"2\"} 1":              `m.txt:1:9: found "c=\"2\"} 1", want a comma or a brace after a label`,
-		"a.b 1":                             `m.txt:1:2: value ".b" is no number`,
-		"{} 1":                              `m.txt:1:3: found " 1", want the name of a metric`,
-		"a one\n":                           `m.txt:1:3: value "one" is no number`,
-		"a 1 2 3\n":                         `m.txt:1:3: 3 words after the name, want a value and perhaps a time`,
+		"a 1\nb{ 2\n":                       `m.txt:2:4: found "2", want a label name`,
+		"a{b=\"\\\"} 1\n":                   `m.txt:1:5: unterminated quoted string`,
+		"a{b=1} 1":                          `m.txt:1:5: found "1} 1", want a double-quoted string`,
+		"a{b=\"1\" c=\"2\"} 1":              `m.txt:1:9: found "c=\"2\"} 1", want a comma or a closing brace after a label`,
+		"a.b 1":                             `m.txt:1:2: value ".b" is not a number`,
+		"{} 1":                              `m.txt:1:3: found " 1", want a metric name`,
+		"a one\n":                           `m.txt:1:3: value "one" is not a number`,
+		"a 1 2 3\n":                         `m.txt:1:3: 3 fields after the metric name, want a value and an optional timestamp`,
 		"# TYPE a meter":                    `m.txt:1:1: unknown type "meter", want one of counter`,
 		"# TYPE a":                          `m.txt:1:1: TYPE line with 1 words after TYPE, want a name and a type`,
-		"#\n# TYPE a gauge\n# TYPE a gauge": `m.txt:3:1: a second TYPE line of a, or one after its samples`,
-		"a 1\n# TYPE a gauge":               `m.txt:2:1: a second TYPE line of a, or one after its samples`,
-		"a \xff":                            `m.txt:1:1: found invalid UTF-8`,
+		"#\n# TYPE a gauge\n# TYPE a gauge": `m.txt:3:1: duplicate TYPE line for a, or a TYPE line after its samples`,
+		"a 1\n# TYPE a gauge":               `m.txt:2:1: duplicate TYPE line for a, or a TYPE line after its samples`,
+		"a \xff":                            `m.txt:1:1: invalid UTF-8`,
 		strings.Repeat("#", MaxBytes+1):     "m.txt:1:1: 8388609 bytes are over the limit of 8388608 for metrics",
 	} {
 		_, err := Parse("m.txt", []byte(text))
@@ -91,6 +91,6 @@ func TestSamples(t *testing.T) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 	if err := Samples("m.txt", []byte("a x\n"), func(Sample) {}); err == nil {
-		t.Error("want an error for a value that is no number")
+		t.Error("want an error for a value that is not a number")
 	}
 }

@@ -43,7 +43,7 @@ func (r *reader) comment() error {
 	}
 	f := r.family(strings.Trim(words[2], `"`))
 	if f.typed || f.Samples > 0 {
-		return r.errorf("a second TYPE line of %s, or one after its samples", f.Name)
+		return r.errorf("duplicate TYPE line for %s, or a TYPE line after its samples", f.Name)
 	}
 	f.Type, f.typed = words[3], true
 	return nil
@@ -64,7 +64,7 @@ func (r *reader) sample() error {
 		}
 	}
 	if name == "" {
-		return r.errorf("found %q, want the name of a metric", r.line[r.at:])
+		return r.errorf("found %q, want a metric name", r.line[r.at:])
 	}
 	value, err := r.value()
 	if err != nil {
@@ -104,7 +104,7 @@ func (r *reader) labels(labels map[string]string) (name string, err error) {
 		}
 		r.blanks()
 		if !r.next(',') && !strings.HasPrefix(r.line[r.at:], "}") {
-			return "", r.errorf("found %.20q, want a comma or a brace after a label", r.line[r.at:])
+			return "", r.errorf("found %.20q, want a comma or a closing brace after a label", r.line[r.at:])
 		}
 	}
 }
@@ -116,13 +116,13 @@ func (r *reader) labelName() (string, error) {
 	if name := r.word(); name != "" {
 		return name, nil
 	}
-	return "", r.errorf("found %.20q, want the name of a label", r.line[r.at:])
+	return "", r.errorf("found %.20q, want a label name", r.line[r.at:])
 }
 
 // quoted reads a text in double quotes; a backslash takes the next byte along.
 func (r *reader) quoted() (string, error) {
 	if !r.next('"') {
-		return "", r.errorf("found %.20q, want a text in double quotes", r.line[r.at:])
+		return "", r.errorf("found %.20q, want a double-quoted string", r.line[r.at:])
 	}
 	start := r.at
 	for ; r.at < len(r.line); r.at++ {
@@ -135,7 +135,7 @@ func (r *reader) quoted() (string, error) {
 		}
 	}
 	r.at = start - 1
-	return "", r.errorf("the quotes are not closed in this line")
+	return "", r.errorf("unterminated quoted string")
 }
 
 // value reads the sample's value and checks what may follow.
@@ -143,11 +143,11 @@ func (r *reader) value() (value float64, err error) {
 	rest, _, _ := strings.Cut(r.line[r.at:], " # ")
 	words := strings.Fields(rest)
 	if len(words) == 0 || len(words) > 2 {
-		return 0, r.errorf("%d words after the name, want a value and perhaps a time", len(words))
+		return 0, r.errorf("%d fields after the metric name, want a value and an optional timestamp", len(words))
 	}
 	for i := len(words) - 1; i >= 0; i-- { // the value stands first
 		if value, err = strconv.ParseFloat(words[i], 64); err != nil {
-			return 0, r.errorf("value %.20q is no number", words[i])
+			return 0, r.errorf("value %.20q is not a number", words[i])
 		}
 	}
 	return value, nil

@@ -139,10 +139,10 @@ func TestWithStandsBeforeTheData(t *testing.T) {
 
 func TestBadLines(t *testing.T) {
 	for line, want := range map[string]string{
-		"a.F":                        "x.txt:1: a.F: want an effect behind the function",
-		"a.F read\na.F write":        "x.txt:2: a.F stands twice",
+		"a.F":                        "x.txt:1: a.F: want an effect after the function name",
+		"a.F read\na.F write":        "x.txt:2: a.F is listed twice",
 		"shape F func() write":       "x.txt:1: F: func(): want func(…)(…)",
-		"field (a.T).F read\na.F":    "x.txt:2: a.F: want an effect behind the function",
+		"field (a.T).F read\na.F":    "x.txt:2: a.F: want an effect after the function name",
 		"shape F (int)(error) write": "x.txt:1: F: (int)(error): want func(…)(…)",
 	} {
 		c := &Catalog{index{}, index{}, map[string][]shape{}, map[string]string{}}

@@ -35,9 +35,9 @@ func argument(s *types.Signature, index int) (types.Type, error) {
 	case index == Receiver && s.Recv() != nil:
 		return s.Recv().Type(), nil
 	case index == Receiver:
-		return nil, fmt.Errorf("recv, but there is no receiver")
+		return nil, fmt.Errorf("recv is given, but the function has no receiver")
 	case index < 0 || index >= s.Params().Len():
-		return nil, fmt.Errorf("argument %d, want one of the %d that there are, counted from 0", index, s.Params().Len())
+		return nil, fmt.Errorf("argument %d is out of range: the function has %d, counted from 0", index, s.Params().Len())
 	}
 	t := s.Params().At(index).Type()
 	if slice, ok := t.(*types.Slice); ok && s.Variadic() && index == s.Params().Len()-1 {
@@ -58,9 +58,9 @@ func (r Role) want() string {
 	case Req:
 		return "a request"
 	case Publisher:
-		return "something with a method Publish"
+		return "a type with a Publish method"
 	case Value, Message:
-		return "what holds it"
+		return "a type that can hold the value"
 	}
 	return "a string"
 }
@@ -118,7 +118,7 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 	case Prepare:
 		return unless(has(SQL), "argument sql")
 	case Begin:
-		return unless(has(Tx) || s.Results().Len() > 0 && s.Results().At(0).Type().String() != "error", "a result that is the transaction")
+		return unless(has(Tx) || s.Results().Len() > 0 && s.Results().At(0).Type().String() != "error", "a result of a transaction type")
 	case Commit, Rollback, BindTx, OutboxPublisher:
 		return unless(has(Tx), "argument tx")
 	case RunTx, Consume, Retry, Run, Middleware:

@@ -35,14 +35,14 @@ func (c *Catalog) parseLine(fields []string) error {
 		c.shapes[s.method] = append(c.shapes[s.method], s)
 		return nil
 	case len(fields) == 1:
-		return fmt.Errorf("%s: want an effect behind the function", fields[0])
+		return fmt.Errorf("%s: want an effect after the function name", fields[0])
 	}
 	return c.functions.addOnce(parseEntry(fields))
 }
 
 func (x index) addOnce(e Entry) error {
 	if x.has(e.Func) {
-		return fmt.Errorf("%s stands twice", e.Func)
+		return fmt.Errorf("%s is listed twice", e.Func)
 	}
 	x.add(e)
 	return nil

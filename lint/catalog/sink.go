@@ -26,7 +26,7 @@ func (a *Argument) UnmarshalText(text []byte) error {
 	}
 	index, err := strconv.Atoi(string(text))
 	if err != nil || index < 0 {
-		return fmt.Errorf("%q is no argument, want its number, counted from 0, or recv", text)
+		return fmt.Errorf("%q is not a valid argument: want a zero-based index or recv", text)
 	}
 	*a = Argument(index)
 	return nil

@@ -104,14 +104,14 @@ func TestCheckFindsWhatCannotBe(t *testing.T) {
 		{"acme.F query sql=1", ""},
 		{"acme.F query", "acme.F: query: want argument sql"},
 		{"acme.F query sql=2", "acme.F: sql=2 is of type int, want a string"},
-		{"acme.F query sql=3", "acme.F: sql: argument 3, want one of the 3 that there are, counted from 0"},
-		{"acme.F publish message=0", "acme.F: message=0 is of type context.Context, want what holds it"},
+		{"acme.F query sql=3", "acme.F: sql: argument 3 is out of range: the function has 3, counted from 0"},
+		{"acme.F publish message=0", "acme.F: message=0 is of type context.Context, want a type that can hold the value"},
 		{"acme.F publish", "acme.F: publish: want argument message"},
-		{"acme.F commit tx=recv", "acme.F: tx: recv, but there is no receiver"},
+		{"acme.F commit tx=recv", "acme.F: tx: recv is given, but the function has no receiver"},
 		{"acme.F write tx=0", "acme.F: tx=0 is of type context.Context, want a transaction"},
 		{"acme.F write tx=0 pool=maybe", ""},
 		{"acme.F run-tx func=1", "acme.F: func=1 is of type string, want a function"},
-		{"acme.F begin", "acme.F: begin: want a result that is the transaction"},
+		{"acme.F begin", "acme.F: begin: want a result of a transaction type"},
 		{"acme.F fetch auto-ack=1", "acme.F: auto-ack=1 is of type string, want a bool"},
 	} {
 		got := ""

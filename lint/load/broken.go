@@ -36,7 +36,7 @@ func (b Broken) String() string {
 	case b.Whole:
 		return fmt.Sprintf("%s: not analysed: %s", b.Path, b.First)
 	case b.More > 0:
-		return fmt.Sprintf("%s: analysed in part: %s (and %d more)", b.Path, b.First, b.More)
+		return fmt.Sprintf("%s: only partly analysed: %s (and %d more)", b.Path, b.First, b.More)
 	}
-	return fmt.Sprintf("%s: analysed in part: %s", b.Path, b.First)
+	return fmt.Sprintf("%s: only partly analysed: %s", b.Path, b.First)
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrNoModule says that there is no go.mod: Go code is not what is there.
-var ErrNoModule = errors.New("no go.mod in this folder or above it")
+var ErrNoModule = errors.New("no go.mod in this directory or any parent directory")
 
 // ErrNoGo says that the go command is missing.
 var ErrNoGo = errors.New("no go command in PATH")
@@ -130,7 +130,7 @@ func decode(r io.Reader) ([]*listed, error) {
 		if err := dec.Decode(p); err == io.EOF {
 			return out, nil
 		} else if err != nil {
-			return nil, fmt.Errorf("read what go list says: %w", err)
+			return nil, fmt.Errorf("parse the output of go list: %w", err)
 		}
 		out = append(out, p)
 	}

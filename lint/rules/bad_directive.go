@@ -14,13 +14,13 @@ import (
 var BadDirective = evctl.Rule{
 	ID:       "lint/bad-directive",
 	Severity: evctl.Error,
-	Doc: `A directive is misspelt, incomplete or in the wrong place, so that it does nothing.
+	Doc: `An evctl directive is misspelled, incomplete or misplaced, and has no effect.
 
-` + "`//evctl:ignore RULE EX-…`" + ` names an exception for a finding; ` + "`//evctl:publish`, `//evctl:outbox` and `//evctl:store`" + ` in the comment of a
-function, or of a method of an interface, say what a call of it does. A directive that lint does not understand is dangerous because it looks as if it
-worked: a publisher that nobody declares hides every dual write behind it.
+` + "`//evctl:ignore RULE EX-…`" + ` names the exception for a finding. ` + "`//evctl:publish`" + `, ` + "`//evctl:outbox`" + ` and ` + "`//evctl:store`" + ` go
+in the doc comment of a function or an interface method and declare what a call to it does. An invalid directive looks
+as if it works: an unrecognized publisher hides every dual write that uses it.
 
-Write the directive as the message says. Like all directives of Go it has no space behind the slashes.`,
+Correct the directive as the message says. Like all Go directives, it has no space after the slashes.`,
 }
 
 func checkBadDirective(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -44,23 +44,23 @@ func fault(d *link.Directive) (message, remedy string) {
 	whole := strings.TrimSpace("//evctl:" + strings.Join(append([]string{verb}, words...), " "))
 	switch {
 	case d.IsComment():
-		return fmt.Sprintf("%q is a mere comment: a directive begins with //evctl:", firstLine(d.Text)), "write " + whole
+		return fmt.Sprintf("%q is an ordinary comment: a directive must begin with //evctl:", firstLine(d.Text)), "write " + whole
 	case verb == "":
-		return "//evctl: names nothing to do: want one of " + strings.Join(verbs[:], ", "), "write the verb right behind the colon"
+		return "//evctl: has no directive name: want one of " + strings.Join(verbs[:], ", "), "write the directive name directly after the colon"
 	case verb == "ignore":
 		return ignoreFault(d.Ignores())
 	case verb != "publish" && verb != "outbox" && verb != "store":
 		return fmt.Sprintf("unknown directive %q%s", "//evctl:"+verb, suggest.Hint(verb, verbs[:])), "want one of " + strings.Join(verbs[:], ", ")
 	case !d.Declares:
-		return fmt.Sprintf("//evctl:%s stands in the comment of no function and of no method of an interface", verb),
-			"move it into the comment of the function or method that does it"
+		return fmt.Sprintf("//evctl:%s is not in the doc comment of a function or an interface method", verb),
+			"move the directive into the doc comment of the function or method"
 	}
 	return "", ""
 }
 
 // ignoreFault does the same for //evctl:ignore.
 func ignoreFault(rule, exception string) (message, remedy string) {
-	const want = "write //evctl:ignore RULE EX-…, with the exception that evctl exceptions add has filed"
+	const want = "write //evctl:ignore RULE EX-…, with the id that evctl exceptions add printed"
 	var known []string
 	for _, r := range All() {
 		known = append(known, r.ID)

@@ -13,16 +13,17 @@ import (
 var CheckThenAct = evctl.Rule{
 	ID:       "lint/check-then-act",
 	Severity: evctl.Warning,
-	Doc: `A table is asked whether it holds an idempotency key, and the key is inserted in a later statement if it does not.
+	Doc: `Code checks whether an idempotency key is in a table, and inserts the key in a separate statement.
 
-Two requests with the same key that come at one time both find nothing, and both go on. That is the usual case and no rare one: clients repeat a
-request while the first is still at work. A transaction around both statements does not help, for neither sees what the other has not committed.
+Two concurrent requests with the same key both find nothing, and both proceed. This is common, because clients retry
+while the first request is still running. A transaction around both statements does not help: neither request sees the
+other's uncommitted insert.
 
-Let the insert decide: a unique constraint on the key, ` + "`INSERT … ON CONFLICT DO NOTHING`" + `, and no row inserted means that another was first. A look before
-it may save work, and is not what protects.
+Add a unique constraint on the key and use ` + "`INSERT … ON CONFLICT DO NOTHING`" + `. If no row is inserted, another request
+came first. An earlier lookup can save work, but does not prevent the race.
 
-Where the insert stands in the transaction of the work, a unique constraint makes it right; whether there is one the code does not show, so such a
-place is reported with low confidence.`,
+If the insert is in the same transaction as the work, a unique constraint makes the code correct. The code does not show
+whether that constraint exists, so such cases are reported with low confidence.`,
 }
 
 func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -34,10 +35,10 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		if look == nil {
 			continue
 		}
-		finding := f.About(CheckThenAct.At(look.Site.Pos, "%s looks for a key (%s) and inserts it in a later statement (%s): two at one time both find nothing",
+		finding := f.About(CheckThenAct.At(look.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
 			f.Name, look.Path(), insert.Path()), look, insert)
 		finding.Path = insert.Sink
-		finding.Remedy = "let the insert decide: a unique constraint and ON CONFLICT DO NOTHING"
+		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING"
 		sure := min(look.Confidence, insert.Confidence, link.Medium) // a constraint may stand behind it
 		if insert.InTx || inTx(insert.Site) {
 			sure = link.Low

@@ -13,31 +13,31 @@ import (
 var CommitBeforeEffect = evctl.Rule{
 	ID:       "lint/commit-before-effect",
 	Severity: evctl.Error,
-	Doc: `A consumer acknowledges a message, or commits its offset, before it has done what the message asks for.
+	Doc: `A consumer acknowledges a message, or commits its offset, before processing it.
 
-If the process stops in between, or what follows fails, nobody delivers the message again: it is lost, and no log says so. Some clients commit by
-themselves as soon as they hand out a message (kafka-go's ` + "`ReadMessage`" + ` in a consumer group does).
+If the process stops in between, or processing fails, the broker does not redeliver the message and it is silently lost.
+Some clients commit automatically when they return a message; kafka-go's ` + "`ReadMessage`" + ` does so in a consumer group.
 
-The same holds where the work is handed to a goroutine or a channel and nobody waits for it: handed on is not done.
+The rule also applies when the work is passed to a goroutine or a channel and the consumer does not wait for it to finish.
 
-Do the work first and acknowledge behind it, so that a failure leads to a second delivery; and make the work such that a second delivery does
-no harm.`,
+Process the message first and acknowledge it afterwards, so that a failure causes a redelivery. Make the processing
+idempotent.`,
 }
 
 func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
 		ack, effect := ackFirst(f)
-		how := "before it deals with it"
+		how := "before processing it"
 		if ack == nil {
 			ack, effect = ackMeanwhile(f)
-			how = "while what deals with it may still run"
+			how = "while it may still be processed asynchronously"
 		}
 		if ack == nil {
 			continue
 		}
 		finding := f.About(CommitBeforeEffect.At(ack.Site.Pos, "%s acknowledges the message (%s) %s (%s)", f.Name, ack.Path(), how, effect.Path()), ack, effect)
 		finding.Path = ack.Sink
-		finding.Remedy = "acknowledge behind the work"
+		finding.Remedy = "acknowledge the message after processing has finished"
 		report(finding, min(ack.Confidence, effect.Confidence))
 	}
 }

@@ -12,12 +12,12 @@ import (
 var CommitErrorIgnored = evctl.Rule{
 	ID:       "lint/commit-error-ignored",
 	Severity: evctl.Error,
-	Doc: `A transaction is committed and the error of the commit goes nowhere.
+	Doc: `The error from committing a transaction is ignored.
 
-A commit fails when the connection is gone, when a deferred constraint does not hold, when the database gives up a conflict. Whoever drops the
-error reports success for state that was never stored, and goes on to publish, acknowledge or answer on the strength of it.
+A commit can fail because of a lost connection, a deferred constraint or a serialization conflict. Code that ignores the
+error goes on to publish, acknowledge or report success for state that was never stored.
 
-Return the error of the commit. In a deferred function, assign it to a named result.`,
+Return the commit error. In a deferred function, assign it to a named result.`,
 }
 
 func checkCommitErrorIgnored(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -27,9 +27,9 @@ func checkCommitErrorIgnored(p *link.Program, report func(evctl.Finding, link.Co
 			if commit == nil {
 				continue
 			}
-			finding := f.About(CommitErrorIgnored.At(s.Pos, "%s commits (%s) and drops the error", f.Name, commit.Path()), commit)
+			finding := f.About(CommitErrorIgnored.At(s.Pos, "%s commits (%s) and ignores the error", f.Name, commit.Path()), commit)
 			finding.Path = commit.Sink
-			finding.Remedy = "return the error of the commit; in a deferred function assign it to a named result"
+			finding.Remedy = "return the commit error; in a deferred function, assign it to a named result"
 			report(finding, commit.Confidence)
 		}
 	}

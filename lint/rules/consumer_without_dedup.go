@@ -14,14 +14,14 @@ import (
 var ConsumerWithoutDedup = evctl.Rule{
 	ID:       "lint/consumer-without-dedup",
 	Severity: evctl.Warning,
-	Doc: `A consumer adds a row, sends a mail or calls another system for each message, and nothing tells a second delivery from the first.
+	Doc: `A consumer inserts a row, sends mail or calls another system for each message, and does not deduplicate messages.
 
-Brokers deliver at least once: after a crash, a rebalance, a slow acknowledgement the same message comes again, and the row, the mail, the
-charge comes twice.
+Brokers deliver at least once. After a crash, a rebalance or a slow acknowledgement, the same message arrives again and
+the side effect is repeated.
 
-Insert the message's id into an inbox table, in the transaction that does the work, and do nothing if it is there already. Where the row has a
-natural key that comes from the message, say what happens on a conflict (` + "`ON CONFLICT DO NOTHING`" + `). Updates that set state to what the message says
-need nothing.`,
+Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
+already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
+state to the values in the message are already idempotent.`,
 }
 
 func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -30,7 +30,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		if effect == nil || guarded(f) {
 			continue
 		}
-		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does for each delivery what a second one does again (%s), and remembers no message",
+		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)",
 			f.Name, effect.Path()), effect, ack)
 		finding.Path = effect.Sink
 		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work"

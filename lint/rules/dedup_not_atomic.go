@@ -12,11 +12,13 @@ import (
 var DedupNotAtomic = evctl.Rule{
 	ID:       "lint/dedup-not-atomic",
 	Severity: evctl.Error,
-	Doc: `A consumer looks whether it has handled a message, does the work, and marks the message as handled in a step of its own.
+	Doc: `A consumer checks whether it has handled a message, does the work, and marks the message as handled in a separate step.
 
-A crash between the work and the mark does the work again on the next delivery. Two deliveries at one time both find no mark, and both do it.
+After a crash between the work and the mark, the next delivery repeats the work. Two concurrent deliveries both find no
+mark, and both do the work.
 
-Insert the message's id into an inbox table in the transaction that does the work; a unique constraint then refuses the second.`,
+Insert the message id into an inbox table in the transaction that does the work. A unique constraint then rejects the
+duplicate.`,
 }
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -25,7 +27,7 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 			continue
 		}
 		if look, work, mark := lookWorkMark(f); mark != nil {
-			finding := f.About(DedupNotAtomic.At(mark.Site.Pos, "%s looks for the message (%s), does the work (%s), and marks it in a step of its own (%s)",
+			finding := f.About(DedupNotAtomic.At(mark.Site.Pos, "%s checks for a duplicate message (%s), does the work (%s), and marks the message as handled in a separate step (%s)",
 				f.Name, look.Path(), work.Path(), mark.Path()), look, work, mark)
 			finding.Path = mark.Sink
 			finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work"

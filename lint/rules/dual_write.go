@@ -9,19 +9,22 @@ import (
 var DualWrite = evctl.Rule{
 	ID:       "lint/dual-write",
 	Severity: evctl.Error,
-	Doc: `State is written and an event is published as two steps, with nothing that makes both happen or neither.
+	Doc: `Code writes state and publishes an event as two steps that are not atomic.
 
-Between the two the process may crash, the broker may be away, the deadline may pass. Then the database says one thing and the event stream
-another: an order that nobody ships, or a shipment of an order that was never stored. Publishing first turns the gap around, and a retry around
-both publishes twice. It shows under load and in deploys, seldom in tests.
+Between the steps, the process can crash, the broker can be unavailable or the deadline can pass. The database and the
+event stream then disagree: an order is never shipped, or an order is shipped that was never stored. Publishing first
+only reverses the problem, and retrying both steps publishes twice. The failure appears under load and during deploys,
+and rarely in tests.
 
-Insert the event into an outbox table in the transaction that writes the state, and let a relay publish what stands there; or derive the events
-from the table by change data capture.
+Insert the event into an outbox table in the transaction that writes the state, and let a relay publish it.
+Alternatively, derive the events from the table with change data capture.
 
-The finding stands in the lowest function where both come together, and shows how each is reached, through interfaces and closures. Not
-reported: a publish that only happens where the write failed, and the other way round; a relay, which publishes what it read and then marks
-it; caches and search indexes. It is as sure as what it had to resolve: *high* where every call is of a concrete function, *medium* where
-all types that an interface may hold agree, *low* where they differ. ` + "`lint.min-confidence`" + ` says what is shown.`,
+The finding is reported in the innermost function that reaches both steps, with the call chain to each, through
+interfaces and closures. These cases are not reported: a publish that happens only when the write failed, or the
+reverse; a relay that publishes rows and then marks them; caches and search indexes.
+
+Confidence is *high* if every call is to a concrete function, *medium* if all implementations of an interface have the
+same effect, and *low* if they differ. ` + "`lint.min-confidence`" + ` sets the lowest level reported.`,
 }
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -29,9 +32,9 @@ func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)
 		if m.InTx {
 			continue
 		}
-		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s), and nothing makes both happen or neither",
+		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			m.Name, m.Write.Object(), m.Write.Path(), m.Publish.Path())
-		f.Remedy = "insert the event into an outbox in the transaction of the write, and let a relay publish it"
+		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it"
 		report(m.About(f), m.Confidence())
 	}
 }

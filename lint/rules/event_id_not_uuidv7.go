@@ -12,13 +12,13 @@ import (
 var EventIDNotUUIDv7 = evctl.Rule{
 	ID:       "lint/event-id-not-uuidv7",
 	Severity: evctl.Info,
-	Doc: `The id of an event is made at random, and is no UUID of version 7.
+	Doc: `An event id is generated randomly and is not a UUIDv7.
 
-A UUIDv7 begins with the time at which it was made. The inbox and the outbox, which index it, are then written at one end of the index and not all
-over it, and rows that are too old to matter can be told by their id. Version 4 is random throughout; version 1 tells the machine that made it.
+A UUIDv7 starts with its creation time. Inserts into the inbox and outbox indexes therefore stay close together, and old
+rows can be identified by id. Version 4 is fully random, and version 1 reveals the machine that generated it.
 
-Call ` + "`uuid.NewV7`" + `. Ids that are derived from the contents are not reported. Where only the name of a struct says that it is an event's
-id, and for ULIDs and their like, which begin with the time too, confidence is low.`,
+Call ` + "`uuid.NewV7`" + `. Ids derived from the event's content are not reported. Confidence is low if only a struct's name
+suggests that the value is an event id, and for ULIDs and similar ids, which also start with a timestamp.`,
 }
 
 func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -35,10 +35,10 @@ func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Conf
 			if made == nil || !made.Site.Has(catalog.NewID) {
 				continue
 			}
-			finding := EventIDNotUUIDv7.At(s.Pos, "%s gives an event an id that %s makes, want a UUIDv7", f.Name, link.SinkName(made.Func))
+			finding := EventIDNotUUIDv7.At(s.Pos, "%s generates an event id with %s, want a UUIDv7", f.Name, link.SinkName(made.Func))
 			finding.Subject, finding.Path, finding.Key = f.Subject(), name, name
-			finding.Related = []evctl.Related{{Position: made.Pos, Message: "made here"}}
-			finding.Remedy = "make it with uuid.NewV7"
+			finding.Related = []evctl.Related{{Position: made.Pos, Message: "generated here"}}
+			finding.Remedy = "generate the id with uuid.NewV7"
 			report(finding, sureOfEventID(name, made.Notes["kind"]))
 		}
 	}

@@ -15,13 +15,13 @@ import (
 var HandlerIgnoresIdempotencyKey = evctl.Rule{
 	ID:       "lint/handler-ignores-idempotency-key",
 	Severity: evctl.Warning,
-	Doc: `An endpoint creates something on each POST, and nothing on its way reads an idempotency key.
+	Doc: `An endpoint creates something on every POST, and neither its handler nor its middleware reads an idempotency key.
 
-A client that got no answer sends the request again, and so do proxies and queues. Without a key the endpoint cannot know that it has carried the
-request out already, and creates twice.
+Clients, proxies and queues resend a request when they get no response. Without a key, the endpoint cannot recognize the
+retry and creates a duplicate.
 
-Read ` + "`Idempotency-Key`" + ` from the request, insert it into a table in the transaction that creates, and answer a repetition with what was answered
-before. A middleware that does so for a group of routes is enough.`,
+Read ` + "`Idempotency-Key`" + ` from the request, insert it into a table in the transaction that creates the resource, and answer
+a retry with the stored response. A middleware that does this for a group of routes is enough.`,
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -44,11 +44,11 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 					continue
 				}
 				told[h] = true
-				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, "%s answers %s, creates on each request (%s) and reads no idempotency key",
+				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, "%s handles %s and creates a record on every request (%s), but reads no idempotency key",
 					h.Name, strings.TrimSpace("POST "+strings.TrimPrefix(r.path.Text, "POST ")), e.Path()), e)
 				finding.Path = e.Sink
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
-				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates"
+				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record"
 				report(finding, e.Confidence)
 			}
 		}

@@ -9,21 +9,21 @@ import (
 var Incomplete = evctl.Rule{
 	ID:       "lint/incomplete",
 	Severity: evctl.Error,
-	Doc: `A library that writes or publishes is imported, and its code is not there to be read.
+	Doc: `The source of an imported database or broker library is not available, so the analysis is incomplete.
 
-Without its types a call of it is recognised by its name alone, and not at all where an interface of the repository stands between: code that uses it
-may pass unseen. evctl reads the module cache or the vendor folder and downloads nothing by itself.
+Without the library's types, its calls are recognized only by name, and calls through your own interfaces are missed.
+evctl reads the module cache or the vendor directory and downloads nothing.
 
-Run ` + "`go mod download`" + ` before ` + "`evctl lint`" + ` (in CI, restore the module cache), or vendor the dependencies. No C compiler is needed: files that
-use cgo are read, not compiled.
+Run ` + "`go mod download`" + ` before ` + "`evctl lint`" + ` (in CI, restore the module cache), or vendor the dependencies. No C compiler
+is needed: cgo files are read but not compiled.
 
-A package that does not type-check is analysed as far as it does and reported as a warning, at its first error: the compiler refuses it, but what was left out
-may hold anything.`,
+This rule also reports each package that does not type-check, as a warning at its first error. Such a package is
+analysed as far as possible, and findings in the rest of it can be missed.`,
 }
 
 func checkIncomplete(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for path, at := range p.Missing {
-		f := Incomplete.At(at, "%s is imported, and its code is not in the module cache: calls of it are known by name alone", path)
+		f := Incomplete.At(at, "%s is imported but is not in the module cache, so its calls are recognized only by name", path)
 		f.Subject, f.Path = path, path
 		f.Remedy = "run go mod download"
 		report(f, link.High)

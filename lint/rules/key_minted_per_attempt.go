@@ -15,13 +15,13 @@ import (
 var KeyMintedPerAttempt = evctl.Rule{
 	ID:       "lint/key-minted-per-attempt",
 	Severity: evctl.Error,
-	Doc: `An idempotency key is made at random inside of what runs again: a message handler, a request handler, a loop of retries.
+	Doc: `A random idempotency key is generated inside code that is retried: a message handler, a request handler or a retry loop.
 
-Each attempt then carries another key, and the other side takes each for a new intent. The key is there and protects nothing, which is worse
-than none: everybody believes in it.
+Each attempt then sends a different key, so the receiver treats each one as a new operation. The code looks idempotent
+but is not.
 
-Derive the key from what names the intent (the message's id, the order's id, the key that the caller sent), or make it once, store it with the
-intent, and read it on each attempt.`,
+Derive the key from something that identifies the operation, such as the message id, the order id or the caller's key.
+Alternatively, generate the key once, store it with the operation, and reuse it on every attempt.`,
 }
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -41,10 +41,10 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 				if why == "" {
 					why = "a loop"
 				}
-				finding := KeyMintedPerAttempt.At(s.Pos, "%s makes %s at random in %s: another attempt has another key", f.Name, key, why)
+				finding := KeyMintedPerAttempt.At(s.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, why)
 				finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
-				finding.Related = []evctl.Related{{Position: made.Pos, Message: "made here"}}
-				finding.Remedy = "derive the key from what names the intent, or store it with the intent"
+				finding.Related = []evctl.Related{{Position: made.Pos, Message: "generated here"}}
+				finding.Remedy = "derive the key from the message or order id, or generate it once and store it"
 				report(finding, e.Confidence)
 			}
 		}

@@ -17,16 +17,16 @@ import (
 var MissingIdempotencyKey = evctl.Rule{
 	ID:       "lint/missing-idempotency-key",
 	Severity: evctl.Warning,
-	Doc: `A request changes something in another system and carries nothing by which that system could tell it from a repetition.
+	Doc: `A request changes state in another system and carries no idempotency key.
 
-Time-outs leave the caller not knowing whether the request was carried out. Whoever then sends it again, be it the caller, its own caller, a
-proxy or a queue, charges twice, pays out twice, ships twice.
+After a timeout, the caller does not know whether the request succeeded. A retry by the caller, its own caller, a proxy
+or a queue then charges, pays or ships twice.
 
-Send a key that names the intent, not the attempt: made where the intent is stored, stored with it, and the same on each attempt. In HTTP that is
-the header ` + "`Idempotency-Key`" + `; many APIs have a field of their own.
+Send a key that identifies the operation: generate it once, store it with the operation, and send the same key on every
+attempt. In HTTP, use the ` + "`Idempotency-Key`" + ` header; many APIs have their own field.
 
-Looked at are POST and PATCH, vendors' libraries, and remote procedures that by their name move money. Not reported: paths that read or sign in
-(` + "`/search`, `/oauth2/token`" + `), and generated clients, whose callers are looked at instead.`,
+The rule checks POST and PATCH requests, vendor SDKs, and RPCs whose names suggest that they move money. It skips read
+and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `). For generated clients, it checks their callers instead.`,
 }
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -41,9 +41,9 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 		if e == nil {
 			continue
 		}
-		finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes something in another system (%s) and sends no idempotency key", f.Name, e.Path()), e)
+		finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) without an idempotency key", f.Name, e.Path()), e)
 		finding.Path = e.Sink
-		finding.Remedy = "send a key that names the intent and stays the same on each attempt"
+		finding.Remedy = "send a key that identifies the operation and is the same on every attempt"
 		report(finding, e.Confidence)
 	}
 }

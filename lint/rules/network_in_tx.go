@@ -10,12 +10,13 @@ import (
 var NetworkInTx = evctl.Rule{
 	ID:       "lint/network-in-tx",
 	Severity: evctl.Warning,
-	Doc: `Another system is called over the network while a database transaction is open.
+	Doc: `Code calls another system over the network while a database transaction is open.
 
-The transaction holds its locks and its connection for as long as the other system takes, so its slowness becomes the database's. What the other
-system did stays done if the transaction rolls back, and is done again if it is run again.
+The transaction holds its locks and its connection until the call returns, so a slow remote system slows the database.
+The remote effect is not undone if the transaction rolls back, and is repeated if the transaction is retried.
 
-Call before the transaction begins or after it commits. What must follow from the stored state goes through the outbox.`,
+Make the call before the transaction begins or after it commits. If the call must happen whenever the state is stored,
+use the outbox.`,
 }
 
 func checkNetworkInTx(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -30,7 +31,7 @@ func checkNetworkInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 				}
 				finding := f.About(NetworkInTx.At(s.Pos, "%s calls another system (%s) before the transaction commits", f.Name, e.Path()), e)
 				finding.Path = e.Sink
-				finding.Remedy = "call before the transaction begins, or after it commits"
+				finding.Remedy = "make the call before the transaction begins or after it commits"
 				report(finding, e.Confidence)
 				break
 			}

@@ -15,14 +15,14 @@ import (
 var OutboxWrongHandle = evctl.Rule{
 	ID:       "lint/outbox-wrong-handle",
 	Severity: evctl.Error,
-	Doc: `The state and the row of the outbox are written through different database handles: one through the transaction, the other, or both, through
-the pool of connections.
+	Doc: `State and its outbox row are not written in the same transaction: at least one write uses the connection pool.
 
-What goes through the pool is committed at once and by itself. If the transaction then rolls back, the state is there without its event, or the
-event without its state: the dual write that the outbox was to end. The tests pass, for without failures both rows appear. The statement on the
-pool may also wait for locks that the transaction holds, which waits for the statement.
+A statement on the pool commits immediately and on its own. If the transaction then rolls back, the state exists without
+its event, or the event without its state. This is the dual write that the outbox should prevent. Tests pass, because
+both rows appear when nothing fails. The statement on the pool can also block on locks that the transaction holds, while
+the transaction waits for it.
 
-Write both through the transaction: hand ` + "`tx`" + ` down to whatever writes, and make the outbox's publisher from it.`,
+Write both through the transaction: pass ` + "`tx`" + ` to every function that writes, and create the outbox publisher from it.`,
 }
 
 func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -35,7 +35,7 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 		if onPool(outbox) {
 			astray, what, other = outbox, "the outbox", write.Object()
 		}
-		finding := f.About(OutboxWrongHandle.At(astray.Site.Pos, "%s writes %s through the pool (%s), and so not in one transaction with %s", f.Name, what, astray.Path(), other),
+		finding := f.About(OutboxWrongHandle.At(astray.Site.Pos, "%s writes %s through the connection pool (%s), not in the same transaction as %s", f.Name, what, astray.Path(), other),
 			write, outbox)
 		finding.Path = astray.Sink
 		finding.Remedy = "write both through the same transaction"

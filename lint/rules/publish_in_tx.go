@@ -9,18 +9,19 @@ import (
 var PublishInTx = evctl.Rule{
 	ID:       "lint/publish-in-tx",
 	Severity: evctl.Error,
-	Doc: `An event is handed to a broker while the database transaction that it tells of is still open.
+	Doc: `An event is published to a broker while a database transaction is still open.
 
-The broker takes no part in the transaction. If the commit fails afterwards, or somebody cancels the request, consumers have been told of
-something that never happened. Until then the transaction holds its locks and its connection for as long as the broker takes to answer: a slow
-broker becomes a slow database.
+The broker is not part of the transaction. If the commit then fails or the request is canceled, consumers have received
+an event for a change that never happened. The transaction also holds its locks and its connection until the broker
+responds, so a slow broker slows the database.
 
-Insert the event into an outbox table through the same transaction, and let a relay publish it once it is committed. Moving the publish
-behind the commit alone only trades this finding for ` + "`lint/dual-write`" + `.
+Insert the event into an outbox table in the same transaction, and let a relay publish it after the commit. Only moving
+the publish after the commit turns this finding into ` + "`lint/dual-write`" + `.
 
-The transaction is followed through closures that a helper runs in one, through functions that begin or commit it elsewhere, and through
-parameters; the finding stands in the lowest function where it and the publish come together. A function that writes and publishes is reported here if
-it begins the transaction, is handed it, or never runs outside of one; where only some callers hold one it is a ` + "`lint/dual-write`" + `.`,
+The analysis follows the transaction through parameters, through helpers that run a closure in a transaction, and
+through functions that begin or commit it elsewhere. The finding is reported in the innermost function that has both the
+transaction and the publish. This rule applies if that function begins the transaction, receives it, or is only called
+inside one. If only some callers have a transaction, the finding is ` + "`lint/dual-write`" + `.`,
 }
 
 func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -30,9 +31,9 @@ func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 		}
 		f := PublishInTx.At(m.Publish.Site.Pos, "%s publishes (%s) before the transaction commits", m.Name, m.Publish.Path())
 		if m.Write != nil {
-			f.Message += ", which also writes " + m.Write.Object() + " (" + m.Write.Path() + ")"
+			f.Message += "; the transaction writes " + m.Write.Object() + " (" + m.Write.Path() + ")"
 		}
-		f.Remedy = "insert the event into an outbox through the same transaction, and let a relay publish it after the commit"
+		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit"
 		report(m.About(f), m.Confidence())
 	}
 }

@@ -13,13 +13,14 @@ import (
 var RedisOnlyIdempotencyStore = evctl.Rule{
 	ID:       "lint/redis-only-idempotency-store",
 	Severity: evctl.Warning,
-	Doc: `Which idempotency keys were handled is remembered in a cache alone.
+	Doc: `Idempotency keys are stored only in a cache.
 
-A cache evicts, expires, and loses its last writes in a failover; its record is never one step with the state that it guards. A crash between
-the two leaves a key that is taken and work that was not done, or the other way round, and a retry then does nothing or everything twice.
+A cache evicts and expires entries, and loses recent writes in a failover. It also cannot be updated atomically with the
+database. A crash between the two writes leaves a key without its work, or work without its key, so a retry either does
+nothing or repeats everything.
 
-Keep the key in a table of the database, with a unique constraint, inserted in the transaction that does the work. A cache in front of that table
-is fine.`,
+Store the key in a database table with a unique constraint, and insert it in the transaction that does the work. A cache
+in front of that table is fine.`,
 }
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -31,7 +32,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 		if guard == nil || slices.ContainsFunc(guard.Through(), aboutKeys) {
 			continue // told where it is done
 		}
-		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s remembers idempotency keys in a cache alone (%s)", f.Name, guard.Path()), guard)
+		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Path()), guard)
 		finding.Path = guard.Sink
 		finding.Remedy = "insert the key into a table, in the transaction that does the work"
 		report(finding, sure)

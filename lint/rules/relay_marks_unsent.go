@@ -15,14 +15,13 @@ import (
 var RelayMarksUnsent = evctl.Rule{
 	ID:       "lint/relay-marks-unsent",
 	Severity: evctl.Error,
-	Doc: `A relay marks a row of the outbox as sent, or deletes it, although the broker has not taken the event.
+	Doc: `A relay marks an outbox row as sent, or deletes it, before the broker has confirmed the event.
 
-That is so where the mark comes first and the process stops before the publish; where the error of the publish is logged and the mark follows all the
-same; and where the publish runs in a goroutine that nobody waits for. Nothing sends the event again: the outbox has lost it, which is the one thing
-that it is for.
+This happens when the row is marked before the publish, when a publish error is only logged, or when the publish runs in
+a goroutine that the relay does not wait for. If the publish fails, the event is never sent again and is lost.
 
-Publish, wait until the broker confirms, and mark the row only then. An event that is sent twice because the mark failed does no harm to consumers
-that recognise events by their id.`,
+Publish, wait for the broker's confirmation, and then mark the row. If marking fails, the event is sent twice, which is
+harmless to consumers that deduplicate by event id.`,
 }
 
 func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -110,7 +109,7 @@ func tooEarly(mark, publish *link.Effect, marks []*link.Effect) string {
 	before := s.Before.Has(m.Index) && m.Index < s.Index
 	switch {
 	case before && !inTx(m) && !slices.ContainsFunc(marks, func(e *link.Effect) bool { return e.Site.Index > s.Index }):
-		return "before it publishes it"
+		return "before publishing it"
 	case before || m.Index == s.Index || m.How == effects.Go:
 		return ""
 	case s.How == effects.Go:
@@ -118,7 +117,7 @@ func tooEarly(mark, publish *link.Effect, marks []*link.Effect) string {
 	case s.Dropped:
 		return "whether or not it was published"
 	case marksAfterFailure(s.In.Body, s.Index, m.Index):
-		return "also when the publish failed"
+		return "even when the publish failed"
 	}
 	return ""
 }

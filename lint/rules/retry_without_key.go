@@ -14,17 +14,18 @@ import (
 var RetryWithoutKey = evctl.Rule{
 	ID:       "lint/retry-without-key",
 	Severity: evctl.Warning,
-	Doc: `Something is retried that a second attempt does twice: a request that carries no idempotency key, or a row that is added before a
-step that may fail.
+	Doc: `Code retries something that is not idempotent: a request without an idempotency key, or an insert followed by a step that can fail.
 
-An attempt that failed may have been carried out: the answer was lost, or the time was up. The next attempt then charges a second time. And where
-a unit adds a row and then publishes, a publish that fails has the next attempt add the row again, or fail on it for good.
+An attempt that looks failed may have succeeded, if the response was lost or timed out. The next attempt then charges a
+second time. Likewise, if the retried code inserts a row and then publishes, a failed publish makes the next attempt
+insert the row again, or fail permanently on the duplicate.
 
-Retry the step that failed and not all that led to it; give requests an idempotency key that stays the same on each attempt; write so that a second
-write does no harm (` + "`ON CONFLICT DO NOTHING`" + `), or in one transaction with what may fail.
+Retry only the step that failed. Send the same idempotency key on every attempt. Make writes idempotent
+(` + "`ON CONFLICT DO NOTHING`" + `), or put them in one transaction with the step that can fail.
 
-Retries of net/http's own count too, with low confidence: a request with the header ` + "`Idempotency-Key`" + ` and a body that can be had again is
-sent a second time when a connection breaks that was used before. Where only one layer may retry, set ` + "`req.GetBody = nil`" + `.`,
+The automatic retries of net/http are also reported, with low confidence. It resends a request that has an
+` + "`Idempotency-Key`" + ` header and a replayable body when a reused connection breaks. If only one layer may retry, set
+` + "`req.GetBody = nil`" + `.`,
 }
 
 func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -38,18 +39,18 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 			if e == nil {
 				continue
 			}
-			finding := f.About(RetryWithoutKey.At(s.Pos, "%s retries what changes something in another system (%s) and sends no idempotency key", f.Name, e.Path()), e)
+			finding := f.About(RetryWithoutKey.At(s.Pos, "%s retries a call that changes state in another system (%s) without an idempotency key", f.Name, e.Path()), e)
 			if then != nil {
-				finding = f.About(RetryWithoutKey.At(s.Pos, "%s retries as one what adds to %s (%s) and what may fail behind it (%s)", f.Name, e.Object(), e.Path(), then.Path()), e, then)
+				finding = f.About(RetryWithoutKey.At(s.Pos, "%s retries an insert into %s (%s) together with a later step that can fail (%s), so the insert can run twice", f.Name, e.Object(), e.Path(), then.Path()), e, then)
 			}
 			finding.Path = e.Sink
 			finding.Remedy = "send the same idempotency key on each attempt, or retry only the step that failed"
 			report(finding, e.Confidence)
 		}
 		if sent := sentTwice(p, f); sent != nil && !once {
-			finding := f.About(RetryWithoutKey.At(sent.Site.Pos, "%s sends a request with an idempotency key (%s), which net/http sends again by itself when a connection breaks", f.Name, sent.Path()), sent)
+			finding := f.About(RetryWithoutKey.At(sent.Site.Pos, "%s sends a request with an idempotency key (%s), which net/http retries automatically when a connection breaks", f.Name, sent.Path()), sent)
 			finding.Path = sent.Sink
-			finding.Remedy = "set req.GetBody = nil where only one layer may retry"
+			finding.Remedy = "set req.GetBody = nil if only one layer may retry"
 			report(finding, link.Low)
 		}
 	}

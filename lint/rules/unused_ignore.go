@@ -9,12 +9,13 @@ import (
 var UnusedIgnore = evctl.Rule{
 	ID:       "lint/unused-ignore",
 	Severity: evctl.Warning,
-	Doc: `A directive names an exception for a finding that is not there.
+	Doc: `An ignore directive matches no finding.
 
-` + "`//evctl:ignore RULE EX-2026-014`" + ` stands on the line of the finding, on the line above, or in the comment of the function, and says which
-exception of ` + "`evctl.exceptions.yaml`" + ` waives it. Once the code is mended it hides nothing today and whatever comes tomorrow.
+` + "`//evctl:ignore RULE EX-2026-014`" + ` names the exception in ` + "`evctl.exceptions.yaml`" + ` that waives a finding. It goes on the
+finding's line, on the line above, or in the function's doc comment. If it stays after the code is fixed, it can hide a
+future finding.
 
-Delete it.`,
+Delete the directive.`,
 }
 
 // checkUnusedIgnore must come after all other checks, whose findings use
@@ -25,7 +26,7 @@ func checkUnusedIgnore(p *link.Program, report func(evctl.Finding, link.Confiden
 		if message, _ := fault(d); rule == "" || message != "" || d.Used {
 			continue
 		}
-		f := UnusedIgnore.At(d.Pos, "//evctl:ignore %s finds nothing to ignore here", rule)
+		f := UnusedIgnore.At(d.Pos, "//evctl:ignore %s matches no finding", rule)
 		f.Path, f.Key = rule, exception
 		f.Remedy = "delete the directive"
 		report(f, link.High)

@@ -55,7 +55,7 @@ func goarch() string {
 func (c *config) open(path string) (io.ReadCloser, error) {
 	name, ok := c.PackageFile[path]
 	if !ok {
-		return nil, fmt.Errorf("no compiled package %s", path)
+		return nil, fmt.Errorf("no export data for package %s", path)
 	}
 	return os.Open(name)
 }

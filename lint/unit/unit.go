@@ -78,7 +78,7 @@ func answer(args []string, stdout, stderr io.Writer) (failed bool, err error) {
 func printVersion(w io.Writer) error {
 	name, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find own program: %w", err)
+		return fmt.Errorf("locate the evctl executable: %w", err)
 	}
 	file, err := os.Open(name)
 	if err != nil {

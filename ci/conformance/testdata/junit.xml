@@ -2,55 +2,55 @@
 <testsuites name="evctl rfc" tests="22" failures="1" errors="2">
   <testsuite name="shop" tests="22" failures="1" errors="2" skipped="13">
     <testcase classname="rfc/key-001" name="KEY-001 shop pay">
-      <failure message="shop/openapi.yaml:3:10: POST /pay takes no Idempotency-Key, want a required header"></failure>
+      <failure message="shop/openapi.yaml:3:10: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
     <testcase classname="rfc/key-001" name="KEY-001 shop note">
-      <system-out>fail: shop/openapi.yaml:4:11: POST /note takes no Idempotency-Key, want a required header, an error after 2027-03-31</system-out>
+      <system-out>fail: shop/openapi.yaml:4:11: POST /note has no Idempotency-Key header; declare it as a required parameter; becomes an error after 2027-03-31</system-out>
     </testcase>
     <testcase classname="rfc/key-002" name="KEY-002 shop pay">
-      <skipped message="not applicable: shop/openapi.yaml:3:10: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-002" name="KEY-002 shop note">
-      <skipped message="not applicable: shop/openapi.yaml:4:11: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-004" name="KEY-004 shop pay">
-      <skipped message="not applicable: shop/openapi.yaml:3:10: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-004" name="KEY-004 shop note">
-      <skipped message="not applicable: shop/openapi.yaml:4:11: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-005" name="KEY-005 shop pay">
-      <skipped message="not applicable: shop/openapi.yaml:3:10: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-005" name="KEY-005 shop note">
-      <skipped message="not applicable: shop/openapi.yaml:4:11: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-006" name="KEY-006 shop pay">
-      <skipped message="not applicable: shop/openapi.yaml:3:10: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-006" name="KEY-006 shop note">
-      <skipped message="not applicable: shop/openapi.yaml:4:11: it takes no key, which is what KEY-001 is about"></skipped>
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/key-013" name="KEY-013 shop app\x1b[31m|`x`">
-      <skipped message="inconclusive: shop/contract.yaml:9:13: client app\x1b[31m|`x` says no retryHorizon"></skipped>
+      <skipped message="inconclusive: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryHorizon"></skipped>
     </testcase>
     <testcase classname="rfc/rty-001" name="RTY-001 shop">
-      <system-out>pass: shop/contract.yaml:8:3: only holders of keys retry</system-out>
+      <system-out>pass: shop/contract.yaml:8:3: only the layers that create an idempotency key retry</system-out>
     </testcase>
     <testcase classname="rfc/env-002" name="ENV-002 shop">
-      <skipped message="not applicable: shop/contract.yaml:4:1: it publishes nothing"></skipped>
+      <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
     </testcase>
     <testcase classname="rfc/obx-001" name="OBX-001 shop">
-      <skipped message="not applicable: shop/contract.yaml:4:1: it publishes nothing"></skipped>
+      <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
     </testcase>
     <testcase classname="rfc/con-003" name="CON-003 shop jobs">
-      <skipped message="waived: shop/contract.yaml:11:14: consumer of jobs has effects and declares no dedupe, want an inbox, a high-water mark or a state guard (EX-2026-001 approved)"></skipped>
+      <skipped message="waived: shop/contract.yaml:11:14: consumer of jobs has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard (EX-2026-001 approved)"></skipped>
     </testcase>
     <testcase classname="rfc/con-003" name="CON-003 shop late">
-      <system-out>warn: shop/contract.yaml:11:123: consumer of late remembers for 7d, the topic delivers for 7d and until a segment is dropped, want 8d</system-out>
+      <system-out>warn: shop/contract.yaml:11:123: consumer of late keeps dedupe records for 7d, but the topic keeps events for 7d plus one open segment; want 8d</system-out>
     </testcase>
     <testcase classname="rfc/reg-001" name="REG-001 shop">
-      <skipped message="not applicable: shop/contract.yaml:4:1: it publishes nothing"></skipped>
+      <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
     </testcase>
     <testcase classname="rfc/obs-001" name="OBS-001 shop">
       <error message="shop/contract.yaml:7:3: gone.txt cannot be read"></error>
@@ -65,7 +65,7 @@
       <system-out>pass: evctl.exceptions.yaml:3:5: 1 business days</system-out>
     </testcase>
     <testcase classname="rfc/exc-003" name="EXC-003 shop EX-2026-001">
-      <system-out>pass: evctl.exceptions.yaml:3:5: until 2027-06-30</system-out>
+      <system-out>pass: evctl.exceptions.yaml:3:5: valid until 2027-06-30</system-out>
     </testcase>
   </testsuite>
 </testsuites>

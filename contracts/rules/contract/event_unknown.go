@@ -6,11 +6,12 @@ import "github.com/evctl/evctl"
 var EventUnknown = evctl.Rule{
 	ID:       "contract/event-unknown",
 	Severity: evctl.Error,
-	Doc: `A contract speaks of an event type that no registry has.
+	Doc: `A contract names an event type that is not in any registry.
 
-Asked whether a service can be deployed, evctl looks at everything that it publishes and consumes. Of an event type without a schema
-nothing can be said, and an answer that leaves it out would read as a yes.
+To decide whether a service can be deployed, evctl checks every event type that the service publishes or consumes. An
+event type without a schema cannot be checked, and skipping it would give a false yes.
 
-Publish the schema, correct the name, or name the registry that has it under ` + "`registry`" + ` in ` + "`evctl.yaml`" + `. Only ` + "`evctl compat --can-i-deploy`" + `
-reports this: elsewhere an event type that is not known may be another registry's.`,
+Publish the schema, correct the name, or configure its registry under ` + "`registry`" + ` in ` + "`evctl.yaml`" + `. Only
+` + "`evctl compat --can-i-deploy`" + ` reports this rule. Other commands assume that an unknown event type belongs to another
+registry.`,
 }

@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var FileInvalid = evctl.Rule{
 	ID:       "contract/file-invalid",
 	Severity: evctl.Error,
-	Doc: `A file that a contract names is not what it should be.
+	Doc: `A file that a contract names cannot be parsed.
 
-The OpenAPI document, the metrics, the topics or the mesh configuration cannot be parsed, or are over a limit of size, depth or
-expansion. The clauses of the RFC that need the file end with the verdict "error"; this finding is the one fact behind them all, at
-the place where the parser gave up.
+The OpenAPI document, metrics file, topics file or mesh configuration is invalid, or exceeds a limit on size, depth or
+expansion. Every RFC clause that needs the file gets the verdict "error". This finding reports their common cause once,
+at the position of the parse error.
 
-Mend the file. OpenAPI is read in versions 3.0 and 3.1; references that lead out of the document are not followed, and nothing is fetched.`,
+Fix the file. OpenAPI 3.0 and 3.1 are supported. References to other documents are not followed, and nothing is fetched.`,
 }

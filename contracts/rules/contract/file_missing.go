@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var FileMissing = evctl.Rule{
 	ID:       "contract/file-missing",
 	Severity: evctl.Error,
-	Doc: `A contract names a file that is not there, or that lies outside the repository.
+	Doc: `A contract names a file that does not exist or is outside the repository.
 
-A contract states little itself; it points at the OpenAPI document, the migrations, the mesh configuration, the evidence. Where such a
-pointer leads to nothing, the rules that need the file cannot judge, and the promise behind it is empty.
+A contract refers to other files: the OpenAPI document, migrations, mesh configuration and SARIF evidence. If one is
+missing, the rules that need it cannot run.
 
-Paths are relative to the contract and stay inside the repository.`,
+Correct the path. Paths are relative to the contract and must stay inside the repository.`,
 }

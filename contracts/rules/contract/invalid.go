@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var Invalid = evctl.Rule{
 	ID:       "contract/invalid",
 	Severity: evctl.Error,
-	Doc: `A contract.yaml is not a service contract.
+	Doc: `A contract.yaml file is not a valid service contract.
 
-A service whose contract cannot be read is judged by nothing, so this is an error of its own. The other services are judged all the same.
+No rule can check a service whose contract is invalid, so this is an error. The other services are still checked.
 
-The message says what was found and what is wanted: an unknown key, with the key that was probably meant; a value that is none of
-those possible; another apiVersion or kind than ` + "`evctl/v1` and `Service`" + `. Keys that begin with ` + "`x-`" + ` are yours. ` + "`evctl schema contract`" + ` prints
-the JSON Schema for your editor.`,
+The message names the problem: an unknown key (with a suggestion), an invalid value, or an apiVersion or kind other than
+` + "`evctl/v1`" + ` and ` + "`Service`" + `. Keys that begin with ` + "`x-`" + ` are ignored and free for your own use. ` + "`evctl schema contract`" + `
+prints the JSON Schema for your editor.`,
 }

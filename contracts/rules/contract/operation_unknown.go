@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var OperationUnknown = evctl.Rule{
 	ID:       "contract/operation-unknown",
 	Severity: evctl.Error,
-	Doc: `A contract speaks of an operation that the OpenAPI document does not have.
+	Doc: `A contract names an operation that is not in the OpenAPI document.
 
-What the contract says there (that the operation moves money, whom it calls) holds for nothing, and the operation that was meant is
-judged without it.
+The settings under that name, such as ` + "`moneyMoving`" + ` and ` + "`calls`" + `, apply to nothing, and the intended operation is checked
+without them.
 
-The keys of ` + "`operations`" + ` are operationIds of the document. Rename the key with the operation.`,
+The keys of ` + "`operations`" + ` are the operationIds of the OpenAPI document. When you rename an operation, rename its key too.`,
 }

@@ -6,12 +6,12 @@ import "github.com/evctl/evctl"
 var ReadsUnknown = evctl.Rule{
 	ID:       "contract/reads-unknown",
 	Severity: evctl.Error,
-	Doc: `A contract reads a field that none of the versions it lists has.
+	Doc: `A contract lists a field under ` + "`reads`" + ` that is not in any version that it consumes.
 
-The fields under ` + "`reads`" + ` say which breaks concern the consumer. One that is misspelt concerns it never: the field that was meant can go, and
-nobody hears of it.
+` + "`reads`" + ` determines which breaking changes affect the consumer. If a field is misspelled, the real field can be removed
+and the consumer is not reported as affected.
 
-A field is a JSON pointer into the payload of the event, in which ` + "`*`" + ` stands for every item of a list and every key of a map:
-` + "`/items/*/sku`" + `. Fields of Protobuf go by their name or their name in JSON. Where one entry of ` + "`consumes`" + ` lists several event types, its fields
-are those of each; different fields take different entries.`,
+A field is a JSON pointer into the event's payload, where ` + "`*`" + ` matches every array item and map key: ` + "`/items/*/sku`" + `. A
+Protobuf field can be given by its name or its JSON name. If one entry of ` + "`consumes`" + ` lists several event types, its
+fields apply to each of them; use separate entries for different fields.`,
 }

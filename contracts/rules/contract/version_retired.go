@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var VersionRetired = evctl.Rule{
 	ID:       "contract/version-retired",
 	Severity: evctl.Error,
-	Doc: `A contract consumes a version that is retired.
+	Doc: `A contract consumes a retired version.
 
-Nobody compares new schemas with a retired version any more, so the next event may be one that this consumer cannot read.
+New schemas are not compared with retired versions, so this consumer may be unable to read future events.
 
-Move the consumer to a version that is not retired. If the version was retired by mistake, take it out of ` + "`retired`" + ` in the subject's
-` + "`subject.yaml`" + `: then changes are compared with it again.`,
+Move the consumer to an active version. If the version was retired by mistake, remove it from ` + "`retired`" + ` in the subject's
+` + "`subject.yaml`" + `, and changes are compared with it again.`,
 }

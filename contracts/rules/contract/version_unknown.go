@@ -8,9 +8,9 @@ var VersionUnknown = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `A contract consumes a version that is not published.
 
-What a consumer declares to read decides whom a change breaks, and when a version may be retired. A number that stands for no schema
-protects nobody.
+The declared versions determine which consumers a change breaks and when a version can be retired. A version that does
+not exist gives the consumer no protection.
 
-List the versions that the consumer's code reads, from those that ` + "`evctl registry ls`" + ` shows. Event types that this registry does not know
-at all are another registry's, and not judged.`,
+List the versions that the consumer's code reads; ` + "`evctl registry ls`" + ` shows the published ones. Event types that are not
+in this registry are assumed to belong to another one and are not checked.`,
 }

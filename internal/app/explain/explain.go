@@ -24,7 +24,7 @@ func RuleByShortName(rules []evctl.Rule, name string) (evctl.Rule, error) {
 		}
 	}
 	if len(matches) != 1 {
-		return evctl.Rule{}, usage.Errorf("evctl explain lists all rules", "no rule %q%s", name, suggest.Hint(name, ids))
+		return evctl.Rule{}, usage.Errorf("evctl explain lists all rules", "unknown rule %q%s", name, suggest.Hint(name, ids))
 	}
 	return matches[0], nil
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
-// weigh sets the severity of a verdict's finding: that of the rule for a fail,
+// setSeverity sets the severity of a verdict's finding: that of the rule for a fail,
 // a warning until the service's time is over; a warning for what is barely kept
 // or could not be judged, and for the latter an error if strict.
-func weigh(v *verdict.Verdict, rule evctl.Rule, o Options) {
+func setSeverity(v *verdict.Verdict, rule evctl.Rule, o Options) {
 	switch v.Outcome {
 	case verdict.Fail:
 		v.Severity = rule.Severity
@@ -38,7 +38,7 @@ func weigh(v *verdict.Verdict, rule evctl.Rule, o Options) {
 
 // rolloutEnd returns the last day on which a service may still break a clause:
 // that of the second calendar quarter after the one of adoption for what moves
-// money, of the fourth for everything else (seed 000 §11, success metrics).
+// money, of the fourth for everything else (docs/standard.md).
 func rolloutEnd(adopted time.Time, money bool) time.Time {
 	half := exceptions.LatestExpiry(adopted)
 	if money {
