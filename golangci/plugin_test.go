@@ -59,11 +59,11 @@ func TestBadSettingsAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, settings := range map[string]map[string]any{
-		`unknown field "confidence"`:      {"confidence": "high"},
-		`min-confidence is "hihg"`:        {"min-confidence": "hihg"},
-		`disable names "dual-wrote"`:      {"disable": []any{"dual-wrote"}},
-		`did you mean "publish"?`:         {"sinks": []any{map[string]any{"match": "a.example/b.F", "effect": "publsh"}}},
-		`"first" is not a valid argument`: {"sinks": []any{map[string]any{"match": "a.example/b.F", "args": map[string]any{"message": "first"}}}},
+		`unknown field "confidence"`:         {"confidence": "high"},
+		`min-confidence is "hihg"`:           {"min-confidence": "hihg"},
+		`disable: unknown rule "dual-wrote"`: {"disable": []any{"dual-wrote"}},
+		`did you mean "publish"?`:            {"sinks": []any{map[string]any{"match": "a.example/b.F", "effect": "publsh"}}},
+		`"first" is not a valid argument`:    {"sinks": []any{map[string]any{"match": "a.example/b.F", "args": map[string]any{"message": "first"}}}},
 	} {
 		if _, err := make(settings); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v, want %q", settings, err, want)
