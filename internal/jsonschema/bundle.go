@@ -28,8 +28,7 @@ type bundle struct {
 	order     []*place           // in the order found
 	patterns  map[string]matcher // of patternProperties
 
-	schema *evctl.Schema // of a part: see loadPart
-	cut    *extractor    // to what it is limited
+	tolerant bool // repair harmless metaschema violations; see normalizer.repair
 }
 
 // A document is one text of a bundle.
@@ -115,46 +114,6 @@ func index(s *evctl.Schema, parsed *jsondoc.Document, sem evctl.Semantics) (*bun
 		}
 	}
 	return b, nil
-}
-
-// loadPart is loadParsed for what is marked of a schema without Refs, and only
-// for an assembler: it has no places.
-func loadPart(s *evctl.Schema, cut *extractor, sem evctl.Semantics) *bundle {
-	root := &document{Document: cut.doc, uri: cut.base, dialect: cut.dialect}
-	return &bundle{sem: sem, root: root, schema: s, cut: cut}
-}
-
-// whole returns the bundle that a part was limited from.
-func (b *bundle) whole() (*bundle, error) {
-	if b.schema == nil {
-		return b, nil
-	}
-	return loadParsed(b.schema, b.root.Document, b.sem)
-}
-
-// documentOf returns the document of a schema, or nil if the node is none.
-func (b *bundle) documentOf(n *jsondoc.Node) *document {
-	if b.cut != nil && isSchema(n) {
-		return b.root
-	}
-	if p := b.places[n]; p != nil {
-		return p.doc
-	}
-	return nil
-}
-
-// target returns the schema that the $ref of another one leads to, or nil, and
-// the address that the reference is relative to.
-func (b *bundle) target(n *jsondoc.Node) (to *jsondoc.Node, base string) {
-	raw := refOf(n, "$ref")
-	if b.cut != nil {
-		return b.cut.target(raw), b.root.uri
-	}
-	from := b.places[n]
-	if p := b.resolve(from, raw); p != nil {
-		to = p.node
-	}
-	return to, from.base
 }
 
 // baseURI is s.BaseURI as a URI that parses and has no fragment.

@@ -1,6 +1,12 @@
-// Package jsonschema holds the JSON Schema validators that are not ours: it
-// checks events against schemas, and confirms the witnesses that the engine of
-// compat/jsonschema finds, with code that shares nothing with that engine.
+// Package jsonschema validates JSON values with santhosh-tekuri/jsonschema: it
+// checks events against schemas, and verifies the witnesses that the engine of
+// compat/jsonschema finds.
+//
+// Verification is a second opinion, not a fully independent one. The library
+// compiles the schema and evaluates its keywords, but this package first cuts the
+// schema down to what the witness reaches and normalizes it, and implements the
+// lenient policy's projection itself. The engine imports this package for drafts,
+// vocabularies, formats and Unicode properties, so a defect there affects both.
 //
 // Start with [Compile] for the schema as registered, [CompileWriter] for the
 // producer's half, [NewProjection] for what the lenient policy keeps of an

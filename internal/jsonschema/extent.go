@@ -69,7 +69,7 @@ func (v *Verifier) extent(s *evctl.Schema, t *subject, e *event) extent {
 	if side := v.cut(s, t, values); side != nil {
 		return extent{values, side}
 	}
-	return extent{side: newSide(s, t.doc, v.Semantics, &v.patterns)}
+	return extent{side: newSide(s, t.doc, v.Semantics)}
 }
 
 // An excerpt is what is left of a schema for some values. Schemas with equal
@@ -98,23 +98,7 @@ func (v *Verifier) cut(s *evctl.Schema, t *subject, values *reach) *side {
 	if known := v.sides[key]; known != nil {
 		return known
 	}
-	if v.Semantics.Policy == evctl.Strict {
-		if side, ok := v.part(loadPart(s, x, v.Semantics)); ok {
-			return v.keep(key, side)
-		}
-	}
 	return v.keep(key, v.compile(s, key))
-}
-
-// part is compile without reading the excerpt's text, for one that refers to
-// nothing missing and whose validation has a bound.
-func (v *Verifier) part(b *bundle) (made *side, ok bool) {
-	validator, ok := b.assemble(&v.patterns, false, nothing)
-	if !ok || validator.schemas == maxVisits {
-		return nil, false
-	}
-	b.cut = nil // it has served
-	return &side{certain: half{validator: validator}, possible: half{validator: validator}}, true
 }
 
 func (v *Verifier) compile(s *evctl.Schema, part excerpt) *side {
@@ -124,7 +108,7 @@ func (v *Verifier) compile(s *evctl.Schema, part excerpt) *side {
 	}
 	sem := v.Semantics
 	sem.Draft = part.dialect.String()
-	return newSide(s, doc, sem, &v.patterns)
+	return newSide(s, doc, sem)
 }
 
 func (v *Verifier) keep(part excerpt, made *side) *side {

@@ -208,16 +208,6 @@ func (x *extractor) within(raw string) (pointer string, inside bool) {
 	return pointer, true
 }
 
-// target returns the schema that a marked reference leads to, or nil.
-func (x *extractor) target(raw string) *jsondoc.Node {
-	if pointer, inside := x.within(raw); inside {
-		if n, ok := x.doc.Root.At(pointer); ok && isSchema(n) {
-			return n
-		}
-	}
-	return nil
-}
-
 // alone reports whether no schema but the root can have an address.
 func (x *extractor) alone() bool {
 	keyword := []byte(`"$id"`)

@@ -44,7 +44,7 @@ func extractsAlike(t *testing.T, schema, value string, sem evctl.Semantics) bool
 	}
 	dialect, _ := Draft(doc, sem)
 	text, ok := extract(doc, baseURI(s), dialect, reachOf(v.Root), sem.Policy)
-	whole := newSide(s, doc, sem, nil)
+	whole := newSide(s, doc, sem)
 	if !ok || whole.err != nil {
 		return false
 	}
@@ -53,7 +53,7 @@ func extractsAlike(t *testing.T, schema, value string, sem evctl.Semantics) bool
 		t.Fatalf("%s: the extract %s: %v", schema, text, err)
 	}
 	sem.Draft = dialect.String()
-	half := newSide(s, part, sem, nil)
+	half := newSide(s, part, sem)
 	if half.err != nil {
 		t.Errorf("%s: the extract %s does not compile: %v", schema, text, half.err)
 		return true

@@ -29,7 +29,7 @@ func FuzzSchema(f *testing.F) {
 			return
 		}
 		agree(t, v, doc.Root)
-		assemblesAlike(t, s, evctl.Semantics{}, doc.Root)
+		verifierAgrees(t, s, evctl.Semantics{}, doc.Root)
 		extractsAlike(t, schema, value, evctl.Semantics{Policy: evctl.Strict})
 		extractsAlike(t, schema, value, evctl.Semantics{})
 		p, err := NewProjection(s, evctl.Semantics{})

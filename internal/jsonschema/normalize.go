@@ -17,6 +17,8 @@ type normalizer struct {
 	writer bool // enforce x-extensible-enum
 	added  map[string]string
 	assume assumption
+
+	referenced map[docPointer]bool // see isReferenced
 }
 
 // An assumption stands in for the schemas that are missing.
@@ -67,6 +69,9 @@ var annotationsUnlessAsserted = []string{"format", "contentEncoding", "contentMe
 var counts = []string{"minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties", "minContains", "maxContains"}
 
 func (z *normalizer) schema(p *place, members map[string]any) {
+	if z.bundle.tolerant {
+		z.repair(p, members)
+	}
 	z.dialect(p, members)
 	z.reference(p, members)
 	z.keywords(p, members)
@@ -204,7 +209,7 @@ func (z *normalizer) reference(p *place, members map[string]any) {
 		z.replace(p, members)
 		return
 	}
-	if target != nil && !target.doc.builtIn && (target.doc != p.doc || p.doc.repeats) {
+	if target != nil && !target.doc.builtIn && (target.doc != p.doc || p.doc.repeats || z.bundle.tolerant && !isAddress(raw)) {
 		members["$ref"] = target.doc.uri + "#" + escapeFragment(target.pointer)
 	}
 }

@@ -91,33 +91,25 @@ func plain(pattern string) bool {
 	return err == nil
 }
 
-// patterns compiles each pattern once. The zero value is ready to use, and safe
-// for concurrent use.
-type patterns struct {
-	known sync.Map // matchers by source
+// A lazyMatcher compiles its pattern on first use, so that an unreadable pattern
+// affects only the values that are matched against it. It panics then, for guard.
+type lazyMatcher struct {
+	pattern  string
+	compiled func() (matcher, error)
 }
 
-func (p *patterns) compile(source string) (matcher, error) {
-	if m, ok := p.known.Load(source); ok {
-		return m.(matcher), nil
-	}
-	m, err := compilePattern(source)
-	if err == nil {
-		p.known.Store(source, m)
-	}
-	return m, err
+func newLazyMatcher(pattern string) *lazyMatcher {
+	return &lazyMatcher{pattern, sync.OnceValues(func() (matcher, error) { return compilePattern(pattern) })}
 }
 
-// check compiles a pattern when a string comes to it: one that nobody can read
-// is in the way of those values only. Then it panics, for guard.
-func (p *patterns) check(source string) func(string) bool {
-	return func(s string) bool {
-		m, err := p.compile(source)
-		if err != nil {
-			panic(err)
-		}
-		return m.MatchString(s)
+func (m *lazyMatcher) String() string { return m.pattern }
+
+func (m *lazyMatcher) MatchString(s string) bool {
+	compiled, err := m.compiled()
+	if err != nil {
+		panic(err)
 	}
+	return compiled.MatchString(s)
 }
 
 // isPattern reports whether compilePattern would succeed, mostly without its work.
@@ -134,9 +126,9 @@ func isPattern(source string) bool {
 // NewMatcher returns the validators' search for an ECMA-262 pattern. Its error
 // says that they cannot read the pattern, or that a match takes too long.
 func NewMatcher(pattern string) func(string) (bool, error) {
-	check := new(patterns).check(pattern)
+	m := newLazyMatcher(pattern)
 	return func(s string) (matches bool, err error) {
 		defer guard(&err)
-		return check(s), nil
+		return m.MatchString(s), nil
 	}
 }

@@ -28,13 +28,14 @@ type half struct {
 // allow nothing and to know no name, for what is certain, and all, for what is
 // possible. If that does not bracket whatever they say, only values count that
 // do not come to them.
-func newSide(s *evctl.Schema, doc *jsondoc.Document, sem evctl.Semantics, patterns *patterns) *side {
+func newSide(s *evctl.Schema, doc *jsondoc.Document, sem evctl.Semantics) *side {
 	made := &side{}
 	b, err := loadParsed(s, doc, sem)
 	if err != nil {
 		err = fmt.Errorf("%w: %w", ErrUnsupported, err)
 	} else {
-		err = made.compile(b, patterns)
+		b.tolerant = true
+		err = made.compile(b)
 	}
 	if err != nil {
 		made.err = fmt.Errorf("compile %s: %w", s.SchemaRef, err)
@@ -42,7 +43,7 @@ func newSide(s *evctl.Schema, doc *jsondoc.Document, sem evctl.Semantics, patter
 	return made
 }
 
-func (s *side) compile(b *bundle, patterns *patterns) error {
+func (s *side) compile(b *bundle) error {
 	least, most := nothing, nothing
 	switch missing := b.missing(); {
 	case len(missing) == 0 || !b.static():
@@ -61,21 +62,21 @@ func (s *side) compile(b *bundle, patterns *patterns) error {
 	}
 	if b.sem.Policy != evctl.Strict && b.opensEnums() {
 		producer := *s
-		if err := producer.fill(b, patterns, true, least, most); err != nil {
+		if err := producer.fill(b, true, least, most); err != nil {
 			return err
 		}
 		s.producer = &producer
 	}
-	return s.fill(b, patterns, false, least, most)
+	return s.fill(b, false, least, most)
 }
 
 // fill compiles the validators, for the producer or for everybody else.
-func (s *side) fill(b *bundle, patterns *patterns, producer bool, least, most assumption) (err error) {
-	if s.certain.validator, err = b.compileBy(patterns, producer, least); err != nil {
+func (s *side) fill(b *bundle, producer bool, least, most assumption) (err error) {
+	if s.certain.validator, err = b.compile(producer, least); err != nil {
 		return err
 	}
 	if s.possible.validator = s.certain.validator; least != most {
-		s.possible.validator, err = b.compileBy(patterns, producer, most)
+		s.possible.validator, err = b.compile(producer, most)
 	}
 	return err
 }
@@ -136,14 +137,7 @@ type refusal struct {
 }
 
 func (r refusal) Error() string {
-	b, err := r.by.bundle.whole()
-	if err == nil {
-		var v *Validator
-		if v, err = b.compile(r.by.producer, r.by.assume); err == nil {
-			err = v.Validate(r.value)
-		}
-	}
-	return fmt.Sprintf("the writer rejects the witness: %v", err)
+	return fmt.Sprintf("the writer rejects the witness: %v", r.by.Validate(r.value))
 }
 
 // rejects returns what the reader keeps of the event, under the lenient policy.

@@ -128,7 +128,7 @@ func TestCorpusOfficialSuite(t *testing.T) {
 				t.Errorf("%s %s %q %q: v6: want valid %v, got %v, %v", g.Draft, g.File, g.Description, test.Description, test.Valid, failures, err)
 			}
 			err = v.Validate(value.Root)
-			assemblesAlike(t, s, sem, value.Root)
+			verifierAgrees(t, s, sem, value.Root)
 			right := (err == nil) == test.Valid
 			scores[g.Draft].count(right, optional)
 			if !right && !optional {

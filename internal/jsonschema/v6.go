@@ -54,7 +54,12 @@ func newSecond(b *bundle, texts map[string]any) *jsonschema.Compiler {
 		c.AssertContent()
 	}
 	c.UseLoader(loader(texts))
-	c.UseRegexpEngine(func(pattern string) (jsonschema.Regexp, error) { return compilePattern(pattern) })
+	c.UseRegexpEngine(func(pattern string) (jsonschema.Regexp, error) {
+		if b.tolerant {
+			return newLazyMatcher(pattern), nil
+		}
+		return compilePattern(pattern)
+	})
 	return c
 }
 

@@ -15,10 +15,6 @@ type Validator struct {
 	library library
 	root    *place // what it validates; nil for the whole schema
 	redact  bool
-
-	schemas  int  // bounds those that apply to one value; 0 if unknown
-	producer bool // enforces x-extensible-enum
-	assume   assumption
 }
 
 // Compile compiles the schema as registered. x-extensible-enum is an
@@ -67,18 +63,7 @@ func (b *bundle) compile(writer bool, assume assumption) (*Validator, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Validator{bundle: b, added: z.added, library: lib, producer: writer, assume: assume}, nil
-}
-
-// compileBy is compile for callers that ask for no violations. Without patterns
-// to share it leaves all to the libraries.
-func (b *bundle) compileBy(patterns *patterns, writer bool, assume assumption) (*Validator, error) {
-	if patterns != nil {
-		if v, ok := b.assemble(patterns, writer, assume); ok {
-			return v, nil
-		}
-	}
-	return b.compile(writer, assume)
+	return &Validator{bundle: b, added: z.added, library: lib}, nil
 }
 
 // libraryAt compiles the schema at the address with the first library that can.
@@ -165,13 +150,7 @@ func (v *Validator) check(value *jsondoc.Node) error {
 	if err := checkNumbers(value); err != nil {
 		return fmt.Errorf("validate: %w", err)
 	}
-	if v.schemas > 0 && v.schemas*visitsOf(value) < maxVisits {
-		return nil
-	}
-	b, err := v.bundle.whole()
-	if err != nil {
-		return fmt.Errorf("validate: %w", err)
-	}
+	b := v.bundle
 	root := v.root
 	if root == nil {
 		root = b.places[b.root.Root]

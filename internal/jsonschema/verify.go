@@ -38,7 +38,6 @@ type Verifier struct {
 	round     int // counts the calls of Foresee
 	known     map[*evctl.Schema]*subject
 	sides     map[excerpt]*side
-	patterns  patterns
 	extractor extractor
 
 	events     map[string]*event

@@ -126,8 +126,7 @@ func TestVerifierAsksOncePerWording(t *testing.T) {
 	}
 }
 
-// The bound on what a validation takes is a coarse one: beyond it the visits
-// are counted.
+// A large event stays within the limit on validation steps.
 func TestVerifyEventsOfManyMembers(t *testing.T) {
 	var properties, members []string
 	for i := range 3000 {
