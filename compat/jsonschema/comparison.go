@@ -21,12 +21,12 @@ const (
 
 // A comparison is one call of Engine.Compare.
 type comparison struct {
-	*workshop
+	*compileCache
 	caller   context.Context // whose end is an error
 	ctx      context.Context // within the budget of the comparison, too
 	old, new *evctl.Schema   // as given: findings name their files
-	before   *piece          // what the workshop knows old as
-	after    *piece          // and new
+	before   *cachedSchema   // the cache entry of old
+	after    *cachedSchema   // the cache entry of new
 	dirs     []evctl.Direction
 	sem      evctl.Semantics
 	verdict  evctl.Verdict
@@ -62,7 +62,7 @@ func (c *comparison) run() (evctl.Judgement, error) {
 			return evctl.Judgement{}, err
 		}
 	}
-	if err := c.tellAll(); err != nil {
+	if err := c.reportAll(); err != nil {
 		return evctl.Judgement{}, err
 	}
 	if err := c.ended(); err != nil {
@@ -150,32 +150,32 @@ func (q *question) incompatible(a search.Answer) error {
 	return nil
 }
 
-// tellAll reports what breaks in all directions, with one look at the
-// third-party validators. The error is the end of the caller's context.
-func (c *comparison) tellAll() error {
+// reportAll reports the breaks of all directions, with one call to the
+// verifier. The error is the end of the caller's context.
+func (c *comparison) reportAll() error {
 	if err := c.confirm(c.broken); err != nil {
 		return err
 	}
 	for _, q := range c.broken {
 		c.findings = slices.Grow(c.findings, len(q.proposals))
-		if err := q.tell(); err != nil {
+		if err := q.report(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// tell adds the reasons whose witness is confirmed.
-func (q *question) tell() error {
-	told := q.addConfirmed()
-	if !told { // no single statement of the reader explains it within the budget
+// report adds the reasons whose witness is confirmed.
+func (q *question) report() error {
+	reported := q.addConfirmed()
+	if !reported { // no single statement of the reader explains it within the budget
 		q.propose([]reasons.Reason{q.whole(q.answer)})
 		if err := q.confirm([]*question{q}); err != nil {
 			return err
 		}
-		told = q.addConfirmed()
+		reported = q.addConfirmed()
 	}
-	if !told {
+	if !reported {
 		return q.undecided(search.Doubt{Kind: search.Unproven})
 	}
 	switch {

@@ -19,16 +19,16 @@ type containment struct {
 
 // pose takes over search and lens from the question before, with all that they
 // have learned. Of that one only the views at its root remain good.
-func (w *workshop) pose(ctx context.Context, policy evctl.Policy, writer, reader lenient.Side) containment {
-	if w.search == nil {
-		w.search, w.lens = search.New(ctx, w.table, 0), lenient.New(ctx, w.table, writer, reader)
+func (cache *compileCache) pose(ctx context.Context, policy evctl.Policy, writer, reader lenient.Side) containment {
+	if cache.search == nil {
+		cache.search, cache.lens = search.New(ctx, cache.table, 0), lenient.New(ctx, cache.table, writer, reader)
 	}
-	w.search = w.search.Next(ctx, search.DefaultSteps)
+	cache.search = cache.search.Next(ctx, search.DefaultSteps)
 	if policy == evctl.Strict {
-		return containment{search: w.search, writes: writer.Says, reads: reader.Says}
+		return containment{search: cache.search, writes: writer.Says, reads: reader.Says}
 	}
-	w.lens = w.lens.Next(ctx, writer, reader)
-	return containment{w.search, w.lens, w.lens.Root(), w.lens.Close(), w.lens.View(reader.Says, w.lens.Root())}
+	cache.lens = cache.lens.Next(ctx, writer, reader)
+	return containment{cache.search, cache.lens, cache.lens.Root(), cache.lens.Close(), cache.lens.View(reader.Says, cache.lens.Root())}
 }
 
 // written looks for any event of the writer. One that hangs on a missing schema,

@@ -17,31 +17,31 @@ import (
 type form struct{ writer, reader lenient.Side }
 
 // form compiles a schema for both sides.
-func (w *workshop) form(ctx context.Context, p *piece, sem evctl.Semantics) (form, error) {
-	plain, err := w.compile(ctx, p, sem, false)
+func (cache *compileCache) form(ctx context.Context, p *cachedSchema, sem evctl.Semantics) (form, error) {
+	plain, err := cache.compile(ctx, p, sem, false)
 	if err != nil {
 		return form{}, err
 	}
-	enforced, err := w.compile(ctx, p, sem, sem.Policy != evctl.Strict)
+	enforced, err := cache.compile(ctx, p, sem, sem.Policy != evctl.Strict)
 	if err != nil {
 		return form{}, err
 	}
-	return form{w.writing(enforced, plain), reading(plain)}, nil
+	return form{cache.writing(enforced, plain), reading(plain)}, nil
 }
 
 func reading(s *compile.Schema) lenient.Side { return lenient.Side{Says: s.Root.Lit, Words: s.Words} }
 
 // writing returns a producer's side: what it enforces only takes events away.
-func (w *workshop) writing(enforced, plain *compile.Schema) lenient.Side {
+func (cache *compileCache) writing(enforced, plain *compile.Schema) lenient.Side {
 	side := reading(enforced)
 	if enforced != plain {
-		side.Says = w.table.And(side.Says, plain.Root.Lit)
+		side.Says = cache.table.And(side.Says, plain.Root.Lit)
 	}
 	return side
 }
 
-// A shelf keeps forms on disk. The zero value keeps nothing.
-type shelf struct {
+// A diskCache stores forms on disk. The zero value stores nothing.
+type diskCache struct {
 	cache *diskcache.Cache
 	tool  string
 }
@@ -52,35 +52,35 @@ const packed = 64
 
 var errCrowded = errors.New("the versions are too large for one table")
 
-// forms returns those of the versions, which it reads only if the shelf does
-// not have them. The error is errCrowded, or that of one that does not compile.
-func (w *workshop) forms(ctx context.Context, from shelf, versions []*evctl.Schema, sem evctl.Semantics) ([]form, error) {
+// forms returns the forms of the versions, and compiles the versions only on a
+// miss in the disk cache. The error is errCrowded or a compile error.
+func (cache *compileCache) forms(ctx context.Context, from diskCache, versions []*evctl.Schema, sem evctl.Semantics) ([]form, error) {
 	var key diskcache.Key
 	if from.cache != nil {
 		key = from.key(versions, sem)
-		if forms := from.load(key, w.table); len(forms) == len(versions) {
+		if forms := from.load(key, cache.table); len(forms) == len(versions) {
 			return forms, nil
 		}
 	}
 	forms := make([]form, len(versions))
 	for i, s := range versions {
-		if w.table.Len() > maxNodes {
+		if cache.table.Len() > maxNodes {
 			return nil, errCrowded
 		}
 		var err error
-		if forms[i], err = w.form(ctx, w.piece(s), sem); err != nil {
+		if forms[i], err = cache.form(ctx, cache.entry(s), sem); err != nil {
 			return nil, err
 		}
 	}
-	from.store(key, w.table, forms)
+	from.store(key, cache.table, forms)
 	return forms, nil
 }
 
-func (s shelf) key(versions []*evctl.Schema, sem evctl.Semantics) diskcache.Key {
+func (s diskCache) key(versions []*evctl.Schema, sem evctl.Semantics) diskcache.Key {
 	return diskcache.KeyOfSchemas(fmt.Sprintf("%s forms %#v", s.tool, sem), versions...)
 }
 
-func (s shelf) store(key diskcache.Key, t *logic.Table, forms []form) {
+func (s diskCache) store(key diskcache.Key, t *logic.Table, forms []form) {
 	if s.cache == nil {
 		return
 	}
@@ -92,7 +92,7 @@ func (s shelf) store(key diskcache.Key, t *logic.Table, forms []form) {
 }
 
 // load returns nothing for an entry that is absent or damaged.
-func (s shelf) load(key diskcache.Key, t *logic.Table) (forms []form) {
+func (s diskCache) load(key diskcache.Key, t *logic.Table) (forms []form) {
 	data, _ := s.cache.Get(key)
 	for l, _ := t.Decode(data); len(l) >= 4; l = l[4:] {
 		forms = append(forms, form{lenient.Side{Says: l[0], Words: l[1]}, lenient.Side{Says: l[2], Words: l[3]}})

@@ -40,9 +40,9 @@ func findings(e *Engine, ctx context.Context, old, new *evctl.Schema, dirs []evc
 
 // verdicts is the part of Compare that looks for one event in each direction.
 func verdicts(e *Engine, ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
-	w := e.borrow(old, new)
-	defer e.giveBack(w)
-	c := &comparison{caller: ctx, ctx: ctx, workshop: w, before: w.piece(old), after: w.piece(new), sem: sem}
+	cache := e.borrow(old, new)
+	defer e.giveBack(cache)
+	c := &comparison{caller: ctx, ctx: ctx, compileCache: cache, before: cache.entry(old), after: cache.entry(new), sem: sem}
 	for _, dir := range dirs {
 		q, err := c.ask(dir)
 		if err != nil {

@@ -102,9 +102,9 @@ func (c *cause) indirect(keyword, element string) string {
 func (c *cause) keywordMessage(keyword, element string) string {
 	reader := text(c.Part)
 	if c.other == nil {
-		if kin := kinOf(keyword); kin != "" && c.there.Whole {
-			if bound, _ := c.there.Find(kin, ""); bound != nil {
-				return c.changed(element, keyword+" "+reader, kin+" "+text(bound))
+		if related := relatedBound(keyword); related != "" && c.there.Whole {
+			if bound, _ := c.there.Find(related, ""); bound != nil {
+				return c.changed(element, keyword+" "+reader, related+" "+text(bound))
 			}
 		}
 		return c.readerOnly(keyword+" "+reader, element)
@@ -118,8 +118,8 @@ func (c *cause) keywordMessage(keyword, element string) string {
 	return c.indirect(keyword, element)
 }
 
-// kinOf returns the other keyword for the same bound of a number, or "".
-func kinOf(keyword string) string {
+// relatedBound returns the other keyword for the same bound of a number, or "".
+func relatedBound(keyword string) string {
 	bounds := []string{"minimum", "exclusiveMinimum", "maximum", "exclusiveMaximum"}
 	if i := slices.Index(bounds, keyword); i >= 0 {
 		return bounds[i^1]
@@ -167,8 +167,8 @@ func types(p *compile.Part) string {
 // text returns a statement's value as it stands in the file, in short.
 func text(p *compile.Part) string {
 	quoted := textfmt.Clip(string(p.Node().Canonical()), maxQuote)
-	if kin := kinOf(p.Keyword); kin != "" {
-		if flag := beside(p, kin); flag != nil && flag.Bool { // draft 4
+	if related := relatedBound(p.Keyword); related != "" {
+		if flag := beside(p, related); flag != nil && flag.Bool { // draft 4
 			quoted += " (exclusive)"
 		}
 	}

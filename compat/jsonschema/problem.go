@@ -15,9 +15,9 @@ import (
 	"github.com/evctl/evctl/internal/jsonschema"
 )
 
-// invalid reports a text that is no schema, which the workshop may know as
-// another one.
-func (c *comparison) invalid(s *evctl.Schema, known *piece, err error) evctl.Judgement {
+// invalid reports a text that is not a valid schema. Its cache entry, known, may
+// belong to an equivalent schema in another file.
+func (c *comparison) invalid(s *evctl.Schema, known *cachedSchema, err error) evctl.Judgement {
 	var p *compile.Problem
 	if !errors.As(err, &p) {
 		p = &compile.Problem{Message: err.Error()}
@@ -47,12 +47,12 @@ const maxFaults = 20
 // faults reports what the metaschema of its draft forbids in a schema that
 // compiles all the same, such as a title that is no string. It asks the
 // validators once for each schema.
-func (w *workshop) faults(p *piece, sem evctl.Semantics) []evctl.Finding {
+func (cache *compileCache) faults(p *cachedSchema, sem evctl.Semantics) []evctl.Finding {
 	if known, ok := p.faulty[sem.Draft]; ok {
 		return known
 	}
 	var findings []evctl.Finding
-	if !w.checker.Sound(p.doc, sem) {
+	if !cache.checker.ObviouslyValid(p.doc, sem) {
 		findings = faultsIn(p.doc, sem)
 	}
 	p.faulty[sem.Draft] = findings
@@ -125,7 +125,7 @@ func inFile(s *evctl.Schema, findings []evctl.Finding) []evctl.Finding {
 }
 
 // oddities reports what is odd about a schema by itself.
-func (p *piece) oddities(compiled *compile.Schema) []evctl.Finding {
+func (p *cachedSchema) oddities(compiled *compile.Schema) []evctl.Finding {
 	if p.oddDraft == compiled.Draft {
 		return p.odd
 	}

@@ -12,15 +12,15 @@ import (
 
 // Remember has [Engine.Sift] keep compiled forms in the cache. The tool's name
 // must change whenever they may. Call it before the engine is used.
-func (e *Engine) Remember(cache *diskcache.Cache, tool string) { e.shelf = shelf{cache, tool} }
+func (e *Engine) Remember(cache *diskcache.Cache, tool string) { e.disk = diskCache{cache, tool} }
 
 // siftTime bounds the time for one pack of versions: what is left then is
 // compared, with a budget of its own.
 const siftTime = time.Second
 
-// Sift returns the versions, in order, that are not proved compatible with new in
-// all of dirs: those that [Engine.Compare] has more to say about than what is
-// wrong with new as it stands. It needs their compiled forms, not their texts.
+// Sift filters out compatible versions: it returns, in order, those that are not
+// proved compatible with new in all of dirs, and so need [Engine.Compare]. It needs
+// their compiled forms, not their texts.
 func (e *Engine) Sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
 	for pack := range slices.Chunk(versions, packed) {
 		left = append(left, e.sift(ctx, pack, new, dirs, sem)...)
@@ -29,30 +29,30 @@ func (e *Engine) Sift(ctx context.Context, versions []*evctl.Schema, new *evctl.
 }
 
 func (e *Engine) sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
-	w := e.borrow(versions[0], new)
-	defer e.giveBack(w)
-	after, err := w.form(ctx, w.piece(new), sem)
+	cache := e.borrow(versions[0], new)
+	defer e.giveBack(cache)
+	after, err := cache.form(ctx, cache.entry(new), sem)
 	if err != nil {
 		return versions
 	}
-	forms, err := w.forms(ctx, e.shelf, versions, sem)
+	forms, err := cache.forms(ctx, e.disk, versions, sem)
 	if err != nil {
 		return versions
 	}
 	ctx, cancel := context.WithTimeout(ctx, siftTime)
 	defer cancel()
 	for i, before := range forms {
-		if slices.ContainsFunc(dirs, func(dir evctl.Direction) bool { return !w.proves(ctx, before, after, dir, sem.Policy) }) {
+		if slices.ContainsFunc(dirs, func(dir evctl.Direction) bool { return !cache.proves(ctx, before, after, dir, sem.Policy) }) {
 			left = append(left, versions[i])
 		}
 	}
 	return left
 }
 
-func (w *workshop) proves(ctx context.Context, before, after form, dir evctl.Direction, policy evctl.Policy) bool {
+func (cache *compileCache) proves(ctx context.Context, before, after form, dir evctl.Direction, policy evctl.Policy) bool {
 	if dir == evctl.Forward {
 		before, after = after, before
 	}
-	c := w.pose(ctx, policy, before.writer, after.reader)
+	c := cache.pose(ctx, policy, before.writer, after.reader)
 	return c.search.Find(c.writes, c.reads.Not()).Status == search.Empty && (c.lens == nil || c.written().Status == search.Found)
 }

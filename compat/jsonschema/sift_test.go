@@ -16,7 +16,7 @@ func sifted(t *testing.T, dir, tool string, history []*evctl.Schema, sem evctl.S
 	e.Keep(maxKept)
 	e.Remember(diskcache.Open(dir, 1<<20), tool)
 	left = e.Sift(t.Context(), history, schemaOf(`{"properties":{"p3":{"type":"integer"}}}`), both, sem)
-	return left, len(e.idle[0].pieces) - 1
+	return left, len(e.idle[0].schemas) - 1
 }
 
 func TestFormsAreKeptOnDisk(t *testing.T) {
@@ -63,10 +63,10 @@ func TestSiftLeavesWhatIsNotProved(t *testing.T) {
 
 func FuzzDecodeForms(f *testing.F) {
 	for _, trap := range slices.Concat(strictTraps, opaqueTraps) {
-		w := New().borrow(nil, nil)
-		if form, err := w.form(f.Context(), w.piece(schemaOf(trap.writer)), evctl.Semantics{}); err == nil {
-			data := w.table.Encode([]logic.Lit{form.reader.Says, form.reader.Words})
-			if _, ok := w.table.Decode(data[:len(data)-1]); ok {
+		cache := New().borrow(nil, nil)
+		if form, err := cache.form(f.Context(), cache.entry(schemaOf(trap.writer)), evctl.Semantics{}); err == nil {
+			data := cache.table.Encode([]logic.Lit{form.reader.Says, form.reader.Words})
+			if _, ok := cache.table.Decode(data[:len(data)-1]); ok {
 				f.Errorf("%s is read without its last byte", trap.writer)
 			}
 			f.Add(data)

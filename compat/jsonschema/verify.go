@@ -8,22 +8,22 @@ import (
 	"github.com/evctl/evctl/internal/jsonschema"
 )
 
-// verify has the verifier confirm events, which tell the pieces apart.
+// verify has the verifier confirm events, which are witnesses for the schemas.
 // Third-party validators know no context: when ctx ends, verify leaves them to end
 // by themselves, with the verifier.
-func (w *workshop) verify(ctx context.Context, pieces []*piece, sem evctl.Semantics, events [][]byte, confirm func(*jsonschema.Verifier) []*evctl.Witness) ([]*evctl.Witness, error) {
-	v := w.verifiers[sem]
+func (cache *compileCache) verify(ctx context.Context, schemas []*cachedSchema, sem evctl.Semantics, events [][]byte, confirm func(*jsonschema.Verifier) []*evctl.Witness) ([]*evctl.Witness, error) {
+	v := cache.verifiers[sem]
 	if v == nil {
 		v = &jsonschema.Verifier{Semantics: sem}
-		w.verifiers[sem] = v
+		cache.verifiers[sem] = v
 	}
-	for _, p := range pieces {
+	for _, p := range schemas {
 		v.Parsed(p.schema, p.doc, p.latest.Draft)
 	}
-	v.Foresee(events)
+	v.Prepare(events)
 	var confirmed []*evctl.Witness
 	done := make(chan any, 1)
-	aside(w.errands, func() {
+	runInWorker(cache.workQueue, func() {
 		defer func() { done <- recover() }()
 		confirmed = confirm(v)
 	})
@@ -34,28 +34,28 @@ func (w *workshop) verify(ctx context.Context, pieces []*piece, sem evctl.Semant
 		}
 		return confirmed, nil
 	case <-ctx.Done():
-		delete(w.verifiers, sem)
+		delete(cache.verifiers, sem)
 		return nil, ctx.Err()
 	}
 }
 
-// lingering is how long a goroutine waits for another errand: the validators
+// workerIdleTime is how long a worker waits for another task: the validators
 // need a large stack, and growing one takes as long as a validation.
-const lingering = 20 * time.Millisecond
+const workerIdleTime = 20 * time.Millisecond
 
-// aside runs an errand in a goroutine that waits for one, or in a new one.
-func aside(waiting chan func(), errand func()) {
+// runInWorker runs a task in an idle worker goroutine, or starts a worker.
+func runInWorker(queue chan func(), task func()) {
 	select {
-	case waiting <- errand:
+	case queue <- task:
 		return
 	default:
 	}
 	go func() {
 		for {
-			errand()
+			task()
 			select {
-			case errand = <-waiting:
-			case <-time.After(lingering):
+			case task = <-queue:
+			case <-time.After(workerIdleTime):
 				return
 			}
 		}

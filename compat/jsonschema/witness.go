@@ -47,7 +47,7 @@ func (c *comparison) confirm(questions []*question) error {
 	if len(events) == 0 {
 		return nil
 	}
-	confirmed, err := c.verify(c.ctx, []*piece{c.before, c.after}, c.sem, events, func(v *jsonschema.Verifier) []*evctl.Witness {
+	confirmed, err := c.verify(c.ctx, []*cachedSchema{c.before, c.after}, c.sem, events, func(v *jsonschema.Verifier) []*evctl.Witness {
 		var list []*evctl.Witness
 		for _, q := range questions {
 			for _, p := range q.proposals {

@@ -164,7 +164,7 @@ type judge struct {
 	bundle *bundle
 	leaf   func(keyword jsondoc.Member, p *place, negated bool) bool
 	opaque bool            // what a schema that is not at hand counts for
-	done   map[signed]bool // false while a schema is judged: it may refer to itself
+	done   map[signed]bool // false while a schema is checked: it may refer to itself
 }
 
 func (j *judge) holds(e expr, negated bool) bool {

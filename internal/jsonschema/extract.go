@@ -14,7 +14,7 @@ import (
 // without what none of the values comes to: properties of other names, keywords
 // about other kinds of value, definitions that nothing left refers to, and
 // annotations. Whatever is left is as it was, so each of the values is judged as by
-// the whole. It returns false where that cannot be told from the text at a glance:
+// the whole. It returns false where that cannot be shown by a quick check of the text:
 // then the document has to be taken whole.
 //
 // The names that a schema knows do not depend on what is cut, unless a schema

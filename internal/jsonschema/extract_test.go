@@ -111,7 +111,7 @@ func TestExtractLeavesOutWhatNothingComesTo(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, ok := extract(doc, "evctl:///a.json", Draft7, onlyA, evctl.Strict); ok {
-			t.Errorf("%s: cut at a glance", schema)
+			t.Errorf("%s: was cut, want the whole schema", schema)
 		}
 	}
 }

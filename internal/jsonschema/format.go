@@ -38,7 +38,7 @@ func FormatIn(d Dialect, name string) string {
 func sharedFormat(name string) func(string) bool {
 	switch name {
 	case "duration", "email": // v6 takes durations with gaps, and addresses without a domain
-		return formatOfFirst(name)
+		return formatOfV5(name)
 	case "idn-email":
 		return isInternationalEmail
 	case "regex", ECMARegex:
@@ -56,7 +56,7 @@ func isInternationalEmail(s string) bool {
 	if at < 0 {
 		return false
 	}
-	email, local, domain := formatOfFirst("email"), s[:at], s[at+1:]
+	email, local, domain := formatOfV5("email"), s[:at], s[at+1:]
 	ascii := strings.Map(func(r rune) rune {
 		if r > 0x7F {
 			return 'a'
@@ -83,14 +83,14 @@ func setsFlags(pattern string) bool {
 }
 
 // A Format checks strings as both libraries do where formats are asserted.
-type Format struct{ first, second library }
+type Format struct{ v5, v6 library }
 
 // NewFormat returns the check of a format, which may be one of a string's
 // content, or nil if a library does not know it, and so lets every string pass.
 func NewFormat(name string) *Format {
 	keywords := contentKeywords(name)
 	switch {
-	case keywords == "" && formatFirst(name) == nil:
+	case keywords == "" && formatV5(name) == nil:
 		return nil
 	case keywords == "":
 		keywords = fmt.Sprintf(`"format":%q`, name)
@@ -101,24 +101,24 @@ func NewFormat(name string) *Format {
 		return nil
 	}
 	texts := (&normalizer{bundle: b, added: map[string]string{}, assume: nothing}).texts()
-	first, err := compileFirst(b, b.root.uri, texts)
+	v5, err := compileV5(b, b.root.uri, texts)
 	if err != nil {
 		return nil
 	}
-	second, err := compileSecond(b, b.root.uri, texts)
+	v6, err := compileV6(b, b.root.uri, texts)
 	if err != nil {
 		return nil
 	}
-	return &Format{first, second}
+	return &Format{v5, v6}
 }
 
 // Has reports whether s has the format; known is false where the libraries
 // disagree.
 func (f *Format) Has(s string) (has, known bool) {
-	has, err := f.first.allows(s)
+	has, err := f.v5.allows(s)
 	if err != nil {
 		return has, false
 	}
-	again, err := f.second.allows(s)
+	again, err := f.v6.allows(s)
 	return has, err == nil && has == again
 }

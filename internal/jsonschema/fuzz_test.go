@@ -53,7 +53,7 @@ func agree(t *testing.T, v *Validator, value *jsondoc.Node) {
 	if err != nil && !errors.As(err, &invalid) {
 		return
 	}
-	other, compileErr := compileSecond(v.bundle, v.bundle.root.uri, (&normalizer{bundle: v.bundle, added: map[string]string{}}).texts())
+	other, compileErr := compileV6(v.bundle, v.bundle.root.uri, (&normalizer{bundle: v.bundle, added: map[string]string{}}).texts())
 	if compileErr != nil {
 		return
 	}
@@ -63,8 +63,8 @@ func agree(t *testing.T, v *Validator, value *jsondoc.Node) {
 	}
 }
 
-// FuzzSound holds what is told at a glance to the metaschemas.
-func FuzzSound(f *testing.F) {
+// FuzzObviouslyValid checks the quick check against the metaschemas.
+func FuzzObviouslyValid(f *testing.F) {
 	for _, text := range []string{
 		`{"type":["string","null"],"enum":[1,2,"a",null,true],"minLength":3,"maximum":1.5e3,"exclusiveMinimum":0,"multipleOf":0.1}`,
 		`{"$schema":"http://json-schema.org/draft-04/schema#","id":"http://a/b","properties":{"a":{"maximum":1,"exclusiveMaximum":true}},"required":["a"],"additionalProperties":false}`,
@@ -81,7 +81,7 @@ func FuzzSound(f *testing.F) {
 		doc, err := jsondoc.Parse("fuzz.json", []byte(text))
 		sem := evctl.Semantics{Draft: []string{"", "4", "6", "7", "2019-09", "2020-12"}[draft%6]}
 		var c Checker
-		if err != nil || !c.Sound(doc, sem) {
+		if err != nil || !c.ObviouslyValid(doc, sem) {
 			return
 		}
 		if faults, err := ValidateSchema(doc, sem); err == nil && len(faults) > 0 {

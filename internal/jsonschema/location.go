@@ -312,7 +312,7 @@ func (s *space) admits(l *location, kind jsondoc.Kind) bool {
 	case leaf:
 		return l.constant.Kind == kind
 	case sub, negate:
-		return s.judge(s.admitting(kind), true).schema(l.place, l.op == negate)
+		return s.check(s.admitting(kind), true).schema(l.place, l.op == negate)
 	case all:
 		return !slices.ContainsFunc(l.parts, func(part *location) bool { return !s.admits(part, kind) })
 	}
@@ -320,7 +320,7 @@ func (s *space) admits(l *location, kind jsondoc.Kind) bool {
 }
 
 func (w *walker) admitsExpr(e expr, negated bool) bool {
-	return w.judge(w.admitting(w.step.kind()), true).holds(e, negated)
+	return w.check(w.admitting(w.step.kind()), true).holds(e, negated)
 }
 
 type leafJudge = func(jsondoc.Member, *place, bool) bool
@@ -334,7 +334,7 @@ func (s *space) silent(m jsondoc.Member, p *place, negated bool) bool {
 	return s.bundle.admits(jsondoc.Object, m, p, negated) && !s.bundle.mentions(m, p)
 }
 
-func (s *space) judge(f leafJudge, opaque bool) *judge {
+func (s *space) check(f leafJudge, opaque bool) *judge {
 	return &judge{bundle: s.bundle, leaf: f, opaque: opaque, done: map[signed]bool{}}
 }
 
@@ -348,7 +348,7 @@ func (s *space) free(l *location) bool {
 	case opaque, leaf:
 		return false
 	case sub, negate:
-		return s.judge(s.silent, !s.blind).schema(l.place, l.op == negate)
+		return s.check(s.silent, !s.blind).schema(l.place, l.op == negate)
 	case all:
 		return !slices.ContainsFunc(l.parts, func(part *location) bool { return !s.free(part) })
 	}

@@ -95,7 +95,7 @@ func (z *normalizer) keywords(p *place, members map[string]any) {
 		members["format"] = FormatIn(p.doc.dialect, name)
 	}
 	if p.doc.dialect < Draft2019 && hasRef(p.node) {
-		for _, keyword := range secondReads {
+		for _, keyword := range v6ReadsBesideRef {
 			delete(members, keyword)
 		}
 	}
@@ -116,8 +116,8 @@ func (z *normalizer) keywords(p *place, members map[string]any) {
 	}
 }
 
-// secondReads are keywords that v6 reads beside a $ref, where they do not count.
-var secondReads = []string{"const", "contains", "propertyNames", "if", "then", "else", "contentEncoding", "contentMediaType"}
+// v6ReadsBesideRef are keywords that v6 reads beside a $ref, where they do not count.
+var v6ReadsBesideRef = []string{"const", "contains", "propertyNames", "if", "then", "else", "contentEncoding", "contentMediaType"}
 
 // openEnum lists the values that a producer may write and a consumer need not know.
 const openEnum = "x-extensible-enum"

@@ -89,7 +89,7 @@ func isMetaschema(uri string) bool {
 	return ok && (strings.HasPrefix(after, "2019-09/meta/") || strings.HasPrefix(after, "2020-12/meta/"))
 }
 
-// MayRefer reports at a glance, without parsing, whether [Refs] may find
+// MayRefer reports quickly, without parsing, whether [Refs] may find
 // anything in a text.
 func MayRefer(text []byte) bool {
 	if bytes.Contains(text, []byte(`\u00`)) { // may spell a keyword

@@ -211,5 +211,5 @@ func LinearPattern(pattern string) (*syntax.Regexp, string) {
 // asserts nothing. False means that the library which validates the schema does
 // not hand out its checks.
 func (t *Tree) Format(p *Place, name string) (check func(string) bool, ok bool) {
-	return formatFirst(FormatIn(p.Dialect(), name)), t.plain()
+	return formatV5(FormatIn(p.Dialect(), name)), t.plain()
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
-// first is santhosh-tekuri/jsonschema v5.
-type first struct{ schema *jsonschema.Schema }
+// v5Validator is santhosh-tekuri/jsonschema v5.
+type v5Validator struct{ schema *jsonschema.Schema }
 
 // errMisread says that v5 would compile the schema, and misread it.
 var errMisread = errors.New("v5 would misread the schema")
 
-func compileFirst(b *bundle, address string, texts map[string]any) (lib library, err error) {
+func compileV5(b *bundle, address string, texts map[string]any) (lib library, err error) {
 	defer guard(&err)
 	if !b.plain() {
 		return nil, errMisread
@@ -30,7 +30,7 @@ func compileFirst(b *bundle, address string, texts map[string]any) (lib library,
 	if err != nil {
 		return nil, err
 	}
-	return first{schema}, nil
+	return v5Validator{schema}, nil
 }
 
 // newCompiler returns one that loads nothing but the texts, by address.
@@ -82,7 +82,7 @@ func (b *bundle) plain() bool {
 	return true
 }
 
-func (l first) validate(value any) (failures []failure, err error) {
+func (l v5Validator) validate(value any) (failures []failure, err error) {
 	defer guard(&err)
 	invalid := l.schema.Validate(value)
 	if invalid == nil {
@@ -92,11 +92,11 @@ func (l first) validate(value any) (failures []failure, err error) {
 	if !errors.As(invalid, &tree) {
 		return nil, invalid
 	}
-	collectFirst(tree, "", &failures)
+	collectV5(tree, "", &failures)
 	return failures, nil
 }
 
-func (l first) allows(value any) (ok bool, err error) {
+func (l v5Validator) allows(value any) (ok bool, err error) {
 	defer guard(&err)
 	err = l.schema.Validate(value)
 	if _, invalid := errors.AsType[*jsonschema.ValidationError](err); invalid {
@@ -105,9 +105,9 @@ func (l first) allows(value any) (ok bool, err error) {
 	return err == nil, err
 }
 
-// collectFirst gathers the leaves of the error tree. What failed inside
+// collectV5 gathers the leaves of the error tree. What failed inside
 // contains explains nothing, for other items may match.
-func collectFirst(e *jsonschema.ValidationError, alternative string, failures *[]failure) {
+func collectV5(e *jsonschema.ValidationError, alternative string, failures *[]failure) {
 	document, location := splitLocation(e.AbsoluteKeywordLocation)
 	keyword := last(location)
 	if len(e.Causes) > 0 && keyword != "minContains" {
@@ -115,11 +115,11 @@ func collectFirst(e *jsonschema.ValidationError, alternative string, failures *[
 			alternative = location
 		}
 		for _, cause := range e.Causes {
-			collectFirst(cause, alternative, failures)
+			collectV5(cause, alternative, failures)
 		}
 		return
 	}
-	f := failure{instance: tokensFirst(e.InstanceLocation), document: document, location: location, alternative: alternative}
+	f := failure{instance: tokensV5(e.InstanceLocation), document: document, location: location, alternative: alternative}
 	for _, format := range []string{"items at index %d and %d are equal", "valid against schemas at indexes %d and %d"} {
 		if n, _ := fmt.Sscanf(e.Message, format, &f.pair[0], &f.pair[1]); n == 2 {
 			break
@@ -128,8 +128,8 @@ func collectFirst(e *jsonschema.ValidationError, alternative string, failures *[
 	*failures = append(*failures, f)
 }
 
-// tokensFirst undoes v5's escaping, which is a JSON pointer's, then a URL's.
-func tokensFirst(instance string) []string {
+// tokensV5 undoes v5's escaping, which is a JSON pointer's, then a URL's.
+func tokensV5(instance string) []string {
 	if instance == "" {
 		return nil
 	}
@@ -144,15 +144,15 @@ func tokensFirst(instance string) []string {
 	return tokens
 }
 
-func formatFirst(name string) func(string) bool {
+func formatV5(name string) func(string) bool {
 	if check := sharedFormat(name); check != nil {
 		return check
 	}
-	return formatOfFirst(name)
+	return formatOfV5(name)
 }
 
-// formatOfFirst returns v5's own check.
-func formatOfFirst(name string) func(string) bool {
+// formatOfV5 returns v5's own check.
+func formatOfV5(name string) func(string) bool {
 	check := jsonschema.Formats[name]
 	if check == nil {
 		return nil

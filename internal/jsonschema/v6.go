@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
-// second is santhosh-tekuri/jsonschema v6 with patterns of our choice.
-type second struct{ schema *jsonschema.Schema }
+// v6Validator is santhosh-tekuri/jsonschema v6 with patterns of our choice.
+type v6Validator struct{ schema *jsonschema.Schema }
 
 type loader map[string]any
 
@@ -24,9 +24,9 @@ func (l loader) Load(uri string) (any, error) {
 	return nil, fmt.Errorf("%s is not among the schema's references", text.Clip(uri, maxClip))
 }
 
-func compileSecond(b *bundle, address string, texts map[string]any) (lib library, err error) {
+func compileV6(b *bundle, address string, texts map[string]any) (lib library, err error) {
 	defer guard(&err)
-	c := newSecond(b, texts)
+	c := newV6(b, texts)
 	for _, name := range sharedFormats {
 		check := sharedFormat(name)
 		c.RegisterFormat(&jsonschema.Format{Name: name, Validate: func(v any) error {
@@ -43,10 +43,10 @@ func compileSecond(b *bundle, address string, texts map[string]any) (lib library
 // reference that resolves is to be refused for its spelling.
 func compileMetaschema(b *bundle, address string, texts map[string]any) (lib library, err error) {
 	defer guard(&err)
-	return compileWith(newSecond(b, texts), address)
+	return compileWith(newV6(b, texts), address)
 }
 
-func newSecond(b *bundle, texts map[string]any) *jsonschema.Compiler {
+func newV6(b *bundle, texts map[string]any) *jsonschema.Compiler {
 	c := jsonschema.NewCompiler()
 	c.DefaultDraft(jsonschema.Draft7) // unused: every document has a $schema
 	if b.assertsFormats() {
@@ -68,10 +68,10 @@ func compileWith(c *jsonschema.Compiler, address string) (library, error) {
 	if err != nil {
 		return nil, err
 	}
-	return second{schema}, nil
+	return v6Validator{schema}, nil
 }
 
-func (l second) validate(value any) (failures []failure, err error) {
+func (l v6Validator) validate(value any) (failures []failure, err error) {
 	defer guard(&err)
 	invalid := l.schema.Validate(value)
 	if invalid == nil {
@@ -81,16 +81,16 @@ func (l second) validate(value any) (failures []failure, err error) {
 	if !errors.As(invalid, &tree) {
 		return nil, invalid
 	}
-	return failures, collectSecond(tree, "", &failures)
+	return failures, collectV6(tree, "", &failures)
 }
 
-func (l second) allows(value any) (bool, error) {
+func (l v6Validator) allows(value any) (bool, error) {
 	failures, err := l.validate(value)
 	return err == nil && len(failures) == 0, err
 }
 
-// collectSecond gathers the leaves of the error tree, as collectFirst does.
-func collectSecond(e *jsonschema.ValidationError, alternative string, failures *[]failure) error {
+// collectV6 gathers the leaves of the error tree, as collectV5 does.
+func collectV6(e *jsonschema.ValidationError, alternative string, failures *[]failure) error {
 	document, location := splitLocation(e.SchemaURL)
 	f := failure{instance: e.InstanceLocation, document: document, location: location, alternative: alternative, want: wantedBy(e.ErrorKind)}
 	for _, token := range e.ErrorKind.KeywordPath() {
@@ -123,7 +123,7 @@ func collectSecond(e *jsonschema.ValidationError, alternative string, failures *
 		alternative = f.location
 	}
 	for _, cause := range e.Causes {
-		if err := collectSecond(cause, alternative, failures); err != nil {
+		if err := collectV6(cause, alternative, failures); err != nil {
 			return err
 		}
 	}

@@ -68,11 +68,11 @@ func (b *bundle) compile(writer bool, assume assumption) (*Validator, error) {
 
 // libraryAt compiles the schema at the address with the first library that can.
 func (b *bundle) libraryAt(address string, texts map[string]any) (library, error) {
-	lib, err := compileFirst(b, address, texts)
+	lib, err := compileV5(b, address, texts)
 	if err != nil && !isLoop(err) { // v6 would find the loop only in a value
-		first := err
-		if lib, err = compileSecond(b, address, texts); err != nil && !errors.Is(first, errMisread) {
-			err = first
+		v5Err := err
+		if lib, err = compileV6(b, address, texts); err != nil && !errors.Is(v5Err, errMisread) {
+			err = v5Err
 		}
 	}
 	if err != nil {

@@ -13,10 +13,10 @@ import (
 
 const s2020 = `"$schema":"https://json-schema.org/draft/2020-12/schema",`
 
-// lookAround forces the second library without a say in the outcome.
+// lookAround forces v6 without a say in the outcome.
 const lookAround = `"$comment":"","not":{"type":"string","pattern":"(?!)x"},`
 
-// Each case is judged by both libraries, which must say the same.
+// Each case is checked by both libraries, which must say the same.
 var violations = []struct{ schema, value, want string }{
 	{`"type":"string"`, `5`, "|type|/type|found number 5, want string"},
 	{`"type":["string","null"]`, `{"a":1}`, "|type|/type|found an object of 1 member, want string or null"},

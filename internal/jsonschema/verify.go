@@ -35,13 +35,13 @@ type Verifier struct {
 
 	mu        sync.Mutex
 	ahead     *reach
-	round     int // counts the calls of Foresee
+	round     int // counts the calls of Prepare
 	known     map[*evctl.Schema]*subject
 	sides     map[excerpt]*side
 	extractor extractor
 
 	events     map[string]*event
-	judged     map[judgement]verdict
+	verdicts   map[query]verdict
 	remembered int // bytes of the events
 }
 
@@ -53,10 +53,9 @@ func (v *Verifier) Parsed(s *evctl.Schema, doc *jsondoc.Document, draft Dialect)
 	v.know(s, doc, draft)
 }
 
-// Foresee tells which witnesses are to come, so that one compilation serves
-// them all. One that was there before is not among them: what it comes to in
-// another schema may have been compiled by then.
-func (v *Verifier) Foresee(values [][]byte) {
+// Prepare announces the next witnesses, so that one compilation serves them all.
+// It skips witnesses seen before, whose excerpts may be compiled already.
+func (v *Verifier) Prepare(values [][]byte) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.ahead = &reach{}
@@ -70,21 +69,21 @@ func (v *Verifier) Foresee(values [][]byte) {
 
 // Verify is the function Verify with the Verifier's semantics.
 func (v *Verifier) Verify(writer, reader *evctl.Schema, value []byte) (projected []byte, err error) {
-	e, w, r, err := v.prepare(writer, reader, value)
+	e, w, r, err := v.sidesFor(writer, reader, value)
 	if err != nil {
 		return nil, fmt.Errorf("verify: %w", err)
 	}
-	if said := v.judge(judgement{w, e, false}); said.err != nil {
+	if said := v.check(query{w, e, false}); said.err != nil {
 		return nil, fmt.Errorf("verify: %w", said.err)
 	}
-	said := v.judge(judgement{r, e, true})
+	said := v.check(query{r, e, true})
 	if said.err != nil {
 		return nil, fmt.Errorf("verify: %w", said.err)
 	}
 	return said.seen, nil
 }
 
-func (v *Verifier) prepare(writer, reader *evctl.Schema, value []byte) (e *event, w, r *side, err error) {
+func (v *Verifier) sidesFor(writer, reader *evctl.Schema, value []byte) (e *event, w, r *side, err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if e, err = v.event(value); err != nil {

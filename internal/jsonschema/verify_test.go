@@ -112,13 +112,13 @@ func TestVerifierAsksOncePerWording(t *testing.T) {
 		reader, event := schemaOf(`{"properties":{"a":{"type":"string"}}}`), []byte(`{"a":1}`)
 		for i := range 50 {
 			writer := schemaOf(fmt.Sprintf(`{"properties":{"a":{"type":"integer","description":"in %d"},"b%[1]d":{"maxLength":%[1]d}}}`, i))
-			v.Foresee([][]byte{event, fmt.Appendf(nil, `{"b%d":"x"}`, i)})
+			v.Prepare([][]byte{event, fmt.Appendf(nil, `{"b%d":"x"}`, i)})
 			if _, err := v.Verify(writer, reader, event); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if len(v.sides) > 6 || len(v.judged) > 6 {
-			t.Errorf("%s: %d sides and %d verdicts for two wordings", sem.Policy, len(v.sides), len(v.judged))
+		if len(v.sides) > 6 || len(v.verdicts) > 6 {
+			t.Errorf("%s: %d sides and %d verdicts for two wordings", sem.Policy, len(v.sides), len(v.verdicts))
 		}
 		if _, err := v.Verify(reader, reader, event); err == nil {
 			t.Error("the reader was taken for a writer of its own")

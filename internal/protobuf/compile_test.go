@@ -196,7 +196,7 @@ func FuzzImports(f *testing.F) {
 	f.Add("syntax = \"proto3\"; // import \"x\";\nimport \"a\" /* c */ 'b.proto'; message M { option (x) = { import: \"c\" }; } import public \"d\"; import weak 'e';")
 	f.Add("option a = \"}\"; import \"a\\\"b\"; enum import { import = 0; } ; import.x y = 1;")
 	f.Fuzz(func(t *testing.T, text string) {
-		if _, bad := newSource([]byte(text)).unfit(); bad {
+		if _, bad := newSource([]byte(text)).checkLimits(); bad {
 			return
 		}
 		tree, err := parser.Parse("", strings.NewReader(text), reporter.NewHandler(nil))

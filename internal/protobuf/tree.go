@@ -25,7 +25,7 @@ func (t *tree) parse(name string, text []byte) {
 			t.file, t.problems = nil, []Problem{{Message: fmt.Sprintf("the compiler breaks down over this text: %v", p)}}
 		}
 	}()
-	if p, bad := t.source.unfit(); bad {
+	if p, bad := t.source.checkLimits(); bad {
 		t.problems = []Problem{p}
 		return
 	}

@@ -51,7 +51,7 @@ type Effect struct {
 	Arg        int     // it is done by this argument of the site, which the callee runs; -1: by the callee
 	Next       *Effect // in the callee; nil: the site itself does it
 	Apart      bool    // it happens in a goroutine that fetches messages, and not in what starts that
-	Told       bool    // of a publish: it met a write, or a transaction, in the callee or here
+	Told       bool    // already reported: this publish is part of a Meet, here or in the callee
 }
 
 // Sink site and function of an effect: where it happens in the end.

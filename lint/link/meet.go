@@ -10,8 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// A Meet is a function in which a publish meets a write of state, or an open
-// transaction, coming from different calls: the lowest such function.
+// A Meet is a write-publish pair: a publish and a write of state, or an open
+// transaction, in the lowest function that reaches both through different calls.
 type Meet struct {
 	*Func
 	Write   *Effect // nil if the transaction alone is known
@@ -28,8 +28,8 @@ func (m Meet) Confidence() Confidence {
 	return min(m.Write.Confidence, m.Publish.Confidence)
 }
 
-// Meets returns where publishes meet writes. Each publish is told once, in the
-// lowest function where it does; what a caller adds to it is not told again.
+// Meets returns the write-publish pairs. Each publish is reported once, in the
+// lowest function that pairs it, and not again in that function's callers.
 // What happens on an error path does not meet what happens beside it, and a
 // relay, which publishes what it reads and then marks it, meets nothing.
 func (p *Program) Meets() []Meet { return p.meets }

@@ -116,7 +116,7 @@ func (r *reader) numbers() {
 	}
 }
 
-// bound reads a bound and its exclusive kin: a boolean that sharpens the bound
+// bound reads a bound and its exclusive variant: a boolean that sharpens the bound
 // in draft 4, a bound of its own since.
 func (r *reader) bound(name, exclusive string, kind logic.Kind) {
 	open := false

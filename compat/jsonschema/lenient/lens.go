@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 )
 
-// A Lens rewrites two schemas of one table for the lenient policy.
+// A Lens is a rewriter: it rewrites two schemas of one table for the lenient policy.
 type Lens struct {
 	table  *logic.Table
 	ctx    context.Context
@@ -33,8 +33,8 @@ type Lens struct {
 	cut         bool    // the context ended before all was worked out
 }
 
-// A Side is a schema: what it says, and the same word for word, which tells
-// what it knows (see [logic.Graph.Verbatim]).
+// A Side is a compiled schema. Says is its simplified formula. Words is its verbatim
+// formula, which determines the known names (see [logic.Graph.Verbatim]).
 type Side struct{ Says, Words logic.Lit }
 
 // A Place is where a reader's sub-schema applies: all that the reader says

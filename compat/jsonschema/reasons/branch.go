@@ -56,7 +56,7 @@ func (w *walker) explain(l lead) {
 		l.claim, l.at.broken = w.wrap(w.Table.Or(explained...), l.at), nil
 	}
 	if witness := cmp.Or(w.ask(l.at, l.claim).Value, l.at.broken); witness != nil {
-		w.tell(l.part, l.at, l.claim, witness)
+		w.report(l.part, l.at, l.claim, witness)
 	}
 }
 

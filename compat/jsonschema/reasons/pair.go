@@ -40,18 +40,18 @@ func (r Reason) Counterpart(there Location) (*compile.Part, []*compile.Part) {
 // same condition, else at the same pointer, else the first. It is sure unless
 // the condition is another.
 func (r Reason) counterpart(there Location) (in compile.Applied, best *compile.Part, sure bool) {
-	kin := func(p *compile.Part) bool {
+	sameKeyword := func(p *compile.Part) bool {
 		return p.Name == r.Part.Name && (p.Keyword == r.Part.Keyword || isUnion(p) && isUnion(r.Part))
 	}
 	conditional := isConditional(r.Part) && r.site != nil
 	for s, part := range there.statements {
-		if conditional && kin(part) && sameCondition(s.Site, r.site) {
+		if conditional && sameKeyword(part) && sameCondition(s.Site, r.site) {
 			return s, part, true
 		}
 	}
 	var twin *jsondoc.Node
 	for s, part := range there.statements {
-		if !kin(part) {
+		if !sameKeyword(part) {
 			continue
 		}
 		if best != nil && twin == nil {

@@ -47,7 +47,7 @@ type Result struct {
 // Walk lists the reasons. It follows references breadth first, so that each is
 // told at its shortest path.
 func Walk(q Question) Result {
-	w := &walker{Question: q, told: map[use]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
+	w := &walker{Question: q, reported: map[use]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
 	var root lenient.Place
 	if q.Lens != nil {
 		root = q.Lens.Root()
@@ -59,7 +59,7 @@ func Walk(q Question) Result {
 		w.follow(w.leads[0])
 	}
 	for ; len(w.later) > 0 && !w.More && !w.Search.Ended(); w.later = w.later[1:] {
-		w.tellOne(w.later[0])
+		w.reportCandidate(w.later[0])
 	}
 	w.Cut = w.Cut || w.Search.Ended()
 	return w.Result
@@ -68,10 +68,10 @@ func Walk(q Question) Result {
 type walker struct {
 	Question
 	Result
-	later []candidate            // of statements that are told once: others come first
-	leads []lead                 // to members and items, not followed yet
-	told  map[use]bool           // statements that are reasons already, at another path
-	known map[*compile.Part]bool // statements that are broken at some path
+	later    []candidate            // of statements that are told once: others come first
+	leads    []lead                 // to members and items, not followed yet
+	reported map[use]bool           // statements that are reasons already, at another path
+	known    map[*compile.Part]bool // statements that are broken at some path
 
 	visited map[visit]bool // sites by whether an event breaks them; true while under way
 	visits  int
@@ -199,7 +199,7 @@ func (w *walker) take(l lead) bool {
 
 // follow looks for reasons below a broken statement; without any it is one itself.
 func (w *walker) follow(l lead) {
-	if !w.told[use{l.part, l.at.exit}] && (l.part.Sub == nil || !w.descend(l.part, l.at)) {
+	if !w.reported[use{l.part, l.at.exit}] && (l.part.Sub == nil || !w.descend(l.part, l.at)) {
 		w.explain(l)
 	}
 }

@@ -53,7 +53,7 @@ func (f *frame) patternIn(facts []fact) Doubt {
 	return Doubt{Kind: Large}
 }
 
-// narrow applies a bound on the length; a negated one is the other's kin.
+// narrow applies a bound on the length; a negated minimum is a maximum, and the reverse.
 func narrow(q *pattern.Query, n *logic.Node, negative bool) {
 	if (n.Kind == logic.MinLength) != negative {
 		least := n.N

@@ -171,7 +171,7 @@ func TestDocumentsNeverContradict(t *testing.T) {
 		for range 20 {
 			events = append(events, marshal(document(t, 3)))
 		}
-		verifier.Foresee(events)
+		verifier.Prepare(events)
 		for _, event := range events {
 			_, err := verifier.Verify(writer, reader, event)
 			if err == nil {

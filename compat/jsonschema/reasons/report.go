@@ -8,14 +8,14 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/value"
 )
 
-// tell adds a reason. An enumeration is one reason for each value that the
+// report adds a reason. An enumeration is one reason for each value that the
 // writer lists and the reader does not; a closed object, one for each property
 // that the writer declares; as far as they can be listed.
-func (w *walker) tell(part *compile.Part, at position, claim logic.Lit, witness *value.Value) {
+func (w *walker) report(part *compile.Part, at position, claim logic.Lit, witness *value.Value) {
 	if w.More = len(w.Reasons) >= w.Limit; w.More {
 		return
 	}
-	w.told[use{part, at.exit}] = true
+	w.reported[use{part, at.exit}] = true
 	whole := at.reason(part, claim, witness)
 	var cases []candidate
 	switch {
@@ -29,7 +29,7 @@ func (w *walker) tell(part *compile.Part, at position, claim logic.Lit, witness 
 			cases = append(cases, candidate{&whole, &at, nil, name})
 		}
 	}
-	if first := slices.IndexFunc(cases, w.tellOne); first >= 0 {
+	if first := slices.IndexFunc(cases, w.reportCandidate); first >= 0 {
 		w.later = append(w.later, cases[first+1:]...)
 	} else {
 		w.Reasons = append(w.Reasons, whole)
@@ -57,8 +57,8 @@ func many(s compile.Step) bool {
 	return !single
 }
 
-// tellOne reports whether an event has the candidate, and adds that reason if there is room.
-func (w *walker) tellOne(c candidate) bool {
+// reportCandidate reports whether an event has the candidate, and adds that reason if there is room.
+func (w *walker) reportCandidate(c candidate) bool {
 	reason, at := *c.of, *c.at
 	if reason.Value, reason.Name = c.value, c.name; c.value != nil {
 		reason.Claim = w.claim(w.Table.Enum([]*value.Value{c.value}).Not(), at)

@@ -9,48 +9,47 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
-// A Checker tells schemas that are plainly right from those that their
-// metaschema has to judge. It remembers the patterns that it has read; it is
-// not safe for concurrent use.
+// A Checker is a fast path for metaschema validation. It caches the patterns
+// that it has parsed, and is not safe for concurrent use.
 type Checker struct {
 	patterns map[string]bool
 }
 
-// Sound reports whether ValidateSchema would find no fault, as far as that can
-// be told at a glance: false means nothing.
-func (c *Checker) Sound(doc *jsondoc.Document, sem evctl.Semantics) bool {
+// ObviouslyValid reports whether a quick check proves that ValidateSchema would
+// find no violation. After false, call ValidateSchema.
+func (c *Checker) ObviouslyValid(doc *jsondoc.Document, sem evctl.Semantics) bool {
 	if c.patterns == nil {
 		c.patterns = map[string]bool{}
 	}
 	dialect, _ := Draft(doc, sem)
-	return glance{c, dialect}.schema(doc.Root)
+	return quickCheck{c, dialect}.schema(doc.Root)
 }
 
-// A glance checks the keywords that real schemas use, in the spellings that
-// need no second look. What all drafts leave open it passes over.
-type glance struct {
+// A quickCheck accepts common keywords in their usual spellings. It skips
+// keywords that no draft constrains.
+type quickCheck struct {
 	*Checker
 	dialect Dialect
 }
 
-func (g glance) schema(n *jsondoc.Node) bool {
+func (q quickCheck) schema(n *jsondoc.Node) bool {
 	if n.Kind == jsondoc.Bool {
-		return g.dialect > Draft4
+		return q.dialect > Draft4
 	}
 	if n.Kind != jsondoc.Object {
 		return false
 	}
 	for i := range n.Members {
-		if !g.keyword(n, n.Members[i].Name, n.Members[i].Value) {
+		if !q.keyword(n, n.Members[i].Name, n.Members[i].Value) {
 			return false
 		}
 	}
 	return true
 }
 
-func (g glance) keyword(schema *jsondoc.Node, name string, v *jsondoc.Node) bool {
+func (q quickCheck) keyword(schema *jsondoc.Node, name string, v *jsondoc.Node) bool {
 	if a := applicatorOf(name); a.shape != 0 {
-		return g.applies(name, a.shape, v)
+		return q.applies(name, a.shape, v)
 	}
 	switch name {
 	case "$dynamicRef", "$dynamicAnchor", "$recursiveRef", "$recursiveAnchor", "$vocabulary":
@@ -58,9 +57,9 @@ func (g glance) keyword(schema *jsondoc.Node, name string, v *jsondoc.Node) bool
 	case "$comment", "title", "description", "format", "contentMediaType", "contentEncoding":
 		return v.Kind == jsondoc.String
 	case "$schema", "$id", "id", "$ref", "$anchor":
-		return v.Kind == jsondoc.String && g.names(name, v.Text)
+		return v.Kind == jsondoc.String && q.names(name, v.Text)
 	case "pattern":
-		return v.Kind == jsondoc.String && g.pattern(v.Text)
+		return v.Kind == jsondoc.String && q.pattern(v.Text)
 	case "readOnly", "writeOnly", "deprecated", "uniqueItems":
 		return v.Kind == jsondoc.Bool
 	case "minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties", "minContains", "maxContains":
@@ -68,8 +67,8 @@ func (g glance) keyword(schema *jsondoc.Node, name string, v *jsondoc.Node) bool
 	case "minimum", "maximum":
 		return v.Kind == jsondoc.Number
 	case "exclusiveMinimum", "exclusiveMaximum":
-		return v.Kind == jsondoc.Number && g.dialect > Draft4 ||
-			v.Kind == jsondoc.Bool && g.dialect == Draft4 && schema.Get(strings.ToLower(name[len("exclusive"):])) != nil
+		return v.Kind == jsondoc.Number && q.dialect > Draft4 ||
+			v.Kind == jsondoc.Bool && q.dialect == Draft4 && schema.Get(strings.ToLower(name[len("exclusive"):])) != nil
 	case "multipleOf":
 		return v.Kind == jsondoc.Number && v.Text[0] != '-' && !isZero(v)
 	case "type":
@@ -77,26 +76,26 @@ func (g glance) keyword(schema *jsondoc.Node, name string, v *jsondoc.Node) bool
 	case "enum":
 		return distinctScalars(v)
 	case "required":
-		return g.texts(v)
+		return q.texts(v)
 	case "dependentRequired":
-		return v.Kind == jsondoc.Object && allMembers(v, g.texts)
+		return v.Kind == jsondoc.Object && allMembers(v, q.texts)
 	case "examples":
 		return v.Kind == jsondoc.Array
 	}
 	return true
 }
 
-func (g glance) applies(name string, s shape, v *jsondoc.Node) bool {
+func (q quickCheck) applies(name string, s shape, v *jsondoc.Node) bool {
 	switch {
 	case v.Kind == jsondoc.Bool && strings.HasPrefix(name, "additional"):
 		return true
 	case s&single != 0 && v.Kind != jsondoc.Array:
-		return g.schema(v)
+		return q.schema(v)
 	case s&list != 0:
-		if name == "items" && g.dialect >= Draft2020 {
+		if name == "items" && q.dialect >= Draft2020 {
 			return false
 		}
-		return v.Kind == jsondoc.Array && len(v.Items) > 0 && allItems(v, g.schema)
+		return v.Kind == jsondoc.Array && len(v.Items) > 0 && allItems(v, q.schema)
 	case v.Kind != jsondoc.Object:
 		return false
 	}
@@ -105,11 +104,11 @@ func (g glance) applies(name string, s shape, v *jsondoc.Node) bool {
 		ok := false
 		switch {
 		case name == "patternProperties":
-			ok = g.pattern(m.Name) && g.schema(m.Value)
+			ok = q.pattern(m.Name) && q.schema(m.Value)
 		case name == "dependencies" && m.Value.Kind == jsondoc.Array:
-			ok = g.texts(m.Value)
+			ok = q.texts(m.Value)
 		default:
-			ok = g.schema(m.Value)
+			ok = q.schema(m.Value)
 		}
 		if !ok {
 			return false
@@ -138,8 +137,8 @@ func allMembers(n *jsondoc.Node, ok func(*jsondoc.Node) bool) bool {
 
 // texts reports whether the node is a list of different strings; draft 4 wants
 // at least one.
-func (g glance) texts(n *jsondoc.Node) bool {
-	return n.Kind == jsondoc.Array && (len(n.Items) == 0 && g.dialect > Draft4 || distinctScalars(n)) && allItems(n, isText)
+func (q quickCheck) texts(n *jsondoc.Node) bool {
+	return n.Kind == jsondoc.Array && (len(n.Items) == 0 && q.dialect > Draft4 || distinctScalars(n)) && allItems(n, isText)
 }
 
 func isText(n *jsondoc.Node) bool { return n.Kind == jsondoc.String }
@@ -194,17 +193,17 @@ func isTypeName(n *jsondoc.Node) bool {
 	return false
 }
 
-func (g glance) pattern(text string) bool {
-	ok, known := g.patterns[text]
+func (q quickCheck) pattern(text string) bool {
+	ok, known := q.patterns[text]
 	if !known {
 		ok = isPattern(text)
-		g.patterns[text] = ok
+		q.patterns[text] = ok
 	}
 	return ok
 }
 
 // names reports whether an address or anchor is one beyond doubt.
-func (g glance) names(keyword, text string) bool {
+func (q quickCheck) names(keyword, text string) bool {
 	rest, absolute := strings.CutPrefix(text, "https://")
 	if !absolute {
 		rest, absolute = strings.CutPrefix(text, "http://")
@@ -213,7 +212,7 @@ func (g glance) names(keyword, text string) bool {
 		return false
 	}
 	before, fragment, _ := strings.Cut(rest, "#")
-	if keyword == "$id" && fragment != "" && g.dialect >= Draft2019 || keyword == "$anchor" && (text == "" || before != text || !isLetter(rune(text[0]))) {
+	if keyword == "$id" && fragment != "" && q.dialect >= Draft2019 || keyword == "$anchor" && (text == "" || before != text || !isLetter(rune(text[0]))) {
 		return false
 	}
 	for i, c := range before + fragment {

@@ -8,10 +8,9 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// unfit returns what the compiler must not see: it recurses without a limit of
-// its own, walks along a line for each position, and panics over bytes that are
-// not UTF-8.
-func (s *source) unfit() (Problem, bool) {
+// checkLimits reports a source that must not reach the compiler, which recurses
+// without a limit, scans the line for each position, and panics on invalid UTF-8.
+func (s *source) checkLimits() (Problem, bool) {
 	if !utf8.Valid(s.text) {
 		return s.problem(invalidAt(s.text), "not UTF-8"), true
 	}

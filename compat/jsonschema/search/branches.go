@@ -8,24 +8,24 @@ import (
 
 // Bounds on relating the branches of unions.
 const (
-	minKin    = 6 // branches that do not cancel: fewer cost less to try against each other
-	maxCommon = 3 // branches that a trait may be found in and still tell which one is meant
+	minBranches = 6 // branches that do not cancel: fewer cost less to try against each other
+	maxCommon   = 3 // branches that a trait may be found in and still tell which one is meant
 )
 
-// relate proves once what each branch of a union that holds has to do with its
-// like among those that must not, and notes that as clauses. Where all branches of a
-// oneOf have changed alike, each would else be tried against each. It reports
-// whether there are new clauses.
+// relate proves once the implications between each branch of a union and its
+// matching negated branch, and records them as clauses.
+// Without them, a oneOf whose branches all changed alike costs one search for each
+// pair of branches. It reports whether there are new clauses.
 func (f *frame) relate() bool {
 	before := len(f.clauses)
 	for i := range before {
 		c := &f.clauses[i]
-		if c.satisfied != 0 || c.related != 0 || c.rule == notOne || len(c.lits) < minKin || slices.Contains(f.roots, f.aside()) {
+		if c.satisfied != 0 || c.related != 0 || c.rule == notOne || len(c.lits) < minBranches || slices.Contains(f.roots, f.aside()) {
 			continue
 		}
-		if rivals := f.rivals(); len(rivals) >= minKin {
+		if negated := f.negatedBranches(); len(negated) >= minBranches {
 			c.related = f.clock
-			f.relateUnion(*c, rivals)
+			f.relateUnion(*c, negated)
 		}
 	}
 	return len(f.clauses) > before
@@ -38,13 +38,13 @@ func (f *frame) aside() logic.Lit {
 	return f.table.Make(logic.Node{Kind: logic.Mention, Region: f.table.Everything()}, nil)
 }
 
-func (f *frame) relateUnion(union clause, rivals []logic.Lit) {
+func (f *frame) relateUnion(union clause, negated []logic.Lit) {
 	branches := make([]logic.Lit, len(union.lits))
 	for i := range branches {
 		branches[i] = union.lit(i)
 	}
-	pairs := f.kin(branches, rivals)
-	if len(pairs) < minKin {
+	pairs := f.matchBranches(branches, negated)
+	if len(pairs) < minBranches {
 		return
 	}
 	context := append(f.atoms(), sourced{lit: f.aside()})
@@ -65,8 +65,8 @@ func (f *frame) implies(context []sourced, a, b logic.Lit) {
 	}
 }
 
-// rivals lists the branches of negated unions.
-func (f *frame) rivals() (list []logic.Lit) {
+// negatedBranches lists the branches of negated unions.
+func (f *frame) negatedBranches() (list []logic.Lit) {
 	f.work += len(f.clauses)
 	for _, c := range f.clauses {
 		if c.rule == notOne {
@@ -120,20 +120,20 @@ func (f *frame) traits(branch logic.Lit) (list []trait) {
 	return list
 }
 
-// kin pairs the branches that are conjunctions and no rivals themselves, each with
-// the rival that shares most of its rare traits.
-func (f *frame) kin(branches, rivals []logic.Lit) (pairs [][2]logic.Lit) {
-	slices.Sort(rivals)
+// matchBranches pairs each branch that is a conjunction, and is not itself negated,
+// with the negated branch that shares most of its rare traits.
+func (f *frame) matchBranches(branches, negated []logic.Lit) (pairs [][2]logic.Lit) {
+	slices.Sort(negated)
 	branches = slices.DeleteFunc(slices.Clone(branches), func(b logic.Lit) bool {
-		_, cancels := slices.BinarySearch(rivals, b)
+		_, cancels := slices.BinarySearch(negated, b)
 		return cancels || b.Negative() || f.table.Node(b).Kind != logic.And
 	})
-	if len(branches) < minKin {
+	if len(branches) < minBranches {
 		return nil
 	}
-	f.table.Sort(rivals) // the first of equals is the same in each run
+	f.table.Sort(negated) // the first of equals is the same in each run
 	having := map[trait][]logic.Lit{}
-	for _, r := range rivals {
+	for _, r := range negated {
 		for _, t := range f.traits(r) {
 			having[t] = append(having[t], r)
 		}

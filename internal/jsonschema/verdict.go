@@ -18,7 +18,7 @@ func newEvent(root *jsondoc.Node) *event {
 // verdicts.
 const (
 	maxRemembered = 1 << 20
-	maxJudged     = 20_000
+	maxVerdicts   = 20_000
 )
 
 // event reads a witness, unless it is a known one.
@@ -31,7 +31,7 @@ func (v *Verifier) event(value []byte) (*event, error) {
 		return nil, err
 	}
 	if v.remembered += len(value); v.events == nil || v.remembered > maxRemembered {
-		v.events, v.judged, v.remembered = map[string]*event{}, map[judgement]verdict{}, len(value)
+		v.events, v.verdicts, v.remembered = map[string]*event{}, map[query]verdict{}, len(value)
 	}
 	e := newEvent(doc.Root)
 	e.round = v.round
@@ -39,8 +39,8 @@ func (v *Verifier) event(value []byte) (*event, error) {
 	return e, nil
 }
 
-// A judgement is a side's word on an event, as its writer or as its reader.
-type judgement struct {
+// A query asks a side about an event, as its writer or as its reader.
+type query struct {
 	side  *side
 	event *event
 	reads bool
@@ -53,24 +53,24 @@ type verdict struct {
 	err  error
 }
 
-// judge asks the side, unless it has said so before.
-func (v *Verifier) judge(j judgement) verdict {
+// check answers a query, and caches the verdict.
+func (v *Verifier) check(q query) verdict {
 	v.mu.Lock()
-	said, ok := v.judged[j]
+	said, ok := v.verdicts[q]
 	v.mu.Unlock()
 	if ok {
 		return said
 	}
-	if j.reads {
-		said.seen, said.err = j.side.rejects(j.event)
+	if q.reads {
+		said.seen, said.err = q.side.rejects(q.event)
 	} else {
-		said.err = j.side.writes(j.event)
+		said.err = q.side.writes(q.event)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if len(v.judged) >= maxJudged {
-		clear(v.judged)
+	if len(v.verdicts) >= maxVerdicts {
+		clear(v.verdicts)
 	}
-	v.judged[j] = said
+	v.verdicts[q] = said
 	return said
 }

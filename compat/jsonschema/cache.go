@@ -17,32 +17,32 @@ import (
 	"github.com/evctl/evctl/internal/jsonschema"
 )
 
-// Bounds on the table of a workshop, at work and where nothing but it is kept:
-// beyond them it is thrown away.
+// A compileCache's table is discarded above maxNodes, or above keptNodes when its
+// schemas are cleared.
 const (
 	maxNodes  = 300_000
 	keptNodes = 4_000
 )
 
-// A workshop is one table and the schemas compiled into it, so that all
-// versions of a subject share their equal parts.
-type workshop struct {
-	table     *logic.Table
-	memo      *compile.Memo
-	pieces    map[*evctl.Schema]*piece
-	alike     map[uint64][]*piece // by hash of the text
-	verifiers map[evctl.Semantics]*jsonschema.Verifier
-	checker   jsonschema.Checker
-	search    *search.Search
-	lens      *lenient.Lens
-	errands   chan func() // see aside
-	standIns  [2]standIn  // the latest
-	seed      maphash.Seed
-	bytes     int // of the texts of all pieces
+// A compileCache holds compiled schemas in one hash-consed table, so versions of
+// a subject share equal subschemas.
+type compileCache struct {
+	table         *logic.Table
+	memo          *compile.Memo
+	schemas       map[*evctl.Schema]*cachedSchema
+	alike         map[uint64][]*cachedSchema // by hash of the text
+	verifiers     map[evctl.Semantics]*jsonschema.Verifier
+	checker       jsonschema.Checker
+	search        *search.Search
+	lens          *lenient.Lens
+	workQueue     chan func() // see runInWorker
+	recentAliases [2]alias    // most recent first
+	seed          maphash.Seed
+	bytes         int // total size of the cached schema texts
 }
 
-// A piece is a schema in the workshop, and all that is known of it.
-type piece struct {
+// A cachedSchema is a parsed schema with its compiled forms and findings.
+type cachedSchema struct {
 	schema    *evctl.Schema
 	doc       *jsondoc.Document
 	err       error // of the text: a *compile.Problem
@@ -55,10 +55,10 @@ type piece struct {
 	oddDraft  compile.Draft // that odd was found under; 0 before
 }
 
-// A standIn is a piece that is as good as another schema.
-type standIn struct {
+// An alias maps a schema to the cache entry of an equivalent schema.
+type alias struct {
 	of    *evctl.Schema
-	piece *piece
+	entry *cachedSchema
 }
 
 type compileResult struct {
@@ -66,55 +66,54 @@ type compileResult struct {
 	err    error
 }
 
-// newWorkshop returns a workshop with the table of a memo and nothing else in it.
-func newWorkshop(memo *compile.Memo) *workshop {
-	return &workshop{
+// newCompileCache returns an empty cache that uses the memo's table.
+func newCompileCache(memo *compile.Memo) *compileCache {
+	return &compileCache{
 		table:     memo.Table(),
 		memo:      memo,
-		pieces:    map[*evctl.Schema]*piece{},
-		alike:     map[uint64][]*piece{},
+		schemas:   map[*evctl.Schema]*cachedSchema{},
+		alike:     map[uint64][]*cachedSchema{},
 		verifiers: map[evctl.Semantics]*jsonschema.Verifier{},
-		errands:   make(chan func()),
+		workQueue: make(chan func()),
 		seed:      maphash.MakeSeed(),
 	}
 }
 
-// cleared returns a workshop without schemas. A table that is small is kept.
-func (w *workshop) cleared() *workshop {
-	if w.table.Len() > keptNodes {
-		return newWorkshop(compile.NewMemo(logic.NewTable()))
+// cleared returns an empty cache. A small table is reused.
+func (cache *compileCache) cleared() *compileCache {
+	if cache.table.Len() > keptNodes {
+		return newCompileCache(compile.NewMemo(logic.NewTable()))
 	}
-	return newWorkshop(w.memo)
+	return newCompileCache(cache.memo)
 }
 
-// piece returns what the workshop knows of a schema, which it reads if that is nothing.
-func (w *workshop) piece(s *evctl.Schema) *piece {
-	if p := w.known(s); p != nil {
+// entry returns the cache entry of a schema, and parses the schema on a miss.
+func (cache *compileCache) entry(s *evctl.Schema) *cachedSchema {
+	if p := cache.known(s); p != nil {
 		return p
 	}
-	p := &piece{schema: s, compiled: map[compile.Options]compileResult{}, faulty: map[string][]evctl.Finding{}}
+	p := &cachedSchema{schema: s, compiled: map[compile.Options]compileResult{}, faulty: map[string][]evctl.Finding{}}
 	p.doc, p.err = compile.Parse(s)
-	w.pieces[s] = p
-	hash := maphash.Bytes(w.seed, s.Text)
-	w.alike[hash] = append(w.alike[hash], p)
-	w.bytes += len(s.Text)
+	cache.schemas[s] = p
+	hash := maphash.Bytes(cache.seed, s.Text)
+	cache.alike[hash] = append(cache.alike[hash], p)
+	cache.bytes += len(s.Text)
 	return p
 }
 
-// known returns the piece of a schema, or nil. If another one has said the same
-// before, that is as good: then it is compiled already.
-func (w *workshop) known(s *evctl.Schema) *piece {
-	if p := w.pieces[s]; p != nil {
+// known returns the cache entry of a schema or of an equivalent one, or nil.
+func (cache *compileCache) known(s *evctl.Schema) *cachedSchema {
+	if p := cache.schemas[s]; p != nil {
 		return p
 	}
-	for _, known := range w.standIns {
+	for _, known := range cache.recentAliases {
 		if known.of == s {
-			return known.piece
+			return known.entry
 		}
 	}
-	for _, p := range w.alike[maphash.Bytes(w.seed, s.Text)] {
+	for _, p := range cache.alike[maphash.Bytes(cache.seed, s.Text)] {
 		if p.same(s) {
-			w.standIns = [2]standIn{{s, p}, w.standIns[0]}
+			cache.recentAliases = [2]alias{{s, p}, cache.recentAliases[0]}
 			return p
 		}
 	}
@@ -123,7 +122,7 @@ func (w *workshop) known(s *evctl.Schema) *piece {
 
 // same reports whether another schema means the same wherever it is read. One
 // with references to others stands for itself.
-func (p *piece) same(s *evctl.Schema) bool {
+func (p *cachedSchema) same(s *evctl.Schema) bool {
 	known := p.schema
 	if len(s.Refs)+len(known.Refs) > 0 || !bytes.Equal(s.Text, known.Text) || path.Dir(s.File) != path.Dir(known.File) {
 		return false
@@ -131,8 +130,8 @@ func (p *piece) same(s *evctl.Schema) bool {
 	return s.File == known.File || p.doc != nil && !p.local && !p.mayName(s.File) && !p.mayName(known.File)
 }
 
-// mayName reports whether a reference in the piece may name a file.
-func (p *piece) mayName(file string) bool {
+// mayName reports whether a reference in the schema may name a file.
+func (p *cachedSchema) mayName(file string) bool {
 	if p.addresses == nil {
 		p.addresses = appendAddresses([]string{}, p.doc.Root)
 	}
@@ -166,22 +165,22 @@ func isLocal(s *evctl.Schema, c *compile.Schema) bool {
 
 // compile compiles a schema once. The producer's side enforces
 // x-extensible-enum, where there is one.
-func (w *workshop) compile(ctx context.Context, p *piece, sem evctl.Semantics, enforce bool) (*compile.Schema, error) {
+func (cache *compileCache) compile(ctx context.Context, p *cachedSchema, sem evctl.Semantics, enforce bool) (*compile.Schema, error) {
 	sem.Level = "" // says nothing to JSON
-	c := w.compileWith(ctx, p, compile.Options{Semantics: sem})
+	c := cache.compileWith(ctx, p, compile.Options{Semantics: sem})
 	if c.err == nil && enforce && c.schema.Open {
-		c = w.compileWith(ctx, p, compile.Options{Semantics: sem, Enforce: true})
+		c = cache.compileWith(ctx, p, compile.Options{Semantics: sem, Enforce: true})
 	}
 	return c.schema, c.err
 }
 
-func (w *workshop) compileWith(ctx context.Context, p *piece, options compile.Options) compileResult {
+func (cache *compileCache) compileWith(ctx context.Context, p *cachedSchema, options compile.Options) compileResult {
 	c, ok := p.compiled[options]
 	if ok {
 		return c
 	}
 	if c.err = p.err; c.err == nil {
-		c.schema, c.err = w.memo.Compile(ctx, p.schema, p.doc, options)
+		c.schema, c.err = cache.memo.Compile(ctx, p.schema, p.doc, options)
 	}
 	if c.err != nil && ctx.Err() != nil {
 		return c
