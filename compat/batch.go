@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -83,15 +82,14 @@ type batchLine struct {
 }
 
 func (d *Decider) work(ctx context.Context, lines <-chan batchLine, spare chan<- []byte) {
-	var room, latest []byte
+	var latest []byte
 	for line := range lines {
 		if line.err != nil {
 			line.slot <- unreadable(nil, line.err)
 			continue
 		}
 		start := time.Now()
-		room = slices.Grow(room, len(line.text))
-		if c, err := readCase(line.text, room, latest); err != nil {
+		if c, err := readCase(line.text, latest); err != nil {
 			line.slot <- unreadable(c.id, err)
 		} else {
 			line.slot <- d.answer(ctx, c, start)
