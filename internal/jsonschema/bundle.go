@@ -172,6 +172,16 @@ func (b *bundle) addRefs(s *evctl.Schema) error {
 	return nil
 }
 
+// address returns the URI under which the libraries load the normalized document.
+// A metaschema gets another URI than its own, because the libraries' built-in
+// copies always assert formats.
+func (d *document) address() string {
+	if d.builtIn {
+		return "evctl-metaschema:///draft-" + d.dialect.String()
+	}
+	return d.uri
+}
+
 // id returns the document's own address as written, without its fragment.
 func (d *document) id() string { return identifier(d.Root, d.dialect) }
 

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -67,6 +68,22 @@ func TestVerifyToleratesHarmlessViolations(t *testing.T) {
 				if _, err := Verify(writer, reader, evctl.Semantics{Draft: draft, Policy: policy}, []byte(`{"a":1}`)); err != nil {
 					t.Errorf("%s, draft %s, %s: %v", keywords, draft, policy, err)
 				}
+			}
+		}
+	}
+}
+
+// A format in a referenced metaschema is an annotation, like any other format.
+func TestVerifyDoesNotAssertFormatsOfMetaschemas(t *testing.T) {
+	for _, draft := range []Dialect{Draft4, Draft6, Draft7} {
+		for _, pattern := range []string{"a", "."} { // v6 compiles the second
+			writer := schemaOf(`{"$ref":"` + draft.uri() + `","allOf":[{"pattern":"` + pattern + `"}]}`)
+			sem := evctl.Semantics{Draft: "2019-09", Policy: evctl.Strict}
+			if _, err := Verify(writer, schemaOf(`{"type":"null"}`), sem, []byte(`{"not":{"$schema":"","pattern":"["}}`)); err != nil {
+				t.Errorf("draft %s, pattern %s: %v", draft, pattern, err)
+			}
+			if _, err := Verify(writer, schemaOf(`{"type":"null"}`), sem, []byte(`{"not":{"pattern":1}}`)); err == nil || errors.Is(err, ErrUnsupported) {
+				t.Errorf("draft %s, pattern %s: got %v, want the writer to reject an invalid schema", draft, pattern, err)
 			}
 		}
 	}

@@ -194,7 +194,7 @@ func (z *normalizer) dialect(p *place, members map[string]any) {
 // know the target. They refuse documents that use one $id twice, as generated
 // ones do: there, later uses are dropped and no reference leans on any.
 func (z *normalizer) reference(p *place, members map[string]any) {
-	if p.repeats {
+	if p.repeats || p.doc.builtIn {
 		delete(members, "$id")
 		if p.doc.dialect == Draft4 {
 			delete(members, "id")
@@ -209,8 +209,11 @@ func (z *normalizer) reference(p *place, members map[string]any) {
 		z.replace(p, members)
 		return
 	}
-	if target != nil && !target.doc.builtIn && (target.doc != p.doc || p.doc.repeats || z.bundle.tolerant && !isAddress(raw)) {
-		members["$ref"] = target.doc.uri + "#" + escapeFragment(target.pointer)
+	if target == nil || target.doc.builtIn && !z.bundle.tolerant {
+		return
+	}
+	if target.doc != p.doc || p.doc.repeats || z.bundle.tolerant && !isAddress(raw) {
+		members["$ref"] = target.doc.address() + "#" + escapeFragment(target.pointer)
 	}
 }
 

@@ -89,8 +89,12 @@ func (z *normalizer) texts() map[string]any {
 	}
 	texts := map[string]any{}
 	for uri, p := range z.bundle.resources {
-		if p.pointer == "" && !p.doc.builtIn {
+		switch {
+		case p.pointer != "":
+		case !p.doc.builtIn:
 			texts[uri] = rewritten[p.doc]
+		case z.bundle.tolerant:
+			texts[p.doc.address()] = z.document(p.doc)
 		}
 	}
 	for uri, doc := range z.bundle.addresses {
