@@ -82,9 +82,9 @@ func (j *judge) removal(field string, readers []Consumer) (evctl.Finding, bool) 
 	slices.Sort(names)
 	names = slices.Compact(names)
 	slices.Sort(versions)
-	f := rules.ReadFieldRemoved.At(evctl.Position{}, "field %s is gone, and %s %s it", field, strings.Join(names, ", "), text.Plural(len(names), "reads", "read"))
+	f := rules.ReadFieldRemoved.At(evctl.Position{}, "field %s was removed, but %s %s it", field, strings.Join(names, ", "), text.Plural(len(names), "reads", "read"))
 	f.Subject, f.Key = j.change.New.Subject, field
 	f.Breaks, f.Consumers = slices.Compact(versions), names // without a direction: readers do read the event
-	f.Remedy = "keep the field until these consumers have taken it out of reads in their contracts"
+	f.Remedy = "keep the field until these consumers have removed it from reads in their contracts"
 	return f, true
 }

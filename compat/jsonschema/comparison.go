@@ -182,7 +182,7 @@ func (q *question) report() error {
 	case q.found.More:
 		q.more("more than %d reasons: the others are not listed", maxReasons)
 	case q.found.Cut:
-		q.more("the schemas are too large to look at every statement: there may be more reasons")
+		q.more("the schemas are too large to check every keyword: there may be more reasons")
 	}
 	q.verdict = evctl.Incompatible
 	return nil

@@ -33,9 +33,9 @@ func (c *cause) remedy(rule string) string {
 	case rules.FieldTypeChanged.ID:
 		return "leave the type as published and " + c.newProperty()
 	case rules.PropertyRemoved.ID:
-		return fmt.Sprintf("keep %q declared, or let the object take properties that it does not declare", c.Name)
+		return fmt.Sprintf("keep %q declared, or allow additional properties", c.Name)
 	case rules.PropertyAdded.ID:
-		return "the published schema refuses properties that it does not declare: use the lenient policy, or a new subject"
+		return "the published schema rejects undeclared properties: use the lenient policy, or a new subject"
 	}
 	return c.leave()
 }
@@ -53,13 +53,13 @@ func (c *cause) leave() string {
 	full := slices.Contains(c.dirs, evctl.Backward) && slices.Contains(c.dirs, evctl.Forward)
 	switch {
 	case full && c.direction == evctl.Forward && c.sem.Policy != evctl.Strict && c.ofProperty():
-		return text + ", and carry what is new in an optional property of its own"
+		return text + ", and put the new data in a new optional property"
 	case full:
 		return text
 	case c.direction == evctl.Backward:
-		return text + ", or let it allow more"
+		return text + ", or relax it"
 	}
-	return text + ", or let it allow less"
+	return text + ", or tighten it"
 }
 
 // ofProperty reports whether the reason speaks of the value of one property,
@@ -91,7 +91,7 @@ func (c *cause) openEnum() string {
 		return "write only the values that published readers know, and add an optional property that carries the new ones"
 	}
 	return "open the enum with the values that published readers know:\n" + c.opened(values, types) +
-		"\nproducers are held to that list and readers take any string, so it may grow as soon as the versions that close it are retired"
+		"\nproducers must use that list and readers accept any string, so the list can grow once the versions with a closed enum are retired"
 }
 
 // mayDiscriminate reports whether an enumeration may be what keeps the branches of

@@ -190,6 +190,6 @@ func (r *renamer) report(gone, appeared *compile.Part) {
 		f.Old.File = r.old.File
 	}
 	f.Key = gone.Name
-	f.Remedy = "keep the name " + gone.Name + ", or declare both names and write both until every consumer has moved"
+	f.Remedy = "keep the name " + gone.Name + ", or declare both names and write both until every consumer has upgraded"
 	r.findings = append(r.findings, f)
 }

@@ -50,12 +50,12 @@ var remedies = [...]string{
 	search.Reference: "publish the referenced schema in the registry, or put it below $defs",
 	search.Pattern:   "write the pattern without look-behind and back-references, or leave it as published",
 	search.Format:    "leave the format as published, or set semantics.formats to annotate",
-	search.Large:     "lower the count, or leave it as published: events are made up to 2 MiB, with up to 20000 members or items",
-	search.Nesting:   "make the schema less deep, or file an exception",
-	search.Unproven:  "file an exception once somebody has looked at the change",
+	search.Large:     "lower the count, or leave it as published: a witness is limited to 2 MiB and 20000 members or items",
+	search.Nesting:   "reduce the nesting of the schema, or file an exception",
+	search.Unproven:  "review the change manually and file an exception",
 }
 
-const tellApart = "make the branches of oneOf and anyOf tell themselves apart, by type or by a required property with const, or file an exception"
+const tellApart = "distinguish the branches of oneOf and anyOf by type or by a required property with const, or file an exception"
 
 // why words a doubt.
 func (q *question) why(d search.Doubt, part *compile.Part) string {
@@ -65,9 +65,9 @@ func (q *question) why(d search.Doubt, part *compile.Part) string {
 	}
 	switch d.Kind {
 	case search.Budget:
-		return fmt.Sprintf("cannot decide within %d steps whether the reader reads all that the writer writes", search.DefaultSteps)
+		return fmt.Sprintf("cannot decide within %d steps whether the reader accepts every event of the writer", search.DefaultSteps)
 	case search.Cancelled:
-		return fmt.Sprintf("cannot decide within %s whether the reader reads all that the writer writes", maxTime)
+		return fmt.Sprintf("cannot decide within %s whether the reader accepts every event of the writer", maxTime)
 	case search.Reference:
 		name := q.table.Node(d.Atom).Text
 		reason := q.r.Unresolved[name]
@@ -83,11 +83,11 @@ func (q *question) why(d search.Doubt, part *compile.Part) string {
 	case search.Format:
 		return fmt.Sprintf("cannot decide: the values of format %q are not known exactly", q.table.Node(d.Atom).Text)
 	case search.Large:
-		return fmt.Sprintf("cannot decide: a count or number in %s is beyond the limits of an event that shows a break", at)
+		return fmt.Sprintf("cannot decide: a count or number in %s exceeds the size limits of a witness", at)
 	case search.Nesting:
-		return "cannot decide: an event that tells the versions apart would nest too deeply"
+		return "cannot decide: a witness would be nested too deeply"
 	}
-	return "cannot decide: no event found could be confirmed"
+	return "cannot decide: no witness could be verified"
 }
 
 func (q *question) patternProblem(atom logic.Lit) string {
@@ -154,9 +154,9 @@ func (q *question) position(part *compile.Part) evctl.Position {
 // writerEmpty reports a writer that can write no event at all.
 func (q *question) writerEmpty() error {
 	q.worsen(evctl.Undecided)
-	f := rules.WriterEmpty.At(q.position(nil), "the writer's schema allows no event, so nothing can be said of its readers")
+	f := rules.WriterEmpty.At(q.position(nil), "the writer's schema allows no event, so compatibility cannot be decided")
 	f.Direction = q.direction
-	f.Remedy = "find the statements that contradict each other: required names that nothing allows, say, or bounds that cross"
+	f.Remedy = "fix the contradictory constraints, such as a required property that is not allowed, or a minimum above the maximum"
 	q.findings = append(q.findings, f)
 	return nil
 }

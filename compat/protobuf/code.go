@@ -109,7 +109,7 @@ func (c *comparer) renamedSubject(o, n protoreflect.MessageDescriptor) {
 func (c *comparer) movedType(o, n protoreflect.Descriptor) {
 	is := code(n, o, "%s moved to %s", o.FullName(), n.ParentFile().Path())
 	is.in, is.key = c.new, "file"
-	is.remedy = "leave the type in its file: programs include or import that"
+	is.remedy = "keep the type in its file, which programs include or import"
 	c.report(is)
 }
 

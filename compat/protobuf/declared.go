@@ -166,6 +166,6 @@ func (c *comparer) jsonFormat(o, n protoreflect.Descriptor) {
 	is := issue{rule: rules.JSONFormatChanged, in: n, was: o, path: path(n), oldPath: path(o)}
 	is.message = fmt.Sprintf("json_format of %s changed from ALLOW to LEGACY_BEST_EFFORT", n.Name())
 	is.remedy = "keep json_format ALLOW"
-	is.effects = both(json, &evctl.Witness{Error: "two fields or values may now share one name in JSON, of which a reader finds one"})
+	is.effects = both(json, &evctl.Witness{Error: "two fields or values may now have the same JSON name, and a reader sees only one of them"})
 	c.report(is)
 }

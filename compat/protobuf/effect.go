@@ -39,7 +39,7 @@ func (l levels) String() string {
 	if at := strings.LastIndex(text, ", "); at >= 0 {
 		text = text[:at] + " and" + text[at+1:]
 	}
-	return strings.NewReplacer("json", "JSON", "frame", "readers that fix the message index").Replace(text)
+	return strings.NewReplacer("json", "JSON", "frame", "readers with a hard-coded message index").Replace(text)
 }
 
 // deciding returns the answers that the configured level makes errors.

@@ -118,7 +118,7 @@ func unnamed(file *protobuf.File, s *evctl.Schema) []evctl.Finding {
 	if _, ok := file.Subject(); ok {
 		return nil
 	}
-	f := parse.UnknownMessage.At(evctl.Position{File: s.File}, "the subject stands for message %s, the schema has none of that name", s.Message)
+	f := parse.UnknownMessage.At(evctl.Position{File: s.File}, "the subject's message %s is not in the schema", s.Message)
 	f.Key = s.Message
 	return []evctl.Finding{f}
 }

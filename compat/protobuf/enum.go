@@ -125,7 +125,7 @@ func (c *comparer) addedValue(e enumPair, n protoreflect.EnumValueDescriptor) {
 		kind = "closed enum"
 	}
 	is.message = fmt.Sprintf("value %s = %d was added to %s %s", n.Name(), n.Number(), kind, e.new.Name())
-	is.remedy = "let every reader know the value before a writer uses it: publish it in a version of its own under BACKWARD, or keep to level wire if nobody reads JSON"
+	is.remedy = "upgrade every reader before a writer uses the value: publish it in a separate version under BACKWARD, or use level wire if no consumer reads JSON"
 	is.effects = effects{evctl.Forward: {breaks, c.valueWitness(e, evctl.Forward, n.Number(), breaks)}}
 	c.report(is)
 }

@@ -21,7 +21,7 @@ func Outline(ctx context.Context, s *evctl.Schema) (*outline.Schema, error) {
 	}
 	m, ok := file.Subject()
 	if !ok {
-		return nil, fmt.Errorf("%s: no message that the subject stands for", s.File)
+		return nil, fmt.Errorf("%s: the subject's message is not in the schema", s.File)
 	}
 	o := &outliner{file: file, parts: map[protoreflect.FullName]*outline.Part{}}
 	subject := o.part(m)

@@ -82,6 +82,6 @@ func (c *comparer) rename(o, n protoreflect.FieldDescriptor) evctl.Finding {
 		o.Name(), n.Name(), o.Number(), n.Number())
 	f.Path, f.Key = path(n), string(o.Name())
 	f.Old = &evctl.OldPosition{Position: c.old.Position(o), Path: path(o)}
-	f.Remedy = fmt.Sprintf("keep %s = %d; or keep it beside %s and write both until every consumer has moved", o.Name(), o.Number(), n.Name())
+	f.Remedy = fmt.Sprintf("keep %s = %d; or keep it beside %s and write both until every consumer has upgraded", o.Name(), o.Number(), n.Name())
 	return f
 }

@@ -105,7 +105,7 @@ func (c *comparer) subjectGone(o, n protoreflect.MessageDescriptor, breaks level
 	}
 	is.path = path(other)
 	is.message = fmt.Sprintf("the subject's message %s was %s", other.FullName(), change)
-	is.remedy = "keep the message, or publish the event under a subject of its own"
+	is.remedy = "keep the message, or publish the event under a new subject"
 	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("any event: the %s side has no message to read it with", side)})
 	c.report(is)
 }

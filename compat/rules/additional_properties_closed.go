@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var AdditionalPropertiesClosed = evctl.Rule{
 	ID:       "compat/additional-properties-closed",
 	Severity: evctl.Error,
-	Doc: `The new schema takes fewer undeclared properties than the published one.
+	Doc: `The new schema allows fewer undeclared properties than the published one.
 
-Old events may hold properties that no version declares, and new readers refuse
-them. Leave the object as open as it was published.`,
+Old events may contain properties that no version declares, and new readers reject
+those events. Keep the object as open as it was published.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var AdditionalPropertiesOpened = evctl.Rule{
 	ID:       "compat/additional-properties-opened",
 	Severity: evctl.Error,
-	Doc: `The new schema takes undeclared properties that published readers refuse.
+	Doc: `The new schema allows undeclared properties that published readers reject.
 
-The first event that makes use of it stops every reader whose schema is closed.
-Leave the object as it was published.`,
+A reader whose schema is closed fails on the first event with such a property. Keep
+the object as it was published.`,
 }

@@ -8,7 +8,6 @@ var BoundNarrowed = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The new schema allows a smaller range of numbers.
 
-Numbers outside the new range were legal when they were written, and new readers
-refuse them. Leave the keyword as published; check the tighter bound where the
-number is produced.`,
+Old events may contain numbers outside the new range, and new readers reject them.
+Keep the keyword as published, and enforce the tighter bound in the producer.`,
 }

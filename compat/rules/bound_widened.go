@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var BoundWidened = evctl.Rule{
 	ID:       "compat/bound-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows numbers that published readers refuse.
+	Doc: `The new schema allows numbers that published readers reject.
 
-The first event beyond the old bound stops every reader that has not moved.
-Leave the keyword as published, or retire the versions that hold readers to it.`,
+Old readers fail on the first number beyond the old bound. Keep the keyword as
+published, or retire the versions that have the old bound.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var ConditionNarrowed = evctl.Rule{
 	ID:       "compat/condition-narrowed",
 	Severity: evctl.Error,
-	Doc: `The schema under a condition, then or else, asks for more than before.
+	Doc: `The then or else schema of a condition is stricter than before.
 
-Old events that meet the condition need not meet what follows from it now. Leave
-the condition as published.`,
+Old events to which that schema applies may violate its new constraints. Keep the
+condition as published.`,
 }

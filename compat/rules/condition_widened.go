@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var ConditionWidened = evctl.Rule{
 	ID:       "compat/condition-widened",
 	Severity: evctl.Error,
-	Doc: `The schema under a condition, then or else, asks for less than published readers do.
+	Doc: `The then or else schema of a condition is less strict than published readers require.
 
-Readers count on what follows from the condition and stop at the first event
-without it. Leave the condition as published.`,
+Old readers fail on the first event that violates the old constraints. Keep the
+condition as published.`,
 }

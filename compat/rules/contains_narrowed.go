@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var ContainsNarrowed = evctl.Rule{
 	ID:       "compat/contains-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema asks more of what an array contains.
+	Doc: `The new schema is stricter about which items an array must contain.
 
-Old arrays need not have the items that new readers insist on, or have too many
-of them. Leave the keyword as published.`,
+Arrays in old events may have too few or too many matching items for new readers.
+Keep the keyword as published.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var ContainsWidened = evctl.Rule{
 	ID:       "compat/contains-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema asks less of what an array contains than published readers do.
+	Doc: `The new schema is less strict than published readers about which items an array must contain.
 
-Readers that count on an item stop at the first array without it. Leave the
-keyword as published, or retire the versions that ask for it.`,
+Old readers fail on the first array with too few or too many matching items. Keep
+the keyword as published, or retire the versions that require it.`,
 }

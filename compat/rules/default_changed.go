@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var DefaultChanged = evctl.Rule{
 	ID:       "compat/default-changed",
 	Severity: evctl.Warning,
-	Doc: `A field has another default.
+	Doc: `The default value of a field changed.
 
-New readers fill it into events that were written before the field was, so one
-event means one thing to readers of either version. Defaults are part of what old
-events say; change one only if no such event is read any more. In Protobuf
-every absent field reads as its default, whoever wrote the event, so there it is an
-error.`,
+Readers use the default for events written before the field existed, so old and new
+readers see different values in the same event. Change a default only if such events
+are no longer read. In Protobuf this is an error, because every absent field reads
+as its default, whichever version wrote the event.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var DependencyAdded = evctl.Rule{
 	ID:       "compat/dependency-added",
 	Severity: evctl.Error,
-	Doc: `In the new schema the presence of one property asks for more.
+	Doc: `The new schema adds constraints that apply when a property is present.
 
-Old events have the one without the other, and new readers refuse them. Leave
-the dependency out and let readers cope with either.`,
+Old events may have the property without meeting those constraints, and new readers
+reject them. Remove the dependency, and handle both cases in the consumer.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var DependencyRemoved = evctl.Rule{
 	ID:       "compat/dependency-removed",
 	Severity: evctl.Error,
-	Doc: `Published readers want a property to come with another; the new schema does not.
+	Doc: `The new schema drops a dependency between properties that published readers require.
 
-The first event that has the one without the other stops every reader that has
-not moved. Keep the dependency.`,
+Old readers fail on the first event that has one property without the other. Keep
+the dependency.`,
 }

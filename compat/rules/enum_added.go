@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var EnumAdded = evctl.Rule{
 	ID:       "compat/enum-added",
 	Severity: evctl.Error,
-	Doc: `The new schema lists the values that it accepts; before, there was no list.
+	Doc: `The new schema restricts a value to an enum; the published schema does not.
 
-Events written before may hold other values, and a new reader refuses each of
-them. To document the values without refusing others, use ` + "`" + `x-extensible-enum` + "`" + ` in
-place of ` + "`" + `enum` + "`" + `.`,
+Old events may contain other values, and new readers reject them. To document the
+values without rejecting others, use ` + "`x-extensible-enum`" + ` instead of ` + "`enum`" + `.`,
 }

@@ -8,7 +8,7 @@ var EnumOpennessChanged = evctl.Rule{
 	Severity: evctl.Warning,
 	Doc: `A Protobuf enum is open in one version and closed in the other.
 
-A reader with an open enum (proto3) keeps a number it has no name for; with a closed
-one (proto2, or features.enum_type = CLOSED) it takes the field for absent. The same
-event thus reads differently as soon as the enum grows.`,
+A reader with an open enum (proto3) keeps an unknown number. A reader with a closed
+enum (proto2, or features.enum_type = CLOSED) treats the field as absent. Once the
+enum gains a value, the two readers see different data in the same event.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var EnumRemoved = evctl.Rule{
 	ID:       "compat/enum-removed",
 	Severity: evctl.Error,
-	Doc: `The new schema no longer lists its values, while published readers accept only those they know.
+	Doc: `The new schema drops an enum that published readers enforce.
 
-The first event with another value stops every reader that has not moved. Open
-the list with ` + "`" + `x-extensible-enum` + "`" + `, which the producer's validator still holds
-to, and retire the versions that close it before it grows.`,
+Old readers fail on the first value outside the enum. Replace it with
+` + "`x-extensible-enum`" + `, which the producer's validator still enforces, and retire the
+versions with the closed enum before you add values.`,
 }

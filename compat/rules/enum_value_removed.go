@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var EnumValueRemoved = evctl.Rule{
 	ID:       "compat/enum-value-removed",
 	Severity: evctl.Error,
-	Doc: `An enum has lost a value that events already written hold.
+	Doc: `An enum value was removed, and old events may contain it.
 
-A new reader meets it in the topic, the archive or a replay and fails. Keep the
-value in the schema and mark it as no longer written. A Protobuf enum that drops a
-value reserves its number and name; with both reserved the finding is a warning.`,
+New readers fail when they find the value in a topic, an archive or a replay. Keep
+the value in the schema and mark it as deprecated. In Protobuf, reserve the number
+and the name of a removed value; with both reserved, the finding is a warning.`,
 }

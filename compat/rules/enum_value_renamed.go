@@ -6,9 +6,10 @@ import "github.com/evctl/evctl"
 var EnumValueRenamed = evctl.Rule{
 	ID:       "compat/enum-value-renamed",
 	Severity: evctl.Error,
-	Doc: `An enum writes a number in JSON under a name that the other version does not have.
+	Doc: `A Protobuf enum number has a JSON name that the other version does not know.
 
-Bytes carry the number and do not change. Readers of JSON refuse the unknown name,
-or drop it when they pass over what they do not know. Declare the new name after the
-old one, with ` + "`option allow_alias = true`" + `: writers use the first, readers know both.`,
+The binary encoding carries the number and is not affected. JSON readers reject the
+unknown name, or drop it if they ignore unknown values. Declare the new name after
+the old one, with ` + "`option allow_alias = true`" + `: writers use the first name, and
+readers accept both.`,
 }

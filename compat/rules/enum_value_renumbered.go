@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var EnumValueRenumbered = evctl.Rule{
 	ID:       "compat/enum-value-renumbered",
 	Severity: evctl.Error,
-	Doc: `An enum name stands for another number.
+	Doc: `The number of a Protobuf enum value changed.
 
-Bytes carry the number, so readers of the other version see another value or none.
-Keep the number of every name.`,
+The binary encoding carries the number, so readers of the other version see a
+different value or none. Keep the number of every value.`,
 }

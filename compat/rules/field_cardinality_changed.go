@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var FieldCardinalityChanged = evctl.Rule{
 	ID:       "compat/field-cardinality-changed",
 	Severity: evctl.Error,
-	Doc: `A field holds one value in one version and a list or map in another.
+	Doc: `A field is a single value in one version and a list or map in the other.
 
-In Protobuf bytes a reader of one value keeps the last of several and drops the
-rest, and of packed numbers it reads none; in JSON an array is no single value for
-any reader. Add a field with a new number and name for the list, and write both
-until every consumer has moved.`,
+In binary Protobuf, a reader of a single value keeps only the last item of a list,
+and reads nothing from a packed list of numbers. In JSON, no reader accepts an array
+for a single value. Add a field with a new number and name for the list, and write
+both fields until every consumer has upgraded.`,
 }

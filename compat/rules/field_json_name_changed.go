@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var FieldJSONNameChanged = evctl.Rule{
 	ID:       "compat/field-json-name-changed",
 	Severity: evctl.Error,
-	Doc: `A Protobuf field has another name in JSON (` + "`json_name`" + `).
+	Doc: `The JSON name of a Protobuf field (` + "`json_name`" + `) changed.
 
-Readers of JSON pass over a name they do not know, so the value is lost to them
-without an error. Keep the old json_name.`,
+JSON readers that ignore unknown names lose the value without an error. Keep the old
+json_name.`,
 }

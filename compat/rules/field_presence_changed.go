@@ -6,9 +6,10 @@ import "github.com/evctl/evctl"
 var FieldPresenceChanged = evctl.Rule{
 	ID:       "compat/field-presence-changed",
 	Severity: evctl.Warning,
-	Doc: `One version of a Protobuf field tells a zero from an unset field, the other does not.
+	Doc: `Only one version of a Protobuf field distinguishes zero from unset.
 
-With ` + "`optional`" + ` (or features.field_presence = EXPLICIT) a zero is written; a reader
-without it sees the same as if nothing was written. Harmless where consumers treat
-both alike, and a wrong answer where absence means "leave it as it is".`,
+With ` + "`optional`" + ` (or features.field_presence = EXPLICIT), a zero is written. A reader
+without explicit presence cannot distinguish that zero from an absent field. This is
+harmless if consumers treat both alike, and gives wrong results if absence means "do
+not change".`,
 }

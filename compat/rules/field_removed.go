@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var FieldRemoved = evctl.Rule{
 	ID:       "compat/field-removed",
 	Severity: evctl.Error,
-	Doc: `A Protobuf field is gone, and its number or name may be used again.
+	Doc: `A Protobuf field was removed, and its number or name can be reused.
 
-Readers pass over what they do not know, so the removal itself breaks nobody. But
-bytes know fields by their number and JSON by their name alone: a later field that
-takes either over reads what old events hold there as its own, often without an
-error. Reserve both when a field goes.`,
+Readers skip unknown fields, so the removal itself breaks nothing. But the binary
+encoding identifies a field only by number, and JSON only by name. A later field
+that reuses either one reads the old field's data as its own, often without an
+error. Reserve both when you remove a field.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var FieldRenamed = evctl.Rule{
 	ID:       "compat/field-renamed",
 	Severity: evctl.Error,
-	Doc: `A Protobuf field keeps its number and has another name.
+	Doc: `A Protobuf field was renamed and kept its number.
 
-Bytes do not carry the name and nobody who reads them notices. JSON does: its
-readers pass over the name they do not know and see the field as absent. Keep the
-name; if no consumer reads JSON, set the level to ` + "`wire`" + `.`,
+The binary encoding does not carry names and is not affected. JSON readers that
+ignore unknown names see the field as absent. Keep the name. If no consumer reads
+JSON, set the level to ` + "`wire`" + `.`,
 }

@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var FieldRenumbered = evctl.Rule{
 	ID:       "compat/field-renumbered",
 	Severity: evctl.Error,
-	Doc: `A Protobuf field keeps its name and has another number.
+	Doc: `The number of a Protobuf field changed.
 
-Bytes know the field by the number alone: every reader of the other version sees it
-as absent. Keep the number; names and the order of declaration may change more
-freely than numbers.`,
+The binary encoding identifies a field only by number, so every reader of the other
+version sees the field as absent. Keep the number.`,
 }

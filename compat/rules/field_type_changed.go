@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var FieldTypeChanged = evctl.Rule{
 	ID:       "compat/field-type-changed",
 	Severity: evctl.Error,
-	Doc: `A field or element has another type, and one side cannot read what the other writes.
+	Doc: `The type of a field or element changed, and one side cannot read what the other writes.
 
-Every event with that element fails in the reader, not only odd ones: the
-consumer stops at the first. Keep the old field as it is and add a new one of the
-new type, written beside it until every consumer has moved. Some changes are
-safe in one direction (an integer that becomes a longer integer, a type that
-joins a union); the finding names the direction that is not.`,
+The reader fails on every event that contains the element. Keep the old field, add a
+new field of the new type, and write both until every consumer has upgraded. Some
+changes are safe in one direction, such as widening an integer or adding a type to a
+union; the finding names the direction that breaks.`,
 }

@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var FormatChanged = evctl.Rule{
 	ID:       "compat/format-changed",
 	Severity: evctl.Error,
-	Doc: `A version is written in another schema language than the published ones.
+	Doc: `A version uses a different schema language than the published versions.
 
-The bytes of a JSON, an Avro and a Protobuf event have nothing in common, so no
-consumer of one reads the other, whatever the fields are called.
+JSON, Avro and Protobuf encode events differently, so a consumer of one format
+cannot read another, even if the fields are the same.
 
-Publish the event under a new subject in the new language, run both until every
-consumer has moved, and retire the old one.`,
+Publish the event under a new subject in the new language, produce both until every
+consumer has upgraded, and then retire the old subject.`,
 }

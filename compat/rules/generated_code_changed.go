@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var GeneratedCodeChanged = evctl.Rule{
 	ID:       "compat/generated-code-changed",
 	Severity: evctl.Info,
-	Doc: `A type, service or method that generated code names is gone or is called otherwise.
+	Doc: `A type, service or method that appears in generated code was removed or renamed.
 
-Events do not carry its name, so those who read them notice nothing; programs that
-are compiled against the new schema may no longer build. It counts as an error with
-level ` + "`source`" + `.`,
+Events do not carry the name, so readers are not affected. Programs compiled against
+the new schema may fail to build. This is an error at level ` + "`source`" + `.`,
 }

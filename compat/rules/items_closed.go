@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var ItemsClosed = evctl.Rule{
 	ID:       "compat/items-closed",
 	Severity: evctl.Error,
-	Doc: `The new schema refuses items that old arrays may hold beyond those listed.
+	Doc: `The new schema rejects additional array items that old events may contain.
 
-New readers refuse each old event whose array is longer than the list. Leave the
-schema of further items as published.`,
+New readers reject old events whose array has such items after the listed ones. Keep
+the schema of additional items as published.`,
 }

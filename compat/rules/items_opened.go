@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var ItemsOpened = evctl.Rule{
 	ID:       "compat/items-opened",
 	Severity: evctl.Error,
-	Doc: `The new schema takes items that published readers refuse beyond those listed.
+	Doc: `The new schema allows additional array items that published readers reject.
 
-The first longer array stops every reader that has not moved. Leave the schema
-of further items as published.`,
+Old readers fail on the first array that has such items after the listed ones. Keep
+the schema of additional items as published.`,
 }

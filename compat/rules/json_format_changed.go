@@ -6,8 +6,9 @@ import "github.com/evctl/evctl"
 var JSONFormatChanged = evctl.Rule{
 	ID:       "compat/json-format-changed",
 	Severity: evctl.Error,
-	Doc: `A Protobuf type no longer promises that it can be written as ProtoJSON.
+	Doc: `A Protobuf type no longer guarantees that it can be written as ProtoJSON.
 
-With json_format = LEGACY_BEST_EFFORT (and in proto2) two names may collide in JSON,
-and then a reader finds one of them. Keep json_format = ALLOW.`,
+With json_format = LEGACY_BEST_EFFORT (and in proto2), two fields or values can have
+the same JSON name, and a reader then sees only one of them. Keep json_format =
+ALLOW.`,
 }

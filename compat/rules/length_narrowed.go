@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var LengthNarrowed = evctl.Rule{
 	ID:       "compat/length-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema allows fewer lengths of a string.
+	Doc: `The new schema allows a smaller range of string lengths.
 
-Strings that were legal when they were written are too long or too short for new
-readers. Leave the keyword as published; cut or check where the string is
-produced.`,
+Strings in old events may be too long or too short for new readers. Keep the keyword
+as published, and enforce the tighter limit in the producer.`,
 }

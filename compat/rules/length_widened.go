@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var LengthWidened = evctl.Rule{
 	ID:       "compat/length-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows lengths of a string that published readers refuse.
+	Doc: `The new schema allows string lengths that published readers reject.
 
-Readers often copy such a bound into a database column: the first longer string
-stops them. Leave the keyword as published, or retire the versions that set the
-old bound.`,
+Old readers fail on the first string outside the old limits, which they often copy
+into a database column. Keep the keyword as published, or retire the versions that
+have the old limits.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var MessageOrderChanged = evctl.Rule{
 	ID:       "compat/message-order-changed",
 	Severity: evctl.Info,
-	Doc: `The subject's message stands at another place in its file.
+	Doc: `The position of the subject's message in its file changed.
 
-Events framed for a schema registry name their message by its index in the schema
-they name. Consumers that follow the schema id read them as before; one that has the
-index of an old version built in picks another message.`,
+In the schema registry wire format, an event identifies its message by an index into
+the writer's schema. Consumers that look up the schema id are not affected. A
+consumer with a hard-coded index decodes the wrong message.`,
 }

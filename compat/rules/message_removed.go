@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var MessageRemoved = evctl.Rule{
 	ID:       "compat/message-removed",
 	Severity: evctl.Error,
-	Doc: `The schema does not have the message that the subject stands for.
+	Doc: `The schema does not contain the subject's message.
 
-Readers of the one version have nothing to read events of the other with. Keep the
-message; an event of another kind belongs to another subject. The other messages of
-the file are free to come and go.
+Readers of one version have no message with which to decode events of the other.
+Keep the message, and publish a different kind of event under a different subject.
+Other messages in the file may be added and removed.
 
 In Avro IDL and Avro protocols, every top-level record that no other type uses
 counts as such a message.`,

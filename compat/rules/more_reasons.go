@@ -6,10 +6,9 @@ import "github.com/evctl/evctl"
 var MoreReasons = evctl.Rule{
 	ID:       "compat/more-reasons",
 	Severity: evctl.Info,
-	Doc: `There are more reasons than are listed.
+	Doc: `There are more breaking changes than are listed.
 
-After twenty reasons in one direction the engine stops to look for further ones:
-most often something near the root has changed, and one edit mends them all. It
-also stops in schemas with more paths than it can look at one by one. Mend those
-listed and run again.`,
+The comparison stops after twenty reasons in one direction. Usually something near
+the root changed, and one edit fixes them all. It also stops when a schema has too
+many paths to check individually. Fix the listed changes and run again.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var MultipleNarrowed = evctl.Rule{
 	ID:       "compat/multiple-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema wants multiples that old numbers need not be.
+	Doc: `The new schema requires multiples that numbers in old events may not be.
 
-Numbers written before were not held to the new step, and new readers refuse
-those that miss it. Leave the keyword as published.`,
+New readers reject old numbers that are not a multiple of the new step. Keep
+` + "`multipleOf`" + ` as published.`,
 }

@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var MultipleWidened = evctl.Rule{
 	ID:       "compat/multiple-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows numbers that published readers want to be multiples.
+	Doc: `The new schema allows numbers that are not the multiples that published readers require.
 
-A reader that insists on cents refuses the first event with a tenth of one.
-Leave the keyword as published, or retire the versions that ask for the coarser
-step.`,
+For example, a reader that requires whole cents rejects a tenth of a cent. Keep
+` + "`multipleOf`" + ` as published, or retire the versions that require the larger step.`,
 }

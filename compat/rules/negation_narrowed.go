@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var NegationNarrowed = evctl.Rule{
 	ID:       "compat/negation-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema excludes values, by not, that were legal before.
+	Doc: `The not keyword of the new schema excludes values that were valid before.
 
-Old events hold such values, and new readers refuse them. Leave ` + "`" + `not` + "`" + ` as
+Old events may contain such values, and new readers reject them. Keep ` + "`not`" + ` as
 published.`,
 }

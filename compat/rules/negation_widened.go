@@ -6,8 +6,7 @@ import "github.com/evctl/evctl"
 var NegationWidened = evctl.Rule{
 	ID:       "compat/negation-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows values that published readers exclude by not.
+	Doc: `The new schema allows values that the not keyword of published readers excludes.
 
-The first event with such a value stops every reader that has not moved. Leave
-` + "`" + `not` + "`" + ` as published.`,
+Old readers fail on the first event with such a value. Keep ` + "`not`" + ` as published.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var PackageChanged = evctl.Rule{
 	ID:       "compat/package-changed",
 	Severity: evctl.Error,
-	Doc: `The package of a Protobuf schema is another.
+	Doc: `The package of a Protobuf schema changed.
 
-It is part of the full name of every message: an event inside google.protobuf.Any
-names its type with it, registries and generated code look types up by it. Publish a
-new package as a subject of its own.`,
+The package is part of every message's full name. google.protobuf.Any, registries
+and generated code all look up types by that name. Publish a new package under a new
+subject.`,
 }

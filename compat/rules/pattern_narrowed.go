@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var PatternNarrowed = evctl.Rule{
 	ID:       "compat/pattern-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema wants a pattern that old strings need not match.
+	Doc: `The new schema requires a pattern that strings in old events may not match.
 
-New readers refuse old events whose string the new pattern leaves out. Leave the
-keyword as published. Patterns are compared by the strings that they match, not
-by their text, so another spelling of the same pattern is no finding.`,
+New readers reject old strings that do not match the new pattern. Keep the keyword
+as published. Patterns are compared by the strings that they match, not by their
+text, so an equivalent pattern is not reported.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var PatternWidened = evctl.Rule{
 	ID:       "compat/pattern-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows strings that published readers refuse by their pattern.
+	Doc: `The new schema allows strings that do not match the pattern of published readers.
 
-The first event with such a string stops every reader that has not moved. Leave
-the keyword as published, or retire the versions that ask for the old pattern.`,
+Old readers fail on the first such string. Keep the keyword as published, or retire
+the versions that require the old pattern.`,
 }

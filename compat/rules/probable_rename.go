@@ -6,12 +6,11 @@ import "github.com/evctl/evctl"
 var ProbableRename = evctl.Rule{
 	ID:       "compat/probable-rename",
 	Severity: evctl.Error,
-	Doc: `A field vanishes and an equal one appears beside it: most likely one field, renamed.
+	Doc: `A field was removed and an identical one was added beside it, which is probably a rename.
 
-To the schema that is a removal and an addition, and when both are optional each
-reads the other's events without an error. The value is lost all the same: new
-readers find nothing under the new name in old events, old readers nothing under
-the old name in new ones. Keep the name; or add the new one beside it and write
-both until every consumer has moved. In Avro an alias makes new readers find the
-old name.`,
+If both fields are optional, each version reads the other's events without an error,
+but the value is lost. New readers do not find the new name in old events, and old
+readers do not find the old name in new events. Keep the name, or add the new field
+and write both until every consumer has upgraded. In Avro, an alias lets new readers
+find the old name.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var PropertyAdded = evctl.Rule{
 	ID:       "compat/property-added",
 	Severity: evctl.Error,
-	Doc: `The new schema declares a property that published readers, whose schema is closed, refuse.
+	Doc: `The new schema declares a property that published readers with a closed schema reject.
 
-Under the strict policy a reader with ` + "`" + `additionalProperties: false` + "`" + ` stops at the
-first event that has the new property. Let readers drop what they do not know,
-which is the lenient policy, or publish under a new subject.`,
+Under the strict policy, a reader with ` + "`additionalProperties: false`" + ` fails on the
+first event that has the new property. Use the lenient policy, under which readers
+drop unknown properties, or publish under a new subject.`,
 }

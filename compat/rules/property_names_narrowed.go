@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var PropertyNamesNarrowed = evctl.Rule{
 	ID:       "compat/property-names-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema refuses names of properties that old events may have.
+	Doc: `The new schema rejects property names that old events may contain.
 
-Names are data here, keys of a map: old events hold keys that new readers
-refuse. Leave ` + "`" + `propertyNames` + "`" + ` as published.`,
+Old events may have map keys that new readers reject. Keep ` + "`propertyNames`" + ` as
+published.`,
 }

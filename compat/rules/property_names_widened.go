@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var PropertyNamesWidened = evctl.Rule{
 	ID:       "compat/property-names-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows names of properties that published readers refuse.
+	Doc: `The new schema allows property names that published readers reject.
 
-The first event with such a key stops every reader that has not moved. Leave
-` + "`" + `propertyNames` + "`" + ` as published.`,
+Old readers fail on the first event with such a key. Keep ` + "`propertyNames`" + ` as
+published.`,
 }

@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var PropertyRemoved = evctl.Rule{
 	ID:       "compat/property-removed",
 	Severity: evctl.Error,
-	Doc: `The new schema closes the object and no longer declares a property that old events have.
+	Doc: `A property that old events may contain was removed from a closed object.
 
-Under the strict policy ` + "`" + `additionalProperties: false` + "`" + ` refuses every event that
-still has the property. Keep it declared, or let the object take properties that
-it does not declare. Under the lenient policy readers drop what they do not know
-and this is no finding.`,
+Under the strict policy, ` + "`additionalProperties: false`" + ` rejects every event that
+still has the property. Keep the property declared, or allow additional properties.
+Under the lenient policy, readers drop unknown properties and this change is not
+reported.`,
 }

@@ -6,15 +6,17 @@ import "github.com/evctl/evctl"
 var ReadFieldRemoved = evctl.Rule{
 	ID:       "compat/read-field-removed",
 	Severity: evctl.Error,
-	Doc: `A field is removed that a consumer declares to read.
+	Doc: `A field was removed that a consumer's contract says it reads.
 
-Removing an optional field breaks no schema: old readers take the event without it. It breaks the code behind the schema all the same,
-and quietly, since every event looks as if the field had just not been set. A consumer that lists the field under ` + "`reads`" + ` of its
-` + "`contract.yaml`" + ` has said that its code needs it, so this is an error under either policy.
+Removing an optional field is compatible with the old schema, but silently breaks
+code that needs the field: it looks unset in every event. A consumer that lists the
+field under ` + "`reads`" + ` in its ` + "`contract.yaml`" + ` needs it, so the removal is an error
+under either policy.
 
-A consumer that lists an object reads all that is in it. One that lists no fields at all may read everything or little; for its sake no
-optional field has to stay.
+A consumer that lists an object reads all of its fields. A consumer that lists no
+fields does not prevent the removal of an optional field.
 
-Ask the consumers that the finding names to stop reading the field: once they have taken it out of ` + "`reads`" + `, it may go. If the value lives
-on under another name, write both until they have moved.`,
+Ask the consumers named in the finding to stop reading the field. You can remove it
+once they have removed it from ` + "`reads`" + `. If the value moves to a new field, write
+both until they have upgraded.`,
 }

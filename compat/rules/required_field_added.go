@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var RequiredFieldAdded = evctl.Rule{
 	ID:       "compat/required-field-added",
 	Severity: evctl.Error,
-	Doc: `A field is new and new readers cannot do without it.
+	Doc: `New readers require a field that old events may not have.
 
-Events written before it do not have the field, so a new reader fails on each of
-them: on what still lies in the topic, in the archive, in a replay. Give the field
-a default or make it optional.`,
+New readers fail on every event written without the field, whether it comes from a
+topic, an archive or a replay. Give the field a default, or make it optional.`,
 }

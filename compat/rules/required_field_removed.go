@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var RequiredFieldRemoved = evctl.Rule{
 	ID:       "compat/required-field-removed",
 	Severity: evctl.Error,
-	Doc: `A field is gone that published readers cannot do without.
+	Doc: `A field that published readers require was removed or made optional.
 
-Consumers still on an older version fail at the first event without it. Keep
-writing the field until they have moved; then retire the versions that need it.`,
+Old readers fail on the first event without the field. Keep writing the field until
+every consumer has upgraded, then retire the versions that require it.`,
 }

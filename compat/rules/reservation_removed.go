@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var ReservationRemoved = evctl.Rule{
 	ID:       "compat/reservation-removed",
 	Severity: evctl.Error,
-	Doc: `A reserved number or name is free again.
+	Doc: `A number or name is no longer reserved.
 
-It was reserved because events exist that carry it for a field or value that is
-gone. A new field there reads those events' values as its own, often without an
-error. A reservation is for ever.`,
+Old events may use it for a field or value that was removed. A new field that reuses
+it reads the old data as its own, often without an error. Never remove a
+reservation.`,
 }

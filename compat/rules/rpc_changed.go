@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var RPCChanged = evctl.Rule{
 	ID:       "compat/rpc-changed",
 	Severity: evctl.Error,
-	Doc: `A method of a service has other messages, streaming or idempotency.
+	Doc: `The messages, streaming mode or idempotency level of a service method changed.
 
-Clients and servers of different versions send what the other does not expect. Add
-a method with a new name instead.`,
+Clients and servers of different versions send data that the other side does not
+expect. Add a method with a new name instead.`,
 }

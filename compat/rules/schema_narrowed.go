@@ -6,7 +6,7 @@ import "github.com/evctl/evctl"
 var SchemaNarrowed = evctl.Rule{
 	ID:       "compat/schema-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema refuses old events as a whole.
+	Doc: `The new schema rejects old events entirely.
 
-A schema that is ` + "`" + `false` + "`" + ` refuses everything. Leave the schema as published.`,
+The schema ` + "`false`" + ` rejects every event. Keep the schema as published.`,
 }

@@ -6,7 +6,7 @@ import "github.com/evctl/evctl"
 var SchemaWidened = evctl.Rule{
 	ID:       "compat/schema-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows events that published readers refuse as a whole.
+	Doc: `The new schema allows events that published readers reject entirely.
 
-Readers whose schema is ` + "`" + `false` + "`" + ` refuse every event. Publish under a new subject.`,
+Readers whose schema is ` + "`false`" + ` reject every event. Publish under a new subject.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var SizeNarrowed = evctl.Rule{
 	ID:       "compat/size-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema allows fewer sizes of an array or an object.
+	Doc: `The new schema allows a smaller range of array or object sizes.
 
-Events that were legal when they were written have too many or too few items or
-properties for new readers. Leave the keyword as published.`,
+Old events may have too many or too few items or properties for new readers. Keep
+the keyword as published.`,
 }

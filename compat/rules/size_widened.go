@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var SizeWidened = evctl.Rule{
 	ID:       "compat/size-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows sizes of an array or an object that published readers refuse.
+	Doc: `The new schema allows array or object sizes that published readers reject.
 
-The first event that makes use of it stops every reader that has not moved.
-Leave the keyword as published, or retire the versions that set the old bound.
+Old readers fail on the first event outside the old limits. Keep the keyword as
+published, or retire the versions that have the old limits.
 
-Under the lenient policy a new optional property can do this beside minProperties:
-published readers drop it before they count.`,
+Under the lenient policy, a new optional property can cause this together with
+` + "`minProperties`" + `: old readers drop the property before they count.`,
 }

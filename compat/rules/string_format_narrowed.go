@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var StringFormatNarrowed = evctl.Rule{
 	ID:       "compat/string-format-narrowed",
 	Severity: evctl.Error,
-	Doc: `The new schema asserts a format that old strings need not have.
+	Doc: `The new schema asserts a format that strings in old events may not have.
 
-With ` + "`" + `semantics.formats: assert` + "`" + ` new readers refuse old strings of another form.
-Leave ` + "`" + `format` + "`" + ` as published. As an annotation, the default, a format refuses
-nothing and is no finding.`,
+With ` + "`semantics.formats: assert`" + `, new readers reject old strings in any other
+format. Keep ` + "`format`" + ` as published. By default ` + "`format`" + ` is an annotation, which
+rejects nothing and is not reported.`,
 }

@@ -8,6 +8,6 @@ var StringFormatWidened = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The new schema drops a format that published readers assert.
 
-With ` + "`" + `semantics.formats: assert` + "`" + ` the first string of another form stops every
-reader that has not moved. Leave ` + "`" + `format` + "`" + ` as published.`,
+With ` + "`semantics.formats: assert`" + `, old readers fail on the first string in any other
+format. Keep ` + "`format`" + ` as published.`,
 }

@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var StringValidationChanged = evctl.Rule{
 	ID:       "compat/string-validation-changed",
 	Severity: evctl.Warning,
-	Doc: `A Protobuf string must be UTF-8 for one side only.
+	Doc: `Only one version of a Protobuf string field requires valid UTF-8.
 
-proto3 checks strings, proto2 does not, and editions choose with
-features.utf8_validation. A writer that does not check may write bytes which a
-reader that does refuses, with the whole event. Make sure that all strings written
-so far are UTF-8, or use ` + "`bytes`" + ` under a new number.`,
+proto3 validates strings, proto2 does not, and editions choose with
+features.utf8_validation. A writer that does not validate may write bytes that make
+a validating reader reject the whole event. Make sure that all strings written so
+far are UTF-8, or add a ` + "`bytes`" + ` field with a new number.`,
 }

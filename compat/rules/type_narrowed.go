@@ -8,11 +8,11 @@ var TypeNarrowed = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The new schema allows fewer types than the published one.
 
-Old events of a type that is gone stop every new reader: what still lies in the
-topic, in the archive, in a replay. Keep the type in the list until nobody
-replays events that use it; readers may treat it as deprecated meanwhile.
+New readers fail on old events that use a removed type, whether they come from a
+topic, an archive or a replay. Keep the type in the list, as deprecated, until no
+such events are replayed.
 
-To declare a property where published writers could write anything is such a
-change: under the strict policy in any open object, under the lenient one in an
-object that declared no properties.`,
+Declaring a property where published writers could write any value also narrows its
+type. Under the strict policy this applies to every open object; under the lenient
+policy, to an object that declared no properties.`,
 }

@@ -6,10 +6,9 @@ import "github.com/evctl/evctl"
 var TypeWidened = evctl.Rule{
 	ID:       "compat/type-widened",
 	Severity: evctl.Error,
-	Doc: `The new schema allows a type that published readers do not read.
+	Doc: `The new schema allows a type that published readers reject.
 
-The first event with the new type stops every reader that has not moved. Null
-counts as a type, so a property that becomes nullable breaks readers too, and so
-does a number where they want an integer. Put the new type into a new optional
-property.`,
+Old readers fail on the first value of the new type. Null is a type, so making a
+property nullable breaks them, as does changing integer to number. Add an optional
+property for the new type.`,
 }

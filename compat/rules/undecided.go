@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var Undecided = evctl.Rule{
 	ID:       "compat/undecided",
 	Severity: evctl.Error,
-	Doc: `The engine cannot tell whether the versions read each other's events.
+	Doc: `evctl cannot decide whether the versions are compatible.
 
-It says so where a schema uses what it does not decide, or is too large to decide
-within its limits, and never takes that for a pass. The finding names the place.
-Write that part of the schema more simply, leave it as published, or file an
-exception once somebody has looked at the change.`,
+The schema uses a feature that the comparison does not support, or exceeds its
+limits. An undecided comparison never passes. The finding gives the location.
+Simplify that part of the schema, keep it as published, or file an exception after a
+manual review.`,
 }

@@ -7,13 +7,13 @@ import "github.com/evctl/evctl"
 var UnionNameShared = evctl.Rule{
 	ID:       "compat/union-name-shared",
 	Severity: evctl.Error,
-	Doc: `A branch of a union gets or loses an optional property whose name another branch declares.
+	Doc: `An optional property was added to or removed from a union branch, and another branch declares the same name.
 
-Adding and removing an optional property is safe as long as the other side does
-not know its name: then producers do not write it, and consumers drop it. In a
-` + "`oneOf` or `anyOf`" + ` a name is known to all branches as soon as one declares it. Where
-a branch says nothing of it, an event of that branch may carry any value under it,
-and where a branch is closed, none. So the branch does not get something new: it
-narrows or widens what it took before. Give the branch a name of its own; or
-declare the property beside the union, from the first version on.`,
+Adding or removing an optional property is safe if the other version does not know
+its name: producers do not write it, and consumers drop it. In a ` + "`oneOf`" + ` or ` + "`anyOf`" + `,
+a name that one branch declares is known in all branches. An open branch that does
+not declare the name allows any value for it, and a closed branch allows none. The
+change therefore narrows or widens what the branch already allowed. Use a name that
+no branch declares, or declare the property outside the union from the first version
+on.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var UnionNarrowed = evctl.Rule{
 	ID:       "compat/union-narrowed",
 	Severity: evctl.Error,
-	Doc: `The choice of schemas in anyOf or oneOf allows less than before.
+	Doc: `An anyOf or oneOf allows fewer values than before.
 
-Old events follow a branch that is gone, or two branches of a oneOf at once, and
-new readers refuse them. Keep every branch as published. What changes inside a
-branch that both versions have is told by the rule of its own keyword.`,
+New readers reject old events that match only a removed branch, or that match two
+branches of a oneOf. Keep every branch as published. A change inside a branch that
+both versions have is reported by the rule for the changed keyword.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var UnionWidened = evctl.Rule{
 	ID:       "compat/union-widened",
 	Severity: evctl.Error,
-	Doc: `The choice of schemas in anyOf or oneOf allows more than published readers take.
+	Doc: `An anyOf or oneOf allows values that published readers reject.
 
-The first event that follows the new branch stops every reader that has not
-moved. Put the new form into a new optional property.`,
+Old readers fail on the first event that matches only the new branch. Add an
+optional property for the new form.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var UniqueItemsAdded = evctl.Rule{
 	ID:       "compat/unique-items-added",
 	Severity: evctl.Error,
-	Doc: `The new schema refuses arrays that hold an item twice.
+	Doc: `The new schema rejects arrays with duplicate items.
 
-Old events may hold repeated items, and new readers refuse them. Leave
-` + "`" + `uniqueItems` + "`" + ` out, and drop the repeated ones where the array is produced.`,
+Old events may contain duplicates, and new readers reject them. Omit ` + "`uniqueItems`" + `,
+and remove duplicates in the producer.`,
 }

@@ -6,11 +6,11 @@ import "github.com/evctl/evctl"
 var UniqueItemsRemoved = evctl.Rule{
 	ID:       "compat/unique-items-removed",
 	Severity: evctl.Error,
-	Doc: `The new schema allows arrays that hold an item twice, which published readers refuse.
+	Doc: `The new schema allows arrays with duplicate items, which published readers reject.
 
-The first array with a repeated item stops every reader that has not moved. Keep
-` + "`" + `uniqueItems` + "`" + `.
+Old readers fail on the first array with a duplicate. Keep ` + "`uniqueItems`" + `.
 
-Under the lenient policy a new optional property of the items can do this, too:
-published readers drop it, and two items that differ in nothing else are equal.`,
+Under the lenient policy, a new optional property of the items can also cause this:
+old readers drop the property, and two items that differ only in that property
+become equal.`,
 }

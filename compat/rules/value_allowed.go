@@ -8,6 +8,6 @@ var ValueAllowed = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The new schema allows a property that published readers forbid.
 
-Readers whose schema says ` + "`" + `false` + "`" + ` of the property refuse the first event that
-has it. Use another name.`,
+Readers whose schema for the property is ` + "`false`" + ` reject every event that has it. Use
+another name.`,
 }

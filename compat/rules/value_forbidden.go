@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var ValueForbidden = evctl.Rule{
 	ID:       "compat/value-forbidden",
 	Severity: evctl.Error,
-	Doc: `The new schema forbids a property that old events may have.
+	Doc: `The new schema forbids a property that old events may contain.
 
-A property whose schema is ` + "`" + `false` + "`" + ` must not occur: new readers refuse each old
-event that has it. Leave its schema as published, or leave the property out of
-the schema altogether, so that readers drop it.`,
+New readers reject every old event with a property whose schema is ` + "`false`" + `. Keep the
+property's schema as published, or remove the property from the schema so that
+readers drop it.`,
 }

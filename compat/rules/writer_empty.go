@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var WriterEmpty = evctl.Rule{
 	ID:       "compat/writer-empty",
 	Severity: evctl.Error,
-	Doc: `The schema of the writer allows no event at all, so nothing can be said of its readers.
+	Doc: `The writer's schema allows no event, so compatibility cannot be decided.
 
-Its statements contradict each other, or it requires a property that it does not
-let the producer write. That its readers read everything it writes is true and
-means nothing, so the question counts as undecided. Mend the schema.`,
+Its constraints contradict each other, or it requires a property that it does not
+allow. Such a schema is trivially compatible with every reader, so the comparison
+counts as undecided. Fix the schema.`,
 }

@@ -33,11 +33,11 @@ func (f *File) Typed(name string) (Message, error) {
 // buf build and protoc --include_imports write it.
 func ParseSet(set []byte, name string) (Message, error) {
 	if len(set) > MaxBytes {
-		return Message{}, fmt.Errorf("the set of descriptors is over the limit of %d bytes", MaxBytes)
+		return Message{}, fmt.Errorf("the FileDescriptorSet is over the limit of %d bytes", MaxBytes)
 	}
 	var files descriptorpb.FileDescriptorSet
 	if err := proto.Unmarshal(set, &files); err != nil || len(files.File) == 0 {
-		return Message{}, errors.Join(errors.New("this is no set of descriptors"), err)
+		return Message{}, errors.Join(errors.New("not a valid FileDescriptorSet"), err)
 	}
 	linked, err := protodesc.NewFiles(&files)
 	if err != nil {

@@ -22,7 +22,7 @@ func (t *tree) parse(name string, text []byte) {
 	t.source = newSource(text)
 	defer func() {
 		if p := recover(); p != nil {
-			t.file, t.problems = nil, []Problem{{Message: fmt.Sprintf("the compiler breaks down over this text: %v", p)}}
+			t.file, t.problems = nil, []Problem{{Message: fmt.Sprintf("the Protobuf compiler failed on this file: %v", p)}}
 		}
 	}()
 	if p, bad := t.source.checkLimits(); bad {

@@ -48,7 +48,7 @@ func (u *unit) compile(j job) {
 	defer func() {
 		if p := recover(); p != nil {
 			u.file = nil
-			u.refuse("the compiler breaks down over this text: %v", p)
+			u.refuse("the Protobuf compiler failed on this file: %v", p)
 		}
 	}()
 	u.source = j.tree.source

@@ -247,7 +247,7 @@ func (c *compiler) admit(p place, m *meaning) bool {
 	case c.count > maxSites:
 		c.failLimit(p, "the schema has more than the limit of %d sub-schemas", maxSites)
 	case c.statements() > maxNodes:
-		c.failLimit(p, "the schema comes to more than the limit of %d statements", maxNodes)
+		c.failLimit(p, "the schema expands to more than the limit of %d constraints", maxNodes)
 	}
 	return c.problem == nil && c.ctx.Err() == nil
 }

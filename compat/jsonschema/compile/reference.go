@@ -106,7 +106,7 @@ func (c *compiler) find(p place, address string) (*resource, error) {
 			return nil, err
 		}
 	}
-	return nil, errors.New("no such document among the registry's and the declared root's")
+	return nil, errors.New("no such document in the registry or below the declared root")
 }
 
 // walk follows a JSON pointer from a resource's root and keeps track of the

@@ -56,7 +56,7 @@ func (r *reader) unevaluated() {
 func (r *reader) leftover(keyword string, at place, e *evaluation, clauses []logic.Ref, all bool) {
 	if !all || len(e.found) >= maxVisits {
 		name := keyword + " at " + at.res.uri + "#" + at.pointer() + " of " + r.digest()
-		r.say(keyword, at, r.opaque(name, "more branches evaluate properties or items beside it than are told apart"))
+		r.say(keyword, at, r.opaque(name, "too many adjacent branches evaluate properties or items"))
 		return
 	}
 	r.say(keyword, at, r.orMissing(keyword, r.graph.And(clauses...), e.missing))
@@ -141,5 +141,5 @@ func (r *reader) orMissing(keyword string, says logic.Ref, missing []string) log
 		return says
 	}
 	name := keyword + " of " + r.digestOf(r.at) + " beside " + strings.Join(missing, ", ")
-	return r.graph.Or(says, r.opaque(name, "what a missing schema evaluates is not known"))
+	return r.graph.Or(says, r.opaque(name, "the properties and items that a missing schema evaluates are unknown"))
 }

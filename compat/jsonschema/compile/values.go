@@ -140,7 +140,7 @@ func (r *reader) count(name string) (int, place, bool) {
 	}
 	text := d.String()
 	if !d.IsInteger() || strings.HasPrefix(text, "-") {
-		r.fail(at, "%s: found %s, want a whole number from 0", name, at.node.Text)
+		r.fail(at, "%s: found %s, want a non-negative integer", name, at.node.Text)
 		return 0, at, false
 	}
 	return smallCount(text), at, true

@@ -40,7 +40,7 @@ func Parse(literal string) (Decimal, error) {
 	digits := strings.TrimPrefix(whole, "-")
 	leadingZero := len(digits) > 1 && digits[0] == '0'
 	if !isDigits(digits) || leadingZero || hasFraction && !isDigits(fraction) {
-		return Decimal{}, fmt.Errorf("%q is no JSON number", text.Clip(literal, maxQuote))
+		return Decimal{}, fmt.Errorf("%q is not a valid JSON number", text.Clip(literal, maxQuote))
 	}
 	if n := len(digits) + len(fraction); n > MaxDigits {
 		return Decimal{}, fmt.Errorf("number of %d digits is over the limit of %d", n, MaxDigits)
@@ -48,7 +48,7 @@ func Parse(literal string) (Decimal, error) {
 	e := 0
 	if hasExponent {
 		if !isDigits(strings.TrimLeft(exponent, "+-")) || len(strings.TrimLeft(exponent, "+-")) < len(exponent)-1 {
-			return Decimal{}, fmt.Errorf("%q is no JSON number", text.Clip(literal, maxQuote))
+			return Decimal{}, fmt.Errorf("%q is not a valid JSON number", text.Clip(literal, maxQuote))
 		}
 		var err error
 		if e, err = strconv.Atoi(exponent); err != nil || e > MaxExponent || e < -MaxExponent {

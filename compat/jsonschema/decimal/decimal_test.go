@@ -27,8 +27,8 @@ func TestParse(t *testing.T) {
 		}
 	}
 	for literal, want := range map[string]string{
-		"": "no JSON number", "01": "no JSON number", ".5": "no JSON number", "1.": "no JSON number", "+1": "no JSON number", "1e": "no JSON number",
-		"1e+-1": "no JSON number", "0x1": "no JSON number", "--1": "no JSON number", "1_0": "no JSON number", "NaN": "no JSON number", "1e1.5": "no JSON number",
+		"": "not a valid", "01": "not a valid", ".5": "not a valid", "1.": "not a valid", "+1": "not a valid", "1e": "not a valid",
+		"1e+-1": "not a valid", "0x1": "not a valid", "--1": "not a valid", "1_0": "not a valid", "NaN": "not a valid", "1e1.5": "not a valid",
 		"1e10001": "limit of ±10000", "1e-10001": "limit of ±10000", "1e99999999999999999999": "limit of ±10000", strings.Repeat("1", 10_001): "limit of 10000",
 	} {
 		if _, err := Parse(literal); err == nil || !strings.Contains(err.Error(), want) {

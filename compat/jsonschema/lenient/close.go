@@ -54,7 +54,7 @@ func (l *Lens) closedMembers(at logic.Lit, f *facts) (parts []logic.Ref) {
 
 // What the lens does not work out.
 const (
-	tooLarge  = "the names known at each place, which patterns or nested alternatives make too many"
+	tooLarge  = "patterns or nested alternatives give too many sets of known property names"
 	unmatched = "which names match a pattern with a back-reference or a look-behind"
 )
 

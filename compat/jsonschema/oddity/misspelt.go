@@ -24,9 +24,9 @@ func misspelt(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 				continue
 			}
 			key := doc.Key(m)
-			f := schema.MisspeltKeyword.At(doc.Position(key.Start, key.End), "keyword %q says nothing: did you mean %q?", m.Name, meant)
+			f := schema.MisspeltKeyword.At(doc.Position(key.Start, key.End), "keyword %q has no effect: did you mean %q?", m.Name, meant)
 			f.Path, f.Key = doc.PointerTo(m.Value), m.Name
-			f.Remedy = fmt.Sprintf("write %s, or put x- before a keyword of your own", meant)
+			f.Remedy = fmt.Sprintf("write %s, or prefix a custom keyword with x-", meant)
 			findings = append(findings, f)
 		}
 	})

@@ -37,10 +37,10 @@ func undeclared(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 			if !s.bare[name] || len(findings) == maxFindings {
 				continue
 			}
-			f := schema.RequiredUndeclared.At(doc.Position(name.Start, name.End), "property %q is required and nothing declares it%s",
+			f := schema.RequiredUndeclared.At(doc.Position(name.Start, name.End), "property %q is required but not declared%s",
 				name.Text, hint(name.Text, s.near[name].names()))
 			f.Path, f.Key = doc.PointerTo(n)+"/required", name.Text
-			f.Remedy = fmt.Sprintf("declare %q in properties, or take it out of required", name.Text)
+			f.Remedy = fmt.Sprintf("declare %q in properties, or remove it from required", name.Text)
 			findings = append(findings, f)
 		}
 	})

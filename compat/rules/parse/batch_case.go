@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var BatchCase = evctl.Rule{
 	ID:       "parse/batch-case",
 	Severity: evctl.Error,
-	Doc: `A line given to ` + "`evctl compat --batch`" + ` is not a case.
+	Doc: `A line given to ` + "`evctl compat --batch`" + ` is not a valid case.
 
-A line is one JSON object with a format, the new schema's text, and the old one's
-under ` + "`old`" + ` or several under ` + "`history`" + `. A line that is something else cannot
-be answered; the batch says so on the line's place and goes on with the next.`,
+Each line must be one JSON object with ` + "`format`" + `, the new schema's text in ` + "`new`" + `, and
+either one old schema in ` + "`old`" + ` or several in ` + "`history`" + `. The batch reports an invalid
+line in place of its answer, and continues with the next line.`,
 }

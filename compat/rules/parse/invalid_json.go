@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var InvalidJSON = evctl.Rule{
 	ID:       "parse/invalid-json",
 	Severity: evctl.Error,
-	Doc: `The text is not JSON, or is beyond the limits that keep the tool safe.
+	Doc: `The text is not valid JSON, or exceeds a size limit.
 
-Names may stand once in an object, nothing may follow the document, and the text
-is UTF-8 without a byte order mark. The limits are 16 MiB and 500 levels of
-nesting.`,
+Names must be unique within an object, nothing may follow the document, and the text
+must be valid UTF-8. The limits are 16 MiB and 500 levels of nesting.`,
 }

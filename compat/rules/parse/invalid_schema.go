@@ -6,7 +6,7 @@ import "github.com/evctl/evctl"
 var InvalidSchema = evctl.Rule{
 	ID:       "parse/invalid-schema",
 	Severity: evctl.Error,
-	Doc: `The text is no schema of its language, so no reader or writer can use it.
+	Doc: `The text is not a valid schema, so no reader or writer can use it.
 
-The finding says what was found and what the language wants there.`,
+The finding says what was found and what the schema language expects there.`,
 }

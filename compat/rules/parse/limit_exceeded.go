@@ -6,8 +6,9 @@ import "github.com/evctl/evctl"
 var LimitExceeded = evctl.Rule{
 	ID:       "parse/limit-exceeded",
 	Severity: evctl.Error,
-	Doc: `The schema is beyond the limits that keep the tool safe.
+	Doc: `The schema exceeds a size limit.
 
-Counted are sub-schemas, how deep they lead into one another through references,
-and the digits of numbers. The finding names the limit. Split the schema.`,
+The limits apply to the number of subschemas, their nesting depth through
+references, and the digits of numbers. The finding names the limit. Split the
+schema.`,
 }

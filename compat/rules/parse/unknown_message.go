@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var UnknownMessage = evctl.Rule{
 	ID:       "parse/unknown-message",
 	Severity: evctl.Error,
-	Doc: `The subject stands for a Protobuf message that the schema does not have.
+	Doc: `The schema does not contain the Protobuf message configured for the subject.
 
-subject.yaml, evctl.yaml or a flag names the message by its full name, package
-included. Without a name it is the first message of the file.`,
+subject.yaml, evctl.yaml or a flag must give the message's full name, including its
+package. The default is the first message of the file.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var UnresolvedRef = evctl.Rule{
 	ID:       "parse/unresolved-ref",
 	Severity: evctl.Error,
-	Doc: `The schema refers to something that nothing declares.
+	Doc: `The schema has a reference that cannot be resolved.
 
-References resolve inside the registry and the declared root only, never over the
-network. Check the name, and that the file it stands in is listed among the
-subject's references.`,
+References resolve only inside the registry and the declared root, never over the
+network. Check the name, and check that the file that declares it is listed among
+the subject's references.`,
 }

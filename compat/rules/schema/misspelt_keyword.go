@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var MisspeltKeyword = evctl.Rule{
 	ID:       "schema/misspelt-keyword",
 	Severity: evctl.Warning,
-	Doc: `A keyword is spelt almost like one of JSON Schema's, and so says nothing.
+	Doc: `A keyword looks like a misspelt JSON Schema keyword, and has no effect.
 
-Validators pass over keywords that they do not know. A limit that is misspelt
-limits nothing: producers write what it should keep out, and spelling it right
-later breaks whoever wrote such events until then. Spell it right before the
-version is published. A keyword of your own that only looks like another one is
-safe behind ` + "`x-`" + `.`,
+Validators ignore unknown keywords, so a misspelt constraint is not enforced.
+Producers can write events that violate it, and fixing the spelling later makes
+those events invalid. Fix the spelling before the version is published. If the
+keyword is your own, prefix it with ` + "`x-`" + `.`,
 }

@@ -6,11 +6,10 @@ import "github.com/evctl/evctl"
 var RequiredUndeclared = evctl.Rule{
 	ID:       "schema/required-undeclared",
 	Severity: evctl.Warning,
-	Doc: `A property is required, and nothing says what it is.
+	Doc: `A property is required but not declared.
 
-Readers insist on the name and take any value under it, null as well. Mostly the
-name is misspelt in ` + "`required`" + `, or its declaration went away without it; what was
-meant to be optional then is required, or the other way round. Declare the
-property, or take the name out of the list: later, either breaks readers or
-writers.`,
+Readers require the name and accept any value for it, including null. Usually the
+name is misspelt in ` + "`required`" + `, or it stayed there when its declaration was removed.
+Declare the property, or remove the name from ` + "`required`" + `. Do so before the version
+is published: later, either fix is a breaking change.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var UnknownDialect = evctl.Rule{
 	ID:       "schema/unknown-dialect",
 	Severity: evctl.Warning,
-	Doc: `The $schema names no draft that evctl knows.
+	Doc: `The $schema keyword does not name a draft that evctl knows.
 
-Keywords mean different things in different drafts, so a validator that reads
-the dialect otherwise may accept and refuse other events. evctl reads the schema
-as the configured draft, draft-07 by default. Name a draft that validators know.`,
+The meaning of a keyword depends on the draft, so a validator that assumes another
+draft may accept and reject different events. evctl uses the configured draft, or
+else infers the draft from the schema's keywords. Set ` + "`$schema`" + ` to a standard draft.`,
 }

@@ -25,7 +25,7 @@ var (
 	asserted = evctl.Semantics{Policy: evctl.Strict, AssertFormats: true}
 )
 
-// reads asks whether the reader reads all that the writer writes, and holds
+// reads asks whether the reader accepts every event of the writer, and holds
 // the answer to its promises.
 func reads(t *rapid.T, writer, reader *evctl.Schema, sem evctl.Semantics) evctl.Judgement {
 	j, err := engine.Compare(context.Background(), writer, reader, []evctl.Direction{evctl.Backward}, sem)
