@@ -2,7 +2,6 @@ package ci
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -69,7 +68,7 @@ func (q *inquiry) ask(ctx context.Context) error {
 	for _, p := range q.passed {
 		refused, reason, err := checker.WouldRefuse(ctx, q.subject, p.schema)
 		switch {
-		case errors.Is(err, sources.ErrNotAsked):
+		case sources.IsNotAsked(err):
 			q.notes = append(q.notes, err.Error())
 		case err != nil:
 			return err
@@ -83,7 +82,7 @@ func (q *inquiry) ask(ctx context.Context) error {
 func (q *inquiry) askMode(ctx context.Context) error {
 	theirs, word, err := q.sides.remote.Mode(ctx, q.subject)
 	switch {
-	case errors.Is(err, sources.ErrNoMode):
+	case sources.IsNoMode(err):
 		return nil
 	case err != nil && word != "":
 		q.notes = append(q.notes, fmt.Sprintf("the registry has a mode for %s that evctl does not know: %s", q.subject, word))

@@ -2,6 +2,7 @@ package sources
 
 import (
 	"context"
+	"errors"
 	"net/url"
 	"os"
 	"strings"
@@ -13,12 +14,11 @@ import (
 	"github.com/evctl/evctl/registry/confluent"
 )
 
-var (
-	// ErrNotAsked means that a [DryRunner] could not submit a schema.
-	ErrNotAsked = confluent.ErrNotAsked
-	// errUnknownFormat means that a remote subject is in a format that evctl cannot read.
-	errUnknownFormat = confluent.ErrUnknownFormat
-)
+// IsNotAsked reports whether an error means that a [DryRunner] could not submit a schema.
+func IsNotAsked(err error) bool { return errors.Is(err, confluent.ErrNotAsked) }
+
+// isUnknownFormat reports whether an error means that evctl cannot read a remote subject's format.
+func isUnknownFormat(err error) bool { return errors.Is(err, confluent.ErrUnknownFormat) }
 
 // confluentBackend is any registry with the API of Confluent Schema Registry.
 type confluentBackend struct{}

@@ -3,6 +3,7 @@ package sources
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -11,8 +12,8 @@ import (
 	"github.com/evctl/evctl/registry/glue"
 )
 
-// ErrNoMode means that a remote registry has no compatibility mode for a subject.
-var ErrNoMode = glue.ErrNoMode
+// IsNoMode reports whether an error means that a remote registry has no compatibility mode for a subject.
+func IsNoMode(err error) bool { return errors.Is(err, glue.ErrNoMode) }
 
 // glueBackend is the AWS Glue Schema Registry. It is not a DryRunner: Glue checks
 // a schema only when the schema is registered.

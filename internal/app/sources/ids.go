@@ -2,7 +2,6 @@ package sources
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/evctl/evctl"
@@ -58,7 +57,7 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 		return nil, err
 	}
 	remotes, err := p.remote.Versions(ctx, subject)
-	if errors.Is(err, errUnknownFormat) {
+	if isUnknownFormat(err) {
 		return locals, nil
 	}
 	if err != nil {

@@ -32,15 +32,15 @@ type backend interface {
 type Remote interface {
 	evctl.Source
 	// Mode returns a subject's compatibility mode and the registry's own name for it.
-	// A mode that evctl does not know is an error with a name; no mode is [ErrNoMode].
+	// A mode that evctl does not know is an error with a name; for no mode, see [IsNoMode].
 	Mode(ctx context.Context, subject string) (mode evctl.Mode, name string, err error)
 	// byHeader returns the versions that a wire header identifies, and none for the
 	// header of another kind of registry.
 	byHeader(ctx context.Context, header wire.Name) ([]*evctl.Schema, error)
 }
 
-// A DryRunner is a Remote that can check a schema without registering it. It returns
-// [ErrNotAsked] for a schema that it cannot submit.
+// A DryRunner is a Remote that can check a schema without registering it. For a schema
+// that it cannot submit, see [IsNotAsked].
 type DryRunner interface {
 	WouldRefuse(ctx context.Context, subject string, s *evctl.Schema) (refused bool, reason string, err error)
 }
