@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -24,6 +24,9 @@ check-api: ## compare the exported Go API with the lists in api/
 
 api: ## list deliberate additions to the API in api/supported.txt
 	@go -C tests/tools run ./apicheck -C ../.. -write . golangci
+
+quick: ## vet and test the packages that differ from main, or from BASE
+	@sh tests/quick.sh
 
 test: ## all tests that Go and git can run; the rest is listed as skipped
 	@sh tests/test.sh
