@@ -81,6 +81,7 @@ func TestTLS(t *testing.T) {
 
 // A client that never agrees on TLS is let go.
 func TestTLSHandshakeEnds(t *testing.T) {
+	t.Parallel()
 	server, _ := certify(t)
 	at, _ := started(t, "127.0.0.1:0", serve.Options{Patience: 200 * time.Millisecond, TLS: &tls.Config{Certificates: []tls.Certificate{server}}})
 	start := time.Now()

@@ -40,6 +40,7 @@ func load(t *testing.T, c Config) (string, Result, error) {
 }
 
 func TestOwnPackagesAreVisited(t *testing.T) {
+	t.Parallel()
 	dir := write(t, map[string]string{
 		"go.mod":                 "module a.example/shop\n\ngo 1.24\n\nrequire (\n\ta.example/bus v1.0.0\n\ta.example/kit v1.0.0\n)\nreplace a.example/bus => ./third_party/bus\nreplace a.example/kit => ../kit\n",
 		"main.go":                "package main\n\nimport (\n\t\"a.example/bus\"\n\t\"a.example/kit\"\n)\n\nfunc main() { bus.Send(kit.Name()) }\n",
@@ -62,6 +63,7 @@ func TestOwnPackagesAreVisited(t *testing.T) {
 }
 
 func TestBrokenCodeIsAnalysedAsFarAsItGoes(t *testing.T) {
+	t.Parallel()
 	dir := write(t, map[string]string{
 		"go.mod":    "module a.example/shop\n\ngo 1.24\n",
 		"a/a.go":    "package a\n\nimport \"gone.example/bus\"\n\nfunc F() { bus.Send(); undefined() }\n\nfunc G() {}\n",
@@ -94,6 +96,7 @@ func TestBrokenCodeIsAnalysedAsFarAsItGoes(t *testing.T) {
 }
 
 func TestOverlay(t *testing.T) {
+	t.Parallel()
 	dir := write(t, map[string]string{
 		"go.mod": "module a.example/shop\n\ngo 1.24\n",
 		"a.go":   "package shop\n\nfunc F() {}\n",
@@ -126,6 +129,7 @@ func TestWhatIsNoGoModule(t *testing.T) {
 // A package whose functions alone change is looked at again, and those that
 // import it are not; a signature is seen by all.
 func TestKeysFollowWhatImportersSee(t *testing.T) {
+	t.Parallel()
 	dir := write(t, map[string]string{
 		"go.mod":     "module a.example/shop\n\ngo 1.24\n",
 		"a/a.go":     "package a\n\nconst Max = 1\n\nfunc A() int { return 1 }\n",
@@ -174,6 +178,7 @@ func TestKeysFollowWhatImportersSee(t *testing.T) {
 }
 
 func TestImporters(t *testing.T) {
+	t.Parallel()
 	dir := write(t, map[string]string{
 		"go.mod":     "module a.example/shop\n\ngo 1.24\n",
 		"a/a.go":     "package a\n",
@@ -193,6 +198,7 @@ func TestImporters(t *testing.T) {
 }
 
 func TestImportCyclesAreNamed(t *testing.T) {
+	t.Parallel()
 	dir := write(t, map[string]string{
 		"go.mod":       "module a.example/shop\n\ngo 1.24\n",
 		"a/a.go":       "package a\n\nimport _ \"a.example/shop/b\"\n",

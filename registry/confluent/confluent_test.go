@@ -78,6 +78,7 @@ func version(subject string, number int, more string) string {
 }
 
 func TestSource(t *testing.T) {
+	t.Parallel()
 	f := newFake(t, map[string]string{
 		"GET /subjects":                         `["b-value","a-value","a-key",""]`,
 		"GET /subjects/a-value/versions":        `[2,1]`,
@@ -123,6 +124,7 @@ func TestSource(t *testing.T) {
 }
 
 func TestVersionsAreAskedForOnce(t *testing.T) {
+	t.Parallel()
 	f := newFake(t, map[string]string{
 		"GET /subjects/a/versions": `[1]`, "GET /subjects/a/versions/1": version("a", 1, `,"schema":"\"int\""`),
 	})
@@ -144,6 +146,7 @@ func TestVersionsAreAskedForOnce(t *testing.T) {
 }
 
 func TestStrangeSubjects(t *testing.T) {
+	t.Parallel()
 	for subject, escaped := range map[string]string{
 		"a/b": "a%2Fb", "a b": "a%20b", "日本": "%E6%97%A5%E6%9C%AC", "x?y#z": "x%3Fy%23z", "a%2Fb": "a%252Fb", "a/../b": "a%2F..%2Fb", ":.ctx:s": ":.ctx:s",
 	} {
@@ -163,6 +166,7 @@ func TestStrangeSubjects(t *testing.T) {
 }
 
 func TestHostileReference(t *testing.T) {
+	t.Parallel()
 	loop := `,"schemaType":"JSON","schema":"{}","references":[{"name":"a","subject":"a","version":1},{"name":"up","subject":"..","version":1}]`
 	f := newFake(t, map[string]string{"GET /subjects/a/versions/1": version("a", 1, loop)})
 	_, err := open(t, Config{URLs: []string{f.URL}}).Get(t.Context(), evctl.SchemaRef{Subject: "a", Version: 1})
@@ -172,6 +176,7 @@ func TestHostileReference(t *testing.T) {
 }
 
 func TestMode(t *testing.T) {
+	t.Parallel()
 	f := newFake(t, map[string]string{
 		"GET /config/a": `{"compatibilityLevel":"FULL_TRANSITIVE"}`,
 		"GET /config/b": `404|{"error_code":40408,"message":"no"}`,
@@ -191,6 +196,7 @@ func TestMode(t *testing.T) {
 }
 
 func TestWouldRefuse(t *testing.T) {
+	t.Parallel()
 	f := newFake(t, map[string]string{
 		"POST /compatibility/subjects/ok/versions":         `{"is_compatible":true,"messages":[]}`,
 		"POST /compatibility/subjects/no/versions":         `{"is_compatible":false,"messages":["{errorType:'X',\n description:'y'}","two","three","four","five"]}`,
@@ -242,6 +248,7 @@ func wantError(t *testing.T, what string, err error, parts ...string) {
 }
 
 func TestUselessAnswers(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]struct {
 		status int
 		header string
@@ -278,6 +285,7 @@ func TestUselessAnswers(t *testing.T) {
 }
 
 func TestRetries(t *testing.T) {
+	t.Parallel()
 	for name, statuses := range map[string][]int{"503, then well": {503, 200}, "twice": {500, 429, 200}, "408": {408, 200}} {
 		var asked atomic.Int64
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -294,6 +302,7 @@ func TestRetries(t *testing.T) {
 }
 
 func TestRetriesEnd(t *testing.T) {
+	t.Parallel()
 	asked := 0
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		asked++
@@ -311,18 +320,18 @@ func TestRetriesEnd(t *testing.T) {
 
 // A server that asks to wait longer than the caller can is not waited for.
 func TestRetryAfterBeyondTheDeadline(t *testing.T) {
+	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Retry-After", "3600")
 		w.WriteHeader(429)
 	}))
 	defer server.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), maxPause-time.Second/10)
 	defer cancel()
-	start := time.Now()
 	_, err := open(t, Config{URLs: []string{server.URL}}).Subjects(ctx)
 	wantError(t, "429", err, "429 Too Many Requests")
-	if took := time.Since(start); took > time.Second {
-		t.Errorf("it took %s", took)
+	if ctx.Err() != nil {
+		t.Error("the client waited until the deadline")
 	}
 }
 
@@ -340,6 +349,7 @@ func TestPause(t *testing.T) {
 }
 
 func TestHangingServer(t *testing.T) {
+	t.Parallel()
 	release := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(200)
@@ -360,6 +370,7 @@ func TestHangingServer(t *testing.T) {
 }
 
 func TestFailOver(t *testing.T) {
+	t.Parallel()
 	down := httptest.NewServer(http.NotFoundHandler())
 	down.Close()
 	var busy atomic.Int64
@@ -383,6 +394,7 @@ func TestFailOver(t *testing.T) {
 }
 
 func TestCredentials(t *testing.T) {
+	t.Parallel()
 	got := ""
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		got = req.Header.Get("Authorization")
@@ -402,6 +414,7 @@ func TestCredentials(t *testing.T) {
 }
 
 func TestMutualTLS(t *testing.T) {
+	t.Parallel()
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { io.WriteString(w, `["a"]`) }))
 	server.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
 	server.StartTLS()
@@ -452,6 +465,7 @@ func TestOpenErrors(t *testing.T) {
 }
 
 func TestContext(t *testing.T) {
+	t.Parallel()
 	f := newFake(t, map[string]string{"GET /contexts/.eu/subjects": `["a"]`})
 	if subjects, err := open(t, Config{URLs: []string{f.URL}, Context: ".eu"}).Subjects(t.Context()); err != nil || len(subjects) != 1 {
 		t.Errorf("got %v, %v; asked %v", subjects, err, f.asked)

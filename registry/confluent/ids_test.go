@@ -18,6 +18,7 @@ func refs(versions []*evctl.Schema) string {
 const guidSeven = "0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0"
 
 func TestByID(t *testing.T) {
+	t.Parallel()
 	text := `,"schemaType":"JSON","schema":"{}"`
 	f := newFake(t, map[string]string{
 		"GET /schemas/ids/7/versions":              `[{"subject":"paid-value","version":2},{"subject":"other","version":1},{"subject":"odd-value","version":1}]`,

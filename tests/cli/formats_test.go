@@ -13,6 +13,7 @@ import (
 // TestFormatFlag runs one script against every command that has output formats,
 // in the repository of testdata/format-flag/repository.txtar.
 func TestFormatFlag(t *testing.T) {
+	t.Parallel()
 	const findings = "text json github sarif markdown junit gitlab rdjson"
 	commands := []struct {
 		name, args string

@@ -9,6 +9,7 @@ import (
 
 // docs/commands.md is what evctl says of itself.
 func TestReferenceIsFresh(t *testing.T) {
+	t.Parallel()
 	got, err := exec.Command(filepath.Join(bin, "evctl"), "reference").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 // A real run over the pull request that breaks the examples writes a report
 // that its published schema describes, and a log that the schema of OASIS does.
 func TestRealReportsAreValid(t *testing.T) {
+	t.Parallel()
 	repo := breakingPullRequest(t)
 	published := evctl(t, repo, 0, "schema", "report")
 	sarif, err := os.ReadFile("../../third_party/sarif/sarif-schema-2.1.0.json")
@@ -27,6 +28,7 @@ func TestRealReportsAreValid(t *testing.T) {
 }
 
 func TestRunsDoNotDiffer(t *testing.T) {
+	t.Parallel()
 	repo := breakingPullRequest(t)
 	for _, format := range []string{"json", "sarif", "github"} {
 		first := evctl(t, repo, 1, "check", "-f", format)

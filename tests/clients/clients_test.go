@@ -170,6 +170,7 @@ func TestClients(t *testing.T) {
 	}
 	for _, l := range languages {
 		t.Run(l.name, func(t *testing.T) {
+			t.Parallel()
 			if got, _ := ask(t, l.command(t), socket, file, 2); !slices.Equal(got, want) {
 				t.Errorf("got %d invalid events, want %d: %q", len(got), len(want), got)
 			}

@@ -93,6 +93,7 @@ func isRefused(err error) bool {
 }
 
 func TestInvalidRecordsAreNotProduced(t *testing.T) {
+	t.Parallel()
 	at := broker(t)
 	for _, test := range []struct {
 		name string
@@ -141,6 +142,7 @@ func TestInvalidRecordsAreNotProduced(t *testing.T) {
 
 // The client's own methods meet the hook as well.
 func TestTheHookCannotBePassedBy(t *testing.T) {
+	t.Parallel()
 	at := broker(t)
 	c := client(t, &franz.Hook{Validator: validator(t, envelope.Options{})}, at)
 	r := record("null")
@@ -157,6 +159,7 @@ func TestTheHookCannotBePassedBy(t *testing.T) {
 }
 
 func TestTransactionsRefuseToo(t *testing.T) {
+	t.Parallel()
 	c := client(t, &franz.Hook{Validator: validator(t, envelope.Options{})}, broker(t), kgo.TransactionalID("t"))
 	if err := c.BeginTransaction(); err != nil {
 		t.Fatal(err)
@@ -173,6 +176,7 @@ func TestTransactionsRefuseToo(t *testing.T) {
 }
 
 func TestObservedAndSkippedRecordsPass(t *testing.T) {
+	t.Parallel()
 	at, told := broker(t), new(atomic.Int64)
 	observing := validator(t, envelope.Options{Mode: envelope.Observe, Observer: func(j envelope.Judgement) {
 		if j.Rule() == "envelope/payload-valid" {
@@ -194,6 +198,7 @@ func TestObservedAndSkippedRecordsPass(t *testing.T) {
 
 // The header of a serializer must name the schema that the event names.
 func TestHeadersOfSerializers(t *testing.T) {
+	t.Parallel()
 	c := client(t, &franz.Hook{Validator: validator(t, envelope.Options{})}, broker(t))
 	guid := func(text string) []byte {
 		sum := md5.Sum([]byte(text))
@@ -227,6 +232,7 @@ func TestHeadersOfSerializers(t *testing.T) {
 // Promises come one after another, those of refused records too: this one counts
 // without a lock, and a map that is written by two at once ends the program.
 func TestPromisesComeInTurn(t *testing.T) {
+	t.Parallel()
 	const records = 3000
 	c := client(t, &franz.Hook{Validator: validator(t, envelope.Options{})}, broker(t))
 	got := map[bool]int{}

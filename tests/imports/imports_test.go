@@ -120,6 +120,7 @@ func built(t testing.TB, source string, tags ...string) string {
 const jsonOnly = "evctl_json_only"
 
 func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {
+	t.Parallel()
 	cmd := exec.Command("go", "list", "-tags", jsonOnly, "-deps", "./envelope")
 	cmd.Dir = "../.."
 	out, err := cmd.Output()
@@ -171,6 +172,7 @@ func initialised(t testing.TB, program string) string {
 }
 
 func TestNothingOfOursRunsBeforeMain(t *testing.T) {
+	t.Parallel()
 	trace := initialised(t, built(t, producer))
 	if !strings.Contains(trace, "init github.com/santhosh-tekuri/") {
 		t.Fatalf("this is no trace:\n%s", trace)

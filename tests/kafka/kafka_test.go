@@ -100,6 +100,7 @@ func validate(t *testing.T, cluster *kfake.Cluster, topic ci.Topic, v ci.Validat
 }
 
 func TestTopicIsReadToItsEnd(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	var committed bool
 	cluster.ControlKey(int16(kmsg.OffsetCommit), func(kmsg.Request) (kmsg.Response, error, bool) {
@@ -127,6 +128,7 @@ func TestTopicIsReadToItsEnd(t *testing.T) {
 }
 
 func TestTopicBetweenTimes(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	fill(t, cluster)
 	for name, test := range map[string]struct {
@@ -149,6 +151,7 @@ func TestTopicBetweenTimes(t *testing.T) {
 }
 
 func TestGapsShow(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
 	if err != nil {
@@ -168,6 +171,7 @@ func TestGapsShow(t *testing.T) {
 }
 
 func TestGroupSharesATopic(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	fill(t, cluster)
 	reports := make(chan report.Report, 2)
@@ -188,6 +192,7 @@ func TestGroupSharesATopic(t *testing.T) {
 }
 
 func TestGroupGoesOnWhereItStopped(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	fill(t, cluster)
 	first := validate(t, cluster, ci.Topic{Group: "g"}, ci.Validation{Limit: 5})
@@ -198,6 +203,7 @@ func TestGroupGoesOnWhereItStopped(t *testing.T) {
 }
 
 func TestHeadersOfSerializersAreTakenAway(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
 	if err != nil {
@@ -220,6 +226,7 @@ func TestHeadersOfSerializersAreTakenAway(t *testing.T) {
 // The headers of records lead to the schema that the events name: a folder knows
 // the GUIDs of its texts, the registry its ids.
 func TestHeadersNameSchemas(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
 	if err != nil {
@@ -272,6 +279,7 @@ func TestHeadersNameSchemas(t *testing.T) {
 }
 
 func TestSASL(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-256", "me", "secret"))
 	topic := ci.Topic{Brokers: cluster.ListenAddrs(), Name: "parcels", Environ: func(name string) string {
 		return map[string]string{ours.EnvSASL: "scram-sha-256", ours.EnvUser: "me", ours.EnvPassword: "secret"}[name]
@@ -285,6 +293,7 @@ func TestSASL(t *testing.T) {
 // An event may be a record of Avro or a message of Protobuf whose fields are the
 // envelope's, if the registry has its schema.
 func TestFramedEventsInOtherLanguages(t *testing.T) {
+	t.Parallel()
 	const (
 		inAvro = `{"type":"record","name":"Event","fields":[{"name":"event_id","type":"string"},{"name":"event_type","type":"string"},{"name":"schema_version","type":"int"},` +
 			`{"name":"aggregate_type","type":"string"},{"name":"aggregate_id","type":"string"},{"name":"aggregate_version","type":"long"},` +
@@ -362,6 +371,7 @@ func TestFramedEventsInOtherLanguages(t *testing.T) {
 
 // Settings of evctl.yaml log in, and a password is read from where they say.
 func TestConfiguredSASL(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-512", "me", "secret"), kfake.Superuser("PLAIN", "me", "secret"))
 	root := t.TempDir()
 	if err := os.WriteFile(filepath.Join(root, "password"), []byte("secret\n"), 0o600); err != nil {
@@ -397,6 +407,7 @@ func hints(err error) []string {
 // kfake knows no OAUTHBEARER: the test answers for it, and looks at what was sent
 // (RFC 7628, section 3.1). A token that is renewed counts from the next login on.
 func TestBearerTokens(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	fill(t, cluster)
 	var mu sync.Mutex
@@ -445,6 +456,7 @@ func TestBearerTokens(t *testing.T) {
 }
 
 func TestWhatCannotBeRead(t *testing.T) {
+	t.Parallel()
 	cluster := broker(t)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

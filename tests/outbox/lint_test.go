@@ -44,6 +44,7 @@ func put(t *testing.T, from, to string) {
 }
 
 func TestLintKnowsTheModelFromItsBreaches(t *testing.T) {
+	t.Parallel()
 	dir := copied(t)
 	evctl := filepath.Join(dir, "evctl")
 	build := exec.Command("go", "build", "-o", evctl, "./cmd/evctl")

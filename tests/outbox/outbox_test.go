@@ -86,6 +86,7 @@ func events(t *testing.T, db *sql.DB) []string {
 }
 
 func TestChangeAndEventHappenTogether(t *testing.T) {
+	t.Parallel()
 	o, _ := service(t)
 	if err := o.Pay(t.Context(), "o_1", "req_1"); err != nil {
 		t.Fatal(err)
@@ -117,6 +118,7 @@ func TestChangeAndEventHappenTogether(t *testing.T) {
 
 // The same outbox in a transaction of pgx, which is rolled back and committed.
 func TestPGX(t *testing.T) {
+	t.Parallel()
 	o, dsn := service(t)
 	conn, err := pgx.Connect(t.Context(), dsn)
 	if err != nil {

@@ -94,6 +94,7 @@ func sides(dir evctl.Direction) (writer, reader string) {
 // (a number not reserved, a field no longer required) may show the event that
 // the other direction writes.
 func TestProtocReads(t *testing.T) {
+	t.Parallel()
 	needs(t, "protoc")
 	witnesses := 0
 	for _, c := range append(matrix(), archives(t)...) {

@@ -27,6 +27,7 @@ type job struct {
 // TestPythonReads: Python's protobuf package reads the JSON of each witness as
 // we say, or refuses it where we say so.
 func TestPythonReads(t *testing.T) {
+	t.Parallel()
 	needs(t, "protoc")
 	if exec.Command(python, "-c", "import google.protobuf").Run() != nil {
 		t.Skip("python3-protobuf is not installed")

@@ -23,6 +23,7 @@ func need(t *testing.T, tool string) string {
 }
 
 func TestActionlint(t *testing.T) {
+	t.Parallel()
 	actionlint := need(t, "actionlint")
 	s := gittest.New(t)
 	s.Repo("a")
@@ -53,6 +54,7 @@ func TestActionlint(t *testing.T) {
 }
 
 func TestShellcheck(t *testing.T) {
+	t.Parallel()
 	scripts, err := filepath.Glob(action + "*.sh")
 	if err != nil {
 		t.Fatal(err)

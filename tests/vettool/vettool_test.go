@@ -84,6 +84,7 @@ func findings(stderr string) []string {
 // The publish is two packages away, the write one; the package between them is
 // a finding itself and hides nothing. Test files are not judged.
 func TestVetReportsWhatImportsShow(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	want := []struct{ at, rule string }{
 		{"checkout/checkout.go:19:18: Checkout.Pay writes payments", "[lint/dual-write]"},
@@ -104,6 +105,7 @@ func TestVetReportsWhatImportsShow(t *testing.T) {
 }
 
 func TestVetPassesCleanPackages(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	if stdout, stderr, code := vet(t, dir, "-vettool="+bin, "./rabbit", "./reader"); code != 0 || stdout+stderr != "" {
 		t.Errorf("exit %d: %s%s", code, stdout, stderr)
@@ -113,6 +115,7 @@ func TestVetPassesCleanPackages(t *testing.T) {
 // What nobody below a package puts into an interface is seen by evctl lint
 // alone: the guide says so.
 func TestVetDoesNotSeeWhoImports(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	if _, stderr, code := vet(t, dir, "-vettool="+bin, "./wired/..."); code != 0 {
 		t.Errorf("exit %d: %s", code, stderr)
@@ -126,6 +129,7 @@ func TestVetDoesNotSeeWhoImports(t *testing.T) {
 }
 
 func TestVetPrintsJSON(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	stdout, stderr, code := vet(t, dir, "-json", "-vettool="+bin, "./orders")
 	var tree map[string]map[string][]struct{ Posn, Message string }
@@ -140,6 +144,7 @@ func TestVetPrintsJSON(t *testing.T) {
 
 // A rule's flag leaves the others out, or the rule itself.
 func TestVetTakesAFlagForEachRule(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	for _, c := range []struct {
 		flag string
@@ -156,6 +161,7 @@ func TestVetTakesAFlagForEachRule(t *testing.T) {
 
 // What is not of the work tree has no facts, and none of its files is opened.
 func TestForeignUnitIsNotParsed(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	for name, of := range map[string]string{"library": `"ModulePath": "bus.example", "ModuleVersion": "v1.0.0"`, "standard": `"ModulePath": ""`} {
 		unit, facts := filepath.Join(dir, name+".cfg"), filepath.Join(dir, name+".vetx")
@@ -171,6 +177,7 @@ func TestForeignUnitIsNotParsed(t *testing.T) {
 
 // A package that does not type-check is an error, not a pass.
 func TestVetFailsOnBrokenCode(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	write(t, filepath.Join(dir, "rabbit/bad.go"), []byte("package rabbit\n\nvar x int = \"text\"\n"))
 	if _, stderr, code := vet(t, dir, "-vettool="+bin, "./rabbit"); code == 0 || !strings.Contains(stderr, "bad.go:3:13") {
@@ -180,6 +187,7 @@ func TestVetFailsOnBrokenCode(t *testing.T) {
 
 // The go command keeps results by this line.
 func TestVersionIsTheContent(t *testing.T) {
+	t.Parallel()
 	version := func(name string) string {
 		out, err := exec.Command(name, "-V=full").Output()
 		if err != nil {
@@ -204,6 +212,7 @@ func TestVersionIsTheContent(t *testing.T) {
 }
 
 func TestBadUnitIsAnError(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "bad.cfg"), []byte("{"))
 	for _, name := range []string{"bad.cfg", "gone.cfg"} {
