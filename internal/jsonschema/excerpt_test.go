@@ -59,7 +59,9 @@ func TestVerifyToleratesHarmlessViolations(t *testing.T) {
 		`"required":true`, `"required":[]`, `"required":["b","b"]`, `"enum":[1,1.0,"x","x"]`, `"dependencies":{"b":[],"c":["d","d"]}`,
 		`"dependentRequired":{"c":["d","d"]}`, `"type":["integer","integer"]`, `"allOf":[]`, `"items":[]`, `"title":1`, `"readOnly":"yes"`,
 		`"pattern":"(a(?1)?)"`, `"$ref":"#/definitions/a\\b"`, `"exclusiveMinimum":false`,
-		`"pattern":"(a(?1)?)","patternProperties":{"^x":{}}`,
+		`"pattern":"(a(?1)?)","patternProperties":{"^x":{}}`, `"enum":[1,{"b":1},{"b":1.0}]`, `"$id":"#/properties/a"`, `"$anchor":"1 x"`,
+		`"$schema":3`, `"additionalItems":3`, `"not":false`, `"exclusiveMinimum":0`, `"minimum":0,"exclusiveMinimum":true`,
+		`"dependencies":{"b":"c"}`, `"definitions":[]`, `"minContains":-1`, `"$recursiveAnchor":true`,
 	} {
 		for _, draft := range []string{"4", "7", "2020-12"} {
 			for _, policy := range []evctl.Policy{evctl.Strict, evctl.Lenient} {
@@ -84,6 +86,21 @@ func TestVerifyDoesNotAssertFormatsOfMetaschemas(t *testing.T) {
 			}
 			if _, err := Verify(writer, schemaOf(`{"type":"null"}`), sem, []byte(`{"not":{"pattern":1}}`)); err == nil || errors.Is(err, ErrUnsupported) {
 				t.Errorf("draft %s, pattern %s: got %v, want the writer to reject an invalid schema", draft, pattern, err)
+			}
+		}
+	}
+}
+
+// A repaired keyword still rejects what the original rejects.
+func TestRepairKeepsConstraints(t *testing.T) {
+	for keywords, value := range map[string]string{
+		`"exclusiveMaximum":1`: `1`, `"minimum":1,"exclusiveMinimum":true`: `1`, `"dependencies":{"a":"b"}`: `{"a":1}`, `"not":true`: `1`,
+		`"properties":{"a":false}`: `{"a":1}`, `"required":["a","a"]`: `{}`, `"enum":[[1],[1.0]]`: `[2]`,
+		`"$ref":"#/definitions/a","definitions":{"a":{"type":"null"},"b":{"type":"any"}}`: `1`,
+	} {
+		for _, draft := range []string{"4", "7", "2020-12"} {
+			if _, err := Verify(schemaOf(`{}`), schemaOf("{"+keywords+"}"), evctl.Semantics{Draft: draft, Policy: evctl.Strict}, []byte(value)); err != nil {
+				t.Errorf("%s, draft %s: %v", keywords, draft, err)
 			}
 		}
 	}

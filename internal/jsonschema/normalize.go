@@ -41,7 +41,7 @@ func (z *normalizer) value(n *jsondoc.Node) any {
 	case jsondoc.Null:
 		return nil
 	case jsondoc.Bool:
-		return n.Bool
+		return z.boolean(n)
 	case jsondoc.Number:
 		return json.Number(n.Text)
 	case jsondoc.String:
@@ -212,7 +212,7 @@ func (z *normalizer) reference(p *place, members map[string]any) {
 	if target == nil || target.doc.builtIn && !z.bundle.tolerant {
 		return
 	}
-	if target.doc != p.doc || p.doc.repeats || z.bundle.tolerant && !isAddress(raw) {
+	if target.doc != p.doc || p.doc.repeats || z.bundle.tolerant && needsPointer(raw) {
 		members["$ref"] = target.doc.address() + "#" + escapeFragment(target.pointer)
 	}
 }
