@@ -13,6 +13,7 @@ import (
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -32,6 +33,15 @@ type movedMessage struct {
 
 // movedTypes compares the types of the changed subjects before and after the change.
 func (r *run) movedTypes(ctx context.Context, s *sides) (*movedTypes, error) {
+	protos := 0
+	for file := range r.scope.changed {
+		if format, _ := schemafile.FormatOf(file); format == evctl.Protobuf {
+			protos++
+		}
+	}
+	if protos < 2 {
+		return nil, nil
+	}
 	before, after := map[string]*evctl.Schema{}, map[string]*evctl.Schema{}
 	for _, name := range s.subjects {
 		for side, schemas := range map[*dir.Registry]map[string]*evctl.Schema{s.git: before, s.current: after} {
@@ -46,10 +56,6 @@ func (r *run) movedTypes(ctx context.Context, s *sides) (*movedTypes, error) {
 				schemas[name] = states[last].Schema
 			}
 		}
-	}
-	subjects := maps.Clone(before)
-	if maps.Copy(subjects, after); len(subjects) < 2 {
-		return nil, nil
 	}
 	var compiler protobuf.Compiler
 	declares := map[string]string{} // full name to subject, after the change

@@ -55,22 +55,32 @@ func (o origins) firstBreaking(ctx context.Context, f evctl.Finding) (dir.State,
 	if broken < 0 {
 		return dir.State{}, false
 	}
+	// The next state is the answer unless the element was absent for a while. Making
+	// sure takes a comparison each, so it stops after a few.
 	for _, state := range states[broken+1 : last] {
-		if index := o.pair(ctx, states[broken].Schema, state.Schema); slices.ContainsFunc(identities(f), func(key string) bool { return index.byKey[key] != nil }) {
+		index, known := o.pair(ctx, states[broken].Schema, state.Schema)
+		if !known {
+			return states[broken+1], true
+		}
+		if slices.ContainsFunc(identities(f), func(key string) bool { return index.byKey[key] != nil }) {
 			return state, true
 		}
 	}
 	return states[last], true
 }
 
-func (o origins) pair(ctx context.Context, old, new *evctl.Schema) findingIndex {
-	index, known := o.pairs[[2]*evctl.Schema{old, new}]
-	if !known {
-		q := decide.NewQuestion(o.run.config, new.Subject, o.sides.current.Settings(new.Subject))
-		q.Old, q.New = []*evctl.Schema{old}, new
-		answer, _ := q.Ask(ctx, o.run.decider) // without an answer, a later state is named
-		index = newFindingIndex(answer.Findings)
-		o.pairs[[2]*evctl.Schema{old, new}] = index
+// maxOriginPairs bounds the comparisons of one run that only serve to name a commit.
+const maxOriginPairs = 4
+
+func (o origins) pair(ctx context.Context, old, new *evctl.Schema) (index findingIndex, ok bool) {
+	index, ok = o.pairs[[2]*evctl.Schema{old, new}]
+	if ok || len(o.pairs) == maxOriginPairs {
+		return index, ok
 	}
-	return index
+	q := decide.NewQuestion(o.run.config, new.Subject, o.sides.current.Settings(new.Subject))
+	q.Old, q.New, q.History = []*evctl.Schema{old}, new, true
+	answer, err := q.Ask(ctx, o.run.decider)
+	index = newFindingIndex(answer.Findings)
+	o.pairs[[2]*evctl.Schema{old, new}] = index
+	return index, err == nil
 }

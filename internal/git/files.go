@@ -1,6 +1,11 @@
 package git
 
-import "io/fs"
+import (
+	"encoding/hex"
+	"fmt"
+	"io/fs"
+	"strings"
+)
 
 // Files is a Tree whose symbolic links can be read.
 type Files struct{ *Tree }
@@ -38,4 +43,54 @@ func (t Files) Lstat(name string) (fs.FileInfo, error) {
 		return nil, err
 	}
 	return e.Info()
+}
+
+// ReadFiles returns the files of a commit, given by its full id, without starting a
+// process. Folders are kept by their id, so reading many commits of a history costs
+// little more than what they change.
+func ReadFiles(r *Repo, commit string) (Files, error) {
+	t := &Tree{repo: r}
+	if err := t.addFolder("", commit+"^{tree}", len(commit)/2); err != nil {
+		return Files{}, err
+	}
+	t.sort()
+	return Files{t}, nil
+}
+
+func (t *Tree) addFolder(prefix, id string, idBytes int) error {
+	entries, err := t.repo.folder(id, idBytes)
+	for _, e := range entries {
+		if e.mode != folderMode {
+			t.add(prefix+e.path, e.mode, e.id)
+		} else if err := t.addFolder(prefix+e.path+"/", e.id, idBytes); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// folderMode is a folder's mode in a tree object.
+const folderMode = "40000"
+
+// folder parses a tree object: for each entry a mode, a space, a name, NUL and an id.
+func (r *Repo) folder(id string, idBytes int) ([]listed, error) {
+	if entries, ok := r.folders.Load(id); ok {
+		return entries.([]listed), nil
+	}
+	raw, err := r.Blob(id)
+	if err != nil {
+		return nil, err
+	}
+	var entries []listed
+	for rest := string(raw); rest != ""; {
+		head, tail, _ := strings.Cut(rest, "\x00")
+		mode, name, ok := strings.Cut(head, " ")
+		if !ok || len(tail) < idBytes {
+			return nil, fmt.Errorf("git: tree %s is malformed", id)
+		}
+		entries = append(entries, listed{name, mode, hex.EncodeToString([]byte(tail[:idBytes]))})
+		rest = tail[idBytes:]
+	}
+	r.folders.Store(id, entries)
+	return entries, nil
 }

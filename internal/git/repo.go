@@ -31,6 +31,7 @@ type Repo struct {
 	shallow   bool
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
 	logs      sync.Map // from logged to []step: what ReadHistories has read
+	folders   sync.Map // from a tree id to []listed: see ReadFiles
 	lastTree  atomic.Pointer[Tree]
 
 	mu       sync.Mutex

@@ -116,18 +116,17 @@ func (r *Registry) continued(ctx context.Context, s *subject, current *evctl.Sch
 const maxListed = 1_000_000
 
 // at returns the registry of an earlier commit, or r if that cannot be read.
-func (r *Registry) at(ctx context.Context, commit string) *Registry {
+func (r *Registry) at(commit string) *Registry {
 	h := r.history
 	if commit == h.commit {
 		return r
 	}
 	then, known := h.earlier[commit]
 	if !known {
-		tree, err := h.repo.Tree(ctx, commit)
+		files, err := git.ReadFiles(h.repo, commit)
 		if err != nil {
 			return r
 		}
-		files := git.Files{Tree: tree}
 		if h.listed += files.Len(); h.listed > maxListed {
 			clear(h.earlier)
 			h.listed = files.Len()

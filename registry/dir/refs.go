@@ -36,7 +36,7 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 		}
 		c := r.closure(ctx, s, v)
 		if commit := commits[v]; commit != "" && i < len(s.versions)-1 && c.leadsOut() {
-			c = r.at(ctx, commit).closure(ctx, s, v)
+			c = r.at(commit).closure(ctx, s, v)
 		}
 		if len(c.refs) > 0 {
 			v.Refs = c.refs

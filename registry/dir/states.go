@@ -106,7 +106,7 @@ func containsAll(commits []string, own map[string]*evctl.Schema, first string) b
 // stateAt resolves a text among the files of a commit, and adds these to files.
 func (r *Registry) stateAt(ctx context.Context, s *subject, text *evctl.Schema, commit string, files map[string]bool) *evctl.Schema {
 	state := *text
-	state.Refs = r.at(ctx, commit).closure(ctx, s, &state).refs
+	state.Refs = r.at(commit).closure(ctx, s, &state).refs
 	for _, ref := range state.Refs {
 		files[ref.File] = true
 	}

@@ -29,7 +29,7 @@ func (a *Answer) compare(ctx context.Context, decider evctl.Decider) (err error)
 		}
 	}
 	if q.History {
-		a.prepareHistory()
+		a.supplyMissingRefs()
 	}
 	if a.Judgement, err = decider.Decide(ctx, q.Change); err != nil {
 		return err
@@ -72,21 +72,18 @@ func unusable(s *evctl.Schema) (evctl.Finding, bool) {
 	return f, true
 }
 
-// prepareHistory skips published versions that are not JSON, and supplies documents
-// that the others refer to and that only the new version has.
-func (a *Answer) prepareHistory() {
+// supplyMissingRefs gives published JSON Schemas the documents that they refer to and
+// that only the new version has.
+func (a *Answer) supplyMissingRefs() {
 	q := &a.question
 	q.Old = slices.Clone(q.Old)
+	missing := func(ref jsonschema.BrokenRef) bool { return ref.MissingDocument }
 	for i, old := range q.Old {
-		switch {
-		case old.Retired || old.Format == evctl.Protobuf:
-		case !json.Valid(old.Text):
-			a.skip(i)
-		case old.Format == evctl.JSON && len(q.New.Refs) > 0:
-			missing := func(ref jsonschema.BrokenRef) bool { return ref.MissingDocument }
-			if filled := withRefs(old, q.New); filled != old && slices.ContainsFunc(jsonschema.BrokenRefs(old, q.Semantics), missing) {
-				q.Old[i] = filled
-			}
+		if old.Retired || old.Format != evctl.JSON {
+			continue
+		}
+		if filled := withRefs(old, q.New); filled != old && slices.ContainsFunc(jsonschema.BrokenRefs(old, q.Semantics), missing) {
+			q.Old[i] = filled
 		}
 	}
 }
