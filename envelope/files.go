@@ -24,6 +24,7 @@ type Files struct {
 	subjects  map[string][]*evctl.Schema // ascending
 	documents map[string]*evctl.Schema   // by address of the file
 	ids       map[string][]*evctl.Schema // versions by their absolute $id, which may be ambiguous
+	sharedIDs map[string][]*evctl.Schema // likewise the documents that are not versions
 	options   Options                    // of a bundle
 }
 
@@ -34,10 +35,15 @@ func (s *Files) Options() Options { return s.options }
 // FromFS reads all schemas below fsys, which holds registry/subject/1.json and
 // so on: an embed.FS, or os.DirFS of the schemas folder. A program that embeds
 // the folder passes what fs.Sub makes of it. References resolve to files of
-// fsys by path, and to versions by schema ref or $id. It reads no subject.yaml: a policy that one sets
-// must be repeated in Options.Policies.
+// fsys by path or $id, and to versions by schema ref. It reads no subject.yaml: a
+// policy that one sets must be repeated in Options.Policies.
 func FromFS(fsys fs.FS) (*Files, error) {
-	s := &Files{subjects: map[string][]*evctl.Schema{}, documents: map[string]*evctl.Schema{}, ids: map[string][]*evctl.Schema{}}
+	s := &Files{
+		subjects:  map[string][]*evctl.Schema{},
+		documents: map[string]*evctl.Schema{},
+		ids:       map[string][]*evctl.Schema{},
+		sharedIDs: map[string][]*evctl.Schema{},
+	}
 	err := fs.WalkDir(fsys, ".", func(file string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -75,9 +81,13 @@ func (s *Files) add(fsys fs.FS, file string) error {
 	}
 	schema := &evctl.Schema{SchemaRef: refOf(file), Format: format, File: file, Text: text}
 	s.documents[schema.BaseURI()] = schema
+	ids := s.sharedIDs
 	if schema.Version > 0 {
 		s.subjects[schema.Subject] = append(s.subjects[schema.Subject], schema)
-		s.identify(schema)
+		ids = s.ids
+	}
+	if id := absoluteID(schema); id != "" {
+		ids[id] = append(ids[id], schema)
 	}
 	return nil
 }
@@ -95,19 +105,19 @@ func refOf(file string) evctl.SchemaRef {
 	return evctl.SchemaRef{Registry: parts[0], Subject: parts[1], Version: version}
 }
 
-// identify notes the $id (in draft 4: id) of a version.
-func (s *Files) identify(schema *evctl.Schema) {
+// absoluteID returns the $id (in draft 4: id) of a document, or "" if it is not absolute.
+func absoluteID(schema *evctl.Schema) string {
 	doc, err := jsondoc.Parse(schema.File, schema.Text)
 	if err != nil || schema.Format != evctl.JSON {
-		return // compiling it says so
+		return "" // compiling it says so
 	}
 	for _, keyword := range []string{"$id", "id"} {
 		if id := doc.Root.Get(keyword); id != nil && strings.Contains(id.Text, ":") {
 			uri, _, _ := strings.Cut(id.Text, "#")
-			s.ids[uri] = append(s.ids[uri], schema)
-			return
+			return uri
 		}
 	}
+	return ""
 }
 
 // resolve gathers the documents that the schema refers to, also through others,
@@ -144,8 +154,8 @@ func (s *Files) resolve(schema *evctl.Schema) {
 }
 
 // target finds what a reference means: a version by its $id or its schema ref,
-// or a file by its path from the one that refers. It returns nil if that is
-// nothing, or ambiguous.
+// or a file by its path from the one that refers or by its $id. It returns nil
+// if that is nothing, or ambiguous.
 func (s *Files) target(from *evctl.Schema, ref jsonschema.Ref) (key string, target *evctl.Schema) {
 	if found := s.ids[ref.URI]; len(found) > 0 {
 		if slices.ContainsFunc(found, func(v *evctl.Schema) bool { return v.Subject != found[0].Subject }) {
@@ -167,7 +177,13 @@ func (s *Files) target(from *evctl.Schema, ref jsonschema.Ref) (key string, targ
 		return ref.URI, target
 	}
 	file := path.Join(path.Dir(from.File), raw)
-	return ref.URI, s.documents[(&evctl.Schema{File: file}).BaseURI()]
+	if target := s.documents[(&evctl.Schema{File: file}).BaseURI()]; target != nil {
+		return ref.URI, target
+	}
+	if found := s.sharedIDs[ref.URI]; len(found) == 1 {
+		return ref.URI, found[0]
+	}
+	return ref.URI, nil
 }
 
 // Subjects lists all subjects, sorted.
