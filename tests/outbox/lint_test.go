@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,17 +18,20 @@ const repo = "../.."
 func copied(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	for _, part := range []string{"envelope", "internal", "third_party", "examples/outbox"} {
-		if err := os.CopyFS(filepath.Join(dir, part), os.DirFS(filepath.Join(repo, part))); err != nil {
-			t.Fatal(err)
-		}
-	}
-	root, err := filepath.Glob(repo + "/*.go")
+	const files = `{{if and .Module .Module.Main}}{{$p := .ImportPath}}
+		{{range .GoFiles}} {{$p}}/{{.}}{{end}}
+		{{range .SFiles}} {{$p}}/{{.}}{{end}}
+		{{range .EmbedFiles}} {{$p}}/{{.}}{{end}}
+	{{end}}`
+	list := exec.Command("go", "list", "-deps", "-f", files, "./examples/outbox/...")
+	list.Dir = repo
+	out, err := list.Output()
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("list the example's files: %v", err)
 	}
-	for _, file := range append(root, repo+"/go.mod", repo+"/go.sum") {
-		put(t, file, filepath.Join(dir, filepath.Base(file)))
+	for _, file := range append(strings.Fields(string(out)), "go.mod", "go.sum") {
+		file = strings.TrimPrefix(file, "github.com/evctl/evctl/")
+		put(t, filepath.Join(repo, file), filepath.Join(dir, file))
 	}
 	return dir
 }
@@ -36,6 +40,9 @@ func put(t *testing.T, from, to string) {
 	t.Helper()
 	text, err := os.ReadFile(from)
 	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(to, text, 0o644); err != nil {
