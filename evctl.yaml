@@ -3,6 +3,13 @@ version: 1
 registry:
   name: events
   dir: examples/schemas
+exclude: # schemas that are not in the example registry
+  - "**/*.schema.json"
+  - envelope/schema
+  - examples/pull-requests
+  - internal/metaschema
+  - tests
+  - third_party
 compatibility: FULL_ALL
 envelope:
   events: ["examples/events/*.ndjson"]
