@@ -139,7 +139,7 @@ func TestParseNamesThePlaceOfAFault(t *testing.T) {
 		"version: 1\nexceptions: {same-change: perhaps}":                                   `evctl.yaml:2:14: unknown value "perhaps": want one of deny, allow`,
 		"version: 1\nrules: {a/b: fatal}":                                                  `evctl.yaml:2:14: unknown severity "fatal": want off, info, warning or error`,
 		"version: 1\nfail-on: sometimes":                                                   `evctl.yaml:2:10: unknown value "sometimes": want error, warning, info or never`,
-		"version: 1\nversion: 1\n":                                                         `evctl.yaml:2:1: mapping key "version" already defined at [1:1]`,
+		"version: 1\nversion: 1\n":                                                         `evctl.yaml:2:1: duplicate key "version", first defined on line 1`,
 		"version: 1\nrules: [a/b]":                                                         "evctl.yaml:2:8: want a mapping of keys to values, found a list",
 	} {
 		_, err := Parse("evctl.yaml", []byte(text))

@@ -39,8 +39,8 @@ func TestParseRefuses(t *testing.T) {
 		{"no name", "apiVersion: evctl/v1\nkind: Service\nmetadata: {owner: b}\n", "contract.yaml:3:1: metadata.name is missing"},
 		{"a mistyped key", head + "spec: {idempotency: {tll: 1h}}\n", `contract.yaml:4:22: unknown key "tll": did you mean "ttl"?`},
 		{"a key of one's own in the wrong case", head + "X-note: 1\n", `contract.yaml:4:1: unknown key "X-note": want one of apiVersion, kind, metadata, spec`},
-		{"a key twice", head + "metadata: {name: c}\n", `contract.yaml:4:1: mapping key "metadata" already defined at [3:1]`},
-		{"a tab", head + "spec:\n\topenapi: x\n", "contract.yaml:5:1: found character '\t' that cannot start any token"},
+		{"a key twice", head + "metadata: {name: c}\n", `contract.yaml:4:1: duplicate key "metadata", first defined on line 3`},
+		{"a tab", head + "spec:\n\topenapi: x\n", "contract.yaml:5:1: found a tab: indent with spaces"},
 		{"no duration", head + "spec: {idempotency: {ttl: 3 days}}\n", `contract.yaml:4:27: "3 days" is not a valid duration: want a value such as 30s, 72h, 30d or forever`},
 		{"a negative one", head + "spec: {idempotency: {ttl: -1h}}\n", `contract.yaml:4:27: "-1h" is not a valid duration: want a value such as 30s, 72h, 30d or forever`},
 		{"a mistyped word", head + "spec: {publishes: [{topic: t, via: outbx}]}\n", `contract.yaml:4:31: unknown value "outbx": did you mean "outbox"?`},
@@ -59,9 +59,9 @@ func TestParseRefuses(t *testing.T) {
 		{"a window alone", head + "spec: {consumes: [{topic: t, replayWindow: 30d}]}\n", "a window of 30d without replays: true"},
 		{"a list where a mapping is meant", head + "spec: [openapi]\n", "contract.yaml:4:7: want a mapping of keys to values, found a list"},
 		{"a second document", head + "---\n" + head, "contract.yaml:5:1: found a second document, want one"},
-		{"a bomb", head + bomb(), "aliases expand to more than the limit of 200000 values"},
-		{"nesting", head + "spec: " + strings.Repeat("[", 200), "nested deeper than the limit of 100"},
-		{"an undefined anchor", head + "spec: *x\n", `contract.yaml:4:8: alias of an anchor "x" that is not defined above`},
+		{"a bomb", head + bomb(), "aliases expand to more than the limit of 400000 values"},
+		{"nesting", head + "spec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nested deeper than the limit of 100"},
+		{"an undefined anchor", head + "spec: *x\n", `contract.yaml:4:7: alias of an anchor "x" that is not defined above`},
 		{"Latin-1", head + "x-a: \xe9", "contract.yaml:4:6: found invalid UTF-8"},
 		{"50 MB", head + strings.Repeat("#", 50<<20), "are over the limit of 262144 for one contract"},
 	} {
@@ -201,7 +201,7 @@ func TestLoadReadsOn(t *testing.T) {
 	}
 	want := []string{
 		"a/big.yaml:1:1: 52428800 bytes are over the limit of 8388608 for one file",
-		"a/bomb.yaml:6:11: aliases expand to more than the limit of 200000 values",
+		"a/bomb.yaml:6:19: aliases expand to more than the limit of 400000 values",
 		"a/c.json:1:10: duplicate object member name (at /a)",
 		"a/s.ndjson:3:6: unexpected EOF (at /a)",
 	}

@@ -100,13 +100,13 @@ func TestParseRefuses(t *testing.T) {
 		{"Swagger", "info: {}\nswagger: '2.0'", "api.yaml:2:1: Swagger 2.0, want OpenAPI 3.0 or 3.1"},
 		{"AsyncAPI", "asyncapi: 3.0.0", "api.yaml:1:1: no key openapi, want one with 3.0 or 3.1"},
 		{"a future version", "openapi: 4.0.0", `api.yaml:1:10: OpenAPI version "4.0.0", want 3.0 or 3.1`},
-		{"a tab", "openapi: 3.1.0\npaths:\n\t/a: {}", "api.yaml:3:1: found character that cannot start any token"},
-		{"a key twice", "openapi: 3.1.0\npaths: {/é: {}, /é: {}}", `api.yaml:2:18: key "/é" stands twice, first in line 2`},
-		{"a circle of aliases", "openapi: 3.1.0\npaths: &a [*a]", "api.yaml:2:8: nested deeper than the limit of 100"},
-		{"a bomb", "openapi: 3.1.0\n" + bomb(), "api.yaml:2:20: aliases expand to more than the limit of 1000000 values"},
+		{"a tab", "openapi: 3.1.0\npaths:\n\t/a: {}", "api.yaml:3:1: found a tab: indent with spaces"},
+		{"a key twice", "openapi: 3.1.0\npaths: {/é: {}, /é: {}}", `api.yaml:2:18: duplicate key "/é", first defined on line 2`},
+		{"a circle of aliases", "openapi: 3.1.0\npaths: &a [*a]", "api.yaml:2:12: nested deeper than the limit of 100"},
+		{"a bomb", "openapi: 3.1.0\n" + bomb(), "api.yaml:7:38: aliases expand to more than the limit of 1000000 values"},
 		{"nesting", "openapi: 3.1.0\na: " + strings.Repeat("[", 120) + strings.Repeat("]", 120), "api.yaml:2:104: nested deeper than the limit of 100"},
 		{"50 MB", strings.Repeat("x", 50<<20), "api.yaml:1:1: 52428800 bytes are over the limit of 4194304 for one YAML file"},
-		{"Latin-1", "openapi: \xe9", "api.yaml:1:1: found invalid UTF-8"},
+		{"Latin-1", "openapi: \xe9", "api.yaml:1:10: found invalid UTF-8"},
 	} {
 		_, err := Parse("api.yaml", []byte(test.text))
 		var own *Error

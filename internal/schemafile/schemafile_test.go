@@ -134,7 +134,7 @@ func TestDecodeErrors(t *testing.T) {
 		{"a.avsc", "{}\n /* open", "a.avsc:2:2: the comment is not closed"},
 		{"a.json", "\xff\xfe{\x00\n\x00\x00\xd8", "a.json:2:1: invalid UTF-16"},
 		{"a.json", "\xff\xfe\x00\x00{\x00\x00\x00", "UTF-32"},
-		{"a.yaml", "a: 1\né: b: c\n", "a.yaml:2:6: mapping values are not allowed"},
+		{"a.yaml", "a: 1\né: b: c\n", "a.yaml:2:6: unexpected \":\""},
 		{"a.yaml", "# nothing\n", "the file is empty"},
 		{"a.yaml", "a: 1\n---\nb: 2\n", "a.yaml:3:1: found a second document"},
 		{"a.yaml", "a: 1\na: 2\n", "a.yaml:2:1: "},

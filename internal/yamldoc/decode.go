@@ -1,197 +1,216 @@
 package yamldoc
 
 import (
+	"cmp"
 	"encoding"
-	"errors"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v4"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/yamltree"
 )
 
 // Decode fills the value that into points to; see the function of that name.
-func (d *Document) Decode(into any) (err error) {
+// A null leaves a value as it is, but clears a pointer. A list or mapping
+// replaces a slice or map.
+func (d *Document) Decode(into any) error {
 	if d.root == nil {
 		return nil
 	}
-	if err := d.check(d.root, reflect.TypeOf(into), map[string]ast.Node{}); err != nil {
-		return err
-	}
-	defer d.recovered(&err)
-	if d.Extensions { // check has refused every other unknown key
-		return d.wrap(yaml.NodeToValue(d.root, into))
-	}
-	return d.wrap(yaml.NodeToValue(d.root, into, yaml.Strict()))
+	return decoder{d, map[reflect.Type]map[string][]int{}}.value(d.root, reflect.ValueOf(into).Elem())
 }
 
-// check finds unknown keys and values that a type refuses, where the decoder
-// would not say what else was possible, or not where.
-func (d *Document) check(node ast.Node, typ reflect.Type, anchors map[string]ast.Node) error {
-	for typ.Kind() == reflect.Pointer {
-		typ = typ.Elem()
-	}
-	switch n := node.(type) {
-	case *ast.AnchorNode:
-		anchors[n.Name.GetToken().Value] = n.Value
-		return d.check(n.Value, typ, anchors)
-	case *ast.AliasNode:
-		return d.check(anchors[n.Value.GetToken().Value], typ, anchors)
-	case *ast.NullNode, nil:
+// A decoder stands in for the library's, which gives scalars other meanings,
+// compares all pairs of keys, and reports errors in terms of Go types.
+type decoder struct {
+	*Document
+	fields map[reflect.Type]map[string][]int // field indexes by struct and key
+}
+
+func (d decoder) value(node *yaml.Node, into reflect.Value) error {
+	node = yamltree.Resolve(node)
+	if isNull(node) {
+		if into.Kind() == reflect.Pointer {
+			into.SetZero()
+		}
 		return nil
 	}
-	pointer := reflect.New(typ).Interface()
-	if text, ok := pointer.(encoding.TextUnmarshaler); ok {
-		return d.checkText(node, text)
+	if text, ok := into.Addr().Interface().(encoding.TextUnmarshaler); ok {
+		return d.text(node, text)
 	}
-	if decodesItself(pointer) {
-		return nil
-	}
-	switch typ.Kind() {
+	switch into.Kind() {
+	case reflect.Pointer:
+		target := reflect.New(into.Type().Elem())
+		if !into.IsNil() {
+			target.Elem().Set(into.Elem())
+		}
+		into.Set(target)
+		return d.value(node, target.Elem())
+	case reflect.Interface:
+		return d.untyped(node, into)
 	case reflect.Struct:
-		return d.checkStruct(node, typ, anchors)
+		return d.structure(node, into)
 	case reflect.Map:
-		return d.eachEntry(node, func(entry *ast.MappingValueNode) error {
-			return d.check(entry.Value, typ.Elem(), anchors)
-		})
+		into.Set(reflect.MakeMap(into.Type()))
+		return d.mapping(node, into)
 	case reflect.Slice:
-		if seq, ok := node.(*ast.SequenceNode); ok {
-			for _, item := range seq.Values {
-				if err := d.check(item, typ.Elem(), anchors); err != nil {
-					return err
-				}
-			}
-			return nil
-		}
-		return d.errorAt(start(node), "want a list, found %s", kindOf(node))
+		return d.list(node, into)
+	}
+	return d.scalar(node, into)
+}
+
+func (d decoder) text(node *yaml.Node, into encoding.TextUnmarshaler) error {
+	if node.Kind != yaml.ScalarNode {
+		return d.mismatch(node, "a string")
+	}
+	if err := into.UnmarshalText([]byte(scalarText(node))); err != nil {
+		return d.errorAt(node, "%v", err)
 	}
 	return nil
 }
 
-func decodesItself(value any) bool {
-	switch value.(type) {
-	case yaml.InterfaceUnmarshaler, yaml.BytesUnmarshaler, yaml.NodeUnmarshaler:
-		return true
+func (d decoder) scalar(node *yaml.Node, into reflect.Value) error {
+	want, ok := "a string", true
+	switch {
+	case into.Kind() == reflect.Bool:
+		var value bool
+		value, ok = scalarValue(node).(bool)
+		want = "true or false"
+		into.SetBool(value)
+	case into.CanInt():
+		value, isNumber := scalarInt(node)
+		want, ok = "an integer", isNumber && !into.OverflowInt(value)
+		into.SetInt(value)
+	case into.CanFloat():
+		value, isNumber := scalarFloat(node)
+		want, ok = "a number", isNumber
+		into.SetFloat(value)
+	default:
+		into.SetString(scalarText(node))
 	}
-	return false
-}
-
-func (d *Document) checkText(node ast.Node, into encoding.TextUnmarshaler) error {
-	scalar, ok := node.(ast.ScalarNode)
-	if !ok {
-		return d.errorAt(start(node), "want a string, found %s", kindOf(node))
-	}
-	if err := into.UnmarshalText([]byte(scalar.GetToken().Value)); err != nil {
-		return d.errorAt(start(node), "%v", err)
+	switch {
+	case node.Kind != yaml.ScalarNode:
+		return d.mismatch(node, want)
+	case !ok:
+		return d.errorAt(node, "want %s, found %q", want, node.Value)
 	}
 	return nil
 }
 
-func (d *Document) checkStruct(node ast.Node, typ reflect.Type, anchors map[string]ast.Node) error {
-	fields := map[string]reflect.Type{}
-	fieldsOf(typ, fields)
-	return d.eachEntry(node, func(entry *ast.MappingValueNode) error {
-		if entry.Key.IsMergeKey() {
-			return d.check(entry.Value, typ, anchors)
-		}
-		key := entry.Key.GetToken()
-		field, known := fields[key.Value]
-		if !known && d.Extensions && strings.HasPrefix(key.Value, "x-") {
-			return nil
-		}
-		if !known {
-			names := make([]string, 0, len(fields))
-			for name := range fields {
-				names = append(names, name)
-			}
-			slices.Sort(names)
-			hint := suggest.Hint(key.Value, names)
-			if hint == "" {
-				hint = ": want one of " + strings.Join(names, ", ")
-			}
-			return d.errorAt(key, "unknown key %q%s", key.Value, hint)
-		}
-		return d.check(entry.Value, field, anchors)
-	})
+func (d decoder) untyped(node *yaml.Node, into reflect.Value) error {
+	if node.Kind == yaml.ScalarNode {
+		into.Set(reflect.ValueOf(scalarValue(node)))
+		return nil
+	}
+	target := reflect.ValueOf(new([]any)).Elem()
+	if node.Kind == yaml.MappingNode {
+		target = reflect.ValueOf(new(map[string]any)).Elem()
+	}
+	err := d.value(node, target)
+	into.Set(target)
+	return err
 }
 
-// fieldsOf collects the keys that a struct takes, inlined ones included.
-func fieldsOf(typ reflect.Type, into map[string]reflect.Type) {
-	for field := range fields(typ) {
-		name, options, _ := strings.Cut(field.Tag.Get("yaml"), ",")
-		switch {
-		case !field.IsExported() || name == "-":
-		case strings.Contains(options, "inline"):
-			inner := field.Type
-			if inner.Kind() == reflect.Pointer {
-				inner = inner.Elem()
-			}
-			fieldsOf(inner, into)
-		case name == "":
-			into[strings.ToLower(field.Name)] = field.Type
-		default:
-			into[name] = field.Type
-		}
+func (d decoder) list(node *yaml.Node, into reflect.Value) error {
+	if node.Kind != yaml.SequenceNode {
+		return d.mismatch(node, "a list")
 	}
-}
-
-func fields(typ reflect.Type) func(func(reflect.StructField) bool) {
-	return func(yield func(reflect.StructField) bool) {
-		for i := range typ.NumField() {
-			if !yield(typ.Field(i)) {
-				return
-			}
-		}
-	}
-}
-
-func (d *Document) eachEntry(node ast.Node, do func(*ast.MappingValueNode) error) error {
-	entries, ok := entriesOf(node)
-	if !ok {
-		return d.errorAt(start(node), "want a mapping of keys to values, found %s", kindOf(node))
-	}
-	for _, entry := range entries {
-		if err := do(entry); err != nil {
+	into.Set(reflect.MakeSlice(into.Type(), len(node.Content), len(node.Content)))
+	for i, item := range node.Content {
+		if err := d.value(item, into.Index(i)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// wrap gives an error of the library its position and drops its excerpt.
-func (d *Document) wrap(err error) error {
-	if err == nil {
-		return nil
+const wantMapping = "a mapping of keys to values"
+
+// mapping adds members to a map in the order of the file, so a merge (<<)
+// overrides the keys above it. Stored files rely on that order.
+func (d decoder) mapping(node *yaml.Node, into reflect.Value) error {
+	if node = yamltree.Resolve(node); node.Kind != yaml.MappingNode {
+		return d.mismatch(node, wantMapping)
 	}
-	var mismatch *yaml.TypeError
-	if errors.As(err, &mismatch) && mismatch.DstType != nil {
-		return d.errorAt(mismatch.Token, "want %s, found %q", goKind(mismatch.DstType), mismatch.Token.Value)
+	for pair := range slices.Chunk(node.Content, 2) {
+		if sources, merges := yamltree.Merged(pair[0], pair[1]); merges {
+			for _, source := range slices.Backward(sources) {
+				if err := d.mapping(source, into); err != nil {
+					return err
+				}
+			}
+			continue
+		}
+		key, value := reflect.New(into.Type().Key()).Elem(), reflect.New(into.Type().Elem()).Elem()
+		if err := cmp.Or(d.value(pair[0], key), d.value(pair[1], value)); err != nil {
+			return err
+		}
+		into.SetMapIndex(key, value)
 	}
-	var known yaml.Error
-	if errors.As(err, &known) {
-		return d.errorAt(known.GetToken(), "%s", known.GetMessage())
-	}
-	return &Error{evctl.Position{File: d.File}, err.Error()}
+	return nil
 }
 
-func goKind(typ reflect.Type) string {
-	switch typ.Kind() {
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		return "an integer"
-	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		return "an integer from 0"
-	case reflect.Float32, reflect.Float64:
-		return "a number"
-	case reflect.Bool:
-		return "true or false"
-	case reflect.String:
-		return "a string"
-	case reflect.Slice:
-		return "a list"
+func (d decoder) structure(node *yaml.Node, into reflect.Value) (err error) {
+	if err := d.checkMapping(node); err != nil {
+		return err
 	}
-	return "a mapping of keys to values"
+	fields := d.fieldsOf(into.Type())
+	yamltree.Entries(node, func(key, value *yaml.Node) {
+		switch index, known := fields[key.Value]; {
+		case err != nil:
+		case known:
+			err = d.value(value, into.FieldByIndex(index))
+		case !d.Extensions || !strings.HasPrefix(key.Value, "x-"):
+			names := slices.Sorted(maps.Keys(fields))
+			hint := cmp.Or(suggest.Hint(key.Value, names), ": want one of "+strings.Join(names, ", "))
+			err = d.errorAt(key, "unknown key %q%s", key.Value, hint)
+		}
+	})
+	return err
+}
+
+// checkMapping requires a mapping that merges only mappings.
+func (d decoder) checkMapping(node *yaml.Node) error {
+	if node = yamltree.Resolve(node); node.Kind != yaml.MappingNode {
+		return d.mismatch(node, wantMapping)
+	}
+	for pair := range slices.Chunk(node.Content, 2) {
+		sources, _ := yamltree.Merged(pair[0], pair[1])
+		for _, source := range sources {
+			if err := d.checkMapping(source); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// fieldsOf returns the keys that a struct accepts, inlined ones included.
+func (d decoder) fieldsOf(typ reflect.Type) map[string][]int {
+	if fields, ok := d.fields[typ]; ok {
+		return fields
+	}
+	fields := map[string][]int{}
+	for field := range typ.Fields() {
+		name, options, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+		switch {
+		case !field.IsExported() || name == "-":
+		case strings.Contains(options, "inline"):
+			for name, index := range d.fieldsOf(field.Type) {
+				fields[name] = slices.Concat(field.Index, index)
+			}
+		default:
+			fields[cmp.Or(name, strings.ToLower(field.Name))] = field.Index
+		}
+	}
+	d.fields[typ] = fields
+	return fields
+}
+
+func (d decoder) mismatch(node *yaml.Node, want string) error {
+	return d.errorAt(node, "want %s, found %s", want, describe(node))
 }

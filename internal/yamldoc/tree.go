@@ -1,19 +1,18 @@
 package yamldoc
 
 import (
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/yamltree"
 )
 
 // A Node is a value of a file whose format belongs to another tool, so that no
-// struct describes it. The zero Node is a value that is not there; all methods
-// take it.
+// struct describes it. The zero Node is a missing value; all methods accept it.
 type Node struct {
 	doc  *Document
-	node ast.Node
-	at   *token.Token // the key of a mapping's member, else the value's start
+	node *yaml.Node // never an alias
+	at   *yaml.Node // the key of a mapping's member, else the value as written
 }
 
 // An Entry is a member of a mapping.
@@ -23,17 +22,12 @@ type Entry struct {
 }
 
 // Root returns the document's value.
-func (d *Document) Root() Node {
-	if d.root == nil {
-		return Node{}
-	}
-	return Node{d, d.root, start(d.root)}
-}
+func (d *Document) Root() Node { return Node{d, d.root, d.root} }
 
-// Exists reports whether the value is there. A null is.
+// Exists reports whether the value is present. A null is present.
 func (n Node) Exists() bool { return n.node != nil }
 
-// Position returns where the value stands: at its key, if it has one.
+// Position returns the place of the value's key or, without a key, of the value.
 func (n Node) Position() evctl.Position {
 	if n.node == nil {
 		return evctl.Position{}
@@ -43,104 +37,50 @@ func (n Node) Position() evctl.Position {
 
 // Get follows keys through mappings.
 func (n Node) Get(keys ...string) Node {
-	for _, key := range keys {
-		n = n.member(key)
+	for _, name := range keys {
+		var member Node
+		yamltree.Entries(n.node, func(key, value *yaml.Node) {
+			if key.Value == name {
+				member = Node{n.doc, value, key}
+			}
+		})
+		n = member
 	}
 	return n
 }
 
-func (n Node) member(key string) Node {
-	for _, entry := range n.Entries() {
-		if entry.Key == key {
-			return entry.Value
-		}
-	}
-	return Node{}
-}
-
 // Entries returns the members of a mapping in the order of the file, then those
-// of the mappings it merges (<<). Of anything else there are none.
+// of the mappings it merges (<<). Other values have none.
 func (n Node) Entries() []Entry {
-	entries, _ := entriesOf(n.value())
 	var out []Entry
-	var merged []Node
-	seen := map[string]bool{}
-	for _, e := range entries {
-		value := Node{n.doc, e.Value, e.Key.GetToken()}
-		if e.Key.IsMergeKey() {
-			merged = append(merged, value)
-			continue
-		}
-		key := e.Key.GetToken().Value
-		seen[key] = true
-		out = append(out, Entry{key, value})
-	}
-	for _, m := range merged {
-		sources := m.Items()
-		if len(sources) == 0 {
-			sources = []Node{m}
-		}
-		for _, source := range sources {
-			for _, e := range source.Entries() {
-				if !seen[e.Key] {
-					seen[e.Key] = true
-					out = append(out, e)
-				}
-			}
-		}
-	}
+	yamltree.Entries(n.node, func(key, value *yaml.Node) {
+		out = append(out, Entry{key.Value, Node{n.doc, value, key}})
+	})
 	return out
 }
 
-// Items returns the values of a list. Of anything else there are none.
+// Items returns the values of a list. Other values have none.
 func (n Node) Items() []Node {
-	seq, ok := n.value().(*ast.SequenceNode)
-	if !ok {
+	if !n.is(yaml.SequenceNode) {
 		return nil
 	}
-	out := make([]Node, 0, len(seq.Values))
-	for _, v := range seq.Values {
-		out = append(out, Node{n.doc, v, start(v)})
+	out := make([]Node, len(n.node.Content))
+	for i, item := range n.node.Content {
+		out[i] = Node{n.doc, yamltree.Resolve(item), item}
 	}
 	return out
 }
 
 // IsMapping reports whether the value is a mapping.
-func (n Node) IsMapping() bool {
-	_, ok := entriesOf(n.value())
-	return ok
-}
+func (n Node) IsMapping() bool { return n.is(yaml.MappingNode) }
 
-// Text returns the text of a scalar as it is written, without quotes. Anything
-// else, a null too, has none.
+// Text returns a scalar as it is written, without quotes. It is empty for a
+// null, a list and a mapping.
 func (n Node) Text() string {
-	switch v := n.value().(type) {
-	case nil, *ast.NullNode:
+	if !n.is(yaml.ScalarNode) || isNull(n.node) {
 		return ""
-	case *ast.LiteralNode:
-		return v.Value.Value
-	case ast.ScalarNode:
-		return v.GetToken().Value
 	}
-	return ""
+	return n.node.Value
 }
 
-// value strips anchors and tags, and follows aliases. Checks at parsing have
-// bounded both.
-func (n Node) value() ast.Node {
-	at := n.node
-	for {
-		switch v := at.(type) {
-		case nil:
-			return nil
-		case *ast.AliasNode:
-			at = n.doc.aliases[v]
-		case *ast.AnchorNode:
-			at = v.Value
-		case *ast.TagNode:
-			at = v.Value
-		default:
-			return at
-		}
-	}
-}
+func (n Node) is(kind yaml.Kind) bool { return n.node != nil && n.node.Kind == kind }

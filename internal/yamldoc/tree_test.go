@@ -59,7 +59,7 @@ func TestParseAll(t *testing.T) {
 	if got := docs[1].Root().Get("c"); got.Text() != "2" || got.Position().String() != "x.yaml:7:1" {
 		t.Errorf("got %q at %s", got.Text(), got.Position())
 	}
-	if _, err := ParseAll("x.yaml", []byte("a: 1\n---\nb: [")); err == nil || !strings.HasPrefix(err.Error(), "x.yaml:3:4: ") {
+	if _, err := ParseAll("x.yaml", []byte("a: 1\n---\nb: [c")); err == nil || !strings.HasPrefix(err.Error(), "x.yaml:3:4: ") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -65,7 +65,7 @@ func TestErrors(t *testing.T) {
 		{"owner: é\nretired:\n- {versions: [1], é: 2, raeson: b}\n", `x.yaml:3:19: unknown key "é": want one of reason, versions`},
 		{"retired:\n- {reason: é, raeson: b}\n", `x.yaml:2:16: unknown key "raeson": did you mean "reason"?`},
 		{"registry: {nmae: b}\n", `x.yaml:1:12: unknown key "nmae": did you mean "name"?`},
-		{"owner: a\nowner: b\n", `x.yaml:2:1: mapping key "owner" already defined at [1:1]`},
+		{"owner: a\nowner: b\n", `x.yaml:2:1: duplicate key "owner", first defined on line 1`},
 		{"rules: {a: loud}\n", `x.yaml:1:12: unknown severity "loud": want off, info, warning or error`},
 		{"versions: [1, two]\n", `x.yaml:1:15: want an integer, found "two"`},
 		{"versions: 1\n", `x.yaml:1:11: want a list, found an integer`},
@@ -73,21 +73,66 @@ func TestErrors(t *testing.T) {
 		{"rules: [a]\n", `x.yaml:1:8: want a mapping of keys to values, found a list`},
 		{"rules: {a: [off]}\n", `x.yaml:1:12: want a string, found a list`},
 		{"deprecated: maybe\n", `x.yaml:1:13: want true or false, found "maybe"`},
-		{"owner: [\n", `x.yaml:1:8: sequence end token ']' not found`},
+		{"owner: [a\n", `x.yaml:1:8: this list is not closed: want "," or "]" on line 2`},
+		{"owner: @pay\n", `x.yaml:1:8: a value that starts with this character must be in quotes`},
+		{"owner: \"pay\n", `x.yaml:1:8: the closing quote is missing`},
+		{"owner: a: b\n", `x.yaml:1:9: unexpected ":": check the indentation, or put the value in quotes`},
+		{"registry:\n\tname: a\n", `x.yaml:2:1: found a tab: indent with spaces`},
+		{"owner: a\nversions\nrules: {}\n", `x.yaml:2:1: want ":" after this key`},
+		{"registry: {<<: 1}\n", `x.yaml:1:16: want a mapping of keys to values, found an integer`},
 		{"owner: a\n---\nowner: b\n", `x.yaml:3:1: found a second document, want one`},
-		{"owner: *nobody\n", `x.yaml:1:9: alias of an anchor "nobody" that is not defined above`},
+		{"owner: *nobody\n", `x.yaml:1:8: alias of an anchor "nobody" that is not defined above`},
 		{"owner: \xff\n", `x.yaml:1:8: found invalid UTF-8`},
 		{"a: b\nowner: \x00\n", `x.yaml:2:8: found a NUL byte`},
-		{strings.Repeat("[", 101), `x.yaml:1:101: nested deeper than the limit of 100`},
-		{strings.Repeat("- ", 101) + "a", `x.yaml:1:201: nested deeper than the limit of 100`},
-		{strings.Repeat("#", MaxBytes+1), `x.yaml: 1048577 bytes are over the limit of 1048576 for one YAML file`},
-		{bomb(), `x.yaml:6:10: aliases expand to more than the limit of 200000 values`},
+		{strings.Repeat("[", 102) + strings.Repeat("]", 102), `x.yaml:1:102: nested deeper than the limit of 100`},
+		{strings.Repeat("- ", 101) + "a", `x.yaml:1:203: nested deeper than the limit of 100`},
+		{strings.Repeat("#", MaxBytes+1), `x.yaml:1:1: 1048577 bytes are over the limit of 1048576 for one YAML file`},
+		{bomb(), `x.yaml:6:18: aliases expand to more than the limit of 400000 values`},
 		{"a: &a [*a]\n", `x.yaml:1:8: nested deeper than the limit of 100`},
 	} {
 		err := Decode("x.yaml", []byte(test.text), new(settings))
 		var own *Error
 		if !errors.As(err, &own) || err.Error() != test.want {
 			t.Errorf("%.60q\n got %v\nwant %s", test.text, err, test.want)
+		}
+	}
+}
+
+// What a stored file means does not depend on the parser's defaults.
+func TestStoredMeanings(t *testing.T) {
+	type values struct {
+		Text  string
+		Count int
+		Map   map[string]string
+	}
+	for text, want := range map[string]values{
+		"text: off":                        {Text: "off"},
+		"text: yes":                        {Text: "yes"},
+		"text: True":                       {Text: "true"},
+		"text: 007":                        {Text: "7"},
+		"text: 008":                        {Text: "008"},
+		"text: '007'":                      {Text: "007"},
+		"text: 1.10":                       {Text: "1.1"},
+		"text: 123456e78901":               {Text: "123456e78901"},
+		"text: 2020-12":                    {Text: "2020-12"},
+		"text: 2020-12-01":                 {Text: "2020-12-01"},
+		"text: ~":                          {},
+		"count: 010":                       {Count: 8},
+		"count: '10'":                      {Count: 10},
+		"count: 1e3":                       {Count: 1000},
+		"text: \"a\x7f\u0085\u2028b\"":     {Text: "a\x7f\u0085\u2028b"},
+		`text: "\ud83d\ude00\ud83d\ude01"`: {Text: "\U0001F600\U0001F601"},
+		"count: 1\ntext: 'a'#comment":      {Text: "a", Count: 1},
+		"text:\na\ncount: 1":               {Text: "a", Count: 1},
+		"map:\n  \ta: b":                   {Map: map[string]string{"a": "b"}},
+		`{text:"a", count:2}`:              {Text: "a", Count: 2},
+		"{map:{a:b}}":                      {Map: map[string]string{"a": "b"}},
+		"map: {<<: {a: x, b: x}, b: y}":    {Map: map[string]string{"a": "x", "b": "y"}},
+		"map: {b: y, <<: {a: x, b: x}}":    {Map: map[string]string{"a": "x", "b": "x"}},
+	} {
+		var got values
+		if err := Decode("x.yaml", []byte(text), &got); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: got %+v, %v, want %+v", text, got, err, want)
 		}
 	}
 }

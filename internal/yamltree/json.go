@@ -18,7 +18,7 @@ func ToJSON(file string, raw []byte, limits Limits) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch second, err := t.nextDocument(); {
+	switch second, err := t.Next(); {
 	case err != nil:
 		return nil, err
 	case second != nil:

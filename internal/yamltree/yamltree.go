@@ -1,21 +1,15 @@
-// Package yamltree parses YAML that other tools also read, such as JSON Schemas
-// and OpenAPI documents, into a bounded tree with positions.
-//
-// It uses go.yaml.in/yaml, which accepts what libyaml accepts and takes linear
-// time. The parser of package yamldoc defines what stored configuration files
-// mean, but refuses some valid YAML and is quadratic in the keys of a mapping.
+// Package yamltree parses YAML into a bounded tree with positions, in linear time.
+// Schemas and OpenAPI documents are read from the tree; package yamldoc decodes
+// the tree into structs.
 package yamltree
 
 import (
 	"bytes"
-	"errors"
-	"fmt"
 	"io"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/textenc"
 )
 
@@ -26,14 +20,6 @@ type Limits struct {
 	Values int // keys and values, each alias counted as what it stands for
 }
 
-// An Error is a text that is not YAML, or is over a limit.
-type Error struct {
-	Position evctl.Position
-	Message  string
-}
-
-func (e *Error) Error() string { return e.Position.String() + ": " + e.Message }
-
 // A Tree is the first document of a file that is not empty. It has no duplicate
 // keys and no cycles of aliases.
 type Tree struct {
@@ -43,6 +29,7 @@ type Tree struct {
 	file    string
 	lines   [][]byte
 	limits  Limits
+	masked  bool
 	decoder *yaml.Decoder // at the next document
 }
 
@@ -52,37 +39,26 @@ func Parse(file string, raw []byte, limits Limits) (*Tree, error) {
 	text, err := textenc.ToUTF8(raw)
 	switch {
 	case err != nil:
-		return nil, t.errorAt(nil, "%v", err)
+		return nil, t.errorAfter(text, err.Error())
 	case len(text) > limits.Bytes:
 		return nil, t.errorAt(nil, "%d bytes are over the limit of %d for one YAML file", len(text), limits.Bytes)
 	case !utf8.Valid(text):
-		return nil, t.errorAt(nil, "found invalid UTF-8")
+		return nil, t.errorAfter(validPrefix(text), "found invalid UTF-8")
+	case bytes.IndexByte(text, 0) >= 0:
+		return nil, t.errorAfter(text[:bytes.IndexByte(text, 0)], "found a NUL byte")
 	}
 	t.lines = bytes.SplitAfter(text, []byte("\n"))
-	t.decoder = yaml.NewDecoder(bytes.NewReader(withoutVersion(text)))
-	if t.Root, err = t.nextDocument(); err == nil && t.Root != nil {
-		err = t.check(t.Root, 0)
+	if t.masked = bytes.ContainsFunc(text, needsMask); t.masked {
+		text = mask(text)
 	}
+	t.decoder = yaml.NewDecoder(bytes.NewReader(withoutVersion(text)))
+	t.Root, err = t.Next()
 	return t, err
 }
 
-// withoutVersion turns a %YAML directive into a comment: the parser refuses 1.2.
-func withoutVersion(text []byte) []byte {
-	offset := 0
-	for line := range bytes.Lines(text) {
-		if bytes.HasPrefix(line, []byte("%YAML ")) {
-			text = bytes.Clone(text)
-			text[offset] = '#'
-		} else if content := bytes.TrimSpace(line); len(content) > 0 && content[0] != '#' {
-			break
-		}
-		offset += len(line)
-	}
-	return text
-}
-
-// nextDocument skips empty documents, and returns nil at the end of the file.
-func (t *Tree) nextDocument() (*yaml.Node, error) {
+// Next returns the next document that is not empty, or nil at the end of the
+// file. The limits apply to all documents together.
+func (t *Tree) Next() (*yaml.Node, error) {
 	for {
 		var document yaml.Node
 		if err := t.decoder.Decode(&document); err == io.EOF {
@@ -91,7 +67,10 @@ func (t *Tree) nextDocument() (*yaml.Node, error) {
 			return nil, t.syntaxError(err)
 		}
 		if len(document.Content) > 0 && document.Content[0].Tag != "!!null" {
-			return document.Content[0], nil
+			if t.masked {
+				unmask(&document)
+			}
+			return document.Content[0], t.check(document.Content[0], 0)
 		}
 	}
 }
@@ -106,13 +85,17 @@ func (t *Tree) check(node *yaml.Node, depth int) error {
 		return t.errorAt(node, "nested deeper than the limit of %d", t.limits.Depth)
 	}
 	if node.Kind == yaml.AliasNode {
-		return t.check(node.Alias, depth+1)
+		err := t.check(node.Alias, depth+1)
+		if exceeded, ok := err.(*Error); ok {
+			exceeded.Position = t.Position(node)
+		}
+		return err
 	}
 	seen := map[string]int{}
 	for i, child := range node.Content {
 		if key := Resolve(child); node.Kind == yaml.MappingNode && i%2 == 0 {
 			if line, twice := seen[key.Value]; twice && key.Value != "<<" {
-				return t.errorAt(child, "key %q stands twice, first in line %d", key.Value, line)
+				return t.errorAt(child, "duplicate key %q, first defined on line %d", key.Value, line)
 			}
 			seen[key.Value] = child.Line
 		}
@@ -121,43 +104,6 @@ func (t *Tree) check(node *yaml.Node, depth int) error {
 		}
 	}
 	return nil
-}
-
-// syntaxError gives an error of the parser its position.
-func (t *Tree) syntaxError(err error) error {
-	if load, ok := errors.AsType[*yaml.LoadError](err); ok {
-		at := &yaml.Node{Line: load.Mark.Line, Column: load.Mark.Column}
-		return t.errorAt(at, "%s", load.Message)
-	}
-	return t.errorAt(nil, "%v", err)
-}
-
-func (t *Tree) errorAt(node *yaml.Node, format string, args ...any) error {
-	return &Error{t.Position(node), fmt.Sprintf(format, args...)}
-}
-
-// maxColumn is the last column that Position converts. Longer lines are
-// generated, and converting each of their columns would take quadratic time.
-const maxColumn = 1000
-
-// Position returns where a node starts, or the start of the file for nil. It
-// counts columns in bytes, up to maxColumn; the parser counts them in runes.
-func (t *Tree) Position(node *yaml.Node) evctl.Position {
-	if node == nil || node.Line == 0 {
-		return evctl.Position{File: t.file, Line: 1, Column: 1}
-	}
-	p := evctl.Position{File: t.file, Line: node.Line, Column: node.Column}
-	if node.Line > len(t.lines) || node.Column > maxColumn {
-		return p
-	}
-	line := t.lines[node.Line-1]
-	rest := line
-	for range node.Column - 1 {
-		_, size := utf8.DecodeRune(rest)
-		rest = rest[size:]
-	}
-	p.Column = len(line) - len(rest) + 1
-	return p
 }
 
 // Resolve follows aliases.
@@ -181,12 +127,9 @@ func eachEntry(node *yaml.Node, seen map[string]bool, visit func(key, value *yam
 	var merged []*yaml.Node
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		key, value := Resolve(node.Content[i]), Resolve(node.Content[i+1])
-		switch {
-		case key.Tag == "!!merge" && value.Kind == yaml.SequenceNode:
-			merged = append(merged, value.Content...)
-		case key.Tag == "!!merge":
-			merged = append(merged, value)
-		case !seen[key.Value]:
+		if sources, merges := Merged(key, value); merges {
+			merged = append(merged, sources...)
+		} else if !seen[key.Value] {
 			seen[key.Value] = true
 			visit(key, value)
 		}
@@ -194,4 +137,15 @@ func eachEntry(node *yaml.Node, seen map[string]bool, visit func(key, value *yam
 	for _, m := range merged {
 		eachEntry(Resolve(m), seen, visit)
 	}
+}
+
+// Merged returns the nodes that a member of a mapping merges, if its key is <<.
+func Merged(key, value *yaml.Node) (sources []*yaml.Node, merges bool) {
+	if Resolve(key).Tag != "!!merge" {
+		return nil, false
+	}
+	if value = Resolve(value); value.Kind == yaml.SequenceNode {
+		return value.Content, true
+	}
+	return []*yaml.Node{value}, true
 }
