@@ -55,10 +55,10 @@ func (b bundled) options() Options {
 	}
 }
 
-// WriteBundle writes all schemas in fsys, laid out as for FromFS, to one file for
-// go:embed. The bundle includes the options Semantics, Policies, Registry, Version,
-// MaxBytes and Rules, the registry ids of the schemas in named, and a checksum. The
-// same input always gives the same bytes.
+// WriteBundle writes all schemas in fsys, laid out as for FromFS, to one file that a
+// program can embed. The bundle includes the options Semantics, Policies, Registry,
+// Version, MaxBytes and Rules, the registry ids of the schemas in named, and a
+// checksum. The same input always gives the same bytes.
 func WriteBundle(fsys fs.FS, o Options, named ...*evctl.Schema) ([]byte, error) {
 	b := bundler{sum: sha256.New()}
 	b.zip = zip.NewWriter(&b.out)
