@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -82,14 +83,15 @@ type batchLine struct {
 }
 
 func (d *Decider) work(ctx context.Context, lines <-chan batchLine, spare chan<- []byte) {
-	var latest []byte
+	var room, latest []byte
 	for line := range lines {
 		if line.err != nil {
 			line.slot <- unreadable(nil, line.err)
 			continue
 		}
 		start := time.Now()
-		if c, err := readCase(line.text, latest); err != nil {
+		room = slices.Grow(room, len(line.text))
+		if c, err := readCase(line.text, room, latest); err != nil {
 			line.slot <- unreadable(c.id, err)
 		} else {
 			line.slot <- d.answer(ctx, c, start)

@@ -88,7 +88,7 @@ func FuzzReadCase(f *testing.F) {
 	f.Add([]byte(`{"id":"a","format":"avro","old":"\"int\"","new":"\"long\"","mode":"BACKWARD_ALL","refs":{"old":{"x":"{}"}}}`))
 	f.Add([]byte(`{"id":[1],"format":"json","history":["{}"],"new":"{}","draft":"draft-07","formats":"assert"}`))
 	f.Fuzz(func(t *testing.T, line []byte) {
-		c, err := readCase(line, nil)
+		c, err := readCase(line, nil, nil)
 		if !json.Valid(c.id) {
 			t.Errorf("the id %q is no JSON", c.id)
 		}

@@ -17,11 +17,11 @@ type batchCase struct {
 }
 
 // readCase reads one line. The case has its id even if the error says that the
-// rest is unusable. It does not retain line.
+// rest is unusable. It holds on to neither line nor room, which is overwritten.
 // Of a text that is the latest one, as along a history, it makes no copy.
-func readCase(line, latest []byte) (batchCase, error) {
+func readCase(line, room, latest []byte) (batchCase, error) {
 	c := batchCase{id: json.RawMessage("null")}
-	doc, err := jsondoc.Parse("", line)
+	doc, err := jsondoc.Borrow("", line, room)
 	if err != nil {
 		return c, fmt.Errorf("not a JSON object: %w", err)
 	}

@@ -40,7 +40,7 @@ func judge(t *testing.T, files map[string][]byte) []evctl.Finding {
 }
 
 func judgeCase(line []byte) []evctl.Finding {
-	if _, err := readCase(line, nil); err != nil {
+	if _, err := readCase(line, nil, nil); err != nil {
 		f := parse.BatchCase.At(evctl.Position{File: "case.json"}, "%v", err)
 		return []evctl.Finding{f}
 	}

@@ -13,17 +13,21 @@ type index struct {
 	slots   []uint32 // 1 + the number of a member, or 0; a power of two of them, less than half taken
 }
 
-// newIndex indexes members, whose names are distinct.
-func newIndex(members []Member) *index {
+// newIndex indexes members; it reports whether their names are distinct.
+func newIndex(members []Member) (x *index, distinct bool) {
 	size := 4
 	for size <= 2*len(members) {
 		size *= 2
 	}
-	x := &index{members: members, seed: maphash.MakeSeed(), slots: make([]uint32, size)}
+	x = &index{members: members, seed: maphash.MakeSeed(), slots: make([]uint32, size)}
 	for i, m := range members {
-		*x.slot(m.Name) = uint32(i) + 1
+		slot := x.slot(m.Name)
+		if *slot != 0 {
+			return nil, false
+		}
+		*slot = uint32(i) + 1
 	}
-	return x
+	return x, true
 }
 
 // slot returns the slot of the member of this name, or the free one for it.
@@ -46,4 +50,21 @@ func (x *index) member(name string) *Member {
 // of reports whether the index was made for these very members.
 func (x *index) of(members []Member) bool {
 	return x != nil && len(members) == len(x.members) && &members[0] == &x.members[0]
+}
+
+// indexed indexes the members if they are many; it reports whether their names
+// are distinct.
+func (n *Node) indexed() (distinct bool) {
+	if len(n.Members) >= indexFrom {
+		n.index, distinct = newIndex(n.Members)
+		return distinct
+	}
+	for i := range n.Members {
+		for j := range i {
+			if n.Members[i].Name == n.Members[j].Name {
+				return false
+			}
+		}
+	}
+	return true
 }

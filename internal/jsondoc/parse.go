@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -51,6 +50,17 @@ var bom = []byte("\xef\xbb\xbf")
 
 // Parse reads one JSON text of at most MaxBytes and MaxDepth.
 func Parse(file string, text []byte) (*Document, error) {
+	return parse(file, text, func(b []byte) string { return string(b) }, nil)
+}
+
+// Borrow is Parse without a copy: the strings of the document are parts of text
+// or, if they have escapes, of room, which may be nil. Neither may change while
+// one of the strings is in use.
+func Borrow(file string, text, room []byte) (*Document, error) {
+	return parse(file, text, view, room[:0])
+}
+
+func parse(file string, text []byte, source func([]byte) string, room []byte) (*Document, error) {
 	d := &Document{File: file, Text: text}
 	if len(text) > MaxBytes {
 		return nil, &Error{evctl.Position{File: file}, fmt.Sprintf("size of %d bytes exceeds the limit of %d for a JSON document", len(text), MaxBytes)}
@@ -58,8 +68,21 @@ func Parse(file string, text []byte) (*Document, error) {
 	if bytes.HasPrefix(text, bom) {
 		return nil, d.errorAt(0, "found a byte order mark, want JSON: save the file as UTF-8 without BOM")
 	}
-	d.source = string(text)
-	p := parser{doc: d, dec: jsontext.NewDecoder(bytes.NewBuffer(text))}
+	d.source = source(text)
+	if d.Root, d.Values = scan(text, d.source, room); d.Root != nil {
+		return d, nil
+	}
+	var err error
+	if d.Root, err = decode(d); err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+// decode reads the document's text with a decoder that says what is wrong, and
+// where, in what scan would not read.
+func decode(d *Document) (*Node, error) {
+	p := parser{doc: d, dec: jsontext.NewDecoder(bytes.NewBuffer(d.Text))}
 	root, err := p.value(0)
 	if err != nil {
 		return nil, p.wrap(err)
@@ -67,8 +90,7 @@ func Parse(file string, text []byte) (*Document, error) {
 	if _, err := p.dec.ReadToken(); err != io.EOF {
 		return nil, d.errorAt(d.skipSpace(root.End), "unexpected text after the end of the JSON value")
 	}
-	d.Root = root
-	return d, nil
+	return root, nil
 }
 
 type parser struct {
@@ -80,7 +102,6 @@ func (p *parser) value(depth int) (*Node, error) {
 	if depth > MaxDepth {
 		return nil, p.doc.errorAt(int(p.dec.InputOffset()), fmt.Sprintf("nesting depth exceeds the limit of %d", MaxDepth))
 	}
-	from := int(p.dec.InputOffset())
 	tok, err := p.dec.ReadToken()
 	if err != nil {
 		return nil, err
@@ -97,8 +118,8 @@ func (p *parser) value(depth int) (*Node, error) {
 		n.Kind, n.Text = Number, tok.String()
 		n.Start = n.End - len(n.Text)
 	case '"':
-		n.Kind = String
-		n.Text, n.Start = p.text(tok, from)
+		n.Kind, n.Text = String, tok.String()
+		n.Start = p.doc.stringStart(n.End)
 	case '[':
 		n.Kind, n.Start = Array, n.End-1
 		err = p.items(n, depth)
@@ -109,16 +130,6 @@ func (p *parser) value(depth int) (*Node, error) {
 		err = io.ErrUnexpectedEOF
 	}
 	return n, err
-}
-
-// text returns the string token just read, and the offset of its opening quote,
-// which is the first one after from. A string without escapes is not copied.
-func (p *parser) text(tok jsontext.Token, from int) (text string, start int) {
-	start = from + strings.IndexByte(p.doc.source[from:], '"')
-	if text = p.doc.source[start+1 : p.dec.InputOffset()-1]; strings.Contains(text, `\`) {
-		text = tok.String()
-	}
-	return text, start
 }
 
 func (p *parser) items(n *Node, depth int) error {
@@ -136,21 +147,18 @@ func (p *parser) items(n *Node, depth int) error {
 
 func (p *parser) members(n *Node, depth int) error {
 	for p.dec.PeekKind() != '}' {
-		from := int(p.dec.InputOffset())
-		tok, err := p.dec.ReadToken()
+		name, err := p.value(depth + 1)
 		if err != nil {
 			return err
 		}
-		name, _ := p.text(tok, from)
+		p.doc.Values-- // a name is none
 		value, err := p.value(depth + 1)
 		if err != nil {
 			return err
 		}
-		n.Members = append(n.Members, Member{Name: name, Value: value})
+		n.Members = append(n.Members, Member{Name: name.Text, Value: value})
 	}
-	if len(n.Members) >= indexFrom {
-		n.index = newIndex(n.Members)
-	}
+	n.indexed()
 	_, err := p.dec.ReadToken()
 	n.End = int(p.dec.InputOffset())
 	return err

@@ -74,12 +74,6 @@ func TestMembersOfLargeObjects(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(`{"a":[1,"\u00e9",null,true,{"b":1e400}]}`))
 	f.Add([]byte("[\n"))
-	for _, text := range []string{
-		`{"a":[1,-0.5e+3,true,false,null,"x"],"b":{"":{}}}`, `"\u00e9\ud83d\ude00\\\"\/\b\f\n\r\t"`, `"\ud800"`, ` [ ] `,
-		`{"a":1,"\u0061":2}`, `01`, `-`, `1.`, `[1,]`, `{"a":1,}`, `nul`, "\"\xff\"", "\"\x01\"", `[[[]]] x`, "\ufeff1",
-	} {
-		f.Add([]byte(text))
-	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		doc, err := Parse("x", text)
 		if err != nil {
@@ -92,23 +86,63 @@ func FuzzParse(f *testing.F) {
 		if err != nil || string(again.Root.Canonical()) != string(doc.Root.Canonical()) {
 			t.Fatalf("canonical form is not stable: %v", err)
 		}
-		checkSpans(t, doc, doc.Root)
 	})
 }
 
-// checkSpans checks each string and member name against what encoding/json reads
-// at its offsets.
-func checkSpans(t *testing.T, d *Document, n *Node) {
-	t.Helper()
-	var want string
-	if n.Kind == String && (json.Unmarshal(d.Text[n.Start:n.End], &want) != nil || n.Text != want) {
-		t.Fatalf("the string %q spans %q", n.Text, d.Text[n.Start:n.End])
+func FuzzScan(f *testing.F) {
+	for _, text := range []string{
+		`{"a":[1,-0.5e+3,true,false,null,"x"],"b":{"":{}}}`, `"\u00e9\ud83d\ude00\\\"\/\b\f\n\r\t"`, `"\ud800"`, ` [ ] `,
+		`{"a":1,"\u0061":2}`, `01`, `-`, `1.`, `[1,]`, `{"a":1,}`, `nul`, "\"\xff\"", "\"\x01\"", `[[[]]] x`, "\ufeff1",
+	} {
+		f.Add([]byte(text))
 	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		fast, values := scan(text, string(text), nil)
+		d := &Document{Text: text}
+		slow, err := decode(d)
+		switch {
+		case fast != nil && err != nil:
+			t.Fatalf("scanned %q, which is no JSON: %v", text, err)
+		case fast == nil && err == nil:
+			t.Fatalf("did not scan %q", text)
+		case fast != nil && values != d.Values:
+			t.Fatalf("scanned %d values of %q, decoded %d", values, text, d.Values)
+		case fast != nil:
+			same(t, fast, slow)
+			sameKeys(t, d, fast)
+		}
+	})
+}
+
+// same fails unless two trees are equal, with their places.
+func same(t *testing.T, a, b *Node) {
+	t.Helper()
+	if a.Kind != b.Kind || a.Ordinal != b.Ordinal || a.Start != b.Start || a.End != b.End || a.Bool != b.Bool || a.Text != b.Text ||
+		len(a.Items) != len(b.Items) || len(a.Members) != len(b.Members) {
+		t.Fatalf("scanned %+v, decoded %+v", a, b)
+	}
+	for i := range a.Items {
+		same(t, a.Items[i], b.Items[i])
+	}
+	for i, m := range a.Members {
+		if m.Name != b.Members[i].Name {
+			t.Fatalf("scanned the name %q, decoded %q", m.Name, b.Members[i].Name)
+		}
+		same(t, m.Value, b.Members[i].Value)
+	}
+}
+
+// sameKeys fails unless each name stands where Key says.
+func sameKeys(t *testing.T, d *Document, n *Node) {
+	t.Helper()
 	for _, item := range n.Items {
-		checkSpans(t, d, item)
+		sameKeys(t, d, item)
 	}
 	for _, m := range n.Members {
-		checkSpans(t, d, d.Key(m))
-		checkSpans(t, d, m.Value)
+		key := d.Key(m)
+		if name, _ := scan(d.Text[key.Start:key.End], string(d.Text[key.Start:key.End]), nil); name == nil || name.Text != m.Name {
+			t.Fatalf("the key of %q spans %q", m.Name, d.Text[key.Start:key.End])
+		}
+		sameKeys(t, d, m.Value)
 	}
 }

@@ -75,7 +75,7 @@ type compiler struct {
 
 // Parse reads a schema's text. The error is a *[Problem].
 func Parse(s *evctl.Schema) (*jsondoc.Document, error) {
-	doc, err := jsondoc.Parse(s.File, s.Text)
+	doc, err := jsondoc.Borrow(s.File, s.Text, nil)
 	if err != nil {
 		var syntax *jsondoc.Error
 		errors.As(err, &syntax)

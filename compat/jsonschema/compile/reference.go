@@ -14,7 +14,7 @@ import (
 
 // load parses a document and records its resources.
 func (c *compiler) load(s *evctl.Schema, base string) (place, error) {
-	doc, err := jsondoc.Parse(s.File, s.Text)
+	doc, err := jsondoc.Borrow(s.File, s.Text, nil)
 	if err != nil {
 		return place{}, err
 	}
