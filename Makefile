@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -57,6 +57,9 @@ bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 
 bench-lint: ## evctl lint beside go vet and staticcheck, on repositories that tests/lint/fetch.sh gets and on this one; takes minutes
 	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run CorpusBench ./lint
+
+bench-scale: build ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes
+	cd tests && EVCTL=$(CURDIR)/bin/evctl go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./scale
 
 verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; needs the corpus
 	@sh tests/released/verdicts.sh

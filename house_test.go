@@ -99,6 +99,7 @@ var homes = map[string][]string{
 	"github.com/bufbuild/protocompile":      {"internal/protobuf"},
 	"github.com/go-json-experiment/json":    {"internal/jsondoc"},
 	"go.yaml.in/yaml":                       {"internal/yamltree", "internal/yamldoc", "internal/openapi"},
+	"github.com/gofrs/flock":                {"internal/filelock"},
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz"},
 	"github.com/aws":                        {"registry/glue"},
 	"github.com/prometheus":                 {"envelope/prommetrics"},

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 )
 
 // settle is what becomes of findings once they are collected: severities of
@@ -49,6 +50,13 @@ func (r *run) complete(rule string) bool {
 // baseline marks known findings and, if asked to, writes the file.
 func (r *run) baseline(found []evctl.Finding) error {
 	name := r.config.BaselineFile()
+	if r.options.WriteBaseline {
+		unlock, err := filelock.Lock(filepath.Join(r.config.Root, filepath.FromSlash(name)))
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
 	now, err := readBaseline(r.scope.current, name)
 	if err != nil {
 		return err
@@ -106,8 +114,12 @@ func (r *run) writeBaseline(name string, found []evctl.Finding, now, before *bas
 	if old != nil {
 		next = old.Shrink(found, r.complete)
 	}
+	text := next.Text()
+	if _, err := baseline.Parse(name, text); err != nil {
+		return nil, fmt.Errorf("the baseline was not written, because it could not be read back: %v", err)
+	}
 	r.notes = append(r.notes, grown(name, old, next))
-	return next, atomicfile.Write(filepath.Join(r.config.Root, filepath.FromSlash(name)), next.Text(), 0o644)
+	return next, atomicfile.Write(filepath.Join(r.config.Root, filepath.FromSlash(name)), text, 0o644)
 }
 
 func grown(name string, old, next *baseline.File) string {

@@ -43,7 +43,7 @@ type document struct {
 
 // Parse reads a baseline. The error is a [*yamldoc.Error].
 func Parse(name string, text []byte) (*File, error) {
-	doc, err := yamldoc.Parse(name, text)
+	doc, err := yamldoc.ParseLarge(name, text)
 	if err != nil {
 		return nil, err
 	}
@@ -107,22 +107,21 @@ func (f *File) Honoured(base *File) *File {
 	if base == nil {
 		return f
 	}
-	return &File{slices.DeleteFunc(slices.Clone(base.Entries), func(e Entry) bool { return f.find(e.ID) == nil })}
+	listed := f.byID()
+	return &File{slices.DeleteFunc(slices.Clone(base.Entries), func(e Entry) bool { return listed[e.ID] == nil })}
 }
 
-func (f *File) find(id string) *Entry {
-	if i := slices.IndexFunc(f.Entries, func(e Entry) bool { return e.ID == id }); i >= 0 {
-		return &f.Entries[i]
+func (f *File) byID() map[string]*Entry {
+	entries := make(map[string]*Entry, len(f.Entries))
+	for i := range f.Entries {
+		entries[f.Entries[i].ID] = &f.Entries[i]
 	}
-	return nil
+	return entries
 }
 
 // Mark marks the findings that are listed and that no exception waives.
 func (f *File) Mark(findings []evctl.Finding) {
-	known := map[string]*Entry{}
-	for i := range f.Entries {
-		known[f.Entries[i].ID] = &f.Entries[i]
-	}
+	known := f.byID()
 	for i := range findings {
 		if findings[i].Waived() {
 			continue

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"io"
 	"time"
 )
@@ -17,6 +18,7 @@ type app struct {
 	quiet   bool
 	verbose bool
 
-	release func() // of the timer behind --timeout
-	started bool   // the command line was understood; errors are the command's from here on
+	ctx     context.Context // of the command, once it has started
+	release func()          // of the timer behind --timeout
+	started bool            // the command line was understood; errors are the command's from here on
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -38,7 +39,7 @@ func (a *app) exceptionsPrune(ctx context.Context, remove bool) error {
 	done := a.progress("checking")
 	r, err := ci.Run(ctx, ci.Options{Config: conf, All: true, Now: now, Tool: tool()})
 	done()
-	if err != nil {
+	if err := cmp.Or(err, ctx.Err()); err != nil { // after an incomplete check, exceptions only seem unused
 		return err
 	}
 	pruned, err := exceptionStore(conf).Prune(r.Findings, remove, now)

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/atomicfile"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output"
 )
@@ -39,20 +42,29 @@ func usage(hint, format string, args ...any) error {
 
 // exit prints an error with its hints and returns the code it stands for.
 func (a *app) exit(ctx context.Context, err error) int {
+	reported := errors.Is(err, errFindings) || errors.Is(err, errInvalid)
 	switch {
+	case err != nil && ctx.Err() != nil:
+		fmt.Fprintln(a.stderr, "evctl: interrupted")
+		return exitInterrupted
+	case reported && a.stopped() != nil: // the findings may be an effect of stopping
+		return a.timedOut(a.stopped())
+	case err != nil && a.stopped() != nil, errors.Is(err, context.DeadlineExceeded):
+		return a.timedOut(err)
+	case (err == nil || reported) && writeError(a.stdout) != nil:
+		a.complain(writeError(a.stdout))
+		return ci.ExitNotRun
 	case err == nil:
 		return ci.ExitClean
 	case errors.Is(err, errFindings):
 		return ci.ExitFindings
 	case errors.Is(err, errInvalid):
 		return ci.ExitUsage
-	case ctx.Err() != nil:
-		fmt.Fprintln(a.stderr, "evctl: interrupted")
-		return exitInterrupted
-	case errors.Is(err, context.DeadlineExceeded):
-		err = fmt.Errorf("timed out after %s: %w", a.timeout, err)
 	}
 	a.complain(err)
+	if isWriteFailure(err) {
+		return ci.ExitNotRun
+	}
 	var mistake *usageError
 	var target *output.Error
 	if !a.started || errors.As(err, &mistake) || errors.As(err, &target) {
@@ -60,9 +72,41 @@ func (a *app) exit(ctx context.Context, err error) int {
 	}
 	code := ci.ExitCode(report.Report{}, err, config.FailOn{})
 	if code == ci.ExitNotRun {
-		fmt.Fprintln(a.stderr, "  the check did not run; this is not a pass")
+		fmt.Fprintln(a.stderr, notAPass)
 	}
 	return code
+}
+
+const notAPass = "  the check did not run; this is not a pass"
+
+// isWriteFailure reports whether a file could not be written. A wrong path in
+// --format is a usage error instead.
+func isWriteFailure(err error) bool {
+	_, failed := errors.AsType[*atomicfile.Error](err)
+	return failed || slices.ContainsFunc([]error{syscall.ENOSPC, syscall.EDQUOT, syscall.EFBIG, syscall.EIO, syscall.EROFS},
+		func(cause error) bool { return errors.Is(err, cause) })
+}
+
+// A checkedWriter remembers its first error, so that a command whose output was
+// lost does not succeed.
+type checkedWriter struct {
+	io.Writer
+	err error
+}
+
+func (w *checkedWriter) Write(p []byte) (int, error) {
+	n, err := w.Writer.Write(p)
+	if err != nil && w.err == nil {
+		w.err = err
+	}
+	return n, err
+}
+
+func writeError(w io.Writer) error {
+	if checked, ok := w.(*checkedWriter); ok {
+		return checked.err
+	}
+	return nil
 }
 
 // complain prints an error, a line for each of those joined, and the way out.

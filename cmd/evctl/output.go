@@ -33,5 +33,8 @@ func parseOutputs(values []string) ([]output.Target, error) { return formats.Par
 
 // print writes a report of findings to the targets that parseOutputs returned.
 func (a *app) print(r *report.Report, targets []output.Target, style report.Style) error {
+	if err := a.stopped(); err != nil { // the report may be incomplete
+		return err
+	}
 	return formats.Findings().Write(a.stdout, a.dir, targets, r, style)
 }

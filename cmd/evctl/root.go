@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -78,10 +77,9 @@ func (a *app) start(cmd *cobra.Command, _ []string) error {
 	}
 	a.started = true
 	if a.timeout > 0 && (cmd.Flags().Changed("timeout") || !streams(cmd)) {
-		ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
-		a.release = cancel
-		cmd.SetContext(ctx)
+		cmd.SetContext(a.withTimeout(cmd.Context()))
 	}
+	a.ctx = cmd.Context()
 	return nil
 }
 

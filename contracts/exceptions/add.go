@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 )
 
 // A Filing is a request for an exception.
@@ -41,8 +42,13 @@ func (f *File) Renew(filing Filing) (Filing, error) {
 
 // Add files a pending exception at the end of the file named path, which it
 // makes if need be, and returns the new id. Everything that is in the file
-// stays as it is; the file is replaced as a whole or not at all.
+// stays as it is; the file is replaced as a whole or not at all, under a lock.
 func Add(path string, filing Filing, now time.Time, resolve func(string) (string, bool)) (string, error) {
+	unlock, err := filelock.Lock(path)
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
 	old, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
@@ -77,6 +83,9 @@ func appendEntry(name string, text []byte, filing Filing, now time.Time, resolve
 			mark = "- "
 		}
 		out += indent + mark + line + newline
+	}
+	if err := checkSize(out); err != nil {
+		return nil, "", err
 	}
 	after, err := Parse(name, []byte(out), resolve)
 	switch {

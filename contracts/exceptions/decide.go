@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 )
 
 // A Ruling is what the approvers say about a pending exception.
@@ -22,6 +23,11 @@ type Ruling struct {
 // it is then. Only a pending exception can be decided, by an approver other
 // than its owner. Lines about anything else stay as they are.
 func Decide(path, id string, ruling Ruling, now time.Time, resolve func(string) (string, bool)) (Exception, error) {
+	unlock, err := filelock.Lock(path)
+	if err != nil {
+		return Exception{}, err
+	}
+	defer unlock()
 	old, err := os.ReadFile(path)
 	if err != nil {
 		return Exception{}, err
@@ -34,7 +40,7 @@ func Decide(path, id string, ruling Ruling, now time.Time, resolve func(string) 
 }
 
 func decide(name, text, id string, ruling Ruling, now time.Time, resolve func(string) (string, bool)) (string, Exception, error) {
-	file, err := Parse(name, []byte(text), resolve)
+	file, editor, err := openEditor(name, text, resolve)
 	if err != nil {
 		return "", Exception{}, err
 	}
@@ -45,16 +51,14 @@ func decide(name, text, id string, ruling Ruling, now time.Time, resolve func(st
 	if err := e.decide(ruling, now); err != nil {
 		return "", Exception{}, err
 	}
-	keys := [][2]string{{"decision", string(e.Decision)}, {"decided_at", format(e.DecidedAt)}, {"approver", strconv.Quote(e.Approver)}}
+	editor.set(id, "decision", string(e.Decision))
+	editor.set(id, "decided_at", format(e.DecidedAt))
+	editor.set(id, "approver", strconv.Quote(e.Approver))
 	if e.Decision == Approved {
-		keys = append(keys, [2]string{"expires_at", format(e.ExpiresAt)})
+		editor.set(id, "expires_at", format(e.ExpiresAt))
 	}
-	for _, key := range keys {
-		entry, err := findEntry(name, text, id)
-		if err != nil {
-			return "", Exception{}, err
-		}
-		text = entry.set(key[0], key[1])
+	if text, err = editor.result(); err != nil {
+		return "", Exception{}, err
 	}
 	return text, *e, verify(name, text, file.Exceptions, len(file.faults), resolve)
 }

@@ -1,11 +1,13 @@
 package exceptions
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/yamldoc"
@@ -18,71 +20,106 @@ var errShape = errors.New("cannot edit the exceptions file: each entry must star
 // it that the entry has.
 var keyOrder = []string{"id", "rules", "match", "reason", "owner", "filed_at", "decision", "decided_at", "approver", "expires_at", "renews", "closed_at"}
 
-// An entryText is one entry of the file as text.
-type entryText struct {
-	text string // of the whole file
-	node yamldoc.Node
-	flow bool // {…}
+// An editor collects changes to the entries of a file and applies them in one
+// pass. All positions refer to the original text.
+type editor struct {
+	text    string
+	newline string
+	lines   []int                   // where each line starts, then the end of the text
+	entries map[string]yamldoc.Node // by id
+	edits   []edit
 }
 
-// findEntry returns the entry with an id.
-func findEntry(name, text, id string) (entryText, error) {
-	doc, err := yamldoc.Parse(name, []byte(text))
+// An edit replaces a range of bytes.
+type edit struct {
+	start, end int
+	text       string
+}
+
+// openEditor parses a file for editing.
+func openEditor(name, text string, resolve func(string) (string, bool)) (*File, *editor, error) {
+	doc, err := yamldoc.ParseLarge(name, []byte(text))
 	if err != nil {
-		return entryText{}, err
+		return nil, nil, err
 	}
-	for _, node := range doc.Root().Get("exceptions").Items() {
-		if node.Get("id").Text() == id {
-			e := entryText{text: text, node: node}
-			e.flow = strings.HasPrefix(text[e.offset(node.Position()):], "{")
-			return e, nil
+	file, err := decode(name, doc, resolve)
+	if err != nil {
+		return nil, nil, err
+	}
+	e := &editor{text: text, newline: newlineOf(text), lines: []int{0}, entries: map[string]yamldoc.Node{}}
+	for line := range strings.Lines(text) {
+		e.lines = append(e.lines, e.lines[len(e.lines)-1]+len(line))
+	}
+	e.lines[0] = len(text) - len(strings.TrimPrefix(text, "\ufeff"))
+	for _, node := range slices.Backward(doc.Root().Get("exceptions").Items()) { // the first of an id wins
+		e.entries[node.Get("id").Text()] = node
+	}
+	return file, e, nil
+}
+
+// result returns the text with all edits applied.
+func (e *editor) result() (string, error) {
+	if !utf8.ValidString(e.text) {
+		return "", errors.New("cannot edit the exceptions file: save it as UTF-8")
+	}
+	slices.SortStableFunc(e.edits, func(a, b edit) int { return cmp.Compare(a.start, b.start) })
+	var out strings.Builder
+	done := 0
+	for _, edit := range e.edits {
+		if edit.start < done { // entries share text through an alias
+			return "", errShape
 		}
+		out.WriteString(e.text[done:edit.start])
+		out.WriteString(edit.text)
+		done = edit.end
 	}
-	return entryText{}, fmt.Errorf("exception %s not found", id)
+	out.WriteString(e.text[done:])
+	return out.String(), nil
 }
 
 // offset returns where a position is, in bytes.
-func (e entryText) offset(p evctl.Position) int {
-	at := 0
-	for range p.Line - 1 {
-		at += strings.IndexByte(e.text[at:], '\n') + 1
+func (e *editor) offset(p evctl.Position) int {
+	if p.Line < 1 || p.Line >= len(e.lines) {
+		return len(e.text)
 	}
-	return at + p.Column - 1
+	return min(e.lines[p.Line-1]+p.Column-1, len(e.text))
 }
 
-// set returns the file with a key of the entry set to a plain or quoted scalar.
-// The key that it replaces or follows must be one, too.
-func (e entryText) set(key, value string) string {
-	if node := e.node.Get(key); node.Exists() {
-		start, end := e.span(key)
-		if e.text[start-1] == ':' { // a key without a value
+// line returns a line with its ending, counted from 0.
+func (e *editor) line(i int) string { return e.text[e.lines[i]:e.lines[i+1]] }
+
+// set sets a key of an entry to a plain or quoted scalar. The key that it
+// replaces or follows must be one, too. Set an entry's keys in keyOrder.
+func (e *editor) set(id, key, value string) {
+	entry := e.entries[id]
+	flow := strings.HasPrefix(e.text[e.offset(entry.Position()):], "{")
+	if member := entry.Get(key); member.Exists() {
+		start, end := e.span(member, flow)
+		if strings.HasSuffix(e.text[:start], ":") { // a key without a value
 			value = " " + value
 		}
-		return e.text[:start] + value + e.text[end:]
+		e.edits = append(e.edits, edit{start, end, value})
+		return
 	}
-	after := keyOrder[0]
-	for _, k := range keyOrder[:slices.Index(keyOrder, key)] {
-		if e.node.Get(k).Exists() {
-			after = k
+	var previous yamldoc.Node
+	for _, k := range slices.Backward(keyOrder[:slices.Index(keyOrder, key)]) {
+		if previous = entry.Get(k); previous.Exists() {
+			break
 		}
 	}
-	_, end := e.span(after)
-	if e.flow {
-		return e.text[:end] + ", " + key + ": " + value + e.text[end:]
+	_, end := e.span(previous, flow)
+	separator := ", "
+	if !flow {
+		rest, _, _ := strings.Cut(e.text[end:], "\n")
+		end += len(strings.TrimSuffix(rest, "\r"))
+		separator = e.newline + strings.Repeat(" ", max(entry.Position().Column-1, 0))
 	}
-	newline := newlineOf(e.text)
-	if n := strings.Index(e.text[end:], newline); n >= 0 {
-		end += n
-	} else {
-		end = len(e.text)
-	}
-	indent := strings.Repeat(" ", e.node.Position().Column-1)
-	return e.text[:end] + newline + indent + key + ": " + value + e.text[end:]
+	e.edits = append(e.edits, edit{end, end, separator + key + ": " + value})
 }
 
-// span returns where the scalar of a key starts and ends.
-func (e entryText) span(key string) (start, end int) {
-	start = e.offset(e.node.Get(key).Position())
+// span returns where the scalar of a member starts and ends.
+func (e *editor) span(member yamldoc.Node, flow bool) (start, end int) {
+	start = e.offset(member.Position())
 	start += strings.IndexByte(e.text[start:], ':') + 1
 	start += len(e.text[start:]) - len(strings.TrimLeft(e.text[start:], " "))
 	rest := e.text[start:]
@@ -90,7 +127,7 @@ func (e entryText) span(key string) (start, end int) {
 		return start, start + endOfQuoted(rest, quote)
 	}
 	stops := "\n"
-	if e.flow {
+	if flow {
 		stops = "\n,}"
 	}
 	if n := strings.IndexAny(rest, stops); n >= 0 {
@@ -115,40 +152,55 @@ func endOfQuoted(text, quote string) int {
 	return len(text)
 }
 
-// replace returns the file with one comment in place of the entry's lines.
-// Comments in the entry and after it stay.
-func (e entryText) replace(comment string) (string, error) {
-	lines := strings.SplitAfter(e.text, "\n")
-	first := e.node.Position().Line - 1
-	before := lines[first][:e.node.Position().Column-1]
+// replace puts one comment in place of an entry's lines. Comments in the entry
+// and after it stay.
+func (e *editor) replace(id, comment string) error {
+	at := e.entries[id].Position()
+	first, count := at.Line-1, len(e.lines)-1
+	if first < 0 || first >= count {
+		return errShape
+	}
+	before := e.text[e.lines[first]:e.offset(at)]
 	if strings.TrimSpace(before) != "-" {
-		return "", errShape
+		return errShape
 	}
 	dash := strings.Index(before, "-")
 	last := first
-	for i := first + 1; i < len(lines); i++ {
-		text := strings.TrimSpace(lines[i])
-		if text == "" || strings.HasPrefix(text, "#") {
+	for i := first + 1; i < count; i++ {
+		line := e.line(i)
+		if text := strings.TrimSpace(line); text == "" || strings.HasPrefix(text, "#") {
 			continue
 		}
-		if len(lines[i])-len(strings.TrimLeft(lines[i], " ")) <= dash {
+		if len(line)-len(strings.TrimLeft(line, " ")) <= dash {
 			break
 		}
 		last = i
 	}
 	indent := strings.Repeat(" ", dash)
-	ending := lines[last][len(strings.TrimRight(lines[last], "\r\n")):]
+	ending := e.line(last)[len(strings.TrimRight(e.line(last), "\r\n")):]
 	kept := []string{indent + "# " + comment + ending}
-	for _, line := range lines[first : last+1] {
-		if text := strings.TrimLeft(line, " "); strings.HasPrefix(text, "#") {
+	for i := first; i <= last; i++ {
+		if text := strings.TrimLeft(e.line(i), " "); strings.HasPrefix(text, "#") {
 			kept = append(kept, indent+text)
 		}
 	}
-	return strings.Join(slices.Concat(lines[:first], kept, lines[last+1:]), ""), nil
+	e.edits = append(e.edits, edit{e.lines[first], e.lines[last+1], strings.Join(kept, "")})
+	return nil
 }
 
-// verify wants a changed file to hold the exceptions given, as good as before.
+// checkSize refuses a text that is too large to be read back.
+func checkSize(text string) error {
+	if len(text) > yamldoc.MaxLargeBytes {
+		return fmt.Errorf("the file would be over the limit of %d bytes: shrink it with evctl exceptions prune --remove", yamldoc.MaxLargeBytes)
+	}
+	return nil
+}
+
+// verify requires a changed file to hold the given exceptions and no new faults.
 func verify(name, text string, want []Exception, faults int, resolve func(string) (string, bool)) error {
+	if err := checkSize(text); err != nil {
+		return err
+	}
 	after, err := Parse(name, []byte(text), resolve)
 	if err != nil || len(after.faults) != faults || len(after.Exceptions) != len(want) {
 		return errShape

@@ -36,10 +36,14 @@ type entry struct {
 // id. A text that is not such a file is an error with a position; an entry
 // that is incomplete is left out and becomes a finding of [File.Apply].
 func Parse(name string, text []byte, resolve func(string) (id string, ok bool)) (*File, error) {
-	doc, err := yamldoc.Parse(name, text)
+	doc, err := yamldoc.ParseLarge(name, text)
 	if err != nil {
 		return nil, err
 	}
+	return decode(name, doc, resolve)
+}
+
+func decode(name string, doc *yamldoc.Document, resolve func(string) (string, bool)) (*File, error) {
 	content := document{Version: 1}
 	if err := doc.Decode(&content); err != nil {
 		return nil, err
@@ -47,15 +51,16 @@ func Parse(name string, text []byte, resolve func(string) (id string, ok bool)) 
 	if content.Version != 1 {
 		return nil, &yamldoc.Error{Position: doc.Position("version"), Message: "unsupported version: want version: 1"}
 	}
-	file := &File{Name: name}
-	seen := map[string]bool{}
+	file := &File{Name: name, Exceptions: slices.Grow([]Exception(nil), len(content.Exceptions))}
+	seen, valid := map[string]bool{}, map[string]*Exception{}
 	for i, raw := range content.Exceptions {
-		r := reader{entry: raw, resolve: resolve, seen: seen, above: file}
+		r := reader{entry: raw, resolve: resolve, seen: seen, above: valid}
 		r.e.Position = doc.Position("exceptions", i)
 		r.e.places = places(doc, i)
 		r.read()
 		if len(r.faults) == 0 {
 			file.Exceptions = append(file.Exceptions, r.e)
+			valid[r.e.ID] = &file.Exceptions[len(file.Exceptions)-1]
 		}
 		file.faults = append(file.faults, r.faults...)
 	}
@@ -63,8 +68,8 @@ func Parse(name string, text []byte, resolve func(string) (id string, ok bool)) 
 }
 
 func places(doc *yamldoc.Document, i int) map[string]evctl.Position {
-	out := map[string]evctl.Position{}
-	for _, key := range []string{"id", "rules", "match", "reason", "owner", "filed_at", "decision", "decided_at", "approver", "expires_at", "renews", "closed_at"} {
+	out := make(map[string]evctl.Position, len(keyOrder))
+	for _, key := range keyOrder {
 		out[key] = doc.Position("exceptions", i, key)
 	}
 	return out
@@ -75,7 +80,7 @@ type reader struct {
 	entry
 	resolve func(string) (string, bool)
 	seen    map[string]bool
-	above   *File
+	above   map[string]*Exception // the valid entries so far, by id
 	e       Exception
 	faults  []evctl.Finding
 }
@@ -112,7 +117,7 @@ func (r *reader) readRenewal() {
 		return
 	}
 	r.e.Renews = r.entry.Renews
-	old := r.above.Find(r.e.Renews)
+	old := r.above[r.e.Renews]
 	switch {
 	case old == nil || old.Decision != Approved:
 		r.fault("renews", "renews %s, which is not an approved exception earlier in the file", r.e.Renews)

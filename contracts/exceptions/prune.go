@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 )
 
 // A Pruned is an exception that was put away.
@@ -30,6 +31,11 @@ func Remove(path string, unused map[string]bool, now time.Time, resolve func(str
 }
 
 func change(path string, p pruner) ([]Pruned, error) {
+	unlock, err := filelock.Lock(path)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -49,7 +55,7 @@ type pruner struct {
 }
 
 func (p pruner) prune(name, text string) (string, []Pruned, error) {
-	file, err := Parse(name, []byte(text), p.resolve)
+	file, editor, err := openEditor(name, text, p.resolve)
 	if err != nil {
 		return "", nil, err
 	}
@@ -60,7 +66,7 @@ func (p pruner) prune(name, text string) (string, []Pruned, error) {
 		why := p.finished(&e)
 		done := Pruned{ID: e.ID, Why: why, Removed: p.remove && !needed[e.ID]}
 		if why != "" && (done.Removed || e.ClosedAt.IsZero()) {
-			if text, err = p.apply(name, text, done); err != nil {
+			if err := p.apply(editor, done); err != nil {
 				return "", nil, err
 			}
 			e.ClosedAt = startOf(p.now)
@@ -70,6 +76,12 @@ func (p pruner) prune(name, text string) (string, []Pruned, error) {
 			kept = append(kept, e)
 			needed[e.Renews] = true
 		}
+	}
+	if len(pruned) == 0 {
+		return text, nil, nil
+	}
+	if text, err = editor.result(); err != nil {
+		return "", nil, err
 	}
 	slices.Reverse(kept)
 	slices.Reverse(pruned)
@@ -91,13 +103,10 @@ func (p pruner) finished(e *Exception) string {
 	return ""
 }
 
-func (p pruner) apply(name, text string, done Pruned) (string, error) {
-	entry, err := findEntry(name, text, done.ID)
-	if err != nil {
-		return "", err
+func (p pruner) apply(editor *editor, done Pruned) error {
+	if done.Removed {
+		return editor.replace(done.ID, fmt.Sprintf("%s %s; removed on %s", done.ID, done.Why, format(p.now.UTC())))
 	}
-	if !done.Removed {
-		return entry.set("closed_at", format(startOf(p.now))), nil
-	}
-	return entry.replace(fmt.Sprintf("%s %s; removed on %s", done.ID, done.Why, format(p.now.UTC())))
+	editor.set(done.ID, "closed_at", format(startOf(p.now)))
+	return nil
 }

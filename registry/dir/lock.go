@@ -15,6 +15,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/yamldoc"
 	"github.com/evctl/evctl/registry"
@@ -73,13 +74,26 @@ func (r *Registry) readLock() error {
 	if err != nil {
 		return fmt.Errorf("read lock: %w", err)
 	}
-	return yamldoc.Decode(lockFile, text, &r.lock)
+	return r.lock.decode(text)
+}
+
+func (l *lock) decode(text []byte) error {
+	doc, err := yamldoc.ParseLarge(lockFile, text)
+	if err != nil {
+		return err
+	}
+	return doc.Decode(l)
 }
 
 // Freeze writes evctl.lock into the folder root: all versions of files edited
 // in place, as published, which must come from Published. It returns how many
 // it wrote; without such files it writes nothing.
 func Freeze(ctx context.Context, root string, published *Registry) (int, error) {
+	unlock, err := filelock.Lock(filepath.Join(root, lockFile))
+	if err != nil {
+		return 0, err
+	}
+	defer unlock()
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "# Written by evctl registry freeze: the versions of files edited in place.\nsubjects:\n")
 	total := 0
@@ -100,6 +114,9 @@ func Freeze(ctx context.Context, root string, published *Registry) (int, error) 
 	}
 	if total == 0 {
 		return 0, nil
+	}
+	if err := new(lock).decode(text.Bytes()); err != nil {
+		return 0, fmt.Errorf("the lock file was not written, because it could not be read back: %v", err)
 	}
 	return total, atomicfile.Write(filepath.Join(root, lockFile), text.Bytes(), 0o644)
 }

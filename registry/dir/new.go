@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 )
 
 // New makes the folder of a new subject, with subject.yaml and a first version
@@ -24,29 +26,44 @@ func New(root string, layout Layout, name string, format evctl.Format, owner str
 	}
 	registry := filepath.Join(root, filepath.FromSlash(layout.root()))
 	target := filepath.Join(registry, name)
-	if _, err := os.Lstat(target); !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("subject %s: %w", name, fs.ErrExist)
-	}
 	if err := os.MkdirAll(registry, 0o755); err != nil {
-		return nil, err
+		return nil, atomicfile.Failed(layout.root(), err)
 	}
-	draft, err := os.MkdirTemp(registry, ".new-")
+	unlock, err := filelock.Lock(target)
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(draft) // gone already if all went well
+	defer unlock()
+	if _, err := os.Lstat(target); !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("subject %s: %w", name, fs.ErrExist)
+	}
 	files := scaffold(layout.Name, name, format, owner)
+	if err := writeFolder(target, files); err != nil {
+		return nil, atomicfile.Failed(path.Join(layout.root(), name), err)
+	}
 	var made []string
 	for _, f := range files {
-		if err := os.WriteFile(filepath.Join(draft, f.name), []byte(f.text), 0o644); err != nil {
-			return nil, err
-		}
 		made = append(made, path.Join(layout.root(), name, f.name))
 	}
-	if err := os.Chmod(draft, 0o755); err != nil {
-		return nil, err
+	return made, nil
+}
+
+// writeFolder creates a folder with all of its files, or not at all.
+func writeFolder(target string, files []scaffolded) error {
+	draft, err := os.MkdirTemp(filepath.Dir(target), ".new-")
+	if err != nil {
+		return err
 	}
-	return made, os.Rename(draft, target)
+	defer os.RemoveAll(draft) // gone already if all went well
+	for _, f := range files {
+		if err := os.WriteFile(filepath.Join(draft, f.name), []byte(f.text), 0o644); err != nil {
+			return err
+		}
+	}
+	if err := os.Chmod(draft, 0o755); err != nil {
+		return err
+	}
+	return os.Rename(draft, target)
 }
 
 type scaffolded struct{ name, text string }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/filelock"
 )
 
 // Retire adds an entry to the retired list of a subject's subject.yaml, and
@@ -28,25 +29,30 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 	case s.folder == "":
 		return "", fmt.Errorf("subject %s is not in the embedded registry, and has no %s", name, settingsName)
 	}
-	r.readSettings(s)
-	if err := checkEntry(s, entry); err != nil {
-		return "", err
-	}
 	file := cmp.Or(s.settings, s.folder+"/"+settingsName)
 	target := filepath.Join(root, filepath.FromSlash(file))
+	unlock, err := filelock.Lock(target)
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
 	text, err := os.ReadFile(target)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
+	before, _, _ := readSettings(file, text, versionsOf(s)) // r may have read an older text
+	if err := checkEntry(s, before, entry); err != nil {
+		return "", err
+	}
 	changed := insertRetired(text, entry)
 	settings, _, findings := readSettings(file, changed, versionsOf(s))
-	if len(findings) > 0 || len(settings.Retired) != len(s.Settings.Retired)+1 || !settings.IsRetired(entry.Versions[0]) {
+	if len(findings) > 0 || len(settings.Retired) != len(before.Retired)+1 || !settings.IsRetired(entry.Versions[0]) {
 		return "", fmt.Errorf("%s: cannot edit the retired list: add the entry by hand", file)
 	}
 	return file, atomicfile.Write(target, changed, 0o644)
 }
 
-func checkEntry(s *subject, entry Retirement) error {
+func checkEntry(s *subject, settings Settings, entry Retirement) error {
 	if len(entry.Versions) == 0 || entry.Reason == "" || (entry.Exception == "") == (entry.Evidence == "") {
 		return errors.New("want versions, a reason, and either an exception or evidence")
 	}
@@ -54,7 +60,7 @@ func checkEntry(s *subject, entry Retirement) error {
 		if s.files[v] == "" {
 			return fmt.Errorf("subject %s has no version %d", s.name, v)
 		}
-		if s.Settings.IsRetired(v) {
+		if settings.IsRetired(v) {
 			return fmt.Errorf("version %d of %s is already retired", v, s.name)
 		}
 	}

@@ -16,9 +16,11 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/atomicfile"
 )
 
-// A Store is the exceptions file of a repository. Its methods return usage errors.
+// A Store is the exceptions file of a repository. Its methods return usage
+// errors, unless the file cannot be written.
 type Store struct {
 	Config *config.Config
 	// ResolveRule returns the id of the rule that has the given id or alias.
@@ -32,18 +34,21 @@ func (s Store) path() string {
 // fileError prefixes err with the configured name of the file instead of its
 // absolute path.
 func (s Store) fileError(err error) error {
+	if _, ok := errors.AsType[*atomicfile.Error](err); ok {
+		return err
+	}
 	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		err = path.Err
 	}
 	return fmt.Errorf("%s: %w", s.Config.Exceptions.File, err)
 }
 
-// asUsage marks a non-nil error as a usage error.
-func asUsage[T any](result T, err error) (T, error) {
-	if err != nil {
-		err = usage.Wrap(err, "")
+// classify marks a non-nil error as a usage error, unless it is a write failure.
+func (s Store) classify(err error) error {
+	if _, ok := errors.AsType[*atomicfile.Error](err); ok || err == nil {
+		return atomicfile.Failed(s.Config.Exceptions.File, err)
 	}
-	return result, err
+	return usage.Wrap(err, "")
 }
 
 // Read parses the file. A missing file is empty.
@@ -52,13 +57,15 @@ func (s Store) Read() (*exceptions.File, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, usage.Errorf("", "read %w", s.fileError(err))
 	}
-	return asUsage(exceptions.Parse(s.Config.Exceptions.File, text, s.ResolveRule))
+	file, err := exceptions.Parse(s.Config.Exceptions.File, text, s.ResolveRule)
+	return file, s.classify(err)
 }
 
 // Add files a pending exception for a finding and returns the exception's id.
 func (s Store) Add(filing exceptions.Filing, finding evctl.Finding, now time.Time) (string, error) {
 	filing.Rules, filing.Match = []string{finding.Rule}, exceptions.Match{Fingerprint: finding.ID()}
-	return asUsage(exceptions.Add(s.path(), filing, now, s.ResolveRule))
+	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
+	return id, s.classify(err)
 }
 
 // Renew files a pending exception with the same scope as filing.Renews and
@@ -71,7 +78,8 @@ func (s Store) Renew(filing exceptions.Filing, now time.Time) (string, error) {
 	if filing, err = file.Renew(filing); err != nil {
 		return "", usage.Wrap(err, "")
 	}
-	return asUsage(exceptions.Add(s.path(), filing, now, s.ResolveRule))
+	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
+	return id, s.classify(err)
 }
 
 // Decide approves or denies a pending exception. The approver must be one of
@@ -80,7 +88,7 @@ func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (excep
 	ruling.Approvers = s.Config.Org.Approvers
 	decided, err := exceptions.Decide(s.path(), id, ruling, now, s.ResolveRule)
 	if err != nil {
-		return decided, usage.Wrap(s.fileError(err), "")
+		return decided, s.classify(s.fileError(err))
 	}
 	return decided, nil
 }
@@ -100,7 +108,7 @@ func (s Store) Prune(findings []evctl.Finding, remove bool, now time.Time) ([]ex
 	}
 	pruned, err := prune(s.path(), unused, now, s.ResolveRule)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, usage.Wrap(s.fileError(err), "")
+		return nil, s.classify(s.fileError(err))
 	}
 	return pruned, nil
 }

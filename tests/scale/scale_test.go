@@ -1,0 +1,124 @@
+//go:build unix
+
+// Package scale measures how the time and memory of commands grow with the
+// exceptions file and the baseline. Run it with make bench-scale.
+package scale
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// The sizes, in entries. A command should need at most 12 times as much for the larger.
+const small, large = 10_000, 100_000
+
+func BenchmarkTenTimesTheSize(b *testing.B) {
+	if os.Getenv("EVCTL") == "" {
+		b.Skip("EVCTL does not name the binary: run make bench-scale")
+	}
+	for _, command := range []struct {
+		name string
+		fill func(b *testing.B, dir string, entries int)
+		args string
+	}{
+		{"ls", fillExceptions, "exceptions ls"},
+		{"add", fillExceptions, "exceptions add --renews EX-2024-002 --reason later --owner @orders"},
+		{"decide", fillExceptions, "exceptions decide EX-2024-001 --approve --approver @platform"},
+		{"prune", fillExceptions, "exceptions prune"},
+		{"prune-remove", fillExceptions, "exceptions prune --remove"},
+		{"check-baseline", fillBaseline, "check --all"},
+	} {
+		b.Run(command.name, func(b *testing.B) {
+			var cpu, memory [2]float64
+			for i, entries := range []int{small, large} {
+				dir := b.TempDir()
+				write(b, dir, "evctl.yaml", "version: 1\nregistry: {name: events, dir: schemas}\norg: {approvers: [\"@platform\"]}\n")
+				run(b, dir, "git", "init -q -b main")
+				command.fill(b, dir, entries)
+				commit(b, dir)
+				state := run(b, dir, os.Getenv("EVCTL"), command.args)
+				cpu[i] = (state.UserTime() + state.SystemTime()).Seconds()
+				memory[i] = float64(state.SysUsage().(*syscall.Rusage).Maxrss)
+			}
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(cpu[1], "cpu-s")
+			b.ReportMetric(memory[1], "maxrss") // KiB on Linux, bytes on macOS
+			b.ReportMetric(cpu[1]/cpu[0], "time-ratio")
+			b.ReportMetric(memory[1]/memory[0], "memory-ratio")
+		})
+	}
+}
+
+// fillExceptions writes one pending exception and expired ones, of which every
+// second renews the one before it.
+func fillExceptions(b *testing.B, dir string, entries int) {
+	var text strings.Builder
+	text.WriteString("version: 1\nexceptions:\n")
+	for i := 1; i <= entries; i++ {
+		fmt.Fprintf(&text, "  - id: EX-2024-%03d\n    rules: [compat/field-type-changed]\n    match: {fingerprint: \"%012x\"}\n", i, i)
+		text.WriteString("    reason: the partner moves in spring\n    owner: \"@orders\"\n    filed_at: 2024-01-02\n")
+		if i == 1 {
+			text.WriteString("    decision: pending\n")
+			continue
+		}
+		text.WriteString("    decision: approved\n    decided_at: 2024-01-02\n    approver: \"@platform\"\n    expires_at: 2024-03-31\n")
+		if i%2 == 1 {
+			fmt.Fprintf(&text, "    renews: EX-2024-%03d\n", i-1)
+		}
+	}
+	write(b, dir, "evctl.exceptions.yaml", text.String())
+	write(b, dir, "schemas/events/order.paid/1.json", `{"type": "object"}`)
+}
+
+// fillBaseline writes subjects whose second version breaks every field, and
+// records the findings.
+func fillBaseline(b *testing.B, dir string, entries int) {
+	const fields = 20
+	for subject := range entries / fields {
+		for version, kind := range []string{"integer", "boolean"} {
+			var properties []string
+			for field := range fields {
+				properties = append(properties, fmt.Sprintf(`"s%d_f%d": {"type": %q}`, subject, field, kind))
+			}
+			file := fmt.Sprintf("schemas/events/order.s%d/%d.json", subject, version+1)
+			write(b, dir, file, `{"type": "object", "properties": {`+strings.Join(properties, ", ")+"}}")
+		}
+	}
+	commit(b, dir)
+	run(b, dir, os.Getenv("EVCTL"), "check --baseline write")
+	text, err := os.ReadFile(filepath.Join(dir, "evctl.baseline.yaml"))
+	if got := strings.Count(string(text), "{id:"); err != nil || got < entries {
+		b.Fatalf("the baseline has %d entries, want %d: %v", got, entries, err)
+	}
+}
+
+func write(b *testing.B, dir, name, text string) {
+	file := filepath.Join(dir, name)
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		b.Fatal(err)
+	}
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		b.Fatal(err)
+	}
+}
+
+func commit(b *testing.B, dir string) {
+	run(b, dir, "git", "add -A")
+	run(b, dir, "git", "-c user.name=test -c user.email=test@example.com -c gc.auto=0 commit -q -m files")
+}
+
+func run(b *testing.B, dir, program, args string) *os.ProcessState {
+	var stderr strings.Builder
+	cmd := exec.Command(program, strings.Fields(args)...)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	cmd.Env = append(os.Environ(), "EVCTL_CACHE=off", "GIT_CONFIG_GLOBAL="+os.DevNull)
+	if err := cmd.Run(); err != nil {
+		b.Fatalf("%s %s: %v\n%.1000s", program, args, err, stderr.String())
+	}
+	return cmd.ProcessState
+}
