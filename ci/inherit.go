@@ -145,6 +145,9 @@ func identities(f evctl.Finding) []string {
 
 func (x findingIndex) take(f evctl.Finding) (evctl.Finding, bool) {
 	for _, key := range identities(f) {
+		for len(x.byKey[key]) > 0 && x.taken[occurrence{of: x.byKey[key][0]}] {
+			x.byKey[key] = x.byKey[key][1:] // keeps many occurrences of one fingerprint linear
+		}
 		for _, was := range x.byKey[key] {
 			use := occurrence{of: was}
 			if isSchemaFamily(familyOf(f)) {

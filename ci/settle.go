@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/report"
+	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/atomicfile"
 	"github.com/evctl/evctl/internal/filelock"
 )
@@ -24,9 +25,15 @@ func (r *run) settle(found []evctl.Finding) ([]evctl.Finding, error) {
 	return found, r.baseline(found)
 }
 
-// wanted drops the findings that --only and --skip leave out.
+// wanted drops the findings that --only and --skip leave out. What a comparison did
+// not reach may be of any compat rule.
 func (r *run) wanted(found []evctl.Finding) []evctl.Finding {
-	return slices.DeleteFunc(found, func(f evctl.Finding) bool { return !r.selected.rule(f.Rule) })
+	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
+		if f.Rule == compatrules.MoreReasons.ID && r.selected.family("compat") {
+			return slices.Contains(r.selected.skip, f.Rule)
+		}
+		return !r.selected.rule(f.Rule)
+	})
 }
 
 // severities applies the configuration's severities and drops what is off.
@@ -80,7 +87,9 @@ func (r *run) baseline(found []evctl.Finding) error {
 	}
 	counts.Mark(found)
 	for i, f := range found {
-		if r.coverage.pinned[f.ID()] && !r.options.WriteBaseline {
+		// An entry for the unlisted reasons of one version says nothing about the next.
+		unlisted := f.Rule == compatrules.MoreReasons.ID && (!r.options.All || r.scope.changed[f.Position.File])
+		if (unlisted || r.coverage.pinned[f.ID()]) && !r.options.WriteBaseline {
 			found[i].Baseline = nil
 		}
 	}

@@ -60,7 +60,7 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 		findings = append(findings, renames(p.writer, p.reader)...)
 	}
 	evctl.SortFindings(findings)
-	return findings[:min(len(findings), maxFindings)], nil
+	return findings, nil
 }
 
 // pair is a question: does the reader read what the writer wrote?

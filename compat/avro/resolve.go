@@ -13,7 +13,7 @@ import (
 // Limits of one comparison in one direction.
 const (
 	maxSteps    = 10_000_000 // types, branches, names and symbols compared; beyond, the verdict is undecided
-	maxFindings = 1_000      // reasons, and as many remarks; beyond, no more are listed
+	maxFindings = 100_000    // reasons, and as many remarks; one error stands for the rest
 )
 
 var errSteps = errors.New("over the limit of steps")
@@ -85,7 +85,7 @@ func (r *resolver) more() {
 	}{{"breaks", r.reasons - maxFindings}, {"remarks", r.remarks - maxFindings}} {
 		if left.n > 0 {
 			f := rules.MoreReasons.At(r.newFile.Position, "%d more %s are not listed", left.n, left.key)
-			f.Key, f.Direction = left.key, r.dir
+			f.Key, f.Direction, f.Remedy = left.key, r.dir, "fix the listed changes, then run again"
 			r.findings = append(r.findings, f)
 		}
 	}

@@ -162,7 +162,7 @@ func TestBrokenSchemasHitAll(t *testing.T) {
 // Notes break nobody, and other families' findings are not of this kind.
 func TestOnlyBreaksHaveConsumers(t *testing.T) {
 	s := schema(evctl.JSON, "{}")
-	found := []evctl.Finding{{Rule: "compat/more-reasons", Severity: evctl.Info}, {Rule: "schema/unbounded-string", Severity: evctl.Warning}}
+	found := []evctl.Finding{{Rule: "compat/field-renamed", Severity: evctl.Info}, {Rule: "schema/unbounded-string", Severity: evctl.Warning}}
 	for _, f := range impact.Judge(t.Context(), evctl.Change{Old: []*evctl.Schema{s}, New: s}, found, []impact.Consumer{{Name: "a", Versions: []int{1}}}) {
 		if f.Consumers != nil {
 			t.Errorf("%s hits %v", f.Rule, f.Consumers)

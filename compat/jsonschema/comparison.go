@@ -15,8 +15,8 @@ import (
 
 // Bounds on the findings of one direction.
 const (
-	maxReasons  = 20
-	reasonSteps = 50_000 // of the search, for all reasons together
+	maxReasons  = 1000
+	reasonSteps = 50_000 // of the search, for each batch of reasons
 )
 
 // A comparison is one call of Engine.Compare.
@@ -140,11 +140,10 @@ func (c *comparison) worsen(v evctl.Verdict) {
 
 // incompatible looks for every reason.
 func (q *question) incompatible(a search.Answer) error {
-	q.search.Refill(reasonSteps)
 	q.answer, q.found = a, reasons.Walk(reasons.Question{
-		Table: q.table, Search: q.search, Writer: q.writes, Reader: q.r.Root, Text: q.w.Root, Lens: q.lens, Broken: a.Value, Limit: maxReasons,
+		Table: q.table, Search: q.search, Writer: q.writes, Reader: q.r.Root, Text: q.w.Root, Lens: q.lens, Broken: a.Value, Limit: maxReasons, Steps: reasonSteps,
 	})
-	q.isolate(q.found.Reasons)
+	q.isolate(q.found.Reasons[:min(len(q.found.Reasons), reasons.Batch)]) // quadratic
 	q.propose(q.found.Reasons)
 	q.broken = append(q.broken, q)
 	return nil
@@ -180,7 +179,7 @@ func (q *question) report() error {
 	}
 	switch {
 	case q.found.More:
-		q.more("more than %d reasons: the others are not listed", maxReasons)
+		q.more("more than %d reasons: the others were not checked", maxReasons)
 	case q.found.Cut:
 		q.more("the schemas are too large to check every keyword: there may be more reasons")
 	}
@@ -201,7 +200,7 @@ func (q *question) addConfirmed() (any bool) {
 // more says that the list of reasons was cut.
 func (q *question) more(format string, args ...any) {
 	f := rules.MoreReasons.At(q.position(nil), format, args...)
-	f.Direction = q.direction
+	f.Direction, f.Remedy = q.direction, "fix the listed changes, then run again"
 	q.findings = append(q.findings, f)
 }
 

@@ -2,6 +2,7 @@ package jsonschema
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -41,7 +42,7 @@ func (c *comparison) invalid(s *evctl.Schema, known *cachedSchema, err error) ev
 	return evctl.Judgement{Verdict: evctl.Invalid, Findings: []evctl.Finding{f}}
 }
 
-// maxFaults bounds the findings about one faulty schema.
+// maxFaults bounds the listed faults of one schema. One more finding stands for the rest.
 const maxFaults = 20
 
 // faults reports what the metaschema of its draft forbids in a schema that
@@ -66,11 +67,15 @@ func faultsIn(doc *jsondoc.Document, sem evctl.Semantics) []evctl.Finding {
 		found = nil // too large for the validators: the engine's own limits hold
 	}
 	for _, fault := range found {
-		if len(findings) < maxFaults && !harmless(fault, found) {
+		if len(findings) <= maxFaults && !harmless(fault, found) {
 			f := parse.InvalidSchema.At(fault.Position, "%s", fault.Message)
 			f.Path = fault.Instance
 			findings = append(findings, f)
 		}
+	}
+	if len(findings) > maxFaults {
+		rest := &findings[maxFaults]
+		rest.Message, rest.Path, rest.Key = fmt.Sprintf("more than %d faults: the others are not listed", maxFaults), "", "more"
 	}
 	return findings
 }
@@ -81,7 +86,7 @@ func badPatterns(doc *jsondoc.Document, sem evctl.Semantics) []evctl.Finding {
 	var findings []evctl.Finding
 	check := func(at *jsondoc.Node, source string) {
 		var foreign *pattern.Unsupported
-		if _, err := pattern.Compile(source); err != nil && !errors.As(err, &foreign) && len(findings) < maxFaults {
+		if _, err := pattern.Compile(source); err != nil && !errors.As(err, &foreign) && len(findings) <= maxFaults {
 			f := parse.InvalidSchema.At(doc.Position(at.Start, at.End), "%v", err)
 			f.Path = doc.PointerTo(at)
 			findings = append(findings, f)

@@ -107,17 +107,19 @@ func (c *comparer) report(is issue) {
 	}
 }
 
-// maxFindings bounds what is listed: the errors, and as many others.
-const maxFindings = 1_000
+// Limits for the errors of one comparison, and again for its other findings.
+const (
+	maxFindings      = 100_000 // one error stands for the rest
+	maxEnumWitnesses = 1_000   // later findings about enum values have no witness
+)
 
-// full reports whether as much is listed of what weighs like these answers as
-// there is room for.
-func (c *comparer) full(breaks levels) bool {
-	return c.found[breaks.severity(c.deciding) == evctl.Error] >= maxFindings
+// count returns the number of findings so far that weigh like these answers.
+func (c *comparer) count(breaks levels) int {
+	return c.found[breaks.severity(c.deciding) == evctl.Error]
 }
 
 func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
-	full := c.full(e.breaks)
+	full := c.count(e.breaks) >= maxFindings
 	c.found[e.breaks.severity(c.deciding) == evctl.Error]++
 	if full {
 		return
@@ -140,7 +142,7 @@ func (c *comparer) more() {
 	for _, errors := range []bool{true, false} {
 		if n := c.found[errors] - maxFindings; n > 0 {
 			f := rules.MoreReasons.At(c.new.Position(c.new), "%d more %s are not listed", n, map[bool]string{true: "breaks", false: "remarks"}[errors])
-			f.Key = fmt.Sprint(errors)
+			f.Key, f.Remedy = fmt.Sprint(errors), "fix the listed changes, then run again"
 			c.findings = append(c.findings, f)
 		}
 	}

@@ -157,8 +157,8 @@ func aliases(names []protoreflect.Name) string {
 
 // valueWitness is an event that carries an enum value.
 func (c *comparer) valueWitness(e enumPair, dir evctl.Direction, number protoreflect.EnumNumber, breaks levels) *evctl.Witness {
-	if c.full(breaks) {
-		return nil // nobody will see it
+	if c.count(breaks) >= maxEnumWitnesses {
+		return nil
 	}
 	if e.p == nil {
 		written := e.oldNames

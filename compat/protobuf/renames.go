@@ -22,14 +22,14 @@ func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.F
 	c := newComparer(o, n, nil, "", false)
 	c.subject()
 	var findings []evctl.Finding
-	for len(c.messages) > 0 && len(findings) < maxFindings && ctx.Err() == nil {
+	for len(c.messages) > 0 && ctx.Err() == nil {
 		p := c.messages[0]
 		c.messages = c.messages[1:]
 		findings = append(findings, c.renames(p)...)
 		c.visitFields(p)
 	}
 	evctl.SortFindings(findings)
-	return findings[:min(len(findings), maxFindings)], ctx.Err()
+	return findings, ctx.Err()
 }
 
 // visitFields queues the messages that the fields of both versions hold.

@@ -5,10 +5,14 @@ import "github.com/evctl/evctl"
 // MoreReasons is a list of reasons that was cut.
 var MoreReasons = evctl.Rule{
 	ID:       "compat/more-reasons",
-	Severity: evctl.Info,
-	Doc: `There are more breaking changes than are listed.
+	Severity: evctl.Error,
+	Doc: `The comparison stopped at a limit, so there may be breaking changes that are not listed.
 
-The comparison stops after twenty reasons in one direction. Usually something near
-the root changed, and one edit fixes them all. It also stops when a schema has too
-many paths to check individually. Fix the listed changes and run again.`,
+For JSON Schema it stops after 1,000 reasons in one direction, or when a schema that
+breaks has too many paths to check individually. For Avro and Protobuf it stops after
+100,000 findings. Usually something near the root changed, and one edit fixes them all.
+Fix the listed changes and run again.
+
+A severity, an exception or a baseline entry for a listed finding does not cover this
+one. An exception for this rule accepts every change that is not listed.`,
 }

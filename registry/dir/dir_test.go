@@ -288,8 +288,8 @@ func TestManyBrokenReferences(t *testing.T) {
 	text := `{"anyOf":[` + strings.TrimSuffix(strings.Repeat(`{"$ref":"gone.json"},`, 10_000), ",") + `]}`
 	r := open(t, files("schemas/events/a/1.json", text, "schemas/events/b/1.proto", "import \"gone.proto\";\nmessage B { optional Gone g = 1; }\n"), events)
 	findings, err := r.Findings(t.Context())
-	if err != nil || len(findings) != maxFindings+1 {
-		t.Errorf("got %d findings, %v, want %d", len(findings), err, maxFindings+1)
+	if err != nil || len(findings) != 10_001 {
+		t.Errorf("got %d findings, %v, want %d", len(findings), err, 10_001)
 	}
 }
 

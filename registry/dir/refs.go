@@ -16,9 +16,6 @@ import (
 // maxRefs bounds the documents that one schema refers to, also through others.
 const maxRefs = 1000
 
-// maxFindings bounds what is reported about the references of one schema.
-const maxFindings = 100
-
 // resolve fills the Refs of a subject's versions, once. An old version of a file
 // edited in place is resolved among the files of the commit that introduced it.
 func (r *Registry) resolve(ctx context.Context, s *subject) {
@@ -152,7 +149,7 @@ func within(file string, roots []string) bool {
 // unresolved reports a reference that leads nowhere, once for each document
 // that holds it: registered ones report their own.
 func (c *closure) unresolved(from *evctl.Schema, at evctl.Position, pointer, ref string, cause error) {
-	if from.File != c.schema.File && from.Subject != "" || len(c.findings)+len(c.missing) >= maxFindings {
+	if from.File != c.schema.File && from.Subject != "" {
 		return
 	}
 	rule, reason, remedy := rules.RefUnresolved, cause.Error(), "add the missing file to the repository, or correct the reference"

@@ -22,7 +22,7 @@ func (c *closure) protobuf() {
 	for queue := []*evctl.Schema{c.schema}; len(queue) > 0; queue = queue[1:] {
 		from := queue[0]
 		for _, name := range c.registry.importsOf(from) {
-			if c.refs[name] != nil || len(c.findings)+len(c.missing) >= maxFindings {
+			if c.refs[name] != nil {
 				continue
 			}
 			target, err := c.protoFile(from, name)

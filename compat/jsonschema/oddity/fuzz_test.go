@@ -19,9 +19,6 @@ func FuzzFind(f *testing.F) {
 		}
 		d, _ := jsonschema.Draft(doc, evctl.Semantics{})
 		found := Find(doc, d)
-		if len(found) > 2*maxFindings {
-			t.Errorf("%d findings", len(found))
-		}
 		for _, finding := range found {
 			if _, ok := doc.Root.At(finding.Path); !ok || finding.Position.Line == 0 {
 				t.Errorf("%s stands nowhere: %q at %s", finding.Rule, finding.Path, finding.Position)

@@ -19,7 +19,7 @@ func ignored(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	rules := schema.All() // the package is frozen and does not export the rule
 	rule := rules[slices.IndexFunc(rules, func(r evctl.Rule) bool { return r.ID == "schema/keyword-ignored" })]
 	var findings []evctl.Finding
-	for _, k := range keywords[:min(len(keywords), maxFindings)] {
+	for _, k := range keywords {
 		key, where := doc.Key(k.Member), ""
 		if k.BesideRef {
 			where = " beside $ref"

@@ -20,7 +20,7 @@ func misspelt(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	jsonschema.Walk(doc, d, func(n *jsondoc.Node) {
 		for _, m := range n.Members {
 			meant := s.correct(m)
-			if meant == "" || len(findings) == maxFindings {
+			if meant == "" {
 				continue
 			}
 			key := doc.Key(m)

@@ -19,6 +19,9 @@ import (
 // count as declared.
 const maxPlaces = 5_000
 
+// maxHints limits the findings that suggest a name: each reads all declared names.
+const maxHints = 20
+
 // undeclared reports required names that no schema describes which applies to
 // the same value. Where a schema is not at hand, or speaks of names otherwise
 // than one by one, every name counts as described.
@@ -34,11 +37,14 @@ func undeclared(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	var findings []evctl.Finding
 	jsonschema.Walk(doc, d, func(n *jsondoc.Node) {
 		for _, name := range required(n) {
-			if !s.bare[name] || len(findings) == maxFindings {
+			if !s.bare[name] {
 				continue
 			}
-			f := schema.RequiredUndeclared.At(doc.Position(name.Start, name.End), "property %q is required but not declared%s",
-				name.Text, hint(name.Text, s.near[name].names()))
+			suggestion := ""
+			if len(findings) < maxHints {
+				suggestion = hint(name.Text, s.near[name].names())
+			}
+			f := schema.RequiredUndeclared.At(doc.Position(name.Start, name.End), "property %q is required but not declared%s", name.Text, suggestion)
 			f.Path, f.Key = doc.PointerTo(n)+"/required", name.Text
 			f.Remedy = fmt.Sprintf("declare %q in properties, or remove it from required", name.Text)
 			findings = append(findings, f)

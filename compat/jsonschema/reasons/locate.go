@@ -188,9 +188,6 @@ func (l Location) Declared(region *logic.Region) []string {
 	return names
 }
 
-// maxListed bounds the values of enumerations that are told apart.
-const maxListed = 200
-
 // enumerated lists the values in enumerations that a formula states of the
 // values at a path, whatever the branch, by key.
 func enumerated(t *logic.Table, root logic.Lit, path []compile.Step) []*value.Value {
@@ -201,7 +198,7 @@ func enumerated(t *logic.Table, root logic.Lit, path []compile.Step) []*value.Va
 		list = append(list, v)
 	}
 	slices.SortFunc(list, func(a, b *value.Value) int { return strings.Compare(a.Key(), b.Key()) })
-	return list[:min(len(list), maxListed)]
+	return list
 }
 
 type enumeration struct {

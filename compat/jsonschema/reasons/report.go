@@ -32,7 +32,13 @@ func (w *walker) report(part *compile.Part, at position, claim logic.Lit, witnes
 	if first := slices.IndexFunc(cases, w.reportCandidate); first >= 0 {
 		w.later = append(w.later, cases[first+1:]...)
 	} else {
-		w.Reasons = append(w.Reasons, whole)
+		w.add(whole)
+	}
+}
+
+func (w *walker) add(r Reason) {
+	if w.Reasons = append(w.Reasons, r); len(w.Reasons)%Batch == 0 && !w.Search.Ended() {
+		w.Search.Refill(w.Steps)
 	}
 }
 
@@ -71,7 +77,7 @@ func (w *walker) reportCandidate(c candidate) bool {
 		return false
 	}
 	if w.More = len(w.Reasons) >= w.Limit; !w.More {
-		w.Reasons = append(w.Reasons, reason)
+		w.add(reason)
 	}
 	return true
 }

@@ -151,9 +151,8 @@ func (a *Answer) addBrokenRefs(s *evctl.Schema) {
 	if s.Format != evctl.JSON {
 		return
 	}
-	const maxListed = 100
 	broken := jsonschema.BrokenRefs(s, a.question.Semantics)
-	for i, ref := range broken {
+	for _, ref := range broken {
 		f := parse.UnresolvedRef.At(ref.Position, "%q leads nowhere: the document has no such pointer or anchor", ref.Ref)
 		f.Remedy = "correct the reference, or add the definition"
 		if ref.MissingDocument {
@@ -162,9 +161,7 @@ func (a *Answer) addBrokenRefs(s *evctl.Schema) {
 			a.Unchecked = cmp.Or(a.Unchecked, f.Message)
 		}
 		f.Subject, f.Path, f.Key = a.question.New.Subject, ref.Pointer, ref.Ref
-		if i < maxListed {
-			a.Findings = append(a.Findings, f)
-		}
+		a.Findings = append(a.Findings, f)
 	}
 	if len(broken) > 0 && a.Verdict == evctl.Compatible {
 		a.Verdict = evctl.Undecided

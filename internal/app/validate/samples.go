@@ -19,23 +19,24 @@ type SampleResult struct {
 }
 
 // Samples checks NDJSON files for the gate. Findings have their default severity:
-// the gate applies the configured ones to all families at once.
+// the gate applies the configured ones to all families at once. None is omitted, since
+// only the gate knows which ones count.
 func Samples(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS, files []string) (SampleResult, error) {
 	options := envelopeOptions(cfg, registry)
 	options.Rules = nil
 	checker := envelope.NewChecker(registry, options)
-	var found collector
+	var found []evctl.Finding
 	var total envelope.Summary
 	for _, file := range files {
 		f, err := fsys.Open(file)
 		if err != nil {
 			return SampleResult{}, err
 		}
-		sum, err := checker.ReadStream(ctx, file, f, found.add)
+		sum, err := checker.ReadStream(ctx, file, f, func(f evctl.Finding) { found = append(found, f) })
 		if err := errors.Join(err, f.Close()); err != nil {
 			return SampleResult{}, err
 		}
 		total.Add(sum)
 	}
-	return SampleResult{found.findings, counts(total), limitNotes(total, found.omitted)}, nil
+	return SampleResult{found, counts(total), limitNotes(total, 0)}, nil
 }
