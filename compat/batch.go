@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/jsondoc"
 )
 
@@ -165,7 +166,7 @@ func writeAnswer(out io.Writer, a answer) error {
 	if err := enc.Encode(a); err != nil {
 		return err
 	}
-	_, err := out.Write(line.Bytes())
+	_, err := io.WriteString(out, escape.JSON(line.String()))
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 //go:embed page.html
@@ -18,9 +19,9 @@ var page string
 func HTML(w io.Writer, r *Report, style Style) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"place": func(p evctl.Position) string { return place(p, style) },
-		"about": func(v verdict.Verdict) string { return report.Clean(about(v)) },
-		"said":  func(v verdict.Verdict) string { return report.Clean(said(v)) },
-		"clean": report.Clean, "summary": summary, "url": report.RuleURL,
+		"about": func(v verdict.Verdict) string { return escape.Line(about(v)) },
+		"said":  func(v verdict.Verdict) string { return escape.Line(said(v)) },
+		"clean": escape.Line, "summary": summary, "url": report.RuleURL,
 		"class": func(o verdict.Outcome) string { return strings.ReplaceAll(string(o), " ", "-") },
 	}).Parse(page)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"io"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -17,7 +17,7 @@ import (
 func JUnit(w io.Writer, r *Report, style Style) error {
 	var suites []output.Suite
 	for _, s := range r.Services {
-		suite := output.Suite{Name: report.Clean(s.Name)}
+		suite := output.Suite{Name: escape.Line(s.Name)}
 		for _, c := range r.Clauses {
 			for _, v := range c.Verdicts {
 				if v.Service == s.Name {
@@ -31,8 +31,8 @@ func JUnit(w io.Writer, r *Report, style Style) error {
 }
 
 func junitCase(v verdict.Verdict, style Style) output.Case {
-	c := output.Case{Class: v.Rule, Name: report.Clean(v.Clause + " " + about(v))}
-	text := report.Clean(fmt.Sprintf("%s: %s", place(v.Position, style), said(v)))
+	c := output.Case{Class: v.Rule, Name: escape.Line(v.Clause + " " + about(v))}
+	text := escape.Line(fmt.Sprintf("%s: %s", place(v.Position, style), said(v)))
 	switch {
 	case v.Outcome == verdict.Error:
 		c.Error = &output.Outcome{Message: text}

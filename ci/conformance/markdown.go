@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // Markdown writes what needs attention, then the standard in a table.
@@ -13,13 +14,13 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### Conformance: %s\n\n", summary(r))
 	for _, f := range r.Faults {
-		fmt.Fprintf(&b, "- **%s** %s, %s\n", f.Severity, report.EscapeMarkdown(f.Message), report.EscapeMarkdown(place(f.Position, style)))
+		fmt.Fprintf(&b, "- **%s** %s, %s\n", f.Severity, escape.Markdown(f.Message), escape.Markdown(place(f.Position, style)))
 	}
 	for _, c := range r.Clauses {
 		for _, v := range c.Verdicts {
 			if needsAttention(v.Outcome) {
 				fmt.Fprintf(&b, "- **%s** [%s](%s) %s: %s, %s\n", v.Outcome, c.ID, report.RuleURL(c.Rule),
-					report.EscapeMarkdown(about(v)), report.EscapeMarkdown(said(v)), report.EscapeMarkdown(place(v.Position, style)))
+					escape.Markdown(about(v)), escape.Markdown(said(v)), escape.Markdown(place(v.Position, style)))
 			}
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // Text writes one line a clause, and below it one a verdict.
@@ -30,7 +30,7 @@ func Text(w io.Writer, r *Report, style Style) error {
 		}
 	}
 	for _, f := range r.Faults {
-		fmt.Fprintf(&b, "%s: %s: %s [%s]\n", place(f.Position, style), f.Severity, report.Clean(f.Message), f.Rule)
+		fmt.Fprintf(&b, "%s: %s: %s [%s]\n", place(f.Position, style), f.Severity, escape.Line(f.Message), f.Rule)
 	}
 	if style.Missing {
 		textMissing(&b, r, style)
@@ -43,12 +43,12 @@ func Text(w io.Writer, r *Report, style Style) error {
 }
 
 func textVerdict(b *strings.Builder, v verdict.Verdict, style Style) {
-	fmt.Fprintf(b, "  %-14s  %s: %s  %s\n", v.Outcome, report.Clean(about(v)), report.Clean(said(v)), place(v.Position, style))
+	fmt.Fprintf(b, "  %-14s  %s: %s  %s\n", v.Outcome, escape.Line(about(v)), escape.Line(said(v)), place(v.Position, style))
 	if !style.Verbose {
 		return
 	}
 	for _, e := range v.Evidence {
-		fmt.Fprintf(b, "  %-14s  %s  %s\n", "", report.Clean(e.Message), place(e.Position, style))
+		fmt.Fprintf(b, "  %-14s  %s  %s\n", "", escape.Line(e.Message), place(e.Position, style))
 	}
 }
 
@@ -56,7 +56,7 @@ func place(p evctl.Position, style Style) string {
 	if style.Path != nil && p.File != "" {
 		p.File = style.Path(p.File)
 	}
-	return report.Clean(p.String())
+	return escape.Line(p.String())
 }
 
 // textMissing says what each clause lacks that could not be judged.
@@ -80,7 +80,7 @@ func textMissing(b *strings.Builder, r *Report, style Style) {
 		b.WriteString("\nMissing inputs:\n")
 	}
 	for _, l := range order {
-		fmt.Fprintf(b, "  %s: %s  %s\n    for %s\n", report.Clean(l.service), report.Clean(l.why), l.at, strings.Join(clauses[l], ", "))
+		fmt.Fprintf(b, "  %s: %s  %s\n    for %s\n", escape.Line(l.service), escape.Line(l.why), l.at, strings.Join(clauses[l], ", "))
 	}
 }
 

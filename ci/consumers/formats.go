@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -16,19 +17,19 @@ import (
 // findings are the caller's to write.
 func Text(w io.Writer, t *Table) error {
 	if len(t.Rows) == 0 {
-		_, err := fmt.Fprintln(w, t.nobody())
+		_, err := fmt.Fprintln(w, escape.Line(t.nobody()))
 		return err
 	}
 	tabs := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	head := strings.ToUpper(strings.Join(t.columns(), "\t"))
 	if t.Proposed != "" {
-		head += "\tWITH " + report.Clean(t.Proposed)
+		head += "\tWITH " + escape.Line(t.Proposed)
 	}
 	fmt.Fprintln(tabs, head)
 	for _, row := range t.Rows {
 		cells := t.cells(row)
 		for i := range cells {
-			cells[i] = report.Clean(cells[i])
+			cells[i] = escape.Line(cells[i])
 		}
 		fmt.Fprintln(tabs, strings.TrimRight(strings.Join(cells, "\t"), "\t"))
 	}
@@ -39,18 +40,18 @@ func Text(w io.Writer, t *Table) error {
 func Markdown(w io.Writer, t *Table) error {
 	var b strings.Builder
 	if len(t.Rows) == 0 {
-		fmt.Fprintf(&b, "%s\n", report.EscapeMarkdown(t.nobody()))
+		fmt.Fprintf(&b, "%s\n", escape.Markdown(t.nobody()))
 	} else {
 		columns := t.columns()
 		if t.Proposed != "" {
-			columns = append(columns, "with "+report.EscapeMarkdown(t.Proposed))
+			columns = append(columns, "with "+escape.Markdown(t.Proposed))
 		}
 		fmt.Fprintf(&b, "| %s |\n|%s\n", strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
 	}
 	for _, row := range t.Rows {
 		cells := t.cells(row)
 		for i := range cells {
-			cells[i] = report.EscapeMarkdown(cells[i])
+			cells[i] = escape.Markdown(cells[i])
 		}
 		fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
 	}
@@ -62,8 +63,8 @@ func Markdown(w io.Writer, t *Table) error {
 		if len(f.Consumers) > 0 {
 			hits = strings.Join(f.Consumers, ", ")
 		}
-		fmt.Fprintf(&b, "- **%s** %s [`%s`](%s), %s; affects %s\n", f.Severity, report.EscapeMarkdown(f.Message), f.Rule, report.RuleURL(f.Rule),
-			report.EscapeMarkdown(f.Position.String()), report.EscapeMarkdown(hits))
+		fmt.Fprintf(&b, "- **%s** %s [`%s`](%s), %s; affects %s\n", f.Severity, escape.Markdown(f.Message), f.Rule, report.RuleURL(f.Rule),
+			escape.Markdown(f.Position.String()), escape.Markdown(hits))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"unicode"
 
+	"github.com/evctl/evctl/internal/escape"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -21,7 +21,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	b.line("# Event contracts, %s", d.Day)
 	b.line("")
 	b.table([]string{"", "", ""}, len(p.Tiles), func(i int) []string {
-		return []string{text(p.Tiles[i].Label), "**" + text(p.Tiles[i].Value) + "**", text(p.Tiles[i].Detail)}
+		return []string{escape.Markdown(p.Tiles[i].Label), "**" + escape.Markdown(p.Tiles[i].Value) + "**", escape.Markdown(p.Tiles[i].Detail)}
 	})
 	b.exceptions(&p)
 	b.debt(&p)
@@ -29,7 +29,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	b.section("Success metrics", len(p.Goals), "")
 	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
 		g := p.Goals[i]
-		return []string{text(g.Name), text(g.Target), text(g.State), text(g.Value), text(g.Detail)}
+		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(g.State), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
 	})
 	b.schemas(&p)
 	b.section("Repositories", len(p.Sources), "No repository was read.")
@@ -39,7 +39,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 		if s.Unjudged != "" {
 			notes = append([]string{s.Unjudged}, notes...)
 		}
-		return []string{text(s.Name), text(s.State), code(short(s.Commit)), text(s.Looked), text(s.Other), text(strings.Join(notes, "; "))}
+		return []string{escape.Markdown(s.Name), escape.Markdown(s.State), code(short(s.Commit)), escape.Markdown(s.Looked), escape.Markdown(s.Other), escape.Markdown(strings.Join(notes, "; "))}
 	})
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -83,7 +83,7 @@ func (b *markdown) exceptions(p *page) {
 	}
 	b.table([]string{"exception", "state", "owner", "expires", "waives", "decision", "repository"}, len(open), func(i int) []string {
 		r := open[i]
-		return []string{text(r.ID), text(r.State), text(or(r.Owner, "–")), text(r.lastDay()), code(strings.Join(r.Rules, " ")), text(r.decision()), text(r.Repository)}
+		return []string{escape.Markdown(r.ID), escape.Markdown(r.State), escape.Markdown(or(r.Owner, "–")), escape.Markdown(r.lastDay()), code(strings.Join(r.Rules, " ")), escape.Markdown(r.decision()), escape.Markdown(r.Repository)}
 	})
 	if len(p.Owners) == 0 {
 		return
@@ -91,11 +91,11 @@ func (b *markdown) exceptions(p *page) {
 	b.line("")
 	b.table(append(append([]string{"owner"}, p.States...), "oldest", "next expiry"), len(p.Owners), func(i int) []string {
 		o := p.Owners[i]
-		cells := []string{text(o.Owner)}
+		cells := []string{escape.Markdown(o.Owner)}
 		for _, s := range p.States {
 			cells = append(cells, strconv.Itoa(o.Counts[s]))
 		}
-		return append(cells, strconv.Itoa(o.Oldest)+" d", text(or(string(o.Next), "–")))
+		return append(cells, strconv.Itoa(o.Oldest)+" d", escape.Markdown(or(string(o.Next), "–")))
 	})
 }
 
@@ -128,7 +128,7 @@ func (b *markdown) debt(p *page) {
 	}
 	b.table(append(head, "oldest"), len(p.DebtOwners), func(i int) []string {
 		row := p.DebtOwners[i]
-		cells := []string{text(row.Name), strconv.Itoa(row.Total)}
+		cells := []string{escape.Markdown(row.Name), strconv.Itoa(row.Total)}
 		for _, n := range row.Ages {
 			cells = append(cells, strconv.Itoa(n))
 		}
@@ -144,7 +144,7 @@ func (b *markdown) conformance(p *page) {
 		head = append(head, string(o))
 	}
 	row := func(s standing) []string {
-		cells := []string{text(s.Name)}
+		cells := []string{escape.Markdown(s.Name)}
 		for _, o := range p.Outcomes {
 			cells = append(cells, strconv.Itoa(s.Counts[o]))
 		}
@@ -161,24 +161,8 @@ func (b *markdown) schemas(p *page) {
 	b.section("Schemas", len(p.Subjects), "No schema was read.")
 	b.table([]string{"subject", "state", "owner", "mode", "versions", "read by", "last change", "repository"}, len(p.Subjects), func(i int) []string {
 		s := p.Subjects[i]
-		return []string{text(s.Name), text(s.State), text(or(s.Owner, "–")), s.Mode, strconv.Itoa(s.Versions), text(or(s.Read, "–")), text(or(string(s.Changed), "–")), text(s.Repository)}
+		return []string{escape.Markdown(s.Name), escape.Markdown(s.State), escape.Markdown(or(s.Owner, "–")), s.Mode, strconv.Itoa(s.Versions), escape.Markdown(or(s.Read, "–")), escape.Markdown(or(string(s.Changed), "–")), escape.Markdown(s.Repository)}
 	})
-}
-
-// text makes a text from outside one cell of a table: nothing in it is markup.
-func text(s string) string {
-	var b strings.Builder
-	for _, r := range s {
-		switch {
-		case unicode.IsControl(r) || unicode.Is(unicode.Cf, r):
-			b.WriteByte(' ')
-			continue
-		case strings.ContainsRune("\\`*_{}[]<>()#|~&!@:", r):
-			b.WriteByte('\\')
-		}
-		b.WriteRune(r)
-	}
-	return b.String()
 }
 
 // code makes a text from outside a code span in a cell.
@@ -186,5 +170,5 @@ func code(s string) string {
 	if s == "" {
 		return ""
 	}
-	return "`" + strings.NewReplacer("`", "'", "|", "¦", "\n", " ", "\r", " ").Replace(s) + "`"
+	return strings.ReplaceAll(escape.Code(s), "|", `\|`)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -83,12 +84,12 @@ func textChangelog(w io.Writer, c *Changelog, style Style) error {
 	t := text{style: style, ink: newInk(w, style)}
 	width := 0
 	for _, change := range c.Changes {
-		width = min(maxSummary, max(width, lipgloss.Width(clean(change.Summary))))
+		width = min(maxSummary, max(width, lipgloss.Width(escape.Line(change.Summary))))
 	}
 	breaking, rest := c.parts()
 	for _, change := range append(breaking, rest...) {
 		mark := map[ChangeKind]string{Added: "+", Removed: "-", Changed: "~"}[change.Kind]
-		t.line(strings.TrimRight(mark+" "+pad(clean(change.Summary), width)+"  "+t.effect(change, len(c.Elsewhere) == 0), " "))
+		t.line(strings.TrimRight(mark+" "+pad(escape.Line(change.Summary), width)+"  "+t.effect(change, len(c.Elsewhere) == 0), " "))
 	}
 	for _, f := range c.Elsewhere {
 		t.problem(problem{Finding: f.Finding})
@@ -140,7 +141,7 @@ func (c Change) broken() string {
 // markdownChangelog writes a list for release notes or a pull request.
 func markdownChangelog(w io.Writer, c *Changelog) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s → %s\n\n", code(c.Old), code(c.New))
+	fmt.Fprintf(&b, "### %s → %s\n\n", escape.Code(c.Old), escape.Code(c.New))
 	breaking, rest := c.parts()
 	for _, part := range []struct {
 		title   string
@@ -155,7 +156,7 @@ func markdownChangelog(w io.Writer, c *Changelog) error {
 		}
 		fmt.Fprintf(&b, "**%s**\n\n", title)
 		for _, change := range part.changes {
-			fmt.Fprintf(&b, "- %s", escapeMarkdown(change.Summary))
+			fmt.Fprintf(&b, "- %s", escape.Markdown(change.Summary))
 			if len(change.Breaks) > 0 {
 				fmt.Fprintf(&b, " (%s)", change.broken())
 			} else if change.Undecided {

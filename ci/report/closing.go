@@ -7,29 +7,30 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // closing tells, a family each, what was looked at, and then counts.
-func (t *text) closing(r *Report) {
+func (t *text) closing(r *Report, problems []problem) {
 	t.families(r)
 	for _, note := range r.Notes {
-		t.line(t.ink.dim("- "), clean(note))
+		t.line(t.ink.dim("- "), escape.Line(note))
 	}
 	if s := strictly(r.Summary); s != "" {
 		t.line(t.ink.dim("- "), s)
 	}
 	if s := exceptionsInUse(r.Findings); s != "" {
-		t.line(t.ink.dim("- "), s)
+		t.line(t.ink.dim("- "), escape.Line(s))
 	}
 	if s := against(r.Against); s != "" {
-		t.line(t.ink.dim("- "), clean(s))
+		t.line(t.ink.dim("- "), escape.Line(s))
 	}
 	parts := append([]string{t.headline(r)}, asides(r.Summary)...)
 	if t.style.Elapsed >= time.Millisecond {
 		parts = append(parts, t.style.Elapsed.Round(precision(t.style.Elapsed)).String())
 	}
 	t.line(strings.Join(parts, t.ink.dim(" · ")))
-	switch id := firstRule(r.Findings); {
+	switch id := firstRule(problems); {
 	case id == "":
 	case t.style.Details:
 		t.line(t.ink.dim("run "), "evctl explain ", id)
@@ -52,7 +53,7 @@ func (t *text) headline(r *Report) string {
 		text = string(v) + t.ink.dim(" · ") + text
 	}
 	if r.Answer != "" {
-		text = clean(r.Question) + " " + r.Answer + t.ink.dim(" · ") + text
+		text = escape.Line(r.Question) + " " + r.Answer + t.ink.dim(" · ") + text
 	}
 	switch {
 	case r.Summary.Error > 0:
@@ -73,7 +74,7 @@ func (t *text) families(r *Report) {
 			t.family(f, r.Findings)
 			continue
 		}
-		reason := clean(lookedAt(f))
+		reason := escape.Line(lookedAt(f))
 		if absent[reason] == nil {
 			reasons = append(reasons, reason)
 		}
@@ -96,7 +97,7 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 	case f.Hidden > 0 || slices.ContainsFunc(findings, func(o evctl.Finding) bool { return o.Waived() && family(o) == f.Name }):
 		mark = t.ink.severity(evctl.Warning, "•")
 	}
-	t.line(strings.TrimRight(fmt.Sprintf("%s %-9s %s", mark, f.Name, clean(lookedAt(f))), " "))
+	t.line(strings.TrimRight(fmt.Sprintf("%s %-9s %s", mark, f.Name, escape.Line(lookedAt(f))), " "))
 }
 
 // worst returns the highest severity in a family that nothing waives.
@@ -134,10 +135,10 @@ func exceptionsInUse(findings []evctl.Finding) string {
 	return fmt.Sprintf("%d exceptions in use, the next expires %s", n, next)
 }
 
-// firstRule is the rule that explains the most severe finding.
-func firstRule(findings []evctl.Finding) string {
+// firstRule is the rule that explains the most severe problem.
+func firstRule(problems []problem) string {
 	id, severity := "", evctl.Info
-	for _, f := range findings {
+	for _, f := range problems {
 		if !f.Waived() && f.Severity > severity {
 			id, severity = f.Rule, f.Severity
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // excerpts reads lines of files, each file once.
@@ -84,7 +85,7 @@ func window(line string, start, end int) (source, marks string) {
 	return left + middle + show(right) + dotsRight, marks
 }
 
-func show(text string) string { return clean(strings.ReplaceAll(text, "\t", " ")) }
+func show(text string) string { return escape.Line(strings.ReplaceAll(text, "\t", " ")) }
 
 func head(text string, n int) (part, dots string) {
 	for i := range text {

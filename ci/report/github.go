@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // GitHub shows ten annotations of each kind for a step and drops the rest
@@ -52,7 +53,7 @@ func annotate(b *strings.Builder, ex *excerpts, f evctl.Finding) {
 	var properties []string
 	set := func(name string, value any) {
 		if text := fmt.Sprint(value); text != "" && text != "0" {
-			properties = append(properties, name+"="+escapeProperty(text))
+			properties = append(properties, name+"="+escape.CommandProperty(text))
 		}
 	}
 	p := f.Position
@@ -63,13 +64,5 @@ func annotate(b *strings.Builder, ex *excerpts, f evctl.Finding) {
 		set("endColumn", ex.character(p.File, p.Line, p.EndColumn))
 	}
 	set("title", "evctl "+f.Rule)
-	fmt.Fprintf(b, "::%s %s::%s\n", command(f.Severity), strings.Join(properties, ","), escapeData(told(f)))
-}
-
-func escapeData(text string) string {
-	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(text)
-}
-
-func escapeProperty(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escapeData(text))
+	fmt.Fprintf(b, "::%s %s::%s\n", command(f.Severity), strings.Join(properties, ","), escape.Command(told(f)))
 }

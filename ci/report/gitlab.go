@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -25,7 +26,7 @@ func GitLab(w io.Writer, r *Report, _ Style) error {
 			id = fmt.Sprintf("%s-%d", id, seen[id])
 		}
 		issues = append(issues, gitlabIssue{
-			Description: clean(gitlabDescription(f)), CheckName: f.Rule, Fingerprint: id, Severity: gitlabSeverity(f.Severity),
+			Description: escape.Line(gitlabDescription(f)), CheckName: f.Rule, Fingerprint: id, Severity: gitlabSeverity(f.Severity),
 			Location: gitlabLocation{
 				Path:  cmp.Or(f.Position.File, f.Subject, f.Rule),
 				Lines: gitlabLines{Begin: max(1, f.Position.Line), End: f.Position.EndLine},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -57,16 +58,16 @@ func junitFinding(f evctl.Finding, fails func(evctl.Severity) bool) output.Case 
 	// no wording and no line: viewers compare runs by class and name
 	place := cmp.Or(strings.TrimSuffix(f.Subject+"#"+f.Path, "#"), f.Position.File)
 	name := strings.Join([]string{place, strings.ToLower(string(f.Direction)), f.ID()}, " ")
-	c := output.Case{Class: f.Rule, Name: clean(strings.Join(strings.Fields(name), " "))}
+	c := output.Case{Class: f.Rule, Name: escape.Line(strings.Join(strings.Fields(name), " "))}
 	text := f.Severity.String() + ": " + told(f)
-	if at := clean(pointAt(f.Position)); at != "" {
+	if at := escape.Line(pointAt(f.Position)); at != "" {
 		text = at + ": " + text
 	}
 	switch {
 	case f.Waived():
-		c.Skipped = &output.Outcome{Message: clean(justification(f)), Text: text}
+		c.Skipped = &output.Outcome{Message: escape.Line(justification(f)), Text: text}
 	case fails(f.Severity):
-		c.Failure = &output.Outcome{Type: f.Severity.String(), Message: clean(f.Message), Text: text}
+		c.Failure = &output.Outcome{Type: f.Severity.String(), Message: escape.Line(f.Message), Text: text}
 	default:
 		c.Output = text
 	}
@@ -74,7 +75,7 @@ func junitFinding(f evctl.Finding, fails func(evctl.Severity) bool) output.Case 
 }
 
 func junitFamily(f Family) output.Case {
-	about := clean(lookedAt(f))
+	about := escape.Line(lookedAt(f))
 	if f.State == NotLookedAt || f.State == NotConfigured {
 		return output.Case{Class: f.Name, Name: strings.ReplaceAll(string(f.State), "-", " "), Skipped: &output.Outcome{Message: about}}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -40,7 +41,7 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	problems, summary := problemsOf(r)
 	fmt.Fprintf(&b, "### evctl: %s\n\n", strings.Join(append([]string{headline(summary)}, asides(summary)...), " · "))
 	if r.Answer != "" {
-		fmt.Fprintf(&b, "**%s %s**\n\n", escapeMarkdown(r.Question), r.Answer)
+		fmt.Fprintf(&b, "**%s %s**\n\n", escape.Markdown(r.Question), r.Answer)
 	}
 	if r.Summary.Verdict != "" {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
@@ -78,7 +79,7 @@ func markdownFindings(b *strings.Builder, all []problem, style Style, room int) 
 func markdownFinding(p problem, style Style) string {
 	f := p.Finding
 	var b strings.Builder
-	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", f.Severity, escapeMarkdown(p.title()), f.Rule, RuleURL(f.Rule))
+	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", f.Severity, escape.Markdown(p.title()), f.Rule, RuleURL(f.Rule))
 	if place := f.Position.String(); place != "" {
 		fmt.Fprintf(&b, "<br>%s", markdownPlace(f.Position, style.Blob))
 	}
@@ -90,7 +91,7 @@ func markdownFinding(p problem, style Style) string {
 	b.WriteString("  <details><summary>details</summary>\n\n")
 	markdownDetails(&b, f, lines, style)
 	for _, c := range p.caused {
-		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escapeMarkdown(c.Message), c.Rule, RuleURL(c.Rule))
+		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escape.Markdown(c.Message), c.Rule, RuleURL(c.Rule))
 		markdownDetails(&b, c, evidence(c), style)
 	}
 	b.WriteString("  </details>\n\n")
@@ -101,7 +102,7 @@ func markdownDetails(b *strings.Builder, f evctl.Finding, lines []line, style St
 	for _, l := range lines {
 		fmt.Fprintf(b, "  **%s**\n", l.label)
 		if l.prose() {
-			fmt.Fprintf(b, "  %s\n\n", indent(escapeMarkdown(l.text)))
+			fmt.Fprintf(b, "  %s\n\n", indent(escape.Markdown(l.text)))
 			continue
 		}
 		fmt.Fprintf(b, "%s\n", fenced(l.text))
@@ -112,7 +113,7 @@ func markdownDetails(b *strings.Builder, f evctl.Finding, lines []line, style St
 }
 
 func markdownPlace(p evctl.Position, blob string) string {
-	name := code(pointAt(p))
+	name := escape.Code(pointAt(p))
 	if blob == "" || p.File == "" {
 		return name
 	}
@@ -130,12 +131,12 @@ func markdownFoot(r *Report, room int) string {
 		b.WriteString("\n| family | looked at |\n|---|---|\n")
 	}
 	for _, f := range r.Families {
-		fmt.Fprintf(&b, "| %s | %s |\n", f.Name, escapeMarkdown(lookedAt(f)))
+		fmt.Fprintf(&b, "| %s | %s |\n", f.Name, escape.Markdown(lookedAt(f)))
 	}
 	b.WriteString("\n")
 	tail := []string{strictly(r.Summary), exceptionsInUse(r.Findings), against(r.Against)}
 	for _, text := range append(slices.Clone(r.Notes), tail...) {
-		line := escapeMarkdown(text) + "  \n"
+		line := escape.Markdown(text) + "  \n"
 		if text != "" && b.Len()+len(line) <= room {
 			b.WriteString(line)
 		}

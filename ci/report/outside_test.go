@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/evctl/evctl"
 )
@@ -52,7 +53,7 @@ func write(t *testing.T, w Writer, r *Report, style Style) string {
 func TestTextHoldsNoEscapes(t *testing.T) {
 	r := hostileReport()
 	text := write(t, Text, &r, Style{Details: true, Verbose: true})
-	if i := strings.IndexFunc(text, func(r rune) bool { return r != '\n' && unsafe(r) }); i >= 0 {
+	if i := strings.IndexFunc(text, func(r rune) bool { return r != '\n' && unicode.In(r, unicode.Cc, unicode.Cf) }); i >= 0 {
 		t.Errorf("text holds %q", text[max(0, i-20):i+20])
 	}
 	for line := range strings.Lines(text) {

@@ -2,10 +2,10 @@ package report
 
 import (
 	"bufio"
-	"fmt"
 	"io"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // Plans writes how the payloads of schemas are judged: two lines a schema, and
@@ -14,18 +14,18 @@ func Plans(w io.Writer, plans []envelope.Plan) error {
 	out := bufio.NewWriter(w)
 	for i, p := range plans {
 		if i == 0 || plans[i-1].Schema != p.Schema {
-			fmt.Fprintln(out, p.Schema)
+			escape.Linef(out, "%s", p.Schema)
 		}
 		switch {
 		case p.Err != nil:
-			fmt.Fprintf(out, "  %s: %v\n", p.Half, p.Err)
+			escape.Linef(out, "  %s: %v", p.Half, p.Err)
 		case len(p.Left) == 0:
-			fmt.Fprintf(out, "  %s: compiled\n", p.Half)
+			escape.Linef(out, "  %s: compiled", p.Half)
 		default:
-			fmt.Fprintf(out, "  %s: compiled, except for these parts, which use the slower fallback validator:\n", p.Half)
+			escape.Linef(out, "  %s: compiled, except for these parts, which use the slower fallback validator:", p.Half)
 		}
 		for _, step := range p.Left {
-			fmt.Fprintf(out, "    %s#%s: %s\n", step.Document, step.Pointer, step.Reason)
+			escape.Linef(out, "    %s#%s: %s", step.Document, step.Pointer, step.Reason)
 		}
 	}
 	return out.Flush()

@@ -22,7 +22,7 @@ func problemsOf(r *Report) ([]problem, Summary) {
 	all := make([]problem, len(r.Findings))
 	renames := map[string][]*problem{} // by file
 	for i, f := range r.Findings {
-		if all[i].Finding = f; f.Rule == renameRule && !f.Waived() {
+		if all[i].Finding = f; f.Rule == renameRule && !f.Waived() && len(renames[f.Position.File]) < maxGroups {
 			renames[f.Position.File] = append(renames[f.Position.File], &all[i])
 		}
 	}
@@ -48,6 +48,10 @@ func problemsOf(r *Report) ([]problem, Summary) {
 }
 
 const renameRule = "compat/probable-rename"
+
+// maxGroups limits the renames of one file that other findings are grouped under,
+// since each finding is tried against each of them.
+const maxGroups = 1000
 
 // causes reports whether f is about the old or the new name of a rename. A
 // finding that is more severe than the rename, or waived, stays on its own.
@@ -94,10 +98,13 @@ func (p problem) title() string {
 }
 
 // unreadable reports whether a finding is an error that shows an event which a
-// reader cannot read. The event of a removed Protobuf field is readable: it shows
-// what a later field could misread.
+// reader cannot read.
 func unreadable(f evctl.Finding) bool {
-	return family(f) == "compat" && f.Rule != "compat/field-removed" && f.Severity == evctl.Error &&
+	switch f.Rule {
+	case "compat/field-removed", "compat/time-unit-changed": // the event is read, but may be misread
+		return false
+	}
+	return family(f) == "compat" && f.Severity == evctl.Error &&
 		f.Direction != "" && f.Witness != nil && (event(f.Witness) != "" || f.Witness.Read != "")
 }
 

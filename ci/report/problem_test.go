@@ -57,3 +57,23 @@ func TestARenameIsOneProblem(t *testing.T) {
 		})
 	}
 }
+
+func TestTheHintNamesTheRuleThatIsShown(t *testing.T) {
+	r := &Report{Findings: []evctl.Finding{
+		{Rule: "compat/required-added", Severity: evctl.Error, Path: "/required", Key: "b"},
+		{Rule: renameRule, Severity: evctl.Error, Path: "/properties/b"},
+	}}
+	r.Summarize()
+	if got := write(t, Text, r, Style{Details: true}); !strings.HasSuffix(got, "evctl explain "+renameRule+"\n") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestAChangedTimeUnitIsReadable(t *testing.T) {
+	p := problem{Finding: evctl.Finding{
+		Rule: "compat/time-unit-changed", Severity: evctl.Error, Message: "m", Direction: evctl.Both, Witness: &evctl.Witness{Read: "1"},
+	}}
+	if got := p.title(); got != "m" {
+		t.Errorf("got %q", got)
+	}
+}

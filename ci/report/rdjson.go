@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -70,7 +71,7 @@ func diagnostic(f evctl.Finding) rdDiagnostic {
 	d := rdDiagnostic{Message: rdMessage(f), Location: rdLocated(f.Position), Severity: rdSeverity(f.Severity), Code: rdCode{f.Rule, RuleURL(f.Rule)}}
 	relate := func(p evctl.Position, message string) {
 		if at := rdLocated(p); at != nil {
-			d.Related = append(d.Related, rdRelated{escapeMarkdown(message), at})
+			d.Related = append(d.Related, rdRelated{escape.Markdown(message), at})
 		}
 	}
 	if f.Old != nil {
@@ -85,11 +86,11 @@ func diagnostic(f evctl.Finding) rdDiagnostic {
 // rdMessage is the message and the story as Markdown, a line each.
 func rdMessage(f evctl.Finding) string {
 	var b strings.Builder
-	b.WriteString(escapeMarkdown(f.Message))
+	b.WriteString(escape.Markdown(f.Message))
 	for _, l := range story(f) {
-		text := code(cut(l.text))
+		text := escape.Code(cut(l.text))
 		if l.prose() {
-			text = escapeMarkdown(l.text)
+			text = escape.Markdown(l.text)
 		}
 		fmt.Fprintf(&b, "\n%s: %s", l.label, text)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/jsondoc"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
@@ -72,12 +73,12 @@ func story(f evctl.Finding) []line {
 
 // told is the message and the story in plain lines.
 func told(f evctl.Finding) string {
-	text := clean(f.Message)
+	text := escape.Line(f.Message)
 	for _, l := range story(f) {
 		if !l.prose() {
 			l.text = cut(l.text)
 		}
-		text += "\n" + l.label + ": " + cleanLines(l.text)
+		text += "\n" + l.label + ": " + escape.Lines(l.text)
 	}
 	return text
 }

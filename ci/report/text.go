@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // Text writes the report for people. The first line of a finding is always
@@ -37,9 +38,9 @@ func Text(w io.Writer, r *Report, style Style) error {
 		if shown > 0 && !style.Details {
 			t.line("")
 		}
-		t.closing(&counted)
+		t.closing(&counted, problems)
 	case r.Answer != "":
-		t.line(clean(r.Question), " ", r.Answer)
+		t.line(escape.Line(r.Question), " ", r.Answer)
 	}
 	_, err := io.WriteString(w, t.b.String())
 	return err
@@ -67,7 +68,7 @@ func (t *text) problem(p problem) {
 		message = f.Path + ": " + message
 	}
 	t.line(t.ink.bold(t.place(f)), t.ink.severity(f.Severity, f.Severity.String()+":"), " ",
-		t.ink.bold(clean(message)), " ", t.ink.rule(f.Rule))
+		t.ink.bold(escape.Line(message)), " ", t.ink.rule(f.Rule))
 	if t.style.Details {
 		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(f.Severity, marks) })
 		t.details(f, story(f))
@@ -76,7 +77,7 @@ func (t *text) problem(p problem) {
 		if !t.shows(c) {
 			continue
 		}
-		t.line("   ", t.ink.dim("causes "), " ", clean(c.Message), " ", t.ink.rule(c.Rule))
+		t.line("   ", t.ink.dim("causes "), " ", escape.Line(c.Message), " ", t.ink.rule(c.Rule))
 		if t.style.Details {
 			t.details(c, evidence(c))
 		}
@@ -104,20 +105,11 @@ func (t *text) place(f evctl.Finding) string {
 	if t.style.Path != nil && p.File != "" {
 		p.File = t.style.Path(p.File)
 	}
-	at := clean(cmp.Or(pointAt(p), f.Subject))
-	if isCommand(at) {
-		at = "./" + at
-	}
+	at := escape.Line(cmp.Or(pointAt(p), f.Subject))
 	if at == "" {
 		return ""
 	}
 	return at + ": "
-}
-
-// isCommand reports whether the log of a workflow may take a line for a command.
-func isCommand(line string) bool {
-	line = strings.TrimSpace(line)
-	return strings.HasPrefix(line, ":") || strings.HasPrefix(line, "#")
 }
 
 // maxStory bounds what text shows of one line of a story, in bytes.
@@ -127,14 +119,11 @@ func (t *text) labelled(label, text string) {
 	for i, part := range strings.Split(strings.TrimRight(text, "\n"), "\n") {
 		if i > 0 {
 			label = ""
-			if isCommand(part) {
-				label = "│"
-			}
 		}
 		if len(part) > maxStory {
 			part = strings.ToValidUTF8(part[:maxStory], "") + " … (-f json has all of it)"
 		}
-		t.line("   ", t.ink.dim(fmt.Sprintf("%-7s", label)), " ", clean(part))
+		t.line("   ", t.ink.dim(fmt.Sprintf("%-7s", label)), " ", escape.Line(part))
 	}
 }
 

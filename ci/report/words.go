@@ -1,7 +1,9 @@
 package report
 
+import "github.com/evctl/evctl/internal/escape"
+
 // Clean makes text from outside safe for a terminal and for one line.
-func Clean(text string) string { return clean(text) }
+func Clean(text string) string { return escape.Line(text) }
 
 // EscapeMarkdown makes text from outside plain text in Markdown.
-func EscapeMarkdown(text string) string { return escapeMarkdown(text) }
+func EscapeMarkdown(text string) string { return escape.Markdown(text) }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"text/tabwriter"
 
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -19,7 +20,7 @@ func (t *Tally) Table(w io.Writer) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "type\tversion\tevents\tinvalid")
 	for _, k := range t.Kinds() {
-		fmt.Fprintf(table, "%s\t%s\t%d\t%d\n", cmp.Or(k.Type, "(other)"), versionText(k.Version), k.Events, k.Invalid)
+		escape.Row(table, cmp.Or(k.Type, "(other)"), versionText(k.Version), k.Events, k.Invalid)
 	}
 	if rules := t.Rules(); len(rules) > 0 {
 		fmt.Fprintln(table, "\nrule\tfindings")

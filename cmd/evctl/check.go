@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/memory"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/suggest"
 )
@@ -155,7 +156,7 @@ func (a *app) showing(line func(elapsed time.Duration) string) (done func()) {
 				return
 			case <-time.After(500 * time.Millisecond):
 				elapsed := time.Since(start)
-				fmt.Fprintf(a.stderr, "\r%s, %.1fs \x1b[K", line(elapsed), elapsed.Seconds())
+				fmt.Fprintf(a.stderr, "\r%s, %.1fs \x1b[K", escape.Line(line(elapsed)), elapsed.Seconds())
 			}
 		}
 	}()

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func newConfig(a *app) *cobra.Command {
@@ -48,7 +49,7 @@ func newConfig(a *app) *cobra.Command {
 				fmt.Fprintln(a.stdout, "there is no evctl.yaml; the defaults apply")
 				return nil
 			}
-			fmt.Fprintln(a.stdout, conf.File, "is fine")
+			escape.Linef(a.stdout, "%s is fine", conf.File)
 			return nil
 		},
 	})

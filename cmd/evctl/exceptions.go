@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/waivers"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func newExceptions(a *app) *cobra.Command {
@@ -65,7 +66,7 @@ func (a *app) exceptionsList(due bool) error {
 	}
 	faults := file.Faults()
 	for _, f := range faults {
-		fmt.Fprintf(a.stderr, "%s: %s: %s\n", f.Position, f.Severity, f.Message)
+		escape.Linef(a.stderr, "%s: %s: %s", f.Position, f.Severity, f.Message)
 	}
 	if len(faults) > 0 {
 		return errFindings

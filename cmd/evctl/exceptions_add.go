@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -10,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/explain"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func newExceptionsAdd(a *app) *cobra.Command {
@@ -61,6 +61,6 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(a.stdout, "%s is filed in %s, pending\n", name, conf.Exceptions.File)
+	escape.Linef(a.stdout, "%s is filed in %s, pending", name, conf.Exceptions.File)
 	return nil
 }

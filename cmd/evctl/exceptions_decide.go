@@ -1,12 +1,12 @@
 package main
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 type decideFlags struct {
@@ -62,9 +62,9 @@ func (a *app) exceptionsDecide(id string, f decideFlags) error {
 		return err
 	}
 	if e.Decision == exceptions.Denied {
-		fmt.Fprintf(a.stdout, "%s is denied by %s\n", e.ID, e.Approver)
+		escape.Linef(a.stdout, "%s is denied by %s", e.ID, e.Approver)
 		return nil
 	}
-	fmt.Fprintf(a.stdout, "%s is approved by %s until %s; the approval takes effect once it is on the base branch\n", e.ID, e.Approver, e.ExpiresAt.Format(time.DateOnly))
+	escape.Linef(a.stdout, "%s is approved by %s until %s; the approval takes effect once it is on the base branch", e.ID, e.Approver, e.ExpiresAt.Format(time.DateOnly))
 	return nil
 }

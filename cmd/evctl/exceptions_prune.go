@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func newExceptionsPrune(a *app) *cobra.Command {
@@ -51,7 +52,7 @@ func (a *app) exceptionsPrune(ctx context.Context, remove bool) error {
 		if p.Removed {
 			what = "removed"
 		}
-		fmt.Fprintf(a.stdout, "%s %s: %s\n", what, p.ID, p.Why)
+		escape.Linef(a.stdout, "%s %s: %s", what, p.ID, p.Why)
 	}
 	if len(pruned) == 0 {
 		fmt.Fprintln(a.stderr, "nothing to prune")

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output"
 )
@@ -123,9 +124,9 @@ func (a *app) complain(err error) {
 		hints = append(hints, lacking.Hint)
 	}
 	for line := range strings.SplitSeq(text, "\n") {
-		fmt.Fprintln(a.stderr, "evctl:", line)
+		fmt.Fprintln(a.stderr, "evctl:", escape.Lines(line))
 	}
 	for _, hint := range slices.DeleteFunc(slices.Clone(hints), func(h string) bool { return h == "" }) {
-		fmt.Fprintln(a.stderr, "  hint:", hint)
+		fmt.Fprintln(a.stderr, "  hint:", escape.Lines(hint))
 	}
 }

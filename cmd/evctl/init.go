@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func newInit(a *app) *cobra.Command {
@@ -36,7 +37,7 @@ func (a *app) adopt(ctx context.Context, dryRun bool) error {
 	}
 	fmt.Fprintln(a.stdout, "found:")
 	for _, line := range survey.Lines() {
-		fmt.Fprintln(a.stdout, " ", line)
+		escape.Linef(a.stdout, "  %s", line)
 	}
 	plan := survey.Plan(pinned())
 	if dryRun {
@@ -69,7 +70,7 @@ func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan) error {
 		return ctx.Err()
 	}
 	if err != nil {
-		fmt.Fprintln(a.stdout, "  nothing yet:", err)
+		fmt.Fprintln(a.stdout, "  nothing yet:", escape.Lines(err.Error()))
 		return nil
 	}
 	if err := report.Text(a.stdout, &r, a.style()); err != nil {
@@ -88,7 +89,7 @@ func (a *app) printFiles(title string, files []adopt.File) {
 	fmt.Fprintln(a.stdout, "\n"+title)
 	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 	for _, f := range files {
-		fmt.Fprintf(w, "  %s\t%s\n", f.Path, f.Why)
+		escape.Row(w, "  "+f.Path, f.Why)
 	}
 	w.Flush()
 }
@@ -99,9 +100,9 @@ func (a *app) printNotes(notes []adopt.Note) {
 	}
 	fmt.Fprintln(a.stdout, "\nleft as they are:")
 	for _, n := range notes {
-		fmt.Fprintf(a.stdout, "  %s: %s\n", n.Path, n.Why)
+		escape.Linef(a.stdout, "  %s: %s", n.Path, n.Why)
 		for line := range strings.Lines(n.Add) {
-			fmt.Fprintln(a.stdout, "     ", strings.TrimSuffix(line, "\n"))
+			escape.Linef(a.stdout, "      %s", strings.TrimSuffix(line, "\n"))
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/memory"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/lint/unit"
 )
 
@@ -43,7 +44,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	defer func() {
 		a.release()
 		if defect := recover(); defect != nil {
-			fmt.Fprintf(stderr, "evctl: internal error: %v\n%s", defect, debug.Stack())
+			fmt.Fprintf(stderr, "evctl: internal error: %s\n%s", escape.Lines(fmt.Sprint(defect)), debug.Stack())
 			code = ci.ExitNotRun
 		}
 	}()

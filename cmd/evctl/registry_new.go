@@ -2,13 +2,13 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -36,7 +36,7 @@ func newRegistryNew(a *app) *cobra.Command {
 				return &usageError{err: err}
 			}
 			for _, file := range files {
-				fmt.Fprintln(a.stdout, file)
+				escape.Linef(a.stdout, "%s", file)
 			}
 			return nil
 		},

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/suggest"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -56,6 +57,6 @@ func (a *app) registryRetire(ctx context.Context, subject string, versions []str
 	if err != nil {
 		return &usageError{err: fmt.Errorf("%w%s", err, suggest.Hint(subject, registry.Subjects()))}
 	}
-	fmt.Fprintln(a.stdout, file)
+	escape.Linef(a.stdout, "%s", file)
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/validate"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 type validateFlags struct {
@@ -155,10 +156,10 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 	f.Service.Grace = grace / 2
 	f.Service.Ready = func(at string) {
 		if !a.quiet {
-			fmt.Fprintln(a.stderr, "serving at "+at)
+			escape.Linef(a.stderr, "serving at %s", at)
 		}
 	}
-	f.Service.Failed = func(err error) { fmt.Fprintln(a.stderr, "evctl:", err) }
+	f.Service.Failed = func(err error) { escape.Linef(a.stderr, "evctl: %v", err) }
 	return validate.Serve(ctx, conf, f.Service)
 }
 

@@ -9,6 +9,9 @@ package output
 import (
 	"encoding/json"
 	"io"
+	"strings"
+
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // A Table lists formats in the order that help and completion show them. W is
@@ -37,10 +40,15 @@ func (t Table[W]) Lookup(name string) (write W, ok bool) {
 	return write, false
 }
 
-// JSON writes value as one indented document, without HTML escapes.
+// JSON writes value as one indented document, without HTML escapes and safe to print.
 func JSON(w io.Writer, value any) error {
-	enc := json.NewEncoder(w)
+	var encoded strings.Builder
+	enc := json.NewEncoder(&encoded)
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", "  ")
-	return enc.Encode(value)
+	if err := enc.Encode(value); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, escape.JSON(encoded.String()))
+	return err
 }

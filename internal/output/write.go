@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // Write renders all targets, then replaces each file atomically, then writes to
@@ -26,13 +27,22 @@ func Write(stdout io.Writer, dir string, targets []Target, render func(io.Writer
 	var forStdout []byte
 	for i, t := range targets {
 		if t.File == "" {
-			forStdout = append(forStdout, rendered[i].Bytes()...)
+			forStdout = append(forStdout, printable(t.Format, &rendered[i])...)
 		} else if err := writeFile(dir, t.File, rendered[i].Bytes()); err != nil {
 			return &Error{Err: fmt.Errorf("write %s: %w", t.File, cause(err))}
 		}
 	}
 	_, err := stdout.Write(forStdout)
 	return err
+}
+
+// printable returns a rendered format for stdout, which may be a terminal or a CI
+// log. HTML and OpenMetrics allow characters that both would act on.
+func printable(format string, rendered *bytes.Buffer) []byte {
+	if format == "html" || format == "openmetrics" {
+		return []byte(escape.Lines(rendered.String()))
+	}
+	return rendered.Bytes()
 }
 
 // writeFile writes to a pipe or a device such as /dev/stderr in place, because a

@@ -7,6 +7,8 @@ import (
 	"io"
 	"os"
 	"strings"
+
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // The exit codes that the go command is given.
@@ -36,7 +38,7 @@ func Asked(args []string) bool {
 func Main(args []string, stdout, stderr io.Writer) int {
 	failed, err := answer(args, stdout, stderr)
 	if err != nil {
-		fmt.Fprintf(stderr, "evctl: %v\n", err)
+		fmt.Fprintf(stderr, "evctl: %s\n", escape.Lines(err.Error()))
 	}
 	if failed || err != nil {
 		return exitFailed

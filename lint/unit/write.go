@@ -7,18 +7,19 @@ import (
 	"os"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func writeText(findings []evctl.Finding, w io.Writer) error {
 	for _, f := range findings {
-		if _, err := fmt.Fprintf(w, "%s: %s\n", f.Position, message(f)); err != nil {
+		if _, err := fmt.Fprintf(w, "%s: %s\n", escape.Line(f.Position.String()), message(f)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func message(f evctl.Finding) string { return fmt.Sprintf("%s [%s]", f.Message, f.Rule) }
+func message(f evctl.Finding) string { return fmt.Sprintf("%s [%s]", escape.Line(f.Message), f.Rule) }
 
 // A diagnostic is a finding as the go command reads it: jsonDiagnostic in
 // cmd/go/internal/vet.

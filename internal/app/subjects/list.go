@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -29,7 +30,7 @@ func WriteList(ctx context.Context, w io.Writer, conf *config.Config, registry *
 		if settings.Mode != nil {
 			mode = *settings.Mode
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", name, latestFormat(versions), versionNumbers(versions), mode, settings.Owner)
+		escape.Row(table, name, latestFormat(versions), versionNumbers(versions), mode, settings.Owner)
 	}
 	return table.Flush()
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 // Due returns the rows that need action. It modifies rows.
@@ -23,7 +24,7 @@ func WriteList(w io.Writer, rows []exceptions.Row) error {
 		fmt.Fprintln(table, "ID\tSTATE\tRULES\tMATCHES\tOWNER\tNEXT")
 	}
 	for _, row := range rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", row.ID, row.State, strings.Join(row.Rules, ","), scope(row.Match), row.Owner, nextEvent(row))
+		escape.Row(table, row.ID, row.State, strings.Join(row.Rules, ","), scope(row.Match), row.Owner, nextEvent(row))
 	}
 	return table.Flush()
 }
