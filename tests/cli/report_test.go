@@ -76,6 +76,7 @@ func evctl(t *testing.T, dir string, code int, args ...string) []byte {
 	t.Helper()
 	cmd := exec.Command(filepath.Join(bin, "evctl"), args...)
 	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "EVCTL_CACHE=off") // a report states whether an earlier run filled the cache
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

@@ -23,7 +23,6 @@ func need(t *testing.T, tool string) string {
 }
 
 func TestActionlint(t *testing.T) {
-	t.Parallel()
 	actionlint := need(t, "actionlint")
 	s := gittest.New(t)
 	s.Repo("a")
