@@ -219,6 +219,12 @@ var peerExplained = map[string]string{
 	"avro-avroruby-0028": noFields,
 	"avro-avroruby-0029": noFields,
 	"avro-avroruby-0077": noFields,
+	"avro-avroruby-0108": otherDecimal,
+	"avro-avroruby-0109": otherDecimal,
+	"avro-avroruby-0110": otherDecimal,
+	"avro-avroruby-0118": otherDecimal,
+	"avro-avroruby-0122": otherDecimal,
+	"avro-avroruby-0123": otherDecimal,
 	"avro-karapace-0008": badDefault,
 	"avro-karapace-0349": badDefault,
 	"avro-karapace-0350": badDefault,
@@ -235,6 +241,8 @@ var peerExplained = map[string]string{
 	"protobuf-buf-0658": harmlessOneofMove,
 	"protobuf-buf-0659": harmlessOneofMove,
 }
+
+const otherDecimal = "a decimal has another scale or precision: by the specification, the two do not match"
 
 const harmlessOneofMove = "fields leave a oneof or enter one alone: the new reader reads all old events, and the linter knows no direction"
 

@@ -32,7 +32,7 @@ run "the plugin" golangci ./...
 run "the API check" tests/tools ./...
 if command -v "${CC:-cc}" >/dev/null 2>&1; then
 	# Left out are the tests that spend the engine's whole budget: it has a clock.
-	CGO_ENABLED=1 run "under the race detector" . -race -skip '^Test(Budget|HostileSchemas|.*PathsThatDouble)$' $(concurrent)
+	CGO_ENABLED=1 run "under the race detector" . -race -skip '^Test(Budget|HostileSchemas|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble)$' $(concurrent)
 else
 	echo "no C compiler: nothing ran under the race detector"
 fi
