@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var AliasNeeded = evctl.Rule{
 	ID:       "compat/alias-needed",
 	Severity: evctl.Info,
-	Doc: `A named type or a field has another name and carries the old one as an alias.
+	Doc: `A named type or a field was renamed, with its old name as an alias.
 
-By the specification new readers may use aliases to read old events; not every
-implementation does. Try the one that your consumers run.`,
+The specification lets new readers use aliases to read old events, but not every
+implementation does. Test the one that your consumers use.`,
 }

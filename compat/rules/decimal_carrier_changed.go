@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var DecimalCarrierChanged = evctl.Rule{
 	ID:       "compat/decimal-carrier-changed",
 	Severity: evctl.Info,
-	Doc: `A decimal of the same precision and scale stands in another type: bytes for fixed, or a fixed of another name or size.
+	Doc: `The underlying type of a decimal changed, between bytes and fixed or to another fixed type.
 
-By the specification decimals resolve by precision and scale, whatever carries
-them. Some implementations look at the type beneath alone and refuse. Try the one
-that your consumers run, or keep the type.`,
+The specification matches decimals by precision and scale only. Some implementations
+compare the underlying types and refuse the data. Test the one that your consumers
+use, or keep the type.`,
 }

@@ -6,7 +6,8 @@ import "github.com/evctl/evctl"
 var EnumDefaultChanged = evctl.Rule{
 	ID:       "compat/enum-default-changed",
 	Severity: evctl.Warning,
-	Doc: `An enum has another default, the value that readers put in place of ones they do not know.
+	Doc: `The default of an enum changed.
 
-The same event then reads differently on both sides of the change.`,
+Readers use the default in place of symbols that they do not know, so old and new
+readers can get different values from the same event.`,
 }

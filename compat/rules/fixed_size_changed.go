@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 var FixedSizeChanged = evctl.Rule{
 	ID:       "compat/fixed-size-changed",
 	Severity: evctl.Error,
-	Doc: `A fixed type has another number of bytes.
+	Doc: `The size of a fixed type changed.
 
-A reader takes exactly as many bytes as its schema says and would lose its place
-in the event, so resolution refuses the type. Add a field of a new fixed type, or
-use bytes where the length may vary.`,
+A reader takes exactly as many bytes as its schema says, so schema resolution refuses
+the type. Add a field of a new fixed type, or use bytes if the length may vary.`,
 }

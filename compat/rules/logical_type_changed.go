@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var LogicalTypeChanged = evctl.Rule{
 	ID:       "compat/logical-type-changed",
 	Severity: evctl.Warning,
-	Doc: `A field has gained, lost or changed its logical type, over a type that still reads.
+	Doc: `The logical type of a field was added, removed or changed.
 
-The bytes are read either way, but programs that honour logical types see a value
-of another kind: a plain number where there was a date. Whether that breaks them
-depends on the code that was generated from the schema.`,
+The bytes can still be read, but programs that use logical types get another kind of
+value, such as a number instead of a date. Whether that breaks them depends on the
+code that was generated from the schema.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var NamespaceChanged = evctl.Rule{
 	ID:       "compat/namespace-changed",
 	Severity: evctl.Info,
-	Doc: `A named type has moved to another namespace.
+	Doc: `A named type moved to another namespace.
 
-Avro 1.12 resolves by the unqualified name, so readers of both versions go on.
-Some implementations compare full names, at least within unions, and refuse. An
-alias with the old full name helps new readers everywhere.`,
+Avro 1.12 resolves types by their unqualified names, so readers of both versions keep
+working. Some implementations compare full names, at least within unions, and refuse
+the data. An alias with the old full name lets all new readers read old events.`,
 }

@@ -6,10 +6,10 @@ import "github.com/evctl/evctl"
 var TimeUnitChanged = evctl.Rule{
 	ID:       "compat/time-unit-changed",
 	Severity: evctl.Error,
-	Doc: `A time or timestamp counts in another unit: it still reads, as another moment.
+	Doc: `The unit of a time or timestamp changed, so readers get a wrong time.
 
-Milliseconds taken for microseconds put an event of today into January 1970.
-Nothing fails. Add a field with the new unit.
+Milliseconds read as microseconds put an event of today into January 1970, and no
+error is raised. Add a field with the new unit.
 
 The unit is read from logicalType, or else from the connect.name that Kafka
 Connect and Debezium write, such as io.debezium.time.MicroTimestamp.`,

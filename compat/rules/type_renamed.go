@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var TypeRenamed = evctl.Rule{
 	ID:       "compat/type-renamed",
 	Severity: evctl.Error,
-	Doc: `A named type has another name, and readers resolve named types by name.
+	Doc: `A named type was renamed.
 
-The reader refuses a record because it is called otherwise, even if every field is
-the same. Keep the name. An alias with the old name lets new readers read old
-events; old readers know nothing of it.`,
+Readers resolve named types by name, and refuse a record with another name even if
+its fields are the same. Keep the name. An alias with the old name lets new readers
+read old events, but does not help old readers.`,
 }

@@ -6,9 +6,9 @@ import "github.com/evctl/evctl"
 var UnionBranchAdded = evctl.Rule{
 	ID:       "compat/union-branch-added",
 	Severity: evctl.Error,
-	Doc: `A union, or a type that became one, admits a type that published readers do not read.
+	Doc: `A union gained a type that published readers cannot read.
 
-The first event that makes use of it stops them; null counts as a type, so a field
-that becomes nullable breaks readers too. Put the new type into a new field with a
-default.`,
+Old readers fail on the first event that uses the type. This includes a type that
+becomes a union, such as a field that becomes nullable. Put the new type into a new
+field with a default.`,
 }

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 var UnionBranchRemoved = evctl.Rule{
 	ID:       "compat/union-branch-removed",
 	Severity: evctl.Error,
-	Doc: `A union has lost a type that events already written hold.
+	Doc: `A union lost a type that existing events may hold.
 
-New readers meet it in the topic, the archive or a replay and fail. Keep the
-branch; null counts as one, so a nullable field stays nullable.`,
+New readers fail on such events in the topic, the archive or a replay. Keep the
+branch. Null is a branch too, so a nullable field must stay nullable.`,
 }
