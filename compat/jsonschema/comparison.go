@@ -11,13 +11,11 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/search"
 	"github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/reasonbudget"
 )
 
-// Bounds on the findings of one direction.
-const (
-	maxReasons  = 1000
-	reasonSteps = 50_000 // of the search, for each batch of reasons
-)
+// maxReasons bounds the findings of one direction.
+const maxReasons = 1000
 
 // A comparison is one call of Engine.Compare.
 type comparison struct {
@@ -140,10 +138,11 @@ func (c *comparison) worsen(v evctl.Verdict) {
 
 // incompatible looks for every reason.
 func (q *question) incompatible(a search.Answer) error {
+	q.search.Refill(reasonbudget.Steps)
 	q.answer, q.found = a, reasons.Walk(reasons.Question{
-		Table: q.table, Search: q.search, Writer: q.writes, Reader: q.r.Root, Text: q.w.Root, Lens: q.lens, Broken: a.Value, Limit: maxReasons, Steps: reasonSteps,
+		Table: q.table, Search: q.search, Writer: q.writes, Reader: q.r.Root, Text: q.w.Root, Lens: q.lens, Broken: a.Value, Limit: maxReasons,
 	})
-	q.isolate(q.found.Reasons[:min(len(q.found.Reasons), reasons.Batch)]) // quadratic
+	q.isolate(q.found.Reasons[:min(len(q.found.Reasons), reasonbudget.Batch)]) // quadratic
 	q.propose(q.found.Reasons)
 	q.broken = append(q.broken, q)
 	return nil

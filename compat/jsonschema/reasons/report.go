@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/value"
+	"github.com/evctl/evctl/internal/reasonbudget"
 )
 
 // report adds a reason. An enumeration is one reason for each value that the
@@ -37,8 +38,8 @@ func (w *walker) report(part *compile.Part, at position, claim logic.Lit, witnes
 }
 
 func (w *walker) add(r Reason) {
-	if w.Reasons = append(w.Reasons, r); len(w.Reasons)%Batch == 0 && !w.Search.Ended() {
-		w.Search.Refill(w.Steps)
+	if w.Reasons = append(w.Reasons, r); len(w.Reasons)%reasonbudget.Batch == 0 && !w.Search.Ended() {
+		w.Search.Refill(reasonbudget.Steps)
 	}
 }
 

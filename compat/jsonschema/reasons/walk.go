@@ -22,12 +22,7 @@ type Question struct {
 	Lens   *lenient.Lens // nil under the strict policy
 	Broken *value.Value  // an event that the reader rejects
 	Limit  int           // reasons at most
-	Steps  int           // of the search, for each Batch of reasons
 }
-
-// Batch is the number of reasons after which the search gets new steps, so that its
-// budget grows with what it finds.
-const Batch = 20
 
 // A Reason is one statement of the reader that an event of the writer breaks.
 type Reason struct {
@@ -53,7 +48,6 @@ type Result struct {
 // told at its shortest path.
 func Walk(q Question) Result {
 	w := &walker{Question: q, reported: map[use]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
-	q.Search.Refill(q.Steps)
 	var root lenient.Place
 	if q.Lens != nil {
 		root = q.Lens.Root()
