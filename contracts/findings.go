@@ -42,17 +42,20 @@ func (r Result) Count(o verdict.Outcome) int {
 
 // waive marks the verdicts that an approved exception covers.
 func (r Result) waive(o Options) {
+	var verdicts []*verdict.Verdict
+	var found []evctl.Finding
 	for i := range r.Services {
 		for j := range r.Services[i].Verdicts {
 			v := &r.Services[i].Verdicts[j]
-			f, ok := v.Finding()
-			if !ok {
-				continue
+			if f, ok := v.Finding(); ok {
+				verdicts, found = append(verdicts, v), append(found, f)
 			}
-			v.Waiver = o.Exceptions.Apply([]evctl.Finding{f}, o.Waivers)[0].Exception
-			if v.Waiver != nil && v.Waiver.Waives {
-				v.Outcome = verdict.Waived
-			}
+		}
+	}
+	found = o.Exceptions.Apply(found, o.Waivers)
+	for i, v := range verdicts {
+		if v.Waiver = found[i].Exception; v.Waiver != nil && v.Waiver.Waives {
+			v.Outcome = verdict.Waived
 		}
 	}
 }

@@ -6,7 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/explain"
 	"github.com/evctl/evctl/internal/escape"
@@ -18,7 +19,9 @@ func newExceptionsAdd(a *app) *cobra.Command {
 		Use:   "add [ID]",
 		Short: "Request an exception for one finding; it waives nothing until it is approved",
 		Long: `Request an exception for the finding whose fingerprint is ID. The exception is
-pending until an approver decides on it (evctl exceptions decide).
+pending until an approver decides on it (evctl exceptions decide). It records
+the published versions that the finding breaks and the new value, and covers
+no others.
 
 The expiry date of an approved exception cannot be changed. To get more time,
 use --renews, which requests a new exception with the same rules and match.`,
@@ -52,11 +55,14 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	case !explain.IsFingerprint(args[0]):
 		return usage("evctl check -v shows the fingerprint of each finding", "%q is not a valid fingerprint: want 12 hex digits", args[0])
 	default:
-		var finding evctl.Finding
-		if finding, err = findFinding(ctx, conf, args[0]); err != nil {
+		var checked report.Report
+		if _, err = explain.Find(args[0], func(all bool) (report.Report, error) {
+			checked, err = ci.Run(ctx, ci.Options{Config: conf, All: all, Tool: tool()})
+			return checked, err
+		}); err != nil {
 			return err
 		}
-		name, err = store.Add(filing, finding, time.Now())
+		name, err = store.Add(filing, args[0], checked.Findings, time.Now())
 	}
 	if err != nil {
 		return err

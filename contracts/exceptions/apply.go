@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
@@ -27,40 +28,33 @@ type Run struct {
 }
 
 // Apply returns the findings, each with the exception that speaks of it, and
-// beside them what is wrong with the exceptions themselves.
+// beside them what is wrong with the exceptions themselves. Each call reads all
+// exceptions, so pass the findings together.
 func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
-	out := slices.Clone(findings)
-	about := slices.Clone(f.faults)
-	renewed := f.renewed(run)
+	states := make([]evctl.ExceptionState, len(f.Exceptions))
+	problems := make([][]evctl.Finding, len(f.Exceptions))
+	renewed := map[string]bool{}
 	for i := range f.Exceptions {
 		e := &f.Exceptions[i]
-		problems := e.problems(run)
-		now := e.State(run.Now)
-		state := evctl.ExceptionState{
-			ID:      e.ID,
-			State:   now,
-			Waives:  now == string(Approved) && len(problems) == 0,
-			Expires: format(e.ExpiresAt),
-			Reason:  e.Reason,
-		}
-		used := mark(out, e, state) || run.Used[e.ID]
-		about = append(about, problems...)
-		if !renewed[e.ID] {
-			about = append(about, e.reminders(run, state, used)...)
+		problems[i] = e.problems(run)
+		state := e.State(run.Now)
+		waives := state == string(Approved) && len(problems[i]) == 0
+		states[i] = evctl.ExceptionState{ID: e.ID, State: state, Waives: waives, Expires: format(e.ExpiresAt), Reason: e.Reason}
+		if waives && e.Renews != "" {
+			renewed[e.Renews] = true
 		}
 	}
-	return append(out, about...)
-}
-
-// renewed returns the ids of the exceptions that another one took the place of.
-func (f *File) renewed(run Run) map[string]bool {
-	ids := map[string]bool{}
+	out := slices.Clone(findings)
+	used := f.mark(out, states)
+	out = append(out, f.faults...)
 	for i := range f.Exceptions {
-		if e := &f.Exceptions[i]; e.Renews != "" && f.Holds(e.ID, run) {
-			ids[e.Renews] = true
+		e := &f.Exceptions[i]
+		out = append(out, problems[i]...)
+		if !renewed[e.ID] {
+			out = append(out, e.reminders(run, states[i], used[i] || run.Used[e.ID])...)
 		}
 	}
-	return ids
+	return out
 }
 
 // Holds reports whether the exception with an id is valid, approved and
@@ -70,27 +64,14 @@ func (f *File) Holds(id string, run Run) bool {
 	return e != nil && e.State(run.Now) == string(Approved) && len(e.problems(run)) == 0
 }
 
-// mark notes the exception on the findings it speaks of; one that waives takes
-// the place of one that does not. It reports whether there are any.
-func mark(findings []evctl.Finding, e *Exception, state evctl.ExceptionState) bool {
-	used := false
-	for i := range findings {
-		f := &findings[i]
-		if !e.matches(f) {
-			continue
-		}
-		used = true
-		if f.Exception == nil || state.Waives && !f.Exception.Waives {
-			f.Exception = &state
-		}
-	}
-	return used
-}
-
 // problems says why an approved, unexpired exception does not waive. Expiry is
 // a reminder, since its weight depends on use.
 func (e *Exception) problems(run Run) []evctl.Finding {
-	if e.State(run.Now) != string(Approved) {
+	state := e.State(run.Now)
+	if state == string(Pending) && e.Decision != Pending {
+		return []evctl.Finding{e.finding(rules.Invalid, "decided_at", "%s is decided on %s, which is in the future (UTC), so the decision has no effect yet", e.ID, format(e.DecidedAt))}
+	}
+	if state != string(Approved) {
 		return nil
 	}
 	var out []evctl.Finding
@@ -119,9 +100,9 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 // reminders are the findings that do not depend on who decided.
 func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool) []evctl.Finding {
 	switch {
-	case state.State == string(Pending) && run.Calendar.overdue(e, run.Now):
+	case e.Decision == Pending && state.State != Closed && run.Calendar.overdue(e, run.Now):
 		return []evctl.Finding{e.finding(rules.Overdue, "filed_at", "%s was filed on %s and is still pending; the decision was due on %s", e.ID, format(e.FiledAt), format(run.Calendar.Due(e.FiledAt)))}
-	case e.Decision != Approved || state.State == Closed:
+	case state.State != string(Approved) && state.State != Expired:
 		return nil
 	}
 	switch left := daysLeft(e.ExpiresAt, run.Now); {
@@ -150,13 +131,14 @@ func (f *File) approves(e *Exception) bool {
 	b := f.Find(e.ID)
 	return b != nil && b.Decision == Approved && b.ClosedAt.IsZero() &&
 		slices.Equal(b.Rules, e.Rules) && b.Match.equal(e.Match) &&
-		b.Owner == e.Owner && b.Approver == e.Approver &&
+		person(b.Owner) == person(e.Owner) && person(b.Approver) == person(e.Approver) &&
 		b.DecidedAt.Equal(e.DecidedAt) && b.ExpiresAt.Equal(e.ExpiresAt)
 }
 
 func (m Match) equal(n Match) bool {
 	return m.Fingerprint == n.Fingerprint && m.Service == n.Service && m.Subject == n.Subject &&
-		m.Path == n.Path && slices.Equal(m.Operations, n.Operations)
+		m.Path == n.Path && slices.Equal(m.Operations, n.Operations) &&
+		slices.Equal(m.scope.Breaks, n.scope.Breaks) && slices.Equal(m.scope.Values, n.scope.Values)
 }
 
 func (e *Exception) finding(rule evctl.Rule, key, message string, args ...any) evctl.Finding {
@@ -166,8 +148,16 @@ func (e *Exception) finding(rule evctl.Rule, key, message string, args ...any) e
 	return f
 }
 
-// person is a name as it is compared: @Jane and jane are one.
-func person(name string) string { return strings.ToLower(strings.TrimPrefix(name, "@")) }
+// person is a name as it is compared: without case, spaces, invisible
+// characters and a leading @.
+func person(name string) string {
+	return strings.TrimLeft(strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) {
+			return -1
+		}
+		return unicode.ToLower(unicode.ToUpper(r))
+	}, name), "@")
+}
 
 func names(people []string) string {
 	if len(people) == 0 {

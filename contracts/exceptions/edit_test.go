@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/evctl/evctl/internal/exceptionfile"
 )
 
 const twoEntries = `# ours
@@ -191,7 +193,7 @@ func TestPrune(t *testing.T) {
 		if again, more, err := p.prune("x.yaml", text); err != nil || len(more) != 0 || again != text {
 			t.Errorf("%s: a second time: %v, %v", name, more, err)
 		}
-		if id := nextID([]byte(text), now); id != "EX-2026-005" {
+		if id := exceptionfile.NextID([]byte(text), now); id != "EX-2026-005" {
 			t.Errorf("%s: the next id is %s", name, id)
 		}
 	}

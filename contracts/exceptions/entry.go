@@ -3,13 +3,13 @@ package exceptions
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/exceptionfile"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
@@ -46,7 +46,7 @@ func openEditor(name, text string, resolve func(string) (string, bool)) (*File, 
 	if err != nil {
 		return nil, nil, err
 	}
-	e := &editor{text: text, newline: newlineOf(text), lines: []int{0}, entries: map[string]yamldoc.Node{}}
+	e := &editor{text: text, newline: exceptionfile.Newline(text), lines: []int{0}, entries: map[string]yamldoc.Node{}}
 	for line := range strings.Lines(text) {
 		e.lines = append(e.lines, e.lines[len(e.lines)-1]+len(line))
 	}
@@ -188,17 +188,9 @@ func (e *editor) replace(id, comment string) error {
 	return nil
 }
 
-// checkSize refuses a text that is too large to be read back.
-func checkSize(text string) error {
-	if len(text) > yamldoc.MaxLargeBytes {
-		return fmt.Errorf("the file would be over the limit of %d bytes: shrink it with evctl exceptions prune --remove", yamldoc.MaxLargeBytes)
-	}
-	return nil
-}
-
 // verify requires a changed file to hold the given exceptions and no new faults.
 func verify(name, text string, want []Exception, faults int, resolve func(string) (string, bool)) error {
-	if err := checkSize(text); err != nil {
+	if err := exceptionfile.CheckSize(text); err != nil {
 		return err
 	}
 	after, err := Parse(name, []byte(text), resolve)

@@ -11,10 +11,10 @@
 package exceptions
 
 import (
-	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/exceptionfile"
 )
 
 // FileName is where exceptions live unless the configuration says otherwise.
@@ -57,13 +57,20 @@ type Exception struct {
 }
 
 // A Match says which findings of the rules an exception is about: the one with
-// the fingerprint, or all that fit every other field set.
+// the fingerprint, or all that fit every other field set. A parsed match also
+// keeps the versions and values that its entry is limited to.
 type Match struct {
 	Fingerprint string   `yaml:"fingerprint"`
 	Service     string   `yaml:"service"`    // findings about a service carry its name as their subject
 	Operations  []string `yaml:"operations"` // and the operation as their path
 	Subject     string   `yaml:"subject"`
 	Path        string   `yaml:"path"`
+
+	scope exceptionfile.Scope // the keys breaks and values
+}
+
+func (m Match) stored() exceptionfile.Match {
+	return exceptionfile.Match{Fingerprint: m.Fingerprint, Service: m.Service, Operations: m.Operations, Subject: m.Subject, Path: m.Path, Scope: m.scope}
 }
 
 // A File is a parsed exceptions file.
@@ -71,32 +78,17 @@ type File struct {
 	Name       string
 	Exceptions []Exception // the valid ones, in the order of the file
 	faults     []evctl.Finding
+	byID       map[string]int // into Exceptions, as parsed
 }
 
-// matches reports whether the exception speaks of the finding, or the code there
-// of the exception. A closed one speaks of none.
-func (e *Exception) matches(f *evctl.Finding) bool {
-	if !e.ClosedAt.IsZero() || !slices.Contains(e.Rules, f.Rule) {
-		return false
-	}
-	if f.Exempt == e.ID {
-		return true
-	}
-	m := e.Match
-	if m.Fingerprint != "" {
-		return m.Fingerprint == f.ID()
-	}
-	return (m.Service == "" || m.Service == f.Subject) &&
-		(len(m.Operations) == 0 || slices.Contains(m.Operations, f.Path)) &&
-		(m.Subject == "" || m.Subject == f.Subject) &&
-		(m.Path == "" || m.Path == f.Path)
-}
-
-// State is the decision, or expired, or closed.
+// State is the decision, or expired, or closed. An exception is pending until
+// the day of its decision.
 func (e *Exception) State(now time.Time) string {
 	switch {
 	case !e.ClosedAt.IsZero():
 		return Closed
+	case now.Before(e.DecidedAt):
+		return string(Pending)
 	case e.Decision == Approved && !now.Before(endOf(e.ExpiresAt)):
 		return Expired
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/exceptionfile"
 )
 
 func resolve(name string) (string, bool) { return name, strings.Contains(name, "/") }
@@ -170,7 +171,7 @@ func TestAddNeverGivesAnIDTwice(t *testing.T) {
 		"# EX-2026-041 was closed\nEX-2026-007": "EX-2026-042",
 		"EX-2026-999":                           "EX-2026-1000",
 	} {
-		if got := nextID([]byte(text), day(t, "2026-11-30")); got != want {
+		if got := exceptionfile.NextID([]byte(text), day(t, "2026-11-30")); got != want {
 			t.Errorf("%q: %s, want %s", text, got, want)
 		}
 	}
@@ -234,6 +235,9 @@ func TestAChangedApprovalIsANewOne(t *testing.T) {
 		"fingerprint": {func(e *Exception) { e.Match = Match{Fingerprint: "0123456789ab"} }, false},
 		"service":     {func(e *Exception) { e.Match.Service = "x" }, false},
 		"operations":  {func(e *Exception) { e.Match.Operations = []string{"x"} }, false},
+		"breaks":      {func(e *Exception) { e.Match.scope.Breaks = []int{1} }, false},
+		"values":      {func(e *Exception) { e.Match.scope.Values = []string{"x"} }, false},
+		"spelling":    {func(e *Exception) { e.Owner, e.Approver = "@O", " P" }, true},
 		"owner":       {func(e *Exception) { e.Owner = "x" }, false},
 		"approver":    {func(e *Exception) { e.Approver = "x" }, false},
 		"decision":    {func(e *Exception) { e.DecidedAt = day(t, "2026-10-02") }, false},
@@ -257,24 +261,5 @@ func TestAChangedApprovalIsANewOne(t *testing.T) {
 	base.Exceptions[0].Decision = Pending
 	if base.approves(&e) {
 		t.Error("a pending exception approves")
-	}
-}
-
-// The code may name the exception, whatever that matches; it must be one for
-// the rule.
-func TestCodeNamesTheException(t *testing.T) {
-	e := Exception{ID: "EX-2026-014", Rules: []string{"lint/dual-write"}, Match: Match{Subject: "elsewhere"}}
-	for _, c := range []struct {
-		rule, exempt string
-		want         bool
-	}{
-		{"lint/dual-write", "EX-2026-014", true},
-		{"lint/dual-write", "EX-2026-015", false},
-		{"lint/dual-write", "", false},
-		{"lint/publish-in-tx", "EX-2026-014", false},
-	} {
-		if got := e.matches(&evctl.Finding{Rule: c.rule, Exempt: c.exempt}); got != c.want {
-			t.Errorf("%s, the code names %q: %v", c.rule, c.exempt, got)
-		}
 	}
 }

@@ -26,7 +26,7 @@ func (f *File) List(now time.Time, calendar Calendar) []Row {
 	renewals := map[string]int{}
 	for _, e := range f.Exceptions {
 		row := Row{Exception: e, State: e.State(now), Due: calendar.Due(e.FiledAt), Took: calendar.BusinessDays(e.FiledAt, now)}
-		if e.Decision != Pending {
+		if e.Decision != Pending && !now.Before(e.DecidedAt) {
 			row.Took = calendar.BusinessDays(e.FiledAt, e.DecidedAt)
 		}
 		if row.State == string(Approved) || row.State == Expired {

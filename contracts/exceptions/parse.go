@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/exceptionfile"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
@@ -17,19 +18,19 @@ type document struct {
 }
 
 type entry struct {
-	ID        string   `yaml:"id"`
-	Rules     []string `yaml:"rules"`
-	Match     Match    `yaml:"match"`
-	Reason    string   `yaml:"reason"`
-	Owner     string   `yaml:"owner"`
-	FiledAt   string   `yaml:"filed_at"`
-	Decision  Decision `yaml:"decision"`
-	DecidedAt string   `yaml:"decided_at"`
-	Approver  string   `yaml:"approver"`
-	ExpiresAt string   `yaml:"expires_at"`
-	Renews    string   `yaml:"renews"`
-	ClosedAt  string   `yaml:"closed_at"`
-	URL       string   `yaml:"url"`
+	ID        string              `yaml:"id"`
+	Rules     []string            `yaml:"rules"`
+	Match     exceptionfile.Match `yaml:"match"`
+	Reason    string              `yaml:"reason"`
+	Owner     string              `yaml:"owner"`
+	FiledAt   string              `yaml:"filed_at"`
+	Decision  Decision            `yaml:"decision"`
+	DecidedAt string              `yaml:"decided_at"`
+	Approver  string              `yaml:"approver"`
+	ExpiresAt string              `yaml:"expires_at"`
+	Renews    string              `yaml:"renews"`
+	ClosedAt  string              `yaml:"closed_at"`
+	URL       string              `yaml:"url"`
 }
 
 // Parse reads an exceptions file. Resolve turns a rule's id or alias into its
@@ -51,16 +52,16 @@ func decode(name string, doc *yamldoc.Document, resolve func(string) (string, bo
 	if content.Version != 1 {
 		return nil, &yamldoc.Error{Position: doc.Position("version"), Message: "unsupported version: want version: 1"}
 	}
-	file := &File{Name: name, Exceptions: slices.Grow([]Exception(nil), len(content.Exceptions))}
-	seen, valid := map[string]bool{}, map[string]*Exception{}
+	file := &File{Name: name, Exceptions: slices.Grow([]Exception(nil), len(content.Exceptions)), byID: map[string]int{}}
+	seen := map[string]bool{}
 	for i, raw := range content.Exceptions {
-		r := reader{entry: raw, resolve: resolve, seen: seen, above: valid}
+		r := reader{entry: raw, resolve: resolve, seen: seen, above: file}
 		r.e.Position = doc.Position("exceptions", i)
 		r.e.places = places(doc, i)
 		r.read()
 		if len(r.faults) == 0 {
+			file.byID[r.e.ID] = len(file.Exceptions)
 			file.Exceptions = append(file.Exceptions, r.e)
-			valid[r.e.ID] = &file.Exceptions[len(file.Exceptions)-1]
 		}
 		file.faults = append(file.faults, r.faults...)
 	}
@@ -80,7 +81,7 @@ type reader struct {
 	entry
 	resolve func(string) (string, bool)
 	seen    map[string]bool
-	above   map[string]*Exception // the valid entries so far, by id
+	above   *File // the valid entries so far
 	e       Exception
 	faults  []evctl.Finding
 }
@@ -91,14 +92,14 @@ func (r *reader) fault(key, message string, args ...any) {
 
 func (r *reader) read() {
 	r.e.ID, r.e.Reason, r.e.Owner, r.e.URL = r.ID, r.Reason, r.Owner, r.URL
-	r.e.Match, r.e.Decision, r.e.Approver = r.Match, r.Decision, r.Approver
+	r.e.Decision, r.e.Approver = r.Decision, r.Approver
 	r.readID()
 	r.readRules()
 	r.readMatch()
 	if strings.TrimSpace(r.Reason) == "" {
 		r.fault("reason", "reason is missing: say why the finding cannot be fixed yet")
 	}
-	if r.Owner == "" {
+	if person(r.Owner) == "" {
 		r.fault("owner", "owner is missing: name who requests the exception")
 	}
 	r.e.FiledAt = r.day("filed_at", r.FiledAt, true)
@@ -117,7 +118,7 @@ func (r *reader) readRenewal() {
 		return
 	}
 	r.e.Renews = r.entry.Renews
-	old := r.above[r.e.Renews]
+	old := r.above.Find(r.e.Renews)
 	switch {
 	case old == nil || old.Decision != Approved:
 		r.fault("renews", "renews %s, which is not an approved exception earlier in the file", r.e.Renews)
@@ -166,6 +167,7 @@ func (r *reader) readRules() {
 
 func (r *reader) readMatch() {
 	m := r.Match
+	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, m.Scope.Sorted()}
 	others := m.Service != "" || len(m.Operations) > 0 || m.Subject != "" || m.Path != ""
 	switch {
 	case m.Fingerprint != "" && others:
@@ -176,6 +178,10 @@ func (r *reader) readMatch() {
 		r.fault("match", "match cannot have both a service and a subject")
 	case len(m.Operations) > 0 && m.Service == "":
 		r.fault("match", "match.operations requires match.service")
+	case m.Scope.Breaks != nil && (len(m.Scope.Breaks) == 0 || slices.Min(m.Scope.Breaks) < 1):
+		r.fault("match", "match.breaks must list version numbers, which start at 1")
+	case m.Scope.Values != nil && len(m.Scope.Values) == 0:
+		r.fault("match", "match.values is empty: list the new values, or delete the key")
 	}
 }
 
@@ -192,7 +198,7 @@ func (r *reader) readDecision() {
 	if r.e.DecidedAt.Before(r.e.FiledAt) && !r.e.DecidedAt.IsZero() {
 		r.fault("decided_at", "decided on %s before it was filed on %s", format(r.e.DecidedAt), format(r.e.FiledAt))
 	}
-	if r.e.Approver == "" {
+	if person(r.e.Approver) == "" {
 		r.fault("approver", "approver is missing: name who decided")
 	}
 	r.e.ExpiresAt = r.day("expires_at", r.entry.ExpiresAt, r.Decision == Approved)
@@ -221,6 +227,16 @@ func (f *File) Find(id string) *Exception {
 	if f == nil {
 		return nil
 	}
+	if len(f.byID) == len(f.Exceptions) {
+		i, ok := f.byID[id]
+		if !ok {
+			return nil
+		}
+		if f.Exceptions[i].ID == id {
+			return &f.Exceptions[i]
+		}
+	}
+	// The caller built or changed the list.
 	if i := slices.IndexFunc(f.Exceptions, func(e Exception) bool { return e.ID == id }); i >= 0 {
 		return &f.Exceptions[i]
 	}

@@ -12,8 +12,8 @@ var UnusedIgnore = evctl.Rule{
 	Doc: `An ignore directive matches no finding.
 
 ` + "`//evctl:ignore RULE EX-2026-014`" + ` names the exception in ` + "`evctl.exceptions.yaml`" + ` that waives a finding. It goes on the
-finding's line, on the line above, or in the function's doc comment. If it stays after the code is fixed, it can hide a
-future finding.
+finding's line, on the line above, or in the function's doc comment. If it stays after the code is fixed, it tells
+readers of a waiver that the code no longer needs.
 
 Delete the directive.`,
 }

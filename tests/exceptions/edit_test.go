@@ -103,7 +103,7 @@ func edited(t *rapid.T, text string, edit func(path string) error) (string, erro
 
 // same compares exceptions without their places.
 func same(a, b []exceptions.Exception) string {
-	return cmp.Diff(a, b, cmpopts.IgnoreUnexported(exceptions.Exception{}), cmpopts.IgnoreTypes(evctl.Position{}), cmpopts.EquateEmpty())
+	return cmp.Diff(a, b, cmpopts.IgnoreUnexported(exceptions.Exception{}, exceptions.Match{}), cmpopts.IgnoreTypes(evctl.Position{}), cmpopts.EquateEmpty())
 }
 
 func comments(text string) int { return strings.Count(text, "#") }

@@ -12,10 +12,16 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
+
+	"github.com/evctl/evctl"
 )
 
 // The sizes, in entries. A command should need at most 12 times as much for the larger.
 const small, large = 10_000, 100_000
+
+// fields is the number of findings in each subject.
+const fields = 20
 
 func BenchmarkTenTimesTheSize(b *testing.B) {
 	if os.Getenv("EVCTL") == "" {
@@ -31,6 +37,7 @@ func BenchmarkTenTimesTheSize(b *testing.B) {
 		{"decide", fillExceptions, "exceptions decide EX-2024-001 --approve --approver @platform"},
 		{"prune", fillExceptions, "exceptions prune"},
 		{"prune-remove", fillExceptions, "exceptions prune --remove"},
+		{"check-exceptions", fillApprovals, "check --all"},
 		{"check-baseline", fillBaseline, "check --all"},
 	} {
 		b.Run(command.name, func(b *testing.B) {
@@ -75,10 +82,8 @@ func fillExceptions(b *testing.B, dir string, entries int) {
 	write(b, dir, "schemas/events/order.paid/1.json", `{"type": "object"}`)
 }
 
-// fillBaseline writes subjects whose second version breaks every field, and
-// records the findings.
-func fillBaseline(b *testing.B, dir string, entries int) {
-	const fields = 20
+// fillBreaks writes subjects whose second version breaks every field.
+func fillBreaks(b *testing.B, dir string, entries int) {
 	for subject := range entries / fields {
 		for version, kind := range []string{"integer", "boolean"} {
 			var properties []string
@@ -89,6 +94,29 @@ func fillBaseline(b *testing.B, dir string, entries int) {
 			write(b, dir, file, `{"type": "object", "properties": {`+strings.Join(properties, ", ")+"}}")
 		}
 	}
+}
+
+// fillApprovals writes findings and one approved exception for each. The check
+// passes only if all are waived.
+func fillApprovals(b *testing.B, dir string, entries int) {
+	fillBreaks(b, dir, entries)
+	today := time.Now().UTC()
+	var text strings.Builder
+	text.WriteString("version: 1\nexceptions:\n")
+	for i := range entries {
+		subject := i / fields
+		f := evctl.Finding{Rule: "compat/field-type-changed", Subject: fmt.Sprint("order.s", subject),
+			Path: fmt.Sprintf("/properties/s%d_f%d/type", subject, i%fields), Key: "type"}
+		fmt.Fprintf(&text, "  - id: EX-2024-%03d\n    rules: [%s]\n    match: {fingerprint: %q, breaks: [1], values: [boolean]}\n", i+1, f.Rule, f.ID())
+		text.WriteString("    reason: agreed\n    owner: \"@orders\"\n    filed_at: 2024-01-02\n    decision: approved\n    approver: \"@platform\"\n")
+		fmt.Fprintf(&text, "    decided_at: %s\n    expires_at: %s\n", today.Format(time.DateOnly), today.AddDate(0, 2, 0).Format(time.DateOnly))
+	}
+	write(b, dir, "evctl.exceptions.yaml", text.String())
+}
+
+// fillBaseline writes findings and records them in the baseline.
+func fillBaseline(b *testing.B, dir string, entries int) {
+	fillBreaks(b, dir, entries)
 	commit(b, dir)
 	run(b, dir, os.Getenv("EVCTL"), "check --baseline write")
 	text, err := os.ReadFile(filepath.Join(dir, "evctl.baseline.yaml"))

@@ -15,10 +15,11 @@ An exception needs:
 - a unique id of the form ` + "`EX-2026-014`" + `;
 - the rules that it waives, by id (` + "`compat/field-removed`" + `) or by clause (` + "`KEY-011`" + `). Rules of the families
   ` + "`exception/`" + ` and ` + "`parse/`" + ` cannot be waived, because other checks depend on them; ` + "`exception/guard-loosened`" + ` can;
-- a match: the fingerprint of one finding, or at least a subject or a service;
+- a match: the fingerprint of one finding, or at least a subject or a service. The optional lists ` + "`breaks`" + ` and
+  ` + "`values`" + ` limit it to breaks of these published versions and to these new values;
 - a reason, an owner and the filing date;
 - a decision: ` + "`pending`" + `, ` + "`approved`" + ` or ` + "`denied`" + `. A decided exception also needs the decision date and the approver,
-  and an approved one needs an expiry date;
+  and an approved one needs an expiry date. The decision date must not be in the future (UTC);
 - for a renewal: ` + "`renews`" + `, the id of an approved exception earlier in the file that covers all of the renewal's rules;
 - if it was closed early: the date, in ` + "`closed_at`" + `.
 

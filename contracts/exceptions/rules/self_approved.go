@@ -10,5 +10,5 @@ var SelfApproved = evctl.Rule{
 
 A waiver needs an independent review. The exception waives nothing until another person approves it.
 
-Ask someone in ` + "`org.approvers`" + ` to decide, and put that name in ` + "`approver`" + `. Name comparison ignores case and a leading ` + "`@`" + `.`,
+Ask someone in ` + "`org.approvers`" + ` to decide, and put that name in ` + "`approver`" + `. Name comparison ignores case, spaces and a leading ` + "`@`" + `.`,
 }

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -17,6 +18,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/exceptionfile"
 )
 
 // A Store is the exceptions file of a repository. Its methods return usage
@@ -61,10 +63,16 @@ func (s Store) Read() (*exceptions.File, error) {
 	return file, s.classify(err)
 }
 
-// Add files a pending exception for a finding and returns the exception's id.
-func (s Store) Add(filing exceptions.Filing, finding evctl.Finding, now time.Time) (string, error) {
-	filing.Rules, filing.Match = []string{finding.Rule}, exceptions.Match{Fingerprint: finding.ID()}
-	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
+// Add files a pending exception for the findings that have a fingerprint, of
+// which there must be one, and returns the exception's id. The exception is
+// limited to the versions that they break and to their new values.
+func (s Store) Add(filing exceptions.Filing, fingerprint string, findings []evctl.Finding, now time.Time) (string, error) {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool { return f.ID() != fingerprint })
+	request := exceptionfile.Request{Rules: []string{findings[0].Rule}, Reason: filing.Reason, Owner: filing.Owner, URL: filing.URL,
+		Match: exceptionfile.Match{Fingerprint: fingerprint, Scope: exceptionfile.ScopeOf(findings...)}}
+	id, err := exceptionfile.Append(s.path(), request, now, func(text []byte) (*exceptions.File, error) {
+		return exceptions.Parse(s.path(), text, s.ResolveRule)
+	})
 	return id, s.classify(err)
 }
 

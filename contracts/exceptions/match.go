@@ -1,0 +1,139 @@
+package exceptions
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/exceptionfile"
+)
+
+// A target is what a match names for one rule. Empty fields name everything.
+type target struct{ rule, fingerprint, subject, path string }
+
+// targets returns what the exception names. A closed one names nothing.
+func (e *Exception) targets() []target {
+	m := e.Match
+	if !e.ClosedAt.IsZero() {
+		return nil
+	}
+	paths := []string{m.Path}
+	if len(m.Operations) > 0 {
+		paths = slices.DeleteFunc(slices.Clone(m.Operations), func(op string) bool { return op == "" || m.Path != "" && op != m.Path })
+	}
+	var out []target
+	for _, rule := range e.Rules {
+		if m.Fingerprint != "" {
+			out = append(out, target{rule: rule, fingerprint: m.Fingerprint})
+			continue
+		}
+		for _, path := range paths {
+			out = append(out, target{rule: rule, subject: cmp.Or(m.Service, m.Subject), path: path})
+		}
+	}
+	return out
+}
+
+// targetsOf returns the targets that name a finding.
+func targetsOf(f *evctl.Finding) [5]target {
+	return [...]target{{f.Rule, f.ID(), "", ""}, {f.Rule, "", f.Subject, f.Path}, {f.Rule, "", f.Subject, ""}, {f.Rule, "", "", f.Path}, {f.Rule, "", "", ""}}
+}
+
+// A group holds the exceptions with one target and one scope. They cover the
+// same findings, so a finding is compared with the group once.
+type group struct {
+	scope   exceptionfile.Scope
+	members []int // into File.Exceptions
+	best    int   // the member to show
+	used    bool
+}
+
+// A matcher finds the exception for a finding without reading the others.
+type matcher struct {
+	file   *File
+	states []evctl.ExceptionState // of each exception
+	groups map[target][]*group
+}
+
+// mark sets the exception of each finding that one covers, and reports for each
+// exception whether it covers any.
+func (f *File) mark(findings []evctl.Finding, states []evctl.ExceptionState) []bool {
+	used := make([]bool, len(f.Exceptions))
+	if len(findings) == 0 {
+		return used
+	}
+	m := newMatcher(f, states)
+	for i := range findings {
+		m.mark(&findings[i])
+	}
+	for _, groups := range m.groups {
+		for _, g := range groups {
+			for _, i := range g.members {
+				used[i] = used[i] || g.used
+			}
+		}
+	}
+	return used
+}
+
+func newMatcher(f *File, states []evctl.ExceptionState) matcher {
+	type key struct {
+		target
+		scope string
+	}
+	m := matcher{f, states, map[target][]*group{}}
+	byKey := map[key]*group{}
+	for i := range f.Exceptions {
+		scope := f.Exceptions[i].Match.scope
+		for _, t := range f.Exceptions[i].targets() {
+			k := key{t, fmt.Sprintf("%d%q", scope.Breaks, scope.Values)}
+			g := byKey[k]
+			if g == nil {
+				g = &group{scope: scope, best: i}
+				byKey[k], m.groups[t] = g, append(m.groups[t], g)
+			}
+			g.members, g.best = append(g.members, i), m.better(g.best, i)
+		}
+	}
+	return m
+}
+
+// better chooses between two exceptions: one that waives, or else the earlier.
+// An a of -1 stands for none.
+func (m matcher) better(a, b int) int {
+	switch {
+	case a < 0:
+		return b
+	case m.states[a].Waives == m.states[b].Waives:
+		return min(a, b)
+	case m.states[a].Waives:
+		return a
+	}
+	return b
+}
+
+// mark sets a finding's exception. If none covers the finding, it says why an
+// exception with its target, or the one that the code names, does not.
+func (m matcher) mark(f *evctl.Finding) {
+	best, miss, why := -1, m.file.Find(f.Exempt), "its rules and match do not name it, and //evctl:ignore cannot widen them"
+	if miss != nil && !miss.ClosedAt.IsZero() {
+		why = "it is closed"
+	}
+	for _, t := range targetsOf(f) {
+		for _, g := range m.groups[t] {
+			if excess := g.scope.Excess(*f); excess != "" {
+				miss, why = &m.file.Exceptions[g.best], excess
+				continue
+			}
+			best, g.used = m.better(best, g.best), true
+		}
+	}
+	switch {
+	case best >= 0 && (f.Exception == nil || m.states[best].Waives && !f.Exception.Waives):
+		f.Exception = &m.states[best]
+	case f.Exception == nil && miss != nil:
+		note := evctl.Related{Position: miss.at("match"), Message: fmt.Sprintf("%s does not apply to this finding: %s", miss.ID, why)}
+		f.Related = append(slices.Clip(f.Related), note)
+	}
+}

@@ -1,0 +1,68 @@
+package exceptionfile
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Request is the content of a new entry.
+type Request struct {
+	Rules                      []string
+	Match                      Match
+	Reason, Owner, URL, Renews string
+}
+
+// A Match is the key match as it is stored.
+type Match struct {
+	Fingerprint string   `yaml:"fingerprint"`
+	Service     string   `yaml:"service"`
+	Operations  []string `yaml:"operations"`
+	Subject     string   `yaml:"subject"`
+	Path        string   `yaml:"path"`
+	Scope       Scope    `yaml:",inline"`
+}
+
+// lines is the entry in YAML. A quoted Go string is a YAML double-quoted scalar.
+func (f Request) lines(id string, now time.Time) []string {
+	lines := []string{"id: " + id, "rules: " + flow(f.Rules), "match: " + f.Match.flow(),
+		"reason: " + strconv.Quote(f.Reason), "owner: " + strconv.Quote(f.Owner),
+		"filed_at: " + now.UTC().Format(time.DateOnly), "decision: pending"}
+	if f.Renews != "" {
+		lines = append(lines, "renews: "+f.Renews)
+	}
+	if f.URL != "" {
+		lines = append(lines, "url: "+strconv.Quote(f.URL))
+	}
+	return lines
+}
+
+func flow(items []string) string {
+	quoted := make([]string, len(items))
+	for i, item := range items {
+		quoted[i] = strconv.Quote(item)
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
+}
+
+func (m Match) flow() string {
+	var parts []string
+	for _, p := range []struct{ key, value string }{
+		{"fingerprint", m.Fingerprint}, {"service", m.Service}, {"subject", m.Subject}, {"path", m.Path},
+	} {
+		if p.value != "" {
+			parts = append(parts, p.key+": "+strconv.Quote(p.value))
+		}
+	}
+	if len(m.Operations) > 0 {
+		parts = slices.Insert(parts, 1, "operations: "+flow(m.Operations))
+	}
+	if len(m.Scope.Breaks) > 0 {
+		parts = append(parts, "breaks: ["+numbers(m.Scope.Breaks)+"]")
+	}
+	if len(m.Scope.Values) > 0 {
+		parts = append(parts, "values: "+flow(m.Scope.Values))
+	}
+	return "{" + strings.Join(parts, ", ") + "}"
+}
