@@ -20,6 +20,23 @@ func evctlIn(t *testing.T, dir string, args ...string) (string, int) {
 	return out.String(), code
 }
 
+// hostileCode has the text in a table's name and in a directive.
+const hostileCode = `package shop
+
+import "database/sql"
+
+//evctl:publish
+func publish() {}
+
+func Place(db *sql.DB) {
+	db.Exec("INSERT INTO \"INNER\" VALUES (1)")
+	publish()
+}
+
+//evctl:` + "\x1b[2J\u202e##[error]@someone" + `
+func other() {}
+`
+
 // hostileRepository has the hostile text in each free-text field, and a breaking change.
 func hostileRepository(t *testing.T) string {
 	encoded, _ := json.Marshal(hostile)
@@ -35,6 +52,15 @@ func hostileRepository(t *testing.T) string {
 exceptions:
   - {id: EX-2026-001, rules: [compat/length-widened], match: {subject: order.paid, path: "/INNER"}, reason: HOSTILE, owner: HOSTILE, filed_at: 2026-01-05, decision: pending}
 `))
+	s.Commit("r",
+		"orders/contract.yaml", fill(`{apiVersion: evctl/v1, kind: Service, metadata: {name: orders, owner: HOSTILE}, spec: {publishes: [{topic: t, events: [order.paid], via: outbox}]}}`),
+		"schemas/events/order.sent/1.json", fill(`{"$schema":"https://json-schema.org/draft/2020-12/schema","properties":{HOSTILE:{"unevaluatedItems":false}}}`),
+		"named.yaml", "version: 1\nregistry: {name: events, dir: schemas}\nexceptions: {file: \"##[error]\\u202e@someone.yaml\"}\n",
+		"faulty.yaml", "version: 1\nregistry: {name: events, dir: schemas}\nexceptions: {file: faulty.exceptions.yaml}\n",
+		"faulty.exceptions.yaml", fill("version: HOSTILE\nexceptions: [{id: HOSTILE}]\n"),
+		"go.mod", "module shop.example\n\ngo 1.24\n",
+		"shop.go", fill(hostileCode),
+		"typo/typo.go", fill("package typo\n\nvar _ int = `"+strings.ReplaceAll(hostile, "\n", "")+"`\n"))
 	s.Git("r", "switch", "-qc", "change")
 	s.Commit("r",
 		"schemas/events/order.paid/2.json", fill(`{"type":"object","properties":{HOSTILE:{"enum":[1],"not":{"uniqueItems":true}}}}`),
@@ -50,15 +76,27 @@ spec:
 	return s.Path("r")
 }
 
+// fingerprint returns that of a compat finding whose message has the hostile text.
+func fingerprint(t *testing.T, dir string) string {
+	out, _ := evctlIn(t, dir, "check", "--only", "compat", "-v")
+	match := regexp.MustCompile(`(?s)someone.*?exceptions add ([0-9a-f]{12})`).FindStringSubmatch(out)
+	if match == nil {
+		t.Fatalf("no fingerprint in\n%s", out)
+	}
+	return match[1]
+}
+
 func TestUsersTextStaysText(t *testing.T) {
 	t.Setenv("EVCTL_CACHE", "off")
+	t.Setenv("GOWORK", "off")
 	dir := hostileRepository(t)
 	findings := formats.Findings().Names()
+	id := fingerprint(t, dir)
 	var (
 		control  = regexp.MustCompile(`[^\P{Cc}\n\t]|\p{Cf}|##\[`)
 		command  = regexp.MustCompile(`(?m)^\s*::.*`)
 		own      = regexp.MustCompile(`^::(error|warning|notice) .*title=evctl`)
-		codeSpan = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`")
+		codeSpan = regexp.MustCompile("(?s)\\\\`|```.*?```|`[^`\n]*`")
 		markup   = regexp.MustCompile(`(@|&#64;)someone|<img|[^\\]\[d\]\(|www\.example`)
 	)
 	for _, test := range []struct {
@@ -76,6 +114,14 @@ func TestUsersTextStaysText(t *testing.T) {
 		{[]string{"report"}, formats.Dashboard().Names()},
 		{[]string{"registry", "ls"}, nil},
 		{[]string{"exceptions", "ls"}, nil},
+		{[]string{"lint", "-v"}, findings},
+		{[]string{"lint", "--min-confidence", hostile}, nil},
+		{[]string{"compat", "--can-i-deploy", "orders", "-v"}, findings},
+		{[]string{"compat", "--can-i-deploy", hostile}, nil},
+		{[]string{"explain", "--plan", "order.sent"}, nil},
+		{[]string{"explain", "--plan", hostile}, nil},
+		{[]string{"exceptions", "add", hostile, "--reason", "r", "--owner", "@a"}, nil},
+		{[]string{"exceptions", "add", "--renews", hostile, "--reason", "r", "--owner", "@a"}, nil},
 		{[]string{"init", "--dry-run"}, nil},
 		{[]string{"explain", hostile}, nil},
 		{[]string{"consumers", hostile}, nil},
@@ -86,6 +132,10 @@ func TestUsersTextStaysText(t *testing.T) {
 		{[]string{"config", "verify", "-c", hostile}, nil},
 		{[]string{"exceptions", "decide", hostile, "--deny", "--approver", "@a"}, nil},
 		{[]string{hostile}, nil},
+		{[]string{"explain", id}, nil},
+		{[]string{"exceptions", "add", id, "--reason", hostile, "--owner", hostile, "-c", "named.yaml"}, nil},
+		{[]string{"exceptions", "ls", "-c", "named.yaml"}, nil},
+		{[]string{"exceptions", "prune", "-c", "faulty.yaml"}, nil},
 	} {
 		if test.formats == nil {
 			test.formats = []string{""}
