@@ -72,8 +72,12 @@ type S struct {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(r.Findings) != 1 || r.Findings[0].Rule != "lint/dual-write" || r.Findings[0].Position.File != "place.go" {
-		t.Errorf("got %v, want the dual write in place.go", r.Findings)
+	var got []string
+	for _, f := range r.Findings {
+		got = append(got, f.Position.File+" "+f.Rule)
+	}
+	if want := "deep.go lint/incomplete, long.go lint/incomplete, place.go lint/dual-write"; strings.Join(got, ", ") != want {
+		t.Errorf("got %q, want %s", got, want)
 	}
 	if want := []string{"(*shop.example.S).Deep", "(*shop.example.S).Long"}; fmt.Sprint(r.Skipped) != fmt.Sprint(want) {
 		t.Errorf("left out %v, want %v", r.Skipped, want)

@@ -136,6 +136,32 @@ func (e *Effect) key() string {
 	return fmt.Sprint(e.Told, e.Kind, e.Func, e.Verb, e.Table, e.InTx, e.Retried, e.Callee.Index, e.Callee.Of, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Kind, e.Tx.Index, e.Tx.Of, e.Tx.Text, names)
 }
 
+// A class holds effects that can stand for each other in a rule. Limits apply to
+// each class, so that harmless effects do not displace one that a rule needs.
+type class struct {
+	kind                               catalog.Effect
+	verb                               sqltext.Verb
+	how                                effects.How
+	confidence                         Confidence
+	told, apart, inTx, retried, ignore bool
+	guard, key, onTx                   bool // what its table, its header or field, and its handle are
+	arg, callee, sql                   int  // indexes of arguments and parameters
+	calleeOf                           string
+}
+
+func (e *Effect) class() class {
+	c := class{
+		kind: e.Kind, verb: e.Verb, how: e.How, confidence: e.Confidence,
+		told: e.Told, apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
+		guard: isGuard(e.Table), onTx: e.Tx.Tx, arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of,
+	}
+	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
+		name := e.At().Roles[catalog.Key].Text
+		c.key = catalog.IsKeyName(name) || catalog.IsEventID(name)
+	}
+	return c
+}
+
 // IsWrite reports whether the effect changes state for good, and is none of an
 // outbox. Text that is not known counts as a write where the library's function
 // is meant for writing.

@@ -8,19 +8,19 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// Limits of what is kept of one function. Beyond them the first of each kind
+// Limits of what is kept of one function. Beyond them the first of each class
 // stay: a rule needs one, not all.
 const (
-	maxPerSite = 4  // effects of a kind at one site
-	maxPerFunc = 24 // effects of a kind
-	maxRounds  = 6  // for functions that call each other
+	maxPerSite = 4  // effects of a class at one site
+	maxPerFunc = 24 // effects of a class
+	maxRounds  = 32 // for functions that call each other; beyond it, the first of them counts as skipped
 )
 
 // flowEffects finds what each function leads to: callees first, those that
 // call each other together until nothing is added.
 func (p *Program) flowEffects(groups [][]*Func) {
 	for _, group := range groups {
-		for range maxRounds {
+		for round := 1; ; round++ {
 			changed := false
 			for _, f := range group {
 				changed = p.flowInto(f) || changed
@@ -28,9 +28,16 @@ func (p *Program) flowEffects(groups [][]*Func) {
 			if !changed || len(group) == 1 && !p.callsItself(group[0]) {
 				break
 			}
+			if round == maxRounds {
+				p.Skipped = append(p.Skipped, slices.MinFunc(group, compareFuncs).Key)
+				break
+			}
 		}
 		for _, f := range group {
-			p.meet(f)
+			meets := len(p.meets)
+			if p.meet(f); len(p.meets) > meets {
+				f.collect() // reported publishes have changed their class
+			}
 		}
 	}
 }
@@ -48,22 +55,28 @@ func (p *Program) flowInto(f *Func) bool {
 		p.flowSite(s)
 	}
 	p.trace(f)
+	return f.collect()
+}
+
+// collect adds the effects of a function's sites to its own, and reports whether
+// any is new.
+func (f *Func) collect() bool {
 	old := map[string]*Effect{}
 	for _, e := range f.Effects {
 		old[e.key()] = e
 	}
 	changed := false
-	kinds := map[catalog.Effect]int{}
+	classes := map[class]int{}
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
 			e.InTx = e.InTx || s.InTx
-			k := e.key()
-			if old[k] == nil && kinds[e.Kind] < maxPerFunc {
+			k, c := e.key(), e.class()
+			if old[k] == nil && classes[c] < maxPerFunc {
 				old[k] = e
 				f.Effects = append(f.Effects, e)
 				changed = true
 			}
-			kinds[e.Kind]++
+			classes[c]++
 		}
 	}
 	return changed
@@ -72,10 +85,10 @@ func (p *Program) flowInto(f *Func) bool {
 // flowSite computes what a site leads to.
 func (p *Program) flowSite(s *Site) {
 	old := map[string]*Effect{}
-	kinds := map[catalog.Effect]int{}
+	classes := map[class]int{}
 	for _, e := range s.Effects {
 		old[e.key()] = e
-		kinds[e.Kind]++
+		classes[e.class()]++
 	}
 	add := func(e *Effect) {
 		e.Site = s
@@ -83,9 +96,9 @@ func (p *Program) flowSite(s *Site) {
 		if e.How == effects.Now {
 			e.How = s.How
 		}
-		if k := e.key(); old[k] == nil && kinds[e.Kind] < maxPerSite {
+		if k, c := e.key(), e.class(); old[k] == nil && classes[c] < maxPerSite {
 			old[k] = e
-			kinds[e.Kind]++
+			classes[c]++
 			s.Effects = append(s.Effects, e)
 		}
 	}

@@ -15,7 +15,7 @@ type Program struct {
 	// Publishes and Writes count the sites whose name says so and that lead
 	// nowhere: nobody knows what they do.
 	UnresolvedPublishes, UnresolvedWrites int
-	Skipped                               []string // functions too large to be summarised whole
+	Skipped                               []string // keys of the functions that a limit cut short, sorted
 	// Missing are the libraries that the catalogue knows and that could not be
 	// found, with the place of the first import.
 	Missing map[string]evctl.Position
@@ -115,6 +115,8 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p.contexts()
 	p.countUnresolved()
 	p.settleMeets()
+	slices.Sort(p.Skipped)
+	p.Skipped = slices.Compact(p.Skipped)
 	return p
 }
 
@@ -177,7 +179,7 @@ func (p *Program) roots() {
 }
 
 // maxNodes bounds how often generic functions are looked at with other
-// arguments.
+// arguments. Beyond it, they are looked at without any and count as skipped.
 const maxNodes = 400_000
 
 // node returns the function with the type arguments, or nil.
@@ -197,8 +199,12 @@ func (p *Program) node(key string, args []string) *Func {
 	if n, ok := p.nodes[id]; ok {
 		return n
 	}
-	if p.sealed || len(p.nodes) >= maxNodes || len(id) > 2_000 {
+	if p.sealed {
 		return nil
+	}
+	if len(args) > 0 && (len(p.nodes) >= maxNodes || len(id) > 2_000) {
+		p.Skipped = append(p.Skipped, key)
+		return p.node(key, nil)
 	}
 	n := &Func{Func: f, Args: args}
 	p.nodes[id] = n

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -18,7 +20,10 @@ Run ` + "`go mod download`" + ` before ` + "`evctl lint`" + ` (in CI, restore th
 is needed: cgo files are read but not compiled.
 
 This rule also reports each package that does not type-check, as a warning at its first error. Such a package is
-analysed as far as possible, and findings in the rest of it can be missed.`,
+analysed as far as possible, and findings in the rest of it can be missed.
+
+A function that exceeds a limit of the analysis is a warning too: more than 2,000 calls, more than 200 levels of
+nesting, or a cycle of calls that is too long to follow.`,
 }
 
 func checkIncomplete(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -27,5 +32,12 @@ func checkIncomplete(p *link.Program, report func(evctl.Finding, link.Confidence
 		f.Subject, f.Path = path, path
 		f.Remedy = "run go mod download"
 		report(f, link.High)
+	}
+	for _, fn := range p.Funcs {
+		if _, skipped := slices.BinarySearch(p.Skipped, fn.Key); skipped {
+			f := fn.About(Incomplete.At(fn.Pos, "%s exceeds a limit of the analysis and was only partly analysed", fn.Display()))
+			f.Severity, f.Remedy = evctl.Warning, "split the function or its cycle of calls, or review it manually"
+			report(f, link.High)
+		}
 	}
 }
