@@ -2,8 +2,10 @@ package avro
 
 import (
 	"context"
+	"errors"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/rules"
 	model "github.com/evctl/evctl/internal/avro"
 )
 
@@ -52,10 +54,14 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 		return nil, nil
 	}
 	r := newResolver(ctx, evctl.Backward, pairTypes(o, n))
-	if r.resolveAll() != nil {
-		return nil, ctx.Err()
-	}
 	var findings []evctl.Finding
+	if err := r.resolveAll(); errors.Is(err, errSteps) {
+		f := rules.MoreReasons.At(r.newFile.Position, "the schemas are too large to check every field for a rename")
+		f.Key, f.Remedy = "renames", "check manually that no field was renamed, and file an exception"
+		findings = append(findings, f)
+	} else if err != nil {
+		return nil, err
+	}
 	for _, p := range r.records {
 		findings = append(findings, renames(p.writer, p.reader)...)
 	}

@@ -34,6 +34,10 @@ func (j *judge) removals(findings []evctl.Finding, consumers []Consumer) []evctl
 	var out []evctl.Finding
 	for _, field := range slices.Sorted(maps.Keys(readers)) {
 		f, hit := j.removal(field, readers[field])
+		if hit && field == "" {
+			out = append(out, j.unchecked(f))
+			continue
+		}
 		if !hit || j.told(findings, field) {
 			continue
 		}
@@ -47,6 +51,15 @@ func (j *judge) removals(findings []evctl.Finding, consumers []Consumer) []evctl
 		out = append(out, f)
 	}
 	return out
+}
+
+// unchecked reports that the search for removed fields stopped at its limit, to
+// the consumers and versions of a removal.
+func (j *judge) unchecked(removal evctl.Finding) evctl.Finding {
+	f := rules.MoreReasons.At(evctl.Position{File: j.change.New.File}, "the schemas are too large to check every field that consumers read for its removal")
+	f.Subject, f.Key, f.Breaks, f.Consumers = removal.Subject, "removals", removal.Breaks, removal.Consumers
+	f.Remedy = "list single fields under reads, or check manually that none was removed and file an exception"
+	return f
 }
 
 func place(p *outline.Part, file string) (string, evctl.Position) {

@@ -180,10 +180,25 @@ func (q *question) report() error {
 	case q.found.More:
 		q.more("more than %d reasons: the others were not checked", maxReasons)
 	case q.found.Cut:
-		q.more("the schemas are too large to check every keyword: there may be more reasons")
+		q.more("there may be more reasons: %s", q.unchecked())
+	case slices.ContainsFunc(q.proposals, func(p *proposal) bool { return p.confirmed == nil }):
+		q.more("there may be more reasons: %s", q.why(search.Doubt{Kind: search.Unproven}, nil))
 	}
 	q.verdict = evctl.Incompatible
 	return nil
+}
+
+// unchecked explains a cut list by what is undecided about the events that break
+// no listed reason, if the search can tell.
+func (q *question) unchecked() string {
+	query := []logic.Lit{q.writes, q.reads.Not()}
+	for _, r := range q.found.Reasons {
+		query = append(query, r.Claim)
+	}
+	if a := q.search.Find(query...); a.Status == search.Unknown && a.Doubt.Atom != logic.True {
+		return q.why(a.Doubt, q.place(a.Doubt.Atom))
+	}
+	return "some keywords are undecided, or the schemas are too large"
 }
 
 func (q *question) addConfirmed() (any bool) {

@@ -17,6 +17,11 @@ import (
 func renames(ctx context.Context, old, new *evctl.Schema, before, after *compile.Schema) []evctl.Finding {
 	r := &renamer{ctx: ctx, old: old, new: new, main: after.Root.Doc, oldMain: before.Root.Doc, seen: map[[2]*compile.Site]bool{}}
 	r.compare(before.Root, after.Root)
+	if r.work > maxRenameWork {
+		f := rules.MoreReasons.At(evctl.Position{File: new.File}, "the schemas are too large to check every property for a rename")
+		f.Key, f.Remedy = "renames", "check manually that no property was renamed, and file an exception"
+		r.findings = append(r.findings, f)
+	}
 	return r.findings
 }
 
@@ -25,7 +30,7 @@ func renames(ctx context.Context, old, new *evctl.Schema, before, after *compile
 func mayRename(ctx context.Context, before, after *compile.Schema) bool {
 	r := &renamer{ctx: ctx, seen: map[[2]*compile.Site]bool{}, glance: true}
 	r.compare(before.Root, after.Root)
-	return r.any
+	return r.any || r.work > maxRenameWork
 }
 
 type renamer struct {

@@ -12,6 +12,8 @@ import (
 // is given, is the one that must be found; every witness is confirmed by other
 // validators in any case.
 type trap struct {
+	more bool // something beside the break is undecided
+
 	name           string
 	writer, reader string
 	policy         evctl.Policy
@@ -295,14 +297,21 @@ func (c trap) check(t *testing.T, engine *Engine) {
 		if strings.HasPrefix(f.Rule, "schema/") {
 			continue
 		}
+		if f.Rule == "compat/more-reasons" && c.more {
+			c.more = false
+			continue
+		}
 		if c.verdict == no && (f.Witness == nil || f.Witness.Unverified && c.policy == evctl.Lenient) {
 			t.Errorf("%s: no verified witness: %+v", f.Rule, f.Witness)
 		}
-		if c.witness != "" && string(f.Witness.Value) != c.witness {
+		if c.witness != "" && f.Witness != nil && string(f.Witness.Value) != c.witness {
 			t.Errorf("witness %s, want %s", f.Witness.Value, c.witness)
 		}
 		if f.Key == "unproven" {
 			t.Error("a witness was refuted")
 		}
+	}
+	if c.more {
+		t.Error("no compat/more-reasons")
 	}
 }

@@ -5,14 +5,16 @@ import (
 	"strconv"
 )
 
-// maxRemoved bounds the places that one search for removed fields looks at.
-const maxRemoved = 10_000
+// maxRepeats bounds the pairs of parts of which one search has seen both before:
+// schemas that refer to themselves may pair each part with every other.
+const maxRepeats = 10_000
 
 // Removed lists the fields at or below a read that one schema declares and
 // another does not know, each as tokens; what stood below a removed field is not
-// listed. Of a schema that refers to itself each place is looked at once.
+// listed. Of a schema that refers to itself each place is looked at once. If the
+// search stops at its limit, the last entry is empty: any field may be removed.
 func Removed(before, after *Schema, read []string) [][]string {
-	r := &remover{seen: map[[2]*Part]bool{}}
+	r := &remover{seen: map[[2]*Part]bool{}, known: map[*Part]bool{}}
 	was, is := []*Part{before.Root}, []*Part{after.Root}
 	path := []string{}
 	for _, token := range read {
@@ -26,6 +28,9 @@ func Removed(before, after *Schema, read []string) [][]string {
 		}
 	}
 	r.below(was, is, path)
+	if r.repeats > maxRepeats {
+		return append(r.removed, nil)
+	}
 	return r.removed
 }
 
@@ -48,6 +53,8 @@ func canonical(parts []*Part, token string) string {
 
 type remover struct {
 	seen    map[[2]*Part]bool
+	known   map[*Part]bool // the parts in seen
+	repeats int
 	removed [][]string
 }
 
@@ -61,16 +68,21 @@ func (r *remover) step(was, is []*Part, token string) (_, _ []*Part, gone bool) 
 
 func (r *remover) below(was, is []*Part, path []string) {
 	pair := [2]*Part{was[0], is[0]}
-	if r.seen[pair] || len(r.seen) >= maxRemoved {
+	if r.seen[pair] {
 		return
 	}
-	r.seen[pair] = true
+	if r.known[was[0]] && r.known[is[0]] {
+		if r.repeats++; r.repeats > maxRepeats {
+			return
+		}
+	}
+	r.seen[pair], r.known[was[0]], r.known[is[0]] = true, true, true
 	for _, token := range tokensAt(here(was)) {
-		at := append(slices.Clip(path), token)
+		at := append(path, token)
 		before, after, gone := r.step(was, is, token)
 		switch {
 		case gone:
-			r.removed = append(r.removed, at)
+			r.removed = append(r.removed, slices.Clone(at))
 		case len(before) > 0 && len(after) > 0:
 			r.below(before, after, at)
 		}

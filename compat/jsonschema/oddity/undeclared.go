@@ -15,9 +15,12 @@ import (
 	"github.com/evctl/evctl/internal/suggest"
 )
 
-// maxPlaces bounds the places of an event that are looked at: beyond it, names
-// count as declared.
-const maxPlaces = 5_000
+// maxWork bounds the schemas and names that a survey looks at: the places of an
+// event may double with every level. A place counts as placeWork of them.
+const (
+	maxWork   = 2_000_000
+	placeWork = 20
+)
 
 // maxHints limits the findings that suggest a name: each reads all declared names.
 const maxHints = 20
@@ -31,7 +34,12 @@ func undeclared(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	}
 	s := survey{doc: doc, draft: d, seen: map[string]bool{}, bare: map[*jsondoc.Node]bool{}, near: map[*jsondoc.Node]declarations{}}
 	s.place([]*jsondoc.Node{doc.Root})
-	if len(s.seen) > maxPlaces || !slices.Contains(slices.Collect(maps.Values(s.bare)), true) {
+	if s.work > maxWork {
+		f := schema.RequiredUndeclared.At(doc.Position(doc.Root.Start, doc.Root.Start), "the schema is too large to check that every required property is declared")
+		f.Key, f.Remedy = "more", "declare each required property in the schema that requires it"
+		return []evctl.Finding{f}
+	}
+	if !slices.Contains(slices.Collect(maps.Values(s.bare)), true) {
 		return nil
 	}
 	var findings []evctl.Finding
@@ -89,6 +97,7 @@ func required(n *jsondoc.Node) []*jsondoc.Node {
 type survey struct {
 	doc   *jsondoc.Document
 	draft jsonschema.Dialect
+	work  int
 	seen  map[string]bool
 	bare  map[*jsondoc.Node]bool
 	near  map[*jsondoc.Node]declarations // names declared beside it
@@ -132,7 +141,7 @@ func (s *survey) place(schemas []*jsondoc.Node) {
 		schemas[i] = s.meant(n)
 	}
 	key := keyOf(schemas)
-	if len(s.seen) > maxPlaces || s.seen[key] {
+	if s.work > maxWork || s.seen[key] {
 		return
 	}
 	s.seen[key] = true
@@ -140,6 +149,7 @@ func (s *survey) place(schemas []*jsondoc.Node) {
 	for _, n := range schemas {
 		at.schema(n, true)
 	}
+	s.work += placeWork + len(at.known) + len(at.required) + len(at.below)
 	declared := at.declared.byName()
 	for _, name := range at.required {
 		if was, known := s.bare[name]; !known || was {
@@ -238,7 +248,7 @@ func (g *gathering) refer(ref *jsondoc.Node, counts bool) {
 func (g *gathering) keyword(m jsondoc.Member, counts bool) {
 	switch m.Name {
 	case "properties":
-		g.declared = append(g.declared, m.Value)
+		g.declared, g.work = append(g.declared, m.Value), g.work+len(m.Value.Members)
 		for _, p := range m.Value.Members {
 			if !isLeaf(p.Value) {
 				g.deep = append(g.deep, p.Name)

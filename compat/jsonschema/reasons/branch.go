@@ -55,7 +55,11 @@ func (w *walker) explain(l lead) {
 	if len(explained) > 1 {
 		l.claim, l.at.broken = w.wrap(w.Table.Or(explained...), l.at), nil
 	}
-	if witness := cmp.Or(w.ask(l.at, l.claim).Value, l.at.broken); witness != nil {
+	ask := w.ask
+	if l.at.broken != nil {
+		ask = w.find
+	}
+	if witness := cmp.Or(ask(l.at, l.claim).Value, l.at.broken); witness != nil {
 		w.report(l.part, l.at, l.claim, witness)
 	}
 }

@@ -41,7 +41,7 @@ type Reason struct {
 type Result struct {
 	Reasons []Reason
 	More    bool // the limit on reasons cut the list
-	Cut     bool // the limit on visits or on events did, or the end of the search
+	Cut     bool // the limit on visits did, the end of the search, or an undecided statement
 }
 
 // Walk lists the reasons. It follows references breadth first, so that each is
@@ -179,7 +179,7 @@ type lead struct {
 }
 
 // take reports whether an event breaks the statement, and has it followed if so.
-// In doubt is no reason: others are there.
+// An undecided statement is no reason, but marks the list as cut.
 func (w *walker) take(l lead) bool {
 	if !w.breaks(l.at, l.claim) {
 		if w.known[l.part] && l.at.times(l.at.site) > 1 { // in a schema inside itself
@@ -230,10 +230,15 @@ func inOrder(parts []compile.Part) iter.Seq[*compile.Part] {
 	}
 }
 
-// ask looks for an event of the writer that breaks the claim.
+// find looks for an event of the writer that breaks the claim.
+func (w *walker) find(at position, claim logic.Lit) search.Answer {
+	return w.Search.Find(append(slices.Clone(at.writer), claim.Not())...)
+}
+
+// ask is find for a claim that no reason covers if the answer is unknown.
 func (w *walker) ask(at position, claim logic.Lit) search.Answer {
-	a := w.Search.Find(append(slices.Clone(at.writer), claim.Not())...)
-	w.Cut = w.Cut || a.Status == search.Unknown && a.Doubt.Kind == search.Large
+	a := w.find(at, claim)
+	w.Cut = w.Cut || a.Status == search.Unknown
 	return a
 }
 
