@@ -51,7 +51,7 @@ func (r *run) affected(ctx context.Context, s *sides) ([]string, error) {
 // moved reports whether the change configures other places for schemas. Places
 // that nobody configured follow the files.
 func (r *run) moved() bool {
-	return r.base != nil && r.base.File+r.config.File != "" && !reflect.DeepEqual(layoutOf(r.base), layoutOf(r.config))
+	return !r.underBase && r.base != nil && r.base.File+r.config.File != "" && !reflect.DeepEqual(layoutOf(r.base), layoutOf(r.config))
 }
 
 // mayBeShared reports whether a changed file can alter what other subjects refer to.
@@ -89,7 +89,7 @@ func (r *run) addDependents(ctx context.Context, s *sides, shared []string, name
 	if len(shared) == 0 {
 		return nil
 	}
-	current, err := dir.Open(r.scope.unignored, r.layout()) // without histories
+	current, err := dir.Open(r.scope.unignored, layoutOf(r.config)) // without histories
 	if err != nil {
 		return err
 	}

@@ -24,10 +24,10 @@ func TestAChangeCannotMoveTheRegistryAway(t *testing.T) {
 	}
 	// the files stay, but nobody looks at them any more
 	r = published(t).branch("elsewhere").commit("evctl.yaml", moved)
-	find(t, r.must(), "registry/subject-removed")
+	find(t, r.must(), "exception/guard-loosened")
 	// without a configuration the defaults find the folder
 	r = newRepo(t).commit("evctl.yaml", moved, "contracts/events/order.paid/1.avsc", paid).branch("delete").commit("evctl.yaml", "", "x.avsc", paid)
-	find(t, r.must(), "registry/subject-removed")
+	find(t, r.must(), "exception/guard-loosened")
 }
 
 func TestAChangeCannotLoosenItsOwnMode(t *testing.T) {

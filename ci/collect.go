@@ -15,7 +15,7 @@ import (
 
 // collect asks every family that is wanted, on two sides.
 func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
-	found := r.loosened(s)
+	var found []evctl.Finding
 	if len(s.looksAt()) == 0 && (!s.all || s.old) {
 		for _, name := range []string{"parse", "schema", "compat", "registry"} {
 			r.ledger.skipped(name, report.NotLookedAt, "no schema changed")

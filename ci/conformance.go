@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -51,26 +52,13 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 
 // isChanged reports whether a file, or one below a folder, changed.
 func (r *run) isChanged(name string) bool {
-	if r.scope.changed[name] {
-		return true
-	}
-	for file := range r.scope.changed {
-		if len(file) > len(name) && file[:len(name)] == name && file[len(name)] == '/' {
-			return true
-		}
-	}
-	return false
+	return r.scope.changed[name] || r.scope.touches(func(file string) bool { return strings.HasPrefix(file, name+"/") })
 }
 
 // touchesServices reports whether the change holds a file that could matter to
 // a service; it opens none.
 func (r *run) touchesServices() bool {
-	for file := range r.scope.changed {
-		if path.Ext(file) != ".go" {
-			return true
-		}
-	}
-	return false
+	return r.scope.touches(func(file string) bool { return path.Ext(file) != ".go" })
 }
 
 func (r *run) skipServices(state report.State, why string) {

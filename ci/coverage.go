@@ -116,7 +116,7 @@ func (r *run) coverFiles(ctx context.Context, s *sides) {
 func (r *run) unmatched(s *sides) []gap {
 	var gaps []gap
 	add := func(family, glob string, keys ...any) {
-		if at := r.config.Position(keys...); at != r.config.Position() && !r.options.Staged {
+		if at := r.config.Position(keys...); at != r.config.Position() && !r.options.Staged && !r.underBase {
 			gaps = append(gaps, gap{file: glob, at: at, family: family, cause: "the path matches no file", remedy: "correct the path, or remove it"})
 		}
 	}

@@ -69,7 +69,7 @@ func (r *run) deploy(ctx context.Context, name string) (report.Report, error) {
 		}
 		found = slices.Concat(found, published, consumed)
 	}
-	if found, err = r.settle(found); err != nil {
+	if found, err = r.waive(ctx, s, r.graded(found)); err != nil {
 		return report.Report{}, err
 	}
 	families := slices.DeleteFunc(r.ledger.list(), func(f report.Family) bool { return !slices.Contains(deployFamilies, f.Name) })

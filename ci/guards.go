@@ -3,130 +3,146 @@ package ci
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
+	"maps"
+	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
-	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/registry/rules"
 )
 
-// guards reports the settings under which more passes than under the base
-// branch's configuration. Modes and policies are registry/mode-drift's.
-func (r *run) guards() []evctl.Finding {
-	if r.base == nil {
-		return nil
-	}
-	_ = r.base.ResolveRules(Rules()) // a rule that is gone guards nothing
-	is := r.written()
-	var found []evctl.Finding
-	for _, g := range guards(r.base, is) {
-		if g.loosened {
-			pos := is.Position(g.keys...)
-			pos.File = cmp.Or(pos.File, r.base.File)
-			found = append(found, exceptions.Loosening{Position: pos, Setting: g.name(), Pointer: g.pointer(), Was: g.was, Is: g.is}.Finding())
-		}
-	}
+// guards reports the settings under which more passes than on the base branch.
+func (r *run) guards(s *sides) []evctl.Finding {
+	found := slices.Concat(r.loosenedKeys(), r.loosenedSubjects(s))
 	if len(found) > 0 && r.selected.family("exception") {
 		r.ledger.saw("exception", "settings", len(found))
 	}
-	return found
+	return append(found, r.loosenedModes(s)...)
 }
 
-// newExcludes reports the excludes that the change adds for published subjects. They
-// take effect after the merge.
-func (r *run) newExcludes(s *sides) []evctl.Finding {
-	if r.base == nil || r.base.File == "" || s.base == nil {
+func (r *run) loosenedKeys() (found []evctl.Finding) {
+	if r.base == nil {
 		return nil
 	}
-	var found []evctl.Finding
-	for i, glob := range r.config.Exclude {
-		if slices.Contains(r.base.Exclude, glob) {
-			continue
+	directions := configDirections()
+	for _, key := range slices.Sorted(maps.Keys(directions)) {
+		if strings.HasPrefix(key, "registry.") && !r.base.Registry.Remote() {
+			continue // the other keys of registry are compared by subject
 		}
-		layout := r.publishedLayout()
-		layout.Exclude = append(slices.Clone(layout.Exclude), glob)
-		if rest, err := dir.Open(r.scope.ancestor, layout); err == nil && len(rest.Subjects()) == len(s.base.Subjects()) {
-			continue
+		for _, l := range directions[key](r.scope, valueOf(r.base, key).Interface(), valueOf(r.written, key).Interface()) {
+			found = append(found, r.guardFinding(key, l))
 		}
-		f := exceptions.Loosening{Position: r.config.Position("exclude", i), Setting: "exclude", Pointer: "/exclude", Was: "without " + glob, Is: "with " + glob}.Finding()
-		if len(r.base.Org.Approvers) == 0 {
-			f.Severity = evctl.Warning // nobody could approve an exception
-		}
-		found = append(found, f)
 	}
 	return found
 }
 
-// written is the configuration as the files of the change have it, before any
-// flag changed it.
-func (r *run) written() *config.Config {
-	text, err := fs.ReadFile(r.scope.current, r.config.File)
-	if err != nil {
-		return r.config
+func (r *run) guardFinding(key string, l loosening) evctl.Finding {
+	var keys []any
+	for name := range strings.SplitSeq(key, ".") {
+		keys = append(keys, name)
 	}
-	c, err := config.Parse(r.config.File, text)
-	if err != nil || c.ResolveRules(Rules()) != nil {
-		return r.config // which was read from a file outside the repository
+	setting, pointer := key, "/"+strings.ReplaceAll(key, ".", "/")
+	if l.below != "" {
+		keys = append(keys, l.below)
+		setting, pointer = "severity of "+l.below, pointer+"/"+strings.ReplaceAll(l.below, "/", "~1")
 	}
-	return c
+	at := r.written.Position(keys...)
+	at.File = cmp.Or(at.File, r.base.File)
+	return exceptions.Loosening{Position: at, Setting: setting, Pointer: pointer, Was: l.was, Is: l.is}.Finding()
 }
 
-// A guard is one setting under two configurations.
-type guard struct {
-	keys     []any // where it stands
-	was, is  string
-	loosened bool
+// loosenedSubjects compares the subject.yaml of the published subjects that the change touches.
+func (r *run) loosenedSubjects(s *sides) (found []evctl.Finding) {
+	directions := subjectDirections()
+	for _, name := range s.subjects {
+		if !s.isPublished(name) || !s.has(name) {
+			continue
+		}
+		was, is := reflect.ValueOf(s.git.Settings(name)), reflect.ValueOf(s.current.Settings(name))
+		for _, key := range slices.Sorted(maps.Keys(directions)) {
+			d := directions[key]
+			if d.field == "" {
+				continue
+			}
+			for _, l := range d.direction(r.scope, was.FieldByName(d.field).Interface(), is.FieldByName(d.field).Interface()) {
+				f := exceptions.Loosening{Position: s.current.SettingsPosition(name, key), Setting: key + " of " + name, Pointer: "/" + key, Was: l.was, Is: l.is}.Finding()
+				f.Subject = name
+				found = append(found, f)
+			}
+		}
+	}
+	return found
 }
 
-func guards(was, is *config.Config) []guard {
-	var all []guard
-	for _, rule := range Rules() {
-		before, now := was.Severity(rule.ID, rule.Severity), is.Severity(rule.ID, rule.Severity)
-		all = append(all, guard{[]any{"rules", rule.ID}, before.String(), now.String(), now < before})
+// loosenedModes reports a configuration that asks for less compatibility than the base
+// branch's. Modes in subject.yaml are dir.Compare's to report.
+func (r *run) loosenedModes(s *sides) (found []evctl.Finding) {
+	if r.base == nil || s.git == nil {
+		return nil
 	}
-	ordered := func(before, now, fromWeakToStrong string, keys ...any) {
-		order := strings.Fields(fromWeakToStrong)
-		all = append(all, guard{keys, before, now, slices.Index(order, now) < slices.Index(order, before)})
+	report := func(key, subject, message string, args ...any) {
+		f := rules.ModeDrift.At(r.written.Position(key), message, args...)
+		f.Position.File = cmp.Or(f.Position.File, r.base.File)
+		f.Subject, f.Path, f.Key = subject, "/"+key, "configuration"
+		found = append(found, f)
 	}
-	ordered(was.FailOn.String(), is.FailOn.String(), "never error warning info", "fail-on")
-	ordered(was.Exceptions.SameChange, is.Exceptions.SameChange, "allow deny", "exceptions", "same-change")
-	ordered(was.Semantics.Formats, is.Semantics.Formats, "annotate assert", "semantics", "formats")
-	ordered(string(was.Semantics.Protobuf), string(is.Semantics.Protobuf), "wire wire_json source", "semantics", "protobuf")
-	ordered(was.Lint.MinConfidence, is.Lint.MinConfidence, "high medium low", "lint", "min-confidence")
-	size := guard{[]any{"envelope", "max-bytes"}, strconv.Itoa(was.Envelope.MaxBytes), strconv.Itoa(is.Envelope.MaxBytes), is.Envelope.MaxBytes > was.Envelope.MaxBytes}
-	const never = "never"
-	before, now := cmp.Or(was.Org.Adopted, never), cmp.Or(is.Org.Adopted, never) // a day stands before "never"
-	return append(all, size, guard{[]any{"org", "adopted"}, before, now, now > before})
+	if r.base.Semantics.Policy == evctl.Strict && r.written.Semantics.Policy != evctl.Strict {
+		report("semantics", "", "the policy was loosened from strict to lenient")
+	}
+	was, is := r.base.Compatibility.Mode, r.written.Compatibility.Mode
+	if registry.Looser(is, was) {
+		report("compatibility", "", "the mode was loosened from %s to %s", was, is)
+		return found
+	}
+	for _, subject := range s.git.Subjects() {
+		if was, is := r.base.Mode(subject), r.written.Mode(subject); registry.Looser(is, was) {
+			report("overrides", subject, "the mode of %s was loosened from %s to %s", subject, was, is)
+		}
+	}
+	return found
 }
 
-// name is the setting as people write it.
-func (g guard) name() string {
-	if g.keys[0] == "rules" {
-		return "severity of " + g.keys[1].(string)
+// uncovered turns the removal of a subject or version that is still there, and that
+// only the change's paths and excludes miss, into a loosening.
+func (r *run) uncovered(found []evctl.Finding, underBase *sides) {
+	layout := layoutOf(r.config)
+	for i, f := range found {
+		if f.Rule != rules.SubjectRemoved.ID && f.Rule != rules.VersionRemoved.ID || !underBase.has(f.Subject) || !exists(r.scope.current, f.Position.File) {
+			continue
+		}
+		key, what := "schemas", f.Subject
+		if f.Old != nil {
+			what = fmt.Sprintf("version %d of %s", f.Old.Version, f.Subject)
+		}
+		if layout.Excludes(f.Position.File) {
+			key = "exclude"
+		} else if r.base.Registry.Dir != "" && isBelow(f.Position.File, r.base.Registry.Dir) {
+			key = "registry"
+		}
+		found[i] = r.guardFinding(key, loosening{was: "covering " + what, is: "not covering " + what})
+		found[i].Message = fmt.Sprintf("%s is checked on the base branch, but not under this configuration", what)
 	}
-	return strings.ReplaceAll(strings.TrimPrefix(g.pointer(), "/"), "/", ".")
 }
 
-// pointer writes the keys as a JSON pointer.
-func (g guard) pointer() string {
-	text := ""
-	for _, key := range g.keys {
-		text += "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(fmt.Sprint(key))
-	}
-	return text
+func isLoosening(f evctl.Finding) bool {
+	return f.Rule == exceptionrules.GuardLoosened.ID || f.Rule == rules.ModeDrift.ID && f.Key != "registry"
 }
 
-// severity is the severity of a finding under the configuration. That of a
-// loosened guard is the base branch's, or a change could turn off what guards
-// the rest.
+// severity is the severity of a finding under the configuration. That of a loosening
+// is the base branch's, or a change could turn off what guards the rest. It is an error
+// only where somebody could approve an exception.
 func (r *run) severity(f evctl.Finding) evctl.Severity {
-	if f.Rule == exceptionrules.GuardLoosened.ID && r.base != nil {
-		return r.base.Severity(f.Rule, f.Severity)
+	switch {
+	case !isLoosening(f):
+		return r.config.Severity(f.Rule, f.Severity)
+	case r.base == nil:
+		return evctl.Warning
+	case len(r.base.Org.Approvers) == 0:
+		return r.base.Severity(f.Rule, evctl.Warning)
 	}
-	return r.config.Severity(f.Rule, f.Severity)
+	return r.base.Severity(f.Rule, evctl.Error)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -27,7 +28,7 @@ func (r *run) inherit(ctx context.Context, s *sides, found []evctl.Finding) (kep
 	if len(open) == 0 {
 		return found, nil, nil
 	}
-	old, err := r.baseFindings(ctx, s, open)
+	old, err := r.baseFindings(ctx, s, r.scope.published, open)
 	if ctx.Err() != nil {
 		return nil, nil, ctx.Err()
 	}
@@ -59,10 +60,10 @@ func (r *run) inheritable(f evctl.Finding) bool {
 	switch {
 	case r.coverage.pinned[f.ID()], f.Exception != nil && f.Exception.State == "expired":
 		return false
-	case familyOf(f) == "exception", f.Rule == registryrules.InvalidSettings.ID:
+	case familyOf(f) == "exception", isLoosening(f), f.Rule == registryrules.InvalidSettings.ID:
 		return false
 	}
-	return r.options.New || !f.Waived() && (f.Severity > evctl.Info || r.config.FailOn.Fails(f.Severity))
+	return r.options.New || !f.Waived() && (f.Severity > evctl.Info || r.underBase || r.config.FailOn.Fails(f.Severity))
 }
 
 func familyOf(f evctl.Finding) string { return evctl.Rule{ID: f.Rule}.Family() }
@@ -73,8 +74,8 @@ func isSchemaFamily(family string) bool {
 
 // baseFindings checks the base branch's files under the change's configuration, as
 // far as is needed to tell whether they have the given findings.
-func (r *run) baseFindings(ctx context.Context, s *sides, open []evctl.Finding) ([]evctl.Finding, error) {
-	base := &sides{files: r.scope.published, all: true, old: true, chosen: []string{}, broken: map[string][]int{}}
+func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []evctl.Finding) ([]evctl.Finding, error) {
+	base := &sides{files: files, all: true, old: true, chosen: []string{}, broken: map[string][]int{}}
 	var families []string
 	for _, f := range open {
 		family := familyOf(f)
@@ -92,7 +93,7 @@ func (r *run) baseFindings(ctx context.Context, s *sides, open []evctl.Finding) 
 	base.chosen = slices.Compact(base.chosen)
 	base.subjects = base.chosen
 	if s.current != nil {
-		current, err := dir.Open(r.scope.published, r.publishedLayout())
+		current, err := dir.Open(files, r.publishedLayout())
 		if err != nil {
 			return nil, err
 		}
@@ -104,7 +105,6 @@ func (r *run) baseFindings(ctx context.Context, s *sides, open []evctl.Finding) 
 		}
 	}
 	old := *r
-	old.base = nil // what the change loosens is new
 	old.selected = selection{only: slices.Compact(slices.Sorted(slices.Values(families)))}
 	old.ledger, old.coverage, old.notes = newLedger(old.selected), newCoverage(), nil
 	return old.collect(ctx, base)

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/protobuf"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -83,7 +84,8 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	q := decide.NewQuestion(r.config, j.subject, settings)
 	q.Consumers, q.History = declared.Readers(j.subject), true
 	inPlace := s.current.InPlace(j.subject)
-	candidates := unpublished(history, now, inPlace)
+	candidates := slices.DeleteFunc(unpublished(history, now, inPlace), func(v *evctl.Schema) bool { return settings.IsRetired(v.Version) })
+	candidates = retire(candidates, settings.IsRetired)
 	fresh := len(candidates) > 0
 	if !fresh && s.all {
 		candidates, history = newest(history, now, inPlace)
@@ -94,6 +96,9 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	})
 	q.ListStrict = fresh || s.remote != nil // a registry may refuse what only strict readers reject
 	for _, q.New = range candidates {
+		if r.underBase && len(q.Old) > 0 {
+			q.New = withMessage(ctx, q.New, q.Old[len(q.Old)-1].Message)
+		}
 		answer, err := r.ask(ctx, q)
 		if err != nil {
 			return err
@@ -115,6 +120,22 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		q.Old = append(slices.Clone(q.Old), q.New)
 	}
 	return r.judgeMovedTypes(ctx, s, declared, j)
+}
+
+// withMessage returns a Protobuf version as standing for a message, unless the
+// version no longer declares that message.
+func withMessage(ctx context.Context, v *evctl.Schema, message string) *evctl.Schema {
+	if v.Format != evctl.Protobuf || v.Message == message {
+		return v
+	}
+	other := *v
+	other.Message = message
+	if file, err := protobuf.Compile(ctx, &other); err == nil {
+		if _, declared := file.Subject(); declared {
+			return &other
+		}
+	}
+	return v
 }
 
 func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error) {
@@ -193,7 +214,7 @@ func unpublished(history, now []dir.State, inPlace bool) []*evctl.Schema {
 	}
 	return slices.DeleteFunc(decide.Schemas(now), func(s *evctl.Schema) bool {
 		state, ok := published[s.Version]
-		return s.Retired || ok && state.Same(s)
+		return ok && state.Same(s)
 	})
 }
 

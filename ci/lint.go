@@ -33,7 +33,7 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 		o.Now = time.Now()
 	}
 	o.All, o.Only = !o.Changed, []string{"lint"}
-	r := &run{options: o, config: cfg}
+	r := &run{options: o, config: cfg, codeOnly: true}
 	if r.selected, err = newSelection(o, Rules()); err != nil {
 		return report.Report{}, err
 	}
@@ -43,41 +43,27 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 		return report.Report{}, err
 	} else {
 		files := os.DirFS(cfg.Root)
-		r.scope = &scope{published: files, ancestor: files, current: files}
+		r.scope = &scope{published: files, ancestor: files, current: files, unignored: files}
 	}
-	out, err := r.lintAlone(ctx)
+	if err := r.readPolicy(); err != nil {
+		return report.Report{}, reached(err)
+	}
+	out, err := r.report(ctx)
 	return out, reached(err)
 }
 
-// lintAlone is report for the one family.
-func (r *run) lintAlone(ctx context.Context) (report.Report, error) {
-	r.ledger, r.coverage = newLedger(r.selected), newCoverage()
-	r.base = r.baseConfig()
-	if err := r.readWaivers(); err != nil {
-		return report.Report{}, err
-	}
+// checkCode is check for Go code alone.
+func (r *run) checkCode(ctx context.Context) (*sides, []evctl.Finding, error) {
 	s := &sides{files: r.scope.current, all: r.options.All}
 	found, err := r.lintCode(ctx, s)
-	if err != nil {
-		return report.Report{}, err
-	}
 	switch {
+	case err != nil:
 	case r.ledger["lint"].State == report.NotConfigured:
-		return report.Report{}, &UsageError{errors.New("no Go module below " + r.config.Root), "create one with go mod init"}
+		err = &UsageError{errors.New("no Go module below " + r.config.Root), "create one with go mod init"}
 	case r.analysed != nil && r.analysed.Folders == nil && len(found) > 0: // nothing could be analysed
-		return report.Report{}, errors.New(found[0].Position.File + ": " + found[0].Message)
+		err = errors.New(found[0].Position.File + ": " + found[0].Message)
 	}
-	if found, err = r.settle(found); err != nil {
-		return report.Report{}, err
-	}
-	found, hidden, err := r.inherit(ctx, s, found)
-	if err != nil {
-		return report.Report{}, err
-	}
-	out := report.New(r.options.Tool, report.Against{Kind: "none"}, r.ledger.list(), found)
-	out.Notes = r.notes
-	out.Hide(hidden)
-	return out, nil
+	return s, found, err
 }
 
 // lintCode analyses the Go modules of one side and notes what was looked at.
@@ -159,7 +145,7 @@ func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*servic
 // is to be judged, because that was asked for, or because the change touches
 // what all code depends on.
 func (r *run) changedCode(ctx context.Context, s *sides) ([]string, error) {
-	if s.all || r.base != nil && !reflect.DeepEqual(r.base.Lint, r.config.Lint) {
+	if s.all || !r.underBase && r.base != nil && !reflect.DeepEqual(r.base.Lint, r.config.Lint) {
 		return nil, nil
 	}
 	changed := r.scope.changed

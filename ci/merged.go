@@ -1,6 +1,8 @@
 package ci
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"io"
 	"io/fs"
@@ -8,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -15,8 +18,13 @@ import (
 // those of the base branch where only the base branch has moved on.
 type merged struct {
 	ours, theirs fs.FS
-	takes        map[string]bool // files that come from theirs, or are gone there
-	folders      map[string]bool // that hold such files
+	takes        map[string]bool   // files that come from theirs, or are gone there
+	folders      map[string]bool   // that hold such files
+	texts        map[string][]byte // policy files that both sides changed, merged
+}
+
+func newMerged(ours, theirs fs.FS) *merged {
+	return &merged{ours: ours, theirs: theirs, takes: map[string]bool{}, folders: map[string]bool{}, texts: map[string][]byte{}}
 }
 
 var (
@@ -25,12 +33,26 @@ var (
 )
 
 // merge joins ours with what theirs changed since the ancestor, except for the
-// files that ours changed too.
-func merge(ours fs.FS, theirs, ancestor *git.Tree, changes []git.Change) (fs.FS, error) {
-	m := &merged{ours: ours, theirs: git.Files{Tree: theirs}, takes: map[string]bool{}, folders: map[string]bool{}}
+// files that ours changed too. Of these, evctl's own files are merged line by line.
+func merge(ctx context.Context, repo *git.Repo, ours fs.FS, theirs, ancestor *git.Tree, changes []git.Change) (fs.FS, error) {
+	m := newMerged(ours, git.Files{Tree: theirs})
 	mine := map[string]bool{}
 	for _, c := range changes {
 		mine[c.Path], mine[c.Old] = true, true
+		if discover.OwnName(c.Path) == "" {
+			continue
+		}
+		our, old, their := discover.Read(ours, c.Path), discover.Read(git.Files{Tree: ancestor}, c.Path), discover.Read(m.theirs, c.Path)
+		if our == nil || their == nil || bytes.Equal(old, their) {
+			continue
+		}
+		text, err := git.MergeText(ctx, repo, our, old, their)
+		if err != nil {
+			return nil, err
+		}
+		if text != nil {
+			m.texts[c.Path] = text
+		}
 	}
 	for _, side := range []struct{ from, to *git.Tree }{{theirs, ancestor}, {ancestor, theirs}} {
 		err := fs.WalkDir(side.from, ".", func(name string, d fs.DirEntry, err error) error {
@@ -47,7 +69,7 @@ func merge(ours fs.FS, theirs, ancestor *git.Tree, changes []git.Change) (fs.FS,
 			return nil, err
 		}
 	}
-	if len(m.takes) == 0 {
+	if len(m.takes)+len(m.texts) == 0 {
 		return ours, nil
 	}
 	return m, nil
@@ -64,6 +86,9 @@ func (m *merged) Open(name string) (fs.File, error) {
 	switch {
 	case m.takes[name]:
 		return m.theirs.Open(name)
+	case m.texts[name] != nil:
+		info, err := fs.Stat(m.ours, name)
+		return mergedFile{info, bytes.NewReader(m.texts[name])}, err
 	case m.folders[name]:
 		entries, err := m.ReadDir(name)
 		if err != nil {
@@ -76,7 +101,12 @@ func (m *merged) Open(name string) (fs.File, error) {
 }
 
 // ReadFile returns a file's contents.
-func (m *merged) ReadFile(name string) ([]byte, error) { return fs.ReadFile(m.side(name), name) }
+func (m *merged) ReadFile(name string) ([]byte, error) {
+	if text := m.texts[name]; text != nil {
+		return bytes.Clone(text), nil
+	}
+	return fs.ReadFile(m.side(name), name)
+}
 
 // ReadLink returns the target of a symbolic link.
 func (m *merged) ReadLink(name string) (string, error) { return fs.ReadLink(m.side(name), name) }
@@ -151,6 +181,17 @@ func optional(entries []fs.DirEntry, err error) ([]fs.DirEntry, error) {
 	}
 	return entries, err
 }
+
+// mergedFile is our file with the merged text, and its own description.
+type mergedFile struct {
+	fs.FileInfo
+	text *bytes.Reader
+}
+
+func (f mergedFile) Read(p []byte) (int, error) { return f.text.Read(p) }
+func (f mergedFile) Size() int64                { return f.text.Size() }
+func (f mergedFile) Stat() (fs.FileInfo, error) { return f, nil }
+func (f mergedFile) Close() error               { return nil }
 
 type mergedFolder struct {
 	info fs.FileInfo

@@ -68,12 +68,15 @@ const (
 )
 
 // ExitCode returns what a run ends with. An error other than a caller's mistake
-// means that nothing was judged.
+// means that nothing was judged. A report's own FailOn takes the place of failOn.
 func ExitCode(r report.Report, err error, failOn config.FailOn) int {
 	var usage *UsageError
 	var text *yamldoc.Error
 	switch {
 	case err == nil:
+		if r.FailOn != "" && failOn.UnmarshalText([]byte(r.FailOn)) != nil {
+			return ExitNotRun
+		}
 		if slices.ContainsFunc(r.Findings, func(f evctl.Finding) bool { return !f.Waived() && failOn.Fails(f.Severity) }) {
 			return ExitFindings
 		}

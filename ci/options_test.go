@@ -168,11 +168,11 @@ func TestNewHidesWhatTheOldSideHas(t *testing.T) {
 }
 
 func TestSeveritiesOfTheConfiguration(t *testing.T) {
-	r := published(t).branch("change").commit(v3, renamedOptional, "evctl.yaml", settings+"rules: {compat/probable-rename: warning}\n")
+	r := published(t).commit("evctl.yaml", settings+"rules: {compat/probable-rename: warning}\n").branch("change").commit(v3, renamedOptional)
 	if f := find(t, r.must(), "compat/probable-rename"); f.Severity != evctl.Warning {
 		t.Errorf("got %s", f.Severity)
 	}
-	r.commit("evctl.yaml", settings+"rules: {compat/probable-rename: off}\n")
+	r = published(t).commit("evctl.yaml", settings+"rules: {compat/probable-rename: off}\n").branch("change").commit(v3, renamedOptional)
 	if out := r.must(); slices.Contains(names(out), "compat/probable-rename") {
 		t.Errorf("got %v", names(out))
 	}

@@ -3,12 +3,83 @@ package ci
 import (
 	"context"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/registry/rules"
 )
+
+// settingsOf returns a subject's settings under the run's policy, with the retirements
+// that the change asks for.
+func (r *run) settingsOf(s *sides, subject string) dir.Settings {
+	settings := s.current.Settings(subject)
+	if r.underBase && s.isPublished(subject) {
+		retired := settings.Retired
+		settings = s.git.Settings(subject)
+		settings.Retired = retired
+	}
+	return settings
+}
+
+// settings is settingsOf with only the retirements that count, and a finding for each
+// exception that does not allow its retirement. Under the base branch's policy, a new
+// retirement by evidence does not count yet.
+func (r *run) settings(s *sides, j *judged) dir.Settings {
+	settings := r.settingsOf(s, j.subject)
+	var published dir.Settings
+	if s.git != nil {
+		published = s.git.Settings(j.subject)
+	}
+	var kept []dir.Retirement
+	for _, entry := range settings.Retired {
+		asked := entry.Versions
+		entry.Versions = slices.DeleteFunc(slices.Clone(asked), func(version int) bool {
+			if entry.Exception == "" {
+				return r.underBase && !published.IsRetired(version)
+			}
+			return !r.allowsRetirement(entry.Exception, j.subject, version, published.IsRetired(version))
+		})
+		kept = append(kept, entry)
+		if entry.Exception == "" {
+			continue
+		}
+		if len(entry.Versions) > 0 {
+			j.rests = append(j.rests, entry.Exception)
+		}
+		if len(entry.Versions) < len(asked) {
+			f := rules.InvalidSettings.At(s.current.SettingsPosition(j.subject, "retired"),
+				"versions %v are retired by %s, which is not an approved exception for this retirement", asked, entry.Exception)
+			f.Subject, f.Path, f.Key = j.subject, "/retired", entry.Exception
+			f.Remedy = "retire them with evidence, file an exception for the finding that follows, and name it once it is approved"
+			j.findings = append(j.findings, f)
+		}
+	}
+	settings.Retired = kept
+	return settings
+}
+
+// allowsRetirement reports whether an exception holds and covers a finding that the
+// retirement could cause. One that the base branch already names for it may be filed
+// under any rule, as the first release allowed, but not for another subject or a service.
+func (r *run) allowsRetirement(id, subject string, version int, published bool) bool {
+	file := r.waivers.file
+	if file == nil || !file.Holds(id, r.waivers.run) {
+		return false
+	}
+	if m := file.Find(id).Match; published && m.Service == "" && (m.Subject == "" || m.Subject == subject) {
+		return true
+	}
+	var findings []evctl.Finding
+	for _, rule := range []evctl.Rule{rules.RetiredVersionRead, rules.RetiredTooEarly, rules.RetirementUnproven} {
+		findings = append(findings, evctl.Finding{Rule: rule.ID, Subject: subject, Path: "/retired", Key: strconv.Itoa(version)})
+	}
+	alone := exceptions.File{Exceptions: []exceptions.Exception{*file.Find(id)}}
+	return slices.ContainsFunc(alone.Apply(findings, r.waivers.run)[:len(findings)], evctl.Finding.Waived)
+}
 
 // retirements judges the versions that the subjects looked at take out of the
 // comparison, by what contracts and the organisation say of their events.
@@ -16,7 +87,7 @@ func (r *run) retirements(ctx context.Context, s *sides) ([]evctl.Finding, error
 	var found []evctl.Finding
 	var past *consumers.Past
 	for _, name := range s.looksAt() {
-		settings := s.current.Settings(name)
+		settings := r.settingsOf(s, name)
 		if !slices.ContainsFunc(settings.Retired, func(e dir.Retirement) bool { return e.Exception == "" }) {
 			continue
 		}
@@ -25,7 +96,8 @@ func (r *run) retirements(ctx context.Context, s *sides) ([]evctl.Finding, error
 			return nil, err
 		}
 		if past == nil {
-			if past, err = consumers.ReadPast(r.config, s.files, declared); err != nil {
+			cfg, files := r.policyFiles(s)
+			if past, err = consumers.ReadPast(cfg, files, declared); err != nil {
 				return nil, err
 			}
 		}

@@ -3,7 +3,6 @@ package ci
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -56,16 +55,13 @@ func begin(ctx context.Context, o Options) (*run, error) {
 
 // prepare reads what both sides configure and waive.
 func (r *run) prepare() error {
-	cfg := r.config
-	if err := r.scope.lookBack(cfg); err != nil {
-		return err
-	}
-	r.ledger, r.coverage = newLedger(r.selected), newCoverage()
-	r.base = r.baseConfig()
 	if r.scope.tip == "" {
 		r.notes = append(r.notes, "this is the first commit: nothing was published before it")
 	}
-	return r.readWaivers()
+	if err := r.readPolicy(); err != nil {
+		return err
+	}
+	return r.scope.lookBack(r.config)
 }
 
 // load returns the configuration, its rules resolved. It may lead to nothing:
@@ -83,46 +79,74 @@ func load(o Options) (*config.Config, error) {
 
 // A run is one check under way.
 type run struct {
-	options  Options
-	config   *config.Config
-	base     *config.Config // of the base branch; nil if it has none
-	selected selection
-	scope    *scope
-	decider  evctl.Decider
-	ledger   ledger
-	coverage *coverage
-	unasked  bool // there is a remote registry, and it is left out
-	waivers  waivers
-	analysed *service.Lint // nil if no Go code was analysed
-	notes    []string
-	strict   int // changes that would break a reader that rejects unknown fields
+	options   Options
+	config    *config.Config // of the merge result, with overrides
+	written   *config.Config // that without overrides
+	overrides overrides
+	base      *config.Config // of the base branch; nil if it has none
+	underBase bool           // this is the basePass of another run
+	codeOnly  bool           // only Go code is checked, without a registry
+	selected  selection
+	scope     *scope
+	decider   evctl.Decider
+	ledger    ledger
+	coverage  *coverage
+	unasked   bool // there is a remote registry, and it is left out
+	waivers   waivers
+	analysed  *service.Lint // nil if no Go code was analysed
+	notes     []string
+	strict    int // changes that would break a reader that rejects unknown fields
 }
 
 func (r *run) report(ctx context.Context) (report.Report, error) {
-	sides, err := r.openSides(ctx)
+	s, found, err := r.check(ctx)
 	if err != nil {
 		return report.Report{}, err
 	}
-	found, err := r.collect(ctx, sides)
+	pass, err := r.checkUnderBase(ctx)
 	if err != nil {
 		return report.Report{}, err
 	}
-	found = r.cover(ctx, sides, slices.Concat(found, r.guards(), r.newExcludes(sides)))
-	if found, err = r.settle(found); err != nil {
+	if pass != nil && r.base != nil {
+		r.uncovered(found, pass.sides)
+	}
+	found = pass.addTo(r, r.graded(append(found, r.guards(s)...)))
+	if found, err = r.waive(ctx, s, found); err != nil {
 		return report.Report{}, err
 	}
-	found, hidden, err := r.inherit(ctx, sides, found)
+	found, hidden, err := r.inherit(ctx, s, found)
 	if err != nil {
 		return report.Report{}, err
 	}
-	out := report.New(r.options.Tool, r.against(sides), r.ledger.list(), found)
+	out := report.New(r.options.Tool, r.against(s), r.ledger.list(), found)
+	out.FailOn = pass.failOn(r, out)
 	out.Notes = r.notes
 	out.Summary.Strict = r.strict
 	out.Hide(hidden)
 	return out, nil
 }
 
+// check returns the findings of the families under the run's policy, and records
+// what they did not cover.
+func (r *run) check(ctx context.Context) (*sides, []evctl.Finding, error) {
+	if r.codeOnly {
+		return r.checkCode(ctx)
+	}
+	s, err := r.openSides(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	found, err := r.collect(ctx, s)
+	if err != nil {
+		return nil, nil, err
+	}
+	return s, r.cover(ctx, s, found), nil
+}
+
 func (r *run) against(s *sides) report.Against {
+	if r.codeOnly {
+		return report.Against{Kind: "none"}
+	}
 	a := r.scope.against(r.config)
 	if s.remote != nil {
 		a.Registry = hosts(r.config.Registry)

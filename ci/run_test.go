@@ -274,7 +274,7 @@ func TestAgainst(t *testing.T) {
 }
 
 func TestOverridesAndSettingsChooseTheMode(t *testing.T) {
-	r := published(t).branch("change").commit(v3, renamedRequired, "evctl.yaml", settings+"overrides: [{subject: \"order.*\", compatibility: NONE}]\n")
+	r := published(t).commit("evctl.yaml", settings+"overrides: [{subject: \"order.*\", compatibility: NONE}]\n").branch("change").commit(v3, renamedRequired)
 	if out := r.must(); slices.ContainsFunc(out.Findings, func(f evctl.Finding) bool { return f.Direction != "" }) {
 		t.Errorf("got %v", names(out))
 	}

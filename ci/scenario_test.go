@@ -102,7 +102,8 @@ func TestScenarios(t *testing.T) {
 
 // outcome runs a check and prints its exit code, and its errors and warnings.
 func outcome(t *testing.T, r *repo, command string, commits map[string]string) string {
-	flags := map[string]func(*Options){"check": func(*Options) {}, "--all": all, "--new": newOnly, "--staged": staged, "--only=compat": only("compat")}
+	flags := map[string]func(*Options){"check": func(*Options) {}, "--all": all, "--new": newOnly, "--staged": staged, "--only=compat": only("compat"),
+		"--baseline=write": writeBaseline}
 	var options []func(*Options)
 	for flag := range strings.FieldsSeq(command) {
 		options = append(options, flags[flag])
@@ -111,7 +112,11 @@ func outcome(t *testing.T, r *repo, command string, commits map[string]string) s
 	if err != nil {
 		return fmt.Sprintf("%s: exit %d\n  %v\n", command, code(report.Report{}, err), err)
 	}
-	text := fmt.Sprintf("%s: exit %d\n", command, code(out, nil))
+	cfg, err := load(Options{Dir: r.root})
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Sprintf("%s: exit %d\n", command, ExitCode(out, nil, cfg.FailOn))
 	for _, f := range out.Findings {
 		state := f.Severity.String()
 		switch {

@@ -28,6 +28,7 @@ type scope struct {
 	published  fs.FS  // the files at tip
 	ancestor   fs.FS  // the files at since
 	current    fs.FS  // the files as they would be after the merge
+	landed     bool   // the change is the last commit of the base branch, or its last push
 	changes    []git.Change
 	changed    map[string]bool // old and new paths
 	submodules []string        // that the change adds, removes or moves
@@ -89,7 +90,7 @@ func (s *scope) find(ctx context.Context, o Options) error {
 		return err
 	}
 	s.ancestor = git.Files{Tree: ancestor}
-	s.current, err = merge(ours, published, ancestor, changes)
+	s.current, err = merge(ctx, s.repo, ours, published, ancestor, changes)
 	return err
 }
 
@@ -153,7 +154,7 @@ func (s *scope) onBase(ctx context.Context, staged bool) error {
 	if dirty {
 		s.ref, s.tip = "HEAD", head
 	}
-	s.since = s.tip
+	s.since, s.landed = s.tip, !dirty
 	return nil
 }
 
@@ -188,6 +189,26 @@ func (s *scope) edited(ctx context.Context, head string) (bool, error) {
 		}
 		return ok
 	}), nil
+}
+
+// touches reports whether a changed file meets a condition.
+func (s *scope) touches(meets func(file string) bool) bool {
+	for file := range s.changed {
+		if meets(file) {
+			return true
+		}
+	}
+	return false
+}
+
+// movedInto reports whether a file or folder is gone, and went to one of the places.
+func (s *scope) movedInto(place string, places []string) bool {
+	for from, to := range s.moves() {
+		if isBelow(from, place) && slices.ContainsFunc(places, func(other string) bool { return isBelow(to, other) }) {
+			return !exists(s.current, place)
+		}
+	}
+	return false
 }
 
 // moves maps the old paths of moved files to the new ones. Besides git's renames, a

@@ -144,6 +144,9 @@ func TestUnusedExceptionsAreFoundWhereEverythingIsLookedAt(t *testing.T) {
 func TestAVersionIsRetiredByAnExceptionThatHolds(t *testing.T) {
 	const subject = "schemas/events/order.paid/subject.yaml"
 	retired := "retired:\n  - {versions: [1, 2], reason: nobody reads them, exception: EX-2026-001}\n"
+	waiver := func(decision string) string {
+		return strings.Replace(waiver(decision), "compat/probable-rename", "registry/retirement-unproven", 1)
+	}
 	out := debt(t, approvers, exceptionsFile, waiver(approved)).commit(subject, retired).must(all)
 	if code(out, nil) != ExitClean || len(out.Findings) != 0 {
 		t.Errorf("approved: %v", out.Findings)

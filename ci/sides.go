@@ -38,7 +38,7 @@ type sides struct {
 }
 
 func (r *run) openSides(ctx context.Context) (*sides, error) {
-	current, err := dir.Open(r.scope.unignored, r.layout())
+	current, err := dir.Open(r.scope.unignored, layoutOf(r.config))
 	if err != nil {
 		return nil, &UsageError{err, "evctl config verify"}
 	}
@@ -68,20 +68,10 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	return s, err
 }
 
-// layout returns where the change has its schemas. A file that only the change
-// excludes is still compared, if it can be.
-func (r *run) layout() dir.Layout {
-	layout := layoutOf(r.config)
-	if r.base != nil && r.base.File != "" {
-		layout.Exclude = slices.DeleteFunc(slices.Clone(layout.Exclude), func(glob string) bool { return !slices.Contains(r.base.Exclude, glob) })
-	}
-	return layout
-}
-
 // publishedLayout returns where the base branch has its schemas: where its own
 // configuration says, and in the places that the change adds.
 func (r *run) publishedLayout() dir.Layout {
-	layout := r.layout()
+	layout := layoutOf(r.config)
 	if r.base == nil {
 		return layout
 	}
@@ -89,13 +79,9 @@ func (r *run) publishedLayout() dir.Layout {
 	if was.Dir != "" {
 		layout.Name, layout.Dir = was.Name, was.Dir
 	}
-	layout.Patterns = append(was.Patterns, layout.Patterns...)
-	known := map[dir.Pattern]bool{}
-	layout.Patterns = slices.DeleteFunc(layout.Patterns, func(p dir.Pattern) bool {
-		defer func() { known[p] = true }()
-		return known[p]
-	})
-	layout.ImportRoots = slices.Concat(was.ImportRoots, layout.ImportRoots)
+	layout.Patterns = union(was.Patterns, layout.Patterns)
+	layout.ImportRoots = union(was.ImportRoots, layout.ImportRoots)
+	layout.Exclude = slices.DeleteFunc(slices.Clone(layout.Exclude), func(glob string) bool { return !slices.Contains(was.Exclude, glob) })
 	return layout
 }
 
@@ -103,7 +89,7 @@ func (r *run) publishedLayout() dir.Layout {
 // neither side: a run over nothing is not a pass. A hook is left alone, since
 // what is configured may not be staged yet.
 func (r *run) hasInput(s *sides) error {
-	if r.options.Staged || len(s.current.Subjects())+len(s.base.Subjects()) > 0 {
+	if r.options.Staged || r.underBase || r.changesConfig() && r.hidesSchemas() || len(s.current.Subjects())+len(s.base.Subjects()) > 0 {
 		return nil
 	}
 	files, err := samples(s.files, r.config.Envelope.Events)
@@ -125,14 +111,17 @@ func (r *run) hasInput(s *sides) error {
 	return &UsageError{fmt.Errorf("nothing to check: no file is where %s says", r.config.File), "correct the paths under registry and schemas, or add a schema there"}
 }
 
+// hidesSchemas reports whether the base branch has schemas that the change excludes.
+func (r *run) hidesSchemas() bool {
+	layout := r.publishedLayout()
+	layout.Exclude = nil
+	all, err := dir.Open(r.scope.ancestor, layout)
+	return err == nil && len(all.Subjects()) > 0
+}
+
 // touchesSchemas reports whether the change holds a file that could matter to a registry.
 func (r *run) touchesSchemas() bool {
-	for file := range r.scope.changed {
-		if path.Base(file) == "evctl.lock" || r.couldBeSchema(file) {
-			return true
-		}
-	}
-	return false
+	return r.scope.touches(func(file string) bool { return path.Base(file) == "evctl.lock" || r.couldBeSchema(file) })
 }
 
 // couldBeSchema reports whether a pattern or a reference could make a file a schema.
@@ -173,6 +162,16 @@ func (r *run) join(s *sides) error {
 	return nil
 }
 
+// has reports whether the current side has a subject.
+func (s *sides) has(subject string) bool { return hasSubject(s.current, subject) }
+
+// isPublished reports whether the base branch has a subject.
+func (s *sides) isPublished(subject string) bool { return hasSubject(s.git, subject) }
+
+func hasSubject(r *dir.Registry, name string) bool {
+	return r != nil && r.SettingsPosition(name, "").File != ""
+}
+
 // looksAt lists the subjects to look at.
 func (s *sides) looksAt() []string {
 	if s.chosen != nil {
@@ -187,7 +186,8 @@ func (s *sides) looksAt() []string {
 // readers reads the declared consumers of a side, once.
 func (r *run) readers(ctx context.Context, s *sides) (*consumers.Declared, error) {
 	if s.declared == nil {
-		declared, err := decide.ReadConsumers(ctx, consumers.Sources{Config: r.config, Files: s.files, Offline: r.options.Staged || r.options.Offline})
+		cfg, files := r.policyFiles(s)
+		declared, err := decide.ReadConsumers(ctx, consumers.Sources{Config: cfg, Files: files, Offline: r.options.Staged || r.options.Offline})
 		if err != nil {
 			return nil, err
 		}

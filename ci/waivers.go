@@ -9,8 +9,6 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/registry/dir"
-	"github.com/evctl/evctl/registry/rules"
 )
 
 // waivers are the exceptions of a run, and what they are judged by.
@@ -84,28 +82,4 @@ func (r *run) except(found []evctl.Finding) []evctl.Finding {
 	}
 	r.ledger.saw("exception", "exceptions", len(r.waivers.file.List(r.options.Now, r.waivers.run.Calendar)))
 	return append(all[:len(found):len(found)], r.severities(r.wanted(all[len(found):]))...)
-}
-
-// settings returns a subject's settings without what retires versions by an
-// exception that does not count, and says so.
-func (r *run) settings(s *sides, j *judged) dir.Settings {
-	settings := s.current.Settings(j.subject)
-	var kept []dir.Retirement
-	for _, entry := range settings.Retired {
-		if entry.Exception == "" {
-			kept = append(kept, entry)
-			continue
-		}
-		if r.waivers.file != nil && r.waivers.file.Holds(entry.Exception, r.waivers.run) {
-			kept = append(kept, entry)
-			j.rests = append(j.rests, entry.Exception)
-			continue
-		}
-		f := rules.InvalidSettings.At(s.current.SettingsPosition(j.subject, "retired"),
-			"versions %v are retired by %s, which is not an approved exception", entry.Versions, entry.Exception)
-		f.Subject, f.Path, f.Key = j.subject, "/retired", entry.Exception
-		j.findings = append(j.findings, f)
-	}
-	settings.Retired = kept
-	return settings
 }

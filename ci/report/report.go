@@ -14,9 +14,12 @@ type Report struct {
 	Families []Family        `json:"families"`
 	Findings []evctl.Finding `json:"findings"` // sorted; those that are waived stay in the list
 	Summary  Summary         `json:"summary"`
-	Question string          `json:"question,omitempty"` // that the run answers with yes or no
-	Answer   string          `json:"answer,omitempty"`   // yes, no
-	Notes    []string        `json:"notes,omitempty"`    // what a reader must know of the run: "fork: compared with git only"
+	// FailOn is the lowest severity that fails the run, where that is not the work tree's
+	// fail-on: the base branch or the merge result overrules it.
+	FailOn   string   `json:"failOn,omitempty"`
+	Question string   `json:"question,omitempty"` // that the run answers with yes or no
+	Answer   string   `json:"answer,omitempty"`   // yes, no
+	Notes    []string `json:"notes,omitempty"`    // what a reader must know of the run: "fork: compared with git only"
 }
 
 // Against says what the run compared with.

@@ -109,6 +109,9 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 // conclude prints what a run over the repository found, and fails on what the
 // configuration says fails.
 func (a *app) conclude(r *report.Report, outputs []output.Target, conf *config.Config, staged bool, start time.Time) error {
+	if err := setFailOn(conf, r.FailOn); err != nil {
+		return err
+	}
 	style := a.style()
 	style.Elapsed = time.Since(start)
 	style.Rules, style.Exceptions, style.Fails = ci.Rules(), true, conf.FailOn.Fails

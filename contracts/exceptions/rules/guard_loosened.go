@@ -6,19 +6,15 @@ import "github.com/evctl/evctl"
 var GuardLoosened = evctl.Rule{
 	ID:       "exception/guard-loosened",
 	Severity: evctl.Error,
-	Doc: `A change makes the configuration less strict than it is on the base branch.
+	Doc: `A change makes the policy less strict than it is on the base branch.
 
-Turning a rule off bypasses its findings with no approval and no expiry date. So each of these changes is a finding:
-
-- a lower severity for a rule, or a higher ` + "`fail-on`" + `;
-- ` + "`exceptions.same-change: allow`" + `;
-- a larger ` + "`envelope.max-bytes`" + `;
-- turning off format assertion, or a weaker Protobuf level;
-- a higher ` + "`lint.min-confidence`" + `;
-- a later ` + "`org.adopted`" + `.
-
-The severity of this finding comes from the configuration on the base branch. A weaker compatibility mode or policy is
+Turning a rule off bypasses its findings with no approval and no expiry date. So each setting of ` + "`evctl.yaml`" + ` or
+` + "`subject.yaml`" + ` under which more passes is a finding: a lower severity, a higher ` + "`fail-on`" + `, fewer paths, packages,
+samples or consumers, a further approver. The guide on exceptions lists them all. A weaker compatibility mode or policy is
 reported as ` + "`registry/mode-drift`" + ` instead.
+
+The finding is an error if the base branch names approvers, and a warning if it names none. Its severity comes from the base
+branch. The loosening takes effect after the merge: the change itself is checked under the base branch's policy too.
 
 Restore the setting, or file an exception for this finding (` + "`evctl exceptions add FINGERPRINT`" + `) and make the change
 after it is approved. This is the only ` + "`exception/`" + ` rule that can be waived.`,

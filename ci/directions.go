@@ -1,0 +1,263 @@
+package ci
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// A direction says in which way a key can loosen the gate: it returns what the change's
+// value loosens against the base branch's. It only makes findings. The verdict does not
+// depend on it, since the base branch's values check the change too: see basePass.
+type direction func(s *scope, was, is any) []loosening
+
+// A loosening is a value under which more passes.
+type loosening struct {
+	below   string // the entry of a map; empty for the key itself
+	was, is string
+}
+
+// configDirections declares the direction of every key of evctl.yaml.
+func configDirections() map[string]direction {
+	return map[string]direction{
+		"version":       neutral,
+		"registry.name": bySubject, "registry.dir": bySubject, "exclude": bySubject,
+		"schemas":      typed(layoutsDirection),
+		"import-roots": dropped(func(s *scope, root string, _ []string) bool { return exists(s.current, root) }),
+
+		"registry.url": changedOnceSet, "registry.glue.registry": changedOnceSet, "registry.glue.region": changedOnceSet,
+		"registry.subject-name": changed, "registry.context": changed,
+
+		"compatibility": bySubject, "overrides": bySubject, "semantics.policy": bySubject,
+		"semantics.formats":  ordered("annotate", "assert"),
+		"semantics.protobuf": ordered("wire", "wire_json", "source"),
+		"semantics.draft":    changed,
+
+		"envelope.version": changedOnceSet,
+		"envelope.max-bytes": typed(func(_ *scope, was, is int) []loosening {
+			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))
+		}),
+		"envelope.events": dropped(losesFiles),
+
+		"lint.packages":       dropped(losesPackages),
+		"lint.min-confidence": ordered("high", "medium", "low"),
+		"lint.sinks":          typed(sinksDirection),
+
+		"contracts": dropped(losesFiles),
+		"consumers": dropped(func(s *scope, place string, kept []string) bool { return !s.movedInto(place, kept) }),
+
+		"org.topics": otherFile, "org.replay": otherFile, "org.quarantine": otherFile,
+		"org.regions":   dropped(func(*scope, string, []string) bool { return true }),
+		"org.adopted":   typed(laterAdoption),
+		"org.approvers": typed(approversDirection),
+		"org.calendar":  neutral, // due dates of decisions; a pending exception waives nothing
+
+		"exceptions.file":        neutral, // approvals count only from the base branch's file
+		"exceptions.same-change": ordered("allow", "deny"),
+		"rules":                  typed(severitiesDirection),
+		"fail-on":                ordered("never", "error", "warning", "info"),
+
+		"kafka": neutral, // only evctl validate connects to brokers
+	}
+}
+
+// A subjectKey is a key of subject.yaml.
+type subjectKey struct {
+	field string // of dir.Settings; empty if it has none
+	direction
+}
+
+// subjectDirections declares the direction of every key of subject.yaml.
+func subjectDirections() map[string]subjectKey {
+	return map[string]subjectKey{
+		"owner": {"Owner", neutral}, "description": {"Description", neutral}, "deprecated": {"Deprecated", neutral},
+		"mode": {"Mode", bySubject}, "policy": {"Policy", bySubject}, "readers": {"Closed", bySubject},
+		"message":    {"Message", changed},
+		"encoding":   {"Encoding", changedOnceSet},
+		"topic":      {"Topic", changedOnceSet},
+		"sunset":     {"Sunset", typed(func(_ *scope, was, is string) []loosening { return loosenedIf(is != "" && is < was, was, is) })},
+		"retired":    {"Retired", bySubject}, // needs evidence or an exception: see retirements
+		"references": {"", bySubject},        // those of published versions are immutable
+	}
+}
+
+// neutral is a key that cannot make a finding go away.
+func neutral(*scope, any, any) []loosening { return nil }
+
+// bySubject is a key whose effect is compared for each subject, together with other
+// keys: see loosenedModes, uncovered and dir.Compare.
+func bySubject(*scope, any, any) []loosening { return nil }
+
+// changed is a key whose values have no order.
+func changed(_ *scope, was, is any) []loosening { return loosenedIf(was != is, show(was), show(is)) }
+
+// changedOnceSet is changed for a key that checks nothing while it is unset.
+func changedOnceSet(s *scope, was, is any) []loosening {
+	if reflect.ValueOf(was).IsZero() {
+		return nil
+	}
+	return changed(s, was, is)
+}
+
+// otherFile is changedOnceSet for a file, which may move.
+func otherFile(s *scope, was, is any) []loosening {
+	if moved, ok := s.moves()[was.(string)]; ok && moved == is {
+		return nil
+	}
+	return changedOnceSet(s, was, is)
+}
+
+func ordered(fromLooseToStrict ...string) direction {
+	return func(_ *scope, was, is any) []loosening {
+		before, now := show(was), show(is)
+		return loosenedIf(slices.Index(fromLooseToStrict, now) < slices.Index(fromLooseToStrict, before), before, now)
+	}
+}
+
+// dropped is a list of inputs. loses reports whether the kept entries miss something
+// that a dropped entry covered.
+func dropped(loses func(s *scope, entry string, kept []string) bool) direction {
+	return typed(func(s *scope, was, is []string) (out []loosening) {
+		for _, entry := range was {
+			if !slices.Contains(is, entry) && loses(s, entry, is) {
+				out = append(out, loosening{was: "with " + entry, is: "without " + entry})
+			}
+		}
+		return out
+	})
+}
+
+func typed[T any](f func(s *scope, was, is T) []loosening) direction {
+	return func(s *scope, was, is any) []loosening { return f(s, was.(T), is.(T)) }
+}
+
+func loosenedIf(looser bool, was, is string) []loosening {
+	if !looser {
+		return nil
+	}
+	return []loosening{{was: was, is: is}}
+}
+
+func show(value any) string {
+	if text := fmt.Sprint(value); text != "" && text != "0" {
+		return text
+	}
+	return "unset"
+}
+
+func severitiesDirection(_ *scope, was, is map[string]evctl.Severity) (out []loosening) {
+	before, now := config.Config{Rules: was}, config.Config{Rules: is}
+	for _, rule := range Rules() {
+		if a, b := before.Severity(rule.ID, rule.Severity), now.Severity(rule.ID, rule.Severity); b < a {
+			out = append(out, loosening{rule.ID, a.String(), b.String()})
+		}
+	}
+	return out
+}
+
+func laterAdoption(_ *scope, was, is string) []loosening {
+	const never = "never" // sorts after every date
+	was, is = cmp.Or(was, never), cmp.Or(is, never)
+	return loosenedIf(is > was, was, is)
+}
+
+// approversDirection allows the first approvers. Without the last one, loosenings
+// would be warnings.
+func approversDirection(_ *scope, was, is []string) (out []loosening) {
+	if len(was) == 0 {
+		return nil
+	}
+	name := func(person string) string {
+		return strings.TrimPrefix(strings.ToLower(strings.Join(strings.Fields(person), "")), "@")
+	}
+	for _, person := range is {
+		if !slices.ContainsFunc(was, func(known string) bool { return name(known) == name(person) }) {
+			out = append(out, loosening{was: "without " + person, is: "with " + person})
+		}
+	}
+	return append(out, loosenedIf(len(is) == 0, strings.Join(was, ", "), "empty")...)
+}
+
+// layoutsDirection compares the entries that have the same path. Lost paths are found
+// by subject.
+func layoutsDirection(s *scope, was, is []config.Layout) (out []loosening) {
+	before := map[string]config.Layout{}
+	for _, l := range slices.Backward(was) {
+		before[l.Path] = l
+	}
+	for _, l := range is {
+		old, ok := before[l.Path]
+		for _, v := range [][3]string{{"since", old.Since, l.Since}, {"root", old.Root, l.Root}, {"message", old.Message, l.Message}} {
+			of := v[0] + " of " + l.Path + ": "
+			out = append(out, loosenedIf(ok && v[1] != v[2], of+show(v[1]), of+show(v[2]))...)
+		}
+	}
+	return out
+}
+
+// sinksDirection allows new publishes and writes. Other effects can excuse a publish.
+func sinksDirection(_ *scope, was, is []catalog.Sink) (out []loosening) {
+	has := func(list []catalog.Sink, sink catalog.Sink) bool {
+		entry, _ := sink.Entry()
+		return slices.ContainsFunc(list, func(other catalog.Sink) bool {
+			same, _ := other.Entry()
+			return reflect.DeepEqual(entry, same)
+		})
+	}
+	for _, sink := range was {
+		out = append(out, loosenedIf(!has(is, sink), "with "+sink.Match, "without that entry for "+sink.Match)...)
+	}
+	for _, sink := range is {
+		adds := sink.Effect == "" || sink.Effect == string(catalog.Publish) || sink.Effect == string(catalog.Write)
+		out = append(out, loosenedIf(!adds && !has(was, sink), "without that entry for "+sink.Match, "with "+sink.Match+" as "+sink.Effect)...)
+	}
+	return out
+}
+
+// losesFiles reports whether a glob matches a file, on either side, that no kept one matches.
+func losesFiles(s *scope, glob string, kept []string) bool {
+	before, _ := samples(s.published, []string{glob})
+	now, _ := samples(s.unignored, []string{glob})
+	moves := s.moves()
+	return slices.ContainsFunc(append(before, now...), func(file string) bool { return !matchesAny(kept, cmp.Or(moves[file], file)) })
+}
+
+// losesPackages reports whether no kept pattern includes the packages of a pattern.
+func losesPackages(s *scope, pattern string, kept []string) bool {
+	folder := func(pattern string) string { return path.Clean(strings.TrimSuffix(pattern, "...")) }
+	var folders []string
+	for _, other := range kept {
+		folders = append(folders, folder(other))
+		if strings.HasSuffix(other, "...") && isBelow(folder(pattern), folder(other)) {
+			return false
+		}
+	}
+	return !s.movedInto(folder(pattern), folders)
+}
+
+// isBelow reports whether a path is a folder or lies below it.
+func isBelow(name, folder string) bool {
+	return folder == "." || name == folder || strings.HasPrefix(name, folder+"/")
+}
+
+// valueOf returns the field of a configuration at a key such as lint.packages.
+func valueOf(c *config.Config, key string) reflect.Value {
+	v := reflect.ValueOf(c).Elem()
+	for name := range strings.SplitSeq(key, ".") {
+		for field, value := range v.Fields() {
+			if field.Tag.Get("yaml") == name {
+				v = value
+				break
+			}
+		}
+	}
+	return v
+}

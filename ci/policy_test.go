@@ -1,0 +1,161 @@
+package ci
+
+import (
+	"encoding"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+func TestEveryKeyDeclaresItsDirection(t *testing.T) {
+	declared := configDirections()
+	var walk func(prefix string, of reflect.Type)
+	walk = func(prefix string, of reflect.Type) {
+		for field := range of.Fields() {
+			name := field.Tag.Get("yaml")
+			scalar := reflect.PointerTo(field.Type).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+			switch key := prefix + name; {
+			case name == "" || name == "-":
+			case declared[key] != nil:
+				if got := valueOf(config.Default(), key).Type(); got != field.Type {
+					t.Errorf("%s is read as %s, want %s", key, got, field.Type)
+				}
+				delete(declared, key)
+			case field.Type.Kind() == reflect.Struct && !scalar:
+				walk(key+".", field.Type)
+			default:
+				t.Errorf("%s of evctl.yaml declares no direction", key)
+			}
+		}
+	}
+	walk("", reflect.TypeFor[config.Config]())
+	if len(declared) > 0 {
+		t.Errorf("evctl.yaml has no keys %v", slices.Sorted(maps.Keys(declared)))
+	}
+	// Entries of lists are compared field by field.
+	for of, want := range map[reflect.Type]int{reflect.TypeFor[config.Layout](): 5, reflect.TypeFor[config.Override](): 2} {
+		if of.NumField() != want {
+			t.Errorf("%s has a new key: give it a direction", of)
+		}
+	}
+	for field := range reflect.TypeFor[dir.Settings]().Fields() {
+		if !slices.ContainsFunc(slices.Collect(maps.Values(subjectDirections())), func(k subjectKey) bool { return k.field == field.Name }) {
+			t.Errorf("%s of subject.yaml declares no direction", field.Name)
+		}
+	}
+}
+
+// Whatever a breaking change does to the policy files, the gate fails.
+func TestNoEditOfThePolicyLetsABreakThrough(t *testing.T) {
+	const subject, loose = "schemas/events/order.paid/", "loose/order.sent.schema.json"
+	order := func(total string) string {
+		return `{"type":"object","properties":{"total":` + total + `},"required":["total"]}`
+	}
+	breaks := [][]string{
+		{subject + "3.json", order(`{"type":"string"}`)},
+		{subject + "1.json", order(`{"type":"string"}`)},
+		{subject + "1.json", "", subject + "2.json", ""},
+		{subject + "3.json", "{,"},
+		{subject + "3.json", order(`{"type":"integer","const":1}`)},
+		{loose, order(`{"type":"boolean"}`)},
+		{loose, ""},
+	}
+	exception := strings.Replace(waiver(approved), "required-field-removed,", "field-type-changed, registry/retired-version-read, exception/guard-loosened,", 1)
+	keys := [][]string{
+		{"registry: {name: events, dir: schemas}", "registry: {name: events, dir: loose}", "registry: {name: other, dir: schemas}", ""},
+		{`schemas: [{path: "loose/{subject}.schema.json"}]`, `schemas: [{path: "loose/{subject}.schema.json", since: HEAD}]`, `schemas: [{path: "loose/{subject}.json"}]`, ""},
+		{"", "compatibility: NONE", `overrides: [{subject: "*", compatibility: NONE}]`},
+		{"", "fail-on: never"},
+		{"", "exclude: [schemas, loose]", `exclude: ["**/3.json", "**/1.json", "**/*.schema.json"]`},
+		{"", `semantics: {draft: "4"}`},
+		{"", `org: {approvers: ["@platform", "@me"]}`},
+		{"", "exceptions: {same-change: allow}"},
+		{"", "rules: {compat/field-type-changed: off, registry/version-immutable: info, registry/subject-removed: off, registry/not-checked: off, parse/invalid-json: off, exception/guard-loosened: off, registry/mode-drift: off}"},
+	}
+	subjects := []string{"mode: NONE\n", "retired: [{versions: [1, 2], reason: old, exception: EX-2026-001}]\n",
+		"sunset: 2020-01-01\nretired: [{versions: [1, 2], reason: old, evidence: none}]\n", "sunset: 2020-01-01\nretired: [{versions: [3], reason: old, evidence: none}]\n"}
+	base := "version: 1\n" + keys[0][0] + "\n" + keys[1][0] + "\n"
+	for seed := range uint64(45) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			r := newRepo(t).write(subject+"1.json", order(`{"type":"integer"}`), subject+"2.json", order(`{"type":"integer","title":"t"}`), loose, order(`{"type":"integer"}`))
+			if text := []string{base, base + keys[6][1] + "\n", ""}[seed%3]; text != "" {
+				r.write("evctl.yaml", text)
+			}
+			change := slices.Clone(breaks[random.IntN(len(breaks))])
+			text := "version: 1\n"
+			for _, values := range keys {
+				text += values[random.IntN(2)*random.IntN(len(values))] + "\n"
+			}
+			change = append(change, "evctl.yaml", text)
+			if random.IntN(2) == 0 {
+				change = append(change, subject+"subject.yaml", subjects[random.IntN(len(subjects))])
+			}
+			if random.IntN(2) == 0 {
+				change = append(change, exceptionsFile, exception)
+			}
+			r.commit().branch("break").commit(change...)
+			if random.IntN(2) == 0 {
+				_, _ = r.run(writeBaseline) // may refuse
+				r.commit()
+			}
+			cfg, err := load(Options{Dir: r.root})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if out, err := r.run(); ExitCode(out, err, cfg.FailOn) != ExitFindings {
+				t.Errorf("error %v and findings %v after\n%s", err, names(out), strings.Join(change, "\n"))
+			}
+		})
+	}
+}
+
+func TestThePolicyIsThatOfTheMergeResult(t *testing.T) {
+	const off = "rules: {compat/required-field-removed: off, compat/required-field-added: off, compat/probable-rename: off}\n"
+	const gap = "\n\n\n" // so that git merges the two edits
+	for name, edit := range map[string][]string{"only the base edits it": nil, "both edit it": {"evctl.yaml", "# ours\n" + approvers + gap + off}} {
+		r := published(t).commit("evctl.yaml", approvers+gap+off).branch("behind").commit(append(edit, v3, renamedRequired)...)
+		r.git("checkout", "-q", "main")
+		r.commit("evctl.yaml", approvers+gap).git("checkout", "-q", "behind")
+		if out := r.must(); code(out, nil) != ExitFindings || slices.Contains(names(out), "exception/guard-loosened") {
+			t.Errorf("%s: got %v", name, names(out))
+		}
+	}
+	// a loosening that was merged in the meantime counts
+	r := published(t).branch("behind").commit(v3, renamedRequired)
+	r.git("checkout", "-q", "main")
+	r.commit("evctl.yaml", settings+"fail-on: never\n").git("checkout", "-q", "behind")
+	if out := r.must(); code(out, nil) != ExitClean || len(out.Findings) == 0 {
+		t.Errorf("got %v", names(out))
+	}
+}
+
+func TestTheHookReadsThePolicyOfTheIndex(t *testing.T) {
+	for name, r := range map[string]*repo{"configured": published(t), "first": newRepo(t).commit(v1, paid, v2, wider)} {
+		r.branch("change").write(v3, renamedRequired).git("add", "-A")
+		out, err := r.write("evctl.yaml", settings+"compatibility: NONE\n").run(staged)
+		if code(out, err) != ExitFindings || slices.Contains(names(out), "registry/mode-drift") {
+			t.Errorf("%s: got %v, %v", name, names(out), err)
+		}
+	}
+}
+
+func TestAFlagOverridesBothPolicies(t *testing.T) {
+	r := published(t).branch("report").commit(v3, renamedRequired, "evctl.yaml", settings+"compatibility: NONE\n")
+	cfg, err := load(Options{Dir: r.root})
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.FailOn = config.FailOn{}
+	out := r.must(func(o *Options) { o.Config = cfg })
+	if find(t, out, "compat/required-field-removed"); ExitCode(out, nil, cfg.FailOn) != ExitClean {
+		t.Errorf("--fail-on never fails by %s", out.FailOn)
+	}
+}
