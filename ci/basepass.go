@@ -66,7 +66,8 @@ func (r *run) changesConfig() bool {
 		return false // it lies outside the repository
 	}
 	unstaged := r.options.Staged && r.config.File != "" && !exists(r.scope.current, r.config.File)
-	return unstaged || r.scope.touches(func(file string) bool { return file == r.config.File || discover.OwnName(file) == "evctl.yaml" })
+	target := linkTarget(r.scope.current, r.config.File)
+	return unstaged || r.scope.touches(func(file string) bool { return file == r.config.File || file == target || discover.OwnName(file) == "evctl.yaml" })
 }
 
 // changesSubjectPolicy reports whether the change edits a file that says how subjects

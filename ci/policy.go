@@ -32,11 +32,24 @@ func findConfig(files fs.FS, file string) (name string, text []byte) {
 		names = append(names, path.Join(path.Dir(file), usual))
 	}
 	for _, name := range names {
-		if text, err := fs.ReadFile(files, name); err == nil {
+		if text, err := fs.ReadFile(files, linkTarget(files, name)); err == nil {
 			return name, text
 		}
 	}
 	return "", nil
+}
+
+// linkTarget returns the file that a symbolic link leads to, or name if it is no link.
+func linkTarget(files fs.FS, name string) string {
+	const maxLinks = 8
+	for range maxLinks {
+		target, err := fs.ReadLink(files, name)
+		if err != nil {
+			break
+		}
+		name = path.Join(path.Dir(name), target)
+	}
+	return name
 }
 
 // baseConfig reads the base branch's configuration, which a change cannot

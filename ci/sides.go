@@ -42,7 +42,7 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	if err != nil {
 		return nil, &UsageError{err, "evctl config verify"}
 	}
-	if !r.options.All && len(current.Subjects()) > 0 && !r.touchesSchemas() {
+	if !r.options.All && len(current.Subjects()) > 0 && !r.touchesSchemas() && !r.changesConfig() {
 		return &sides{current: current, files: r.scope.current}, nil
 	}
 	published, err := dir.Published(ctx, r.scope.repo, r.scope.tip, r.publishedLayout())
