@@ -112,6 +112,8 @@ func fillApprovals(b *testing.B, dir string, entries int) {
 		fmt.Fprintf(&text, "    decided_at: %s\n    expires_at: %s\n", today.Format(time.DateOnly), today.AddDate(0, 2, 0).Format(time.DateOnly))
 	}
 	write(b, dir, "evctl.exceptions.yaml", text.String())
+	commit(b, dir) // approvals count once they are on the base branch
+	write(b, dir, "README.md", "Events\n")
 }
 
 // fillBaseline writes findings and records them in the baseline.
