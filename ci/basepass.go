@@ -67,7 +67,9 @@ func (r *run) changesConfig() bool {
 	}
 	unstaged := r.options.Staged && r.config.File != "" && !exists(r.scope.current, r.config.File)
 	target := linkTarget(r.scope.current, r.config.File)
-	return unstaged || r.scope.touches(func(file string) bool { return file == r.config.File || file == target || discover.OwnName(file) == "evctl.yaml" })
+	return unstaged || r.scope.touches(func(file string) bool {
+		return file == r.config.File || file == target || discover.OwnName(file) == "evctl.yaml"
+	})
 }
 
 // changesSubjectPolicy reports whether the change edits a file that says how subjects

@@ -3,9 +3,11 @@
 package memory
 
 import (
+	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 )
 
 // TuneForShortRun trades memory for about a fifth of the run time.
@@ -18,8 +20,22 @@ func TuneForShortRun() {
 // LimitForAnalysis sets the soft memory limit of commands that analyze Go code.
 func LimitForAnalysis() {
 	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(800 << 20)
+		limitWhileItFits(800 << 20)
 	}
+}
+
+// limitWhileItFits sets the soft limit, and lifts it once the live heap takes three
+// quarters of it: the collector would then run nearly all the time. It checks
+// again after each collection.
+func limitWhileItFits(limit int64) {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	if int64(live[0].Value.Uint64()) > limit*3/4 {
+		debug.SetMemoryLimit(math.MaxInt64)
+		return
+	}
+	debug.SetMemoryLimit(limit)
+	runtime.AddCleanup(new(*byte), limitWhileItFits, limit)
 }
 
 // TuneForBatch collects more often when the heap is large, by a soft limit, and less
