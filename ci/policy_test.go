@@ -159,3 +159,28 @@ func TestAFlagOverridesBothPolicies(t *testing.T) {
 		t.Errorf("--fail-on never fails by %s", out.FailOn)
 	}
 }
+
+// An entry of the first release has a fingerprint, and no list of versions.
+func TestAFingerprintCoversOneBreak(t *testing.T) {
+	total := func(kind string) string { return strings.Replace(paid, `"long"`, kind, 1) }
+	id := find(t, published(t).branch("ask").commit(v3, total(`"string"`)).must(), "compat/field-type-changed").ID()
+	entry := strings.NewReplacer("subject: order.paid", `fingerprint: "`+id+`"`, "probable-rename", "field-type-changed").Replace(waiver(approved))
+	for name, c := range map[string]struct {
+		commits [][]string
+		waived  bool
+	}{
+		"the first break":               {[][]string{{exceptionsFile, entry}}, true},
+		"after a harmless version":      {[][]string{{exceptionsFile, entry}, {v2, wider}}, true},
+		"a second break":                {[][]string{{exceptionsFile, entry}, {v2, total(`"string"`)}}, false},
+		"approved for the second break": {[][]string{{v2, total(`"string"`)}, {exceptionsFile, entry}}, true},
+	} {
+		r := newRepo(t).commit("evctl.yaml", approvers, v1, paid)
+		for _, files := range c.commits {
+			r.commit(files...)
+		}
+		out := r.branch("change").commit([]string{v2, v3}[len(c.commits)-1], total(`"boolean"`)).must()
+		if f := find(t, out, "compat/field-type-changed"); f.Waived() != c.waived {
+			t.Errorf("%s: waived is %t", name, f.Waived())
+		}
+	}
+}

@@ -19,6 +19,9 @@ func (r *run) graded(found []evctl.Finding) []evctl.Finding {
 // waive applies the exceptions, then the baseline.
 func (r *run) waive(ctx context.Context, s *sides, found []evctl.Finding) ([]evctl.Finding, error) {
 	found = r.except(found)
+	if err := r.dropReused(ctx, s, found); err != nil {
+		return nil, err
+	}
 	return found, r.baseline(ctx, s, found)
 }
 
