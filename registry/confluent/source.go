@@ -42,12 +42,40 @@ type reference struct {
 	Version int    `json:"version"` // -1 for the newest
 }
 
+// RemoteSubjects lists every subject of the configured context, sorted, by the
+// registry's own names without the context.
+func (r *Registry) RemoteSubjects(ctx context.Context) ([]string, error) {
+	listed, err := r.client.Subjects(ctx)
+	if err != nil {
+		return nil, r.wrap(ctx, "list subjects", err)
+	}
+	var names []string
+	for _, qualified := range listed {
+		if name, ok := r.unqualified(qualified); ok {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
+}
+
+// unqualified removes the prefix ":.context:" from a subject in a response. It
+// reports false for a subject of another context.
+func (r *Registry) unqualified(subject string) (string, bool) {
+	rest, qualified := strings.CutPrefix(subject, ":.")
+	if !qualified {
+		return subject, true
+	}
+	in, name, _ := strings.Cut(rest, ":")
+	return name, in == strings.Trim(r.config.Context, ":.")
+}
+
 // Subjects lists the subjects, sorted, by our names. Those that the subject
 // template does not fit are left out: they are not ours.
 func (r *Registry) Subjects(ctx context.Context) ([]string, error) {
-	theirs, err := r.client.Subjects(ctx)
+	theirs, err := r.RemoteSubjects(ctx)
 	if err != nil {
-		return nil, r.wrap(ctx, "list subjects", err)
+		return nil, err
 	}
 	var subjects []string
 	for _, name := range theirs {

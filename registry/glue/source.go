@@ -75,7 +75,7 @@ func (r *Registry) summary(ctx context.Context, subject string) (s summary, err 
 	}
 	switch {
 	case errors.Is(err, evctl.ErrNotFound):
-		err = fmt.Errorf("AWS Glue has no registry %s in this account and region: check registry.glue in evctl.yaml", r.config.Registry)
+		err = r.noRegistry()
 	case s.LatestSchemaVersion < 0 || s.LatestSchemaVersion > maxVersions:
 		err = fmt.Errorf("AWS Glue schema %s has %d versions, which exceeds the limit of %d", subject, s.LatestSchemaVersion, maxVersions)
 	}

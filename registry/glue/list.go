@@ -1,0 +1,68 @@
+package glue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl"
+)
+
+const (
+	pageSize = 100 // the most that Glue allows
+	maxPages = maxVersions / 10
+)
+
+// An entry is one schema or one version in a listing.
+type entry struct {
+	SchemaName, SchemaStatus string
+
+	VersionNumber int
+	Status        string
+}
+
+// list returns the entries of all pages of ListSchemas or ListSchemaVersions.
+func (r *Registry) list(ctx context.Context, operation string, in object) ([]entry, error) {
+	in["MaxResults"] = pageSize
+	var entries []entry
+	for range maxPages {
+		var page struct {
+			Schemas   []entry
+			NextToken string
+		}
+		if err := r.call(ctx, operation, in, &page); err != nil {
+			return nil, err
+		}
+		entries = append(entries, page.Schemas...)
+		if page.NextToken == "" {
+			return entries, nil
+		}
+		if page.NextToken == in["NextToken"] {
+			break
+		}
+		in["NextToken"] = page.NextToken
+	}
+	return nil, fmt.Errorf("AWS Glue, registry %s: %s: the pages do not end", r.config.Registry, operation)
+}
+
+// RemoteSubjects lists every schema of the registry, sorted, by Glue's own names.
+// It needs the permission glue:ListSchemas.
+func (r *Registry) RemoteSubjects(ctx context.Context) ([]string, error) {
+	entries, err := r.list(ctx, "ListSchemas", object{"RegistryId": object{"RegistryName": r.config.Registry}})
+	if errors.Is(err, evctl.ErrNotFound) {
+		return nil, r.noRegistry()
+	}
+	var names []string
+	for _, e := range entries {
+		if e.SchemaStatus != "DELETING" {
+			names = append(names, e.SchemaName)
+		}
+	}
+	slices.Sort(names)
+	return names, err
+}
+
+func (r *Registry) noRegistry() error {
+	return fmt.Errorf("AWS Glue has no registry %s in this account and region: check registry.glue in evctl.yaml", r.config.Registry)
+}
