@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/sameschema"
 )
 
 // Canonical returns a schema's text without what never matters: for JSON the
@@ -23,7 +24,7 @@ func Canonical(format evctl.Format, text []byte) []byte {
 		return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 	}
 	if format == evctl.Avro {
-		return avroDocument(doc.Root).Canonical()
+		return sameschema.AvroDocument(doc.Root).Canonical()
 	}
 	return doc.Root.Canonical()
 }

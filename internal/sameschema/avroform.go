@@ -1,4 +1,4 @@
-package registry
+package sameschema
 
 import (
 	"slices"
@@ -25,9 +25,9 @@ func avroForm(n *jsondoc.Node, namespace string) *jsondoc.Node {
 	return n
 }
 
-// avroDocument is avroForm for a whole document, which may be a protocol. The
+// AvroDocument is avroForm for a whole document, which may be a protocol. The
 // order of a protocol's types is kept, because it decides the root.
-func avroDocument(root *jsondoc.Node) *jsondoc.Node {
+func AvroDocument(root *jsondoc.Node) *jsondoc.Node {
 	if !avro.IsProtocol(root) {
 		return avroForm(root, "")
 	}

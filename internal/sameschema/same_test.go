@@ -1,0 +1,66 @@
+package sameschema
+
+import (
+	"testing"
+
+	"github.com/evctl/evctl"
+)
+
+// schema takes a text, then the name and the text of each reference.
+func schema(format evctl.Format, texts []string) *evctl.Schema {
+	s := &evctl.Schema{Format: format, File: "main" + format.Ext(), Text: []byte(texts[0]), Refs: map[string]*evctl.Schema{}}
+	for i := 1; i < len(texts); i += 2 {
+		s.Refs[texts[i]] = &evctl.Schema{Format: format, File: texts[i], Text: []byte(texts[i+1])}
+	}
+	return s
+}
+
+func TestSame(t *testing.T) {
+	type texts = []string
+	record := func(fieldType string) string {
+		return `{"type":"record","name":"A","namespace":"n","fields":[{"name":"f","type":` + fieldType + `}]}`
+	}
+	const (
+		fixed  = `{"type":"fixed","name":"n.M","size":4}`
+		header = `syntax = "proto3"; package shop; `
+		money  = header + `message Money { int64 minor = 1; }`
+	)
+	posted := func(path, name string) string {
+		return header + `import "` + path + `"; message Posted { ` + name + ` total = 1; }`
+	}
+	for name, test := range map[string]struct {
+		format evctl.Format
+		a, b   texts
+		same   bool
+	}{
+		"java string":       {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","avro.java.string":"String"}`)}, true},
+		"java map":          {evctl.Avro, texts{record(`{"type":"map","values":"int"}`)}, texts{record(`{"avro.java.string":"String","type":"map","values":"int"}`)}, true},
+		"logical type":      {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","logicalType":"uuid"}`)}, false},
+		"default":           {evctl.Avro, texts{record(`"int","default":1`)}, texts{record(`"int","default":2`)}, false},
+		"reprinted default": {evctl.Avro, texts{record(`"double","default":1`)}, texts{record(`"double","default":1.0`)}, true},
+		"inlined reference": {evctl.Avro, texts{record(`"M"`), "money", fixed}, texts{record(`{"type":"fixed","name":"M","size":4}`)}, true},
+		"changed reference": {evctl.Avro, texts{record(`"M"`), "n.M", fixed}, texts{record(`"M"`), "n.M", `{"type":"fixed","name":"n.M","size":8}`}, false},
+		"recursive":         {evctl.Avro, texts{record(`["null","A"]`)}, texts{record(`["null","n.A"]`)}, true},
+		"protocol":          {evctl.Avro, texts{`{"protocol":"P","types":[` + fixed + `,` + record(`"M"`) + `]}`}, texts{record(fixed)}, true},
+
+		"qualified name": {evctl.Protobuf, texts{posted("a/money.proto", "Money"), "a/money.proto", money}, texts{"// c\n" + posted("money", ".shop.Money"), "money", money}, true},
+		"changed import": {evctl.Protobuf, texts{posted("m", "Money"), "m", money}, texts{posted("m", "Money"), "m", header + `message Money { string minor = 1; }`}, false},
+		"unused type":    {evctl.Protobuf, texts{posted("m", "Money"), "m", money}, texts{posted("m", "Money"), "m", money + ` message Other {}`}, true},
+		"normalized": {evctl.Protobuf,
+			texts{header + `message A { reserved 9, 7; oneof z { int32 c = 3; } message N {} map<string, N> m = 2; oneof y { int32 a = 1; } }`},
+			texts{header + `message A { reserved 7; reserved 9; map<string, .shop.A.N> m = 2; oneof y { int32 a = 1; } oneof z { int32 c = 3; } message N {} }`}, true},
+		"message order": {evctl.Protobuf, texts{header + `message A {} message B {}`}, texts{header + `message B {} message A {}`}, false},
+		"invalid":       {evctl.Protobuf, texts{"message A {"}, texts{"message B {"}, false},
+
+		"compact":     {evctl.JSON, texts{"{\n \"type\": \"object\",\r\n \"title\": \"a\"}"}, texts{`{"title":"a","type":"object"}`}, true},
+		"description": {evctl.JSON, texts{`{"description":"a"}`}, texts{`{"description":"b"}`}, false},
+		"renamed references": {evctl.JSON,
+			texts{`{"properties":{"a":{"$ref":"a.json#/x"},"b":{"$ref":"events/b@1"}}}`, "evctl:///a.json", `{"x":{}}`, "events/b@1", `{"type":"string"}`},
+			texts{`{"properties":{"b":{"$ref":"two"},"a":{"$ref":"one#/x"}}}`, "one", `{ "x": {} }`, "two", `{"type":"string"}`}, true},
+		"changed document": {evctl.JSON, texts{`{"$ref":"a"}`, "a", `{"type":"string"}`}, texts{`{"$ref":"a"}`, "a", `{"type":"integer"}`}, false},
+	} {
+		if got := Same(t.Context(), schema(test.format, test.a), schema(test.format, test.b)); got != test.same {
+			t.Errorf("%s: same is %v, want %v", name, got, test.same)
+		}
+	}
+}
