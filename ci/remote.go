@@ -92,5 +92,7 @@ func (q *inquiry) askMode(ctx context.Context) error {
 	}
 	at := q.sides.current.SettingsPosition(q.subject, "mode")
 	q.findings = append(q.findings, registry.ModeDrift(q.subject, at, q.ours, theirs, word)...)
-	return nil
+	notes, err := sources.CheckpointNote(ctx, q.sides.remote, q.subject, word)
+	q.notes = append(q.notes, notes...)
+	return err
 }

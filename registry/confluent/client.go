@@ -10,6 +10,7 @@
 package confluent
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -22,8 +23,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
-
-	"github.com/evctl/evctl"
 )
 
 // Config says where the registry is and who asks.
@@ -39,13 +38,21 @@ type Config struct {
 	User, Password string // basic authentication
 	Token          string // or a bearer token
 	CA, Cert, Key  string // PEM files: who signs the server, and the client's own
+
+	// The OAuth client credentials grant, in place of User or Token.
+	OAuthURL, OAuthClientID, OAuthClientSecret, OAuthScope string
+	// Confluent Cloud requires these ids with a token: "lsrc-…" and "pool-…".
+	LogicalCluster, IdentityPool string
 }
 
 // Environment fills the credentials from EVCTL_REGISTRY_USER, _PASSWORD,
-// _TOKEN, _CA, _CERT and _KEY, as getenv (os.Getenv) has them.
+// _TOKEN, _CA, _CERT, _KEY, _OAUTH_URL, _OAUTH_CLIENT_ID, _OAUTH_CLIENT_SECRET,
+// _OAUTH_SCOPE, _LOGICAL_CLUSTER and _IDENTITY_POOL, as getenv (os.Getenv) has them.
 func (c Config) Environment(getenv func(string) string) Config {
 	for name, field := range map[string]*string{
 		"USER": &c.User, "PASSWORD": &c.Password, "TOKEN": &c.Token, "CA": &c.CA, "CERT": &c.Cert, "KEY": &c.Key,
+		"OAUTH_URL": &c.OAuthURL, "OAUTH_CLIENT_ID": &c.OAuthClientID, "OAUTH_CLIENT_SECRET": &c.OAuthClientSecret, "OAUTH_SCOPE": &c.OAuthScope,
+		"LOGICAL_CLUSTER": &c.LogicalCluster, "IDENTITY_POOL": &c.IdentityPool,
 	} {
 		if value := getenv("EVCTL_REGISTRY_" + name); value != "" {
 			*field = value
@@ -61,7 +68,7 @@ type Registry struct {
 	client *sr.Client
 
 	mu    sync.Mutex
-	cache map[evctl.SchemaRef]*answer
+	cache map[cacheKey]*answer
 }
 
 // placeholder is the address that the client believes in; the transport puts
@@ -70,7 +77,9 @@ const placeholder = "http://registry.invalid"
 
 // Open makes a client. It connects to nothing yet. The error is the caller's:
 // an address or a file that cannot be used.
-func Open(c Config) (*Registry, error) {
+func Open(c Config) (*Registry, error) { return openWith(c, sleep) }
+
+func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Registry, error) {
 	if c.Timeout == 0 {
 		c.Timeout = 5 * time.Second
 	}
@@ -85,26 +94,21 @@ func Open(c Config) (*Registry, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := []sr.ClientOpt{
-		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(c.Context),
-		sr.HTTPClient(&http.Client{
-			Transport:     &retrying{inner: inner, bases: bases, timeout: c.Timeout},
-			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		}),
-	}
-	switch {
-	case c.Token != "" && c.User != "":
-		return nil, errors.New("both a user and a token are set for the registry: set only one")
-	case c.Token != "":
-		options = append(options, sr.BearerToken(c.Token))
-	case c.User != "":
-		options = append(options, sr.BasicAuth(c.User, c.Password))
-	}
-	client, err := sr.NewClient(options...)
+	authenticated, err := newAuthenticating(c, inner)
 	if err != nil {
 		return nil, err
 	}
-	return &Registry{config: c, client: client, cache: map[evctl.SchemaRef]*answer{}}, nil
+	client, err := sr.NewClient(
+		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(c.Context),
+		sr.HTTPClient(&http.Client{
+			Transport:     &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep},
+			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		}),
+	)
+	if err != nil {
+		return nil, err
+	}
+	return &Registry{config: c, client: client, cache: map[cacheKey]*answer{}}, nil
 }
 
 func addresses(urls []string) ([]*url.URL, error) {

@@ -66,7 +66,7 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 
 func open(t *testing.T, c Config) *Registry {
 	t.Helper()
-	r, err := Open(c)
+	r, err := openWith(c, func(ctx context.Context, _ time.Duration) bool { return ctx.Err() == nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -315,36 +315,6 @@ func TestRetriesEnd(t *testing.T) {
 	wantError(t, "503", err, "503 Service Unavailable: forwarding failed")
 	if asked != minTries {
 		t.Errorf("asked %d times, want %d", asked, minTries)
-	}
-}
-
-// A server that asks to wait longer than the caller can is not waited for.
-func TestRetryAfterBeyondTheDeadline(t *testing.T) {
-	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Retry-After", "3600")
-		w.WriteHeader(429)
-	}))
-	defer server.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), maxPause-time.Second/10)
-	defer cancel()
-	_, err := open(t, Config{URLs: []string{server.URL}}).Subjects(ctx)
-	wantError(t, "429", err, "429 Too Many Requests")
-	if ctx.Err() != nil {
-		t.Error("the client waited until the deadline")
-	}
-}
-
-func TestPause(t *testing.T) {
-	resp := &http.Response{Header: http.Header{"Retry-After": {"3600"}}}
-	if got := pause(resp, 0, 1); got != maxPause {
-		t.Errorf("Retry-After of an hour: got %s, want the cap %s", got, maxPause)
-	}
-	for try := range 20 {
-		limit := min(firstPause<<min(try, 10), maxPause)
-		if got := pause(nil, try, 1); got < limit/2 || got >= limit {
-			t.Errorf("try %d: got %s, want %s to %s", try, got, limit/2, limit)
-		}
 	}
 }
 

@@ -65,6 +65,9 @@ func (r *Registry) wrap(ctx context.Context, what string, err error) error {
 	switch said.StatusCode {
 	case http.StatusUnauthorized:
 		own.Hint = "set EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, or EVCTL_REGISTRY_TOKEN"
+		if c := r.config; c.Token != "" || c.OAuthURL != "" {
+			own.Hint = "check the token; Confluent Cloud also requires EVCTL_REGISTRY_LOGICAL_CLUSTER and EVCTL_REGISTRY_IDENTITY_POOL"
+		}
 	case http.StatusForbidden:
 		own.Hint = "use credentials that have read permission"
 	case http.StatusNotFound:

@@ -17,14 +17,14 @@ import (
 const maxNamed = 100
 
 // ByID returns the versions whose id it is, none if the registry does not know it.
-// Those of subjects that are not ours are left out.
+// Soft-deleted versions are included. Those of subjects that are not ours are left out.
 func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error) {
 	what := fmt.Sprintf("read the versions of schema id %d", id)
 	var named []struct {
 		Subject string `json:"subject"`
 		Version int    `json:"version"`
 	}
-	err := r.client.Do(ctx, http.MethodGet, fmt.Sprintf("/schemas/ids/%d/versions", id), nil, &named)
+	err := r.client.Do(sr.WithParams(ctx, sr.ShowDeleted), http.MethodGet, fmt.Sprintf("/schemas/ids/%d/versions", id), nil, &named)
 	if err = r.wrap(ctx, what, err); errors.Is(err, evctl.ErrNotFound) {
 		return nil, nil
 	}
@@ -36,11 +36,16 @@ func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error)
 	}
 	var versions []*evctl.Schema
 	for _, n := range named {
-		ours, ok := r.ours(n.Subject)
-		if !ok || checkSubject(n.Subject) != nil {
+		theirs, inContext := r.unqualified(n.Subject)
+		ours, ok := r.ours(theirs)
+		if !inContext || !ok || checkSubject(theirs) != nil {
 			continue
 		}
-		v, err := r.version(ctx, ours, n.Subject, n.Version)
+		a, err := r.fetchAny(ctx, theirs, n.Version)
+		if err != nil {
+			return nil, err
+		}
+		v, err := r.resolve(ctx, ours, a)
 		if errors.Is(err, ErrUnknownFormat) {
 			continue
 		}

@@ -1,6 +1,8 @@
 package confluent
 
 import (
+	"errors"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -51,5 +53,40 @@ func TestByID(t *testing.T) {
 	f.Close()
 	if _, err := r.ByID(t.Context(), 1); err == nil || !strings.Contains(err.Error(), "read the versions of schema id 1") {
 		t.Errorf("a registry that is gone: %v", err)
+	}
+}
+
+func TestSoftDeletedVersions(t *testing.T) {
+	t.Parallel()
+	f := newFake(t, map[string]string{
+		"GET /contexts/.eu/schemas/ids/7/versions":    `[{"subject":":.eu:paid","version":1},{"subject":":.us:paid","version":4}]`,
+		"GET /contexts/.eu/subjects/paid/versions/1":  version("paid", 1, `,"schema":"\"Money\"","references":[{"name":"Money","subject":":.eu:money","version":2}]`),
+		"GET /contexts/.eu/subjects/money/versions/2": version("money", 2, `,"schema":"\"int\""`),
+	})
+	url := serve(t, func(w http.ResponseWriter, req *http.Request) {
+		if req.URL.Query().Get("deleted") != "true" {
+			req.URL.Path = "/deleted"
+		}
+		f.ServeHTTP(w, req)
+	})
+	r := open(t, Config{URLs: []string{url}, Name: "events", Context: ".eu"})
+	found, err := r.ByID(t.Context(), 7)
+	if err != nil || refs(found) != "events/paid@1" || found[0].Refs["Money"].Subject != "money" {
+		t.Fatalf("got %v, %v", found, err)
+	}
+	if _, err := r.Get(t.Context(), found[0].SchemaRef); !errors.Is(err, evctl.ErrNotFound) {
+		t.Errorf("a soft-deleted version is published: %v", err)
+	}
+}
+
+func TestRemoteSubjectsOfAContext(t *testing.T) {
+	t.Parallel()
+	const all = `["b-key","a",":.eu:c",":.us:d"]`
+	f := newFake(t, map[string]string{"GET /subjects": all, "GET /contexts/.eu/subjects": `[":.eu:c",":.us:d"]`})
+	for context, want := range map[string]string{"": "a b-key", ".eu": "c"} {
+		names, err := open(t, Config{URLs: []string{f.URL}, Context: context, SubjectTemplate: "{subject}-value"}).RemoteSubjects(t.Context())
+		if err != nil || strings.Join(names, " ") != want {
+			t.Errorf("context %q: got %v, %v, want %s", context, names, err, want)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
@@ -13,29 +14,39 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/evctl/evctl/internal/oauth"
 )
 
-// Limits of a conversation.
+// Limits of one request.
 const (
-	maxAnswer  = 32 << 20 // bytes of one answer
-	minTries   = 3        // and at least two for every address
+	maxAnswer = 32 << 20        // bytes of a response
+	maxWait   = 2 * time.Minute // all pauses together
+
+	minTries   = 3 // and at least two for every address
 	firstPause = 200 * time.Millisecond
-	maxPause   = 5 * time.Second // also if Retry-After says more
+	maxPause   = 20 * time.Second
+
+	// After a 429. Rate limits count per second or longer, so the pauses start there.
+	rateLimitTries = 5
+	rateLimitPause = time.Second
+	scheduledTries = 10 // if the 429 has Retry-After
 )
 
 // retrying sends a request to the registry's addresses in turn until one
-// answers. Every request of this package may be repeated: all are questions.
+// answers. Every request of this package is idempotent.
 type retrying struct {
 	inner   http.RoundTripper
 	bases   []*url.URL
 	timeout time.Duration
+	sleep   func(context.Context, time.Duration) bool
 	good    atomic.Int64 // index of the address that answered last
 }
 
 // RoundTrip implements http.RoundTripper. Bodies of answers are read whole.
 func (r *retrying) RoundTrip(req *http.Request) (*http.Response, error) {
-	tries := max(minTries, 2*len(r.bases))
 	start := int(r.good.Load())
+	var waited time.Duration
 	for try := 0; ; try++ {
 		at := (start + try) % len(r.bases)
 		resp, err := r.attempt(req, r.bases[at])
@@ -43,11 +54,23 @@ func (r *retrying) RoundTrip(req *http.Request) (*http.Response, error) {
 			r.good.Store(int64(at))
 			return resp, nil
 		}
-		last := try+1 >= tries || errors.Is(err, errAnswer)
-		if last || !sleep(req.Context(), pause(resp, try, len(r.bases))) {
+		pause, tries := backoff(resp, try, len(r.bases))
+		if try+1 >= tries || permanent(err) {
+			return resp, err
+		}
+		if waited += pause; waited > maxWait || !r.sleep(req.Context(), pause) {
+			if _, ok := retryAfter(resp); ok {
+				return nil, fmt.Errorf("HTTP %d %s: Retry-After asks for %s, which exceeds the time limit", resp.StatusCode, http.StatusText(resp.StatusCode), pause.Round(time.Second))
+			}
 			return resp, err
 		}
 	}
+}
+
+// permanent reports whether another attempt would fail in the same way.
+func permanent(err error) bool {
+	var token *oauth.Error
+	return errors.Is(err, errAnswer) || errors.As(err, &token) && !token.Temporary
 }
 
 // attempt asks one address. The answer no longer depends on the connection.
@@ -61,20 +84,16 @@ func (r *retrying) attempt(req *http.Request, base *url.URL) (*http.Response, er
 	}
 	target.RawQuery = req.URL.RawQuery
 	out.URL, out.Host = target, target.Host
-	if req.GetBody != nil {
-		if out.Body, err = req.GetBody(); err != nil {
-			return nil, err
-		}
-	}
 	resp, err := r.inner.RoundTrip(out)
-	if err == nil {
-		err = readBody(resp)
-	}
+	var token *oauth.Error
 	switch {
 	case err == nil:
 		return resp, nil
+	case errors.As(err, &token): // names the token endpoint
 	case ctx.Err() != nil && req.Context().Err() == nil:
 		return nil, context.Cause(ctx)
+	case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
+		return nil, fmt.Errorf("%s closed the connection before the response was complete", base.Host)
 	}
 	return nil, err
 }
@@ -82,21 +101,25 @@ func (r *retrying) attempt(req *http.Request, base *url.URL) (*http.Response, er
 // errAnswer is an answer that another try would not change.
 var errAnswer = errors.New("not a schema registry response")
 
-func readBody(resp *http.Response) error {
+func readBody(resp *http.Response) ([]byte, error) {
 	defer resp.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
 	switch {
 	case err != nil:
-		return err
+		return nil, err
 	case len(text) > maxAnswer:
-		return fmt.Errorf("%w: size exceeds the limit of %d bytes", errAnswer, maxAnswer)
+		return nil, fmt.Errorf("%w: size exceeds the limit of %d bytes", errAnswer, maxAnswer)
 	case resp.StatusCode/100 == 3:
-		return fmt.Errorf("%w: got a redirect to %s", errAnswer, oneLine(resp.Header.Get("Location")))
+		target, err := url.Parse(resp.Header.Get("Location"))
+		if err != nil {
+			target = &url.URL{}
+		}
+		target.User, target.RawQuery, target.Fragment = nil, "", "" // they may hold secrets
+		return nil, fmt.Errorf("%w: got a redirect to %s", errAnswer, oneLine(target.String()))
 	case resp.StatusCode/100 == 2 && isHTML(resp, text):
-		return fmt.Errorf("%w: got an HTML page; check the registry URL", errAnswer)
+		return nil, fmt.Errorf("%w: got an HTML page; check the registry URL", errAnswer)
 	}
-	resp.Body = io.NopCloser(bytes.NewReader(text))
-	return nil
+	return text, nil
 }
 
 func isHTML(resp *http.Response, text []byte) bool {
@@ -108,20 +131,45 @@ func temporary(status int) bool {
 	return status == http.StatusRequestTimeout || status == http.StatusTooManyRequests || status/100 == 5
 }
 
-// pause says how long to wait before the next try: what the server asks for,
-// else a random part of a doubling time; nothing while addresses are left that
-// were not tried.
-func pause(resp *http.Response, try, addresses int) time.Duration {
-	if resp != nil {
-		if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && seconds >= 0 {
-			return min(time.Duration(seconds)*time.Second, maxPause)
-		}
+// backoff returns the pause after a failed try, and the number of tries that this kind
+// of failure gets. The pause is what the server asks for, or else doubles, with jitter.
+// After a failure other than a rate limit, an untried address is tried at once.
+func backoff(resp *http.Response, try, addresses int) (pause time.Duration, tries int) {
+	limited := resp != nil && resp.StatusCode == http.StatusTooManyRequests
+	asked, scheduled := retryAfter(resp)
+	first, tries := firstPause, max(minTries, 2*addresses)
+	switch {
+	case limited && scheduled:
+		return asked, max(tries, scheduledTries)
+	case limited:
+		first, tries = rateLimitPause, max(tries, rateLimitTries)
+	case try+1 < addresses:
+		return 0, tries
+	case scheduled:
+		return asked, tries
 	}
-	if try+1 < addresses {
-		return 0
+	limit := min(first<<min(try, 10), maxPause)
+	return limit - rand.N(limit/4), tries
+}
+
+// retryAfter reads the Retry-After header, which is a number of seconds or a date.
+func retryAfter(resp *http.Response) (time.Duration, bool) {
+	if resp == nil {
+		return 0, false
 	}
-	limit := min(firstPause<<min(try, 10), maxPause)
-	return limit/2 + rand.N(limit/2)
+	text := resp.Header.Get("Retry-After")
+	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
+		return time.Duration(seconds) * time.Second, true
+	}
+	at, err := http.ParseTime(text)
+	if err != nil {
+		return 0, false
+	}
+	now, err := http.ParseTime(resp.Header.Get("Date")) // the server's clock may differ from ours
+	if err != nil {
+		now = time.Now()
+	}
+	return min(max(at.Sub(now), 0), math.MaxUint32*time.Second), true
 }
 
 // sleep waits, unless the context would end before.

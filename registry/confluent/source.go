@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/sr"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
@@ -133,6 +134,11 @@ func (r *Registry) version(ctx context.Context, ours, theirs string, version int
 	if err != nil {
 		return nil, err
 	}
+	return r.resolve(ctx, ours, a)
+}
+
+// resolve returns a version with everything it refers to.
+func (r *Registry) resolve(ctx context.Context, ours string, a *answer) (*evctl.Schema, error) {
 	s, err := r.schema(a)
 	if err != nil {
 		return nil, err
@@ -158,10 +164,13 @@ func (r *Registry) follow(ctx context.Context, a *answer, refs map[string]*evctl
 		if len(refs) >= maxRefs {
 			return fmt.Errorf("count exceeds the limit of %d", maxRefs)
 		}
+		if name, ok := r.unqualified(ref.Subject); ok {
+			ref.Subject = name
+		}
 		if err := checkSubject(ref.Subject); err != nil {
 			return err
 		}
-		inner, err := r.fetch(ctx, ref.Subject, max(ref.Version, 0))
+		inner, err := r.fetchAny(ctx, ref.Subject, max(ref.Version, 0))
 		if err != nil {
 			return err
 		}
@@ -183,7 +192,27 @@ func (r *Registry) follow(ctx context.Context, a *answer, refs map[string]*evctl
 // fetch reads one version by the registry's own name of the subject, from
 // memory if it was read before; 0 is the newest.
 func (r *Registry) fetch(ctx context.Context, theirs string, version int) (*answer, error) {
-	key := evctl.SchemaRef{Subject: theirs, Version: version}
+	return r.load(ctx, cacheKey{subject: theirs, version: version})
+}
+
+// fetchAny is fetch that also finds a soft-deleted version. Such a version is no longer
+// published, but records and other schemas still refer to it.
+func (r *Registry) fetchAny(ctx context.Context, theirs string, version int) (*answer, error) {
+	a, err := r.fetch(ctx, theirs, version)
+	if version > 0 && errors.Is(err, evctl.ErrNotFound) {
+		return r.load(sr.WithParams(ctx, sr.ShowDeleted), cacheKey{theirs, version, true})
+	}
+	return a, err
+}
+
+type cacheKey struct {
+	subject string
+	version int
+	deleted bool
+}
+
+func (r *Registry) load(ctx context.Context, key cacheKey) (*answer, error) {
+	theirs, version := key.subject, key.version
 	if version > 0 {
 		r.mu.Lock()
 		known := r.cache[key]
@@ -204,7 +233,7 @@ func (r *Registry) fetch(ctx context.Context, theirs string, version int) (*answ
 	if a.Version < 1 || version > 0 && a.Version != version {
 		return nil, r.wrap(ctx, fmt.Sprintf("read %s version %s", theirs, number), fmt.Errorf("the registry returned version %d", a.Version))
 	}
-	a.Subject, key.Version = theirs, a.Version
+	a.Subject, key.version = theirs, a.Version
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.cache[key] = &a

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -101,20 +102,44 @@ func (c *client) query(ctx context.Context, credentials aws.Credentials, operati
 	}
 	response, err := c.HTTPClient.Do(request)
 	if err != nil {
-		return err
+		return explain(err)
 	}
 	defer response.Body.Close()
-	answer := json.NewDecoder(io.LimitReader(response.Body, maxAnswer))
+	answer, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+	if err != nil {
+		return explain(err)
+	}
 	if response.StatusCode != http.StatusOK {
 		refused := &refusal{status: response.StatusCode}
-		_ = answer.Decode(refused) // of a proxy's page the status must do
+		_ = json.Unmarshal(answer, refused) // of a proxy's page the status must do
+		if credentials.SessionToken != "" { // a signature error quotes the signed headers
+			refused.Message = strings.ReplaceAll(refused.Message, credentials.SessionToken, "***")
+		}
 		return refused
 	}
-	if err := answer.Decode(out); err != nil {
+	if err := json.Unmarshal(answer, out); err != nil {
 		return fmt.Errorf("the response is not valid JSON or exceeds the limit of %d bytes: %w", maxAnswer, err)
 	}
 	return nil
 }
+
+// explain names the cause of a failed connection. The SDK's retryer repeats the call.
+func explain(err error) error {
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("no response in time: %w", err)
+	case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
+		return closedError{}
+	}
+	return err
+}
+
+type closedError struct{}
+
+func (closedError) Error() string {
+	return "the connection was closed before the response was complete"
+}
+func (closedError) RetryableError() bool { return true }
 
 // A refusal is an error that Glue answers with.
 type refusal struct {
@@ -125,7 +150,7 @@ type refusal struct {
 
 func (r *refusal) Error() string {
 	if r.Type == "" {
-		return fmt.Sprintf("status %d", r.status)
+		return fmt.Sprintf("status %d %s", r.status, http.StatusText(r.status))
 	}
 	return fmt.Sprintf("%.400q", r.ErrorCode()+": "+r.Message)
 }

@@ -3,7 +3,8 @@
 // Call [Open]; the [Registry] is an evctl.Source, and tells which version the UUID
 // in a serializer's header means. Credentials, and the region unless one is given,
 // are found as every AWS tool finds them. It needs the permissions
-// glue:GetRegistry, glue:GetSchema and glue:GetSchemaVersion.
+// glue:GetRegistry, glue:GetSchema and glue:GetSchemaVersion, and makes fewer calls
+// with glue:ListSchemaVersions.
 //
 // It registers nothing, and cannot tell whether Glue would refuse a version: Glue
 // judges only those that it keeps.

@@ -46,6 +46,30 @@ func (r *Registry) list(ctx context.Context, operation string, in object) ([]ent
 	return nil, fmt.Errorf("AWS Glue, registry %s: %s: the pages do not end", r.config.Registry, operation)
 }
 
+// numbers returns the numbers of a subject's available versions, ascending. If the
+// listing is refused, as for a role without glue:ListSchemaVersions, it returns every
+// number up to the latest, which gives the same versions for more calls.
+func (r *Registry) numbers(ctx context.Context, subject string) (numbers []int, err error) {
+	s, err := r.summary(ctx, subject)
+	if err != nil || s.LatestSchemaVersion == 0 {
+		return nil, err
+	}
+	entries, err := r.list(ctx, "ListSchemaVersions", object{"SchemaId": r.id(subject)})
+	if refused := (*refusal)(nil); errors.As(err, &refused) && refused.ErrorCode() != "ThrottlingException" {
+		for n := range s.LatestSchemaVersion {
+			numbers = append(numbers, n+1)
+		}
+		return numbers, nil
+	}
+	for _, e := range entries {
+		if e.Status == "AVAILABLE" {
+			numbers = append(numbers, e.VersionNumber)
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers), err
+}
+
 // RemoteSubjects lists every schema of the registry, sorted, by Glue's own names.
 // It needs the permission glue:ListSchemas.
 func (r *Registry) RemoteSubjects(ctx context.Context) ([]string, error) {

@@ -50,10 +50,13 @@ func (r *Registry) call(ctx context.Context, operation string, in object, out an
 	if err == nil {
 		err = c.call(ctx, operation, in, out)
 	}
-	if err != nil {
-		return fmt.Errorf("AWS Glue, registry %s: %s: %w", r.config.Registry, operation, err)
+	if err == nil {
+		return nil
 	}
-	return nil
+	if id, ok := in["SchemaId"].(object); ok {
+		operation += fmt.Sprint(" of ", id["SchemaName"])
+	}
+	return fmt.Errorf("AWS Glue, registry %s: %s: %w", r.config.Registry, operation, err)
 }
 
 func (r *Registry) id(subject string) object {
@@ -64,6 +67,7 @@ func (r *Registry) id(subject string) object {
 type summary struct {
 	Compatibility       string
 	LatestSchemaVersion int
+	SchemaCheckpoint    int
 }
 
 // summary is the zero value for a subject that is not there. That the registry is
@@ -96,19 +100,26 @@ func (r *Registry) Mode(ctx context.Context, subject string) (evctl.Mode, string
 	return mode, s.Compatibility, err
 }
 
+// Checkpoint returns the oldest version that Glue compares a new version with, or 0
+// for a subject that is not there. Earlier versions stay published.
+func (r *Registry) Checkpoint(ctx context.Context, subject string) (int, error) {
+	s, err := r.summary(ctx, subject)
+	return s.SchemaCheckpoint, err
+}
+
 // Versions returns those of a subject that are available, ascending: none that is
 // deleted, pending, or has failed Glue's check.
 func (r *Registry) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
-	s, err := r.summary(ctx, subject)
+	numbers, err := r.numbers(ctx, subject)
 	if err != nil {
 		return nil, err
 	}
-	versions := make([]*evctl.Schema, s.LatestSchemaVersion)
+	versions := make([]*evctl.Schema, len(numbers))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
-	for i := range versions {
+	for i, n := range numbers {
 		group.Go(func() (err error) {
-			versions[i], err = r.numbered(ctx, subject, i+1)
+			versions[i], err = r.numbered(ctx, subject, n)
 			return err
 		})
 	}
@@ -125,10 +136,10 @@ func (r *Registry) Get(ctx context.Context, ref evctl.SchemaRef) (s *evctl.Schem
 	case ref.Version > 0:
 		s, err = r.numbered(ctx, ref.Subject, ref.Version)
 	default:
-		var all summary
-		all, err = r.summary(ctx, ref.Subject)
-		for n := all.LatestSchemaVersion; n > 0 && s == nil && err == nil; n-- {
-			s, err = r.numbered(ctx, ref.Subject, n)
+		var numbers []int
+		numbers, err = r.numbers(ctx, ref.Subject)
+		for i := len(numbers) - 1; i >= 0 && s == nil && err == nil; i-- {
+			s, err = r.numbered(ctx, ref.Subject, numbers[i])
 		}
 	}
 	if s == nil && err == nil {

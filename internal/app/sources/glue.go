@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -28,6 +30,20 @@ func (glueBackend) open(c config.Registry) (Remote, error) {
 }
 
 type glueClient struct{ *glue.Registry }
+
+// CheckpointNote returns a note if a remote registry compares new versions of a subject
+// with fewer versions than its transitive mode suggests. Only Glue has checkpoints.
+func CheckpointNote(ctx context.Context, remote Remote, subject, mode string) ([]string, error) {
+	c, ok := remote.(glueClient)
+	if !ok || !strings.HasSuffix(mode, "_ALL") {
+		return nil, nil
+	}
+	checkpoint, err := c.Checkpoint(ctx, subject)
+	if err != nil || checkpoint <= 1 {
+		return nil, err
+	}
+	return []string{fmt.Sprintf("AWS Glue checks %s from its checkpoint, version %d; evctl also checks earlier versions until they are retired", subject, checkpoint)}, nil
+}
 
 func (c glueClient) byHeader(ctx context.Context, header wire.Name) ([]*evctl.Schema, error) {
 	if header.Format != wire.Glue {
