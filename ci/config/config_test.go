@@ -56,8 +56,8 @@ func TestParseReadsEveryKey(t *testing.T) {
 		Overrides:     []Override{{"internal.audit.*", Mode{}}, {"internal.*", Mode{evctl.Mode{Backward: true}}}},
 		Envelope:      Envelope{2, 1000, []string{"services/orders/testdata/events/*.ndjson"}},
 		Kafka: Kafka{
-			KafkaTLS{true, "services/orders/ca.pem", "/run/secrets/cert.pem", "/run/secrets/key.pem"},
-			SASL{Mechanism: "oauthbearer", TokenFile: "services/orders/token", Extensions: map[string]string{"logicalCluster": "lkc-1"}},
+			TLS:  KafkaTLS{true, "services/orders/ca.pem", "/run/secrets/cert.pem", "/run/secrets/key.pem"},
+			SASL: SASL{Mechanism: "oauthbearer", TokenFile: "services/orders/token", Extensions: map[string]string{"logicalCluster": "lkc-1"}},
 		},
 		Lint: Lint{[]string{"./cmd/..."}, "high", []catalog.Sink{
 			{Match: "acme.Publish"},
@@ -128,8 +128,8 @@ func TestParseNamesThePlaceOfAFault(t *testing.T) {
 		"version: 1\norg: {adopted: soon}":                                                 `evctl.yaml:2:7: "soon" is not a valid date: want YYYY-MM-DD`,
 		"version: 1\nkafka: {tls: {cert: a.pem}}":                                          "evctl.yaml:2:9: cert and key go together",
 		"version: 1\nkafka: {tls: {ca: ../a.pem}}":                                         `evctl.yaml:2:15: path "../a.pem" leads out of the repository`,
-		"version: 1\nkafka: {sasl: {mechanism: kerberos}}":                                 `evctl.yaml:2:16: unknown value "kerberos": want one of plain, scram-sha-256, scram-sha-512, oauthbearer`,
-		"version: 1\nkafka: {sasl: {user: me}}":                                            "evctl.yaml:2:9: no mechanism, want one of plain, scram-sha-256, scram-sha-512, oauthbearer",
+		"version: 1\nkafka: {sasl: {mechanism: kerberos}}":                                 `evctl.yaml:2:16: unknown value "kerberos": want one of plain, scram-sha-256, scram-sha-512, oauthbearer, aws-msk-iam`,
+		"version: 1\nkafka: {sasl: {user: me}}":                                            "evctl.yaml:2:9: no mechanism, want one of plain, scram-sha-256, scram-sha-512, oauthbearer, aws-msk-iam",
 		"version: 1\nkafka: {sasl: {mechanism: plain, password: s}}":                       `evctl.yaml:2:34: unknown key "password": want one of extensions, mechanism, password-env, password-file, token-env, token-file, user`,
 		"version: 1\nkafka: {sasl: {mechanism: plain, password-env: s3cr=t}}":              "evctl.yaml:2:34: no name of an environment variable, which holds the secret",
 		"version: 1\nkafka: {sasl: {mechanism: plain, password-env: P, password-file: p}}": "evctl.yaml:2:51: password-env and password-file are two places of one password, want one",

@@ -10,14 +10,21 @@ import (
 // The mechanisms of SASL.
 const (
 	bearer     = "oauthbearer"
-	mechanisms = "plain scram-sha-256 scram-sha-512 " + bearer
+	iam        = "aws-msk-iam"
+	mechanisms = "plain scram-sha-256 scram-sha-512 " + bearer + " " + iam
 )
+
+// mechanism maps Kafka's spelling of the mechanism, such as AWS_MSK_IAM, to ours.
+func (s SASL) mechanism() string { return strings.ReplaceAll(strings.ToLower(s.Mechanism), "_", "-") }
 
 // Kafka says how the brokers are reached that evctl validate kafka://… names. The
 // environment (EVCTL_KAFKA_…) counts before it. No secret stands in it.
 type Kafka struct {
 	TLS  KafkaTLS `yaml:"tls"`
 	SASL SASL     `yaml:"sasl"`
+	// Properties is a client.properties file, which may be absolute. It supplies the
+	// settings that are set nowhere else.
+	Properties string `yaml:"properties"`
 }
 
 // KafkaTLS is spoken if it is enabled or names a file. The files are PEM; they may
@@ -32,7 +39,7 @@ type KafkaTLS struct {
 // SASL says who asks. A password or token is read from an environment variable or
 // a file, which may be absolute, for each login.
 type SASL struct {
-	Mechanism    string            `yaml:"mechanism"` // plain, scram-sha-256, scram-sha-512, oauthbearer
+	Mechanism    string            `yaml:"mechanism"` // plain, scram-sha-256, scram-sha-512, oauthbearer, aws-msk-iam, or as Kafka spells them
 	User         string            `yaml:"user"`
 	PasswordEnv  string            `yaml:"password-env"`
 	PasswordFile string            `yaml:"password-file"`
@@ -62,6 +69,7 @@ func (k *Kafka) certificates() []place {
 // relative are the paths that are relative to the configuration.
 func (k *Kafka) relative() []place {
 	all := append(k.certificates(),
+		place{&k.Properties, []any{"kafka", "properties"}},
 		place{&k.SASL.PasswordFile, []any{"kafka", "sasl", "password-file"}},
 		place{&k.SASL.TokenFile, []any{"kafka", "sasl", "token-file"}})
 	return slices.DeleteFunc(all, func(p place) bool { return path.IsAbs(*p.path) })
@@ -69,6 +77,7 @@ func (k *Kafka) relative() []place {
 
 func (c *Config) checkKafka() error {
 	s, t := c.Kafka.SASL, c.Kafka.TLS
+	s.Mechanism = s.mechanism()
 	at := func(key string) []any { return []any{"kafka", "sasl", key} }
 	for _, name := range []struct{ key, text string }{{"password-env", s.PasswordEnv}, {"token-env", s.TokenEnv}} {
 		if name.text != "" && !isVariable(name.text) {
@@ -84,6 +93,8 @@ func (c *Config) checkKafka() error {
 		return c.errorAt(at("password-file"), "password-env and password-file are two places of one password, want one")
 	case s.TokenEnv != "" && s.TokenFile != "":
 		return c.errorAt(at("token-file"), "token-env and token-file are two places of one token, want one")
+	case s.Mechanism == iam && (s.User+s.PasswordEnv+s.PasswordFile+s.TokenEnv+s.TokenFile != "" || len(s.Extensions) > 0):
+		return c.errorAt(at("mechanism"), "aws-msk-iam uses AWS credentials, and takes no other key")
 	case s.Mechanism == bearer && s.PasswordEnv+s.PasswordFile != "":
 		return c.errorAt(at("mechanism"), "oauthbearer takes a token, no password")
 	case s.Mechanism != "" && s.Mechanism != bearer && (s.TokenEnv+s.TokenFile != "" || len(s.Extensions) > 0):

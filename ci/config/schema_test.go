@@ -135,6 +135,7 @@ func TestSchemaJudgesLikeParse(t *testing.T) {
 		"version: 1\nlint: {sinks: [acme.F]}", "version: 1\nlint: {sinks: [{match: acme.F, args: {topik: 1}}]}", "version: 1\nlint: {sinks: [{match: acme.F, args: {topic: -1}}]}",
 		"version: 1\nregistry: {url: 'ftp://x'}", "version: 1\nregistry: {subject-name: x}", "version: 1\norg: {adopted: soon}", "registry: {}",
 		"version: 1\nkafka: {tls: {cert: a.pem}}", "version: 1\nkafka: {tls: {cert: a.pem, key: /b.pem}}", "version: 1\nkafka: {tls: {enabled: perhaps}}",
+		"version: 1\nkafka: {properties: /c.properties, sasl: {mechanism: AWS_MSK_IAM}}", "version: 1\nkafka: {sasl: {mechanism: OAUTHBEARER, token-env: T}}",
 		"version: 1\nkafka: {sasl: {}}", "version: 1\nkafka: {sasl: {mechanism: kerberos}}", "version: 1\nkafka: {sasl: {user: me}}", "version: 1\nkafka: {sasl: {token-env: T}}",
 		"version: 1\nkafka: {sasl: {mechanism: plain, user: me, password-env: P}}", "version: 1\nkafka: {sasl: {mechanism: plain, password: P}}",
 		"version: 1\nkafka: {sasl: {mechanism: plain, password-env: p=q}}", "version: 1\nkafka: {sasl: {mechanism: plain, password-env: P, password-file: p}}",

@@ -45,7 +45,8 @@ partition as a separate stream. With --group, processes share the partitions, re
 at the group's offsets and commit what they have checked. Without it, nothing is
 committed. Connection settings come from kafka in evctl.yaml or from the environment:
 EVCTL_KAFKA_TLS (on, off), _CA, _CERT and _KEY (PEM files), _SASL (plain, scram-sha-256,
-scram-sha-512, oauthbearer), _USER, _PASSWORD, _TOKEN or _TOKEN_FILE.
+scram-sha-512, oauthbearer, aws-msk-iam), _USER, _PASSWORD, _TOKEN or _TOKEN_FILE.
+EVCTL_KAFKA_PROPERTIES names a client.properties file for the remaining settings.
 
 With --serve, evctl validates events for programs in any language. A client sends one
 event per line and receives one result per line, in order. Alternatively, both have a

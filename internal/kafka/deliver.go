@@ -17,11 +17,6 @@ const (
 	partitionBytes = 1 << 20
 )
 
-// What brokers hold for a reader they send at once. Once they have sent nothing
-// for so long, and do answer, there is nothing: compaction and transactions leave
-// offsets without a record.
-const silence = 6 * time.Second
-
 // A delivery hands what arrives to the readers of its partitions.
 type delivery struct {
 	*Client
@@ -29,22 +24,22 @@ type delivery struct {
 	each  func(context.Context, *Reader) error
 	ctx   context.Context
 	group *errgroup.Group
-	heard time.Time // when something arrived last
 
-	mu      sync.Mutex
-	readers map[int32]*Reader
+	mu       sync.Mutex
+	readers  map[int32]*Reader
+	progress time.Time // when a reader last started or advanced
 }
 
 func (c *Client) delivery(ctx context.Context, topic string, each func(context.Context, *Reader) error) *delivery {
 	group, ctx := errgroup.WithContext(ctx)
-	return &delivery{Client: c, topic: topic, each: each, ctx: ctx, group: group, heard: time.Now(), readers: map[int32]*Reader{}}
+	return &delivery{Client: c, topic: topic, each: each, ctx: ctx, group: group, readers: map[int32]*Reader{}}
 }
 
 // consumer returns a client that reads what the options say.
 func (d *delivery) consumer(options ...kgo.Opt) (*kgo.Client, error) {
 	return kgo.NewClient(append(append(options, d.options...),
 		kgo.KeepControlRecords(), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeResetOffset(kgo.NoResetOffset()),
-		kgo.FetchMaxWait(time.Second), kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(partitionBytes))...)
+		kgo.FetchMaxWait(d.pollWait()), kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(partitionBytes))...)
 }
 
 // Read calls each for every range, all at once, and returns when they all have
@@ -53,7 +48,7 @@ func (c *Client) Read(ctx context.Context, topic string, ranges []Range, each fu
 	d := c.delivery(ctx, topic, each)
 	starts := map[int32]kgo.Offset{}
 	for _, r := range ranges {
-		if !d.start(r).ended {
+		if !d.start(r, 0).ended {
 			starts[r.Partition] = kgo.NewOffset().At(r.From)
 		}
 	}
@@ -79,14 +74,15 @@ func (d *delivery) poll(starts map[int32]kgo.Offset) error {
 }
 
 // start begins to read a range.
-func (d *delivery) start(r Range) *Reader {
+func (d *delivery) start(r Range, skipped int64) *Reader {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	reader := newReader(d.ctx, r)
+	reader.Skipped = skipped
 	if r.From >= r.To {
 		reader.end()
 	}
-	d.readers[r.Partition] = reader
+	d.readers[r.Partition], d.progress = reader, time.Now()
 	d.group.Go(func() error {
 		defer close(reader.gone)
 		return d.each(d.ctx, reader)
@@ -106,11 +102,12 @@ func (d *delivery) open() (n int) {
 	return n
 }
 
-// fetch hands out what arrives within a second.
+// fetch hands out what arrives within one poll.
 func (d *delivery) fetch(consumer *kgo.Client) error {
-	waiting, cancel := context.WithTimeout(d.ctx, time.Second)
+	waiting, cancel := context.WithTimeout(d.ctx, d.pollWait())
 	defer cancel()
 	fetches := consumer.PollFetches(waiting)
+	defer consumer.AllowRebalance()
 	if d.ctx.Err() != nil {
 		return context.Cause(d.ctx)
 	}
@@ -125,9 +122,9 @@ func (d *delivery) fetch(consumer *kgo.Client) error {
 		}
 	})
 	if fetches.NumRecords() > 0 {
-		d.heard = time.Now()
+		return nil
 	}
-	return d.listen()
+	return d.stalled()
 }
 
 // fatal passes over what says that nothing has come, or that the client joins
@@ -152,27 +149,8 @@ func (d *delivery) hand(p kgo.FetchTopicPartition) bool {
 	if !r.hand(p.Records) {
 		r.end()
 	}
+	if len(p.Records) > 0 {
+		d.progress = time.Now()
+	}
 	return !r.ended
-}
-
-// listen ends the ranges of which brokers that do answer send nothing.
-func (d *delivery) listen() error {
-	if d.open() == 0 || time.Since(d.heard) < silence {
-		return nil
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	var partitions []int32
-	for p, r := range d.readers {
-		if !r.ended {
-			partitions = append(partitions, p)
-		}
-	}
-	if _, err := d.offsets(d.ctx, d.topic, partitions, latest); err != nil {
-		return d.explain(d.ctx, "list offsets of "+d.topic, err)
-	}
-	for _, p := range partitions {
-		d.readers[p].hush()
-	}
-	return nil
 }

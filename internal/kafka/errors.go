@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -62,6 +63,8 @@ func (c *Client) explain(ctx context.Context, what string, err error) error {
 		return &Error{text(alert.Error()), "if the broker requires a client certificate, set " + EnvCert + " and " + EnvKey + " or kafka.tls", err}
 	case errors.As(err, &plain):
 		return &Error{text("the broker does not use TLS"), "unset " + EnvTLS + ", " + EnvCA + " and kafka.tls", err}
+	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded):
+		return &Error{text("the broker did not respond in time"), "", err}
 	case errors.As(err, &hung) || errors.Is(err, io.EOF):
 		return &Error{text("the broker closed the connection"), "check the TLS and SASL settings: " + EnvTLS + ", " + EnvSASL + " and kafka in evctl.yaml", err}
 	case errors.As(err, &dialling) && dialling.Op == "dial":

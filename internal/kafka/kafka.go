@@ -25,26 +25,33 @@ const patience = 10 * time.Second
 
 // A Client knows a cluster.
 type Client struct {
-	brokers []string
-	options []kgo.Opt
-	ask     *kgo.Client
+	brokers  []string
+	options  []kgo.Opt
+	ask      *kgo.Client
+	timeout  time.Duration
+	throttle *throttle
 }
 
 // Dial prepares a client for the brokers, as host:port. It connects when it is
 // used. Environ answers for the variables whose names begin with EVCTL_KAFKA,
 // which count before the settings, and for those that the settings name.
 func Dial(brokers []string, settings Settings, environ func(string) string) (*Client, error) {
-	secured, err := security(settings, environ)
+	settings, err := settings.resolve(environ)
 	if err != nil {
 		return nil, err
 	}
-	options := append(secured, kgo.SeedBrokers(brokers...), kgo.ClientID("evctl"),
+	secured, err := settings.security(environ)
+	if err != nil {
+		return nil, err
+	}
+	throttle := &throttle{}
+	options := append(secured, kgo.WithHooks(throttle), kgo.SeedBrokers(brokers...), kgo.ClientID("evctl"),
 		kgo.RequestRetries(4), kgo.RetryTimeout(patience), kgo.DialTimeout(patience/2))
 	ask, err := kgo.NewClient(options...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", strings.Join(brokers, ","), err)
 	}
-	return &Client{brokers, options, ask}, nil
+	return &Client{brokers, options, ask, settings.Timeout, throttle}, nil
 }
 
 // Close ends all connections.
@@ -64,6 +71,7 @@ const (
 
 // Ranges tells what each partition holds between two times of records, or from
 // its start and up to its present end where a time is zero. Sorted by partition.
+// The end is the high watermark, so it includes records behind an open transaction.
 func (c *Client) Ranges(ctx context.Context, topic string, from, to time.Time) ([]Range, error) {
 	partitions, err := c.partitions(ctx, topic)
 	if err != nil {
@@ -110,8 +118,7 @@ func millis(t time.Time, zero int64) int64 {
 	return t.UnixMilli()
 }
 
-// partitions lists those of a topic, sorted.
-func (c *Client) partitions(ctx context.Context, topic string) ([]int32, error) {
+func (c *Client) metadata(ctx context.Context, topic string) (*kmsg.MetadataResponseTopic, error) {
 	request := kmsg.NewPtrMetadataRequest()
 	wanted := kmsg.NewMetadataRequestTopic()
 	wanted.Topic = kmsg.StringPtr(topic)
@@ -120,14 +127,21 @@ func (c *Client) partitions(ctx context.Context, topic string) ([]int32, error) 
 	if err != nil {
 		return nil, err
 	}
+	if len(answer.Topics) != 1 {
+		return nil, kerr.UnknownTopicOrPartition
+	}
+	return &answer.Topics[0], kerr.ErrorForCode(answer.Topics[0].ErrorCode)
+}
+
+// partitions lists those of a topic, sorted.
+func (c *Client) partitions(ctx context.Context, topic string) ([]int32, error) {
+	metadata, err := c.metadata(ctx, topic)
+	if err != nil {
+		return nil, err
+	}
 	var partitions []int32
-	for _, t := range answer.Topics {
-		if err := kerr.ErrorForCode(t.ErrorCode); err != nil {
-			return nil, err
-		}
-		for _, p := range t.Partitions {
-			partitions = append(partitions, p.Partition)
-		}
+	for _, p := range metadata.Partitions {
+		partitions = append(partitions, p.Partition)
 	}
 	if len(partitions) == 0 {
 		return nil, errors.New("the topic has no partitions")
@@ -136,12 +150,13 @@ func (c *Client) partitions(ctx context.Context, topic string) ([]int32, error) 
 	return partitions, nil
 }
 
+var errNoPartition = errors.New("the broker's response omits the partition")
+
 // offsets asks for the first offset at or after a time in milliseconds; -1 where
 // there is none.
 func (c *Client) offsets(ctx context.Context, topic string, partitions []int32, at int64) (map[int32]int64, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.ReplicaID = -1
-	request.IsolationLevel = 1 // of latest: what is committed
 	wanted := kmsg.NewListOffsetsRequestTopic()
 	wanted.Topic = topic
 	for _, p := range partitions {
@@ -162,6 +177,11 @@ func (c *Client) offsets(ctx context.Context, topic string, partitions []int32, 
 				}
 				found[p.Partition] = p.Offset
 			}
+		}
+	}
+	for _, p := range partitions {
+		if offset, ok := found[p]; !ok || offset < 0 && (at == latest || at == earliest) {
+			return nil, fmt.Errorf("partition %d: %w", p, errNoPartition)
 		}
 	}
 	return found, nil

@@ -33,6 +33,8 @@ func (r Record) Header(name string) []byte {
 // Tombstones and control records are passed over.
 type Reader struct {
 	Range
+	Skipped int64 // offsets between a group's committed offset and the range
+
 	ctx        context.Context
 	batches    chan []*kgo.Record
 	batch      []*kgo.Record
@@ -76,8 +78,7 @@ func (r *Reader) Done(offset int64) { r.done.Store(offset) }
 // or is no event.
 func (r *Reader) Reached() int64 { return r.next.Load() }
 
-// Silent counts the offsets at the end of the range of which the brokers sent
-// nothing: compaction leaves such.
+// Silent counts the offsets at the end of the range that compaction has removed.
 func (r *Reader) Silent() int64 { return r.silent.Load() }
 
 // Tombstones counts the records without a value among those read.
@@ -92,7 +93,7 @@ func (r *Reader) hand(records []*kgo.Record) bool {
 			next = r.To
 			break
 		}
-		next = record.Offset + 1
+		next = max(next, record.Offset+1) // a probe may be past control records
 		switch {
 		case record.Attrs.IsControl():
 		case record.Value == nil:
@@ -114,8 +115,8 @@ func (r *Reader) hand(records []*kgo.Record) bool {
 	return next < r.To
 }
 
-// hush ends a range of which the brokers send no more.
-func (r *Reader) hush() {
+// skipRest ends a range whose last offsets compaction has removed.
+func (r *Reader) skipRest() {
 	r.silent.Store(r.To - r.next.Load())
 	r.next.Store(r.To)
 	r.end()

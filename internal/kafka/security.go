@@ -1,21 +1,21 @@
 package kafka
 
 import (
-	"context"
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/oauth"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"github.com/evctl/evctl/internal/oauth"
 )
 
 // The variables that tell how to reach brokers. Secrets do not stand on a
@@ -30,18 +30,15 @@ const (
 	EnvPassword  = "EVCTL_KAFKA_PASSWORD"
 	EnvToken     = "EVCTL_KAFKA_TOKEN" // of oauthbearer
 	EnvTokenFile = "EVCTL_KAFKA_TOKEN_FILE"
-)
 
-// The mechanisms of SASL.
-const (
-	Plain       = "plain"
-	Scram256    = "scram-sha-256"
-	Scram512    = "scram-sha-512"
-	OAuthBearer = "oauthbearer"
-)
+	EnvProperties = "EVCTL_KAFKA_PROPERTIES" // a client.properties file
 
-// Mechanisms lists them.
-func Mechanisms() []string { return []string{Plain, Scram256, Scram512, OAuthBearer} }
+	// The client credentials grant of oauthbearer.
+	EnvOAuthURL          = "EVCTL_KAFKA_OAUTH_URL"
+	EnvOAuthClientID     = "EVCTL_KAFKA_OAUTH_CLIENT_ID"
+	EnvOAuthClientSecret = "EVCTL_KAFKA_OAUTH_CLIENT_SECRET"
+	EnvOAuthScope        = "EVCTL_KAFKA_OAUTH_SCOPE"
+)
 
 // Settings say how to reach brokers. The zero value speaks plain text to whoever
 // listens.
@@ -54,75 +51,95 @@ type Settings struct {
 	Password   Secret
 	Token      Secret            // of oauthbearer
 	Extensions map[string]string // of oauthbearer
+
+	Properties string        // a client.properties file, for what is set nowhere else
+	Timeout    time.Duration // how long a broker may send nothing; 30 seconds if zero
+
+	caPEM, certPEM, keyPEM string // in place of files
+	grant                  oauth.Config
+	awsProfile             string
 }
 
 // A Secret is read anew for each login: one that is renewed counts from the next.
-type Secret struct{ Env, File string } // one of them
+type Secret struct {
+	Env, File string // one of them
+	value     string // from client.properties
+}
 
-// maxSecret bounds a password or token, in bytes.
-const maxSecret = 1 << 16
+// maxFile bounds a file with a secret or with properties, in bytes.
+const maxFile = 1 << 16
 
-// read returns the secret without the line break at its end.
-func (s Secret) read(environ func(string) string) (string, error) {
-	if s.File == "" {
-		secret := environ(s.Env)
-		if secret == "" {
-			return "", fmt.Errorf("environment variable %s is not set", s.Env)
-		}
-		return secret, nil
-	}
-	f, err := os.Open(s.File)
+func readFile(name string) (string, error) {
+	f, err := os.Open(name)
 	if err != nil {
 		return "", err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxSecret+1))
-	switch secret := strings.TrimRight(string(text), "\r\n"); {
-	case err != nil:
-		return "", err
-	case len(text) > maxSecret:
-		return "", fmt.Errorf("%s: size exceeds the limit of %d bytes for a password or token file", s.File, maxSecret)
-	case secret == "":
-		return "", fmt.Errorf("%s is empty", s.File)
-	default:
-		return secret, nil
+	text, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	if len(text) > maxFile {
+		return "", fmt.Errorf("%s: size exceeds the limit of %d bytes", name, maxFile)
 	}
+	return string(text), err
 }
 
-// override has the environment count before the settings.
-func (s Settings) override(environ func(string) string) (Settings, error) {
-	for name, field := range map[string]*string{EnvCA: &s.CA, EnvCert: &s.Cert, EnvKey: &s.Key, EnvSASL: &s.Mechanism, EnvUser: &s.User} {
-		if value := environ(name); value != "" {
-			*field = value
+// read returns the secret without the line break at its end.
+func (s Secret) read(environ func(string) string) (string, error) {
+	switch {
+	case s.value != "":
+		return s.value, nil
+	case s.File != "":
+		text, err := readFile(s.File)
+		if text = strings.TrimRight(text, "\r\n"); err == nil && text == "" {
+			err = fmt.Errorf("%s is empty", s.File)
 		}
+		return text, err
+	case environ(s.Env) == "":
+		return "", fmt.Errorf("environment variable %s is not set", s.Env)
 	}
-	if environ(EnvPassword) != "" || s.Password == (Secret{}) {
+	return environ(s.Env), nil
+}
+
+// resolve merges the environment, the settings and the properties file, in that order
+// of precedence.
+func (s Settings) resolve(environ func(string) string) (Settings, error) {
+	for name, field := range map[string]*string{
+		EnvCA: &s.CA, EnvCert: &s.Cert, EnvKey: &s.Key, EnvSASL: &s.Mechanism, EnvUser: &s.User, EnvProperties: &s.Properties,
+		EnvOAuthURL: &s.grant.URL, EnvOAuthClientID: &s.grant.ClientID, EnvOAuthClientSecret: &s.grant.ClientSecret, EnvOAuthScope: &s.grant.Scope,
+	} {
+		*field = cmp.Or(environ(name), *field)
+	}
+	if environ(EnvPassword) != "" {
 		s.Password = Secret{Env: EnvPassword}
 	}
-	if file := environ(EnvTokenFile); file != "" {
-		s.Token = Secret{File: file}
-	} else if environ(EnvToken) != "" || s.Token == (Secret{}) {
+	switch {
+	case environ(EnvTokenFile) != "":
+		s.Token = Secret{File: environ(EnvTokenFile)}
+	case environ(EnvToken) != "":
 		s.Token = Secret{Env: EnvToken}
+	case s.grant.URL != "":
+		s.Token = Secret{}
 	}
-	switch on := environ(EnvTLS); on {
+	if s.Mechanism != "" && !slices.Contains(Mechanisms(), canonical(s.Mechanism)) {
+		return s, fmt.Errorf("SASL mechanism %q: want one of %s", s.Mechanism, strings.Join(Mechanisms(), ", "))
+	}
+	s, err := s.withProperties()
+	if err != nil {
+		return s, err
+	}
+	s.Mechanism, s.Password, s.Timeout = canonical(s.Mechanism), cmp.Or(s.Password, Secret{Env: EnvPassword}), cmp.Or(s.Timeout, defaultTimeout)
+	switch on := environ(EnvTLS); strings.ToLower(on) {
 	case "":
-		s.TLS = s.TLS || s.CA != "" || s.Cert != "" || s.Key != ""
+		s.TLS = s.TLS || s.CA != "" || s.Cert != "" || s.Key != "" || s.Mechanism == MSKIAM
 	case "on", "off":
-		s.TLS = on == "on"
+		s.TLS = strings.EqualFold(on, "on")
 	default:
 		return s, fmt.Errorf("%s is %q: want on or off", EnvTLS, on)
-	}
-	if s.Mechanism != "" && !slices.Contains(Mechanisms(), s.Mechanism) {
-		return s, fmt.Errorf("SASL mechanism %q: want one of %s", s.Mechanism, strings.Join(Mechanisms(), ", "))
 	}
 	return s, nil
 }
 
-func security(s Settings, environ func(string) string) ([]kgo.Opt, error) {
-	s, err := s.override(environ)
-	if err != nil {
-		return nil, err
-	}
+// security returns the client options of resolved settings.
+func (s Settings) security(environ func(string) string) ([]kgo.Opt, error) {
 	var options []kgo.Opt
 	if s.TLS {
 		config, err := s.transport()
@@ -134,66 +151,56 @@ func security(s Settings, environ func(string) string) ([]kgo.Opt, error) {
 	if s.Mechanism != "" {
 		mechanism, err := s.mechanism(environ)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("SASL %s: %w", s.Mechanism, err)
 		}
 		options = append(options, kgo.SASL(mechanism))
 	}
 	return options, nil
 }
 
-// mechanism reads the secret once, to tell early that it cannot be read.
-func (s Settings) mechanism(environ func(string) string) (sasl.Mechanism, error) {
-	secret := s.Password
-	if s.Mechanism == OAuthBearer {
-		secret = s.Token
-	} else if s.User == "" {
-		return nil, fmt.Errorf("SASL %s requires a user name: set %s", s.Mechanism, EnvUser)
-	}
-	if _, err := secret.read(environ); err != nil {
-		return nil, fmt.Errorf("SASL %s: %w", s.Mechanism, err)
-	}
-	switch s.Mechanism {
-	case OAuthBearer:
-		return oauth.Oauth(func(context.Context) (oauth.Auth, error) {
-			token, err := secret.read(environ)
-			return oauth.Auth{Token: token, Extensions: s.Extensions}, err
-		}), nil
-	case Plain:
-		return plain.Plain(func(context.Context) (plain.Auth, error) {
-			password, err := secret.read(environ)
-			return plain.Auth{User: s.User, Pass: password}, err
-		}), nil
-	}
-	login := func(context.Context) (scram.Auth, error) {
-		password, err := secret.read(environ)
-		return scram.Auth{User: s.User, Pass: password}, err
-	}
-	if s.Mechanism == Scram256 {
-		return scram.Sha256(login), nil
-	}
-	return scram.Sha512(login), nil
-}
-
 func (s Settings) transport() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if s.CA != "" {
-		pem, err := os.ReadFile(s.CA)
+	if s.CA+s.caPEM != "" {
+		pem, err := readPEM(s.CA, s.caPEM)
 		if err != nil {
 			return nil, fmt.Errorf("read Kafka CA file: %w", err)
 		}
 		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read Kafka CA file: %s contains no PEM certificates", s.CA)
+			return nil, fmt.Errorf("read Kafka CA file: %s contains no PEM certificates", cmp.Or(s.CA, s.Properties))
 		}
 	}
-	if (s.Cert == "") != (s.Key == "") {
+	if (s.Cert+s.certPEM == "") != (s.Key+s.keyPEM == "") {
 		return nil, errors.New("the Kafka client certificate and key must be set together")
 	}
-	if s.Cert != "" {
-		pair, err := tls.LoadX509KeyPair(s.Cert, s.Key)
+	if s.Cert+s.certPEM != "" {
+		pair, err := s.keyPair()
 		if err != nil {
 			return nil, fmt.Errorf("read Kafka client certificate: %w", err)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}
 	return config, nil
+}
+
+func (s Settings) keyPair() (tls.Certificate, error) {
+	cert, certErr := readPEM(s.Cert, s.certPEM)
+	key, keyErr := readPEM(s.Key, s.keyPEM)
+	if err := cmp.Or(certErr, keyErr); err != nil {
+		return tls.Certificate{}, err
+	}
+	if strings.Contains(string(key), "ENCRYPTED") {
+		return tls.Certificate{}, errors.New("the private key is encrypted: decrypt it with openssl pkey, and set " + EnvCert + " and " + EnvKey)
+	}
+	return tls.X509KeyPair(cert, key)
+}
+
+var pemMarker = regexp.MustCompile(`-----(?:BEGIN|END) [A-Z0-9 ]+-----`)
+
+// readPEM returns a file's content, or else inline text, whose line breaks a properties
+// file may have dropped.
+func readPEM(file, inline string) ([]byte, error) {
+	if file != "" {
+		return os.ReadFile(file)
+	}
+	return []byte(pemMarker.ReplaceAllString(inline, "\n$0\n")), nil
 }

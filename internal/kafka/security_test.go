@@ -5,7 +5,19 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 )
+
+func configure(s Settings, env map[string]string) (Settings, []kgo.Opt, error) {
+	environ := func(name string) string { return env[name] }
+	s, err := s.resolve(environ)
+	if err != nil {
+		return s, nil, err
+	}
+	options, err := s.security(environ)
+	return s, options, err
+}
 
 func TestSecurity(t *testing.T) {
 	dir := t.TempDir()
@@ -16,7 +28,7 @@ func TestSecurity(t *testing.T) {
 		}
 		return path
 	}
-	empty, secret, large := file("empty", ""), file("secret", "s3cret\n"), file("large", strings.Repeat("a", maxSecret+1))
+	empty, secret, large := file("empty", ""), file("secret", "s3cret\n"), file("large", strings.Repeat("a", maxFile+1))
 	type environment = map[string]string
 	for name, test := range map[string]struct {
 		settings Settings
@@ -35,6 +47,8 @@ func TestSecurity(t *testing.T) {
 		"the environment first": {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{File: empty}}, env: environment{EnvPassword: "secret"}, options: 1},
 		"bearer":                {env: environment{EnvSASL: OAuthBearer, EnvToken: "t"}, options: 1},
 		"bearer, from a file":   {env: environment{EnvSASL: OAuthBearer, EnvTokenFile: secret, EnvToken: ""}, options: 1},
+		"Kafka's spelling":      {env: environment{EnvSASL: "SCRAM-SHA-512", EnvUser: "me", EnvPassword: "secret"}, options: 1},
+		"half a grant":          {env: environment{EnvSASL: OAuthBearer, EnvOAuthClientID: "me"}, err: "requires a token URL"},
 		"no token":              {env: environment{EnvSASL: OAuthBearer}, err: "environment variable EVCTL_KAFKA_TOKEN is not set"},
 		"no user":               {env: environment{EnvSASL: Plain, EnvPassword: "secret"}, err: "requires a user name: set EVCTL_KAFKA_USER"},
 		"no password":           {settings: Settings{Mechanism: Plain, User: "me", Password: Secret{Env: "MINE"}}, err: "environment variable MINE is not set"},
@@ -46,7 +60,7 @@ func TestSecurity(t *testing.T) {
 		"half a pair":           {env: environment{EnvCert: empty}, err: "must be set together"},
 		"no such file":          {env: environment{EnvCA: empty + ".lost"}, err: "read Kafka CA file"},
 	} {
-		options, err := security(test.settings, func(name string) string { return test.env[name] })
+		_, options, err := configure(test.settings, test.env)
 		switch {
 		case test.err == "" && (err != nil || len(options) != test.options):
 			t.Errorf("%s: got %d options, %v", name, len(options), err)

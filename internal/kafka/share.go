@@ -3,6 +3,9 @@ package kafka
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -10,8 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// How often a member tells its group how far it came, and asks how far all are.
-const commitEvery = 2 * time.Second
+// How often a member tells its group how far it came, and asks how far all are,
+// in poll intervals.
+const commitEvery = 2
 
 // Share reads ranges as a member of a group, whose members get some partitions
 // each. It goes on where the group's offsets are, if that is within a range,
@@ -36,7 +40,14 @@ type member struct {
 }
 
 func (m *member) run() error {
+	if err := m.checkCommitted(); err != nil {
+		return err
+	}
 	consumer, err := m.consumer(kgo.ConsumerGroup(m.name), kgo.ConsumeTopics(m.topic), kgo.DisableAutoCommit(),
+		kgo.BlockRebalanceOnPoll(), // records of one assignment never reach a reader of the next
+		kgo.OnPartitionsAssigned(func(_ context.Context, consumer *kgo.Client, partitions map[string][]int32) {
+			consumer.ResumeFetchPartitions(partitions) // an earlier assignment may have paused them
+		}),
 		kgo.AdjustFetchOffsetsFn(m.assigned), kgo.OnPartitionsRevoked(m.revoked), kgo.OnPartitionsLost(m.lost))
 	if err != nil {
 		return err
@@ -49,12 +60,10 @@ func (m *member) run() error {
 		if time.Now().Before(next) {
 			continue
 		}
-		next = time.Now().Add(commitEvery)
-		if err := m.commit(m.ctx, consumer); err != nil {
+		next = time.Now().Add(commitEvery * m.pollWait())
+		left := m.left() // before the commit, which then includes the readers' last offsets
+		if err := m.commit(m.ctx, consumer); left || err != nil {
 			return err
-		}
-		if m.left() {
-			return nil
 		}
 		if over, err := m.over(); over || err != nil {
 			return err
@@ -68,11 +77,35 @@ func (m *member) assigned(_ context.Context, offsets map[string]map[int32]kgo.Of
 	for p, committed := range offsets[m.topic] {
 		r := m.ranges[p]
 		r.Partition = p
-		r.From = max(r.From, committed.EpochOffset().Offset)
-		m.start(r)
+		offset, skipped := committed.EpochOffset().Offset, int64(0)
+		if offset >= 0 && r.From < r.To {
+			skipped = max(r.From-offset, 0)
+		}
+		r.From = max(r.From, offset)
+		m.start(r, skipped)
 		offsets[m.topic][p] = kgo.NewOffset().At(r.From)
 	}
 	return offsets, nil
+}
+
+// checkCommitted fails if an offset of the group lies beyond its partition's end. The
+// group would then skip records that it has never seen.
+func (m *member) checkCommitted() error {
+	committed, _ := m.committed() // a new group may have no coordinator yet; joining reports lasting errors
+	partitions := slices.Sorted(maps.Keys(m.ranges))
+	ends, err := m.offsets(m.ctx, m.topic, partitions, latest)
+	if err != nil {
+		return m.explain(m.ctx, "list offsets of "+m.topic, err)
+	}
+	for _, p := range partitions {
+		if committed[p] > ends[p] {
+			return &Error{
+				Message: fmt.Sprintf("group %s is at offset %d of %s/%d, which ends at %d", m.name, committed[p], m.topic, p, ends[p]),
+				Hint:    "the topic may have been recreated: reset the group's offsets, or use a new group",
+			}
+		}
+	}
+	return nil
 }
 
 // revoked lets the readers of partitions that another member will read finish

@@ -72,6 +72,10 @@ func Partitions(ctx context.Context, cfg *config.Config, topic Topic, o Options)
 		}
 		err := read()
 		t.merge()
+		if err != nil && len(t.found.findings) > 0 { // no report follows, and a group has committed these records
+			first := t.found.findings[0]
+			err = fmt.Errorf("%w; findings before the failure: %d, the first at %s [%s]", err, len(t.found.findings)+t.found.omitted, first.Position.File, first.Rule)
+		}
 		return err
 	})
 }
@@ -83,7 +87,8 @@ func brokerSettings(cfg *config.Config) kafka.Settings {
 	}
 	t, s := cfg.Kafka.TLS, cfg.Kafka.SASL
 	return kafka.Settings{
-		TLS: t.Enabled, CA: cfg.Path(t.CA), Cert: cfg.Path(t.Cert), Key: cfg.Path(t.Key),
+		Properties: cfg.Path(cfg.Kafka.Properties),
+		TLS:        t.Enabled, CA: cfg.Path(t.CA), Cert: cfg.Path(t.Cert), Key: cfg.Path(t.Key),
 		Mechanism: s.Mechanism, User: s.User, Extensions: s.Extensions,
 		Password: kafka.Secret{Env: s.PasswordEnv, File: cfg.Path(s.PasswordFile)},
 		Token:    kafka.Secret{Env: s.TokenEnv, File: cfg.Path(s.TokenFile)},
@@ -183,7 +188,10 @@ func (t *topicRun) merge() {
 		}
 		tombstones += p.Tombstones()
 		if n := p.Silent(); n > 0 {
-			t.notes = append(t.notes, fmt.Sprintf("%s: the last %d offsets before %d have no records, possibly because of compaction", p.name, n, p.To))
+			t.notes = append(t.notes, fmt.Sprintf("%s: the last %d offsets before %d have no records, because the topic is compacted", p.name, n, p.To))
+		}
+		if p.Skipped > 0 {
+			t.notes = append(t.notes, fmt.Sprintf("%s: group %s skips %d offsets before %d, because of --from or retention", p.name, t.topic.Group, p.Skipped, p.From))
 		}
 		if p.Reached() < p.To {
 			t.notes = append(t.notes, fmt.Sprintf("%s was not read up to its end offset %d", p.name, p.To))
