@@ -90,6 +90,8 @@ func (g *glueServer) answer(operation string, r glueRequest) map[string]any {
 		return map[string]any{}
 	case operation == "GetSchema" && named:
 		return map[string]any{"LatestSchemaVersion": n, "Compatibility": "BACKWARD"}
+	case operation == "ListSchemaVersions" && named:
+		return map[string]any{"Schemas": g.versions}
 	}
 	for _, v := range g.versions {
 		if v["SchemaVersionId"] == r.SchemaVersionID || named && v["VersionNumber"] == r.SchemaVersionNumber.VersionNumber {
