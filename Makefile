@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test test-broker test-glue test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test test-broker test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -36,6 +36,9 @@ test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven 
 
 test-glue: ## the client of AWS Glue against moto, an emulator; pip brings it
 	@sh tests/cli/moto.sh
+
+test-registry: ## pull, check, push and validate against the empty, disposable registry at REGISTRY=http://127.0.0.1:PORT
+	cd tests && EVCTL_TEST_REGISTRY=$${REGISTRY:?name the registry} go test -count 1 -v -run TestJourney ./cli
 
 test-catalog: ## the lint catalogue against 130 libraries, which it downloads: minutes the first time
 	cd tests/catalog && go test -v .

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/sameschema"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -105,6 +106,9 @@ func (r *run) retirements(ctx context.Context, s *sides) ([]evctl.Finding, error
 		if err != nil {
 			return nil, err
 		}
+		if err := r.addRegistered(ctx, s, name, published); err != nil {
+			return nil, err
+		}
 		life := life(name, settings.Topic, declared, past)
 		life.Now, life.Succeeded = r.options.Now, succession(published)
 		found = append(found, dir.Retirements(name, settings, life)...)
@@ -155,6 +159,26 @@ func (r *run) publishedAt(ctx context.Context, s *sides, name string) (map[int]t
 		}
 	}
 	return out, nil
+}
+
+// addRegistered counts the versions that only the remote registry has published, as
+// after a pull. Their date is unknown, so it is today.
+func (r *run) addRegistered(ctx context.Context, s *sides, name string, published map[int]time.Time) error {
+	if s.remote == nil {
+		return nil
+	}
+	registered, err := s.remote.Versions(ctx, name)
+	if err != nil {
+		return err
+	}
+	versions, err := s.current.Versions(ctx, name)
+	for _, v := range versions {
+		isSame := func(other *evctl.Schema) bool { return sameschema.Same(ctx, v, other) }
+		if _, ok := published[v.Version]; !ok && slices.ContainsFunc(registered, isSame) {
+			published[v.Version] = r.options.Now
+		}
+	}
+	return err
 }
 
 // succession tells when the next version after one was published.

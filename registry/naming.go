@@ -1,15 +1,23 @@
 package registry
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/evctl/evctl/internal/subjectname"
+)
 
 // A Naming makes a remote registry's subject of ours: it holds {subject} once, as
 // in {subject}-value. Empty means that both have one name.
 type Naming string
 
-// Theirs returns the remote registry's name of a subject.
+// Theirs returns the remote registry's name of a subject. An escape such as _x002F_
+// stands for its character, and the ending ._exact keeps the template from applying.
 func (n Naming) Theirs(subject string) string {
+	if name, exact := strings.CutSuffix(subject, subjectname.Exact); exact {
+		return subjectname.Unescape(name)
+	}
 	before, after, _ := strings.Cut(string(n), "{subject}")
-	return before + subject + after
+	return before + subjectname.Unescape(subject) + after
 }
 
 // Ours is the inverse of Theirs; false for a name that does not fit.

@@ -3,8 +3,8 @@
 //
 // Call [Open]; the [Registry] is an evctl.Source. [Registry.Subjects] lists,
 // [Registry.Mode] tells the compatibility mode, [Registry.WouldRefuse] asks the
-// registry's own opinion of a new version. The package only reads: it
-// registers, changes and deletes nothing. Calls are repeated where that may
+// registry's own opinion of a new version. Only [Registry.Register]
+// writes, and nothing deletes. Calls are repeated where that may
 // help, answers are bounded, and an [*Error] says in one line why a registry
 // could not be asked.
 package confluent

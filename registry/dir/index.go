@@ -106,7 +106,7 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 // or else the first, which no later version can change.
 func (c *closure) oneVersionEach(files []string, format evctl.Format) (kept []string, pinned string) {
 	r := c.registry
-	for _, pin := range c.subject.pins[c.schema.Version] {
+	for _, pin := range c.subject.pinsOf(c.schema.Version) {
 		if s := r.subjects[pin.Subject]; s != nil && format == evctl.Avro && slices.Contains(files, s.files[pin.Version]) {
 			return []string{s.files[pin.Version]}, s.files[pin.Version]
 		}

@@ -59,6 +59,9 @@ func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref, at func() e
 	if target, err := c.bySchemaRef(raw); target != nil || err != nil {
 		return raw, target, err
 	}
+	if target, err := c.pinned(from, raw, ref.URI); target != nil || err != nil {
+		return ref.URI, target, err
+	}
 	byID := func(id string, everywhere bool) (*evctl.Schema, error) {
 		return c.byName(evctl.JSON, id, from, at, everywhere)
 	}

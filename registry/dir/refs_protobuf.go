@@ -45,6 +45,9 @@ var errNoImport = errors.New("no such file")
 // protoFile finds an import below the configured roots, the modules of the buf
 // workspace, the pattern's folder, or else anywhere that references may lead.
 func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, error) {
+	if target, err := c.pinned(from, name); target != nil || err != nil {
+		return target, err
+	}
 	if !fs.ValidPath(name) || strings.Contains(name, `\`) {
 		return nil, errOutside
 	}

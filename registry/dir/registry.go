@@ -56,7 +56,7 @@ type subject struct {
 
 	read      bool // the fields below are filled
 	Settings  Settings
-	pins      map[int][]evctl.SchemaRef // by version: references in subject.yaml
+	pins      map[int][]pin // by version: references in subject.yaml
 	versions  []*evctl.Schema
 	inherited []*evctl.Schema            // versions that another registry resolved
 	current   *evctl.Schema              // what a file edited in place says, without history

@@ -54,15 +54,8 @@ type settingsFile struct {
 	Deprecated  reasonText   `yaml:"deprecated"`
 	Sunset      dayText      `yaml:"sunset"`
 	Retired     []Retirement `yaml:"retired"`
-	// References lists, by version, the versions of other subjects that its Avro names mean.
-	References map[int][]refText `yaml:"references"`
-}
-
-type refText struct{ evctl.SchemaRef }
-
-func (r *refText) UnmarshalText(text []byte) (err error) {
-	r.SchemaRef, err = evctl.ParseSchemaRef(string(text))
-	return err
+	// References lists, by version, the versions of other subjects that its references mean.
+	References map[int][]pin `yaml:"references"`
 }
 
 type modeText struct{ *evctl.Mode }
@@ -120,7 +113,7 @@ func (r *reasonText) UnmarshalText(text []byte) error {
 }
 
 // readSettings reads subject.yaml. What is wrong with it is a finding.
-func readSettings(file string, text []byte, versions []int) (Settings, map[int][]evctl.SchemaRef, []evctl.Finding) {
+func readSettings(file string, text []byte, versions []int) (Settings, map[int][]pin, []evctl.Finding) {
 	doc, err := yamldoc.Parse(file, text)
 	if err != nil {
 		return Settings{}, nil, []evctl.Finding{invalidSettings(file, err)}
@@ -136,13 +129,7 @@ func readSettings(file string, text []byte, versions []int) (Settings, map[int][
 		Owner: raw.Owner, Topic: raw.Topic, Message: raw.Message, Encoding: string(raw.Encoding), Description: raw.Description,
 		Deprecated: string(raw.Deprecated), Mode: raw.Mode.Mode, Policy: evctl.Policy(raw.Policy), Closed: raw.Readers == "closed", Sunset: string(raw.Sunset), Retired: raw.Retired,
 	}
-	pins := map[int][]evctl.SchemaRef{}
-	for version, refs := range raw.References {
-		for _, ref := range refs {
-			pins[version] = append(pins[version], ref.SchemaRef)
-		}
-	}
-	return settings, pins, checkRetired(doc, raw.Retired, versions)
+	return settings, raw.References, checkRetired(doc, raw.Retired, versions)
 }
 
 func checkRetired(doc *yamldoc.Document, retired []Retirement, versions []int) []evctl.Finding {

@@ -86,7 +86,7 @@ func (c *client) call(ctx context.Context, operation string, in, out any) error 
 	}
 }
 
-// query makes one attempt. All operations only read, though by POST.
+// query makes one attempt. Every operation may be repeated.
 func (c *client) query(ctx context.Context, credentials aws.Credentials, operation string, body []byte, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -6,6 +6,6 @@
 // glue:GetRegistry, glue:GetSchema and glue:GetSchemaVersion, and makes fewer calls
 // with glue:ListSchemaVersions.
 //
-// It registers nothing, and cannot tell whether Glue would refuse a version: Glue
-// judges only those that it keeps.
+// Only [Registry.Register] writes. There is no dry run: Glue checks only the
+// versions that it keeps.
 package glue

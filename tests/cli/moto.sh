@@ -14,5 +14,5 @@ from moto.server import ThreadedMotoServer
 server = ThreadedMotoServer("127.0.0.1", port=0)
 server.start()
 os.environ["EVCTL_GLUE"] = "http://%s:%d" % server.get_host_and_port()
-raise SystemExit(subprocess.call(["go", "test", "-count=1", "-run", "Scripts/glue", "./cli"]))
+raise SystemExit(subprocess.call(["go", "test", "-count=1", "-run", "Scripts/glue|TestGluePush", "./cli"]))
 END

@@ -1,14 +1,17 @@
 # Installs evctl, fetches the history and the Go modules that it reads, and runs
-# evctl check, or evctl report if `report` names a folder.
+# evctl check, evctl report if `report` names a folder, or evctl registry push.
 name: evctl
 description: Check event contracts - schemas, envelopes, Go code and RFC rules - and show the event that breaks.
 inputs:
   args:
-    description: More arguments for evctl check, or for evctl report.
+    description: More arguments for the evctl command.
     default: ""
   report:
     description: The folder, relative to the workspace, for the dashboard; nothing is checked then.
     default: ""
+  push:
+    description: Run evctl registry push, which has a check of its own.
+    default: "false"
   working-directory:
     description: The folder that holds evctl.yaml.
     default: "."
@@ -24,7 +27,8 @@ runs:
         REF: ${{ github.action_ref }}
         RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases/download
       run: sh "$GITHUB_ACTION_PATH/download.sh" "$RELEASES" "$REF" "$RUNNER_TEMP/evctl-action"
-    - id: modules
+    - if: inputs.push != 'true'
+      id: modules
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       run: |
@@ -67,7 +71,12 @@ runs:
       env:
         OUTPUT: ${{ github.workspace }}/${{ inputs.report }}
       run: sh "$GITHUB_ACTION_PATH/report.sh" "$RUNNER_TEMP/evctl-action/evctl" "$OUTPUT" ${{ inputs.args }}
-    - if: inputs.report == ''
+    - if: inputs.push == 'true'
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      run: |
+        "$RUNNER_TEMP/evctl-action/evctl" registry push ${{ inputs.args }}
+    - if: inputs.report == '' && inputs.push != 'true'
       id: check
       shell: bash
       working-directory: ${{ inputs.working-directory }}

@@ -29,3 +29,26 @@ jobs:
           # secrets: it is compared with git alone, and the summary says so.
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
+
+  # Registers what was merged in the remote registry, once the repository variable
+  # EVCTL_PUSH is true. Limit the environment, which holds credentials that may
+  # write, to the default branch.
+  push:
+    if: github.event_name == 'push' && vars.EVCTL_PUSH == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    environment: evctl-registry
+    concurrency: evctl-push
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          ref: ${{ github.ref }} # the branch's tip, also in a job that waited or is run again
+      - uses: evctl/evctl/ci/templates/action@@EVCTL_REF@
+        with:
+          push: true
+        env:
+          EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
+          EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}

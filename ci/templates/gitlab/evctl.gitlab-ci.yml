@@ -62,6 +62,21 @@ evctl:
       junit: evctl-junit.xml
       codequality: evctl-codequality.json
 
+# Registers what was merged in the remote registry, once the variable EVCTL_PUSH is
+# true. Make the credentials that may write protected variables of this environment.
+evctl-push:
+  extends: .evctl
+  needs: []
+  environment: evctl-registry
+  resource_group: evctl-push
+  rules:
+    - if: $EVCTL_PUSH == "true" && $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  script:
+    # The branch's tip, also in a job that waited or is run again.
+    - git fetch --quiet origin "+refs/heads/$CI_DEFAULT_BRANCH:refs/remotes/origin/$CI_DEFAULT_BRANCH"
+    - git checkout --quiet -B "$CI_DEFAULT_BRANCH" "origin/$CI_DEFAULT_BRANCH"
+    - evctl registry push
+
 evctl-nightly:
   extends: .evctl
   rules:

@@ -17,8 +17,8 @@ import (
 // IsNotAsked reports whether an error means that a [DryRunner] could not submit a schema.
 func IsNotAsked(err error) bool { return errors.Is(err, confluent.ErrNotAsked) }
 
-// isUnknownFormat reports whether an error means that evctl cannot read a remote subject's format.
-func isUnknownFormat(err error) bool { return errors.Is(err, confluent.ErrUnknownFormat) }
+// IsUnknownFormat reports whether an error means that evctl cannot read a remote subject's format.
+func IsUnknownFormat(err error) bool { return errors.Is(err, confluent.ErrUnknownFormat) }
 
 // confluentBackend is any registry with the API of Confluent Schema Registry.
 type confluentBackend struct{}

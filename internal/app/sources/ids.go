@@ -57,7 +57,7 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 		return nil, err
 	}
 	remotes, err := p.remote.Versions(ctx, subject)
-	if isUnknownFormat(err) {
+	if IsUnknownFormat(err) {
 		return locals, nil
 	}
 	if err != nil {

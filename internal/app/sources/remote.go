@@ -37,6 +37,9 @@ type Remote interface {
 	// RemoteSubjects lists all subjects by the registry's own names, sorted, whether or
 	// not they fit the subject name template.
 	RemoteSubjects(ctx context.Context) ([]string, error)
+	// Register adds a version unless the subject has it, and returns its number or why the
+	// registry refuses it. mode is nil unless the subject is new.
+	Register(ctx context.Context, s *evctl.Schema, mode *evctl.Mode) (version int, refusal string, err error)
 	// byHeader returns the versions that a wire header identifies, and none for the
 	// header of another kind of registry.
 	byHeader(ctx context.Context, header wire.Name) ([]*evctl.Schema, error)

@@ -1,0 +1,58 @@
+package publish
+
+import (
+	"context"
+	"errors"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schemafile"
+)
+
+const mergeFirst = "only the default branch is registered: merge first, or use --dry-run"
+
+// Ready returns a usage error unless a remote registry is configured and, except for a
+// dry run, the work tree's schemas and policy are those of a commit of the default branch.
+func Ready(ctx context.Context, cfg *config.Config, dryRun bool) (err error) {
+	if _, err := openRemote(cfg); err != nil || dryRun {
+		return err
+	}
+	repo, err := git.Open(ctx, cfg.Root)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, repo.Close()) }()
+	base, err := repo.BaseRef(ctx)
+	if err != nil {
+		return err
+	}
+	if !base.OnIt {
+		return usage.Errorf(mergeFirst, "HEAD is not on the default branch, %s", base.Ref)
+	}
+	head, err := repo.Head(ctx)
+	if err != nil {
+		return err
+	}
+	if upstream, err := repo.Resolve(ctx, "origin/"+base.Branch); err == nil { // a repository may have no origin
+		if shared, err := repo.MergeBase(ctx, upstream); err != nil {
+			return err
+		} else if shared != head {
+			return usage.Errorf(mergeFirst, "HEAD has commits that origin/%s does not have", base.Branch)
+		}
+	}
+	changes, err := repo.Changed(ctx, head, false)
+	for _, c := range changes {
+		if affectsPush(cfg, c.Path) || c.Old != "" && affectsPush(cfg, c.Old) {
+			return usage.Errorf(mergeFirst, "%s has changes that are not committed", c.Path)
+		}
+	}
+	return err
+}
+
+// affectsPush reports whether a file could be a schema or a part of the policy.
+func affectsPush(cfg *config.Config, file string) bool {
+	_, schema := schemafile.FormatOf(file)
+	return schema || discover.NamesVersion(file) || discover.OwnName(file) != "" || file == cfg.File
+}

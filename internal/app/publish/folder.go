@@ -1,0 +1,151 @@
+package publish
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/yamldoc"
+)
+
+const settingsName = "subject.yaml"
+
+// A folder is the files that a pull adds to a subject, or replaces: subject.yaml.
+type folder struct {
+	name     string
+	files    []file
+	versions int
+	summary  string
+}
+
+type file struct {
+	name    string
+	text    []byte
+	replace bool
+}
+
+func (p *puller) folderOf(ctx context.Context, s *pulled) (folder, error) {
+	f := folder{name: s.name, versions: len(s.added)}
+	name := p.local.SettingsPosition(s.name, "mode").File
+	if discover.OwnName(name) != settingsName {
+		name = path.Join(p.root(), s.name, settingsName)
+	}
+	before, err := os.ReadFile(filepath.Join(p.cfg.Root, filepath.FromSlash(name)))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) { // writeFolders names a file in the way
+		return f, err
+	}
+	settings := string(before)
+	var changes []string
+	for _, v := range s.added {
+		number := s.numbers[v.Version]
+		f.files = append(f.files, file{name: strconv.Itoa(number) + v.Format.Ext(), text: readable(v)})
+	}
+	if len(s.added) > 0 {
+		changes = append(changes, countVersions(len(s.added)))
+	}
+	mode := modeOf(p.cfg, p.local, s.name)
+	if s.mode != nil && (*s.mode != mode || len(before) == 0 && len(s.added) == len(s.versions)) {
+		mode, settings = *s.mode, setKey(settings, "mode", s.mode.String())
+		changes = append(changes, "mode "+mode.String())
+	}
+	for _, v := range s.added {
+		pins, err := p.pins(v)
+		if err != nil {
+			return f, err
+		}
+		if len(pins) > 0 {
+			settings = addEntry(settings, "references", fmt.Sprintf("%d: [%s]", s.numbers[v.Version], strings.Join(pins, ", ")), "")
+		}
+	}
+	broken, err := p.brokenVersions(ctx, s, mode)
+	if err != nil {
+		return f, err
+	}
+	if len(broken) > 0 {
+		list := strings.ReplaceAll(fmt.Sprint(broken), " ", ", ")
+		evidence := fmt.Sprintf("the registry had accepted version %d of %s before it was pulled", s.versions[len(s.versions)-1].Version, s.theirs)
+		settings = addEntry(settings, "retired", fmt.Sprintf("{versions: %s, reason: %q, evidence: %q}", list, "a later version is incompatible", evidence), "- ")
+		changes = append(changes, "retired "+list+", which the latest version breaks")
+	}
+	if settings != string(before) {
+		if _, err := yamldoc.Parse(name, []byte(settings)); err != nil {
+			return f, usage.Errorf("correct the file, or write it in block style", "cannot add to %s: %v", name, err)
+		}
+		f.files = append(f.files, file{path.Base(name), []byte(settings), true})
+	}
+	f.summary = strings.Join(changes, ", ")
+	return f, nil
+}
+
+// pins returns the entries of references in subject.yaml for a version.
+func (p *puller) pins(v *evctl.Schema) ([]string, error) {
+	var pins []string
+	for _, name := range slices.Sorted(maps.Keys(v.Refs)) {
+		theirs, version := origin(v.Refs[name])
+		target := p.subjects[theirs]
+		if target == nil || target.numbers[version] == 0 {
+			return nil, fmt.Errorf("version %d refers to version %d of %s, which is deleted or cannot be added to the repository", v.Version, version, theirs)
+		}
+		pins = append(pins, strconv.Quote(fmt.Sprintf("%s=%s@%d", name, target.name, target.numbers[version])))
+	}
+	return pins, nil
+}
+
+// brokenVersions returns the local numbers of the versions that an added latest version
+// is incompatible with. The registry accepted it under an earlier mode or other rules;
+// unless they are retired, no check of the subject could pass again.
+func (p *puller) brokenVersions(ctx context.Context, s *pulled, mode evctl.Mode) (broken []int, err error) {
+	if len(s.added) == 0 {
+		return nil, nil
+	}
+	settings := p.local.Settings(s.name)
+	settings.Mode = &mode
+	q := decide.NewQuestion(p.cfg, s.name, settings)
+	q.New = s.added[len(s.added)-1]
+	decider := compat.New()
+	for _, old := range slices.Backward(s.versions[:len(s.versions)-1]) {
+		number := s.numbers[old.Version]
+		if number == 0 || settings.IsRetired(number) {
+			continue
+		}
+		q.Old = []*evctl.Schema{old}
+		answer, err := q.Ask(ctx, decider)
+		if err != nil {
+			return nil, err
+		}
+		if answer.Verdict == evctl.Incompatible && decide.HasError(answer.Findings) {
+			broken = append(broken, number)
+		} else if !mode.All {
+			break
+		}
+	}
+	slices.Sort(broken)
+	return slices.Compact(broken), nil
+}
+
+// readable returns a version's text as a file that a review can show: registries
+// store JSON on one line.
+func readable(v *evctl.Schema) []byte {
+	text := bytes.TrimSpace(v.Text)
+	var indented bytes.Buffer
+	if v.Format != evctl.Protobuf && !bytes.Contains(text, []byte("\n")) && json.Indent(&indented, text, "", "  ") == nil {
+		text = indented.Bytes()
+	}
+	return slices.Concat(text, []byte("\n"))
+}

@@ -1,0 +1,72 @@
+// Package publish copies versions between the repository and a remote registry:
+// [Pull] writes the registry's into the embedded layout, and [Push] registers the
+// repository's. Both match versions by content, never by number, so either may be
+// repeated.
+package publish
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/sameschema"
+)
+
+// parallelSubjects limits how many subjects are read at a time.
+const parallelSubjects = 8
+
+// Progress is told what is being done. It must be safe for concurrent use.
+type Progress func(status string)
+
+func openRemote(cfg *config.Config) (sources.Remote, error) {
+	remote, err := sources.OpenRemote(cfg.Registry)
+	if remote == nil && err == nil {
+		err = usage.Errorf("set registry.url or registry.glue in evctl.yaml", "no remote registry is configured")
+	}
+	return remote, err
+}
+
+// readEach calls read for the index of each subject, in parallel.
+func readEach(ctx context.Context, subjects []string, progress Progress, read func(ctx context.Context, i int) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelSubjects)
+	for i, subject := range subjects {
+		group.Go(func() error {
+			progress(fmt.Sprintf("reading subject %d of %d", i+1, len(subjects)))
+			if err := read(ctx, i); err != nil {
+				return fmt.Errorf("%s: %w", subject, err)
+			}
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+// A matcher finds versions by content. It computes each digest once, and is safe for concurrent use.
+type matcher struct{ keys sync.Map }
+
+func (m *matcher) key(ctx context.Context, s *evctl.Schema) sameschema.Digest {
+	key, ok := m.keys.Load(s)
+	if !ok {
+		key = sameschema.Key(ctx, s)
+		m.keys.Store(s, key)
+	}
+	return key.(sameschema.Digest)
+}
+
+// find returns the newest of the versions that is the same schema as s, or nil.
+func (m *matcher) find(ctx context.Context, versions []*evctl.Schema, s *evctl.Schema) *evctl.Schema {
+	for _, v := range slices.Backward(versions) {
+		if m.key(ctx, v) == m.key(ctx, s) {
+			return v
+		}
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// A slowGlue holds one subject, a, whose later versions are PENDING when first read.
+// A definition with a field named refused then fails, and one write meets a conflict.
+type slowGlue struct {
+	sync.Mutex
+	mode     string
+	versions []map[string]any
+	busy     bool
+}
+
+func (g *slowGlue) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	g.Lock()
+	defer g.Unlock()
+	var request struct {
+		glueRequest
+		Compatibility string
+	}
+	json.NewDecoder(r.Body).Decode(&request)
+	answer := g.answer(strings.TrimPrefix(r.Header.Get("X-Amz-Target"), "AWSGlue."), request.glueRequest, request.Compatibility)
+	if code, failed := answer.(string); failed {
+		w.WriteHeader(http.StatusBadRequest)
+		answer = map[string]any{"__type": code}
+	}
+	json.NewEncoder(w).Encode(answer)
+}
+
+// answer returns a response, or the code of an error.
+func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
+	at := slices.IndexFunc(g.versions, func(v map[string]any) bool {
+		return v["SchemaDefinition"] == r.SchemaDefinition || v["SchemaVersionId"] == r.SchemaVersionID || v["VersionNumber"] == r.SchemaVersionNumber.VersionNumber
+	})
+	switch n := len(g.versions); {
+	case operation == "GetRegistry", operation == "CreateRegistry":
+		return struct{}{}
+	case operation == "ListSchemas":
+		return map[string]any{"Schemas": []any{map[string]any{"SchemaName": "a-value"}}}
+	case r.SchemaID.SchemaName != "" && r.SchemaID.SchemaName != "a-value":
+		return "EntityNotFoundException"
+	case operation == "CreateSchema" && n > 0:
+		return "AlreadyExistsException"
+	case operation == "RegisterSchemaVersion" && !g.busy:
+		g.busy = true
+		return "ConcurrentModificationException"
+	case at >= 0:
+		v := g.versions[at]
+		if v["Status"] = "AVAILABLE"; strings.Contains(v["SchemaDefinition"].(string), "refused") {
+			v["Status"] = "FAILURE"
+		}
+		return v
+	case r.SchemaDefinition != "":
+		if n == 0 {
+			g.mode = mode
+		}
+		g.versions = append(g.versions, map[string]any{
+			"SchemaArn": "arn:aws:glue:eu-west-1:1:schema/pushed/a-value", "SchemaVersionId": fmt.Sprint("id-", n),
+			"VersionNumber": n + 1, "SchemaDefinition": r.SchemaDefinition, "DataFormat": "AVRO", "Status": "PENDING",
+		})
+		return g.versions[n]
+	case operation == "GetSchema" && n > 0:
+		return map[string]any{"LatestSchemaVersion": n, "Compatibility": g.mode}
+	case operation == "ListSchemaVersions" && n > 0:
+		return map[string]any{"Schemas": g.versions}
+	}
+	return "EntityNotFoundException"
+}
+
+// TestGluePush uses the emulator that EVCTL_GLUE names, as under make test-glue.
+func TestGluePush(t *testing.T) {
+	t.Parallel()
+	endpoint := os.Getenv("EVCTL_GLUE")
+	emulated := endpoint != ""
+	if !emulated {
+		server := httptest.NewServer(&slowGlue{})
+		defer server.Close()
+		endpoint = server.URL
+	}
+	w := newRepository(t, "glue: {registry: pushed, region: eu-west-1}")
+	w.env = append(w.env, "AWS_ENDPOINT_URL="+endpoint, "AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY="+password)
+	request, err := http.NewRequest(http.MethodPost, endpoint, strings.NewReader(`{"RegistryName":"pushed"}`))
+	w.must(err)
+	request.Header = http.Header{"X-Amz-Target": {"AWSGlue.CreateRegistry"}, "Content-Type": {"application/x-amz-json-1.1"},
+		"Authorization": {"AWS4-HMAC-SHA256 Credential=id/20260101/eu-west-1/glue/aws4_request, SignedHeaders=host, Signature=0"}}
+	response, err := http.DefaultClient.Do(request)
+	w.must(err)
+	response.Body.Close()
+
+	w.write("schemas/events/a/1.avsc", avroRecord("A"))
+	w.write("schemas/events/a/2.avsc", avroRecord("A", "x"))
+	w.commit()
+	if emulated {
+		w.run(0, "evctl registry push", `2.avsc as version 2 of a-value`)
+	} else {
+		w.run(0, "evctl registry push & evctl registry push && wait $!", `2.avsc as version 2 of a-value`)
+	}
+	w.run(0, "evctl registry push", `nothing to register`)
+	w.clean("--all")
+	if emulated { // moto neither lists schemas nor checks compatibility
+		return
+	}
+	w.run(0, "rm -r schemas && evctl registry pull", `a: 2 versions, mode FULL_ALL`)
+	w.run(0, "git clean -qfd && git checkout -q .")
+	w.write("schemas/events/a/3.avsc", avroRecord("A", "x", "refused"))
+	w.commit()
+	w.run(1, "evctl registry push", `3.avsc in a-value.*FAILURE`)
+	w.write("schemas/events/b/1.avsc", avroRecord("B", "a:acme.A"))
+	w.write("schemas/events/b/subject.yaml", "references: {1: [a@1]}\n")
+	w.commit()
+	w.run(2, "evctl registry push", `Glue has no references`)
+}
