@@ -12,7 +12,9 @@ type remote = sources.Remote
 
 func layoutOf(cfg *config.Config) dir.Layout { return sources.Layout(cfg) }
 
-func openRemote(c config.Registry) (remote, error) { return public(sources.OpenRemote(c)) }
+func openRemote(c config.Registry, locals ...*dir.Registry) (remote, error) {
+	return public(sources.OpenRemote(c, locals...))
+}
 
 func hosts(c config.Registry) string { return sources.Host(c) }
 

@@ -98,7 +98,7 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 			return nil, err
 		}
 		base.base, base.git, base.current = current, s.git, current
-		base.published, base.remote, base.joined = s.published, s.remote, s.joined
+		base.published, base.remote = s.published, s.remote
 		if s.git != nil {
 			current.Follow(s.current, r.scope.moves())
 			current.Continue(s.git)

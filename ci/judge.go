@@ -12,7 +12,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/protobuf"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -30,6 +29,8 @@ type judged struct {
 	// introduced holds the fingerprints that the change causes although their version
 	// numbers may be those of an older finding: see markIntroduced.
 	introduced []string
+	remote     []*evctl.Schema // the remote registry's versions
+	known      []*evctl.Schema // git's, and the new ones that the remote registry has
 }
 
 // passed is a version that passes, and what a reader that rejects unknown
@@ -72,7 +73,7 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 }
 
 func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.Declared, j *judged) error {
-	history, err := decide.History(ctx, s.git, s.published, j.subject)
+	history, err := s.git.States(ctx, j.subject)
 	if err != nil {
 		return err
 	}
@@ -80,7 +81,16 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	if err != nil {
 		return err
 	}
+	if j.known = decide.Schemas(history); s.remote != nil {
+		if j.remote, err = s.remote.Versions(ctx, j.subject); err != nil {
+			return err
+		}
+	}
 	settings := r.settings(s, j)
+	// A retired number means git's version, and the registry's only if git has none.
+	remote := retire(j.remote, func(version int) bool {
+		return settings.IsRetired(version) && !slices.ContainsFunc(now, func(v dir.State) bool { return v.Version == version })
+	})
 	q := decide.NewQuestion(r.config, j.subject, settings)
 	q.Consumers, q.History = declared.Readers(j.subject), true
 	inPlace := s.current.InPlace(j.subject)
@@ -97,7 +107,10 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	q.ListStrict = fresh || s.remote != nil // a registry may refuse what only strict readers reject
 	for _, q.New = range candidates {
 		if r.underBase && len(q.Old) > 0 {
-			q.New = withMessage(ctx, q.New, q.Old[len(q.Old)-1].Message)
+			q.New = decide.WithMessage(ctx, q.New, q.Old[len(q.Old)-1].Message)
+		}
+		if q.JoinRemote(ctx, remote) && fresh {
+			j.known = append(j.known, q.New)
 		}
 		answer, err := r.ask(ctx, q)
 		if err != nil {
@@ -122,26 +135,10 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	return r.judgeMovedTypes(ctx, s, declared, j)
 }
 
-// withMessage returns a Protobuf version as standing for a message, unless the
-// version no longer declares that message.
-func withMessage(ctx context.Context, v *evctl.Schema, message string) *evctl.Schema {
-	if v.Format != evctl.Protobuf || v.Message == message {
-		return v
-	}
-	other := *v
-	other.Message = message
-	if file, err := protobuf.Compile(ctx, &other); err == nil {
-		if _, declared := file.Subject(); declared {
-			return &other
-		}
-	}
-	return v
-}
-
 func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error) {
 	answer, err := q.Ask(ctx, r.decider)
 	if err == nil && r.options.WholeEvents {
-		decide.Enclose(answer.Findings, q.Old, q.New)
+		decide.Enclose(answer.Findings, slices.Concat(q.Old, q.Remote), q.New)
 	}
 	return answer, err
 }
@@ -153,7 +150,7 @@ func (r *run) markIntroduced(ctx context.Context, q decide.Question, j *judged) 
 	if last < 1 || !slices.ContainsFunc(q.Old[:last], func(s *evctl.Schema) bool { return s.Version == q.Old[last].Version }) {
 		return nil
 	}
-	q.Old, q.ListStrict = q.Old[last:], false
+	q.Old, q.Remote, q.ListStrict = q.Old[last:], nil, false
 	answer, err := q.Ask(ctx, r.decider)
 	for _, f := range answer.Findings {
 		if f.Old != nil || len(f.Breaks) > 0 {
@@ -173,7 +170,7 @@ func (j *judged) add(q decide.Question, answer decide.Answer, fresh bool) {
 	if answer.Cached {
 		j.cached++
 	}
-	for _, old := range q.Old {
+	for _, old := range slices.Concat(q.Old, q.Remote) {
 		if !old.Retired && len(q.Mode.Directions()) > 0 && answer.Verdict != evctl.Invalid {
 			j.versions++
 		}

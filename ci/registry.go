@@ -2,6 +2,7 @@ package ci
 
 import (
 	"context"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/registry/dir"
@@ -13,7 +14,7 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	if !r.selected.family("registry") {
 		return nil, nil
 	}
-	found, err := dir.Compare(ctx, s.base, s.published, s.current, r.defaults, s.subjects...)
+	found, err := dir.Compare(ctx, s.base, s.git, s.current, r.defaults, s.subjects...)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +37,11 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 		return found, nil
 	}
 	said, err := r.askRemote(ctx, s, verdicts)
-	return append(found, said...), err
+	if err != nil {
+		return nil, err
+	}
+	unknown, err := r.unregistered(ctx, s, verdicts)
+	return slices.Concat(found, said, unknown), err
 }
 
 // mode is what a subject is judged by.

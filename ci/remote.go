@@ -1,15 +1,20 @@
 package ci
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/sameschema"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -23,11 +28,8 @@ func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evc
 	var found []evctl.Finding
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelRequests)
-	for _, subject := range s.looksAt() {
-		q := inquiry{sides: s, subject: subject, ours: r.mode(s, subject)}
-		if i := slices.IndexFunc(verdicts, func(v judged) bool { return v.subject == subject }); i >= 0 {
-			q.passed = verdicts[i].passed
-		}
+	for _, v := range verdicts {
+		q := inquiry{sides: s, judged: v, ours: r.mode(s, v.subject)}
 		group.Go(func() error {
 			err := q.ask(ctx)
 			mu.Lock()
@@ -45,15 +47,17 @@ func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evc
 // An inquiry holds the remote queries for one subject and their results.
 type inquiry struct {
 	sides    *sides
-	subject  string
+	judged   judged
 	ours     evctl.Mode
-	passed   []passed
 	findings []evctl.Finding
 	notes    []string
 }
 
 func (q *inquiry) ask(ctx context.Context) error {
-	drift, err := q.sides.joined.Drift(ctx, q.subject)
+	if len(q.judged.remote) == 0 {
+		return nil // see unregistered
+	}
+	drift, err := registry.Join(loaded(q.judged.known), loaded(q.judged.remote)).Drift(ctx, q.judged.subject)
 	if err != nil {
 		return err
 	}
@@ -65,8 +69,15 @@ func (q *inquiry) ask(ctx context.Context) error {
 	if !ok {
 		return nil
 	}
-	for _, p := range q.passed {
-		refused, reason, err := checker.WouldRefuse(ctx, q.subject, p.schema)
+	for _, p := range q.judged.passed {
+		if findSame(ctx, q.judged.remote, p.schema) != nil {
+			continue
+		}
+		submitted, err := q.withRemoteRefs(ctx, p.schema)
+		if err != nil {
+			return err
+		}
+		refused, reason, err := checker.WouldRefuse(ctx, q.judged.subject, submitted)
 		switch {
 		case sources.IsNotAsked(err):
 			q.notes = append(q.notes, err.Error())
@@ -79,20 +90,68 @@ func (q *inquiry) ask(ctx context.Context) error {
 	return nil
 }
 
+// withRemoteRefs returns a schema whose references have the remote registry's version
+// numbers, and the names that its text uses. A reference that the registry lacks has no subject.
+func (q *inquiry) withRemoteRefs(ctx context.Context, s *evctl.Schema) (*evctl.Schema, error) {
+	written := map[string]string{}
+	if doc, err := jsondoc.Parse(s.File, s.Text); s.Format == evctl.JSON && err == nil {
+		for _, ref := range jsonschema.Refs(doc, s.BaseURI()) {
+			written[ref.URI], _, _ = strings.Cut(ref.Raw, "#")
+		}
+	}
+	out := *s
+	out.Refs = map[string]*evctl.Schema{}
+	for name, ref := range s.Refs {
+		target := *ref
+		target.SchemaRef, target.Refs = evctl.SchemaRef{}, s.Refs
+		if subject, _ := q.sides.current.SubjectOf(ref.File); subject != "" {
+			versions, err := q.sides.remote.Versions(ctx, subject)
+			if err != nil {
+				return nil, err
+			}
+			if same := findSame(ctx, versions, &target); same != nil {
+				target.SchemaRef = same.SchemaRef
+			}
+		}
+		out.Refs[cmp.Or(written[name], name)] = &target
+	}
+	return &out, nil
+}
+
+// findSame returns the version with the content of s, or nil.
+func findSame(ctx context.Context, versions []*evctl.Schema, s *evctl.Schema) *evctl.Schema {
+	key := sameschema.Key(ctx, s)
+	for _, v := range slices.Backward(versions) {
+		if sameschema.Key(ctx, v) == key {
+			return v
+		}
+	}
+	return nil
+}
+
+// loaded is the versions of one subject as a source for Drift, which never calls Get.
+type loaded []*evctl.Schema
+
+func (l loaded) Versions(context.Context, string) ([]*evctl.Schema, error) { return l, nil }
+
+func (loaded) Get(context.Context, evctl.SchemaRef) (*evctl.Schema, error) {
+	return nil, evctl.ErrNotFound
+}
+
 func (q *inquiry) askMode(ctx context.Context) error {
-	theirs, word, err := q.sides.remote.Mode(ctx, q.subject)
+	theirs, word, err := q.sides.remote.Mode(ctx, q.judged.subject)
 	switch {
 	case sources.IsNoMode(err):
 		return nil
 	case err != nil && word != "":
-		q.notes = append(q.notes, fmt.Sprintf("the registry has a mode for %s that evctl does not know: %s", q.subject, word))
+		q.notes = append(q.notes, fmt.Sprintf("the registry has a mode for %s that evctl does not know: %s", q.judged.subject, word))
 		return nil
 	case err != nil:
 		return err
 	}
-	at := q.sides.current.SettingsPosition(q.subject, "mode")
-	q.findings = append(q.findings, registry.ModeDrift(q.subject, at, q.ours, theirs, word)...)
-	notes, err := sources.CheckpointNote(ctx, q.sides.remote, q.subject, word)
+	at := q.sides.current.SettingsPosition(q.judged.subject, "mode")
+	q.findings = append(q.findings, registry.ModeDrift(q.judged.subject, at, q.ours, theirs, word)...)
+	notes, err := sources.CheckpointNote(ctx, q.sides.remote, q.judged.subject, word)
 	q.notes = append(q.notes, notes...)
 	return err
 }

@@ -24,8 +24,7 @@ type sides struct {
 	base      *dir.Registry // where the change started
 	git       *dir.Registry // what the base branch publishes; nil if the change touches no schema
 	published evctl.Source  // that, joined with the remote registry if it is asked
-	joined    *registry.Joined
-	remote    remote // nil if it is not asked
+	remote    remote        // nil if it is not asked
 	current   *dir.Registry
 	files     fs.FS               // of the current side
 	moved     *movedTypes         // nil if no Protobuf message changed its file
@@ -144,7 +143,7 @@ func (r *run) couldBeSchema(file string) bool {
 // join adds the remote registry to what is published, if there is one and it
 // may be asked.
 func (r *run) join(s *sides) error {
-	remote, err := openRemote(r.config.Registry)
+	remote, err := openRemote(r.config.Registry, s.git, s.current)
 	if remote == nil || err != nil {
 		return err
 	}
@@ -157,8 +156,7 @@ func (r *run) join(s *sides) error {
 		r.notes = append(r.notes, fmt.Sprintf("compared with git only: %s skips the registry %s", flag, hosts(r.config.Registry)))
 		return nil
 	}
-	s.remote, s.joined = remote, registry.Join(s.git, remote)
-	s.published = s.joined
+	s.remote, s.published = remote, registry.Join(s.git, remote)
 	return nil
 }
 

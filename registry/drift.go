@@ -3,24 +3,19 @@ package registry
 import (
 	"context"
 	"fmt"
-
-	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protodesc"
-	"google.golang.org/protobuf/types/descriptorpb"
+	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/sameschema"
 	"github.com/evctl/evctl/registry/rules"
 )
 
-// Drift returns where git and the remote registry disagree on a subject:
+// Drift returns the versions that the remote registry has after the last one that git
+// has too, or its latest if they share none. Versions are matched by content.
 //
-//   - another canonical form under one number is an error;
-//   - a version that only the remote registry has is a warning: somebody
-//     registered it directly;
-//   - a version that only git has is a warning if the registry has newer ones;
-//     else it waits to be registered, which is no drift. A subject that the
-//     registry does not know at all waits as a whole.
+// Each is a warning: somebody registered it directly. It is an error if both sides
+// numbered alike until then and git has other content under its number. Older versions
+// that one side lacks, and versions that wait to be registered, are no drift.
 //
 // Findings point at git's file, or at its newest one.
 func (j *Joined) Drift(ctx context.Context, subject string) ([]evctl.Finding, error) {
@@ -32,49 +27,32 @@ func (j *Joined) Drift(ctx context.Context, subject string) ([]evctl.Finding, er
 	if err != nil || len(git) == 0 || len(remote) == 0 {
 		return nil, err
 	}
+	inGit := map[sameschema.Digest]int{}
+	for i, v := range git {
+		inGit[sameschema.Key(ctx, v)] = i
+	}
+	ahead := remote[len(remote)-1:]
+	var pending []*evctl.Schema // git's later versions, if the numbers agreed before them
+	for i, v := range slices.Backward(remote) {
+		if at, shared := inGit[sameschema.Key(ctx, v)]; shared {
+			if ahead = remote[i+1:]; git[at].Version == v.Version {
+				pending = git[at+1:]
+			}
+			break
+		}
+	}
 	var findings []evctl.Finding
-	report := func(severity evctl.Severity, file string, version int, format string, args ...any) {
-		f := rules.Drift.At(evctl.Position{File: file}, format, args...)
-		f.Severity, f.Subject, f.Key = severity, subject, fmt.Sprint(version)
+	for _, v := range ahead {
+		f := rules.Drift.At(evctl.Position{File: git[len(git)-1].File}, "version %d of %s is in the registry but not in git", v.Version, subject)
+		f.Severity = evctl.Warning
+		if other := find(pending, v.Version); other != nil {
+			f = rules.Drift.At(evctl.Position{File: other.File}, "version %d of %s differs between git and the registry", v.Version, subject)
+		}
+		f.Subject, f.Key = subject, fmt.Sprint(v.Version)
 		findings = append(findings, f)
-	}
-	newest := remote[len(remote)-1].Version
-	for _, v := range git {
-		switch other := find(remote, v.Version); {
-		case other == nil && v.Version < newest:
-			report(evctl.Warning, v.File, v.Version, "version %d of %s is in git but not in the registry, whose latest version is %d", v.Version, subject, newest)
-		case other != nil && !agree(ctx, v, other):
-			report(rules.Drift.Severity, v.File, v.Version, "version %d of %s differs between git and the registry", v.Version, subject)
-		}
-	}
-	for _, v := range remote {
-		if find(git, v.Version) == nil {
-			report(evctl.Warning, git[len(git)-1].File, v.Version, "version %d of %s is in the registry but not in git", v.Version, subject)
-		}
 	}
 	evctl.SortFindings(findings)
 	return findings, nil
-}
-
-// agree reports whether two schemas say the same, also if a registry has
-// printed one of them anew, as Confluent's does with Protobuf.
-func agree(ctx context.Context, a, b *evctl.Schema) bool {
-	if Same(a, b) {
-		return true
-	}
-	if a.Format != evctl.Protobuf || b.Format != evctl.Protobuf {
-		return false
-	}
-	one, err := protobuf.Compile(ctx, a)
-	other, otherErr := protobuf.Compile(ctx, b)
-	return err == nil && otherErr == nil && proto.Equal(descriptor(one), descriptor(other))
-}
-
-// descriptor describes a file without its place.
-func descriptor(f *protobuf.File) *descriptorpb.FileDescriptorProto {
-	d := protodesc.ToFileDescriptorProto(f.FileDescriptor)
-	d.Name, d.SourceCodeInfo = nil, nil
-	return d
 }
 
 // Looser reports whether mode a asks for less than mode b in some direction.

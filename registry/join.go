@@ -13,8 +13,8 @@ type Joined struct{ git, remote evctl.Source }
 
 var _ evctl.Source = (*Joined)(nil)
 
-// Join returns the union of two sources. Where both have a version, git's copy
-// is taken: it has positions. Versions that only one has count as published.
+// Join returns the union of two sources, to look up version numbers: where both have
+// a number, git's version is taken. [Joined.Drift] matches versions by content.
 func Join(git, remote evctl.Source) *Joined { return &Joined{git, remote} }
 
 // Versions returns the versions of either source, ascending.

@@ -27,3 +27,9 @@ func (n Naming) Ours(theirs string) (string, bool) {
 	name, ends := strings.CutSuffix(name, after)
 	return name, begins && ends && name != ""
 }
+
+// A Namer maps subjects to a remote registry's names and back, where a [Naming] cannot.
+type Namer interface {
+	Theirs(subject string) string
+	Ours(theirs string) (subject string, ok bool)
+}

@@ -53,8 +53,8 @@ func (c *Config) checkRegistry() error {
 		}
 	}
 	switch {
-	case r.SubjectName != "" && strings.Count(r.SubjectName, "{subject}") != 1:
-		return c.errorAt([]any{"registry", "subject-name"}, "%q must contain {subject} exactly once", r.SubjectName)
+	case r.SubjectName != "" && !isNameTemplate(r.SubjectName):
+		return c.errorAt([]any{"registry", "subject-name"}, "%q must contain {subject} exactly once, or {topic} or {record}, and no other placeholder", r.SubjectName)
 	case r.URL != "" && r.Glue != Glue{}:
 		return c.errorAt([]any{"registry", "glue"}, "url and glue are both set: keep one")
 	case r.Glue != Glue{} && r.Glue.Registry == "" && r.Name == "":
@@ -199,4 +199,13 @@ func (c *Config) exists(fsys fs.FS, file string) bool {
 	}
 	_, err := os.Stat(c.Path(file))
 	return err == nil
+}
+
+// isNameTemplate reports whether a text has known placeholders only, each at most once.
+func isNameTemplate(template string) bool {
+	rest := template
+	for _, placeholder := range []string{"{subject}", "{topic}", "{record}"} {
+		rest = strings.Replace(rest, placeholder, "", 1)
+	}
+	return rest != template && !strings.ContainsAny(rest, "{}")
 }

@@ -12,11 +12,13 @@ import (
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/escape"
 )
 
 func newInit(a *app) *cobra.Command {
 	var dryRun bool
+	var url string
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Set up evctl in a repository: configuration, hook, workflow",
@@ -24,13 +26,14 @@ func newInit(a *app) *cobra.Command {
 and run evctl check --all with that configuration. Existing files are not changed.`,
 		Example: "  evctl init --dry-run\n  evctl init",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun, url) },
 	}
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the files that would be written, without writing them")
+	c.Flags().StringVar(&url, "registry", "", "add the Confluent-compatible registry at this `URL`, and detect its subject name strategy")
 	return c
 }
 
-func (a *app) adopt(ctx context.Context, dryRun bool) error {
+func (a *app) adopt(ctx context.Context, dryRun bool, url string) error {
 	survey, err := adopt.Look(ctx, a.workDir())
 	if err != nil {
 		return err
@@ -40,6 +43,16 @@ func (a *app) adopt(ctx context.Context, dryRun bool) error {
 		escape.Linef(a.stdout, "  %s", line)
 	}
 	plan := survey.Plan(pinned())
+	if url != "" {
+		if survey.ConfigFile != "" {
+			return usage.Errorf("set registry.url there; evctl check --all then names the subject name strategy", "--registry: %s exists already", survey.ConfigFile)
+		}
+		var found string
+		if plan.Files[0].Text, found, err = sources.Connect(ctx, survey.Root, plan.Files[0].Text, url); err != nil {
+			return err
+		}
+		escape.Linef(a.stdout, "  %s", found)
+	}
 	if dryRun {
 		a.printFiles("would write:", plan.Files)
 	} else {

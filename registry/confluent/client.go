@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evctl/evctl/registry"
 	"github.com/twmb/franz-go/pkg/sr"
 )
 
@@ -33,7 +34,9 @@ type Config struct {
 	// SubjectTemplate makes the registry's subject of ours: "{subject}-value".
 	// Empty means that both have one name.
 	SubjectTemplate string
-	Timeout         time.Duration // of one attempt; 5 seconds if zero
+	// Namer replaces SubjectTemplate if it is set.
+	Namer   registry.Namer
+	Timeout time.Duration // of one attempt; 5 seconds if zero
 
 	User, Password string // basic authentication
 	Token          string // or a bearer token

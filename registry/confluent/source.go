@@ -251,7 +251,7 @@ func (r *Registry) schema(a *answer) (*evctl.Schema, error) {
 
 // theirs returns the registry's name of a subject.
 func (r *Registry) theirs(subject string) (string, error) {
-	subject = registry.Naming(r.config.SubjectTemplate).Theirs(subject)
+	subject = r.namer().Theirs(subject)
 	return subject, checkSubject(subject)
 }
 
@@ -265,5 +265,12 @@ func checkSubject(subject string) error {
 }
 
 func (r *Registry) ours(theirs string) (string, bool) {
-	return registry.Naming(r.config.SubjectTemplate).Ours(theirs)
+	return r.namer().Ours(theirs)
+}
+
+func (r *Registry) namer() registry.Namer {
+	if r.config.Namer != nil {
+		return r.config.Namer
+	}
+	return registry.Naming(r.config.SubjectTemplate)
 }

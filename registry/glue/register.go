@@ -69,7 +69,7 @@ func (r *Registry) submit(ctx context.Context, s *evctl.Schema, mode *evctl.Mode
 	if mode != nil {
 		var created struct{ SchemaVersionID string }
 		err := r.call(ctx, "CreateSchema", object{
-			"RegistryId": object{"RegistryName": r.config.Registry}, "SchemaName": r.config.Naming.Theirs(s.Subject),
+			"RegistryId": object{"RegistryName": r.config.Registry}, "SchemaName": r.namer().Theirs(s.Subject),
 			"DataFormat": strings.ToUpper(string(s.Format)), "Compatibility": mode.String(), "SchemaDefinition": string(s.Text),
 		}, &created)
 		if errorCode(err) != "AlreadyExistsException" {

@@ -21,6 +21,7 @@ type Config struct {
 	Registry string // Glue's; empty means the same
 	Region   string // empty means that of the environment
 	Naming   registry.Naming
+	Namer    registry.Namer // replaces Naming if it is set
 }
 
 // A Registry is one of Glue. It is safe for concurrent use.
@@ -60,7 +61,7 @@ func (r *Registry) call(ctx context.Context, operation string, in object, out an
 }
 
 func (r *Registry) id(subject string) object {
-	return object{"RegistryName": r.config.Registry, "SchemaName": r.config.Naming.Theirs(subject)}
+	return object{"RegistryName": r.config.Registry, "SchemaName": r.namer().Theirs(subject)}
 }
 
 // A summary is what Glue says of a subject as a whole.
@@ -172,7 +173,7 @@ func (r *Registry) version(ctx context.Context, which object) (*evctl.Schema, er
 		return nil, err
 	}
 	_, theirs, _ := strings.Cut(v.SchemaArn, ":schema/"+r.config.Registry+"/")
-	subject, ours := r.config.Naming.Ours(theirs)
+	subject, ours := r.namer().Ours(theirs)
 	if !ours || v.Status != "AVAILABLE" {
 		return nil, nil
 	}
@@ -185,4 +186,11 @@ func (r *Registry) version(ctx context.Context, which object) (*evctl.Schema, er
 		Format:    format, File: fmt.Sprintf("%s@%d%s", theirs, v.VersionNumber, format.Ext()),
 		Text: []byte(v.SchemaDefinition), GlueID: strings.ToLower(v.SchemaVersionID),
 	}, nil
+}
+
+func (r *Registry) namer() registry.Namer {
+	if r.config.Namer != nil {
+		return r.config.Namer
+	}
+	return r.config.Naming
 }

@@ -8,8 +8,9 @@ var Drift = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `Git and the remote registry disagree about what is published.
 
-One has a version that the other lacks, or different content under the same number,
-so producers and consumers may use different contracts. Find out which content events
-were written with, and correct the other side. A version that is only in git is not
-drift while it is newer than all of the registry's.`,
+Versions are matched by content, whatever their numbers. The registry has a version
+that is newer than all that it shares with git, so producers may use a contract that
+nobody reviewed. That is a warning, and an error if git has other content under the same
+number. Add the version to git, or delete it from the registry. Older versions that one
+side lacks are not drift, nor are versions that wait to be registered.`,
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -31,7 +30,7 @@ func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed s
 	if cfg == nil {
 		return Question{}, usage.Errorf("set registry.dir or schemas in evctl.yaml", "%s: no registry is configured", name)
 	}
-	subject, versions, settings, err := versionsOf(ctx, cfg, name)
+	subject, versions, remote, settings, err := versionsOf(ctx, cfg, name)
 	if err != nil {
 		return Question{}, err
 	}
@@ -53,40 +52,45 @@ func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed s
 	q := NewQuestion(cfg, subject, settings)
 	q.New, q.History = &next, true
 	q.Old = slices.DeleteFunc(Schemas(versions), func(v *evctl.Schema) bool { return v.Version >= next.Version })
+	q.JoinRemote(ctx, remote)
 	return q, nil
 }
 
 // versionsOf loads a subject from the work tree and the remote registry. A subject
 // without versions is a usage error.
-func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject string, versions []dir.State, settings dir.Settings, err error) {
-	remote, err := sources.OpenRemote(cfg.Registry)
-	if err != nil {
-		return "", nil, settings, err
-	}
+func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject string, versions []dir.State, remote []*evctl.Schema, settings dir.Settings, err error) {
 	local, close, err := openLocal(ctx, cfg)
 	if err != nil {
-		return "", nil, settings, err
+		return "", nil, nil, settings, err
 	}
 	defer func() { err = errors.Join(err, close()) }()
-	history := local
-	var source evctl.Source = local
+	client, err := sources.OpenRemote(cfg.Registry, local)
+	if err != nil {
+		return "", nil, nil, settings, err
+	}
 	subject = strings.TrimPrefix(name, cfg.Registry.Name+"/")
 	if prefix, rest, onlyRemote := strings.Cut(name, ":"); onlyRemote {
-		if _, err := sources.ResolveRemote(ctx, cfg, prefix, evctl.SchemaRef{Subject: rest}); err != nil {
-			return "", nil, settings, err
-		}
-		subject, source = rest, remote
-		history, _ = dir.Open(nil, dir.Layout{}) // an empty layout reads nothing
-	} else if remote != nil {
-		source = registry.Join(local, remote)
+		subject = rest
+		_, err = sources.ResolveRemote(ctx, cfg, prefix, evctl.SchemaRef{Subject: rest})
+	} else {
+		versions, err = local.States(ctx, subject)
 	}
-	if versions, err = History(ctx, history, source, subject); err != nil {
-		return "", nil, settings, sources.WithOfflineHint(err)
+	if err == nil && client != nil {
+		remote, err = client.Versions(ctx, subject)
+	}
+	if err != nil {
+		return "", nil, nil, settings, sources.WithOfflineHint(err)
+	}
+	if len(versions) == 0 {
+		for _, v := range remote {
+			versions = append(versions, dir.State{Schema: v})
+		}
+		remote = nil
 	}
 	if len(versions) == 0 {
 		err = usage.Wrap(fmt.Errorf("no subject %q%s", subject, suggest.Hint(subject, local.Subjects())), "evctl registry ls lists subjects")
 	}
-	return subject, versions, local.Settings(subject), err
+	return subject, versions, remote, local.Settings(subject), err
 }
 
 // openLocal opens the work tree's registry, which is optional beside a remote one.

@@ -29,6 +29,9 @@ type Question struct {
 	History bool
 	// ListStrict asks for Answer.Strict, which doubles the work.
 	ListStrict bool
+	// Remote holds the versions that only a remote registry has; see JoinRemote.
+	Remote         []*evctl.Schema
+	remoteIsLatest bool // the registry's latest version is among them
 }
 
 // NewQuestion returns a question without schemas, with the subject's settings over
@@ -53,6 +56,7 @@ type Answer struct {
 	Skipped   []int // published versions that are not valid schemas
 
 	question Question
+	remote   *Answer         // about Question.Remote
 	reasons  []evctl.Finding // before consumers and severities
 }
 
@@ -67,6 +71,9 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 		if err := a.addStrict(ctx, decider); err != nil {
 			return Answer{}, err
 		}
+	}
+	if err := a.addRemote(ctx, decider); err != nil {
+		return Answer{}, err
 	}
 	a.Findings = a.For(ctx, q.Consumers)
 	return a, nil
@@ -116,6 +123,9 @@ func (a Answer) For(ctx context.Context, consumers []impact.Consumer) []evctl.Fi
 		if severity, ok := a.question.Severities[f.Rule]; ok {
 			findings[i].Severity = severity
 		}
+	}
+	if a.remote != nil {
+		findings = mergeRemote(findings, a.remote.For(ctx, consumers))
 	}
 	return slices.DeleteFunc(findings, func(f evctl.Finding) bool { return f.Severity == evctl.Off })
 }

@@ -35,9 +35,9 @@ func (confluentBackend) host(c config.Registry) string {
 	return strings.Join(hosts, ", ")
 }
 
-func (confluentBackend) open(c config.Registry) (Remote, error) {
+func (confluentBackend) open(c config.Registry, names *Names) (Remote, error) {
 	client, err := confluent.Open(confluent.Config{
-		URLs: c.URLs(), Name: c.Name, Context: c.Context, SubjectTemplate: c.SubjectName,
+		URLs: c.URLs(), Name: c.Name, Context: c.Context, Namer: names,
 	}.Environment(os.Getenv))
 	if err != nil {
 		return nil, usage.Wrap(err, "see registry in evctl.yaml and EVCTL_REGISTRY_… in the environment")

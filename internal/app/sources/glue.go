@@ -10,7 +10,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/glue"
 )
 
@@ -25,8 +24,8 @@ func (glueBackend) configured(c config.Registry) bool { return c.Glue != config.
 
 func (glueBackend) host(c config.Registry) string { return "glue:" + cmp.Or(c.Glue.Registry, c.Name) }
 
-func (glueBackend) open(c config.Registry) (Remote, error) {
-	return glueClient{glue.Open(glue.Config{Name: c.Name, Registry: c.Glue.Registry, Region: c.Glue.Region, Naming: registry.Naming(c.SubjectName)})}, nil
+func (glueBackend) open(c config.Registry, names *Names) (Remote, error) {
+	return glueClient{glue.Open(glue.Config{Name: c.Name, Registry: c.Glue.Registry, Region: c.Glue.Region, Namer: names})}, nil
 }
 
 type glueClient struct{ *glue.Registry }

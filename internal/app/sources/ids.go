@@ -2,11 +2,13 @@ package sources
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/internal/sameschema"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -21,29 +23,51 @@ type idResolver struct {
 
 // Called returns the schemas that a wire header identifies; envelope.NewChecker looks
 // for this method. A schema that exists only remotely gets the host as its registry
-// name, because a local schema may have the same version number.
+// name if a local schema has the same version number.
 func (r idResolver) Called(ctx context.Context, header wire.Name) (schemas []*evctl.Schema, err error) {
 	remotes, err := r.remote.byHeader(ctx, header)
 	if err != nil {
 		return nil, WithOfflineHint(err)
 	}
 	for _, remote := range remotes {
-		locals, err := r.Versions(ctx, remote.Subject)
+		locals, err := r.Registry.Versions(ctx, remote.Subject)
 		if err != nil {
 			return nil, err
 		}
 		before := len(schemas)
 		for _, local := range locals {
-			if registry.Same(local, remote) {
+			if sameschema.Same(ctx, local, remote) {
 				schemas = append(schemas, local)
 			}
 		}
-		if len(schemas) == before {
+		if !slices.ContainsFunc(locals, func(s *evctl.Schema) bool { return s.Version == remote.Version }) {
+			schemas = append(schemas, remote) // what Get returns for this number
+		} else if len(schemas) == before {
 			remote.Registry = r.host
 			schemas = append(schemas, remote)
 		}
 	}
 	return schemas, nil
+}
+
+// Get returns a local version, or else the remote registry's.
+func (r idResolver) Get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema, error) {
+	s, err := r.Registry.Get(ctx, ref)
+	if !errors.Is(err, evctl.ErrNotFound) {
+		return s, err
+	}
+	s, err = r.remote.Get(ctx, ref)
+	return s, WithOfflineHint(err)
+}
+
+// Versions returns the local versions, or the remote ones of a subject without any.
+func (r idResolver) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
+	versions, err := r.Registry.Versions(ctx, subject)
+	if err != nil || len(versions) > 0 {
+		return versions, err
+	}
+	versions, err = r.remote.Versions(ctx, subject)
+	return versions, WithOfflineHint(err)
 }
 
 // An idPrefetcher is an idResolver that fetches the ids when a subject is loaded.
@@ -64,7 +88,7 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 		return nil, fmt.Errorf("fetch the schema ids of %s: %w", subject, WithOfflineHint(err))
 	}
 	for i, local := range locals {
-		if remote := matchContent(local, remotes); remote != nil {
+		if remote := matchContent(ctx, local, remotes); remote != nil {
 			withIDs := *local
 			withIDs.ID, withIDs.GUID, withIDs.GlueID = remote.ID, remote.GUID, remote.GlueID
 			locals[i] = &withIDs
@@ -75,9 +99,9 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 
 // matchContent returns the remote version with the content of local, or nil. Among
 // several, the one with the same version number wins.
-func matchContent(local *evctl.Schema, remotes []*evctl.Schema) (found *evctl.Schema) {
+func matchContent(ctx context.Context, local *evctl.Schema, remotes []*evctl.Schema) (found *evctl.Schema) {
 	for _, remote := range remotes {
-		if registry.Same(local, remote) && (found == nil || remote.Version == local.Version) {
+		if sameschema.Same(ctx, local, remote) && (found == nil || remote.Version == local.Version) {
 			found = remote
 		}
 	}

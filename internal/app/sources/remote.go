@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // backends lists the kinds of remote registry. The first that is configured is used.
@@ -23,7 +24,7 @@ func backends() []backend {
 type backend interface {
 	configured(config.Registry) bool
 	// open makes a client without sending a request. Credentials come from the environment.
-	open(config.Registry) (Remote, error)
+	open(config.Registry, *Names) (Remote, error)
 	// host names the registry in reports, without credentials.
 	host(config.Registry) string
 }
@@ -61,9 +62,10 @@ func backendOf(c config.Registry) backend {
 }
 
 // OpenRemote returns a client of the configured remote registry, or nil if there is none.
-func OpenRemote(c config.Registry) (Remote, error) {
+// locals supply topics and record names; see [NamesOf].
+func OpenRemote(c config.Registry, locals ...*dir.Registry) (Remote, error) {
 	if b := backendOf(c); b != nil {
-		return b.open(c)
+		return b.open(c, NamesOf(c.SubjectName, locals...))
 	}
 	return nil, nil
 }
@@ -84,7 +86,11 @@ func ResolveRemote(ctx context.Context, cfg *config.Config, name string, ref evc
 	if cfg.Registry.Name != "" && name != cfg.Registry.Name {
 		return nil, usage.Errorf("want "+cfg.Registry.Name+":"+ref.String(), "%s:%s: the configured registry is %s", name, ref, cfg.Registry.Name)
 	}
-	remote, err := OpenRemote(cfg.Registry)
+	local, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
+	if err != nil {
+		return nil, usage.Wrap(err, "evctl config verify")
+	}
+	remote, err := OpenRemote(cfg.Registry, local)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ func OpenStore(ctx context.Context, cfg *config.Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	remote, err := OpenRemote(cfg.Registry)
+	remote, err := OpenRemote(cfg.Registry, local)
 	if err != nil {
 		return nil, errors.Join(err, close())
 	}
