@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/adopt"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // stored is a registry's versions by subject. "" is a deleted version, and
@@ -109,6 +111,24 @@ func TestJoinByContent(t *testing.T) {
 				t.Errorf("want %q, got %+v", test.want, found)
 			}
 		})
+	}
+}
+
+func TestConnectDetectsTheStrategy(t *testing.T) {
+	r := newRepo(t).commit("orders.avsc", orderWith())
+	survey, err := adopt.Look(t.Context(), r.root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{
+		"orders": "{subject}", "orders-value": "{subject}-value", "other-value": "{subject}-value",
+		"shop.Order": "{record}", "orders-shop.Order": "{topic}-{record}", "sales-shop.Order": "sales-{record}",
+	} {
+		settings, _ := stored{name: {orderWith()}}.serve(t, "avsc", "")
+		text, _, err := sources.Connect(t.Context(), r.root, survey.Plan("main").Files[0].Text, strings.Split(settings, `"`)[1])
+		if err != nil || !strings.Contains(text, fmt.Sprintf("\n  subject-name: %q\n", want)) {
+			t.Errorf("%s: want %s, got %v\n%s", name, want, err, text)
+		}
 	}
 }
 

@@ -50,7 +50,7 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 	f.Key = sources.NoSubjectKnown
 	f.Remedy = "run evctl registry push if nothing is registered yet, and use --offline until then; else check registry.subject-name, registry.context and the permissions of the credentials"
 	if template := sources.DetectNaming(s.git, listed); template != "" && sources.NamesOf(template, s.git).Known(listed) > 0 {
-		f.Remedy = fmt.Sprintf("set registry.subject-name to %q in evctl.yaml", template)
+		f.Key, f.Remedy = "subject-name", fmt.Sprintf("set registry.subject-name to %q in evctl.yaml", template)
 	}
 	r.coverage.pinned[f.ID()] = true
 	return []evctl.Finding{f}, nil

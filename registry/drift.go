@@ -29,7 +29,11 @@ func (j *Joined) Drift(ctx context.Context, subject string) ([]evctl.Finding, er
 	}
 	inGit := map[sameschema.Digest]int{}
 	for i, v := range git {
-		inGit[sameschema.Key(ctx, v)] = i
+		// Of equal versions, the one that the registry has under the same number counts.
+		key := sameschema.Key(ctx, v)
+		if at, seen := inGit[key]; !seen || !hasSame(ctx, remote, git[at]) || hasSame(ctx, remote, v) {
+			inGit[key] = i
+		}
 	}
 	ahead := remote[len(remote)-1:]
 	var pending []*evctl.Schema // git's later versions, if the numbers agreed before them
@@ -53,6 +57,12 @@ func (j *Joined) Drift(ctx context.Context, subject string) ([]evctl.Finding, er
 	}
 	evctl.SortFindings(findings)
 	return findings, nil
+}
+
+// hasSame reports whether versions has the content of v under its number.
+func hasSame(ctx context.Context, versions []*evctl.Schema, v *evctl.Schema) bool {
+	other := find(versions, v.Version)
+	return other != nil && sameschema.Same(ctx, v, other)
 }
 
 // Looser reports whether mode a asks for less than mode b in some direction.

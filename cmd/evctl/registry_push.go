@@ -5,13 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/publish"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 func newRegistryPush(a *app) *cobra.Command {
@@ -59,6 +62,7 @@ func (a *app) pushGate(ctx context.Context, conf *config.Config) error {
 	start, done := time.Now(), a.progress("checking")
 	r, err := ci.Run(ctx, ci.Options{Config: conf, All: true, Only: publish.GateFamilies(), Tool: tool(), Cache: cache(), Build: build()})
 	done()
+	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool { return f.Key == sources.NoSubjectKnown })
 	if err != nil || ci.ExitCode(r, nil, conf.FailOn) == ci.ExitClean {
 		return err
 	}

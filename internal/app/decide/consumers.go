@@ -53,7 +53,7 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 	table := consumers.NewTable(subject, list, past)
 	if proposed == "" {
 		if subject != "" && len(list) == 0 {
-			_, _, _, err = versionsOf(ctx, cfg, subject)
+			_, _, _, _, err = versionsOf(ctx, cfg, subject)
 		}
 		return table, err
 	}

@@ -13,12 +13,12 @@ const maxName = 200 // characters of a subject in the embedded layout
 
 // names gives each subject of the remote registry a local name.
 type names struct {
-	naming registry.Naming
+	naming registry.Namer
 	ours   map[string]string // by the remote name
 	taken  map[string]bool   // local names in lower case
 }
 
-func newNames(naming registry.Naming, local []string) *names {
+func newNames(naming registry.Namer, local []string) *names {
 	n := &names{naming, map[string]string{}, map[string]bool{}}
 	for _, name := range local {
 		n.ours[naming.Theirs(name)], n.taken[strings.ToLower(name)] = name, true

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // parallelSubjects limits how many subjects are read at a time.
@@ -25,8 +26,8 @@ const parallelSubjects = 8
 // Progress is told what is being done. It must be safe for concurrent use.
 type Progress func(status string)
 
-func openRemote(cfg *config.Config) (sources.Remote, error) {
-	remote, err := sources.OpenRemote(cfg.Registry)
+func openRemote(cfg *config.Config, locals ...*dir.Registry) (sources.Remote, error) {
+	remote, err := sources.OpenRemote(cfg.Registry, locals...)
 	if remote == nil && err == nil {
 		err = usage.Errorf("set registry.url or registry.glue in evctl.yaml", "no remote registry is configured")
 	}

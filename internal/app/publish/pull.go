@@ -16,7 +16,6 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/text"
-	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -44,8 +43,7 @@ type puller struct {
 // each that changed and a summary to out. It adds versions, and never changes or
 // removes one. If the registry cannot be read to the end, nothing is written.
 func Pull(ctx context.Context, cfg *config.Config, out io.Writer, progress Progress) (err error) {
-	remote, err := openRemote(cfg)
-	if err != nil {
+	if _, err := openRemote(cfg); err != nil {
 		return err
 	}
 	if cfg.Registry.Name == "" {
@@ -62,8 +60,12 @@ func Pull(ctx context.Context, cfg *config.Config, out io.Writer, progress Progr
 		return err
 	}
 	defer func() { err = errors.Join(err, close()) }()
+	remote, err := openRemote(cfg, local)
+	if err != nil {
+		return err
+	}
 	p := &puller{cfg: cfg, local: local, remote: remote, subjects: map[string]*pulled{},
-		names: newNames(registry.Naming(cfg.Registry.SubjectName), local.Subjects())}
+		names: newNames(sources.NamesOf(cfg.Registry.SubjectName, local), local.Subjects())}
 	if err := p.read(ctx, progress); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/text"
-	"github.com/evctl/evctl/registry"
 )
 
 // ErrRefused means that the registry rejects a schema.
@@ -23,8 +22,7 @@ func GateFamilies() []string { return []string{"parse", "schema", "compat", "reg
 // Push registers the work tree's versions that the registry lacks, and writes a line for
 // each and a summary to out, also if it stops halfway. The caller runs the gate first.
 func Push(ctx context.Context, cfg *config.Config, dryRun bool, out io.Writer, progress Progress) (err error) {
-	remote, err := openRemote(cfg)
-	if err != nil {
+	if _, err := openRemote(cfg); err != nil {
 		return err
 	}
 	local, close, err := sources.OpenLocal(ctx, cfg)
@@ -32,11 +30,15 @@ func Push(ctx context.Context, cfg *config.Config, dryRun bool, out io.Writer, p
 		return err
 	}
 	defer func() { err = errors.Join(err, close()) }()
+	remote, err := openRemote(cfg, local)
+	if err != nil {
+		return err
+	}
 	steps, err := plan(ctx, cfg, local, remote, progress)
 	if err != nil {
 		return err
 	}
-	naming, host := registry.Naming(cfg.Registry.SubjectName), sources.Host(cfg.Registry)
+	naming, host := sources.NamesOf(cfg.Registry.SubjectName, local), sources.Host(cfg.Registry)
 	for i, s := range steps {
 		name, created := naming.Theirs(s.subject), ""
 		if s.mode != nil {

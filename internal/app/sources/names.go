@@ -12,12 +12,13 @@ import (
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/protobuf"
 	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/subjectname"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
 
 // NoSubjectKnown is the key of the finding that a remote registry knows no subject of
-// the repository, which is expected before the first push.
+// the repository under any strategy, which is expected before the first push.
 const NoSubjectKnown = "remote-registry"
 
 // Names applies a subject name strategy: a template with {subject}, {topic} or {record}.
@@ -46,16 +47,17 @@ func NamesOf(template string, locals ...*dir.Registry) *Names {
 // Theirs returns the remote registry's name of a subject.
 func (n *Names) Theirs(subject string) string {
 	at := slices.IndexFunc(n.locals, func(r *dir.Registry) bool { return r.SettingsPosition(subject, "").File != "" })
-	if at < 0 || !n.needsLocal() {
+	if at < 0 || !n.needsLocal() || strings.HasSuffix(subject, subjectname.Exact) {
 		return n.fallback().Theirs(subject)
 	}
-	record, topic := subject, subject
+	name := subjectname.Unescape(subject)
+	record, topic := name, name
 	if strings.Contains(n.template, "{record}") {
 		record = recordName(n.locals[at], subject)
-		topic = strings.TrimSuffix(subject, "-"+record)
+		topic = strings.TrimSuffix(name, "-"+record)
 	}
 	topic = cmp.Or(n.locals[at].Settings(subject).Topic, topic)
-	return strings.NewReplacer("{subject}", subject, "{topic}", topic, "{record}", record).Replace(n.template)
+	return strings.NewReplacer("{subject}", name, "{topic}", topic, "{record}", record).Replace(n.template)
 }
 
 // Ours is the inverse of Theirs; false for a name that does not fit.
