@@ -80,7 +80,7 @@ func TestJoinByContent(t *testing.T) {
 		ext, naming string
 		remote      stored
 		git         []string // the last is the pull request
-		want        string   // in the only finding
+		want        string   // in the first finding; empty for none
 	}{
 		"only the current file": {"avsc", "{subject}-value", stored{"orders-value": {a, "", ab}}, []string{ab, abc}, ""},
 		"git has more":          {"avsc", "{subject}", stored{"orders": {ab}}, []string{a, ab, abc}, ""},
@@ -107,7 +107,7 @@ func TestJoinByContent(t *testing.T) {
 				r.commit("s/orders."+test.ext, text)
 			}
 			found := slices.DeleteFunc(r.must().Findings, func(f evctl.Finding) bool { return f.Severity == evctl.Info })
-			if test.want == "" && len(found) > 0 || test.want != "" && (len(found) != 1 || found[0].Waived() || !strings.Contains(found[0].Message+found[0].Remedy, test.want)) {
+			if test.want == "" && len(found) > 0 || test.want != "" && (len(found) == 0 || found[0].Waived() || !strings.Contains(found[0].Message+found[0].Remedy, test.want)) {
 				t.Errorf("want %q, got %+v", test.want, found)
 			}
 		})

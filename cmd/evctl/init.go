@@ -12,7 +12,6 @@ import (
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/escape"
 )
 
@@ -45,7 +44,7 @@ func (a *app) adopt(ctx context.Context, dryRun bool, url string) error {
 	plan := survey.Plan(pinned())
 	if url != "" {
 		if survey.ConfigFile != "" {
-			return usage.Errorf("set registry.url there; evctl check --all then names the subject name strategy", "--registry: %s exists already", survey.ConfigFile)
+			return usage("set registry.url there; evctl check --all then names the subject name strategy", "--registry: %s exists already", survey.ConfigFile)
 		}
 		var found string
 		if plan.Files[0].Text, found, err = sources.Connect(ctx, survey.Root, plan.Files[0].Text, url); err != nil {

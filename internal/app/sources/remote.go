@@ -86,11 +86,15 @@ func ResolveRemote(ctx context.Context, cfg *config.Config, name string, ref evc
 	if cfg.Registry.Name != "" && name != cfg.Registry.Name {
 		return nil, usage.Errorf("want "+cfg.Registry.Name+":"+ref.String(), "%s:%s: the configured registry is %s", name, ref, cfg.Registry.Name)
 	}
-	local, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
-	if err != nil {
-		return nil, usage.Wrap(err, "evctl config verify")
+	var locals []*dir.Registry
+	if NamesOf(cfg.Registry.SubjectName).needsLocal() {
+		local, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
+		if err != nil {
+			return nil, usage.Wrap(err, "evctl config verify")
+		}
+		locals = append(locals, local)
 	}
-	remote, err := OpenRemote(cfg.Registry, local)
+	remote, err := OpenRemote(cfg.Registry, locals...)
 	if err != nil {
 		return nil, err
 	}
