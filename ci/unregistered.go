@@ -24,7 +24,7 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 		return nil, nil
 	}
 	listed, err := s.remote.RemoteSubjects(ctx)
-	if err != nil {
+	if err != nil && len(unknown) == len(verdicts) { // else the list only supplies similar names
 		return nil, err
 	}
 	names := sources.NamesOf(r.config.Registry.SubjectName, s.git, s.current)

@@ -11,8 +11,8 @@ import (
 	"github.com/evctl/evctl/internal/avro"
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/protobuf"
-	"github.com/evctl/evctl/internal/suggest"
 	"github.com/evctl/evctl/internal/subjectname"
+	"github.com/evctl/evctl/internal/suggest"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
