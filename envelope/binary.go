@@ -19,6 +19,9 @@ type codec struct {
 	fingerprint uint64                                     // of an Avro schema, as a single object gives it
 	indexes     []int                                      // of a Protobuf message, as a frame gives them
 	rank        int                                        // of that message, as a frame of Glue gives it
+	// selected reads the message indexes after a header, and returns the codec of the
+	// message that they select and the remaining bytes. It is nil for Avro.
+	selected func(wire.Format, []byte) (*codec, []byte, error)
 }
 
 // binaryPayload judges a payload in base64: a bare datum or message, or one

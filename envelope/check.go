@@ -99,8 +99,8 @@ func (j *fullValidator) oversized(size int) {
 		"event size of %d bytes exceeds the limit of %d", size, j.options.MaxBytes))
 }
 
-// parse reads the event, and reports why it is none.
-func (j *fullValidator) parse(text []byte) bool {
+// parseValue reads any JSON value into j.doc, and reports a syntax error.
+func (j *fullValidator) parseValue(text []byte) bool {
 	doc, err := jsondoc.Parse(j.file, text)
 	if err != nil {
 		pos, message := evctl.Position{File: j.file, Line: 1, Column: 1}, err.Error()
@@ -115,6 +115,15 @@ func (j *fullValidator) parse(text []byte) bool {
 		return false
 	}
 	j.doc = doc
+	return true
+}
+
+// parse reads the event, and reports why it is none.
+func (j *fullValidator) parse(text []byte) bool {
+	if !j.parseValue(text) {
+		return false
+	}
+	doc := j.doc
 	if doc.Root.Kind != jsondoc.Object {
 		j.report(rules.EventJSON, doc.Root, "", "", "the event is %s, want an object", article(doc.Root.Kind))
 		return false

@@ -19,7 +19,7 @@ type decoder func(behind wire.Format, value []byte) ([]byte, error)
 func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, error) {
 	limit := s.checker.options.MaxBytes
 	text, h := unwrap(r.Header, r.Text, limit)
-	if s.Decode == nil || h.name.Format == wire.Bare || isObject(text) {
+	if s.Decode == nil && !s.Plain || h.name.Format == wire.Bare || r.Header == nil && isObject(text) {
 		return text, h.kept(), nil
 	}
 	f, err := wire.ParseRecord(r.Header, r.Text)
@@ -27,8 +27,8 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, err
 	if err == nil {
 		inside, err = f.Inflate(limit)
 	}
-	if err != nil {
-		return text, h.kept(), nil // the wire header says so
+	if err != nil || isObject(inside) {
+		return text, h.kept(), nil // the wire header holds any error
 	}
 	schemas, err := s.checker.store.directory().find(ctx, f.Name)
 	if err != nil {
@@ -43,10 +43,16 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, err
 		if err == nil {
 			event, err = decode(f.Format, inside)
 		}
+		if s.Plain && errors.Is(err, errors.ErrUnsupported) {
+			break
+		}
 		if err != nil {
 			return text, &wireHeader{name: f.Name, broken: fmt.Errorf("decode with schema %s: %w", schema.SchemaRef, err)}, nil
 		}
 		return event, nil, nil
+	}
+	if s.Plain && (len(schemas) > 0 || s.Subject.Subject != "") {
+		return inside, &wireHeader{name: f.Name}, nil
 	}
 	if len(schemas) == 0 {
 		return text, &wireHeader{name: f.Name, broken: errors.New("the value is not a JSON object, and its schema is unknown")}, nil
@@ -56,7 +62,7 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, err
 
 // decoder returns what reads events of a schema, made once for each.
 func (s *stream) decoder(schema *evctl.Schema) (decoder, error) {
-	if d, ok := s.decoders[schema]; ok {
+	if d, ok := s.decoders[schema]; ok || s.Decode == nil {
 		return d, nil
 	}
 	d, err := s.Decode(schema)

@@ -92,6 +92,14 @@ func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *co
 		j.notChecked(ref, payload, c.err)
 	case !json:
 		return j.binaryPayload(ctx, store, c, payload)
+	default:
+		j.jsonPayload(c, payload)
+	}
+	return nil
+}
+
+func (j *fullValidator) jsonPayload(c *compiledSchema, payload *jsondoc.Node) {
+	switch ref := c.schema.SchemaRef; {
 	case j.role.reads && c.known != nil:
 		j.violations(ref, payload, j.validate(c.reader, c.known.Project(payload)))
 	case j.role.reads:
@@ -102,7 +110,6 @@ func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *co
 			j.unknownNames(ref, payload, c.known)
 		}
 	}
-	return nil
 }
 
 func (j *fullValidator) validate(compiled func() (*jsonschema.Validator, error), payload *jsondoc.Node) error {

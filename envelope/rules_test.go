@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/ruletest"
 )
 
@@ -34,9 +35,17 @@ func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 		}
 		return findings
 	}
+	if text, ok := files["empty.ndjson"]; ok { // only the command sees a whole run
+		open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(text)), nil }
+		r, err := validate.Inputs(context.Background(), nil, []validate.Input{{Name: "empty.ndjson", Open: open}}, validate.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.Findings
+	}
 	for name, text := range files {
 		if strings.HasPrefix(name, "event") {
-			if _, err := checker.ReadStream(context.Background(), name, bytes.NewReader(text), func(f evctl.Finding) {
+			if _, err := checker.Read(context.Background(), envelope.Stream{Name: name, Reader: bytes.NewReader(text), Plain: true}, func(f evctl.Finding) {
 				findings = append(findings, f)
 			}); err != nil {
 				t.Fatal(err)

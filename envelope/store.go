@@ -80,6 +80,7 @@ type schemaStore struct {
 	mu       sync.RWMutex
 	compiled map[evctl.SchemaRef]*compiledSchema
 	absent   map[evctl.SchemaRef]*compiledSchema
+	named    sync.Map // *evctl.Schema to *compiledSchema; see compileNamed
 }
 
 func newSchemaStore(source evctl.Source, options Options) *schemaStore {

@@ -53,9 +53,15 @@ type Stream struct {
 	// Framed means that records may have a wire header; see [wire.ParseRecord]. The header
 	// must name the same schema as the event.
 	Framed bool
+	// Plain means that records may lack the envelope. Such a record is validated against
+	// the schema that its wire header names, or else against Subject, and has no ordering
+	// checks. If neither is known, it has the one finding envelope/not-an-event.
+	Plain   bool
+	Subject evctl.SchemaRef // with Plain; version 0 means the latest
 	// Decode, if set, handles framed events that are not JSON. It returns a function that
 	// converts a value written with the schema to JSON, or nil if the schema does not
-	// describe an event.
+	// describe an event. With Plain, errors.ErrUnsupported from that function means that
+	// the value is a plain record.
 	Decode func(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error)
 	// JSON, if set, is called by the workers to convert a record's text to a JSON event.
 	// An error makes the event invalid.
@@ -163,7 +169,10 @@ func (s *stream) event(e *entry) error {
 	for i := range r.findings {
 		r.findings[i].Position = s.at(r.findings[i].Position, e.frame)
 	}
-	if !s.Unordered {
+	if e.plain && !r.unchecked {
+		s.summary.Plain++
+	}
+	if !s.Unordered && !e.plain {
 		if s.order(e); s.archive.err != nil {
 			return s.archive.err
 		}

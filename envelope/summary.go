@@ -7,6 +7,9 @@ type Summary struct {
 	Invalid   int `json:"invalid"`   // events with an error, including ordering errors
 	Unchecked int `json:"unchecked"` // no error, but the payload was not checked
 
+	// Plain counts records without an envelope that were validated against a schema.
+	Plain int `json:"plain,omitempty"`
+
 	Unregistered int `json:"unregistered"` // events whose schema is not registered
 	Redelivered  int `json:"redelivered"`  // events seen before, unchanged
 	Aggregates   int `json:"aggregates"`   // aggregates tracked
@@ -28,6 +31,7 @@ func (s *Summary) Add(other Summary) {
 	s.Valid += other.Valid
 	s.Invalid += other.Invalid
 	s.Unchecked += other.Unchecked
+	s.Plain += other.Plain
 	s.Unregistered += other.Unregistered
 	s.Redelivered += other.Redelivered
 	s.Aggregates += other.Aggregates

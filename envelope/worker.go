@@ -160,9 +160,17 @@ func (s *stream) check(ctx context.Context, e *entry) error {
 		e.result = j.result
 		return nil
 	}
+	if s.Plain {
+		if err := s.checkPlain(ctx, e); err != nil || e.plain {
+			return err
+		}
+	}
 	var err error
 	if e.result, err = c.check(ctx, s.Name, e.text, e.header, c.options.Role); err != nil {
 		return err
+	}
+	if s.Plain && e.result.event != nil && isForeign(e.result.event) {
+		s.reportForeign(e)
 	}
 	if e.result.event != nil {
 		if at := e.result.event.Get("occurred_at"); s.Times && at != nil && at.Kind == jsondoc.String {

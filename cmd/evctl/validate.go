@@ -31,12 +31,14 @@ func newValidate(a *app) *cobra.Command {
 		Short: "Check events against the envelope rules and their schemas",
 		Long: `Check events against the envelope rules and the schemas that they name, and check
 the order of each aggregate's versions. Events are checked on all CPUs and reported
-in input order.
+in input order. A record without an envelope is checked against the schema that its
+id names, or against --subject.
 
 A file may contain one JSON event per line or a JSON array of events, or be an Avro
-container or a Parquet file. All but Parquet may be compressed with gzip or zstd.
-A directory is searched recursively for these extensions, optionally followed by
-.gz or .zst: ` + strings.Join(validate.Extensions(validate.MessageType{}), ", ") + `.
+container or a Parquet file. All but Parquet may be compressed. Dumps of kcat -J,
+rpk, Kafka Connect, SNS, SQS and EventBridge are unwrapped. A directory is searched
+recursively for files that start like these formats, and for these extensions,
+optionally followed by .gz or .zst: ` + strings.Join(validate.Extensions(validate.MessageType{}), ", ") + `.
 With --proto, files with .binpb, .pb or no known extension are read as length-delimited
 Protobuf messages, and directories are searched for .binpb and .pb too.
 
@@ -58,6 +60,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
   evctl validate archive/ 'exports/2026-*/**.ndjson.zst' --sample 100
   kcat -C -t orders -e -f '%s\n' | evctl validate -
   evctl validate kafka://localhost:9092/orders --from 24h
+  evctl validate --subject orders-value records.ndjson
   evctl validate --source outbox outbox.ndjson
   evctl validate --as reader --reader events/order.paid@2 events.ndjson
   evctl validate --serve unix:/run/evctl.sock --refresh 1m
@@ -82,6 +85,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags := c.Flags()
 	flags.StringVar(&f.As, "as", "writer", "apply the policy for a `writer` or for a reader")
 	flags.StringVar(&f.Reader, "reader", "", "with --as reader, the schema `REF` to read with (default: the one each event names)")
+	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope against this `SUBJECT` or SUBJECT@VERSION (default: the schema that each record's id names)")
 	flags.StringVar(&f.Source, "source", "topic", "where the events come from: `topic` (redeliveries are allowed) or outbox")
 	formatFlag(c, &f.formats)
 	flags.StringVar(&f.ForkOf, "fork-of", "", "compare with another dump `FILE` of the same stream, and report only aggregate versions that differ")
@@ -106,6 +110,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails: error, warning, info or never (default: as configured, or error)")
 	complete(c, "as", fixed("writer", "reader"))
 	complete(c, "reader", a.completeRefs)
+	complete(c, "subject", a.completeRefs)
 	complete(c, "source", fixed("topic", "outbox"))
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c
@@ -173,7 +178,11 @@ func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
 	if err := f.Parse(); err != nil {
 		return nil, err
 	}
-	conf, err := a.loadFor(f.Args...)
+	names := f.Args
+	if info, err := os.Stat(a.path("schemas")); err == nil && info.IsDir() {
+		names = []string{"schemas"} // a directory makes loadFor search outside a repository too
+	}
+	conf, err := a.loadFor(names...)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,8 @@ const (
 )
 
 // A datum is read from the start of data, and written as JSON: bytes as base64,
-// a branch of a union as its value alone, timestamps and dates as RFC 3339, a
+// a branch of a union as its value alone, a record without its null fields,
+// timestamps and dates as RFC 3339, a
 // decimal as a number, a fixed uuid as its usual text.
 type datum struct{ data []byte }
 
@@ -33,6 +34,8 @@ func (d *datum) event(out []byte, t *avro.Type) ([]byte, error) {
 		value, err := len(out), error(nil)
 		if f.Name == "payload" {
 			out, err = d.payload(out, f.Type)
+		} else if f.Name == "occurred_at" {
+			out, err = d.occurredAt(out, f.Type)
 		} else {
 			out, err = d.value(out, f.Type, 1)
 		}
@@ -44,6 +47,18 @@ func (d *datum) event(out []byte, t *avro.Type) ([]byte, error) {
 		}
 	}
 	return append(out, '}'), nil
+}
+
+func (d *datum) occurredAt(out []byte, t *avro.Type) ([]byte, error) {
+	t, err := d.branch(t)
+	if err != nil {
+		return nil, err
+	}
+	start := len(out)
+	if out, err = d.value(out, t, 1); err == nil && t.Kind == avro.Long {
+		out = toMillis(out, start)
+	}
+	return out, err
 }
 
 func (d *datum) payload(out []byte, t *avro.Type) ([]byte, error) {
@@ -141,13 +156,19 @@ func oversizedRecord() error {
 
 func (d *datum) record(out []byte, t *avro.Type, depth int) ([]byte, error) {
 	out = append(out, '{')
-	for i, f := range t.Fields {
-		if i > 0 {
+	start := len(out)
+	for _, f := range t.Fields {
+		before := len(out)
+		if before > start {
 			out = append(out, ',')
 		}
-		var err error
-		if out, err = d.value(append(jsondoc.AppendString(out, f.Name), ':'), f.Type, depth+1); err != nil {
+		out = append(jsondoc.AppendString(out, f.Name), ':')
+		value, err := len(out), error(nil)
+		if out, err = d.value(out, f.Type, depth+1); err != nil {
 			return nil, fmt.Errorf("field %s: %w", f.Name, err)
+		}
+		if string(out[value:]) == "null" {
+			out = out[:before]
 		}
 	}
 	return append(out, '}'), nil

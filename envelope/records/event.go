@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -74,7 +75,7 @@ func protobufDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byt
 		}
 		d, ok := file.At(indexes)
 		if !ok || !isEvent(d) {
-			return nil, fmt.Errorf("message indexes %v do not select a message with the envelope's fields", indexes)
+			return nil, fmt.Errorf("message indexes %v do not select a message with the envelope's fields: %w", indexes, errors.ErrUnsupported)
 		}
 		return MessageJSON(protobuf.Message{Descriptor: d, Types: types})(message)
 	}, nil

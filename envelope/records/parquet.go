@@ -66,26 +66,39 @@ func (t *table) next() (envelope.Record, error) {
 }
 
 func (t *table) event() error {
-	t.out = append(t.out[:0], '{')
-	for _, field := range t.root.Children {
+	t.out = t.out[:0]
+	return t.object(t.root)
+}
+
+// object writes the fields of a row or struct that are not null.
+func (t *table) object(n *parquet.Node) error {
+	t.out = append(t.out, '{')
+	start := len(t.out)
+	for _, field := range n.Children {
 		before := len(t.out)
-		if before > 1 {
+		if before > start {
 			t.out = append(t.out, ',')
 		}
 		t.name(field.Name)
 		value := len(t.out)
-		if err := t.node(field, field.Name == "payload"); err != nil {
+		if err := t.node(field, n == t.root && field.Name == "payload"); err != nil {
 			return fmt.Errorf("field %s: %w", field.Name, unexpected(err))
 		}
-		if len(t.out) > maxRecord {
+		switch {
+		case len(t.out) > maxRecord:
 			return oversizedRecord()
-		}
-		if string(t.out[value:]) == "null" {
+		case string(t.out[value:]) == "null":
 			t.out = t.out[:before]
+		case n == t.root && field.Name == "occurred_at" && isTimestamp(field):
+			t.out = toMillis(t.out, value)
 		}
 	}
 	t.out = append(t.out, '}')
 	return nil
+}
+
+func isTimestamp(n *parquet.Node) bool {
+	return !n.IsGroup() && !n.Repeated && (n.Kind() == parquet.Int96 || n.Meaning == parquet.Micros || n.Meaning == parquet.Nanos)
 }
 
 // unexpected says of the end of a column that it came too early.
@@ -186,18 +199,7 @@ func (t *table) group(n *parquet.Node) error {
 	if len(n.Children) == 1 && n.Children[0].Repeated && (n.Meaning == parquet.List || n.Meaning == parquet.Map) {
 		return t.nested(n, n.Children[0])
 	}
-	t.out = append(t.out, '{')
-	for i, child := range n.Children {
-		if i > 0 {
-			t.out = append(t.out, ',')
-		}
-		t.name(child.Name)
-		if err := t.node(child, false); err != nil {
-			return fmt.Errorf("field %s: %w", child.Name, err)
-		}
-	}
-	t.out = append(t.out, '}')
-	return nil
+	return t.object(n)
 }
 
 // nested writes a list or a map as what it is, not as the groups of columns that

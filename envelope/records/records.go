@@ -1,5 +1,5 @@
-// Package records opens what holds events: a plain file, one packed by gzip or
-// zstd, or an Avro object container file, told by its first bytes and not by its
+// Package records opens what holds events: a plain file, a compressed
+// one, or an Avro object container file, told by its first bytes and not by its
 // name. The records of a container are read as lines of JSON, so that line 7 of
 // a.avro is its seventh record.
 //
@@ -12,12 +12,14 @@ package records
 import (
 	"bufio"
 	"bytes"
+	"compress/bzip2"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 
 	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/evctl/evctl/internal/textenc"
@@ -34,6 +36,8 @@ var (
 	zstdMagic = []byte{0x28, 0xb5, 0x2f, 0xfd}
 	avroMagic = []byte{'O', 'b', 'j', 1}
 
+	snappyMagic  = []byte("\xff\x06\x00\x00sNaPpY") // the framing format
+	bzip2Magic   = []byte("BZh")
 	parquetMagic = []byte("PAR1")
 )
 
@@ -66,9 +70,9 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 
 // IsPlain reports whether Open gives the bytes of a file as they are.
 func IsPlain(file io.ReaderAt) bool {
-	var first [4]byte
+	var first [10]byte
 	n, _ := file.ReadAt(first[:], 0)
-	return n == len(first) && !textenc.HasWideMark(first[:]) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, avroMagic, parquetMagic},
+	return n >= 4 && !textenc.HasWideMark(first[:4]) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, snappyMagic, bzip2Magic, avroMagic, parquetMagic},
 		func(magic []byte) bool { return bytes.HasPrefix(first[:], magic) })
 }
 
@@ -91,7 +95,7 @@ func begins(r *bufio.Reader, magic []byte) bool {
 }
 
 // Unpack is Open for what tells nothing by its first bytes, such as messages: it
-// looks for gzip and zstd alone.
+// looks for compression alone.
 func Unpack(packed io.Reader) (io.ReadCloser, error) {
 	r := bufio.NewReaderSize(packed, readAhead)
 	switch {
@@ -107,6 +111,12 @@ func Unpack(packed io.Reader) (io.ReadCloser, error) {
 			return nil, fmt.Errorf("zstd: %w", err)
 		}
 		return readCloser{named{unpacked, "zstd"}, unpacked.IOReadCloser()}, nil
+	case begins(r, snappyMagic):
+		return io.NopCloser(named{snappy.NewReader(r), "snappy"}), nil
+	case begins(r, bzip2Magic):
+		return io.NopCloser(named{bzip2.NewReader(r), "bzip2"}), nil
+	case begins(r, []byte("PK\x03\x04")), begins(r, []byte("\xfd7zXZ\x00")), begins(r, []byte("\x04\x22\x4d\x18")):
+		return nil, errors.New("zip, xz and LZ4 are not supported: decompress the file, or pipe it to evctl validate -")
 	}
 	return io.NopCloser(r), nil
 }

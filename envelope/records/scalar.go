@@ -123,11 +123,11 @@ func appendSized(out, b []byte, kind avro.Kind) ([]byte, error) {
 func appendLong(out []byte, n int64, logical string) []byte {
 	var t time.Time
 	switch logical {
-	case "timestamp-millis":
+	case "timestamp-millis", "local-timestamp-millis":
 		t = time.UnixMilli(n)
-	case "timestamp-micros":
+	case "timestamp-micros", "local-timestamp-micros":
 		t = time.UnixMicro(n)
-	case "timestamp-nanos":
+	case "timestamp-nanos", "local-timestamp-nanos":
 		t = time.Unix(0, n)
 	case "date":
 		return append(time.Unix(n*24*60*60, 0).UTC().AppendFormat(append(out, '"'), time.DateOnly), '"')
@@ -148,6 +148,15 @@ func appendTime(out []byte, t time.Time) []byte {
 		layout = "2006-01-02T15:04:05.000000Z"
 	}
 	return append(t.UTC().AppendFormat(append(out, '"'), layout), '"')
+}
+
+// toMillis cuts the time that appendTime wrote at start to the envelope's milliseconds:
+// the precision of a timestamp column is that of the storage, not of the event.
+func toMillis(out []byte, start int) []byte {
+	if end := start + len(`"2006-01-02T15:04:05.000`); len(out) > end+len(`Z"`) && out[end-4] == '.' {
+		return append(out[:end], `Z"`...)
+	}
+	return out
 }
 
 // appendDecimal writes a two's-complement number of scale digits behind the

@@ -39,6 +39,10 @@ var (
 	exampleHeaderAgrees string
 	//go:embed testdata/header-known.txtar
 	exampleHeaderKnown string
+	//go:embed testdata/not-an-event.txtar
+	exampleNotAnEvent string
+	//go:embed testdata/nothing-checked.txtar
+	exampleNothingChecked string
 	//go:embed testdata/occurred-at-utc.txtar
 	exampleOccurredAtUTC string
 	//go:embed testdata/outbox-duplicate.txtar
@@ -83,6 +87,8 @@ func All() []evctl.Rule {
 		with(Fork, exampleFork),
 		with(HeaderAgrees, exampleHeaderAgrees),
 		with(HeaderKnown, exampleHeaderKnown),
+		with(NotAnEvent, exampleNotAnEvent),
+		with(NothingChecked, exampleNothingChecked),
 		with(OccurredAtUTC, exampleOccurredAtUTC),
 		with(OutboxDuplicate, exampleOutboxDuplicate),
 		with(PayloadUnchecked, examplePayloadUnchecked),

@@ -28,6 +28,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/evctl/evctl/envelope"
@@ -88,7 +89,7 @@ func Serve(ctx context.Context, l net.Listener, validate Validator, o Options) e
 		case <-ctx.Done():
 			return nil
 		}
-		conn, err := l.Accept()
+		conn, err := accept(ctx, l)
 		if ctx.Err() != nil {
 			if err == nil {
 				conn.Close()
@@ -102,6 +103,26 @@ func Serve(ctx context.Context, l net.Listener, validate Validator, o Options) e
 			defer func() { <-slots }()
 			s.serve(ctx, conn)
 		})
+	}
+}
+
+// acceptPause is the time between attempts to accept while resources are exhausted.
+const acceptPause = 50 * time.Millisecond
+
+// accept returns the next connection. While the process is out of descriptors or
+// memory, clients wait in the listen queue.
+func accept(ctx context.Context, l net.Listener) (net.Conn, error) {
+	for {
+		conn, err := l.Accept()
+		errno, ok := errors.AsType[syscall.Errno](err)
+		if !ok || !errno.Temporary() && !slices.Contains([]syscall.Errno{syscall.ENFILE, syscall.ENOBUFS, syscall.ENOMEM}, errno) {
+			return conn, err
+		}
+		select {
+		case <-time.After(acceptPause):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
 	}
 }
 

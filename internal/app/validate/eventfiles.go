@@ -1,8 +1,10 @@
 package validate
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,32 +13,40 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
 // EventFiles expands arguments into file names, each listed once. A directory
-// expands to the files below it with one of the [Extensions], a glob to its matches.
-// "-" is kept. Names are relative to dir, which is empty for the working directory.
+// expands to the event files below it, a glob to its matches. "-" is kept. Names are
+// relative to dir, which is empty for the working directory.
 func EventFiles(dir string, args []string, messages MessageType) ([]string, error) {
-	exts := Extensions(messages)
-	var files []string
+	files, _, err := findFiles(dir, args, messages)
+	return files, err
+}
+
+// findFiles is EventFiles, and also returns the other files of the directories.
+func findFiles(dir string, args []string, messages MessageType) (files, skipped []string, err error) {
+	exts, listed := Extensions(messages), map[string]bool{}
 	for _, arg := range args {
-		found, err := expand(dir, arg, exts)
+		found, others, err := expand(dir, arg, exts)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
+		skipped = append(skipped, others...)
 		for _, file := range found {
-			if !slices.Contains(files, file) || file == "-" {
-				files = append(files, file)
+			if !listed[file] || file == "-" {
+				files, listed[file] = append(files, file), true
 			}
 		}
 	}
-	return files, nil
+	slices.Sort(skipped)
+	return files, slices.DeleteFunc(slices.Compact(skipped), func(file string) bool { return listed[file] }), nil
 }
 
-func expand(dir, arg string, exts []string) ([]string, error) {
+func expand(dir, arg string, exts []string) (files, skipped []string, err error) {
 	if arg == "-" {
-		return []string{arg}, nil
+		return []string{arg}, nil, nil
 	}
 	path := inDir(dir, arg)
 	info, err := os.Stat(path)
@@ -44,34 +54,62 @@ func expand(dir, arg string, exts []string) ([]string, error) {
 	case err == nil && info.IsDir():
 		return walk(path, arg, exts)
 	case errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(arg, "*?[{"):
-		return expandGlob(dir, arg)
+		files, err = expandGlob(dir, arg)
+		return files, nil, err
 	}
-	return []string{arg}, nil // an error is reported when the file is opened
+	return []string{arg}, nil, nil // an error is reported when the file is opened
 }
 
-// walk lists the files below path that have one of the extensions. The names start
-// with arg, the directory as the user typed it.
-func walk(path, arg string, exts []string) (files []string, err error) {
-	err = filepath.WalkDir(path, func(file string, d fs.DirEntry, err error) error {
-		if err != nil {
+// walk lists the event files below path, and the other files. The names start with arg,
+// the directory as the user typed it.
+func walk(path, arg string, exts []string) (files, skipped []string, err error) {
+	err = filepath.WalkDir(path+string(filepath.Separator), func(file string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
 			return err
 		}
-		if d.Type().IsRegular() && slices.Contains(exts, formatExt(file)) {
-			rest, err := filepath.Rel(path, file)
+		rest, err := filepath.Rel(path, file)
+		if d.Type().IsRegular() && (slices.Contains(exts, formatExt(file)) || holdsEvents(file)) {
 			files = append(files, filepath.Join(arg, rest))
-			return err
+		} else {
+			skipped = append(skipped, filepath.Join(arg, rest))
 		}
-		return nil
+		return err
 	})
 	if err == nil && len(files) == 0 {
 		err = usage.Wrap(fmt.Errorf("%s contains no event files", arg), "event files are named *"+strings.Join(exts, ", *")+", optionally followed by .gz or .zst")
 	}
-	return files, err
+	return files, skipped, err
 }
 
-// formatExt returns the lower-case extension of a file, ignoring .gz and .zst.
+// holdsEvents recognizes an event file by its first bytes, as archives need whose objects
+// have no extension. Uncompressed text with an extension, such as notes.txt, is none.
+// A file that cannot be opened counts as one, so that reading it reports the error.
+func holdsEvents(name string) bool {
+	file, err := os.Open(name)
+	if err != nil {
+		return true
+	}
+	defer file.Close()
+	ext, plain := formatExt(name), records.IsPlain(file)
+	if plain && ext != "" && !strings.ContainsAny(ext, "-+") {
+		return false
+	}
+	text, err := records.Open(file)
+	if err != nil {
+		return !plain
+	}
+	defer text.Close()
+	head, err := io.ReadAll(io.LimitReader(text, 512))
+	return err != nil || bytes.HasPrefix(bytes.TrimLeft(head, "\ufeff \t\r\n["), []byte("{"))
+}
+
+// formatExt returns the lower-case extension of a file, ignoring that of its compression.
 func formatExt(file string) string {
-	return filepath.Ext(strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(file), ".gz"), ".zst"))
+	file = strings.ToLower(file)
+	if ext := filepath.Ext(file); slices.Contains([]string{".gz", ".zst", ".bz2", ".snappy"}, ext) {
+		file = strings.TrimSuffix(file, ext)
+	}
+	return filepath.Ext(file)
 }
 
 // inDir resolves a file name against dir, which is empty for the working directory.

@@ -2,6 +2,7 @@ package validate
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
@@ -11,7 +12,7 @@ import (
 // CheckFlags rejects flags that the selected mode (the default, --serve or --fork-of)
 // would ignore. isSet reports whether a flag was given.
 func CheckFlags(isSet func(flag string) bool) error {
-	streams := []string{"source", "sample", "unordered", "limit", "fail-fast", "offset", "summary", "group", "from", "to"}
+	streams := []string{"subject", "source", "sample", "unordered", "limit", "fail-fast", "offset", "summary", "group", "from", "to"}
 	roles := []string{"as", "reader"}
 	server := []string{"allow-uid", "tls-cert", "tls-key", "tls-client-ca", "refresh"}
 	mode, ignored := "", server
@@ -51,6 +52,9 @@ func (r *Request) Parse() (err error) {
 	if o.Role, err = r.role(); err != nil {
 		return err
 	}
+	if o.Subject, err = r.subject(); err != nil {
+		return err
+	}
 	r.Service.Role = o.Role
 	if (tls.Certificate == "") != (tls.Key == "") || tls.ClientCA != "" && tls.Key == "" {
 		return usage.Errorf("add the missing flag", "--tls-cert and --tls-key must be used together, and --tls-client-ca requires both")
@@ -61,6 +65,20 @@ func (r *Request) Parse() (err error) {
 		}
 	}
 	return nil
+}
+
+func (r *Request) subject() (evctl.SchemaRef, error) {
+	switch {
+	case r.Subject != "" && r.Reader != "":
+		return evctl.SchemaRef{}, usage.Errorf("remove one of the two flags", "--subject cannot be used with --reader")
+	case !strings.Contains(r.Subject, "@"):
+		return evctl.SchemaRef{Subject: r.Subject}, nil
+	}
+	ref, err := evctl.ParseSchemaRef(r.Subject)
+	if err != nil {
+		return ref, usage.Errorf("evctl registry ls lists subjects and versions", "--subject: %s", err)
+	}
+	return ref, nil
 }
 
 func (r *Request) role() (envelope.Role, error) {

@@ -29,6 +29,9 @@ func (parquetReader) attach(f *inputFile, stream *envelope.Stream) (err error) {
 			return err
 		}
 	}
+	if f.subject.Subject == "" {
+		stream.JSON = restorePartitions(f.Name, true)
+	}
 	stream.Records, err = records.Parquet(file, size, stream.From)
 	return err
 }

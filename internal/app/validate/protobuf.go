@@ -27,8 +27,8 @@ func (protobufReader) accepts(f *inputFile) bool {
 }
 
 func (protobufReader) attach(f *inputFile, stream *envelope.Stream) error {
-	if f.toJSON == nil {
-		return usage.Errorf("add --proto FILE --message NAME", "a Protobuf file needs a message type")
+	if f.toJSON == nil && f.subject.Subject == "" {
+		return usage.Errorf("add --proto FILE --message NAME, or --subject for messages without an envelope", "a Protobuf file needs a message type")
 	}
 	messages, err := records.Unpack(f.sequential)
 	if err != nil {
@@ -36,5 +36,6 @@ func (protobufReader) attach(f *inputFile, stream *envelope.Stream) error {
 	}
 	f.decoder = messages
 	stream.Records, stream.JSON = records.Messages(messages, f.maxBytes), f.toJSON
+	stream.Framed = f.toJSON == nil
 	return nil
 }

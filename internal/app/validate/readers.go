@@ -10,8 +10,10 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/records"
+	"github.com/evctl/evctl/internal/app/dump"
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
@@ -55,6 +57,7 @@ func Extensions(messages MessageType) []string {
 type opener struct {
 	messages  MessageType
 	toJSON    func(message []byte) ([]byte, error) // nil without a message type
+	subject   evctl.SchemaRef                      // of records without an envelope
 	maxBytes  int                                  // of one event
 	bytesRead atomic.Int64                         // before decompression
 }
@@ -78,6 +81,7 @@ type inputFile struct {
 	sequential *bufio.Reader // counts toward bytesRead
 	random     io.ReaderAt   // does not count; nil for a pipe
 	file       io.Closer
+	wrappers   dump.Counts // removed from the events
 
 	// A reader may set these.
 	unit    string    // of offsets; "byte" by default
@@ -97,7 +101,7 @@ func (o *opener) open(stream *envelope.Stream, input Input, verb string) (*input
 	if err != nil {
 		return nil, err
 	}
-	f := &inputFile{opener: o, Input: input, sequential: bufio.NewReader(countingReader{file, &o.bytesRead}), file: file, unit: "byte"}
+	f := &inputFile{opener: o, Input: input, sequential: bufio.NewReader(countingReader{file, &o.bytesRead}), file: file, wrappers: dump.Counts{}, unit: "byte"}
 	if input.Size > 0 {
 		f.random, _ = file.(io.ReaderAt)
 	}

@@ -2,6 +2,7 @@ package validate
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"time"
@@ -18,7 +19,7 @@ type Request struct {
 	Open func(name string) (io.ReadCloser, error) // opens a file relative to Dir, or "-"
 
 	// The flags of the same names, as typed.
-	As, Reader, Source, ForkOf, Group, From, To string
+	As, Reader, Subject, Source, ForkOf, Group, From, To string
 
 	Options Options
 	Service Service
@@ -51,7 +52,7 @@ func (r *Request) runFiles(ctx context.Context, cfg *config.Config) (report.Repo
 	if r.Group != "" || r.From != "" || r.To != "" {
 		return report.Report{}, usage.Errorf("name a topic: kafka://HOST:PORT/TOPIC", "--group, --from and --to apply only to topics")
 	}
-	files, err := EventFiles(r.Dir, r.Args, r.Options.Messages)
+	files, skipped, err := findFiles(r.Dir, r.Args, r.Options.Messages)
 	if err != nil {
 		return report.Report{}, err
 	}
@@ -62,7 +63,11 @@ func (r *Request) runFiles(ctx context.Context, cfg *config.Config) (report.Repo
 	for _, file := range files {
 		inputs = append(inputs, r.input(file))
 	}
-	return Inputs(ctx, cfg, inputs, r.Options)
+	out, err := Inputs(ctx, cfg, inputs, r.Options)
+	if err == nil && len(skipped) > 0 {
+		out.Notes = append(out.Notes, fmt.Sprintf("files skipped because they do not look like event files: %d, such as %s; name a file to read it", len(skipped), skipped[0]))
+	}
+	return out, err
 }
 
 func (r *Request) runTopic(ctx context.Context, cfg *config.Config, topic Topic) (out report.Report, err error) {

@@ -4,8 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"sync"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/records"
+	"github.com/evctl/evctl/internal/app/dump"
 )
 
 // A run holds the state of one validation.
@@ -16,6 +21,10 @@ type run struct {
 	found collector
 	sum   envelope.Summary
 	notes []string
+	empty []string // names of the inputs without events
+
+	wrappersMu sync.Mutex
+	wrappers   []dump.Counts // one for each stream
 }
 
 func (r *run) checkInputs(ctx context.Context, inputs []Input) error {
@@ -74,7 +83,7 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 	if r.Limit > 0 {
 		stream.Limit = r.Limit - before.Events
 	}
-	r.attachTally(&stream)
+	r.configure(&stream, file.wrappers)
 	sum, err := r.checker.Read(ctx, stream, r.found.add)
 	r.sum.Add(sum)
 	resume := fmt.Sprintf("checked up to %s %d: resume with --offset %d", file.unit, offset, offset)
@@ -84,14 +93,41 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 	case err != nil:
 		return false, fmt.Errorf("validate %s: %w (%s)", input.Name, err, resume)
 	}
+	if sum.Events == 0 && r.Offset == 0 {
+		r.empty = append(r.empty, input.Name)
+	}
 	if stopped = r.Limit > 0 && r.sum.Events >= r.Limit || r.FailFast && sum.Invalid > 0; stopped {
 		r.notes = append(r.notes, input.Name+" was "+resume)
 	}
 	return stopped, nil
 }
 
-func (r *run) attachTally(stream *envelope.Stream) {
+// configure applies the settings that files and partitions share. wrappers is where the
+// stream counts the wrappers that it removes.
+func (r *run) configure(stream *envelope.Stream, wrappers dump.Counts) {
+	stream.Plain, stream.Subject, stream.Decode = true, r.Subject, records.Decoder
+	r.wrappersMu.Lock()
+	defer r.wrappersMu.Unlock()
+	r.wrappers = append(r.wrappers, wrappers)
 	if r.Tally != nil {
 		stream.Seen, stream.Times = r.Tally.Event, r.Tally.Times
 	}
+}
+
+// wrapperNotes say what was removed from around the events.
+func (r *run) wrapperNotes() (notes []string) {
+	total := dump.Counts{}
+	for _, counts := range r.wrappers {
+		for name, n := range counts {
+			total[name] += n
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(total)) {
+		if name == dump.Tombstones {
+			notes = append(notes, fmt.Sprintf("tombstones skipped (records without a value): %d", total[name]))
+		} else {
+			notes = append(notes, fmt.Sprintf("records unwrapped (%s): %d", name, total[name]))
+		}
+	}
+	return notes
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/app/dump"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/kafka"
 )
@@ -120,7 +120,7 @@ func (t *topicRun) checkPartition(ctx context.Context, r *kafka.Reader) error {
 	t.mu.Unlock()
 	stream := envelope.Stream{
 		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, Unordered: t.Unordered, FailFast: t.FailFast,
-		Framed: true, Decode: records.Decoder,
+		Framed: true,
 		Records: func() (envelope.Record, error) {
 			record, err := r.Next()
 			if err == nil && t.stop.Load() {
@@ -133,7 +133,9 @@ func (t *topicRun) checkPartition(ctx context.Context, r *kafka.Reader) error {
 		Place:    func(line int) (string, int) { return fmt.Sprintf("%s@%d", p.name, line-1), 1 },
 		Progress: func(sum envelope.Summary, next int64) { t.advance(p, sum, next) },
 	}
-	t.attachTally(&stream)
+	wrappers := dump.Counts{}
+	stream.Records = dump.Unwrap(stream.Records, wrappers)
+	t.configure(&stream, wrappers)
 	sum, err := t.checker.Read(ctx, stream, p.found.add)
 	t.mu.Lock()
 	p.sum = sum

@@ -19,6 +19,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
+	envelopeRules "github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/app/rules"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
@@ -43,6 +44,8 @@ type Options struct {
 	// Messages is the message type of Protobuf inputs. If it is set, an input without
 	// the extension of another format is read as Protobuf.
 	Messages MessageType
+	// Subject is the schema of records without an envelope whose wire header names none.
+	Subject evctl.SchemaRef
 
 	Offset    int64        // skip events that start before this decompressed byte or Parquet row
 	Limit     int          // check at most this many events; 0 for all
@@ -61,7 +64,7 @@ type Progress struct {
 }
 
 // Inputs checks each input as a separate stream. Without a configuration or a
-// registry it checks only the envelope, and adds a note that says so.
+// registry it checks only the envelope, and warns of that.
 func Inputs(ctx context.Context, cfg *config.Config, inputs []Input, o Options) (report.Report, error) {
 	return execute(ctx, cfg, o, 1, func(ctx context.Context, r *run) error { return r.checkInputs(ctx, inputs) })
 }
@@ -80,12 +83,14 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 		return report.Report{}, err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
-	source, notes := store.Source, []string(nil)
-	if source == nil {
-		notes = []string{"no registry is configured: payloads were not checked"}
+	source := store.Source
+	if source == nil && o.Subject.Subject != "" {
+		return report.Report{}, usage.Errorf("run evctl in the directory that holds evctl.yaml or schemas/", "--subject: no registry is configured")
 	}
-	if err := requireSchema(ctx, source, o.Role.Schema()); err != nil {
-		return report.Report{}, err
+	for _, ref := range []evctl.SchemaRef{o.Role.Schema(), o.Subject} {
+		if err := requireSchema(ctx, source, ref); err != nil {
+			return report.Report{}, err
+		}
 	}
 	options := envelopeOptions(cfg, store.Local)
 	options.Role, options.Origin = o.Role, o.Origin
@@ -95,13 +100,38 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	if r.opener, err = newOpener(ctx, o.Messages, options.MaxBytes); err != nil {
 		return report.Report{}, err
 	}
+	r.subject = o.Subject
 	if err := read(ctx, &r); err != nil {
 		return report.Report{}, err
 	}
+	r.warnUnchecked(cfg, source != nil)
 	family := report.Family{Name: "envelope", State: report.LookedAt, Counts: counts(r.sum)}
 	out = report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, r.found.findings)
-	out.Notes = slices.Concat(notes, r.notes, limitNotes(r.sum, r.found.omitted))
+	out.Notes = slices.Concat(r.notes, r.wrapperNotes(), limitNotes(r.sum, r.found.omitted))
 	return out, nil
+}
+
+// warnUnchecked reports the inputs without events, and a run without schemas.
+func (r *run) warnUnchecked(cfg *config.Config, hasSchemas bool) {
+	rule := envelopeRules.NothingChecked
+	if severity, ok := cfg.Rules[rule.ID]; ok {
+		rule.Severity = severity
+	}
+	warn := func(file, key, message string) {
+		f := rule.At(evctl.Position{File: file}, "%s", message)
+		if f.Key = key; f.Severity != evctl.Off {
+			r.found.add(f)
+		}
+	}
+	for _, name := range r.empty {
+		warn(name, "events", "the input has no events")
+	}
+	if r.sum.Events == 0 && len(r.empty) == 0 {
+		warn("", "events", "there are no events in the selected range")
+	}
+	if !hasSchemas {
+		warn("", "schemas", "no registry is configured: payloads were not checked")
+	}
 }
 
 // The minimum number of event ids and aggregates that each stream tracks.
@@ -110,20 +140,29 @@ const (
 	minAggregates = 1 << 14
 )
 
-// A collector keeps up to MaxFindings findings of each severity.
+// A collector keeps up to MaxFindings findings of each severity, and the first of each
+// kind of record that is not an event.
 type collector struct {
+	foreign  map[string]bool
 	findings []evctl.Finding
 	kept     map[evctl.Severity]int
 	omitted  int
 }
 
 func (c *collector) add(f evctl.Finding) {
+	if c.kept == nil {
+		c.kept, c.foreign = map[evctl.Severity]int{}, map[string]bool{}
+	}
+	isForeign := f.Rule == envelopeRules.NotAnEvent.ID
+	if isForeign && c.foreign[f.Key] {
+		return
+	}
 	if c.kept[f.Severity] == MaxFindings {
 		c.omitted++
 		return
 	}
-	if c.kept == nil {
-		c.kept = map[evctl.Severity]int{}
+	if isForeign {
+		c.foreign[f.Key] = true
 	}
 	c.kept[f.Severity]++
 	c.findings = append(c.findings, f)
@@ -199,6 +238,7 @@ func limitNotes(s envelope.Summary, omitted int) []string {
 			notes = append(notes, fmt.Sprintf(format, append([]any{n}, args...)...))
 		}
 	}
+	add(s.Plain, "records without an envelope, checked against their schema only: %d")
 	add(omitted, "findings omitted: %d; a report holds at most %d of each severity", MaxFindings)
 	add(s.Unverified, "%d events have an old aggregate version and an id outside the window of %d recent ids: they may be redeliveries or conflicts", s.Window)
 	add(s.Untracked, "events whose order was not checked because there are too many aggregates: %d")

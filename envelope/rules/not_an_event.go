@@ -1,0 +1,15 @@
+package rules
+
+import "github.com/evctl/evctl"
+
+// NotAnEvent is the rule envelope/not-an-event.
+var NotAnEvent = evctl.Rule{
+	ID:       "envelope/not-an-event",
+	Severity: evctl.Error,
+	Doc: `The record has no envelope, and no schema is known for it.
+
+The record is a JSON object of another kind, such as a CloudEvent, so nothing in it was checked. A report lists the first
+record of each kind, and counts all of them as invalid. To check such records against a schema, pass ` + "`--subject`" + `, or
+configure the registry that assigned the ids in their wire headers. If the event is inside a member, extract it first,
+for example with jq.`,
+}
