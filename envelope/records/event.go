@@ -75,11 +75,20 @@ func protobufDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byt
 		}
 		d, ok := file.At(indexes)
 		if !ok || !isEvent(d) {
-			return nil, fmt.Errorf("message indexes %v do not select a message with the envelope's fields: %w", indexes, errors.ErrUnsupported)
+			return nil, plainMessageError(indexes)
 		}
 		return MessageJSON(protobuf.Message{Descriptor: d, Types: types})(message)
 	}, nil
 }
+
+// A plainMessageError holds message indexes that select no event; see envelope.Stream.Decode.
+type plainMessageError []int
+
+func (e plainMessageError) Error() string {
+	return fmt.Sprintf("message indexes %v do not select a message with the envelope's fields", []int(e))
+}
+
+func (plainMessageError) Unwrap() error { return errors.ErrUnsupported }
 
 // indexesOf is wire.Indexes behind a header of any format.
 func indexesOf(format wire.Format, value []byte, ranked []protoreflect.MessageDescriptor) ([]int, []byte, error) {
