@@ -343,7 +343,7 @@ func TestFramedEventsInOtherLanguages(t *testing.T) {
 		"cut short":             {append([]byte{0, 0, 0, 0, 7}, datum(id(3), "Porto")[:50]...), "envelope/event-json"},
 		"Protobuf":              {append([]byte{0, 0, 0, 0, 8, 2, 2}, message(id(4), "Porto")...), ""},
 		"an empty text":         {append([]byte{0, 0, 0, 0, 8, 2, 2}, message(id(5), "")...), ""}, // is as absent
-		"another message":       {append([]byte{0, 0, 0, 0, 8, 0}, message(id(6), "Porto")...), "envelope/event-json"},
+		"another message":       {append([]byte{0, 0, 0, 0, 8, 0}, message(id(6), "Porto")...), "envelope/payload-valid"},
 		"an id that is unknown": {append([]byte{0, 0, 0, 0, 9}, datum(id(7), "Porto")...), "envelope/event-json"},
 	} {
 		cluster := broker(t)

@@ -64,7 +64,7 @@ type Progress struct {
 }
 
 // Inputs checks each input as a separate stream. Without a configuration or a
-// registry it checks only the envelope, and warns of that.
+// registry it checks only the envelope, and says so.
 func Inputs(ctx context.Context, cfg *config.Config, inputs []Input, o Options) (report.Report, error) {
 	return execute(ctx, cfg, o, 1, func(ctx context.Context, r *run) error { return r.checkInputs(ctx, inputs) })
 }
@@ -72,8 +72,10 @@ func Inputs(ctx context.Context, cfg *config.Config, inputs []Input, o Options) 
 // execute prepares a run, calls read and builds the report. The memory for ordering
 // checks is divided by streams, the number of streams that are read concurrently.
 func execute(ctx context.Context, cfg *config.Config, o Options, streams int, read func(context.Context, *run) error) (out report.Report, err error) {
-	if cfg == nil {
-		cfg = config.Default()
+	var notes []string
+	envelopeOnly := cfg == nil // the caller's choice, so it gets a note instead of a warning
+	if envelopeOnly {
+		cfg, notes = config.Default(), []string{noRegistry}
 	}
 	if err := resolveRules(cfg); err != nil {
 		return report.Report{}, err
@@ -104,15 +106,17 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	if err := read(ctx, &r); err != nil {
 		return report.Report{}, err
 	}
-	r.warnUnchecked(cfg, source != nil)
+	r.warnUnchecked(cfg, source == nil && !envelopeOnly)
 	family := report.Family{Name: "envelope", State: report.LookedAt, Counts: counts(r.sum)}
 	out = report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, r.found.findings)
-	out.Notes = slices.Concat(r.notes, r.wrapperNotes(), limitNotes(r.sum, r.found.omitted))
+	out.Notes = slices.Concat(notes, r.notes, r.wrapperNotes(), limitNotes(r.sum, r.found.omitted))
 	return out, nil
 }
 
+const noRegistry = "no registry is configured: payloads were not checked"
+
 // warnUnchecked reports the inputs without events, and a run without schemas.
-func (r *run) warnUnchecked(cfg *config.Config, hasSchemas bool) {
+func (r *run) warnUnchecked(cfg *config.Config, lacksSchemas bool) {
 	rule := envelopeRules.NothingChecked
 	if severity, ok := cfg.Rules[rule.ID]; ok {
 		rule.Severity = severity
@@ -129,8 +133,8 @@ func (r *run) warnUnchecked(cfg *config.Config, hasSchemas bool) {
 	if r.sum.Events == 0 && len(r.empty) == 0 {
 		warn("", "events", "there are no events in the selected range")
 	}
-	if !hasSchemas {
-		warn("", "schemas", "no registry is configured: payloads were not checked")
+	if lacksSchemas {
+		warn("", "schemas", noRegistry)
 	}
 }
 
