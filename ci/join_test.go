@@ -155,3 +155,13 @@ func TestRequestsDoNotGrowWithSubjects(t *testing.T) {
 		t.Errorf("%d requests with 200 subjects, %d with 2,000", few, many)
 	}
 }
+
+func TestAShallowCloneNamesTheMissingHistory(t *testing.T) {
+	settings, _ := stored{"orders": {orderWith()}}.serve(t, "avsc", "{subject}")
+	r := newRepo(t).commit("evctl.yaml", settings, "s/orders.avsc", orderWith()).commit().branch("change").commit("s/orders.avsc", orderWith("a:int"))
+	clone := &repo{t, t.TempDir()}
+	clone.git("clone", "-q", "--depth=2", "file://"+r.root, ".")
+	if out, err := clone.run(against("HEAD~1")); code(out, err) != ExitNotRun || !strings.Contains(err.Error(), "shallow") {
+		t.Errorf("got %v, %v", names(out), err)
+	}
+}

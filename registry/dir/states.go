@@ -28,8 +28,11 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s, err := r.whole(ctx, name)
-	if err != nil || s.states != nil {
-		return slices.Clone(s.states), err
+	if err != nil {
+		return nil, err
+	}
+	if s.states != nil {
+		return slices.Clone(s.states), nil
 	}
 	switch {
 	case s.revisions != nil:

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
@@ -69,16 +70,16 @@ func TestRemoteIDsAreMatchedByContent(t *testing.T) {
 		t.Errorf("without prefetching: %+v, %v", plain, err)
 	}
 	for name, want := range map[wire.Name]string{
-		{Format: wire.Confluent, ID: 7}: "events/order.paid@1 schemas/events/order.paid/1.json",
+		{Format: wire.Confluent, ID: 7}: "events/order.paid@1 schemas/events/order.paid/1.json, events/order.paid@2 order.paid@2.json",
 		{Format: wire.Confluent, ID: 6}: server.Listener.Addr().String() + "/order.paid@1 order.paid@1.json", // remote only
 		{Format: wire.Confluent, ID: 5}: "",
-		{Format: wire.GUID, UUID: [16]byte{0x0f, 0x1e, 0x2d, 0x3c, 0x4b, 0x5a, 0x69, 0x78, 0x87, 0x96, 0xa5, 0xb4, 0xc3, 0xd2, 0xe1, 0xf0}}: "events/order.paid@1 schemas/events/order.paid/1.json",
+		{Format: wire.GUID, UUID: [16]byte{0x0f, 0x1e, 0x2d, 0x3c, 0x4b, 0x5a, 0x69, 0x78, 0x87, 0x96, 0xa5, 0xb4, 0xc3, 0xd2, 0xe1, 0xf0}}: "events/order.paid@1 schemas/events/order.paid/1.json, events/order.paid@2 order.paid@2.json",
 		{Format: wire.Glue}: "",
 	} {
 		found, err := c.Called(t.Context(), name)
 		got := ""
 		for _, s := range found {
-			got = s.SchemaRef.String() + " " + s.File
+			got = strings.TrimPrefix(got+", "+s.SchemaRef.String()+" "+s.File, ", ")
 		}
 		if err != nil || got != want {
 			t.Errorf("%s: got %s, %v, want %s", name.Schema(), got, err, want)
