@@ -48,6 +48,17 @@ func OpenStore(ctx context.Context, cfg *config.Config) (*Store, error) {
 	return store, nil
 }
 
+// RemoteOnly returns the remote registry as the source of a configuration without local
+// schemas, or nil if there is none.
+func RemoteOnly(cfg *config.Config) (Listable, error) {
+	remote, err := OpenRemote(cfg.Registry)
+	if remote == nil || err != nil {
+		return nil, err
+	}
+	empty, err := dir.Open(nil, dir.Layout{})
+	return idResolver{empty, remote, Host(cfg.Registry)}, err
+}
+
 // VersionsWithIDs returns every local version, with its ids where the remote registry
 // has it. It returns nothing without a remote registry.
 func (s *Store) VersionsWithIDs(ctx context.Context) (all []*evctl.Schema, err error) {

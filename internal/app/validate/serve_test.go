@@ -119,3 +119,21 @@ func TestServiceStartsWithoutTheRegistry(t *testing.T) {
 		}
 	}
 }
+
+func TestAVersionThatOnlyTheRemoteRegistryHas(t *testing.T) {
+	cfg, _ := remoteWithIDs(t)
+	store, err := sources.OpenStore(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	remote, err := sources.RemoteOnly(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, source := range []evctl.Source{store.Source, remote} {
+		if s, err := source.Get(t.Context(), evctl.SchemaRef{Subject: "order.paid", Version: 2}); err != nil || s.ID != 7 {
+			t.Errorf("got %+v, %v", s, err)
+		}
+	}
+}

@@ -86,6 +86,11 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
 	source := store.Source
+	if source == nil {
+		if source, err = sources.RemoteOnly(cfg); err != nil {
+			return report.Report{}, err
+		}
+	}
 	if source == nil && o.Subject.Subject != "" {
 		return report.Report{}, usage.Errorf("run evctl in the directory that holds evctl.yaml or schemas/", "--subject: no registry is configured")
 	}
