@@ -87,10 +87,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		}
 	}
 	settings := r.settings(s, j)
-	// A retired number means git's version, and the registry's only if git has none.
-	remote := retire(j.remote, func(version int) bool {
-		return settings.IsRetired(version) && !slices.ContainsFunc(now, func(v dir.State) bool { return v.Version == version })
-	})
+	remote := retireRemote(ctx, j.remote, now, settings)
 	q := decide.NewQuestion(r.config, j.subject, settings)
 	q.Consumers, q.History = declared.Readers(j.subject), true
 	inPlace := s.current.InPlace(j.subject)

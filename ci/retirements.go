@@ -9,7 +9,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/internal/sameschema"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -28,19 +27,21 @@ func (r *run) settingsOf(s *sides, subject string) dir.Settings {
 
 // settings is settingsOf with only the retirements that count, and a finding for each
 // exception that does not allow its retirement. Under the base branch's policy, a new
-// retirement by evidence does not count yet.
+// retirement by evidence does not count yet, except in a subject that is just pulled, which
+// has no settings on the base branch.
 func (r *run) settings(s *sides, j *judged) dir.Settings {
 	settings := r.settingsOf(s, j.subject)
 	var published dir.Settings
 	if s.git != nil {
 		published = s.git.Settings(j.subject)
 	}
+	pulled := len(j.remote) > 0 && !s.isPublished(j.subject)
 	var kept []dir.Retirement
 	for _, entry := range settings.Retired {
 		asked := entry.Versions
 		entry.Versions = slices.DeleteFunc(slices.Clone(asked), func(version int) bool {
 			if entry.Exception == "" {
-				return r.underBase && !published.IsRetired(version)
+				return r.underBase && !pulled && !published.IsRetired(version)
 			}
 			return !r.allowsRetirement(entry.Exception, j.subject, version, published.IsRetired(version))
 		})
@@ -173,12 +174,29 @@ func (r *run) addRegistered(ctx context.Context, s *sides, name string, publishe
 	}
 	versions, err := s.current.Versions(ctx, name)
 	for _, v := range versions {
-		isSame := func(other *evctl.Schema) bool { return sameschema.Same(ctx, v, other) }
-		if _, ok := published[v.Version]; !ok && slices.ContainsFunc(registered, isSame) {
+		if _, ok := published[v.Version]; !ok && findSame(ctx, registered, v) != nil {
 			published[v.Version] = r.options.Now
 		}
 	}
 	return err
+}
+
+// retireRemote marks the remote registry's versions that are retired. A retired number
+// means the repository's version with its content, and the registry's number only if the
+// repository has no such version.
+func retireRemote(ctx context.Context, remote []*evctl.Schema, local []dir.State, settings dir.Settings) []*evctl.Schema {
+	retired := map[int]bool{}
+	for _, entry := range settings.Retired {
+		for _, version := range entry.Versions {
+			at := slices.IndexFunc(local, func(v dir.State) bool { return v.Version == version })
+			if at < 0 {
+				retired[version] = true
+			} else if same := findSame(ctx, remote, local[at].Schema); same != nil {
+				retired[same.Version] = true
+			}
+		}
+	}
+	return retire(remote, func(version int) bool { return retired[version] })
 }
 
 // succession tells when the next version after one was published.

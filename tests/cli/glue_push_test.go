@@ -98,7 +98,9 @@ func TestGluePush(t *testing.T) {
 	response.Body.Close()
 
 	w.write("schemas/events/a/1.avsc", avroRecord("A"))
-	w.write("schemas/events/a/2.avsc", avroRecord("A", "x"))
+	w.write("schemas/events/a/2.avsc", avroRecord("A", "x:acme.Shared"))
+	w.write("shared/shared.avsc", avroRecord("Shared"))
+	w.write("evctl.yaml", w.read("evctl.yaml")+"import-roots: [shared]\n")
 	w.commit()
 	if emulated {
 		w.run(0, "evctl registry push", `2.avsc as version 2 of a-value`)
@@ -111,12 +113,13 @@ func TestGluePush(t *testing.T) {
 		return
 	}
 	w.run(0, "rm -r schemas && evctl registry pull", `a: 2 versions, mode FULL_ALL`)
+	w.run(0, "cat schemas/events/a/2.avsc", `"name": "acme.Shared"`)
 	w.run(0, "git clean -qfd && git checkout -q .")
-	w.write("schemas/events/a/3.avsc", avroRecord("A", "x", "refused"))
+	w.write("schemas/events/a/3.avsc", avroRecord("A", "x:acme.Shared", "refused"))
 	w.commit()
 	w.run(1, "evctl registry push", `3.avsc in a-value.*FAILURE`)
-	w.write("schemas/events/b/1.avsc", avroRecord("B", "a:acme.A"))
-	w.write("schemas/events/b/subject.yaml", "references: {1: [a@1]}\n")
+	w.write("schemas/events/b/1.json", `{"$ref":"events/c@1"}`)
+	w.write("schemas/events/c/1.json", `{"type":"object"}`)
 	w.commit()
 	w.run(2, "evctl registry push", `Glue has no references`)
 }

@@ -8,9 +8,10 @@ python3 -m venv "$dir"
 "$dir/bin/pip" install -q 'moto[server]==5.2.7'
 cd tests
 "$dir/bin/python" - <<'END'
-import os, subprocess
+import logging, os, subprocess
 from moto.server import ThreadedMotoServer
 
+logging.disable()  # a trace for each call that moto lacks
 server = ThreadedMotoServer("127.0.0.1", port=0)
 server.start()
 os.environ["EVCTL_GLUE"] = "http://%s:%d" % server.get_host_and_port()

@@ -3,6 +3,8 @@ package cli
 import (
 	"net/http"
 	"testing"
+
+	"github.com/hamba/avro/v2"
 )
 
 func TestPushRegistersReferencesFirst(t *testing.T) {
@@ -70,6 +72,20 @@ func TestPushOfAFileEditedInPlace(t *testing.T) {
 		w.run(0, "evctl registry push", `registered 2 versions`)
 	}
 	w.registered("a-value", 2, "acme.Money=money-value@2")
+}
+
+func TestPushTurnsAvroIDLIntoASchema(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t, "")
+	w.write("schemas/events/a/1.avdl", `@namespace("acme") protocol P { enum E { X } record M { E e; } record A { M first; M second; union { null, A } next = null; } }`)
+	w.commit()
+	w.run(0, "evctl registry push", `registered 1 version`)
+	w.run(0, "evctl registry push", `nothing to register`)
+	registered, err := w.client.SchemaByVersion(t.Context(), "a-value", 1)
+	w.must(err)
+	if schema, err := avro.Parse(registered.Schema.Schema); err != nil || schema.(avro.NamedSchema).FullName() != "acme.A" {
+		t.Errorf("%v in %s", err, registered.Schema.Schema)
+	}
 }
 
 func TestTheNextPushFinishes(t *testing.T) {

@@ -107,13 +107,15 @@ func (p *planner) addPending(ctx context.Context, s *subjectState, last *evctl.S
 }
 
 func (p *planner) add(ctx context.Context, s *subjectState, d document) error {
+	isGlue := p.cfg.Registry.Glue != config.Glue{}
+	d.Schema = selfContained(d.Schema, isGlue)
 	next := &step{subject: s.name, schema: d.Schema, refs: map[string]*step{}}
 	if len(s.remote)+len(s.steps) == 0 {
 		next.mode = new(modeOf(p.cfg, p.local, s.name))
 	}
 	s.steps = append(s.steps, next)
 	references := d.references()
-	if len(references) > 0 && p.cfg.Registry.Glue != (config.Glue{}) {
+	if len(references) > 0 && isGlue {
 		return usage.Errorf("define the types in the schema itself", "%s refers to other files, and AWS Glue has no references", d.File)
 	}
 	for _, name := range slices.Sorted(maps.Keys(references)) {

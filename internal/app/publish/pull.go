@@ -110,6 +110,9 @@ func (p *puller) read(ctx context.Context, progress Progress) error {
 			others[theirs] = true
 		}
 	}
+	if len(wanted) == 0 && len(all) > 0 {
+		return usage.Errorf("correct registry.subject-name in evctl.yaml", "none of the registry's subjects, such as %s, fits %s", all[0], p.names.naming)
+	}
 	for len(wanted) > 0 {
 		batch, err := p.readSubjects(ctx, wanted, progress)
 		if err != nil {
