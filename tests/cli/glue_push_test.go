@@ -43,7 +43,7 @@ func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
 		return v["SchemaDefinition"] == r.SchemaDefinition || v["SchemaVersionId"] == r.SchemaVersionID || v["VersionNumber"] == r.SchemaVersionNumber.VersionNumber
 	})
 	switch n := len(g.versions); {
-	case operation == "GetRegistry", operation == "CreateRegistry":
+	case operation == "GetRegistry":
 		return struct{}{}
 	case operation == "ListSchemas":
 		return map[string]any{"Schemas": []any{map[string]any{"SchemaName": "a-value"}}}
@@ -89,14 +89,20 @@ func TestGluePush(t *testing.T) {
 	}
 	w := newRepository(t, "glue: {registry: pushed, region: eu-west-1}")
 	w.env = append(w.env, "AWS_ENDPOINT_URL="+endpoint, "AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY="+password)
-	request, err := http.NewRequest(http.MethodPost, endpoint, strings.NewReader(`{"RegistryName":"pushed"}`))
-	w.must(err)
-	request.Header = http.Header{"X-Amz-Target": {"AWSGlue.CreateRegistry"}, "Content-Type": {"application/x-amz-json-1.1"},
-		"Authorization": {"AWS4-HMAC-SHA256 Credential=id/20260101/eu-west-1/glue/aws4_request, SignedHeaders=host, Signature=0"}}
-	response, err := http.DefaultClient.Do(request)
-	w.must(err)
-	response.Body.Close()
-
+	call := func(operation, body string) {
+		request, err := http.NewRequest(http.MethodPost, endpoint, strings.NewReader(body))
+		w.must(err)
+		request.Header = http.Header{"X-Amz-Target": {"AWSGlue." + operation}, "Content-Type": {"application/x-amz-json-1.1"},
+			"Authorization": {"AWS4-HMAC-SHA256 Credential=id/20260101/eu-west-1/glue/aws4_request, SignedHeaders=host, Signature=0"}}
+		response, err := http.DefaultClient.Do(request)
+		w.must(err)
+		response.Body.Close()
+	}
+	if emulated { // with one subject that it knows, the check does without ListSchemas, which moto lacks
+		call("CreateRegistry", `{"RegistryName":"pushed"}`)
+		call("CreateSchema", fmt.Sprintf(`{"RegistryId":{"RegistryName":"pushed"},"SchemaName":"known-value","DataFormat":"AVRO","Compatibility":"FULL_ALL","SchemaDefinition":%q}`, avroRecord("Known")))
+		w.write("schemas/events/known/1.avsc", avroRecord("Known"))
+	}
 	w.write("schemas/events/a/1.avsc", avroRecord("A"))
 	w.write("schemas/events/a/2.avsc", avroRecord("A", "x:acme.Shared"))
 	w.write("shared/shared.avsc", avroRecord("Shared"))
