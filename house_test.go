@@ -65,6 +65,9 @@ func room(importPath string) (string, bool) {
 	if strings.HasPrefix(rest, "internal/app/") {
 		return "internal/app", ok
 	}
+	if strings.HasPrefix(rest, "internal/lint") { // parts of lint that ci may import too
+		return "lint", ok
+	}
 	top, _, _ := strings.Cut(rest, "/")
 	return top, ok
 }

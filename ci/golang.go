@@ -14,8 +14,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/lintrun"
 	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	golang "github.com/evctl/evctl/lint/load"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -62,11 +62,13 @@ type analysis struct {
 	packages, broken  int
 	publishes, writes int // that could not be followed
 	sinks             map[string]string
+	places            []lintrun.Place
+	facts             lintrun.Facts
 }
 
 func (a *analysis) run(ctx context.Context, modules []string) error {
 	for _, module := range modules {
-		result, err := lint.Run(ctx, a.options(module))
+		result, err := lintrun.Run(ctx, a.options(module))
 		if errors.Is(err, golang.ErrNoModule) {
 			continue
 		}
@@ -96,8 +98,8 @@ func (a *analysis) sort() {
 	a.findings = slices.CompactFunc(a.findings, func(x, y evctl.Finding) bool { return x.Position == y.Position && x.ID() == y.ID() })
 }
 
-func (a *analysis) options(module string) lint.Options {
-	o := lint.Options{
+func (a *analysis) options(module string) lintrun.Options {
+	o := lintrun.Options{
 		Root: a.config.Root, Dir: filepath.Join(a.config.Root, filepath.FromSlash(module)),
 		Packages: a.config.Lint.Packages, Sinks: a.config.Lint.Sinks, Overlay: a.overlay, Confidence: link.Medium, Changed: a.changed,
 	}
@@ -109,7 +111,7 @@ func (a *analysis) options(module string) lint.Options {
 	return o
 }
 
-func (a *analysis) add(r lint.Result) {
+func (a *analysis) add(r lintrun.Result) {
 	a.findings = append(a.findings, r.Findings...)
 	a.folders = append(a.folders, r.Folders...)
 	a.affected = append(a.affected, r.Affected...)
@@ -119,6 +121,8 @@ func (a *analysis) add(r lint.Result) {
 	a.writes += r.UnresolvedWrites
 	a.directives = append(a.directives, r.Directives...)
 	a.skipped = append(a.skipped, r.Skipped...)
+	a.places = append(a.places, r.Places...)
+	a.facts.Add(r.Facts)
 	maps.Copy(a.sinks, r.Sinks)
 }
 
