@@ -2,7 +2,6 @@ package exceptionfile
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,18 +34,25 @@ func ScopeOf(findings ...evctl.Finding) Scope {
 	return s.Sorted()
 }
 
-// valuePattern matches the ways in which a message names a new value. Stored
+// newValue returns the new value that a finding's message names, or "". Stored
 // exceptions hold the value alone, so the words around it can change if this
-// pattern follows; exceptions-scope.txtar in tests/cli checks each format.
-var valuePattern = regexp.MustCompile(`(?s)` +
-	` (?:changed|changed its name|loosened) from .+? to (.+?)(?:, which .*| \(breaks [^)]*\))?$` +
-	`|^\w+ ([-\d]\S*(?: \(exclusive\))?|["\[{].*["\]}…]) was added to ` +
-	`| allows type (\w+)$`)
-
-// newValue returns the new value that a finding's message names, or "".
+// function follows; exceptions-scope.txtar in tests/cli checks each format.
 func newValue(message string) string {
-	if groups := valuePattern.FindStringSubmatch(message); groups != nil {
-		return strings.Join(groups[1:], "")
+	if _, rest, _ := strings.Cut(message, " "); strings.IndexAny(rest, `-0123456789"[{`) == 0 {
+		if end := strings.LastIndex(rest, " was added to "); end > 0 {
+			return rest[:end]
+		}
+	}
+	for _, verb := range []string{" changed from ", " changed its name from ", " loosened from "} {
+		_, change, _ := strings.Cut(message, verb)
+		if _, value, ok := strings.Cut(change, " to "); ok {
+			value, _, _ = strings.Cut(value, ", which ")
+			value, _, _ = strings.Cut(value, " (breaks ")
+			return value
+		}
+	}
+	if _, kind, ok := strings.Cut(message, " allows type "); ok && !strings.Contains(kind, " ") {
+		return kind
 	}
 	return ""
 }

@@ -51,9 +51,11 @@ func parseProperties(file, text string) (properties, error) {
 	return p, nil
 }
 
-var escapeSequence = regexp.MustCompile(`(?:\\u[0-9a-fA-F]{4})+|\\.`)
-
 func unescape(text string) string {
+	if !strings.Contains(text, `\`) {
+		return text
+	}
+	escapeSequence := regexp.MustCompile(`(?:\\u[0-9a-fA-F]{4})+|\\.`)
 	return escapeSequence.ReplaceAllStringFunc(text, func(sequence string) string {
 		if i := strings.IndexByte("tnrf", sequence[1]); i >= 0 {
 			return "\t\n\r\f"[i : i+1]
@@ -84,11 +86,6 @@ func (p properties) errorAt(key, format string, args ...any) error {
 	return fmt.Errorf("%s:%d:1: %s: %s", p.file, max(p.entries[key].line, 1), key, fmt.Sprintf(format, args...))
 }
 
-var (
-	jaasEntry  = regexp.MustCompile(`(?is)^\s*[\w.$]+\s+(?:required|requisite|sufficient|optional)\b(.*?);?\s*$`)
-	jaasOption = regexp.MustCompile(`^\s*([\w.-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"';]+))`)
-)
-
 // jaas returns the options of the login module in sasl.jaas.config.
 func (p properties) jaas() (map[string]string, error) {
 	const key = "sasl.jaas.config"
@@ -96,6 +93,8 @@ func (p properties) jaas() (map[string]string, error) {
 	if p.get(key) == "" {
 		return options, nil
 	}
+	jaasEntry := regexp.MustCompile(`(?is)^\s*[\w.$]+\s+(?:required|requisite|sufficient|optional)\b(.*?);?\s*$`)
+	jaasOption := regexp.MustCompile(`^\s*([\w.-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"';]+))`)
 	malformed := p.errorAt(key, `want one login module, as in: MODULE required username="…" password="…";`)
 	entry := jaasEntry.FindStringSubmatch(p.get(key))
 	if entry == nil {

@@ -194,13 +194,12 @@ func (s Settings) keyPair() (tls.Certificate, error) {
 	return tls.X509KeyPair(cert, key)
 }
 
-var pemMarker = regexp.MustCompile(`-----(?:BEGIN|END) [A-Z0-9 ]+-----`)
-
 // readPEM returns a file's content, or else inline text, whose line breaks a properties
 // file may have dropped.
 func readPEM(file, inline string) ([]byte, error) {
 	if file != "" {
 		return os.ReadFile(file)
 	}
+	pemMarker := regexp.MustCompile(`-----(?:BEGIN|END) [A-Z0-9 ]+-----`)
 	return []byte(pemMarker.ReplaceAllString(inline, "\n$0\n")), nil
 }
