@@ -63,6 +63,7 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 		w.env[obj] = v
 	case *ast.SelectorExpr:
 		field := w.expr(lhs)
+		w.storeField(lhs, field, rhs, v)
 		if !w.libraryField(lhs.Sel.Pos(), field.Text, v) {
 			w.key(lhs.Sel.Pos(), lhs.Sel.Name, "", v)
 		}
@@ -235,6 +236,11 @@ func (w *walker) field(owner *types.Named, s *types.Struct, element ast.Expr, i 
 	}
 	f := s.Field(i)
 	w.flowType(f.Type(), value, v)
+	if owner != nil {
+		name := qualified(owner.Obj()) + "." + f.Name()
+		w.store(name, f.Type(), value, v, true)
+		*out = addressed(*out, name)
+	}
 	if owner == nil || !w.libraryField(value.Pos(), qualified(owner.Obj())+"."+f.Name(), v) {
 		w.key(value.Pos(), whole(owner, f.Name()), s.Tag(i), v)
 	}

@@ -149,7 +149,9 @@ func (w *walker) args(call *ast.CallExpr) []Value {
 			}
 			continue
 		}
-		w.flowType(paramType(sig, i, call.Ellipsis.IsValid()), arg, v)
+		into := paramType(sig, i, call.Ellipsis.IsValid())
+		w.flowType(into, arg, v)
+		out[i] = w.typed(into, arg, out[i])
 	}
 	return out
 }

@@ -14,6 +14,9 @@ func (w *walker) flow(into types.Object, value ast.Expr, v Value) {
 		return
 	}
 	w.flowType(into.Type(), value, v)
+	if into.Name() != "_" {
+		w.store(qualified(into), into.Type(), value, v, false)
+	}
 	if v.Kind == FuncRef && w.isGlobal(into) {
 		w.put(Flow{Into: Ref{Name: qualified(into)}, Func: v.Text})
 	}

@@ -25,6 +25,7 @@ func (w *walker) stmt(s ast.Stmt) {
 	if !w.enter() {
 		return
 	}
+	defer w.markWorker(s, len(w.fn.Sites))
 	switch s := s.(type) {
 	case *ast.BlockStmt:
 		w.block(s)
@@ -258,7 +259,7 @@ func (w *walker) returns(s *ast.ReturnStmt) {
 	for i, e := range s.Results {
 		v := w.expr(e)
 		if i == 0 && v.Kind != Const && len(w.fn.Returns) < maxParts && w.sig == w.outerSig {
-			w.fn.Returns = append(w.fn.Returns, v)
+			w.fn.Returns = append(w.fn.Returns, w.returned(e, v))
 		}
 		if len(s.Results) == results.Len() {
 			w.flowType(results.At(i).Type(), e, v)

@@ -2,6 +2,7 @@ package link
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -52,6 +53,10 @@ type Effect struct {
 	Next       *Effect // in the callee; nil: the site itself does it
 	Apart      bool    // it happens in a goroutine that fetches messages, and not in what starts that
 	Told       bool    // already reported: this publish is part of a Meet, here or in the callee
+
+	dispatch dispatch
+	perUse   bool // a publish beside an outbox: its confidence holds only for the uses that get the broker
+	worker   bool // it happens in a worker loop of a callee
 }
 
 // Sink site and function of an effect: where it happens in the end.
@@ -133,7 +138,10 @@ func (e *Effect) key() string {
 	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
 		names = e.At().Roles[catalog.Key].Text
 	}
-	return fmt.Sprint(e.Told, e.Kind, e.Func, e.Verb, e.Table, e.InTx, e.Retried, e.Callee.Index, e.Callee.Of, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Kind, e.Tx.Index, e.Tx.Of, e.Tx.Text, names)
+	if e.dispatch.call != nil {
+		names += e.dispatch.method.Key + strconv.Itoa(e.dispatch.param)
+	}
+	return fmt.Sprint(e.worker, e.Confidence == Low, e.Told, e.Kind, e.Func, e.Verb, e.Table, e.InTx, e.Retried, e.Callee.Index, e.Callee.Of, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Kind, e.Tx.Index, e.Tx.Of, e.Tx.Text, names)
 }
 
 // A class holds effects that can stand for each other in a rule. Limits apply to
@@ -147,6 +155,8 @@ type class struct {
 	guard, key, onTx                   bool // what its table, its header or field, and its handle are
 	arg, callee, sql                   int  // indexes of arguments and parameters
 	calleeOf                           string
+	method                             *Func // of its dispatch
+	worker                             bool
 }
 
 func (e *Effect) class() class {
@@ -154,6 +164,7 @@ func (e *Effect) class() class {
 		kind: e.Kind, verb: e.Verb, how: e.How, confidence: e.Confidence,
 		told: e.Told, apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
 		guard: isGuard(e.Table), onTx: e.Tx.Tx, arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of,
+		method: e.dispatch.method, worker: e.worker,
 	}
 	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
 		name := e.At().Roles[catalog.Key].Text

@@ -106,7 +106,7 @@ func (p *Program) flowSite(s *Site) {
 		add(&Effect{Kind: kind, Sink: s.called(), Func: s.called(), Arg: -1, Confidence: High})
 		return
 	}
-	if !s.Shape || !slices.ContainsFunc(s.Targets, func(t Target) bool { return t.Arg < 0 }) {
+	if (!s.Shape || !slices.ContainsFunc(s.Targets, func(t Target) bool { return t.Arg < 0 })) && !(s.Site.Has(catalog.Publish) && s.givenOutbox()) {
 		p.own(s, add)
 	}
 	if s.isUnresolved() && isPublishName(methodName(s.Method)) && isBrokerName(s.Iface.Name, "") {
@@ -115,7 +115,7 @@ func (p *Program) flowSite(s *Site) {
 	if s.Called.Kind == effects.Param {
 		add(&Effect{Kind: Call, Callee: s.Called, Arg: -1, Confidence: High})
 	}
-	if s.Iface != nil && s.Site.Has(catalog.Publish) && p.isOutboxPublisher(s) {
+	if s.Iface != nil && s.Site.Has(catalog.Publish) && !s.givenOutbox() && p.isOutboxPublisher(s) {
 		return // what it holds is known
 	}
 	for i := 0; i < len(s.Targets); i++ {
@@ -174,6 +174,9 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 		if kind == catalog.Publish && p.isOutboxPublisher(s) {
 			e.Kind = catalog.Outbox
 		}
+		if e.Kind == catalog.Publish && p.isSMS(s.Roles[catalog.Message], s.In, 0) {
+			e.Kind = sms
+		}
 		if e.IsWrite() && p.outboxByName(s, e) {
 			e.Kind = catalog.Outbox
 		}
@@ -228,7 +231,11 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 			continue // what others hand on is their own affair
 		}
 		e := *inner
+		if !p.bind(&e, s, t) {
+			continue
+		}
 		e.Next, e.Arg = inner, t.Arg
+		e.worker = (t.worker || inner.inWorker()) && !s.Site.Has(catalog.HandOff)
 		e.InTx, e.Retried, e.Apart = inner.InTx || t.Tx, inner.Retried || t.Retry, apart
 		e.Tx = p.translate(inner.Tx, s, t)
 		if inner.SQL.Kind == effects.Param {
@@ -245,7 +252,9 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 		if !t.Concrete {
 			e.Confidence = min(e.Confidence, Medium)
 			if inner.Kind == catalog.Publish && p.othersUseOutbox(s, t) {
-				e.Confidence = Low
+				if e.perUse = s.given[t.Func] == certain; !e.perUse {
+					e.Confidence = Low
+				}
 			}
 		}
 		add(&e)
@@ -270,7 +279,7 @@ func (p *Program) fromCall(s *Site, t Target, call *Effect, apart bool, add func
 	}
 	arg := s.Args[v.Index]
 	if arg.Kind == effects.Param && (arg.Of == "" || arg.Of != t.Key) {
-		add(&Effect{Kind: Call, Callee: arg, Arg: v.Index, InTx: call.InTx, Retried: call.Retried, Apart: apart, Next: call, Confidence: call.Confidence, How: call.How})
+		add(&Effect{Kind: Call, Callee: arg, Arg: v.Index, InTx: call.InTx, Retried: call.Retried, Apart: apart, Next: call, Confidence: call.Confidence, How: call.How, worker: call.inWorker()})
 	}
 	for _, f := range p.functions(arg, s.In) {
 		i := slices.IndexFunc(s.Targets, func(o Target) bool { return o.Func == f && o.Arg == v.Index })
@@ -280,6 +289,7 @@ func (p *Program) fromCall(s *Site, t Target, call *Effect, apart bool, add func
 		}
 		s.Targets[i].Tx = s.Targets[i].Tx || call.InTx
 		s.Targets[i].Retry = s.Targets[i].Retry || call.Retried
+		s.Targets[i].worker = s.Targets[i].worker || call.inWorker()
 		s.Targets[i].Apart = s.Targets[i].Apart || apart
 	}
 }

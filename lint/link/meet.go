@@ -68,9 +68,11 @@ func (p *Program) meet(f *Func) {
 			publish.Told = true
 			continue
 		}
-		write := f.meeting(publish)
+		eager := f.isEager(publish)
+		write := f.meeting(publish, eager)
 		inTx := publish.Site.InTx || publish.InTx && (publish.Next == nil || !publish.Next.InTx)
 		if write == nil && !inTx {
+			publish.Told = eager
 			continue
 		}
 		publish.Told = true
@@ -124,10 +126,15 @@ func (f *Func) siteEffects(kind catalog.Effect) []*Effect {
 }
 
 // meeting returns the surest write that happens on one path with the publish.
-func (f *Func) meeting(publish *Effect) *Effect {
+// The outbox of an eager publish covers the writes in a transaction, and the
+// writes after the publish that mark its row.
+func (f *Func) meeting(publish *Effect, eager bool) *Effect {
 	var best *Effect
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
+			if eager && (e.InTx || e.Verb != sqltext.Insert && precedes(publish, e) && (e.Table == "" || hasWord(e.Table, "event", "message"))) {
+				continue
+			}
 			if e.IsWrite() && !isGuard(e.Table) && Together(e, publish) && !f.apart(e, publish) && (best == nil || e.Confidence > best.Confidence) {
 				best = e
 			}
@@ -136,10 +143,10 @@ func (f *Func) meeting(publish *Effect) *Effect {
 	return best
 }
 
-// apart reports whether one of two effects belongs to a consumer that the
-// function only starts.
+// apart reports whether one of two effects belongs to a consumer or worker that
+// the function only starts.
 func (f *Func) apart(a, b *Effect) bool {
-	return a.Apart || b.Apart || (a.Site.How == effects.Go) != (b.Site.How == effects.Go) && f.fetchesApart()
+	return a.Apart || b.Apart || inOtherWorker(a, b) || (a.Site.How == effects.Go) != (b.Site.How == effects.Go) && f.fetchesApart()
 }
 
 // fetchesApart reports whether a goroutine of the function fetches messages.
@@ -157,15 +164,13 @@ func Together(a, b *Effect) bool {
 	return (a.Site.Before.Has(b.Site.Index) || b.Site.Before.Has(a.Site.Index)) && slices.Equal(a.Site.Arms, b.Site.Arms)
 }
 
-// isRelay reports whether a function hands on what somebody stored for it: by
-// its name, or because it publishes in a loop what it read and then changes
-// the same rows.
+// isRelay reports whether a function hands on what somebody stored for it: it
+// is named so and acts so, it drains an outbox, or it publishes in a loop what
+// it read and then changes the same rows.
 func (f *Func) isRelay() bool {
 	name := strings.ToLower(lastName(f.Key))
-	if strings.Contains(name, "outbox") || strings.Contains(name, "relay") {
-		return true
-	}
-	return f.empties() != ""
+	named := strings.Contains(name, "outbox") || strings.Contains(name, "relay")
+	return named && f.actsAsRelay() || f.drainsOutbox() || f.empties() != ""
 }
 
 // empties returns the table whose rows a function reads, publishes in a loop,

@@ -171,8 +171,9 @@ func (p *Program) follow(v effects.Value, f *Func, depth int) effects.Value {
 // isOutboxPublisher reports whether what a site publishes through was made to
 // write into an outbox.
 func (p *Program) isOutboxPublisher(s *Site) bool {
-	return p.madeFor(s.Recv, s.In, 0) || isOutbox(s.Recv.Type[strings.LastIndexByte(s.Recv.Type, '/')+1:]) ||
+	named := isOutbox(s.Recv.Type[strings.LastIndexByte(s.Recv.Type, '/')+1:]) ||
 		s.Recv.Kind == effects.Field && isOutbox(s.Recv.Text[strings.LastIndexByte(s.Recv.Text, '.')+1:])
+	return p.madeFor(s.Recv, s.In, 0) || named && !s.reachesBroker()
 }
 
 func (p *Program) madeFor(v effects.Value, f *Func, depth int) bool {
@@ -225,10 +226,10 @@ func (p *Program) othersUseOutbox(s *Site, t Target) bool {
 // site may call only publishes: a queue in a table beside one of a broker. What
 // it writes is the message.
 func (p *Program) standsForPublish(s *Site, t Target) bool {
-	if s.Iface == nil || t.Arg >= 0 || len(s.Targets) < 2 || !isBrokerName(s.Iface.Name, methodName(s.Method)) || t.does(catalog.Publish) {
+	if s.Iface == nil || t.Arg >= 0 || len(s.candidates) < 2 || !isBrokerName(s.Iface.Name, methodName(s.Method)) || t.does(catalog.Publish) {
 		return false
 	}
-	return slices.ContainsFunc(s.Targets, func(o Target) bool {
+	return slices.ContainsFunc(s.candidates, func(o Target) bool {
 		return o.Func != t.Func && o.Arg < 0 && o.does(catalog.Publish) && !slices.ContainsFunc(o.Effects, (*Effect).IsWrite)
 	})
 }

@@ -98,7 +98,7 @@ func (t *tarjan) closeGroup(root *Func) {
 func (p *Program) leadsTo(f *Func) []*Func {
 	var out []*Func
 	for _, s := range f.Sites {
-		for _, t := range s.Targets {
+		for _, t := range slices.Concat(s.Targets, s.candidates) {
 			out = append(out, t.Func)
 		}
 		for _, arg := range s.Args {

@@ -34,6 +34,7 @@ type Program struct {
 	decorators map[string][]string // by interface and method: the types that hand the call on
 	outboxes   map[string]bool     // tables that a relay empties
 	meets      []Meet
+	origins    *origins
 	sealed     bool // all nodes are known
 }
 
@@ -75,6 +76,9 @@ type Site struct {
 	// InTx means that a transaction is open here that the function itself
 	// began, or will commit.
 	InTx bool
+
+	candidates []Target           // the targets before narrowing
+	given      map[*Func]presence // the methods that the receiver is given; nil if unknown
 }
 
 // A Target is a function that a site may call.
@@ -85,6 +89,8 @@ type Target struct {
 	Tx       bool // the callee runs it in a transaction
 	Retry    bool // and until it succeeds
 	Apart    bool // the callee runs it in a goroutine that fetches messages
+
+	worker bool // the callee runs it in a worker loop
 }
 
 // Join links packages. A second time, if it finds tables that a relay empties:
@@ -109,6 +115,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p.addMethods()
 	p.findDecorators()
 	p.roots()
+	p.narrow()
 	groups := p.order()
 	p.sealed = true
 	p.flowEffects(groups)

@@ -249,7 +249,7 @@ func (p *Program) seen(r effects.Ref, visited map[string]bool) []implementer {
 			}
 			continue
 		}
-		if t := p.types[from.Name]; t != nil && !t.Double {
+		if t := p.types[from.Name]; t != nil && !p.isDouble(t) {
 			args := from.Args
 			if t.Generic > 0 && slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, open) }) {
 				if fitted := p.fits(t, r); fitted != nil {
@@ -301,7 +301,7 @@ func (p *Program) fitting(r effects.Ref) []implementer {
 		}
 	}
 	for _, t := range p.byMethod[methodName(rarest)] {
-		if t.Double {
+		if p.isDouble(t) {
 			continue
 		}
 		if args := p.fits(t, r); args != nil {

@@ -1,0 +1,78 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/sitenote"
+)
+
+// store records the assignment of a value to a field or package variable of
+// interface type. The site is no step, because it has no effect.
+func (w *walker) store(name string, into types.Type, e ast.Expr, v Value, literal bool) {
+	if !hasImplementers(into) || w.isNil(e) || len(w.fn.Sites) >= maxSites {
+		return
+	}
+	notes := map[string]string{sitenote.Store: name}
+	if literal {
+		notes[sitenote.Literal] = "true"
+	}
+	w.convert(into, w.info().TypeOf(e))
+	w.fn.Sites = append(w.fn.Sites, Site{Pos: w.position(e.Pos()), Notes: notes, Args: []Value{w.typed(into, e, v)}})
+}
+
+// hasImplementers reports whether a type is an interface whose calls are resolved.
+func hasImplementers(t types.Type) bool {
+	if t == nil {
+		return false
+	}
+	i, ok := t.Underlying().(*types.Interface)
+	n := named(t)
+	return ok && i.NumMethods() > 0 && (n == nil || n.Obj().Pkg() != nil && pkgPath(n.Obj()) != "context")
+}
+
+// typed adds the concrete type to a value that is converted to an interface.
+func (w *walker) typed(into types.Type, e ast.Expr, v Value) Value {
+	if w.isNil(e) && hasImplementers(into) {
+		return Value{Text: sitenote.Nil}
+	}
+	from := w.info().TypeOf(e)
+	if from == nil || !hasImplementers(into) || isInterface(from) {
+		return v
+	}
+	if n := named(from); n != nil && (w.Own(pkgPath(n.Obj())) || w.seen["library "+qualified(n.Obj())]) {
+		v.Type = qualified(n.Obj())
+	}
+	return v
+}
+
+// addressed marks a message whose field makes it an SMS. The mark comes first,
+// so that the limit on parts keeps it.
+func addressed(message Value, field string) Value {
+	if strings.HasSuffix(field, "/sns.PublishInput.PhoneNumber") {
+		message.Parts = append([]Value{{Kind: Field, Text: sitenote.Phone}}, message.Parts...)
+	}
+	return message
+}
+
+// storeField records an assignment to a field.
+func (w *walker) storeField(lhs *ast.SelectorExpr, field Value, rhs ast.Expr, v Value) {
+	if field.Kind != Field && field.Kind != Global {
+		return
+	}
+	w.store(field.Text, w.info().TypeOf(lhs), rhs, v, false)
+	if id, ok := lhs.X.(*ast.Ident); ok {
+		if held, ok := w.env[w.object(id)]; ok {
+			w.env[w.object(id)] = addressed(held, field.Text)
+		}
+	}
+}
+
+// returned adds the concrete type to the first result of the function.
+func (w *walker) returned(e ast.Expr, v Value) Value {
+	if w.sig.Results().Len() == 0 {
+		return v
+	}
+	return w.typed(w.sig.Results().At(0).Type(), e, v)
+}

@@ -1,0 +1,21 @@
+// Package sitenote names the facts that a summary records for the pairing of
+// writes and publishes.
+package sitenote
+
+// Keys of a site's notes.
+const (
+	// Store marks a site that assigns its only argument to a field or package
+	// variable of interface type. The value names the field or variable.
+	Store = "store"
+	// Literal marks a Store that is part of a struct literal.
+	Literal = "literal"
+	// Worker marks a site in a loop that runs until shutdown. The value
+	// identifies the loop.
+	Worker = "worker"
+)
+
+// Phone is the text of the part that marks a message as addressed to a phone.
+const Phone = "phone number"
+
+// Nil is the text of the value nil, whose kind is unknown.
+const Nil = "nil"
