@@ -45,6 +45,7 @@
 //	fields=…        argument value is a struct, or a slice of them, with method, path and handler in these fields
 //	table-field=…   the field of argument value that names the table
 //	sql-field=…     the field of argument value that holds the text
+//	hooks=…         the operations whose Before and After methods of the model run in the statement's transaction
 //	atomic=true     all writes of the call happen or none
 //	statement=…     kind of the SQL text
 //	version=…       UUID version

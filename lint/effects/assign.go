@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/evctl/evctl/internal/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 )
 
@@ -68,15 +69,16 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 			w.key(lhs.Sel.Pos(), lhs.Sel.Name, "", v)
 		}
 		if field.Kind == Field {
-			w.putFunc(field.Text, v)
+			w.fill(field.Text, w.info().TypeOf(lhs), v)
 		}
 	case *ast.IndexExpr:
 		held := w.expr(lhs.X)
-		if name := w.expr(lhs.Index); name.Kind == Const {
+		name := w.expr(lhs.Index)
+		if name.Kind == Const {
 			w.key(lhs.Index.Pos(), name.Text, "", v)
 		}
-		if held.Kind == Field {
-			w.putFunc(held.Text, v)
+		if held.Kind == Field || held.Kind == Global {
+			w.fill(held.Text, w.info().TypeOf(lhs), v, name)
 		}
 	case *ast.StarExpr:
 		w.expr(lhs.X)
@@ -118,22 +120,6 @@ func (w *walker) declare(d ast.Decl) {
 				}
 			}
 		}
-	}
-}
-
-// putFunc notes that a field is given a function, one that a call returns, or a
-// literal that holds some.
-func (w *walker) putFunc(field string, v Value) {
-	for _, part := range v.Parts {
-		if part.Kind == FuncRef && part.Iface == nil {
-			w.put(Flow{Into: Ref{Name: field}, Func: part.Text})
-		}
-	}
-	switch {
-	case v.Kind == FuncRef:
-		w.put(Flow{Into: Ref{Name: field}, Func: v.Text})
-	case v.Kind == Result && v.Of == "" && w.fn.Sites[v.Index].Func != "":
-		w.put(Flow{Into: Ref{Name: field}, Func: w.fn.Sites[v.Index].Func, Made: true})
 	}
 }
 
@@ -214,7 +200,7 @@ func (w *walker) composite(e *ast.CompositeLit) Value {
 // element notes what a list or a map holds.
 func (w *walker) element(of types.Type, e ast.Expr, v Value, out *Value) {
 	w.flowType(elem(of), e, v)
-	if v.Kind == FuncRef && len(out.Parts) < maxParts {
+	if (v.Kind == FuncRef || v.Kind != Unknown && carries(elem(of))) && len(out.Parts) < maxSources {
 		out.Parts = append(out.Parts, v)
 	}
 }
@@ -244,20 +230,13 @@ func (w *walker) field(owner *types.Named, s *types.Struct, element ast.Expr, i 
 	if owner == nil || !w.libraryField(value.Pos(), qualified(owner.Obj())+"."+f.Name(), v) {
 		w.key(value.Pos(), whole(owner, f.Name()), s.Tag(i), v)
 	}
-	if owner != nil && holdsFuncs(f.Type()) {
-		w.putFunc(qualified(owner.Obj())+"."+f.Name(), v)
+	if owner != nil {
+		w.fill(qualified(owner.Obj())+"."+f.Name(), f.Type(), v)
+	}
+	if f.Name() == "SkipHooks" && v.Text == "true" {
+		out.Text = valueflow.SkipHooks
 	}
 	if len(out.Parts) < maxParts && v.Kind != Unknown {
 		out.Parts = append(out.Parts, v.plain())
 	}
-}
-
-// holdsFuncs reports whether a type is one of functions, or of a list or map of
-// them.
-func holdsFuncs(t types.Type) bool {
-	if e := elem(t); e != nil {
-		t = e
-	}
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
 }

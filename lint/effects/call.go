@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 )
 
@@ -118,12 +119,17 @@ func (w *walker) builtin(name string, call *ast.CallExpr) Value {
 		for i, v := range args {
 			if i > 0 {
 				w.flowType(elem(w.info().TypeOf(call.Args[0])), call.Args[i], v)
+				w.storeTask(w.info().TypeOf(call.Args[i]), v)
 			}
 			if lit, ok := ast.Unparen(call.Args[i]).(*ast.FuncLit); ok {
 				w.site(Site{Pos: w.position(lit.Pos()), Func: v.Text, How: Later})
 			}
 		}
 		return Value{Kind: Local, Text: w.place(call), Parts: parts(args)}
+	case "make":
+		if _, ok := underlying(w.info().TypeOf(call)).(*types.Chan); ok {
+			return Value{Kind: Local, Text: valueflow.Channel + w.pkg.Path + "/" + w.place(call)}
+		}
 	case "new":
 		return Value{Kind: Local, Text: w.place(call), Type: w.ownType(w.info().TypeOf(call))}
 	}
@@ -326,6 +332,7 @@ func (w *walker) typeArgs(call *ast.CallExpr, holder types.Type) []string {
 
 // result is what a call at a site returns.
 func (w *walker) result(site int, call *ast.CallExpr) Value {
+	w.pass(site, call)
 	v := Value{Kind: Result, Index: site}
 	if t := w.info().TypeOf(call); t != nil {
 		if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {

@@ -17,8 +17,8 @@ func (w *walker) flow(into types.Object, value ast.Expr, v Value) {
 	if into.Name() != "_" {
 		w.store(qualified(into), into.Type(), value, v, false)
 	}
-	if v.Kind == FuncRef && w.isGlobal(into) {
-		w.put(Flow{Into: Ref{Name: qualified(into)}, Func: v.Text})
+	if w.isGlobal(into) {
+		w.fill(qualified(into), into.Type(), v)
 	}
 }
 

@@ -14,6 +14,7 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 	if f.Name() == "Wait" { // of sync.WaitGroup, errgroup.Group and their like
 		w.site(Site{Pos: w.position(call.Pos()), Effects: []catalog.Effect{catalog.Await}})
 	}
+	w.uncatalogued(f, call)
 	how, runs := runsArguments(f)
 	for _, v := range args {
 		if runs && v.Kind == FuncRef {

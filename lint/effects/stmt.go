@@ -4,8 +4,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-
-	"github.com/evctl/evctl/lint/catalog"
 )
 
 func (w *walker) block(b *ast.BlockStmt) {
@@ -30,6 +28,7 @@ func (w *walker) stmt(s ast.Stmt) {
 	case *ast.BlockStmt:
 		w.block(s)
 	case *ast.ExprStmt:
+		w.discard(s.X)
 		w.drop(w.expr(s.X), s.X)
 		if w.ends(s.X) {
 			w.add(Step{Op: Exit})
@@ -64,10 +63,7 @@ func (w *walker) stmt(s ast.Stmt) {
 	case *ast.DeferStmt:
 		w.deferStmt(s)
 	case *ast.SendStmt:
-		w.expr(s.Chan)
-		v := w.expr(s.Value)
-		w.flowType(elem(w.info().TypeOf(s.Chan)), s.Value, v)
-		w.site(Site{Pos: w.position(s.Arrow), Effects: []catalog.Effect{catalog.HandOff}, Roles: map[catalog.Role]Value{catalog.Value: v}})
+		w.send(s)
 	case *ast.LabeledStmt:
 		w.stmt(s.Stmt)
 	case *ast.IncDecStmt:
@@ -110,7 +106,12 @@ func (w *walker) rangeStmt(s *ast.RangeStmt) {
 			w.env[w.object(id)] = item
 		}
 	}
-	w.loop(func() { w.block(s.Body) })
+	w.loop(func() {
+		if s.Key != nil {
+			w.receive(s.X, v)
+		}
+		w.block(s.Body)
+	})
 }
 
 // ifStmt takes one of two arms. What failed in each is told by the condition.
@@ -260,6 +261,9 @@ func (w *walker) returns(s *ast.ReturnStmt) {
 		v := w.expr(e)
 		if i == 0 && v.Kind != Const && len(w.fn.Returns) < maxParts && w.sig == w.outerSig {
 			w.fn.Returns = append(w.fn.Returns, w.returned(e, v))
+		}
+		if i == 0 && w.sig == w.outerSig && results.Len() > 0 {
+			w.storeResult(results.At(0).Type(), v)
 		}
 		if len(s.Results) == results.Len() {
 			w.flowType(results.At(i).Type(), e, v)

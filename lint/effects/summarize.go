@@ -26,7 +26,7 @@ func Summarize(p *load.Package, c Config) *Package {
 	s := &summarizer{
 		Config: c, pkg: p, out: &Package{Path: p.Path, Dir: p.Dir},
 		sinks: index(c.Catalog), imported: map[string]*types.Package{},
-		seen: map[string]bool{}, literals: map[*ast.FuncLit]string{},
+		seen: map[string]bool{}, literals: map[*ast.FuncLit]string{}, results: map[string][]Flow{},
 	}
 	s.addImports(p.Types)
 	for _, file := range p.Files {
@@ -46,6 +46,7 @@ type summarizer struct {
 	imported map[string]*types.Package  // all that the package imports, directly or not
 	seen     map[string]bool            // interfaces and library functions that are noted
 	literals map[*ast.FuncLit]string    // keys of those that are summarised
+	results  map[string][]Flow          // what calls may return, by function and site
 	methods  map[string][]catalog.Entry // of libraries that are not there, by name, once asked for
 }
 

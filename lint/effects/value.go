@@ -202,9 +202,7 @@ func (w *walker) expr(e ast.Expr) Value {
 		if w.info().Types[e.Index].IsType() {
 			return w.expr(e.X)
 		}
-		base := w.expr(e.X)
-		w.expr(e.Index)
-		return Value{Kind: Local, Text: w.place(e), Parts: []Value{base.plain()}}
+		return w.index(e)
 	case *ast.IndexListExpr:
 		return w.expr(e.X)
 	case *ast.SliceExpr:
@@ -221,6 +219,9 @@ func (w *walker) unary(e *ast.UnaryExpr) Value {
 	case token.ARROW:
 		if !w.isSignal(e.X) {
 			w.site(Site{Pos: w.position(e.OpPos), Effects: []catalog.Effect{catalog.Await}})
+		}
+		if w.discarded != e {
+			w.receive(e.X, v)
 		}
 		return v
 	}
@@ -287,6 +288,9 @@ func (w *walker) selector(e *ast.SelectorExpr) Value {
 		if isInterface(holder) {
 			r := w.interfaceRef(holder)
 			return Value{Kind: FuncRef, Text: signature(sel.Obj().(*types.Func)), Iface: &r}
+		}
+		if sel.Kind() == types.MethodVal {
+			w.publishingMethod(f, holder)
 		}
 		return Value{Kind: FuncRef, Text: f.FullName()}
 	}

@@ -90,7 +90,8 @@ func (p *Program) countUnresolved() {
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			switch holder, name := s.named(); {
-			case isPublishName(name):
+			case s.unfollowed() != "":
+				s.markUnfollowed(s.unfollowed())
 				p.UnresolvedPublishes++
 			case isWriteName(name) && isStoreName(holder):
 				p.UnresolvedWrites++

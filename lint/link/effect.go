@@ -55,8 +55,9 @@ type Effect struct {
 	Told       bool    // already reported: this publish is part of a Meet, here or in the callee
 
 	dispatch dispatch
-	perUse   bool // a publish beside an outbox: its confidence holds only for the uses that get the broker
-	worker   bool // it happens in a worker loop of a callee
+	perUse   bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
+	worker   bool        // it happens in a worker loop of a callee
+	handler  *handlerKey // set while the key of a handler map is a parameter
 }
 
 // Sink site and function of an effect: where it happens in the end.
@@ -138,6 +139,9 @@ func (e *Effect) key() string {
 	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
 		names = e.At().Roles[catalog.Key].Text
 	}
+	if e.handler != nil {
+		names += fmt.Sprint(e.handler.keys)
+	}
 	if e.dispatch.call != nil {
 		names += e.dispatch.method.Key + strconv.Itoa(e.dispatch.param)
 	}
@@ -154,7 +158,7 @@ type class struct {
 	told, apart, inTx, retried, ignore bool
 	guard, key, onTx                   bool // what its table, its header or field, and its handle are
 	arg, callee, sql                   int  // indexes of arguments and parameters
-	calleeOf                           string
+	calleeOf, handler                  string
 	method                             *Func // of its dispatch
 	worker                             bool
 }
@@ -165,6 +169,9 @@ func (e *Effect) class() class {
 		told: e.Told, apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
 		guard: isGuard(e.Table), onTx: e.Tx.Tx, arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of,
 		method: e.dispatch.method, worker: e.worker,
+	}
+	if e.handler != nil {
+		c.handler = strings.Join(e.handler.keys, " ")
 	}
 	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
 		name := e.At().Roles[catalog.Key].Text

@@ -25,7 +25,7 @@ func (p *Program) flowEffects(groups [][]*Func) {
 			for _, f := range group {
 				changed = p.flowInto(f) || changed
 			}
-			if !changed || len(group) == 1 && !p.callsItself(group[0]) {
+			if !changed || len(group) == 1 && !p.callsItself(group[0]) && !group[0].wraps() {
 				break
 			}
 			if round == maxRounds {
@@ -112,6 +112,7 @@ func (p *Program) flowSite(s *Site) {
 	if s.isUnresolved() && isPublishName(methodName(s.Method)) && isBrokerName(s.Iface.Name, "") {
 		add(&Effect{Kind: catalog.Publish, Sink: s.called(), Func: s.called(), Arg: -1, Confidence: Low})
 	}
+	p.fromIndirect(s, add)
 	if s.Called.Kind == effects.Param {
 		add(&Effect{Kind: Call, Callee: s.Called, Arg: -1, Confidence: High})
 	}
@@ -257,7 +258,9 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 				}
 			}
 		}
-		add(&e)
+		if p.handles(s, t, &e) {
+			add(&e)
+		}
 	}
 }
 

@@ -41,7 +41,7 @@ func (p *Program) settleMeets() {
 	at := map[string]int{}
 	var out []Meet
 	for _, m := range p.meets {
-		m.InTx = m.InTx || m.HeldTx
+		m.InTx = m.InTx || m.HeldTx && m.Publish.How != effects.Later
 		key := fmt.Sprint(outermost(m.Key), m.InTx)
 		if i, seen := at[key]; seen {
 			out[i].join(m)
@@ -71,12 +71,14 @@ func (p *Program) meet(f *Func) {
 		eager := f.isEager(publish)
 		write := f.meeting(publish, eager)
 		inTx := publish.Site.InTx || publish.InTx && (publish.Next == nil || !publish.Next.InTx)
+		queued := publish.How == effects.Later // a hook runs after the commit
+		inTx = inTx && !queued
 		if write == nil && !inTx {
 			publish.Told = eager
 			continue
 		}
 		publish.Told = true
-		if inTx || publish.InTx {
+		if inTx || publish.InTx && !queued {
 			inside.join(Meet{Func: f, Write: write, Publish: publish, InTx: true})
 		} else {
 			outside.join(Meet{Func: f, Write: write, Publish: publish})

@@ -140,6 +140,8 @@ func (p *Program) follow(v effects.Value, f *Func, depth int) effects.Value {
 			tx := p.follow(made.Roles[catalog.Tx], f, depth+1)
 			tx.Tx = true
 			return tx
+		case made.Site.Has(catalog.OpenTable) && strings.Contains(made.Func, "gorm.DB)"): // tx.Model(…) is tx
+			return p.follow(made.Recv, f, depth+1)
 		case made.Site.Has(catalog.Begin):
 			v.Tx = true
 			return v

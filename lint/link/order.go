@@ -101,6 +101,7 @@ func (p *Program) leadsTo(f *Func) []*Func {
 		for _, t := range slices.Concat(s.Targets, s.candidates) {
 			out = append(out, t.Func)
 		}
+		out = append(out, s.indirect.funcs()...)
 		for _, arg := range s.Args {
 			out = append(out, p.functions(arg, f)...)
 		}

@@ -33,6 +33,7 @@ type Program struct {
 	answers    map[string][]answer // by interface and method
 	decorators map[string][]string // by interface and method: the types that hand the call on
 	outboxes   map[string]bool     // tables that a relay empties
+	slots      slots
 	meets      []Meet
 	origins    *origins
 	sealed     bool // all nodes are known
@@ -79,6 +80,7 @@ type Site struct {
 
 	candidates []Target           // the targets before narrowing
 	given      map[*Func]presence // the methods that the receiver is given; nil if unknown
+	indirect   indirect
 }
 
 // A Target is a function that a site may call.
@@ -114,6 +116,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	}
 	p.addMethods()
 	p.findDecorators()
+	p.indexSlots()
 	p.roots()
 	p.narrow()
 	groups := p.order()
@@ -227,7 +230,8 @@ func (p *Program) drain() {
 		for i := range n.Func.Sites {
 			s := &Site{Site: &n.Func.Sites[i], In: n, Index: i}
 			n.Sites[i] = s
-			s.Targets = p.targets(s)
+			s.Targets = append(p.targets(s), p.hooks(s)...)
+			p.resolveIndirect(s)
 			for _, arg := range s.Args {
 				p.functions(arg, n) // callees may call them
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )
@@ -90,12 +91,12 @@ func (p *Program) functions(v effects.Value, in *Func) []*Func {
 		}
 		out = append(out, p.node(v.Text, args))
 	case effects.Field, effects.Global:
-		out = p.put(v.Text)
+		out = p.put(v.Text, in)
 	case effects.Recv:
-		out = p.put(in.Recv)
+		out = p.put(in.Recv, in)
 	case effects.Local, effects.Unknown:
 		for _, part := range v.Parts {
-			if part.Kind == effects.FuncRef || part.Kind == effects.Field || part.Kind == effects.Global {
+			if part.Kind == effects.FuncRef || part.Kind == effects.Field || part.Kind == effects.Global || part.Kind == effects.Local && v.Kind == effects.Local {
 				out = append(out, p.functions(part, in)...)
 			}
 		}
@@ -107,41 +108,20 @@ func (p *Program) functions(v effects.Value, in *Func) []*Func {
 	return slices.DeleteFunc(out, func(f *Func) bool { return f == nil })
 }
 
-// put returns the functions that some code puts into a field, a variable or a
-// named function type.
-func (p *Program) put(into string) []*Func {
-	var out []*Func
-	for _, flow := range p.into[into] {
-		f := p.node(flow.Func, nil)
-		if f == nil || !flow.Made {
-			out = append(out, f)
-			continue
-		}
-		for _, r := range f.Returns {
-			if r.Kind == effects.FuncRef {
-				out = append(out, p.functions(r, f)...)
-			}
-		}
-	}
-	return out
-}
-
 // made returns the functions that a call may return: those that its callee
 // returns, and those it is given, which a wrapper calls.
 func (p *Program) made(s *Site) []*Func {
 	var out []*Func
 	for _, t := range s.Targets {
-		for _, r := range t.Returns {
-			if r.Kind == effects.FuncRef && t.Arg < 0 {
-				out = append(out, p.functions(r, t.Func)...)
-			}
+		if t.Arg < 0 {
+			out = append(out, p.put(valueflow.Result(t.Key), t.Func)...)
 		}
 	}
 	if len(out) == 0 && len(s.Targets) > 0 {
 		return nil
 	}
 	for _, arg := range s.Args {
-		if arg.Kind == effects.FuncRef {
+		if arg.Kind == effects.FuncRef || len(s.Targets) > 0 && arg.Kind == effects.Result && arg.Index < s.Index {
 			out = append(out, p.functions(arg, s.In)...)
 		}
 	}

@@ -1,0 +1,208 @@
+package effects
+
+import (
+	"cmp"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/valueflow"
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// maxSources bounds the functions and slots that one value is traced to.
+const maxSources = 64
+
+// carries reports whether a type is a function, a channel or a container of them.
+func carries(t types.Type) bool {
+	for range 4 {
+		if t == nil {
+			return false
+		}
+		switch t.Underlying().(type) {
+		case *types.Signature, *types.Chan:
+			return true
+		}
+		t = elem(t)
+	}
+	return false
+}
+
+// sources returns the functions and slots that a value comes from, as flows
+// without a destination. The result of a call includes the functions that the
+// call was given, because middleware calls what it wraps.
+func (w *walker) sources(v Value) []Flow {
+	slot := func(name string) []Flow { return []Flow{{From: &Ref{Name: name}}} }
+	switch v.Kind {
+	case FuncRef:
+		return []Flow{{Func: v.Text, From: v.Iface}}
+	case Field, Global:
+		return slot(v.Text)
+	case Param:
+		return slot(valueflow.Param(cmp.Or(v.Of, w.fn.Key), v.Index))
+	case Result:
+		return w.results[valueflow.Param(cmp.Or(v.Of, w.fn.Key), v.Index)]
+	}
+	if v.Kind == Local && strings.HasPrefix(v.Text, valueflow.Channel) {
+		return slot(v.Text)
+	}
+	var out []Flow
+	for _, part := range v.Parts {
+		out = append(out, w.sources(part)...)
+		if v.Text == valueflow.Lookup {
+			break // the second part is the key
+		}
+	}
+	return out[:min(len(out), maxSources)]
+}
+
+// fill records that a value of type t is put into a slot, under constant keys.
+func (w *walker) fill(slot string, t types.Type, v Value, keys ...Value) {
+	if !carries(t) {
+		return
+	}
+	into := Ref{Name: slot}
+	for _, key := range keys {
+		if key.Kind == Const {
+			into.Args = append(into.Args, key.Text)
+		}
+	}
+	for _, f := range w.sources(v) {
+		if f.Into = into; f.Func != "" || f.From.Name != slot {
+			w.put(f)
+		}
+	}
+}
+
+// pass records the functions and channels that a call gives to its callee, and
+// those that it may return.
+func (w *walker) pass(site int, call *ast.CallExpr) {
+	s := &w.fn.Sites[site]
+	sig, ok := underlying(w.info().TypeOf(call.Fun)).(*types.Signature)
+	if !ok || len(s.Args) != len(call.Args) {
+		return
+	}
+	callee := cmp.Or(s.Method, s.Func)
+	returns := sig.Results().Len() > 0 && carries(sig.Results().At(0).Type())
+	var returned []Flow
+	if returns && callee != "" {
+		returned = []Flow{{From: &Ref{Name: valueflow.Result(callee)}}}
+	}
+	for i, arg := range call.Args {
+		t := w.info().TypeOf(arg)
+		if callee != "" {
+			w.fill(valueflow.Param(callee, min(i, sig.Params().Len()-1)), t, s.Args[i], s.Args...)
+		}
+		if returns && carries(t) {
+			returned = append(returned, w.sources(s.Args[i])...)
+		}
+	}
+	if returns {
+		w.results[valueflow.Param(w.fn.Key, site)] = returned[:min(len(returned), maxSources)]
+	}
+}
+
+// storeResult records what the function returns. Its own parameters are left
+// out: each caller gets back its own arguments, not those of all callers.
+func (w *walker) storeResult(t types.Type, v Value) {
+	if !carries(t) {
+		return
+	}
+	slot := valueflow.Result(w.fn.Key)
+	for _, f := range w.sources(v) {
+		if f.Into = (Ref{Name: slot}); f.Func != "" || !strings.HasPrefix(f.From.Name, w.fn.Key+"#") {
+			w.put(f)
+		}
+	}
+}
+
+// storeTask records a function that is queued and takes no data: it can only
+// work on what it captured.
+func (w *walker) storeTask(t types.Type, v Value) {
+	sig, ok := underlying(t).(*types.Signature)
+	if ok && (sig.Params().Len() == 0 || sig.Params().Len() == 1 && text(sig.Params().At(0).Type()) == "context.Context") {
+		w.fill(valueflow.Tasks, t, v)
+	}
+}
+
+func underlying(t types.Type) types.Type {
+	if t == nil {
+		return nil
+	}
+	return t.Underlying()
+}
+
+// channel returns the note that names a channel at a send or receive. It returns
+// nil for a channel whose elements are only signals, such as a wake-up.
+func (w *walker) channel(note string, e ast.Expr, v Value) map[string]string {
+	c, ok := underlying(w.info().TypeOf(e)).(*types.Chan)
+	if !ok || w.isSignal(e) || isError(c.Elem()) {
+		return nil
+	}
+	if t := text(c.Elem().Underlying()); t == "struct{}" || t == "bool" {
+		return nil
+	}
+	var slots []string
+	for _, f := range w.sources(v) {
+		if f.Func == "" {
+			slots = append(slots, f.From.Name)
+		}
+	}
+	if len(slots) == 0 {
+		return nil
+	}
+	return map[string]string{note: strings.Join(slots, "\n")}
+}
+
+// send walks a send statement.
+func (w *walker) send(s *ast.SendStmt) {
+	to, v := w.expr(s.Chan), w.expr(s.Value)
+	t := elem(w.info().TypeOf(s.Chan))
+	w.flowType(t, s.Value, v)
+	w.storeTask(t, v)
+	w.site(Site{Pos: w.position(s.Arrow), Effects: []catalog.Effect{catalog.HandOff},
+		Roles: map[catalog.Role]Value{catalog.Value: v}, Notes: w.channel(valueflow.Sends, s.Chan, to)})
+}
+
+// receive adds a site for a value that is taken from a channel and used.
+func (w *walker) receive(from ast.Expr, v Value) {
+	if notes := w.channel(valueflow.Receives, from, v); notes != nil {
+		w.site(Site{Pos: w.position(from.Pos()), Notes: notes})
+	}
+}
+
+// discard marks a receive expression whose value is not used.
+func (w *walker) discard(e ast.Expr) { w.discarded = ast.Unparen(e) }
+
+// index walks x[i].
+func (w *walker) index(e *ast.IndexExpr) Value {
+	base, key := w.expr(e.X), w.expr(e.Index)
+	if m, ok := underlying(w.info().TypeOf(e.X)).(*types.Map); ok && carries(m.Elem()) {
+		return Value{Kind: Local, Text: valueflow.Lookup, Parts: []Value{base.plain(), key.plain()}}
+	}
+	return Value{Kind: Local, Text: w.place(e), Parts: []Value{base.plain()}}
+}
+
+// publishingMethod declares a catalogued library method that publishes and is
+// used as a value, such as nc.Publish, so that a call of the value resolves.
+func (w *walker) publishingMethod(f *types.Func, holder types.Type) {
+	if w.Own(pkgPath(f)) {
+		return
+	}
+	if e, ok := w.sinks.lookup(w.summarizer, f, holder); ok && e.Has(catalog.Publish) {
+		w.libraryFunc(f, e)
+	}
+}
+
+// uncatalogued adds a site for a library call that publishes by its name.
+func (w *walker) uncatalogued(f *types.Func, call *ast.CallExpr) {
+	name := f.Origin().FullName()
+	owner := strings.TrimSuffix(name[strings.LastIndexByte(name, '/')+1:], f.Name())
+	local := slices.ContainsFunc([]string{"go.opentelemetry.io/", "github.com/prometheus/"}, func(prefix string) bool {
+		return strings.HasPrefix(pkgPath(f), prefix) // telemetry is no event
+	})
+	if !isStandard(pkgPath(f)) && !local && valueflow.Publishes(owner, f.Name()) {
+		w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{valueflow.Library: name}})
+	}
+}

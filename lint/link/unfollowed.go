@@ -1,0 +1,47 @@
+package link
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/evctl/evctl/internal/valueflow"
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// unfollowed returns the name of what a site calls or sends on, if the name says
+// that it may publish and the site was not resolved.
+func (s *Site) unfollowed() string {
+	if name := s.Notes[valueflow.Library]; name != "" {
+		return sinkName(name)
+	}
+	if slots := s.Notes[valueflow.Sends]; slots != "" {
+		slot, _, _ := strings.Cut(slots, "\n")
+		if name := sinkName(slot); len(s.indirect.workers)+len(s.indirect.tasks) == 0 && valueflow.IsMessaging(name) {
+			return "a send on " + name
+		}
+		return ""
+	}
+	if holder, name := s.named(); isPublishName(name) || name != "" && valueflow.Publishes(lastName(holder), name) {
+		return sinkName(holder + "." + name)
+	}
+	v := s.Called
+	for v.Kind == effects.Local && len(v.Parts) > 0 {
+		v = v.Parts[0]
+	}
+	if len(s.Targets) == 0 && (v.Kind == effects.Field || v.Kind == effects.Global) {
+		name := sinkName(v.Text)
+		if _, inPackage, _ := strings.Cut(name, "."); isPublishName(name) || valueflow.IsMessaging(inPackage) {
+			return name
+		}
+	}
+	return ""
+}
+
+// markUnfollowed adds the note by which reports list the site. The summary is
+// shared, so the site gets a copy.
+func (s *Site) markUnfollowed(name string) {
+	site := *s.Site
+	site.Notes = map[string]string{valueflow.Unfollowed: name}
+	maps.Copy(site.Notes, s.Notes)
+	s.Site = &site
+}
