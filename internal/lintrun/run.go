@@ -105,7 +105,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	r.Affected = o.affected(loaded)
 	r.Sinks = found(packages)
 	r.Findings, r.Places = Judge(program, o.Confidence)
-	r.Places = SortPlaces(r.Places)
+	r.Places = SortPlaces(append(r.Places, unfollowed(program)...))
 	r.Findings = o.addBroken(r.Findings, loaded.Broken)
 	return r, o.narrow(ctx, config, &r)
 }
