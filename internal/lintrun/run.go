@@ -106,6 +106,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	r.Sinks = found(packages)
 	r.Findings, r.Places = Judge(program, o.Confidence)
 	r.Places = SortPlaces(append(r.Places, unfollowed(program)...))
+	r.Findings = withoutEmptied(r.Findings, o.Root)
 	r.Findings = o.addBroken(r.Findings, loaded.Broken)
 	return r, o.narrow(ctx, config, &r)
 }

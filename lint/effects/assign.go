@@ -65,6 +65,7 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 	case *ast.SelectorExpr:
 		field := w.expr(lhs)
 		w.storeField(lhs, field, rhs, v)
+		w.noteAssignment(lhs, v)
 		if !w.libraryField(lhs.Sel.Pos(), field.Text, v) {
 			w.key(lhs.Sel.Pos(), lhs.Sel.Name, "", v)
 		}

@@ -22,7 +22,9 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 			if v.Iface != nil {
 				site.Func, site.Iface, site.Method = "", v.Iface, v.Text
 			}
-			w.site(site)
+			if i := w.site(site); how == Go {
+				w.noteGoroutine(i)
+			}
 		}
 	}
 	v := Value{Parts: parts(append([]Value{recv}, args...))}

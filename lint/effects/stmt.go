@@ -100,6 +100,7 @@ func (w *walker) loop(body func()) {
 
 func (w *walker) rangeStmt(s *ast.RangeStmt) {
 	v := w.expr(s.X)
+	w.awaitRange(s)
 	item := Value{Kind: Local, Text: w.place(s.X), Parts: []Value{v}}
 	for _, target := range []ast.Expr{s.Key, s.Value} {
 		if id, ok := target.(*ast.Ident); ok && id.Name != "_" {
@@ -118,6 +119,7 @@ func (w *walker) rangeStmt(s *ast.RangeStmt) {
 func (w *walker) ifStmt(s *ast.IfStmt) {
 	w.optional(s.Init)
 	w.expr(s.Cond)
+	w.noteFilter(s)
 	yes, no := w.condition(s.Cond)
 	w.arms([]way{
 		{outcome: yes, run: func() { w.block(s.Body) }},
@@ -242,7 +244,11 @@ func (w *walker) selectStmt(s *ast.SelectStmt) {
 func (w *walker) apart(call *ast.CallExpr, how How) {
 	outer := w.how
 	w.how = how
+	first := len(w.fn.Sites)
 	w.drop(w.call(call), call)
+	if how == Go {
+		w.noteGoroutine(first)
+	}
 	w.how = outer
 }
 

@@ -77,7 +77,10 @@ func either(a, b Value, obj types.Object) Value {
 	switch {
 	case a.Kind == Const && b.Kind == Const:
 		if sqltext.Read(b.Text).Verb.Writes() {
-			return b
+			a, b = b, a
+		}
+		if len(a.Parts) == 0 { // keeps that the text varies
+			a.Parts = []Value{{Kind: Const}}
 		}
 		return a
 	case a.Kind == Unknown:

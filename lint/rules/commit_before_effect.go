@@ -2,10 +2,12 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -47,7 +49,7 @@ func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Co
 // of dealing with the message, and may fail.
 func ackFirst(f *link.Func) (ack, effect *link.Effect) {
 	for _, s := range f.Sites {
-		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && e.How == effects.Now })
+		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
 		if acks < 0 || lastingEffect(s) != nil || endsTurn(f.Body, s.Index) {
 			continue
 		}
@@ -58,7 +60,7 @@ func ackFirst(f *link.Func) (ack, effect *link.Effect) {
 			if e == nil && idle && ack.Next == nil {
 				e = readEffect(later)
 			}
-			if e != nil && link.Together(ack, e) && later.Turn.Has(s.Index) {
+			if e != nil && link.Together(ack, e) && later.Turn.Has(s.Index) && (relay.SameGoroutine(s, later) || relay.Starts(s, later)) {
 				return ack, e
 			}
 		}
@@ -70,12 +72,15 @@ func ackFirst(f *link.Func) (ack, effect *link.Effect) {
 // waited for: a goroutine that has an effect, or the message sent on a channel.
 func ackMeanwhile(f *link.Func) (ack, effect *link.Effect) {
 	for _, s := range f.Sites {
-		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && e.How == effects.Now })
+		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
+		worksNow := func(before *link.Site) bool {
+			return before.How == s.How && relay.SameGoroutine(before, s) && lastingEffect(before) != nil
+		}
 		if acks < 0 || lastingEffect(s) != nil || slices.ContainsFunc(f.Sites[:s.Index], worksNow) {
 			continue
 		}
 		for _, begun := range f.Sites[:s.Index] {
-			if e := begins(f, begun); e != nil && s.Turn.Has(begun.Index) && link.Together(s.Effects[acks], e) && !awaited(f, begun, s) {
+			if e := begins(begun, s.Effects[acks]); e != nil && s.Turn.Has(begun.Index) && link.Together(s.Effects[acks], e) && !relay.Awaited(begun, s) {
 				return s.Effects[acks], e
 			}
 		}
@@ -83,44 +88,68 @@ func ackMeanwhile(f *link.Func) (ack, effect *link.Effect) {
 	return nil, nil
 }
 
-func worksNow(s *link.Site) bool { return s.How == effects.Now && lastingEffect(s) != nil }
-
-// begins returns what a site leaves to a goroutine to do.
-func begins(f *link.Func, s *link.Site) *link.Effect {
-	if s.How == effects.Go {
+// begins returns what a site leaves to another goroutine than that of the
+// acknowledgement.
+func begins(s *link.Site, ack *link.Effect) *link.Effect {
+	if relay.Starts(ack.Site, s) {
 		return lastingEffect(s)
 	}
-	if i := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.HandOff && e.How == effects.Now }); i >= 0 {
-		e := s.Effects[i]
-		if isMessage(e.At().In, e.At().Roles[catalog.Value], 0) {
+	if !relay.SameGoroutine(ack.Site, s) {
+		return nil
+	}
+	library := catalog.Entry{Func: ack.Func}.Package()
+	for _, e := range s.Effects {
+		if e.Kind == catalog.HandOff && relay.Inline(e) && isMessage(e.At().In, e.At().Roles[catalog.Value], library, 0) {
 			return e
+		}
+	}
+	return submits(s, library)
+}
+
+// submits returns the send by which a callee, such as a worker pool's Submit,
+// queues the message that it is given without waiting for the result.
+func submits(s *link.Site, library string) *link.Effect {
+	for _, t := range s.Targets {
+		if slices.ContainsFunc(t.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Await }) {
+			continue
+		}
+		isGiven := func(v effects.Value) bool {
+			return v.Kind == effects.Param && v.Of == "" && v.Index < len(s.Args) && isMessage(s.In, s.Args[v.Index], library, 0)
+		}
+		for _, e := range t.Effects {
+			if v := e.Site.Roles[catalog.Value]; e.Kind == catalog.HandOff && t.Arg < 0 && (isGiven(v) || slices.ContainsFunc(v.Parts, isGiven)) {
+				send := *e
+				send.Site, send.Next = s, e
+				return &send
+			}
 		}
 	}
 	return nil
 }
 
-// isMessage reports whether a value was fetched, or is what a function is given
-// that a library calls with each message, or a literal in one that fetches.
-func isMessage(f *link.Func, v effects.Value, depth int) bool {
+// isMessage reports whether a value is, or wraps, a message of a library: one that
+// was fetched, its body, or a parameter of a handler or of a literal.
+func isMessage(f *link.Func, v effects.Value, library string, depth int) bool {
 	switch {
 	case depth > 4:
 		return false
 	case v.Kind == effects.Param:
 		return f.Consumer || f.Outer != ""
 	case v.Base != nil: // a field of it
-		return isMessage(f, *v.Base, depth+1)
+		return isMessage(f, *v.Base, library, depth+1)
+	case v.Kind == effects.Field: // in a wrapper, only the name of the field is kept
+		name := v.Text[strings.LastIndexByte(v.Text, '.')+1:]
+		return strings.HasPrefix(v.Text, library+".") && slices.Contains([]string{"Value", "Body", "Data", "Payload"}, name)
 	case v.Kind == effects.Result && v.Of == "" && v.Index < len(f.Sites):
 		s := f.Sites[v.Index]
-		return s.Site.Has(catalog.Fetch) || isMessage(f, s.Recv, depth+1)
+		if s.Site.Has(catalog.Fetch) || isMessage(f, s.Recv, library, depth+1) {
+			return true
+		}
+		if v.Type != "" && len(s.Effects) == 0 { // a constructor or a decoder
+			v.Parts = s.Args
+		}
 	}
-	return slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return isMessage(f, part, depth+1) })
-}
-
-// awaited reports whether a function waits between two sites.
-func awaited(f *link.Func, from, to *link.Site) bool {
-	return slices.ContainsFunc(f.Sites[from.Index+1:to.Index], func(s *link.Site) bool {
-		return to.Before.Has(s.Index) && slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Await && e.How == effects.Now })
-	})
+	return slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return isMessage(f, part, library, depth+1) })
 }
 
 // endsTurn reports whether a site stands on a way that ends in the next turn of

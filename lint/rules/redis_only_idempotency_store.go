@@ -2,10 +2,12 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -19,13 +21,25 @@ A cache evicts and expires entries, and loses recent writes in a failover. It al
 database. A crash between the two writes leaves a key without its work, or work without its key, so a retry either does
 nothing or repeats everything.
 
+The same holds for a consumer whose only deduplication is ` + "`SETNX`" + `: after a crash, the redelivered message is skipped, and
+after the key expires, a replay repeats the work. A key that is deleted after the work is a lock, and is not reported.
+
 Store the key in a database table with a unique constraint, and insert it in the transaction that does the work. A cache
 in front of that table is fine.`,
 }
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
-		if !aboutKeys(f) || keepsKeys(f) {
+		if !aboutKeys(f) {
+			if guard := consumerGuard(f); guard != nil {
+				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Path()), guard)
+				finding.Path = guard.Sink
+				finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work"
+				report(finding, guard.Confidence)
+			}
+			continue
+		}
+		if keepsKeys(f) {
 			continue
 		}
 		guard, sure := cacheGuard(f)
@@ -37,6 +51,46 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 		finding.Remedy = "insert the key into a table, in the transaction that does the work"
 		report(finding, sure)
 	}
+}
+
+// consumerGuard returns the set-if-absent in a cache that is a consumer's only
+// deduplication, or nil.
+func consumerGuard(f *link.Func) *link.Effect {
+	i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return e.Kind == catalog.CacheGuard && perMessage(e.Site) })
+	if i < 0 || slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return e.Ignore || isInbox(e.Table) || releases(e) }) {
+		return nil
+	}
+	guard := f.Effects[i]
+	if slices.ContainsFunc(guard.Through(), func(g *link.Func) bool { return aboutKeys(g) || consumes(g) }) {
+		return nil // reported there
+	}
+	if !slices.ContainsFunc(f.Sites[guard.Site.Index:], func(s *link.Site) bool { return lastingEffect(s) != nil }) {
+		return nil
+	}
+	return guard
+}
+
+// perMessage reports whether a site runs for each message: in a handler, after a
+// fetch, or before an acknowledgement.
+func perMessage(s *link.Site) bool {
+	return s.In.Consumer || slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool {
+		return lastingEffect(other) == nil && !relay.Starts(s, other) &&
+			(has(other, catalog.Fetch) && s.Turn.Has(other.Index) || has(other, catalog.Ack) && other.Turn.Has(s.Index))
+	})
+}
+
+// releases reports whether an effect deletes a cache key when nothing failed, as
+// the holder of a lock does.
+func releases(e *link.Effect) bool {
+	if e.Kind != catalog.CacheWrite || !slices.Contains([]string{"Del", "Unlink", "Delete"}, e.Func[strings.LastIndexByte(e.Func, '.')+1:]) {
+		return false
+	}
+	for ; e != nil; e = e.Next {
+		if len(e.Site.Arms) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // aboutKeys reports whether a function deals with idempotency keys: it or its

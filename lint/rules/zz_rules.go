@@ -35,12 +35,18 @@ var (
 	exampleMissingIdempotencyKey string
 	//go:embed testdata/network-in-tx.txtar
 	exampleNetworkInTx string
+	//go:embed testdata/outbox-never-emptied.txtar
+	exampleoutboxNeverEmptied string
+	//go:embed testdata/outbox-skip-locked.txtar
+	exampleoutboxSkipLocked string
 	//go:embed testdata/outbox-wrong-handle.txtar
 	exampleOutboxWrongHandle string
 	//go:embed testdata/publish-in-tx.txtar
 	examplePublishInTx string
 	//go:embed testdata/redis-only-idempotency-store.txtar
 	exampleRedisOnlyIdempotencyStore string
+	//go:embed testdata/relay-high-water-mark.txtar
+	examplerelayHighWaterMark string
 	//go:embed testdata/relay-marks-unsent.txtar
 	exampleRelayMarksUnsent string
 	//go:embed testdata/retry-without-key.txtar
@@ -65,9 +71,12 @@ func All() []evctl.Rule {
 		with(KeyMintedPerAttempt, exampleKeyMintedPerAttempt),
 		with(MissingIdempotencyKey, exampleMissingIdempotencyKey),
 		with(NetworkInTx, exampleNetworkInTx),
+		with(outboxNeverEmptied, exampleoutboxNeverEmptied),
+		with(outboxSkipLocked, exampleoutboxSkipLocked),
 		with(OutboxWrongHandle, exampleOutboxWrongHandle),
 		with(PublishInTx, examplePublishInTx),
 		with(RedisOnlyIdempotencyStore, exampleRedisOnlyIdempotencyStore),
+		with(relayHighWaterMark, examplerelayHighWaterMark),
 		with(RelayMarksUnsent, exampleRelayMarksUnsent),
 		with(RetryWithoutKey, exampleRetryWithoutKey),
 		with(UnusedIgnore, exampleUnusedIgnore),
@@ -90,9 +99,12 @@ func Checks() []Check {
 		checkKeyMintedPerAttempt,
 		checkMissingIdempotencyKey,
 		checkNetworkInTx,
+		checkOutboxNeverEmptied,
+		checkOutboxSkipLocked,
 		checkOutboxWrongHandle,
 		checkPublishInTx,
 		checkRedisOnlyIdempotencyStore,
+		checkRelayHighWaterMark,
 		checkRelayMarksUnsent,
 		checkRetryWithoutKey,
 		checkUnusedIgnore,
