@@ -26,6 +26,7 @@ type Client struct{}
 func NewPublisher() *Client { return nil }
 func (c *Client) Publish() {}
 func (c *Client) Send() {}
+func (c *Client) NotifyClose() {}
 func (c *Client) Published() {}
 -- shop/main.go --
 package main
@@ -40,7 +41,10 @@ func (s *Service) Place() {
 	s.lines <- "placed"
 	s.onEvent[0](1)
 	s.now()
+	c.NotifyClose()
 }
+type EventBus struct{ cancel func() }
+func (b *EventBus) Close() { b.cancel() }
 `)))
 	if err != nil {
 		t.Fatal(err)

@@ -46,7 +46,7 @@ func Publishes(owner, name string) bool {
 	if startsWith(name, "Publish", "Produce", "Emit", "Enqueue", "Dispatch", "Broadcast") {
 		return true
 	}
-	return startsWith(name, "Send", "Push", "Put", "Post", "Submit", "Fire", "Notify") && IsMessaging(owner+" "+name)
+	return startsWith(name, "Send", "Push", "Put", "Post", "Submit", "Fire") && IsMessaging(owner+" "+name)
 }
 
 // IsMessaging reports whether a name is that of a broker, a queue or their messages.

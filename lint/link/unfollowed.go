@@ -16,7 +16,7 @@ func (s *Site) unfollowed() string {
 	}
 	if slots := s.Notes[valueflow.Sends]; slots != "" {
 		slot, _, _ := strings.Cut(slots, "\n")
-		if name := sinkName(slot); len(s.indirect.workers)+len(s.indirect.tasks) == 0 && valueflow.IsMessaging(name) {
+		if name := sinkName(slot); len(s.indirect.workers)+len(s.indirect.tasks) == 0 && holdsMessages(name) {
 			return "a send on " + name
 		}
 		return ""
@@ -30,11 +30,18 @@ func (s *Site) unfollowed() string {
 	}
 	if len(s.Targets) == 0 && (v.Kind == effects.Field || v.Kind == effects.Global) {
 		name := sinkName(v.Text)
-		if _, inPackage, _ := strings.Cut(name, "."); isPublishName(name) || valueflow.IsMessaging(inPackage) {
+		if isPublishName(name) || holdsMessages(name) && !hasWord(name, "new") {
 			return name
 		}
 	}
 	return ""
+}
+
+// holdsMessages reports whether a field or variable is named for messages, or for
+// the handlers of a bus. The name of its type alone does not count: EventBus.cancel.
+func holdsMessages(name string) bool {
+	return valueflow.IsMessaging(name[strings.LastIndexByte(name, '.')+1:]) ||
+		valueflow.IsMessaging(name) && hasWord(name, "handler", "listener", "subscriber", "hook", "msg", "message", "out")
 }
 
 // markUnfollowed adds the note by which reports list the site. The summary is

@@ -5,6 +5,9 @@
 package catalog
 
 import (
+	_ "cloud.google.com/go/cloudtasks/apiv2"
+	_ "cloud.google.com/go/cloudtasks/apiv2beta2"
+	_ "cloud.google.com/go/cloudtasks/apiv2beta3"
 	_ "cloud.google.com/go/firestore"
 	_ "cloud.google.com/go/pubsub"
 	_ "cloud.google.com/go/pubsub/apiv1"
@@ -199,6 +202,7 @@ import (
 	_ "go.mongodb.org/mongo-driver/mongo"
 	_ "go.mongodb.org/mongo-driver/v2/bson"
 	_ "go.mongodb.org/mongo-driver/v2/mongo"
+	_ "go.temporal.io/sdk/client"
 	_ "gocloud.dev/pubsub"
 	_ "golang.org/x/oauth2"
 	_ "golang.org/x/oauth2/clientcredentials"
