@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -114,7 +113,7 @@ func (r *run) withPlaces(c config.Config) *config.Config {
 	c.Envelope.Events = union(c.Envelope.Events, own.Envelope.Events)
 	c.Contracts = union(c.Contracts, own.Contracts)
 	c.Consumers = union(c.Consumers, slices.DeleteFunc(slices.Clone(own.Consumers), func(place string) bool { return exists(r.scope.published, place) }))
-	c.Lint.Packages = r.remainingPackages(c.Lint.Packages)
+	c.Lint.Packages = union(c.Lint.Packages, own.Lint.Packages)
 	if !exists(now, c.Org.Topics) {
 		c.Org.Topics = own.Org.Topics
 	}
@@ -158,18 +157,6 @@ func (r *run) harmlessExcludes(base *config.Config) []string {
 		}
 	}
 	return kept
-}
-
-// remainingPackages returns the base branch's package patterns whose folders are still there.
-func (r *run) remainingPackages(patterns []string) []string {
-	if slices.Equal(patterns, r.config.Lint.Packages) {
-		return patterns
-	}
-	modules, _ := goModules(r.scope.current)
-	return union(slices.DeleteFunc(slices.Clone(patterns), func(pattern string) bool {
-		folder := strings.TrimSuffix(pattern, "...")
-		return strings.HasPrefix(pattern, ".") && !slices.ContainsFunc(modules, func(m string) bool { return exists(r.scope.current, path.Join(m, folder)) })
-	}), r.config.Lint.Packages)
 }
 
 // policyFiles returns where the consumers, topics and replay windows of a side are read.

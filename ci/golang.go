@@ -13,6 +13,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/lintrun"
 	"github.com/evctl/evctl/internal/suggest"
@@ -53,38 +54,46 @@ type analysis struct {
 	config  *config.Config
 	overlay map[string][]byte
 	changed []string // Go files; nil if everything is to be judged
+	// otherSide means that the code or the patterns are the base branch's, so a pattern may match nothing.
+	otherSide bool
 
-	findings          []evctl.Finding
-	folders           []string
-	affected          []string // folders that hold or import what changed
-	directives        []*link.Directive
-	skipped           []string // functions
-	packages, broken  int
-	publishes, writes int // that could not be followed
-	sinks             map[string]string
-	places            []lintrun.Place
-	facts             lintrun.Facts
+	findings         []evctl.Finding
+	folders          []string
+	affected         []string // folders that hold or import what changed
+	directives       []*link.Directive
+	skipped          []string // functions
+	packages, broken int
+	writes           int // that could not be followed
+	sinks            map[string]string
+	places           []lintrun.Place
+	facts            lintrun.Facts
 }
 
 func (a *analysis) run(ctx context.Context, modules []string) error {
+	patterns := a.config.Lint.Packages
+	unmatched := slices.Clone(patterns)
 	for _, module := range modules {
 		result, err := lintrun.Run(ctx, a.options(module))
-		if errors.Is(err, golang.ErrNoModule) {
-			continue
-		}
 		switch {
-		case errors.Is(err, golang.ErrNoPackage) && len(modules) > 1: // perhaps in another
+		case errors.Is(err, golang.ErrNoModule):
 			continue
-		case errors.Is(err, golang.ErrNoPackage):
-			return &UsageError{err, "patterns are those of go list, relative to each module"}
 		case err != nil && ctx.Err() != nil:
 			return err
 		case err != nil:
 			a.findings = append(a.findings, failed(module, err))
-			continue
+		case len(patterns) == 0 || len(result.Unmatched) < len(patterns):
+			a.add(result)
 		}
-		a.add(result)
+		maps.Copy(a.sinks, result.Sinks)
+		unmatched = slices.DeleteFunc(unmatched, func(pattern string) bool { return !slices.Contains(result.Unmatched, pattern) })
 	}
+	if len(unmatched) > 0 && !a.otherSide {
+		return &UsageError{fmt.Errorf("%w %s", golang.ErrNoPackage, strings.Join(unmatched, ", ")),
+			"patterns are those of go list, relative to the repository's root or to a module"}
+	}
+	// A module that another one replaces or uses is analysed with both.
+	a.folders, a.affected = union(a.folders, nil), union(a.affected, nil)
+	a.packages, a.places = len(a.folders), lintrun.SortPlaces(a.places)
 	if a.packages > 0 {
 		a.checkSinks()
 	}
@@ -115,21 +124,18 @@ func (a *analysis) add(r lintrun.Result) {
 	a.findings = append(a.findings, r.Findings...)
 	a.folders = append(a.folders, r.Folders...)
 	a.affected = append(a.affected, r.Affected...)
-	a.packages += r.Packages
 	a.broken += len(r.Broken)
-	a.publishes += r.UnresolvedPublishes
 	a.writes += r.UnresolvedWrites
 	a.directives = append(a.directives, r.Directives...)
 	a.skipped = append(a.skipped, r.Skipped...)
 	a.places = append(a.places, r.Places...)
 	a.facts.Add(r.Facts)
-	maps.Copy(a.sinks, r.Sinks)
 }
 
 // checkExceptions reports directives that name an exception which nobody has
 // filed.
 func (a *analysis) checkExceptions(file *exceptions.File) {
-	var filed []string
+	var filed []string // for suggestions
 	if file != nil {
 		for _, e := range file.Exceptions {
 			filed = append(filed, e.ID)
@@ -137,7 +143,7 @@ func (a *analysis) checkExceptions(file *exceptions.File) {
 	}
 	for _, d := range a.directives {
 		_, id := d.Ignores()
-		if id == "" || slices.Contains(filed, id) {
+		if id == "" || file.Find(id) != nil {
 			continue
 		}
 		f := lintrules.BadDirective.At(d.Pos, "//evctl:ignore names %s, but %s has no such exception%s", id, a.config.Exceptions.File, suggest.Hint(id, filed))
@@ -195,6 +201,15 @@ func (a *analysis) reported() int {
 	return len(a.affected)
 }
 
+// uncovered adds the counts and the list of what the analysis did not cover.
+func (a *analysis) uncovered(f *report.Family) {
+	for _, p := range a.places {
+		f.Counts[string(p.Kind)]++
+		label := strings.TrimSuffix(strings.ReplaceAll(string(p.Kind), "-", " "), "s")
+		f.Uncovered = append(f.Uncovered, evctl.Related{Position: p.Position, Message: label + ": " + p.Text})
+	}
+}
+
 // note says what was left out.
 func (a *analysis) note() string {
 	var parts []string
@@ -215,6 +230,9 @@ func failed(module string, err error) evctl.Finding {
 	f := lintrules.Incomplete.At(evctl.Position{File: path.Join(module, "go.mod")}, "not analysed: %s", err)
 	f.Subject, f.Confidence = module, link.High.String()
 	f.Remedy = "run go mod download"
+	if module != "." {
+		f.Remedy = "run go -C " + module + " mod download"
+	}
 	if errors.Is(err, golang.ErrNoGo) {
 		f.Remedy = "install Go, or pass --skip lint"
 	}

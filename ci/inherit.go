@@ -60,6 +60,8 @@ func (r *run) inheritable(f evctl.Finding) bool {
 	switch {
 	case r.coverage.pinned[f.ID()], f.Exception != nil && f.Exception.State == "expired":
 		return false
+	case blinds(f): // describes this run, whatever the base branch has
+		return false
 	case familyOf(f) == "exception", isLoosening(f), f.Rule == registryrules.InvalidSettings.ID:
 		return false
 	}

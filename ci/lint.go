@@ -19,6 +19,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/lintrun"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
@@ -91,7 +92,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := analysis{config: r.config, overlay: overlay, changed: changed, sinks: map[string]string{}}
+	a := analysis{config: r.config, overlay: overlay, changed: changed, otherSide: s.old || r.underBase, sinks: map[string]string{}}
 	if err := a.run(ctx, modules); err != nil {
 		return nil, err
 	}
@@ -99,8 +100,9 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	r.analysed = &service.Lint{Findings: a.findings, Folders: a.folders}
 	r.ledger.saw("lint", "packages", a.reported())
 	// Also where there are none: a clean result must not be taken for proof.
-	r.ledger.saw("lint", "unresolved-publish-calls", a.publishes)
+	r.ledger.saw("lint", string(lintrun.Unfollowed), 0)
 	r.ledger.saw("lint", "unresolved-write-calls", a.writes)
+	a.uncovered(r.ledger["lint"])
 	r.ledger["lint"].Note = a.note()
 	found := a.narrowed()
 	r.coverCode(found)

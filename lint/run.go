@@ -2,6 +2,7 @@ package lint
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/lintrun"
@@ -43,10 +44,13 @@ type Result struct {
 	Skipped                               []string          // functions too large to be looked at whole
 }
 
-// Run judges the packages that match. The error wraps [load.ErrNoModule] or
-// [load.ErrNoGo], or says why the go command could not list them.
+// Run judges the packages that match. The error wraps [load.ErrNoModule],
+// [load.ErrNoGo] or [load.ErrNoPackage], or says why the go command could not list them.
 func Run(ctx context.Context, o Options) (Result, error) {
 	r, err := lintrun.Run(ctx, lintrun.Options(o))
+	if err == nil && len(r.Unmatched) > 0 {
+		err = fmt.Errorf("%w %s", load.ErrNoPackage, r.Unmatched[0])
+	}
 	return Result(r.Summary), err
 }
 

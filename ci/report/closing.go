@@ -98,6 +98,11 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 		mark = t.ink.severity(evctl.Warning, "•")
 	}
 	t.line(strings.TrimRight(fmt.Sprintf("%s %-9s %s", mark, f.Name, escape.Line(lookedAt(f))), " "))
+	if t.style.Verbose {
+		for _, p := range f.Uncovered {
+			t.line("    ", t.place(evctl.Finding{Position: p.Position}), escape.Line(p.Message))
+		}
+	}
 }
 
 // worst returns the highest severity in a family that nothing waives.

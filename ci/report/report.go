@@ -52,6 +52,9 @@ type Family struct {
 	Counts map[string]int `json:"counts"`         // what was looked at, by its plural: schemas, versions, events, …
 	// Hidden counts the findings that --new left out.
 	Hidden int `json:"hidden,omitempty"`
+	// Uncovered lists the places that the family says nothing about. Verbose text shows
+	// them; the other formats have only their counts.
+	Uncovered []evctl.Related `json:"-"`
 }
 
 // New returns the report of a run: findings sorted and counted.

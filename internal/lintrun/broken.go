@@ -2,6 +2,7 @@ package lintrun
 
 import (
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -40,6 +41,38 @@ func (o Options) broken(b load.Broken) evctl.Finding {
 	message, _, _ = strings.Cut(message, "\n")
 	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
 	f.Severity, f.Confidence = evctl.Warning, link.High.String()
-	f.Subject, f.Remedy = b.Path, "fix the compile error; if imports are missing, run go mod download"
+	f.Subject, f.Remedy = b.Path, "fix the compile error"
 	return f
+}
+
+// nameFetchCommand adds the command that fetches a missing import to the findings about
+// it. The command is part of the message, because CI logs omit remedies.
+func (o Options) nameFetchCommand(found []evctl.Finding) {
+	for i, f := range found {
+		if f.Rule != rules.Incomplete.ID {
+			continue
+		}
+		importPath := f.Path
+		if _, rest, ok := strings.Cut(f.Message, "could not import "); ok {
+			importPath, _, _ = strings.Cut(rest, " ")
+		}
+		if importPath != "" && !strings.Contains(f.Message, "import cycle") {
+			found[i].Remedy = "run " + o.fetchCommand(importPath)
+			found[i].Message += "; " + found[i].Remedy
+		}
+	}
+}
+
+func (o Options) fetchCommand(importPath string) string {
+	words := strings.Fields(string(o.read(filepath.Join(o.Dir, "go.mod"))))
+	command := "mod download"
+	if !slices.ContainsFunc(words, func(module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }) {
+		command = "mod tidy" // go.mod does not require it
+	} else if o.read(filepath.Join(o.Dir, "vendor", "modules.txt")) != nil {
+		command = "mod vendor"
+	}
+	if dir := o.relative(o.Dir); dir != "." {
+		return "go -C " + dir + " " + command
+	}
+	return "go " + command
 }

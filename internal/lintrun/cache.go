@@ -23,7 +23,8 @@ type cache struct {
 	dir string // empty: nothing is kept
 
 	mu   sync.Mutex
-	held []*effects.Package
+	held []*effects.Package          // of the build that is being loaded
+	seen map[string]*effects.Package // by key, for the other builds of the run
 }
 
 // openCache returns the cache of this user, or one that keeps nothing.
@@ -39,6 +40,10 @@ func (c *cache) file(key string) string { return filepath.Join(c.dir, key[:2], k
 
 // get holds what is known of a package. It reports whether there is anything.
 func (c *cache) get(_, key string) bool {
+	if p := c.seen[key]; p != nil { // the loader asks before it visits any package
+		c.hold(key, p)
+		return true
+	}
 	if c.dir == "" {
 		return false
 	}
@@ -52,19 +57,24 @@ func (c *cache) get(_, key string) bool {
 	}
 	now := time.Now()
 	_ = os.Chtimes(c.file(key), now, now) // so that it is not swept
+	c.hold(key, p)
+	return true
+}
+
+func (c *cache) hold(key string, p *effects.Package) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.held = append(c.held, p)
-	return true
+	if c.seen == nil {
+		c.seen = map[string]*effects.Package{}
+	}
+	c.held, c.seen[key] = append(c.held, p), p
 }
 
 // put keeps what a package does. That it cannot is no error: a run without a
 // cache is only slower.
-func (c *cache) put(key string, p *effects.Package) {
-	c.mu.Lock()
-	c.held = append(c.held, p)
-	c.mu.Unlock()
-	if c.dir == "" || key == "" {
+func (c *cache) put(key string, clean bool, p *effects.Package) {
+	c.hold(key, p)
+	if c.dir == "" || !clean { // each run must report the type errors
 		return
 	}
 	var text bytes.Buffer
@@ -76,10 +86,12 @@ func (c *cache) put(key string, p *effects.Package) {
 	}
 }
 
-// packages returns all that was got and put, sorted.
-func (c *cache) packages() []*effects.Package {
+// take returns the packages that were got and put since the last call, sorted.
+func (c *cache) take() []*effects.Package {
 	slices.SortFunc(c.held, func(a, b *effects.Package) int { return strings.Compare(a.Path, b.Path) })
-	return c.held
+	held := c.held
+	c.held = nil
+	return held
 }
 
 // maxAge is how long a file stays that nobody asks for.

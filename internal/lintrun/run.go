@@ -35,8 +35,11 @@ type Options struct {
 // A Result is what was found, and what the analysis did not cover.
 type Result struct {
 	Summary
-	Places []Place // sorted
-	Facts  Facts
+	Places    []Place // sorted
+	Facts     Facts
+	Unmatched []string // patterns of Options.Packages that match no package
+
+	paths map[string]string // import paths by absolute folder
 }
 
 // A Summary is the public part of a result. The fields are those of lint.Result.
@@ -76,21 +79,53 @@ func Run(ctx context.Context, o Options) (Result, error) {
 		facts = openCache()
 		defer facts.sweep()
 	}
+	m := module{o, known, sinks, facts, o.sources()}
 	config := load.Config{
 		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
 		Cached: facts.get, Salt: o.salt(),
 	}
-	loaded, err := load.Load(ctx, config, func(p *load.Package) {
-		key := p.Key
-		if !p.Clean {
-			key = "" // what is wrong must be said each time
+	r, err := m.analyse(ctx, config)
+	if err != nil {
+		return Result{}, err
+	}
+	variants, unbuilt := o.variants(m.sources)
+	for _, v := range variants {
+		other, err := m.analyse(ctx, v.config(config))
+		if ctx.Err() != nil {
+			return Result{}, ctx.Err()
 		}
-		facts.put(key, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: sinks}))
+		if err == nil {
+			r.merge(other)
+			continue
+		}
+		for _, file := range v.files {
+			unbuilt = append(unbuilt, o.place(Unbuilt, file, err.Error()))
+		}
+	}
+	r.Places = SortPlaces(slices.Concat(r.Places, unbuilt, o.generated(m.sources)))
+	o.narrow(&r, m.sources)
+	return r, nil
+}
+
+// A module holds what the builds of one module share.
+type module struct {
+	options Options
+	known   *catalog.Catalog
+	sinks   []catalog.Entry
+	cache   *cache
+	sources []source
+}
+
+// analyse runs the rules on one build.
+func (m module) analyse(ctx context.Context, config load.Config) (Result, error) {
+	o, known := m.options, m.known
+	loaded, err := load.Load(ctx, config, func(p *load.Package) {
+		m.cache.put(p.Key, p.Clean, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
 	})
+	packages, testCode := o.withoutTestCode(m.cache.take(), m.sources)
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	packages := facts.packages()
 	program := link.Join(packages)
 	program.Missing = o.unknown(known, loaded.Missing)
 	var r Result
@@ -98,40 +133,23 @@ func Run(ctx context.Context, o Options) (Result, error) {
 		Packages: len(packages), Funcs: len(program.Funcs), Directives: program.Directives, Broken: loaded.Broken, Missing: loaded.Missing,
 		Skipped: program.Skipped, UnresolvedPublishes: program.UnresolvedPublishes, UnresolvedWrites: program.UnresolvedWrites,
 	}
+	r.paths = map[string]string{}
+	for _, b := range loaded.Broken {
+		r.paths[b.Dir] = b.Path
+	}
 	for _, p := range packages {
+		r.paths[p.Dir] = p.Path
 		r.Folders = append(r.Folders, o.relative(p.Dir))
 	}
 	slices.Sort(r.Folders)
 	r.Affected = o.affected(loaded)
 	r.Sinks = found(packages)
 	r.Findings, r.Places = Judge(program, o.Confidence)
-	r.Places = SortPlaces(append(r.Places, unfollowed(program)...))
 	r.Findings = withoutEmptied(r.Findings, o.Root)
+	r.Places = slices.Concat(r.Places, testCode, unfollowed(program), truncated(program))
 	r.Findings = o.addBroken(r.Findings, loaded.Broken)
-	return r, o.narrow(ctx, config, &r)
-}
-
-// narrow leaves the findings in the packages that were asked for. All are
-// analysed: who implements an interface may stand anywhere.
-func (o Options) narrow(ctx context.Context, config load.Config, r *Result) error {
-	if len(o.Packages) == 0 || slices.Equal(o.Packages, []string{"./..."}) {
-		return nil
-	}
-	config.Patterns = o.Packages
-	folders, err := load.Folders(ctx, config)
-	if err != nil {
-		return err
-	}
-	r.Folders = nil
-	for _, folder := range folders {
-		r.Folders = append(r.Folders, o.relative(folder))
-	}
-	r.Packages = len(r.Folders)
-	r.Affected = slices.DeleteFunc(r.Affected, func(folder string) bool { return !slices.Contains(r.Folders, folder) })
-	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
-		return !slices.Contains(r.Folders, path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
-	})
-	return nil
+	o.nameFetchCommand(r.Findings)
+	return r, nil
 }
 
 // affected returns the folders that the changed files are in, and those of the

@@ -125,8 +125,6 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 		return unless(has(Func), "argument func")
 	case Route:
 		return unless(has(Func, Value, Method), "argument func")
-	case Publish:
-		return unless(has(Message) || e.Notes["channel"] != "", "argument message")
 	case Request:
 		return unless(has(Method, Path), "argument method or path")
 	case Send:

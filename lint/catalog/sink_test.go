@@ -106,7 +106,7 @@ func TestCheckFindsWhatCannotBe(t *testing.T) {
 		{"acme.F query sql=2", "acme.F: sql=2 is of type int, want a string"},
 		{"acme.F query sql=3", "acme.F: sql: argument 3 is out of range: the function has 3, counted from 0"},
 		{"acme.F publish message=0", "acme.F: message=0 is of type context.Context, want a type that can hold the value"},
-		{"acme.F publish", "acme.F: publish: want argument message"},
+		{"acme.F run-tx", "acme.F: run-tx: want argument func"},
 		{"acme.F commit tx=recv", "acme.F: tx: recv is given, but the function has no receiver"},
 		{"acme.F write tx=0", "acme.F: tx=0 is of type context.Context, want a transaction"},
 		{"acme.F write tx=0 pool=maybe", ""},

@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -60,8 +59,9 @@ func (s *summarizer) addImports(p *types.Package) {
 	}
 }
 
+// position ignores //line directives, which could move a finding out of a change.
 func (s *summarizer) position(pos token.Pos) evctl.Position {
-	p := s.pkg.Fset.Position(pos)
+	p := s.pkg.Fset.PositionFor(pos, false)
 	return evctl.Position{File: s.File(p.Filename), Line: p.Line, Column: p.Column}
 }
 
@@ -103,7 +103,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 	}
 	f := &Func{Key: obj.FullName(), Name: decl.Name.Name, Pos: s.position(decl.Name.Pos()), Generated: generated, Directive: directives(decl.Doc)}
 	sig := obj.Signature()
-	if takesTest(sig) || s.isTestFolder() {
+	if takesTest(sig) {
 		return
 	}
 	f.Generic = sig.TypeParams().Len() + sig.RecvTypeParams().Len()
@@ -124,23 +124,6 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 func takesTest(sig *types.Signature) bool {
 	for p := range sig.Params().Variables() {
 		if n := named(p.Type()); n != nil && pkgPath(n.Obj()) == "testing" {
-			return true
-		}
-	}
-	return false
-}
-
-// isTestFolder reports whether the package stands below a folder of the
-// repository that by its name holds tests or what they need.
-func (s *summarizer) isTestFolder() bool {
-	folder := s.File(s.pkg.Dir)
-	if filepath.IsAbs(folder) { // the repository may stand anywhere
-		return false
-	}
-	for part := range strings.SplitSeq(folder, "/") {
-		switch {
-		case part == "test", part == "tests", part == "testing", part == "e2e", part == "testdata",
-			strings.HasPrefix(part, "mock"), strings.HasSuffix(part, "mocks"), strings.HasPrefix(part, "testutil"), strings.HasPrefix(part, "testhelper"), strings.HasPrefix(part, "testsupport"):
 			return true
 		}
 	}

@@ -3,6 +3,7 @@ package effects
 import (
 	"go/ast"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -119,6 +120,6 @@ func isDouble(n *types.Named, s *summarizer) bool {
 			return true
 		}
 	}
-	file := strings.ToLower(s.pkg.Fset.Position(n.Obj().Pos()).Filename)
+	file := strings.ToLower(filepath.Base(s.pkg.Fset.PositionFor(n.Obj().Pos(), false).Filename))
 	return strings.Contains(file, "mock") || strings.HasSuffix(file, "_test.go")
 }

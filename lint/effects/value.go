@@ -44,7 +44,7 @@ func (w *walker) isGlobal(obj types.Object) bool {
 
 // place names a variable or literal by where it stands.
 func (w *walker) place(n ast.Node) string {
-	p := w.pkg.Fset.Position(n.Pos())
+	p := w.pkg.Fset.PositionFor(n.Pos(), false)
 	return fmt.Sprintf("%s:%d:%d", path.Base(p.Filename), p.Line, p.Column)
 }
 

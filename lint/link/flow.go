@@ -75,6 +75,8 @@ func (f *Func) collect() bool {
 				old[k] = e
 				f.Effects = append(f.Effects, e)
 				changed = true
+			} else if old[k] == nil {
+				s.dropped(e)
 			}
 			classes[c]++
 		}
@@ -100,6 +102,8 @@ func (p *Program) flowSite(s *Site) {
 			old[k] = e
 			classes[c]++
 			s.Effects = append(s.Effects, e)
+		} else if old[k] == nil {
+			s.dropped(e)
 		}
 	}
 	if kind, ok := p.directed(s); ok {

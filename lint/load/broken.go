@@ -24,7 +24,7 @@ func (b Broken) At() (token.Position, string) {
 	var syntax scanner.ErrorList
 	switch {
 	case errors.As(b.First, &typed):
-		return typed.Fset.Position(typed.Pos), typed.Msg
+		return typed.Fset.PositionFor(typed.Pos, false), typed.Msg
 	case errors.As(b.First, &syntax) && len(syntax) > 0:
 		return syntax[0].Pos, syntax[0].Msg
 	}

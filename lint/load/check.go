@@ -148,7 +148,7 @@ func (k *checker) parse(fset *token.FileSet, u *unit, errs *[]error) []*ast.File
 		src, ok := u.sources[name]
 		var err error
 		if !ok {
-			src, err = k.read(name)
+			src, err = k.config.read(name)
 		}
 		if err == nil && (!u.own || u.cached) {
 			src = outline(src, "{}")
@@ -188,8 +188,8 @@ func follows(err error) bool {
 	return errors.As(err, &e) && strings.Contains(e.Msg, "invalid type)")
 }
 
-func (k *checker) read(name string) ([]byte, error) {
-	if text, ok := k.config.Overlay[name]; ok {
+func (c Config) read(name string) ([]byte, error) {
+	if text, ok := c.Overlay[name]; ok {
 		if text == nil {
 			return nil, fmt.Errorf("open %s: %w", name, os.ErrNotExist)
 		}
@@ -220,7 +220,7 @@ func (k *checker) locate(fset *token.FileSet, files []*ast.File) {
 	for _, f := range files {
 		for _, spec := range f.Imports {
 			path := strings.Trim(spec.Path.Value, "\"`")
-			at := fset.Position(spec.Path.Pos())
+			at := fset.PositionFor(spec.Path.Pos(), false)
 			if old, ok := k.missing[path]; ok && (old.Filename == "" || at.Filename < old.Filename) {
 				k.missing[path] = at
 			}

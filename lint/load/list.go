@@ -72,7 +72,7 @@ func list(ctx context.Context, c Config) ([]*listed, error) {
 	if err != nil {
 		return nil, ErrNoGo
 	}
-	return ask(ctx, c, tool, "-deps", "-json="+listFields)
+	return ask(ctx, c.standalone(ctx, tool), tool, "-deps", "-json="+listFields)
 }
 
 // Folders returns the folders of the packages that match, absolute and sorted.
@@ -81,7 +81,7 @@ func Folders(ctx context.Context, c Config) ([]string, error) {
 	if err != nil {
 		return nil, ErrNoGo
 	}
-	packages, err := ask(ctx, c, tool, "-json=ImportPath,Dir,Error")
+	packages, err := ask(ctx, c.standalone(ctx, tool), tool, "-json=ImportPath,Dir,Error")
 	if err != nil {
 		return nil, err
 	}

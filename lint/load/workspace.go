@@ -1,0 +1,37 @@
+package load
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+// standalone turns the workspace off for a module that go.work does not use. The go
+// command would list none of its packages.
+func (c Config) standalone(ctx context.Context, tool string) Config {
+	work, module := cmp.Or(os.Getenv("GOWORK"), c.nearest("go.work")), c.nearest("go.mod")
+	if work == "" || work == "off" || filepath.Dir(module) != c.Dir {
+		return c
+	}
+	query := c
+	query.Patterns, query.Tests = nil, false
+	used, err := ask(ctx, query, tool, "-m", "-json=Dir")
+	if err == nil && !slices.ContainsFunc(used, func(m *listed) bool { return m.Dir == c.Dir }) {
+		c.Env = append(slices.Clone(c.Env), "GOWORK=off")
+	}
+	return c
+}
+
+// nearest returns the file of that name in Dir or its nearest parent, or "".
+func (c Config) nearest(name string) string {
+	for dir := c.Dir; ; dir = filepath.Dir(dir) {
+		if _, err := c.read(filepath.Join(dir, name)); err == nil {
+			return filepath.Join(dir, name)
+		}
+		if dir == filepath.Dir(dir) {
+			return ""
+		}
+	}
+}
