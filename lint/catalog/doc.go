@@ -42,6 +42,12 @@
 //	safe=true       changes nothing
 //	retry=true      sends again by itself when sending fails
 //	minted=sdk      the library makes up a key if it gets none
+//	key-name=…      the header or field that the function sets
+//	pairs=true      names and values alternate, from argument key on
+//	context=true    the key travels in a context
+//	keyed=true      the call takes its key in argument value or in the context, and nowhere else
+//	payment=true    moves money
+//	idempotent=true a second call changes nothing more
 //	fields=…        argument value is a struct, or a slice of them, with method, path and handler in these fields
 //	table-field=…   the field of argument value that names the table
 //	sql-field=…     the field of argument value that holds the text

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/internal/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keynote"
 )
 
 func (w *walker) assign(s *ast.AssignStmt) {
@@ -66,8 +67,12 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 		field := w.expr(lhs)
 		w.storeField(lhs, field, rhs, v)
 		w.noteAssignment(lhs, v)
+		first := len(w.fn.Sites)
 		if !w.libraryField(lhs.Sel.Pos(), field.Text, v) {
 			w.key(lhs.Sel.Pos(), lhs.Sel.Name, "", v)
+		}
+		if field.Base != nil {
+			w.holdKeys(first, *field.Base)
 		}
 		if field.Kind == Field {
 			w.fill(field.Text, w.info().TypeOf(lhs), v)
@@ -136,7 +141,7 @@ func whole(owner *types.Named, field string) string {
 // key or an event's id by its name is given a value.
 func (w *walker) key(at token.Pos, name, tag string, v Value) {
 	for _, name := range []string{name, wireName(tag)} {
-		if catalog.IsKeyName(name) || catalog.IsEventID(name) {
+		if catalog.IsKeyName(name) || catalog.IsEventID(name) || name == keynote.RequestID {
 			w.site(Site{Pos: w.position(at), Effects: []catalog.Effect{catalog.SetKey},
 				Roles: map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: v}})
 			return
@@ -179,6 +184,7 @@ func (w *walker) composite(e *ast.CompositeLit) Value {
 		under, owner = p.Elem().Underlying(), named(p.Elem())
 	}
 	out := Value{Kind: Local, Text: w.place(e), Type: w.ownType(t)}
+	defer w.holdKeys(len(w.fn.Sites), out)
 	for i, element := range e.Elts {
 		switch under := under.(type) {
 		case *types.Struct:

@@ -305,6 +305,7 @@ func (w *walker) sinkSite(e catalog.Entry, recv Value, args []Value) Site {
 		}
 		site.Roles[role] = v
 	}
+	nameKey(&site, e)
 	return site
 }
 

@@ -15,6 +15,7 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 		w.site(Site{Pos: w.position(call.Pos()), Effects: []catalog.Effect{catalog.Await}})
 	}
 	w.uncatalogued(f, call)
+	w.foreignKey(f, recv, args, call)
 	how, runs := runsArguments(f)
 	for _, v := range args {
 		if runs && v.Kind == FuncRef {

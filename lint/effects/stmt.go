@@ -42,6 +42,7 @@ func (w *walker) stmt(s ast.Stmt) {
 	case *ast.IfStmt:
 		w.ifStmt(s)
 	case *ast.ForStmt:
+		defer w.noteRetries(s, len(w.fn.Sites))
 		w.optional(s.Init)
 		w.loop(func() {
 			if s.Cond != nil {
@@ -51,6 +52,7 @@ func (w *walker) stmt(s ast.Stmt) {
 			w.optional(s.Post)
 		})
 	case *ast.RangeStmt:
+		defer w.noteRetries(s, len(w.fn.Sites))
 		w.rangeStmt(s)
 	case *ast.SwitchStmt:
 		w.switchStmt(s)

@@ -118,7 +118,7 @@ func (p *Program) flowSite(s *Site) {
 	}
 	p.fromIndirect(s, add)
 	if s.Called.Kind == effects.Param {
-		add(&Effect{Kind: Call, Callee: s.Called, Arg: -1, Confidence: High})
+		add(&Effect{Kind: Call, Callee: s.Called, Arg: -1, Retried: p.retriesAt(s), Confidence: High})
 	}
 	if s.Iface != nil && s.Site.Has(catalog.Publish) && !s.givenOutbox() && p.isOutboxPublisher(s) {
 		return // what it holds is known

@@ -125,7 +125,9 @@ func createsUnkeyed(p *link.Program, h *link.Func) *link.Effect {
 		return nil
 	}
 	for _, s := range h.Sites {
-		if i := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return adds(e) && !e.Ignore || e.Kind == catalog.Publish }); i >= 0 {
+		if i := slices.IndexFunc(s.Effects, func(e *link.Effect) bool {
+			return adds(e) && !e.Ignore && (e.Kind != catalog.Mutate || !takesNoKey(p, e)) || e.Kind == catalog.Publish
+		}); i >= 0 {
 			return s.Effects[i]
 		}
 	}

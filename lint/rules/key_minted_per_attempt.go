@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keynote"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,28 +19,29 @@ var KeyMintedPerAttempt = evctl.Rule{
 	Doc: `A random idempotency key is generated inside code that is retried: a message handler, a request handler or a retry loop.
 
 Each attempt then sends a different key, so the receiver treats each one as a new operation. The code looks idempotent
-but is not.
+but is not. A retry is a library's retry function, a loop that success ends, or a function of yours with such a loop; the
+key may be generated in a function that the attempt calls. A key for each item of a batch is not reported.
 
 Derive the key from something that identifies the operation, such as the message id, the order id or the caller's key.
 Alternatively, generate the key once, store it with the operation, and reuse it on every attempt.`,
 }
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
+	attempts := attemptFuncs(p)
 	for _, f := range p.Funcs {
-		again := runsAgain(f)
 		for _, s := range f.Sites {
 			for _, e := range s.Effects {
-				key := p.Role(e, catalog.Key).Text
-				if e.Kind != catalog.SetKey || again == "" && !s.InLoop || !catalog.IsKeyName(key) {
+				key := keyName(p, e)
+				if !catalog.IsKeyName(key) {
 					continue
 				}
 				made := mintedHere(f, p.Role(e, catalog.Value), 0)
-				if made == nil || again == "" && !made.InLoop {
+				if made == nil {
 					continue
 				}
-				why := again
+				why := runsAgain(s, made, attempts[f])
 				if why == "" {
-					why = "a loop"
+					continue
 				}
 				finding := KeyMintedPerAttempt.At(s.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, why)
 				finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
@@ -51,15 +53,63 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 	}
 }
 
-// runsAgain says because of what a function runs again for one intent, or "".
-func runsAgain(f *link.Func) string {
-	switch {
-	case f.Retried:
+// attemptFuncs returns the functions that run once in each attempt of a retry. It
+// does not follow loops over items, goroutines and consumers: a retry around
+// those restarts a worker, and repeats no operation.
+func attemptFuncs(p *link.Program) map[*link.Func]bool {
+	depths := map[*link.Func]int{}
+	var visit func(s *link.Site, t link.Target, depth int)
+	visit = func(s *link.Site, t link.Target, depth int) {
+		if old, seen := depths[t.Func]; seen && old <= depth || depth > maxKeyDepth || s.How == effects.Go || depth > 0 && consumes(t.Func) {
+			return
+		}
+		depths[t.Func] = depth
+		for _, inner := range t.Sites {
+			for _, callee := range inner.Targets {
+				if !inner.InLoop {
+					visit(inner, callee, depth+1)
+				}
+			}
+		}
+	}
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			for _, t := range s.Targets {
+				if t.Retry && !onlyStores(t.Sites) || inRetryLoop(s) && !onlyStores(f.Sites) {
+					visit(s, t, 0)
+				}
+			}
+		}
+	}
+	out := map[*link.Func]bool{}
+	for f := range depths {
+		out[f] = true
+	}
+	return out
+}
+
+func inRetryLoop(s *link.Site) bool { return s.Notes[keynote.RetryLoop] != "" }
+
+// onlyStores reports whether sites write to the database and send nothing, like a
+// transaction that is retried after a conflict. No receiver sees its key twice.
+func onlyStores(sites []*link.Site) bool {
+	return anyEffect(sites, func(e *link.Effect) bool { return e.IsWrite() || e.Kind == catalog.Outbox }) &&
+		!anyEffect(sites, func(e *link.Effect) bool {
+			return e.Kind == catalog.Send || e.Kind == catalog.Mutate || e.Kind == catalog.RPC || e.Kind == catalog.Publish
+		})
+}
+
+// runsAgain says what generates and sets a key again for one operation, or "".
+func runsAgain(set, made *link.Site, attempt bool) string {
+	switch f := set.In; {
+	case attempt && (f.Retried || !made.InLoop):
 		return "a retry"
 	case consumes(f):
 		return "a message handler"
 	case handlesRequests(f):
 		return "a request handler"
+	case inRetryLoop(set) && inRetryLoop(made) && !onlyStores(f.Sites):
+		return "a loop"
 	}
 	return ""
 }
@@ -85,7 +135,7 @@ func mintedHere(f *link.Func, v effects.Value, depth int) *link.Site {
 	}
 	if v.Kind == effects.Result && v.Of == "" && v.Index < len(f.Sites) {
 		s := f.Sites[v.Index]
-		if s.Site.Has(catalog.NewID) || s.Site.Has(catalog.NewOrderedID) {
+		if s.Site.Has(catalog.NewID) || s.Site.Has(catalog.NewOrderedID) || returnsMinted(s, depth) {
 			return s
 		}
 		if made := mintedHere(f, s.Recv, depth+1); made != nil { // id.String()
@@ -98,8 +148,20 @@ func mintedHere(f *link.Func, v effects.Value, depth int) *link.Site {
 		}
 		return nil
 	}
-	if len(v.Parts) == 1 {
-		return mintedHere(f, v.Parts[0], depth+1)
+	if len(v.Parts) == 1 || v.Kind == effects.Const { // a text is random if one of its parts is
+		for _, part := range v.Parts {
+			if made := mintedHere(f, part, depth+1); made != nil {
+				return made
+			}
+		}
 	}
 	return nil
+}
+
+// returnsMinted reports whether a site calls a function without arguments that
+// returns nothing but random values: newKey().
+func returnsMinted(s *link.Site, depth int) bool {
+	return len(s.Args) == 0 && len(s.Targets) > 0 && !slices.ContainsFunc(s.Targets, func(t link.Target) bool {
+		return len(t.Returns) == 0 || slices.ContainsFunc(t.Returns, func(v effects.Value) bool { return mintedHere(t.Func, v, depth+1) == nil })
+	})
 }

@@ -25,46 +25,37 @@ or a queue then charges, pays or ships twice.
 Send a key that identifies the operation: generate it once, store it with the operation, and send the same key on every
 attempt. In HTTP, use the ` + "`Idempotency-Key`" + ` header; many APIs have their own field.
 
-The rule checks POST and PATCH requests, vendor SDKs, and RPCs whose names suggest that they move money. It skips read
-and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `). For generated clients, it checks their callers instead.`,
+The rule checks POST and PATCH requests, the SDKs of Stripe, Adyen, PayPal and Square, AWS operations that take a client
+token, and RPCs whose names say that they move money. The key that a Stripe or AWS SDK generates covers only the SDK's own
+retries, so it does not count. A gRPC key is any metadata pair, or a request field such as ` + "`request_id`" + `.
+
+A payment is an error: an SDK call that moves money, an RPC such as ` + "`CreatePayment`" + `, or a POST to a path such as
+` + "`/refunds`" + `. Other requests are warnings. A severity in ` + "`evctl.yaml`" + ` applies to both.
+
+The rule skips read and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `) and services that take no key: chat, SMS and mail.
+For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.`,
 }
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	if setsKeyInTransport(p) {
-		return
-	}
+	keys := newKeyScope(p)
 	for _, f := range p.Funcs {
-		if f.Generated || f.Library || setsKey(p, f) || p.CarriesKey(f) || readsByName(f.Name) {
+		if f.Generated || f.Library {
 			continue
 		}
-		e := unkeyed(p, f)
-		if e == nil {
-			continue
+		for _, request := range unkeyed(keys, f) {
+			e := request
+			if e.Kind == catalog.Request {
+				e = sendOf(f, e)
+			}
+			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) without an idempotency key", f.Name, e.Path()), e)
+			if isPayment(p, request) {
+				finding.Severity = evctl.Error
+			}
+			finding.Path = e.Sink
+			finding.Remedy = "send a key that identifies the operation and is the same on every attempt"
+			report(finding, e.Confidence)
 		}
-		finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) without an idempotency key", f.Name, e.Path()), e)
-		finding.Path = e.Sink
-		finding.Remedy = "send a key that identifies the operation and is the same on every attempt"
-		report(finding, e.Confidence)
 	}
-}
-
-// setsKeyInTransport reports whether the program has a RoundTripper that gives
-// each request a key.
-func setsKeyInTransport(p *link.Program) bool {
-	return slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
-		return strings.HasSuffix(f.Name, ".RoundTrip") && setsKey(p, f)
-	})
-}
-
-// setsKey reports whether a function gives a key to what it sends, or the id of
-// the event that it tells of.
-func setsKey(p *link.Program, f *link.Func) bool {
-	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
-			name := p.Role(e, catalog.Key).Text
-			return e.Kind == catalog.SetKey && (catalog.IsKeyName(name) || catalog.IsEventID(name))
-		})
-	})
 }
 
 // readsByName reports whether a function is called as if it only read.
@@ -82,29 +73,44 @@ func readsByName(name string) bool {
 	return catalog.IsSafePath(words.String())
 }
 
-// unkeyed returns what a function sends that changes something, and that no
-// function below it, but for generated ones, has sent.
-func unkeyed(p *link.Program, f *link.Func) *link.Effect {
-	sends := slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
+// unkeyed returns the requests of a function that lack a key: the first call of
+// each SDK function, and the first other request.
+func unkeyed(keys keyScope, f *link.Func) []*link.Effect {
+	var out []*link.Effect
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
-			switch e.Kind {
-			case catalog.Request:
-				if sends && changes(p, e) && !decidedBelow(p, e) && !readsByName(e.At().In.Name) {
-					return sendOf(f, e)
-				}
-			case catalog.Mutate:
-				if e.At().Notes["minted"] == "" && e.At().Notes["kind"] == "" && changesAsVendor(p, e) && !toldBelow(e) {
-					return e
-				}
-			case catalog.RPC:
-				if movesMoney(procedure(p, e)) && !toldBelow(e) {
-					return e
-				}
+			if !needsKey(keys.Program, f, e) || takesNoKey(keys.Program, e) || keys.keyed(f, e) {
+				continue
+			}
+			if !slices.ContainsFunc(out, func(o *link.Effect) bool { return o.Sink == e.Sink || !takesKey(o) && !takesKey(e) }) {
+				out = append(out, e)
 			}
 		}
 	}
-	return nil
+	return out
+}
+
+// needsKey reports whether an effect is a request that changes something, and the
+// function is the one that has to give it a key.
+func needsKey(p *link.Program, f *link.Func, e *link.Effect) bool {
+	switch e.Kind {
+	case catalog.Request:
+		return changes(p, e) && !readsByName(f.Name) && !readsByName(e.At().In.Name) && !decidedBelow(p, e) &&
+			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
+	case catalog.Mutate:
+		if takesKey(e) {
+			return changesAsVendor(p, e) && !isGivenParams(p, e) && (!toldBelow(e) || isGivenParams(p, e.Next))
+		}
+		return changesAsVendor(p, e) && !readsByName(f.Name) && !toldBelow(e)
+	case catalog.RPC:
+		return movesMoney(procedure(p, e)) && !toldBelow(e)
+	}
+	return false
+}
+
+// isGivenParams reports whether the parameters of an SDK call come from the caller.
+func isGivenParams(p *link.Program, e *link.Effect) bool {
+	return p.Role(e, catalog.Value).Kind == effects.Param
 }
 
 func has(s *link.Site, kind catalog.Effect) bool {
@@ -160,22 +166,4 @@ func sendOf(f *link.Func, request *link.Effect) *link.Effect {
 		}
 	}
 	return request
-}
-
-// procedure returns the name of a remote procedure.
-func procedure(p *link.Program, e *link.Effect) string {
-	path := p.Role(e, catalog.Path).Text
-	return path[strings.LastIndexAny(path, "/.")+1:]
-}
-
-// movesMoney reports whether a remote procedure by its name does what nobody
-// wants twice.
-func movesMoney(name string) bool {
-	name = strings.ToLower(name)
-	for _, verb := range [...]string{"charge", "refund", "payout", "transfer", "capture", "withdraw", "deposit", "pay", "debit", "credit"} {
-		if strings.HasPrefix(name, verb) {
-			return true
-		}
-	}
-	return false
 }

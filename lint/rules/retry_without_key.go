@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keynote"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -30,12 +31,13 @@ The automatic retries of net/http are also reported, with low confidence. It res
 
 func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	once := slices.ContainsFunc(p.Funcs, keepsNoConnection)
+	keys := newKeyScope(p)
 	for _, f := range p.Funcs {
 		if f.Library {
 			continue
 		}
 		for _, s := range f.Sites {
-			e, then := doneTwice(p, s)
+			e, then := doneTwice(keys, s)
 			if e == nil {
 				continue
 			}
@@ -58,12 +60,13 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 
 // doneTwice returns what a site runs again and must not: a request, or a row
 // that is added before what may fail, which is then returned as well.
-func doneTwice(p *link.Program, s *link.Site) (e, then *link.Effect) {
+func doneTwice(keys keyScope, s *link.Site) (e, then *link.Effect) {
+	p := keys.Program
 	for _, e := range s.Effects {
 		if !repeats(s, e) || remembers(p, s, e) {
 			continue
 		}
-		if changesUnkeyed(p, s, e) {
+		if changesUnkeyed(p, s, e) && !takesNoKey(p, e) && !keys.keyed(s.In, e) {
 			return e, nil
 		}
 		if then := cutOff(e); then != nil {
@@ -80,7 +83,7 @@ func repeats(s *link.Site, e *link.Effect) bool {
 	if e.Arg >= 0 {
 		return !e.Next.Retried && slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Retry && t.Arg == e.Arg })
 	}
-	return e.Next == nil && s.Notes["retry"] == "true" || s.InLoop && untilSuccess(s.In.Body, s.Index, false)
+	return e.Next == nil && s.Notes["retry"] == "true" || s.Notes[keynote.RetryLoop] != "" || s.InLoop && untilSuccess(s.In.Body, s.Index, false)
 }
 
 // untilSuccess reports whether a site stands in a loop that its success ends
@@ -116,7 +119,7 @@ func endsOnSuccess(arms []effects.Arm, site int) bool {
 // attempt before it has done.
 func remembers(p *link.Program, s *link.Site, e *link.Effect) bool {
 	return slices.ContainsFunc(append(e.Through(), s.In), func(f *link.Func) bool {
-		return setsKey(p, f) || p.CarriesKey(f) || f != s.In && guarded(f)
+		return !takesKey(e) && (setsKey(p, f) || p.CarriesKey(f)) || f != s.In && guarded(f)
 	})
 }
 
@@ -131,7 +134,9 @@ func changesUnkeyed(p *link.Program, s *link.Site, e *link.Effect) bool {
 		if req.Kind != effects.Result || req.Of != "" || req.Index >= len(s.In.Sites) {
 			return false
 		}
-		return slices.ContainsFunc(s.In.Sites[req.Index].Effects, func(made *link.Effect) bool { return made.Kind == catalog.Request && changes(p, made) })
+		return slices.ContainsFunc(s.In.Sites[req.Index].Effects, func(made *link.Effect) bool {
+			return made.Kind == catalog.Request && changes(p, made) && !takesNoKey(p, made)
+		})
 	case catalog.Mutate:
 		return changesAsVendor(p, e)
 	case catalog.RPC:

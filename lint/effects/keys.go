@@ -1,0 +1,92 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keynote"
+)
+
+// nameKey completes the roles of a call that sets a key whose name is not in a
+// fixed argument.
+func nameKey(site *Site, e catalog.Entry) {
+	if site.Roles == nil {
+		return
+	}
+	if name := e.Notes[keynote.KeyName]; name != "" {
+		site.Roles[catalog.Key] = Value{Kind: Const, Text: name}
+	}
+	if e.Notes[keynote.Pairs] == "" {
+		return
+	}
+	for i := e.Args[catalog.Key]; i+1 < len(site.Args); i += 2 {
+		name := site.Args[i].Text
+		if catalog.IsKeyName(name) || catalog.IsEventID(name) && !catalog.IsKeyName(site.Roles[catalog.Key].Text) {
+			site.Roles[catalog.Key], site.Roles[catalog.Value] = site.Args[i], site.Args[i+1]
+		}
+	}
+}
+
+// holdKeys records which value holds the keys that were set since site first.
+func (w *walker) holdKeys(first int, holder Value) {
+	for i := first; i < len(w.fn.Sites); i++ {
+		if s := &w.fn.Sites[i]; s.Has(catalog.SetKey) && len(s.Args) == 0 {
+			s.Recv = Value{Kind: holder.Kind, Index: holder.Index, Text: holder.Text, Of: holder.Of}
+		}
+	}
+}
+
+// foreignKey adds the site of a library's function that is not in the catalogue
+// but declares that it sets a key, or that it takes an AWS client token.
+func (w *walker) foreignKey(f *types.Func, recv Value, args []Value, call *ast.CallExpr) {
+	site := Site{Pos: w.position(call.Pos()), Func: f.Origin().FullName(), Recv: recv, Args: args}
+	params := f.Signature().Params()
+	name := strings.TrimPrefix(strings.TrimPrefix(f.Name(), "With"), "Set")
+	if isKeyField(name) && len(args) > 0 {
+		site.Effects = []catalog.Effect{catalog.SetKey}
+		site.Roles = map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: args[len(args)-1]}
+		if text(params.At(0).Type()) == "context.Context" {
+			site.Notes = map[string]string{keynote.Context: "true"}
+		}
+		w.site(site)
+		return
+	}
+	if !strings.HasPrefix(pkgPath(f), "github.com/aws/aws-sdk-go") || f.Signature().Recv() == nil {
+		return
+	}
+	for i := range min(params.Len(), len(args)) {
+		if takesToken(params.At(i).Type(), strings.TrimSuffix(f.Name(), "WithContext")) {
+			site.Effects, site.Notes = []catalog.Effect{catalog.Mutate}, map[string]string{keynote.Keyed: "true"}
+			site.Roles = map[catalog.Role]Value{catalog.Value: args[i]}
+			w.site(site)
+		}
+	}
+}
+
+// takesToken reports whether a type is the input of an AWS operation and has a
+// field for a client token.
+func takesToken(t types.Type, operation string) bool {
+	n := named(t)
+	if n == nil || n.Obj().Name() != operation+"Input" || strings.HasPrefix(operation, "Get") ||
+		strings.HasPrefix(operation, "List") || strings.HasPrefix(operation, "Describe") {
+		return false
+	}
+	if s, ok := n.Underlying().(*types.Struct); ok {
+		for field := range s.Fields() {
+			if isKeyField(field.Name()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func isKeyField(name string) bool {
+	switch name {
+	case "IdempotencyKey", "XIdempotencyKey", "IdempotencyToken", "ClientToken", "ClientRequestToken":
+		return true
+	}
+	return false
+}

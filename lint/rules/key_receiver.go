@@ -1,0 +1,127 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keynote"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// isPayment reports whether a request moves money: by the catalogue, by the name
+// of its procedure, or by the last segment of its path.
+func isPayment(p *link.Program, e *link.Effect) bool {
+	if e.Kind == catalog.RPC {
+		all := nameWords(p.Role(e, catalog.Path).Text + " " + e.Sink)
+		return movesMoney(procedure(p, e)) && hasAny(all, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "money", "funds", "bank", "billing", "wallet", "ledger")
+	}
+	return e.At().Notes[keynote.Payment] != "" || slices.ContainsFunc(addresses(e), func(v effects.Value) bool {
+		path, _, _ := strings.Cut(v.Text, "?")
+		path = strings.TrimSuffix(path, "/")
+		slash := strings.LastIndexByte(path, '/')
+		return v.Kind == effects.Const && slash >= 0 && !hasAny(nameWords(path), "webhook", "webhooks", "hooks", "callback", "events") &&
+			hasAny([]string{path[slash+1:]}, "charge", "charges", "refund", "refunds", "payout", "payouts", "pay", "payment", "payments", "payment_intents")
+	})
+}
+
+// procedure returns the name of a remote procedure. The stub of a library has
+// the name of its procedure.
+func procedure(p *link.Program, e *link.Effect) string {
+	path := p.Role(e, catalog.Path).Text
+	if path == "" && e.At().Shape {
+		path = e.Func
+	}
+	return path[strings.LastIndexAny(path, "/.")+1:]
+}
+
+// movesMoney reports whether the name of a remote procedure is a verb of money
+// (ChargeCard), or a verb of action and a noun of money (CreatePayment).
+func movesMoney(name string) bool {
+	words := nameWords(name)
+	for len(words) > 1 && (hasAny(words[len(words)-1:], "async", "sync", "request") || strings.Trim(words[len(words)-1], "v0123456789") == "") {
+		words = words[:len(words)-1]
+	}
+	if len(words) == 0 {
+		return false
+	}
+	first, last := words[:1], []string{strings.TrimSuffix(words[len(words)-1], "s")}
+	if first[0] == "payment" && len(words) == 2 { // PaymentCreate
+		first, last = last, first
+	}
+	if hasAny(first, "charge", "refund", "payout", "transfer", "capture", "withdraw", "deposit", "pay", "debit", "credit") {
+		return !hasAny(last, "statu", "history", "detail", "info", "score", "limit", "list")
+	}
+	return hasAny(last, "payment", "charge", "refund", "payout", "transfer", "withdrawal", "deposit", "money", "fund") &&
+		(len(words) == 1 || hasAny(first, "create", "make", "process", "initiate", "execute", "submit", "send", "issue", "authorize", "start", "request", "do", "add")) ||
+		strings.EqualFold(name, "CreatePaymentIntent")
+}
+
+// takesNoKey reports whether a request goes to a chat, SMS or mail service, or
+// changes nothing more when it is repeated. For plain HTTP, the URL decides, or
+// the names of what holds the URL and of the function that sends to it.
+func takesNoKey(p *link.Program, e *link.Effect) bool {
+	if notes := e.At().Notes; notes["kind"] != "" || notes[keynote.Idempotent] != "" {
+		return true
+	}
+	if e.Kind == catalog.RPC || takesKey(e) || isPayment(p, e) {
+		return false
+	}
+	names := []string{e.At().In.Display(), e.Site.In.Display()}
+	for _, v := range addresses(e) {
+		if v.Kind != effects.Const {
+			v.Text = v.Text[strings.LastIndexByte(v.Text, '/')+1:]
+		}
+		names = append(names, v.Text)
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		words := nameWords(name)
+		return hasAny(words, "discord", "discordapp", "slack", "twilio", "telegram", "mattermost", "pushover", "ntfy", "vonage", "nexmo",
+			"sendgrid", "mailgun", "postmark", "postmarkapp", "mailjet", "mandrillapp", "brevo", "mailer") ||
+			hasAny(words, "mail", "email", "emails", "sms") && hasAny(words, "send", "sender", "notify", "notifier") ||
+			strings.Contains(name, "SendGrid") || strings.Contains(name, "webhook.office.com") || strings.Contains(name, "chat.googleapis.com")
+	})
+}
+
+// addresses returns the constants, fields and variables that the URL of a request
+// is made of, in each function on the way to it.
+func addresses(e *link.Effect) []effects.Value {
+	var out []effects.Value
+	var add func(v effects.Value, callers []*link.Site)
+	add = func(v effects.Value, callers []*link.Site) {
+		switch last := len(callers) - 1; {
+		case v.Kind == effects.Const || v.Kind == effects.Field || v.Kind == effects.Global:
+			out = append(out, v)
+		case v.Kind == effects.Param && v.Of == "" && last >= 0 && v.Index < len(callers[last].Args):
+			add(callers[last].Args[v.Index], callers[:last])
+		}
+		for _, part := range v.Parts {
+			add(part, callers)
+		}
+	}
+	var callers []*link.Site
+	for ; e.Next != nil; e = e.Next {
+		callers = append(callers, e.Site)
+	}
+	add(e.Site.Roles[catalog.Path], callers[max(len(callers)-maxKeyDepth, 0):])
+	return out
+}
+
+// nameWords splits a name or a URL into its words, in lower case.
+func nameWords(name string) []string {
+	var b strings.Builder
+	runes := []rune(name)
+	for i, r := range runes {
+		if i > 0 && unicode.IsUpper(r) && (unicode.IsLower(runes[i-1]) || i+1 < len(runes) && unicode.IsLower(runes[i+1])) {
+			b.WriteByte(' ')
+		}
+		b.WriteRune(unicode.ToLower(r))
+	}
+	return strings.FieldsFunc(b.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+func hasAny(words []string, wanted ...string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(wanted, word) })
+}
