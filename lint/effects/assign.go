@@ -231,7 +231,7 @@ func (w *walker) field(owner *types.Named, s *types.Struct, element ast.Expr, i 
 	w.flowType(f.Type(), value, v)
 	if owner != nil {
 		name := qualified(owner.Obj()) + "." + f.Name()
-		w.store(name, f.Type(), value, v, true)
+		w.store(name, f.Type(), value, v, out.Text)
 		*out = addressed(*out, name)
 	}
 	if owner == nil || !w.libraryField(value.Pos(), qualified(owner.Obj())+"."+f.Name(), v) {

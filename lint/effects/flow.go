@@ -15,7 +15,7 @@ func (w *walker) flow(into types.Object, value ast.Expr, v Value) {
 	}
 	w.flowType(into.Type(), value, v)
 	if into.Name() != "_" {
-		w.store(qualified(into), into.Type(), value, v, false)
+		w.store(qualified(into), into.Type(), value, v, "")
 	}
 	if w.isGlobal(into) {
 		w.fill(qualified(into), into.Type(), v)

@@ -8,16 +8,13 @@ import (
 	"github.com/evctl/evctl/lint/internal/sitenote"
 )
 
-// store records the assignment of a value to a field or package variable of
-// interface type. The site is no step, because it has no effect.
-func (w *walker) store(name string, into types.Type, e ast.Expr, v Value, literal bool) {
-	if !hasImplementers(into) || w.isNil(e) || len(w.fn.Sites) >= maxSites {
+// store records the assignment of a value to a field or package variable that
+// is or wraps an interface. The site is no step, because it has no effect.
+func (w *walker) store(name string, into types.Type, e ast.Expr, v Value, literal string) {
+	if !hasImplementers(into) && !w.wrapsInterface(into) || w.isNil(e) || len(w.fn.Sites) >= maxSites {
 		return
 	}
-	notes := map[string]string{sitenote.Store: name}
-	if literal {
-		notes[sitenote.Literal] = "true"
-	}
+	notes := map[string]string{sitenote.Store: name, sitenote.Literal: literal}
 	w.convert(into, w.info().TypeOf(e))
 	w.fn.Sites = append(w.fn.Sites, Site{Pos: w.position(e.Pos()), Notes: notes, Args: []Value{w.typed(into, e, v)}})
 }
@@ -61,7 +58,7 @@ func (w *walker) storeField(lhs *ast.SelectorExpr, field Value, rhs ast.Expr, v 
 	if field.Kind != Field && field.Kind != Global {
 		return
 	}
-	w.store(field.Text, w.info().TypeOf(lhs), rhs, v, false)
+	w.store(field.Text, w.info().TypeOf(lhs), rhs, v, "")
 	if id, ok := lhs.X.(*ast.Ident); ok {
 		if held, ok := w.env[w.object(id)]; ok {
 			w.env[w.object(id)] = addressed(held, field.Text)
@@ -75,4 +72,19 @@ func (w *walker) returned(e ast.Expr, v Value) Value {
 		return v
 	}
 	return w.typed(w.sig.Results().At(0).Type(), e, v)
+}
+
+// wrapsInterface reports whether a type is a struct of the repository with a
+// field of interface type.
+func (w *walker) wrapsInterface(t types.Type) bool {
+	if w.ownType(t) == "" || named(t) == nil {
+		return false
+	}
+	s, ok := named(t).Underlying().(*types.Struct)
+	for i := 0; ok && i < s.NumFields(); i++ {
+		if hasImplementers(s.Field(i).Type()) {
+			return true
+		}
+	}
+	return false
 }

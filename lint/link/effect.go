@@ -143,7 +143,7 @@ func (e *Effect) key() string {
 		names += fmt.Sprint(e.handler.keys)
 	}
 	if e.dispatch.call != nil {
-		names += e.dispatch.method.Key + strconv.Itoa(e.dispatch.param)
+		names += e.dispatch.method.Key + e.dispatch.field + strconv.Itoa(e.dispatch.param)
 	}
 	return fmt.Sprint(e.worker, e.Confidence == Low, e.Told, e.Kind, e.Func, e.Verb, e.Table, e.InTx, e.Retried, e.Callee.Index, e.Callee.Of, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Kind, e.Tx.Index, e.Tx.Of, e.Tx.Text, names)
 }

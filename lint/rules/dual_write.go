@@ -21,7 +21,8 @@ Alternatively, derive the events from the table with change data capture.
 
 The finding is reported in the innermost function that reaches both steps, with the call chain to each, through
 interfaces and closures. These cases are not reported: a publish that happens only when the write failed, or the
-reverse; a relay that publishes rows and then marks them; caches and search indexes.
+reverse; a relay that publishes rows and then marks them; a publish after the commit of an outbox row; unrelated
+worker loops; an SMS; caches and search indexes.
 
 Confidence is *high* if every call is to a concrete function, *medium* if all implementations of an interface have the
 same effect, and *low* if they differ. ` + "`lint.min-confidence`" + ` sets the lowest level reported.`,

@@ -5,9 +5,10 @@ package sitenote
 // Keys of a site's notes.
 const (
 	// Store marks a site that assigns its only argument to a field or package
-	// variable of interface type. The value names the field or variable.
+	// variable that is or wraps an interface. The value names the field or variable.
 	Store = "store"
-	// Literal marks a Store that is part of a struct literal.
+	// Literal marks a Store that is part of a struct literal. The value is the
+	// text of that literal's value.
 	Literal = "literal"
 	// Worker marks a site in a loop that runs until shutdown. The value
 	// identifies the loop.
