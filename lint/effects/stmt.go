@@ -24,6 +24,13 @@ func (w *walker) stmt(s ast.Stmt) {
 		return
 	}
 	defer w.markWorker(s, len(w.fn.Sites))
+	defer func(outer bool) { w.breaksLoop = outer }(w.breaksLoop)
+	switch s.(type) {
+	case *ast.ForStmt, *ast.RangeStmt:
+		w.breaksLoop = true
+	case *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+		w.breaksLoop = false
+	}
 	switch s := s.(type) {
 	case *ast.BlockStmt:
 		w.block(s)
@@ -81,10 +88,10 @@ func (w *walker) optional(s ast.Stmt) {
 	}
 }
 
-// branch notes a continue, and a break that leaves a loop. A break that may
-// leave only a switch goes on behind its arm, which is near enough.
+// branch notes a continue, and a break that leaves a loop. A break that
+// leaves only a switch goes on behind its arm, which is near enough.
 func (w *walker) branch(s *ast.BranchStmt) {
-	if s.Tok == token.CONTINUE && w.loops > 0 || s.Tok == token.BREAK && s.Label != nil {
+	if s.Tok == token.CONTINUE && w.loops > 0 || s.Tok == token.BREAK && (s.Label != nil || w.breaksLoop) {
 		w.add(Step{Op: Leave})
 	}
 }

@@ -17,17 +17,18 @@ const (
 // A walker follows one function in the order in which it runs.
 type walker struct {
 	*summarizer
-	fn        *Func
-	sig       *types.Signature // of the function or inlined literal
-	outerSig  *types.Signature // of the function
-	steps     *[]Step
-	env       map[types.Object]Value // what variables hold, as far as known
-	errs      map[types.Object][]int // the sites that an error variable comes from
-	how       How
-	loops     int
-	depth     int
-	discarded ast.Expr // the last expression whose value is not used
-	literals  *int     // number of literals in the declaration
+	fn         *Func
+	sig        *types.Signature // of the function or inlined literal
+	outerSig   *types.Signature // of the function
+	steps      *[]Step
+	env        map[types.Object]Value // what variables hold, as far as known
+	errs       map[types.Object][]int // the sites that an error variable comes from
+	how        How
+	breaksLoop bool // a break without a label leaves a loop, not a switch
+	loops      int
+	depth      int
+	discarded  ast.Expr // the last expression whose value is not used
+	literals   *int     // number of literals in the declaration
 }
 
 func newWalker(s *summarizer, f *Func, sig *types.Signature) *walker {
