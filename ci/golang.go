@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/lintrun"
 	"github.com/evctl/evctl/internal/suggest"
 	"github.com/evctl/evctl/lint/link"
@@ -66,7 +67,7 @@ type analysis struct {
 	writes           int // that could not be followed
 	sinks            map[string]string
 	places           []lintrun.Place
-	facts            lintrun.Facts
+	facts            codefacts.Facts
 }
 
 func (a *analysis) run(ctx context.Context, modules []string) error {

@@ -44,7 +44,10 @@ func TestRules(t *testing.T) {
 		if len(r.Broken) > 0 && len(r.Missing) == 0 {
 			t.Errorf("the archive does not type-check: %v %v", r.Broken, r.Missing)
 		}
-		return r.Findings
+		// The outboxes in the archives of other rules are minimal and validate nothing.
+		return slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
+			return f.Rule == "lint/event-not-validated" && !strings.Contains(t.Name(), "event-not-validated")
+		})
 	})
 }
 

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+	lintfacts "github.com/evctl/evctl/internal/lint/facts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
@@ -36,7 +38,7 @@ type Options struct {
 type Result struct {
 	Summary
 	Places    []Place // sorted
-	Facts     Facts
+	Facts     codefacts.Facts
 	Unmatched []string // patterns of Options.Packages that match no package
 
 	paths map[string]string // import paths by absolute folder
@@ -144,6 +146,7 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	slices.Sort(r.Folders)
 	r.Affected = o.affected(loaded)
 	r.Sinks = found(packages)
+	r.Facts = lintfacts.Collect(program)
 	r.Findings, r.Places = Judge(program, o.Confidence)
 	r.Findings = withoutEmptied(r.Findings, o.Root)
 	r.Places = slices.Concat(r.Places, testCode, unfollowed(program), truncated(program))

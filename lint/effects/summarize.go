@@ -116,6 +116,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 		w.env[s.pkg.Info.Defs[decl.Recv.List[0].Names[0]]] = Value{Kind: Recv, Text: f.Recv}
 	}
 	w.body(decl.Type, decl.Body)
+	w.tag(decl)
 	s.out.Funcs = append(s.out.Funcs, f)
 }
 

@@ -25,6 +25,8 @@ var (
 	exampleDualWrite string
 	//go:embed testdata/event-id-not-uuidv7.txtar
 	exampleEventIDNotUUIDv7 string
+	//go:embed testdata/event-not-validated.txtar
+	exampleeventNotValidated string
 	//go:embed testdata/handler-ignores-idempotency-key.txtar
 	exampleHandlerIgnoresIdempotencyKey string
 	//go:embed testdata/incomplete.txtar
@@ -49,8 +51,14 @@ var (
 	examplerelayHighWaterMark string
 	//go:embed testdata/relay-marks-unsent.txtar
 	exampleRelayMarksUnsent string
+	//go:embed testdata/request-context-dropped.txtar
+	examplerequestContextDropped string
 	//go:embed testdata/retry-without-key.txtar
 	exampleRetryWithoutKey string
+	//go:embed testdata/short-lock-key.txtar
+	exampleshortLockKey string
+	//go:embed testdata/unordered-row-locks.txtar
+	exampleunorderedRowLocks string
 	//go:embed testdata/unused-ignore.txtar
 	exampleUnusedIgnore string
 )
@@ -66,6 +74,7 @@ func All() []evctl.Rule {
 		with(DedupNotAtomic, exampleDedupNotAtomic),
 		with(DualWrite, exampleDualWrite),
 		with(EventIDNotUUIDv7, exampleEventIDNotUUIDv7),
+		with(eventNotValidated, exampleeventNotValidated),
 		with(HandlerIgnoresIdempotencyKey, exampleHandlerIgnoresIdempotencyKey),
 		with(Incomplete, exampleIncomplete),
 		with(KeyMintedPerAttempt, exampleKeyMintedPerAttempt),
@@ -78,7 +87,10 @@ func All() []evctl.Rule {
 		with(RedisOnlyIdempotencyStore, exampleRedisOnlyIdempotencyStore),
 		with(relayHighWaterMark, examplerelayHighWaterMark),
 		with(RelayMarksUnsent, exampleRelayMarksUnsent),
+		with(requestContextDropped, examplerequestContextDropped),
 		with(RetryWithoutKey, exampleRetryWithoutKey),
+		with(shortLockKey, exampleshortLockKey),
+		with(unorderedRowLocks, exampleunorderedRowLocks),
 		with(UnusedIgnore, exampleUnusedIgnore),
 	}
 }
@@ -94,6 +106,7 @@ func Checks() []Check {
 		checkDedupNotAtomic,
 		checkDualWrite,
 		checkEventIDNotUUIDv7,
+		checkEventNotValidated,
 		checkHandlerIgnoresIdempotencyKey,
 		checkIncomplete,
 		checkKeyMintedPerAttempt,
@@ -106,7 +119,10 @@ func Checks() []Check {
 		checkRedisOnlyIdempotencyStore,
 		checkRelayHighWaterMark,
 		checkRelayMarksUnsent,
+		checkRequestContextDropped,
 		checkRetryWithoutKey,
+		checkShortLockKey,
+		checkUnorderedRowLocks,
 		checkUnusedIgnore,
 	}
 }

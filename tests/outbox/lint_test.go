@@ -86,7 +86,7 @@ func TestLintKnowsTheModelFromItsBreaches(t *testing.T) {
 		t.Errorf("the example breaks %v", found)
 	}
 	put(t, "testdata/broken.go", filepath.Join(dir, "examples/outbox/orders/broken.go"))
-	if diff := cmp.Diff([]string{"lint/dual-write", "lint/outbox-wrong-handle"}, lint()); diff != "" {
+	if diff := cmp.Diff([]string{"lint/dual-write", "lint/event-not-validated", "lint/outbox-wrong-handle"}, lint()); diff != "" {
 		t.Errorf("breaches: %s", diff)
 	}
 }

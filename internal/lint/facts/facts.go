@@ -1,0 +1,27 @@
+// Package facts collects the pruning statements and retries of a program for the RFC rules.
+package facts
+
+import (
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/lint/provenance"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Collect returns the facts of a program.
+func Collect(p *link.Program) codefacts.Facts {
+	x := provenance.New(p)
+	var found, sorted codefacts.Facts
+	for _, f := range p.Funcs {
+		if f.Library {
+			continue
+		}
+		found.Retries = append(found.Retries, retries(p, x, f)...)
+		for _, s := range f.Sites {
+			if prune, ok := pruneAt(x, s); ok {
+				found.Prunes = append(found.Prunes, prune)
+			}
+		}
+	}
+	sorted.Add(found)
+	return sorted
+}

@@ -1,0 +1,87 @@
+package provenance
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Statement is constant text that a site passes, read as SQL.
+type Statement struct {
+	Text  string // lower case, without comments
+	first int    // index of the argument for $1
+}
+
+// StatementOf returns the first constant argument of a site that contains a keyword, or the text
+// that its receiver was prepared with.
+func StatementOf(s *link.Site, keyword string) (Statement, bool) {
+	if s.Site.Has(catalog.Prepare) && s.Roles[catalog.SQL].Kind == effects.Const && executed(s) {
+		return Statement{}, false
+	}
+	if made := prepared(s); made != nil {
+		first := 0
+		if strings.HasSuffix(s.Func, "Context") {
+			first = 1
+		}
+		return statement(made.Roles[catalog.SQL], keyword, first)
+	}
+	for i, arg := range s.Args {
+		if found, ok := statement(arg, keyword, i+1); ok {
+			return found, true
+		}
+	}
+	return Statement{}, false
+}
+
+func statement(v effects.Value, keyword string, first int) (Statement, bool) {
+	if v.Kind != effects.Const || len(v.Text) <= len(keyword) {
+		return Statement{}, false
+	}
+	text := strings.ToLower(v.Text)
+	if !strings.Contains(text, keyword) {
+		return Statement{}, false
+	}
+	text = cutAll(cutAll(text, "--", "\n"), "/*", "*/")
+	return Statement{text, first}, strings.Contains(text, keyword)
+}
+
+func prepared(s *link.Site) *link.Site {
+	if r := s.Recv; s.Site.Has(catalog.Query) && r.Kind == effects.Result && r.Of == "" && r.Index < len(s.In.Sites) && s.In.Sites[r.Index].Site.Has(catalog.Prepare) {
+		return s.In.Sites[r.Index]
+	}
+	return nil
+}
+
+func executed(prepare *link.Site) bool {
+	for _, s := range prepare.In.Sites {
+		if prepared(s) == prepare {
+			return true
+		}
+	}
+	return false
+}
+
+// Argument returns the index of the site's argument for the placeholder, $n or ?, at an offset of the text.
+func (s Statement) Argument(offset int) int {
+	if s.Text[offset] == '?' {
+		return s.first + strings.Count(s.Text[:offset], "?")
+	}
+	rest := s.Text[offset+1:]
+	n, _ := strconv.Atoi(rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))])
+	return s.first + max(min(n, math.MaxUint16)-1, 0)
+}
+
+// cutAll replaces each comment from start to end with a space.
+func cutAll(text, start, end string) string {
+	var b strings.Builder
+	for text != "" {
+		before, comment, _ := strings.Cut(text, start)
+		b.WriteString(before + " ")
+		_, text, _ = strings.Cut(comment, end)
+	}
+	return b.String()
+}
