@@ -42,6 +42,24 @@ func goModules(files fs.FS) ([]string, error) {
 	return out, err
 }
 
+// withWorkingModule adds the module that holds the working directory, so that a run
+// from a module in a skipped folder such as _examples analyses that module.
+func withWorkingModule(modules []string, files fs.FS, root, dir string) []string {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return modules
+	}
+	if dir, err = filepath.Rel(root, dir); err != nil || !filepath.IsLocal(dir) {
+		return modules
+	}
+	for dir = filepath.ToSlash(dir); dir != "." && !slices.Contains(modules, dir); dir = path.Dir(dir) {
+		if _, err := fs.Stat(files, path.Join(dir, "go.mod")); err == nil {
+			return append(modules, dir)
+		}
+	}
+	return modules
+}
+
 func isOutside(dir string) bool {
 	switch dir {
 	case "vendor", "third_party", "testdata", "node_modules":

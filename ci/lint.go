@@ -76,6 +76,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
+	modules = withWorkingModule(modules, s.files, r.config.Root, r.options.Dir)
 	changed, err := r.changedCode(ctx, s)
 	if err != nil {
 		return nil, err
