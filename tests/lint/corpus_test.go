@@ -9,6 +9,7 @@ package lint_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -76,11 +77,13 @@ func (l *label) hitsPair(findings []finding) bool {
 }
 
 // wrong returns the findings on a function that must not be reported, without
-// those that another label of the function asks for or leaves open.
+// those that another label of the function asks for or leaves open. A label says
+// nothing about a rule that has no kind of label.
 func (l *label) wrong(findings []finding, labels []*label) []finding {
-	others := l.sameFunction(labels)
+	others, labelled := l.sameFunction(labels), slices.Collect(maps.Values(ruleOf))
 	return slices.DeleteFunc(slices.Clone(findings), func(f finding) bool {
-		return slices.ContainsFunc(others, func(o *label) bool { return o.Verdict != "must-not-report" && ruleOf[o.Kind] == f.Rule })
+		return !slices.Contains(labelled, f.Rule) ||
+			slices.ContainsFunc(others, func(o *label) bool { return o.Verdict != "must-not-report" && ruleOf[o.Kind] == f.Rule })
 	})
 }
 
