@@ -3,5 +3,5 @@
 //
 // Package lint is its public form. The result here also lists what the analysis did
 // not cover, and holds facts for the rules of other families. It cannot import
-// lint/internal/...: an analysis that it calls lives here or in internal/lint/....
+// internal/lint/...: an analysis that it calls lives here or in internal/lint/....
 package lintrun

@@ -8,6 +8,8 @@
 // Where a file also declares a function checkEnumValueAdded, all must, and the
 // list holds these functions too, as values of the package's type Check.
 //
+// Files named shared_….go hold what several rules use, and no rule.
+//
 // It fails where a file, its variable, its id and its archive do not carry one
 // name, so that none of the four can be left behind. Run it with go generate.
 package main
@@ -94,7 +96,7 @@ func generate(dir string) error {
 	var pkg, family string
 	for _, file := range files {
 		base := filepath.Base(file)
-		if strings.HasSuffix(base, "_test.go") || base == "zz_rules.go" || base == "doc.go" {
+		if strings.HasSuffix(base, "_test.go") || base == "zz_rules.go" || base == "doc.go" || strings.HasPrefix(base, "shared_") {
 			continue
 		}
 		rule, name, err := readRule(file)

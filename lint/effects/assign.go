@@ -7,9 +7,9 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/internal/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/keynote"
 )
 
 func (w *walker) assign(s *ast.AssignStmt) {

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"strconv"
 
+	"github.com/evctl/evctl/internal/lint/flownote"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/flownote"
 )
 
 // maxNotedSites is the number of sites after which a function gets no more sites

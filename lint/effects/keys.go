@@ -5,8 +5,8 @@ import (
 	"go/types"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/keynote"
 )
 
 // nameKey completes the roles of a call that sets a key whose name is not in a

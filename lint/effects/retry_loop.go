@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/lint/internal/keynote"
+	"github.com/evctl/evctl/internal/lint/keynote"
 )
 
 // noteRetries marks the sites, from first on, that a loop runs again after a

@@ -5,7 +5,7 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/evctl/evctl/lint/internal/sitenote"
+	"github.com/evctl/evctl/internal/lint/sitenote"
 )
 
 // store records the assignment of a value to a field or package variable that

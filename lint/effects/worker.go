@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/evctl/evctl/lint/internal/sitenote"
+	"github.com/evctl/evctl/internal/lint/sitenote"
 )
 
 // markWorker notes on the sites from index first on that they are in a worker

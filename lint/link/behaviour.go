@@ -3,10 +3,10 @@ package link
 import (
 	"slices"
 
+	"github.com/evctl/evctl/internal/lint/sitenote"
 	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/sitenote"
 )
 
 // This file decides by behaviour where a name or a library function alone

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/evctl/evctl/internal/lint/sitenote"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/sitenote"
 )
 
 // narrow restricts each call of an interface to the types that its receiver is given.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/sitenote"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/sitenote"
 )
 
 // maxOrigins bounds the values visited for one question. Beyond it, the answer

@@ -1,6 +1,6 @@
 package link
 
-import "github.com/evctl/evctl/lint/internal/keynote"
+import "github.com/evctl/evctl/internal/lint/keynote"
 
 // retriesAt reports whether a function of the repository runs a site again after
 // a failure: in a loop, or by recursion if its name says so.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/keynote"
 	"github.com/evctl/evctl/lint/link"
 )
 

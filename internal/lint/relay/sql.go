@@ -14,20 +14,27 @@ import (
 const placeholder = `(?:\$\d+|\?|[:@]\w+|\x00)`
 
 var (
-	byKey       = pattern(`\b(?:\w*id|seq\w*) ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder)
-	byAge       = pattern(`\binterval\b|(?:_at|_on|time\w*|date|created|\bts) ?<`)
-	stateFilter = pattern(`\b(\w+) is (?:null|false|not true)|\bnot (\w+)|\b(\w+) ?(?:=|<>|!=| in ?\() ?(?:false|0|'[^']*')|\b(\w*stat(?:us|e)) ?(?:=|<>|!=| in\b)`)
-	doneFilter  = pattern(`\bis (?:not null|true)|= ?true|\w*stat(?:us|e) ?(?:=| in\b)`)
-	greater     = pattern(`\b(\w+) ?\)? ?>=? ?(?:\(? ?` + placeholder + `|(?:coalesce ?\( ?)?\( ?select\b)`)
-	position    = pattern(`^(?:id|\w+_id|\w*seq\w*|offset|position|ts|timestamp|(?:created|occurred|inserted)\w*)$`)
-	setClause   = pattern(`\b(?:set|key update) (.*?)(?: where | from | returning |$)`)
-	ownsKeys    = pattern(`\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`)
-	lockedAlias = pattern(`\bfor (?:no key )?update of (\w+)`)
+	byKey       = &pattern{expr: `\b(?:\w*id|seq\w*) ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder}
+	byAge       = &pattern{expr: `\binterval\b|(?:_at|_on|time\w*|date|created|\bts) ?<`}
+	stateFilter = &pattern{expr: `\b(\w+) is (?:null|false|not true)|\bnot (\w+)|\b(\w+) ?(?:=|<>|!=| in ?\() ?(?:false|0|'[^']*')|\b(\w*stat(?:us|e)) ?(?:=|<>|!=| in\b)`}
+	doneFilter  = &pattern{expr: `\bis (?:not null|true)|= ?true|\w*stat(?:us|e) ?(?:=| in\b)`}
+	greater     = &pattern{expr: `\b(\w+) ?\)? ?>=? ?(?:\(? ?` + placeholder + `|(?:coalesce ?\( ?)?\( ?select\b)`}
+	position    = &pattern{expr: `^(?:id|\w+_id|\w*seq\w*|offset|position|ts|timestamp|(?:created|occurred|inserted)\w*)$`}
+	setClause   = &pattern{expr: `\b(?:set|key update) (.*?)(?: where | from | returning |$)`}
+	ownsKeys    = &pattern{expr: `\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`}
+	lockedAlias = &pattern{expr: `\bfor (?:no key )?update of (\w+)`}
 )
 
-// pattern compiles an expression on first use.
-func pattern(expr string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
+// A pattern is compiled on first use, so that no work is done before main.
+type pattern struct {
+	expr     string
+	once     sync.Once
+	compiled *regexp.Regexp
+}
+
+func (p *pattern) regexp() *regexp.Regexp {
+	p.once.Do(func() { p.compiled = regexp.MustCompile(p.expr) })
+	return p.compiled
 }
 
 // conditions returns the text from the first WHERE on. Fragments from a query
@@ -42,7 +49,7 @@ func conditions(text string) string {
 // stateColumns returns the columns by which a statement selects pending rows.
 func stateColumns(text string) []string {
 	var columns []string
-	for _, m := range stateFilter().FindAllStringSubmatch(conditions(text), -1) {
+	for _, m := range stateFilter.regexp().FindAllStringSubmatch(conditions(text), -1) {
 		if column := strings.Join(m[1:], ""); column != "exists" && column != "null" && !containsAny(column, "type", "topic", "tenant") {
 			columns = append(columns, column)
 		}
@@ -54,10 +61,10 @@ func stateColumns(text string) []string {
 // rows that the relay holds.
 func isCleanup(text string) bool {
 	where := conditions(text)
-	if byKey().MatchString(where) || strings.Contains(where, "skip locked") && strings.Contains(where, "returning") {
+	if byKey.regexp().MatchString(where) || strings.Contains(where, "skip locked") && strings.Contains(where, "returning") {
 		return false
 	}
-	return byAge().MatchString(where) || doneFilter().MatchString(where) || containsAny(where, "attempts >", "retries >", "retry_count >")
+	return byAge.regexp().MatchString(where) || doneFilter.regexp().MatchString(where) || containsAny(where, "attempts >", "retries >", "retry_count >")
 }
 
 // cursorColumn returns the column that a query uses as its only record of
@@ -66,8 +73,8 @@ func cursorColumn(text string) string {
 	if len(stateColumns(text)) > 0 || strings.Contains(text, "snapshot_xmin") {
 		return ""
 	}
-	for _, m := range greater().FindAllStringSubmatch(conditions(text), -1) {
-		if position().MatchString(m[1]) || strings.Contains(text, "order by "+m[1]) {
+	for _, m := range greater.regexp().FindAllStringSubmatch(conditions(text), -1) {
+		if position.regexp().MatchString(m[1]) || strings.Contains(text, "order by "+m[1]) {
 			return m[1]
 		}
 	}
@@ -96,7 +103,7 @@ func skipLockedQuery(text string) string {
 
 // lockedTable returns the table whose rows a query locks, or "".
 func lockedTable(query string) string {
-	if m := lockedAlias().FindStringSubmatch(query); m != nil {
+	if m := lockedAlias.regexp().FindStringSubmatch(query); m != nil {
 		if table := regexp.MustCompile(`(?:from|join|,) (?:\w+\.)?(\w+) (?:as )?` + m[1] + `\b`).FindStringSubmatch(query); table != nil {
 			return table[1]
 		}
@@ -113,7 +120,7 @@ type assignment struct {
 
 // assignments returns the items of the SET clause of an update or upsert.
 func assignments(text string) []assignment {
-	span := setClause().FindStringSubmatchIndex(text)
+	span := setClause.regexp().FindStringSubmatchIndex(text)
 	if span == nil {
 		return nil
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/keynote"
 	"github.com/evctl/evctl/lint/link"
 )
 

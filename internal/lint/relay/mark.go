@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/flownote"
 	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/flownote"
 	"github.com/evctl/evctl/lint/link"
 )
 

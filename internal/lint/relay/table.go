@@ -55,7 +55,7 @@ func SkipLocked(p *link.Program) []*link.Effect {
 			table = lockedTable(query)
 		}
 		holdsEvents := isOutboxTable(table) || e.Kind == catalog.Outbox && table == e.Table && !strings.Contains(table, "outbox")
-		if holdsEvents && !ownsKeys().MatchString(query) && !underAdvisoryLock(e.Site) {
+		if holdsEvents && !ownsKeys.regexp().MatchString(query) && !underAdvisoryLock(e.Site) {
 			out = append(out, e)
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/flownote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/flownote"
 	"github.com/evctl/evctl/lint/link"
 )
 
