@@ -5,6 +5,7 @@ import (
 	"go/build/constraint"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"maps"
 	"os"
@@ -106,10 +107,11 @@ func (o Options) header(name string) source {
 	return s
 }
 
-// hasCalls reports whether a file calls anything, unlike one with only constants or blank imports.
+// hasCalls reports whether a file calls anything that could have an effect, unlike one
+// with only constants, blank imports or error values.
 func (o Options) hasCalls(s source) bool {
 	for n := range ast.Preorder(o.parse(s.name, 0)) {
-		if _, ok := n.(*ast.CallExpr); ok {
+		if call, ok := n.(*ast.CallExpr); ok && !slices.Contains([]string{"errors.New", "fmt.Errorf", "panic"}, types.ExprString(call.Fun)) {
 			return true
 		}
 	}

@@ -133,8 +133,18 @@ func display(f *Func) string {
 // Display names the function for people, with its package.
 func (f *Func) Display() string { return display(f) }
 
-// key tells the effects of one function apart.
-func (e *Effect) key() string {
+// An effectKey tells the effects of one function apart.
+type effectKey struct {
+	worker, low, told, inTx, retried  bool
+	kind                              catalog.Effect
+	verb                              sqltext.Verb
+	txKind                            effects.Kind
+	callee, sql, site, arg, tx        int
+	fn, table, calleeOf, txOf, txText string
+	names                             string
+}
+
+func (e *Effect) key() effectKey {
 	names := "" // of headers and fields: a helper that sets several has an effect for each
 	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
 		names = e.At().Roles[catalog.Key].Text
@@ -145,7 +155,8 @@ func (e *Effect) key() string {
 	if e.dispatch.call != nil {
 		names += e.dispatch.method.Key + e.dispatch.field + strconv.Itoa(e.dispatch.param)
 	}
-	return fmt.Sprint(e.worker, e.Confidence == Low, e.Told, e.Kind, e.Func, e.Verb, e.Table, e.InTx, e.Retried, e.Callee.Index, e.Callee.Of, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Kind, e.Tx.Index, e.Tx.Of, e.Tx.Text, names)
+	return effectKey{e.worker, e.Confidence == Low, e.Told, e.InTx, e.Retried, e.Kind, e.Verb, e.Tx.Kind,
+		e.Callee.Index, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Index, e.Func, e.Table, e.Callee.Of, e.Tx.Of, e.Tx.Text, names}
 }
 
 // A class holds effects that can stand for each other in a rule. Limits apply to

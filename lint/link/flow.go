@@ -61,7 +61,7 @@ func (p *Program) flowInto(f *Func) bool {
 // collect adds the effects of a function's sites to its own, and reports whether
 // any is new.
 func (f *Func) collect() bool {
-	old := map[string]*Effect{}
+	old := map[effectKey]*Effect{}
 	for _, e := range f.Effects {
 		old[e.key()] = e
 	}
@@ -86,7 +86,7 @@ func (f *Func) collect() bool {
 
 // flowSite computes what a site leads to.
 func (p *Program) flowSite(s *Site) {
-	old := map[string]*Effect{}
+	old := map[effectKey]*Effect{}
 	classes := map[class]int{}
 	for _, e := range s.Effects {
 		old[e.key()] = e
@@ -226,6 +226,7 @@ func (e *Effect) classify(text effects.Value, read bool) {
 func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 	outside := t.Apart || s.How == effects.Go && t.does(catalog.Fetch)
 	fetches := t.fetchesApart()
+	othersUseOutbox := !t.Concrete && t.does(catalog.Publish) && p.othersUseOutbox(s, t)
 	for _, inner := range t.Effects {
 		apart := outside || inner.Apart || fetches && inner.How == effects.Go
 		if inner.Kind == Call {
@@ -256,7 +257,7 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 		}
 		if !t.Concrete {
 			e.Confidence = min(e.Confidence, Medium)
-			if inner.Kind == catalog.Publish && p.othersUseOutbox(s, t) {
+			if inner.Kind == catalog.Publish && othersUseOutbox {
 				if e.perUse = s.given[t.Func] == certain; !e.perUse {
 					e.Confidence = Low
 				}
