@@ -17,6 +17,8 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // services judges the services that the change touches by the RFC.
@@ -33,6 +35,11 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	o.Exceptions, o.Waivers, o.Lint = r.waivers.file, r.waivers.run, r.analysed
+	inputs := hidden.Of(&o)
+	inputs.Code, inputs.Cache = r.facts, r.options.Cache
+	if r.scope.tip != "" {
+		inputs.Base = r.scope.published
+	}
 	o.Mode = func(subject string) evctl.Mode { return r.mode(s, subject) }
 	if r.config.Registry.Dir != "" || len(r.config.Schemas) > 0 {
 		o.Source, o.Field = s.current, fields(r.config.Semantics.Evctl())
@@ -102,6 +109,7 @@ func serviceOptions(cfg *config.Config, fsys fs.FS, now time.Time) (contracts.Op
 		return contracts.Options{}, err
 	}
 	o := contracts.Options{Globs: cfg.Contracts, Guess: decide.GuessesContracts(cfg), Others: cfg.Consumers, Topics: cfg.Org.Topics, Now: now, Judged: judged}
+	*hidden.Of(&o) = rfcinput.Run{Replay: cfg.Org.Replay, Quarantine: cfg.Org.Quarantine, Regions: cfg.Org.Regions}
 	if cfg.Org.Adopted != "" {
 		o.Adopted, err = time.Parse(time.DateOnly, cfg.Org.Adopted)
 	}
@@ -119,7 +127,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 	if err != nil {
 		return result, err
 	}
-	if o.Lint, err = analysedCode(ctx, cfg, fsys); err != nil {
+	if o.Lint, hidden.Of(&o).Code, err = analysedCode(ctx, cfg, fsys); err != nil {
 		return result, err
 	}
 	o.Services, o.Strict, o.Mode = services, strict, cfg.Mode

@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/lintrun"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -98,6 +99,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	a.checkExceptions(r.waivers.file)
+	r.facts = a.facts
 	r.analysed = &service.Lint{Findings: a.findings, Folders: a.folders}
 	r.ledger.saw("lint", "packages", a.reported())
 	// Also where there are none: a clean result must not be taken for proof.
@@ -127,20 +129,20 @@ func (r *run) coverCode(found []evctl.Finding) {
 
 // analysedCode analyses the Go modules of the work tree for those who only want
 // to know whether there is a dual write; nil if there are none, or no service.
-func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
+func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, codefacts.Facts, error) {
 	services, err := contracts.Files(files, cfg.Contracts, decide.GuessesContracts(cfg))
 	if err != nil || len(services) == 0 {
-		return nil, err
+		return nil, codefacts.Facts{}, err
 	}
 	modules, err := goModules(files)
 	if err != nil || len(modules) == 0 {
-		return nil, err
+		return nil, codefacts.Facts{}, err
 	}
 	a := analysis{config: cfg, sinks: map[string]string{}}
 	if err := a.run(ctx, modules); err != nil || a.packages == 0 {
-		return nil, err
+		return nil, codefacts.Facts{}, err
 	}
-	return &service.Lint{Findings: a.findings, Folders: a.folders}, nil
+	return &service.Lint{Findings: a.findings, Folders: a.folders}, a.facts, nil
 }
 
 // changedCode returns the Go files that the change touches, tests apart, sorted:

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
@@ -102,6 +103,7 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 	if err != nil {
 		return nil, Result{}, err
 	}
+	hidden.Of(org).Files = fsys
 	if len(contracts) > 0 {
 		if err := org.LoadTopics(fsys, o.Topics); err != nil {
 			return nil, Result{}, err

@@ -7,6 +7,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Options say what to judge, and by what besides the services' own files. The
@@ -36,11 +38,16 @@ type Options struct {
 	Field  func(ctx context.Context, s *evctl.Schema, field string) Field
 	Lint   *service.Lint // nil if no code was analysed
 	Judged []string      // files of events that the envelope family judges
+
+	runInputs
 }
+
+type runInputs = hidden.Field[rfcinput.Run]
 
 // org loads what holds for all services.
 func (o Options) org(ctx context.Context, contracts []*service.Contract) (*service.Org, error) {
 	org := &service.Org{Lint: o.Lint, Judged: o.Judged}
+	*hidden.Of(org) = *hidden.Of(&o)
 	if o.Exceptions != nil {
 		org.Exceptions = o.Exceptions.List(o.Now, o.Waivers.Calendar)
 		org.About = o.Exceptions.Apply(nil, o.Waivers)

@@ -10,8 +10,10 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/exposition"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/jsondoc"
 	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfcinput"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
@@ -30,7 +32,10 @@ type Service struct {
 
 	fsys   fs.FS
 	byHost map[string][]Layer
+	serviceInputs
 }
+
+type serviceInputs = hidden.Field[rfcinput.Service]
 
 // An Input is something that a rule may need.
 type Input[T any] struct {

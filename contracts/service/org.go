@@ -10,6 +10,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
@@ -28,7 +30,11 @@ type Org struct {
 	Fleet  []*Service
 	// Fault is what is wrong with the topics file.
 	Fault *Fault
+
+	runInputs
 }
+
+type runInputs = hidden.Field[rfcinput.Run]
 
 // A Subject is an event type in the registry.
 type Subject struct {

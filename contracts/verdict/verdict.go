@@ -7,6 +7,8 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // An Outcome is the answer for one clause and one thing.
@@ -45,7 +47,11 @@ type Verdict struct {
 	Waiver   *evctl.ExceptionState `json:"exception,omitempty"`
 
 	Money bool `json:"-"` // it is about something that moves money
+
+	evidenceLevel
 }
+
+type evidenceLevel = hidden.Field[rfcinput.Evidence]
 
 // Finding returns the finding that a verdict is, if it is one of its own.
 func (v Verdict) Finding() (evctl.Finding, bool) {
