@@ -3,33 +3,43 @@ package rules
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/mesh"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Rty001 asks that one layer retries, and only one.
 var Rty001 = evctl.Rule{
 	ID:       "rfc/rty-001",
 	Severity: evctl.Error,
-	Aliases:  []string{"RTY-001"},
+	Aliases:  []string{"RTY-001", "RTY-002", "RTY-003", "RTY-004", "RTY-005", "RTY-006", "RTY-011"},
 	Doc: `More than one layer retries on a request path, or a layer retries that did not create the idempotency key.
 
 Retries multiply: three layers with four attempts each turn one request into 64 at a service that is already failing. A
 layer that sends no key also repeats requests that the service cannot deduplicate.
 
 Let only the client that created the key retry, and explicitly set every other layer to zero retries. An Istio route
-without ` + "`retries`" + ` retries twice by default, and an Envoy ` + "`retry_policy`" + ` without a count retries once.
+without ` + "`retries`" + ` retries twice by default, and an Envoy ` + "`retry_policy`" + ` without a count retries once. Hedging
+counts as retrying, and a mirror as one retry. Routes that match only GET, HEAD, OPTIONS or TRACE may retry.
+
+A retry loop in the service's Go code that repeats a mutating request is a layer too. If such loops belong to a worker with
+its own keys, list the packages that serve requests in ` + "`retries.go.packages`" + `.
 
 The message gives the total number of attempts on the worst path: from a client through mesh and gateway to the service,
 and on to the services that it calls. Relays, resolvers and consumers have their own keys and are not part of a path. A
-contract without a ` + "`retries`" + ` block is inconclusive; an empty block declares that there are no such layers.
+contract without a ` + "`retries`" + ` block is inconclusive; an empty block declares that there are no such layers. A retry
+setting that is not understood, and a file without a route to the service or its callees, are inconclusive too.
 
 - Clause: RTY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#retries))
-- Inputs: contract; Istio VirtualService, Envoy routes, Gateway API and BackendTrafficPolicy, gRPC service config
+- Inputs: contract; Istio VirtualService, Envoy routes, Gateway API and BackendTrafficPolicy, Linkerd, gRPC service config; Go code
 - Confidence: as declared for clients and call sites; exact for mesh files`,
 }
 
@@ -64,7 +74,14 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 	}
 	switch s.Layers.State {
 	case service.Present:
-		v.Pass(at, "only the layers that create an idempotency key retry")
+		if unknown := hidden.Of(s).UnknownRetries; len(unknown) > 0 {
+			v.Inconclusive(unknown[0].Position, "%s", unknown[0].Message)
+			return
+		}
+		passed := v.Pass(at, "only the layers that create an idempotency key retry")
+		if len(s.Layers.Value) > 0 {
+			rfcinput.Read.Set(passed)
+		}
 	case service.Absent:
 		v.Inconclusive(at, "%s", s.Layers.Why)
 	default:
@@ -79,6 +96,9 @@ func paths(s *service.Service) [][]hop {
 	for _, root := range roots(s) {
 		in := slices.Concat(root, layersTo(s, s.Metadata.Name))
 		out = append(out, in)
+		for _, loop := range retryLoops(s) {
+			out = append(out, slices.Concat(in, []hop{loop}))
+		}
 		for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
 			for i, call := range s.Spec.Operations[id].Calls {
 				library := hop{"the call from " + id + " to " + call.To, retriesOf(s, call), false, s.Position("spec", "operations", id, "calls", i)}
@@ -87,6 +107,44 @@ func paths(s *service.Service) [][]hop {
 		}
 	}
 	return out
+}
+
+// retryLoops returns the loops in the service's code that repeat a mutating request.
+func retryLoops(s *service.Service) []hop {
+	var out []hop
+	for _, loop := range hidden.Of(s.Org).Code.Retries {
+		if loop.Attempts == 1 || !slices.ContainsFunc(loop.Calls, isMutatingRequest) || !servesRequests(s, loop.Position.File) {
+			continue
+		}
+		h := hop{"the loop in " + loop.Function, min(loop.Attempts-1, mesh.MaxRetries), s.Spec.Retries.Go.Role == "key_holder", loop.Position}
+		if loop.Attempts == 0 {
+			h.name, h.retries = h.name+" (no constant limit; counted as one retry)", 1
+		}
+		out = append(out, h)
+	}
+	return out
+}
+
+func isMutatingRequest(call codefacts.Call) bool {
+	procedure := call.Target[strings.LastIndexAny(call.Target, "/.")+1:]
+	if call.Effect == "rpc" {
+		return !strings.HasPrefix(procedure, "Get") && !strings.HasPrefix(procedure, "List")
+	}
+	return slices.Contains([]string{"request", "send", "mutate"}, call.Effect) && !mesh.IsRead(call.Method)
+}
+
+// servesRequests reports whether a file is in retries.go.packages or, without that key,
+// in the contract's folder and in no other service's folder below it.
+func servesRequests(s *service.Service, file string) bool {
+	below := func(folder string) bool { return folder == "." || strings.HasPrefix(file, folder+"/") }
+	if packages := s.Spec.Retries.Go.Packages; len(packages) > 0 {
+		return slices.ContainsFunc(packages, func(p string) bool { return below(s.Resolve(strings.TrimSuffix(p, "..."))) })
+	}
+	own := path.Dir(s.File)
+	return below(own) && !slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool {
+		folder := path.Dir(other.File)
+		return folder != "." && (own == "." || len(folder) > len(own)) && below(folder)
+	})
 }
 
 // roots returns the clients that matter: of those that made the key and of
