@@ -68,6 +68,9 @@ func room(importPath string) (string, bool) {
 	if strings.HasPrefix(rest, "internal/lint") { // parts of lint that ci may import too
 		return "lint", ok
 	}
+	if rest == "internal/requirement/" { // a part of contracts that ci may import too
+		return "contracts", ok
+	}
 	top, _, _ := strings.Cut(rest, "/")
 	return top, ok
 }

@@ -26,7 +26,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if !r.selected.family("rfc") && !r.selected.family("contract") {
 		return nil, nil
 	}
-	if !s.all && !r.touchesServices() {
+	if !s.all && !r.touchesServices(s) {
 		r.skipServices(report.NotLookedAt, "no contract or file that it names changed")
 		return nil, nil
 	}
@@ -46,11 +46,14 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	}
 	if !s.all {
 		o.Touched = func(files []string) bool {
-			return slices.ContainsFunc(files, func(file string) bool { return r.isChanged(file) })
+			return slices.ContainsFunc(files, r.isChanged) || r.changesCodeOf(s, files[0])
 		}
 	}
 	result, err := contracts.Check(ctx, s.files, o)
 	if err != nil {
+		return nil, err
+	}
+	if err := r.limitRollout(ctx, s, result); err != nil {
 		return nil, err
 	}
 	r.sawServices(result)
@@ -63,9 +66,34 @@ func (r *run) isChanged(name string) bool {
 }
 
 // touchesServices reports whether the change holds a file that could matter to
-// a service; it opens none.
-func (r *run) touchesServices() bool {
-	return r.scope.touches(func(file string) bool { return path.Ext(file) != ".go" })
+// a service. Go code matters if it was analysed and there is a contract.
+func (r *run) touchesServices(s *sides) bool {
+	if r.scope.touches(func(file string) bool { return path.Ext(file) != ".go" }) {
+		return true
+	}
+	if r.analysed == nil {
+		return false
+	}
+	files, err := contracts.Files(s.files, r.config.Contracts, decide.GuessesContracts(r.config), r.config.Consumers...)
+	return err != nil || len(files) > 0 // contracts.Check reports the error
+}
+
+// changesCodeOf reports whether analysed Go code changed in the module that holds a
+// contract or, where no module does, below the contract's folder.
+func (r *run) changesCodeOf(s *sides, contract string) bool {
+	if r.analysed == nil {
+		return false
+	}
+	root := path.Dir(contract)
+	for root != "." && !exists(s.files, path.Join(root, "go.mod")) {
+		root = path.Dir(root)
+	}
+	if !exists(s.files, path.Join(root, "go.mod")) {
+		root = path.Dir(contract)
+	}
+	return r.scope.touches(func(file string) bool {
+		return path.Ext(file) == ".go" && (root == "." || strings.HasPrefix(file, root+"/"))
+	})
 }
 
 func (r *run) skipServices(state report.State, why string) {

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
+	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -129,7 +130,7 @@ func (r *run) uncovered(found []evctl.Finding, underBase *sides) {
 }
 
 func isLoosening(f evctl.Finding) bool {
-	return f.Rule == exceptionrules.GuardLoosened.ID || f.Rule == rules.ModeDrift.ID && f.Key != "registry"
+	return f.Rule == exceptionrules.GuardLoosened.ID || f.Rule == gatecontract.Weakened.ID || f.Rule == rules.ModeDrift.ID && f.Key != "registry"
 }
 
 // severity is the severity of a finding under the configuration. That of a loosening

@@ -167,7 +167,7 @@ func (x findingIndex) take(f evctl.Finding) (evctl.Finding, bool) {
 // covers reports whether an old finding breaks every version, in every direction,
 // that a new one breaks.
 func covers(was, f evctl.Finding) bool {
-	if len(f.Breaks) == 0 && f.Old != nil && (was.Old == nil || was.Old.Version != f.Old.Version) {
+	if startsFailing(was, f) || len(f.Breaks) == 0 && f.Old != nil && (was.Old == nil || was.Old.Version != f.Old.Version) {
 		return false
 	}
 	return !slices.ContainsFunc(f.ByDirection(), func(side evctl.Finding) bool {

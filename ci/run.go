@@ -3,6 +3,7 @@ package ci
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -112,7 +113,11 @@ func (r *run) report(ctx context.Context) (report.Report, error) {
 	if pass != nil && r.base != nil {
 		r.uncovered(found, pass.sides)
 	}
-	found = pass.addTo(r, r.graded(append(found, r.guards(s)...)))
+	weakened, err := r.weakenedContracts()
+	if err != nil {
+		return report.Report{}, err
+	}
+	found = pass.addTo(r, r.graded(slices.Concat(found, r.guards(s), weakened)))
 	if found, err = r.waive(ctx, s, found); err != nil {
 		return report.Report{}, err
 	}

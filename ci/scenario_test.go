@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/gaterules"
+	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
 	"github.com/evctl/evctl/internal/ruletest"
 )
 
@@ -63,6 +64,13 @@ func TestGateRules(t *testing.T) {
 	})
 }
 
+func TestContractGateRules(t *testing.T) {
+	ruletest.Run(t, "../internal/gaterules/contract/testdata", gatecontract.All(), func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		r, _ := play(t, files)
+		return r.must(only("contract")).Findings
+	})
+}
+
 // Each archive in testdata/scenarios holds cases: files named CASE/STEP/PATH (see play),
 // and CASE/want with the outcome of each run that its lines with a colon name.
 func TestScenarios(t *testing.T) {
@@ -102,10 +110,13 @@ func TestScenarios(t *testing.T) {
 
 // outcome runs a check and prints its exit code, and its errors and warnings.
 func outcome(t *testing.T, r *repo, command string, commits map[string]string) string {
-	flags := map[string]func(*Options){"check": func(*Options) {}, "--all": all, "--new": newOnly, "--staged": staged, "--only=compat": only("compat"),
+	flags := map[string]func(*Options){"check": func(*Options) {}, "--all": all, "--new": newOnly, "--staged": staged,
 		"--baseline=write": writeBaseline}
 	var options []func(*Options)
 	for flag := range strings.FieldsSeq(command) {
+		if name, ok := strings.CutPrefix(flag, "--only="); ok {
+			flags[flag] = only(name)
+		}
 		options = append(options, flags[flag])
 	}
 	out, err := r.run(options...)

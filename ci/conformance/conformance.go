@@ -1,6 +1,5 @@
-// Package conformance shows how services stand against the RFC, clause by
-// clause: every clause of the standard, also those that no rule looks at, with
-// all verdicts and what they rest on.
+// Package conformance shows how services stand against the RFC: by its seven
+// requirements, then clause by clause, with all verdicts and what they rest on.
 //
 // Build a [Report] with [New] and hand it to a writer; [Lookup] finds one by the
 // name a user types. The package judges nothing.
@@ -16,6 +15,7 @@ import (
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/requirement"
 )
 
 // A Report is the standard with what was found of it.
@@ -43,7 +43,7 @@ type Clause struct {
 	Level    string            `json:"level"`
 	Source   string            `json:"source"`
 	Title    string            `json:"title"`
-	Rule     string            `json:"rule,omitempty"`    // empty: there is no rule yet
+	Rule     string            `json:"rule,omitempty"`    // empty: only the running service can prove it
 	Outcome  verdict.Outcome   `json:"outcome,omitempty"` // the worst of all verdicts
 	Verdicts []verdict.Verdict `json:"verdicts,omitempty"`
 }
@@ -75,9 +75,14 @@ func New(tool string, result contracts.Result) Report {
 	}
 	for _, c := range standard.Clauses() {
 		clause := Clause{ID: c.ID, Level: c.Level, Source: c.Source, Title: c.Title, Rule: ids[c.ID], Verdicts: byClause[c.ID]}
-		if clause.Rule != "" {
+		switch {
+		case clause.Rule != "":
 			r.Ruled++
 			clause.Outcome = worst(clause.Verdicts)
+		case requirement.Proof(c.ID) != "":
+			clause.Outcome = notProven
+		default:
+			continue
 		}
 		r.Clauses = append(r.Clauses, clause)
 	}

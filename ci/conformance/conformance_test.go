@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/xml"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -87,10 +89,37 @@ func TestJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	var back conformance.Report
-	dec := json.NewDecoder(&text)
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&back); err != nil {
+	var added struct {
+		Requirements []struct{ Title string }
+		Services     []struct {
+			State        string
+			Requirements []struct{ State string }
+			Operations   []struct{ Name, State string }
+		}
+		Clauses []struct {
+			ID, Outcome string
+			Verdicts    []struct{ Outcome, Basis string }
+		}
+	}
+	if err := errors.Join(json.Unmarshal(text.Bytes(), &back), json.Unmarshal(text.Bytes(), &added)); err != nil {
 		t.Fatal(err)
+	}
+	if s := added.Services[0]; len(added.Requirements) != 7 || len(s.Requirements) != 7 || s.State != "fails" || len(s.Operations) != 2 {
+		t.Errorf("%d requirements, and the service is %+v", len(added.Requirements), s)
+	}
+	unproven := 0
+	for _, c := range added.Clauses {
+		if c.Outcome == "not proven" {
+			unproven++
+		}
+		for _, v := range c.Verdicts {
+			if c.Outcome == "" || (v.Outcome == "pass") != (v.Basis != "") {
+				t.Errorf("%s is %q, with the verdict %+v", c.ID, c.Outcome, v)
+			}
+		}
+	}
+	if unproven != 8 {
+		t.Errorf("%d clauses are not proven, want 8", unproven)
 	}
 	total := 0
 	for _, c := range back.Clauses {
@@ -100,7 +129,7 @@ func TestJSON(t *testing.T) {
 	for _, n := range back.Counts {
 		sum += n
 	}
-	if len(back.Clauses) != len(r.Clauses) || total == 0 || total != sum || back.Ruled != 16 || len(back.Faults) != 1 {
+	if len(back.Clauses) != len(r.Clauses) || total == 0 || total != sum || back.Ruled != len(back.Clauses)-unproven || len(back.Faults) != 1 {
 		t.Errorf("%d clauses, %d verdicts, counted %d, %d with a rule, %d faults", len(back.Clauses), total, sum, back.Ruled, len(back.Faults))
 	}
 }
@@ -129,13 +158,10 @@ func TestJUnitCounts(t *testing.T) {
 			}
 		}
 	}
-	for _, want := range []string{"tests=22", "failures=1", "errors=2", "skipped=13"} {
-		if count[want] != 1 {
-			t.Errorf("no %s in %v", want, count)
+	for attribute, element := range map[string]string{"tests": "testcase", "failures": "failure", "errors": "error", "skipped": "skipped"} {
+		if n := count[element]; n == 0 || count[attribute+"="+strconv.Itoa(n)] != 1 {
+			t.Errorf("%s does not count the %d elements %s: %v", attribute, n, element, count)
 		}
-	}
-	if count["testcase"] != 22 || count["failure"] != 1 || count["error"] != 2 || count["skipped"] != 13 {
-		t.Errorf("got %v", count)
 	}
 }
 

@@ -2,6 +2,7 @@ package conformance
 
 import (
 	_ "embed" // the page
+	"fmt"
 	"html/template"
 	"io"
 	"strings"
@@ -22,7 +23,8 @@ func HTML(w io.Writer, r *Report, style Style) error {
 		"about": func(v verdict.Verdict) string { return escape.Line(about(v)) },
 		"said":  func(v verdict.Verdict) string { return escape.Line(said(v)) },
 		"clean": escape.Line, "summary": summary, "url": report.RuleURL,
-		"class": func(o verdict.Outcome) string { return strings.ReplaceAll(string(o), " ", "-") },
+		"standings": standings, "sections": sections, "state": state, "next": next, "outcome": outcome,
+		"class": func(outcome any) string { return strings.ReplaceAll(fmt.Sprint(outcome), " ", "-") },
 	}).Parse(page)
 	if err != nil {
 		return err

@@ -7,9 +7,10 @@ import (
 
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
-// Markdown writes what needs attention, then the standard in a table.
+// Markdown writes what needs attention, the standing of each service, and the clauses.
 func Markdown(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### Conformance: %s\n\n", summary(r))
@@ -24,15 +25,31 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 			}
 		}
 	}
-	b.WriteString("\n<details><summary>all clauses</summary>\n\n| clause | level | requirement | outcome |\n|---|---|---|---|\n")
-	for _, c := range r.Clauses {
-		outcome := string(c.Outcome)
-		if c.Rule == "" {
-			outcome = "no rule yet"
+	for _, s := range standings(r) {
+		fmt.Fprintf(&b, "\n#### %s: %s\n\n| requirement or operation | state | next step |\n|---|---|---|\n", escape.Markdown(s.Name), state(s.Status))
+		for _, row := range s.Rows() {
+			fmt.Fprintf(&b, "| %s | %s | %s |\n", escape.Markdown(row.Name), state(row.Status), escape.Markdown(next(row.Status)))
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", c.ID, c.Level, c.Title, outcome)
+	}
+	b.WriteString("\n<details><summary>all clauses</summary>\n\n| requirement | clause | level | title | outcome |\n|---|---|---|---|---|\n")
+	for _, s := range sections(r) {
+		for _, c := range s.Clauses {
+			fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", s.Title, c.ID, c.Level, c.Title, clauseOutcome(c))
+		}
 	}
 	b.WriteString("\n</details>\n")
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// clauseOutcome names the outcome of a clause, with the weakest basis of a pass.
+func clauseOutcome(c Clause) string {
+	for _, weakest := range []rfcinput.Evidence{rfcinput.Declared, rfcinput.Read, rfcinput.Proven} {
+		for _, v := range c.Verdicts {
+			if v.Outcome == c.Outcome && basis(v) == weakest {
+				return outcome(v)
+			}
+		}
+	}
+	return string(c.Outcome)
 }

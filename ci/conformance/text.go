@@ -9,24 +9,23 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/requirement"
 )
 
-// Text writes one line a clause, and below it one a verdict.
+// Text writes the clauses of each requirement with their verdicts, then the standing
+// of each service. Quiet leaves only the verdicts that need attention.
 func Text(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
-	for _, c := range r.Clauses {
-		switch {
-		case style.Quiet && !needsAttention(c.Outcome):
-			continue
-		case c.Rule == "":
-			fmt.Fprintf(&b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, "no rule yet", c.Title)
-			continue
+	if style.Quiet {
+		textClauses(&b, r.Clauses, style)
+	} else {
+		for _, s := range sections(r) {
+			fmt.Fprintf(&b, "%s\n", s.Title)
+			textClauses(&b, s.Clauses, style)
+			b.WriteString("\n")
 		}
-		fmt.Fprintf(&b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, c.Outcome, c.Title)
-		for _, v := range c.Verdicts {
-			if !style.Quiet || needsAttention(v.Outcome) {
-				textVerdict(&b, v, style)
-			}
+		for _, s := range standings(r) {
+			textStanding(&b, s)
 		}
 	}
 	for _, f := range r.Faults {
@@ -42,8 +41,30 @@ func Text(w io.Writer, r *Report, style Style) error {
 	return err
 }
 
+func textClauses(b *strings.Builder, clauses []Clause, style Style) {
+	for _, c := range clauses {
+		if style.Quiet && !needsAttention(c.Outcome) {
+			continue
+		}
+		fmt.Fprintf(b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, c.Outcome, c.Title)
+		for _, v := range c.Verdicts {
+			if !style.Quiet || needsAttention(v.Outcome) {
+				textVerdict(b, v, style)
+			}
+		}
+	}
+}
+
+func textStanding(b *strings.Builder, s standing) {
+	fmt.Fprintf(b, "%s: %s\n", escape.Line(s.Name), state(s.Status))
+	for _, row := range s.Rows() {
+		line := fmt.Sprintf("  %-25s  %-15s  %s", escape.Line(row.Name), state(row.Status), escape.Line(next(row.Status)))
+		fmt.Fprintln(b, strings.TrimRight(line, " "))
+	}
+}
+
 func textVerdict(b *strings.Builder, v verdict.Verdict, style Style) {
-	fmt.Fprintf(b, "  %-14s  %s: %s  %s\n", v.Outcome, escape.Line(about(v)), escape.Line(said(v)), place(v.Position, style))
+	fmt.Fprintf(b, "  %-14s  %s: %s  %s\n", outcome(v), escape.Line(about(v)), escape.Line(said(v)), place(v.Position, style))
 	if !style.Verbose {
 		return
 	}
@@ -84,7 +105,7 @@ func textMissing(b *strings.Builder, r *Report, style Style) {
 	}
 }
 
-// summary counts verdicts and clauses.
+// summary counts verdicts, and the operations that comply.
 func summary(r *Report) string {
 	var parts []string
 	for _, o := range verdict.Outcomes() {
@@ -97,5 +118,15 @@ func summary(r *Report) string {
 	if len(r.Services) == 1 {
 		services = "1 service"
 	}
-	return fmt.Sprintf("%s: %s; %d of %d clauses have a rule", services, verdicts, r.Ruled, len(r.Clauses))
+	operations := map[requirement.State]int{}
+	for _, s := range standings(r) {
+		for _, o := range s.Operations {
+			operations[o.State]++
+		}
+	}
+	if len(operations) == 0 {
+		return services + ": " + verdicts
+	}
+	return fmt.Sprintf("%s: %s; operations: %d complying, %d failing, %d not known", services, verdicts,
+		operations[requirement.Holds], operations[requirement.Fails], operations[requirement.NotKnown])
 }

@@ -24,8 +24,8 @@ func newRFC(a *app) *cobra.Command {
 		Use:   "rfc [SERVICE]…",
 		Short: "Check services against the idempotency and retry standard",
 		Long: `Check services against the idempotency and retry standard (the RFC), and print
-every clause with its verdicts and their evidence. Clauses that have no rule are
-marked. By default, every service with a contract.yaml in the repository is checked.`,
+their standing against its seven requirements, with the verdicts on each clause.
+By default, every service with a contract.yaml in the repository is checked.`,
 		Example: `  evctl rfc                        # all services, all clauses
   evctl rfc orders -q              # only what needs attention
   evctl rfc --explain-missing      # list the inputs that inconclusive clauses need

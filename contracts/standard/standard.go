@@ -1,7 +1,7 @@
-// Package standard lists the clauses of the idempotency and retry RFC and of
-// the designs around it, whether there is a rule for them or not, so that
-// an unchecked clause is not mistaken for a passing one. Call [Clauses]. The
-// standard is docs/standard.md; the rules are in contracts/rules.
+// Package standard lists the clauses of the idempotency and retry RFC and of the
+// designs around it: those that a rule checks, and those that only a test of the
+// running service can prove. Call [Clauses]. The standard is docs/standard.md; the
+// rules are in contracts/rules.
 package standard
 
 import (

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/contracts/rules"
 	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/internal/requirement"
 )
 
 func TestClauses(t *testing.T) {
@@ -27,8 +28,12 @@ func TestClauses(t *testing.T) {
 		}
 		seen[c.ID], last = c, c.ID
 	}
-	if len(seen) != 156 {
-		t.Errorf("%d clauses, the standard has 156", len(seen))
+	for _, r := range requirement.All() {
+		for _, id := range slices.Concat(r.Rules, r.Related) {
+			if _, ok := seen[id]; !ok {
+				t.Errorf("requirement %d names %s, which is no clause", r.Number, id)
+			}
+		}
 	}
 	for _, rule := range rules.All() {
 		clause, ok := seen[rule.Aliases[0]]

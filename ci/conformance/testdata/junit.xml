@@ -1,6 +1,33 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="22" failures="1" errors="2">
-  <testsuite name="shop" tests="22" failures="1" errors="2" skipped="13">
+<testsuites name="evctl rfc" tests="31" failures="3" errors="2">
+  <testsuite name="shop" tests="31" failures="3" errors="2" skipped="20">
+    <testcase classname="requirements" name="1. Idempotency keys">
+      <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
+    </testcase>
+    <testcase classname="requirements" name="2. Idempotency records">
+      <skipped message="not known: REC-005: no verdict on REC-005"></skipped>
+    </testcase>
+    <testcase classname="requirements" name="3. Calls to other systems">
+      <skipped message="not known: DRV-001: no verdict on DRV-001"></skipped>
+    </testcase>
+    <testcase classname="requirements" name="4. Retries">
+      <skipped message="not known: RTY-001: only declared: only the layers that create an idempotency key retry; give evctl the code or configuration that shows it"></skipped>
+    </testcase>
+    <testcase classname="requirements" name="5. Publishing events">
+      <skipped message="not applicable"></skipped>
+    </testcase>
+    <testcase classname="requirements" name="6. Consumers">
+      <skipped message="fails, waived: CON-003: consumer of jobs has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard"></skipped>
+    </testcase>
+    <testcase classname="requirements" name="7. Metrics">
+      <skipped message="not known: OBS-001: gone.txt cannot be read"></skipped>
+    </testcase>
+    <testcase classname="requirements" name="operation pay">
+      <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
+    </testcase>
+    <testcase classname="requirements" name="operation note">
+      <skipped message="fails: KEY-001: POST /note has no Idempotency-Key header; declare it as a required parameter"></skipped>
+    </testcase>
     <testcase classname="rfc/key-001" name="KEY-001 shop pay">
       <failure message="shop/openapi.yaml:3:10: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
@@ -35,7 +62,7 @@
       <skipped message="inconclusive: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryHorizon"></skipped>
     </testcase>
     <testcase classname="rfc/rty-001" name="RTY-001 shop">
-      <system-out>pass: shop/contract.yaml:8:3: only the layers that create an idempotency key retry</system-out>
+      <system-out>pass, declared: shop/contract.yaml:8:3: only the layers that create an idempotency key retry</system-out>
     </testcase>
     <testcase classname="rfc/env-002" name="ENV-002 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
@@ -59,13 +86,13 @@
       <error message="shop/contract.yaml:7:3: gone.txt cannot be read (see rfc/obs-001)"></error>
     </testcase>
     <testcase classname="rfc/exc-001" name="EXC-001 shop EX-2026-001">
-      <system-out>pass: evctl.exceptions.yaml:3:5: filed by me, approved</system-out>
+      <system-out>pass, declared: evctl.exceptions.yaml:3:5: filed by me, approved</system-out>
     </testcase>
     <testcase classname="rfc/exc-002" name="EXC-002 shop EX-2026-001">
-      <system-out>pass: evctl.exceptions.yaml:3:5: 1 business days</system-out>
+      <system-out>pass, declared: evctl.exceptions.yaml:3:5: 1 business days</system-out>
     </testcase>
     <testcase classname="rfc/exc-003" name="EXC-003 shop EX-2026-001">
-      <system-out>pass: evctl.exceptions.yaml:3:5: valid until 2027-06-30</system-out>
+      <system-out>pass, declared: evctl.exceptions.yaml:3:5: valid until 2027-06-30</system-out>
     </testcase>
   </testsuite>
 </testsuites>

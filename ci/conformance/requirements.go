@@ -1,0 +1,112 @@
+package conformance
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+// notProven is the outcome of a clause that only a test of the running service can settle.
+const notProven verdict.Outcome = "not proven"
+
+// A standing is how one service stands against the seven requirements.
+type standing struct {
+	Service
+	requirement.Assessment
+	verdicts []verdict.Verdict
+}
+
+func standings(r *Report) []standing {
+	byService := map[string][]verdict.Verdict{}
+	for _, c := range r.Clauses {
+		for _, v := range c.Verdicts {
+			byService[v.Service] = append(byService[v.Service], v)
+		}
+	}
+	out := make([]standing, len(r.Services))
+	for i, s := range r.Services {
+		out[i] = standing{s, requirement.Assess(byService[s.Name]), byService[s.Name]}
+	}
+	return out
+}
+
+// A row is a requirement or an operation of one service.
+type row struct {
+	Name string
+	requirement.Status
+}
+
+// Rows returns the seven requirements, then the operations.
+func (s standing) Rows() []row {
+	var rows []row
+	for i, r := range requirement.All() {
+		rows = append(rows, row{heading(r), s.Requirements[i]})
+	}
+	for _, o := range s.Operations {
+		rows = append(rows, row{"operation " + o.Name, o.Status})
+	}
+	return rows
+}
+
+func heading(r requirement.Requirement) string { return fmt.Sprintf("%d. %s", r.Number, r.Title) }
+
+// state names a state, with the weakest evidence if it holds.
+func state(s requirement.Status) string {
+	switch {
+	case s.State == requirement.Holds:
+		return "holds, " + string(s.Evidence)
+	case s.Waived:
+		return "fails, waived"
+	}
+	return string(s.State)
+}
+
+// next is the one step that would change a state.
+func next(s requirement.Status) string {
+	if s.Clause == "" {
+		return ""
+	}
+	return s.Clause + ": " + s.Next
+}
+
+// basis returns what a pass rests on, and "" for other outcomes.
+func basis(v verdict.Verdict) rfcinput.Evidence {
+	if v.Outcome != verdict.Pass {
+		return ""
+	}
+	return rfcinput.EvidenceOf(&v)
+}
+
+// outcome names the outcome of a verdict, with the basis of a pass.
+func outcome(v verdict.Verdict) string {
+	if b := basis(v); b != "" {
+		return "pass, " + string(b)
+	}
+	return string(v.Outcome)
+}
+
+// A section holds the clauses of one requirement, or the supporting ones.
+type section struct {
+	Title   string
+	Clauses []Clause
+}
+
+func sections(r *Report) []section {
+	all := requirement.All()
+	out := make([]section, len(all)+1)
+	for i := range all {
+		out[i].Title = heading(all[i])
+	}
+	out[len(all)].Title = "Supporting clauses"
+	for _, c := range r.Clauses {
+		i := slices.IndexFunc(all, func(r requirement.Requirement) bool { return r.Has(c.ID) })
+		if i < 0 {
+			i = len(all)
+		}
+		out[i].Clauses = append(out[i].Clauses, c)
+	}
+	return out
+}

@@ -1,0 +1,22 @@
+package contract
+
+import "github.com/evctl/evctl"
+
+// Weakened reports a contract that promises less than on the base branch.
+var Weakened = evctl.Rule{
+	ID:       "contract/weakened",
+	Severity: evctl.Error,
+	Doc: `A change deletes a service's contract, or makes it promise less than on the base branch.
+
+The standard's rules check what a contract declares and the files that it names. A weaker contract makes failures
+disappear while the service stays the same. These edits count:
+
+- the contract is deleted;
+- ` + "`moneyMoving`" + `, ` + "`sideEffecting`" + `, ` + "`sideEffect`" + ` or ` + "`sideEffects`" + ` is taken away;
+- ` + "`tier: best_effort`" + `, ` + "`mode: natural_key`" + ` or ` + "`mode: none`" + ` is added;
+- a TTL, retention, ` + "`redelivery`" + ` or ` + "`replayWindow`" + ` is shorter or gone;
+- an input is no longer named: OpenAPI, migrations, retry configuration, metrics, samples, a connector or evidence.
+
+Restore the value, or first merge an approved exception for the finding. It is an error if the base branch names
+` + "`org.approvers`" + `, and a warning otherwise. The base branch's configuration sets its severity.`,
+}
