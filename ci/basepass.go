@@ -92,7 +92,8 @@ func (r *run) defaultConfig() *config.Config {
 		c = config.Default()
 	}
 	c.Root, c.Registry.Name = r.config.Root, r.config.Registry.Name
-	_ = c.Fill(r.scope.published) // where the search fails, the change's places remain
+	c.Org.Adopted = r.config.Org.Adopted // hides no failure of the change: see limitRollout
+	_ = c.Fill(r.scope.published)        // where the search fails, the change's places remain
 	return c
 }
 
