@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl/contracts/standard"
 )
 
-// look is how an outcome is shown: a mark for the matrix, never without the word.
+// look is how an outcome is shown: a mark, never without the word.
 type look struct {
 	Mark string
 	Tone tone
@@ -34,20 +34,13 @@ func (o Outcome) Look() look {
 	return look{"·", mute}
 }
 
-// A cell is a service's outcome of one clause.
-type cell struct {
-	look
-	Word, Why string
-}
-
 // A standing sums up outcomes, of a service or of a clause.
 type standing struct {
-	Name, Owner, Repository string
-	Title                   string // of a clause
-	Cells                   []cell // of a service, a clause each
-	Counts                  map[Outcome]int
-	Applies                 int // outcomes that say something
-	Bars                    []span
+	Name, Repository string
+	Title            string // of a clause
+	Counts           map[Outcome]int
+	Applies          int // outcomes that say something
+	Bars             []span
 }
 
 func newStanding(name string) *standing { return &standing{Name: name, Counts: map[Outcome]int{}} }
@@ -70,62 +63,30 @@ func (s *standing) close() standing {
 	return *s
 }
 
-// Passed returns how many outcomes are a pass.
-func (s standing) Passed() int { return s.Counts[Pass] }
+// conformance counts the outcomes by service and by clause.
+type conformance struct{ Services, ByClause []standing }
 
-// Failed returns how many outcomes fail or could not be judged for an error.
-func (s standing) Failed() int { return s.Counts[Fail] + s.Counts[Broken] }
-
-// A clause is a column of the matrix: an id, and what it asks for if the
-// standard lists it.
-type clause struct{ ID, Title string }
-
-// conformance is the matrix of services and clauses, and its margins.
-type conformance struct {
-	Clauses  []clause
-	Services []standing
-	ByClause []standing
-	Total    standing
-	Unruled  int // clauses of the standard that nothing here speaks of
-}
-
-func (d *Dashboard) conformance() conformance {
-	clauses, total := map[string]*standing{}, newStanding("all")
+func (d *Dashboard) conformance() (c conformance) {
+	clauses := map[string]*standing{}
 	for _, s := range d.Services {
+		row := newStanding(s.Name)
+		row.Repository = s.Repository
 		for _, v := range s.Verdicts {
 			if clauses[v.Clause] == nil {
 				clauses[v.Clause] = newStanding(v.Clause)
 			}
 			clauses[v.Clause].add(v.Outcome)
-			total.add(v.Outcome)
-		}
-	}
-	titles := map[string]string{}
-	for _, c := range standard.Clauses() {
-		titles[c.ID] = c.Title
-	}
-	c := conformance{Total: total.close(), Unruled: len(titles)}
-	for _, id := range slices.Sorted(maps.Keys(clauses)) {
-		c.Clauses = append(c.Clauses, clause{id, titles[id]})
-		clauses[id].Title = titles[id]
-		if titles[id] != "" {
-			c.Unruled--
-		}
-		c.ByClause = append(c.ByClause, clauses[id].close())
-	}
-	for _, s := range d.Services {
-		row := newStanding(s.Name)
-		row.Owner, row.Repository = s.Owner, s.Repository
-		verdicts := map[string]Verdict{}
-		for _, v := range s.Verdicts {
-			verdicts[v.Clause] = v
 			row.add(v.Outcome)
 		}
-		for _, column := range c.Clauses {
-			v := verdicts[column.ID]
-			row.Cells = append(row.Cells, cell{v.Outcome.Look(), or(string(v.Outcome), "not checked"), v.Why})
-		}
 		c.Services = append(c.Services, row.close())
+	}
+	for _, clause := range standard.Clauses() {
+		if row := clauses[clause.ID]; row != nil {
+			row.Title = clause.Title
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(clauses)) {
+		c.ByClause = append(c.ByClause, clauses[id].close())
 	}
 	return c
 }

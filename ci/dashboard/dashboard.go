@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/policy"
+	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // Version is the version of the JSON shape. It rises when a field changes its
@@ -99,10 +101,14 @@ type Service struct {
 	// mutate; nil if the contract does not tell.
 	Money    *Coverage `json:"money,omitempty"`
 	Mutating *Coverage `json:"mutating,omitempty"`
+
+	serviceCard
 }
 
-// A Coverage is how many of some operations comply: no clause about them
-// fails, is waived or could not be judged.
+type serviceCard = hidden.Field[scorecard.Card]
+
+// A Coverage is how many of some operations comply: every requirement that
+// applies to them holds.
 type Coverage struct {
 	Compliant int `json:"compliant"`
 	Total     int `json:"total"`

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // A Writer prints a dashboard in one format.
@@ -32,4 +33,18 @@ var Schema string
 
 // JSON writes the dashboard as one indented JSON document, which evctl report
 // reads again.
-func JSON(w io.Writer, d *Dashboard) error { return output.JSON(w, d) }
+func JSON(w io.Writer, d *Dashboard) error {
+	type service struct {
+		Service
+		scorecard.Card
+	}
+	services := make([]service, len(d.Services))
+	for i, s := range d.Services {
+		services[i] = service{s, s.card()}
+	}
+	return output.JSON(w, struct {
+		*Dashboard
+		Services []service `json:"services"`
+		Goals    []goal    `json:"goals"`
+	}{d, services, d.goals()})
+}

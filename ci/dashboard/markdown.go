@@ -19,18 +19,19 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	p := newPage(d)
 	var b markdown
 	b.line("# Event contracts, %s", d.Day)
-	b.line("")
+	b.section("Success metrics", len(p.Goals), "")
+	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
+		g := p.Goals[i]
+		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(g.State), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
+	})
+	b.services(&p)
+	b.line("\n## Totals\n")
 	b.table([]string{"", "", ""}, len(p.Tiles), func(i int) []string {
 		return []string{escape.Markdown(p.Tiles[i].Label), "**" + escape.Markdown(p.Tiles[i].Value) + "**", escape.Markdown(p.Tiles[i].Detail)}
 	})
 	b.exceptions(&p)
 	b.debt(&p)
 	b.conformance(&p)
-	b.section("Success metrics", len(p.Goals), "")
-	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
-		g := p.Goals[i]
-		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(g.State), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
-	})
 	b.schemas(&p)
 	b.section("Repositories", len(p.Sources), "No repository was read.")
 	b.table([]string{"repository", "state", "commit", "checked", "not checked", "notes"}, len(p.Sources), func(i int) []string {
@@ -71,6 +72,36 @@ func (b *markdown) table(head []string, n int, row func(i int) []string) {
 	if n > MaxRows {
 		b.line("\n%d more are not shown.", n-MaxRows)
 	}
+}
+
+func (b *markdown) services(p *page) {
+	b.section("Services", len(p.Rows), "No repository was read.")
+	head := []string{"service", "repository"}
+	for _, r := range p.Requirements {
+		head = append(head, fmt.Sprintf("%d. %s", r.Number, r.Title))
+	}
+	var findings [][]string
+	for _, row := range p.Rows {
+		for _, f := range row.Findings {
+			findings = append(findings, []string{escape.Markdown(row.Name), escape.Markdown(string(f.State)), escape.Markdown(or(f.Clause, "–")), escape.Markdown(f.Message), code(f.Location)})
+		}
+	}
+	b.table(append(head, "operations that comply"), len(p.Rows), func(i int) []string {
+		row := p.Rows[i]
+		cells := []string{escape.Markdown(or(row.Absent, row.Name)), escape.Markdown(row.Repository)}
+		for _, c := range row.Cells {
+			cells = append(cells, escape.Markdown(c.Text))
+		}
+		operations := share(row.Operations.Comply, row.Operations.Total, "–")
+		if n := row.Operations.Unclassified; n > 0 {
+			operations += fmt.Sprintf(", %d unclassified", n)
+		}
+		return append(cells, operations)
+	})
+	if len(findings) > 0 {
+		b.line("")
+	}
+	b.table([]string{"service", "state", "clause", "finding or next step", "file"}, len(findings), func(i int) []string { return findings[i] })
 }
 
 func (b *markdown) exceptions(p *page) {

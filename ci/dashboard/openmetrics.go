@@ -95,6 +95,30 @@ func (m *metrics) conformance(p *page) {
 			m.sample(float64(s.Counts[o]), "repository", s.Repository, "service", s.Name, "outcome", strings.ReplaceAll(string(o), " ", "_"))
 		}
 	}
+	m.family("evctl_requirement_state", "1 for the state of each requirement in each service. A repository without services has an empty service label.")
+	for _, row := range p.Rows {
+		name := row.Name
+		if row.Absent != "" {
+			name = ""
+		}
+		for _, c := range row.Cells {
+			m.sample(1, "repository", row.Repository, "service", name, "requirement", strconv.Itoa(c.Number), "state", strings.ReplaceAll(string(c.State), " ", "_"))
+		}
+	}
+	m.family("evctl_mutating_operations", "Mutating operations by service and state.")
+	for _, row := range p.Rows {
+		if o := row.Operations; o.Total > 0 {
+			m.sample(float64(o.Comply), "repository", row.Repository, "service", row.Name, "state", "holds")
+			m.sample(float64(o.Fail), "repository", row.Repository, "service", row.Name, "state", "fails")
+			m.sample(float64(o.Unknown()), "repository", row.Repository, "service", row.Name, "state", "not_known")
+		}
+	}
+	m.family("evctl_unclassified_operations", "Mutating operations that the contract does not classify, by service.")
+	for _, row := range p.Rows {
+		if row.Operations.Total > 0 {
+			m.sample(float64(row.Operations.Unclassified), "repository", row.Repository, "service", row.Name)
+		}
+	}
 	m.family("evctl_goal_met", "Success metrics of the RFC: 1 if met; 0 if not yet met, missed or at risk; absent if unknown.")
 	for _, g := range p.Goals {
 		switch g.State {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/policy"
+	"github.com/evctl/evctl/internal/requirement"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -15,28 +16,30 @@ import (
 // and summed up.
 type page struct {
 	*Dashboard
-	Tiles       []tile
-	Exceptions  []exceptionRow
-	Owners      []ownerRow
-	Expiry      chart
-	Decisions   chart
-	Ages        chart
-	DebtAge     chart
-	DebtOwners  []debtRow
-	DebtRules   []debtRow
-	Debts       []debtEntry
-	DebtMore    int // that Debts leaves out
-	Conformance conformance
-	Goals       []goal
-	Subjects    []subjectRow
-	Sources     []sourceRow
-	States      []string
-	Buckets     []column
-	Outcomes    []Outcome
-	Lately      []Event // newest first
+	Tiles        []tile
+	Requirements []requirement.Requirement
+	Rows         []serviceRow
+	Exceptions   []exceptionRow
+	Owners       []ownerRow
+	Expiry       chart
+	Decisions    chart
+	Ages         chart
+	DebtAge      chart
+	DebtOwners   []debtRow
+	DebtRules    []debtRow
+	Debts        []debtEntry
+	DebtMore     int // that Debts leaves out
+	Conformance  conformance
+	Goals        []goal
+	Subjects     []subjectRow
+	Sources      []sourceRow
+	States       []string
+	Buckets      []column
+	Outcomes     []Outcome
+	Lately       []Event // newest first
 }
 
-// A tile is one number at the top.
+// A tile is one number in a summary.
 type tile struct {
 	Label, Value, Detail, Href string
 	Tone                       tone
@@ -68,6 +71,7 @@ func newPage(d *Dashboard) page {
 		DebtAge: d.debtChart(), DebtOwners: d.sumDebt(func(e Debt) string { return or(e.Owner, noOwner) }),
 		DebtRules: d.sumDebt(func(e Debt) string { return e.Rule }), Conformance: d.conformance(), Goals: d.goals(),
 		States: states(), Buckets: ageColumns(), Outcomes: outcomes(),
+		Requirements: requirement.All(), Rows: d.serviceRows(),
 	}
 	unjudged := map[string]bool{}
 	for _, r := range d.Repositories {
@@ -153,7 +157,7 @@ func (r Repository) row() sourceRow {
 	return row
 }
 
-// tiles are the numbers to see first.
+// tiles sum up the exceptions, the known debt and the repositories.
 func (p *page) tiles() []tile {
 	counts := map[string]int{}
 	var next exceptionRow
@@ -167,18 +171,14 @@ func (p *page) tiles() []tile {
 	if next.Expires != "" {
 		ahead = "next: " + next.ID + ", " + left(next.Left)
 	}
-	inTime, decided := decidedInTime(p.Exceptions)
 	open := counts[stateExpired] + counts[stateOverdue] + counts[stateSoon] + counts[stateWaiting] + counts[stateActive]
 	waiting := counts[stateWaiting] + counts[stateOverdue]
-	passed, applies := p.Conformance.Total.Passed(), p.Conformance.Total.Applies
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
 		{"Expiring in " + strconv.Itoa(policy.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
 		{"Pending decisions", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
 		{"Open exceptions", strconv.Itoa(open), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
-		{"Decided in time", percent(inTime, decided), share(inTime, decided, "no decision yet"), "#exceptions", badIf(decided-inTime, warn)},
 		{"Known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
-		{"Clauses that pass", percent(passed, applies), share(passed, applies, "none checked"), "#conformance", badIf(p.Conformance.Total.Failed(), bad)},
 		p.judgedTile(),
 	}
 }
@@ -202,13 +202,6 @@ func overdue(n int) string {
 		return "none overdue"
 	}
 	return strconv.Itoa(n) + " overdue"
-}
-
-func percent(part, whole int) string {
-	if whole == 0 {
-		return "–"
-	}
-	return strconv.Itoa(part*100/whole) + " %"
 }
 
 func oldest(rows []debtRow) string {

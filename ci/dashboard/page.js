@@ -32,6 +32,11 @@ function filter() {
   byId("matches").textContent = words.length ? shown + " of " + rows.length + " rows" : "";
 }
 byId("filter").addEventListener("input", filter);
+// A link to a row that the filter hides clears the filter.
+byId("services").addEventListener("click", (event) => {
+  const link = event.target.closest("a");
+  if (link && byId(link.hash.slice(1)).hidden) { byId("filter").value = ""; filter(); }
+});
 byId("tools").addEventListener("submit", (event) => event.preventDefault());
 byId("tools").hidden = false;
 })();

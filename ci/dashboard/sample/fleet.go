@@ -8,6 +8,9 @@ import (
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // Fleet makes up a dashboard of some services, each in a repository of its own.
@@ -24,7 +27,7 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		d.Repositories = append(d.Repositories, dashboard.Repository{Name: name, Commit: strings.Repeat(fmt.Sprintf("%02x", i), 20),
 			Families: []report.Family{{Name: "compat", State: report.LookedAt}, {Name: "rfc", State: report.LookedAt}, {Name: "lint", State: report.NotConfigured}},
 			Summary:  report.Summary{Error: i % 3, Warning: i % 5}})
-		s := dashboard.Service{Repository: name, Name: fmt.Sprintf("service-%02d", i), Owner: owner(i), Money: &dashboard.Coverage{Compliant: i % 4, Total: 3}, Mutating: &dashboard.Coverage{Compliant: 8, Total: 8 + i%2, Due: "2027-09-30"}}
+		s := dashboard.Service{Repository: name, Name: fmt.Sprintf("service-%02d", i), Owner: owner(i), Money: &dashboard.Coverage{Total: 1}, Mutating: &dashboard.Coverage{Total: 2, Due: "2027-09-30"}}
 		for c := range 24 {
 			state := outcomes[(i*7+c*c)%len(outcomes)]
 			if (i+c)%3 > 0 {
@@ -32,6 +35,7 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 			}
 			s.Verdicts = append(s.Verdicts, dashboard.Verdict{Clause: fmt.Sprintf("KEY-%03d", c+1), Outcome: state, Why: "contract.yaml:14:3"})
 		}
+		*hidden.Of(&s) = card(i)
 		d.Services = append(d.Services, s)
 		d.Measures = append(d.Measures,
 			dashboard.Measure{Repository: name, Service: s.Name, Name: dashboard.Duplicates, Value: float64(i % 2)}, dashboard.Measure{Repository: name, Service: s.Name, Name: dashboard.Operations, Value: 1_250_000},
@@ -65,4 +69,28 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		d.Events = append(d.Events, dashboard.Event{Repository: e.Repository, Exception: e.ID, Step: "filed", Day: e.Filed, By: "Jo Doe", Commit: strings.Repeat("ab", 20)})
 	}
 	return dashboard.Join("evctl v0.1.0", day, d)
+}
+
+// card makes up the scorecard of the nth service. Each has a requirement that is not known.
+func card(n int) scorecard.Card {
+	states := []requirement.State{requirement.Holds, requirement.NotKnown, requirement.Holds, requirement.Fails, requirement.NotApplicable}
+	card, overall := scorecard.Card{Requirements: scorecard.Unknown()}, requirement.NotKnown
+	for i, of := range requirement.All() {
+		r := &card.Requirements[i]
+		if i > 0 {
+			r.State = states[(n*i+n/5)%len(states)]
+		}
+		switch r.State {
+		case requirement.Holds:
+			r.Basis = "read"
+		case requirement.Fails:
+			r.Waived, overall = n%4 == 3, requirement.Fails
+			fallthrough
+		case requirement.NotKnown:
+			card.Findings = append(card.Findings, scorecard.Finding{Requirement: of.Number, State: r.State, Clause: of.Rules[0],
+				Message: "pay: the setting is missing", Location: "contract.yaml:14:3", Fix: "Add the setting."})
+		}
+	}
+	card.Operations = []scorecard.Operation{{Name: "pay", State: overall, Money: true}, {Name: "note", State: overall, Unclassified: n%2 == 1}}
+	return card
 }

@@ -1,0 +1,184 @@
+package dashboard
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/scorecard"
+)
+
+// card returns the service's scorecard. A report without one can show that a
+// requirement fails, but never that it holds.
+func (s Service) card() scorecard.Card {
+	if card := *hidden.Of(&s); len(card.Requirements) > 0 {
+		return card
+	}
+	card := scorecard.Card{Requirements: scorecard.Unknown()}
+	for _, v := range s.Verdicts {
+		if v.Outcome != Fail && v.Outcome != Waived {
+			continue
+		}
+		number := scorecard.RequirementOf(v.Clause)
+		card.Findings = append(card.Findings, scorecard.Finding{Requirement: number, State: requirement.Fails, Clause: v.Clause, Message: v.Why, Fix: "See evctl explain " + v.Clause + "."})
+		if number > 0 {
+			r := &card.Requirements[number-1]
+			r.Waived = v.Outcome == Waived && (r.Waived || r.State != requirement.Fails)
+			r.State = requirement.Fails
+		}
+	}
+	card.Findings = append(card.Findings, scorecard.Finding{State: requirement.NotKnown,
+		Message: "the stored report does not assess the requirements", Fix: "Run evctl report on the repository."})
+	return card
+}
+
+// A serviceRow is a service by the seven requirements, or a repository without services.
+type serviceRow struct {
+	Name, Owner, Repository string
+	Absent                  string // of a repository: why it has no services
+	Cells                   []requirementCell
+	Operations              operationCounts
+	Findings                []findingRow
+	More                    int // findings that the row leaves out
+	fails, waived, unknown  int // requirements
+}
+
+type requirementCell struct {
+	scorecard.Requirement
+	Text   string
+	Tone   tone
+	Anchor string // of the finding that explains the state
+}
+
+type findingRow struct {
+	scorecard.Finding
+	Anchor, Title string
+	Tone          tone
+}
+
+// maxFindings bounds the findings shown for one requirement of one service.
+const maxFindings = 10
+
+// serviceRows lists services and repositories without any, the worst first.
+func (d *Dashboard) serviceRows() []serviceRow {
+	var rows []serviceRow
+	hasServices := map[string]bool{}
+	for _, s := range d.Services {
+		hasServices[s.Repository] = true
+		row, card := serviceRow{Name: s.Name, Owner: s.Owner, Repository: s.Repository}, s.card()
+		row.fill(len(rows), card)
+		row.Operations = countOperations(card, s.Mutating, false)
+		rows = append(rows, row)
+	}
+	for _, r := range d.Repositories {
+		if !hasServices[r.Name] {
+			absent, finding := r.absence()
+			row := serviceRow{Name: r.Name, Repository: r.Name, Absent: absent}
+			row.fill(len(rows), scorecard.Card{Requirements: scorecard.Unknown(), Findings: []scorecard.Finding{finding}})
+			rows = append(rows, row)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b serviceRow) int {
+		return cmp.Or(cmp.Compare(b.fails, a.fails), cmp.Compare(b.waived, a.waived), cmp.Compare(b.unknown, a.unknown))
+	})
+	return rows
+}
+
+// absence says why a repository has no services.
+func (r Repository) absence() (string, scorecard.Finding) {
+	label, f := "no contract", scorecard.Finding{State: requirement.NotKnown,
+		Message: "the repository has no service contract", Fix: "Run evctl init, or write a contract.yaml for each service."}
+	switch {
+	case r.Unjudged != "":
+		label, f.Message, f.Fix = "not checked", r.Unjudged, "Correct the error and run evctl report again."
+	case r.From != "" && slices.ContainsFunc(r.Families, func(f report.Family) bool { return f.Name == "rfc" && f.State != report.NotConfigured }):
+		label, f.Message, f.Fix = "no verdicts", "the stored report lists no service", "Run evctl report on the repository."
+	}
+	return label, f
+}
+
+// fill adds the findings and the cells that link to them. id is unique to the row.
+func (row *serviceRow) fill(id int, card scorecard.Card) {
+	titles := map[int]string{}
+	for _, r := range requirement.All() {
+		titles[r.Number] = fmt.Sprintf("%d. %s", r.Number, r.Title)
+	}
+	anchors, counts := map[int]string{}, map[int]int{}
+	for _, f := range card.Findings {
+		if counts[f.Requirement]++; counts[f.Requirement] > maxFindings {
+			row.More++
+			continue
+		}
+		shown := findingRow{Finding: f, Title: titles[f.Requirement], Tone: toneOf(f.State)}
+		// Requirement 0 explains the unknown cells that have no finding of their own.
+		if anchors[f.Requirement] == "" && (f.Requirement > 0 || f.State == requirement.NotKnown) {
+			shown.Anchor = fmt.Sprintf("finding-%d-%d", id, f.Requirement)
+			anchors[f.Requirement] = shown.Anchor
+		}
+		row.Findings = append(row.Findings, shown)
+	}
+	for _, r := range card.Requirements {
+		c := requirementCell{Requirement: r, Text: string(r.State), Tone: toneOf(r.State), Anchor: anchors[r.Number]}
+		switch {
+		case r.State == requirement.Fails && r.Waived:
+			c.Text, c.Tone = "fails, waived", note
+			row.waived++
+		case r.State == requirement.Fails:
+			row.fails++
+		case r.State == requirement.NotKnown:
+			c.Anchor = or(c.Anchor, anchors[0])
+			row.unknown++
+		case r.Basis != "":
+			c.Text += ", " + r.Basis
+		}
+		row.Cells = append(row.Cells, c)
+	}
+}
+
+func toneOf(state requirement.State) tone {
+	switch state {
+	case requirement.Holds:
+		return good
+	case requirement.Fails:
+		return bad
+	case requirement.NotKnown:
+		return warn
+	}
+	return mute
+}
+
+// operationCounts are operations by state. Unclassified ones also count in their state.
+type operationCounts struct{ Total, Comply, Fail, Unclassified int }
+
+// Unknown returns how many operations neither comply nor fail.
+func (c operationCounts) Unknown() int { return max(0, c.Total-c.Comply-c.Fail) }
+
+// countOperations counts a service's mutating operations, or those that move money.
+func countOperations(card scorecard.Card, stored *Coverage, money bool) (c operationCounts) {
+	if len(card.Operations) == 0 && stored != nil {
+		// Earlier releases counted an operation as compliant on its key clauses alone.
+		c.Total = stored.Total
+		if slices.ContainsFunc(card.Requirements, func(r scorecard.Requirement) bool { return r.State == requirement.Fails }) {
+			c.Fail = max(0, stored.Total-stored.Compliant)
+		}
+	}
+	for _, o := range card.Operations {
+		if o.Unclassified {
+			c.Unclassified++
+		}
+		if money && !o.Money {
+			continue
+		}
+		c.Total++
+		switch o.State {
+		case requirement.Holds:
+			c.Comply++
+		case requirement.Fails:
+			c.Fail++
+		}
+	}
+	return c
+}
