@@ -201,7 +201,7 @@ func (d *Dashboard) unknownOutcomes() goal {
 	percent := old / operations * 100
 	g.Value = strconv.FormatFloat(percent, 'g', 2, 64) + " %"
 	g.Detail = number(old) + " of " + number(operations) + " operations, across " + textfmt.Count(len(both), "service", "services")
-	return d.withSilent(met(g, percent < 0.001), both)
+	return d.withSilent(withGaps(met(g, percent < 0.001), gap(len(some)-len(both), "service sets no metrics.operationsTotal", "services set no metrics.operationsTotal")), some)
 }
 
 // retryLimit is the share of calls that may be retries.

@@ -7,6 +7,9 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/scorecard"
 )
 
 func took(days int) *int { return &days }
@@ -132,7 +135,12 @@ func goalOf(t *testing.T, d Dashboard, id string) goal {
 }
 
 func TestGoals(t *testing.T) {
-	service := func(money *Coverage) Dashboard { return Dashboard{Services: []Service{{Name: "a", Money: money}}} }
+	holds, fails := scorecard.Operation{State: requirement.Holds, Money: true}, scorecard.Operation{State: requirement.Fails, Money: true}
+	service := func(due Day, operations ...scorecard.Operation) Dashboard {
+		s := Service{Name: "a", Money: &Coverage{Due: due}}
+		*hidden.Of(&s) = scorecard.Card{Requirements: scorecard.Unknown(), Operations: operations}
+		return Dashboard{Services: []Service{s}}
+	}
 	measures := func(list ...Measure) Dashboard { return Dashboard{Measures: list} }
 	for _, c := range []struct {
 		id     string
@@ -140,11 +148,18 @@ func TestGoals(t *testing.T) {
 		state  string
 		detail string
 	}{
-		{"money-moving", service(nil), "not known", "no contract"},
-		{"money-moving", service(&Coverage{2, 2, ""}), "met", ""},
-		{"money-moving", service(&Coverage{1, 2, ""}), "not yet", "org.adopted"},
-		{"money-moving", service(&Coverage{1, 2, "2026-11-30"}), "not yet", "deadline is 2026-11-30"},
-		{"money-moving", service(&Coverage{1, 2, "2026-11-29"}), "missed", "deadline was 2026-11-29"},
+		{"money-moving", service(""), "not known", "no contract"},
+		{"money-moving", service("", holds), "met", ""},
+		{"money-moving", service("", holds, fails), "not yet", "org.adopted"},
+		{"money-moving", service("2026-11-30", holds, fails), "not yet", "deadline is 2026-11-30"},
+		{"money-moving", service("2026-11-29", holds, fails), "missed", "deadline was 2026-11-29"},
+		{"money-moving", service("", holds, scorecard.Operation{State: requirement.NotKnown, Money: true}), "not known", "1 is not known"},
+		{"money-moving", service("", holds, scorecard.Operation{State: requirement.Holds, Unclassified: true}), "not known", "unclassified"},
+		{"money-moving", Join("", "", service("", holds), service("")), "not known", "lists no operations"},
+		{"money-moving", Join("", "", service("", holds), Dashboard{Repositories: []Repository{{Name: "b"}}}), "not known", "no checked contract"},
+		{"money-moving", Dashboard{Services: []Service{{Money: &Coverage{2, 2, ""}}}}, "not known", "2 are not known"}, // an earlier release's report
+		{"duplicates", Join("", "", service(""), measures(Measure{Service: "b", Name: Duplicates})), "not known", "1 service lacks data"},
+		{"unknown-outcomes", measures(Measure{Service: "a", Name: Unknown, Value: 500}, Measure{Service: "b", Name: Unknown}, Measure{Service: "b", Name: Operations, Value: 2e6}), "not known", "0 of 2"},
 		{"duplicates", measures(), "not known", "dup_detector"},
 		{"duplicates", measures(Measure{Name: Duplicates}), "met", "1 service"},
 		{"duplicates", measures(Measure{Name: Duplicates, Value: 1}), "missed", ""},
@@ -157,7 +172,7 @@ func TestGoals(t *testing.T) {
 		{"retries", measures(Measure{Name: RetryRatio, Value: 0.099, Edge: "a → b"}), "met", "a → b"},
 		{"retries", measures(Measure{Name: RetryRatio, Value: 0.1}, Measure{Name: RetryRatio, Value: 0.01}), "at risk", "1 edge is at 10 %"},
 		{"decisions", Dashboard{}, "not known", "no exception"},
-		{"decisions", Dashboard{Exceptions: []Exception{{Decision: "denied", Took: took(5)}, {Decision: "pending", Took: took(9)}}}, "met", ""},
+		{"decisions", Dashboard{Exceptions: []Exception{{Decision: "denied", Took: took(5)}, {Decision: "pending", Took: took(9)}}}, "missed", "overdue"},
 		{"decisions", Dashboard{Exceptions: []Exception{{Decision: "approved", Took: took(6)}}}, "missed", ""},
 	} {
 		if g := goalOf(t, c.d, c.id); g.State != c.state || !strings.Contains(g.Detail, c.detail) {

@@ -27,7 +27,9 @@ type source struct {
 	files  fs.FS // the work tree
 	repo   *git.Repo
 	name   string
-	commit string // HEAD; empty before the first commit
+	commit string            // HEAD; empty before the first commit
+	origin string            // the address of the remote
+	fixes  map[string]string // by rule id
 	report report.Report
 	notes  []string
 	out    dashboard.Dashboard

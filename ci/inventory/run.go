@@ -15,7 +15,9 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // readRun reads the JSON of an earlier run. Source is how the user named the
@@ -50,6 +52,18 @@ func parseRun(source string, text []byte) (dashboard.Dashboard, error) {
 		var d dashboard.Dashboard
 		if err := decode(doc, dashboard.Version, &d); err != nil {
 			return d, err
+		}
+		var cards struct {
+			Services []scorecard.Card `json:"services"`
+		}
+		if err := decode(doc, dashboard.Version, &cards); err != nil {
+			return d, err
+		}
+		for i, card := range cards.Services {
+			if err := card.Validate(); err != nil {
+				return d, &jsondoc.Error{Position: doc.PositionOf(fmt.Sprintf("/services/%d", i)), Message: err.Error()}
+			}
+			*hidden.Of(&d.Services[i]) = card
 		}
 		for i := range d.Repositories {
 			d.Repositories[i].From = source

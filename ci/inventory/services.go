@@ -9,9 +9,9 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
-	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
 )
 
 // services judges every contract, and reads the numbers that its metrics tell.
@@ -21,13 +21,12 @@ func (s *source) services(ctx context.Context) error {
 		return fmt.Errorf("check the contracts: %w", err)
 	}
 	if n := len(result.Invalid); n > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("%d errors in contracts or the files that they share; unreadable contracts are not shown", n))
+		s.notes = append(s.notes, fmt.Sprintf("%d errors in contracts or the files that they share", n))
 	}
+	s.origin, s.fixes = s.repo.Origin(ctx), map[string]string{}
+	s.unreadable(result)
 	adopted, _ := time.Parse(time.DateOnly, s.config.Org.Adopted)
 	for _, of := range result.Services {
-		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: of.Owner, Verdicts: clauses(of.Verdicts)}
-		out.Money, out.Mutating = coverage(of.Verdicts, adopted)
-		s.out.Services = append(s.out.Services, out)
 		text, err := fs.ReadFile(s.files, of.File)
 		if err != nil {
 			return err
@@ -36,6 +35,16 @@ func (s *source) services(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		card := s.card(of, contract)
+		more, err := s.unassessed(ctx, contract, card.Operations)
+		if err != nil {
+			return err
+		}
+		card.Operations = append(card.Operations, more...)
+		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: of.Owner, Verdicts: clauses(of.Verdicts)}
+		out.Money, out.Mutating = coverage(card.Operations, adopted)
+		*hidden.Of(&out) = card
+		s.out.Services = append(s.out.Services, out)
 		s.out.Measures = append(s.out.Measures, s.measures(contract)...)
 		s.adopt(contract)
 	}
@@ -74,6 +83,14 @@ func clauses(verdicts []verdict.Verdict) []dashboard.Verdict {
 
 // why is what a verdict rests on, and where.
 func why(v verdict.Verdict) string {
+	if at := v.Position.String(); at != "" {
+		return describe(v) + ", " + at
+	}
+	return describe(v)
+}
+
+// describe is a verdict's message with its item and its exception.
+func describe(v verdict.Verdict) string {
 	text := v.Message
 	if v.Item != "" {
 		text = v.Item + ": " + text
@@ -81,51 +98,5 @@ func why(v verdict.Verdict) string {
 	if v.Waiver != nil && v.Waiver.Waives {
 		text += " (" + v.Waiver.ID + ")"
 	}
-	if at := v.Position.String(); at != "" {
-		text += ", " + at
-	}
 	return text
-}
-
-// keyClause is the clause that speaks of every operation that changes something.
-const keyClause = "KEY-001"
-
-// coverage counts the operations that comply, those that move money and all.
-func coverage(verdicts []verdict.Verdict, adopted time.Time) (money, mutating *dashboard.Coverage) {
-	broken := map[string]bool{}
-	for _, v := range verdicts {
-		switch v.Outcome {
-		case verdict.Fail, verdict.Error, verdict.Inconclusive, verdict.Waived:
-			broken[v.Item] = true
-		}
-	}
-	count := func(to **dashboard.Coverage, complies bool) {
-		if *to == nil {
-			*to = &dashboard.Coverage{}
-		}
-		(*to).Total++
-		if complies {
-			(*to).Compliant++
-		}
-	}
-	for _, v := range verdicts {
-		if v.Clause != keyClause || v.Item == "" {
-			continue
-		}
-		count(&mutating, !broken[v.Item])
-		if v.Money {
-			count(&money, !broken[v.Item])
-		}
-	}
-	if adopted.IsZero() {
-		return money, mutating
-	}
-	half := exceptions.LatestExpiry(adopted) // the end of the second quarter after
-	if money != nil {
-		money.Due = dashboard.DayOf(half)
-	}
-	if mutating != nil {
-		mutating.Due = dashboard.DayOf(exceptions.LatestExpiry(half))
-	}
-	return money, mutating
 }

@@ -24,9 +24,9 @@ func newReport(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "report [REPO|RUN.json]…",
 		Short: "Write a dashboard of exceptions, known debt, conformance and schemas",
-		Long: `Write a dashboard for one or more repositories: exceptions by owner, age, expiry
-and decision time; baseline findings; conformance by service and clause; the
-RFC's success metrics; and schemas. The HTML output is one self-contained file.
+		Long: `Write a dashboard for one or more repositories: the RFC's success metrics;
+services by the seven requirements, with findings and fixes; exceptions; baseline
+findings; and schemas. The HTML output is one self-contained file.
 
 Each argument is a repository directory, which is checked in full, or a file
 written by evctl check -f json or evctl report -f json. The default is the current

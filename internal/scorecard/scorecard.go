@@ -2,13 +2,26 @@
 // of dashboard.Service, which carries a [Card]; see package hidden.
 package scorecard
 
-import "github.com/evctl/evctl/internal/requirement"
+import (
+	"errors"
+	"slices"
+
+	"github.com/evctl/evctl/internal/requirement"
+)
 
 // A Card is the state of a service by requirement and by operation.
 type Card struct {
 	Requirements []Requirement `json:"requirements,omitempty"` // in the order of requirement.All
 	Operations   []Operation   `json:"operations,omitempty"`   // the mutating ones
 	Findings     []Finding     `json:"findings,omitempty"`
+}
+
+// Validate checks a stored card: it lists every requirement in order, or none.
+func (c Card) Validate() error {
+	if len(c.Requirements) > 0 && !slices.EqualFunc(c.Requirements, Unknown(), func(a, b Requirement) bool { return a.Number == b.Number }) {
+		return errors.New("want the requirements 1 to 7, in order")
+	}
+	return nil
 }
 
 // A Requirement is the state of one of the seven requirements.

@@ -1,7 +1,7 @@
 //go:build unix
 
 // Package scale measures how the time and memory of commands grow with the
-// exceptions file and the baseline. Run it with make bench-scale.
+// exceptions file, the baseline and the contracts. Run it with make bench-scale.
 package scale
 
 import (

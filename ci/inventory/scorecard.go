@@ -1,0 +1,154 @@
+package inventory
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/scorecard"
+)
+
+// card assesses a service by the seven requirements.
+func (s *source) card(of contracts.Service, contract *service.Contract) (card scorecard.Card) {
+	assessment := requirement.Assess(of.Verdicts)
+	for _, v := range of.Verdicts {
+		if v.Outcome == verdict.Fail || v.Outcome == verdict.Waived {
+			f := scorecard.Finding{Requirement: scorecard.RequirementOf(v.Clause), State: requirement.Fails, Clause: v.Clause, Message: describe(v), Fix: s.fix(v.Rule)}
+			card.Findings = append(card.Findings, s.locate(f, v.Position, of.File))
+		}
+	}
+	for i, status := range assessment.Requirements {
+		card.Requirements = append(card.Requirements, scorecard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Waived: status.Waived})
+		if status.State != requirement.NotKnown {
+			continue
+		}
+		f, at := scorecard.Finding{Requirement: i + 1, State: status.State, Clause: status.Clause, Message: status.Next}, evctl.Position{}
+		if v := status.Verdict; v != nil {
+			f.Fix, at = "See evctl explain "+v.Rule+".", v.Position
+		}
+		card.Findings = append(card.Findings, s.locate(f, at, of.File))
+	}
+	for _, o := range assessment.Operations {
+		_, classified := contract.Spec.Operations[o.Name]
+		if o.State != requirement.NotApplicable {
+			card.Operations = append(card.Operations, scorecard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: !classified})
+		}
+	}
+	slices.SortStableFunc(card.Findings, func(a, b scorecard.Finding) int { return a.Requirement - b.Requirement })
+	return card
+}
+
+// unassessed returns the PUT and DELETE operations that no rule checks because the
+// contract does not classify them.
+func (s *source) unassessed(ctx context.Context, contract *service.Contract, assessed []scorecard.Operation) ([]scorecard.Operation, error) {
+	apiOnly := *contract
+	apiOnly.Spec = service.Contract{}.Spec
+	apiOnly.Spec.OpenAPI = contract.Spec.OpenAPI
+	loaded, err := service.Load(ctx, s.files, &apiOnly, &service.Org{})
+	if err != nil || loaded.API.State != service.Present {
+		return nil, err
+	}
+	var out []scorecard.Operation
+	for _, o := range loaded.API.Value.Operations {
+		_, classified := contract.Spec.Operations[o.Name()]
+		if (o.Method == "PUT" || o.Method == "DELETE") && !classified && !slices.ContainsFunc(assessed, func(a scorecard.Operation) bool { return a.Name == o.Name() }) {
+			out = append(out, scorecard.Operation{Name: o.Name(), State: requirement.NotKnown, Unclassified: true})
+		}
+	}
+	return out, nil
+}
+
+// unreadable adds a row for each contract that cannot be read, named after its file.
+func (s *source) unreadable(result contracts.Result) {
+	org := s.config.Org
+	seen := map[string]bool{org.Topics: true, org.Replay: true, org.Quarantine: true}
+	for _, f := range result.Invalid {
+		if result.Seen == len(result.Services) || seen[f.Position.File] {
+			continue
+		}
+		seen[f.Position.File] = true
+		row := dashboard.Service{Repository: s.name, Name: f.Position.File}
+		finding := scorecard.Finding{State: requirement.NotKnown, Message: f.Message, Fix: s.fix(f.Rule)}
+		*hidden.Of(&row) = scorecard.Card{Requirements: scorecard.Unknown(), Findings: []scorecard.Finding{s.locate(finding, f.Position, "")}}
+		s.out.Services = append(s.out.Services, row)
+	}
+}
+
+// fix returns the remedy on a rule's page: the paragraph after the summary and the reason.
+func (s *source) fix(id string) string {
+	if fix, ok := s.fixes[id]; ok {
+		return fix
+	}
+	rule, _ := ci.FindRule(id)
+	fix := "See evctl explain " + id + "."
+	if paragraphs := strings.Split(rule.Doc, "\n\n"); len(paragraphs) > 2 && !strings.HasPrefix(paragraphs[2], "- ") {
+		fix = strings.Join(strings.Fields(strings.ReplaceAll(paragraphs[2], "`", "")), " ") + " " + fix
+	}
+	s.fixes[id] = fix
+	return fix
+}
+
+// locate sets a finding's location; without a position, it is the fallback file.
+func (s *source) locate(f scorecard.Finding, at evctl.Position, fallback string) scorecard.Finding {
+	if at.File == "" {
+		at = evctl.Position{File: fallback}
+	}
+	f.Location, f.URL = at.String(), fileURL(s.origin, s.commit, at)
+	return f
+}
+
+// fileURL returns the address of a position on GitHub or GitLab, without the origin's
+// credentials; empty for other hosts.
+func fileURL(origin, commit string, at evctl.Position) string {
+	if !strings.Contains(origin, "://") {
+		origin = "ssh://" + strings.Replace(origin, ":", "/", 1) // git@host:owner/name
+	}
+	u, err := url.Parse(origin)
+	if err != nil || commit == "" || at.File == "" || !strings.Contains(u.Host, "github.") && !strings.Contains(u.Host, "gitlab.") {
+		return ""
+	}
+	link := url.URL{Scheme: "https", Host: u.Hostname(), Path: strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), ".git") + "/blob/" + commit + "/" + at.File}
+	if u.Scheme == "https" {
+		link.Host = u.Host
+	}
+	if at.Line > 0 {
+		link.Fragment = fmt.Sprintf("L%d", at.Line)
+	}
+	return link.String()
+}
+
+// coverage counts the operations that comply: those that move money, and all.
+func coverage(operations []scorecard.Operation, adopted time.Time) (money, mutating *dashboard.Coverage) {
+	var half, full time.Time
+	if !adopted.IsZero() {
+		half = exceptions.LatestExpiry(adopted) // the end of the second quarter after
+		full = exceptions.LatestExpiry(half)
+	}
+	count := func(c *dashboard.Coverage, o scorecard.Operation, due time.Time) *dashboard.Coverage {
+		if c == nil {
+			c = &dashboard.Coverage{Due: dashboard.DayOf(due)}
+		}
+		if c.Total++; o.State == requirement.Holds {
+			c.Compliant++
+		}
+		return c
+	}
+	for _, o := range operations {
+		if mutating = count(mutating, o, full); o.Money {
+			money = count(money, o, half)
+		}
+	}
+	return money, mutating
+}

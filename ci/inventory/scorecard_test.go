@@ -1,0 +1,30 @@
+package inventory
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/scorecard"
+)
+
+func TestScorecard(t *testing.T) {
+	s := repositoryWithAll(t)
+	s.Git("r", "remote", "set-url", "origin", "https://user:secret@github.com/acme/orders.git")
+	s.Commit("r", "openapi.yaml", openapi+"    put: {operationId: replace, responses: {\"200\": {description: done}}}\n",
+		"evctl.yaml", strings.Replace(settings, "[contract.yaml]", "[contract.yaml, b/contract.yaml]", 1), "b/contract.yaml", "apiVersion: evctl/v1\nkind: Service\nspec: 3\n")
+	d, err := Gather(t.Context(), []string{"r"}, options(s))
+	if err != nil || len(d.Services) != 2 || d.Services[0].Name != "b/contract.yaml" {
+		t.Fatalf("got %+v, %v; want a row for the unreadable contract", d.Services, err)
+	}
+	card := hidden.Of(&d.Services[1])
+	if o := card.Operations; len(o) != 2 || o[0] != (scorecard.Operation{Name: "pay", State: requirement.Fails, Money: true}) || !o[1].Unclassified {
+		t.Errorf("got %+v, want pay to fail and replace unclassified", o)
+	}
+	f := card.Findings[slices.IndexFunc(card.Findings, func(f scorecard.Finding) bool { return f.Clause == "KEY-001" })]
+	if want := "https://github.com/acme/orders/blob/" + d.Repositories[0].Commit + "/openapi.yaml#L5"; f.URL != want || f.Requirement != 1 || !strings.Contains(f.Fix, "Idempotency-Key") {
+		t.Errorf("got %+v, want a fix and %s", f, want)
+	}
+}
