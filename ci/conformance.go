@@ -43,6 +43,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	o.Mode = func(subject string) evctl.Mode { return r.mode(s, subject) }
 	if r.config.Registry.Dir != "" || len(r.config.Schemas) > 0 {
 		o.Source, o.Field = s.current, fields(r.config.Semantics.Evctl())
+		inputs.Validate = sampleValidator(ctx, r.config, s.current, s.files)
 	}
 	if !s.all {
 		o.Touched = func(files []string) bool {
@@ -138,6 +139,9 @@ func serviceOptions(cfg *config.Config, fsys fs.FS, now time.Time) (contracts.Op
 	}
 	o := contracts.Options{Globs: cfg.Contracts, Guess: decide.GuessesContracts(cfg), Others: cfg.Consumers, Topics: cfg.Org.Topics, Now: now, Judged: judged}
 	*hidden.Of(&o) = rfcinput.Run{Replay: cfg.Org.Replay, Quarantine: cfg.Org.Quarantine, Regions: cfg.Org.Regions}
+	if hidden.Of(&o).ReplayFiles, err = samples(fsys, cfg.Org.ReplayRequests); err != nil {
+		return o, err
+	}
 	if cfg.Org.Adopted != "" {
 		o.Adopted, err = time.Parse(time.DateOnly, cfg.Org.Adopted)
 	}
@@ -174,6 +178,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		}
 		defer func() { err = errors.Join(err, close()) }()
 		o.Source, o.Field = registry, fields(cfg.Semantics.Evctl())
+		hidden.Of(&o).Validate = sampleValidator(ctx, cfg, registry, fsys)
 	}
 	result, err = contracts.Check(ctx, fsys, o)
 	for i := range result.Services {

@@ -55,10 +55,11 @@ func configDirections() map[string]direction {
 		"consumers": dropped(func(s *scope, place string, kept []string) bool { return !s.movedInto(place, kept) }),
 
 		"org.topics": otherFile, "org.replay": otherFile, "org.quarantine": otherFile,
-		"org.regions":   dropped(func(*scope, string, []string) bool { return true }),
-		"org.adopted":   typed(laterAdoption),
-		"org.approvers": typed(approversDirection),
-		"org.calendar":  neutral, // due dates of decisions; a pending exception waives nothing
+		"org.replay-requests": dropped(losesFiles),
+		"org.regions":         dropped(func(*scope, string, []string) bool { return true }),
+		"org.adopted":         typed(laterAdoption),
+		"org.approvers":       typed(approversDirection),
+		"org.calendar":        neutral, // due dates of decisions; a pending exception waives nothing
 
 		"exceptions.file":        neutral, // approvals count only from the base branch's file
 		"exceptions.same-change": ordered("allow", "deny"),

@@ -8,8 +8,10 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/validate"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // events checks the configured sample files: all of them if a schema changed, and
@@ -44,6 +46,17 @@ func (r *run) events(ctx context.Context, s *sides, schemasChanged bool) ([]evct
 	}
 	r.notes = append(r.notes, result.Notes...)
 	return result.Findings, nil
+}
+
+// sampleValidator returns a function that checks one file of events, with the configured severities.
+func sampleValidator(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS) func(string) ([]evctl.Finding, error) {
+	return func(file string) ([]evctl.Finding, error) {
+		result, err := validate.Samples(ctx, cfg, registry, fsys, []string{file})
+		for i, f := range result.Findings {
+			result.Findings[i].Severity = cfg.Severity(f.Rule, f.Severity)
+		}
+		return result.Findings, err
+	}
 }
 
 // samples lists the files that the globs match, sorted, each once.

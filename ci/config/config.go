@@ -126,6 +126,8 @@ type Org struct {
 	Adopted    string   `yaml:"adopted"`   // the day the RFC took effect, YYYY-MM-DD
 	Approvers  []string `yaml:"approvers"` // who may decide exceptions
 	Replay     string   `yaml:"replay"`
+	// ReplayRequests are globs of files that each request one replay.
+	ReplayRequests []string `yaml:"replay-requests"`
 }
 
 // Exceptions says where waivers are and whether a change may approve its own.

@@ -36,7 +36,7 @@ kafka:
 lint: {packages: [./cmd/...], min-confidence: high, sinks: [{match: acme.Publish}, {match: (*acme.Store).Put, effect: write, args: {tx: recv, value: 1}}]}
 contracts: [contract.yaml]
 consumers: [consumers]
-org: {topics: t.yaml, calendar: c.yaml, regions: [eu], quarantine: q.yaml, adopted: 2026-10-01, approvers: ["@platform"], replay: r.yaml}
+org: {topics: t.yaml, calendar: c.yaml, regions: [eu], quarantine: q.yaml, adopted: 2026-10-01, approvers: ["@platform"], replay: r.yaml, replay-requests: [r.json]}
 exceptions: {file: waivers.yaml, same-change: allow}
 rules: {schema/unbounded-string: off, KEY-001: warning}
 fail-on: never
@@ -66,7 +66,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 		Contracts: []string{"services/orders/contract.yaml"},
 		Consumers: []string{"services/orders/consumers"},
 		Org: Org{"services/orders/t.yaml", "services/orders/c.yaml", []string{"eu"}, "services/orders/q.yaml", "2026-10-01",
-			[]string{"@platform"}, "services/orders/r.yaml"},
+			[]string{"@platform"}, "services/orders/r.yaml", []string{"services/orders/r.json"}},
 		Exceptions: Exceptions{"services/orders/waivers.yaml", "allow"},
 		Rules:      map[string]evctl.Severity{"schema/unbounded-string": evctl.Off, "KEY-001": evctl.Warning},
 		FailOn:     FailOn{evctl.Off},

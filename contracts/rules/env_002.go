@@ -8,15 +8,20 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Env002 asks for the fields that regions and failovers need.
 var Env002 = evctl.Rule{
 	ID:       "rfc/env-002",
 	Severity: evctl.Error,
-	Aliases:  []string{"ENV-002"},
-	Doc: `A service declares envelope version 2 but publishes events without its fields.
+	Aliases:  []string{"ENV-002", "ENV-001", "ENV-003", "ENV-004", "ENV-005", "ENV-006", "ENV-007", "ENV-008", "ENV-011", "OBX-004"},
+	Doc: `A service's sample events are invalid, or lack the fields of envelope version 2.
+
+Where a registry is configured, the samples must pass ` + "`evctl validate`" + `, including its payload and stream rules. An
+invalid payload blocks a consumer, and a reused aggregate version makes it drop an event.
 
 Consumers need ` + "`writer_epoch`" + ` to tell the writer before a failover from the one after it, ` + "`origin_region`" + ` to tell an
 event from its replica, and ` + "`schema_ref`" + ` to find the schema.
@@ -26,7 +31,7 @@ Set ` + "`schema_ref`" + `, ` + "`writer_epoch`" + ` (an integer, at least 1) an
 the envelope rules report for the same file are not reported twice.
 
 - Clause: ENV-002, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
-- Inputs: contract, sample events
+- Inputs: contract, sample events, registry
 - Confidence: exact for the samples`,
 }
 
@@ -38,7 +43,7 @@ func checkEnv002(s *service.Service, v *verdict.Sheet) {
 		v.On(p.Topic, s.MoneyMoving())
 		at := s.Position("spec", "publishes", i)
 		switch {
-		case p.Envelope != "v2":
+		case p.Envelope != "v2" && (len(p.Samples) == 0 || hidden.Of(s.Org).Validate == nil):
 			v.NotApplicable(s.Position("spec", "publishes", i, "envelope"), "the contract does not declare envelope: v2")
 		case len(p.Samples) == 0:
 			v.Inconclusive(at, "the publishes entry for %s lists no samples", p.Topic)
@@ -62,16 +67,19 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 				continue
 			}
 			looked++
-			if missing := lacks(e.Root); len(missing) > 0 {
+			if missing := lacks(e.Root); len(missing) > 0 && p.Envelope == "v2" {
 				failed := v.Fail(e.Position, "event of type %s lacks %s, required by envelope version 2", p.Topic, strings.Join(missing, ", "))
 				if slices.Contains(s.Org.Judged, file) && len(missing) < len(fields) {
 					failed.View("envelope/field-required") // which takes the event for version 2, too
 				}
 				return
 			}
-			if e.Root.Get("traceparent") == nil && untraced.File == "" {
+			if e.Root.Get("traceparent") == nil && untraced.File == "" && p.Envelope == "v2" {
 				untraced = e.Position
 			}
+		}
+		if !validSample(s, v, file, at) {
+			return
 		}
 	}
 	switch {
@@ -79,9 +87,39 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 		v.Inconclusive(at, "the samples contain no event of %s", strings.Join(p.Events, ", "))
 	case untraced.File != "":
 		v.Warn(untraced, "event of type %s has no traceparent; copy it from the request", p.Topic)
+	case hidden.Of(s.Org).Validate != nil:
+		rfcinput.Read.Set(v.Pass(at, "%d sample events are valid", looked))
 	default:
 		v.Pass(at, "%d sample events have all required fields", looked)
 	}
+}
+
+// validSample reports whether a file passes evctl validate, and records a verdict if not.
+func validSample(s *service.Service, v *verdict.Sheet, file string, at evctl.Position) bool {
+	validate := hidden.Of(s.Org).Validate
+	if validate == nil {
+		return true
+	}
+	found, err := validate(file)
+	if err != nil {
+		v.Inconclusive(at, "%s cannot be validated: %v", file, err)
+		return false
+	}
+	found = slices.DeleteFunc(found, func(f evctl.Finding) bool { return f.Severity != evctl.Error })
+	if len(found) == 0 {
+		return true
+	}
+	var seen, problems []string // the first finding of each rule
+	for _, f := range found {
+		if !slices.Contains(seen, f.Rule) {
+			seen, problems = append(seen, f.Rule), append(problems, "line "+strconv.Itoa(f.Position.Line)+": "+f.Message)
+		}
+	}
+	failed := v.Fail(found[0].Position, "%s fails evctl validate: %s", file, strings.Join(problems, "; "))
+	if slices.Contains(s.Org.Judged, file) {
+		failed.View(found[0].Rule)
+	}
+	return false
 }
 
 // published reports whether an event is one that the publication names.

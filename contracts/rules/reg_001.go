@@ -4,6 +4,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Reg001 asks for a schema behind every published event type.
@@ -43,7 +44,7 @@ func checkReg001(s *service.Service, v *verdict.Sheet) {
 			case subject.Mode != evctl.FullAll:
 				v.Fail(at, "compatibility of %s is %s, want FULL_ALL", event, subject.Mode)
 			default:
-				v.Pass(at, "registered with compatibility FULL_ALL")
+				rfcinput.Read.Set(v.Pass(at, "registered with compatibility FULL_ALL"))
 			}
 		}
 	}

@@ -30,7 +30,8 @@ type run struct {
 	Retired    map[string]int    `yaml:"retired"`    // the first versions that are, by event type; there are three
 	Fields     []string          `yaml:"fields"`     // of every version
 	Whole      bool              `yaml:"whole"`
-	Lint       []string          `yaml:"lint"` // files with a dual write; clean: none
+	Lint       []string          `yaml:"lint"`  // files with a dual write; clean: none
+	Loops      map[string]int    `yaml:"loops"` // attempts of a retry loop, by the HTTP method that it repeats
 	Judged     []string          `yaml:"judged"`
 }
 
@@ -51,7 +52,9 @@ func judge(t *testing.T, files map[string][]byte) []evctl.Finding {
 	for name, text := range files {
 		fsys[name] = &fstest.MapFile{Data: text}
 	}
-	result, err := contracts.Check(t.Context(), fsys, r.options(t, files))
+	o := r.options(t, files)
+	addPlatformInputs(&o, fsys, r.Loops)
+	result, err := contracts.Check(t.Context(), fsys, o)
 	if err != nil {
 		t.Fatal(err)
 	}

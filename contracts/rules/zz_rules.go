@@ -39,8 +39,14 @@ var (
 	exampleObx001 string
 	//go:embed testdata/reg-001.txtar
 	exampleReg001 string
+	//go:embed testdata/rly-006.txtar
+	examplerly006 string
+	//go:embed testdata/rpl-001.txtar
+	examplerpl001 string
 	//go:embed testdata/rty-001.txtar
 	exampleRty001 string
+	//go:embed testdata/top-001.txtar
+	exampletop001 string
 )
 
 // All returns the rules of the family rfc/, in the order of their ids.
@@ -61,7 +67,10 @@ func All() []evctl.Rule {
 		with(Obs002, exampleObs002),
 		with(Obx001, exampleObx001),
 		with(Reg001, exampleReg001),
+		with(rly006, examplerly006),
+		with(rpl001, examplerpl001),
 		with(Rty001, exampleRty001),
+		with(top001, exampletop001),
 	}
 }
 
@@ -83,7 +92,10 @@ func Checks() []Check {
 		checkObs002,
 		checkObx001,
 		checkReg001,
+		checkRly006,
+		checkRpl001,
 		checkRty001,
+		checkTop001,
 	}
 }
 

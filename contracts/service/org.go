@@ -1,18 +1,13 @@
 package service
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfcinput"
-	"github.com/evctl/evctl/internal/yamldoc"
 )
 
 // Org is what holds for all services of a run. The zero value knows nothing.
@@ -85,79 +80,4 @@ func (o *Org) AboutException(id string, rules ...string) (evctl.Finding, bool) {
 		}
 	}
 	return evctl.Finding{}, false
-}
-
-// LoadTopics reads the organisation's file of topics: a mapping topics of names
-// to Kafka settings with the names of AsyncAPI's Kafka binding 0.5.0.
-func (o *Org) LoadTopics(fsys fs.FS, file string) error {
-	if file == "" {
-		o.Topics.Why = "org.topics is not set in evctl.yaml"
-		return nil
-	}
-	o.Topics.State, o.Topics.Why = Broken, file+" cannot be read"
-	info, err := fs.Stat(fsys, file)
-	if errors.Is(err, fs.ErrNotExist) {
-		o.Fault = &Fault{Missing, file, file + " does not exist", evctl.Position{File: file}}
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("read %s: %w", file, err)
-	}
-	if info.Size() > yamldoc.MaxBytes {
-		o.Fault = &Fault{Unreadable, file, fmt.Sprintf("%d bytes are over the limit of %d for one YAML file", info.Size(), yamldoc.MaxBytes), evctl.Position{File: file, Line: 1, Column: 1}}
-		return nil
-	}
-	text, err := fs.ReadFile(fsys, file)
-	if err != nil {
-		return fmt.Errorf("read %s: %w", file, err)
-	}
-	topics, err := parseTopics(file, text)
-	var wrong *yamldoc.Error
-	if errors.As(err, &wrong) {
-		o.Fault = &Fault{Unreadable, file, wrong.Message, wrong.Position}
-		return nil
-	}
-	o.Topics = Input[map[string]Topic]{Value: topics, State: Present}
-	return err
-}
-
-func parseTopics(file string, text []byte) (map[string]Topic, error) {
-	doc, err := yamldoc.Parse(file, text)
-	if err != nil {
-		return nil, err
-	}
-	list := doc.Root().Get("topics")
-	if !list.IsMapping() {
-		return nil, &yamldoc.Error{Position: doc.Position("topics"), Message: "want a key \"topics\" that maps topic names to their settings"}
-	}
-	out := map[string]Topic{}
-	for _, entry := range list.Entries() {
-		settings := entry.Value.Get("topicConfiguration")
-		topic := Topic{Position: entry.Value.Position()}
-		if topic.Retention, err = milliseconds(settings.Get("retention.ms")); err != nil {
-			return nil, err
-		}
-		if topic.Segment, err = milliseconds(settings.Get("segment.ms")); err != nil {
-			return nil, err
-		}
-		if at := settings.Get("retention.ms"); at.Exists() {
-			topic.Position = at.Position()
-		}
-		out[entry.Key] = topic
-	}
-	return out, nil
-}
-
-func milliseconds(node yamldoc.Node) (time.Duration, error) {
-	if !node.Exists() {
-		return 0, nil
-	}
-	n, err := strconv.ParseInt(node.Text(), 10, 64)
-	switch {
-	case err != nil || n < -1:
-		return 0, &yamldoc.Error{Position: node.Position(), Message: fmt.Sprintf("%q is not a valid number of milliseconds: want -1 or more", node.Text())}
-	case n == -1 || n > int64(Forever/time.Millisecond):
-		return Forever, nil
-	}
-	return time.Duration(n) * time.Millisecond, nil
 }

@@ -233,7 +233,7 @@ func TestTopics(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 	for text, want := range map[string]string{
-		"topic: {}": "t.yaml:1:1: want a key \"topics\" that maps topic names to their settings",
+		"topic: {}": "t.yaml:1:1: want a key \"topics\" that maps topic names to their settings, or KafkaTopic resources",
 		"topics: {a: {topicConfiguration: {retention.ms: 7d}}}": `t.yaml:1:35: "7d" is not a valid number of milliseconds: want -1 or more`,
 		"topics: {a: {topicConfiguration: {segment.ms: -2}}}":   `t.yaml:1:35: "-2" is not a valid number of milliseconds: want -1 or more`,
 	} {

@@ -5,6 +5,7 @@ package rfcinput
 import (
 	"io/fs"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/diskcache"
 )
@@ -16,6 +17,15 @@ type Run struct {
 	Base  fs.FS // of the base branch; nil if there is none
 	Code  codefacts.Facts
 	Cache *diskcache.Cache // may be nil
+
+	// Validate checks a file of events as evctl validate does; nil without a registry.
+	Validate func(file string) ([]evctl.Finding, error)
+
+	Topics, BaseTopics map[string]Topic // by name; package service sets them
+	BaseTopicsErr      error            // why the base branch's topics cannot be read
+
+	ReplayFiles []string
+	Replays     []ReplayRequest // one for each of ReplayFiles; package service sets them
 
 	Replay, Quarantine string // the organisation's files, relative to the root
 	Regions            []string

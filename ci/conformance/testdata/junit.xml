@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="31" failures="3" errors="2">
-  <testsuite name="shop" tests="31" failures="3" errors="2" skipped="20">
+<testsuites name="evctl rfc" tests="34" failures="3" errors="2">
+  <testsuite name="shop" tests="34" failures="3" errors="2" skipped="23">
     <testcase classname="requirements" name="1. Idempotency keys">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
@@ -70,11 +70,20 @@
     <testcase classname="rfc/obx-001" name="OBX-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
     </testcase>
+    <testcase classname="rfc/rly-006" name="RLY-006 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
+    </testcase>
+    <testcase classname="rfc/top-001" name="TOP-001 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
+    </testcase>
     <testcase classname="rfc/con-003" name="CON-003 shop jobs">
       <skipped message="waived: shop/contract.yaml:11:14: consumer of jobs has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard (EX-2026-001 approved)"></skipped>
     </testcase>
     <testcase classname="rfc/con-003" name="CON-003 shop late">
       <system-out>warn: shop/contract.yaml:11:123: consumer of late keeps dedupe records for 7d, but the topic keeps events for 7d plus one open segment; want 8d</system-out>
+    </testcase>
+    <testcase classname="rfc/rpl-001" name="RPL-001 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: org.replay-requests lists no request for the service&#39;s topics"></skipped>
     </testcase>
     <testcase classname="rfc/reg-001" name="REG-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>

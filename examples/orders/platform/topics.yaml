@@ -1,4 +1,4 @@
 # Names of settings as in AsyncAPI's Kafka binding.
 topics:
-  orders.events: {partitions: 12, replicas: 3, topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000}}
-  payments.events: {partitions: 12, replicas: 3, topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000}}
+  orders.events: {partitions: 12, replicas: 3, topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000, min.insync.replicas: 2}}
+  payments.events: {partitions: 12, replicas: 3, topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000, min.insync.replicas: 2}}

@@ -1,0 +1,105 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+// rpl001 asks that a replay cannot disturb live consumers.
+var rpl001 = evctl.Rule{
+	ID:       "rfc/rpl-001",
+	Severity: evctl.Error,
+	Aliases:  []string{"RPL-001", "RPL-002", "RPL-003"},
+	Doc: `A replay request targets a live topic, ignores the quarantine list or has no rate limit.
+
+Replayed events are older than most deduplication windows, so live consumers apply them again. A quarantined event blocks
+its consumers a second time, and an unlimited replay starves live traffic.
+
+Set ` + "`target_topic`" + ` to a new topic whose name starts with ` + "`replay.`" + `, ` + "`honor_quarantine_list`" + ` to true, and
+` + "`max_events_per_second`" + ` to a positive number. A consumer of that topic declares ` + "`replays: true`" + `. Any other target that no
+contract names is inconclusive, because consumers in other repositories may read it.
+
+List the requests in ` + "`org.replay-requests`" + `. A request is reported once: for the publisher of its source topic, else for a
+consumer of that topic, else for the first service.
+
+- Clause: RPL-001, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
+- Inputs: replay requests, all contracts
+- Confidence: exact for the files`,
+}
+
+const replayPrefix = "replay."
+
+func checkRpl001(s *service.Service, v *verdict.Sheet) {
+	judged := false
+	for _, request := range hidden.Of(s.Org).Replays {
+		if replayOwner(s, request.Source) == s {
+			judged = true
+			judgeReplay(s, v.On(request.Position.File, s.MoneyMoving()), request)
+		}
+	}
+	if !judged {
+		v.NotApplicable(s.Position("spec"), "org.replay-requests lists no request for the service's topics")
+	}
+}
+
+func judgeReplay(s *service.Service, v *verdict.Sheet, r rfcinput.ReplayRequest) {
+	if r.Err != nil {
+		v.Broken(r.Position, "%s cannot be read", r.Position.File)
+		return
+	}
+	var problems []string
+	at, target := r.Position, r.Target.Value
+	if r.Target.Set {
+		at = r.Target.Position
+	}
+	if target == "" {
+		problems = append(problems, "target_topic is missing")
+	} else if target == r.Source || slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return usesLive(other, target) }) {
+		problems = append(problems, fmt.Sprintf("target_topic %s is a live topic, want a new topic %sNAME", target, replayPrefix))
+	}
+	if !r.HonorsQuarantine.Value {
+		problems = append(problems, "honor_quarantine_list is not true")
+	}
+	if r.Rate.Value <= 0 {
+		problems = append(problems, "max_events_per_second is not a positive number")
+	}
+	switch {
+	case len(problems) > 0:
+		v.Fail(at, "unsafe replay of %s: %s", r.Source, strings.Join(problems, "; "))
+	case !strings.HasPrefix(target, replayPrefix):
+		v.Inconclusive(at, "consumers in other repositories may read %s; use a topic %sNAME", target, replayPrefix)
+	default:
+		rfcinput.Read.Set(v.Pass(at, "the replay goes to %s at %d events a second and honors the quarantine list", target, r.Rate.Value))
+	}
+}
+
+// usesLive reports whether a service publishes to a topic, or reads it other than as a replay.
+func usesLive(s *service.Service, topic string) bool {
+	return publishesTo(s, topic) || slices.ContainsFunc(s.Spec.Consumes, func(c service.Subscription) bool {
+		return c.Topic == topic && (!c.Replays || !strings.HasPrefix(topic, replayPrefix))
+	})
+}
+
+func publishesTo(s *service.Service, topic string) bool {
+	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Topic == topic })
+}
+
+// replayOwner returns the service that a replay of a topic is reported for.
+func replayOwner(s *service.Service, source string) *service.Service {
+	for _, uses := range []func(*service.Service, string) bool{publishesTo, usesLive} {
+		if i := slices.IndexFunc(s.Org.Fleet, func(other *service.Service) bool { return uses(other, source) }); i >= 0 {
+			return s.Org.Fleet[i]
+		}
+	}
+	if len(s.Org.Fleet) == 0 {
+		return s
+	}
+	return s.Org.Fleet[0]
+}
