@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/policy"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // Version is the version of the JSON shape. It rises when a field changes its

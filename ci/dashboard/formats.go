@@ -4,8 +4,8 @@ import (
 	_ "embed" // the JSON Schema
 	"io"
 
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/output"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // A Writer prints a dashboard in one format.

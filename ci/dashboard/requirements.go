@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // card returns the service's scorecard. A report without one can show that a

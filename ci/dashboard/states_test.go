@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 func took(days int) *int { return &days }

@@ -15,9 +15,9 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // card assesses a service by the seven requirements.

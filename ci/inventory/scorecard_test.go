@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 func TestScorecard(t *testing.T) {

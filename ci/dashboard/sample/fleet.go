@@ -8,9 +8,9 @@ import (
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/scorecard"
 )
 
 // Fleet makes up a dashboard of some services, each in a repository of its own.
