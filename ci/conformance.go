@@ -57,6 +57,9 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err := r.limitRollout(ctx, s, result); err != nil {
 		return nil, err
 	}
+	if err := noteUncheckedKeys(s.files, result.Services); err != nil {
+		return nil, err
+	}
 	r.sawServices(result)
 	return result.Findings(), nil
 }
@@ -180,7 +183,9 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		o.Source, o.Field = registry, fields(cfg.Semantics.Evctl())
 		hidden.Of(&o).Validate = sampleValidator(ctx, cfg, registry, fsys)
 	}
-	result, err = contracts.Check(ctx, fsys, o)
+	if result, err = contracts.Check(ctx, fsys, o); err == nil {
+		err = noteUncheckedKeys(fsys, result.Services)
+	}
 	for i := range result.Services {
 		for j := range result.Services[i].Verdicts {
 			v := &result.Services[i].Verdicts[j]

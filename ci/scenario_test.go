@@ -115,7 +115,7 @@ func outcome(t *testing.T, r *repo, command string, commits map[string]string) s
 	var options []func(*Options)
 	for flag := range strings.FieldsSeq(command) {
 		if name, ok := strings.CutPrefix(flag, "--only="); ok {
-			flags[flag] = only(name)
+			flags[flag] = only(strings.Split(name, ",")...)
 		}
 		options = append(options, flags[flag])
 	}

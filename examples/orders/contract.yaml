@@ -7,7 +7,7 @@ spec:
     orders-db: {engine: postgres, version: "16", migrations: db}
   openapi: openapi.yaml
   idempotency:
-    key: {format: uuidv7, maxClockSkew: 5m}
+    key: {format: uuidv7}
     ttl: 72h
     expiredStatus: 422
     record: {store: orders-db, table: idempotency_keys, retention: 4d}

@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	//go:embed testdata/key-not-checked.txtar
+	exampleKeyNotChecked string
 	//go:embed testdata/weakened.txtar
 	exampleWeakened string
 )
@@ -16,6 +18,7 @@ var (
 // All returns the rules of the family contract/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(KeyNotChecked, exampleKeyNotChecked),
 		with(Weakened, exampleWeakened),
 	}
 }
