@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -22,8 +23,8 @@ twice.
 Keep inbox records for at least the topic's ` + "`retention.ms`" + `; less is an error. To avoid a warning, add one day or
 ` + "`segment.ms`" + `, whichever is longer, because a record stays readable until its segment is deleted. A state guard, or a
 high-water mark with ` + "`pruned: never`" + `, does not expire and needs no retention. For a queue that is not in the topics
-file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The rule relies on the contract and does not read
-migrations.
+file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The window must also cover replayWindow.
+It is read from the statement that prunes the inbox if the Go code has one.
 
 - Clause: CON-003, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
 - Inputs: contract, topics file
@@ -38,7 +39,7 @@ func checkCon003(s *service.Service, v *verdict.Sheet) {
 		v.On(c.Topic, s.MoneyMoving())
 		at := s.Position("spec", "consumes", i, "dedupe")
 		switch {
-		case !c.SideEffecting:
+		case !consumerActs(s, i):
 			v.NotApplicable(at, "the consumer has no side effects")
 		case c.Dedupe.Mode == "":
 			v.Fail(at, "consumer of %s has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard", c.Topic)
@@ -64,8 +65,16 @@ func remembers(d *service.Dedupe) bool {
 func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription) {
 	at := s.Position("spec", "consumes", i, "dedupe", "retention")
 	topic, ok := s.Org.Topics.Value[c.Topic]
+	kept := c.Dedupe.Retention
+	prune, pruned := shortestPrune(s, cmp.Or(c.Dedupe.Table, "inbox"))
+	if prune.Constant {
+		kept, at = service.Duration{Duration: prune.Interval, Set: true}, prune.Position
+	}
 	switch {
-	case c.Redelivery.Set:
+	case kept.Set && kept.Duration < c.ReplayWindow.Duration:
+		v.Fail(at, "consumer of %s keeps dedupe records for %s, but replays reach back %s", c.Topic, kept, c.ReplayWindow)
+		return
+	case c.Redelivery.Set && c.Redelivery.Duration >= topic.Retention:
 		topic = service.Topic{Retention: c.Redelivery.Duration, Position: s.Position("spec", "consumes", i, "redelivery")}
 	case s.Org.Topics.State == service.Broken:
 		v.Broken(at, "%s", s.Org.Topics.Why)
@@ -77,7 +86,6 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 		v.Inconclusive(at, "the topics file has no retention.ms for %s", c.Topic)
 		return
 	}
-	kept := c.Dedupe.Retention
 	life := service.Duration{Duration: topic.Retention}
 	full := service.Duration{Duration: plus(topic.Retention, max(topic.Segment, 24*time.Hour))}
 	switch {
@@ -85,6 +93,8 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 		v.Fail(at, "consumer of %s declares no dedupe.retention for its %s, want %s or more", c.Topic, c.Dedupe.Mode, life)
 	case kept.Duration < topic.Retention:
 		v.Fail(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s", c.Topic, kept, life).Because(topic.Position, "the topic's retention")
+	case pruned && !prune.Constant:
+		v.Inconclusive(prune.Position, "the interval after which dedupe records are deleted is not a constant")
 	case kept.Duration < full.Duration:
 		v.Warn(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s plus one open segment; want %s", c.Topic, kept, life, full).Because(topic.Position, "the topic's retention")
 	default:

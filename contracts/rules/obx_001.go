@@ -1,10 +1,6 @@
 package rules
 
 import (
-	"path"
-	"slices"
-	"strings"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
@@ -14,7 +10,7 @@ import (
 var Obx001 = evctl.Rule{
 	ID:       "rfc/obx-001",
 	Severity: evctl.Error,
-	Aliases:  []string{"OBX-001"},
+	Aliases:  []string{"OBX-001", "OBX-003"},
 	Doc: `A service writes to its database and publishes to a broker as two separate steps (a dual write).
 
 If the service crashes between the steps, either the change is stored and its event is lost, or the event is published
@@ -33,56 +29,7 @@ inconclusive.
 - Confidence: heuristic, like the code analysis`,
 }
 
-// dualWrites are the rules of the analysis that this one is a view of.
-var dualWrites = []string{"lint/dual-write", "lint/publish-in-tx"}
-
 func checkObx001(s *service.Service, v *verdict.Sheet) {
-	at := s.Position("spec", "publishes")
-	if len(s.Spec.Publishes) == 0 {
-		v.NotApplicable(at, "the service publishes no events")
-		return
-	}
-	v.On("", s.MoneyMoving())
-	folder := path.Dir(s.File)
-	found, looked := s.Reported(append([]string{"OBX-001", "rfc/obx-001"}, dualWrites...)...)
-	for _, f := range found {
-		if slices.Contains(dualWrites, f.Rule) { // others are told for every clause
-			v.Fail(f.Position, "%s", f.Message)
-		}
-	}
-	switch {
-	case len(found) > 0:
-		return
-	case looked && (s.Org.Lint == nil || !covers(s.Org.Lint.Folders, folder)):
-		v.Pass(at, "the analyzer in spec.evidence found no dual write")
-		return
-	case s.Org.Lint == nil:
-		v.Inconclusive(at, "no Go code was analysed in this run")
-		return
-	case !covers(s.Org.Lint.Folders, folder):
-		v.Inconclusive(at, "no Go code under %s was analysed", folder)
-		return
-	}
-	for _, f := range s.Org.Lint.Findings {
-		if within(f.Position.File, folder) && (f.Rule == dualWrites[0] || f.Rule == dualWrites[1]) {
-			v.Fail(f.Position, "%s", f.Message).View(f.Rule)
-			return
-		}
-	}
-	v.Pass(at, "the analysis of Go code found no dual write")
-}
-
-// covers reports whether one of the folders holds what was analysed for folder.
-func covers(analysed []string, folder string) bool {
-	for _, one := range analysed {
-		if within(one, folder) || within(folder, one) {
-			return true
-		}
-	}
-	return false
-}
-
-// within reports whether a file or folder is a folder, or lies below it.
-func within(file, folder string) bool {
-	return folder == "." || file == folder || strings.HasPrefix(file, folder+"/")
+	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true,
+		rules: []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
 }

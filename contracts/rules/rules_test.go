@@ -15,6 +15,8 @@ import (
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/ruletest"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
@@ -30,8 +32,10 @@ type run struct {
 	Retired    map[string]int    `yaml:"retired"`    // the first versions that are, by event type; there are three
 	Fields     []string          `yaml:"fields"`     // of every version
 	Whole      bool              `yaml:"whole"`
-	Lint       []string          `yaml:"lint"`  // files with a dual write; clean: none
-	Loops      map[string]int    `yaml:"loops"` // attempts of a retry loop, by the HTTP method that it repeats
+	Lint       []string          `yaml:"lint"`     // files with a dual write; clean: none
+	Loops      map[string]int    `yaml:"loops"`    // attempts of a retry loop, by the HTTP method that it repeats
+	Prunes     map[string]int    `yaml:"prunes"`   // hours by table; 0: not a constant
+	Warnings   []string          `yaml:"warnings"` // lint rules that report shop.go
 	Judged     []string          `yaml:"judged"`
 }
 
@@ -107,11 +111,18 @@ func (r run) options(t *testing.T, files map[string][]byte) contracts.Options {
 		}
 	}
 	if r.Lint != nil {
-		o.Lint = &service.Lint{Folders: []string{"."}}
+		o.Lint = &service.Lint{Folders: []string{".", "shop"}}
+	}
+	for table, hours := range r.Prunes {
+		code := &hidden.Of(&o).Code
+		code.Prunes = append(code.Prunes, codefacts.Prune{Position: evctl.Position{File: "prune.go", Line: 3, Column: 2}, Table: table, Interval: time.Duration(hours) * time.Hour, Constant: hours > 0})
+	}
+	for _, rule := range r.Warnings {
+		o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: rule, Severity: evctl.Warning, Message: "a finding of " + rule, Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}})
 	}
 	for _, file := range r.Lint {
 		if file != "clean" {
-			o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: "lint/dual-write", Message: "the commit and the broker are two writes",
+			o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: "lint/dual-write", Severity: evctl.Error, Message: "the commit and the broker are two writes",
 				Position: evctl.Position{File: file, Line: 7, Column: 2}})
 		}
 	}

@@ -9,8 +9,14 @@ import (
 )
 
 var (
+	//go:embed testdata/con-002.txtar
+	examplecon002 string
 	//go:embed testdata/con-003.txtar
 	exampleCon003 string
+	//go:embed testdata/drv-001.txtar
+	exampledrv001 string
+	//go:embed testdata/drv-005.txtar
+	exampledrv005 string
 	//go:embed testdata/env-002.txtar
 	exampleEnv002 string
 	//go:embed testdata/exc-001.txtar
@@ -29,22 +35,44 @@ var (
 	exampleKey005 string
 	//go:embed testdata/key-006.txtar
 	exampleKey006 string
+	//go:embed testdata/key-011.txtar
+	examplekey011 string
 	//go:embed testdata/key-013.txtar
 	exampleKey013 string
+	//go:embed testdata/lck-001.txtar
+	examplelck001 string
+	//go:embed testdata/mrg-001.txtar
+	examplemrg001 string
 	//go:embed testdata/obs-001.txtar
 	exampleObs001 string
 	//go:embed testdata/obs-002.txtar
 	exampleObs002 string
 	//go:embed testdata/obx-001.txtar
 	exampleObx001 string
+	//go:embed testdata/rec-005.txtar
+	examplerec005 string
+	//go:embed testdata/rec-013.txtar
+	examplerec013 string
 	//go:embed testdata/reg-001.txtar
 	exampleReg001 string
+	//go:embed testdata/reg-003.txtar
+	examplereg003 string
+	//go:embed testdata/rly-001.txtar
+	examplerly001 string
+	//go:embed testdata/rly-002.txtar
+	examplerly002 string
+	//go:embed testdata/rly-003.txtar
+	examplerly003 string
 	//go:embed testdata/rly-006.txtar
 	examplerly006 string
 	//go:embed testdata/rpl-001.txtar
 	examplerpl001 string
 	//go:embed testdata/rty-001.txtar
 	exampleRty001 string
+	//go:embed testdata/rty-007.txtar
+	examplerty007 string
+	//go:embed testdata/rty-008.txtar
+	examplerty008 string
 	//go:embed testdata/top-001.txtar
 	exampletop001 string
 )
@@ -52,7 +80,10 @@ var (
 // All returns the rules of the family rfc/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(con002, examplecon002),
 		with(Con003, exampleCon003),
+		with(drv001, exampledrv001),
+		with(drv005, exampledrv005),
 		with(Env002, exampleEnv002),
 		with(Exc001, exampleExc001),
 		with(Exc002, exampleExc002),
@@ -62,14 +93,25 @@ func All() []evctl.Rule {
 		with(Key004, exampleKey004),
 		with(Key005, exampleKey005),
 		with(Key006, exampleKey006),
+		with(key011, examplekey011),
 		with(Key013, exampleKey013),
+		with(lck001, examplelck001),
+		with(mrg001, examplemrg001),
 		with(Obs001, exampleObs001),
 		with(Obs002, exampleObs002),
 		with(Obx001, exampleObx001),
+		with(rec005, examplerec005),
+		with(rec013, examplerec013),
 		with(Reg001, exampleReg001),
+		with(reg003, examplereg003),
+		with(rly001, examplerly001),
+		with(rly002, examplerly002),
+		with(rly003, examplerly003),
 		with(rly006, examplerly006),
 		with(rpl001, examplerpl001),
 		with(Rty001, exampleRty001),
+		with(rty007, examplerty007),
+		with(rty008, examplerty008),
 		with(top001, exampletop001),
 	}
 }
@@ -77,7 +119,10 @@ func All() []evctl.Rule {
 // Checks returns what judges each rule of All, in the same order.
 func Checks() []Check {
 	return []Check{
+		checkCon002,
 		checkCon003,
+		checkDrv001,
+		checkDrv005,
 		checkEnv002,
 		checkExc001,
 		checkExc002,
@@ -87,14 +132,25 @@ func Checks() []Check {
 		checkKey004,
 		checkKey005,
 		checkKey006,
+		checkKey011,
 		checkKey013,
+		checkLck001,
+		checkMrg001,
 		checkObs001,
 		checkObs002,
 		checkObx001,
+		checkRec005,
+		checkRec013,
 		checkReg001,
+		checkReg003,
+		checkRly001,
+		checkRly002,
+		checkRly003,
 		checkRly006,
 		checkRpl001,
 		checkRty001,
+		checkRty007,
+		checkRty008,
 		checkTop001,
 	}
 }

@@ -20,8 +20,8 @@ spec:
       calls:
         - {to: acquirer, sideEffect: true, derivedKey: "{root}:charge", maxKeyLength: 64, keyRetention: 31d, timeout: 5s}
   clients:
-    - {name: web-shop, role: key_holder, retryHorizon: 1h, keyPersistence: db, maxAttempts: 3}
-    - {name: mobile-app, role: key_holder, retryHorizon: 71h, keyPersistence: disk, maxAttempts: 3}
+    - {name: web-shop, role: key_holder, retryHorizon: 1h, keyPersistence: db, maxAttempts: 3, retryBudget: 0.1}
+    - {name: mobile-app, role: key_holder, retryHorizon: 71h, keyPersistence: disk, maxAttempts: 3, retryBudget: 0.1}
   retries:
     istio: [mesh/istio.yaml]
     envoy: [mesh/envoy.yaml]

@@ -1,0 +1,81 @@
+package contracts
+
+import (
+	"io/fs"
+	"path"
+
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+// assignCode gives each service lint's results for its code, in linear time.
+func assignCode(fsys fs.FS, org *service.Org, o Options) {
+	contracts := map[string]int{} // at or below each folder
+	for _, s := range org.Fleet {
+		upwards(path.Dir(s.File), func(dir string) { contracts[dir]++ })
+	}
+	var lint service.Lint
+	if org.Lint != nil {
+		lint = *org.Lint
+	}
+	if o.Exceptions != nil {
+		lint.Findings = o.Exceptions.Apply(lint.Findings, o.Waivers)[:len(lint.Findings)]
+	}
+	index := map[string]*rfcinput.Code{}
+	for _, s := range org.Fleet {
+		folder := codeFolder(fsys, path.Dir(s.File), contracts)
+		hidden.Of(s).Code.Folder, index[folder] = folder, &rfcinput.Code{Folder: folder}
+	}
+	add := func(dir string, update func(*rfcinput.Code)) {
+		upwards(dir, func(dir string) {
+			if code := index[dir]; code != nil {
+				update(code)
+			}
+		})
+	}
+	for _, dir := range lint.Folders {
+		add(dir, func(c *rfcinput.Code) { c.Analysed = true })
+	}
+	for _, f := range lint.Findings {
+		add(path.Dir(f.Position.File), func(c *rfcinput.Code) { c.Findings = append(c.Findings, f) })
+	}
+	for _, p := range hidden.Of(org).Code.Prunes {
+		add(path.Dir(p.Position.File), func(c *rfcinput.Code) { c.Prunes = append(c.Prunes, p) })
+	}
+	for _, s := range org.Fleet {
+		code := &hidden.Of(s).Code
+		*code = *index[code.Folder]
+		// A change to one of these files can change a verdict.
+		for _, f := range code.Findings {
+			s.Files = append(s.Files, f.Position.File)
+		}
+		for _, p := range code.Prunes {
+			s.Files = append(s.Files, p.Position.File)
+		}
+	}
+}
+
+// codeFolder returns the Go module of a contract's folder or, if contracts share the module,
+// the largest folder that holds no other contract. Outside a module it returns the folder.
+func codeFolder(fsys fs.FS, folder string, contracts map[string]int) string {
+	widest := folder
+	for dir := folder; ; dir = path.Dir(dir) {
+		if contracts[dir] == 1 {
+			widest = dir
+		}
+		if _, err := fs.Stat(fsys, path.Join(dir, "go.mod")); err == nil {
+			return widest
+		}
+		if dir == path.Dir(dir) {
+			return folder
+		}
+	}
+}
+
+// upwards visits a folder and its parents.
+func upwards(dir string, visit func(string)) {
+	for visit(dir); dir != path.Dir(dir); visit(dir) {
+		dir = path.Dir(dir)
+	}
+}

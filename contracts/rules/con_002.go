@@ -1,0 +1,44 @@
+package rules
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+var con002 = evctl.Rule{
+	ID:       "rfc/con-002",
+	Severity: evctl.Error,
+	Aliases:  []string{"CON-002", "CON-001", "CON-007", "CON-010"},
+	Doc: `A consumer with side effects does not deduplicate in the transaction of its effect, or commits its offset first.
+
+A redelivery then repeats the effect, or a crash loses it. Insert the event id into an inbox in the same transaction,
+and commit the offset afterwards. A consumer has effects unless it declares sideEffecting: false.
+
+- Clause: CON-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
+- Inputs: contract, Go code, SARIF
+- Confidence: heuristic, like the code analysis`,
+}
+
+func checkCon002(s *service.Service, v *verdict.Sheet) {
+	applies := false
+	for i, c := range s.Spec.Consumes {
+		if !consumerActs(s, i) {
+			continue
+		}
+		applies = true
+		v.On(c.Topic, s.MoneyMoving())
+		at := s.Position("spec", "consumes", i, "dedupe")
+		switch why := storeApart(s, c.Dedupe.Store, c.Effects); {
+		case c.Commit == "before_tx":
+			v.Fail(s.Position("spec", "consumes", i, "commit"), "consumer of %s commits its offset before its effect; want after_tx", c.Topic)
+		case why != "":
+			v.Fail(at, "dedupe store %s of the consumer of %s %s", c.Dedupe.Store, c.Topic, why)
+		case c.Dedupe.Mode == "":
+			v.Fail(at, "consumer of %s declares no dedupe", c.Topic).View("rfc/con-003")
+		}
+	}
+	codeView{clause: "CON-002", defect: "consumer that repeats or loses an effect", applies: applies,
+		only:  func(f evctl.Finding) bool { return f.Rule != "lint/redis-only-idempotency-store" || cacheInConsumer(f) },
+		rules: []string{"lint/consumer-without-dedup", "lint/dedup-not-atomic", "lint/commit-before-effect", "lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "consumes"))
+}

@@ -1,0 +1,44 @@
+package rules
+
+import (
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+var drv005 = evctl.Rule{
+	ID:       "rfc/drv-005",
+	Severity: evctl.Error,
+	Aliases:  []string{"DRV-005", "DRV-004", "DRV-006"},
+	Doc: `A callee forgets a key while a retry can still come, or does not accept its length.
+
+The retry then acts twice. Shorten the TTL or the key, or name a lookup that finds the first result.
+
+- Clause: DRV-005, INFERRED ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#calls-to-other-systems))
+- Inputs: contract
+- Confidence: exact for what is declared`,
+}
+
+func checkDrv005(s *service.Service, v *verdict.Sheet) {
+	if effectCalls(s, v, func(c service.Call, at evctl.Position, horizon service.Duration) {
+		length := len(strings.ReplaceAll(c.DerivedKey, "{root}", strings.Repeat("0", 36))) // a UUID
+		switch {
+		case c.MaxKeyLength > 0 && length > c.MaxKeyLength:
+			v.Fail(at, "key %s has %d characters with a UUID as root, but %s accepts %d", c.DerivedKey, length, c.To, c.MaxKeyLength)
+		case c.Lookup != "":
+			v.Pass(at, "the call to %s has a lookup", c.To)
+		case c.Idempotency == "none":
+			v.Fail(at, "%s takes no key, and the call names no lookup", c.To)
+		case !c.KeyRetention.Set || !horizon.Set:
+			v.NotConfigured(at, "the keyRetention of %s or the retry horizon is not declared", c.To)
+		case c.KeyRetention.Duration < horizon.Duration:
+			v.Fail(at, "%s keeps keys for %s, but a retry can come for %s; name a lookup", c.To, c.KeyRetention, horizon)
+		default:
+			v.Pass(at, "%s keeps keys for %s, and retries end after %s", c.To, c.KeyRetention, horizon)
+		}
+	}) == 0 {
+		v.On("", false).NotApplicable(s.Position("spec", "operations"), "the contract declares no call with a side effect")
+	}
+}

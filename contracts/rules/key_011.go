@@ -1,0 +1,46 @@
+package rules
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+var key011 = evctl.Rule{
+	ID:       "rfc/key-011",
+	Severity: evctl.Error,
+	Aliases:  []string{"KEY-011"},
+	Doc: `The fingerprint check is disabled for a client without an active exception.
+
+That client can reuse a key for another request and get the wrong response. Enable the check, or name an approved exception.
+
+- Clause: KEY-011, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
+- Inputs: contract
+- Confidence: exact for what is declared`,
+}
+
+func checkKey011(s *service.Service, v *verdict.Sheet) {
+	check := func(gaps []service.FingerprintGap, at evctl.Position) {
+		for _, gap := range gaps {
+			v.On(gap.Client, s.MoneyMoving())
+			row, ok := s.Org.Exception(gap.Exception)
+			_, void := s.Org.AboutException(gap.Exception, "exception/self-approved", "exception/unapproved-approver", "exception/too-long", "exception/stretched", "exception/same-change")
+			if ok && row.State == "approved" && !void {
+				v.Pass(at, "exception %s covers client %s", row.ID, gap.Client)
+			} else {
+				v.Fail(at, "the fingerprint check is disabled for client %s without an approved, unexpired exception", gap.Client)
+			}
+		}
+	}
+	at := s.Position("spec", "idempotency", "fingerprint", "disabledFor")
+	check(s.Spec.Idempotency.Fingerprint.DisabledFor, at)
+	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
+		check(s.Spec.Operations[id].Idempotency.Fingerprint.DisabledFor, s.Position("spec", "operations", id, "idempotency", "fingerprint"))
+	}
+	if len(v.Verdicts) == 0 {
+		v.NotApplicable(at, "the fingerprint check is disabled for no client")
+	}
+}

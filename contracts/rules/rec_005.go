@@ -1,0 +1,47 @@
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+var rec005 = evctl.Rule{
+	ID:       "rfc/rec-005",
+	Severity: evctl.Error,
+	Aliases:  []string{"REC-005", "REC-006", "REC-007", "EXC-004"},
+	Doc: `Idempotency records are kept in a cache, or in another store than the effect.
+
+A crash or failover separates the record from the effect, and a retry repeats the effect. Write both in one transaction.
+Only best-effort operations that move no money may use a separate store.
+
+- Clause: REC-005, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
+- Inputs: contract, Go code, SARIF
+- Confidence: heuristic, like the code analysis`,
+}
+
+func checkRec005(s *service.Service, v *verdict.Sheet) {
+	durable := len(s.Spec.Operations) == 0
+	record := s.Spec.Idempotency.Record.Store
+	if why := storeApart(s, record, nil); durable && why != "" {
+		v.Fail(s.Position("spec", "idempotency", "record", "store"), "record store %s %s; keep records in the database of the effect", record, why)
+	}
+	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
+		o := s.Spec.Operations[id]
+		if o.Tier == "best_effort" && !o.MoneyMoving {
+			continue
+		}
+		durable = true
+		store := cmp.Or(o.Idempotency.Record.Store, record)
+		if why := storeApart(s, store, o.Effects); why != "" && o.Idempotency.Mode != "none" {
+			v.On(id, o.MoneyMoving).Fail(s.Position("spec", "operations", id), "record store %s of %s %s; commit the record with the effect", store, id, why)
+		}
+	}
+	codeView{clause: "REC-005", defect: "idempotency keys kept only in a cache", applies: durable && takesRequests(s),
+		only:  func(f evctl.Finding) bool { return durable && !cacheInConsumer(f) },
+		rules: []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
+}

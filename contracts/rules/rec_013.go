@@ -1,0 +1,81 @@
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+var rec013 = evctl.Rule{
+	ID:       "rfc/rec-013",
+	Severity: evctl.Error,
+	Aliases:  []string{"REC-013", "KEY-012"},
+	Doc: `Idempotency records are deleted before their TTL ends, or OpenAPI publishes another TTL than the contract.
+
+A retry within the promised time then acts again. Make the statement that prunes records keep them for at least the TTL,
+and publish that TTL as x-idempotency.ttl. An interval that is not a constant is inconclusive.
+
+- Clause: REC-013, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
+- Inputs: contract, OpenAPI, Go code
+- Confidence: exact for what is declared`,
+}
+
+func checkRec013(s *service.Service, v *verdict.Sheet) {
+	for _, e := range s.Endpoints() {
+		if ttl := e.Idempotency.TTL; ttl.Set && e.TTL.Value != "" {
+			if published, ok := publishedTTL(e.TTL.Value); !ok {
+				v.On(e.Name(), e.Declared.MoneyMoving).Inconclusive(e.TTL.Position, "TTL %q is not a duration such as PT72H or P3D", e.TTL.Value)
+			} else if published != ttl.Duration {
+				v.On(e.Name(), e.Declared.MoneyMoving).Fail(e.TTL.Position, "%s publishes a TTL of %s, but the contract declares %s", e.Name(), e.TTL.Value, ttl)
+			}
+		}
+	}
+	ttl, record := s.Spec.Idempotency.TTL, s.Spec.Idempotency.Record
+	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
+		if own := s.Spec.Operations[id].Idempotency; own.TTL.Duration > ttl.Duration && own.Record.Table == "" {
+			ttl = own.TTL
+		}
+	}
+	v.On("", s.MoneyMoving())
+	at := s.Position("spec", "idempotency", "record", "retention")
+	prune, found := shortestPrune(s, cmp.Or(record.Table, "idempotency_keys"))
+	kept := service.Duration{Duration: prune.Interval}
+	switch {
+	case !ttl.Set && !takesRequests(s):
+		v.NotApplicable(at, "the service has no mutating operations")
+	case !ttl.Set:
+		v.NotConfigured(at, "the contract declares no idempotency.ttl")
+	case record.Retention.Set && record.Retention.Duration < ttl.Duration:
+		v.Fail(at, "records are kept for %s, but the TTL is %s", record.Retention, ttl)
+	case !found:
+		v.NotConfigured(at, "no statement that prunes the records was found in Go code")
+	case !prune.Constant:
+		v.Inconclusive(prune.Position, "the interval after which records are deleted is not a constant")
+	case kept.Duration < ttl.Duration:
+		v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
+	default:
+		rfcinput.Read.Set(v.Pass(prune.Position, "records are deleted after %s, and the TTL is %s", kept, ttl))
+	}
+}
+
+// publishedTTL reads an ISO 8601 duration of days or less, or one as a contract writes it.
+func publishedTTL(text string) (time.Duration, bool) {
+	text = strings.ToLower(text)
+	if rest, iso := strings.CutPrefix(text, "p"); iso {
+		days, clock, _ := strings.Cut(rest, "t")
+		if days != "" && !strings.HasSuffix(days, "d") {
+			return 0, false
+		}
+		text = days + clock
+	}
+	var d service.Duration
+	err := d.UnmarshalText([]byte(text))
+	return d.Duration, err == nil
+}

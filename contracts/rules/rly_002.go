@@ -1,0 +1,25 @@
+package rules
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+var rly002 = evctl.Rule{
+	ID:       "rfc/rly-002",
+	Severity: evctl.Error,
+	Aliases:  []string{"RLY-002", "OBX-011", "RLY-004"},
+	Doc: `A relay marks rows that the broker has not acknowledged, or nothing removes rows from the outbox.
+
+The first loses events, and the second fills the disk. Delete rows after the broker acknowledges them.
+
+- Clause: RLY-002, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
+- Inputs: contract, Go code, SARIF
+- Confidence: heuristic, like the code analysis`,
+}
+
+func checkRly002(s *service.Service, v *verdict.Sheet) {
+	codeView{clause: "RLY-002", defect: "unsent or undeleted outbox rows", applies: hasRelay(s),
+		rules: []string{"lint/relay-marks-unsent", "lint/outbox-never-emptied"}}.judge(s, v, s.Position("spec", "publishes"))
+}

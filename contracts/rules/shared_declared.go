@@ -1,0 +1,68 @@
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+// consumerActs reports whether a consumer has effects: it does unless it says otherwise and names none.
+func consumerActs(s *service.Service, i int) bool {
+	c := s.Spec.Consumes[i]
+	// The position of an absent key is that of its parent, whatever the key.
+	stated := s.Position("spec", "consumes", i, "sideEffecting") != s.Position("spec", "consumes", i, "")
+	return c.SideEffecting || !stated || len(c.Effects) > 0 || slices.ContainsFunc(c.Calls, callActs)
+}
+
+func callActs(c service.Call) bool { return c.SideEffect || c.DerivedKey != "" }
+
+// effectCalls visits the declared calls that have an effect and returns their number.
+// horizon is how long a call may be repeated.
+func effectCalls(s *service.Service, v *verdict.Sheet, visit func(c service.Call, at evctl.Position, horizon service.Duration)) (n int) {
+	each := func(calls []service.Call, horizon service.Duration, list string, key any) {
+		for i, c := range calls {
+			if callActs(c) {
+				n++
+				visit(c, s.Position("spec", list, key, "calls", i), horizon)
+			}
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
+		o := s.Spec.Operations[id]
+		v.On(id, o.MoneyMoving)
+		each(o.Calls, cmp.Or(o.Idempotency.TTL, s.Spec.Idempotency.TTL), "operations", id)
+	}
+	for i, c := range s.Spec.Consumes {
+		v.On(c.Topic, s.MoneyMoving())
+		retention := s.Org.Topics.Value[c.Topic].Retention
+		each(c.Calls, cmp.Or(c.Redelivery, service.Duration{Duration: retention, Set: retention > 0}), "consumes", i)
+	}
+	return n
+}
+
+// storeApart says why a store cannot commit together with the effects; empty if it can.
+func storeApart(s *service.Service, store string, effects []string) string {
+	engine := strings.ToLower(s.Spec.Stores[store].Engine)
+	if slices.Contains([]string{"redis", "valkey", "memcached", "elasticache", "memory"}, engine) {
+		return "is a cache (" + engine + ")"
+	}
+	if store != "" && len(effects) > 0 && !slices.Contains(effects, store) {
+		return "is not the store of the effect (" + strings.Join(effects, ", ") + ")"
+	}
+	return ""
+}
+
+// takesRequests reports whether the service has an operation that changes something.
+func takesRequests(s *service.Service) bool {
+	return len(s.Spec.Operations) > 0 || len(s.Endpoints()) > 0
+}
+
+// hasRelay reports whether the service publishes other than by change data capture.
+func hasRelay(s *service.Service) bool {
+	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Via != "cdc" })
+}

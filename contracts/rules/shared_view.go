@@ -1,0 +1,80 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+// A codeView judges a clause by the findings of lint rules in a service's code.
+type codeView struct {
+	clause, defect string
+	rules          []string
+	applies        bool                     // the contract declares what the clause is about
+	required       bool                     // without an analysis the verdict is inconclusive, and so a finding
+	only           func(evctl.Finding) bool // nil keeps every finding of the rules
+}
+
+// judge adds a failure for each finding or, if the sheet has no failure, says what was analysed.
+func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position) {
+	v.On("", s.MoneyMoving())
+	code := hidden.Of(s).Code
+	found, looked := s.Reported(append([]string{w.clause, "rfc/" + strings.ToLower(w.clause)}, w.rules...)...)
+	for _, f := range found {
+		if slices.Contains(w.rules, f.Rule) { // package contracts adds the results named after the clause
+			v.Fail(f.Position, "%s", f.Message)
+		}
+	}
+	for _, f := range code.Findings {
+		if !slices.Contains(w.rules, f.Rule) || w.only != nil && !w.only(f) {
+			continue
+		}
+		one := v.On(f.Subject, s.MoneyMoving()).Fail(f.Position, "%s", f.Message)
+		if f.Exception != nil && f.Exception.Waives {
+			one.View(f.Rule).Outcome, one.Waiver = verdict.Waived, f.Exception
+		} else if f.Severity == evctl.Error || w.clause == "LCK-001" { // lint's finding is as severe
+			one.View(f.Rule)
+		}
+	}
+	v.On("", s.MoneyMoving())
+	gap := slices.IndexFunc(code.Findings, func(f evctl.Finding) bool { return f.Rule == "lint/incomplete" })
+	switch {
+	case len(found) > 0 || slices.ContainsFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Fail || x.Outcome == verdict.Waived }):
+	case !w.applies:
+		v.NotApplicable(at, "the contract declares nothing that the clause applies to")
+	case gap >= 0:
+		v.Inconclusive(code.Findings[gap].Position, "%s", code.Findings[gap].Message).View("lint/incomplete")
+	case code.Analysed:
+		rfcinput.Read.Set(v.Pass(at, "the analysis of Go code found no %s", w.defect))
+	case looked:
+		rfcinput.Read.Set(v.Pass(at, "the analyzer in spec.evidence found no %s", w.defect))
+	case !w.required:
+		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
+	case s.Org.Lint == nil:
+		v.Inconclusive(at, "no Go code was analysed in this run")
+	default:
+		v.Inconclusive(at, "no Go code under %s was analysed", code.Folder)
+	}
+}
+
+// cacheInConsumer reports whether a finding is about a consumer that deduplicates in a cache.
+func cacheInConsumer(f evctl.Finding) bool {
+	return strings.Contains(f.Message, " deduplicates messages ")
+}
+
+// shortestPrune returns the statement that keeps a table's rows for the shortest time. One whose interval is no constant comes last.
+func shortestPrune(s *service.Service, table string) (shortest codefacts.Prune, found bool) {
+	bare := func(name string) string { return strings.ToLower(name[strings.LastIndexByte(name, '.')+1:]) }
+	for _, p := range hidden.Of(s).Code.Prunes {
+		if bare(p.Table) == bare(table) && (!found || p.Constant && (!shortest.Constant || p.Interval < shortest.Interval)) {
+			shortest, found = p, true
+		}
+	}
+	return shortest, found
+}
