@@ -13,6 +13,8 @@ var (
 	examplecon002 string
 	//go:embed testdata/con-003.txtar
 	exampleCon003 string
+	//go:embed testdata/con-004.txtar
+	examplecon004 string
 	//go:embed testdata/drv-001.txtar
 	exampledrv001 string
 	//go:embed testdata/drv-005.txtar
@@ -49,6 +51,10 @@ var (
 	exampleObs002 string
 	//go:embed testdata/obx-001.txtar
 	exampleObx001 string
+	//go:embed testdata/rec-001.txtar
+	examplerec001 string
+	//go:embed testdata/rec-002.txtar
+	examplerec002 string
 	//go:embed testdata/rec-005.txtar
 	examplerec005 string
 	//go:embed testdata/rec-013.txtar
@@ -82,6 +88,7 @@ func All() []evctl.Rule {
 	return []evctl.Rule{
 		with(con002, examplecon002),
 		with(Con003, exampleCon003),
+		with(con004, examplecon004),
 		with(drv001, exampledrv001),
 		with(drv005, exampledrv005),
 		with(Env002, exampleEnv002),
@@ -100,6 +107,8 @@ func All() []evctl.Rule {
 		with(Obs001, exampleObs001),
 		with(Obs002, exampleObs002),
 		with(Obx001, exampleObx001),
+		with(rec001, examplerec001),
+		with(rec002, examplerec002),
 		with(rec005, examplerec005),
 		with(rec013, examplerec013),
 		with(Reg001, exampleReg001),
@@ -121,6 +130,7 @@ func Checks() []Check {
 	return []Check{
 		checkCon002,
 		checkCon003,
+		checkCon004,
 		checkDrv001,
 		checkDrv005,
 		checkEnv002,
@@ -139,6 +149,8 @@ func Checks() []Check {
 		checkObs001,
 		checkObs002,
 		checkObx001,
+		checkRec001,
+		checkRec002,
 		checkRec005,
 		checkRec013,
 		checkReg001,

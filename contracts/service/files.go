@@ -82,9 +82,6 @@ func (s *Service) loadEvents(file string, text []byte) {
 func (s *Service) references() []reference {
 	var out []reference
 	add := func(kind, name string, keys ...any) { out = append(out, reference{name, kind, keys}) }
-	for _, id := range slices.Sorted(maps.Keys(s.Spec.Stores)) {
-		add("file", s.Spec.Stores[id].Migrations, "spec", "stores", id, "migrations")
-	}
 	for i, name := range s.Spec.Retries.Nginx {
 		add("file", name, "spec", "retries", "nginx", i)
 	}

@@ -1,0 +1,59 @@
+package rules
+
+import (
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+var rec001 = evctl.Rule{
+	ID:       "rfc/rec-001",
+	Severity: evctl.Error,
+	Aliases:  []string{"REC-001", "REC-008"},
+	Doc: `The table of idempotency records lacks a fingerprint, or the columns that recover an unfinished operation.
+
+Without a fingerprint, a key that is reused for another request gets the response of the first. Without a lease, a
+version and a recovery point, a record stays in progress forever after a crash, and every retry is refused.
+
+Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a ` + "`status`" + `, or the contract says ` + "`shape: lifecycle`" + `, also give it
+` + "`locked_until`, `version` and `recovery_point`" + `. Map other names in ` + "`record.columns`" + `. A record that is written only in the
+transaction of its effect needs no status.
+
+- Clause: REC-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
+- Inputs: contract, migrations
+- Confidence: exact`,
+}
+
+func checkRec001(s *service.Service, v *verdict.Sheet) {
+	recordUses(s, v, func(r recordUse) {
+		if r.Mode == "natural_key" {
+			v.NotApplicable(r.at, "a natural key needs no record")
+			return
+		}
+		t := storeTable(s, v, r.at, r.Record.Store, r.Record.Table)
+		if t == nil {
+			return
+		}
+		roles := []string{"fingerprint"}
+		if r.Record.Shape == "lifecycle" || roleOf("status", r.Record.Columns).in(t) != nil {
+			roles = append(roles, "locked_until", "version", "recovery_point")
+		}
+		var missing []string
+		for _, name := range roles {
+			if role := roleOf(name, r.Record.Columns); role.in(t) == nil {
+				missing = append(missing, role.names[0])
+			}
+		}
+		switch fingerprint := roleOf("fingerprint", r.Record.Columns).in(t); {
+		case len(missing) > 0:
+			v.Fail(t.Position, "table %s lacks %s; add the columns, or map other names in record.columns", t.Name, strings.Join(missing, ", "))
+		case !fingerprint.NotNull:
+			v.Fail(fingerprint.Position, "column %s of table %s can be null, so a request can skip the comparison; make it NOT NULL", fingerprint.Name, t.Name)
+		default:
+			rfcinput.Read.Set(v.Pass(t.Position, "table %s has %s", t.Name, strings.Join(roles, ", ")))
+		}
+	})
+}

@@ -1,0 +1,56 @@
+package rules
+
+import (
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+var rec002 = evctl.Rule{
+	ID:       "rfc/rec-002",
+	Severity: evctl.Error,
+	Aliases:  []string{"REC-002", "REC-003", "KEY-016"},
+	Doc: `The table of idempotency records is not unique by exactly tenant, endpoint and key.
+
+The unique key decides which of two concurrent requests runs. Without it both run. Without the tenant or the endpoint,
+one caller gets the stored response of another. With a further column, such as the time that the table is partitioned
+by, the same key can be inserted twice.
+
+Add a primary key, unique constraint or unique index on the three columns that is neither partial nor deferrable.
+Partition by a hash of the key, or not at all. If the columns have unusual names, map ` + "`tenant`, `endpoint` and `key`" + ` in
+` + "`record.columns`" + `. With ` + "`mode: natural_key`" + `, write ` + "`column`" + ` as ` + "`table.column`" + `; that table must be unique by the column,
+together with the tenant if it has one.
+
+- Clause: REC-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
+- Inputs: contract, migrations
+- Confidence: exact`,
+}
+
+func checkRec002(s *service.Service, v *verdict.Sheet) {
+	recordUses(s, v, func(r recordUse) {
+		name, tenant := r.Record.Table, roleOf("tenant", r.Record.Columns)
+		u := uniqueness{
+			id: roleOf("key", r.Record.Columns), scope: []columnRole{tenant, roleOf("endpoint", r.Record.Columns)},
+			want: "exactly tenant, endpoint and key (record.columns maps other names)",
+		}
+		if r.Mode == "natural_key" {
+			dot := strings.LastIndex(r.Column, ".")
+			if dot >= 0 {
+				name = r.Column[:dot]
+			}
+			column := r.Column[dot+1:]
+			u = uniqueness{id: columnRole{"key", []string{column}}, want: "exactly " + column + " and the tenant, if the table has one"}
+		}
+		t := storeTable(s, v, r.at, r.Record.Store, name)
+		if t == nil {
+			return
+		}
+		if c := tenant.in(t); r.Mode == "natural_key" && c != nil && !u.id.matches(c.Name) {
+			u.scope = []columnRole{tenant}
+		}
+		rfcinput.Read.Set(u.judge(v, t))
+	})
+}

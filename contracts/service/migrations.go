@@ -1,0 +1,49 @@
+package service
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/migrations"
+)
+
+// loadMigrations lists the migrations of each store. They are parsed when a rule first
+// asks for the schema, which also adds the faults of their files.
+func (s *Service) loadMigrations() error {
+	schemas := map[string]func() *migrations.Schema{}
+	hidden.Of(s).Schemas = schemas
+	for _, id := range slices.Sorted(maps.Keys(s.Spec.Stores)) {
+		folder := s.Spec.Stores[id].Migrations
+		if folder == "" || !s.exists(folder, "spec", "stores", id, "migrations") {
+			continue
+		}
+		files, err := migrations.List(s.fsys, s.resolve(folder))
+		if err != nil {
+			return fmt.Errorf("read %s: %w", folder, err)
+		}
+		s.Files = append(s.Files, files...)
+		if base := s.baseFiles(); base != nil { // deleting a migration changes the service too
+			before, _ := migrations.List(base, s.resolve(folder))
+			s.Files = append(s.Files, before...)
+		}
+		schemas[id] = sync.OnceValue(func() *migrations.Schema {
+			schema := migrations.Apply(s.fsys, files, hidden.Of(s.Org).Cache)
+			for _, e := range schema.Errors {
+				s.fault(Unreadable, e.Position.File, e.Position, "%s", e.Message)
+			}
+			return schema
+		})
+	}
+	return nil
+}
+
+func (s *Service) baseFiles() fs.FS {
+	if s.Org == nil {
+		return nil
+	}
+	return hidden.Of(s.Org).Base
+}
