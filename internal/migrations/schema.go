@@ -61,6 +61,8 @@ type Key struct {
 	Deferrable bool
 	Partial    bool // it has a predicate other than "a column of the key is not null"
 	Position   evctl.Position
+
+	label string // the columns as first named; the names of copies ignore later renames
 }
 
 // A Publication is a publication for logical replication.

@@ -57,7 +57,7 @@ func (a *applier) copyTable(t *Table, relation node, withKeys bool) *Table {
 	}
 	for _, k := range from.Keys {
 		if withKeys {
-			a.addKey(t, &Key{Columns: slices.Clone(k.Columns), Primary: k.Primary, Deferrable: k.Deferrable, Partial: k.Partial}, k.Name[strings.LastIndex(k.Name, "_")+1:])
+			a.addKey(t, &Key{Columns: slices.Clone(k.Columns), Primary: k.Primary, Deferrable: k.Deferrable, Partial: k.Partial, label: k.label}, k.Name[strings.LastIndex(k.Name, "_")+1:])
 		}
 	}
 	return from
@@ -131,7 +131,8 @@ func (a *applier) addKey(t *Table, k *Key, suffix string) {
 	if t.key(k.Name) != nil {
 		return
 	}
-	columns := strings.Join(k.Columns, "_")
+	k.label = cmp.Or(k.label, strings.Join(k.Columns, "_"))
+	columns := k.label
 	if k.Primary {
 		columns, suffix = "", "pkey"
 	}
