@@ -190,9 +190,10 @@ func (r *run) readers(ctx context.Context, s *sides) (*consumers.Declared, error
 			return nil, err
 		}
 		s.declared = declared
-		if len(declared.Unasked)+len(declared.Unread) > 0 {
+		if len(declared.Unasked) > 0 {
 			r.notes = append(r.notes, "not all consumers are known: "+declared.Unknown())
 		}
+		r.notes = append(r.notes, decide.UnreadContracts(declared)...)
 	}
 	return s.declared, nil
 }

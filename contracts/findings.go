@@ -15,11 +15,7 @@ func (r Result) Findings() []evctl.Finding {
 	found := slices.Clone(r.Invalid)
 	for _, s := range r.Services {
 		found = append(found, s.Faults...)
-		for _, v := range s.Verdicts {
-			if f, ok := v.Finding(); ok {
-				found = append(found, f)
-			}
-		}
+		found = append(found, verdictFindings(s.Verdicts)...)
 	}
 	evctl.SortFindings(found)
 	return slices.CompactFunc(found, func(a, b evctl.Finding) bool { // one file of two services

@@ -59,7 +59,7 @@ func TestProposeQuotes(t *testing.T) {
 			t.Errorf("%s: proposes\n%s", test.document, proposal)
 		}
 	}
-	if _, err := contracts.Propose("a", "b", "openapi.yaml", []byte("swagger: '2.0'")); err == nil || !strings.HasPrefix(err.Error(), "openapi.yaml:1:1: ") {
+	if _, err := contracts.Propose("a", "b", "openapi.yaml", []byte("asyncapi: 3.0.0")); err == nil || !strings.HasPrefix(err.Error(), "openapi.yaml:1:1: ") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -55,6 +56,7 @@ func (s *source) consumers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.notes = append(s.notes, decide.UnreadContracts(declared)...)
 	for _, c := range declared.Consumers {
 		s.out.Consumers = append(s.out.Consumers, dashboard.Consumer{Repository: s.name, Service: c.Service, Subject: c.Subject, Versions: c.Versions, Reads: c.Reads, Replays: c.Replays})
 	}

@@ -114,6 +114,9 @@ func (a *app) compat(ctx context.Context, oldName, newName string, f compatFlags
 	if err != nil {
 		return err
 	}
+	if conf != nil && decide.Subject(change) != "" {
+		a.warnUnreadContracts(ctx, conf)
+	}
 	style := a.style()
 	style.Elapsed, style.Rules = time.Since(start), ci.Rules()
 	a.locate(&style, conf, false)

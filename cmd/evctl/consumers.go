@@ -7,8 +7,11 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/formats"
+	"github.com/evctl/evctl/internal/escape"
 )
 
 func newConsumers(a *app) *cobra.Command {
@@ -55,6 +58,7 @@ func (a *app) consumers(ctx context.Context, subject, file string, values []stri
 	if err != nil {
 		return err
 	}
+	a.warnUnreadContracts(ctx, conf)
 	table, err := ci.ReadersOf(ctx, conf, a.workDir(), subject, file)
 	if err != nil {
 		return err
@@ -70,6 +74,16 @@ func (a *app) consumers(ctx context.Context, subject, file string, values []stri
 		return invalidOr(r)
 	}
 	return nil
+}
+
+// warnUnreadContracts names the contracts whose consumers are missing from a result.
+// Other errors are left to the command, which reads the same files.
+func (a *app) warnUnreadContracts(ctx context.Context, conf *config.Config) {
+	if declared, err := ci.Consumers(ctx, conf, true); err == nil {
+		for _, note := range decide.UnreadContracts(declared) {
+			escape.Linef(a.stderr, "evctl: %s", note)
+		}
+	}
 }
 
 // invalidOr ends a command by its findings, or by a schema that is none.

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Key002 asks for the bounds of a key's length.
@@ -19,7 +20,7 @@ var Key002 = evctl.Rule{
 Keys shorter than 16 characters can collide by accident. Keys longer than 64 may not fit the database column or a
 downstream service. If the limit is not documented, clients discover it in production.
 
-Give the parameter's schema ` + "`minLength`" + ` and ` + "`maxLength`" + `, or a pattern anchored with ` + "`^`" + ` and ` + "`$`" + ` that bounds the length.
+Give the parameter's schema ` + "`minLength`" + ` and ` + "`maxLength`" + `, ` + "`format: uuid`" + `, or a pattern anchored with ` + "`^`" + ` and ` + "`$`" + ` that bounds the length.
 With ` + "`key.format: opaque`" + `, the schema must accept every length from 16 to 64. With ` + "`uuidv7`" + `, it must accept 36
 characters, and more if the service receives derived keys (` + "`ROOT:step`" + `). The rule does not check the column that stores
 the key.
@@ -31,6 +32,7 @@ the key.
 
 func checkKey002(s *service.Service, v *verdict.Sheet) {
 	for e, key := range verdict.Keyed(v, s) {
+		at := openapi.Definition(key)
 		shortest, longest := key.Lengths()
 		got := fmt.Sprintf("%d to %d characters", shortest, longest)
 		switch longest {
@@ -41,13 +43,13 @@ func checkKey002(s *service.Service, v *verdict.Sheet) {
 		}
 		switch format := e.Idempotency.Key.Format; {
 		case shortest < 16 || longest > 64 || longest < shortest:
-			v.Fail(key.Position, "the Idempotency-Key schema accepts %s, want 16 to 64", got)
+			v.Fail(at, "the Idempotency-Key schema accepts %s, want 16 to 64", got)
 		case format == "opaque" && (shortest > 16 || longest < 64):
-			v.Fail(key.Position, "the Idempotency-Key schema accepts %s, but opaque keys need every length from 16 to 64", got)
+			v.Fail(at, "the Idempotency-Key schema accepts %s, but opaque keys need every length from 16 to 64", got)
 		case format == "uuidv7" && (shortest > 36 || longest < 36):
-			v.Fail(key.Position, "the Idempotency-Key schema accepts %s, but a UUID has 36", got)
+			v.Fail(at, "the Idempotency-Key schema accepts %s, but a UUID has 36", got)
 		default:
-			v.Pass(key.Position, "%s", got)
+			rfcinput.Read.Set(v.Pass(at, "%s", got))
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Key005 asks how long to wait.
@@ -29,9 +31,9 @@ func checkKey005(s *service.Service, v *verdict.Sheet) {
 		case !ok:
 			v.NotApplicable(e.Position, "the operation documents no 409 response; see KEY-004")
 		case response.HasHeader("Retry-After"):
-			v.Pass(response.Position, "response 409 has a Retry-After header")
+			rfcinput.Read.Set(v.Pass(response.Position, "response 409 has a Retry-After header"))
 		default:
-			v.Fail(response.Position, "response 409 has no Retry-After header")
+			v.Fail(openapi.ResponseDefinition(response), "response 409 has no Retry-After header")
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/exposition"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Obs001 asks for the four metrics.
@@ -22,10 +23,12 @@ whether idempotency works.
 Expose ` + "`idempotency.replay_total`" + `, ` + "`idempotency.fingerprint_mismatch_total`" + `, ` + "`idempotency.stuck_in_progress`" + ` and
 ` + "`ops.unknown_outcome_total`" + `. Underscores can replace the dots, the names can have a namespace prefix, and in OpenMetrics
 the ` + "`_total`" + ` suffix can appear on the samples only. A TYPE line without samples is a warning: initialize the metric to
-0. The rule reads a saved scrape from the contract's ` + "`metrics.file`" + `; evctl does not scrape the service.
+0. The rule reads a saved scrape from the contract's ` + "`metrics.file`" + `; evctl does not scrape the service. That
+file is a declaration. The pass counts as read if Go code below the contract registers all four under literal names with
+the Prometheus or OpenTelemetry client; the file is then optional.
 
 - Clause: OBS-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
-- Inputs: metrics in the Prometheus text format
+- Inputs: metrics in the Prometheus text format, Go code
 - Confidence: exact`,
 }
 
@@ -36,6 +39,15 @@ var required = []string{
 
 func checkObs001(s *service.Service, v *verdict.Sheet) {
 	at := s.Position("spec", "metrics")
+	registered := registeredMetrics(s)
+	passRegistered := func() {
+		f, _ := metric(registered, required[0])
+		rfcinput.Read.Set(v.On("", s.MoneyMoving()).Pass(f.Position, "the Go code registers all four required metrics"))
+	}
+	if registered != nil && s.Spec.Metrics.File == "" {
+		passRegistered()
+		return
+	}
 	if !verdict.Need(v, s.Metrics, at) {
 		return
 	}
@@ -55,6 +67,8 @@ func checkObs001(s *service.Service, v *verdict.Sheet) {
 		v.Fail(file, "required metric %s is missing", strings.Join(missing, ", ")).Because(at, "the contract's metrics setting")
 	case len(empty) > 0:
 		v.Warn(file, "metric %s has no sample; initialize it to 0", strings.Join(empty, ", "))
+	case registered != nil:
+		passRegistered()
 	default:
 		v.Pass(file, "all four required metrics are present")
 	}

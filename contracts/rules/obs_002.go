@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/exposition"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Obs002 asks that the metrics are what their names say.
@@ -25,27 +26,31 @@ either. With the ` + "`age_bucket`" + ` label it counts the operations that are 
 decrease, so a counter with that label is a warning.
 
 - Clause: OBS-002, INFERRED ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
-- Inputs: metrics in the Prometheus text format
+- Inputs: metrics in the Prometheus text format, Go code
 - Confidence: exact`,
 }
 
 func checkObs002(s *service.Service, v *verdict.Sheet) {
-	if !verdict.Need(v, s.Metrics, s.Position("spec", "metrics")) {
+	families, evidence := s.Metrics.Value, rfcinput.Declared
+	if s.Spec.Metrics.File == "" {
+		families, evidence = registeredMetrics(s), rfcinput.Read
+	}
+	if families == nil && !verdict.Need(v, s.Metrics, s.Position("spec", "metrics")) {
 		v.View(Obs001.ID)
 		return
 	}
 	for _, name := range required {
 		v.On(name, s.MoneyMoving())
-		f, ok := metric(s.Metrics.Value, name)
+		f, ok := metric(families, name)
 		if !ok {
 			v.NotApplicable(s.Position("spec", "metrics"), "the metric is missing; see OBS-001")
 			continue
 		}
-		typed(v, name, f)
+		typed(v, name, f, evidence)
 	}
 }
 
-func typed(v *verdict.Sheet, name string, f exposition.Family) {
+func typed(v *verdict.Sheet, name string, f exposition.Family, evidence rfcinput.Evidence) {
 	want := []string{"counter"}
 	switch name {
 	case "idempotency_stuck_in_progress":
@@ -61,6 +66,6 @@ func typed(v *verdict.Sheet, name string, f exposition.Family) {
 	case f.Type == "counter" && slices.Contains(f.Labels, "age_bucket"):
 		v.Warn(f.Position, "%s is a counter with an age_bucket label; want a gauge, because the count in a bucket can decrease", f.Name)
 	default:
-		v.Pass(f.Position, "a %s", f.Type)
+		evidence.Set(v.Pass(f.Position, "a %s", f.Type))
 	}
 }

@@ -30,7 +30,7 @@ type Spec struct {
 	Stores      map[string]Store     `yaml:"stores"`
 	OpenAPI     string               `yaml:"openapi"` // a file, or an address, which is not fetched
 	Idempotency Idempotency          `yaml:"idempotency"`
-	Operations  map[string]Operation `yaml:"operations"` // by operationId
+	Operations  map[string]Operation `yaml:"operations"` // by operationId, or "POST /path" without one
 	Clients     []Client             `yaml:"clients"`
 	Retries     Retries              `yaml:"retries"`
 	Publishes   []Publication        `yaml:"publishes"`

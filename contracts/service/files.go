@@ -119,12 +119,10 @@ func (s *Service) checkOperations() {
 	}
 	var known []string
 	for _, o := range s.API.Value.Operations {
-		if len(o.Open) > 0 && o.Method == "" {
-			return // a path is missing, and may have it
+		if len(o.Open) > 0 && o.ID == "" && len(o.Responses) == 0 {
+			return // a path or an operation is missing, and may be it
 		}
-		if o.ID != "" {
-			known = append(known, o.ID)
-		}
+		known = append(known, o.Name())
 	}
 	is := map[string]bool{}
 	for _, id := range known {

@@ -104,13 +104,14 @@ func (s *Service) loadAPI() error {
 		s.API.State, s.API.Why = Broken, name+" cannot be read"
 		return err
 	}
-	doc, err := openapi.Parse(s.resolve(name), text)
+	doc, err := openapi.ParseIn(s.fsys, s.resolve(name), text)
 	if err != nil {
 		s.unreadable(err)
 		s.API.State, s.API.Why = Broken, name+" cannot be read"
 		return nil
 	}
 	s.API.State, s.API.Value = Present, doc
+	s.Files = append(s.Files, openapi.Referenced(doc)...)
 	return nil
 }
 

@@ -16,22 +16,19 @@ type Endpoint struct {
 }
 
 // Endpoints returns the operations that change something: POST and PATCH, and
-// PUT and DELETE where the contract says that they do so outside or gives them
-// a mode. It is empty without an OpenAPI document.
+// PUT and DELETE where the contract says that they move money, have effects or call
+// out, or gives them a mode. It is empty without an OpenAPI document.
 func (s *Service) Endpoints() []Endpoint {
 	if s.API.State != Present {
 		return nil
 	}
 	var out []Endpoint
 	for _, o := range s.API.Value.Operations {
-		declared := s.Spec.Operations[o.ID]
-		if o.ID == "" {
-			declared = Operation{}
-		}
+		declared := s.Spec.Operations[o.Name()]
 		switch o.Method {
 		case "POST", "PATCH":
 		case "PUT", "DELETE":
-			if declared.SideEffects != "external" && declared.Idempotency.Mode == "" {
+			if !declared.MoneyMoving && len(declared.Effects)+len(declared.Calls) == 0 && declared.SideEffects != "external" && declared.Idempotency.Mode == "" {
 				continue
 			}
 		default:

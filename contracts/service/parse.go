@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/textenc"
 	"github.com/evctl/evctl/internal/yamldoc"
 )
 
@@ -22,6 +23,7 @@ const (
 
 // Claims reports whether a text says that it is a contract, of whatever version.
 func Claims(text []byte) bool {
+	text, _ = textenc.ToUTF8(text) // a wrong encoding is for Parse to report
 	for line := range bytes.Lines(text) {
 		if rest, ok := bytes.CutPrefix(line, []byte("apiVersion:")); ok && bytes.HasPrefix(bytes.Trim(rest, " \t\"'"), []byte("evctl/")) {
 			return true

@@ -61,6 +61,7 @@ func parse(r reader, text []byte) ([]Family, error) {
 		return nil, r.errorf("invalid UTF-8")
 	}
 	r.number = 0
+	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	for line := range bytes.Lines(text) {
 		r.number++
 		r.line, r.at = strings.TrimRight(string(line), "\r\n"), 0

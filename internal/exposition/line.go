@@ -29,11 +29,20 @@ func (r *reader) readLine() error {
 
 var types = []string{"counter", "gauge", "histogram", "summary", "untyped", "unknown", "info", "stateset", "gaugehistogram"}
 
-// comment reads TYPE lines and passes over all others.
+// comment reads TYPE lines and skips all others.
 func (r *reader) comment() error {
 	words := strings.Fields(r.line[r.at:])
 	if len(words) < 2 || words[0] != "#" || words[1] != "TYPE" {
 		return nil
+	}
+	if len(words) > 2 && words[2][0] == '"' { // a quoted name is one word
+		start := r.at
+		r.at += strings.IndexByte(r.line[r.at:], '"')
+		name, err := r.quoted()
+		if err != nil {
+			return err
+		}
+		words, r.at = append([]string{"#", "TYPE", name}, strings.Fields(r.line[r.at:])...), start
 	}
 	if len(words) != 4 {
 		return r.errorf("TYPE line with %d words after TYPE, want a name and a type", len(words)-2)
@@ -41,7 +50,7 @@ func (r *reader) comment() error {
 	if !slices.Contains(types, words[3]) {
 		return r.errorf("unknown type %q, want one of %s", words[3], strings.Join(types, ", "))
 	}
-	f := r.family(strings.Trim(words[2], `"`))
+	f := r.family(words[2])
 	if f.typed || f.Samples > 0 {
 		return r.errorf("duplicate TYPE line for %s, or a TYPE line after its samples", f.Name)
 	}

@@ -35,6 +35,12 @@ func (c *codes) content(node *yaml.Node) (err error) {
 	return err
 }
 
+// swagger reads a response of Swagger 2.0, which has one schema and an example for each media type.
+func (c *codes) swagger(response *yaml.Node) error {
+	yamltree.Entries(member(response, "examples"), func(_, example *yaml.Node) { c.example(example, 0) })
+	return c.schema(member(response, "schema"), 0)
+}
+
 // enter returns the schema that the node is or refers to, or nil if there is
 // nothing to look at: it is absent, too deep, not at hand, or was seen.
 func (c *codes) enter(node *yaml.Node, depth int) (*yaml.Node, error) {
@@ -116,5 +122,5 @@ func (c *codes) add(node *yaml.Node) {
 		return
 	}
 	c.values[value] = true
-	c.found = append(c.found, Text{value, c.tree.Position(node)})
+	c.found = append(c.found, Text{value, c.position(node)})
 }

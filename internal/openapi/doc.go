@@ -1,8 +1,8 @@
-// Package openapi reads what the rules need of an OpenAPI document, 3.0 or 3.1,
-// in YAML or JSON: operations with their parameters, responses and error codes,
-// each with its place. Call [Parse].
+// Package openapi reads what the rules need of an OpenAPI document (Swagger 2.0,
+// 3.0 or 3.1) in YAML or JSON: operations with their parameters, responses and error
+// codes, each with its place. Call [ParseIn].
 //
-// References resolve inside the document alone. One that leads out of it, to
+// References resolve among the given files. One that leads out of them, to
 // nothing or in a circle is no error: it is listed with the operation, so that
 // a rule can say that it could not judge. Nothing is ever fetched. Size, depth,
 // expansion of aliases and work are bounded. The package validates nothing
@@ -32,8 +32,10 @@ const (
 // A Document is a parsed OpenAPI description.
 type Document struct {
 	File       string
-	Version    string // as written: 3.0.3, 3.1.0
+	Version    string // as written: 2.0, 3.0.3, 3.1.0
 	Operations []Operation
+
+	referenced []string
 }
 
 // An Operation is one method of one path, in the order of the file.
@@ -48,6 +50,8 @@ type Operation struct {
 	// Open are the references that were not followed. Where one stands for a
 	// parameter or a response, something is missing from the lists above.
 	Open []Open
+
+	bodyKey Text
 }
 
 // Name returns what people call the operation: its id, else method and path.
@@ -66,7 +70,17 @@ type Parameter struct {
 	MinLength, MaxLength *int
 	Pattern              string
 	Position             evctl.Position
+
+	format     string
+	definition evctl.Position
 }
+
+// Definition returns where a parameter is defined, which is one place for all
+// operations that share it.
+func Definition(p Parameter) evctl.Position { return p.definition }
+
+// ResponseDefinition is [Definition] for a response.
+func ResponseDefinition(r Response) evctl.Position { return r.definition }
 
 // A Response is a resolved response.
 type Response struct {
@@ -75,7 +89,8 @@ type Response struct {
 	Codes    []Text // values that the schema or an example gives a member code, type or error of the body
 	Position evctl.Position
 
-	codes map[string]bool // the values of Codes
+	codes      map[string]bool // the values of Codes
+	definition evctl.Position
 }
 
 // Text is a value and its place.

@@ -1,17 +1,25 @@
 package openapi
 
-import "regexp/syntax"
+import (
+	"regexp/syntax"
+	"strings"
+)
+
+const uuidLength = 36
 
 // Unbounded is the longest length of a parameter that nothing bounds.
 const Unbounded = int(^uint(0) >> 1)
 
 // Lengths returns the shortest and the longest value that the schema accepts,
-// in characters, as far as minLength, maxLength and a pattern from ^ to $ say.
+// in characters, as far as minLength, maxLength, format: uuid and a pattern from ^ to $ say.
 // A pattern that Go's syntax does not know bounds nothing.
 func (p Parameter) Lengths() (shortest, longest int) {
 	longest = Unbounded
 	if least, most, ok := patternLengths(p.Pattern); ok {
 		shortest, longest = least, most
+	}
+	if strings.HasPrefix(strings.ToLower(p.format), "uuid") {
+		shortest, longest = max(shortest, uuidLength), min(longest, uuidLength)
 	}
 	if p.MinLength != nil {
 		shortest = max(shortest, *p.MinLength)

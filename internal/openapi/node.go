@@ -1,9 +1,7 @@
 package openapi
 
 import (
-	"net/url"
 	"strconv"
-	"strings"
 
 	"go.yaml.in/yaml/v4"
 
@@ -24,11 +22,6 @@ func member(node *yaml.Node, names ...string) *yaml.Node {
 		_, node = find(node, name)
 	}
 	return node
-}
-
-func keyOf(node *yaml.Node, name string) *yaml.Node {
-	key, _ := find(node, name)
-	return key
 }
 
 func items(node *yaml.Node) []*yaml.Node {
@@ -57,63 +50,6 @@ func number(node *yaml.Node) *int {
 		return nil
 	}
 	return &n
-}
-
-// resolve follows references until a value stands there. Open is set if it does
-// not get there.
-func (r *reader) resolve(node *yaml.Node) (value *yaml.Node, open *Open) {
-	seen := map[*yaml.Node]bool{}
-	for node = yamltree.Resolve(node); ; {
-		refNode := r.indexed(node)["$ref"]
-		ref := text(refNode)
-		if ref == "" {
-			return node, nil
-		}
-		local, isLocal := strings.CutPrefix(ref, "#")
-		if len(ref) > MaxName { // it is repeated in messages
-			ref = strings.ToValidUTF8(ref[:MaxName], "") + "…"
-		}
-		switch {
-		case !isLocal:
-			return nil, &Open{ref, "leads out of the document, which is not followed", r.tree.Position(refNode)}
-		case seen[node]:
-			return nil, &Open{ref, "leads in a circle", r.tree.Position(refNode)}
-		}
-		seen[node] = true
-		if node = r.lookUp(local); node == nil {
-			return nil, &Open{ref, "leads to nothing", r.tree.Position(refNode)}
-		}
-	}
-}
-
-// lookUp follows a JSON pointer from the document's root.
-func (r *reader) lookUp(pointer string) *yaml.Node {
-	at := r.root
-	if pointer == "" {
-		return at
-	}
-	tokens := strings.Split(pointer, "/")
-	if tokens[0] != "" || len(tokens) > MaxDepth {
-		return nil
-	}
-	for _, token := range tokens[1:] {
-		if decoded, err := url.PathUnescape(token); err == nil {
-			token = decoded
-		}
-		token = strings.NewReplacer("~1", "/", "~0", "~").Replace(token)
-		if list := items(at); list != nil {
-			i, err := strconv.Atoi(token)
-			if err != nil || i < 0 || i >= len(list) {
-				return nil
-			}
-			at = list[i]
-			continue
-		}
-		if at = r.indexed(at)[token]; at == nil {
-			return nil
-		}
-	}
-	return at
 }
 
 // indexed returns a mapping's members by name. Many references lead through one

@@ -97,7 +97,7 @@ func TestParseRefuses(t *testing.T) {
 	for _, test := range []struct{ name, text, want string }{
 		{"nothing", "# empty", "api.yaml:1:1: found nothing, want an OpenAPI document"},
 		{"a list", "- a", "api.yaml:1:1: want a mapping with the key openapi"},
-		{"Swagger", "info: {}\nswagger: '2.0'", "api.yaml:2:1: Swagger 2.0, want OpenAPI 3.0 or 3.1"},
+		{"Swagger", "info: {}\nswagger: '1.2'", `api.yaml:2:10: Swagger version "1.2", want 2.0`},
 		{"AsyncAPI", "asyncapi: 3.0.0", "api.yaml:1:1: no key openapi, want one with 3.0 or 3.1"},
 		{"a future version", "openapi: 4.0.0", `api.yaml:1:10: OpenAPI version "4.0.0", want 3.0 or 3.1`},
 		{"a tab", "openapi: 3.1.0\npaths:\n\t/a: {}", "api.yaml:3:1: found a tab: indent with spaces"},

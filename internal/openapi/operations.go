@@ -1,6 +1,7 @@
 package openapi
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,13 +17,17 @@ func (r *reader) operations() ([]Operation, error) {
 	var out []Operation
 	shared := map[*yaml.Node]*Response{}
 	var failed error
-	yamltree.Entries(member(r.root, "paths"), func(path, item *yaml.Node) {
+	paths, open := r.resolve(member(r.root, "paths"))
+	if open != nil {
+		return []Operation{{Position: open.Position, Open: []Open{*open}}}, nil
+	}
+	yamltree.Entries(paths, func(path, item *yaml.Node) {
 		if failed != nil || strings.HasPrefix(path.Value, "x-") {
 			return
 		}
 		item, open := r.resolve(item)
 		if open != nil {
-			out = append(out, Operation{Path: path.Value, Position: r.tree.Position(path), Open: []Open{*open}})
+			out = append(out, Operation{Path: path.Value, Position: r.position(path), Open: []Open{*open}})
 			return
 		}
 		if failed = r.visit(item); failed != nil {
@@ -40,29 +45,47 @@ func (r *reader) operations() ([]Operation, error) {
 }
 
 func (r *reader) operation(path string, method, node, common *yaml.Node, shared map[*yaml.Node]*Response) (Operation, error) {
-	o := Operation{Method: strings.ToUpper(method.Value), Path: path, ID: text(member(node, "operationId")), Position: r.tree.Position(method)}
+	o := Operation{Method: strings.ToUpper(method.Value), Path: path, Position: r.position(method)}
+	node = r.value(node, &o)
+	o.ID = text(member(node, "operationId"))
 	if len(o.ID) > MaxName {
 		return o, r.errorAt(member(node, "operationId"), "operationId of %d bytes is over the limit of %d", len(o.ID), MaxName)
 	}
 	if key, ttl := find(member(node, "x-idempotency"), "ttl"); ttl != nil {
-		o.TTL = Text{text(ttl), r.tree.Position(key)}
+		o.TTL = Text{text(ttl), r.position(key)}
 	}
 	err := r.visit(node)
 	seen := map[string]bool{}
 	for _, list := range []*yaml.Node{member(node, "parameters"), common} {
-		for _, p := range items(list) {
+		for _, p := range items(r.value(list, &o)) {
 			if err := r.visit(p); err != nil {
 				return o, err
 			}
 			r.parameter(p, &o, seen)
 		}
 	}
-	yamltree.Entries(member(node, "responses"), func(status, response *yaml.Node) {
+	request, _ := r.resolve(member(node, "requestBody"))
+	content := r.indexed(request)["content"]
+	if err == nil {
+		err = r.visit(content)
+	}
+	yamltree.Entries(content, func(_, media *yaml.Node) { r.body(r.indexed(media)["schema"], &o) })
+	responses := r.value(member(node, "responses"), &o)
+	yamltree.Entries(responses, func(status, response *yaml.Node) {
 		if err == nil && !strings.HasPrefix(status.Value, "x-") {
 			err = r.addResponse(status, response, &o, shared)
 		}
 	})
 	return o, err
+}
+
+// value resolves a part of an operation. It is nil behind a reference that was not followed.
+func (r *reader) value(node *yaml.Node, o *Operation) *yaml.Node {
+	node, open := r.resolve(node)
+	if open != nil {
+		o.Open = append(o.Open, *open)
+	}
+	return node
 }
 
 // visit counts a value and its members as looked at.
@@ -80,15 +103,13 @@ func (r *reader) visit(node *yaml.Node) error {
 // parameter adds a parameter unless one of its name and kind was seen already;
 // names of headers are compared without case.
 func (r *reader) parameter(node *yaml.Node, o *Operation, seen map[string]bool) {
-	place := r.tree.Position(node)
-	node, open := r.resolve(node)
-	if open != nil {
-		o.Open = append(o.Open, *open)
+	place := r.position(node)
+	if node = r.value(node, o); node == nil {
 		return
 	}
 	p := Parameter{
 		Name: text(member(node, "name")), In: text(member(node, "in")),
-		Required: text(member(node, "required")) == "true", Position: place,
+		Required: strings.EqualFold(text(member(node, "required")), "true"), Position: place, definition: r.position(node),
 	}
 	name := p.In + " " + p.Name
 	if p.In == "header" {
@@ -98,13 +119,33 @@ func (r *reader) parameter(node *yaml.Node, o *Operation, seen map[string]bool) 
 		return
 	}
 	seen[name] = true
-	schema, open := r.resolve(member(node, "schema"))
-	if open != nil {
-		o.Open = append(o.Open, *open)
+	switch schema := member(node, "schema"); {
+	case p.In == "body":
+		r.body(schema, o)
+	case schema == nil: // Swagger 2.0 has the constraints in the parameter
+		r.constrain(&p, node, o, 0)
+	default:
+		r.constrain(&p, schema, o, 0)
 	}
-	p.MinLength, p.MaxLength = number(member(schema, "minLength")), number(member(schema, "maxLength"))
-	p.Pattern = text(member(schema, "pattern"))
 	o.Parameters = append(o.Parameters, p)
+}
+
+// constrain adds the constraints of a schema and of its allOf to a parameter.
+func (r *reader) constrain(p *Parameter, schema *yaml.Node, o *Operation, depth int) {
+	if r.left--; r.left < 0 || depth > maxNesting {
+		return
+	}
+	keywords := r.indexed(r.value(schema, o))
+	if n := number(keywords["minLength"]); n != nil && (p.MinLength == nil || *n > *p.MinLength) {
+		p.MinLength = n
+	}
+	if n := number(keywords["maxLength"]); n != nil && (p.MaxLength == nil || *n < *p.MaxLength) {
+		p.MaxLength = n
+	}
+	p.Pattern, p.format = cmp.Or(p.Pattern, text(keywords["pattern"])), cmp.Or(p.format, text(keywords["format"]))
+	for _, part := range items(keywords["allOf"]) {
+		r.constrain(p, part, o, depth+1)
+	}
 }
 
 func (r *reader) addResponse(status, node *yaml.Node, o *Operation, shared map[*yaml.Node]*Response) error {
@@ -124,6 +165,9 @@ func (r *reader) addResponse(status, node *yaml.Node, o *Operation, shared map[*
 		if err := body.content(member(target, "content")); err != nil {
 			return err
 		}
+		if err := body.swagger(target); err != nil {
+			return err
+		}
 		known.Codes, known.codes = body.found, body.values
 		if target != nil {
 			shared[target] = known
@@ -131,7 +175,10 @@ func (r *reader) addResponse(status, node *yaml.Node, o *Operation, shared map[*
 		o.Open = append(o.Open, body.open...)
 	}
 	response := *known
-	response.Status, response.Position = status.Value, r.tree.Position(status)
+	response.Status, response.Position = status.Value, r.position(status)
+	if response.definition = response.Position; target != yamltree.Resolve(node) {
+		response.definition = r.position(target)
+	}
 	o.Responses = append(o.Responses, response)
 	return nil
 }

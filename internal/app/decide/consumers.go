@@ -3,6 +3,7 @@ package decide
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 
 	"github.com/evctl/evctl"
@@ -33,6 +34,16 @@ func ReadConsumers(ctx context.Context, s consumers.Sources) (*consumers.Declare
 // WorkTreeConsumers is ReadConsumers for the work tree.
 func WorkTreeConsumers(ctx context.Context, cfg *config.Config, offline bool) (*consumers.Declared, error) {
 	return ReadConsumers(ctx, consumers.Sources{Config: cfg, Files: os.DirFS(cfg.Root), Offline: offline})
+}
+
+// UnreadContracts returns a note for each contract that cannot be read, with its first error.
+func UnreadContracts(declared *consumers.Declared) (notes []string) {
+	for i, f := range declared.Unread {
+		if i == 0 || f.Position.File != declared.Unread[i-1].Position.File {
+			notes = append(notes, fmt.Sprintf("not all consumers are known: %s cannot be read (line %d: %s)", f.Position.File, f.Position.Line, f.Message))
+		}
+	}
+	return notes
 }
 
 // ConsumerTable lists the consumers of a subject, or of all subjects if it is empty.

@@ -1,0 +1,25 @@
+package rules
+
+import (
+	"path"
+
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/exposition"
+	"github.com/evctl/evctl/internal/hidden"
+)
+
+// registeredMetrics returns the required metrics as the Go code below the contract
+// registers them, or nil unless it registers all.
+func registeredMetrics(s *service.Service) []exposition.Family {
+	files := hidden.Of(s.Org).Files
+	if files == nil {
+		return nil
+	}
+	families := exposition.Registered(files, path.Dir(s.File))
+	for _, name := range required {
+		if _, ok := metric(families, name); !ok {
+			return nil
+		}
+	}
+	return families
+}

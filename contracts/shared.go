@@ -1,0 +1,44 @@
+package contracts
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+// verdictFindings returns the findings among the verdicts of a service. A parameter or
+// response that several operations share is one finding, that of the most severe verdict.
+// Operations with an exception keep a finding of their own.
+func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
+	type cause struct {
+		rule, message string
+		at            evctl.Position
+	}
+	var found []evctl.Finding
+	index, sharers := map[cause]int{}, map[int]int{}
+	for _, v := range verdicts {
+		f, ok := v.Finding()
+		if !ok {
+			continue
+		}
+		c := cause{v.Rule, v.Message, v.Position}
+		switch i, seen := index[c]; {
+		case v.Waiver != nil || !strings.HasPrefix(v.Rule, "rfc/key-00"):
+			found = append(found, f)
+		case !seen:
+			index[c] = len(found)
+			found = append(found, f)
+		default:
+			sharers[i]++
+			if f.Severity == evctl.Error && found[i].Severity != evctl.Error {
+				found[i] = f
+			}
+		}
+	}
+	for i, others := range sharers {
+		found[i].Message += fmt.Sprintf(" (shared by %d operations)", others+1)
+	}
+	return found
+}
