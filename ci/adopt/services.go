@@ -6,6 +6,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/contracts"
@@ -52,15 +53,24 @@ func (s *Survey) propose(document string, owners codeowners.Owners) (string, err
 	if err != nil {
 		return "", err
 	}
-	name := path.Base(path.Dir(document))
-	if name == "." {
-		name = filepath.Base(s.Root)
-	}
 	owner := "nobody yet"
 	if of := owners.Of(document); len(of) > 0 {
 		owner = of[0]
 	}
-	return contracts.Propose(name, owner, path.Base(document), text)
+	return contracts.Propose(s.serviceName(document), owner, path.Base(document), text)
+}
+
+// serviceName returns the name of a document's folder, or its whole path if another
+// document's folder has the same name.
+func (s *Survey) serviceName(document string) string {
+	folder := func(file string) string { return filepath.Base(s.absolute(path.Dir(file))) }
+	clashes := slices.ContainsFunc(s.Documents, func(other string) bool {
+		return path.Dir(other) != path.Dir(document) && folder(other) == folder(document)
+	})
+	if !clashes || path.Dir(document) == "." {
+		return folder(document)
+	}
+	return strings.ReplaceAll(path.Dir(document), "/", "-")
 }
 
 // proposesContracts reports whether a document lacks a contract.

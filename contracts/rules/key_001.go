@@ -1,13 +1,13 @@
 package rules
 
 import (
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/openapi"
 	"github.com/evctl/evctl/internal/rfcinput"
 )
@@ -86,11 +86,8 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *evctl.Finding
 
 // keylessHandlers returns lint's findings about handlers of the service that read no key.
 func keylessHandlers(s *service.Service) (found []evctl.Finding) {
-	if s.Org.Lint == nil {
-		return nil
-	}
-	for _, f := range s.Org.Lint.Findings {
-		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() && within(f.Position.File, path.Dir(s.File)) {
+	for _, f := range hidden.Of(s).Code.Findings {
+		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
 			found = append(found, f)
 		}
 	}
