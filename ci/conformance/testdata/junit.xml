@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="34" failures="3" errors="2">
-  <testsuite name="shop" tests="34" failures="3" errors="2" skipped="23">
+<testsuites name="evctl rfc" tests="51" failures="5" errors="2">
+  <testsuite name="shop" tests="51" failures="5" errors="2" skipped="38">
     <testcase classname="requirements" name="1. Idempotency keys">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
     <testcase classname="requirements" name="2. Idempotency records">
-      <skipped message="not known: REC-005: no verdict on REC-005"></skipped>
+      <skipped message="not known: REC-005: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
     </testcase>
     <testcase classname="requirements" name="3. Calls to other systems">
-      <skipped message="not known: DRV-001: no verdict on DRV-001"></skipped>
+      <skipped message="not known: DRV-001: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
     </testcase>
     <testcase classname="requirements" name="4. Retries">
       <skipped message="not known: RTY-001: only declared: only the layers that create an idempotency key retry; give evctl the code or configuration that shows it"></skipped>
@@ -17,7 +17,7 @@
       <skipped message="not applicable"></skipped>
     </testcase>
     <testcase classname="requirements" name="6. Consumers">
-      <skipped message="fails, waived: CON-003: consumer of jobs has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard"></skipped>
+      <failure message="fails: CON-002: consumer of jobs declares no dedupe"></failure>
     </testcase>
     <testcase classname="requirements" name="7. Metrics">
       <skipped message="not known: OBS-001: gone.txt cannot be read"></skipped>
@@ -58,17 +58,53 @@
     <testcase classname="rfc/key-006" name="KEY-006 shop note">
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
+    <testcase classname="rfc/key-011" name="KEY-011 shop">
+      <skipped message="not applicable: shop/contract.yaml:10:3: the fingerprint check is disabled for no client"></skipped>
+    </testcase>
     <testcase classname="rfc/key-013" name="KEY-013 shop app\x1b[31m|`x`">
       <skipped message="inconclusive: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryHorizon"></skipped>
     </testcase>
+    <testcase classname="rfc/rec-001" name="REC-001 shop">
+      <skipped message="not configured: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
+    </testcase>
+    <testcase classname="rfc/rec-002" name="REC-002 shop">
+      <skipped message="not configured: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
+    </testcase>
+    <testcase classname="rfc/rec-005" name="REC-005 shop">
+      <skipped message="not configured: shop/contract.yaml:10:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+    </testcase>
+    <testcase classname="rfc/rec-013" name="REC-013 shop">
+      <skipped message="not configured: shop/contract.yaml:10:3: no statement that prunes the records was found in Go code"></skipped>
+    </testcase>
+    <testcase classname="rfc/drv-001" name="DRV-001 shop">
+      <skipped message="not configured: shop/contract.yaml:6:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+    </testcase>
+    <testcase classname="rfc/drv-005" name="DRV-005 shop">
+      <skipped message="not applicable: shop/contract.yaml:6:3: the contract declares no call with a side effect"></skipped>
+    </testcase>
     <testcase classname="rfc/rty-001" name="RTY-001 shop">
       <system-out>pass, declared: shop/contract.yaml:8:3: only the layers that create an idempotency key retry</system-out>
+    </testcase>
+    <testcase classname="rfc/rty-007" name="RTY-007 shop app\x1b[31m|`x`">
+      <skipped message="not configured: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryBudget"></skipped>
+    </testcase>
+    <testcase classname="rfc/rty-008" name="RTY-008 shop">
+      <skipped message="not configured: shop/contract.yaml:6:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
     </testcase>
     <testcase classname="rfc/env-002" name="ENV-002 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
     </testcase>
     <testcase classname="rfc/obx-001" name="OBX-001 shop">
-      <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
+      <skipped message="not applicable: shop/contract.yaml:4:1: the contract declares nothing that the clause applies to"></skipped>
+    </testcase>
+    <testcase classname="rfc/rly-001" name="RLY-001 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: no publication promises order by aggregate"></skipped>
+    </testcase>
+    <testcase classname="rfc/rly-002" name="RLY-002 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: the contract declares nothing that the clause applies to"></skipped>
+    </testcase>
+    <testcase classname="rfc/rly-003" name="RLY-003 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: the contract declares nothing that the clause applies to"></skipped>
     </testcase>
     <testcase classname="rfc/rly-006" name="RLY-006 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
@@ -76,17 +112,29 @@
     <testcase classname="rfc/top-001" name="TOP-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
     </testcase>
+    <testcase classname="rfc/con-002" name="CON-002 shop jobs">
+      <failure message="shop/contract.yaml:11:14: consumer of jobs declares no dedupe (see rfc/con-003)"></failure>
+    </testcase>
     <testcase classname="rfc/con-003" name="CON-003 shop jobs">
       <skipped message="waived: shop/contract.yaml:11:14: consumer of jobs has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard (EX-2026-001 approved)"></skipped>
     </testcase>
     <testcase classname="rfc/con-003" name="CON-003 shop late">
       <system-out>warn: shop/contract.yaml:11:123: consumer of late keeps dedupe records for 7d, but the topic keeps events for 7d plus one open segment; want 8d</system-out>
     </testcase>
+    <testcase classname="rfc/con-004" name="CON-004 shop late">
+      <skipped message="not configured: shop/contract.yaml:11:101: the contract names no table"></skipped>
+    </testcase>
     <testcase classname="rfc/rpl-001" name="RPL-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: org.replay-requests lists no request for the service&#39;s topics"></skipped>
     </testcase>
     <testcase classname="rfc/reg-001" name="REG-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
+    </testcase>
+    <testcase classname="rfc/reg-003" name="REG-003 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: the contract declares nothing that the clause applies to"></skipped>
+    </testcase>
+    <testcase classname="rfc/mrg-001" name="MRG-001 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: no record store spans regions"></skipped>
     </testcase>
     <testcase classname="rfc/obs-001" name="OBS-001 shop">
       <error message="shop/contract.yaml:7:3: gone.txt cannot be read"></error>
@@ -102,6 +150,9 @@
     </testcase>
     <testcase classname="rfc/exc-003" name="EXC-003 shop EX-2026-001">
       <system-out>pass, declared: evctl.exceptions.yaml:3:5: valid until 2027-06-30</system-out>
+    </testcase>
+    <testcase classname="rfc/lck-001" name="LCK-001 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: the contract declares nothing that the clause applies to"></skipped>
     </testcase>
   </testsuite>
 </testsuites>
