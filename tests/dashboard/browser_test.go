@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"image/color"
 	"image/png"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -271,10 +273,12 @@ func TestHostileTextStaysText(t *testing.T) {
 
 // The policy is in force: what is put into the page later does not run.
 func TestThePolicyHolds(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the page loaded an image from another origin") }))
+	defer other.Close()
 	ctx, w := open(t, render(t, sample.Fleet(1, 1)))
 	ask[bool](t, ctx, `(() => { const s = document.createElement("script"); s.textContent = "document.title = 'taken'"; document.body.append(s);
 		document.body.setAttribute("onclick", "document.title = 'taken'"); document.body.click();
-		const i = document.createElement("img"); i.src = "https://example.org/leak.png"; document.body.append(i); return true })()`)
+		const i = document.createElement("img"); i.src = "`+other.URL+`/leak.png"; document.body.append(i); return true })()`)
 	time.Sleep(300 * time.Millisecond)
 	if title := ask[string](t, ctx, `document.title`); title == "taken" {
 		t.Error("a script that is not the page's own ran")
@@ -285,7 +289,7 @@ func TestThePolicyHolds(t *testing.T) {
 		t.Error("the browser says nothing of what the policy forbids: the test sees nothing")
 	}
 	w.said = nil // it was asked for
-	w.requests = slices.DeleteFunc(w.requests, func(url string) bool { return strings.HasPrefix(url, "https://example.org") })
+	w.requests = slices.DeleteFunc(w.requests, func(url string) bool { return strings.HasPrefix(url, other.URL) })
 }
 
 // What Chromium hands to a screen reader: landmarks, and a name for every
