@@ -156,7 +156,8 @@ func TestUsersTextStaysText(t *testing.T) {
 					t.Errorf("%q prints the command %q", args, line)
 				}
 			}
-			if live := markup.FindString(codeSpan.ReplaceAllString(out, " ")); format == "markdown" && live != "" {
+			data := regexp.MustCompile(`(?m)^evctl: .*`).ReplaceAllString(out, "") // messages on stderr are not Markdown
+			if live := markup.FindString(codeSpan.ReplaceAllString(data, " ")); format == "markdown" && live != "" {
 				t.Errorf("%q prints the markup %q in\n%s", args, live, out)
 			}
 		}
