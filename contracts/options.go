@@ -39,6 +39,7 @@ type Options struct {
 	Lint   *service.Lint // nil if no code was analysed
 	Judged []string      // files of events that the envelope family judges
 
+	//lint:ignore U1000 read through package hidden
 	runInputs
 }
 

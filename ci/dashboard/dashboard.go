@@ -102,6 +102,7 @@ type Service struct {
 	Money    *Coverage `json:"money,omitempty"`
 	Mutating *Coverage `json:"mutating,omitempty"`
 
+	//lint:ignore U1000 read through package hidden
 	serviceCard
 }
 

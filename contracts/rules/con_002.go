@@ -30,6 +30,8 @@ func checkCon002(s *service.Service, v *verdict.Sheet) {
 		v.On(c.Topic, s.MoneyMoving())
 		at := s.Position("spec", "consumes", i, "dedupe")
 		switch why := storeApart(s, c.Dedupe.Store, c.Effects); {
+		case onlyReads(c):
+			v.NotConfigured(at, askForEffects, c.Topic)
 		case c.Commit == "before_tx":
 			v.Fail(s.Position("spec", "consumes", i, "commit"), "consumer of %s commits its offset before its effect; want after_tx", c.Topic)
 		case why != "":

@@ -41,6 +41,8 @@ func checkCon003(s *service.Service, v *verdict.Sheet) {
 		switch {
 		case !consumerActs(s, i):
 			v.NotApplicable(at, "the consumer has no side effects")
+		case onlyReads(c):
+			v.NotConfigured(at, askForEffects, c.Topic)
 		case c.Dedupe.Mode == "":
 			v.Fail(at, "consumer of %s has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard", c.Topic)
 		case remembers(&c.Dedupe):

@@ -19,6 +19,14 @@ func consumerActs(s *service.Service, i int) bool {
 	return c.SideEffecting || !stated || len(c.Effects) > 0 || slices.ContainsFunc(c.Calls, callActs)
 }
 
+// onlyReads reports whether a consumer names neither an effect nor a dedupe. Such
+// contracts passed the first release, so their compliance is not known, without a finding.
+func onlyReads(c service.Subscription) bool {
+	return c.Dedupe.Mode == "" && c.Commit == "" && !c.SideEffecting && len(c.Effects) == 0 && !slices.ContainsFunc(c.Calls, callActs)
+}
+
+const askForEffects = "consumer of %s does not say whether it has side effects; declare dedupe, or sideEffecting: false"
+
 func callActs(c service.Call) bool { return c.SideEffect || c.DerivedKey != "" }
 
 // effectCalls visits the declared calls that have an effect and returns their number.

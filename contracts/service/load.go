@@ -32,6 +32,7 @@ type Service struct {
 
 	fsys   fs.FS
 	byHost map[string][]Layer
+	//lint:ignore U1000 read through package hidden
 	serviceInputs
 }
 

@@ -26,6 +26,7 @@ type Org struct {
 	// Fault is what is wrong with the topics file.
 	Fault *Fault
 
+	//lint:ignore U1000 read through package hidden
 	runInputs
 }
 

@@ -48,6 +48,7 @@ type Verdict struct {
 
 	Money bool `json:"-"` // it is about something that moves money
 
+	//lint:ignore U1000 read through package hidden
 	evidenceLevel
 }
 
