@@ -31,8 +31,9 @@ run "the command, beside peers and servers" tests -count=1 ./... # the test cach
 run "the plugin" golangci ./...
 run "the API check" tests/tools ./...
 if command -v "${CC:-cc}" >/dev/null 2>&1; then
-	# Left out are the tests that spend the engine's whole budget: it has a clock.
-	CGO_ENABLED=1 run "under the race detector" . -race -skip '^Test(Budget|HostileSchemas|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble)$' $(concurrent)
+	# Left out are the tests that spend the engine's whole budget: it has a clock. So are
+	# the incidents, which take minutes there and start no goroutine that other tests do not.
+	CGO_ENABLED=1 run "under the race detector" . -race -skip '^Test(Budget|HostileSchemas|Incidents|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble)$' $(concurrent)
 else
 	echo "no C compiler: nothing ran under the race detector"
 fi
