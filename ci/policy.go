@@ -41,13 +41,8 @@ func findConfig(files fs.FS, file string) (name string, text []byte) {
 
 // linkTarget returns the file that a symbolic link leads to, or name if it is no link.
 func linkTarget(files fs.FS, name string) string {
-	const maxLinks = 8
-	for range maxLinks {
-		target, err := fs.ReadLink(files, name)
-		if err != nil {
-			break
-		}
-		name = path.Join(path.Dir(name), target)
+	if target, ok := discover.LinkTarget(files, name); ok {
+		return target
 	}
 	return name
 }
