@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test test-broker test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -12,7 +12,7 @@ build: ## bin/evctl
 dist: ## archives, Debian packages and checksums in dist/; VERSION and PLATFORMS may be set
 	GOFLAGS="$(GOFLAGS) -trimpath" sh packaging/dist.sh
 
-cross: ## macOS and Windows build, too
+cross: ## compile for macOS and Windows; make test only type-checks them
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl
 	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/evctl
 
@@ -30,6 +30,9 @@ quick: ## vet and test the packages that differ from main, or from BASE
 
 test: ## all tests that Go and git can run; the rest is listed as skipped
 	@sh tests/test.sh
+
+race: ## every package that starts goroutines under the race detector; make test leaves out the slow ones
+	CGO_ENABLED=1 go test -race $$(sh tests/race.sh all)
 
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh

@@ -1,6 +1,6 @@
 #!/bin/sh
 # What `make test` runs: the tests of all modules, built as the command is; then,
-# where there is a C compiler, those of the packages that start goroutines under
+# where there is a C compiler, those that tests/race.sh lists under
 # the race detector. A test that needs more than Go and git skips and says how to
 # get it; with EVCTL_STRICT=1 a skip is a failure.
 set -eu
@@ -8,6 +8,7 @@ sum=$(cd tests/tools && go tool -n gotestsum)
 log=$(mktemp)
 trap 'rm -f "$log" "$log.$$"' EXIT
 fail=0
+export RAPID_SEED="${RAPID_SEED:-1}" RAPID_CHECKS="${RAPID_CHECKS:-40}" # make laws draws far more, at random
 
 run() { # TITLE MODULE ARGUMENT…
 	echo "== $1"
@@ -18,12 +19,6 @@ run() { # TITLE MODULE ARGUMENT…
 	rm -f "$log.$$"
 }
 
-concurrent() {
-	for dir in $(go list -f '{{.ImportPath}}' ./... | sed "s|^$(go list -m)|.|"); do
-		! grep -qE '^[[:space:]]*go [[:alnum:].]+\(|\.Go\(' "$dir"/*.go || echo "$dir"
-	done
-}
-
 go build -o bin/evctl ./cmd/evctl
 run "the packages" . ./...
 run "as on processors without AVX2" . -tags purego ./envelope ./envelope/program
@@ -31,9 +26,7 @@ run "the command, beside peers and servers" tests -count=1 ./... # the test cach
 run "the plugin" golangci ./...
 run "the API check" tests/tools ./...
 if command -v "${CC:-cc}" >/dev/null 2>&1; then
-	# Left out are the tests that spend the engine's whole budget: it has a clock. So are
-	# the incidents, which take minutes there and start no goroutine that other tests do not.
-	CGO_ENABLED=1 run "under the race detector" . -race -skip '^Test(Budget|HostileSchemas|Incidents|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble)$' $(concurrent)
+	CGO_ENABLED=1 run "under the race detector" . -race $(sh tests/race.sh)
 else
 	echo "no C compiler: nothing ran under the race detector"
 fi
