@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/diskcache"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfcinput"
 )
@@ -166,6 +167,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		return result, err
 	}
 	o.Services, o.Strict, o.Mode = services, strict, cfg.Mode
+	hidden.Of(&o).Cache = diskcache.FromContext(ctx)
 	if o.Exceptions, err = readExceptions(fsys, cfg.Exceptions.File); err != nil {
 		return result, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/inventory"
 	"github.com/evctl/evctl/internal/app/formats"
+	"github.com/evctl/evctl/internal/diskcache"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -66,6 +67,7 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if len(sources) == 0 {
 		sources = []string{"."}
 	}
+	ctx = diskcache.NewContext(ctx, cache())
 	done := a.progress("reporting")
 	d, failure := inventory.Gather(ctx, sources, inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool()})
 	done()

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/rfc"
+	"github.com/evctl/evctl/internal/diskcache"
 )
 
 type rfcFlags struct {
@@ -56,7 +57,7 @@ func (a *app) rfc(ctx context.Context, services []string, f rfcFlags) error {
 	}
 	memory.LimitForAnalysis()
 	done := a.progress("judging")
-	checked, err := ci.Conformance(ctx, conf, services, f.strict, time.Now())
+	checked, err := ci.Conformance(diskcache.NewContext(ctx, cache()), conf, services, f.strict, time.Now())
 	done()
 	if err != nil {
 		return err
