@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schemafile"
@@ -107,6 +108,11 @@ func (s *scope) lookBack(cfg *config.Config) error {
 		return nil
 	}
 	_, err := config.Discover(cfg.Root, s.unignored)
+	if errors.Is(err, config.ErrNothing) {
+		if deleted, _ := contracts.Files(s.ancestor, cfg.Contracts, true); len(deleted) > 0 {
+			return nil
+		}
+	}
 	return err
 }
 

@@ -99,6 +99,11 @@ func (r *run) hasInput(s *sides) error {
 	if err != nil || len(files) > 0 {
 		return err
 	}
+	if r.scope.tip != "" && r.selected.family("contract") {
+		if deleted, _, err := r.changedContracts(r.scope.published); err != nil || len(deleted) > 0 {
+			return err
+		}
+	}
 	if r.selected.family("lint") {
 		if modules, err := goModules(s.files); err != nil || len(modules) > 0 {
 			return err
