@@ -1,6 +1,7 @@
 package service
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -132,6 +133,9 @@ func (s *Service) loadMetrics() error {
 		return err
 	}
 	families, err := exposition.Parse(s.resolve(m.File), text)
+	if err == nil && len(bytes.TrimSpace(text)) == 0 {
+		err = errorAtStart(s.resolve(m.File), "found nothing, want a saved scrape in the Prometheus text format")
+	}
 	if err != nil {
 		s.unreadable(err)
 		s.Metrics.State, s.Metrics.Why = Broken, m.File+" cannot be read"

@@ -66,7 +66,7 @@ func Parse(file string, text []byte) (*Contract, error) {
 func (c *Contract) checkHead() error {
 	root := c.doc.Root()
 	if !root.Exists() {
-		return c.errorAt(nil, "found nothing, want apiVersion: %s", APIVersion)
+		return errorAtStart(c.File, "found nothing, want apiVersion: "+APIVersion)
 	}
 	if version := root.Get("apiVersion").Text(); version != APIVersion {
 		return c.errorAt([]any{"apiVersion"}, "apiVersion %q, want %s", version, APIVersion)

@@ -33,7 +33,7 @@ func TestParseFillsDefaults(t *testing.T) {
 
 func TestParseRefuses(t *testing.T) {
 	for _, test := range []struct{ name, text, want string }{
-		{"nothing", "# later\n", "contract.yaml: found nothing, want apiVersion: evctl/v1"},
+		{"nothing", "# later\n", "contract.yaml:1:1: found nothing, want apiVersion: evctl/v1"},
 		{"another version", "apiVersion: evctl/v7\nkind: Service\n", `contract.yaml:1:1: apiVersion "evctl/v7", want evctl/v1`},
 		{"another kind", "apiVersion: evctl/v1\nkind: Deployment\n", `contract.yaml:2:1: kind "Deployment", want Service`},
 		{"no name", "apiVersion: evctl/v1\nkind: Service\nmetadata: {owner: b}\n", "contract.yaml:3:1: metadata.name is missing"},

@@ -55,6 +55,9 @@ func readDocuments(fsys fs.FS, file string) ([]*yamldoc.Document, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
+	if info.IsDir() {
+		return nil, errorAtStart(file, "found a directory, want a file")
+	}
 	if info.Size() > yamldoc.MaxBytes {
 		return nil, errorAtStart(file, fmt.Sprintf("%d bytes are over the limit of %d for one YAML file", info.Size(), yamldoc.MaxBytes))
 	}
@@ -62,7 +65,7 @@ func readDocuments(fsys fs.FS, file string) ([]*yamldoc.Document, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
-	return yamldoc.ParseAll(file, text)
+	return yamldoc.ParseRendered(file, text)
 }
 
 func errorAtStart(file, message string) error {
@@ -131,15 +134,24 @@ func setting[T any](node yamldoc.Node, value T) rfcinput.Setting[T] {
 	return rfcinput.Setting[T]{Value: value, Set: true, Position: node.Position()}
 }
 
+// wholeNumber also accepts 1000.0 and 6.048e+08, as Helm and JSON encoders write integers.
+func wholeNumber(node yamldoc.Node) (int64, error) {
+	n, err := strconv.ParseInt(node.Text(), 10, 64)
+	if f, notFloat := strconv.ParseFloat(node.Text(), 64); err != nil && notFloat == nil && f == math.Trunc(f) && math.Abs(f) < 1<<53 {
+		return int64(f), nil
+	}
+	return n, err
+}
+
 func (r *settingReader) number(node yamldoc.Node) rfcinput.Setting[int] {
-	n, err := strconv.Atoi(node.Text())
+	n, err := wholeNumber(node)
 	if node.Exists() && (err != nil || n < -1 || n > math.MaxInt32) {
 		r.fail(node, "%q is not a valid count: want a whole number", node.Text())
 	}
 	if n == -1 { // Kafka's value for the broker's default
 		return rfcinput.Setting[int]{}
 	}
-	return setting(node, n)
+	return setting(node, int(n))
 }
 
 func (r *settingReader) flag(node yamldoc.Node) rfcinput.Setting[bool] {
@@ -171,7 +183,7 @@ func (r *settingReader) milliseconds(node yamldoc.Node) time.Duration {
 	if !node.Exists() {
 		return 0
 	}
-	n, err := strconv.ParseInt(node.Text(), 10, 64)
+	n, err := wholeNumber(node)
 	switch {
 	case err != nil || n < -1:
 		r.fail(node, "%q is not a valid number of milliseconds: want -1 or more", node.Text())

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/textenc"
 )
 
 // MaxBytes bounds one text.
@@ -54,14 +55,19 @@ func Parse(file string, text []byte) ([]Family, error) { return parse(reader{fil
 func parse(r reader, text []byte) ([]Family, error) {
 	r.families = map[string]*found{}
 	r.number = 1
+	text, err := textenc.ToUTF8(text)
 	switch {
+	case err != nil:
+		return nil, r.errorf("%v", err)
 	case len(text) > MaxBytes:
 		return nil, r.errorf("%d bytes are over the limit of %d for metrics", len(text), MaxBytes)
 	case !utf8.Valid(text):
 		return nil, r.errorf("invalid UTF-8")
 	}
 	r.number = 0
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
+	if !bytes.Contains(bytes.TrimSpace(text), []byte("\n")) { // else a first comment would hide all lines
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
 	for line := range bytes.Lines(text) {
 		r.number++
 		r.line, r.at = strings.TrimRight(string(line), "\r\n"), 0

@@ -46,7 +46,7 @@ func Read(self string, sources []Source) []File {
 	targets := map[target][]backend{}
 	for i, source := range sources {
 		var docs []*yamldoc.Document
-		if docs, files[i].Err = yamldoc.ParseAll(source.Name, source.Text); files[i].Err != nil {
+		if docs, files[i].Err = yamldoc.ParseRendered(source.Name, source.Text); files[i].Err != nil {
 			continue
 		}
 		objects[i] = Objects(docs)

@@ -21,6 +21,9 @@ func (r *reader) operations() ([]Operation, error) {
 	if open != nil {
 		return []Operation{{Position: open.Position, Open: []Open{*open}}}, nil
 	}
+	if failed = r.checkPaths(paths); failed != nil {
+		return nil, failed
+	}
 	yamltree.Entries(paths, func(path, item *yaml.Node) {
 		if failed != nil || strings.HasPrefix(path.Value, "x-") {
 			return
@@ -30,7 +33,7 @@ func (r *reader) operations() ([]Operation, error) {
 			out = append(out, Operation{Path: path.Value, Position: r.position(path), Open: []Open{*open}})
 			return
 		}
-		if failed = r.visit(item); failed != nil {
+		if failed = cmp.Or(r.checkPaths(item), r.visit(item)); failed != nil {
 			return
 		}
 		yamltree.Entries(item, func(key, value *yaml.Node) {
@@ -42,6 +45,17 @@ func (r *reader) operations() ([]Operation, error) {
 		})
 	})
 	return out, failed
+}
+
+// checkPaths rejects a value of paths, or of one path, that would pass for one without operations.
+func (r *reader) checkPaths(node *yaml.Node) error {
+	switch {
+	case yamltree.IsTemplate(node):
+		return r.errorAt(node, yamltree.TemplateMessage)
+	case node != nil && node.Kind != yaml.MappingNode && node.Tag != "!!null":
+		return r.errorAt(node, "want a mapping of paths, each with its operations")
+	}
+	return nil
 }
 
 func (r *reader) operation(path string, method, node, common *yaml.Node, shared map[*yaml.Node]*Response) (Operation, error) {

@@ -20,7 +20,7 @@ func Parse(file string, text []byte) (*Document, error) { return ParseIn(nil, fi
 // path in files. The error is an [*Error].
 func ParseIn(files fs.FS, file string, text []byte) (*Document, error) {
 	tree, err := yamltree.Parse(file, text, yamltree.Limits{Bytes: MaxBytes, Depth: MaxDepth, Values: MaxSteps})
-	if invalid, ok := errors.AsType[*yamltree.Error](err); ok {
+	if invalid, ok := errors.AsType[*yamltree.Error](yamltree.ExplainTemplate(text, err)); ok {
 		return nil, &Error{invalid.Position, invalid.Message}
 	}
 	main := &source{name: file, tree: tree}
