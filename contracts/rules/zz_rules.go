@@ -9,6 +9,10 @@ import (
 )
 
 var (
+	//go:embed testdata/cdc-003.txtar
+	examplecdc003 string
+	//go:embed testdata/cdc-007.txtar
+	examplecdc007 string
 	//go:embed testdata/con-002.txtar
 	examplecon002 string
 	//go:embed testdata/con-003.txtar
@@ -86,6 +90,8 @@ var (
 // All returns the rules of the family rfc/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(cdc003, examplecdc003),
+		with(cdc007, examplecdc007),
 		with(con002, examplecon002),
 		with(Con003, exampleCon003),
 		with(con004, examplecon004),
@@ -128,6 +134,8 @@ func All() []evctl.Rule {
 // Checks returns what judges each rule of All, in the same order.
 func Checks() []Check {
 	return []Check{
+		checkCdc003,
+		checkCdc007,
 		checkCon002,
 		checkCon003,
 		checkCon004,

@@ -86,7 +86,6 @@ func (s *Service) references() []reference {
 		add("file", name, "spec", "retries", "nginx", i)
 	}
 	for i, p := range s.Spec.Publishes {
-		add("json", p.Connector, "spec", "publishes", i, "connector")
 		for j, name := range p.Samples {
 			add("events", name, "spec", "publishes", i, "samples", j)
 		}

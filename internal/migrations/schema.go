@@ -79,7 +79,15 @@ type Publication struct {
 
 // Covers reports whether the publication includes a table.
 func (p *Publication) Covers(t *Table) bool {
-	return p.AllTables || slices.Contains(p.Schemas, t.Schema) || slices.Contains(p.Tables, t)
+	return p.AllTables || slices.Contains(p.Schemas, t.Schema) || slices.Contains(p.Tables, t) || t.parent != nil && p.Covers(t.parent)
+}
+
+// Root returns the topmost table that t is a partition of, or t.
+func (t *Table) Root() *Table {
+	for t.parent != nil {
+		t = t.parent
+	}
+	return t
 }
 
 // Column returns the column with a name, or nil.

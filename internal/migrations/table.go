@@ -202,7 +202,7 @@ func (a *applier) alterTable(t *Table, commands []node) {
 			child := a.lookup(n.get("def", "PartitionCmd", "name"))
 			if child != nil && kind == "AT_DetachPartition" {
 				child.parent = nil
-			} else if child != nil && child.parent == nil && child != t {
+			} else if child != nil && child.parent == nil && child != t.Root() {
 				child.parent = t
 			}
 		}
