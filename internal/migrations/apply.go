@@ -15,6 +15,7 @@ type applier struct {
 	cache      *diskcache.Cache
 	at         evctl.Position // of the current statement
 	searchPath string         // its first schema; "" is the default
+	duplicates int            // statements so far that would create what exists
 }
 
 func (a *applier) unknown(text string, all bool, why string) {
@@ -133,7 +134,10 @@ func (a *applier) drop(kind string, object node) {
 	}
 	a.Tables = without(a.Tables, dropped)
 	for _, p := range a.Publications {
-		p.Tables = without(p.Tables, dropped)
+		p.Tables, p.Filtered = without(p.Tables, dropped), without(p.Filtered, dropped)
+		if kind == "OBJECT_SCHEMA" {
+			p.Schemas = without(p.Schemas, []string{object.get("String").text("sval")})
+		}
 	}
 }
 
@@ -183,6 +187,11 @@ func (a *applier) rename(n node) {
 				t.Schema = name
 			}
 		}
+		for _, p := range a.Publications {
+			if slices.Contains(p.Schemas, old) {
+				p.Schemas = append(without(p.Schemas, []string{old}), name)
+			}
+		}
 	case "OBJECT_PUBLICATION":
 		if p := a.publication(n.get("object", "String").text("sval")); p != nil {
 			p.Name = name
@@ -197,6 +206,9 @@ func (a *applier) publish(n node, create bool) {
 	case p == nil && create:
 		p = &Publication{Name: name, AllTables: n.flag("for_all_tables"), Actions: []string{"insert", "update", "delete", "truncate"}}
 		a.Publications = append(a.Publications, p)
+	case create:
+		a.duplicates++
+		return
 	case p == nil:
 		a.unknown(name, false, "no earlier migration creates publication "+name)
 		return

@@ -52,8 +52,11 @@ func (b *blockWalker) walk(statement node, certain bool) {
 		b.uncertain(n["exceptions"])
 	case "PLpgSQL_stmt_if":
 		guard := certain && n["else_body"] == nil && n["elsif_list"] == nil && isGuard(n)
-		for _, inner := range n.list("then_body") {
-			b.walk(inner, guard)
+		before := b.duplicates
+		for i, inner := range n.list("then_body") {
+			if b.walk(inner, guard); i == 0 && b.duplicates > before {
+				break // what the guard asks for exists, so its body does not run
+			}
 		}
 		b.uncertain([]any{n["elsif_list"], n["else_body"]})
 	case "PLpgSQL_stmt_execsql":
@@ -114,7 +117,7 @@ func isGuard(n node) bool {
 	if len(body) == 0 || !regexp.MustCompile(`(?s)^(not\s+)?exists\s*\(.*\b(pg_|information_schema).*\)$|^to_regclass\([^)]*\)\s+is\s+(not\s+)?null$`).MatchString(condition) {
 		return false
 	}
-	first := strings.ToLower(query(body[0].get("PLpgSQL_stmt_execsql"), "sqlstmt"))
+	first := strings.ToLower(query(body[0].get("PLpgSQL_stmt_execsql"), "sqlstmt") + query(body[0].get("PLpgSQL_stmt_dynexecute"), "query"))
 	if absent := strings.HasPrefix(condition, "not") || strings.HasSuffix(condition, "is null"); absent == (mentions(first, "drop") || mentions(first, "rename")) {
 		return false
 	}

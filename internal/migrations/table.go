@@ -14,7 +14,10 @@ func (a *applier) createTable(n node) {
 	relation := n.get("relation")
 	t := &Table{Schema: cmp.Or(schemaOf(relation), a.searchPath, "public"), Name: relation.text("relname"), Position: a.at}
 	switch {
-	case relation.text("relpersistence") == "t" || a.table(t.Schema, t.Name) != nil:
+	case relation.text("relpersistence") == "t":
+		return
+	case a.table(t.Schema, t.Name) != nil:
+		a.duplicates++
 		return
 	case isTemplate(t.Name):
 		a.unknown("", true, "the name of a table is a template")
