@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="51" failures="5" errors="2">
-  <testsuite name="shop" tests="51" failures="5" errors="2" skipped="38">
+<testsuites name="evctl rfc" tests="53" failures="5" errors="2">
+  <testsuite name="shop" tests="53" failures="5" errors="2" skipped="40">
     <testcase classname="requirements" name="1. Idempotency keys">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
@@ -108,6 +108,12 @@
     </testcase>
     <testcase classname="rfc/rly-006" name="RLY-006 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
+    </testcase>
+    <testcase classname="rfc/cdc-003" name="CDC-003 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: no topic is published by change data capture"></skipped>
+    </testcase>
+    <testcase classname="rfc/cdc-007" name="CDC-007 shop">
+      <skipped message="not applicable: shop/contract.yaml:4:1: no topic is published by change data capture"></skipped>
     </testcase>
     <testcase classname="rfc/top-001" name="TOP-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
