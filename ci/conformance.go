@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -42,6 +43,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		inputs.Base = r.scope.published
 	}
 	o.Mode = func(subject string) evctl.Mode { return r.mode(s, subject) }
+	inputs.Validate = sampleValidator(ctx, r.config, nil, s.files)
 	if r.config.Registry.Dir != "" || len(r.config.Schemas) > 0 {
 		o.Source, o.Field = s.current, fields(r.config.Semantics.Evctl())
 		inputs.Validate = sampleValidator(ctx, r.config, s.current, s.files)
@@ -176,6 +178,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		return result, err
 	}
 	o.Waivers = exceptions.Run{Now: now, Calendar: calendar, Base: o.Exceptions, Approvers: cfg.Org.Approvers, All: true}
+	hidden.Of(&o).Validate = sampleValidator(ctx, cfg, nil, fsys)
 	if cfg.Registry.Dir != "" || len(cfg.Schemas) > 0 {
 		registry, close, err := OpenRegistry(ctx, cfg)
 		if err != nil {
@@ -184,6 +187,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		defer func() { err = errors.Join(err, close()) }()
 		o.Source, o.Field = registry, fields(cfg.Semantics.Evctl())
 		hidden.Of(&o).Validate = sampleValidator(ctx, cfg, registry, fsys)
+		hidden.Of(&o).Incompatible = incompatible(ctx, cfg, now)
 	}
 	if result, err = contracts.Check(ctx, fsys, o); err == nil {
 		err = noteUncheckedKeys(fsys, result.Services)
@@ -200,6 +204,25 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		err = &UsageError{err, "evctl rfc without arguments shows all services"}
 	}
 	return result, err
+}
+
+// incompatible returns a function that lists the errors of compat/ about an event type.
+// Its first call compares the versions of all types.
+func incompatible(ctx context.Context, cfg *config.Config, now time.Time) func(string) ([]evctl.Finding, error) {
+	compare := sync.OnceValues(func() (map[string][]evctl.Finding, error) {
+		out, err := Run(ctx, Options{Config: cfg, Now: now, All: true, Offline: true, Only: []string{"compat"}})
+		bySubject := map[string][]evctl.Finding{}
+		for _, f := range out.Findings {
+			if familyOf(f) == "compat" && f.Severity >= evctl.Error {
+				bySubject[f.Subject] = append(bySubject[f.Subject], f)
+			}
+		}
+		return bySubject, err
+	})
+	return func(eventType string) ([]evctl.Finding, error) {
+		bySubject, err := compare()
+		return bySubject[eventType], err
+	}
 }
 
 // VerifyContracts looks at the contracts of the work tree alone, and returns

@@ -61,6 +61,11 @@ func TestIncidents(t *testing.T) {
 			if code(out, nil) != exit || !slices.ContainsFunc(got, func(f string) bool { return slices.Contains(strings.Fields(rules), strings.Fields(f)[0]) }) {
 				t.Errorf("exit %d, want %s among %q", code(out, nil), rules, failing(out.Findings, evctl.Warning))
 			}
+			for _, f := range out.Findings {
+				if familyOf(f) == "lint" && slices.ContainsFunc(out.Findings, func(g evctl.Finding) bool { return familyOf(g) == "rfc" && strings.HasPrefix(g.Message, f.Message) }) {
+					t.Errorf("%s is reported twice: %s", f.Rule, f.Message)
+				}
+			}
 			base := "incident"
 			if own {
 				base = "main"

@@ -121,7 +121,7 @@ func (r *run) report(ctx context.Context) (report.Report, error) {
 	if found, err = r.waive(ctx, s, found); err != nil {
 		return report.Report{}, err
 	}
-	found, hidden, err := r.inherit(ctx, s, found)
+	found, hidden, err := r.inherit(ctx, s, withoutPromoted(found))
 	if err != nil {
 		return report.Report{}, err
 	}

@@ -123,6 +123,7 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 		org.Fleet = append(org.Fleet, s)
 	}
 	assignCode(fsys, org, o)
+	hidden.Of(org).Misread = misread(ctx, contracts, o)
 	slices.SortFunc(org.Fleet, func(a, b *service.Service) int { return strings.Compare(a.Metadata.Name, b.Metadata.Name) })
 	return org.Fleet, out, nil
 }

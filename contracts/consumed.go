@@ -66,6 +66,30 @@ func consumed(ctx context.Context, c *service.Contract, o Options) ([]evctl.Find
 	return found, nil
 }
 
+// misread returns a function that lists what the contracts get wrong about an event type.
+func misread(ctx context.Context, contracts []*service.Contract, o Options) func(string) ([]evctl.Finding, error) {
+	readers := map[string][]consumption{}
+	for _, c := range contracts {
+		for i, s := range c.Spec.Consumes {
+			for event := range s.Events {
+				readers[event] = append(readers[event], consumption{Contract: c, options: o, entry: i, event: event})
+			}
+		}
+	}
+	return func(event string) (found []evctl.Finding, err error) {
+		for _, j := range readers[event] {
+			if j.published, err = o.Source.Versions(ctx, event); err != nil {
+				return nil, err
+			}
+			found = slices.Concat(found, j.versions(), j.fields(ctx))
+		}
+		if o.Exceptions != nil {
+			found = o.Exceptions.Apply(found, o.Waivers)[:len(found)]
+		}
+		return found, nil
+	}
+}
+
 // silent is an entry that names no event types.
 func silent(c *service.Contract, list, topic string, i int) evctl.Finding {
 	f := contract.EventUnknown.At(c.Position("spec", list, i), "%s %s topic %s but does not list the event types", c.Metadata.Name, list, topic)

@@ -76,11 +76,11 @@ func New(tool string, result contracts.Result) Report {
 	for _, c := range standard.Clauses() {
 		clause := Clause{ID: c.ID, Level: c.Level, Source: c.Source, Title: c.Title, Rule: ids[c.ID], Verdicts: byClause[c.ID]}
 		switch {
+		case requirement.Proof(c.ID) != "" && len(clause.Verdicts) == 0:
+			clause.Outcome, clause.Rule = notProven, "" // a rule can fail the clause, but not settle it
 		case clause.Rule != "":
 			r.Ruled++
 			clause.Outcome = worst(clause.Verdicts)
-		case requirement.Proof(c.ID) != "":
-			clause.Outcome = notProven
 		default:
 			continue
 		}

@@ -20,8 +20,8 @@ After an offset reset, the topic delivers every event that it still holds. If th
 then, the consumer repeats the side effect. With a one-day inbox and a seven-day topic, six days of orders are shipped
 twice.
 
-Keep inbox records for at least the topic's ` + "`retention.ms`" + `; less is an error. To avoid a warning, add one day or
-` + "`segment.ms`" + `, whichever is longer, because a record stays readable until its segment is deleted. A state guard, or a
+Keep inbox records for at least the topic's ` + "`retention.ms`" + ` plus ` + "`segment.ms`" + ` (7 days by default), because a record
+stays readable until its segment is deleted. A margin of less than one day is a warning. A state guard, or a
 high-water mark with ` + "`pruned: never`" + `, does not expire and needs no retention. For a queue that is not in the topics
 file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The window must also cover replayWindow.
 It is read from the statement that prunes the inbox if the Go code has one.
@@ -63,6 +63,9 @@ func remembers(d *service.Dedupe) bool {
 	return false
 }
 
+// defaultSegment is Kafka's segment.ms where a topic does not set it.
+const defaultSegment = 7 * 24 * time.Hour
+
 // window compares how long a consumer remembers with how long events come.
 func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription) {
 	at := s.Position("spec", "consumes", i, "dedupe", "retention")
@@ -72,11 +75,14 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	if prune.Constant {
 		kept, at = service.Duration{Duration: prune.Interval, Set: true}, prune.Position
 	}
+	if ok && topic.Retention > 0 {
+		topic.Segment = cmp.Or(topic.Segment, defaultSegment)
+	}
 	switch {
 	case kept.Set && kept.Duration < c.ReplayWindow.Duration:
 		v.Fail(at, "consumer of %s keeps dedupe records for %s, but replays reach back %s", c.Topic, kept, c.ReplayWindow)
 		return
-	case c.Redelivery.Set && c.Redelivery.Duration >= topic.Retention:
+	case c.Redelivery.Set && c.Redelivery.Duration >= plus(topic.Retention, topic.Segment):
 		topic = service.Topic{Retention: c.Redelivery.Duration, Position: s.Position("spec", "consumes", i, "redelivery")}
 	case s.Org.Topics.State == service.Broken:
 		v.Broken(at, "%s", s.Org.Topics.Why)
@@ -92,9 +98,12 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	full := service.Duration{Duration: plus(topic.Retention, max(topic.Segment, 24*time.Hour))}
 	switch {
 	case !kept.Set:
-		v.Fail(at, "consumer of %s declares no dedupe.retention for its %s, want %s or more", c.Topic, c.Dedupe.Mode, life)
+		v.Fail(at, "consumer of %s declares no dedupe.retention for its %s, want %s or more", c.Topic, c.Dedupe.Mode, full)
 	case kept.Duration < topic.Retention:
 		v.Fail(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s", c.Topic, kept, life).Because(topic.Position, "the topic's retention")
+	case kept.Duration < plus(topic.Retention, topic.Segment):
+		v.Fail(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s plus one open segment of %s; keep them for %s, or lower segment.ms",
+			c.Topic, kept, life, service.Duration{Duration: topic.Segment}, full).Because(topic.Position, "the topic's retention")
 	case pruned && !prune.Constant:
 		v.Inconclusive(prune.Position, "the interval after which dedupe records are deleted is not a constant")
 	case kept.Duration < full.Duration:

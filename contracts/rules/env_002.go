@@ -20,7 +20,7 @@ var Env002 = evctl.Rule{
 	Aliases:  []string{"ENV-002", "ENV-001", "ENV-003", "ENV-004", "ENV-005", "ENV-006", "ENV-007", "ENV-008", "ENV-011", "OBX-004"},
 	Doc: `A service's sample events are invalid, or lack the fields of envelope version 2.
 
-Where a registry is configured, the samples must pass ` + "`evctl validate`" + `, including its payload and stream rules. An
+The samples must pass ` + "`evctl validate`" + `: its envelope and stream rules and, with a registry, its payload rules. An
 invalid payload blocks a consumer, and a reused aggregate version makes it drop an event.
 
 Consumers need ` + "`writer_epoch`" + ` to tell the writer before a failover from the one after it, ` + "`origin_region`" + ` to tell an
@@ -87,6 +87,8 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 		v.Inconclusive(at, "the samples contain no event of %s", strings.Join(p.Events, ", "))
 	case untraced.File != "":
 		v.Warn(untraced, "event of type %s has no traceparent; copy it from the request", p.Topic)
+	case hidden.Of(s.Org).Validate != nil && s.Org.Subjects == nil:
+		rfcinput.Read.Set(v.Pass(at, "%d sample events have valid envelopes; without a registry, payloads are not checked", looked))
 	case hidden.Of(s.Org).Validate != nil:
 		rfcinput.Read.Set(v.Pass(at, "%d sample events are valid", looked))
 	default:

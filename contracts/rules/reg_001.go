@@ -4,6 +4,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfcinput"
 )
 
@@ -18,6 +19,7 @@ Old consumers read new events, and during a replay new consumers read old events
 against every version. A mode such as BACKWARD allows changes that break running consumers.
 
 Register one schema per event type, under the event type's name, and keep the default ` + "`compatibility: FULL_ALL`" + `.
+A compat/ error or a contract/ finding about the type fails the clause too, and is reported once, by its own rule.
 
 - Clause: REG-001, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
 - Inputs: contract, registry, configuration
@@ -44,8 +46,30 @@ func checkReg001(s *service.Service, v *verdict.Sheet) {
 			case subject.Mode != evctl.FullAll:
 				v.Fail(at, "compatibility of %s is %s, want FULL_ALL", event, subject.Mode)
 			default:
-				rfcinput.Read.Set(v.Pass(at, "registered with compatibility FULL_ALL"))
+				judgeEventType(s, v, event, at)
 			}
 		}
+	}
+}
+
+// judgeEventType passes a registered type unless another family has a finding about it.
+func judgeEventType(s *service.Service, v *verdict.Sheet, event string, at evctl.Position) {
+	run, before := hidden.Of(s.Org), len(v.Verdicts)
+	for _, findings := range []func(string) ([]evctl.Finding, error){run.Incompatible, run.Misread} {
+		if findings == nil {
+			continue
+		}
+		found, err := findings(event)
+		if err != nil {
+			v.Inconclusive(at, "the versions of %s cannot be compared: %v", event, err)
+		}
+		for _, f := range found {
+			if one := v.Fail(f.Position, "%s", f.Message).View(f.Rule); f.Waived() {
+				one.Outcome, one.Waiver = verdict.Waived, f.Exception
+			}
+		}
+	}
+	if len(v.Verdicts) == before {
+		rfcinput.Read.Set(v.Pass(at, "registered with compatibility FULL_ALL"))
 	}
 }

@@ -36,7 +36,8 @@ its own keys, list the packages that serve requests in ` + "`retries.go.packages
 The message gives the total number of attempts on the worst path: from a client through mesh and gateway to the service,
 and on to the services that it calls. Relays, resolvers and consumers have their own keys and are not part of a path. A
 contract without a ` + "`retries`" + ` block is inconclusive; an empty block declares that there are no such layers. A retry
-setting that is not understood, and a file without a route to the service or its callees, are inconclusive too.
+setting that is not understood, a file without a route to the service or its callees, and a retrying route to a host that
+no contract names as a service or callee are inconclusive too.
 
 - Clause: RTY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#retries))
 - Inputs: contract; Istio VirtualService, Envoy routes, Gateway API and BackendTrafficPolicy, Linkerd, gRPC service config; Go code
@@ -74,6 +75,10 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 	}
 	switch s.Layers.State {
 	case service.Present:
+		if l, ok := untiedLayer(s); ok {
+			v.Inconclusive(l.Position, "%s retries on a route that may lead to %s; name the service in the route, or set its retries to 0", l.Name, s.Metadata.Name)
+			return
+		}
 		if unknown := hidden.Of(s).UnknownRetries; len(unknown) > 0 {
 			v.Inconclusive(unknown[0].Position, "%s", unknown[0].Message)
 			return
@@ -87,6 +92,17 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 	default:
 		verdict.Need(v, s.Layers, at)
 	}
+}
+
+// untiedLayer returns a retrying route whose host is no service that a contract names.
+// Names of clusters and hosts are free, so it may be this service.
+func untiedLayer(s *service.Service) (service.Layer, bool) {
+	for _, l := range s.Layers.Value {
+		if l.Retries > 0 && !onPath(s, l.Host) && !slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return onPath(other, l.Host) }) {
+			return l, true
+		}
+	}
+	return service.Layer{}, false
 }
 
 // paths returns the ways from the clients to the service, and on to each of those

@@ -4,18 +4,24 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 var rty007 = evctl.Rule{
 	ID:       "rfc/rty-007",
 	Severity: evctl.Error,
 	Aliases:  []string{"RTY-007", "RTY-009"},
-	Doc: `A client may retry more than 10% of its requests, or ignores Retry-After.
+	Doc: `A client or the mesh may retry more than 10% of its requests, or ignores Retry-After.
 
 Its retries then multiply the load on a service that is already slow. Set retryBudget to 0.1 or less, and honour Retry-After.
 
+A budget in the mesh counts if it is for the service or one that it calls: retry_budget of an Envoy cluster, retryBudget of
+an Istio DestinationRule or a Linkerd ServiceProfile, retryConstraint of the Gateway API, and the tokenRatio of gRPC's
+retryThrottling. A budget without a number is 20%.
+
 - Clause: RTY-007, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#retries))
-- Inputs: contract
+- Inputs: contract; the mesh files under retries
 - Confidence: exact for what is declared`,
 }
 
@@ -37,6 +43,22 @@ func checkRty007(s *service.Service, v *verdict.Sheet) {
 			v.NotConfigured(at, "client %s declares no retryBudget", c.Name)
 		default:
 			v.Pass(at, "client %s has a retry budget of %g", c.Name, c.RetryBudget)
+		}
+	}
+	for _, b := range hidden.Of(s).Budgets {
+		if b.Host != "" && !onPath(s, b.Host) {
+			continue
+		}
+		v.On(b.Layer, s.MoneyMoving())
+		switch {
+		case b.Ratio < 0:
+			v.Inconclusive(b.Position, "the retry budget of %s is not a number; list the rendered file", b.Layer)
+		case b.Default:
+			v.Fail(b.Position, "%s has the default retry budget of %.4g%%, want 10%% or less", b.Layer, 100*b.Ratio)
+		case b.Ratio > 0.1:
+			v.Fail(b.Position, "%s has a retry budget of %.4g%%, want 10%% or less", b.Layer, 100*b.Ratio)
+		default:
+			rfcinput.Read.Set(v.Pass(b.Position, "%s has a retry budget of %.4g%%", b.Layer, 100*b.Ratio))
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/mesh"
 )
 
 // consumerActs reports whether a consumer has effects: it does unless it says otherwise and names none.
@@ -73,4 +74,16 @@ func takesRequests(s *service.Service) bool {
 // hasRelay reports whether the service publishes other than by change data capture.
 func hasRelay(s *service.Service) bool {
 	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Via != "cdc" })
+}
+
+// onPath reports whether a host of the mesh is the service or one that it calls.
+func onPath(s *service.Service, host string) bool {
+	leads := func(c service.Call) bool { return mesh.Host(c.To) == host }
+	for _, o := range s.Spec.Operations {
+		if slices.ContainsFunc(o.Calls, leads) {
+			return true
+		}
+	}
+	return host == mesh.Host(s.Metadata.Name) ||
+		slices.ContainsFunc(s.Spec.Consumes, func(c service.Subscription) bool { return slices.ContainsFunc(c.Calls, leads) })
 }

@@ -21,11 +21,11 @@ type codeView struct {
 	only           func(evctl.Finding) bool // nil keeps every finding of the rules
 }
 
-// judge adds a failure for each finding or, if the sheet has no failure, says what was analysed.
-func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position) {
+// fail adds a failure for each finding, and returns what other analyzers reported.
+func (w codeView) fail(s *service.Service, v *verdict.Sheet) (found []service.Result, looked bool) {
 	v.On("", s.MoneyMoving())
 	code := hidden.Of(s).Code
-	found, looked := s.Reported(append([]string{w.clause, "rfc/" + strings.ToLower(w.clause)}, w.rules...)...)
+	found, looked = s.Reported(append([]string{w.clause, "rfc/" + strings.ToLower(w.clause)}, w.rules...)...)
 	for _, f := range found {
 		if slices.Contains(w.rules, f.Rule) { // package contracts adds the results named after the clause
 			v.Fail(f.Position, "%s", f.Message)
@@ -43,6 +43,13 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 		}
 	}
 	v.On("", s.MoneyMoving())
+	return found, looked
+}
+
+// judge adds a failure for each finding or, if the sheet has no failure, says what was analysed.
+func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position) {
+	found, looked := w.fail(s, v)
+	code := hidden.Of(s).Code
 	gap := slices.IndexFunc(code.Findings, func(f evctl.Finding) bool { return f.Rule == "lint/incomplete" })
 	switch {
 	case len(found) > 0 || slices.ContainsFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Fail || x.Outcome == verdict.Waived }):
@@ -65,7 +72,7 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 
 // cacheInConsumer reports whether a finding is about a consumer that deduplicates in a cache.
 func cacheInConsumer(f evctl.Finding) bool {
-	return strings.Contains(f.Message, " deduplicates messages ")
+	return strings.HasPrefix(f.Key, codefacts.ConsumerKey)
 }
 
 // shortestPrune returns the statement that keeps a table's rows for the shortest time. One whose interval is no constant comes last.

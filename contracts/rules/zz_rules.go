@@ -61,6 +61,8 @@ var (
 	examplerec002 string
 	//go:embed testdata/rec-005.txtar
 	examplerec005 string
+	//go:embed testdata/rec-010.txtar
+	examplerec010 string
 	//go:embed testdata/rec-013.txtar
 	examplerec013 string
 	//go:embed testdata/reg-001.txtar
@@ -116,6 +118,7 @@ func All() []evctl.Rule {
 		with(rec001, examplerec001),
 		with(rec002, examplerec002),
 		with(rec005, examplerec005),
+		with(rec010, examplerec010),
 		with(rec013, examplerec013),
 		with(Reg001, exampleReg001),
 		with(reg003, examplereg003),
@@ -160,6 +163,7 @@ func Checks() []Check {
 		checkRec001,
 		checkRec002,
 		checkRec005,
+		checkRec010,
 		checkRec013,
 		checkReg001,
 		checkReg003,

@@ -3,7 +3,6 @@ package service
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
@@ -44,8 +43,10 @@ func (s *Service) loadLayers() error {
 			sources = append(sources, mesh.Source{Name: s.resolve(name), Text: text})
 		}
 	}
-	for i, file := range mesh.Read(s.Metadata.Name, sources) {
-		s.addLayers(sources[i].Name, file)
+	files := mesh.Read(s.Metadata.Name, sources)
+	routed := slices.ContainsFunc(files, func(f mesh.File) bool { return len(f.Routes) > 0 })
+	for i, file := range files {
+		s.addLayers(sources[i].Name, file, routed)
 	}
 	if len(r.Nginx) > 0 && s.Layers.State != Broken {
 		s.Layers.State, s.Layers.Why = Outside, "nginx configuration is not supported"
@@ -54,7 +55,8 @@ func (s *Service) loadLayers() error {
 }
 
 // addLayers records the routes of a file, and what keeps them from being complete.
-func (s *Service) addLayers(name string, file mesh.File) {
+// A file may hold budgets alone if the service is routed in another.
+func (s *Service) addLayers(name string, file mesh.File, routed bool) {
 	if file.Err != nil {
 		s.unreadable(file.Err)
 		s.Layers.State, s.Layers.Why = Broken, name+" cannot be read"
@@ -67,18 +69,12 @@ func (s *Service) addLayers(name string, file mesh.File) {
 			hosts = append(hosts, hostOf(call.To))
 		}
 	}
-	unknown, matched := file.Unknown, false
+	unknown, matched := file.Unknown, routed && len(file.Routes) == 0 && len(file.Budgets) > 0
 	for _, route := range file.Routes {
 		layer := Layer{route.Layer, route.Host, route.Retries, route.Default, route.Position}
 		s.Layers.Value = append(s.Layers.Value, layer)
 		s.byHost[layer.Host] = append(s.byHost[layer.Host], layer)
-		switch {
-		case slices.Contains(hosts, layer.Host):
-			matched = true
-		case layer.Retries > 0 && (layer.Host == "" || strings.Contains(strings.ToLower(layer.Host), self)):
-			unknown = append(unknown, evctl.Related{Position: layer.Position,
-				Message: fmt.Sprintf("%s retries on a route that may lead to %s; name the service in the route, or set its retries to 0", layer.Name, self)})
-		}
+		matched = matched || slices.Contains(hosts, layer.Host)
 	}
 	if !matched {
 		unknown = append(unknown, evctl.Related{Position: evctl.Position{File: name, Line: 1, Column: 1},
@@ -86,6 +82,7 @@ func (s *Service) addLayers(name string, file mesh.File) {
 	}
 	inputs := hidden.Of(s)
 	inputs.UnknownRetries = append(inputs.UnknownRetries, unknown...)
+	inputs.Budgets, inputs.Timeouts = append(inputs.Budgets, file.Budgets...), append(inputs.Timeouts, file.Timeouts...)
 }
 
 // hostOf is the part of a host that names the service.

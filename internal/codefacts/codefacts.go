@@ -16,6 +16,10 @@ type Facts struct {
 	Retries []Retry
 }
 
+// ConsumerKey begins the key of a lint finding about a consumer, where the same rule
+// also reports request handlers.
+const ConsumerKey = "consumer|"
+
 // A Prune is a statement that deletes rows by age.
 type Prune struct {
 	Position evctl.Position

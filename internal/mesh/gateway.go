@@ -56,6 +56,8 @@ func (r *reader) gatewayRoute(layer string, object yamldoc.Node) {
 			route = r.policy(layer, retry, "attempts", leastRetries, "codes backoff")
 		}
 		r.add(route, backends)
+		r.otherRetries(rule, "retry")
+		r.timeout("Gateway API", rule.Get("timeouts", "request"), backends)
 		for _, owner := range append(rule.Get("backendRefs").Items(), rule) {
 			for _, filter := range owner.Get("filters").Items() {
 				r.mirror(layer, filter.Get("requestMirror"), backends)
@@ -72,6 +74,7 @@ func (r *reader) trafficPolicy(layer string, object yamldoc.Node) {
 	if retry := spec.Get("retry"); isSet(retry) {
 		route = r.policy(layer, retry, "numRetries", envoyGatewayRetries, "retryon perretry numattemptsperpriority")
 	}
+	r.otherRetries(spec, "retry")
 	if selectors := spec.Get("targetSelectors"); selectors.Exists() && route.Retries > 0 {
 		r.unknown(selectors, "the targetSelectors of %s are not understood; use targetRefs", layer)
 	}
@@ -112,11 +115,17 @@ func (r *reader) linkerd(layer string, object yamldoc.Node, backends []backend) 
 
 // serviceProfile reads Linkerd's retryable routes. Only a budget limits their retries.
 func (r *reader) serviceProfile(layer string, object yamldoc.Node) {
+	r.budget(layer, object.Get("metadata", "name").Text(), object.Get("spec", "retryBudget"), 1, "retryRatio")
 	for _, rule := range object.Get("spec", "routes").Items() {
 		route := Route{Layer: layer, Position: rule.Position()}
 		if flag := rule.Get("isRetryable"); strings.EqualFold(flag.Text(), "true") {
 			route = Route{Layer: layer, Retries: leastRetries, Default: true, Position: flag.Position()}
+		} else if isSet(flag) && !strings.EqualFold(flag.Text(), "false") {
+			r.unknown(flag, "isRetryable is neither true nor false")
 		}
-		r.add(route, []backend{{object.Get("metadata", "name").Text(), IsRead(rule.Get("condition", "method").Text())}})
+		backends := []backend{{object.Get("metadata", "name").Text(), IsRead(rule.Get("condition", "method").Text())}}
+		r.add(route, backends)
+		r.otherRetries(rule, "isretryable")
+		r.timeout("Linkerd", rule.Get("timeout"), backends)
 	}
 }

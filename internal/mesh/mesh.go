@@ -1,4 +1,4 @@
-// Package mesh reads how often proxies and gRPC channels repeat a mutating request:
+// Package mesh reads how often proxies and gRPC channels repeat a mutating request, and their budgets and timeouts:
 // Istio, Envoy, the Gateway API, Envoy Gateway, Linkerd and gRPC service configs.
 package mesh
 
@@ -23,7 +23,9 @@ type Route struct {
 
 // A File is what one file configures.
 type File struct {
-	Routes []Route
+	Routes   []Route
+	Budgets  []Budget
+	Timeouts []Timeout
 	// Unknown are the settings that may cause retries and are not understood.
 	Unknown []evctl.Related
 	Err     error // a *yamldoc.Error; the other fields are empty then
@@ -111,7 +113,10 @@ func (r *reader) object(object yamldoc.Node) {
 		r.linkerd(name, object, []backend{{host: object.Get("metadata", "name").Text()}})
 	case "ServiceProfile":
 		r.serviceProfile("Linkerd "+name, object)
-	case "DestinationRule": // limits retries, and causes none
+	case "DestinationRule":
+		r.destinationRule("Istio "+name, object.Get("spec"))
+	case "XBackendTrafficPolicy":
+		r.retryConstraint(name, object.Get("spec"))
 	default:
 		r.search(object)
 	}
@@ -130,7 +135,10 @@ func (r *reader) search(node yamldoc.Node) {
 			for _, method := range entry.Value.Items() {
 				r.grpcMethod(method)
 			}
-		case key == "circuitbreakers" || key == "retrythrottling": // limit retries
+		case key == "circuitbreakers":
+			r.envoyCluster(node)
+		case key == "retrythrottling":
+			r.budget("gRPC service config", r.self, entry.Value, 1, "tokenRatio")
 		case namesRetries(key) || strings.Contains(fold(entry.Value.Text()), "retrypolicy"):
 			r.unknown(entry.Value, "the setting %s is not understood", entry.Key)
 		default:
@@ -144,6 +152,15 @@ func (r *reader) search(node yamldoc.Node) {
 
 func namesRetries(key string) bool {
 	return strings.Contains(key, "retry") || strings.Contains(key, "retries") || strings.Contains(key, "hedg")
+}
+
+// otherRetries reports the keys of a mapping that name retries and are not among the known ones.
+func (r *reader) otherRetries(node yamldoc.Node, known string) {
+	for _, entry := range node.Entries() {
+		if key := fold(entry.Key); namesRetries(key) && !slices.Contains(strings.Fields(known), key) {
+			r.unknown(entry.Value, "the setting %s is not understood", entry.Key)
+		}
+	}
 }
 
 // A backend is a host behind a route.

@@ -29,6 +29,8 @@ func (r *reader) istio(layer string, object yamldoc.Node) {
 			route = r.policy(layer, retries, "attempts", 0, "pertrytimeout retryon retryremotelocalities retryignoreprevioushosts backoff")
 		}
 		r.add(route, backends)
+		r.otherRetries(rule, "retries")
+		r.timeout("Istio", rule.Get("timeout"), backends)
 		if get(rule, "mirrorPercentage", "value").Text() != "0" {
 			r.mirror(layer, rule.Get("mirror"), backends)
 		}
@@ -36,9 +38,12 @@ func (r *reader) istio(layer string, object yamldoc.Node) {
 	}
 }
 
+const envoyRetryKeys = "retrypolicy hedgepolicy retrypolicytypedconfig includeistimeoutretryheader"
+
 // virtualHost reads Envoy's routes. A setting of the virtual host holds for routes without one.
 func (r *reader) virtualHost(host yamldoc.Node) {
 	layer := "Envoy virtual host " + host.Get("name").Text()
+	r.otherRetries(host, envoyRetryKeys)
 	if matcher := host.Get("matcher"); matcher.Exists() {
 		r.unknown(matcher, "the matcher of %s is not understood", layer)
 	}
@@ -70,6 +75,9 @@ func (r *reader) virtualHost(host yamldoc.Node) {
 			}
 		}
 		r.add(route, backends)
+		r.otherRetries(rule, envoyRetryKeys)
+		r.otherRetries(action, envoyRetryKeys)
+		r.timeout("Envoy", action.Get("timeout"), backends)
 		r.mirror(layer, setting("request_mirror_policies"), backends)
 		for _, key := range []string{"hedge_policy", "retry_policy_typed_config"} {
 			if node := setting(key); isSet(node) && !reads {
@@ -104,4 +112,5 @@ func (r *reader) grpcMethod(method yamldoc.Node) {
 		}
 	}
 	r.add(route, []backend{{host: r.self}})
+	r.timeout("gRPC", get(method, "timeout"), []backend{{host: r.self}})
 }

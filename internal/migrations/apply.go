@@ -181,6 +181,11 @@ func (a *applier) rename(n node) {
 		if t != nil && t.key(old) != nil {
 			t.key(old).Name = name
 		}
+		for i := 0; t != nil && i < len(t.Bounds); i++ {
+			if t.Bounds[i].Name == old {
+				t.Bounds[i].Name = name
+			}
+		}
 	case "OBJECT_SCHEMA":
 		for _, t := range a.Tables {
 			if t.Schema == old {

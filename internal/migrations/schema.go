@@ -40,6 +40,7 @@ type Table struct {
 	Position     evctl.Position
 	Columns      []*Column
 	Keys         []*Key
+	Bounds       []*Bound
 	Partitioned  bool
 	PartitionBy  []string // "" stands for an expression
 

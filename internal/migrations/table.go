@@ -95,6 +95,9 @@ func (a *applier) addColumn(t *Table, n node) {
 
 // addConstraint adds and returns the key that a constraint is, if it is one.
 func (a *applier) addConstraint(t *Table, n node, columns []string) *Key {
+	if n.text("contype") == "CONSTR_CHECK" {
+		a.addBounds(t, n.text("conname"), n.get("raw_expr"))
+	}
 	primary := n.text("contype") == "CONSTR_PRIMARY"
 	if !primary && n.text("contype") != "CONSTR_UNIQUE" {
 		return nil
@@ -193,6 +196,7 @@ func (a *applier) alterTable(t *Table, commands []node) {
 		case "AT_DropColumn":
 			t.Columns = slices.DeleteFunc(t.Columns, func(c *Column) bool { return c.Name == name })
 			t.Keys = slices.DeleteFunc(t.Keys, func(k *Key) bool { return slices.Contains(k.Columns, name) })
+			t.Bounds = slices.DeleteFunc(t.Bounds, func(b *Bound) bool { return b.Column == name })
 		case "AT_SetNotNull", "AT_DropNotNull":
 			if c := t.Column(name); c != nil {
 				c.NotNull, c.Position = kind == "AT_SetNotNull", a.at
@@ -201,6 +205,7 @@ func (a *applier) alterTable(t *Table, commands []node) {
 			a.addConstraint(t, n.get("def", "Constraint"), nil)
 		case "AT_DropConstraint":
 			t.dropKey(name)
+			t.Bounds = slices.DeleteFunc(t.Bounds, func(b *Bound) bool { return b.Name == name })
 		case "AT_AttachPartition", "AT_DetachPartition":
 			child := a.lookup(n.get("def", "PartitionCmd", "name"))
 			if child != nil && kind == "AT_DetachPartition" {
@@ -224,6 +229,11 @@ func (t *Table) dropKey(name string) {
 func (t *Table) renameColumn(old, name string) {
 	if c := t.Column(old); c != nil {
 		c.Name = name
+	}
+	for _, b := range t.Bounds {
+		if b.Column == old {
+			b.Column = name
+		}
 	}
 	lists := [][]string{t.PartitionBy}
 	for _, k := range t.Keys {

@@ -18,8 +18,13 @@ type Run struct {
 	Code  codefacts.Facts
 	Cache *diskcache.Cache // may be nil
 
-	// Validate checks a file of events as evctl validate does; nil without a registry.
+	// Validate checks a file of events as evctl validate does; without a registry, only their envelopes.
 	Validate func(file string) ([]evctl.Finding, error)
+
+	// Incompatible returns the errors of compat/ about an event type; nil where the run reports them itself.
+	Incompatible func(eventType string) ([]evctl.Finding, error)
+	// Misread returns the findings of contract/ about an event type; package contracts sets it.
+	Misread func(eventType string) ([]evctl.Finding, error)
 
 	Topics, BaseTopics map[string]Topic // by name; package service sets them
 	BaseTopicsErr      error            // why the base branch's topics cannot be read

@@ -3,6 +3,7 @@ package rfcinput
 import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/connector"
+	"github.com/evctl/evctl/internal/mesh"
 	"github.com/evctl/evctl/internal/migrations"
 )
 
@@ -17,6 +18,8 @@ type Service struct {
 	// Connectors are those of each file, by its name in the contract; none if it cannot be read.
 	Connectors map[string][]*connector.Connector
 
-	// UnknownRetries are the retry settings and files that could not be tied to a route.
+	// UnknownRetries are the retry settings that are not understood, and files without a route to the service.
 	UnknownRetries []evctl.Related
+	Budgets        []mesh.Budget
+	Timeouts       []mesh.Timeout
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/lint/relay"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -33,7 +34,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 		if !aboutKeys(f) {
 			if guard := consumerGuard(f); guard != nil {
 				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Path()), guard)
-				finding.Path = guard.Sink
+				finding.Path, finding.Key = guard.Sink, codefacts.ConsumerKey+finding.Key
 				finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work"
 				report(finding, guard.Confidence)
 			}

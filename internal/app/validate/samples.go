@@ -24,7 +24,11 @@ type SampleResult struct {
 func Samples(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS, files []string) (SampleResult, error) {
 	options := envelopeOptions(cfg, registry)
 	options.Rules = nil
-	checker := envelope.NewChecker(registry, options)
+	var source evctl.Source
+	if registry != nil {
+		source = registry
+	}
+	checker := envelope.NewChecker(source, options)
 	var found []evctl.Finding
 	var total envelope.Summary
 	for _, file := range files {
