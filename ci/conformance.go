@@ -169,7 +169,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 		return result, err
 	}
 	o.Services, o.Strict, o.Mode = services, strict, cfg.Mode
-	hidden.Of(&o).Cache = diskcache.FromContext(ctx)
+	hidden.Of(&o).Cache, _ = diskcache.FromContext(ctx)
 	if o.Exceptions, err = readExceptions(fsys, cfg.Exceptions.File); err != nil {
 		return result, err
 	}

@@ -67,7 +67,7 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if len(sources) == 0 {
 		sources = []string{"."}
 	}
-	ctx = diskcache.NewContext(ctx, cache())
+	ctx = diskcache.NewContext(ctx, cache(), build())
 	done := a.progress("reporting")
 	d, failure := inventory.Gather(ctx, sources, inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool()})
 	done()

@@ -57,7 +57,7 @@ func (a *app) rfc(ctx context.Context, services []string, f rfcFlags) error {
 	}
 	memory.LimitForAnalysis()
 	done := a.progress("judging")
-	checked, err := ci.Conformance(diskcache.NewContext(ctx, cache()), conf, services, f.strict, time.Now())
+	checked, err := ci.Conformance(diskcache.NewContext(ctx, cache(), build()), conf, services, f.strict, time.Now())
 	done()
 	if err != nil {
 		return err

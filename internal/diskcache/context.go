@@ -4,14 +4,19 @@ import "context"
 
 type contextKey struct{}
 
-// NewContext returns a context that carries a cache, for released functions that have
-// no parameter for one.
-func NewContext(ctx context.Context, c *Cache) context.Context {
-	return context.WithValue(ctx, contextKey{}, c)
+type contextValue struct {
+	cache *Cache
+	build string
 }
 
-// FromContext returns the cache that a context carries, or nil.
-func FromContext(ctx context.Context) *Cache {
-	c, _ := ctx.Value(contextKey{}).(*Cache)
-	return c
+// NewContext returns a context that carries a cache and the name of the program's build,
+// for released functions that have no parameters for them.
+func NewContext(ctx context.Context, c *Cache, build string) context.Context {
+	return context.WithValue(ctx, contextKey{}, contextValue{c, build})
+}
+
+// FromContext returns what [NewContext] stored, or a nil cache.
+func FromContext(ctx context.Context) (c *Cache, build string) {
+	v, _ := ctx.Value(contextKey{}).(contextValue)
+	return v.cache, v.build
 }
