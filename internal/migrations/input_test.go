@@ -50,6 +50,7 @@ func FuzzApply(f *testing.F) {
 	f.Add("1.sql", "-- +goose Up\n/* a */ CREATE TABLE ${s}.t (a int PRIMARY KEY);\n-- +goose Down\nDROP TABLE t;")
 	f.Add("V1_2__a.sql", "DO $$ BEGIN IF to_regclass('t') IS NULL THEN EXECUTE 'CREATE TABLE t (a int)'; END IF; END $$")
 	f.Add("1_a.up.sql", "CREATE TABLE t (a int) PARTITION BY LIST (a); CREATE TABLE u PARTITION OF t DEFAULT; ALTER TABLE u ATTACH PARTITION t DEFAULT; CREATE PUBLICATION p FOR TABLE t")
+	parseSQL(nil, "SELECT 1") // loading the grammar can take longer than the fuzzer allows one input
 	f.Fuzz(func(t *testing.T, name, text string) {
 		if !fs.ValidPath(name) || name == "." {
 			return
