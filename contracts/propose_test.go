@@ -36,8 +36,8 @@ func TestProposeQuotes(t *testing.T) {
 		want     []string // operations
 	}{
 		{"openapi: 3.0.0\npaths: {}", nil},
-		{"openapi: 3.0.0\npaths: {/a: {post: {}}}", nil},
-		{"openapi: 3.0.0\npaths: {\"/a\\n/b # x\": {post: {}}, /c: {post: {operationId: \"a: b\\n# {\"}}}", []string{"a: b\n# {"}},
+		{"openapi: 3.0.0\npaths: {/a: {post: {}}}", []string{"POST /a"}},
+		{"openapi: 3.0.0\npaths: {\"/a\\n/b # x\": {post: {}}, /c: {post: {operationId: \"a: b\\n# {\"}}}", []string{"POST /a\n/b # x", "a: b\n# {"}},
 		{"openapi: 3.0.0\npaths: {/a: {post: {operationId: a, x-idempotency: {ttl: P3D}}}, /b: {post: {operationId: b, x-idempotency: {ttl: PT72H}}}}", []string{"a", "b"}},
 		{"openapi: 3.0.0\npaths: {/a: {post: {operationId: a, x-idempotency: {ttl: P1Y}}}}", []string{"a"}},
 	} {

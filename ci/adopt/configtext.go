@@ -56,6 +56,9 @@ org:
   adopted: %s
   # approvers: ["@platform"]
 `, s.Today.Format(time.DateOnly))
+	if s.services.Topics != "" {
+		fmt.Fprintf(b, "  topics: %q\n", s.services.Topics)
+	}
 }
 
 func (s *Survey) writeRegistry(b *strings.Builder) {

@@ -8,14 +8,13 @@ package adopt
 
 import (
 	"context"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/app/propose"
 	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
 )
@@ -29,14 +28,15 @@ type Survey struct {
 	Registries map[string][]string
 	Versions   int            // files inside Registries
 	Loose      map[string]int // other schema files, by the pattern that matches them
-	Documents  []string       // OpenAPI documents, by their names
+	Documents  []string       // OpenAPI documents
 	Today      time.Time      // the day of the survey
 	Codeowners string         // path, if there is one
 	HooksDir   string         // absolute, where git looks for hooks
 	Framework  string         // pre-commit, husky, or "" for plain git
 	Host       string         // github, gitlab, or ""
 
-	schemas *schemaPlan
+	schemas  *schemaPlan
+	services *propose.Result
 }
 
 // Look surveys the repository that dir lies in.
@@ -67,7 +67,7 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 		s.Registries[layout.Dir], s.Versions = []string{layout.Name}, s.schemas.versions
 	}
 	maps.Copy(s.Loose, s.schemas.counts)
-	return s, s.findDocuments(ctx, files)
+	return s, s.findServices(ctx, files)
 }
 
 func host(root, origin string) string {
@@ -92,20 +92,4 @@ func (s *Survey) first(names ...string) string {
 		}
 	}
 	return ""
-}
-
-// findDocuments lists the OpenAPI documents, outside other people's code and build output.
-func (s *Survey) findDocuments(ctx context.Context, files fs.FS) error {
-	return fs.WalkDir(files, ".", func(file string, d fs.DirEntry, err error) error {
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case err != nil: // a folder that cannot be read is skipped
-		case d.IsDir() && file != "." && (discover.ForeignFolder(file+"/") != "" || slices.Contains([]string{"third_party", "dist", "build", "target"}, d.Name())):
-			return fs.SkipDir
-		case slices.Contains(documentNames, d.Name()):
-			s.Documents = append(s.Documents, file)
-		}
-		return nil
-	})
 }

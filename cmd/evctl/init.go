@@ -21,8 +21,8 @@ func newInit(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Set up evctl in a repository: configuration, hook, workflow",
-		Long: `Find the repository's schemas, write a configuration, a git hook and a CI workflow,
-and run evctl check --all with that configuration. Existing files are not changed.`,
+		Long: `Find the repository's schemas and services, write a configuration, service contracts,
+a git hook and a CI workflow, and run evctl check --all. Existing files are not changed.`,
 		Example: "  evctl init --dry-run\n  evctl init",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun, url) },

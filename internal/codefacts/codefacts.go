@@ -14,6 +14,8 @@ import (
 type Facts struct {
 	Prunes  []Prune
 	Retries []Retry
+
+	Interactions []Interaction
 }
 
 // ConsumerKey begins the key of a lint finding about a consumer, where the same rule
@@ -49,6 +51,7 @@ type Call struct {
 // Add merges other facts into f. A position counts once.
 func (f *Facts) Add(other Facts) {
 	f.Prunes = merge(f.Prunes, other.Prunes, func(p Prune) evctl.Position { return p.Position })
+	f.Interactions = merge(f.Interactions, other.Interactions, func(i Interaction) evctl.Position { return i.Position })
 	f.Retries = merge(f.Retries, other.Retries, func(r Retry) evctl.Position { return r.Position })
 }
 

@@ -1,4 +1,4 @@
-// Package facts collects the pruning statements and retries of a program for the RFC rules.
+// Package facts collects the pruning statements, retries, routes and topics of a program for the RFC rules.
 package facts
 
 import (
@@ -22,6 +22,7 @@ func Collect(p *link.Program) codefacts.Facts {
 			}
 		}
 	}
+	found.Interactions = interactions(p)
 	sorted.Add(found)
 	return sorted
 }

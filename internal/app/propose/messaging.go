@@ -1,0 +1,106 @@
+package propose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/contracttext"
+	"github.com/evctl/evctl/internal/mesh"
+	"github.com/evctl/evctl/internal/yamldoc"
+)
+
+// addCode adds routes and topics. A topic is tied to an outbox or inbox only if the code or a
+// connector ties them; other such tables are offered in a comment.
+func (d *draft) addCode(code []codefacts.Interaction) {
+	for _, i := range code {
+		if i.Kind == codefacts.Serves {
+			d.Routes = append(d.Routes, i.Name)
+		}
+	}
+	if d.API == nil && len(d.Routes) > 0 {
+		d.Comments = append(d.Comments, "No OpenAPI document was found. The operations are the code's routes, without the prefixes of route groups.")
+	}
+	outboxes := slices.DeleteFunc(d.tablesThat(table.isOutbox), d.addConnector)
+	d.Publishes = append(d.Publishes, d.topicEntries(code, codefacts.Publishes, outboxes, ", via: outbox, %s")...)
+	d.Consumes = d.topicEntries(code, codefacts.Consumes, d.tablesThat(table.isInbox), ", dedupe: {mode: inbox, %s}")
+}
+
+// topicEntries returns an entry for each topic of one kind. Format adds a table to an entry.
+func (d *draft) topicEntries(code []codefacts.Interaction, kind codefacts.InteractionKind, tables []table, format string) []contracttext.Entry {
+	var entries []contracttext.Entry
+	var unnamed string // a file in which a topic is not a constant
+	seen, unused := map[string]bool{}, slices.Clone(tables)
+	for _, i := range code {
+		if i.Kind != kind || seen[i.Name] {
+			continue
+		}
+		if seen[i.Name] = true; i.Name == "" {
+			unnamed = d.relative(i.Position.File)
+			continue
+		}
+		keys := ""
+		if at := slices.IndexFunc(tables, func(t table) bool { return t.isAmong(i.Tables) }); at >= 0 {
+			keys = fmt.Sprintf(format, tables[at].reference())
+			unused = slices.DeleteFunc(unused, func(t table) bool { return t == tables[at] })
+		}
+		entries = append(entries, contracttext.Entry{Text: fmt.Sprintf("- {topic: %q%s}", i.Name, keys), Comment: d.relative(i.Position.File)})
+	}
+	for _, t := range unused {
+		entries = append(entries, contracttext.Entry{Text: "- {topic: TOPIC" + fmt.Sprintf(format, t.reference()) + "}", Comment: "name the topic", Open: true})
+	}
+	if unnamed != "" && len(unused) == 0 {
+		entries = append(entries, contracttext.Entry{Text: "- {topic: TOPIC}", Comment: "name the topic of " + unnamed, Open: true})
+	}
+	return entries
+}
+
+// addConnector adds the Debezium connector that captures an outbox, and reports whether there is one.
+func (d *draft) addConnector(outbox table) bool {
+	for _, file := range d.own(d.connectors) {
+		docs, _ := yamldoc.ParseAll(file, []byte(head(d.files, file, yamldoc.MaxBytes+1))) // a template is skipped
+		for _, object := range mesh.Objects(docs) {
+			for _, config := range []yamldoc.Node{object, object.Get("config"), object.Get("spec", "config")} {
+				if !outbox.isAmong(strings.Split(strings.ReplaceAll(config.Get("table.include.list").Text(), " ", ""), ",")) {
+					continue
+				}
+				entry, topic := contracttext.Entry{Comment: "name the topic", Open: true}, "TOPIC"
+				for _, setting := range config.Entries() {
+					if value := setting.Value.Text(); strings.HasSuffix(setting.Key, ".route.topic.replacement") && value != "" && !strings.Contains(value, "$") {
+						entry, topic = contracttext.Entry{}, fmt.Sprintf("%q", value)
+					}
+				}
+				entry.Text = fmt.Sprintf("- {topic: %s, via: cdc, %s, connector: %q}", topic, outbox.reference(), d.relative(file))
+				d.Publishes = append(d.Publishes, entry)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// addMesh lists the mesh files that have a route to the service.
+func (d *draft) addMesh() {
+	var sources []mesh.Source
+	for _, file := range d.mesh {
+		sources = append(sources, mesh.Source{Name: file, Text: []byte(head(d.files, file, yamldoc.MaxBytes+1))})
+	}
+	lists := map[string][]string{}
+	for i, file := range mesh.Read(d.Name, sources) {
+		at := slices.IndexFunc(file.Routes, func(r mesh.Route) bool { return r.Host == mesh.Host(d.Name) })
+		if at < 0 {
+			continue
+		}
+		key := "gatewayApi"
+		if product, _, _ := strings.Cut(strings.ToLower(file.Routes[at].Layer), " "); product == "istio" || product == "envoy" {
+			key = product
+		}
+		lists[key] = append(lists[key], fmt.Sprintf("%q", d.relative(sources[i].Name)))
+	}
+	for _, key := range []string{"istio", "envoy", "gatewayApi"} {
+		if len(lists[key]) > 0 {
+			d.Retries = append(d.Retries, contracttext.Entry{Text: key + ": [" + strings.Join(lists[key], ", ") + "]", Comment: "add the layers that are configured elsewhere"})
+		}
+	}
+}

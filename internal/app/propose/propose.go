@@ -1,0 +1,188 @@
+// Package propose infers a contract for each service of a repository from its code, OpenAPI
+// documents, migrations, connectors and mesh files. What no file states is left as a comment.
+package propose
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/module"
+
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/contracttext"
+	"github.com/evctl/evctl/internal/lintrun"
+	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/text"
+)
+
+// A Result is what can be proposed for a repository.
+type Result struct {
+	Contracts []Contract
+	Notes     []Note
+	Documents []string // OpenAPI
+	Topics    string   // the only file of Kafka topics, or ""
+}
+
+// A Contract is a valid contract whose file does not exist yet.
+type Contract struct{ Path, Text, Summary string }
+
+// A Note says why a file was not used.
+type Note struct{ Path, Why string }
+
+type proposer struct {
+	*inventory
+	Result
+	dir   string
+	files fs.FS
+	roots []string
+	code  map[string][]codefacts.Interaction // by module
+}
+
+// Contracts proposes contracts for the repository in the absolute folder dir. Owner returns the
+// team that owns a file. The only error is that of the context.
+func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file string) string) (Result, error) {
+	v, err := scan(ctx, files)
+	if err != nil {
+		return Result{}, err
+	}
+	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string][]codefacts.Interaction{}}
+	p.Documents = v.documents
+	if len(v.topics) == 1 {
+		if org := new(service.Org); org.LoadTopics(files, v.topics[0]) == nil && org.Fault == nil {
+			p.Topics = v.topics[0]
+		}
+	}
+	for _, root := range p.roots {
+		target := path.Join(root, "contract.yaml")
+		switch {
+		case slices.ContainsFunc(v.contracts, func(file string) bool { return innermost(p.roots, file) == root }):
+		case exists(files, target):
+			p.note(target, "exists and is not a service contract, so none is proposed")
+		default:
+			p.propose(ctx, root, target, cmp.Or(owner(target), "nobody yet"))
+		}
+	}
+	return p.Result, ctx.Err()
+}
+
+func (p *proposer) note(file, format string, args ...any) {
+	p.Notes = append(p.Notes, Note{file, fmt.Sprintf(format, args...)})
+}
+
+func (p *proposer) propose(ctx context.Context, root, target, owner string) {
+	d := &draft{proposer: p, root: root, Draft: contracttext.Draft{Name: p.name(root), Owner: owner}}
+	d.addAPI()
+	d.addStores()
+	code := p.interactions(ctx, root)
+	if d.API == nil && len(d.Stores) == 0 && len(code) == 0 {
+		return
+	}
+	d.addRecord()
+	d.addCode(code)
+	d.addMesh()
+	contract := d.Text()
+	if err := p.verify(ctx, target, contract); err != nil {
+		p.note(target, "no contract is proposed: %v", err)
+		return
+	}
+	summary := "the contract of " + d.Name + "; evctl rfc checks it"
+	open := slices.DeleteFunc(slices.Concat(d.Stores, d.Idempotency, d.Publishes, d.Consumes), func(e contracttext.Entry) bool { return !e.Open })
+	if len(open) > 0 {
+		summary += "; complete " + text.Count(len(open), "commented line", "commented lines")
+	}
+	p.Contracts = append(p.Contracts, Contract{target, contract, summary})
+}
+
+// verify loads a contract as evctl check does.
+func (p *proposer) verify(ctx context.Context, file, contract string) error {
+	c, err := service.Parse(file, []byte(contract))
+	if err != nil {
+		return err
+	}
+	s, err := service.Load(ctx, p.files, c, new(service.Org))
+	if err == nil && len(s.Faults) > 0 {
+		return errors.New(s.Faults[0].Message)
+	}
+	return err
+}
+
+// name returns the name of a service's folder or root module, or its whole path if another service has that name.
+func (p *proposer) name(root string) string {
+	base := func(root string) string {
+		if root != "." {
+			return path.Base(root)
+		}
+		// The folder of a checkout can have any name.
+		name, _, _ := module.SplitPathVersion(modfile.ModulePath([]byte(head(p.files, "go.mod", 1<<20))))
+		return path.Base(cmp.Or(name, filepath.ToSlash(p.dir)))
+	}
+	if root != "." && slices.ContainsFunc(p.roots, func(other string) bool { return other != root && base(other) == base(root) }) {
+		return strings.ReplaceAll(root, "/", "-")
+	}
+	return base(root)
+}
+
+// interactions returns what the Go code of a service serves, publishes and consumes.
+func (p *proposer) interactions(ctx context.Context, root string) []codefacts.Interaction {
+	module := p.moduleOf(root)
+	if _, done := p.code[module]; !done && module != "" {
+		r, err := lintrun.Run(ctx, lintrun.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module))})
+		p.code[module] = r.Facts.Interactions
+		switch file := path.Join(module, "go.mod"); {
+		case err != nil:
+			p.note(file, "the code was not read, so routes and topics are missing: %v", err)
+		case len(r.Broken)+len(r.Missing) > 0:
+			p.note(file, "the code was read in part, so routes and topics may be missing; evctl lint says why")
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(p.code[module]), func(i codefacts.Interaction) bool {
+		return innermost(p.roots, i.Position.File) != root || slices.ContainsFunc(strings.Split(path.Dir(i.Position.File), "/"), func(name string) bool { return name != "." && isSkipped(name) })
+	})
+}
+
+// A draft is the contract of one service while it is inferred.
+type draft struct {
+	contracttext.Draft
+	*proposer
+	root   string
+	tables []table
+}
+
+// own returns those of the files that belong to the service.
+func (d *draft) own(files []string) []string {
+	return slices.DeleteFunc(slices.Clone(files), func(file string) bool { return d.ownerOf(d.roots, file) != d.root })
+}
+
+// relative returns a path as the contract writes it.
+func (d *draft) relative(file string) string {
+	rel, _ := filepath.Rel(filepath.FromSlash(d.root), filepath.FromSlash(file)) // both are below the root
+	return filepath.ToSlash(rel)
+}
+
+// addAPI takes the document with the most operations; of equal ones the last, so YAML before JSON.
+func (d *draft) addAPI() {
+	var names []string
+	for _, file := range d.own(d.documents) {
+		doc, err := openapi.ParseIn(d.files, file, []byte(head(d.files, file, openapi.MaxBytes+1)))
+		if err != nil {
+			d.note(file, "is not used in a contract: %v", err)
+			continue
+		}
+		names = append(names, d.relative(file))
+		if d.API == nil || len(doc.Operations) >= len(d.API.Operations) {
+			d.API, d.OpenAPI = doc, d.relative(file)
+		}
+	}
+	if others := slices.DeleteFunc(names, func(name string) bool { return name == d.OpenAPI }); len(others) > 0 {
+		d.Comments = append(d.Comments, "Other OpenAPI documents, which are not checked: "+strings.Join(others, ", "))
+	}
+}

@@ -1,0 +1,113 @@
+package propose
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/contracttext"
+	"github.com/evctl/evctl/internal/migrations"
+)
+
+// A table is a table of one of the service's stores.
+type table struct {
+	*migrations.Table
+	store string
+}
+
+// addStores adds a store for each folder of migrations that PostgreSQL's grammar accepts.
+func (d *draft) addStores() {
+	folders := d.own(d.migrations)
+	for _, folder := range folders {
+		store := "db"
+		if len(folders) > 1 {
+			store = strings.ReplaceAll(strings.TrimLeft(d.relative(folder), "./"), "/", "-")
+		}
+		entry := contracttext.Entry{Text: fmt.Sprintf("%q: {migrations: %q}", store, d.relative(folder))}
+		if engine := d.otherEngine(folder); engine != "" {
+			d.Stores = append(d.Stores, contracttext.Entry{Text: fmt.Sprintf("%q: {engine: %s}", store, engine), Comment: "only PostgreSQL migrations are read"})
+			continue
+		}
+		files, err := migrations.List(d.files, folder)
+		schema := migrations.Apply(d.files, files, nil)
+		if err == nil && len(schema.Errors) > 0 {
+			err = fmt.Errorf("%s: %s", schema.Errors[0].Position, schema.Errors[0].Message)
+		}
+		switch {
+		case err != nil:
+			d.note(folder, "is not used in a contract: %v", err)
+			entry.Open, entry.Comment, schema.Tables = true, "a migration cannot be read", nil
+		case len(schema.Tables) == 0:
+			continue
+		}
+		d.Stores = append(d.Stores, entry)
+		for _, t := range schema.Tables {
+			d.tables = append(d.tables, table{t, store})
+		}
+	}
+}
+
+// otherEngine returns the database other than PostgreSQL that a folder's name or the module's only driver implies.
+func (d *draft) otherEngine(folder string) string {
+	requires := head(d.files, path.Join(d.moduleOf(d.root), "go.mod"), 1<<20)
+	postgres := strings.Contains(requires, "/pgx") || strings.Contains(requires, "lib/pq") || strings.Contains(requires, "/pgdriver") || strings.Contains(requires, "go-pg/")
+	for _, engine := range []string{"mysql", "sqlite", "clickhouse"} {
+		if hasSegment(folder, engine) || !postgres && strings.Contains(requires, engine) {
+			return engine
+		}
+	}
+	return ""
+}
+
+// column returns the first column with one of the names, ignoring case and underscores, or "".
+func (t table) column(names string) string {
+	for _, c := range t.Columns {
+		if slices.Contains(strings.Fields(names), strings.ToLower(strings.ReplaceAll(c.Name, "_", ""))) {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+func (t table) isNamed(word string) bool { return strings.Contains(strings.ToLower(t.Name), word) }
+
+func (t table) isRecord() bool {
+	stores := t.column("response responsebody responsecode responsestatus fingerprint requesthash") != ""
+	return t.column("idempotencykey idemkey key") != "" && (stores || t.isNamed("idempoten"))
+}
+
+func (t table) isOutbox() bool {
+	relayed := t.column("publishedat sentat dispatchedat published topic aggregatetype") != ""
+	return !t.isNamed("inbox") && !t.isNamed("dead") && t.column("payload data body message") != "" && (relayed || t.isNamed("outbox"))
+}
+
+func (t table) isInbox() bool {
+	consumed := t.column("eventid messageid msgid") != "" && t.column("consumer consumergroup consumername handler") != ""
+	return !t.isNamed("dead") && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
+}
+
+// reference returns the keys by which a contract names the table.
+func (t table) reference() string {
+	name := t.Name
+	if t.Schema != "" && t.Schema != "public" {
+		name = t.Schema + "." + name
+	}
+	return fmt.Sprintf("store: %q, table: %q", t.store, name)
+}
+
+func (t table) isAmong(names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name[strings.LastIndex(name, ".")+1:], t.Name) })
+}
+
+func (d *draft) tablesThat(test func(table) bool) []table {
+	return slices.DeleteFunc(slices.Clone(d.tables), func(t table) bool { return !test(t) })
+}
+
+// addRecord names the table of idempotency records. Of several the owner chooses.
+func (d *draft) addRecord() {
+	records := d.tablesThat(table.isRecord)
+	for _, t := range records {
+		d.Idempotency = append(d.Idempotency, contracttext.Entry{Text: "record: {" + t.reference() + "}", Open: len(records) > 1})
+	}
+}
