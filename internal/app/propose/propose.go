@@ -10,11 +10,9 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
-
-	"golang.org/x/mod/modfile"
-	"golang.org/x/mod/module"
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -122,8 +120,10 @@ func (p *proposer) name(root string) string {
 			return path.Base(root)
 		}
 		// The folder of a checkout can have any name.
-		name, _, _ := module.SplitPathVersion(modfile.ModulePath([]byte(head(p.files, "go.mod", 1<<20))))
-		return path.Base(cmp.Or(name, filepath.ToSlash(p.dir)))
+		if found := regexp.MustCompile(`(?m)^module\s+"?(\S+?)(/v\d+)?"?\s`).FindStringSubmatch(head(p.files, "go.mod", 1<<20)); found != nil {
+			return path.Base(found[1])
+		}
+		return filepath.Base(p.dir)
 	}
 	if root != "." && slices.ContainsFunc(p.roots, func(other string) bool { return other != root && base(other) == base(root) }) {
 		return strings.ReplaceAll(root, "/", "-")
