@@ -43,6 +43,9 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	for _, p := range hidden.Of(org).Code.Prunes {
 		add(path.Dir(p.Position.File), func(c *rfcinput.Code) { c.Prunes = append(c.Prunes, p) })
 	}
+	for _, i := range hidden.Of(org).Code.Interactions {
+		add(path.Dir(i.Position.File), func(c *rfcinput.Code) { c.Interactions = append(c.Interactions, i) })
+	}
 	for _, s := range org.Fleet {
 		code := &hidden.Of(s).Code
 		*code = *index[code.Folder]

@@ -4,6 +4,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 var con002 = evctl.Rule{
@@ -40,7 +41,11 @@ func checkCon002(s *service.Service, v *verdict.Sheet) {
 			v.Fail(at, "consumer of %s declares no dedupe", c.Topic).View("rfc/con-003")
 		}
 	}
-	codeView{clause: "CON-002", defect: "consumer that repeats or loses an effect", applies: applies,
+	var undeclared codefacts.InteractionKind
+	if len(s.Spec.Consumes) == 0 {
+		undeclared = codefacts.Consumes
+	}
+	codeView{clause: "CON-002", defect: "consumer that repeats or loses an effect", applies: applies, undeclared: undeclared,
 		only:  func(f evctl.Finding) bool { return f.Rule != "lint/redis-only-idempotency-store" || cacheInConsumer(f) },
 		rules: []string{"lint/consumer-without-dedup", "lint/dedup-not-atomic", "lint/commit-before-effect", "lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "consumes"))
 }

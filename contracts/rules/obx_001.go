@@ -4,6 +4,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // Obx001 asks for events that cannot be lost or made up.
@@ -30,6 +31,6 @@ inconclusive.
 }
 
 func checkObx001(s *service.Service, v *verdict.Sheet) {
-	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true,
+	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true, undeclared: codefacts.Publishes,
 		rules: []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
 }

@@ -26,6 +26,7 @@ Only best-effort operations that move no money may use a separate store.
 
 func checkRec005(s *service.Service, v *verdict.Sheet) {
 	durable := len(s.Spec.Operations) == 0
+	missing := "the contract does not say where the effects are stored; list the effects of the operations"
 	record := s.Spec.Idempotency.Record.Store
 	if why := storeApart(s, record, nil); durable && why != "" {
 		v.Fail(s.Position("spec", "idempotency", "record", "store"), "record store %s %s; keep records in the database of the effect", record, why)
@@ -36,12 +37,15 @@ func checkRec005(s *service.Service, v *verdict.Sheet) {
 			continue
 		}
 		durable = true
+		if len(o.Effects) > 0 {
+			missing = ""
+		}
 		store := cmp.Or(o.Idempotency.Record.Store, record)
 		if why := storeApart(s, store, o.Effects); why != "" && o.Idempotency.Mode != "none" {
 			v.On(id, o.MoneyMoving).Fail(s.Position("spec", "operations", id), "record store %s of %s %s; commit the record with the effect", store, id, why)
 		}
 	}
-	codeView{clause: "REC-005", defect: "idempotency keys kept only in a cache", applies: durable && takesRequests(s),
+	codeView{clause: "REC-005", defect: "idempotency keys kept only in a cache", applies: durable && takesRequests(s), missing: missing,
 		only:  func(f evctl.Finding) bool { return durable && !cacheInConsumer(f) },
 		rules: []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
 }

@@ -16,9 +16,11 @@ import (
 type codeView struct {
 	clause, defect string
 	rules          []string
-	applies        bool                     // the contract declares what the clause is about
-	required       bool                     // without an analysis the verdict is inconclusive, and so a finding
-	only           func(evctl.Finding) bool // nil keeps every finding of the rules
+	applies        bool                      // the contract declares what the clause is about
+	required       bool                      // without an analysis the verdict is inconclusive, and so a finding
+	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
+	missing        string                    // what the contract must add before a clean analysis is a pass
+	only           func(evctl.Finding) bool  // nil keeps every finding of the rules
 }
 
 // fail adds a failure for each finding, and returns what other analyzers reported.
@@ -51,12 +53,17 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 	found, looked := w.fail(s, v)
 	code := hidden.Of(s).Code
 	gap := slices.IndexFunc(code.Findings, func(f evctl.Finding) bool { return f.Rule == "lint/incomplete" })
+	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })
 	switch {
 	case len(found) > 0 || slices.ContainsFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Fail || x.Outcome == verdict.Waived }):
+	case !w.applies && seen >= 0:
+		v.NotConfigured(code.Interactions[seen].Position, "the code %s events; list their topics in spec.%[1]s", w.undeclared)
 	case !w.applies:
 		v.NotApplicable(at, "the contract declares nothing that the clause applies to")
 	case gap >= 0:
 		v.Inconclusive(code.Findings[gap].Position, "%s", code.Findings[gap].Message).View("lint/incomplete")
+	case w.missing != "" && (code.Analysed || looked):
+		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
 		rfcinput.Read.Set(v.Pass(at, "the analysis of Go code found no %s", w.defect))
 	case looked:

@@ -101,6 +101,8 @@ func upSection(text string) string {
 				up = next == "up"
 			case tool == "migrate:up" || tool == "migrate:down":
 				up = tool == "migrate:up"
+			case strings.Contains(comment, "create above / drop below"): // tern
+				up = false
 			case tool == "atlas:txtar":
 				archive = true
 			case archive && next == "--":

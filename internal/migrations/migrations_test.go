@@ -15,6 +15,7 @@ func TestApply(t *testing.T) {
 		files []string
 		want  string
 	}{
+		"tern":           {[]string{"2_a.sql", create + "---- create above / drop below ----\n" + drop, "10_b.sql", key}, "t_a_idx"},
 		"goose":          {[]string{"2_a.sql", "\ufeff-- +goose Up\r\n" + create + "-- +goose Down\r\n" + drop, "10_b.sql", key}, "t_a_idx"},
 		"sql-migrate":    {[]string{"1.sql", "-- +migrate Up\n" + create + key + "-- +migrate Down\n" + drop}, "t_a_idx"},
 		"golang-migrate": {[]string{"1_a.up.sql", create + key, "2_a.down.sql", drop}, "t_a_idx"},

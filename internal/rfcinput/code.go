@@ -11,4 +11,6 @@ type Code struct {
 	Analysed bool
 	Findings []evctl.Finding
 	Prunes   []codefacts.Prune
+
+	Interactions []codefacts.Interaction
 }
