@@ -23,20 +23,21 @@ import (
 
 // run is the file run.yaml of an archive: the circumstances of the judgement.
 type run struct {
-	Clause     string            `yaml:"clause"` // its verdicts are shown too where they are no findings
-	Now        string            `yaml:"now"`
-	Adopted    string            `yaml:"adopted"`
-	Strict     bool              `yaml:"strict"`
-	Approvers  []string          `yaml:"approvers"`
-	Registered map[string]string `yaml:"registered"` // modes by event type
-	Retired    map[string]int    `yaml:"retired"`    // the first versions that are, by event type; there are three
-	Fields     []string          `yaml:"fields"`     // of every version
-	Whole      bool              `yaml:"whole"`
-	Lint       []string          `yaml:"lint"`     // files with a dual write; clean: none
-	Loops      map[string]int    `yaml:"loops"`    // attempts of a retry loop, by the HTTP method that it repeats
-	Prunes     map[string]int    `yaml:"prunes"`   // hours by table; 0: not a constant
-	Warnings   []string          `yaml:"warnings"` // lint rules that report shop.go
-	Judged     []string          `yaml:"judged"`
+	Clause     string                      `yaml:"clause"` // its verdicts are shown too where they are no findings
+	Now        string                      `yaml:"now"`
+	Adopted    string                      `yaml:"adopted"`
+	Strict     bool                        `yaml:"strict"`
+	Approvers  []string                    `yaml:"approvers"`
+	Registered map[string]string           `yaml:"registered"` // modes by event type
+	Retired    map[string]int              `yaml:"retired"`    // the first versions that are, by event type; there are three
+	Fields     []string                    `yaml:"fields"`     // of every version
+	Whole      bool                        `yaml:"whole"`
+	Lint       []string                    `yaml:"lint"`     // files with a dual write; clean: none
+	Loops      map[string]int              `yaml:"loops"`    // attempts of a retry loop, by the HTTP method that it repeats
+	Prunes     map[string]int              `yaml:"prunes"`   // hours by table; 0: not a constant
+	Code       []codefacts.InteractionKind `yaml:"code"`     // what shop.go does
+	Warnings   []string                    `yaml:"warnings"` // lint rules that report shop.go
+	Judged     []string                    `yaml:"judged"`
 }
 
 func TestArchives(t *testing.T) {
@@ -119,6 +120,10 @@ func (r run) options(t *testing.T, files map[string][]byte) contracts.Options {
 	}
 	for _, rule := range r.Warnings {
 		o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: rule, Severity: evctl.Warning, Message: "a finding of " + rule, Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}})
+	}
+	for _, kind := range r.Code {
+		code := &hidden.Of(&o).Code
+		code.Interactions = append(code.Interactions, codefacts.Interaction{Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}, Kind: kind})
 	}
 	for _, file := range r.Lint {
 		if file != "clean" {
