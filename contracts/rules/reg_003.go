@@ -53,7 +53,7 @@ func checkReg003(s *service.Service, v *verdict.Sheet) {
 		}
 	}
 	if len(checks) == 0 || len(checks) < len(s.Spec.Publishes) {
-		codeView{clause: "REG-003", defect: "unvalidated event", applies: len(s.Spec.Publishes) > 0,
+		codeView{clause: "REG-003", defect: "unvalidated event", applies: len(s.Spec.Publishes) > 0, missing: unrecognised(s, "outbox insert", isOutboxInsert),
 			rules: []string{"lint/event-not-validated"}}.judge(s, v, s.Position("spec", "publishes"))
 	} else if len(v.Verdicts) == 0 {
 		rfcinput.Read.Set(v.On("", s.MoneyMoving()).Pass(checks[0].Position, "constraint %s limits events to %d bytes", checks[0].Name, checks[0].Max))

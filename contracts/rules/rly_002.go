@@ -20,6 +20,6 @@ The first loses events, and the second fills the disk. Delete rows after the bro
 }
 
 func checkRly002(s *service.Service, v *verdict.Sheet) {
-	codeView{clause: "RLY-002", defect: "unsent or undeleted outbox rows", applies: hasRelay(s),
+	codeView{clause: "RLY-002", defect: "unsent or undeleted outbox rows", applies: hasRelay(s), missing: unrecognised(s, "outbox relay", isRelay),
 		rules: []string{"lint/relay-marks-unsent", "lint/outbox-never-emptied"}}.judge(s, v, s.Position("spec", "publishes"))
 }

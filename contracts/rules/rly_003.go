@@ -20,6 +20,6 @@ A row that commits late has a lower position and is never published. Select unse
 }
 
 func checkRly003(s *service.Service, v *verdict.Sheet) {
-	codeView{clause: "RLY-003", defect: "high-water mark", applies: hasRelay(s),
+	codeView{clause: "RLY-003", defect: "high-water mark", applies: hasRelay(s), missing: unrecognised(s, "outbox relay", isRelay),
 		rules: []string{"lint/relay-high-water-mark"}}.judge(s, v, s.Position("spec", "publishes"))
 }

@@ -19,7 +19,7 @@ type codeView struct {
 	applies        bool                      // the contract declares what the clause is about
 	required       bool                      // without an analysis the verdict is inconclusive, and so a finding
 	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
-	missing        string                    // what the contract must add before a clean analysis is a pass
+	missing        string                    // why a clean analysis is no pass
 	only           func(evctl.Finding) bool  // nil keeps every finding of the rules
 }
 
@@ -92,3 +92,17 @@ func shortestPrune(s *service.Service, table string) (shortest codefacts.Prune, 
 	}
 	return shortest, found
 }
+
+// unrecognised returns why a clean analysis proves nothing: the code publishes, but no interaction is the
+// part that the clause is about. Otherwise it returns "".
+func unrecognised(s *service.Service, part string, is func(codefacts.Interaction) bool) string {
+	seen := hidden.Of(s).Code.Interactions
+	if slices.ContainsFunc(seen, is) || !slices.ContainsFunc(seen, func(i codefacts.Interaction) bool { return i.Kind == codefacts.Publishes }) {
+		return ""
+	}
+	return "no " + part + " was recognised in the service's Go code"
+}
+
+func isRelay(i codefacts.Interaction) bool { return i.Kind == codefacts.Relays }
+
+func isOutboxInsert(i codefacts.Interaction) bool { return i.Outbox }

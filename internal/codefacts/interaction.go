@@ -2,11 +2,12 @@ package codefacts
 
 import "github.com/evctl/evctl"
 
-// An Interaction is a mutating route, a publish or a subscription.
+// An Interaction is a mutating route, a publish, a subscription or a relay.
 type Interaction struct {
 	Position evctl.Position
 	Kind     InteractionKind
 	Name     string   // "POST /path" or a topic; empty if the topic is not a constant
+	Outbox   bool     // the publish is an insert into an outbox
 	Tables   []string // that a publisher takes its messages from, or that a consumer writes
 }
 
@@ -18,4 +19,5 @@ const (
 	Serves    InteractionKind = "serves"
 	Publishes InteractionKind = "publishes"
 	Consumes  InteractionKind = "consumes"
+	Relays    InteractionKind = "relays" // reads an outbox to publish its rows
 )

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/lint/relay"
 	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -33,7 +34,7 @@ func interactions(p *link.Program) []codefacts.Interaction {
 				if e.Kind != catalog.Publish && e.Kind != catalog.Outbox && e.Kind != catalog.Fetch {
 					continue
 				}
-				found := codefacts.Interaction{Position: s.Pos, Kind: codefacts.Publishes, Name: wholeConstant(p.Role(e, catalog.Topic))}
+				found := codefacts.Interaction{Position: s.Pos, Kind: codefacts.Publishes, Name: wholeConstant(p.Role(e, catalog.Topic)), Outbox: e.Kind == catalog.Outbox}
 				if found.Name == "" && e.Next != nil || e.Next != nil && wholeConstant(p.Role(e.Next, catalog.Topic)) != "" {
 					continue
 				}
@@ -62,6 +63,9 @@ func interactions(p *link.Program) []codefacts.Interaction {
 		if f.Consumer && !f.Library && len(f.Sites) > 0 && !slices.ContainsFunc(out, isConsumer) {
 			out = append(out, codefacts.Interaction{Position: f.Sites[0].Pos, Kind: codefacts.Consumes})
 		}
+	}
+	for _, read := range relay.OutboxReads(p) {
+		out = append(out, codefacts.Interaction{Position: read.At().Pos, Kind: codefacts.Relays})
 	}
 	return out
 }

@@ -107,3 +107,8 @@ func mayEmpty(e *link.Effect, table string) bool {
 func deletes(e *link.Effect) bool {
 	return e.Verb == sqltext.Delete || e.Verb == sqltext.Unknown && strings.Contains(e.Func[strings.LastIndexByte(e.Func, '/')+1:], "Delete")
 }
+
+// OutboxReads returns the reads by which relays take rows from an outbox.
+func OutboxReads(p *link.Program) []*link.Effect {
+	return slices.DeleteFunc(slices.Clone(relayReads(p)), func(read *link.Effect) bool { return !isOutboxTable(read.Table) })
+}
