@@ -143,7 +143,7 @@ func validates(callee types.Object) bool {
 			name += " " + n.Obj().Name()
 		}
 	}
-	name = strings.ReplaceAll(strings.ToLower(name), "invalidat", "")
+	name = strings.NewReplacer("invalidat", "", "validated", "").Replace(strings.ToLower(name)) // a ValidatedOrder is a value
 	return strings.Contains(name, "validat") && !strings.HasPrefix(name, "new")
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/connector"
 	"github.com/evctl/evctl/internal/contracttext"
 	"github.com/evctl/evctl/internal/mesh"
 	"github.com/evctl/evctl/internal/yamldoc"
@@ -59,22 +60,19 @@ func (d *draft) topicEntries(code []codefacts.Interaction, kind codefacts.Intera
 // addConnector adds the Debezium connector that captures an outbox, and reports whether there is one.
 func (d *draft) addConnector(outbox table) bool {
 	for _, file := range d.own(d.connectors) {
-		docs, _ := yamldoc.ParseAll(file, []byte(head(d.files, file, yamldoc.MaxBytes+1))) // a template is skipped
-		for _, object := range mesh.Objects(docs) {
-			for _, config := range []yamldoc.Node{object, object.Get("config"), object.Get("spec", "config")} {
-				if !outbox.isAmong(strings.Split(strings.ReplaceAll(config.Get("table.include.list").Text(), " ", ""), ",")) {
-					continue
-				}
-				entry, topic := contracttext.Entry{Comment: "name the topic", Open: true}, "TOPIC"
-				for _, setting := range config.Entries() {
-					if value := setting.Value.Text(); strings.HasSuffix(setting.Key, ".route.topic.replacement") && value != "" && !strings.Contains(value, "$") {
-						entry, topic = contracttext.Entry{}, fmt.Sprintf("%q", value)
-					}
-				}
-				entry.Text = fmt.Sprintf("- {topic: %s, via: cdc, %s, connector: %q}", topic, outbox.reference(), d.relative(file))
-				d.Publishes = append(d.Publishes, entry)
-				return true
+		connectors, _ := connector.Parse(file, []byte(head(d.files, file, yamldoc.MaxBytes+1))) // a template is skipped
+		for _, c := range connectors {
+			q := connector.Query{Connector: c}
+			if _, excluded := q.Excludes(outbox.Schema, outbox.Name); excluded || q.Unknown != nil {
+				continue
 			}
+			entry, topic := contracttext.Entry{Comment: "name the topic", Open: true}, "TOPIC"
+			if path := q.Follow(outbox.Schema, outbox.Name, ""); q.Unknown == nil && path.Topic != "" && !strings.Contains(path.Topic, connector.AnyValue) {
+				entry, topic = contracttext.Entry{}, fmt.Sprintf("%q", path.Topic)
+			}
+			entry.Text = fmt.Sprintf("- {topic: %s, via: cdc, %s, connector: %q}", topic, outbox.reference(), d.relative(file))
+			d.Publishes = append(d.Publishes, entry)
+			return true
 		}
 	}
 	return false
