@@ -12,6 +12,7 @@ require (
 	github.com/go-json-experiment/json v1.27.2
 	github.com/gofrs/flock v0.13.0
 	github.com/hamba/avro/v2 v2.31.0
+	github.com/jackc/pgx/v5 v5.9.2
 	github.com/klauspost/compress v1.20.4
 	github.com/mattn/go-isatty v0.0.20
 	github.com/muesli/termenv v0.16.0
@@ -32,7 +33,12 @@ require (
 	google.golang.org/protobuf v1.36.12
 )
 
-require github.com/pganalyze/pg_query_go/v6 v6.2.2 // indirect
+require (
+	github.com/jackc/pgpassfile v1.0.0 // indirect
+	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
+	github.com/jackc/puddle/v2 v2.2.2 // indirect
+	github.com/pganalyze/pg_query_go/v6 v6.2.2 // indirect
+)
 
 require (
 	github.com/aws/aws-sdk-go-v2/credentials v1.21.7 // indirect

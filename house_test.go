@@ -54,10 +54,11 @@ var rooms = map[string][]string{
 	"registry":     {},
 	"lint":         {},
 	"contracts":    {},
+	"pavedroad":    {"envelope"},
 	"examples":     {"envelope"},
-	"internal/app": {"ci/*", "compat", "envelope", "registry", "lint", "contracts"},
+	"internal/app": {"ci/*", "compat", "envelope", "registry", "lint", "contracts", "pavedroad"},
 	"ci":           {"internal/app", "compat", "envelope", "registry", "lint", "contracts"},
-	"cmd":          {"ci", "internal/app", "compat", "envelope", "registry", "lint", "contracts"},
+	"cmd":          {"ci", "internal/app", "compat", "envelope", "registry", "lint", "contracts", "pavedroad"},
 }
 
 func room(importPath string) (string, bool) {
@@ -106,7 +107,7 @@ var homes = map[string][]string{
 	"github.com/go-json-experiment/json":    {"internal/jsondoc"},
 	"go.yaml.in/yaml":                       {"internal/yamltree", "internal/yamldoc", "internal/openapi"},
 	"github.com/gofrs/flock":                {"internal/filelock"},
-	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz"},
+	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz", "pavedroad/franz"},
 	"github.com/aws":                        {"registry/glue", "internal/kafka"},
 	"golang.org/x/oauth2":                   {"internal/oauth"},
 	"github.com/prometheus":                 {"envelope/prommetrics"},

@@ -35,7 +35,7 @@ func TestOtherPlatformsTypeCheck(t *testing.T) {
 		loaded, err := packages.Load(&packages.Config{
 			Mode: packages.NeedName | packages.NeedModule | packages.NeedImports | packages.NeedDeps | packages.NeedTypes,
 			Dir:  root, Env: append(append(os.Environ(), "CGO_ENABLED=0"), platform...), ParseFile: parse,
-		}, "./cmd/evctl", "./envelope/...")
+		}, "./cmd/evctl", "./envelope/...", "./pavedroad/...")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"testing/fstest"
 
 	"github.com/evctl/evctl/internal/migrations"
+	"github.com/evctl/evctl/internal/pgtest"
 )
 
 const migration = `
@@ -25,7 +26,7 @@ CREATE TABLE p1 PARTITION OF p DEFAULT;
 DO $$ BEGIN CREATE UNIQUE INDEX ON c (w); END $$;`
 
 func TestMigrationsAgreeWithCatalogue(t *testing.T) {
-	db, err := sql.Open("pgx", postgres(t))
+	db, err := sql.Open("pgx", pgtest.New(t).Database(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +84,7 @@ DO $$ BEGIN IF to_regclass('a') IS NULL THEN CREATE TABLE a (id int); ALTER PUBL
 DO $$ BEGIN IF EXISTS (SELECT FROM pg_publication WHERE pubname = 'guarded') THEN DROP PUBLICATION guarded; END IF; END $$`
 
 func TestPublicationsAgreeWithCatalogue(t *testing.T) {
-	db, err := sql.Open("pgx", postgres(t))
+	db, err := sql.Open("pgx", pgtest.New(t).Database(t))
 	if err != nil {
 		t.Fatal(err)
 	}

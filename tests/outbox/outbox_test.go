@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/examples/outbox"
 	"github.com/evctl/evctl/examples/outbox/orders"
+	"github.com/evctl/evctl/internal/pgtest"
 )
 
 const place = `INSERT INTO orders (order_id, customer_id, status, amount_minor, currency, items) VALUES ($1, 'c_1', 'PLACED', 4599, $2, $3)`
@@ -23,7 +24,7 @@ const place = `INSERT INTO orders (order_id, customer_id, status, amount_minor, 
 // service returns the example on a fresh database.
 func service(t *testing.T) (*orders.Orders, string) {
 	t.Helper()
-	dsn := postgres(t)
+	dsn := pgtest.New(t).Database(t)
 	db, err := sql.Open("pgx", dsn)
 	if err != nil {
 		t.Fatal(err)

@@ -1,0 +1,76 @@
+package driver
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// PGX adapts a pool of pgx.
+func PGX(pool *pgxpool.Pool) DB[pgx.Tx] { return DB[pgx.Tx]{pgxPool{pgxQuerier{pool}, pool}} }
+
+type pgxQuerier struct {
+	on interface {
+		Exec(context.Context, string, ...any) (pgconn.CommandTag, error)
+		Query(context.Context, string, ...any) (pgx.Rows, error)
+	}
+}
+
+func (q pgxQuerier) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
+	tag, err := q.on.Exec(ctx, statement, args...)
+	return tag.RowsAffected(), err
+}
+
+func (q pgxQuerier) Query(ctx context.Context, each func(Row) error, statement string, args ...any) error {
+	rows, err := q.on.Query(ctx, statement, args...)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	return eachRow(rows, each)
+}
+
+type pgxPool struct {
+	pgxQuerier
+	pool *pgxpool.Pool
+}
+
+func (p pgxPool) begin(ctx context.Context) (pgx.Tx, error) {
+	return p.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.ReadCommitted})
+}
+
+func (pgxPool) in(tx pgx.Tx) Transaction { return pgxTx{pgxQuerier{tx}, tx} }
+
+func (p pgxPool) listen(ctx context.Context, channel string, notify func(string)) error {
+	conn, err := p.pool.Acquire(ctx)
+	if err != nil {
+		return err
+	}
+	return listen(ctx, conn.Hijack(), channel, notify)
+}
+
+// listen closes conn, which would otherwise go on collecting notifications in a pool.
+func listen(ctx context.Context, conn *pgx.Conn, channel string, notify func(string)) error {
+	defer conn.Close(ctx)
+	if _, err := conn.Exec(ctx, "LISTEN "+pgx.Identifier{channel}.Sanitize()); err != nil {
+		return err
+	}
+	notify("")
+	for {
+		n, err := conn.WaitForNotification(ctx)
+		if err != nil {
+			return err
+		}
+		notify(n.Payload)
+	}
+}
+
+type pgxTx struct {
+	pgxQuerier
+	tx pgx.Tx
+}
+
+func (t pgxTx) Commit(ctx context.Context) error   { return t.tx.Commit(ctx) }
+func (t pgxTx) Rollback(ctx context.Context) error { return t.tx.Rollback(ctx) }
