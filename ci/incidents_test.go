@@ -15,13 +15,13 @@ import (
 )
 
 // Each incident is a pull request that one of its rules stops, and its correction passes.
-// The service is examples/orders with the files below service/ in the archive.
+// The service is contracts/testdata/orders with the files below service/ in the archive.
 func TestIncidents(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/incidents.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
-	service, example := map[string]string{}, os.DirFS("../examples/orders")
+	service, example := map[string]string{}, os.DirFS("../contracts/testdata/orders")
 	if err := fs.WalkDir(example, ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && name != exceptionsFile {
 			text, err := fs.ReadFile(example, name)

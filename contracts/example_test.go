@@ -58,7 +58,7 @@ func analysis(t *testing.T, fsys fs.FS) *service.Lint {
 	return out
 }
 
-// options are those of examples/orders/evctl.yaml.
+// options are those of testdata/orders/evctl.yaml.
 func options(t *testing.T, fsys fs.FS, now time.Time) contracts.Options {
 	text, err := fs.ReadFile(fsys, "evctl.exceptions.yaml")
 	if err != nil {
@@ -103,9 +103,9 @@ func check(t *testing.T, fsys fs.FS) contracts.Result {
 	return result
 }
 
-const orders = "../examples/orders"
+const orders = "testdata/orders"
 
-// Every rule passes on examples/orders, and none stays silent.
+// Every rule passes on testdata/orders, and none stays silent.
 func TestExamplePasses(t *testing.T) {
 	result := check(t, os.DirFS(orders))
 	passed := map[string]bool{}
@@ -127,11 +127,11 @@ func TestExamplePasses(t *testing.T) {
 	}
 }
 
-// Each patch of examples/broken makes exactly the rule fail that it is named
+// Each patch of testdata/broken makes exactly the rule fail that it is named
 // after, and leaves every other verdict as good as it was. There is one for
 // every rule.
 func TestBrokenExamplesFailOneRule(t *testing.T) {
-	patches, err := filepath.Glob("../examples/broken/*.patch")
+	patches, err := filepath.Glob("testdata/broken/*.patch")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,10 +169,10 @@ func TestBrokenExamplesFailOneRule(t *testing.T) {
 	}
 }
 
-// patched is examples/orders with a patch applied by git.
+// patched is testdata/orders with a patch applied by git.
 func patched(t *testing.T, patch string) fs.FS {
 	dir := t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, "examples/orders"), os.DirFS(orders)); err != nil {
+	if err := os.CopyFS(filepath.Join(dir, "contracts/testdata/orders"), os.DirFS(orders)); err != nil {
 		t.Fatal(err)
 	}
 	file, err := filepath.Abs(patch)
@@ -185,7 +185,7 @@ func patched(t *testing.T, patch string) fs.FS {
 	if out, err := apply.CombinedOutput(); err != nil {
 		t.Fatalf("git apply: %v\n%s", err, out)
 	}
-	return os.DirFS(filepath.Join(dir, "examples/orders"))
+	return os.DirFS(filepath.Join(dir, "contracts/testdata/orders"))
 }
 
 // absent reports whether the example lacks what a rule judges: a disabled fingerprint, a second region, a running service, a pruning statement or a connector.

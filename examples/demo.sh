@@ -1,5 +1,5 @@
 #!/bin/sh
-# Plays two pull requests against the service in examples/orders, in a temporary
+# Plays two pull requests against the service in contracts/testdata/orders, in a temporary
 # repository: one passes, and one is stopped. Needs git and Go, and no network.
 #
 #   examples/demo.sh EVCTL      EVCTL is the binary to run
@@ -41,9 +41,9 @@ pull_request() { # NAME WANTED-EXIT-CODE TITLE
 # on today's date.
 cd "$repo"
 git init -q -b main
-cp -R "$here/orders/." .
+cp -R "$here/../contracts/testdata/orders/." .
 rm evctl.exceptions.yaml
-grep -v 'waivers:' "$here/orders/contract.yaml" >contract.yaml
+grep -v 'waivers:' "$here/../contracts/testdata/orders/contract.yaml" >contract.yaml
 cat >evctl.yaml <<'YAML'
 version: 1
 registry: {name: events, dir: schemas}

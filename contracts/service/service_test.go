@@ -247,7 +247,7 @@ func TestTopics(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	text, err := os.ReadFile("../../examples/orders/contract.yaml")
+	text, err := os.ReadFile("../testdata/orders/contract.yaml")
 	if err != nil {
 		f.Fatal(err)
 	}
