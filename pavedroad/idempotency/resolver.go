@@ -1,0 +1,185 @@
+package idempotency
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl/pavedroad/internal/driver"
+)
+
+const (
+	pruneBatch = 1000
+	// resolvers is the number of operations that one process resumes at once.
+	resolvers = 4
+
+	countStuck = `SELECT count(*) FROM idempotency_keys WHERE status = 'in_progress' AND created_at <= now() - make_interval(secs => $1)`
+	// The order keeps operations that always fail from starving the others.
+	selectStuck = `SELECT tenant_id, endpoint, idem_key FROM idempotency_keys
+		WHERE status = 'in_progress' AND locked_until <= now() - make_interval(secs => $1) AND expires_at > now()
+		ORDER BY locked_until LIMIT 1000`
+	selectRequest = `SELECT request FROM idempotency_keys` + byScope
+
+	// The day after the TTL covers clock skew: a deleted key is one that every process refuses
+	// by its age. An opaque key has no age, so its row stays as a tombstone.
+	pruneRecords = `WITH due AS (
+			SELECT ctid, key_has_time FROM idempotency_keys WHERE status = 'completed' AND expires_at < now() - interval '1 day'
+			LIMIT $1 FOR UPDATE SKIP LOCKED
+		), deleted AS (
+			DELETE FROM idempotency_keys WHERE ctid = ANY (ARRAY (SELECT ctid FROM due WHERE key_has_time)) AND key_has_time
+				AND status = 'completed' AND expires_at < now() - interval '1 day'
+		), tombstones AS (
+			UPDATE idempotency_keys SET status = 'expired', response_code = NULL, response_headers = NULL, response_body = NULL
+			WHERE ctid = ANY (ARRAY (SELECT ctid FROM due WHERE NOT key_has_time)) AND NOT key_has_time
+				AND status = 'completed' AND expires_at < now() - interval '1 day'
+		) SELECT count(*) FROM due`
+)
+
+// Run resumes stuck operations, counts them, and prunes old records, until ctx ends. Then it
+// waits for the handlers that it started and returns nil. It logs errors and tries again.
+// Any number of processes may run it at once.
+func (m *Middleware[Tx]) Run(ctx context.Context) error {
+	interval := min(max(m.options.StuckAfter/2, time.Millisecond), 30*time.Second)
+	var loops errgroup.Group
+	for _, task := range []func(context.Context) error{m.resolve, m.count, m.prune} {
+		loops.Go(func() error {
+			for wait := interval; ctx.Err() == nil; {
+				if err := task(ctx); err != nil && ctx.Err() == nil {
+					m.options.Logger.Error("idempotency: a background task failed", "error", err)
+					wait = min(2*wait, 30*time.Second)
+				} else {
+					wait = interval
+				}
+				sleep(ctx, wait)
+			}
+			return nil
+		})
+	}
+	return loops.Wait()
+}
+
+// sleep reports whether the whole time has passed.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (m *Middleware[Tx]) count(ctx context.Context) error {
+	var stuck int64
+	if err := driver.QueryRow(ctx, m.db.Pool(), []any{&stuck}, countStuck, m.options.StuckAfter.Seconds()); err != nil {
+		return fmt.Errorf("counting stuck operations: %w", err)
+	}
+	m.stuck.Store(stuck)
+	return nil
+}
+
+func (m *Middleware[Tx]) prune(ctx context.Context) error {
+	for pruned := pruneBatch; pruned == pruneBatch; {
+		if err := driver.QueryRow(ctx, m.db.Pool(), []any{&pruned}, pruneRecords, pruneBatch); err != nil {
+			return fmt.Errorf("pruning: %w", err)
+		}
+	}
+	return nil
+}
+
+type resolverKey struct{}
+
+// A resolution travels in the context of a stored request, through the router to Wrap.
+type resolution struct {
+	scope
+	arrived bool
+}
+
+func (m *Middleware[Tx]) resolve(ctx context.Context) error {
+	if m.options.Routes == nil {
+		return nil
+	}
+	var stuck []scope
+	err := m.db.Pool().Query(ctx, func(row driver.Row) error {
+		var s scope
+		err := row.Scan(&s.tenant, &s.endpoint, &s.key)
+		stuck = append(stuck, s)
+		return err
+	}, selectStuck, m.options.StuckAfter.Seconds())
+	if err != nil {
+		return fmt.Errorf("finding stuck operations: %w", err)
+	}
+	var group errgroup.Group
+	group.SetLimit(resolvers)
+	for _, s := range stuck {
+		group.Go(func() error {
+			if err := m.route(ctx, s); err != nil && ctx.Err() == nil {
+				(&operation[Tx]{m: m, scope: s}).log("a stuck operation cannot be resumed", err)
+			}
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+// route sends an operation's stored request to the router, which sets its path values.
+func (m *Middleware[Tx]) route(ctx context.Context, s scope) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("panic: %v", v)
+		}
+	}()
+	var stored []byte
+	if err := driver.QueryRow(ctx, m.db.Pool(), []any{&stored}, selectRequest, s.tenant, s.endpoint, s.key); err != nil || len(stored) == 0 {
+		return err // a completed record has no request
+	}
+	r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(stored)))
+	if err != nil {
+		return err
+	}
+	r.Header.Set(keyHeader, s.key)
+	stuck := &resolution{scope: s}
+	w := &recorder{pending: http.Header{}, limit: m.options.MaxResponseBytes}
+	m.options.Routes.ServeHTTP(w, r.WithContext(context.WithValue(context.WithValue(ctx, resolverKey{}, stuck), scopeKey{}, s)))
+	if !stuck.arrived {
+		return fmt.Errorf("the router answered %d without reaching the wrapped handler; Options.Routes must have the route and no authentication", w.status)
+	}
+	return nil
+}
+
+// resume is Wrap's part of a resolution.
+func (m *Middleware[Tx]) resume(stuck *resolution, handler http.Handler, r *http.Request) {
+	stuck.arrived = true
+	op := &operation[Tx]{m: m, scope: stuck.scope, request: r}
+	var err error
+	if got := endpoint(r); got != op.endpoint {
+		err = fmt.Errorf("the request now matches the route %q", got)
+	} else if op.body, err = io.ReadAll(r.Body); err == nil {
+		err = op.takeOver(r.Context(), m.options.StuckAfter)
+	}
+	if err == nil {
+		op.run(handler)
+	} else if !errors.Is(err, ErrTakenOver) && r.Context().Err() == nil {
+		op.log("a stuck operation cannot be resumed", err)
+	}
+}
+
+// encodeRequest keeps only the headers that describe content: any other may be a credential.
+func encodeRequest(r *http.Request, body []byte) ([]byte, error) {
+	kept := http.Request{
+		Method: r.Method, URL: r.URL, Host: r.Host, Header: http.Header{"User-Agent": {""}},
+		Body: io.NopCloser(bytes.NewReader(body)), ContentLength: int64(len(body)),
+	}
+	for _, name := range []string{"Content-Type", "Content-Encoding", "Accept", "Accept-Language"} {
+		kept.Header[name] = r.Header[name]
+	}
+	var encoded bytes.Buffer
+	err := kept.Write(&encoded)
+	return encoded.Bytes(), err
+}

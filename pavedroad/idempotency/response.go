@@ -1,0 +1,105 @@
+package idempotency
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+)
+
+// The codes that a Transport acts on.
+const (
+	codeInProgress = "idempotency_key_in_progress"
+	codeExpired    = "idempotency_key_expired"
+)
+
+var errResponseTooLarge = errors.New("idempotency: the response exceeds Options.MaxResponseBytes")
+
+type response struct {
+	status int
+	header http.Header
+	body   []byte
+}
+
+// final reports whether a status is an operation's outcome. The others say that the
+// request was not acted on, or that a retry may succeed.
+func final(status int) bool {
+	switch status {
+	case 400, 401, 403, 404, 405, 408, 413, 415, 425, 429:
+		return false
+	}
+	return status < 500
+}
+
+// send keeps the headers that outer middleware has set, unless the response has its own.
+func (r *response) send(w http.ResponseWriter) {
+	header := w.Header()
+	for name, values := range r.header {
+		if name == "Set-Cookie" || name == "Vary" {
+			values = append(header[name], values...)
+		}
+		header[name] = values
+	}
+	w.WriteHeader(r.status)
+	w.Write(r.body) // a client that went away gets the replay
+}
+
+// storedHeader leaves out cookies, which are credentials, and what describes one transmission.
+func (r *response) storedHeader() string {
+	stored := url.Values{}
+	for name, values := range r.header {
+		switch http.CanonicalHeaderKey(name) {
+		case "Set-Cookie", "Date", "Connection", "Keep-Alive", "Transfer-Encoding":
+		default:
+			stored[name] = values
+		}
+	}
+	return stored.Encode()
+}
+
+// A recorder holds a handler's response until the commit.
+type recorder struct {
+	response
+	pending  http.Header
+	limit    int
+	overflow bool
+}
+
+func (r *recorder) Header() http.Header { return r.pending }
+
+func (r *recorder) WriteHeader(status int) {
+	if status < 100 || status > 999 {
+		panic(fmt.Sprintf("invalid status %d", status)) // net/http would, but after the commit
+	}
+	if r.status == 0 && status >= 200 {
+		r.status, r.header = status, r.pending.Clone()
+	}
+}
+
+func (r *recorder) Write(p []byte) (int, error) {
+	r.WriteHeader(http.StatusOK)
+	if r.overflow = r.overflow || len(r.body)+len(p) > r.limit; r.overflow {
+		return 0, errResponseTooLarge
+	}
+	r.body = append(r.body, p...)
+	return len(p), nil
+}
+
+// problem is an error in the format of RFC 9457, with a code for programs.
+func problem(status int, code, detail string) *response {
+	body, _ := json.Marshal(map[string]any{"status": status, "title": http.StatusText(status), "code": code, "detail": detail}) // cannot fail
+	header := http.Header{"Content-Type": {"application/problem+json"}}
+	if status == http.StatusConflict || status == http.StatusServiceUnavailable {
+		header.Set("Retry-After", "1")
+	}
+	return &response{status, header, append(body, '\n')}
+}
+
+func inProgress() *response {
+	return problem(http.StatusConflict, codeInProgress, "A request with this key is in progress. Retry with the same key.")
+}
+
+func expired() *response {
+	return problem(http.StatusUnprocessableEntity, codeExpired, "The key has expired. Look up the operation's outcome before using a new key.")
+}
