@@ -1,0 +1,179 @@
+package outbox
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl/pavedroad/internal/driver"
+)
+
+const (
+	buckets    = 16 // the rows of outbox_buckets
+	listLength = 50_000
+)
+
+// A database is a pool without the type of its transactions.
+type database struct {
+	// transact gives do a context that outlasts the caller's by a moment, so that a relay that is
+	// stopped still deletes what the broker acknowledged.
+	transact func(ctx context.Context, do func(context.Context, driver.Querier) error) error
+	listen   func(ctx context.Context, channel string, notify func(string)) error
+}
+
+// The timeouts end the claim of a relay that is frozen or cut off. The planner settings keep a
+// plan that was made for an empty table from scanning a full one for each batch.
+const configure = `SELECT set_config('idle_in_transaction_session_timeout', $1, true), set_config('tcp_user_timeout', $1, true),
+	set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
+
+const stopGrace = time.Second
+
+// databaseOf limits each transaction to timeout, in the client and in the server.
+func databaseOf[Tx any](db driver.DB[Tx], timeout time.Duration) database {
+	return database{listen: db.Listen, transact: func(caller context.Context, do func(context.Context, driver.Querier) error) error {
+		if err := caller.Err(); err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(caller), timeout)
+		defer cancel()
+		defer context.AfterFunc(caller, func() { time.AfterFunc(stopGrace, cancel) })()
+		return db.Transact(ctx, func(_ Tx, q driver.Querier) error {
+			if _, err := q.Exec(ctx, configure, strconv.FormatInt(timeout.Milliseconds(), 10)); err != nil {
+				return err
+			}
+			return do(ctx, q)
+		})
+	}}
+}
+
+// A source holds the statements that publish one table.
+type source struct {
+	list, claim, read, remove string
+	parks                     bool // rejected events move to the dead letters
+}
+
+const (
+	entryColumns = `seq, hashtext(aggregateid), octet_length(payload)`
+	eventColumns = `seq, hashtext(aggregateid), id::text, topic, aggregatetype, aggregateid, payload`
+	rowColumns   = `seq, id, topic, aggregatetype, aggregateid, aggregate_version, writer_epoch, type, payload, created_at`
+	inBatch      = ` WHERE seq = ANY ($1::text::bigint[])`
+
+	parkEvents = `WITH moved AS (DELETE FROM outbox` + inBatch + ` RETURNING ` + rowColumns + `)
+		INSERT INTO outbox_dead_letters (` + rowColumns + `) SELECT * FROM moved`
+	recordReason = `UPDATE outbox_dead_letters SET reason = $2 WHERE seq = $1 AND reason IS DISTINCT FROM $2`
+
+	// The first dead letter of each aggregate is the only one worth sending while it is rejected.
+	// The list has no limit, because rejected rows stay and would hide the rows after it.
+	listFirstDeadLetters = `SELECT DISTINCT ON (aggregatetype, aggregateid) ` + entryColumns + `
+		FROM outbox_dead_letters ORDER BY aggregatetype, aggregateid, seq`
+	listUnblockedDeadLetters = `SELECT ` + entryColumns + ` FROM outbox_dead_letters d
+		WHERE (SELECT reason IS NULL FROM outbox_dead_letters WHERE (aggregatetype, aggregateid) = (d.aggregatetype, d.aggregateid)
+			ORDER BY aggregatetype, aggregateid, seq LIMIT 1)
+		ORDER BY seq LIMIT 50000`
+)
+
+func pending() source {
+	return source{
+		list:  `SELECT ` + entryColumns + ` FROM outbox ORDER BY seq LIMIT ` + strconv.Itoa(listLength),
+		claim: `SELECT bucket FROM outbox_buckets WHERE bucket = ANY ($1::text::smallint[]) FOR UPDATE SKIP LOCKED`,
+		// EXISTS would let the planner hash all dead letters for each batch.
+		read: `SELECT ` + eventColumns + `, (SELECT true FROM outbox_dead_letters
+			WHERE (aggregatetype, aggregateid) = (o.aggregatetype, o.aggregateid) LIMIT 1) IS NOT NULL
+			FROM outbox o` + inBatch + ` ORDER BY seq`,
+		remove: `DELETE FROM outbox` + inBatch,
+		parks:  true,
+	}
+}
+
+// deadLetters claims with one advisory lock, so a slow retry holds no bucket. That is safe:
+// while an aggregate has a dead letter, none of its events is published from the outbox.
+func deadLetters(list string) source {
+	return source{
+		list: list,
+		claim: `SELECT unnest($1::text::smallint[])
+			WHERE pg_try_advisory_xact_lock(` + lockClass + `, 'outbox_dead_letters'::regclass::oid::int)`,
+		read:   `SELECT ` + eventColumns + `, false FROM outbox_dead_letters` + inBatch + ` ORDER BY seq`,
+		remove: `DELETE FROM outbox_dead_letters` + inBatch,
+	}
+}
+
+func (s source) entries(ctx context.Context, db database) (entries []entry, err error) {
+	err = db.transact(ctx, func(ctx context.Context, q driver.Querier) error {
+		var e entry
+		return q.Query(ctx, func(row driver.Row) error {
+			err := row.Scan(&e.seq, &e.hash, &e.size)
+			entries = append(entries, e)
+			return err
+		}, s.list)
+	})
+	return entries, err
+}
+
+func (s source) claimBuckets(ctx context.Context, q driver.Querier, batch []entry) (claimed [buckets]bool, err error) {
+	var seen [buckets]bool
+	var wanted []int64
+	for _, e := range batch {
+		if b := e.bucket(); !seen[b] {
+			seen[b], wanted = true, append(wanted, b)
+		}
+	}
+	err = q.Query(ctx, func(row driver.Row) error {
+		var bucket int
+		if err := row.Scan(&bucket); err != nil {
+			return err
+		}
+		claimed[bucket] = true
+		return nil
+	}, s.claim, array(wanted))
+	return claimed, err
+}
+
+// events reads the rows of a batch that still exist. It must be a later statement than the
+// claim, to see what the previous holder of the claim removed.
+func (s source) events(ctx context.Context, q driver.Querier, batch []entry) ([]event, error) {
+	seqs := make([]int64, len(batch))
+	for i, e := range batch {
+		seqs[i] = e.seq
+	}
+	events := make([]event, 0, len(batch))
+	err := q.Query(ctx, func(row driver.Row) error {
+		events = append(events, event{})
+		e := &events[len(events)-1]
+		return row.Scan(&e.seq, &e.hash, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked)
+	}, s.read, array(seqs))
+	return events, err
+}
+
+func (s source) record(ctx context.Context, q driver.Querier, out outcome) error {
+	if len(out.acknowledged) > 0 {
+		if _, err := q.Exec(ctx, s.remove, array(out.acknowledged)); err != nil {
+			return fmt.Errorf("deleting published events: %w", err)
+		}
+	}
+	if s.parks && len(out.parked) > 0 {
+		if _, err := q.Exec(ctx, parkEvents, array(out.parked)); err != nil {
+			return fmt.Errorf("moving dead letters: %w", err)
+		}
+	}
+	for _, e := range out.rejected {
+		reason := strings.ToValidUTF8(strings.ReplaceAll(e.reason.Error(), "\x00", ""), "?") // as TEXT requires
+		if _, err := q.Exec(ctx, recordReason, e.seq, reason); err != nil {
+			return fmt.Errorf("recording a rejection: %w", err)
+		}
+	}
+	return nil
+}
+
+// array returns the text of a PostgreSQL array.
+func array(numbers []int64) string {
+	text := []byte{'{'}
+	for i, n := range numbers {
+		if i > 0 {
+			text = append(text, ',')
+		}
+		text = strconv.AppendInt(text, n, 10)
+	}
+	return string(append(text, '}'))
+}
