@@ -1,0 +1,112 @@
+package inbox
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/evctl/evctl/envelope"
+)
+
+// maxName keeps an aggregate's type and id within what a PostgreSQL index accepts.
+const maxName = 1024
+
+type aggregate struct{ kind, id string }
+
+// A position is a place in an aggregate's history. The zero value precedes all events.
+type position struct{ epoch, version int64 }
+
+func (p position) after(q position) bool {
+	return cmp.Or(cmp.Compare(p.epoch, q.epoch), cmp.Compare(p.version, q.version)) > 0
+}
+
+func (p position) String() string { return fmt.Sprintf("version %d of epoch %d", p.version, p.epoch) }
+
+// A record is what a topic delivered. Its aggregate is zero if it has no usable one.
+type record struct {
+	value  []byte
+	digest [sha256.Size]byte
+	aggregate
+	position
+	eventID string // empty if it is no UUID
+	defect  error  // why the record is not an event
+	stored  int64  // its dead letter, or 0
+	status  Status // of its dead letter
+}
+
+func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id, r.position) }
+
+// text is the value without a byte order mark.
+func (r *record) text() []byte { return bytes.TrimPrefix(r.value, []byte("\ufeff")) }
+
+// parse reads only the fields that place an event, so that an event with another defect
+// still parks what follows it.
+func parse(value []byte) *record {
+	r := &record{value: append([]byte{}, value...), digest: sha256.Sum256(value)} // nil would be NULL
+	var head struct {
+		EventID any    `json:"event_id"`
+		Type    string `json:"aggregate_type"`
+		ID      string `json:"aggregate_id"`
+		Version int64  `json:"aggregate_version"`
+		Epoch   int64  `json:"writer_epoch"`
+	}
+	switch err := json.Unmarshal(r.text(), &head); {
+	case len(value) == 0:
+		r.defect = errors.New("the record has no value (a tombstone)")
+	case err != nil:
+		r.defect = fmt.Errorf("the record is not an event in JSON: %w", err)
+	case !isName(head.Type) || !isName(head.ID):
+		r.defect = fmt.Errorf("aggregate_type and aggregate_id must have 1 to %d bytes of UTF-8, without NUL", maxName)
+	case head.Version < 1 || head.Epoch < 0:
+		r.defect = errors.New("aggregate_version and writer_epoch must be at least 1")
+	default:
+		r.aggregate, r.position = aggregate{head.Type, head.ID}, position{max(head.Epoch, 1), head.Version}
+		if id, _ := head.EventID.(string); isUUID(id) {
+			r.eventID = id
+		} else {
+			r.defect = errors.New("event_id is not a UUID")
+		}
+	}
+	return r
+}
+
+// event decodes the whole envelope.
+func (r *record) event() (*envelope.Envelope, error) {
+	e := new(envelope.Envelope)
+	if err := cmp.Or(r.defect, json.Unmarshal(r.text(), e)); err != nil {
+		return nil, err
+	}
+	if e.EventType == "" {
+		return nil, errors.New("event_type is missing")
+	}
+	return e, nil
+}
+
+// isName also rejects U+FFFD, which the decoder puts in the place of any invalid byte.
+func isName(s string) bool {
+	return s != "" && len(s) <= maxName && !strings.ContainsAny(s, "\x00"+string(utf8.RuneError))
+}
+
+func isUUID(s string) bool {
+	for i := range len(s) {
+		allowed := "0123456789abcdefABCDEF"
+		if i == 8 || i == 13 || i == 18 || i == 23 {
+			allowed = "-"
+		}
+		if strings.IndexByte(allowed, s[i]) < 0 {
+			return false
+		}
+	}
+	return len(s) == 36
+}
+
+// storable shortens a reason, and removes what a TEXT column rejects.
+func storable(reason string) string {
+	const limit = 4096
+	return strings.ToValidUTF8(strings.ReplaceAll(reason[:min(len(reason), limit)], "\x00", `\0`), "\uFFFD")
+}
