@@ -5,9 +5,9 @@
 //
 // The handler's status decides what happens to the transaction and the key:
 //
-//   - 400, 401, 403, 404, 405, 408, 413, 415, 425, 429, any 5xx and a panic roll the
-//     transaction back. Before the first recovery point, the key is released and the client
-//     gets the response. After it, the operation stays in progress and the client gets 503.
+//   - 400, 401, 403, 404, 405, 408, 413, 415, 425, 429, a 409 with Retry-After, any 5xx and a
+//     panic roll the transaction back. Before the first recovery point, the key is released and
+//     the client gets the response. After it, the operation stays in progress and the client gets 503.
 //   - Every other status, such as 201, 402, 409 or 422, commits the transaction and is stored.
 //     If a failed statement has aborted the transaction, a 4xx is stored without the
 //     transaction's writes.

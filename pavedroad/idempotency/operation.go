@@ -122,7 +122,10 @@ func Tenant(ctx context.Context) string {
 func (op *operation[Tx]) run(handler http.Handler) *response {
 	detached := context.WithoutCancel(op.request.Context())
 	ctx, cancel := context.WithCancelCause(context.WithValue(context.WithValue(detached, operationKey{}, op), scopeKey{}, op.scope))
-	op.lease = time.AfterFunc(op.m.options.Lease, func() { cancel(errLeaseEnded) })
+	op.lease = time.AfterFunc(op.m.options.Lease, func() {
+		op.m.uncommitted.CompareAndDelete(op.scope, op) // the handler may never return
+		cancel(errLeaseEnded)
+	})
 	defer func() {
 		op.lease.Stop()
 		op.rollback(detached) // for runtime.Goexit in the handler
@@ -134,7 +137,7 @@ func (op *operation[Tx]) run(handler http.Handler) *response {
 
 	settling, stop := context.WithTimeout(detached, storeTimeout)
 	defer stop()
-	if err == nil && op.err == nil && final(answer.status) {
+	if err == nil && op.err == nil && final(answer.status, answer.header) {
 		if op.err = op.complete(settling, answer); op.err == nil {
 			return answer
 		}
@@ -183,7 +186,7 @@ func (op *operation[Tx]) unavailable(err error) *response {
 	if !errors.Is(err, context.Canceled) {
 		op.log("the record cannot be written", err)
 	}
-	return problem(http.StatusServiceUnavailable, "idempotency_store_unavailable", "The request was not executed. Retry with the same key.")
+	return problem(http.StatusServiceUnavailable, "idempotency_store_unavailable", "The request could not be completed. Retry with the same key.")
 }
 
 func (op *operation[Tx]) log(message string, err error) {

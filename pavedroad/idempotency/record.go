@@ -31,7 +31,8 @@ const (
 		SELECT $1::text, $2::text, $3::text, $4::bytea, $5::boolean, now() + make_interval(secs => $6)
 		WHERE pg_try_advisory_xact_lock($7) AND set_config('idle_in_transaction_session_timeout', $8, true) IS NOT NULL
 		ON CONFLICT DO NOTHING`
-	selectRecord = `SELECT fingerprint, status, coalesce(locked_until <= clock_timestamp(), false),
+	selectRecord = `SELECT fingerprint, CASE WHEN expires_at < now() THEN 'expired' ELSE status END,
+		coalesce(locked_until <= clock_timestamp(), false),
 		coalesce(response_code, 0), coalesce(response_headers, ''), response_body FROM idempotency_keys` + byScope
 	// lockRecord must not update: insertRecord waits for an uncommitted update, but not for a lock.
 	lockRecord = `SELECT set_config('idle_in_transaction_session_timeout', $5, true) FROM idempotency_keys` + byOwner + ` FOR UPDATE`

@@ -22,10 +22,12 @@ type response struct {
 	body   []byte
 }
 
-// final reports whether a status is an operation's outcome. The others say that the
+// final reports whether a response is an operation's outcome. The others say that the
 // request was not acted on, or that a retry may succeed.
-func final(status int) bool {
+func final(status int, header http.Header) bool {
 	switch status {
+	case 409:
+		return header.Get("Retry-After") == ""
 	case 400, 401, 403, 404, 405, 408, 413, 415, 425, 429:
 		return false
 	}

@@ -28,7 +28,8 @@ const (
 // It retries network errors, 408, 425, 429, 5xx and the 409 of a key in progress, after
 // Retry-After or an exponential back-off with jitter. The requests of one Transport share a
 // budget of ten retries, and one more for every ten requests. If no attempt gives an outcome,
-// or the key has expired, the error is an [*UnknownOutcomeError].
+// or the key has expired, the error is an [*UnknownOutcomeError]. Limit a call with its
+// context: the Timeout of an [http.Client] replaces that error with its own.
 //
 // The zero value is ready to use, also concurrently. It must not be copied after first use.
 type Transport struct {
@@ -100,18 +101,22 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		unknown := &UnknownOutcomeError{Key: key}
 		wait := rand.N(100 * time.Millisecond << min(attempt, 8))
 		resp, err := t.attempt(r, key, body)
-		code := ""
 		if unknown.Err = err; err == nil {
-			if code = errorCode(resp); code != codeExpired && code != codeInProgress && !transient(resp.StatusCode) {
+			code := errorCode(resp)
+			retry := code == codeInProgress || transient(resp.StatusCode)
+			// A refusal such as 401 says nothing about an earlier attempt.
+			if !retry && code != codeExpired && (attempt == 1 || final(resp.StatusCode, resp.Header)) {
 				return resp, nil
 			}
 			resp.Body.Close()
 			unknown.StatusCode, unknown.Err = resp.StatusCode, fmt.Errorf("status %d", resp.StatusCode)
+			if code == codeExpired {
+				unknown.Err = errors.New("the key has expired")
+			}
+			if !retry {
+				return nil, unknown
+			}
 			wait += retryAfter(resp.Header.Get("Retry-After"))
-		}
-		if code == codeExpired {
-			unknown.Err = errors.New("the key has expired")
-			return nil, unknown
 		}
 		if attempt >= cmp.Or(t.MaxAttempts, 3) || r.Context().Err() != nil || wait > time.Until(horizon) || !t.charge(retryCost) {
 			return nil, unknown
