@@ -1,0 +1,4 @@
+version: 1
+registry: {name: events, dir: schemas} # a copy of the schemas that orders publishes
+envelope: {version: 2}
+org: {topics: deploy/topics.yaml}

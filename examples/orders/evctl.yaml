@@ -1,0 +1,4 @@
+version: 1
+registry: {name: events, dir: schemas}
+envelope: {version: 2, events: ["events/*.ndjson"]}
+org: {topics: deploy/topics.yaml}

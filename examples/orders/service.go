@@ -1,0 +1,80 @@
+package main
+
+import (
+	"context"
+	"embed"
+	"io/fs"
+	"math"
+	"net/http"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/idempotency"
+	"github.com/evctl/evctl/pavedroad/idempotency/idempotencyprom"
+	"github.com/evctl/evctl/pavedroad/outbox"
+)
+
+type service struct {
+	config
+	pool   *pgxpool.Pool
+	keys   *idempotency.Middleware[pgx.Tx]
+	outbox *outbox.Outbox[pgx.Tx]
+	routes *http.ServeMux
+}
+
+func newService(pool *pgxpool.Pool, box *outbox.Outbox[pgx.Tx], metrics prometheus.Registerer, c config) *service {
+	mux := http.NewServeMux()
+	keys := idempotency.New(pavedroad.FromPGX(pool), idempotency.Options{
+		Tenant: c.tenants.of, Routes: mux, Lease: c.lease, StuckAfter: 10 * c.lease,
+	})
+	metrics.MustRegister(idempotencyprom.NewCollector(keys.Metrics))
+
+	s := &service{config: c, pool: pool, keys: keys, outbox: box, routes: mux}
+	mux.Handle("POST /orders", keys.Wrap(handler(s.placeOrder)))
+	mux.Handle("POST /orders/{order_id}/payment", keys.Wrap(handler(s.payOrder)))
+	mux.Handle("GET /orders", handler(s.listOrders))
+	mux.Handle("GET /payments", handler(s.listPayments))
+	return s
+}
+
+//go:embed schemas
+var schemas embed.FS
+
+// newOutbox returns an outbox that accepts only events that match the embedded schemas.
+func newOutbox(ctx context.Context, pool *pgxpool.Pool) (*outbox.Outbox[pgx.Tx], error) {
+	dir, err := fs.Sub(schemas, "schemas")
+	if err != nil {
+		return nil, err
+	}
+	source, err := envelope.FromFS(dir)
+	if err != nil {
+		return nil, err
+	}
+	validator, err := envelope.NewValidator(ctx, source, envelope.Options{Registry: "events", Version: 2})
+	if err != nil {
+		return nil, err
+	}
+	return outbox.New(pavedroad.FromPGX(pool), validator), nil
+}
+
+func newMetrics(box *outbox.Outbox[pgx.Tx]) *prometheus.Registry {
+	metrics := prometheus.NewRegistry()
+	metrics.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "outbox_oldest_unpublished_age_seconds",
+		Help: "Age of the oldest unpublished event; +Inf if the database does not answer.",
+	}, func() float64 {
+		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+		defer cancel()
+		status, err := box.Status(ctx)
+		if err != nil {
+			return math.Inf(1)
+		}
+		return status.OldestAge.Seconds()
+	}))
+	return metrics
+}
