@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -36,6 +36,9 @@ race: ## every package that starts goroutines under the race detector; make test
 
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh
+
+test-debezium: ## the ledger example's connector in Kafka Connect with Debezium; Maven brings them, Java runs them
+	cd tests && go test -tags debezium -count 1 -v ./debezium
 
 test-glue: ## the client of AWS Glue against moto, an emulator; pip brings it
 	@sh tests/cli/moto.sh

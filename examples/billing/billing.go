@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"embed"
+	"encoding/json"
+	"io/fs"
+	"strconv"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/inbox"
+)
+
+const (
+	topic = "ledger.entries"
+	// feeMinor is charged for each entry that takes money out of an account.
+	feeMinor = 10
+)
+
+//go:embed schemas
+var schemas embed.FS
+
+// newConsumer applies each account's entries once, in the order of entry_seq. An invalid
+// event becomes a dead letter and holds up its own account only.
+func newConsumer(ctx context.Context, pool *pgxpool.Pool) (*inbox.Consumer[pgx.Tx], error) {
+	dir, err := fs.Sub(schemas, "schemas")
+	if err != nil {
+		return nil, err
+	}
+	source, err := envelope.FromFS(dir)
+	if err != nil {
+		return nil, err
+	}
+	validator, err := envelope.NewValidator(ctx, source, envelope.Options{Role: envelope.Reader(evctl.SchemaRef{})})
+	if err != nil {
+		return nil, err
+	}
+	options := inbox.Options{Name: "billing", Types: []string{"ledger.entry_posted"}, Validator: validator}
+	return inbox.New(pavedroad.FromPGX(pool), options, bill), nil
+}
+
+// bill adds to totals, so without the inbox a redelivered event would be charged twice.
+func bill(ctx context.Context, tx pgx.Tx, e *envelope.Envelope) error {
+	accountID, err := strconv.ParseInt(e.AggregateID, 10, 64)
+	if err != nil {
+		return inbox.Permanent(err)
+	}
+	var entry struct {
+		AmountMinor int64 `json:"amount_minor"`
+	}
+	if err := json.Unmarshal(e.Payload, &entry); err != nil {
+		return inbox.Permanent(err)
+	}
+	fee := 0
+	if entry.AmountMinor < 0 {
+		fee = feeMinor
+	}
+	_, err = tx.Exec(ctx, `
+		INSERT INTO billing_accounts AS a (account_id, entries, balance_minor, fees_minor) VALUES ($1, 1, $2, $3)
+		ON CONFLICT (account_id) DO UPDATE
+		SET entries = a.entries + 1, balance_minor = a.balance_minor + $2, fees_minor = a.fees_minor + $3`,
+		accountID, entry.AmountMinor, fee)
+	return err
+}

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/pavedroad/inbox/inboxtest"
+)
+
+// newService uses a schema of its own in the database of DATABASE_URL.
+func newService(t *testing.T) *service {
+	if os.Getenv("DATABASE_URL") == "" {
+		t.Skip("set DATABASE_URL to a PostgreSQL database")
+	}
+	config, err := pgxpool.ParseConfig(os.Getenv("DATABASE_URL"))
+	check(t, err)
+	schema := `"test_` + rand.Text() + `"`
+	config.ConnConfig.RuntimeParams["search_path"] = schema
+	pool, err := pgxpool.NewWithConfig(t.Context(), config)
+	check(t, err)
+	t.Cleanup(func() {
+		defer pool.Close()
+		_, err := pool.Exec(context.Background(), "DROP SCHEMA "+schema+" CASCADE")
+		check(t, err)
+	})
+	_, err = pool.Exec(t.Context(), "CREATE SCHEMA "+schema)
+	check(t, err)
+	check(t, migrate(t.Context(), pool))
+	consumer, err := newConsumer(t.Context(), pool)
+	check(t, err)
+	return &service{pool: pool, consumer: consumer}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func entryPosted(account string, seq int, amount string) []byte {
+	return fmt.Appendf(nil, `{"event_id":%q,"event_type":"ledger.entry_posted","schema_version":1,"schema_ref":"events/ledger.entry_posted@1",
+		"aggregate_type":"account","aggregate_id":%q,"aggregate_version":%d,"writer_epoch":1,"origin_region":"us-east-1",
+		"occurred_at":"2026-10-01T12:00:00.000Z","producer":"ledger","correlation_id":"transfer-1",
+		"payload":{"transfer_id":1,"amount_minor":%s,"currency":"USD","balance_after_minor":0,"counter_account_id":9}}`,
+		envelope.NewEventID(), account, seq, amount)
+}
+
+// TestFullReplay writes the evidence that contract.yaml names.
+func TestFullReplay(t *testing.T) {
+	s := newService(t)
+	inboxtest.Run(t, inboxtest.Test{
+		Consumer: s.consumer,
+		Topic:    topic,
+		Effects: func(ctx context.Context) (n int, err error) {
+			err = s.pool.QueryRow(ctx, `SELECT coalesce(sum(entries), 0) FROM billing_accounts`).Scan(&n)
+			return n, err
+		},
+		Window:   [][]byte{entryPosted("1", 1, "-500"), entryPosted("2", 1, "500"), entryPosted("1", 2, "200"), entryPosted("2", 2, "-200")},
+		Poison:   entryPosted("1", 3, `"ten"`),
+		Behind:   entryPosted("1", 4, "-30"),
+		Other:    entryPosted("2", 3, "30"),
+		Evidence: "build/full-replay.json",
+	})
+}
+
+func TestReconcile(t *testing.T) {
+	s := newService(t)
+	check(t, s.consumer.Handle(t.Context(), entryPosted("1", 1, "500")))
+	for _, c := range []struct {
+		name         string
+		id           int // the ledger's only account
+		seq, balance int
+		age          time.Duration // of the ledger's second entry, whose amount is 20
+		differences  int
+	}{
+		{"equal", 1, 1, 500, 0, 0},
+		{"in transit", 1, 2, 520, 0, 0},
+		{"lost", 1, 2, 520, time.Hour, 1},
+		{"wrong amount", 1, 1, 499, 0, 1},
+		{"wrong amount while in transit", 1, 2, 519, 0, 1},
+		{"ahead of the ledger", 1, 0, 0, 0, 1},
+		{"unknown to the ledger", 2, 0, 0, 0, 1},
+	} {
+		ledger := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.String() {
+			case "/accounts?after=0":
+				fmt.Fprintf(w, `{"items":[{"account_id":%d,"entry_seq":%d,"balance_minor":%d}]}`, c.id, c.seq, c.balance)
+			case "/accounts/1/entries?after=1":
+				fmt.Fprintf(w, `{"items":[{"amount_minor":20,"balance_after_minor":%d,"created_at":%q}]}`, c.balance, time.Now().Add(-c.age).Format(time.RFC3339))
+			default:
+				fmt.Fprint(w, `{"items":[]}`)
+			}
+		}))
+		got, err := reconcile(t.Context(), s.pool, ledgerAPI{ledger.URL, []string{"token"}})
+		ledger.Close()
+		if err != nil || len(got) != c.differences {
+			t.Errorf("%s: got %q, %v; want %d differences", c.name, got, err, c.differences)
+		}
+	}
+}

@@ -1,0 +1,2 @@
+topics:
+  ledger.entries: {partitions: 64, replicas: 3, topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000, min.insync.replicas: 2}}

@@ -1,0 +1,31 @@
+# yaml-language-server: $schema=../../contracts/contract.schema.json
+apiVersion: evctl/v1
+kind: Service
+metadata: {name: ledger, owner: "@ledger", region: us-east-1}
+spec:
+  stores:
+    ledger-db: {engine: postgres, migrations: db}
+  openapi: openapi.yaml
+  idempotency:
+    key: {format: uuidv7}
+    ttl: 72h
+    expiredStatus: 422
+    record: {store: ledger-db, table: idempotency_keys, retention: 4d}
+  operations:
+    openAccount: {tier: durable, effects: [ledger-db]}
+    createTransfer: {tier: durable, moneyMoving: true, effects: [ledger-db]}
+  clients:
+    - {name: checkout, role: key_holder, retryHorizon: 24h, keyPersistence: db, maxAttempts: 3, retryBudget: 0.1, honorsRetryAfter: true}
+  retries: {} # no mesh or gateway retries
+  publishes:
+    - topic: ledger.entries
+      events: [ledger.entry_posted]
+      aggregate: account
+      via: cdc
+      connector: connector.json
+      route: ledger.entries
+      envelope: v2
+      store: ledger-db
+      table: outbox
+      samples: [events/entries.ndjson]
+  metrics: {file: metrics.txt}

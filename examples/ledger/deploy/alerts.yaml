@@ -1,0 +1,26 @@
+# Prometheus rules. Of the groups ledger-debezium and ledger-relay, keep the one that publishes.
+groups:
+  - name: ledger
+    rules:
+      - alert: LedgerOperationsStuck
+        expr: max(idempotency_stuck_in_progress{job="ledger"}) > 0
+        for: 5m
+        annotations: {summary: An operation has started and is overdue.}
+      - alert: LedgerKeysReused
+        expr: sum(increase(idempotency_fingerprint_mismatch_total{job="ledger"}[15m])) > 0
+        annotations: {summary: A client sends different requests with one key.}
+      - alert: LedgerOutcomesUnknown
+        expr: sum(increase(ops_unknown_outcome_total{job="ledger"}[15m])) > 10
+        annotations: {summary: Requests fail after a possible effect.}
+  - name: ledger-debezium
+    rules:
+      - alert: LedgerSlotBehind
+        expr: absent(cdc_slot_lag_bytes{job="ledger"} < 1e9) # also fires if the slot is missing
+        for: 5m
+        annotations: {summary: Debezium is behind or its slot is gone. A slot that lags fills the database's disk.}
+  - name: ledger-relay
+    rules:
+      - alert: LedgerOutboxBehind
+        expr: absent(outbox_oldest_unpublished_age_seconds{job="ledger"} < 60)
+        for: 2m
+        annotations: {summary: An event has waited for more than a minute. Check the relay and the broker.}

@@ -1,0 +1,5 @@
+version: 1
+registry: {name: events, dir: schemas}
+compatibility: FULL_ALL
+envelope: {version: 2, events: ["events/*.ndjson"]}
+org: {topics: deploy/topics.yaml}
