@@ -110,7 +110,7 @@ var homes = map[string][]string{
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz", "pavedroad/franz"},
 	"github.com/aws":                        {"registry/glue", "internal/kafka"},
 	"golang.org/x/oauth2":                   {"internal/oauth"},
-	"github.com/prometheus":                 {"envelope/prommetrics"},
+	"github.com/prometheus":                 {"envelope/prommetrics", "pavedroad/idempotency/idempotencyprom"},
 	"go.opentelemetry.io":                   {"envelope/otelmetrics"},
 	"github.com/klauspost/compress":         {"envelope/records"},
 	"github.com/spf13/cobra":                {"cmd/evctl"},

@@ -1,13 +1,12 @@
 package idempotency
 
 import (
-	"bytes"
 	"encoding/json"
 	"net/http"
 	"net/url"
 	"strings"
 
-	"github.com/go-json-experiment/json/jsontext"
+	"github.com/evctl/evctl/internal/jsondoc"
 )
 
 // fingerprint digests a request's method, path, query and body. The result is stored, so it
@@ -32,12 +31,12 @@ func fingerprint(r *http.Request, body []byte, volatile []string) []byte {
 // Numbers keep their spelling, because RFC 8785 would make large amounts equal. A body that is
 // invalid or ambiguous (duplicate names, invalid UTF-8) is returned as it is.
 func canonicalJSON(body []byte, volatile []string) []byte {
-	value := jsontext.Value(bytes.Clone(body))
-	if value.Format(jsontext.ReorderRawObjects(true)) != nil {
+	value, err := jsondoc.Canonical(body)
+	if err != nil {
 		return body
 	}
 	var members map[string]json.RawMessage
-	if len(volatile) == 0 || value.Kind() != '{' || json.Unmarshal(value, &members) != nil {
+	if len(volatile) == 0 || value[0] != '{' || json.Unmarshal(value, &members) != nil {
 		return value
 	}
 	for _, name := range volatile {
