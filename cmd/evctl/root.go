@@ -60,7 +60,7 @@ func (a *app) addCommands(root *cobra.Command) {
 	}
 	group("gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
 	group("schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newRegistry(a), newBundle(a), newContracts(a))
-	group("more", "Other commands:", newConfig(a), newSchema(a), newCompletion(a), newVersion(a))
+	group("more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID("more")

@@ -18,11 +18,11 @@ const (
 // An entry is what a pass knows of a row before it reads the row.
 type entry struct {
 	seq  int64
-	hash int32 // of the aggregate id
+	hash int64 // of the aggregate
 	size int
 }
 
-func (e entry) bucket() int64 { return int64(e.hash & (buckets - 1)) }
+func (e entry) bucket() int64 { return e.hash & (buckets - 1) }
 
 type progress struct {
 	removed    int  // rows that left the table
@@ -38,7 +38,7 @@ type pass struct {
 	progress
 	rest   []entry
 	lost   [buckets]bool  // claimed by another relay
-	failed map[int32]bool // aggregates whose later events must wait for the next pass
+	failed map[int64]bool // aggregates whose later events must wait for the next pass
 }
 
 func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
@@ -46,7 +46,7 @@ func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
 	if err != nil {
 		return progress{}, err
 	}
-	p := pass{progress: progress{incomplete: len(entries) == listLength}, rest: entries, failed: map[int32]bool{}}
+	p := pass{progress: progress{incomplete: len(entries) == listLength}, rest: entries, failed: map[int64]bool{}}
 	var failure error
 	for batch := p.next(); len(batch) > 0; batch = p.next() {
 		out, err := r.relayBatch(ctx, from, &p, batch)
@@ -56,8 +56,12 @@ func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
 		p.removed += len(out.acknowledged)
 		if from.parks {
 			p.removed += len(out.parked)
-			for _, e := range out.rejected {
+		}
+		for _, e := range out.rejected {
+			if from.parks {
 				r.options.Logger.ErrorContext(ctx, "outbox: event moved to outbox_dead_letters", "event_id", e.ID, "topic", e.Topic, "error", e.reason)
+			} else {
+				p.failed[e.hash] = true
 			}
 		}
 		for _, e := range out.failed {
@@ -73,7 +77,7 @@ func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
 
 // next takes a batch from the list.
 func (p *pass) next() (batch []entry) {
-	size, rounds := 0, map[int32]int{}
+	size, rounds := 0, map[int64]int{}
 	for ; len(p.rest) > 0 && len(batch) < batchEvents && size < batchBytes; p.rest = p.rest[1:] {
 		e := p.rest[0]
 		if p.lost[e.bucket()] || p.failed[e.hash] {

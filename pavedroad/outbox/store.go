@@ -55,8 +55,10 @@ type source struct {
 }
 
 const (
-	entryColumns = `seq, hashtext(aggregateid), octet_length(payload)`
-	eventColumns = `seq, hashtext(aggregateid), id::text, topic, aggregatetype, aggregateid, payload`
+	// All relays of a database must agree on the hash, so it must never change.
+	hashColumn   = `hashtextextended(aggregatetype || '/' || aggregateid, 0)`
+	entryColumns = `seq, ` + hashColumn + `, octet_length(payload)`
+	eventColumns = `seq, ` + hashColumn + `, id::text, topic, aggregatetype, aggregateid, payload`
 	rowColumns   = `seq, id, topic, aggregatetype, aggregateid, aggregate_version, writer_epoch, type, payload, created_at`
 	inBatch      = ` WHERE seq = ANY ($1::text::bigint[])`
 
@@ -65,13 +67,13 @@ const (
 	recordReason = `UPDATE outbox_dead_letters SET reason = $2 WHERE seq = $1 AND reason IS DISTINCT FROM $2`
 
 	// The first dead letter of each aggregate is the only one worth sending while it is rejected.
-	// The list has no limit, because rejected rows stay and would hide the rows after it.
+	// The lists have no limit, because rejected rows stay and would hide the rows after them.
 	listFirstDeadLetters = `SELECT DISTINCT ON (aggregatetype, aggregateid) ` + entryColumns + `
 		FROM outbox_dead_letters ORDER BY aggregatetype, aggregateid, seq`
 	listUnblockedDeadLetters = `SELECT ` + entryColumns + ` FROM outbox_dead_letters d
 		WHERE (SELECT reason IS NULL FROM outbox_dead_letters WHERE (aggregatetype, aggregateid) = (d.aggregatetype, d.aggregateid)
 			ORDER BY aggregatetype, aggregateid, seq LIMIT 1)
-		ORDER BY seq LIMIT 50000`
+		ORDER BY seq`
 )
 
 func pending() source {

@@ -119,10 +119,10 @@ func built(t testing.TB, source string, tags ...string) string {
 // jsonOnly is the tag of programs whose payloads are JSON.
 const jsonOnly = "evctl_json_only"
 
-// rejectImports fails if package envelope depends on one of the packages.
-func rejectImports(t *testing.T, tags string, packages ...string) {
+// rejectImports fails if the packages that match a pattern depend on one of the packages.
+func rejectImports(t *testing.T, pattern, tags string, packages ...string) {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-tags", tags, "-deps", "./envelope")
+	cmd := exec.Command("go", "list", "-tags", tags, "-deps", pattern)
 	cmd.Dir = "../.."
 	out, err := cmd.Output()
 	if err != nil {
@@ -131,7 +131,7 @@ func rejectImports(t *testing.T, tags string, packages ...string) {
 	for path := range strings.Lines(string(out)) {
 		for _, parser := range packages {
 			if strings.Contains(path, parser) {
-				t.Errorf("it has %s", path)
+				t.Errorf("%s depends on %s", pattern, path)
 			}
 		}
 	}
@@ -139,12 +139,12 @@ func rejectImports(t *testing.T, tags string, packages ...string) {
 
 func TestProducersCarryNoSQLParser(t *testing.T) {
 	t.Parallel()
-	rejectImports(t, "", "pg_query", "go-pgquery", "wazero", "evctl/internal/migrations")
+	rejectImports(t, "./envelope", "", "pg_query", "go-pgquery", "wazero", "evctl/internal/migrations")
 }
 
 func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {
 	t.Parallel()
-	rejectImports(t, jsonOnly, "hamba/avro", "bufbuild/protocompile", "google.golang.org/protobuf")
+	rejectImports(t, "./envelope", jsonOnly, "hamba/avro", "bufbuild/protocompile", "google.golang.org/protobuf")
 	event := `{"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"a.b","schema_version":1,"aggregate_type":"a","aggregate_id":"p",` +
 		`"aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.125Z","producer":"p","correlation_id":"r","payload":`
 	schemas := filepath.Join(t.TempDir(), "events/a.b")
