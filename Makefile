@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo docs bench bench-proto bench-lint bench-scale bench-pavedroad verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -69,6 +69,10 @@ bench-lint: ## evctl lint beside go vet and staticcheck, on repositories that te
 
 bench-scale: build ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes
 	cd tests && EVCTL=$(CURDIR)/bin/evctl go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./scale
+
+bench-pavedroad: ## the library on PostgreSQL: the relay beside watermill's forwarder, its latency, the middleware beside plain SQL
+	go test -p 1 -run '^$$' -bench . ./pavedroad/...
+	cd tests && go test -p 1 -run '^$$' -bench . -benchtime 5x ./pavedroad/...
 
 verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; needs the corpus
 	@sh tests/released/verdicts.sh
