@@ -5,6 +5,8 @@ import (
 	"embed"
 	"encoding/json"
 	"io/fs"
+	"log/slog"
+	"net/http"
 	"strconv"
 
 	"github.com/jackc/pgx/v5"
@@ -66,4 +68,21 @@ func bill(ctx context.Context, tx pgx.Tx, e *envelope.Envelope) error {
 		SET entries = a.entries + 1, balance_minor = a.balance_minor + $2, fees_minor = a.fees_minor + $3`,
 		accountID, entry.AmountMinor, fee)
 	return err
+}
+
+func (s *service) showFees(w http.ResponseWriter, r *http.Request) {
+	accountID, err := strconv.ParseInt(r.PathValue("account"), 10, 64)
+	if err != nil {
+		http.Error(w, "the account must be a number", http.StatusBadRequest)
+		return
+	}
+	var fees int64
+	err = s.pool.QueryRow(r.Context(), `SELECT coalesce(sum(fees_minor), 0) FROM billing_accounts WHERE account_id = $1`, accountID).Scan(&fees)
+	if err != nil {
+		slog.ErrorContext(r.Context(), "reading fees failed", "error", err)
+		http.Error(w, "try again", http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	json.NewEncoder(w).Encode(map[string]int64{"account_id": accountID, "fees_minor": fees})
 }

@@ -69,7 +69,7 @@ func TestFullReplay(t *testing.T) {
 		Poison:   entryPosted("1", 3, `"ten"`),
 		Behind:   entryPosted("1", 4, "-30"),
 		Other:    entryPosted("2", 3, "30"),
-		Evidence: "build/full-replay.json",
+		Evidence: "evidence/replay.json",
 	})
 }
 

@@ -5,6 +5,7 @@ metadata: {name: billing, owner: "@billing", region: us-east-1}
 spec:
   stores:
     billing-db: {engine: postgres, migrations: db}
+  openapi: openapi.yaml
   retries: {} # no mesh or gateway retries
   consumes:
     - topic: ledger.entries
@@ -15,4 +16,4 @@ spec:
       effects: [billing-db]
       dedupe: {mode: inbox, store: billing-db, table: inbox, retention: 15d}
       commit: after_tx
-      fullReplayTest: {evidence: build/full-replay.json, maxAge: 30d}
+      fullReplayTest: {evidence: evidence/replay.json, maxAge: 30d}

@@ -87,6 +87,7 @@ func (s *service) serve(ctx context.Context) error {
 	s.registerDeadLetters(ctx, metrics)
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /fees/{account}", s.showFees)
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, r *http.Request) {
 		if s.pool.Ping(r.Context()) != nil {
 			http.Error(w, "no database", http.StatusServiceUnavailable)

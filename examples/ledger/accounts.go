@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/evctl/evctl/pavedroad/idempotency"
 )
@@ -31,8 +32,10 @@ func validCurrency(code string) bool {
 	return len(code) == 3 && strings.Trim(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
 
-// validReference excludes NUL, which PostgreSQL's text cannot hold.
-func validReference(text string) bool { return len(text) <= 200 && !strings.ContainsRune(text, 0) }
+// validReference excludes what PostgreSQL's text cannot hold.
+func validReference(text string) bool {
+	return len(text) <= 200 && utf8.ValidString(text) && !strings.ContainsRune(text, 0)
+}
 
 func (s *service) openAccount(w http.ResponseWriter, r *http.Request) {
 	var a account

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"go.opentelemetry.io/otel/propagation"
 )
 
 type tenantKey struct{}
@@ -36,11 +37,22 @@ func tenantOf(r *http.Request) string {
 	return tenant
 }
 
+// traceContext adds the request's trace to its context. A malformed header is ignored.
+func traceContext(r *http.Request) context.Context {
+	return propagation.TraceContext{}.Extract(r.Context(), propagation.HeaderCarrier(r.Header))
+}
+
+func traceparent(ctx context.Context) string {
+	fields := propagation.MapCarrier{}
+	propagation.TraceContext{}.Inject(ctx, fields)
+	return fields.Get("traceparent")
+}
+
 // list responds with one page. The query's parameters are the tenant, the request's "after" and filter.
 func list[T any](w http.ResponseWriter, r *http.Request, pool *pgxpool.Pool, query string, filter any) {
 	after, err := strconv.ParseInt(cmp.Or(r.FormValue("after"), "0"), 10, 64)
-	if err != nil {
-		problem(w, http.StatusBadRequest, "invalid_request", "after must be a number")
+	if err != nil || !validReference(r.FormValue("reference")) {
+		problem(w, http.StatusBadRequest, "invalid_request", "after must be a number, and reference a text of up to 200 bytes")
 		return
 	}
 	rows, _ := pool.Query(r.Context(), query, tenantOf(r), after, filter) // CollectRows returns the error

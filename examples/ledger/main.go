@@ -81,11 +81,7 @@ func run(ctx context.Context, mode string) error {
 		outbox: outbox.New(db, validator),
 		region: cmp.Or(os.Getenv("REGION"), "us-east-1"),
 	}
-	api.Handle("POST /accounts", s.keys.Wrap(http.HandlerFunc(s.openAccount)))
-	api.Handle("POST /transfers", s.keys.Wrap(http.HandlerFunc(s.createTransfer)))
-	api.HandleFunc("GET /accounts", s.listAccounts)
-	api.HandleFunc("GET /accounts/{account}/entries", s.listEntries)
-	api.HandleFunc("GET /transfers", s.listTransfers)
+	s.route(api)
 
 	metrics := prometheus.NewRegistry()
 	metrics.MustRegister(idempotencyprom.NewCollector(s.keys.Metrics))
@@ -111,6 +107,14 @@ func run(ctx context.Context, mode string) error {
 	}
 	tasks.Go(func() error { return listen(ctx, cmp.Or(os.Getenv("LISTEN"), "127.0.0.1:8082"), mux) })
 	return tasks.Wait()
+}
+
+func (s *service) route(api *http.ServeMux) {
+	api.Handle("POST /accounts", s.keys.Wrap(http.HandlerFunc(s.openAccount)))
+	api.Handle("POST /transfers", s.keys.Wrap(http.HandlerFunc(s.createTransfer)))
+	api.HandleFunc("GET /accounts", s.listAccounts)
+	api.HandleFunc("GET /accounts/{account}/entries", s.listEntries)
+	api.HandleFunc("GET /transfers", s.listTransfers)
 }
 
 func newValidator(ctx context.Context) (*envelope.Validator, error) {

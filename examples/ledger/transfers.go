@@ -47,7 +47,7 @@ func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) {
 		problem(w, http.StatusBadRequest, "invalid_request", "want two different accounts, amount_minor from 1 to 10^12, a currency and a reference of up to 200 bytes")
 		return
 	}
-	switch err := s.post(r.Context(), &t); {
+	switch err := s.post(traceContext(r), &t); {
 	case errors.Is(err, errUnknownAccount):
 		problem(w, http.StatusUnprocessableEntity, "unknown_account", err.Error())
 	case errors.Is(err, errInsufficientFunds):
@@ -130,6 +130,7 @@ func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e e
 		OriginRegion:     s.region,
 		Producer:         "ledger",
 		CorrelationID:    "transfer-" + strconv.FormatInt(e.TransferID, 10),
+		Traceparent:      traceparent(ctx),
 		Payload:          payload,
 	})
 }
