@@ -103,7 +103,7 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 	if err != nil {
 		return nil, Result{}, err
 	}
-	hidden.Of(org).Files = fsys
+	hidden.Of(org).Files, hidden.Of(org).Now = fsys, o.Now
 	if len(contracts) > 0 {
 		if err := org.LoadTopics(fsys, o.Topics); err != nil {
 			return nil, Result{}, err

@@ -78,6 +78,8 @@ func New(tool string, result contracts.Result) Report {
 		switch {
 		case requirement.Proof(c.ID) != "" && len(clause.Verdicts) == 0:
 			clause.Outcome, clause.Rule = notProven, "" // a rule can fail the clause, but not settle it
+		case slices.ContainsFunc(clause.Verdicts, unproven) && slices.Contains([]verdict.Outcome{verdict.Pass, verdict.NotApplicable, verdict.NotConfigured}, worst(clause.Verdicts)):
+			clause.Outcome = notProven
 		case clause.Rule != "":
 			r.Ruled++
 			clause.Outcome = worst(clause.Verdicts)

@@ -12,6 +12,11 @@ import (
 // notProven is the outcome of a clause that only a test of the running service can settle.
 const notProven verdict.Outcome = "not proven"
 
+// unproven reports whether a verdict says that the evidence of a test is missing or settles nothing.
+func unproven(v verdict.Verdict) bool {
+	return v.Outcome == verdict.NotConfigured && requirement.Proof(v.Clause) != ""
+}
+
 // A standing is how one service stands against the seven requirements.
 type standing struct {
 	Service
@@ -84,6 +89,9 @@ func basis(v verdict.Verdict) rfcinput.Evidence {
 func outcome(v verdict.Verdict) string {
 	if b := basis(v); b != "" {
 		return "pass, " + string(b)
+	}
+	if unproven(v) {
+		return string(notProven)
 	}
 	return string(v.Outcome)
 }

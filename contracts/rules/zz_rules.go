@@ -19,6 +19,10 @@ var (
 	exampleCon003 string
 	//go:embed testdata/con-004.txtar
 	examplecon004 string
+	//go:embed testdata/con-011.txtar
+	examplecon011 string
+	//go:embed testdata/dlq-001.txtar
+	exampledlq001 string
 	//go:embed testdata/drv-001.txtar
 	exampledrv001 string
 	//go:embed testdata/drv-005.txtar
@@ -97,6 +101,8 @@ func All() []evctl.Rule {
 		with(con002, examplecon002),
 		with(Con003, exampleCon003),
 		with(con004, examplecon004),
+		with(con011, examplecon011),
+		with(dlq001, exampledlq001),
 		with(drv001, exampledrv001),
 		with(drv005, exampledrv005),
 		with(Env002, exampleEnv002),
@@ -142,6 +148,8 @@ func Checks() []Check {
 		checkCon002,
 		checkCon003,
 		checkCon004,
+		checkCon011,
+		checkDlq001,
 		checkDrv001,
 		checkDrv005,
 		checkEnv002,

@@ -92,7 +92,6 @@ func (s *Service) references() []reference {
 	}
 	for i, c := range s.Spec.Consumes {
 		add("file", c.OffsetReset.Runbook, "spec", "consumes", i, "offsetReset", "runbook")
-		add("json", c.FullReplayTest.Evidence, "spec", "consumes", i, "fullReplayTest", "evidence")
 	}
 	for i, name := range s.Spec.Metrics.Alerts {
 		add("yaml", name, "spec", "metrics", "alerts", i)

@@ -82,7 +82,7 @@ const MaxFileBytes = 8 << 20
 // fsys. The error means that reading failed, not that a file is wrong.
 func Load(ctx context.Context, fsys fs.FS, c *Contract, org *Org) (*Service, error) {
 	s := &Service{Contract: c, Org: org, fsys: fsys, Files: []string{c.File}, Samples: map[string][]Event{}, byHost: map[string][]Layer{}}
-	for _, read := range []func() error{s.loadAPI, s.loadMetrics, s.loadLayers, s.loadReplays, s.loadEvidence, s.loadMigrations, s.loadConnectors, s.loadRest} {
+	for _, read := range []func() error{s.loadAPI, s.loadMetrics, s.loadLayers, s.loadReplays, s.loadEvidence, s.loadMigrations, s.loadConnectors, s.loadProofs, s.loadRest} {
 		if err := errors.Join(ctx.Err(), read()); err != nil {
 			return nil, err
 		}

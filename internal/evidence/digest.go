@@ -3,6 +3,7 @@ package evidence
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -40,6 +41,9 @@ func Digest(fsys fs.FS, dir string) (string, error) {
 	})
 	if err != nil {
 		return "", err
+	}
+	if len(lines) == 0 {
+		return "", errors.New("the folder has no source files")
 	}
 	slices.Sort(lines)
 	return fmt.Sprintf("%s%x", digestPrefix, sha256.Sum256([]byte(strings.Join(lines, "")))), nil

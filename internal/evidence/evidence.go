@@ -45,7 +45,8 @@ type File struct {
 	Kind    Kind      `json:"kind"`
 	Commit  string    `json:"commit,omitempty"` // HEAD at the time, for people; Source decides
 	Time    time.Time `json:"time"`
-	Source  string    `json:"source"` // the [Digest] of the service's folder
+	Folder  string    `json:"folder,omitempty"` // of the service, relative to the file's; empty means that of the contract
+	Source  string    `json:"source"`           // the [Digest] of Folder
 	Results []Result  `json:"results"`
 }
 
@@ -55,6 +56,18 @@ type Result struct {
 	Item    string  `json:"item"`
 	Outcome Outcome `json:"outcome"`
 	Detail  string  `json:"detail"`
+}
+
+// Worst returns the index of the worst result of a clause for an item, or -1 if there is none.
+func (f *File) Worst(clause, item string) int {
+	for _, outcome := range []Outcome{Fail, Inconclusive, Pass} {
+		if i := slices.IndexFunc(f.Results, func(r Result) bool {
+			return strings.EqualFold(r.Clause, clause) && r.Item == item && r.Outcome == outcome
+		}); i >= 0 {
+			return i
+		}
+	}
+	return -1
 }
 
 // A FormatError reports a malformed file.
@@ -78,6 +91,7 @@ func Parse(data []byte) (*File, error) {
 		root.field("kind", &f.Kind, "full-replay or probe", func() bool { return f.Kind == FullReplay || f.Kind == Probe }),
 		root.field("commit", &f.Commit, "a string", func() bool { return true }),
 		root.field("time", &f.Time, "a time in RFC 3339 format", func() bool { return !f.Time.IsZero() }),
+		root.field("folder", &f.Folder, "a relative path", func() bool { return !strings.HasPrefix(f.Folder, "/") }),
 		root.field("source", &f.Source, "a digest that starts with "+digestPrefix, func() bool { return strings.HasPrefix(f.Source, digestPrefix) }),
 		root.field("results", &results, "an array", func() bool { return results != nil }),
 	} {
@@ -137,8 +151,14 @@ func Write(ctx context.Context, name, dir string, kind Kind, results []Result) e
 	if err != nil {
 		return fmt.Errorf("reading the source files in %s: %w", dir, err)
 	}
+	from, err1 := filepath.Abs(filepath.Dir(name))
+	to, err2 := filepath.Abs(dir)
+	folder, err := filepath.Rel(from, to)
+	if err := errors.Join(err1, err2, err); err != nil {
+		return err
+	}
 	commit, _ := exec.CommandContext(ctx, "git", "-C", dir, "rev-parse", "--verify", "--quiet", "HEAD").Output() // optional
-	text, err := json.MarshalIndent(File{Version, kind, strings.TrimSpace(string(commit)), time.Now().UTC().Truncate(time.Second), source, results}, "", "  ")
+	text, err := json.MarshalIndent(File{Version, kind, strings.TrimSpace(string(commit)), time.Now().UTC().Truncate(time.Second), filepath.ToSlash(folder), source, results}, "", "  ")
 	if err != nil {
 		return err
 	}

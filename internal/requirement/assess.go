@@ -110,7 +110,11 @@ func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdi
 		}
 		s := clause(id)
 		if s.State == NotKnown {
-			s.Unproven, s.Next = true, "not proven: needs "+Proof(id)
+			reason := "needs " + Proof(id)
+			if s.Verdict != nil && s.Verdict.Outcome != verdict.Pass {
+				reason = s.Verdict.Message
+			}
+			s.Unproven, s.Next = true, "not proven: "+reason
 		}
 		status = worse(status, s)
 	}

@@ -4,6 +4,7 @@ package rfcinput
 
 import (
 	"io/fs"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -13,6 +14,8 @@ import (
 // A Run holds what is the same for all services. contracts.Options and service.Org
 // carry one; see package hidden.
 type Run struct {
+	Now time.Time // package contracts sets it
+
 	Files fs.FS // of the repository; package contracts sets it
 	Base  fs.FS // of the base branch; nil if there is none
 	Code  codefacts.Facts

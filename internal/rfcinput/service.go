@@ -18,6 +18,9 @@ type Service struct {
 	// Connectors are those of each file, by its name in the contract; none if it cannot be read.
 	Connectors map[string][]*connector.Connector
 
+	// Proofs are the evidence files, by their names in the contract.
+	Proofs map[string]Proof
+
 	// UnknownRetries are the retry settings that are not understood, and files without a route to the service.
 	UnknownRetries []evctl.Related
 	Budgets        []mesh.Budget

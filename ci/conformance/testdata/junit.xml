@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="53" failures="5" errors="2">
-  <testsuite name="shop" tests="53" failures="5" errors="2" skipped="40">
+<testsuites name="evctl rfc" tests="57" failures="5" errors="2">
+  <testsuite name="shop" tests="57" failures="5" errors="2" skipped="44">
     <testcase classname="requirements" name="1. Idempotency keys">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
@@ -129,6 +129,18 @@
     </testcase>
     <testcase classname="rfc/con-004" name="CON-004 shop late">
       <skipped message="not configured: shop/contract.yaml:11:101: the contract names no table"></skipped>
+    </testcase>
+    <testcase classname="rfc/con-011" name="CON-011 shop jobs">
+      <skipped message="not configured: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+    </testcase>
+    <testcase classname="rfc/con-011" name="CON-011 shop late">
+      <skipped message="not configured: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+    </testcase>
+    <testcase classname="rfc/dlq-001" name="DLQ-001 shop jobs">
+      <skipped message="not configured: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+    </testcase>
+    <testcase classname="rfc/dlq-001" name="DLQ-001 shop late">
+      <skipped message="not configured: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/rpl-001" name="RPL-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: org.replay-requests lists no request for the service&#39;s topics"></skipped>

@@ -38,8 +38,8 @@ type Test struct {
 
 	// Evidence is the file to write: the contract's fullReplayTest.evidence. Empty means none.
 	Evidence string
-	// Dir is the folder of the service's contract.yaml; empty means the working directory.
-	// The evidence holds until a source file below Dir changes.
+	// Dir is the service's folder, with its contract, code and migrations; empty means the
+	// working directory. The evidence holds until a source file below Dir changes.
 	Dir string
 }
 

@@ -1,0 +1,97 @@
+package rules
+
+import (
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/evidence"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfcinput"
+)
+
+const (
+	defaultEvidenceAge = 30 * 24 * time.Hour
+	clockSkew          = 5 * time.Minute // between the machines that write and read evidence
+)
+
+// A proof is a test of the running service, as a contract names it.
+type proof struct {
+	kind   evidence.Kind
+	file   string // empty if the contract names none
+	maxAge service.Duration
+	at     evctl.Position // of the key that names the file
+	key    string         // that key
+	run    string         // what writes the file
+}
+
+// judge gives the verdict on a clause for the sheet's item. What the evidence does not
+// settle is "not configured": that is no finding, and reports show it as not proven.
+// A failure does not expire while the source stays the same.
+func (p proof) judge(s *service.Service, v *verdict.Sheet, clause string) {
+	unproven := func(why string, args ...any) {
+		v.NotConfigured(p.at, why+"; run %s", append(args, p.run)...)
+	}
+	read := hidden.Of(s).Proofs[p.file]
+	switch {
+	case p.file == "":
+		v.NotConfigured(p.at, "run %s, and name its file in %s", p.run, p.key)
+		return
+	case read.Broken:
+		v.Broken(p.at, "%s cannot be read", p.file)
+		return
+	case read.File == nil:
+		unproven("%s does not exist", p.file)
+		return
+	case read.File.Kind != p.kind:
+		unproven("%s is evidence of the kind %s, want %s", p.file, read.File.Kind, p.kind)
+		return
+	case read.Outdated != "":
+		unproven("%s %s", p.file, read.Outdated)
+		return
+	}
+	if !p.maxAge.Set {
+		p.maxAge = service.Duration{Duration: defaultEvidenceAge}
+	}
+	age, day := hidden.Of(s.Org).Now.Sub(read.File.Time), read.File.Time.UTC().Format(time.DateOnly)
+	i := read.File.Worst(clause, v.About)
+	if i < 0 {
+		unproven("%s has no result of %s for %s", p.file, clause, v.About)
+		return
+	}
+	switch result := read.File.Results[i]; {
+	case result.Outcome == evidence.Fail:
+		v.Fail(p.at, "the %s test of %s failed: %s", p.kind, v.About, result.Detail).Because(read.Results[i], "the result")
+	case age < -clockSkew:
+		unproven("%s is dated in the future, at %s", p.file, read.File.Time.UTC().Format(time.RFC3339))
+	case age > p.maxAge.Duration:
+		unproven("%s is of %s, more than %s ago", p.file, day, p.maxAge)
+	case result.Outcome != evidence.Pass:
+		unproven("%s", result.Detail)
+	default:
+		rfcinput.Proven.Set(v.Pass(p.at, "tested on %s: %s", day, result.Detail).Because(read.Results[i], "the result"))
+	}
+}
+
+// replayTests visits the consumers with side effects, the sheet being about each, with their
+// full-replay tests.
+func replayTests(s *service.Service, v *verdict.Sheet, visit func(i int, test proof)) {
+	if len(s.Spec.Consumes) == 0 {
+		v.NotApplicable(s.Position("spec", "consumes"), "the service consumes no topics")
+	}
+	claimed := map[[2]string]bool{}
+	for i, c := range s.Spec.Consumes {
+		v.On(c.Topic, s.MoneyMoving())
+		at, file := s.Position("spec", "consumes", i, "fullReplayTest", "evidence"), c.FullReplayTest.Evidence
+		switch {
+		case !consumerActs(s, i):
+			v.NotApplicable(at, "the consumer has no side effects")
+		case file != "" && claimed[[2]string{c.Topic, file}]:
+			v.NotConfigured(at, "%s is the evidence of another consumer of %s; give each its own file", file, c.Topic)
+		default:
+			claimed[[2]string{c.Topic, file}] = true
+			visit(i, proof{evidence.FullReplay, file, c.FullReplayTest.MaxAge, at, "fullReplayTest.evidence", "the consumer's replay test (pavedroad/inbox/inboxtest)"})
+		}
+	}
+}

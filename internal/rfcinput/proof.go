@@ -1,0 +1,15 @@
+package rfcinput
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/evidence"
+)
+
+// A Proof is an evidence file that a contract names, as it was read.
+type Proof struct {
+	File    *evidence.File   // nil if it is missing or broken
+	Broken  bool             // the service has a fault that says why
+	Results []evctl.Position // of each of File.Results
+	// Outdated says why the file is not about the service's present source; empty if it is.
+	Outdated string
+}

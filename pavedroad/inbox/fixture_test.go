@@ -1,0 +1,173 @@
+package inbox_test
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	_ "github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/inbox"
+	"github.com/evctl/evctl/pavedroad/internal/driver"
+)
+
+// consumer is an inbox.Consumer of either driver.
+type consumer interface {
+	Handle(context.Context, []byte) error
+	DeadLetters(context.Context, int64, int) ([]inbox.DeadLetter, error)
+	Count(context.Context) (map[inbox.Status]int, error)
+	Replay(context.Context, int64) error
+	Force(context.Context, int64) error
+	Discard(context.Context, int64) error
+	Run(context.Context) error
+}
+
+// A fixture is a database whose table effects lists the events applied, in order.
+type fixture struct {
+	*testing.T
+	db      *sql.DB // direct
+	proxy   *pgtest.Proxy
+	connect func(inbox.Options) consumer // through the proxy
+	fixed   atomic.Bool                  // the handler no longer fails
+}
+
+var errVendor = fmt.Errorf("vendor: %w", context.DeadlineExceeded)
+
+func newFixture(t *testing.T, server *pgtest.Server, usePGX bool) *fixture {
+	url := server.Database(t)
+	f := &fixture{T: t, proxy: server.Proxy(t, url)}
+	open := func(url string) *sql.DB {
+		db, err := sql.Open("pgx", url)
+		f.must(err)
+		t.Cleanup(func() { db.Close() })
+		return db
+	}
+	f.db = open(url)
+	f.must(pavedroad.Migrate(t.Context(), pavedroad.FromSQL(f.db), pavedroad.Inbox))
+	f.exec(`CREATE TABLE effects (n SERIAL, name TEXT); CREATE TABLE once (n INT UNIQUE DEFERRABLE INITIALLY DEFERRED)`)
+	if usePGX {
+		pool, err := pgxpool.New(t.Context(), f.proxy.URL)
+		f.must(err)
+		t.Cleanup(pool.Close)
+		f.connect = connector[pgx.Tx](f, pavedroad.FromPGX(pool))
+	} else {
+		f.connect = connector(f, pavedroad.FromSQL(open(f.proxy.URL)))
+	}
+	return f
+}
+
+// connector makes consumers whose handler writes its effect, and then fails as the event asks.
+func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) consumer {
+	return func(o inbox.Options) consumer {
+		if o.Name == "" {
+			o.Name = "test"
+		}
+		o.Logger = slog.New(slog.DiscardHandler)
+		return inbox.New(db, o, func(ctx context.Context, tx Tx, e *envelope.Envelope) error {
+			q := driver.DB[Tx](db).In(tx)
+			name, failure, _ := strings.Cut(e.CorrelationID, "!")
+			if _, err := q.Exec(ctx, `INSERT INTO effects (name) VALUES ($1)`, name); err != nil || f.fixed.Load() {
+				return err
+			}
+			var err error
+			switch failure {
+			case "permanent":
+				err = fmt.Errorf("wrapped: %w", inbox.Permanent(errors.New("no currency \x00\xff")))
+			case "panic":
+				panic("nil map")
+			case "json":
+				err = json.Unmarshal(e.Payload, new(int))
+			case "sql":
+				_, err = q.Exec(ctx, `INSERT INTO effects (name) VALUES ($1)`, "\x00")
+			case "commit":
+				_, err = q.Exec(ctx, `INSERT INTO once VALUES (1), (1)`)
+			case "timeout":
+				err = errVendor
+			case "deadlock":
+				_, err = q.Exec(ctx, `DO $$ BEGIN RAISE deadlock_detected; END $$`)
+			}
+			return err
+		})
+	}
+}
+
+// event builds the event that a name describes: the aggregate's letter, the version, then
+// optionally @epoch, ' for another event id, ? for another type and !failure.
+func event(name string) []byte {
+	version, epoch, eventType := 0, "", "order.paid"
+	fmt.Sscanf(name[1:], "%d", &version)
+	if _, rest, ok := strings.Cut(name, "@"); ok {
+		epoch = `"writer_epoch":` + rest[:1] + `,`
+	}
+	if strings.Contains(name, "?") {
+		eventType = "order.noted"
+	}
+	identity, _, _ := strings.Cut(name, "!")
+	return fmt.Appendf(nil, `{"event_id":"01920000-0000-7000-8000-0000%08x","event_type":%q,"schema_version":1,"aggregate_type":"order","aggregate_id":%q,`+
+		`"aggregate_version":%d,%s"occurred_at":"2020-01-01T00:00:00.000Z","producer":"orders","correlation_id":%q,"payload":{"total":1}}`,
+		crc32.ChecksumIEEE([]byte(identity)), eventType, name[:1], version, epoch, name)
+}
+
+func (f *fixture) must(err error) {
+	f.Helper()
+	if err != nil {
+		f.Fatal(err)
+	}
+}
+
+func (f *fixture) exec(statement string) {
+	f.Helper()
+	_, err := f.db.Exec(statement)
+	f.must(err)
+}
+
+func (f *fixture) text(query string) (text string) {
+	f.Helper()
+	f.must(f.db.QueryRow(query).Scan(&text))
+	return text
+}
+
+func (f *fixture) reset() {
+	f.fixed.Store(false)
+	f.exec(`DELETE FROM effects; DELETE FROM inbox; DELETE FROM inbox_aggregates; DELETE FROM inbox_dead_letters`)
+}
+
+func (f *fixture) deliver(c consumer, names string) {
+	f.Helper()
+	for name := range strings.FieldsSeq(names) {
+		f.must(c.Handle(f.Context(), event(name)))
+	}
+}
+
+func (f *fixture) letters(c consumer) []inbox.DeadLetter {
+	f.Helper()
+	list, err := c.DeadLetters(f.Context(), 0, 100)
+	f.must(err)
+	return list
+}
+
+const effects = `SELECT coalesce(string_agg(name, ' ' ORDER BY n), '') FROM effects`
+
+// want compares the effects, and the dead letters in the form a1:dead.
+func (f *fixture) want(c consumer, applied, letters string) {
+	f.Helper()
+	var list []string
+	for _, d := range f.letters(c) {
+		list = append(list, fmt.Sprintf("%s%d:%s", d.AggregateID, d.AggregateVersion, d.Status))
+	}
+	if got, left := f.text(effects), strings.Join(list, " "); got != applied || left != letters {
+		f.Errorf("applied %q and left %q, want %q and %q", got, left, applied, letters)
+	}
+}
