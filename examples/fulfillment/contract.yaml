@@ -6,7 +6,8 @@ spec:
   stores:
     fulfillment-db: {engine: postgres, migrations: db}
   openapi: openapi.yaml
-  retries: {} # no layer retries calls to this service
+  retries:
+    istio: [deploy/istio.yaml]
   consumes:
     - topic: orders.events
       group: fulfillment

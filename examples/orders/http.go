@@ -9,13 +9,16 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"go.opentelemetry.io/otel/propagation"
 )
 
 // A handler's error becomes a 500, for which the middleware rolls back and stores no response.
 type handler func(http.ResponseWriter, *http.Request) error
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if err := h(w, r); err != nil {
+	ctx := propagation.TraceContext{}.Extract(r.Context(), propagation.HeaderCarrier(r.Header))
+	if err := h(w, r.WithContext(ctx)); err != nil {
 		slog.Error("request failed", "route", r.Pattern, "error", err)
 		_ = problem(w, http.StatusInternalServerError, "internal_error") // nothing else can be sent
 	}

@@ -89,12 +89,15 @@ func (s *shop) send(status int, token, key, request, body string) string {
 	r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Authorization", "Bearer "+token)
 	r.Header.Set("Idempotency-Key", key)
+	r.Header.Set("Traceparent", traceparent)
 	s.tenants.authenticate(s.routes).ServeHTTP(w, r)
 	if w.Code != status {
 		s.t.Fatalf("%s: got %d %s, want %d", request, w.Code, w.Body, status)
 	}
 	return w.Body.String()
 }
+
+const traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
 const newOrder = `{"reference": "cart-17", "sku": "mug-blue", "quantity": 2, "amount_minor": 2400, "currency": "EUR"}`
 
@@ -114,7 +117,7 @@ func (s *shop) want(orders, payments, events int) {
 		strings.Count(s.send(200, "a", "", "GET /orders?reference=cart-17", ""), "order_id"),
 		strings.Count(s.send(200, "a", "", "GET /payments?reference=cart-17", ""), "payment_id"),
 	}
-	err := s.pool.QueryRow(s.t.Context(), "SELECT count(*) FROM outbox").Scan(&got[2])
+	err := s.pool.QueryRow(s.t.Context(), "SELECT count(*) FROM outbox WHERE payload::json->>'traceparent' = $1", traceparent).Scan(&got[2])
 	if want := [3]int{orders, payments, events}; err != nil || got != want {
 		s.t.Errorf("orders, payments and events: got %v, want %v (%v)", got, want, err)
 	}
