@@ -39,6 +39,7 @@ type pass struct {
 	rest   []entry
 	lost   [buckets]bool  // claimed by another relay
 	failed map[int64]bool // aggregates whose later events must wait for the next pass
+	parked map[int64]bool // aggregates that the last batch parked: their events take no rounds
 }
 
 func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
@@ -46,7 +47,7 @@ func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
 	if err != nil {
 		return progress{}, err
 	}
-	p := pass{progress: progress{incomplete: len(entries) == listLength}, rest: entries, failed: map[int64]bool{}}
+	p := pass{progress: progress{incomplete: len(entries) == listLength}, rest: entries, failed: map[int64]bool{}, parked: map[int64]bool{}}
 	var failure error
 	for batch := p.next(); len(batch) > 0; batch = p.next() {
 		out, err := r.relayBatch(ctx, from, &p, batch)
@@ -56,6 +57,10 @@ func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
 		p.removed += len(out.acknowledged)
 		if from.parks {
 			p.removed += len(out.parked)
+		}
+		clear(p.parked)
+		for _, e := range out.parked {
+			p.parked[e.hash] = true
 		}
 		for _, e := range out.rejected {
 			if from.parks {
@@ -83,7 +88,7 @@ func (p *pass) next() (batch []entry) {
 		if p.lost[e.bucket()] || p.failed[e.hash] {
 			continue
 		}
-		if rounds[e.hash]++; rounds[e.hash] > batchRounds {
+		if rounds[e.hash]++; rounds[e.hash] > batchRounds && !p.parked[e.hash] {
 			break
 		}
 		batch, size = append(batch, e), size+e.size

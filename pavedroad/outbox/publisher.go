@@ -42,7 +42,7 @@ type event struct {
 // An outcome sorts the events of a batch by what became of them.
 type outcome struct {
 	acknowledged []int64
-	parked       []int64 // rejected, or behind a rejected event
+	parked       []entry // rejected, or behind a rejected event
 	rejected     []rejection
 	failed       []entry // of each aggregate, the first event that must be sent again
 	err          error   // of one failed event
@@ -60,7 +60,7 @@ func publish(ctx context.Context, p Publisher, events []event) (out outcome) {
 	index := map[aggregate]int{}
 	for _, e := range events {
 		if e.parked {
-			out.parked = append(out.parked, e.seq)
+			out.parked = append(out.parked, e.entry)
 			continue
 		}
 		a := aggregate{e.aggregateType, e.Key}
@@ -82,7 +82,7 @@ func publish(ctx context.Context, p Publisher, events []event) (out outcome) {
 			case errors.Is(err, ErrRejected):
 				out.rejected = append(out.rejected, rejection{head, err})
 				for _, e := range queue {
-					out.parked = append(out.parked, e.seq)
+					out.parked = append(out.parked, e.entry)
 				}
 			default:
 				out.failed = append(out.failed, head.entry)

@@ -127,6 +127,9 @@ func (f fixture[Tx]) poison() {
 	relay := f.relay(b, outbox.RelayOptions{RetryInterval: time.Hour})
 	f.start(relay)
 	f.drained()
+	if n := f.count(`(SELECT DISTINCT xmin::text FROM outbox_dead_letters) transactions`); n > 5 {
+		f.Errorf("the other aggregate waited for %d transactions", n)
+	}
 	f.commit(paid("a", behind+1), paid("b", 4))
 	f.drained()
 	wantBlocked := func(version int64) {

@@ -135,16 +135,12 @@ func (s source) claimBuckets(ctx context.Context, q driver.Querier, batch []entr
 // events reads the rows of a batch that still exist. It must be a later statement than the
 // claim, to see what the previous holder of the claim removed.
 func (s source) events(ctx context.Context, q driver.Querier, batch []entry) ([]event, error) {
-	seqs := make([]int64, len(batch))
-	for i, e := range batch {
-		seqs[i] = e.seq
-	}
 	events := make([]event, 0, len(batch))
 	err := q.Query(ctx, func(row driver.Row) error {
 		events = append(events, event{})
 		e := &events[len(events)-1]
 		return row.Scan(&e.seq, &e.hash, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked)
-	}, s.read, array(seqs))
+	}, s.read, array(seqsOf(batch)))
 	return events, err
 }
 
@@ -155,7 +151,7 @@ func (s source) record(ctx context.Context, q driver.Querier, out outcome) error
 		}
 	}
 	if s.parks && len(out.parked) > 0 {
-		if _, err := q.Exec(ctx, parkEvents, array(out.parked)); err != nil {
+		if _, err := q.Exec(ctx, parkEvents, array(seqsOf(out.parked))); err != nil {
 			return fmt.Errorf("moving dead letters: %w", err)
 		}
 	}
@@ -166,6 +162,14 @@ func (s source) record(ctx context.Context, q driver.Querier, out outcome) error
 		}
 	}
 	return nil
+}
+
+func seqsOf(entries []entry) []int64 {
+	seqs := make([]int64, len(entries))
+	for i, e := range entries {
+		seqs[i] = e.seq
+	}
+	return seqs
 }
 
 // array returns the text of a PostgreSQL array.
