@@ -38,7 +38,7 @@ type Client struct {
 // NewClient opens the accounts that the client's transfers use. Use one client for a system.
 func (s *System) NewClient(ctx context.Context) (*Client, error) {
 	c := &Client{system: s, acknowledged: map[string][]fact{}}
-	c.http.Transport = &idempotency.Transport{Base: &http.Transport{MaxIdleConnsPerHost: clients}}
+	c.http.Transport = &idempotency.Transport{Base: trappedTransport{&http.Transport{MaxIdleConnsPerHost: clients}, &s.beforeResponse}}
 	for kind := "SYSTEM"; len(c.accounts) < accounts; kind = "USER" {
 		reference := c.reference()
 		a, err := c.post(ctx, s.Ledger, "/accounts", map[string]any{"kind": kind, "currency": "EUR", "reference": reference}, "")
@@ -51,11 +51,26 @@ func (s *System) NewClient(ctx context.Context) (*Client, error) {
 	return c, nil
 }
 
+// A trappedTransport passes each 201 through a trap, which is given the service's address.
+type trappedTransport struct {
+	base http.RoundTripper
+	trap *trap[string]
+}
+
+func (t trappedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := t.base.RoundTrip(r)
+	if err == nil && response.StatusCode == http.StatusCreated && !t.trap.pass(r.URL.Host) {
+		response.Body.Close()
+		return nil, io.ErrUnexpectedEOF
+	}
+	return response, err
+}
+
 // Random places an order and mostly pays it, or makes a transfer. Some cards and transfers are refused.
 func (c *Client) Random(ctx context.Context, random *rand.Rand) error {
 	amount := 1 + random.Int64N(5000)
 	if random.IntN(2) == 0 {
-		from := random.IntN(accounts)
+		from := max(0, random.IntN(accounts+4)-4) // favours the SYSTEM account, which funds the others
 		return c.Transfer(ctx, from, (from+1+random.IntN(accounts-1))%accounts, amount)
 	}
 	order, err := c.Place(ctx, amount)

@@ -34,8 +34,8 @@ type target struct {
 	kind, name string
 	kill       func()
 	start      func(context.Context) error
-	moment     string        // the worst one
-	arm        func() Moment // nil if only the target itself could signal it
+	moment     string // the worst one
+	arm        func() Moment
 }
 
 // targets returns ten targets, two of each kind.
@@ -43,7 +43,10 @@ func (s *System) targets() []target {
 	process := func(kind string, p *Process, moment string, arm func() Moment) target {
 		return target{kind, p.Name, p.Kill, p.Start, moment, arm}
 	}
-	list := []target{process("handler", s.Orders, "after a charge", s.AfterCharge), process("handler", s.Ledger, "", nil)}
+	list := []target{
+		process("handler", s.Orders, "between a charge and its commit", s.AfterCharge),
+		process("handler", s.Ledger, "between a commit and its response", func() Moment { return s.AfterCommit(s.Ledger) }),
+	}
 	for _, chain := range []struct {
 		topic           string
 		relay, consumer *Process
@@ -124,7 +127,7 @@ func (s *System) killAll(ctx context.Context, plan Plan, client *Client, counts 
 		if err := errors.Join(ctx.Err(), s.failure()); err != nil {
 			return err
 		}
-		if t.arm == nil || i/len(targets)%3 == 2 {
+		if i/len(targets)%3 == 2 {
 			t.kill()
 		} else if t.arm()(ctx, momentLimit, t.kill) {
 			when = t.moment

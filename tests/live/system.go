@@ -83,6 +83,8 @@ type System struct {
 	topicIDs  map[string][16]byte
 	processes []*Process
 	closers   []func()
+
+	beforeResponse trap[string]
 }
 
 // Start starts a system. Without PostgreSQL, the error matches exec.ErrNotFound and says what to install.
@@ -210,6 +212,12 @@ func (s *System) failure() (err error) {
 // AfterCharge is the moment when the vendor has charged and the handler does not know it yet.
 func (s *System) AfterCharge() Moment {
 	return s.Vendor.afterCharge.arm(func(struct{}) bool { return true })
+}
+
+// AfterCommit is the moment when a service has committed a request and the client does not know it yet.
+// The client never gets that response.
+func (s *System) AfterCommit(service *Process) Moment {
+	return s.beforeResponse.arm(func(addr string) bool { return addr == service.Addr })
 }
 
 // AfterStore is the moment when the broker has stored records of a topic and the relay does not know it yet.
