@@ -46,8 +46,9 @@ func Build(ctx context.Context, root, bin string) error {
 		dirs = append(dirs, "examples/"+name)
 	}
 	for _, dir := range dirs {
-		out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(root, dir), "-o", filepath.Join(bin, filepath.Base(dir)), ".").CombinedOutput()
-		if err != nil {
+		build := exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-o", filepath.Join(bin, filepath.Base(dir))) // -w links faster
+		build.Dir = filepath.Join(root, dir)
+		if out, err := build.CombinedOutput(); err != nil {
 			return fmt.Errorf("building %s: %w\n%s", dir, err, out)
 		}
 	}

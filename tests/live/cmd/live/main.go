@@ -49,7 +49,7 @@ func run(ctx context.Context, args []string) (err error) {
 		flags   = flag.NewFlagSet(args[0], flag.ExitOnError)
 	)
 	flags.StringVar(&options.Root, "root", "..", "the repository")
-	flags.StringVar(&options.Bin, "bin", "", "a directory with evctl and the services (default: build them in the repository's bin)")
+	flags.StringVar(&options.Bin, "bin", "", "a directory with evctl and the services (default: build them in the repository's bin/live)")
 	noDedup := flags.Bool("no-dedup", false, "make the consumers forget what they have applied, so that the checks fail")
 	if args[0] == "soak" {
 		flags.DurationVar(&plan.Duration, "duration", 10*time.Minute, "how long the load lasts")
@@ -64,7 +64,7 @@ func run(ctx context.Context, args []string) (err error) {
 	}
 	flags.Parse(args[1:])
 	if options.Bin == "" {
-		options.Bin = filepath.Join(options.Root, "bin")
+		options.Bin = filepath.Join(options.Root, "bin", "live")
 		fmt.Fprintln(os.Stderr, "Building evctl and the services.")
 		if err := live.Build(ctx, options.Root, options.Bin); err != nil {
 			return err
