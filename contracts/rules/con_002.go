@@ -16,6 +16,8 @@ var con002 = evctl.Rule{
 A redelivery then repeats the effect, or a crash loses it. Insert the event id into an inbox in the same transaction,
 and commit the offset afterwards. A consumer has effects unless it declares sideEffecting: false.
 
+For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) does this.
+
 - Clause: CON-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
 - Inputs: contract, Go code, SARIF
 - Confidence: heuristic, like the code analysis`,

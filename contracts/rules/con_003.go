@@ -26,6 +26,9 @@ high-water mark with ` + "`pruned: never`" + `, does not expire and needs no ret
 file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The window must also cover replayWindow.
 It is read from the statement that prunes the inbox if the Go code has one.
 
+With [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md), the retention is read from the
+options or their default, and a consumer whose pruning is never run is a warning.
+
 - Clause: CON-003, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
 - Inputs: contract, topics file
 - Confidence: exact for what is declared`,

@@ -30,6 +30,8 @@ by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side 
 The clause also fails where ` + "`lint/handler-ignores-idempotency-key`" + ` finds a Go handler that reads no key, whatever the
 document says.
 
+For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
+
 - Clause: KEY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI, contract, Go code
 - Confidence: exact for the document, heuristic for the code`,

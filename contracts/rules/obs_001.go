@@ -27,6 +27,9 @@ the ` + "`_total`" + ` suffix can appear on the samples only. A TYPE line withou
 file is a declaration. The pass counts as read if Go code below the contract registers all four under literal names with
 the Prometheus or OpenTelemetry client; the file is then optional.
 
+Serving the metrics of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md)
+counts as a registration.
+
 - Clause: OBS-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
 - Inputs: metrics in the Prometheus text format, Go code
 - Confidence: exact`,

@@ -25,6 +25,9 @@ For Go, this rule reports the results of ` + "`evctl lint`" + `. For other langu
 analyzer declares one of these rules and reports no result for it. With neither Go code nor SARIF, the verdict is
 inconclusive.
 
+For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
+provides the table, the insert and the relay.
+
 - Clause: OBX-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
 - Inputs: contract, Go code, SARIF
 - Confidence: heuristic, like the code analysis`,

@@ -22,6 +22,9 @@ Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a ` + "`sta
 ` + "`locked_until`, `version` and `recovery_point`" + `. Map other names in ` + "`record.columns`" + `. A record that is written only in the
 transaction of its effect needs no status.
 
+The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
+If the code calls pavedroad.Migrate, the table is read from the library's migrations.
+
 - Clause: REC-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: contract, migrations
 - Confidence: exact`,

@@ -24,6 +24,9 @@ Partition by a hash of the key, or not at all. If the columns have unusual names
 ` + "`record.columns`" + `. With ` + "`mode: natural_key`" + `, write ` + "`column`" + ` as ` + "`table.column`" + `; that table must be unique by the column,
 together with the tenant if it has one.
 
+The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
+If the code calls pavedroad.Migrate, the table is read from the library's migrations.
+
 - Clause: REC-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: contract, migrations
 - Confidence: exact`,

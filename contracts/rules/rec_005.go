@@ -19,6 +19,10 @@ var rec005 = evctl.Rule{
 A crash or failover separates the record from the effect, and a retry repeats the effect. Write both in one transaction.
 Only best-effort operations that move no money may use a separate store.
 
+For Go and PostgreSQL, the middleware of
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+The clause fails if a wrapped handler writes outside the middleware's transaction.
+
 - Clause: REC-005, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: contract, Go code, SARIF
 - Confidence: heuristic, like the code analysis`,

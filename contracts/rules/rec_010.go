@@ -16,6 +16,9 @@ Insert the key first, with a unique constraint and ` + "`ON CONFLICT DO NOTHING`
 Findings of ` + "`lint/check-then-act`" + ` fail the clause, except those of low confidence. Without one the clause is not proven,
 because only a running service can show that it holds.
 
+For Go and PostgreSQL, the middleware of
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+
 - Clause: REC-010, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: Go code, SARIF
 - Confidence: heuristic, like the code analysis`,

@@ -22,6 +22,9 @@ var rec013 = evctl.Rule{
 A retry within the promised time then acts again. Make the statement that prunes records keep them for at least the TTL,
 and publish that TTL as x-idempotency.ttl. An interval that is not a constant is inconclusive.
 
+With [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md), the TTL is read from
+the options or their default, and the clause fails if nothing calls Run, which prunes.
+
 - Clause: REC-013, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: contract, OpenAPI, Go code
 - Confidence: exact for what is declared`,

@@ -21,7 +21,10 @@ the side effect is repeated.
 
 Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
 already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
-state to the values in the message are already idempotent.`,
+state to the values in the message are already idempotent.
+
+For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) provides the inbox.
+The consumer of pavedroad/franz does not deduplicate by itself: give it the Handle method of an inbox.`,
 }
 
 func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -33,7 +36,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)",
 			f.Name, effect.Path()), effect, ack)
 		finding.Path = effect.Sink
-		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work"
+		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 		report(finding, effect.Confidence)
 	}
 }

@@ -17,6 +17,8 @@ only reverses the problem, and retrying both steps publishes twice. The failure 
 and rarely in tests.
 
 Insert the event into an outbox table in the transaction that writes the state, and let a relay publish it.
+For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
+provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.
 
 The finding is reported in the innermost function that reaches both steps, with the call chain to each, through
@@ -35,7 +37,7 @@ func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)
 		}
 		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			m.Name, m.Write.Object(), m.Write.Path(), m.Publish.Path())
-		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it"
+		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		report(m.About(f), m.Confidence())
 	}
 }

@@ -21,7 +21,12 @@ Clients, proxies and queues resend a request when they get no response. Without 
 retry and creates a duplicate.
 
 Read ` + "`Idempotency-Key`" + ` from the request, insert it into a table in the transaction that creates the resource, and answer
-a retry with the stored response. A middleware that does this for a group of routes is enough.`,
+a retry with the stored response. A middleware that does this for a group of routes is enough.
+For Go and PostgreSQL, the middleware of
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+
+A handler under that middleware's Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
+is not wrapped is reported for any write, and for any use of the middleware's transaction.`,
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -48,7 +53,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 					h.Name, strings.TrimSpace("POST "+strings.TrimPrefix(r.path.Text, "POST ")), e.Path()), e)
 				finding.Path = e.Sink
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
-				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record"
+				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 				report(finding, e.Confidence)
 			}
 		}

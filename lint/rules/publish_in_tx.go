@@ -17,6 +17,8 @@ responds, so a slow broker slows the database.
 
 Insert the event into an outbox table in the same transaction, and let a relay publish it after the commit. Only moving
 the publish after the commit turns this finding into ` + "`lint/dual-write`" + `.
+For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
+provides the table, the insert and the relay.
 
 The analysis follows the transaction through parameters, through helpers that run a closure in a transaction, and
 through functions that begin or commit it elsewhere. The finding is reported in the innermost function that has both the
@@ -33,7 +35,7 @@ func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 		if m.Write != nil {
 			f.Message += "; the transaction writes " + m.Write.Object() + " (" + m.Write.Path() + ")"
 		}
-		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit"
+		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		report(m.About(f), m.Confidence())
 	}
 }

@@ -20,7 +20,8 @@ column, a time in a column that the query tests, or a saved row in which such a 
 and the cleanup of old rows are not marks.
 
 Publish, wait for the broker's confirmation, and then mark the row. If marking fails, the event is sent twice, which is
-harmless to consumers that deduplicate by event id.`,
+harmless to consumers that deduplicate by event id.
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) works this way.`,
 }
 
 func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -34,7 +35,7 @@ func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Conf
 		}
 		finding := f.About(RelayMarksUnsent.At(mark.Site.Pos, "%s marks an event as sent (%s) %s (%s)", f.Name, mark.Path(), why, publish.Path()), publish, mark)
 		finding.Path = mark.Sink
-		finding.Remedy = "mark the row once the broker has confirmed the event"
+		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		report(finding, min(mark.Confidence, publish.Confidence))
 	}
 }
