@@ -46,6 +46,9 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	for _, i := range hidden.Of(org).Code.Interactions {
 		add(path.Dir(i.Position.File), func(c *rfcinput.Code) { c.Interactions = append(c.Interactions, i) })
 	}
+	for _, u := range hidden.Of(org).Code.Library {
+		add(path.Dir(u.Position.File), func(c *rfcinput.Code) { c.Library = append(c.Library, u) })
+	}
 	for _, s := range org.Fleet {
 		code := &hidden.Of(s).Code
 		*code = *index[code.Folder]
@@ -55,6 +58,9 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 		}
 		for _, p := range code.Prunes {
 			s.Files = append(s.Files, p.Position.File)
+		}
+		for _, u := range code.Library {
+			s.Files = append(s.Files, u.Position.File)
 		}
 	}
 }

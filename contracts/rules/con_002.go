@@ -32,6 +32,7 @@ func checkCon002(s *service.Service, v *verdict.Sheet) {
 		applies = true
 		v.On(c.Topic, s.MoneyMoving())
 		at := s.Position("spec", "consumes", i, "dedupe")
+		plain, bypassed := bypassesInbox(s, c)
 		switch why := storeApart(s, c.Dedupe.Store, c.Effects); {
 		case onlyReads(c):
 			v.NotConfigured(at, askForEffects, c.Topic)
@@ -39,6 +40,8 @@ func checkCon002(s *service.Service, v *verdict.Sheet) {
 			v.Fail(s.Position("spec", "consumes", i, "commit"), "consumer of %s commits its offset before its effect; want after_tx", c.Topic)
 		case why != "":
 			v.Fail(at, "dedupe store %s of the consumer of %s %s", c.Dedupe.Store, c.Topic, why)
+		case bypassed:
+			v.Fail(plain.Position, "consumer of %s declares an inbox, but its handler uses none; give Consume the Handle method of pavedroad/inbox", c.Topic)
 		case c.Dedupe.Mode == "":
 			v.Fail(at, "consumer of %s declares no dedupe", c.Topic).View("rfc/con-003")
 		}
@@ -48,6 +51,8 @@ func checkCon002(s *service.Service, v *verdict.Sheet) {
 		undeclared = codefacts.Consumes
 	}
 	codeView{clause: "CON-002", defect: "consumer that repeats or loses an effect", applies: applies, undeclared: undeclared,
-		only:  func(f evctl.Finding) bool { return f.Rule != "lint/redis-only-idempotency-store" || cacheInConsumer(f) },
+		only: func(f evctl.Finding) bool {
+			return !aboutRequest(f) && (f.Rule != "lint/redis-only-idempotency-store" || cacheInConsumer(f))
+		},
 		rules: []string{"lint/consumer-without-dedup", "lint/dedup-not-atomic", "lint/commit-before-effect", "lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "consumes"))
 }

@@ -2,11 +2,14 @@ package rules
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/rfcinput"
 )
 
 // Con003 asks consumers to remember as long as events can come again.
@@ -41,6 +44,8 @@ func checkCon003(s *service.Service, v *verdict.Sheet) {
 	for i, c := range s.Spec.Consumes {
 		v.On(c.Topic, s.MoneyMoving())
 		at := s.Position("spec", "consumes", i, "dedupe")
+		inboxes := libraryInboxes(s, c)
+		idle := slices.IndexFunc(inboxes, isIdle)
 		switch {
 		case !consumerActs(s, i):
 			v.NotApplicable(at, "the consumer has no side effects")
@@ -48,7 +53,9 @@ func checkCon003(s *service.Service, v *verdict.Sheet) {
 			v.NotConfigured(at, askForEffects, c.Topic)
 		case c.Dedupe.Mode == "":
 			v.Fail(at, "consumer of %s has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard", c.Topic)
-		case remembers(&c.Dedupe):
+		case idle >= 0:
+			v.Warn(inboxes[idle].Position, "nothing calls Run of this inbox, so its records are never pruned")
+		case remembers(&c.Dedupe) && (len(inboxes) == 0 || c.Dedupe.Mode != "inbox"):
 			v.Pass(at, "the dedupe state never expires")
 		default:
 			window(s, v, i, c)
@@ -75,6 +82,12 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	topic, ok := s.Org.Topics.Value[c.Topic]
 	kept := c.Dedupe.Retention
 	prune, pruned := shortestPrune(s, cmp.Or(c.Dedupe.Table, "inbox"))
+	inboxes := libraryInboxes(s, c)
+	for _, u := range inboxes {
+		if !pruned || u.Constant && (!prune.Constant || u.Keeps < prune.Interval) {
+			prune, pruned = codefacts.Prune{Position: u.Position, Interval: u.Keeps, Constant: u.Constant}, true
+		}
+	}
 	if prune.Constant {
 		kept, at = service.Duration{Duration: prune.Interval, Set: true}, prune.Position
 	}
@@ -112,7 +125,10 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	case kept.Duration < full.Duration:
 		v.Warn(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s plus one open segment; want %s", c.Topic, kept, life, full).Because(topic.Position, "the topic's retention")
 	default:
-		v.Pass(at, "dedupe retention is %s, topic retention is %s", kept, life).Because(topic.Position, "the topic's retention")
+		passed := v.Pass(at, "dedupe retention is %s, topic retention is %s", kept, life).Because(topic.Position, "the topic's retention")
+		if prune.Constant {
+			rfcinput.Read.Set(passed)
+		}
 	}
 }
 

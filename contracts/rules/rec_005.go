@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 var rec005 = evctl.Rule{
@@ -49,7 +50,13 @@ func checkRec005(s *service.Service, v *verdict.Sheet) {
 			v.On(id, o.MoneyMoving).Fail(s.Position("spec", "operations", id), "record store %s of %s %s; commit the record with the effect", store, id, why)
 		}
 	}
+	if len(libraryUses(s, codefacts.Constructs, "idempotency")) > 0 {
+		missing = "" // the code shows where the effects are stored
+	}
 	codeView{clause: "REC-005", defect: "idempotency keys kept only in a cache", applies: durable && takesRequests(s), missing: missing,
-		only:  func(f evctl.Finding) bool { return durable && !cacheInConsumer(f) },
+		only: func(f evctl.Finding) bool {
+			return durable && (aboutRequest(f) || f.Rule != "lint/dedup-not-atomic" && !cacheInConsumer(f))
+		},
+		own:   []string{"lint/dedup-not-atomic"},
 		rules: []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/rfcinput"
 )
 
@@ -50,13 +51,28 @@ func checkRec013(s *service.Service, v *verdict.Sheet) {
 	at := s.Position("spec", "idempotency", "record", "retention")
 	prune, found := shortestPrune(s, cmp.Or(record.Table, "idempotency_keys"))
 	kept := service.Duration{Duration: prune.Interval}
+	middlewares := libraryUses(s, codefacts.Constructs, "idempotency")
+	for _, e := range s.Endpoints() { // what the contract leaves open, OpenAPI may promise
+		if published, ok := publishedTTL(e.TTL.Value); ok && len(middlewares) > 0 && !e.Idempotency.TTL.Set && published > ttl.Duration {
+			ttl = service.Duration{Duration: published, Set: true}
+		}
+	}
 	switch {
+	case !ttl.Set && slices.ContainsFunc(middlewares, isIdle):
+		failIdle(v, middlewares, "idempotency records are never pruned or resolved")
 	case !ttl.Set && !takesRequests(s):
 		v.NotApplicable(at, "the service has no mutating operations")
 	case !ttl.Set:
 		v.NotConfigured(at, "the contract declares no idempotency.ttl")
 	case record.Retention.Set && record.Retention.Duration < ttl.Duration:
 		v.Fail(at, "records are kept for %s, but the TTL is %s", record.Retention, ttl)
+	case len(middlewares) > 0:
+		for _, m := range middlewares {
+			checkMiddlewareTTL(s, v, m, ttl, len(middlewares) == 1)
+		}
+		if found && prune.Constant && kept.Duration < ttl.Duration {
+			v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
+		}
 	case !found:
 		v.NotConfigured(at, "no statement that prunes the records was found in Go code")
 	case !prune.Constant:
@@ -65,6 +81,24 @@ func checkRec013(s *service.Service, v *verdict.Sheet) {
 		v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 	default:
 		rfcinput.Read.Set(v.Pass(prune.Position, "records are deleted after %s, and the TTL is %s", kept, ttl))
+	}
+}
+
+// checkMiddlewareTTL compares the TTL of pavedroad's middleware with the longest one promised.
+// Of several middlewares it is not known which serves an operation.
+func checkMiddlewareTTL(s *service.Service, v *verdict.Sheet, m codefacts.Use, promised service.Duration, only bool) {
+	given, shared := service.Duration{Duration: m.Keeps}, s.Spec.Idempotency.TTL
+	switch {
+	case !m.Runs:
+		failIdle(v, []codefacts.Use{m}, "idempotency records are never pruned or resolved")
+	case !m.Constant:
+		v.Inconclusive(m.Position, "the TTL of the middleware is not a constant")
+	case m.Keeps >= promised.Duration:
+		rfcinput.Read.Set(v.Pass(m.Position, "the middleware honours keys for %s, and the TTL is %s", given, promised))
+	case only || m.Keeps < shared.Duration:
+		v.Fail(m.Position, "the middleware honours keys for %s, but the TTL is %s; set TTL in its options", given, promised)
+	default:
+		v.Inconclusive(m.Position, "this middleware honours keys for %s, and it is not known whether it serves an operation whose TTL is %s", given, promised)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 var rly001 = evctl.Rule{
@@ -28,6 +29,10 @@ func checkRly001(s *service.Service, v *verdict.Sheet) {
 		v.NotApplicable(s.Position("spec", "publishes"), "no publication promises order by aggregate")
 		return
 	}
-	codeView{clause: "RLY-001", defect: "SKIP LOCKED on outbox rows", applies: hasRelay(s),
+	missing := ""
+	if len(libraryUses(s, codefacts.Inserts, "")) > 0 { // the library's statements are not analysed
+		missing = unrecognised(s, "outbox relay", isRelay)
+	}
+	codeView{clause: "RLY-001", defect: "SKIP LOCKED on outbox rows", applies: hasRelay(s), missing: missing,
 		rules: []string{"lint/outbox-skip-locked"}}.judge(s, v, s.Position("spec", "publishes"))
 }

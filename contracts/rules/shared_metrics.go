@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/exposition"
 	"github.com/evctl/evctl/internal/hidden"
 )
@@ -11,6 +12,13 @@ import (
 // registeredMetrics returns the required metrics as the Go code below the contract
 // registers them, or nil unless it registers all.
 func registeredMetrics(s *service.Service) []exposition.Family {
+	if uses := libraryUses(s, codefacts.Exposes, ""); len(uses) > 0 {
+		var families []exposition.Family
+		for _, name := range required {
+			families = append(families, exposition.Family{Name: name, Position: uses[0].Position})
+		}
+		return families
+	}
 	files := hidden.Of(s.Org).Files
 	if files == nil {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/migrations"
 )
@@ -22,7 +23,7 @@ func storeSchema(s *service.Service, v *verdict.Sheet, at evctl.Position, id str
 	store, load := s.Spec.Stores[id], hidden.Of(s).Schemas[id]
 	engine := strings.ToLower(store.Engine)
 	switch {
-	case store.Migrations == "":
+	case store.Migrations == "" && len(libraryUses(s, codefacts.Migrates, "")) == 0:
 		v.NotConfigured(at, "the contract names no migrations for the store; set migrations in spec.stores")
 	case engine != "" && !strings.Contains(engine, "postgres"):
 		v.NotConfigured(at, "store %s is %s, and only PostgreSQL migrations are read", id, store.Engine)

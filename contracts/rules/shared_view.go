@@ -16,6 +16,7 @@ import (
 type codeView struct {
 	clause, defect string
 	rules          []string
+	own            []string                  // further rules, whose findings count only from lint
 	applies        bool                      // the contract declares what the clause is about
 	required       bool                      // without an analysis the verdict is inconclusive, and so a finding
 	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
@@ -34,7 +35,7 @@ func (w codeView) fail(s *service.Service, v *verdict.Sheet) (found []service.Re
 		}
 	}
 	for _, f := range code.Findings {
-		if !slices.Contains(w.rules, f.Rule) || w.only != nil && !w.only(f) {
+		if !slices.Contains(w.rules, f.Rule) && !slices.Contains(w.own, f.Rule) || w.only != nil && !w.only(f) {
 			continue
 		}
 		one := v.On(f.Subject, s.MoneyMoving()).Fail(f.Position, "%s", f.Message)
@@ -81,6 +82,9 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 func cacheInConsumer(f evctl.Finding) bool {
 	return strings.HasPrefix(f.Key, codefacts.ConsumerKey)
 }
+
+// aboutRequest reports whether a finding of a rule about deduplication is about a request handler.
+func aboutRequest(f evctl.Finding) bool { return strings.HasPrefix(f.Key, codefacts.RequestKey) }
 
 // shortestPrune returns the statement that keeps a table's rows for the shortest time. One whose interval is no constant comes last.
 func shortestPrune(s *service.Service, table string) (shortest codefacts.Prune, found bool) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/evctl/evctl/internal/diskcache"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/migrations"
 )
@@ -18,7 +19,11 @@ func (s *Service) loadMigrations() error {
 	hidden.Of(s).Schemas = schemas
 	for _, id := range slices.Sorted(maps.Keys(s.Spec.Stores)) {
 		folder := s.Spec.Stores[id].Migrations
-		if folder == "" || !s.exists(folder, "spec", "stores", id, "migrations") {
+		if folder == "" {
+			schemas[id] = sync.OnceValue(func() *migrations.Schema { return s.applyMigrations(nil) })
+			continue
+		}
+		if !s.exists(folder, "spec", "stores", id, "migrations") {
 			continue
 		}
 		files, err := migrations.List(s.fsys, s.resolve(folder))
@@ -30,15 +35,22 @@ func (s *Service) loadMigrations() error {
 			before, _ := migrations.List(base, s.resolve(folder))
 			s.Files = append(s.Files, before...)
 		}
-		schemas[id] = sync.OnceValue(func() *migrations.Schema {
-			schema := migrations.Apply(s.fsys, files, hidden.Of(s.Org).Cache)
-			for _, e := range schema.Errors {
-				s.fault(Unreadable, e.Position.File, e.Position, "%s", e.Message)
-			}
-			return schema
-		})
+		schemas[id] = sync.OnceValue(func() *migrations.Schema { return s.applyMigrations(files) })
 	}
 	return nil
+}
+
+// applyMigrations applies what the code creates with pavedroad.Migrate, then the files.
+func (s *Service) applyMigrations(files []string) *migrations.Schema {
+	var cache *diskcache.Cache
+	if s.Org != nil {
+		cache = hidden.Of(s.Org).Cache
+	}
+	schema := migrations.ApplyWithLibrary(s.fsys, files, cache, hidden.Of(s).Code.Library)
+	for _, e := range schema.Errors {
+		s.fault(Unreadable, e.Position.File, e.Position, "%s", e.Message)
+	}
+	return schema
 }
 
 func (s *Service) baseFiles() fs.FS {

@@ -16,11 +16,16 @@ type Facts struct {
 	Retries []Retry
 
 	Interactions []Interaction
+	Library      []Use
 }
 
 // ConsumerKey begins the key of a lint finding about a consumer, where the same rule
 // also reports request handlers.
 const ConsumerKey = "consumer|"
+
+// RequestKey begins the key of a lint finding about a request handler, where the same
+// rule also reports consumers.
+const RequestKey = "request|"
 
 // A Prune is a statement that deletes rows by age.
 type Prune struct {
@@ -52,6 +57,7 @@ type Call struct {
 func (f *Facts) Add(other Facts) {
 	f.Prunes = merge(f.Prunes, other.Prunes, func(p Prune) evctl.Position { return p.Position })
 	f.Interactions = merge(f.Interactions, other.Interactions, func(i Interaction) evctl.Position { return i.Position })
+	f.Library = merge(f.Library, other.Library, func(u Use) evctl.Position { return u.Position })
 	f.Retries = merge(f.Retries, other.Retries, func(r Retry) evctl.Position { return r.Position })
 }
 

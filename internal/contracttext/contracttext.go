@@ -20,6 +20,7 @@ type Draft struct {
 	OpenAPI     string            // relative to the contract
 	API         *openapi.Document // nil without OpenAPI
 	Routes      []string          // "POST /path"; used without OpenAPI
+	TTL         string            // of the code; used unless OpenAPI publishes one
 	Comments    []string          // at the top of spec
 
 	Stores, Idempotency, Retries, Publishes, Consumes []Entry
@@ -50,11 +51,15 @@ spec:
 		mutating := slices.DeleteFunc(slices.Clone(d.API.Operations), func(o openapi.Operation) bool { return o.Method != "POST" && o.Method != "PATCH" })
 		if ttl := commonTTL(mutating); ttl != "" {
 			d.Idempotency = append([]Entry{{Text: "ttl: " + ttl, Comment: "from the OpenAPI document"}}, d.Idempotency...)
+			d.TTL = ""
 		}
 		names = nil
 		for _, o := range mutating {
 			names = append(names, o.Name())
 		}
+	}
+	if d.TTL != "" {
+		d.Idempotency = append([]Entry{{Text: "ttl: " + d.TTL, Comment: "from the middleware's options"}}, d.Idempotency...)
 	}
 	var operations []Entry
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {

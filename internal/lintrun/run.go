@@ -3,6 +3,8 @@ package lintrun
 import (
 	"context"
 	"fmt"
+	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/hidden"
 	lintfacts "github.com/evctl/evctl/internal/lint/facts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -146,7 +149,11 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	slices.Sort(r.Folders)
 	r.Affected = o.affected(loaded)
 	r.Sinks = found(packages)
-	r.Facts = lintfacts.Collect(program)
+	var library fs.FS
+	if dir := *hidden.Of(&loaded); dir != "" {
+		library = os.DirFS(dir)
+	}
+	r.Facts = lintfacts.Collect(program, library)
 	r.Findings, r.Places = Judge(program, o.Confidence)
 	r.Findings = withoutEmptied(r.Findings, o.Root)
 	r.Places = slices.Concat(r.Places, testCode, unfollowed(program), truncated(program))

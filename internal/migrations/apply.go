@@ -15,6 +15,7 @@ type applier struct {
 	cache      *diskcache.Cache
 	at         evctl.Position // of the current statement
 	searchPath string         // its first schema; "" is the default
+	pinned     bool           // the text is in no file, so the position does not move
 	duplicates int            // statements so far that would create what exists
 }
 

@@ -55,10 +55,20 @@ func List(fsys fs.FS, root string) ([]string, error) {
 	return files, err
 }
 
-// Apply reads the files in order. A file that cannot be read is one of the schema's
+// A Script is SQL that code applies, such as a migration of a library.
+type Script struct {
+	Position evctl.Position // of the call; all that the script creates has this position
+	Text     string
+}
+
+// Apply applies the scripts, then reads the files in order. A file that cannot be read is one of the schema's
 // Errors, and the others are applied all the same. The cache may be nil.
-func Apply(fsys fs.FS, files []string, cache *diskcache.Cache) *Schema {
+func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script) *Schema {
 	s := &Schema{}
+	for _, script := range scripts {
+		a := applier{Schema: s, cache: cache, at: script.Position, pinned: true}
+		a.file(script.Text)
+	}
 	for _, file := range files {
 		a := applier{Schema: s, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
 		text, err := read(fsys, file)
@@ -172,6 +182,9 @@ func span(text string, raw node) (start, end int) {
 
 // advance moves the position over a text.
 func (a *applier) advance(text string) {
+	if a.pinned {
+		return
+	}
 	if i := strings.LastIndexByte(text, '\n'); i >= 0 {
 		a.at.Line, a.at.Column, text = a.at.Line+strings.Count(text, "\n"), 1, text[i+1:]
 	}

@@ -13,4 +13,5 @@ type Code struct {
 	Prunes   []codefacts.Prune
 
 	Interactions []codefacts.Interaction
+	Library      []codefacts.Use
 }

@@ -55,5 +55,6 @@
 //	atomic=true     all writes of the call happen or none
 //	statement=…     kind of the SQL text
 //	version=…       UUID version
+//	paved=…         the role of a function of pavedroad, with part, option, default and rows; the effect may be none
 //	kind=…          what sort of thing, where one effect covers several
 package catalog

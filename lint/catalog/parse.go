@@ -51,7 +51,9 @@ func (x index) addOnce(e Entry) error {
 func parseEntry(fields []string) Entry {
 	e := Entry{Func: fields[0], Args: map[Role]int{}, Notes: map[string]string{}}
 	for effect := range strings.SplitSeq(fields[1], ",") {
-		e.Effects = append(e.Effects, Effect(effect))
+		if effect != "none" {
+			e.Effects = append(e.Effects, Effect(effect))
+		}
 	}
 	for _, f := range fields[2:] {
 		name, value, _ := strings.Cut(f, "=")

@@ -184,6 +184,7 @@ func (w *walker) composite(e *ast.CompositeLit) Value {
 		under, owner = p.Elem().Underlying(), named(p.Elem())
 	}
 	out := Value{Kind: Local, Text: w.place(e), Type: w.ownType(t)}
+	w.pavedLiteral(e, t, out)
 	defer w.holdKeys(len(w.fn.Sites), out)
 	for i, element := range e.Elts {
 		switch under := under.(type) {
@@ -234,7 +235,7 @@ func (w *walker) field(owner *types.Named, s *types.Struct, element ast.Expr, i 
 		w.store(name, f.Type(), value, v, out.Text)
 		*out = addressed(*out, name)
 	}
-	if owner == nil || !w.libraryField(value.Pos(), qualified(owner.Obj())+"."+f.Name(), v) {
+	if owner == nil || !w.pavedList(qualified(owner.Obj())+"."+f.Name(), value) && !w.libraryField(value.Pos(), qualified(owner.Obj())+"."+f.Name(), v) {
 		w.key(value.Pos(), whole(owner, f.Name()), s.Tag(i), v)
 	}
 	if owner != nil {

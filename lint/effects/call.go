@@ -131,7 +131,9 @@ func (w *walker) builtin(name string, call *ast.CallExpr) Value {
 			return Value{Kind: Local, Text: valueflow.Channel + w.pkg.Path + "/" + w.place(call)}
 		}
 	case "new":
-		return Value{Kind: Local, Text: w.place(call), Type: w.ownType(w.info().TypeOf(call))}
+		v := Value{Kind: Local, Text: w.place(call), Type: w.ownType(w.info().TypeOf(call))}
+		w.pavedLiteral(call, w.info().TypeOf(call), v)
+		return v
 	}
 	return Value{}
 }
@@ -200,6 +202,9 @@ func (w *walker) callFunc(f *types.Func, call *ast.CallExpr) Value {
 	site, ok := w.siteOf(f, holder, recv, args)
 	if !ok {
 		return w.foreign(f, recv, args, call)
+	}
+	if w.isDead(site.Notes, call) {
+		return Value{}
 	}
 	site.Pos = w.position(call.Pos())
 	if isSelector {

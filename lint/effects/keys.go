@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/lint/keynote"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 )
 
@@ -29,10 +30,10 @@ func nameKey(site *Site, e catalog.Entry) {
 	}
 }
 
-// holdKeys records which value holds the keys that were set since site first.
+// holdKeys records which value holds the keys and options that were set since site first.
 func (w *walker) holdKeys(first int, holder Value) {
 	for i := first; i < len(w.fn.Sites); i++ {
-		if s := &w.fn.Sites[i]; s.Has(catalog.SetKey) && len(s.Args) == 0 {
+		if s := &w.fn.Sites[i]; s.Has(catalog.SetKey) && len(s.Args) == 0 || s.Notes[pavednote.Role] == pavednote.Field && s.Recv.Kind == Unknown {
 			s.Recv = Value{Kind: holder.Kind, Index: holder.Index, Text: holder.Text, Of: holder.Of}
 		}
 	}

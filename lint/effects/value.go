@@ -294,6 +294,7 @@ func (w *walker) selector(e *ast.SelectorExpr) Value {
 		}
 		if sel.Kind() == types.MethodVal {
 			w.publishingMethod(f, holder)
+			w.pavedMethod(e, f, base)
 		}
 		return Value{Kind: FuncRef, Text: f.FullName()}
 	}

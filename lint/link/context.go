@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )
@@ -53,6 +54,21 @@ func (p *Program) contexts() {
 		}
 	}
 	p.holdTx()
+}
+
+// markHandlers finds the functions that pavedroad calls with each message, an inbox in its transaction.
+func (p *Program) markHandlers() {
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			role := s.Notes[pavednote.Role]
+			if role != pavednote.New && role != pavednote.Consume {
+				continue
+			}
+			for _, h := range p.Registered(s) {
+				h.givenTx, h.Consumer = h.givenTx || role == pavednote.New, true
+			}
+		}
+	}
 }
 
 // holdTx finds the functions that never run outside of a transaction: each of

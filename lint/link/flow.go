@@ -1,8 +1,10 @@
 package link
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -174,7 +176,7 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			e.classify(p.text(s), s.Notes["read"] != "")
 		}
 		if e.Table == "" {
-			e.Table = p.table(s)
+			e.Table = cmp.Or(s.Notes[pavednote.Rows], p.table(s))
 		}
 		if kind == catalog.Publish && p.isOutboxPublisher(s) {
 			e.Kind = catalog.Outbox

@@ -56,7 +56,8 @@ type Func struct {
 	Consumer bool // a library calls it with each message
 	Retried  bool // somebody runs it again until it succeeds
 
-	order int
+	order   int
+	givenTx bool // pavedroad calls it in a transaction that it commits afterwards
 }
 
 // A Site is one call of a function of the program.
@@ -119,6 +120,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p.indexSlots()
 	p.roots()
 	p.narrow()
+	p.markHandlers()
 	groups := p.order()
 	p.sealed = true
 	p.flowEffects(groups)

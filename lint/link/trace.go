@@ -2,7 +2,9 @@ package link
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )
@@ -11,14 +13,15 @@ import (
 // is never reached.
 type state struct {
 	dead    bool
-	done    Set // sites that ran and did not fail
-	turn    Set // of these, those in the same turns of the loops around
-	open    int // transactions that began and did not end
-	pending Set // sites since then, to which a commit without a begin may belong
+	done    Set  // sites that ran and did not fail
+	turn    Set  // of these, those in the same turns of the loops around
+	open    int  // transactions that began and did not end
+	shared  bool // a transaction of pavedroad is open, however often the code asked for it
+	pending Set  // sites since then, to which a commit without a begin may belong
 }
 
 func (s state) clone() state {
-	return state{s.dead, s.done.clone(), s.turn.clone(), s.open, s.pending.clone()}
+	return state{s.dead, s.done.clone(), s.turn.clone(), s.open, s.shared, s.pending.clone()}
 }
 
 // join is the state behind several ways.
@@ -32,6 +35,7 @@ func (s *state) join(t state) {
 		s.turn.union(t.turn)
 		s.pending.union(t.pending)
 		s.open = max(s.open, t.open)
+		s.shared = s.shared || t.shared
 	}
 }
 
@@ -49,7 +53,7 @@ type tracer struct {
 // and whether a transaction is open there.
 func (p *Program) trace(f *Func) {
 	t := &tracer{f: f}
-	t.scope(f.Body, state{})
+	t.scope(f.Body, state{shared: f.givenTx})
 }
 
 // scope follows steps that an Exit leaves, then what they deferred.
@@ -125,7 +129,7 @@ func (t *tracer) loop(steps []effects.Step, s state) state {
 		end.join(*t.leaves)
 		out.join(end)
 		in = out.clone()
-		in.open, in.turn = s.open, s.turn.clone()
+		in.open, in.shared, in.turn = s.open, s.shared, s.turn.clone()
 	}
 	t.leaves = outer
 	return out
@@ -139,9 +143,11 @@ func (t *tracer) visit(s *Site, now *state) {
 		s.Arms = slices.Clone(t.arms)
 	}
 	begins, commits, rolls := s.transaction()
-	if now.open > 0 {
+	checkpoint := s.sharedStep(catalog.Commit)
+	if now.open > 0 || now.shared && !checkpoint {
 		s.InTx = true
 	}
+	now.shared = !checkpoint && (now.shared || s.sharedStep(catalog.Begin))
 	switch {
 	case begins:
 		now.open++
@@ -168,7 +174,7 @@ func (t *tracer) visit(s *Site, now *state) {
 func (s *Site) transaction() (begins, commits, rolls bool) {
 	direct, whole := false, false
 	for _, e := range s.Effects {
-		if e.Arg >= 0 {
+		if e.Arg >= 0 || e.isShared() {
 			continue
 		}
 		switch e.Kind {
@@ -186,6 +192,16 @@ func (s *Site) transaction() (begins, commits, rolls bool) {
 		return false, false, false
 	}
 	return begins && (direct || s.returnsTx()), commits, rolls && !begins
+}
+
+// sharedStep reports whether a site begins or commits the transaction of pavedroad's
+// middleware, which outlives the function that asks for it.
+func (s *Site) sharedStep(kind catalog.Effect) bool {
+	return slices.ContainsFunc(s.Effects, func(e *Effect) bool { return e.Kind == kind && e.How == effects.Now && e.isShared() })
+}
+
+func (e *Effect) isShared() bool {
+	return (e.Kind == catalog.Begin || e.Kind == catalog.Commit) && strings.HasPrefix(e.Func, "(*"+pavednote.Package+"/idempotency.")
 }
 
 // maxUnitOfWork bounds how many calls may lie between a function and the commit

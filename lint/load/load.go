@@ -8,6 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 )
 
 // Config says what to load.
@@ -51,7 +54,11 @@ type Result struct {
 	Missing  []Missing // imports of own packages that could not be found, sorted
 
 	checker *checker
+	libraryFolder
 }
+
+// libraryFolder holds the folder of package pavedroad, if the code imports it.
+type libraryFolder = hidden.Field[string]
 
 // Importers returns the folders of the repository's packages that stand in one
 // of the folders or import one that does, directly or not.
@@ -87,7 +94,11 @@ func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 	if err := k.run(ctx); err != nil {
 		return Result{}, err
 	}
-	return k.result(), nil
+	r := k.result()
+	if u := k.byPath[pavednote.Package]; u != nil {
+		*hidden.Of(&r) = u.Dir
+	}
+	return r, nil
 }
 
 // isOwn reports whether the package belongs to the repository: to the main
@@ -99,6 +110,9 @@ func (c Config) isOwn(p *listed) bool {
 	}
 	if p.Module == nil {
 		return !strings.Contains(filepath.ToSlash(p.Dir), "/vendor/") || c.named(p.ImportPath)
+	}
+	if p.Module.Path == pavednote.Module { // a dependency wherever it comes from: the catalogue describes it
+		return p.Module.Main || c.named(p.ImportPath)
 	}
 	return p.Module.Main || p.Module.Replace != nil && p.Module.Replace.Version == "" && !isStub(p) || c.named(p.ImportPath)
 }

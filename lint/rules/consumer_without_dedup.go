@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/lint/paved"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/link"
@@ -28,8 +30,17 @@ The consumer of pavedroad/franz does not deduplicate by itself: give it the Hand
 }
 
 func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.Confidence)) {
+	plain := map[*link.Func]bool{} // pavedroad/franz commits the offset after them
+	for _, s := range paved.New(p).Sites(pavednote.Consume) {
+		for _, h := range p.Registered(s) {
+			plain[h] = true
+		}
+	}
 	for _, f := range p.Funcs {
 		effect, ack := addsPerMessage(f)
+		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return adds(e) || e.Kind == catalog.Outbox }); effect == nil && plain[f] && i >= 0 {
+			effect = f.Effects[i]
+		}
 		if effect == nil || guarded(f) {
 			continue
 		}

@@ -1,7 +1,13 @@
 package rules
 
 import (
+	"net/http"
+	"slices"
+
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/lint/paved"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
@@ -26,6 +32,7 @@ in a transaction of its own. The library's record then commits apart from the wo
 }
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {
+	checkLibraryHandlers(p, report)
 	for _, f := range p.Funcs {
 		if !consumes(f) {
 			continue
@@ -38,6 +45,53 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 			report(finding, min(look.Confidence, work.Confidence, mark.Confidence))
 		}
 	}
+}
+
+// checkLibraryHandlers reports the handlers of pavedroad that write outside its transaction.
+func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confidence)) {
+	library := paved.New(p)
+	check := func(handlers []*link.Func, record, key string) {
+		for _, h := range handlers {
+			i := slices.IndexFunc(h.Effects, func(e *link.Effect) bool { return writesApart(h, e) })
+			if i < 0 {
+				continue
+			}
+			e := h.Effects[i]
+			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Path(), record), e)
+			finding.Path, finding.Key = e.Sink, key+finding.Key
+			finding.Remedy = "write through the transaction that the library provides"
+			report(finding, e.Confidence)
+		}
+	}
+	for _, s := range library.Sites(pavednote.New) {
+		check(p.Registered(s), "its inbox record", "")
+	}
+	for _, s := range library.Sites(pavednote.Wrap) {
+		check(p.Registered(s), "its idempotency record", codefacts.RequestKey)
+	}
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			if s.Site.Has(catalog.Route) && library.Wraps(s) && routeOf(p, s).mutates(http.MethodPost) {
+				check(p.Registered(s), "its idempotency record", codefacts.RequestKey)
+			}
+		}
+	}
+}
+
+// writesApart reports whether an effect of a handler is a write on the pool, or the commit of
+// a transaction of its own. What only runs after a failure or in a goroutine is not the work.
+func writesApart(h *link.Func, e *link.Effect) bool {
+	if len(e.Site.Arms) > 0 || e.How == effects.Go {
+		return false
+	}
+	if e.Kind == catalog.Begin || e.Kind == catalog.RunTx {
+		at := e.At()
+		own := at.Notes[pavednote.Role] == "" && at.Notes["nested"] == "" && !slices.ContainsFunc(at.Args, func(v effects.Value) bool { return v.Tx })
+		return own && slices.ContainsFunc(h.Effects, func(w *link.Effect) bool {
+			return w.IsWrite() && (w.Site == e.Site || w.Site.InTx && w.Site.Before.Has(e.Site.Index))
+		})
+	}
+	return e.IsWrite() && onPool(e)
 }
 
 // lookWorkMark returns a look into a cache, a write behind it, and a write to a

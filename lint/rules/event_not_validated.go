@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/lint/paved"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/internal/lint/provenance"
 	"github.com/evctl/evctl/internal/lint/tag"
 	"github.com/evctl/evctl/internal/sqltext"
@@ -23,7 +25,8 @@ schema blocks consumers.
 
 Call ` + "`Marshal`" + ` or ` + "`Validate`" + ` of an ` + "`envelope.Validator`" + `, which checks both schema and size, and roll back on an error. Any other
 function or type with "validate" or "validator" in its name also counts if it receives the event: before the insert, in
-a helper, or in every caller. Validating the request that the event is built from does not count.`,
+a helper, or in every caller. Validating the request that the event is built from does not count. Insert of
+pavedroad/outbox validates by itself.`,
 }
 
 func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -48,7 +51,7 @@ func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Con
 
 // insertsEvent reports whether an effect's site is the innermost handwritten call that adds an event to an outbox.
 func insertsEvent(e *link.Effect) bool {
-	if e.Kind != catalog.Outbox || e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated {
+	if e.Kind != catalog.Outbox || paved.Note(e.At(), pavednote.Role) == pavednote.Insert || e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated {
 		return false
 	}
 	mentions := func(text string, words ...string) bool {

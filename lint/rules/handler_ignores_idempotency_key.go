@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/lint/paved"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
@@ -33,31 +35,53 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 	if keyMiddleware(p) {
 		return
 	}
-	told := map[*link.Func]bool{}
+	library, told := paved.New(p), map[*link.Func]bool{}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			if !s.Site.Has(catalog.Route) {
 				continue
 			}
-			r := routeOf(p, s)
-			if !r.creates() {
+			r, used := routeOf(p, s), library.Used(s)
+			if !r.mutates(http.MethodPost) && (!used || !r.mutates(http.MethodPatch)) || library.Wraps(s) {
 				continue
 			}
+			method := strings.ToUpper(r.method)
+			name := strings.TrimSpace(method + " " + strings.TrimPrefix(r.path.Text, method+" "))
 			for _, h := range r.handlers {
-				e := createsUnkeyed(p, h)
+				e, format := createsUnkeyed(p, h), "%s handles %s and creates a record on every request (%s), but reads no idempotency key"
+				if e == nil && used {
+					e, format = changesUnwrapped(p, library, h), "%s handles %s and changes state (%s), but the idempotency middleware does not wrap it"
+				}
 				if e == nil || told[h] {
 					continue
 				}
 				told[h] = true
-				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, "%s handles %s and creates a record on every request (%s), but reads no idempotency key",
-					h.Name, strings.TrimSpace("POST "+strings.TrimPrefix(r.path.Text, "POST ")), e.Path()), e)
+				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Path()), e)
 				finding.Path = e.Sink
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
 				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
+				if used {
+					finding.Remedy = "pass the handler through the middleware's Wrap"
+				}
 				report(finding, e.Confidence)
 			}
 		}
 	}
+}
+
+// changesUnwrapped returns what a handler outside pavedroad's middleware changes, unless
+// the handler takes care of keys by itself.
+func changesUnwrapped(p *link.Program, library *paved.Index, h *link.Func) *link.Effect {
+	needsWrap := library.Reaches(h, pavednote.Tx) != nil
+	if !needsWrap && (readsKey(p, h) || p.CarriesKey(h)) {
+		return nil
+	}
+	for _, s := range h.Sites {
+		if e := lastingEffect(s); e != nil && (needsWrap || !e.Ignore) {
+			return e
+		}
+	}
+	return nil
 }
 
 // A route is what a chain of calls says of one: in one call, or, as gorilla/mux
@@ -94,10 +118,10 @@ func routeOf(p *link.Program, s *link.Site) route {
 	return r
 }
 
-// creates reports whether a route is for POST, and its path does not say that
+// mutates reports whether a route is for a method, and its path does not say that
 // it reads or signs in.
-func (r route) creates() bool {
-	return strings.EqualFold(r.method, http.MethodPost) && (r.path.Kind != effects.Const || !catalog.IsSafePath(r.path.Text))
+func (r route) mutates(method string) bool {
+	return strings.EqualFold(r.method, method) && (r.path.Kind != effects.Const || !catalog.IsSafePath(r.path.Text))
 }
 
 // keyMiddleware reports whether some middleware of the program reads a key.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/lint/keynote"
+	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
@@ -28,7 +29,8 @@ func newKeyScope(p *link.Program) keyScope {
 		if f.Outer != "" {
 			k.outer[f.Outer] = nil
 		}
-		k.transport = k.transport || strings.HasSuffix(f.Name, ".RoundTrip") && setsKey(p, f)
+		k.transport = k.transport || strings.HasSuffix(f.Name, ".RoundTrip") && setsKey(p, f) ||
+			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return s.Notes[pavednote.Role] == pavednote.Transport })
 		k.interceptor = k.interceptor || slices.ContainsFunc(f.Params, func(param effects.Parameter) bool {
 			return param.Type == "google.golang.org/grpc.UnaryInvoker"
 		}) && setsKey(p, f)

@@ -25,7 +25,11 @@ func (d *draft) addCode(code []codefacts.Interaction) {
 	}
 	outboxes := slices.DeleteFunc(d.tablesThat(table.isOutbox), d.addConnector)
 	d.Publishes = append(d.Publishes, d.topicEntries(code, codefacts.Publishes, outboxes, ", via: outbox, %s")...)
-	d.Consumes = d.topicEntries(code, codefacts.Consumes, d.tablesThat(table.isInbox), ", dedupe: {mode: inbox, %s}")
+	dedupe := ", dedupe: {mode: inbox, %s}"
+	if retention := d.keeps("inbox"); retention != "" {
+		dedupe = ", dedupe: {mode: inbox, %s, retention: " + retention + "}"
+	}
+	d.Consumes = d.topicEntries(code, codefacts.Consumes, d.tablesThat(table.isInbox), dedupe)
 }
 
 // topicEntries returns an entry for each topic of one kind. Format adds a table to an entry.

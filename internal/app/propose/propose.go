@@ -42,7 +42,7 @@ type proposer struct {
 	dir   string
 	files fs.FS
 	roots []string
-	code  map[string][]codefacts.Interaction // by module
+	code  map[string]codefacts.Facts // by module
 }
 
 // Contracts proposes contracts for the repository in the absolute folder dir. Owner returns the
@@ -52,7 +52,7 @@ func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file str
 	if err != nil {
 		return Result{}, err
 	}
-	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string][]codefacts.Interaction{}}
+	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}}
 	p.Documents = v.documents
 	if len(v.topics) == 1 {
 		if org := new(service.Org); org.LoadTopics(files, v.topics[0]) == nil && org.Fault == nil {
@@ -79,8 +79,10 @@ func (p *proposer) note(file, format string, args ...any) {
 func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	d := &draft{proposer: p, root: root, Draft: contracttext.Draft{Name: p.name(root), Owner: owner}}
 	d.addAPI()
+	facts := p.facts(ctx, root)
+	code := facts.Interactions
+	d.library = facts.Library
 	d.addStores()
-	code := p.interactions(ctx, root)
 	if d.API == nil && len(d.Stores) == 0 && len(code) == 0 {
 		return
 	}
@@ -131,12 +133,12 @@ func (p *proposer) name(root string) string {
 	return base(root)
 }
 
-// interactions returns what the Go code of a service serves, publishes and consumes.
-func (p *proposer) interactions(ctx context.Context, root string) []codefacts.Interaction {
+// facts returns what the Go code of a service serves, publishes and consumes, and how it uses pavedroad.
+func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 	module := p.moduleOf(root)
 	if _, done := p.code[module]; !done && module != "" {
 		r, err := lintrun.Run(ctx, lintrun.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module))})
-		p.code[module] = r.Facts.Interactions
+		p.code[module] = r.Facts
 		switch file := path.Join(module, "go.mod"); {
 		case err != nil:
 			p.note(file, "the code was not read, so routes and topics are missing: %v", err)
@@ -144,17 +146,22 @@ func (p *proposer) interactions(ctx context.Context, root string) []codefacts.In
 			p.note(file, "the code was read in part, so routes and topics may be missing; evctl lint says why")
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(p.code[module]), func(i codefacts.Interaction) bool {
-		return innermost(p.roots, i.Position.File) != root || slices.ContainsFunc(strings.Split(path.Dir(i.Position.File), "/"), func(name string) bool { return name != "." && isSkipped(name) })
-	})
+	foreign := func(file string) bool {
+		return innermost(p.roots, file) != root || slices.ContainsFunc(strings.Split(path.Dir(file), "/"), func(name string) bool { return name != "." && isSkipped(name) })
+	}
+	return codefacts.Facts{
+		Interactions: slices.DeleteFunc(slices.Clone(p.code[module].Interactions), func(i codefacts.Interaction) bool { return foreign(i.Position.File) }),
+		Library:      slices.DeleteFunc(slices.Clone(p.code[module].Library), func(u codefacts.Use) bool { return foreign(u.Position.File) }),
+	}
 }
 
 // A draft is the contract of one service while it is inferred.
 type draft struct {
 	contracttext.Draft
 	*proposer
-	root   string
-	tables []table
+	root    string
+	tables  []table
+	library []codefacts.Use
 }
 
 // own returns those of the files that belong to the service.

@@ -5,7 +5,9 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/contracttext"
 	"github.com/evctl/evctl/internal/migrations"
 )
@@ -16,9 +18,11 @@ type table struct {
 	store string
 }
 
-// addStores adds a store for each folder of migrations that PostgreSQL's grammar accepts.
+// addStores adds a store for each folder of migrations that PostgreSQL's grammar accepts. The
+// tables of pavedroad.Migrate belong to the only such store, or else to one of their own.
 func (d *draft) addStores() {
 	folders := d.own(d.migrations)
+	library := d.library
 	for _, folder := range folders {
 		store := "db"
 		if len(folders) > 1 {
@@ -30,7 +34,11 @@ func (d *draft) addStores() {
 			continue
 		}
 		files, err := migrations.List(d.files, folder)
-		schema := migrations.Apply(d.files, files, nil)
+		var applied []codefacts.Use
+		if len(folders) == 1 {
+			applied, library = library, nil
+		}
+		schema := migrations.ApplyWithLibrary(d.files, files, nil, applied)
 		if err == nil && len(schema.Errors) > 0 {
 			err = fmt.Errorf("%s: %s", schema.Errors[0].Position, schema.Errors[0].Message)
 		}
@@ -46,6 +54,21 @@ func (d *draft) addStores() {
 			d.tables = append(d.tables, table{t, store})
 		}
 	}
+	if tables := migrations.ApplyWithLibrary(d.files, nil, nil, library).Tables; len(tables) > 0 {
+		d.Stores = append(d.Stores, contracttext.Entry{Text: `"pavedroad": {engine: postgres}`, Comment: "the database that pavedroad.Migrate is given"})
+		for _, t := range tables {
+			d.tables = append(d.tables, table{t, "pavedroad"})
+		}
+	}
+}
+
+// keeps returns, in whole hours, the TTL or retention of the service's only value of a part of pavedroad, or "".
+func (d *draft) keeps(part string) string {
+	uses := slices.DeleteFunc(slices.Clone(d.library), func(u codefacts.Use) bool { return u.Part != part })
+	if len(uses) != 1 || !uses[0].Constant || uses[0].Keeps < time.Hour {
+		return ""
+	}
+	return fmt.Sprintf("%dh", uses[0].Keeps/time.Hour)
 }
 
 // otherEngine returns the database other than PostgreSQL that a folder's name or the module's only driver implies.
@@ -84,7 +107,7 @@ func (t table) isOutbox() bool {
 
 func (t table) isInbox() bool {
 	consumed := t.column("eventid messageid msgid") != "" && t.column("consumer consumergroup consumername handler") != ""
-	return !t.isNamed("dead") && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
+	return !t.isNamed("dead") && t.Name != "inbox_aggregates" && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
 }
 
 // reference returns the keys by which a contract names the table.
@@ -106,6 +129,7 @@ func (d *draft) tablesThat(test func(table) bool) []table {
 
 // addRecord names the table of idempotency records. Of several the owner chooses.
 func (d *draft) addRecord() {
+	d.TTL = d.keeps("idempotency")
 	records := d.tablesThat(table.isRecord)
 	for _, t := range records {
 		d.Idempotency = append(d.Idempotency, contracttext.Entry{Text: "record: {" + t.reference() + "}", Open: len(records) > 1})

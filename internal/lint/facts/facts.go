@@ -2,13 +2,17 @@
 package facts
 
 import (
+	"io/fs"
+	"slices"
+
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/lint/provenance"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Collect returns the facts of a program.
-func Collect(p *link.Program) codefacts.Facts {
+// Collect returns the facts of a program. Library holds the files of the pavedroad that it
+// imports, and is nil if there is none.
+func Collect(p *link.Program, library fs.FS) codefacts.Facts {
 	x := provenance.New(p)
 	var found, sorted codefacts.Facts
 	for _, f := range p.Funcs {
@@ -22,7 +26,8 @@ func Collect(p *link.Program) codefacts.Facts {
 			}
 		}
 	}
-	found.Interactions = interactions(p)
+	sorted = libraryFacts(p, library)
+	found.Interactions = interactions(p, slices.ContainsFunc(sorted.Interactions, isConsumer))
 	sorted.Add(found)
 	return sorted
 }

@@ -14,8 +14,8 @@ import (
 )
 
 // interactions returns the mutating routes, publishes and subscriptions of a program. A topic
-// counts in the lowest function in which it is a constant.
-func interactions(p *link.Program) []codefacts.Interaction {
+// counts in the lowest function in which it is a constant. Subscribed says that a subscription is known already.
+func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 	var out []codefacts.Interaction
 	unnamed, named := map[*link.Site]codefacts.Interaction{}, map[*link.Site]bool{}
 	for _, f := range p.Funcs {
@@ -60,7 +60,7 @@ func interactions(p *link.Program) []codefacts.Interaction {
 				out = append(out, found)
 			}
 		}
-		if f.Consumer && !f.Library && len(f.Sites) > 0 && !slices.ContainsFunc(out, isConsumer) {
+		if f.Consumer && !subscribed && !f.Library && len(f.Sites) > 0 && !slices.ContainsFunc(out, isConsumer) {
 			out = append(out, codefacts.Interaction{Position: f.Sites[0].Pos, Kind: codefacts.Consumes})
 		}
 	}
