@@ -30,7 +30,7 @@ file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The wi
 It is read from the statement that prunes the inbox if the Go code has one.
 
 With [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md), the retention is read from the
-options or their default, and a consumer whose pruning is never run is a warning.
+options or their default, and the clause fails if nothing calls Run, which prunes.
 
 - Clause: CON-003, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
 - Inputs: contract, topics file
@@ -54,7 +54,7 @@ func checkCon003(s *service.Service, v *verdict.Sheet) {
 		case c.Dedupe.Mode == "":
 			v.Fail(at, "consumer of %s has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard", c.Topic)
 		case idle >= 0:
-			v.Warn(inboxes[idle].Position, "nothing calls Run of this inbox, so its records are never pruned")
+			v.Fail(inboxes[idle].Position, "nothing calls Run, so the inbox is never pruned")
 		case remembers(&c.Dedupe) && (len(inboxes) == 0 || c.Dedupe.Mode != "inbox"):
 			v.Pass(at, "the dedupe state never expires")
 		default:

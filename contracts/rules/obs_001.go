@@ -28,7 +28,8 @@ file is a declaration. The pass counts as read if Go code below the contract reg
 the Prometheus or OpenTelemetry client; the file is then optional.
 
 Serving the metrics of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md)
-counts as a registration.
+counts as a registration. The clause does not apply if OpenAPI and the Go code show no mutating operation, and the
+contract names no metrics file and no call with an effect.
 
 - Clause: OBS-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
 - Inputs: metrics in the Prometheus text format, Go code
@@ -49,6 +50,10 @@ func checkObs001(s *service.Service, v *verdict.Sheet) {
 	}
 	if registered != nil && s.Spec.Metrics.File == "" {
 		passRegistered()
+		return
+	}
+	if s.Spec.Metrics.File == "" && onlyAnswersReads(s) {
+		v.NotApplicable(at, "the service has no mutating operations")
 		return
 	}
 	if !verdict.Need(v, s.Metrics, at) {

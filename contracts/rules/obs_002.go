@@ -35,6 +35,10 @@ func checkObs002(s *service.Service, v *verdict.Sheet) {
 	if s.Spec.Metrics.File == "" {
 		families, evidence = registeredMetrics(s), rfcinput.Read
 	}
+	if families == nil && s.Spec.Metrics.File == "" && onlyAnswersReads(s) {
+		v.NotApplicable(s.Position("spec", "metrics"), "the service has no mutating operations")
+		return
+	}
 	if families == nil && !verdict.Need(v, s.Metrics, s.Position("spec", "metrics")) {
 		v.View(Obs001.ID)
 		return

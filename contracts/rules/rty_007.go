@@ -26,7 +26,9 @@ retryThrottling. A budget without a number is 20%.
 }
 
 func checkRty007(s *service.Service, v *verdict.Sheet) {
-	if len(s.Spec.Clients) == 0 {
+	if len(s.Spec.Clients) == 0 && onlyAnswersReads(s) {
+		v.NotApplicable(s.Position("spec", "clients"), "the service has no mutating operations")
+	} else if len(s.Spec.Clients) == 0 {
 		v.NotConfigured(s.Position("spec", "clients"), "the contract names no clients")
 	}
 	for i, c := range s.Spec.Clients {

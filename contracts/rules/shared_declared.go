@@ -9,7 +9,10 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/mesh"
+	"github.com/evctl/evctl/internal/openapi"
 )
 
 // consumerActs reports whether a consumer has effects: it does unless it says otherwise and names none.
@@ -69,6 +72,16 @@ func storeApart(s *service.Service, store string, effects []string) string {
 // takesRequests reports whether the service has an operation that changes something.
 func takesRequests(s *service.Service) bool {
 	return len(s.Spec.Operations) > 0 || len(s.Endpoints()) > 0
+}
+
+// onlyAnswersReads reports whether OpenAPI, the contract and the code agree that the service
+// has no mutating operation, and it declares no call with an effect.
+func onlyAnswersReads(s *service.Service) bool {
+	code := hidden.Of(s).Code
+	return s.API.State == service.Present && code.Analysed && !takesRequests(s) &&
+		!slices.ContainsFunc(s.API.Value.Operations, func(o openapi.Operation) bool { return !mesh.IsRead(o.Method) }) &&
+		!slices.ContainsFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == codefacts.Serves }) &&
+		!slices.ContainsFunc(s.Spec.Consumes, func(c service.Subscription) bool { return slices.ContainsFunc(c.Calls, callActs) })
 }
 
 // hasRelay reports whether the service publishes other than by change data capture.

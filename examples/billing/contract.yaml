@@ -6,7 +6,8 @@ spec:
   stores:
     billing-db: {engine: postgres, migrations: db}
   openapi: openapi.yaml
-  retries: {} # no mesh or gateway retries
+  retries:
+    istio: [deploy/istio.yaml]
   consumes:
     - topic: ledger.entries
       group: billing

@@ -16,7 +16,8 @@ spec:
     createTransfer: {tier: durable, moneyMoving: true, effects: [ledger-db]}
   clients:
     - {name: checkout, role: key_holder, retryHorizon: 24h, keyPersistence: db, maxAttempts: 3, retryBudget: 0.1, honorsRetryAfter: true}
-  retries: {} # no mesh or gateway retries
+  retries:
+    istio: [deploy/istio.yaml]
   publishes:
     - topic: ledger.entries
       events: [ledger.entry_posted]
