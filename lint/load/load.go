@@ -54,6 +54,7 @@ type Result struct {
 	Missing  []Missing // imports of own packages that could not be found, sorted
 
 	checker *checker
+	//lint:ignore U1000 read through package hidden
 	libraryFolder
 }
 
