@@ -1,0 +1,109 @@
+// Package probe tests the idempotency contract of a running HTTP service as a black box.
+// It knows no contract file and no finding: [Run] takes a [Config] and returns a [Report].
+//
+// URLs, header values and bodies are templates. Each is rendered once for a logical operation, and every duplicate sends the same bytes:
+//
+//	{{ref}}           a UUID that identifies the logical operation, the same in its setup, request and counter
+//	{{key}}           its idempotency key; for counters
+//	{{uuid4}}         a new UUID at each use; also {{uuid7}}
+//	{{seq}} {{run}}   the number of the logical operation, and an id of the run
+//	{{now}}           the time in RFC 3339
+//	{{int LO HI}}     a random integer
+//	{{fixture.NAME}}  a value that a setup request captured
+//	{{secret NAME}}   an environment variable, removed from all output
+package probe
+
+import (
+	"context"
+	"crypto/tls"
+	"time"
+)
+
+// Defaults for the zero values of Config and Operation.
+const (
+	DefaultRounds  = 10
+	DefaultTTL     = 72 * time.Hour
+	DefaultLease   = 30 * time.Second
+	DefaultTimeout = 10 * time.Second
+)
+
+// Config is the input of a run. Only Operations is required.
+type Config struct {
+	Operations    []Operation
+	Identity      Identity
+	OtherIdentity Identity // another tenant, for P-08
+	Allowed       []string // URLs whose origins may be probed besides loopback
+	Only          []string // test ids; P-00 always runs
+	Rounds        int      // of P-06
+	MaxEffects    int      // for the whole run, with setup requests and reruns; 0 allows every test one rerun
+	Stub          string   // the address on which the vendor stub listens; without a host, loopback
+	Waits         Waits
+	TLS           *tls.Config // nil trusts the system's roots
+
+	// Restart kills the service and starts it again, for P-17. It may return before the service listens.
+	Restart func(context.Context) error
+	// Progress is called before each test.
+	Progress func(operation, test string, done, total int)
+	// Getenv reads {{secret NAME}}; nil is os.Getenv.
+	Getenv func(string) string
+}
+
+// Waits are the durations of a run. A zero value has the default in parentheses.
+type Waits struct {
+	Request    time.Duration // the limit of one exchange (DefaultTimeout)
+	Replay     time.Duration // before the second replay of P-01 (500 ms)
+	Sync       time.Duration // before the last bytes of a race (30 ms)
+	Stall      time.Duration // for a request with the stall header to reach its handler (200 ms)
+	InFlight   time.Duration // how long a duplicate may wait for a stalled original (2.5 s)
+	Poll       time.Duration // between retries of a key in progress (100 ms, growing to 1 s)
+	RetryAfter time.Duration // the longest wait for a 429 or 503 (2 s)
+	Startup    time.Duration // for the service to listen after Restart (30 s)
+	Grace      time.Duration // after the lease, before a key counts as stuck (5 s)
+}
+
+// Identity is a credential, sent as the header "Header: Prefix+Secret". The zero value sends nothing.
+type Identity struct {
+	Header string // such as Authorization
+	Prefix string // such as "Bearer "
+	Secret string
+	Env    string // the variable that holds Secret, for curl lines
+}
+
+// Request is the template of a request.
+type Request struct {
+	Method string            // POST if empty
+	URL    string            // absolute; placeholders may stand in the path and the query
+	Header map[string]string // Content-Type is application/json unless set
+	Body   string
+}
+
+// Setup is a request that runs, with its own key, before each logical operation.
+type Setup struct {
+	Request
+	Capture map[string]string // fixture name to a JSON pointer into the response, or to a header name
+}
+
+// Operation is one endpoint under test.
+type Operation struct {
+	Name string
+	Request
+	Setup         []Setup
+	ID            string // JSON pointer to the created resource's id; if empty, Location or an id member is used
+	Counter       Counter
+	Mutate        string            // JSON pointer to the value that P-03 changes; if empty, one is chosen
+	BusinessError string            // a body that gets a deterministic 4xx, for P-09
+	StallHeader   map[string]string // makes the handler slow, for P-05
+	TTL           time.Duration
+	Lease         time.Duration
+	OpaqueKeys    bool // the service reads no time from a key, so P-13 cannot be decided
+	ExpiredStatus int  // 422 if zero
+}
+
+// Counter counts effects by Get or by Query. The count is read before and after, so it may include earlier effects.
+type Counter struct {
+	Get     string // URL template
+	Pointer string // JSON pointer to a number or an array in the response; empty for the whole body
+
+	Query string // SQL template; placeholders become $1, $2 and so on, with strings as arguments
+	SQL   func(ctx context.Context, query string, args ...any) (int, error)
+}
