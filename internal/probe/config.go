@@ -55,7 +55,7 @@ type Waits struct {
 	Sync       time.Duration // before the last bytes of a race (30 ms)
 	Stall      time.Duration // for a request with the stall header to reach its handler (200 ms)
 	InFlight   time.Duration // how long a duplicate may wait for a stalled original (2.5 s)
-	Poll       time.Duration // between retries of a key in progress (100 ms, growing to 1 s)
+	Poll       time.Duration // before the first retry of a key in progress; later waits grow (100 ms)
 	RetryAfter time.Duration // the longest wait for a 429 or 503 (2 s)
 	Startup    time.Duration // for the service to listen after Restart (30 s)
 	Grace      time.Duration // after the lease, before a key counts as stuck (5 s)
