@@ -19,6 +19,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/requirement"
 )
 
 // subjects stands for the registry: the folders of schemas/events.
@@ -190,10 +191,14 @@ func patched(t *testing.T, patch string) fs.FS {
 
 // absent reports whether the example lacks what a rule judges: a disabled fingerprint, a second region, a running service, a pruning statement or a connector.
 func absent(rule string) bool {
-	return slices.Contains([]string{"rfc/key-011", "rfc/mrg-001", "rfc/rec-010", "rfc/con-011", "rfc/dlq-001", "rfc/rec-013", "rfc/cdc-003", "rfc/cdc-007"}, rule)
+	return needsRun(rule) || slices.Contains([]string{"rfc/key-011", "rfc/mrg-001", "rfc/rec-013", "rfc/cdc-003", "rfc/cdc-007"}, rule)
 }
 
 // codeOnly reports whether only a lint finding or a test of the running service can fail a rule. Archives test these rules.
 func codeOnly(rule string) bool {
-	return slices.Contains([]string{"rfc/con-011", "rfc/dlq-001", "rfc/lck-001", "rfc/rec-010", "rfc/rly-001", "rfc/rly-002", "rfc/rly-003"}, rule)
+	return needsRun(rule) || slices.Contains([]string{"rfc/lck-001", "rfc/rly-001", "rfc/rly-002", "rfc/rly-003"}, rule)
+}
+
+func needsRun(rule string) bool {
+	return requirement.Proof(strings.ToUpper(strings.TrimPrefix(rule, "rfc/"))) != ""
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 // A Report is the standard with what was found of it.
@@ -76,8 +75,6 @@ func New(tool string, result contracts.Result) Report {
 	for _, c := range standard.Clauses() {
 		clause := Clause{ID: c.ID, Level: c.Level, Source: c.Source, Title: c.Title, Rule: ids[c.ID], Verdicts: byClause[c.ID]}
 		switch {
-		case requirement.Proof(c.ID) != "" && len(clause.Verdicts) == 0:
-			clause.Outcome, clause.Rule = notProven, "" // a rule can fail the clause, but not settle it
 		case slices.ContainsFunc(clause.Verdicts, unproven) && slices.Contains([]verdict.Outcome{verdict.Pass, verdict.NotApplicable, verdict.NotConfigured}, worst(clause.Verdicts)):
 			clause.Outcome = notProven
 		case clause.Rule != "":

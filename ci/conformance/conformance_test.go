@@ -118,8 +118,8 @@ func TestJSON(t *testing.T) {
 			}
 		}
 	}
-	if unproven != 8 {
-		t.Errorf("%d clauses are not proven, want 8", unproven)
+	if unproven != 2 {
+		t.Errorf("%d clauses are not proven, want the two about consumers", unproven)
 	}
 	total := 0
 	for _, c := range back.Clauses {

@@ -58,7 +58,7 @@ func (a *app) addCommands(root *cobra.Command) {
 		}
 		root.AddCommand(commands...)
 	}
-	group("gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
+	group("gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
 	group("schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newRegistry(a), newBundle(a), newContracts(a))
 	group("more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))

@@ -25,6 +25,8 @@ var (
 	exampledlq001 string
 	//go:embed testdata/drv-001.txtar
 	exampledrv001 string
+	//go:embed testdata/drv-003.txtar
+	exampledrv003 string
 	//go:embed testdata/drv-005.txtar
 	exampledrv005 string
 	//go:embed testdata/env-002.txtar
@@ -45,10 +47,16 @@ var (
 	exampleKey005 string
 	//go:embed testdata/key-006.txtar
 	exampleKey006 string
+	//go:embed testdata/key-008.txtar
+	examplekey008 string
+	//go:embed testdata/key-010.txtar
+	examplekey010 string
 	//go:embed testdata/key-011.txtar
 	examplekey011 string
 	//go:embed testdata/key-013.txtar
 	exampleKey013 string
+	//go:embed testdata/key-014.txtar
+	examplekey014 string
 	//go:embed testdata/lck-001.txtar
 	examplelck001 string
 	//go:embed testdata/mrg-001.txtar
@@ -63,6 +71,8 @@ var (
 	examplerec001 string
 	//go:embed testdata/rec-002.txtar
 	examplerec002 string
+	//go:embed testdata/rec-004.txtar
+	examplerec004 string
 	//go:embed testdata/rec-005.txtar
 	examplerec005 string
 	//go:embed testdata/rec-010.txtar
@@ -104,6 +114,7 @@ func All() []evctl.Rule {
 		with(con011, examplecon011),
 		with(dlq001, exampledlq001),
 		with(drv001, exampledrv001),
+		with(drv003, exampledrv003),
 		with(drv005, exampledrv005),
 		with(Env002, exampleEnv002),
 		with(Exc001, exampleExc001),
@@ -114,8 +125,11 @@ func All() []evctl.Rule {
 		with(Key004, exampleKey004),
 		with(Key005, exampleKey005),
 		with(Key006, exampleKey006),
+		with(key008, examplekey008),
+		with(key010, examplekey010),
 		with(key011, examplekey011),
 		with(Key013, exampleKey013),
+		with(key014, examplekey014),
 		with(lck001, examplelck001),
 		with(mrg001, examplemrg001),
 		with(Obs001, exampleObs001),
@@ -123,6 +137,7 @@ func All() []evctl.Rule {
 		with(Obx001, exampleObx001),
 		with(rec001, examplerec001),
 		with(rec002, examplerec002),
+		with(rec004, examplerec004),
 		with(rec005, examplerec005),
 		with(rec010, examplerec010),
 		with(rec013, examplerec013),
@@ -151,6 +166,7 @@ func Checks() []Check {
 		checkCon011,
 		checkDlq001,
 		checkDrv001,
+		checkDrv003,
 		checkDrv005,
 		checkEnv002,
 		checkExc001,
@@ -161,8 +177,11 @@ func Checks() []Check {
 		checkKey004,
 		checkKey005,
 		checkKey006,
+		checkKey008,
+		checkKey010,
 		checkKey011,
 		checkKey013,
+		checkKey014,
 		checkLck001,
 		checkMrg001,
 		checkObs001,
@@ -170,6 +189,7 @@ func Checks() []Check {
 		checkObx001,
 		checkRec001,
 		checkRec002,
+		checkRec004,
 		checkRec005,
 		checkRec010,
 		checkRec013,

@@ -15,7 +15,7 @@ import (
 // reference is a file that a contract names and no rule reads yet.
 type reference struct {
 	name string
-	kind string // file, json, yaml, events
+	kind string // file, template, yaml, events
 	keys []any
 }
 
@@ -45,7 +45,7 @@ func (s *Service) loadRest() error {
 			s.unreadable(err)
 			continue
 		}
-		if _, err := jsondoc.Parse(s.resolve(ref.name), text); err != nil {
+		if _, err := jsondoc.Parse(s.resolve(ref.name), withoutPlaceholders(text)); err != nil {
 			s.unreadable(err)
 		}
 	}
@@ -97,11 +97,11 @@ func (s *Service) references() []reference {
 		add("yaml", name, "spec", "metrics", "alerts", i)
 	}
 	for i, step := range s.Spec.Probe.Setup {
-		add("json", step.Body, "spec", "probe", "setup", i, "body")
+		add("template", step.Body, "spec", "probe", "setup", i, "body")
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.Spec.Probe.Cases)) {
-		add("json", s.Spec.Probe.Cases[id].Body, "spec", "probe", "cases", id, "body")
-		add("json", s.Spec.Probe.Cases[id].BusinessError, "spec", "probe", "cases", id, "businessError")
+		add("template", s.Spec.Probe.Cases[id].Body, "spec", "probe", "cases", id, "body")
+		add("template", s.Spec.Probe.Cases[id].BusinessError, "spec", "probe", "cases", id, "businessError")
 	}
 	return out
 }

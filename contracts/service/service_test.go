@@ -151,11 +151,15 @@ func compare(t *testing.T, root, schema map[string]any, typ reflect.Type, at str
 			t.Errorf("%s: the schema takes unknown keys", at)
 		}
 		var names []string
-		for i := range typ.NumField() {
-			if name := typ.Field(i).Tag.Get("yaml"); name != "" && name != "-" {
+		fields := slices.Collect(typ.Fields())
+		if last := fields[len(fields)-1]; last.Tag.Get("yaml") == ",inline" { // a hidden.Field
+			fields = slices.AppendSeq(fields[:len(fields)-1], last.Type.Field(0).Type.Fields())
+		}
+		for _, field := range fields {
+			if name := field.Tag.Get("yaml"); name != "" && name != "-" {
 				names = append(names, name)
 				if inner, ok := properties[name].(map[string]any); ok {
-					compare(t, root, inner, typ.Field(i).Type, at+"."+name, seen)
+					compare(t, root, inner, field.Type, at+"."+name, seen)
 				}
 			}
 		}

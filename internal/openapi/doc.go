@@ -52,6 +52,7 @@ type Operation struct {
 	Open []Open
 
 	bodyKey Text
+	example example
 }
 
 // Name returns what people call the operation: its id, else method and path.
@@ -72,6 +73,7 @@ type Parameter struct {
 	Position             evctl.Position
 
 	format     string
+	example    string
 	definition evctl.Position
 }
 

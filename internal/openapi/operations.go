@@ -83,7 +83,10 @@ func (r *reader) operation(path string, method, node, common *yaml.Node, shared 
 	if err == nil {
 		err = r.visit(content)
 	}
-	yamltree.Entries(content, func(_, media *yaml.Node) { r.body(r.indexed(media)["schema"], &o) })
+	yamltree.Entries(content, func(mediaType, media *yaml.Node) {
+		r.body(r.indexed(media)["schema"], &o)
+		r.bodyExample(mediaType.Value, media, &o)
+	})
 	responses := r.value(member(node, "responses"), &o)
 	yamltree.Entries(responses, func(status, response *yaml.Node) {
 		if err == nil && !strings.HasPrefix(status.Value, "x-") {
@@ -133,9 +136,11 @@ func (r *reader) parameter(node *yaml.Node, o *Operation, seen map[string]bool) 
 		return
 	}
 	seen[name] = true
+	p.example = text(r.exampleOf(node))
 	switch schema := member(node, "schema"); {
 	case p.In == "body":
 		r.body(schema, o)
+		r.bodyExample("application/json", node, o)
 	case schema == nil: // Swagger 2.0 has the constraints in the parameter
 		r.constrain(&p, node, o, 0)
 	default:

@@ -26,8 +26,13 @@ func ToJSON(file string, raw []byte, limits Limits) ([]byte, error) {
 	case t.Root == nil:
 		return nil, t.errorAt(nil, "the file is empty, want a document")
 	}
+	return JSONOf(t, t.Root)
+}
+
+// JSONOf converts one value of a tree, as [ToJSON] does.
+func JSONOf(t *Tree, node *yaml.Node) ([]byte, error) {
 	c := converter{Tree: t}
-	c.item(t.Root)
+	c.item(node)
 	return append(c.out.Bytes(), '\n'), c.err
 }
 

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="57" failures="5" errors="2">
-  <testsuite name="shop" tests="57" failures="5" errors="2" skipped="44">
+<testsuites name="evctl rfc" tests="69" failures="5" errors="2">
+  <testsuite name="shop" tests="69" failures="5" errors="2" skipped="56">
     <testcase classname="requirements" name="1. Idempotency keys">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
@@ -58,11 +58,29 @@
     <testcase classname="rfc/key-006" name="KEY-006 shop note">
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
+    <testcase classname="rfc/key-008" name="KEY-008 shop pay">
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/key-008" name="KEY-008 shop note">
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/key-010" name="KEY-010 shop pay">
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/key-010" name="KEY-010 shop note">
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
     <testcase classname="rfc/key-011" name="KEY-011 shop">
       <skipped message="not applicable: shop/contract.yaml:10:3: the fingerprint check is disabled for no client"></skipped>
     </testcase>
     <testcase classname="rfc/key-013" name="KEY-013 shop app\x1b[31m|`x`">
       <skipped message="inconclusive: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryHorizon"></skipped>
+    </testcase>
+    <testcase classname="rfc/key-014" name="KEY-014 shop pay">
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/key-014" name="KEY-014 shop note">
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-001" name="REC-001 shop">
       <skipped message="not configured: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
@@ -70,14 +88,32 @@
     <testcase classname="rfc/rec-002" name="REC-002 shop">
       <skipped message="not configured: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
     </testcase>
+    <testcase classname="rfc/rec-004" name="REC-004 shop pay">
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/rec-004" name="REC-004 shop note">
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
     <testcase classname="rfc/rec-005" name="REC-005 shop">
       <skipped message="not configured: shop/contract.yaml:10:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+    </testcase>
+    <testcase classname="rfc/rec-010" name="REC-010 shop pay">
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/rec-010" name="REC-010 shop note">
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-013" name="REC-013 shop">
       <skipped message="not configured: shop/contract.yaml:10:3: no statement that prunes the records was found in Go code"></skipped>
     </testcase>
     <testcase classname="rfc/drv-001" name="DRV-001 shop">
       <skipped message="not configured: shop/contract.yaml:6:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+    </testcase>
+    <testcase classname="rfc/drv-003" name="DRV-003 shop pay">
+      <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
+    </testcase>
+    <testcase classname="rfc/drv-003" name="DRV-003 shop note">
+      <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/drv-005" name="DRV-005 shop">
       <skipped message="not applicable: shop/contract.yaml:6:3: the contract declares no call with a side effect"></skipped>

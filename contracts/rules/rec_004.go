@@ -1,0 +1,28 @@
+package rules
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+var rec004 = evctl.Rule{
+	ID:       "rfc/rec-004",
+	Severity: evctl.Error,
+	Aliases:  []string{"REC-004", "KEY-007", "REC-012", "REC-014", "REC-015"},
+	Doc: `A repeated request had a second effect, or got another response than the first.
+
+Store the status, headers and body bytes in the transaction of the effect. Send them again unchanged, with
+` + "`Idempotent-Replayed: true`" + `. A refusal that would recur, such as a declined card, is stored too. The tests are P-01, P-02,
+P-09 and P-16.
+
+` + probeDoc + `
+
+- Clause: REC-004, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
+- Inputs: running service, evidence file
+- Confidence: exact for the requests that the probe sends`,
+}
+
+func checkRec004(s *service.Service, v *verdict.Sheet) {
+	probed(s, v, "REC-004", nil)
+}
