@@ -48,7 +48,7 @@ func (r *redactor) command(e *exchange) string {
 
 // word quotes text as one shell word in which each secret is read from its variable.
 func (r *redactor) word(text string, quote func(string) string) string {
-	plain := func(s string) string { return quote(r.member.ReplaceAllString(s, "${1}"+redacted)) }
+	plain := func(s string) string { return quote(r.member.ReplaceAllString(s, "${1}${2}"+redacted)) }
 	return r.rewrite(text, plain, func(s secret) string {
 		if s.env == "" || s.env[0] <= '9' || strings.Trim(strings.ToUpper(s.env), "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") != "" {
 			return redacted

@@ -13,8 +13,8 @@ const redacted = "REDACTED"
 
 // A redactor removes secrets from text, in the encodings in which a request carries or a server echoes them.
 type redactor struct {
-	secrets []secret // longest first
-	member  *regexp.Regexp
+	secrets []secret       // longest first
+	member  *regexp.Regexp // a JSON member or a parameter whose name suggests a credential
 }
 
 type secret struct {
@@ -23,7 +23,8 @@ type secret struct {
 }
 
 func newRedactor() *redactor {
-	return &redactor{member: regexp.MustCompile(`(?i)("[\w-]*(?:token|secret|password|api[_-]?key|authorization|cookie)"\s*:\s*")(?:[^"\\]|\\.)+`)}
+	const name = `(?:token|secret|password|signature|api[_-]?key|authorization|cookie)`
+	return &redactor{member: regexp.MustCompile(`(?i)(` + name + `"\s*:\s*")(?:[^"\\]|\\.)+|(` + name + `=)[^&\s"\\]+`)}
 }
 
 func sensitive(name string) bool {
@@ -78,7 +79,7 @@ func (r *redactor) rewrite(text string, plain func(string) string, hidden func(s
 
 func (r *redactor) text(text string) string {
 	text = r.rewrite(text, func(s string) string { return s }, func(secret) string { return redacted })
-	return r.member.ReplaceAllString(text, "${1}"+redacted)
+	return r.member.ReplaceAllString(text, "${1}${2}"+redacted)
 }
 
 // body cuts after redaction, so that no part of a secret is left.

@@ -62,12 +62,17 @@ func storedRefusal(t *trial) {
 		c.unsigned.body = t.render(c.scope, Request{URL: o.URL, Header: o.Header, Body: o.BusinessError}).body
 	}
 	t.stub.set(decline)
-	first := t.send(c.request())
+	first := t.sendRefusable(c.request())
 	if !first.refused() {
 		t.inconclusive("the request that should be declined got %s, not a 4xx", first)
+	} else if first.code() == "" {
+		t.screen(first) // a 403 without a code may be a gateway's
 	}
 	called := len(t.stub.take()) > 0
-	again := t.repeat(c.request())
+	again := t.sendRefusable(c.request())
+	if again.status == http.StatusConflict && first.status != again.status { // not stored yet
+		again = t.repeat(c.request())
+	}
 	if t.result.Counted = ByResponses; called {
 		t.result.Counted = ByStub
 	}

@@ -222,16 +222,17 @@ func TestReportsHoldNoSecret(t *testing.T) {
 		body, _ := io.ReadAll(r.Body)
 		w.Header().Set("Set-Cookie", "s=hunter4")
 		w.Header().Set("X-Echo", r.Header.Get("Authorization"))
-		json.NewEncoder(w).Encode(map[string]any{"id": n.Add(1), "echo": []any{r.Header, r.RequestURI, string(body)}, "client_secret": "hunter5"})
+		json.NewEncoder(w).Encode(map[string]any{"id": n.Add(1), "echo": []any{r.Header, r.RequestURI, string(body)}, "client_secret": "hunter5", "next": "/?password=hunter6"})
 	}), "P-01")
 	config.Identity = Identity{Header: "Authorization", Prefix: "Bearer ", Secret: "hunter1/+&<", Env: "TOKEN"}
 	config.Getenv = func(string) string { return `hunter2 "&` }
-	config.Operations[0].URL += "?a={{secret S}}&api_key=hunter3"
+	config.Operations[0].URL += "?a={{secret S}}&api_key=hunter3&token=1"
 	config.Operations[0].Body = `{"s":"{{secret S}}"}`
 	report, results := run(t, config)
 	plan, _ := NewPlan(config)
 	text, _ := json.Marshal([]any{report, plan})
-	if strings.Contains(string(text), "hunter") || !strings.Contains(results["P-01"].Curl, `'Authorization: Bearer '"$TOKEN"`) {
+	if strings.Contains(string(text), "hunter") || !strings.Contains(results["P-01"].Curl, "127.0.0.1") ||
+		!strings.Contains(results["P-01"].Curl, `'Authorization: Bearer '"$TOKEN"`) {
 		t.Errorf("%s", text)
 	}
 }

@@ -112,10 +112,7 @@ func tenantScope(t *trial) {
 	first := t.execute(c.request())
 	c.identity = t.OtherIdentity
 	c.before = t.count(c)
-	copied := t.patiently(func() *exchange { return t.attempt(c.request()) })
-	if copied.status != http.StatusForbidden {
-		t.screen(copied)
-	}
+	copied := t.sendRefusable(c.request())
 	if t.result.Counted = t.target.counting; t.replayOf(first, copied, c) {
 		t.fail("leak: another tenant sent the same key and request, and got the first tenant's response")
 	}

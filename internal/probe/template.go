@@ -166,7 +166,9 @@ func (s scope) render(r Request) (m message, err error) {
 	}
 	for name, values := range m.url.Query() {
 		for _, value := range values {
-			s.secrets.addNamed(name, value)
+			if len(value) > 5 { // a shorter one is removed by its name only; it would match unrelated text
+				s.secrets.addNamed(name, value)
+			}
 		}
 	}
 	if m.header, err = s.headers(r.Header); err != nil {

@@ -140,6 +140,15 @@ func (t *trial) send(m message) *exchange {
 	return e
 }
 
+// sendRefusable is send for a request that the service itself may answer with 403.
+func (t *trial) sendRefusable(m message) *exchange {
+	e := t.patiently(func() *exchange { return t.attempt(m) })
+	if e.status != http.StatusForbidden || e.unreadable() != "" {
+		t.screen(e)
+	}
+	return e
+}
+
 // execute sends a request whose success is the premise of the test.
 func (t *trial) execute(m message) *exchange {
 	e := t.send(m)
