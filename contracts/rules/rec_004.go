@@ -10,11 +10,11 @@ var rec004 = evctl.Rule{
 	ID:       "rfc/rec-004",
 	Severity: evctl.Error,
 	Aliases:  []string{"REC-004", "KEY-007", "REC-012", "REC-014", "REC-015"},
-	Doc: `A repeated request had a second effect, or got another response than the first.
+	Doc: `A repeated request had a second effect, or got a different response.
 
 Store the status, headers and body bytes in the transaction of the effect. Send them again unchanged, with
-` + "`Idempotent-Replayed: true`" + `. A refusal that would recur, such as a declined card, is stored too. The tests are P-01, P-02,
-P-09 and P-16.
+` + "`Idempotent-Replayed: true`" + `. A refusal that would recur, such as a declined card, is stored too. Refuse a request without a key
+with 400, because its retry cannot be recognised. The tests are P-00, P-01, P-02, P-09, P-10 and P-16.
 
 ` + probeDoc + `
 

@@ -38,6 +38,7 @@ func validReference(text string) bool {
 }
 
 func (s *service) openAccount(w http.ResponseWriter, r *http.Request) {
+	stallForProbe(r)
 	var a account
 	err := json.NewDecoder(r.Body).Decode(&a)
 	if err != nil || a.Kind != "USER" && a.Kind != "SYSTEM" || !validCurrency(a.Currency) || !validReference(a.Reference) {

@@ -30,3 +30,23 @@ spec:
       table: outbox
       samples: [events/entries.ndjson]
   metrics: {file: metrics.txt}
+  probe:
+    evidence: evidence/probe.json
+    safe: true # transfers stay between accounts that the probe opens
+    setup:
+      - {op: openAccount, capture: {from: /account_id}}
+      - {op: openAccount, capture: {to: /account_id}}
+    cases:
+      openAccount:
+        body: probe/account.json
+        resourceId: /account_id
+        mutate: /reference
+        stall: {header: {X-Stall: "true"}}
+        oracle: {get: "/accounts?reference={{ref}}", count: /items}
+      createTransfer:
+        body: probe/transfer.json
+        businessError: probe/wrong-currency.json
+        resourceId: /transfer_id
+        mutate: /amount_minor
+        stall: {header: {X-Stall: "true"}}
+        countSql: SELECT count(*) FROM transfers WHERE reference = {{ref}}

@@ -41,6 +41,7 @@ type entryPosted struct {
 // createTransfer runs inside the idempotency middleware. A 422 is stored like a 201, so the
 // retry of a refused transfer is refused too, even if the account has funds by then.
 func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) {
+	stallForProbe(r)
 	var t transfer
 	err := json.NewDecoder(r.Body).Decode(&t)
 	if err != nil || t.From == t.To || t.AmountMinor < 1 || t.AmountMinor > maxAmountMinor || !validCurrency(t.Currency) || !validReference(t.Reference) {

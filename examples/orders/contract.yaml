@@ -33,3 +33,19 @@ spec:
       table: outbox
       samples: [events/orders.ndjson]
   metrics: {file: metrics.txt}
+  probe:
+    evidence: evidence/probe.json
+    safe: true # the vendor is evctl's stub
+    setup:
+      - {op: placeOrder, body: probe/order.json, capture: {order_id: /order_id}}
+    cases:
+      placeOrder:
+        body: probe/order.json
+        resourceId: /order_id
+        mutate: /quantity
+        stall: {header: {X-Stall: "true"}}
+        oracle: {get: "/orders?reference={{ref}}", count: /items}
+      payOrder:
+        path: {order_id: "{{fixture.order_id}}"}
+        resourceId: /payment_id
+        oracle: {get: "/payments?reference={{ref}}", count: /items}

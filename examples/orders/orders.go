@@ -36,6 +36,7 @@ func (o order) valid() bool {
 
 // placeOrder is one transaction: the order, its event and the stored response commit together.
 func (s *service) placeOrder(w http.ResponseWriter, r *http.Request) error {
+	stallForProbe(r)
 	ctx := r.Context()
 	var o order
 	if json.NewDecoder(r.Body).Decode(&o) != nil || !o.valid() {

@@ -14,7 +14,6 @@ import (
 	"github.com/evctl/evctl/internal/evidence"
 	"github.com/evctl/evctl/internal/hidden"
 	engine "github.com/evctl/evctl/internal/probe"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 // chooseEvidence sees, before anything is sent, that the evidence can be written. A run of
@@ -51,10 +50,10 @@ func (j *Job) WriteEvidence(ctx context.Context, ran engine.Report) error {
 	for _, s := range j.subjects {
 		var clauses []string
 		for _, test := range engine.Tests() {
-			if requirement.Proof(test.Clause) != "" && !slices.Contains(clauses, test.Clause) {
-				clauses = append(clauses, test.Clause)
-				outcome, detail := j.clause(s.name, test.Clause, ran.Results)
-				results = append(results, evidence.Result{Clause: test.Clause, Item: s.name, Outcome: outcome, Detail: detail})
+			if clause := clauseOf(test); !slices.Contains(clauses, clause) {
+				clauses = append(clauses, clause)
+				outcome, detail := j.clause(s.name, clause, ran.Results)
+				results = append(results, evidence.Result{Clause: clause, Item: s.name, Outcome: outcome, Detail: detail})
 			}
 		}
 	}
@@ -69,7 +68,7 @@ func (j *Job) clause(operation, clause string, results []engine.Result) (evidenc
 	var failed, open, passed, skipped []string
 	for _, test := range engine.Tests() {
 		i := slices.IndexFunc(results, func(r engine.Result) bool { return r.Operation == operation && r.Test == test.ID })
-		if test.Clause != clause || i < 0 {
+		if clauseOf(test) != clause || i < 0 {
 			continue
 		}
 		switch r := results[i]; {

@@ -16,6 +16,9 @@ import (
 
 const baseline = "P-00"
 
+// clauseOf gives the baseline, the missing key and the lost response to the clause about repeated requests.
+func clauseOf(test engine.Test) string { return cmp.Or(test.Clause, "REC-004") }
+
 // Run probes the operations. An error means that nothing was sent.
 func (j *Job) Run(ctx context.Context, tool string, progress func(operation, test string, done, total int)) (*formats.ProbeResult, error) {
 	j.config.Progress = progress
@@ -80,8 +83,10 @@ func (j *Job) underContract(e service.Endpoint, test engine.Test, r engine.Resul
 	case test.ID == "P-08" && e.Idempotency.Scope.Tenant == "none" && undecided:
 		return engine.Result{Outcome: engine.Skipped, Reason: "the service has no tenants"}
 	case r.Outcome != engine.Skipped:
-	case test.Clause == "DRV-003", test.ID == "P-08":
-		r.Outcome = engine.Inconclusive
+	case test.Clause == "DRV-003":
+		return engine.Result{Outcome: engine.Inconclusive, Reason: "the contract declares a call with a side effect, but the stub got none"}
+	case test.ID == "P-08":
+		return engine.Result{Outcome: engine.Inconclusive, Reason: "needs the credentials of two tenants, or idempotency.scope.tenant: none"}
 	case test.ID == "P-07" && j.leavesOut():
 		return engine.Result{Outcome: engine.Inconclusive, Reason: "no other operation was probed"}
 	}
@@ -95,7 +100,7 @@ func (j *Job) leavesOut() bool {
 
 func (j *Job) finding(s subject, test engine.Test, r engine.Result) evctl.Finding {
 	f := evctl.Finding{
-		Rule: "rfc/" + strings.ToLower(cmp.Or(test.Clause, "REC-004")), Severity: evctl.Error,
+		Rule: "rfc/" + strings.ToLower(clauseOf(test)), Severity: evctl.Error,
 		Subject: j.service, Path: s.name, Key: test.ID, Position: s.at,
 		Message: fmt.Sprintf("%s: %s %s: %s", s.name, test.ID, test.Name, r.Reason),
 	}
