@@ -101,7 +101,9 @@ func Prepare(ctx context.Context, r Request) (*Job, error) {
 	if err == nil {
 		j.Plan, err = engine.NewPlan(j.config)
 	}
-	if err != nil {
+	if errors.Is(err, engine.ErrNotAllowed) {
+		return nil, fmt.Errorf("%w; list it in a contract's probe.targets, with the environment test or staging", err)
+	} else if err != nil {
 		return nil, err
 	}
 	for _, s := range j.subjects {

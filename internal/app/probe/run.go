@@ -36,12 +36,12 @@ func (j *Job) result(tool string, ran engine.Report) *formats.ProbeResult {
 	var findings []evctl.Finding
 	counts := map[string]int{"operations": len(j.config.Operations)}
 	for _, s := range j.subjects {
-		started := true
+		started, told := true, map[string]bool{}
 		for _, test := range engine.Tests() {
 			r := j.resultOf(s, test, ran.Results)
 			out.Results = append(out.Results, r)
-			if r.Outcome == engine.Fail || r.Outcome == engine.Inconclusive && started { // a bad baseline is one fact
-				findings = append(findings, j.finding(s, test, r))
+			if r.Outcome == engine.Fail || r.Outcome == engine.Inconclusive && started && !told[r.Reason] { // one cause is one finding
+				findings, told[r.Reason] = append(findings, j.finding(s, test, r)), true
 			}
 			if r.Outcome == engine.Pass || r.Outcome == engine.Fail {
 				counts["tests"]++
