@@ -29,9 +29,9 @@ func catalog(rounds int) []test {
 		{Test{"P-05", "duplicate in flight", "REC-010", "a duplicate while the original is stalled, and one afterwards"}, 1, 4, true, inFlight, needsStall},
 		{Test{"P-06", "race", "REC-010", "two copies at the same instant, with a new key in each round"}, rounds, 2 * rounds, true, race, nil},
 		{Test{"P-16", "lost response", "", "a request whose connection is closed at once, then retries"}, 1, 1 + maxRetries, true, lostResponse, nil},
-		{Test{"P-18", "unknown outcome", "DRV-003", "a request for which the vendor acts and then fails, then retries"}, 1, 1 + maxRetries, true, unknownOutcome, needsVendor},
+		{Test{"P-18", "unknown outcome", "DRV-003", "a request for which the vendor acts and then fails, then retries"}, 2, 3 + maxRetries, true, unknownOutcome, needsVendor},
 		{Test{"P-19", "derived key", "DRV-003", "two operations, one of them retried after the vendor failed"}, 2, 2 + maxRetries, false, derivedKey, needsVendor},
-		{Test{"P-17", "takeover after a crash", "DRV-003", "a request during which the service is restarted, then retries"}, 1, 1 + maxRetries, true, takeover, needsRestart},
+		{Test{"P-17", "takeover after a crash", "DRV-003", "a request during which the service is restarted, then retries"}, 2, 3 + maxRetries, true, takeover, needsRestart},
 	}
 }
 

@@ -28,13 +28,19 @@ func (t *trial) recovers(c call, start time.Time, calls []vendorCall, after stri
 		t.fail("%s, the vendor acted %d times instead of %d, because the retry had no key or a new one", after, n, t.target.vendorEffects)
 	}
 	t.atMostOnce(c, after+", the operation", last)
-	if last.marker() == "" { // a replayed 502 or 503 is the service's own
+	if last.marker() == "" && !t.sticks(c, last) { // a stored 502 or 503 is the service's own
 		t.screen(last)
 	}
 	t.completed(last, after)
 	if t.once(c, after+", the operation", last); !t.decided() && !t.target.Counter.set() {
 		t.result.Counted = ByStub
 	}
+}
+
+// sticks reports whether a server error belongs to the key: a new key succeeds, and then the call gets the error again.
+func (t *trial) sticks(c call, last *exchange) bool {
+	return last.status >= http.StatusInternalServerError && last.unreadable() == "" &&
+		t.execute(t.prepare().request()).ok() && t.attempt(c.request()).status == last.status
 }
 
 // unknownOutcome (P-18).
