@@ -82,9 +82,11 @@ func storedRefusal(t *trial) {
 		t.fail("the refusal %s was not stored: the repeat called the vendor again", first)
 	case !called && again.marker() == "" && slices.Contains(validation, first.status):
 		t.inconclusive("%s is a validation error, which need not be stored; give a body that gets a business error", first)
-	case first.status != again.status || how != "" && o.outcomes["P-01"].Outcome != Fail:
+	case how != "":
 		t.fail("the repeat of the refusal %s is not the first response: %s", first, how)
-	case called || again.marker() != "":
+	case again.marker() != "":
+	case called:
+		t.misspelled("the replay of the refusal %s lacks the header Idempotent-Replayed: true", first)
 	case o.marks:
 		t.fail("the refusal %s was not stored: its repeat lacks the marker that other replays have", first)
 	default:
