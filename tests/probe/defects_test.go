@@ -1,0 +1,65 @@
+package probe
+
+// A defect is one way in which a server breaks the standard.
+type defect string
+
+const (
+	noFingerprint        defect = "no fingerprint"
+	noPathInFingerprint  defect = "no path in the fingerprint"
+	conflictForMismatch  defect = "409 for a mismatch"
+	noEndpointInScope    defect = "no endpoint in the scope"
+	noTenantInScope      defect = "no tenant in the scope"
+	rawPathInScope       defect = "raw path in the scope"
+	reserialisedBody     defect = "re-serialised body"
+	noMarker             defect = "no replay marker"
+	noMarkerOnErrors     defect = "no replay marker on a 4xx"
+	noRetryAfter         defect = "no Retry-After"
+	clientErrorNotStored defect = "4xx not stored"
+	serverErrorStored    defect = "503 stored as final"
+	internalErrorStored  defect = "500 stored as final"
+	releaseAfterEffect   defect = "key released after the effect"
+	releaseOnDisconnect  defect = "key released when the client goes away"
+	noLease              defect = "no lease"
+	noExpiry             defect = "expired key accepted"
+	keyOptional          defect = "missing key accepted"
+	checkThenInsert      defect = "check, then insert"
+	processLock          defect = "in-process lock"
+	noVendorKey          defect = "no vendor key"
+	randomVendorKey      defect = "random vendor key"
+	constantVendorKey    defect = "constant vendor key"
+)
+
+// A mutant is a server and the exact set of tests that it must fail.
+type mutant struct {
+	config
+	fails string
+}
+
+// mutants takes its sets from what each test requires, not from what the probe reports.
+func mutants() []mutant {
+	return []mutant{
+		{config{defect: noFingerprint}, "P-03 P-07b"},
+		{config{defect: noPathInFingerprint}, "P-07b"},
+		{config{defect: conflictForMismatch}, "P-03 P-07b"},
+		{config{defect: noEndpointInScope}, "P-07"},
+		{config{defect: noTenantInScope}, "P-08"},
+		{config{defect: rawPathInScope}, "P-07b"},
+		{config{defect: reserialisedBody}, "P-01 P-09"},
+		{config{defect: noMarker}, "P-02 P-09"}, // not P-16: a client cannot tell whether the lost attempt completed
+		{config{defect: noMarkerOnErrors}, "P-09"},
+		{config{defect: noRetryAfter}, "P-05 P-06"},
+		{config{defect: clientErrorNotStored}, "P-09"},
+		{config{defect: serverErrorStored}, "P-18"}, // row 15 of the incidents
+		{config{defect: internalErrorStored}, "P-18"},
+		{config{defect: releaseAfterEffect}, "P-18 P-19"},
+		{config{defect: releaseOnDisconnect}, "P-16"},
+		{config{defect: noLease}, "P-17"},
+		{config{defect: noExpiry}, "P-13"},
+		{config{defect: keyOptional}, "P-10"},
+		{config{defect: checkThenInsert, gap: work}, "P-06"},
+		{config{defect: processLock, gap: work, replicas: 2}, "P-06"},
+		{config{defect: noVendorKey}, "P-17 P-18 P-19"},
+		{config{defect: randomVendorKey}, "P-17 P-18 P-19"},
+		{config{defect: constantVendorKey}, "P-19"},
+	}
+}
