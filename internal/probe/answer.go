@@ -71,6 +71,8 @@ func (e *exchange) unreadable() string {
 		return e.err.Error()
 	case e.status/100 == 3:
 		return fmt.Sprintf("the target redirects with %d, and the probe follows no redirect", e.status)
+	case e.status == http.StatusConflict || e.status == http.StatusExpectationFailed || e.status == http.StatusUnprocessableEntity:
+		return "" // a proxy has no cause for these, so HTML is the error page of the service's framework
 	case containsAny(e.header.Get("Content-Type"), "html") && len(e.body) > 0 && !json.Valid(e.body) && (e.ok() || bytes.Contains(e.body, []byte("<"))),
 		containsAny(string(e.body[:min(len(e.body), 16)]), "<html", "<!doctype html"):
 		return fmt.Sprintf("the target answers %d with HTML, as a proxy or a login page does", e.status)

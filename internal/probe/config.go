@@ -61,7 +61,7 @@ type Waits struct {
 	Grace      time.Duration // after the lease, before a key counts as stuck (5 s)
 }
 
-// Identity is a credential, sent as the header "Header: Prefix+Secret". The zero value sends nothing.
+// Identity is a credential, sent as the header "Header: Prefix+Secret". Without a secret, nothing is sent.
 type Identity struct {
 	Header string // such as Authorization
 	Prefix string // such as "Bearer "

@@ -61,7 +61,9 @@ func (t *trial) pass(format string, args ...any) {
 
 // expect notes a refusal that has another status or code than the standard's.
 func (t *trial) expect(e *exchange, what string, status int, code string) {
-	if e.status != status || code != "" && e.code() != code {
+	if e.status == status && code != "" && e.code() == "" {
+		t.misspelled("%s got %s without the error code %s", what, e, code)
+	} else if e.status != status || code != "" && e.code() != code {
 		t.misspelled("%s got %s, not %s", what, e, strings.TrimSpace(fmt.Sprint(status, " ", code)))
 	}
 }
@@ -116,7 +118,9 @@ func (t *trial) start(m message) (*exchange, <-chan struct{}) {
 // screen ends the trial if the environment could explain an answer.
 func (t *trial) screen(exchanges ...*exchange) {
 	for _, e := range exchanges {
-		if reason := e.environmental(); reason != "" {
+		if e.status == http.StatusUnauthorized && t.Identity.Secret == "" && t.Identity.Env != "" {
+			t.inconclusive("the target asks for credentials (%s), and %s is not set", e, t.Identity.Env)
+		} else if reason := e.environmental(); reason != "" {
 			t.inconclusive("%s", reason)
 		}
 	}

@@ -184,7 +184,7 @@ func (j *Job) counter(base, get, pointer, query string) (engine.Counter, error) 
 	return engine.Counter{Get: get, Pointer: pointer}, nil
 }
 
-// identity is the zero value if the variable is not set.
+// identity has no secret if the variable is not set.
 func identity(auth service.ProbeAuth, defaultEnv string) (engine.Identity, error) {
 	id := engine.Identity{Header: "Authorization", Env: cmp.Or(auth.TokenEnv, defaultEnv)}
 	switch strings.ToLower(auth.Type) {
@@ -197,9 +197,7 @@ func identity(auth service.ProbeAuth, defaultEnv string) (engine.Identity, error
 	default:
 		return engine.Identity{}, fmt.Errorf("the type %q is not supported, want bearer, basic or apikey", auth.Type)
 	}
-	if id.Secret = strings.TrimSpace(os.Getenv(id.Env)); id.Secret == "" {
-		return engine.Identity{}, nil
-	}
+	id.Secret = strings.TrimSpace(os.Getenv(id.Env))
 	return id, nil
 }
 
