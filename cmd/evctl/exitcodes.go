@@ -12,8 +12,8 @@ const exitCodes = `evctl exits with one of these codes:
   1    there are findings, or the schemas are incompatible or undecided
   2    usage error: an invalid flag or configuration, or nothing to check
   3    the check could not run: a registry is unreachable, the git history is
-       too shallow, --timeout expired, or a file could not be written. This is
-       never a pass
+       too shallow, --timeout expired, a probe proved nothing, or a file could
+       not be written. This is never a pass
   130  interrupted
 
 Data goes to standard output; errors and progress to standard error.`

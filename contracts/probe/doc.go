@@ -1,5 +1,2 @@
-// Package probe will ask a running service on loopback whether it keeps the
-// promises of its contract: replays, conflicts, time-outs.
-//
-// It is empty today.
+// Package probe is reserved and exports nothing. The command evctl probe tests a running service.
 package probe

@@ -55,6 +55,7 @@ func TestScripts(t *testing.T) {
 			"registry":  registry,
 			"glue":      glue,
 			"serve":     serve,
+			"shop":      shop,
 			"escapes":   escapes,
 			"keep":      keep,
 			"container": container,

@@ -1,0 +1,59 @@
+package probe
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/internal/evidence"
+	"github.com/evctl/evctl/internal/pgtest"
+	engine "github.com/evctl/evctl/internal/probe"
+)
+
+func TestClause(t *testing.T) {
+	pass := engine.Result{Outcome: engine.Pass, Counted: engine.ByIDs, Rounds: 10}
+	skipped := engine.Result{Outcome: engine.Skipped}
+	for name, c := range map[string]struct {
+		inFlight, race engine.Result
+		config         engine.Config
+		want           evidence.Outcome
+	}{
+		"both pass":           {pass, pass, engine.Config{Rounds: 10}, evidence.Pass},
+		"one does not apply":  {skipped, pass, engine.Config{Rounds: 10}, evidence.Pass},
+		"none applies":        {skipped, skipped, engine.Config{Rounds: 10}, evidence.Inconclusive},
+		"one is not selected": {skipped, pass, engine.Config{Rounds: 10, Only: []string{"P-06"}}, evidence.Inconclusive},
+		"one is inconclusive": {engine.Result{Outcome: engine.Inconclusive}, pass, engine.Config{Rounds: 10}, evidence.Inconclusive},
+		"too few rounds":      {pass, pass, engine.Config{Rounds: 9}, evidence.Inconclusive},
+		"responses alone":     {engine.Result{Outcome: engine.Pass, Counted: engine.ByResponses}, pass, engine.Config{Rounds: 10}, evidence.Inconclusive},
+		"a failure decides":   {engine.Result{Outcome: engine.Inconclusive}, engine.Result{Outcome: engine.Fail}, engine.Config{Rounds: 1}, evidence.Fail},
+	} {
+		c.inFlight.Test, c.race.Test = "P-05", "P-06"
+		job := Job{config: c.config}
+		if got, detail := job.clause("", "REC-010", []engine.Result{c.inFlight, c.race}); got != c.want {
+			t.Errorf("%s: got %s (%s), want %s", name, got, detail, c.want)
+		}
+	}
+}
+
+func TestDatabaseOnlyReads(t *testing.T) {
+	t.Setenv(DatabaseEnv, pgtest.New(t).Database(t))
+	var d database
+	if err := d.configure(false); err != nil {
+		t.Fatal(err)
+	}
+	const value = "'); DROP TABLE orders; --"
+	if n, err := d.count(t.Context(), "SELECT length($1::text)", value); n != len(value) || err != nil {
+		t.Errorf("got %d, %v; want the length of the parameter", n, err)
+	}
+	for query, want := range map[string]string{"CREATE TABLE t ()": "read-only", "COMMIT; CREATE TABLE t ()": "multiple commands"} {
+		if _, err := d.count(t.Context(), query); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want an error with %q", query, err, want)
+		}
+	}
+}
+
+func TestConnectionStringStaysSecret(t *testing.T) {
+	t.Setenv(DatabaseEnv, "postgres://user:hunter2@127.0.0.1:port/db")
+	if err := new(database).configure(false); err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("got %v, want an error without the password", err)
+	}
+}
