@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo demo-live soak docs bench bench-proto bench-lint bench-scale bench-pavedroad verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo demo-live soak probe-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -57,6 +57,9 @@ demo-live: ## the example services on PostgreSQL and Kafka, with a handler and t
 
 soak: ## the same under ten minutes of load, with 100 kills; for example ARGS='-duration 1m -kills 10 -seed 2 -no-dedup'
 	@go -C tests run ./live/cmd/live soak $(ARGS)
+
+probe-trials: ## probe the example services 50 times in a row
+	EVCTL_PROBE_RUNS=50 go -C tests test -count=1 -timeout 30m ./probe/examples
 
 docs: ## rule lists, rule pages, command reference
 	go generate ./...
