@@ -2,6 +2,7 @@ package probe
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -39,5 +40,28 @@ func TestAMissingCredentialIsNamed(t *testing.T) {
 		if _, results := run(t, config); !strings.Contains(results["P-00"].Reason, want) {
 			t.Errorf("%q: %s", secret, results["P-00"].Reason)
 		}
+	}
+}
+
+func TestADeclineThatBecomesA503IsNotCalledThrottling(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	vendor, next := listener.Addr().String(), replaying()
+	listener.Close()
+	config := quick(serve(t, func(w http.ResponseWriter, r *http.Request) {
+		response, err := http.Post("http://"+vendor, "", nil)
+		if err != nil {
+			panic(err)
+		}
+		if response.Body.Close(); response.StatusCode != http.StatusOK {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		next(w, r)
+	}), "P-09")
+	config.Stub = vendor
+	if _, results := run(t, config); results["P-09"].Outcome != Inconclusive || !strings.Contains(results["P-09"].Reason, "declined with 402") {
+		t.Errorf("%+v", results["P-09"])
 	}
 }

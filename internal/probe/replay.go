@@ -62,13 +62,16 @@ func storedRefusal(t *trial) {
 		c.unsigned.body = t.render(c.scope, Request{URL: o.URL, Header: o.Header, Body: o.BusinessError}).body
 	}
 	t.stub.set(decline)
-	first := t.sendRefusable(c.request())
+	first := t.patiently(func() *exchange { return t.attempt(c.request()) })
+	called := len(t.stub.take()) > 0
+	if called && first.status >= http.StatusInternalServerError {
+		t.inconclusive("the vendor stub declined with 402, but the service answered %s, not a 4xx; give a body that gets a business error", first)
+	} else if first.status != http.StatusForbidden || first.code() == "" { // a 403 without a code may be a gateway's
+		t.screen(first)
+	}
 	if !first.refused() {
 		t.inconclusive("the request that should be declined got %s, not a 4xx", first)
-	} else if first.code() == "" {
-		t.screen(first) // a 403 without a code may be a gateway's
 	}
-	called := len(t.stub.take()) > 0
 	again := t.sendRefusable(c.request())
 	if again.status == http.StatusConflict && first.status != again.status { // not stored yet
 		again = t.repeat(c.request())
