@@ -118,9 +118,9 @@ func (r *runner) judge(ctx context.Context, t test, o *target) Result {
 		result.Exchanges = append(result.Exchanges, r.secrets.exchange(e))
 	}
 	result.Curl = r.secrets.curl(first.exchanges)
-	if len(o.Setup) == 0 && len(first.exchanges) > 0 && first.exchanges[0].concurrent {
-		// A used key would only be replayed, so a race needs an unused one.
-		header := first.exchanges[0].request.header
+	if i := slices.IndexFunc(first.exchanges, func(e *exchange) bool { return e.concurrent || e.err == errAbandoned }); i >= 0 {
+		// A used key would only be replayed, so a race or a lost response needs an unused one.
+		header := first.exchanges[i].request.header
 		used := header[slices.IndexFunc(header, func(line string) bool { return strings.HasPrefix(line, keyHeader+":") })]
 		result.Curl = strings.ReplaceAll(result.Curl, used, keyHeader+": "+uuid7(time.Now()))
 	}

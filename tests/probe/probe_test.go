@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -179,6 +180,11 @@ func testMutants(t *testing.T) {
 			for _, r := range report.Results {
 				if r.Outcome == probe.Fail && (len(r.Exchanges) == 0 || r.Curl == "") {
 					t.Errorf("%s fails %s without an exchange or a curl line", r.Operation, r.Test)
+				} else if r.Outcome == probe.Fail && (r.Test == "P-06" || r.Test == "P-16") {
+					header := strings.Join(r.Exchanges[len(r.Exchanges)-1].RequestHeader, "\n")
+					if used := regexp.MustCompile(`Idempotency-Key: .*`).FindString(header); strings.Contains(r.Curl, used) {
+						t.Errorf("%s %s: the curl line has a used key, so it only gets replays", r.Operation, r.Test)
+					}
 				}
 			}
 			if strings.Contains(fmt.Sprint(report), tokenPrefix) {
