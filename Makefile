@@ -58,7 +58,8 @@ demo-live: ## the example services on PostgreSQL and Kafka, with a handler and t
 soak: ## the same under ten minutes of load, with 100 kills; for example ARGS='-duration 1m -kills 10 -seed 2 -no-dedup'
 	@go -C tests run ./live/cmd/live soak $(ARGS)
 
-probe-trials: ## probe the example services 50 times in a row
+probe-trials: ## probe each server with one defect 20 times, a race 100 times, and the example services 50 times
+	EVCTL_PROBE_RUNS=20 go -C tests test -tags trials -count=1 -timeout 30m -v ./probe
 	EVCTL_PROBE_RUNS=50 go -C tests test -count=1 -timeout 30m ./probe/examples
 
 docs: ## rule lists, rule pages, command reference
