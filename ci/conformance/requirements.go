@@ -62,7 +62,7 @@ func heading(r requirement.Requirement) string { return fmt.Sprintf("%d. %s", r.
 func state(s requirement.Status) string {
 	switch {
 	case s.State == requirement.Holds:
-		return "holds, " + string(s.Evidence)
+		return "holds, " + requirement.Basis(string(s.Evidence), s.Proven)
 	case s.Waived:
 		return "fails, waived"
 	}

@@ -132,7 +132,7 @@ func (row *serviceRow) fill(id int, card scorecard.Card) {
 			c.Anchor = or(c.Anchor, anchors[0])
 			row.unknown++
 		case r.Basis != "":
-			c.Text += ", " + r.Basis
+			c.Text += ", " + requirement.Basis(r.Basis, r.Proven)
 		}
 		row.Cells = append(row.Cells, c)
 	}

@@ -30,7 +30,7 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card sc
 		}
 	}
 	for i, status := range assessment.Requirements {
-		card.Requirements = append(card.Requirements, scorecard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Waived: status.Waived})
+		card.Requirements = append(card.Requirements, scorecard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Proven: status.Proven, Waived: status.Waived})
 		if status.State != requirement.NotKnown {
 			continue
 		}

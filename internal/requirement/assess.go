@@ -22,6 +22,7 @@ const (
 type Status struct {
 	State    State             `json:"state"`
 	Evidence rfcinput.Evidence `json:"basis,omitempty"`    // Holds: the weakest
+	Proven   bool              `json:"proven,omitempty"`   // Holds: tests of the running service proved the clauses that need them
 	Clause   string            `json:"clause,omitempty"`   // Fails, NotKnown: the clause that decides
 	Next     string            `json:"next,omitempty"`     // Fails: what is wrong; NotKnown: the next step
 	Waived   bool              `json:"waived,omitempty"`   // Fails: exceptions cover every failure
@@ -84,6 +85,7 @@ func assess(byClause map[string][]*verdict.Verdict, counts func(*verdict.Verdict
 		status := r.status(clause, byClause[r.Rules[0]])
 		overall, each = worse(overall, status), append(each, status)
 	}
+	overall.Proven = overall.State == Holds && slices.ContainsFunc(each, func(s Status) bool { return s.Proven })
 	return overall, each
 }
 
@@ -104,6 +106,7 @@ func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdi
 	if status.State == NotApplicable || exempt && status.State != Fails {
 		return Status{State: NotApplicable}
 	}
+	proven := false
 	for _, id := range r.Rules {
 		if Proof(id) == "" {
 			continue
@@ -116,9 +119,18 @@ func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdi
 			}
 			s.Unproven, s.Next = true, "not proven: "+reason
 		}
-		status = worse(status, s)
+		status, proven = worse(status, s), proven || s.State == Holds
 	}
+	status.Proven = proven && status.State == Holds
 	return status
+}
+
+// Basis says what a requirement that holds rests on, such as "read and proven".
+func Basis(weakest string, proven bool) string {
+	if proven && weakest != string(rfcinput.Proven) {
+		return weakest + " and proven"
+	}
+	return weakest
 }
 
 func statusOf(v *verdict.Verdict) Status {

@@ -28,7 +28,8 @@ func (c Card) Validate() error {
 type Requirement struct {
 	Number int               `json:"number"`
 	State  requirement.State `json:"state"`
-	Basis  string            `json:"basis,omitempty"` // of Holds: declared, read or proven
+	Basis  string            `json:"basis,omitempty"`  // of Holds: declared, read or proven
+	Proven bool              `json:"proven,omitempty"` // of Holds: the clauses that need the running service
 	Waived bool              `json:"waived,omitempty"`
 }
 

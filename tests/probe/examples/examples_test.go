@@ -118,6 +118,9 @@ func TestExamplesAreProven(t *testing.T) {
 				t.Errorf("the evidence does not name the commit %s", commit)
 			}
 			checkProven(t, s.run(evctl, "rfc", "-f", "json"), wantProven)
+			if page := s.run(evctl, "report", "-f", "html"); !bytes.Contains(page, []byte("holds, read and proven")) {
+				t.Error("the dashboard shows no requirement as proven")
+			}
 		})
 	}
 }
