@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 )
 
 // A Right is what a caller may do with a subject. Each right includes the lower ones.
@@ -29,10 +30,17 @@ type Grant struct {
 
 type callerKey struct{}
 
-// A caller is the authenticated principal of one request.
+// A caller is the principal of one request.
 type caller struct {
 	name   string
 	grants []Grant
+	asked  atomic.Pointer[question] // for the audit log
+}
+
+// A question is the latest call of Allowed that concerned a change or was denied.
+type question struct {
+	right   Right
+	subject string
 }
 
 // NewContext returns a context whose caller has the name and only these grants.
@@ -45,7 +53,14 @@ func NewContext(ctx context.Context, name string, grants ...Grant) context.Conte
 // registry. On a server without authentication every right is granted.
 func Allowed(ctx context.Context, right Right, subject string) bool {
 	c, ok := ctx.Value(callerKey{}).(*caller)
-	return !ok || slices.ContainsFunc(c.grants, func(g Grant) bool { return g.Right >= right && match(g.Pattern, subject) })
+	if !ok {
+		return true
+	}
+	allowed := slices.ContainsFunc(c.grants, func(g Grant) bool { return g.Right >= right && match(g.Pattern, subject) })
+	if right > Read || !allowed {
+		c.asked.Store(&question{right, subject})
+	}
+	return allowed
 }
 
 // Everywhere reports whether the caller has the right on all subjects. A handler asks it first, to
