@@ -27,10 +27,19 @@ func Of(s *evctl.Schema) [][16]byte {
 	if s.Format == evctl.Protobuf || err != nil {
 		return ids
 	}
+	ids = append(ids, md5.Sum(Print(s.Format, doc.Root)))
 	if s.Format == evctl.Avro {
-		return append(ids, md5.Sum((&printer{}).print(doc.Root)))
+		return ids
 	}
-	return append(ids, md5.Sum(compact(nil, doc.Root)), md5.Sum(doc.Root.Canonical()))
+	return append(ids, md5.Sum(doc.Root.Canonical()))
+}
+
+// Print returns an Avro schema or a JSON Schema as the registry prints it.
+func Print(format evctl.Format, root *jsondoc.Node) []byte {
+	if format == evctl.Avro {
+		return (&printer{}).print(root)
+	}
+	return compact(nil, root)
 }
 
 // Parse reads the text form of a GUID, in lower case.

@@ -4,14 +4,50 @@ import (
 	"context"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/guid"
+	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/jsonschema"
 )
 
 // Canonical validates a schema and returns the text to store. Texts that differ in
-// white space have one result, and the result of a result is itself. With normalize,
-// so have texts that differ in an order or a spelling without meaning.
+// white space have one result; with normalize, so have texts that differ in an order
+// without meaning. A result is its own result, also a normalized one without normalize.
+// Stores find schemas by this text, so it must not change between releases.
+//
 // A Protobuf schema may be a base64 FileDescriptorProto: give a Decider the result.
+// Its Message stays empty, so that the Decider compares every message of the file.
 func Canonical(ctx context.Context, s *evctl.Schema, normalize bool) (string, error) {
-	return string(s.Text), ctx.Err()
+	if s.Format == evctl.Protobuf {
+		return canonicalProtobuf(ctx, s, normalize)
+	}
+	doc, err := jsondoc.Parse(s.File, s.Text)
+	if err != nil {
+		return "", invalidError{err}
+	}
+	if s.Format == evctl.Avro {
+		return canonicalAvro(s, doc.Root, normalize)
+	}
+	if err := checkJSON(s, doc); err != nil {
+		return "", err
+	}
+	if normalize {
+		return string(doc.Root.Canonical()), nil
+	}
+	return string(guid.Print(s.Format, doc.Root)), nil
+}
+
+func checkJSON(s *evctl.Schema, doc *jsondoc.Document) error {
+	faults, err := jsonschema.ValidateSchema(doc, evctl.Semantics{})
+	if err != nil {
+		return invalidError{err}
+	}
+	if len(faults) > 0 {
+		return invalid("%s: %s", faults[0].Position, faults[0].Message)
+	}
+	if broken := jsonschema.BrokenRefs(s, evctl.Semantics{}); len(broken) > 0 {
+		return invalid("%s: %q is neither in the schema nor in its references", broken[0].Position, broken[0].Ref)
+	}
+	return nil
 }
 
 // Renders reports whether Render changes a schema of that language.
@@ -22,5 +58,11 @@ func Renders(language evctl.Format, format string) bool {
 // Render prints a stored schema as the query parameter "format" asks.
 // An unknown format gives the stored text.
 func Render(ctx context.Context, s *evctl.Schema, format string) (string, error) {
-	return string(s.Text), ctx.Err()
+	switch {
+	case !Renders(s.Format, format):
+		return string(s.Text), nil
+	case s.Format == evctl.Avro:
+		return resolvedAvro(s)
+	}
+	return serialized(ctx, s)
 }

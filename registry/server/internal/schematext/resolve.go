@@ -78,6 +78,9 @@ func Resolve(ctx context.Context, src Source, lookup Lookup) (*evctl.Schema, err
 		return nil, err
 	}
 	s := &evctl.Schema{Format: src.Format, File: "schema" + src.Format.Ext(), Text: []byte(src.Text)}
+	for r.refs[s.File] != nil {
+		s.File = "_" + s.File
+	}
 	if len(r.refs) > 0 {
 		s.Refs = r.refs
 	}
