@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -26,12 +27,22 @@ import (
 // waits for its standard input never does.
 const grace = time.Second
 
+type extraGraceKey struct{}
+
+// extendGrace gives a server the time to complete its requests after an interrupt.
+func extendGrace(ctx context.Context, by time.Duration) {
+	if extra, ok := ctx.Value(extraGraceKey{}).(*atomic.Int64); ok {
+		extra.Store(int64(by))
+	}
+}
+
 func main() {
 	memory.TuneForShortRun()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	var extra atomic.Int64
+	ctx, stop := signal.NotifyContext(context.WithValue(context.Background(), extraGraceKey{}, &extra), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, func() {
 		stop() // a second interrupt kills
-		time.Sleep(grace)
+		time.Sleep(grace + time.Duration(extra.Load()))
 		os.Exit(exitInterrupted)
 	})
 	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))

@@ -12,12 +12,13 @@ import (
 func newRegistry(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "registry",
-		Short:   "Manage the subjects and schema versions in this repository",
+		Short:   "Manage the subjects and schema versions in this repository, or run a registry server",
 		Example: "  evctl registry ls\n  evctl registry get events/order.paid@3\n  evctl registry new invoice.sent",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	c.AddCommand(newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a), newRegistryPull(a), newRegistryPush(a))
+	c.AddCommand(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a))
 	return c
 }
 

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"cmp"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/serve"
+	"github.com/evctl/evctl/internal/escape"
+)
+
+func newRegistryServe(a *app) *cobra.Command {
+	var o serve.Options
+	var store storeFlags
+	var mode, policy string
+	c := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a schema registry for Confluent-compatible clients",
+		Long: `Run a schema registry with the REST interface of Confluent's until interrupted. It refuses
+an incompatible schema with the path, the reason and an event that breaks. A web page is at
+/ui; /healthz, /readyz and /metrics are for monitoring.
+
+An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
+		Example: `  evctl registry serve
+  evctl registry serve --data /var/lib/evctl --compatibility BACKWARD
+  evctl registry serve --store postgres://evctl@db/registry --listen :8081 --users users.yaml --tls-cert cert.pem --tls-key key.pem`,
+		Args: takes(0, 0),
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			parsed, err := evctl.ParseMode(mode)
+			if err != nil {
+				return usage("--compatibility FULL_ALL is the default", "--compatibility: %s", err)
+			}
+			if err := among("policy", policy, policies); err != nil {
+				return err
+			}
+			if o.Server.RateLimit < 0 {
+				return usage("use 0 for no limit", "--rate-limit must not be negative, got %d", o.Server.RateLimit)
+			}
+			if o.Server.Store, err = store.location(a, cmd); err != nil {
+				return err
+			}
+			for _, file := range []*string{&o.Server.Users, &o.Audit, &o.TLS.Certificate, &o.TLS.Key, &o.TLS.ClientCA} {
+				*file = a.pathOrStream(*file)
+			}
+			o.Server.Mode, o.Server.Semantics.Policy = &parsed, evctl.Policy(policy)
+			o.Stdout, o.Stderr = a.stdout, a.stderr
+			o.Ready = func(url string) {
+				extendGrace(cmd.Context(), serve.DrainTimeout)
+				if !a.quiet {
+					escape.Linef(a.stderr, "serving at %s", url)
+				}
+			}
+			return serve.Run(cmd.Context(), o)
+		},
+	}
+	store.add(c)
+	flags := c.Flags()
+	flags.StringVar(&o.Listen, "listen", "127.0.0.1:8081", "listen at this `ADDRESS`; port 0 takes a free one")
+	flags.StringVar(&mode, "compatibility", "FULL_ALL", "compatibility `MODE` where clients set none: NONE, BACKWARD[_ALL], FORWARD[_ALL] or FULL[_ALL]")
+	flags.StringVar(&policy, "policy", "lenient", "`POLICY` for undeclared fields: lenient or strict")
+	flags.StringVar(&o.Server.Users, "users", "", "require credentials, with the users and rights in this `FILE`; see add-user")
+	flags.BoolVar(&o.NoAuth, "no-auth", false, "give every right to anyone, at any address and host name")
+	flags.StringVar(&o.TLS.Certificate, "tls-cert", "", "serve TLS with the certificate in this PEM `FILE`")
+	flags.StringVar(&o.TLS.Key, "tls-key", "", "the PEM `FILE` with the private key of --tls-cert")
+	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`")
+	flags.StringVar(&o.Audit, "audit", "", "append changes and denied requests to this `FILE` as JSON lines; - is standard output")
+	flags.IntVar(&o.Server.RateLimit, "rate-limit", 100_000, "allow each user, or else each address, `N` requests per second; 0 means no limit")
+	complete(c, "compatibility", fixed(modes...))
+	complete(c, "policy", fixed(policies...))
+	return c
+}
+
+// storeFlags say where the registry server keeps its data.
+type storeFlags struct{ data, url string }
+
+func (s *storeFlags) add(c *cobra.Command) {
+	c.Flags().StringVar(&s.data, "data", "evctl-registry", "the `DIR` of the server's SQLite database")
+	c.Flags().StringVar(&s.url, "store", "", "a postgres:// `URL`, in place of --data (default: $EVCTL_REGISTRY_STORE); the password may be in $PGPASSWORD")
+}
+
+// location never quotes the URL, which may hold a password.
+func (s *storeFlags) location(a *app, cmd *cobra.Command) (string, error) {
+	url, hasData := s.url, cmd.Flags().Changed("data")
+	if !hasData {
+		url = cmp.Or(url, os.Getenv("EVCTL_REGISTRY_STORE"))
+	}
+	switch {
+	case hasData && url != "":
+		return "", usage("remove one of them", "--data and --store name two stores")
+	case s.data == "" || strings.Contains(s.data, "://"):
+		return "", usage("pass a PostgreSQL URL with --store", "--data must be a directory")
+	case url == "" && !cmd.Flags().Changed("store"):
+		return a.path(s.data), nil
+	case !strings.HasPrefix(url, "postgres://") && !strings.HasPrefix(url, "postgresql://"):
+		return "", usage("write postgres://USER@HOST/DATABASE, or pass a directory with --data", "the store is not a postgres:// URL")
+	}
+	return url, nil
+}
+
+// pathOrStream is path for a value that may be empty or "-".
+func (a *app) pathOrStream(file string) string {
+	if file == "" || file == "-" {
+		return file
+	}
+	return a.path(file)
+}

@@ -1,0 +1,111 @@
+// Package serve runs the registry server and its maintenance jobs: it joins registry/server with
+// the compatibility engines, a listener and files.
+package serve
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"io/fs"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry/server"
+)
+
+// Limits of a connection.
+const (
+	headerTimeout  = 10 * time.Second
+	readTimeout    = 30 * time.Second // of the whole request
+	writeTimeout   = 2 * time.Minute  // from the end of the headers to the end of the response
+	idleTimeout    = 2 * time.Minute
+	maxHeaderBytes = 64 << 10
+
+	// DrainTimeout is how long a stopping server waits for the requests that it has begun.
+	DrainTimeout = 20 * time.Second
+)
+
+// Options configure Run.
+type Options struct {
+	Server server.Options // Run sets Decider, AnyHost, Audit and Logger
+	Listen string
+	TLS    TLS
+	NoAuth bool   // allow any address and host name without authentication
+	Audit  string // a file to append to, or "-" for Stdout
+
+	Stdout, Stderr io.Writer
+	Ready          func(url string) // called once the server listens
+}
+
+// Run serves until ctx ends, then completes the requests that it has begun.
+func Run(ctx context.Context, o Options) (err error) {
+	address, err := o.address()
+	if err != nil {
+		return err
+	}
+	tlsConfig, err := o.TLS.config()
+	if err != nil {
+		return err
+	}
+	listener, err := net.ListenTCP("tcp", address)
+	if err != nil {
+		return usage.Wrap(err, "choose another address with --listen; port 0 takes a free one")
+	}
+	defer listener.Close()
+	switch o.Audit {
+	case "":
+	case "-":
+		o.Server.Audit = o.Stdout
+	default:
+		file, err := os.OpenFile(o.Audit, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+		if err != nil {
+			return usage.Errorf("", "--audit: %w", err)
+		}
+		defer file.Close()
+		o.Server.Audit = file
+	}
+	log := slog.NewTextHandler(o.Stderr, nil)
+	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = compat.New(), o.NoAuth, slog.New(log)
+	registry, err := server.Open(ctx, o.Server)
+	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
+		return usage.Wrap(err, "create it with evctl registry add-user")
+	} else if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, registry.Close()) }()
+
+	scheme, accepting := "http", net.Listener(listener)
+	if tlsConfig != nil {
+		scheme, accepting = "https", tls.NewListener(listener, tlsConfig)
+	} else if o.Server.Users != "" && !address.IP.IsLoopback() {
+		o.Server.Logger.Warn("credentials travel unencrypted: set --tls-cert and --tls-key, unless a proxy terminates TLS")
+	}
+	o.Ready(scheme + "://" + listener.Addr().String())
+	return serve(ctx, accepting, &http.Server{
+		Handler: registry, ErrorLog: slog.NewLogLogger(log, slog.LevelWarn), MaxHeaderBytes: maxHeaderBytes,
+		ReadHeaderTimeout: headerTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
+	})
+}
+
+func serve(ctx context.Context, listener net.Listener, s *http.Server) error {
+	defer s.Close()
+	failed := make(chan error, 1)
+	go func() { failed <- s.Serve(listener) }()
+	select {
+	case err := <-failed:
+		return err
+	case <-ctx.Done():
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), DrainTimeout)
+	defer cancel()
+	if s.Shutdown(ctx) != nil {
+		s.ErrorLog.Printf("closed the connections that were still open after %s", DrainTimeout)
+	}
+	return nil
+}

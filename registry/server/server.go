@@ -1,0 +1,138 @@
+// Package server is a schema registry with the REST interface of Confluent's, stored in SQLite or
+// PostgreSQL. [Open] returns it as an http.Handler; listening, TLS and the time limits of
+// connections are the duty of the caller's http.Server. `evctl registry serve` is such a caller.
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/registry/server/internal/access"
+	"github.com/evctl/evctl/registry/server/internal/catalog"
+	"github.com/evctl/evctl/registry/server/internal/rest"
+	"github.com/evctl/evctl/registry/server/internal/store"
+)
+
+// Options configure a Server. Store and Decider are required.
+type Options struct {
+	// Store is a directory for SQLite, or a postgres:// URL. Servers may share a PostgreSQL database.
+	Store   string
+	Decider evctl.Decider // compat.New()
+	// Mode is the compatibility mode where clients have configured none; nil means FULL_ALL.
+	Mode      *evctl.Mode
+	Semantics evctl.Semantics
+
+	// Users is the file with credentials and rights, which is reloaded when it changes.
+	// Without it every caller has every right.
+	Users string
+	// AnyHost admits unauthenticated requests whatever their Host header is. By default it must
+	// be localhost or an IP address, so that a web page cannot reach the server by DNS rebinding.
+	AnyHost bool
+	// RateLimit is the requests per second of one user, or else of one address; 0 means no limit.
+	RateLimit int
+
+	Audit  io.Writer    // gets a JSON line for each change and each denied request; may be nil
+	Logger *slog.Logger // gets failures; nil means slog.Default()
+}
+
+// A Server is an open registry. It is safe for concurrent use.
+type Server struct {
+	store   *store.Store
+	catalog *catalog.Catalog
+	guard   *access.Guard
+	routes  http.Handler
+	metrics metrics
+	stop    context.CancelFunc
+}
+
+// Open opens the store, and creates or migrates it if needed. ctx bounds the opening only.
+func Open(ctx context.Context, o Options) (*Server, error) {
+	if o.Store == "" || o.Decider == nil {
+		return nil, errors.New("server: Options.Store and Options.Decider are required")
+	}
+	o.Logger = cmp.Or(o.Logger, slog.Default())
+	s := &Server{}
+	var err error
+	s.guard, err = access.New(access.Options{Users: o.Users, AnyHost: o.AnyHost, RateLimit: o.RateLimit, Audit: o.Audit, Logger: o.Logger})
+	if err != nil {
+		return nil, err
+	}
+	if s.store, err = store.Open(ctx, o.Store); err != nil {
+		return nil, err
+	}
+	settings := catalog.Options{Decider: o.Decider, Semantics: o.Semantics}
+	if o.Mode != nil {
+		settings.Level = strings.Replace(o.Mode.String(), "_ALL", "_TRANSITIVE", 1)
+	}
+	if s.catalog, err = catalog.Open(ctx, s.store, settings); err != nil {
+		return nil, errors.Join(err, s.store.Close())
+	}
+	s.routes = s.route(o)
+	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
+	go s.guard.Watch(ctx)
+	return s, nil
+}
+
+// route returns the handler of admitted requests.
+func (s *Server) route(o Options) http.Handler {
+	api := rest.New(s.catalog, rest.Options{Logger: o.Logger})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch path := r.URL.Path; {
+		case path == "/metrics":
+			s.metrics.write(w, s.catalog)
+		default:
+			api.ServeHTTP(w, r)
+		}
+	})
+}
+
+// ServeHTTP answers the REST interface, /ui, /metrics, /healthz and /readyz. The last two need no credentials.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	switch r.URL.Path {
+	case "/healthz":
+		io.WriteString(w, "ok\n")
+	case "/readyz":
+		s.ready(w, r)
+	default:
+		start, response := time.Now(), &access.Response{ResponseWriter: w, Status: http.StatusOK}
+		s.guard.Serve(response, r, start, s.routes)
+		s.metrics.observe(r.Method, response.Status, time.Since(start))
+	}
+}
+
+// readyTimeout is how long /readyz waits for the store.
+const readyTimeout = 2 * time.Second
+
+func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
+	defer cancel()
+	if s.catalog.Ping(ctx) != nil {
+		access.Refuse(w, 50301, "The store does not answer.")
+		return
+	}
+	io.WriteString(w, "ok\n")
+}
+
+// Close closes the store. Call it after the last request has ended.
+func (s *Server) Close() error {
+	s.stop()
+	s.catalog.Close()
+	return s.store.Close()
+}
+
+// Backup writes a consistent copy of a store, which servers may be using. See Options.Store for the location.
+func Backup(ctx context.Context, location string, w io.Writer) error {
+	return store.Backup(ctx, location, w)
+}
+
+// Restore fills an empty store of either kind from a backup, completely or not at all.
+func Restore(ctx context.Context, location string, r io.Reader) error {
+	return store.Restore(ctx, location, r)
+}
