@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/registry"
 	"github.com/twmb/franz-go/pkg/sr"
 )
@@ -67,12 +68,16 @@ func (c Config) Environment(getenv func(string) string) Config {
 // A Registry is an open registry. It is safe for concurrent use. Versions that
 // were read are kept in memory: they never change.
 type Registry struct {
+	rawTransport
 	config Config
 	client *sr.Client
 
 	mu    sync.Mutex
 	cache map[cacheKey]*answer
 }
+
+// rawTransport adds the registry's address and credentials to a request, and retries it.
+type rawTransport = hidden.Field[http.RoundTripper]
 
 // placeholder is the address that the client believes in; the transport puts
 // the real one in its place.
@@ -101,17 +106,20 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if err != nil {
 		return nil, err
 	}
+	retried := &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep}
 	client, err := sr.NewClient(
 		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(c.Context),
 		sr.HTTPClient(&http.Client{
-			Transport:     &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep},
+			Transport:     retried,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		}),
 	)
 	if err != nil {
 		return nil, err
 	}
-	return &Registry{config: c, client: client, cache: map[cacheKey]*answer{}}, nil
+	r := &Registry{config: c, client: client, cache: map[cacheKey]*answer{}}
+	*hidden.Of(r) = retried
+	return r, nil
 }
 
 func addresses(urls []string) ([]*url.URL, error) {
