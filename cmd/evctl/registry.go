@@ -18,7 +18,7 @@ func newRegistry(a *app) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	c.AddCommand(newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a), newRegistryPull(a), newRegistryPush(a))
-	c.AddCommand(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a))
+	c.AddCommand(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))
 	return c
 }
 

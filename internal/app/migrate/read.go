@@ -1,0 +1,153 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// readers is how many requests are under way at one time.
+const readers = 8
+
+// read takes a snapshot. It also reads the settings of the given scopes, which may have no versions.
+func read(ctx context.Context, c client, scopes []string, progress Progress) (*snapshot, error) {
+	prefixes, subjects, err := list(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	s := &snapshot{versions: map[key]*version{}, settings: map[string]settings{}, maxIDs: map[string]int{}, subjects: len(subjects)}
+	scopes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(scopes, prefixes, subjects))))
+	var mu sync.Mutex
+	group, reading := errgroup.WithContext(ctx)
+	group.SetLimit(readers)
+	for _, scope := range scopes {
+		group.Go(func() error {
+			own, err := readSettings(reading, c, scope)
+			var versions []*version
+			if _, listed := slices.BinarySearch(subjects, scope); listed && err == nil {
+				versions, err = readVersions(reading, c, scope)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			s.settings[scope] = own
+			for _, v := range versions {
+				s.versions[key{scope, v.Number}] = v
+				s.maxIDs[prefixOf(scope)] = max(s.maxIDs[prefixOf(scope)], v.ID)
+			}
+			progress("reading the "+c.role, len(s.settings), len(scopes))
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	for prefix, id := range s.maxIDs {
+		var counter struct{ MaxID int }
+		if err := c.getOptional(ctx, idPath(prefix, id)+"&fetchMaxId=true", &counter); err != nil {
+			return nil, err
+		}
+		s.maxIDs[prefix] = max(id, counter.MaxID)
+	}
+	return s, nil
+}
+
+// list returns the prefixes of the contexts, and the sorted subjects with the soft-deleted ones.
+func list(ctx context.Context, c client) (prefixes, subjects []string, err error) {
+	var contexts []string
+	if err := c.getOptional(ctx, "/contexts", &contexts); err != nil {
+		return nil, nil, err
+	}
+	roots := map[string]string{"": ""} // of the routes, by prefix
+	for _, name := range contexts {
+		if name = "." + strings.TrimPrefix(name, "."); name != "." {
+			roots[":"+name+":"] = "/contexts/" + url.PathEscape(name)
+		}
+	}
+	found := map[string]bool{}
+	for prefix, root := range roots {
+		// A registry may cap a list, or ignore the offset: a page without a new name is the last.
+		for seen := map[string]bool{}; ; {
+			var page []string
+			offset := len(seen)
+			if err := c.get(ctx, fmt.Sprintf("%s/subjects?deleted=true&offset=%d", root, offset), &page); err != nil {
+				return nil, nil, err
+			}
+			for _, name := range page {
+				seen[name], found[qualify(prefix, name)] = true, true
+			}
+			if len(seen) == offset {
+				break
+			}
+		}
+	}
+	return slices.Collect(maps.Keys(roots)), slices.Sorted(maps.Keys(found)), nil
+}
+
+func readVersions(ctx context.Context, c client, subject string) ([]*version, error) {
+	var all, live []int
+	if err := c.get(ctx, subjectPath(subject)+"/versions?deleted=true", &all); err != nil {
+		return nil, err
+	}
+	if err := c.getOptional(ctx, subjectPath(subject)+"/versions", &live); err != nil {
+		return nil, err
+	}
+	slices.Sort(live)
+	var versions []*version
+	for _, number := range all {
+		var answer struct {
+			version
+			Subject, GUID string
+		}
+		k := key{subject, number}
+		if err := c.get(ctx, k.path()+"?deleted=true", &answer); err != nil {
+			return nil, err
+		}
+		if answer.ID < 1 || answer.Number != number || answer.Text == "" {
+			return nil, fmt.Errorf("%s: %s: the response lacks the id, the version or the schema", c.role, k)
+		}
+		if other := qualify(prefixOf(subject), answer.Subject); other != subject && answer.Subject != "" {
+			return nil, fmt.Errorf("%s: %s cannot be read, because the answer is about %s: remove the alias for the time of the import", c.role, k, other)
+		}
+		_, isLive := slices.BinarySearch(live, number)
+		v := &answer.version
+		v.Type, v.guid, v.deleted = cmp.Or(v.Type, "AVRO"), answer.GUID, !isLive
+		versions = append(versions, v)
+	}
+	return versions, nil
+}
+
+func readSettings(ctx context.Context, c client, scope string) (s settings, err error) {
+	var config map[string]any
+	var mode struct{ Mode string }
+	if err := cmp.Or(c.getOptional(ctx, scopePath("config", scope), &config), c.getOptional(ctx, scopePath("mode", scope), &mode)); err != nil {
+		return s, err
+	}
+	if level, ok := config["compatibilityLevel"]; ok {
+		config["compatibility"] = level
+		delete(config, "compatibilityLevel")
+	}
+	maps.DeleteFunc(config, func(_ string, value any) bool { return value == nil })
+	return settings{config: config, mode: mode.Mode}, nil
+}
+
+// dropInheritedModes serves registries that answer for every subject with the registry's mode.
+// A copy of those answers would make later changes of the registry's mode ineffective.
+func (s *snapshot) dropInheritedModes() {
+	for scope, own := range s.settings {
+		if scope != prefixOf(scope) && own.mode != s.settings[""].mode {
+			return
+		}
+	}
+	for scope, own := range s.settings {
+		if scope != prefixOf(scope) {
+			s.settings[scope] = settings{config: own.config}
+		}
+	}
+}

@@ -1,0 +1,174 @@
+package migrate
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// A snapshot is the content of a registry. A scope is a subject, a context (":.name:") or the registry ("").
+type snapshot struct {
+	versions map[key]*version
+	settings map[string]settings // by scope; every scope that was read has an entry
+	maxIDs   map[string]int      // the highest id that was ever given out, by context prefix
+	subjects int
+}
+
+type key struct {
+	subject string
+	number  int
+}
+
+func (k key) String() string { return fmt.Sprintf("%s version %d", k.subject, k.number) }
+
+func (k key) path() string { return fmt.Sprintf("%s/versions/%d", subjectPath(k.subject), k.number) }
+
+// A version marshals to the body that registers it in the mode IMPORT.
+type version struct {
+	ID     int `json:"id"`
+	Number int `json:"version"`
+	content
+
+	guid    string
+	deleted bool
+}
+
+// content is what an id stands for.
+type content struct {
+	Type       string      `json:"schemaType"`
+	Text       string      `json:"schema"`
+	References []reference `json:"references,omitempty"`
+	Metadata   any         `json:"metadata,omitempty"`
+	RuleSet    any         `json:"ruleSet,omitempty"`
+}
+
+type reference struct {
+	Name    string `json:"name"`
+	Subject string `json:"subject"`
+	Version int    `json:"version"`
+}
+
+// difference names the first part in which two contents differ, or is "".
+func (c content) difference(other content) string {
+	switch {
+	case c.Type != other.Type:
+		return "format"
+	case c.Text != other.Text:
+		return "text"
+	case !slices.Equal(c.References, other.References):
+		return "references"
+	case !equivalent(c.Metadata, other.Metadata):
+		return "metadata"
+	case !equivalent(c.RuleSet, other.RuleSet):
+		return "rules"
+	}
+	return ""
+}
+
+// equivalent compares decoded JSON without empty and false members, which registries write or omit as they like.
+func equivalent(a, b any) bool { return reflect.DeepEqual(compact(a), compact(b)) }
+
+func compact(value any) any {
+	switch value := value.(type) {
+	case map[string]any:
+		members := map[string]any{}
+		for name, member := range value {
+			if member = compact(member); member != nil {
+				members[name] = member
+			}
+		}
+		if len(members) > 0 {
+			return members
+		}
+	case []any:
+		var items []any
+		for _, item := range value {
+			items = append(items, compact(item))
+		}
+		if len(items) > 0 {
+			return items
+		}
+	default:
+		if value != "" && value != false {
+			return value
+		}
+	}
+	return nil
+}
+
+// settings are those of one scope, without inherited ones.
+type settings struct {
+	config map[string]any // as the body of PUT /config
+	mode   string
+}
+
+func (s settings) String() string {
+	config, _ := json.Marshal(s.config) // decoded JSON always encodes
+	return strings.TrimSpace(strings.TrimPrefix(string(config), "null") + " " + s.mode)
+}
+
+func (s settings) equal(other settings) bool {
+	return s.mode == other.mode && equivalent(s.config, other.config)
+}
+
+// prefixOf returns the ":.name:" that begins a subject, or "" in the default context.
+func prefixOf(subject string) string {
+	if context, _, found := strings.Cut(strings.TrimPrefix(subject, ":"), ":"); found && strings.HasPrefix(subject, ":.") {
+		return ":" + context + ":"
+	}
+	return ""
+}
+
+// qualify resolves a subject within the context of a prefix.
+func qualify(prefix, subject string) string {
+	if prefixOf(subject) == "" {
+		subject = prefix + subject
+	}
+	return strings.TrimPrefix(subject, ":.:")
+}
+
+func idPath(prefix string, id int) string {
+	return fmt.Sprintf("/schemas/ids/%d?subject=%s", id, url.QueryEscape(prefix))
+}
+
+func (s *snapshot) keys() []key {
+	return slices.SortedFunc(maps.Keys(s.versions), func(a, b key) int {
+		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.number, b.number))
+	})
+}
+
+// ordered returns each version after those that it refers to, and if possible after its subject's earlier ones.
+func (s *snapshot) ordered() []key {
+	keys := s.keys()
+	previous, latest := map[key]key{}, map[string]key{}
+	for _, k := range keys {
+		previous[k], latest[k.subject] = latest[k.subject], k
+	}
+	order, seen := make([]key, 0, len(keys)), map[key]bool{}
+	var visit func(key)
+	visit = func(k key) {
+		v := s.versions[k]
+		if v == nil || seen[k] {
+			return
+		}
+		seen[k] = true
+		visit(previous[k])
+		for _, ref := range v.References {
+			target := key{qualify(prefixOf(k.subject), ref.Subject), ref.Version}
+			if ref.Version < 0 {
+				target = latest[target.subject]
+			}
+			visit(target)
+		}
+		order = append(order, k)
+	}
+	for _, k := range keys {
+		visit(k)
+	}
+	return order
+}
