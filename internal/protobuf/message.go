@@ -54,6 +54,20 @@ func ParseSet(set []byte, name string) (Message, error) {
 	return Message{message, dynamicpb.NewTypes(linked)}, nil
 }
 
+// ToProto returns the descriptor of a file without what depends on its spelling.
+func ToProto(file protoreflect.FileDescriptor) *descriptorpb.FileDescriptorProto {
+	d := protodesc.ToFileDescriptorProto(file)
+	d.SourceCodeInfo = nil
+	for _, service := range d.Service {
+		for _, method := range service.Method {
+			if proto.Size(method.Options) == 0 { // a method may end in "{}" or in ";"
+				method.Options = nil
+			}
+		}
+	}
+	return d
+}
+
 // maxNested is how deep messages are nested in one: what C++ and Java read unless
 // told otherwise.
 const maxNested = 100

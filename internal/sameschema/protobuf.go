@@ -24,8 +24,8 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := protodesc.ToFileDescriptorProto(file.FileDescriptor)
-	d.Name, d.SourceCodeInfo, d.Dependency, d.PublicDependency, d.WeakDependency = nil, nil, nil, nil, nil
+	d := protobuf.ToProto(file.FileDescriptor)
+	d.Name, d.Dependency, d.PublicDependency, d.WeakDependency = nil, nil, nil, nil
 	normalizeTypes(d.MessageType, d.EnumType)
 	all := []proto.Message{d}
 	used := usedTypes{}

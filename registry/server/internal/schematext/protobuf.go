@@ -1,6 +1,7 @@
 package schematext
 
 import (
+	"bytes"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -30,18 +31,30 @@ func canonicalProtobuf(ctx context.Context, s *evctl.Schema, normalize bool) (st
 	if err != nil {
 		return "", err
 	}
+	text, printed, err := reprint(ctx, &compiler, s, file, false)
+	if err == nil && !bytes.Equal(marshal(printed), marshal(file)) {
+		err = ErrInvalid
+	} else if err == nil && normalize {
+		text, _, err = reprint(ctx, &compiler, s, file, true)
+	}
+	if errors.Is(err, ErrInvalid) { // the schema is valid, but the printer cannot express it
+		return string(s.Text), nil
+	}
+	return text, err
+}
+
+// reprint prints the compiled file of a schema, and compiles the print.
+func reprint(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema, file protoreflect.FileDescriptor, normalize bool) (string, protoreflect.FileDescriptor, error) {
 	d := protodesc.ToFileDescriptorProto(file)
 	if normalize {
 		normalizeFile(d)
 	}
 	text, err := printFile(d, file)
-	if err == nil && text != string(s.Text) {
-		_, err = compile(ctx, &compiler, withText(s, text))
+	if err != nil {
+		return "", nil, err
 	}
-	if errors.Is(err, ErrInvalid) { // valid, but not in print: a line is over the limit, say
-		return string(s.Text), nil
-	}
-	return text, err
+	printed, err := compile(ctx, c, withText(s, text))
+	return text, printed, err
 }
 
 // serialized returns a schema as a base64 FileDescriptorProto.
@@ -55,10 +68,15 @@ func serialized(ctx context.Context, s *evctl.Schema) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	d := protodesc.ToFileDescriptorProto(file)
-	d.Name, d.SourceCodeInfo = new("default"), nil // the name that clients expect
-	data, err := proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(d)
-	return base64.StdEncoding.EncodeToString(data), err
+	return base64.StdEncoding.EncodeToString(marshal(file)), nil
+}
+
+// marshal returns the FileDescriptorProto of a file, under the name that clients expect.
+func marshal(file protoreflect.FileDescriptor) []byte {
+	d := protobuf.ToProto(file)
+	d.Name = new("default")
+	data, _ := proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(d) // the compiler has checked its strings
+	return data
 }
 
 func withText(s *evctl.Schema, text string) *evctl.Schema {

@@ -62,24 +62,22 @@ func normalizeFile(d *descriptorpb.FileDescriptorProto) {
 		}
 	}
 	d.Dependency = imports
-	normalizeTypes(d.MessageType, d.EnumType, d.Extension)
+	normalizeTypes(d.MessageType, d.EnumType)
 }
 
-func normalizeTypes(messages []*descriptorpb.DescriptorProto, enums []*descriptorpb.EnumDescriptorProto, extensions []*descriptorpb.FieldDescriptorProto) {
+func normalizeTypes(messages []*descriptorpb.DescriptorProto, enums []*descriptorpb.EnumDescriptorProto) {
 	for _, m := range messages {
 		sortFields(m.Field)
 		sortBy(m.ReservedRange, (*descriptorpb.DescriptorProto_ReservedRange).GetStart)
 		sortBy(m.ExtensionRange, (*descriptorpb.DescriptorProto_ExtensionRange).GetStart)
 		slices.Sort(m.ReservedName)
-		normalizeTypes(m.NestedType, m.EnumType, m.Extension)
+		normalizeTypes(m.NestedType, m.EnumType)
 	}
 	for _, e := range enums {
 		sortBy(e.Value[min(1, len(e.Value)):], (*descriptorpb.EnumValueDescriptorProto).GetNumber)
 		sortBy(e.ReservedRange, (*descriptorpb.EnumDescriptorProto_EnumReservedRange).GetStart)
 		slices.Sort(e.ReservedName)
 	}
-	sortBy(extensions, (*descriptorpb.FieldDescriptorProto).GetNumber)
-	sortBy(extensions, (*descriptorpb.FieldDescriptorProto).GetExtendee)
 }
 
 // sortFields sorts by number. The fields of a oneof stay together, at the lowest of theirs.

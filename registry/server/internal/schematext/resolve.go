@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/protobuf"
 )
 
 // Limits of one schema with all that it refers to. The parsers limit nesting.
@@ -47,6 +48,14 @@ type Source struct {
 	References []Reference
 }
 
+func (src Source) schema(file string) *evctl.Schema {
+	text := []byte(src.Text)
+	if src.Format == evctl.Protobuf {
+		text = protobuf.RestoreMaps(text)
+	}
+	return &evctl.Schema{Format: src.Format, File: file, Text: text}
+}
+
 // A Lookup returns the stored schema that a reference names.
 type Lookup func(context.Context, Reference) (Source, error)
 
@@ -77,7 +86,7 @@ func Resolve(ctx context.Context, src Source, lookup Lookup) (*evctl.Schema, err
 	if err := r.follow(ctx, src.References, nil); err != nil {
 		return nil, err
 	}
-	s := &evctl.Schema{Format: src.Format, File: "schema" + src.Format.Ext(), Text: []byte(src.Text)}
+	s := src.schema("schema" + src.Format.Ext())
 	for r.refs[s.File] != nil {
 		s.File = "_" + s.File
 	}
@@ -155,6 +164,6 @@ func (r *resolver) add(ctx context.Context, ref Reference) (Source, error) {
 	if r.bytes += len(src.Text); r.bytes > MaxBytes {
 		return src, invalid("the schema and its references are over the limit of %d bytes", MaxBytes)
 	}
-	r.refs[ref.Name] = &evctl.Schema{Format: src.Format, File: ref.Name, Text: []byte(src.Text)}
+	r.refs[ref.Name] = src.schema(ref.Name)
 	return src, nil
 }

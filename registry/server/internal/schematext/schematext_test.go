@@ -117,6 +117,11 @@ message Z {
 message A {
 }
 `},
+		{"map as Java prints it", Source{evctl.Protobuf, `syntax = "proto3"; package b; message M { repeated .b.M.TagsEntry tags = 1; // comment
+			message TagsEntry { option map_entry = true; string key = 1; .b.M value = 2; } }`, nil},
+			"syntax = \"proto3\";\npackage b;\nmessage M {\n  map<string, M> tags = 1;\n}\n", ""},
+		{"service", Source{evctl.Protobuf, `syntax = "proto3"; service S { rpc Get(M) returns (M) {} } message M {}`, nil},
+			"syntax = \"proto3\";\nmessage M {\n}\nservice S {\n  rpc Get ( M ) returns ( M );\n}\n", ""},
 		{"proto2", Source{evctl.Protobuf, `syntax = "proto2"; enum E { B = 2; C = 3; A = 1; }
 			message M { reserved 9, 7; optional bytes b = 1 [default = "\000\""]; repeated group G = 2 { required E e = 1; } extensions 100 to max; }`, nil},
 			`syntax = "proto2";
@@ -178,6 +183,13 @@ func TestCanonical(t *testing.T) {
 				t.Errorf("the descriptor is stored as\n%s\n%v", got, err)
 			}
 		})
+	}
+}
+
+func TestUnprintableIsKept(t *testing.T) {
+	const text = `syntax = "proto2"; message M { optional float f = 1 [default = inf]; }`
+	if got := canonical(t, resolve(t, Source{evctl.Protobuf, text, nil}), true); got != text {
+		t.Errorf("got %s", got)
 	}
 }
 
