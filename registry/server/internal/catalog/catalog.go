@@ -1,17 +1,33 @@
 // Package catalog holds the semantics of the schema registry, without HTTP.
 //
 // Subjects are qualified names such as ":.ctx:name". A scope is a subject, a context
-// (":.ctx:") or the whole registry (""). No method follows an alias: call Resolve first,
-// then check rights. Lists are sorted and whole: filter them by rights, then call Page.
+// (":.ctx:"), the default context ("") or all contexts (":.__GLOBAL:"). Only ByID and
+// Uses follow an alias: elsewhere call Resolve first, then check rights. Lists are sorted
+// and whole: filter them by rights, then call Page.
+//
+// A Catalog keeps the whole store in memory. On a shared store a read first asks for the
+// changes of other nodes, so it sees every write that was acknowledged before it. The one
+// exception is a hit of ByID, which may miss a deletion for up to pollInterval, or for
+// as long as the database cannot be reached.
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"runtime"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/registry/server/internal/store"
+)
+
+const (
+	pollInterval = 250 * time.Millisecond
+	storeTimeout = 30 * time.Second // of one read or one transaction
 )
 
 // Options configure a Catalog.
@@ -20,121 +36,167 @@ type Options struct {
 	Semantics      evctl.Semantics
 	Level          string        // where none is configured; empty means FULL_TRANSITIVE
 	CompareTimeout time.Duration // of one comparison; 0 means 10 s
-	MaxComparisons int           // at one time; 0 means a number that fits the machine
+	MaxComparisons int           // at one time; 0 means four for each processor
 }
 
 // A Catalog is a registry. It is safe for concurrent use.
-type Catalog struct{}
+type Catalog struct {
+	options Options
+	store   *store.Store
 
-var errPending = errors.ErrUnsupported
+	mu    sync.RWMutex // never held during a query or a comparison
+	state *state
+	// uncertain is set from a failed write, which may have been committed, until the next write that succeeds.
+	uncertain atomic.Bool
+
+	writes      chan *pendingWrite
+	comparisons chan struct{} // a semaphore
+	registering keyedLock
+	checking    keyedLock
+
+	closed  <-chan struct{}
+	stop    context.CancelFunc
+	workers sync.WaitGroup
+}
 
 // Open loads the catalog. The caller closes the store after the catalog.
-func Open(ctx context.Context, s *store.Store, o Options) (*Catalog, error) { return nil, errPending }
-func (c *Catalog) Close()                                                   {}
+func Open(ctx context.Context, s *store.Store, o Options) (*Catalog, error) {
+	if o.Decider == nil {
+		return nil, errors.New("the registry needs a Decider")
+	}
+	mode, err := evctl.ParseMode(cmp.Or(o.Level, "FULL_TRANSITIVE"))
+	if err != nil {
+		return nil, err
+	}
+	o.Level = levelOf(mode)
+	o.CompareTimeout = cmp.Or(max(o.CompareTimeout, 0), 10*time.Second)
+	c := &Catalog{
+		options: o, store: s, state: newState(), writes: make(chan *pendingWrite),
+		comparisons: make(chan struct{}, cmp.Or(max(o.MaxComparisons, 0), 4*runtime.GOMAXPROCS(0))),
+	}
+	if err := c.catchUp(ctx); err != nil {
+		return nil, fmt.Errorf("read the store: %w", err)
+	}
+	background, stop := context.WithCancel(context.WithoutCancel(ctx))
+	c.closed, c.stop = background.Done(), stop
+	c.workers.Go(func() { c.commitWrites(background) })
+	if s.Shared() {
+		c.workers.Go(func() { c.poll(background) })
+	}
+	return c, nil
+}
+
+// Close stops the catalog. Writes in progress fail.
+func (c *Catalog) Close() {
+	c.stop()
+	c.workers.Wait()
+}
 
 // Ping reports whether the store answers.
-func (c *Catalog) Ping(ctx context.Context) error { return errPending }
+func (c *Catalog) Ping(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+	defer cancel()
+	return failure(c.catchUp(ctx))
+}
 
 // ClusterID identifies the store.
-func (c *Catalog) ClusterID() string { return "" }
+func (c *Catalog) ClusterID() string { return c.store.ID() }
 
-// Counts returns the numbers of subjects and schemas, without a query.
-func (c *Catalog) Counts() (subjects, schemas int) { return 0, 0 }
-
-// Resolve returns the canonical name of a subject, or of the subject that it is an alias of.
-func (c *Catalog) Resolve(ctx context.Context, subject string) (string, error) { return "", errPending }
-
-func (c *Catalog) Register(ctx context.Context, subject string, r Request) (Entry, error) {
-	return Entry{}, errPending
-}
-func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Show) (Entry, error) {
-	return Entry{}, errPending
+// Counts returns the numbers of subjects and schemas, soft-deleted ones included, without a query.
+func (c *Catalog) Counts() (subjects, schemas int) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return len(c.state.versions), len(c.state.holders)
 }
 
-// Check compares with one version, Latest, or if version is 0 with those that the level names.
-func (c *Catalog) Check(ctx context.Context, subject string, version int, r Request) (Verdict, error) {
-	return Verdict{}, errPending
+func (c *Catalog) poll(ctx context.Context) {
+	for ticks := time.Tick(pollInterval); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticks:
+			_ = c.Ping(ctx) // the next read reports a failure
+		}
+	}
 }
 
-// Compare judges one stored version as the successor of another, under a level ("" is the subject's).
-func (c *Catalog) Compare(ctx context.Context, old, next Entry, level string) (Verdict, error) {
-	return Verdict{}, errPending
+type refreshedKey struct{}
+
+// ForRequest returns a context in which only the first read asks the store for changes.
+func ForRequest(ctx context.Context) context.Context {
+	return context.WithValue(ctx, refreshedKey{}, new(atomic.Bool))
 }
 
-// Source returns a stored version with its references, as engines and validators take it.
-func (c *Catalog) Source(ctx context.Context, e Entry) (*evctl.Schema, error) { return nil, errPending }
-
-// Format returns the text in a format such as "serialized" or "resolved"; an unknown format is the default.
-func (c *Catalog) Format(ctx context.Context, s *Schema, format string) (string, error) {
-	return "", errPending
+// refresh makes the state hold every write that was acknowledged before the call, or the request.
+func (c *Catalog) refresh(ctx context.Context) error {
+	if !c.store.Shared() && !c.uncertain.Load() {
+		return nil
+	}
+	done, _ := ctx.Value(refreshedKey{}).(*atomic.Bool)
+	if done != nil && done.Load() {
+		return nil
+	}
+	err := c.Ping(ctx)
+	if done != nil {
+		done.Store(err == nil)
+	}
+	return err
 }
 
-// Subjects lists subjects by prefix: "" is the default context, ":*:" every context.
-func (c *Catalog) Subjects(ctx context.Context, prefix string, show Show) ([]string, error) {
-	return nil, errPending
-}
-func (c *Catalog) Entries(ctx context.Context, prefix string, show Show, latestOnly bool) ([]Entry, error) {
-	return nil, errPending
-}
-func (c *Catalog) Versions(ctx context.Context, subject string, show Show) ([]Entry, error) {
-	return nil, errPending
+func (c *Catalog) position() (*state, store.Position) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.state, c.state.at
 }
 
-// Version may answer from another context: check rights on Entry.Subject. The same holds for Lookup.
-func (c *Catalog) Version(ctx context.Context, subject string, version int, show Show) (Entry, error) {
-	return Entry{}, errPending
-}
-func (c *Catalog) WithMetadata(ctx context.Context, subject string, properties map[string]string, show Show) (Entry, error) {
-	return Entry{}, errPending
-}
-
-// ReferencedBy returns the versions that refer to a version, by id.
-func (c *Catalog) ReferencedBy(ctx context.Context, subject string, version int, show Show) ([]Entry, error) {
-	return nil, errPending
-}
-
-// ByID returns a version that holds the id and whose subject is visible (nil: all are). A hit costs
-// no query. subject is the query parameter, and may be empty. Cache encodings with Entry.Memo.
-func (c *Catalog) ByID(ctx context.Context, id int, subject string, visible func(subject string) bool) (Entry, error) {
-	return Entry{}, errPending
+func (c *Catalog) catchUp(ctx context.Context) error {
+	base, at := c.position()
+	missed, err := c.store.Read(ctx, at)
+	if err != nil || missed.Position == at {
+		return err
+	}
+	changes, err := decode(missed.Records)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.advance(base, missed, changes)
 }
 
-// Uses returns the versions that hold an id.
-func (c *Catalog) Uses(ctx context.Context, id int, subject string, show Show) ([]Entry, error) {
-	return nil, errPending
+var errReset = errors.New("the database went back to an earlier state")
+
+// advance applies changes that were read for the state base, which may have advanced
+// since. The caller holds c.mu.
+func (c *Catalog) advance(base *state, to store.Changes, changes []change) error {
+	switch {
+	case c.state.at == to.Position:
+		return nil
+	case c.state != base:
+		return errReset
+	case to.Reset:
+		c.state = newState()
+	case to.Revision < c.state.at.Revision:
+		return nil
+	}
+	for _, change := range changes {
+		c.state.apply(change)
+	}
+	c.state.at = to.Position
+	return nil
 }
 
-// ByGUID returns the versions, in all contexts and soft-deleted ones too, that hold a GUID; 40403 if none.
-func (c *Catalog) ByGUID(ctx context.Context, guid string) ([]Entry, error) { return nil, errPending }
-
-func (c *Catalog) DeleteSubject(ctx context.Context, subject string, permanent bool) ([]int, error) {
-	return nil, errPending
-}
-func (c *Catalog) DeleteVersion(ctx context.Context, subject string, version int, permanent bool) (int, error) {
-	return 0, errPending
+// read answers a question from a refreshed state.
+func read[T any](ctx context.Context, c *Catalog, question func(*state) (T, error)) (answer T, err error) {
+	if err := c.refresh(ctx); err != nil {
+		return answer, err
+	}
+	return peek(c, question)
 }
 
-func (c *Catalog) Config(ctx context.Context, scope string, inherit bool) (Config, error) {
-	return Config{}, errPending
+// peek answers a question from the state as it is.
+func peek[T any](c *Catalog, question func(*state) (T, error)) (T, error) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return question(c.state)
 }
-
-// SetConfig returns the update as the response echoes it.
-func (c *Catalog) SetConfig(ctx context.Context, scope string, u ConfigUpdate) (ConfigUpdate, error) {
-	return nil, errPending
-}
-func (c *Catalog) DeleteConfig(ctx context.Context, scope string) (Config, error) {
-	return Config{}, errPending
-}
-func (c *Catalog) Mode(ctx context.Context, scope string, inherit bool) (string, error) {
-	return "", errPending
-}
-
-// SetMode returns the mode in upper case.
-func (c *Catalog) SetMode(ctx context.Context, scope, mode string, force bool) (string, error) {
-	return "", errPending
-}
-func (c *Catalog) DeleteMode(ctx context.Context, scope string, recursive bool) (string, error) {
-	return "", errPending
-}
-func (c *Catalog) Contexts(ctx context.Context) ([]string, error)       { return nil, errPending }
-func (c *Catalog) DeleteContext(ctx context.Context, name string) error { return errPending }

@@ -98,3 +98,14 @@ func invalidSchema(format string, args ...any) error {
 func invalidVersion(text string) error {
 	return Errorf(CodeInvalidVersion, `The specified version '%s' is not a valid version id. Allowed values are between [1, 2^31-1] and the string "latest"`, text)
 }
+
+func noMatch() error { return Errorf(CodeSchemaNotFound, "Schema not found") }
+
+// wrongMode says that a scope's mode forbids a write.
+func wrongMode(scope, problem string) error {
+	context, name := Split(scope)
+	if name == "" {
+		name = "null"
+	}
+	return Errorf(CodeNotPermitted, "Subject %s in context %s %s", name, context, problem)
+}

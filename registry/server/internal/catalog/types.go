@@ -71,9 +71,10 @@ type Schema struct {
 	GUID    string `json:"guid"`
 	Content
 
-	digest string
-	mu     sync.RWMutex
-	memo   map[string][]byte
+	digest     string // of all content
+	textDigest string // of the type, the canonical text and the references
+	mu         sync.RWMutex
+	memo       map[string][]byte
 }
 
 // maxMemos bounds the encodings that are kept of one schema.

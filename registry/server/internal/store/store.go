@@ -1,23 +1,287 @@
 // Package store keeps the registry's records in SQLite or PostgreSQL.
+//
+// A store is a table of keyed records and one head row. Every write locks the head row,
+// raises its revision and stamps the changed records with it. Writes therefore have one
+// order on all nodes, and a node catches up by reading the records above its revision.
+// Package catalog gives the records their meaning.
 package store
 
 import (
 	"context"
+	"crypto/rand"
+	"database/sql"
+	"database/sql/driver"
 	"errors"
-	"io"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 )
 
-// A Store is an open database.
-type Store struct{}
+// A Key names a record.
+type Key struct {
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	Number int    `json:"number"`
+}
 
-// Open opens or creates a store. The location is a directory for SQLite, or a postgres:// URL.
-func Open(ctx context.Context, location string) (*Store, error) { return nil, errors.ErrUnsupported }
+// A Record is a key with a JSON value. An empty value marks a removed record.
+type Record struct {
+	Key
+	Value string
+}
+
+// A Position is a state of the store. The zero value is before every write.
+type Position struct {
+	Revision int64
+	commit   string // random: tells apart equal revisions of a database that was set back
+}
+
+// Changes lead from one position to another.
+type Changes struct {
+	Position
+	Records []Record // the latest value of each changed key, in no order
+	// Reset says that the store does not descend from the earlier position, as after a
+	// failover or a point-in-time recovery. Records then holds all records.
+	Reset bool
+}
+
+// The head row lists the ids of the latest commits, newest first.
+const (
+	commitLength  = 8
+	historyLength = 64 * commitLength
+)
+
+const (
+	selectHead = `SELECT format, revision, history FROM evctl_registry`
+	// One statement is one snapshot. The upper bound keeps PostgreSQL's generic plan on the index.
+	selectChanges = `SELECT '', history, revision, CAST(format AS TEXT) FROM evctl_registry UNION ALL
+SELECT kind, name, number, value FROM evctl_registry_records
+WHERE revision > $1 AND revision <= (SELECT revision FROM evctl_registry)`
+	raiseRevision = `UPDATE evctl_registry SET revision = revision + 1, history = substr($1 || history, 1, $2)
+RETURNING format, revision, history`
+	insertRecords = `INSERT INTO evctl_registry_records (revision, kind, name, number, value) VALUES %s
+ON CONFLICT (kind, name, number) DO UPDATE SET revision = excluded.revision, value = excluded.value`
+	recordsPerInsert = 48
+)
+
+// A Store is an open database. It is safe for concurrent use.
+type Store struct {
+	db *sql.DB
+	id string
+	backend
+}
+
+// A backend holds all that differs between the databases.
+type backend struct {
+	shared         bool
+	begin          string // starts a write transaction whose commit is durable
+	lockMigrations string // keeps other nodes out of a transaction before the head row exists
+	present        func() error
+	release        func() error
+}
+
+// Open opens or creates a store, and migrates it to the current format.
+// The location is a directory for SQLite, or a postgres:// URL.
+func Open(ctx context.Context, location string) (*Store, error) {
+	s, err := connect(location, true)
+	if err != nil {
+		return nil, err
+	}
+	if err = s.migrate(ctx, migrations()); err == nil {
+		err = s.db.QueryRowContext(ctx, `SELECT id FROM evctl_registry`).Scan(&s.id)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("open the store: %w", err), s.Close())
+	}
+	return s, nil
+}
 
 // Close closes the store.
-func (s *Store) Close() error { return nil }
+func (s *Store) Close() error {
+	err := s.db.Close()
+	if s.release != nil {
+		err = errors.Join(err, s.release())
+	}
+	return err
+}
 
-// Backup writes a consistent copy of a store, which a server may be using.
-func Backup(ctx context.Context, location string, w io.Writer) error { return errors.ErrUnsupported }
+// ID returns the random name that the store got when it was created.
+func (s *Store) ID() string { return s.id }
 
-// Restore fills an empty store from a backup, completely or not at all.
-func Restore(ctx context.Context, location string, r io.Reader) error { return errors.ErrUnsupported }
+// Shared reports whether other processes may write to the store.
+func (s *Store) Shared() bool { return s.shared }
+
+type head struct {
+	format   int
+	revision int64
+	history  string
+}
+
+func (h head) position() Position {
+	return Position{h.revision, h.history[:min(commitLength, len(h.history))]}
+}
+
+// follows reports whether the head descends from a position, as far as its history tells.
+func (h head) follows(p Position) bool {
+	offset := (h.revision - p.Revision) * commitLength
+	return offset >= 0 && (offset >= int64(len(h.history)) || strings.HasPrefix(h.history[offset:], p.commit))
+}
+
+type querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
+}
+
+func readHead(ctx context.Context, q querier, query string, args ...any) (h head, err error) {
+	if err := q.QueryRowContext(ctx, query, args...).Scan(&h.format, &h.revision, &h.history); err != nil {
+		return h, err
+	}
+	return h, checkFormat(h.format, Format)
+}
+
+// Read returns what was committed after a position. If nothing was, it costs one small query.
+func (s *Store) Read(ctx context.Context, since Position) (Changes, error) {
+	h, err := readHead(ctx, s.db, selectHead)
+	if err == nil {
+		err = s.present()
+	}
+	if err != nil || h.position() == since {
+		return Changes{Position: since}, err
+	}
+	return readChanges(ctx, s.db, since)
+}
+
+func readChanges(ctx context.Context, q querier, since Position) (Changes, error) {
+	var c Changes
+	h, err := scan(ctx, q, since.Revision, func(r Record) error {
+		c.Records = append(c.Records, r)
+		return nil
+	})
+	if err != nil {
+		return Changes{}, err
+	}
+	if !h.follows(since) {
+		c, err = readChanges(ctx, q, Position{})
+		c.Reset = true
+		return c, err
+	}
+	c.Position = h.position()
+	return c, nil
+}
+
+// scan visits the records above a revision in one snapshot, and returns the snapshot's head.
+func scan(ctx context.Context, q querier, revision int64, visit func(Record) error) (h head, err error) {
+	rows, err := q.QueryContext(ctx, selectChanges, revision)
+	if err != nil {
+		return h, err
+	}
+	defer rows.Close()
+	for err == nil && rows.Next() {
+		var r Record
+		var number int64
+		if err = rows.Scan(&r.Kind, &r.Name, &number, &r.Value); err != nil {
+			break
+		}
+		if r.Number = int(number); r.Kind != "" {
+			err = visit(r)
+		} else {
+			h.revision, h.history = number, r.Name
+			h.format, err = strconv.Atoi(r.Value)
+		}
+	}
+	if err = errors.Join(err, rows.Err()); err != nil {
+		return h, err
+	}
+	return h, checkFormat(h.format, Format)
+}
+
+// Write locks the store against all other writers, passes plan what was committed after
+// a position, and commits the records that plan returns; of equal keys the last counts.
+// It returns once the commit is durable. After an error the commit may have happened.
+func (s *Store) Write(ctx context.Context, since Position, plan func(Changes) ([]Record, error)) (at Position, err error) {
+	err = s.transact(ctx, func(conn *sql.Conn) (bool, error) {
+		next, err := readHead(ctx, conn, raiseRevision, rand.Text()[:commitLength], historyLength)
+		if err != nil {
+			return false, err
+		}
+		current := head{revision: next.revision - 1, history: next.history[commitLength:]}
+		var missed Changes
+		if current.position() != since {
+			if !current.follows(since) {
+				since, missed.Reset = Position{}, true
+			}
+			_, err = scan(ctx, conn, since.Revision, func(r Record) error {
+				missed.Records = append(missed.Records, r)
+				return nil
+			})
+			if err != nil {
+				return false, err
+			}
+		}
+		missed.Position = current.position()
+		records, err := plan(missed)
+		if at = missed.Position; err != nil || len(records) == 0 {
+			return false, err
+		}
+		at = next.position()
+		return true, insert(ctx, conn, next.revision, records)
+	})
+	return at, err
+}
+
+// transact runs body in a write transaction, and commits if body asks for it.
+func (s *Store) transact(ctx context.Context, body func(*sql.Conn) (commit bool, err error)) error {
+	conn, err := s.db.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	ended := false
+	defer func() {
+		if !ended { // closing the connection rolls back in whatever state it is
+			_ = conn.Raw(func(any) error { return driver.ErrBadConn })
+		}
+		_ = conn.Close()
+	}()
+	if _, err := conn.ExecContext(ctx, s.begin); err != nil {
+		return err
+	}
+	commit, err := body(conn)
+	if err != nil {
+		return err
+	}
+	end := "ROLLBACK"
+	if commit {
+		end = "COMMIT"
+	}
+	if _, err := conn.ExecContext(ctx, end); err != nil {
+		return err
+	}
+	ended = true
+	return s.present()
+}
+
+func insert(ctx context.Context, conn *sql.Conn, revision int64, records []Record) error {
+	seen := make(map[Key]bool, len(records))
+	unique := make([]Record, 0, len(records))
+	for _, r := range slices.Backward(records) {
+		if r.Kind == "" || strings.ContainsRune(r.Kind+r.Name, 0) || strings.ContainsRune(r.Value, 0) {
+			return fmt.Errorf("record %q has no kind, or contains a NUL byte", r.Name)
+		}
+		if !seen[r.Key] {
+			seen[r.Key], unique = true, append(unique, r)
+		}
+	}
+	for chunk := range slices.Chunk(unique, recordsPerInsert) {
+		rows, args := make([]string, len(chunk)), []any{revision}
+		for i, r := range chunk {
+			n := len(args)
+			rows[i] = fmt.Sprintf("($1, $%d, $%d, $%d, $%d)", n+1, n+2, n+3, n+4)
+			args = append(args, r.Kind, r.Name, r.Number, r.Value)
+		}
+		if _, err := conn.ExecContext(ctx, fmt.Sprintf(insertRecords, strings.Join(rows, ", ")), args...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
