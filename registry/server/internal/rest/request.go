@@ -41,6 +41,8 @@ func (r *request) query() url.Values {
 func (r *request) param(name string) string { return r.query().Get(name) }
 func (r *request) flag(name string) bool    { return strings.EqualFold(r.param(name), "true") }
 
+func (r *request) format() string { return strings.ToLower(r.param("format")) }
+
 // show reads the parameter deleted.
 func (r *request) show() catalog.Show {
 	if r.flag("deleted") {

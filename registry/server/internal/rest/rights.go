@@ -1,8 +1,6 @@
 package rest
 
 import (
-	"errors"
-	"net/http"
 	"slices"
 
 	"github.com/evctl/evctl/registry/server/internal/access"
@@ -35,6 +33,7 @@ func filter[T any](list []T, keep func(T) bool) []T {
 
 // subject returns the subject that the path names. The right is required on an alias and on its target.
 func (h *handler) subject(r *request, right access.Right) (string, error) {
+	r.ctx = catalog.ForRequest(r.ctx)
 	name := catalog.Canonical(r.qualify(r.args[0]))
 	if err := r.require(right, name); err != nil {
 		return "", err
@@ -60,6 +59,7 @@ func (h *handler) requireReferences(r *request, subject string, refs []catalog.R
 	if access.Everywhere(r.ctx, access.Read) {
 		return nil
 	}
+	r.ctx = catalog.ForRequest(r.ctx)
 	return h.walkReferences(r, subject, refs, map[catalog.Reference]bool{})
 }
 
@@ -75,13 +75,10 @@ func (h *handler) walkReferences(r *request, subject string, refs []catalog.Refe
 			return err
 		}
 		e, err := h.catalog.Version(r.ctx, ref.Subject, ref.Version, catalog.WithDeleted)
-		if e, ok := errors.AsType[*catalog.Error](err); ok && e.Status < http.StatusInternalServerError {
+		if hasCode(err, catalog.CodeSubjectNotFound) || hasCode(err, catalog.CodeVersionNotFound) {
 			continue
 		}
-		if err == nil {
-			err = r.require(access.Read, e.Subject)
-		}
-		if err == nil {
+		if err == nil && e.Subject == ref.Subject { // a reference never falls back to another context
 			err = h.walkReferences(r, e.Subject, e.References, seen)
 		}
 		if err != nil {

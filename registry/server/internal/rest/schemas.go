@@ -25,17 +25,13 @@ type schemaBody struct {
 
 // text applies the parameter format.
 func (h *handler) text(r *request, e catalog.Entry) (string, error) {
-	switch format := r.param("format"); format {
-	case "":
-		return e.Text, nil
-	case "resolved": // includes the text of the references
+	format := r.format()
+	if format == "resolved" { // includes the text of the references
 		if err := h.requireReferences(r, e.Subject, e.References); err != nil {
 			return "", err
 		}
-		fallthrough
-	default:
-		return h.catalog.Format(r.ctx, e.Schema, format)
 	}
+	return h.catalog.Format(r.ctx, e.Schema, format)
 }
 
 // content applies the parameters format and referenceFormat.
@@ -79,11 +75,6 @@ func (h *handler) byID(r *request) (catalog.Entry, error) {
 		return catalog.Entry{}, err
 	}
 	subject := r.qualify(r.param("subject"))
-	if _, name := catalog.Split(subject); name != "" {
-		if subject, err = h.catalog.Resolve(r.ctx, subject); err != nil {
-			return catalog.Entry{}, err
-		}
-	}
 	if access.Everywhere(r.ctx, access.Read) {
 		return h.catalog.ByID(r.ctx, id, subject, nil)
 	}
@@ -95,7 +86,7 @@ func (h *handler) schemaByID(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	body, key := schemaBody{GUID: e.GUID}, r.param("format")
+	body, key := schemaBody{GUID: e.GUID}, r.format()
 	cached := (key == "" || key == "serialized") && r.param("referenceFormat") == ""
 	if r.param("subject") != "" {
 		body.Subject, body.Version = e.Subject, e.Version
