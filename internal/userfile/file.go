@@ -113,6 +113,9 @@ func Add(file, name string, user User) error {
 	if _, problem := user.check(name); problem != "" {
 		return EntryError{errors.New(problem)}
 	}
+	if len(user.Read)+len(user.Write)+len(user.Admin) == 0 {
+		return EntryError{errors.New("the user would have no rights: pass --read, --write or --admin")}
+	}
 	unlock, err := filelock.Lock(file)
 	if err != nil {
 		return err

@@ -56,6 +56,8 @@ func TestScripts(t *testing.T) {
 			"glue":      glue,
 			"serve":     serve,
 			"shop":      shop,
+			"server":    server,
+			"call":      call,
 			"escapes":   escapes,
 			"keep":      keep,
 			"container": container,

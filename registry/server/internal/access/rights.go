@@ -37,7 +37,7 @@ type caller struct {
 	asked  atomic.Pointer[question] // for the audit log
 }
 
-// A question is the latest call of Allowed that concerned a change or was denied.
+// A question is the latest call of Allowed that concerned a change, or else the latest that was denied.
 type question struct {
 	right   Right
 	subject string
@@ -57,7 +57,7 @@ func Allowed(ctx context.Context, right Right, subject string) bool {
 		return true
 	}
 	allowed := slices.ContainsFunc(c.grants, func(g Grant) bool { return g.Right >= right && match(g.Pattern, subject) })
-	if right > Read || !allowed {
+	if last := c.asked.Load(); right > Read || !allowed && (last == nil || last.right == Read) {
 		c.asked.Store(&question{right, subject})
 	}
 	return allowed
