@@ -48,6 +48,9 @@ func New(o Options) (*Guard, error) {
 		if err != nil {
 			return nil, err
 		}
+		if len(d.byName) == 0 {
+			o.Logger.Warn("the users file has no users, so every request is denied", slog.String("file", o.Users))
+		}
 		g.users.Store(d)
 	}
 	return g, nil
