@@ -93,14 +93,19 @@ const configKeys = "compatibility alias normalize validateFields validateNewSche
 // adapt turns the source's settings into the target's, and returns notes on those that are skipped or replaced.
 func (s *snapshot) adapt(have *snapshot) (notes []string) {
 	s.dropInheritedModes()
-	global := s.settings[""]
-	if global.config == nil {
-		global.config = have.settings[""].config
-	}
-	global.mode = cmp.Or(global.mode, "READWRITE")
-	s.settings[""] = global
 	for _, scope := range slices.Sorted(maps.Keys(s.settings)) {
 		want, had := s.settings[scope], have.settings[scope]
+		if scope == prefixOf(scope) { // a context always has a config
+			for _, config := range []map[string]any{s.settings[""].config, had.config} {
+				if want.config == nil {
+					want.config = config
+				}
+			}
+			if scope == "" {
+				want.mode = cmp.Or(want.mode, "READWRITE")
+			}
+			s.settings[scope] = want
+		}
 		for _, name := range slices.Sorted(maps.Keys(want.config)) {
 			if !slices.Contains(strings.Fields(configKeys), name) {
 				notes = append(notes, fmt.Sprintf("%s: skipped the unknown setting %s", scopeName(scope), name))

@@ -63,6 +63,7 @@ func filled() []string {
 		register("json", `{"type": "object"}`, `, "schemaType": "JSON"`),
 		register("proto", "syntax = \"proto3\"; // why\nmessage M {}", `, "schemaType": "PROTOBUF"`),
 		register(":.team:json", `"string"`, ""), `PUT /config/:.team: {"compatibility": "FULL"}`, `PUT /mode/:.team: {"mode": "READONLY"}`,
+		register(":.plain:a", `"string"`, ""), `PUT /config/:.__GLOBAL: {"compatibility": "BACKWARD"}`,
 		register("purged", `"bytes"`, ""), "DELETE /subjects/purged", "DELETE /subjects/purged?permanent=true",
 	}
 }
@@ -86,7 +87,7 @@ func state(h http.Handler) string {
 		delete(entry, "ts")
 	}
 	text := fmt.Sprintln(entries)
-	for _, scope := range []string{"", "/z.money", "/a%2Forder", "/twice", "/gone", "/:.team:", "/:.team:json", "/" + placeholder} {
+	for _, scope := range []string{"", "/z.money", "/a%2Forder", "/twice", "/gone", "/:.team:", "/:.plain:?defaultToGlobal=true", "/:.team:json", "/" + placeholder} {
 		text += fmt.Sprintln(send(h, "GET /config"+scope)) + fmt.Sprintln(send(h, "GET /mode"+scope))
 	}
 	return text + fmt.Sprintln(send(h, "GET /subjects"))
@@ -98,9 +99,10 @@ func TestCopyAndCopyAgain(t *testing.T) {
 		requests []string
 		want     string
 	}{
-		{nil, "subjects: 7, versions: 8, copied now: 8;"},
+		{nil, "subjects: 8, versions: 9, copied now: 9;"},
 		{nil, "copied now: 0;"},
-		{[]string{register("twice", `"float"`, ""), "DELETE /subjects/twice/versions/2", "DELETE /config/a%2Forder", `PUT /mode {"mode": "READONLY"}`}, "copied now: 1;"},
+		{[]string{register("twice", `"float"`, ""), "DELETE /subjects/twice/versions/2", "DELETE /config/a%2Forder", `PUT /mode {"mode": "READONLY_OVERRIDE"}`}, "copied now: 1;"},
+		{[]string{`PUT /mode {"mode": "READWRITE"}`, register("twice", `"null"`, "")}, "copied now: 1;"},
 	} {
 		must(t, source, step.requests...)
 		if out, err := run(t, source, target); err != nil || !strings.Contains(out, step.want) || state(source) != state(target) {

@@ -123,10 +123,13 @@ func readVersions(ctx context.Context, c client, subject string) ([]*version, er
 	return versions, nil
 }
 
+// readSettings returns a scope's own settings, but for a context the config that is in force:
+// registries differ in their defaults, and in what a context inherits.
 func readSettings(ctx context.Context, c client, scope string) (s settings, err error) {
 	var config map[string]any
 	var mode struct{ Mode string }
-	if err := cmp.Or(c.getOptional(ctx, scopePath("config", scope), &config), c.getOptional(ctx, scopePath("mode", scope), &mode)); err != nil {
+	query := fmt.Sprint("?defaultToGlobal=", scope == prefixOf(scope))
+	if err := cmp.Or(c.getOptional(ctx, scopePath("config", scope)+query, &config), c.getOptional(ctx, scopePath("mode", scope), &mode)); err != nil {
 		return s, err
 	}
 	if level, ok := config["compatibilityLevel"]; ok {

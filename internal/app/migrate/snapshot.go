@@ -101,7 +101,7 @@ func compact(value any) any {
 	return nil
 }
 
-// settings are those of one scope, without inherited ones.
+// settings are those of one scope.
 type settings struct {
 	config map[string]any // as the body of PUT /config
 	mode   string

@@ -51,11 +51,13 @@ func (w *writer) write(ctx context.Context, progress Progress) (copied int, err 
 }
 
 func (w *writer) change(ctx context.Context, scope, method, path string, body any) error {
-	if !w.importing[scope] {
-		if err := w.setMode(ctx, scope, "IMPORT"); err != nil {
-			return err
+	for _, outer := range []string{"", prefixOf(scope), scope} {
+		if !w.importing[outer] && (outer == scope || w.have.settings[outer].mode == "READONLY_OVERRIDE") {
+			if err := w.setMode(ctx, outer, "IMPORT"); err != nil {
+				return err
+			}
+			w.importing[outer] = true
 		}
-		w.importing[scope] = true
 	}
 	return w.call(ctx, method, path, body, nil)
 }

@@ -99,6 +99,11 @@ func (c *Catalog) Ping(ctx context.Context) error {
 	return failure(c.catchUp(ctx))
 }
 
+// LastID returns the highest id that a context has given out, even if its schema is deleted permanently.
+func (c *Catalog) LastID(ctx context.Context, name string) (int, error) {
+	return read(ctx, c, func(s *state) (int, error) { return cmp.Or(s.contexts[name], &contextRecord{}).LastID, nil })
+}
+
 // ClusterID identifies the store.
 func (c *Catalog) ClusterID() string { return c.store.ID() }
 

@@ -93,12 +93,8 @@ func (h *handler) schemaByID(r *request) (any, error) {
 		key += "/" + strconv.Itoa(e.Version) + "/" + e.Subject
 	}
 	if r.flag("fetchMaxId") {
-		entries, err := h.catalog.Entries(r.ctx, catalog.Qualify(e.Context, ""), catalog.WithDeleted, false)
-		if err != nil {
+		if body.MaxID, err = h.catalog.LastID(r.ctx, e.Context); err != nil {
 			return nil, err
-		}
-		for _, other := range entries {
-			body.MaxID = max(body.MaxID, other.ID)
 		}
 		cached = false
 	}
