@@ -1,0 +1,137 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptrace"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/internal/pgtest"
+)
+
+func TestDatabaseFaults(t *testing.T) {
+	t.Parallel()
+	postgres := pgtest.New(t)
+	t.Run("cut at COMMIT", func(t *testing.T) { cutAtCommit(t, postgres) })
+	t.Run("lost", func(t *testing.T) { loseDatabase(t, postgres) })
+}
+
+func cutAtCommit(t *testing.T, postgres *pgtest.Server) {
+	h, url := new(history), postgres.Database(t)
+	proxy := postgres.Proxy(t, url)
+	n, direct := serve(t, "--store", proxy.URL), serve(t, "--store", url)
+	for subject, c := range map[string]struct {
+		cut    func()
+		stored int
+	}{
+		"before": {proxy.DropCommit, http.StatusNotFound},
+		"after":  {proxy.DropCommitReply, http.StatusOK},
+	} {
+		c.cut()
+		if r := h.register(n, subject, 1); !r.serverError() {
+			t.Errorf("%v, want a server error", r)
+		}
+		for _, reader := range (cluster{direct, n}) {
+			if r := reader.get("/subjects/%s/versions/1", subject); r.status != c.stored {
+				t.Errorf("%v, want %d", r, c.stored)
+			}
+		}
+		n.must(h.register(direct, subject+"-other", 1))
+		n.must(h.register(n, subject, 1)) // the client's retry
+		if r := direct.get("/subjects/%s/versions/latest", subject); r.version().Version != 1 {
+			t.Errorf("%v, want version 1", r)
+		}
+	}
+	h.verify(t, cluster{n, direct})
+}
+
+func loseDatabase(t *testing.T, postgres *pgtest.Server) {
+	h, c := new(history), onPostgreSQL(t, postgres.Database(t), 2)
+	id := c[0].must(h.register(c[0], "kept", 1)).version().ID
+	paths := []string{fmt.Sprint("/schemas/ids/", id), "/subjects", "/subjects/kept/versions", "/subjects/kept/versions/latest", "/schemas", "/config", "/mode"}
+	before := map[string]response{}
+	for _, path := range paths {
+		before[path] = c[0].must(c[0].get("%s", path)) // the other node has not seen the schema
+	}
+
+	postgres.Crash()
+	for _, n := range c {
+		for _, path := range paths {
+			if r := n.get("%s", path); r != before[path] && !r.serverError() {
+				t.Errorf("%v, want a server error or %v", r, before[path])
+			}
+		}
+		for _, r := range []response{
+			h.register(n, "new", 1),
+			n.delete("/subjects/kept"),
+			n.put("/config", `{"compatibility":"NONE"}`),
+			n.get("/schemas/ids/%d", id+1), // another node may have given this id
+			n.send(t.Context(), "POST", "/compatibility/subjects/kept/versions/latest?verbose=true", avro("new", `{"name":"x","type":"int"}`)),
+			n.get("/readyz"),
+		} {
+			if !r.serverError() {
+				t.Errorf("%v, want a server error", r)
+			}
+		}
+		n.must(n.get("/healthz"))
+	}
+
+	if err := postgres.Restart(); err != nil {
+		t.Fatal(err)
+	}
+	for i, n := range c {
+		eventually(t, "the node is ready", func() bool { return n.get("/readyz").ok() })
+		eventually(t, "the node writes", func() bool { return h.register(n, "kept", 2+i).ok() })
+	}
+	h.verify(t, c)
+}
+
+// pigeonhole returns a JSON Schema that accepts nothing, of which every proof is long.
+func pigeonhole(holes int) string {
+	var all []string
+	for p := range holes + 1 {
+		var some []string
+		for h := range holes {
+			some = append(some, fmt.Sprintf(`{"required":["p%dh%d"]}`, p, h))
+			for q := range p {
+				all = append(all, fmt.Sprintf(`{"not":{"required":["p%dh%d","p%dh%d"]}}`, p, h, q, h))
+			}
+		}
+		all = append(all, `{"anyOf":[`+strings.Join(some, ",")+`]}`)
+	}
+	return `{"type":"object","allOf":[` + strings.Join(all, ",") + `]}`
+}
+
+// TestSlowComparison wants many requests that start after a slow registration to end before it.
+func TestSlowComparison(t *testing.T) {
+	onBothStores(t, func(t *testing.T, c cluster) {
+		h, n := new(history), c[0]
+		n.must(n.put("/config/slow", `{"compatibility":"NONE"}`))
+		for i := range 10 { // each comparison spends its whole budget
+			n.must(n.register("slow", registration("JSON", fmt.Sprintf(`{"title":"(%d)","type":"string","minLength":%d}`, i, i))))
+		}
+		n.must(n.put("/config/slow", `{"compatibility":"FORWARD_TRANSITIVE"}`))
+
+		sent, slow := make(chan struct{}, 1), make(chan response, 1)
+		ctx, cancel := context.WithCancel(httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{
+			WroteRequest: func(httptrace.WroteRequestInfo) { sent <- struct{}{} },
+		}))
+		defer cancel()
+		go func() { slow <- n.send(ctx, "POST", "/subjects/slow/versions", registration("JSON", pigeonhole(10))) }()
+		select {
+		case <-sent:
+		case r := <-slow:
+			t.Fatal(r)
+		}
+		for round := range 30 {
+			n.must(n.get("/subjects/slow/versions/latest"))
+			n.must(h.lifecycle(c, round))
+			n.must(n.register("json", registration("JSON", fmt.Sprintf(`{"title":"(round %d)"}`, round))))
+			if len(slow) > 0 {
+				t.Fatalf("the slow registration ended before round %d: %v", round, <-slow)
+			}
+		}
+	})
+}
