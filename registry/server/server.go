@@ -113,8 +113,8 @@ const readyTimeout = 2 * time.Second
 func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
 	defer cancel()
-	if s.catalog.Ping(ctx) != nil {
-		access.Refuse(w, 50301, "The store does not answer.")
+	if s.catalog.Ready(ctx) != nil {
+		access.Refuse(w, 50301, "The store does not answer, or takes no writes.")
 		return
 	}
 	io.WriteString(w, "ok\n")

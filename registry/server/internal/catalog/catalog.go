@@ -46,8 +46,8 @@ type Catalog struct {
 
 	mu    sync.RWMutex // never held during a query or a comparison
 	state *state
-	// uncertain is set from a failed write, which may have been committed, until the next write that succeeds.
-	uncertain atomic.Bool
+	// failing is set from a commit that fails until one succeeds.
+	failing atomic.Bool
 
 	writes      chan *pendingWrite
 	comparisons chan struct{} // a semaphore
@@ -104,6 +104,22 @@ func (c *Catalog) LastID(ctx context.Context, name string) (int, error) {
 	return read(ctx, c, func(s *state) (int, error) { return cmp.Or(s.contexts[name], &contextRecord{}).LastID, nil })
 }
 
+// Ready reports whether the store answers and takes writes. After a failed commit it tries
+// one that changes nothing, because a node that is not ready gets no other.
+func (c *Catalog) Ready(ctx context.Context) error {
+	if !c.failing.Load() {
+		return c.Ping(ctx)
+	}
+	_, err := write(ctx, c, func(t *transaction) (none struct{}, _ error) {
+		t.set(configKey(probeScope), nil)
+		return none, nil
+	})
+	return err
+}
+
+// probeScope is a name that no subject can have.
+const probeScope = "\x01"
+
 // ClusterID identifies the store.
 func (c *Catalog) ClusterID() string { return c.store.ID() }
 
@@ -134,7 +150,7 @@ func ForRequest(ctx context.Context) context.Context {
 
 // refresh makes the state hold every write that was acknowledged before the call, or the request.
 func (c *Catalog) refresh(ctx context.Context) error {
-	if !c.store.Shared() && !c.uncertain.Load() {
+	if !c.store.Shared() { // a write that failed but was committed appears with the next one
 		return nil
 	}
 	done, _ := ctx.Value(refreshedKey{}).(*atomic.Bool)

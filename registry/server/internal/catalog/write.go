@@ -74,6 +74,7 @@ func (c *Catalog) commitWrites(ctx context.Context) {
 		case w := <-c.writes:
 			batch := c.collect([]*pendingWrite{w})
 			refusals := make([]error, maxBatch)
+			changed := false
 			err := c.commit(ctx, func(t *transaction) {
 				batch = c.collect(batch)
 				for i, w := range batch {
@@ -82,8 +83,11 @@ func (c *Catalog) commitWrites(ctx context.Context) {
 						t.revert(before)
 					}
 				}
+				changed = len(t.changes) > 0
 			})
-			c.uncertain.Store(err != nil)
+			if changed || err != nil {
+				c.failing.Store(err != nil)
+			}
 			for i, w := range batch {
 				if err != nil { // a refusal may rest on a change that was lost
 					refusals[i] = err
