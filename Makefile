@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo demo-live soak probe-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -62,6 +62,9 @@ probe-trials: ## probe each server with one defect 20 times, a race 100 times, a
 	EVCTL_PROBE_RUNS=20 go -C tests test -tags trials -count=1 -timeout 30m -v ./probe
 	EVCTL_PROBE_RUNS=50 go -C tests test -count=1 -timeout 30m ./probe/examples
 
+server-trials: ## the registry server under races on 1,000 subjects and 100 crashes of each kind; takes minutes
+	go -C tests test -count=1 -timeout 60m -v ./server -subjects 1000 -kills 100
+
 docs: ## rule lists, rule pages, command reference
 	go generate ./...
 	go test ./ci -run TestRulePages -update
@@ -83,6 +86,9 @@ bench-scale: build ## time and memory of the commands on exceptions and the base
 bench-pavedroad: ## the library on PostgreSQL: the relay beside watermill's forwarder, its latency, the middleware beside plain SQL
 	go test -p 1 -run '^$$' -bench . ./pavedroad/...
 	cd tests && go test -p 1 -run '^$$' -bench . -benchtime 5x ./pavedroad/...
+
+bench-server: ## the registry server beside a bare handler and the command in EVCTL_BENCH_PEER, and with ten times the subjects
+	go -C tests test -run '^$$' -bench . -benchtime 1x ./server
 
 verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; needs the corpus
 	@sh tests/released/verdicts.sh

@@ -7,14 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-
-	"github.com/evctl/evctl/internal/pgtest"
 )
 
 // TestBackupUnderLoad restores each kind of store into the other.
 func TestBackupUnderLoad(t *testing.T) {
 	t.Parallel()
-	postgres := pgtest.New(t)
+	postgres := sharedPostgreSQL(t)
 	t.Run("embedded", func(t *testing.T) { backUpUnderLoad(t, "--data="+t.TempDir(), "--store="+postgres.Database(t)) })
 	t.Run("postgres", func(t *testing.T) { backUpUnderLoad(t, "--store="+postgres.Database(t), "--data="+t.TempDir()) })
 }

@@ -37,7 +37,7 @@ func order(label string, version int) string {
 }
 
 func BenchmarkGetByID(b *testing.B) {
-	postgres := pgtest.New(b)
+	postgres := sharedPostgreSQL(b)
 	var sides []*side
 	var body string
 	add := func(name string, n *node) {
@@ -94,7 +94,7 @@ func BenchmarkRegister(b *testing.B) {
 func BenchmarkTenTimesTheSubjects(b *testing.B) {
 	b.Run("embedded", func(b *testing.B) { growth(b, func() *node { return embedded(b) }) })
 	b.Run("postgres", func(b *testing.B) {
-		postgres := pgtest.New(b)
+		postgres := sharedPostgreSQL(b)
 		growth(b, func() *node { return serve(b, "--store", postgres.Database(b)) })
 	})
 }

@@ -18,13 +18,15 @@ func TestKillEmbedded(t *testing.T) {
 
 func TestCrashesOnPostgreSQL(t *testing.T) {
 	t.Parallel()
-	// With these settings a crash loses the commits of a client that does not ask for durability.
-	postgres := pgtest.New(t, "fsync=on", "synchronous_commit=off", "wal_writer_delay=10s")
 	t.Run("node", func(t *testing.T) {
-		c := onPostgreSQL(t, postgres.Database(t), 3)
+		t.Parallel()
+		c := onPostgreSQL(t, sharedPostgreSQL(t).Database(t), 3)
 		crashUnderLoad(t, c, func(i int) { c.node(i).restart() })
 	})
 	t.Run("database", func(t *testing.T) {
+		t.Parallel()
+		// With these settings a crash loses the commits of a client that does not ask for durability.
+		postgres := pgtest.New(t, "fsync=on", "synchronous_commit=off", "wal_writer_delay=10s")
 		crashUnderLoad(t, onPostgreSQL(t, postgres.Database(t), 3), func(int) {
 			if err := postgres.Restart(); err != nil {
 				t.Fatal(err)
@@ -43,18 +45,15 @@ func crashUnderLoad(t *testing.T, c cluster, crash func(i int)) {
 	}
 	h.await(t, 10)
 	stop()
-	restartAll := func() {
-		for _, n := range c {
-			n.restart()
-		}
-	}
 
 	// The highest id is deleted, so a counter that is derived from the rows would fall.
-	restartAll()
+	c[0].restart()
 	c[0].must(h.register(c[0], "highest", 1))
 	c[0].must(h.purge(c[0], "highest"))
 	crash(0)
-	restartAll() // no cache may stand in for the store
+	for _, n := range c {
+		n.restart() // no cache may stand in for the store
+	}
 	c[0].must(h.register(c[0], "next", 1))
 	h.verify(t, c)
 }

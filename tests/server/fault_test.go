@@ -12,8 +12,7 @@ import (
 )
 
 func TestDatabaseFaults(t *testing.T) {
-	t.Parallel()
-	postgres := pgtest.New(t)
+	postgres := sharedPostgreSQL(t)
 	t.Run("cut at COMMIT", func(t *testing.T) { cutAtCommit(t, postgres) })
 	t.Run("lost", func(t *testing.T) { loseDatabase(t, postgres) })
 }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"net"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/evctl/evctl/internal/pgtest"
@@ -15,7 +17,7 @@ import (
 
 var (
 	subjects = flag.Int("subjects", 24, "subjects of each race")
-	kills    = flag.Int("kills", 3, "crashes of each kind")
+	kills    = flag.Int("kills", 2, "crashes of each kind")
 	binary   = flag.String("evctl", "", "the binary under test (default: build it)")
 )
 
@@ -47,6 +49,9 @@ func buildAndRun(m *testing.M) error {
 		}
 	}
 	m.Run()
+	if shared.server != nil {
+		shared.server.Close()
+	}
 	return nil
 }
 
@@ -61,6 +66,23 @@ func serveBare() error {
 		w.Header().Set("Content-Type", mediaType)
 		w.Write(body)
 	}))
+}
+
+var shared struct {
+	once   sync.Once
+	server *pgtest.Server
+	err    error
+}
+
+// sharedPostgreSQL returns the tests' common server. A test that crashes it must not be parallel.
+func sharedPostgreSQL(t testing.TB) *pgtest.Server {
+	shared.once.Do(func() { shared.server, shared.err = pgtest.Start("fsync=off") })
+	if errors.Is(shared.err, exec.ErrNotFound) {
+		t.Skip(shared.err)
+	} else if shared.err != nil {
+		t.Fatal(shared.err)
+	}
+	return shared.server
 }
 
 // A cluster is the nodes that share one store.
@@ -91,6 +113,6 @@ func onBothStores(t *testing.T, test func(*testing.T, cluster)) {
 	})
 	t.Run("postgres", func(t *testing.T) {
 		t.Parallel()
-		test(t, onPostgreSQL(t, pgtest.New(t).Database(t), 3))
+		test(t, onPostgreSQL(t, sharedPostgreSQL(t).Database(t), 3))
 	})
 }
