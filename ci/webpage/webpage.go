@@ -7,13 +7,11 @@ package webpage
 
 import (
 	"crypto/sha256"
-	_ "embed" // the style
 	"encoding/base64"
 	"html/template"
-)
 
-//go:embed style.css
-var style string
+	"github.com/evctl/evctl/internal/pagestyle"
+)
 
 // Assets are a page's style and script, and their source expressions in the
 // Content Security Policy (level 3).
@@ -26,7 +24,7 @@ type Assets struct {
 // New returns the assets of a page with a style of its own behind the common one,
 // and a script, which may be empty.
 func New(own, script string) Assets {
-	css := style + own
+	css := pagestyle.CSS() + own
 	return Assets{template.CSS(css), template.JS(script), digest(css), digest(script)}
 }
 
