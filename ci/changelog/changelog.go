@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/hidden"
 )
 
 // between lists the differences of Avro or Protobuf in the order of their paths. Each carries the
@@ -50,13 +51,14 @@ func (d *differ) blame(f evctl.Finding, before, after tree) bool {
 	}
 	for i := range d.changes {
 		if c := &d.changes[i]; best > 0 && ranks[i] == best {
-			addBreaks(c, split(f.Direction))
+			addBreaks(c, split(f.Direction), f)
 		}
 	}
 	return best > 0
 }
 
-func addBreaks(c *report.Change, directions []evctl.Direction) {
+func addBreaks(c *report.Change, directions []evctl.Direction, causes ...evctl.Finding) {
+	*hidden.Of(c) = append(*hidden.Of(c), causes...)
 	c.Breaks = append(c.Breaks, directions...)
 	slices.Sort(c.Breaks)
 	c.Breaks = slices.Compact(c.Breaks)

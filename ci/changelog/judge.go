@@ -83,7 +83,7 @@ func (j judge) try(ctx context.Context, t trial, ofOld bool, dirs []evctl.Direct
 		case err != nil:
 			return nil, err
 		case answer.Verdict == evctl.Incompatible:
-			addBreaks(c, []evctl.Direction{dir})
+			addBreaks(c, []evctl.Direction{dir}, answer.Findings...)
 			for _, f := range answer.Findings {
 				for _, s := range symptoms(f) {
 					j.seen[s] = true

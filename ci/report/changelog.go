@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -37,7 +38,13 @@ type Change struct {
 	Breaks  []evctl.Direction `json:"breaks"`
 	// Undecided says that it may break in other directions, too.
 	Undecided bool `json:"undecided,omitempty"`
+
+	changeCauses
 }
+
+// changeCauses are the findings behind Change.Breaks. For JSON Schema they are those of
+// a pair of schemas that differ in this change alone.
+type changeCauses = hidden.Field[[]evctl.Finding]
 
 // ChangeKind tells what happened to an element.
 type ChangeKind string

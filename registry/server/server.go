@@ -14,10 +14,13 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/inspect"
 	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 	"github.com/evctl/evctl/registry/server/internal/rest"
 	"github.com/evctl/evctl/registry/server/internal/store"
+	"github.com/evctl/evctl/registry/server/internal/ui"
 )
 
 // Options configure a Server. Store and Decider are required.
@@ -40,7 +43,12 @@ type Options struct {
 
 	Audit  io.Writer    // gets a JSON line for each change and each denied request; may be nil
 	Logger *slog.Logger // gets failures; nil means slog.Default()
+
+	pageTools
 }
+
+// pageTools enable /ui. Only `evctl registry serve` sets them.
+type pageTools = hidden.Field[inspect.Tools]
 
 // A Server is an open registry. It is safe for concurrent use.
 type Server struct {
@@ -83,17 +91,23 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 // route returns the handler of admitted requests.
 func (s *Server) route(o Options) http.Handler {
 	api := rest.New(s.catalog, rest.Options{Logger: o.Logger})
+	pages := api
+	if tools := *hidden.Of(&o); tools.Compare != nil {
+		pages = ui.New(s.catalog, ui.Options{Tools: tools, Semantics: o.Semantics, MaxBody: rest.MaxBody, Logger: o.Logger})
+	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {
 		case path == "/metrics":
 			s.metrics.write(w, s.catalog)
+		case ui.Owns(path):
+			pages.ServeHTTP(w, r)
 		default:
 			api.ServeHTTP(w, r)
 		}
 	})
 }
 
-// ServeHTTP answers the REST interface, /ui, /metrics, /healthz and /readyz. The last two need no credentials.
+// ServeHTTP answers the REST interface, /metrics, /healthz and /readyz. The last two need no credentials.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch r.URL.Path {
 	case "/healthz":

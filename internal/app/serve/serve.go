@@ -15,7 +15,9 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/inspector"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/registry/server"
 )
 
@@ -72,6 +74,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	log := slog.NewTextHandler(o.Stderr, nil)
 	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = compat.New(), o.NoAuth, slog.New(log)
+	*hidden.Of(&o.Server) = inspector.Tools(o.Server.Decider)
 	registry, err := server.Open(ctx, o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
 		return usage.Wrap(err, "create it with evctl registry add-user")

@@ -18,7 +18,7 @@ import (
 
 // Limits of a request body. The schema inside is a string, and has limits of its own.
 const (
-	maxBody  = 8 << 20
+	MaxBody  = 8 << 20
 	maxDepth = 32
 )
 
@@ -137,8 +137,8 @@ func (r *request) decode(v any, nulCode int) error {
 }
 
 func (r *request) body() ([]byte, error) {
-	if r.http.ContentLength <= maxBody {
-		data, err := io.ReadAll(http.MaxBytesReader(r.writer, r.http.Body, maxBody))
+	if r.http.ContentLength <= MaxBody {
+		data, err := io.ReadAll(http.MaxBytesReader(r.writer, r.http.Body, MaxBody))
 		if err == nil {
 			return data, nil
 		}
@@ -149,7 +149,7 @@ func (r *request) body() ([]byte, error) {
 			return nil, catalog.Errorf(http.StatusBadRequest, "The request body is incomplete")
 		}
 	}
-	return nil, catalog.Errorf(catalog.CodeTooLarge, "Register operation failed because schema is too large: the limit of a request is %d bytes", maxBody)
+	return nil, catalog.Errorf(catalog.CodeTooLarge, "Register operation failed because schema is too large: the limit of a request is %d bytes", MaxBody)
 }
 
 // scan returns how deep a JSON text is nested, and whether a string has an escaped NUL.
