@@ -1,7 +1,7 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-clients test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install ./cmd/evctl
@@ -45,6 +45,9 @@ test-glue: ## the client of AWS Glue against moto, an emulator; pip brings it
 
 test-registry: ## pull, check, push and validate against the empty, disposable registry at REGISTRY=http://127.0.0.1:PORT
 	cd tests && EVCTL_TEST_REGISTRY=$${REGISTRY:?name the registry} go test -count 1 -v -run TestJourney ./cli
+
+test-clients: ## evctl registry serve with the Go, Python and Node clients, which it downloads; needs npm and a C compiler
+	cd tests && go test -tags clients -count 1 -v ./server/clients
 
 test-catalog: ## the lint catalogue against 130 libraries, which it downloads: minutes the first time
 	cd tests/catalog && go test -v .

@@ -21,6 +21,7 @@ import (
 
 	core "github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/tests/server/servertest"
 )
 
 const (
@@ -30,11 +31,15 @@ const (
 	protoCost  = "syntax = \"proto3\";\npackage acme;\n\nmessage Cost {\n  string id = 1;\n}\n"
 )
 
-// TestJourney follows docs/guides/remote-registry.md. EVCTL_TEST_REGISTRY names an empty
-// registry to use, and EVCTL_TEST_PYTHON a Python that has confluent-kafka.
+// TestJourney follows docs/guides/remote-registry.md on evctl registry serve. EVCTL_TEST_REGISTRY
+// names another empty registry to use, and EVCTL_TEST_PYTHON a Python that has confluent-kafka.
 func TestJourney(t *testing.T) {
 	t.Parallel()
-	w := newWorkspace(t, os.Getenv("EVCTL_TEST_REGISTRY"))
+	address := os.Getenv("EVCTL_TEST_REGISTRY")
+	if address == "" {
+		address = serveRegistry(t)
+	}
+	w := newWorkspace(t, address)
 	w.register("money-value", sr.TypeAvro, avroRecord("Money"))
 	w.register("money-value", sr.TypeAvro, avroRecord("Money", "currency"))
 	w.register("price-value", sr.TypeJSON, jsonPrice)
@@ -75,10 +80,32 @@ func TestJourney(t *testing.T) {
 	w.run(0, "evctl registry push", `nothing to register`)
 	w.clean("--all")
 
+	t.Run("push to an empty registry and pull", func(t *testing.T) { pushAndPull(t, w.dir) })
 	t.Run("produce and validate", func(t *testing.T) {
 		w.T = t
 		produceAndValidate(w)
 	})
+}
+
+func serveRegistry(t *testing.T) string {
+	return servertest.Start(t, filepath.Join(bin, "evctl"), "--data", t.TempDir())
+}
+
+// pushAndPull fills a new registry with the schemas of a repository, and reads them back into another.
+func pushAndPull(t *testing.T, repository string) {
+	address, schemas := serveRegistry(t), filepath.Join(repository, "schemas")
+	source, copied := newWorkspace(t, address), newWorkspace(t, address)
+	source.must(os.CopyFS(filepath.Join(source.dir, "schemas"), os.DirFS(schemas)))
+	source.commit()
+	source.run(0, "evctl registry push", `registered 24 versions`)
+	source.run(0, "evctl registry push", `nothing to register`)
+	copied.run(0, "evctl registry pull", `pulled 24 versions .* 20 of 20 subjects`)
+	copied.clean("--all")
+	copied.commit()
+	copied.run(0, "evctl registry push", `nothing to register`)
+	// Second versions were written by hand, and pull has its own layout.
+	copied.run(0, fmt.Sprintf("diff -r -x '2.*' -x subject.yaml '%s' schemas", schemas))
+	copied.run(0, "cat schemas/events/*/2.*", `"name": "note"`, `"of the invoice"`, `string note = 3;`)
 }
 
 func produceAndValidate(w *workspace) {
@@ -93,7 +120,9 @@ func produceAndValidate(w *workspace) {
 	broker := cluster.ListenAddrs()[0]
 	script, err := filepath.Abs("testdata/journey/produce.py")
 	w.must(err)
-	w.fail(w.serveDescriptor)
+	if os.Getenv("EVCTL_TEST_REGISTRY") != "" {
+		w.fail(w.serveDescriptor)
+	}
 	w.run(0, fmt.Sprintf("'%s' '%s' %s %s", python, script, w.url, broker))
 	for _, topic := range topics {
 		w.run(0, "evctl validate -f json kafka://"+broker+"/"+topic, `"findings": \[\]`, `"events": 3\b`)
