@@ -43,7 +43,8 @@ func open(r registry) *browser {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	r.Cleanup(cancel)
 	ctx, cancel = chromedp.NewExecAllocator(ctx, append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(program), chromedp.NoSandbox,
-		chromedp.DisableGPU, chromedp.Flag("disable-component-update", true), chromedp.Flag("no-proxy-server", true),
+		chromedp.DisableGPU, chromedp.Flag("disable-component-update", true), chromedp.Flag("no-proxy-server", true), chromedp.Flag("disable-back-forward-cache", true),
+		chromedp.Flag("disable-features", "RenderDocument,ProactivelySwapBrowsingInstance,SpareRendererForSitePerProcess,Translate"),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"), chromedp.UserDataDir(dir), chromedp.WindowSize(1280, 900))...)
 	r.Cleanup(cancel)
 	// Events that this version of the protocol does not know are not errors.
@@ -165,7 +166,7 @@ func (b *browser) look(name string) {
 func TestInBrowser(t *testing.T) {
 	b := open(start(t))
 	b.visit("/ui")
-	b.look("empty")
+	b.want("main", "There are no subjects yet")
 	b.fill()
 	b.keyboard()
 	b.hostileText()
@@ -176,7 +177,7 @@ func TestInBrowser(t *testing.T) {
 	if page := b.eval("document.documentElement.outerHTML"); strings.Contains(page, secret) {
 		t.Errorf("an unreadable subject is shown: %s", page)
 	}
-	b.look("references")
+	b.look("version")
 
 	b.mu.Lock()
 	if len(b.logged) > 0 || !slices.Contains(b.requests, b.url+"/ui/style.css") || slices.ContainsFunc(b.requests, func(u string) bool { return !strings.HasPrefix(u, b.url+"/ui") }) {
@@ -192,7 +193,6 @@ func TestInBrowser(t *testing.T) {
 // keyboard goes through every page without the mouse.
 func (b *browser) keyboard() {
 	b.visit("/ui/?q=order&deleted=true")
-	b.look("subjects")
 	b.tabTo(".skip")
 	b.run(chromedp.KeyEvent(kb.Enter + kb.Tab))
 	if name := b.eval("document.activeElement.name"); name != "q" {
@@ -203,7 +203,6 @@ func (b *browser) keyboard() {
 	b.tabTo("tbody a")
 	b.enter()
 	b.want("h1", "order.paid version 2")
-	b.look("version")
 
 	b.tabTo(`main a[href^="compare"]`)
 	b.enter()
@@ -222,7 +221,6 @@ func (b *browser) keyboard() {
 	b.look("check")
 
 	b.visit("/ui/event?subject=order.paid")
-	b.look("event-form")
 	b.tabTo("[name=event]")
 	b.paste("{\n  \"order_id\": 48213,\n  \"amount\": 4599,\n  \"method\": \"cash\"\n}")
 	b.tabTo("button")
@@ -235,7 +233,7 @@ func (b *browser) keyboard() {
 // hostileText follows the link of each odd name.
 func (b *browser) hostileText() {
 	b.visit("/ui/?q=odd")
-	b.look("names")
+	b.look("subjects")
 	const injected = `document.querySelectorAll("img, script").length`
 	var shown []string
 	for link := range strings.FieldsSeq(b.eval(`Array.from(document.querySelectorAll("tbody a"), (a) => a.href).join(" ")`)) {

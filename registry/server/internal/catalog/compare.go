@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -40,24 +39,6 @@ func (c *Catalog) Check(ctx context.Context, subject string, number int, r Reque
 		p.versions = named[max(len(named)-1, 0):]
 	}
 	return c.judge(ctx, p.history(), p.source, b.config.Level)
-}
-
-// Compare judges one stored version as the successor of another, under a level ("" is the subject's).
-func (c *Catalog) Compare(ctx context.Context, old, next Entry, level string) (Verdict, error) {
-	unlock, err := c.checking.lock(ctx, next.Subject)
-	if err != nil {
-		return Verdict{}, err
-	}
-	defer unlock()
-	config, err := c.Config(ctx, next.Subject, true)
-	if err != nil {
-		return Verdict{}, err
-	}
-	source, err := c.Source(ctx, next)
-	if err != nil {
-		return Verdict{}, err
-	}
-	return c.judge(ctx, []Entry{old}, source, cmp.Or(level, config.Level))
 }
 
 // history returns the live versions in the proposal's compatibility group.
