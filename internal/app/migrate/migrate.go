@@ -123,22 +123,18 @@ func scopeName(scope string) string { return cmp.Or(scope, "the registry") }
 
 // conflicts lists what a copy would overwrite, and the ids that stand for two schemas.
 func conflicts(want, have *snapshot) (found []string) {
-	type id struct {
-		prefix string
-		id     int
-	}
 	type holder struct {
 		where string
 		content
 	}
-	holders := map[id]holder{}
+	holders := map[schemaID]holder{}
 	for _, k := range have.keys() {
 		v := have.versions[k]
-		holders[id{prefixOf(k.subject), v.ID}] = holder{k.String() + " in the target", v.content}
+		holders[schemaID{prefixOf(k.subject), v.ID}] = holder{k.String() + " in the target", v.content}
 	}
 	for _, k := range want.keys() {
 		v, had := want.versions[k], have.versions[k]
-		other, taken := holders[id{prefixOf(k.subject), v.ID}]
+		other, taken := holders[schemaID{prefixOf(k.subject), v.ID}]
 		switch {
 		case had != nil && had.ID != v.ID:
 			found = append(found, fmt.Sprintf("%s has id %d in the source and id %d in the target", k, v.ID, had.ID))
@@ -147,7 +143,7 @@ func conflicts(want, have *snapshot) (found []string) {
 		case had != nil && had.deleted && !v.deleted:
 			found = append(found, fmt.Sprintf("%s is deleted in the target but not in the source", k))
 		case !taken:
-			holders[id{prefixOf(k.subject), v.ID}] = holder{k.String() + " in the source", v.content}
+			holders[schemaID{prefixOf(k.subject), v.ID}] = holder{k.String() + " in the source", v.content}
 		}
 	}
 	return found

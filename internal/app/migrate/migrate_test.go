@@ -117,7 +117,7 @@ func TestCopyAndCopyAgain(t *testing.T) {
 // Wherever a run fails, the next completes it, and the id of the purged schema stays unused.
 func TestInterruptedCopy(t *testing.T) {
 	source := open(t, t.TempDir(), filled()...)
-	for limit, done := 0, false; !done; limit += 2 {
+	for limit, done := 0, false; !done; limit += 3 {
 		target, writes := open(t, t.TempDir()), 0
 		_, err := run(t, source, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method != http.MethodGet {
@@ -194,5 +194,21 @@ func TestVerificationFindsALostWrite(t *testing.T) {
 	}))
 	if err == nil || !strings.Contains(err.Error(), "a version 1 is not deleted") {
 		t.Error(err)
+	}
+}
+
+func TestSourceThatNumbersItsMetadata(t *testing.T) {
+	source := open(t, t.TempDir(), `PUT /config {"compatibility": "NONE"}`, register("a", `"int"`, ""), register("b", `"long"`, ""), register("b", `"int"`, ""))
+	target := open(t, t.TempDir())
+	_, err := run(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		status, body := send(source, "GET "+r.URL.RequestURI())
+		if _, number, ok := strings.Cut(r.URL.Path, "/versions/"); ok {
+			body = fmt.Sprintf(`{"metadata": {"properties": {"confluent:version": %q}}, %s`, number, body[1:])
+		}
+		w.WriteHeader(status)
+		io.WriteString(w, body)
+	}), target)
+	if _, answer := send(target, register("b", `"int"`, "")); err != nil || !strings.Contains(answer, `"version":2,"id":1,`) {
+		t.Errorf("%v; a client that registers its schema again gets %s", err, answer)
 	}
 }

@@ -28,6 +28,12 @@ func (k key) String() string { return fmt.Sprintf("%s version %d", k.subject, k.
 
 func (k key) path() string { return fmt.Sprintf("%s/versions/%d", subjectPath(k.subject), k.number) }
 
+// A schemaID is an id with the prefix of its context.
+type schemaID struct {
+	prefix string
+	id     int
+}
+
 // A version marshals to the body that registers it in the mode IMPORT.
 type version struct {
 	ID     int `json:"id"`
@@ -62,12 +68,21 @@ func (c content) difference(other content) string {
 		return "text"
 	case !slices.Equal(c.References, other.References):
 		return "references"
-	case !equivalent(c.Metadata, other.Metadata):
+	case !equivalent(unnumbered(c.Metadata), unnumbered(other.Metadata)):
 		return "metadata"
 	case !equivalent(c.RuleSet, other.RuleSet):
 		return "rules"
 	}
 	return ""
+}
+
+// unnumbered returns metadata without the version number. AxonOps adds that to each answer,
+// so it differs between the versions that share an id.
+func unnumbered(metadata any) any {
+	members, _ := compact(metadata).(map[string]any) // a copy
+	properties, _ := members["properties"].(map[string]any)
+	delete(properties, "confluent:version")
+	return members
 }
 
 // equivalent compares decoded JSON without empty and false members, which registries write or omit as they like.

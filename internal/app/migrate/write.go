@@ -20,10 +20,19 @@ type writer struct {
 }
 
 func (w *writer) write(ctx context.Context, progress Progress) (copied int, err error) {
-	order := w.want.ordered()
+	order, contents := w.want.ordered(), map[schemaID]content{}
+	for k, v := range w.have.versions {
+		contents[schemaID{prefixOf(k.subject), v.ID}] = v.content
+	}
 	for i, k := range order {
 		if w.have.versions[k] == nil {
-			if err := w.change(ctx, k.subject, http.MethodPost, subjectPath(k.subject)+"/versions", w.want.versions[k]); err != nil {
+			v := *w.want.versions[k]
+			id := schemaID{prefixOf(k.subject), v.ID}
+			if first, ok := contents[id]; ok { // see unnumbered
+				v.content = first
+			}
+			contents[id] = v.content
+			if err := w.change(ctx, k.subject, http.MethodPost, subjectPath(k.subject)+"/versions", v); err != nil {
 				return copied, fmt.Errorf("copy %s: %w", k, err)
 			}
 			copied++
