@@ -38,7 +38,7 @@ func (c *Catalog) Check(ctx context.Context, subject string, number int, r Reque
 	if number != 0 {
 		p.versions = named[max(len(named)-1, 0):]
 	}
-	return c.judge(ctx, p.history(), p.source, b.config.Level)
+	return c.verdict(ctx, p)
 }
 
 // history returns the live versions in the proposal's compatibility group.

@@ -233,7 +233,7 @@ func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Sh
 			}
 		}
 		if b.subject == Canonical(subject) {
-			if invalid != nil {
+			if invalid != nil && strings.TrimSpace(r.Text) != "" {
 				return Entry{}, invalid
 			}
 			return Entry{}, noMatch()

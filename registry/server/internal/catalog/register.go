@@ -132,7 +132,10 @@ func (c *Catalog) admit(ctx context.Context, p *proposal) error {
 	if i := slices.IndexFunc(p.references, func(e Entry) bool { return e.Deleted }); i >= 0 {
 		return noReference(p.request.References[i])
 	}
-	verdict, err := c.judge(ctx, p.history(), p.source, p.config.Level)
+	if p.request.Force {
+		return nil
+	}
+	verdict, err := c.verdict(ctx, p)
 	if err != nil || verdict.Compatible {
 		return err
 	}

@@ -161,6 +161,9 @@ func (c *Catalog) SetConfig(ctx context.Context, scope string, u ConfigUpdate) (
 	return write(ctx, c, func(t *transaction) (ConfigUpdate, error) {
 		next, err := t.configs[scope].merged(u)
 		t.set(configKey(scope), &next)
+		if len(u) == 0 && next.Level != "" { // Confluent answers an empty update with the level
+			echo["compatibility"] = marshal(next.Level)
+		}
 		return echo, cmp.Or(err, t.checkWritable(scope))
 	})
 }

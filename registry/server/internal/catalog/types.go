@@ -62,6 +62,7 @@ type Request struct {
 	ID        int  `json:"id,omitempty"`      // needs the mode IMPORT
 	Version   int  `json:"version,omitempty"` // 0 and -1 mean the next
 	Normalize bool `json:"-"`
+	Force     bool `json:"-"` // register without the compatibility check
 }
 
 // A Schema is content with its id. It is shared, and must not be changed.

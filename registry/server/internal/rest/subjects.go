@@ -131,7 +131,7 @@ func (h *handler) submission(r *request, right access.Right) (string, catalog.Re
 
 func (h *handler) register(r *request) (any, error) {
 	subject, request, err := h.submission(r, access.Write)
-	if err == nil && request.ID > 0 {
+	if request.Force = r.flag("force"); err == nil && (request.ID > 0 || request.Force) {
 		err = r.require(access.Admin, subject)
 	}
 	if err != nil {
