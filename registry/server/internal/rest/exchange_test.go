@@ -167,7 +167,7 @@ func TestBadBodiesStoreNothing(t *testing.T) {
 		exchange{method: "POST", target: "/subjects/a/versions", body: body, status: status, contentType: typeV1, want: want}.verify(t, h)
 	}
 	nested := func(depth int) string { return strings.Repeat("[", depth) + strings.Repeat("]", depth) }
-	post(`{"schema":"`+strings.Repeat(" ", maxBody)+`"}`, 422, "42209")
+	post(`{"schema":"`+strings.Repeat(" ", MaxBody)+`"}`, 422, "42209")
 	post(`{"schema":"\"int\"","x":`+nested(maxDepth)+`}`, 400, "400 ...limit of 32 levels")
 	post(`{"schema":"`+nested(100_000)+`"}`, 422, "42201")
 	post("{\"schema\":\"\\\"int\\\"\x00\"}", 400, "400 Malformed JSON...")
@@ -177,7 +177,7 @@ func TestBadBodiesStoreNothing(t *testing.T) {
 }
 
 func TestBodyWithoutLengthIsLimited(t *testing.T) {
-	req, w := httptest.NewRequest("PUT", "/config", strings.NewReader(strings.Repeat(" ", maxBody+1))), httptest.NewRecorder()
+	req, w := httptest.NewRequest("PUT", "/config", strings.NewReader(strings.Repeat(" ", MaxBody+1))), httptest.NewRecorder()
 	req.ContentLength = -1
 	if open(t, t.TempDir()).ServeHTTP(w, req); !strings.Contains(w.Body.String(), "42209") {
 		t.Errorf("got %d %s", w.Code, w.Body)
