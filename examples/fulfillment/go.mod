@@ -1,6 +1,6 @@
 module example.com/fulfillment
 
-go 1.26.0
+go 1.26
 
 replace github.com/evctl/evctl => ../..
 
@@ -8,7 +8,7 @@ require (
 	github.com/evctl/evctl v0.0.0-00010101000000-000000000000
 	github.com/jackc/pgx/v5 v5.9.2
 	github.com/prometheus/client_golang v1.23.2
-	golang.org/x/sync v0.24.0
+	golang.org/x/sync v0.22.0
 )
 
 require (
@@ -42,5 +42,5 @@ require (
 	github.com/prometheus/common v0.66.1 // indirect
 	github.com/prometheus/procfs v0.16.1 // indirect
 	go.yaml.in/yaml/v2 v2.4.2 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	golang.org/x/sys v0.47.0 // indirect
 )
