@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/compat"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/inspector"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/hidden"
@@ -73,8 +74,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		o.Server.Audit = file
 	}
 	log := slog.NewTextHandler(o.Stderr, nil)
-	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = compat.New(), o.NoAuth, slog.New(log)
-	*hidden.Of(&o.Server) = inspector.Tools(o.Server.Decider)
+	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = decide.Published{Engine: compat.New()}, o.NoAuth, slog.New(log)
+	*hidden.Of(&o.Server) = inspector.Tools(compat.New())
 	registry, err := server.Open(ctx, o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
 		return usage.Wrap(err, "create it with evctl registry add-user")
