@@ -50,9 +50,10 @@ func compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema,
 		out.Changes = append(out.Changes, change)
 	}
 	slices.SortStableFunc(out.Changes, func(a, b inspect.Change) int { return cmp.Compare(len(b.Breaks), len(a.Breaks)) })
+	listed := map[[3]string]bool{} // a finding without a direction comes once for each question
 	for i, f := range findings {
-		if !assigned[i] {
-			out.Other = append(out.Other, f)
+		if key := [3]string{f.ID(), f.Message, string(f.Direction)}; !assigned[i] && !listed[key] {
+			out.Other, listed[key] = append(out.Other, f), true
 		}
 	}
 	return out, nil

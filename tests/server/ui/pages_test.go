@@ -72,6 +72,7 @@ func TestPages(t *testing.T) {
 		{"admin", "compare?subject=user", "", 200, "BACKWARD: incompatible … FORWARD: compatible … 1 change … email … breaks BACKWARD … Witness … Bytes"},
 		{"admin", "compare?subject=user&old=2&new=1", "", 200, "BACKWARD: compatible … FORWARD: incompatible"},
 		{"admin", "compare?subject=parcel", "", 200, "1 change … breaks BACKWARD and FORWARD … Bytes … int32 weight … string weight"},
+		{"admin", "compare?subject=user.added", "", 200, "format changed from avro to json … Other findings … under a new subject Text"},
 		{"admin", "compare?subject=money", "", 200, "Both sides are version 1 … The texts are the same"},
 
 		{"admin", "check?subject=order.refunded", "", 200, `"$ref": "money.json" … "subject":"money"`},
@@ -100,6 +101,7 @@ func TestPages(t *testing.T) {
 		{"admin", "event", form("subject", "parcel", "encoding", "hex", "event", "0a 01 41"), 200, "Valid"},
 		{"admin", "event", form("encoding", "hex", "framed", "true", "event", "00 00000003 54"), 200, "Valid The schema is"},
 		{"admin", "event", form("subject", "user", "event", `{"age":1}`), 200, "Not checked … validate the serialized records"},
+		{"admin", "event", form("subject", "order.paid", "event", strings.Repeat("1", 900_001)), 200, "Invalid … limit of 900000"},
 		{"admin", "event", form("subject", "user", "encoding", "hex", "event", "xyz"), 422, "is not hex"},
 
 		{"team", "?deleted=true", "", 200, "Signed in as team … 5 subjects"},
@@ -112,7 +114,7 @@ func TestPages(t *testing.T) {
 		{"team", "check", schema("new", "AVRO", `["User"]`, "references", `[{"name":"User","subject":"user","version":1}]`), 403, "you may not read"},
 		{"team", "check", schema("order.alias", "AVRO", userV1), 404, "no subject"},
 		{"team", "event", form("subject", "order.bonus", "encoding", "hex", "event", "ff"), 403, "you may not read"},
-		{"team", "event", form("encoding", "hex", "framed", "true", "event", "00 00000005 54"), 200, "No schema was found"},
+		{"team", "event", form("encoding", "hex", "framed", "true", "event", "00 00000005 54"), 200, "not compared with a schema"},
 	} {
 		status, markup, text := r.page(c.user, c.path, c.form)
 		rest, found := text, true
@@ -124,6 +126,10 @@ func TestPages(t *testing.T) {
 		if status != c.status || !found || c.user == "team" && strings.Contains(markup, secret) {
 			t.Errorf("%s %s %.100s:\ngot  %d %.2000s\nwant %d %s", c.user, c.path, c.form, status, text, c.status, c.want)
 		}
+	}
+
+	if _, _, text := r.page("admin", "compare?subject=user.added", ""); strings.Count(text, "compat/format-changed") != 1 {
+		t.Errorf("want a finding without a direction once: %s", text)
 	}
 
 	// An unreadable subject and an absent one get the same answer.

@@ -80,6 +80,7 @@ func (r registry) fill() registry {
 	r.api("DELETE", "/subjects/order.legacy", "")
 	r.api("PUT", "/config/order.alias", `{"alias":"`+secret+`"}`)
 	r.register("user.added", "AVRO", userV1)
+	r.register("user.added", "JSON", "{}")
 	r.register("frozen", "AVRO", userV1)
 	r.api("PUT", "/mode/frozen", `{"mode":"READONLY"}`)
 	for _, name := range hostileNames() {

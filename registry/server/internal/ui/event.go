@@ -71,19 +71,26 @@ func (s *site) event(r *http.Request, v *view) error {
 			}
 		}
 	}
-	text := strings.Split(c.Text, "\n")
 	for _, f := range first(result.Findings) {
-		c.Faults = append(c.Faults, fault{Finding: f})
-		if line := f.Position.Line; !binary && line >= 1 && line <= len(text) {
-			c.Faults[len(c.Faults)-1].Excerpt = newExcerpt(text[line-1], f.Position)
+		located := fault{Finding: f}
+		if !binary && f.Position.Line > 0 {
+			located.Excerpt = newExcerpt(lineAt(c.Text, f.Position.Line), f.Position)
 		}
+		c.Faults = append(c.Faults, located)
 	}
 	return nil
 }
 
+func lineAt(text string, number int) (line string) {
+	for range number {
+		line, text, _ = strings.Cut(text, "\n")
+	}
+	return line
+}
+
 // decode returns the bytes that a text stands for. White space in hex and base64 is ignored.
 func decode(text, encoding string) (data []byte, binary bool, err error) {
-	digits := strings.Join(strings.Fields(text), "")
+	digits := strings.NewReplacer(" ", "", "\t", "", "\n", "").Replace(text)
 	switch {
 	case digits == "":
 		return nil, false, catalog.Errorf(http.StatusUnprocessableEntity, "Paste an event.")
