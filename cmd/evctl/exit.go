@@ -73,12 +73,18 @@ func (a *app) exit(ctx context.Context, err error) int {
 	}
 	code := ci.ExitCode(report.Report{}, err, config.FailOn{})
 	if code == ci.ExitNotRun {
-		fmt.Fprintln(a.stderr, notAPass)
+		a.warnNotAPass()
 	}
 	return code
 }
 
 const notAPass = "  the check did not run; this is not a pass"
+
+func (a *app) warnNotAPass() {
+	if !a.noCheck {
+		fmt.Fprintln(a.stderr, notAPass)
+	}
+}
 
 // isWriteFailure reports whether a file could not be written. A wrong path in
 // --format is a usage error instead.

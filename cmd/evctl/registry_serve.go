@@ -83,6 +83,7 @@ func (s *storeFlags) add(c *cobra.Command) {
 
 // location never quotes the URL, which may hold a password.
 func (s *storeFlags) location(a *app, cmd *cobra.Command) (string, error) {
+	a.noCheck = true
 	url, hasData := s.url, cmd.Flags().Changed("data")
 	if !hasData {
 		url = cmp.Or(url, os.Getenv("EVCTL_REGISTRY_STORE"))

@@ -35,6 +35,6 @@ func (a *app) stopped() error {
 // timedOut reports a time-out and returns its exit code.
 func (a *app) timedOut(err error) int {
 	a.complain(fmt.Errorf("timed out after %s: %w", a.timeout, err))
-	fmt.Fprintln(a.stderr, notAPass)
+	a.warnNotAPass()
 	return ci.ExitNotRun
 }
