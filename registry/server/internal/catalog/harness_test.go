@@ -2,8 +2,11 @@ package catalog
 
 import (
 	"context"
+	"crypto/rand"
+	"database/sql"
 	"errors"
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -17,7 +20,16 @@ func TestSQLite(t *testing.T) { runSuite(t, testing.TB.TempDir) }
 
 func TestPostgreSQL(t *testing.T) {
 	server := pgtest.New(t)
-	runSuite(t, server.Database)
+	database := must(url.Parse(server.Database(t)))
+	db := must(sql.Open("pgx", database.String()))
+	defer db.Close()
+	runSuite(t, func(testing.TB) string { // a schema is much cheaper than a database
+		schema, query := "s"+strings.ToLower(rand.Text()), database.Query()
+		must(db.Exec("CREATE SCHEMA " + schema))
+		query.Set("search_path", schema)
+		database.RawQuery = query.Encode()
+		return database.String()
+	})
 	t.Run("lost commit", func(t *testing.T) { testLostCommit(t, server) })
 	t.Run("lost database", func(t *testing.T) { testLostDatabase(t, server) })
 }
