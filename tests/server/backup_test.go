@@ -25,7 +25,7 @@ func backUpUnderLoad(t *testing.T, source, target string) {
 		}
 	}
 	stop := h.load(t, cluster{serve(t, source)})
-	h.await(t, 4**subjects)
+	h.await(t, 100)
 	h.mu.Lock()
 	before, deleted := slices.Clone(h.writes), maps.Clone(h.deleted)
 	h.mu.Unlock()

@@ -166,7 +166,14 @@ func peer(b *testing.B, postgres *pgtest.Server) *node {
 		return cmd
 	})
 	n.setAddress("http://" + free.Addr().String())
-	eventually(b, "the peer answers", func() bool { return n.get("/subjects").ok() })
+	eventually(b, "the peer answers", func() bool {
+		select {
+		case <-n.exited:
+			b.Fatal("the peer has ended")
+		default:
+		}
+		return n.get("/subjects").ok()
+	})
 	n.must(n.put("/config", `{"compatibility":"FULL_TRANSITIVE"}`))
 	return n
 }
