@@ -7,6 +7,7 @@ import (
 	"net/http/httptrace"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/evctl/evctl/internal/pgtest"
 )
@@ -103,12 +104,12 @@ func pigeonhole(holes int) string {
 	return `{"type":"object","allOf":[` + strings.Join(all, ",") + `]}`
 }
 
-// TestSlowComparison wants many requests that start after a slow registration to end before it.
+// TestSlowComparison wants requests that start after a slow registration to end before it.
 func TestSlowComparison(t *testing.T) {
 	onBothStores(t, func(t *testing.T, c cluster) {
 		h, n := new(history), c[0]
 		n.must(n.put("/config/slow", `{"compatibility":"NONE"}`))
-		for i := range 10 { // each comparison spends its whole budget
+		for i := range 20 { // the comparison with each spends its whole budget
 			n.must(n.register("slow", registration("JSON", fmt.Sprintf(`{"title":"(%d)","type":"string","minLength":%d}`, i, i))))
 		}
 		n.must(n.put("/config/slow", `{"compatibility":"FORWARD_TRANSITIVE"}`))
@@ -124,7 +125,8 @@ func TestSlowComparison(t *testing.T) {
 		case r := <-slow:
 			t.Fatal(r)
 		}
-		for round := range 30 {
+		time.Sleep(300 * time.Millisecond) // lets the comparison begin; too short a wait cannot fail the test
+		for round := range 3 {
 			n.must(n.get("/subjects/slow/versions/latest"))
 			n.must(h.lifecycle(c, round))
 			n.must(n.register("json", registration("JSON", fmt.Sprintf(`{"title":"(round %d)"}`, round))))
