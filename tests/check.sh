@@ -8,9 +8,10 @@ unformatted=$(gofmt -l .)
 [ -z "$unformatted" ] || complain "run gofmt -w on: $unformatted"
 
 staticcheck=$(cd tests/tools && go tool -n staticcheck)
+tags=broker,clients,corpus,debezium,trials # these only add tests
 for module in . tests tests/tools golangci $(dirname examples/*/go.mod); do
-	(cd "$module" && go vet ./... && go vet -tags clients,corpus,trials,debezium ./...) || complain "go vet in $module"
-	(cd "$module" && "$staticcheck" ./...) || complain "staticcheck in $module"
+	(cd "$module" && go vet -tags "$tags" ./...) || complain "go vet in $module"
+	(cd "$module" && "$staticcheck" -tags "$tags" ./...) || complain "staticcheck in $module"
 	(cd "$module" && go mod tidy -diff >/dev/null) || complain "run go mod tidy in $module"
 done
 (cd tests/catalog && go vet .) || complain "go vet in tests/catalog" # the rest of it downloads: make test-catalog

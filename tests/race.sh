@@ -2,7 +2,7 @@
 # Prints the arguments of `go test -race`: the packages that start goroutines. Without
 # the argument "all" it leaves out those that take minutes to compile or to run there.
 set -eu
-slow='^\./(ci|cmd/evctl|compat/jsonschema|internal/app/.*|internal/kafka|registry/glue)$'
+slow='^\./(ci|cmd/evctl|compat/jsonschema|internal/app/.*|internal/kafka|registry/glue|registry/server.*)$'
 [ "${1:-}" != all ] || slow='^$'
 
 # The engine's budget has a clock, so the tests that spend all of it are skipped. So are

@@ -14,7 +14,7 @@ run() { # TITLE MODULE ARGUMENT…
 	echo "== $1"
 	dir=$2
 	shift 2
-	(cd "$dir" && "$sum" --format pkgname --jsonfile "$log.$$" -- "$@") || fail=1
+	(cd "$dir" && "$sum" --format pkgname --jsonfile "$log.$$" -- -vet=off "$@") || fail=1 # make check vets
 	cat "$log.$$" >>"$log"
 	rm -f "$log.$$"
 }
@@ -26,6 +26,7 @@ run "the command, beside peers and servers" tests -count=1 ./... # the test cach
 run "the plugin" golangci ./...
 run "the API check" tests/tools ./...
 if command -v "${CC:-cc}" >/dev/null 2>&1; then
+	# shellcheck disable=SC2046 # one argument for each word
 	CGO_ENABLED=1 run "under the race detector" . -race $(sh tests/race.sh)
 else
 	echo "no C compiler: nothing ran under the race detector"
