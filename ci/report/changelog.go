@@ -39,6 +39,7 @@ type Change struct {
 	// Undecided says that it may break in other directions, too.
 	Undecided bool `json:"undecided,omitempty"`
 
+	//lint:ignore U1000 read through package hidden
 	changeCauses
 }
 

@@ -68,6 +68,7 @@ func (c Config) Environment(getenv func(string) string) Config {
 // A Registry is an open registry. It is safe for concurrent use. Versions that
 // were read are kept in memory: they never change.
 type Registry struct {
+	//lint:ignore U1000 read through package hidden
 	rawTransport
 	config Config
 	client *sr.Client

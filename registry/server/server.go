@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -44,6 +45,7 @@ type Options struct {
 	Audit  io.Writer    // gets a JSON line for each change and each denied request; may be nil
 	Logger *slog.Logger // gets failures; nil means slog.Default()
 
+	//lint:ignore U1000 read through package hidden
 	pageTools
 }
 
@@ -90,7 +92,7 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 
 // route returns the handler of admitted requests.
 func (s *Server) route(o Options) http.Handler {
-	api := rest.New(s.catalog, rest.Options{Logger: o.Logger})
+	api := rest.New(s.catalog, rest.Options{Logger: o.Logger, Version: version()})
 	pages := api
 	if tools := *hidden.Of(&o); tools.Compare != nil {
 		pages = ui.New(s.catalog, ui.Options{Tools: tools, Semantics: o.Semantics, MaxBody: rest.MaxBody, Logger: o.Logger})
@@ -105,6 +107,14 @@ func (s *Server) route(o Options) http.Handler {
 			api.ServeHTTP(w, r)
 		}
 	})
+}
+
+// version is that of the program, for clients that ask the registry for one.
+func version() string {
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
+		return info.Main.Version
+	}
+	return "(devel)"
 }
 
 // ServeHTTP answers the REST interface, /metrics, /healthz and /readyz. The last two need no credentials.
