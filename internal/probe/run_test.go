@@ -131,7 +131,9 @@ func TestBadTargetsAreInconclusive(t *testing.T) {
 		requests     int32
 		handler      http.HandlerFunc
 	}{
-		{"redirect", "redirects", 1, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, elsewhere, http.StatusTemporaryRedirect) }},
+		{"redirect", "redirects", 1, func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, elsewhere, http.StatusTemporaryRedirect)
+		}},
 		{"html", "HTML", 1, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>Sign in</html>") }},
 		{"hang", "timeout", 1, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }},
 		{"drip", "timeout", 1, stream(1, 5*time.Millisecond)},
