@@ -31,8 +31,8 @@ quick: ## vet and test the packages that differ from main, or from BASE
 test: ## all tests that Go and git can run; the rest is listed as skipped
 	@sh tests/test.sh
 
-race: ## every package that starts goroutines under the race detector; make test leaves out the slow ones
-	CGO_ENABLED=1 go test -race $$(sh tests/race.sh all)
+race: ## the packages that start goroutines, under the race detector; needs a C compiler, takes minutes
+	@sh tests/race.sh
 
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh

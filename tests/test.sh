@@ -1,8 +1,7 @@
 #!/bin/sh
-# What `make test` runs: the tests of all modules, built as the command is; then,
-# where there is a C compiler, those that tests/race.sh lists under
-# the race detector. A test that needs more than Go and git skips and says how to
-# get it; with EVCTL_STRICT=1 a skip is a failure.
+# What `make test` runs: the tests of all modules, built as the command is. A test
+# that needs more than Go and git skips and says how to get it; with EVCTL_STRICT=1
+# a skip is a failure.
 set -eu
 sum=$(cd tests/tools && go tool -n gotestsum)
 log=$(mktemp)
@@ -21,16 +20,11 @@ run() { # TITLE MODULE ARGUMENT…
 
 go build -o bin/evctl ./cmd/evctl
 run "the packages" . ./...
-run "as on processors without AVX2" . -tags purego ./envelope ./envelope/program
+# The tag purego would do the same, but recompile all that imports package crypto.
+run "as on processors without AVX2" . -tags evctl_purego ./envelope ./envelope/program
 run "the command, beside peers and servers" tests -count=1 ./... # the test cache does not see the command change
 run "the plugin" golangci ./...
 run "the API check" tests/tools ./...
-if command -v "${CC:-cc}" >/dev/null 2>&1; then
-	# shellcheck disable=SC2046 # one argument for each word
-	CGO_ENABLED=1 run "under the race detector" . -race $(sh tests/race.sh)
-else
-	echo "no C compiler: nothing ran under the race detector"
-fi
 
 skipped=$(grep -c '"Action":"skip","Package":"[^"]*","Test"' "$log" || true)
 echo "skipped tests: $skipped"
