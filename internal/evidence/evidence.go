@@ -1,5 +1,5 @@
 // Package evidence reads and writes the files in which a test of a running service records
-// its results for the RFC's rules. It imports only the standard library, because services
+// its results for the RFC's rules. It has no third-party imports, because services
 // link it through pavedroad/inbox/inboxtest.
 package evidence
 
@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/atomicfile"
 )
 
 // Version is that of the format. A new field needs no new version: readers ignore unknown fields.
@@ -165,14 +167,5 @@ func Write(ctx context.Context, name, dir string, kind Kind, results []Result) e
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		return err
 	}
-	temporary, err := os.CreateTemp(filepath.Dir(name), ".evidence-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(temporary.Name())
-	_, err = temporary.Write(append(text, '\n'))
-	if err := errors.Join(err, temporary.Chmod(0o644), temporary.Close()); err != nil {
-		return err
-	}
-	return os.Rename(temporary.Name(), name)
+	return atomicfile.Write(name, append(text, '\n'), 0o644)
 }

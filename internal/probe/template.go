@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/binary"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +16,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/evctl/evctl/internal/guid"
 )
 
 func uuid(version byte, prefix []byte) string {
@@ -24,8 +25,7 @@ func uuid(version byte, prefix []byte) string {
 	rand.Read(b[:])
 	copy(b[:], prefix)
 	b[6], b[8] = b[6]&0x0f|version<<4, b[8]&0x3f|0x80
-	s := hex.EncodeToString(b[:])
-	return s[:8] + "-" + s[8:12] + "-" + s[12:16] + "-" + s[16:20] + "-" + s[20:]
+	return guid.Format(b)
 }
 
 func uuid4() string { return uuid(4, nil) }

@@ -4,11 +4,12 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/guid"
 )
 
 const (
@@ -41,14 +42,11 @@ func parseKey(values []string) (string, error) {
 
 // keyTime returns the time of a key that is a UUIDv7, or a UUIDv7 with a suffix such as ":charge".
 func keyTime(key string) (time.Time, bool) {
-	if len(key) < 36 || key[8] != '-' || key[13] != '-' || key[18] != '-' || key[23] != '-' {
+	id, ok := guid.Parse(key[:min(len(key), 36)])
+	if !ok || id[6]>>4 != 7 || id[8]>>6 != 2 {
 		return time.Time{}, false
 	}
-	id, err := hex.DecodeString(key[:8] + key[9:13] + key[14:18] + key[19:23] + key[24:36])
-	if err != nil || id[6]>>4 != 7 || id[8]>>6 != 2 {
-		return time.Time{}, false
-	}
-	return time.UnixMilli(int64(binary.BigEndian.Uint64(id) >> 16)), true
+	return time.UnixMilli(int64(binary.BigEndian.Uint64(id[:]) >> 16)), true
 }
 
 // NewKey returns a UUIDv7. A client that may retry after a restart stores the key with
@@ -67,7 +65,7 @@ func uuidV7(at time.Time, id [16]byte) string {
 func uuid(version byte, id [16]byte) string {
 	id[6] = version<<4 | id[6]&0x0f
 	id[8] = 0x80 | id[8]&0x3f
-	return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
+	return guid.Format(id)
 }
 
 // A scope identifies an operation.

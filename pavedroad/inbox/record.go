@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/guid"
 )
 
 // maxName keeps an aggregate's type and id within what a PostgreSQL index accepts.
@@ -93,16 +94,8 @@ func isName(s string) bool {
 }
 
 func isUUID(s string) bool {
-	for i := range len(s) {
-		allowed := "0123456789abcdefABCDEF"
-		if i == 8 || i == 13 || i == 18 || i == 23 {
-			allowed = "-"
-		}
-		if strings.IndexByte(allowed, s[i]) < 0 {
-			return false
-		}
-	}
-	return len(s) == 36
+	_, ok := guid.Parse(s)
+	return ok
 }
 
 // storable shortens a reason, and removes what a TEXT column rejects.

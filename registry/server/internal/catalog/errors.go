@@ -76,7 +76,8 @@ func failure(err error) error {
 	return e
 }
 
-func hasCode(err error, code int) bool {
+// HasCode reports whether err is an [*Error] with the code.
+func HasCode(err error, code int) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && e.Code == code
 }

@@ -52,7 +52,7 @@ func (c *Catalog) Register(ctx context.Context, subject string, r Request) (Entr
 			e, err = c.add(ctx, p)
 		}
 		// A reference that is deleted while it is being resolved makes a schema look invalid.
-		if stale := errors.Is(err, errStale) || hasCode(err, CodeInvalidSchema) && !b.equal(current()); !stale {
+		if stale := errors.Is(err, errStale) || HasCode(err, CodeInvalidSchema) && !b.equal(current()); !stale {
 			return e, err
 		}
 	}

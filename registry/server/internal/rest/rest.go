@@ -108,8 +108,3 @@ func encode(result any, err error) ([]byte, error) {
 func statusError(status int) *catalog.Error {
 	return catalog.Errorf(status, "HTTP %d %s", status, http.StatusText(status))
 }
-
-func hasCode(err error, code int) bool {
-	e, ok := errors.AsType[*catalog.Error](err)
-	return ok && e.Code == code
-}

@@ -75,7 +75,7 @@ func (h *handler) walkReferences(r *request, subject string, refs []catalog.Refe
 			return err
 		}
 		e, err := h.catalog.Version(r.ctx, ref.Subject, ref.Version, catalog.WithDeleted)
-		if hasCode(err, catalog.CodeSubjectNotFound) || hasCode(err, catalog.CodeVersionNotFound) {
+		if catalog.HasCode(err, catalog.CodeSubjectNotFound) || catalog.HasCode(err, catalog.CodeVersionNotFound) {
 			continue
 		}
 		if err == nil && e.Subject == ref.Subject { // a reference never falls back to another context
@@ -99,7 +99,7 @@ func (h *handler) withheld(r *request, subject string) string {
 	for i := 0; err == nil && i < len(versions); i++ {
 		err = h.walkReferences(r, subject, versions[i].References, seen)
 	}
-	if err == nil || hasCode(err, catalog.CodeSubjectNotFound) {
+	if err == nil || catalog.HasCode(err, catalog.CodeSubjectNotFound) {
 		return ""
 	}
 	return "the reasons require the read right on every subject that earlier versions refer to"

@@ -153,7 +153,7 @@ func (h *handler) versionsOfID(r *request) (any, error) {
 // byGUID returns the readable versions that hold the path's GUID, if any.
 func (h *handler) byGUID(r *request) ([]catalog.Entry, error) {
 	entries, err := h.catalog.ByGUID(r.ctx, r.args[0])
-	if hasCode(err, catalog.CodeSchemaNotFound) {
+	if catalog.HasCode(err, catalog.CodeSchemaNotFound) {
 		return nil, nil
 	}
 	return r.readableEntries(entries), err

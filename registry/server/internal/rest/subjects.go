@@ -138,7 +138,7 @@ func (h *handler) register(r *request) (any, error) {
 		return nil, err
 	}
 	e, err := h.catalog.Register(r.ctx, subject, request)
-	if hasCode(err, catalog.CodeIncompatible) {
+	if catalog.HasCode(err, catalog.CodeIncompatible) {
 		if text := h.withheld(r, subject); text != "" {
 			err = catalog.Errorf(catalog.CodeIncompatible,
 				`Schema being registered is incompatible with an earlier schema for subject "%s", details: [%s]`, subject, text)
@@ -181,7 +181,7 @@ func (h *handler) check(r *request) (any, error) {
 	switch {
 	case !r.flag("verbose"):
 		return verdictBody{Compatible: verdict.Compatible}, err
-	case hasCode(err, catalog.CodeInvalidSchema):
+	case catalog.HasCode(err, catalog.CodeInvalidSchema):
 		return verdictBody{Messages: []string{err.Error()}}, nil
 	case len(verdict.Messages) > 0:
 		if text := h.withheld(r, subject); text != "" {
