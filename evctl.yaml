@@ -7,7 +7,7 @@ exclude: # schemas that are not in the example registry
   - "**/*.schema.json"
   - envelope/schema
   - examples/pull-requests
-  - internal/metaschema
+  - internal/schema/metaschema
   - tests
   - third_party
 compatibility: FULL_ALL

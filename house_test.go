@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"io"
 	"io/fs"
+	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -40,73 +41,103 @@ func packages(t *testing.T) []pkg {
 	}
 }
 
-// rooms lists what each top folder may import of this module, besides the
-// vocabulary at the root, internal/ and itself. A folder that is not listed
-// fails the test: new rooms are a decision. internal/app counts as a top folder,
-// which gives cmd → ci → internal/app → siblings → evctl. "ci/*" stands for the
-// subpackages of ci without ci itself.
-var rooms = map[string][]string{
-	"":             {},
-	"third_party":  {},
-	"internal":     {"third_party"},
-	"compat":       {},
-	"envelope":     {},
-	"registry":     {},
-	"lint":         {},
-	"contracts":    {},
-	"pavedroad":    {"envelope"},
-	"examples":     {"envelope"},
-	"internal/app": {"ci/*", "compat", "envelope", "registry", "lint", "contracts", "pavedroad"},
-	"ci":           {"internal/app", "compat", "envelope", "registry", "lint", "contracts"},
-	"cmd":          {"ci", "internal/app", "compat", "envelope", "registry", "lint", "contracts", "pavedroad"},
+// A room is a group of folders with one duty. A package belongs to the room of the
+// nearest listed folder at or above it.
+type room struct {
+	name    string
+	folders string // separated by spaces
+	imports string // the other rooms that it imports, besides the vocabulary
 }
 
-func room(importPath string) (string, bool) {
-	rest, ok := strings.CutPrefix(importPath+"/", module+"/")
-	if strings.HasPrefix(rest, "internal/app/") {
-		return "internal/app", ok
+// rooms states every arrow between rooms, from the top of the house down. An arrow
+// points only at a later room, so there is no cycle.
+var rooms = []room{
+	{"cmd", "cmd", "gate app results pavedroad compat envelope registry lint contracts rfc schema output files git text"},
+	{"examples", "examples", "envelope"},
+	{"gate", "ci", "app results compat envelope registry lint contracts gaterules rfc codefacts schema syntax files git hidden text"},
+	{"app", "internal/app", "results compat envelope registry lint contracts gaterules rfc server kafka codefacts schema syntax output files git hidden text"},
+	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal ci/report ci/tally ci/templates ci/webpage",
+		"compat envelope lint contracts policy rfc rulepage schema syntax output git hidden text"},
+	{"pavedroad", "pavedroad", "envelope rfc schema syntax"},
+
+	{"compat", "compat", "schema syntax output files text"},
+	{"envelope", "envelope", "schema syntax text"},
+	{"registry", "registry", "gaterules server oauth schema syntax output files git hidden text"},
+	{"lint", "lint internal/lint", "codefacts output files hidden text"},
+	{"contracts", "contracts", "policy rfc codefacts schema syntax files git hidden text"},
+
+	{"gaterules", "internal/gaterules", ""},
+	{"policy", "internal/policy", ""},
+	{"rfc", "internal/rfc", "codefacts schema syntax output files hidden text"},
+	{"server", "internal/server", "syntax files"},
+	{"kafka", "internal/kafka", "oauth"},
+	{"oauth", "internal/oauth", ""},
+	{"codefacts", "internal/codefacts", ""},
+	{"rulepage", "internal/rulepage", ""},
+	{"schema", "internal/schema", "syntax text third_party"},
+	{"syntax", "internal/syntax", "hidden text"},
+	{"output", "internal/output", "files text"},
+	{"files", "internal/files", ""},
+	{"git", "internal/git", ""},
+	{"hidden", "internal/hidden", ""},
+	{"text", "internal/text", ""},
+	{"devtools", "internal/devtools", ""},
+	{"third_party", "third_party", ""},
+	{"vocabulary", ".", ""},
+}
+
+// roomOf returns the index in rooms of a package of this module.
+func roomOf(t *testing.T, importPath string) int {
+	for dir := path.Join(".", strings.TrimPrefix(importPath, module)); ; {
+		if i := slices.IndexFunc(rooms, func(r room) bool { return slices.Contains(strings.Fields(r.folders), dir) }); i >= 0 {
+			return i
+		}
+		if dir = path.Dir(dir); dir == "." {
+			t.Fatalf("%s is in no room: add its folder to the table", importPath)
+		}
 	}
-	if strings.HasPrefix(rest, "internal/lint") { // parts of lint that ci may import too
-		return "lint", ok
-	}
-	if rest == "internal/requirement/" { // a part of contracts that ci may import too
-		return "contracts", ok
-	}
-	top, _, _ := strings.Cut(rest, "/")
-	return top, ok
 }
 
 func TestImportsPointOneWay(t *testing.T) {
+	type arrow struct{ from, to string }
+	used := map[arrow]bool{}
 	for _, p := range packages(t) {
-		from, _ := room(p.ImportPath)
-		allowed, ok := rooms[from]
-		if !ok {
-			t.Errorf("%s: folder %q is not in the table of rooms", p.ImportPath, from)
-		}
+		from := roomOf(t, p.ImportPath)
 		for _, imp := range p.Imports {
-			to, ours := room(imp)
-			switch {
-			case !ours || to == from && from != "":
-			case from == "":
-				t.Errorf("the vocabulary must not import %s", imp)
-			case to == "" || to == "internal" || slices.Contains(allowed, to):
-			case slices.Contains(allowed, to+"/*") && imp != module+"/"+to:
-			default:
-				t.Errorf("%s must not import %s", p.ImportPath, imp)
+			if !strings.HasPrefix(imp, module+"/") { // the vocabulary, or another module
+				continue
+			}
+			to := roomOf(t, imp)
+			used[arrow{rooms[from].name, rooms[to].name}] = true
+			if to < from || to > from && !slices.Contains(strings.Fields(rooms[from].imports), rooms[to].name) {
+				t.Errorf("%s (%s) must not import %s (%s)", p.ImportPath, rooms[from].name, imp, rooms[to].name)
+			}
+		}
+	}
+	for _, r := range rooms {
+		for to := range strings.FieldsSeq(r.imports) {
+			if !used[arrow{r.name, to}] {
+				t.Errorf("%s does not import %s: remove the arrow", r.name, to)
 			}
 		}
 	}
 }
 
+func TestInternalHasFewSubjects(t *testing.T) {
+	if folders, err := os.ReadDir("internal"); err != nil || len(folders) > 18 {
+		t.Errorf("internal/ has %d folders (%v): put the new package under the folder of its subject", len(folders), err)
+	}
+}
+
 // homes names the packages that may import each third-party parser.
 var homes = map[string][]string{
-	"github.com/santhosh-tekuri/jsonschema": {"internal/jsonschema"},
-	"github.com/dlclark/regexp2":            {"internal/jsonschema"},
-	"github.com/hamba/avro":                 {"internal/avro"},
-	"github.com/bufbuild/protocompile":      {"internal/protobuf"},
-	"github.com/go-json-experiment/json":    {"internal/jsondoc"},
-	"go.yaml.in/yaml":                       {"internal/yamltree", "internal/yamldoc", "internal/openapi"},
-	"github.com/gofrs/flock":                {"internal/filelock"},
+	"github.com/santhosh-tekuri/jsonschema": {"internal/schema/jsonschema"},
+	"github.com/dlclark/regexp2":            {"internal/schema/jsonschema"},
+	"github.com/hamba/avro":                 {"internal/schema/avro"},
+	"github.com/bufbuild/protocompile":      {"internal/schema/protobuf"},
+	"github.com/go-json-experiment/json":    {"internal/syntax/jsondoc"},
+	"go.yaml.in/yaml":                       {"internal/syntax/yamltree", "internal/syntax/yamldoc", "internal/rfc/openapi"},
+	"github.com/gofrs/flock":                {"internal/files/filelock"},
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz", "pavedroad/franz"},
 	"github.com/aws":                        {"registry/glue", "internal/kafka"},
 	"golang.org/x/oauth2":                   {"internal/oauth"},

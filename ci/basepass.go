@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
 

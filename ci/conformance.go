@@ -18,9 +18,9 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // services judges the services that the change touches by the RFC.
@@ -144,7 +144,7 @@ func serviceOptions(cfg *config.Config, fsys fs.FS, now time.Time) (contracts.Op
 		return contracts.Options{}, err
 	}
 	o := contracts.Options{Globs: cfg.Contracts, Guess: decide.GuessesContracts(cfg), Others: cfg.Consumers, Topics: cfg.Org.Topics, Now: now, Judged: judged}
-	*hidden.Of(&o) = rfcinput.Run{Replay: cfg.Org.Replay, Quarantine: cfg.Org.Quarantine, Regions: cfg.Org.Regions}
+	*hidden.Of(&o) = input.Run{Replay: cfg.Org.Replay, Quarantine: cfg.Org.Quarantine, Regions: cfg.Org.Regions}
 	if hidden.Of(&o).ReplayFiles, err = samples(fsys, cfg.Org.ReplayRequests); err != nil {
 		return o, err
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 func (r *repo) conformance(cache *diskcache.Cache) (services int) {

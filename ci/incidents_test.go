@@ -11,7 +11,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // Each incident is a pull request that one of its rules stops, and its correction passes.

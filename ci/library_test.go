@@ -12,8 +12,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl/internal/app/propose"
-	"github.com/evctl/evctl/internal/rfcinput"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
+	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/lint"
 )
 
@@ -77,7 +77,7 @@ func TestLibrary(t *testing.T) {
 		for _, v := range s.Verdicts {
 			if outcome := string(v.Outcome); slices.Contains(clauses, v.Clause) {
 				if outcome == "pass" {
-					outcome = string(rfcinput.EvidenceOf(&v))
+					outcome = string(input.EvidenceOf(&v))
 				}
 				got[v.Service] = append(got[v.Service], fmt.Sprintf("%s %s: %s\n", v.Clause, outcome, strings.ReplaceAll(v.Message, "/"+v.Service+".", "/NAME.")))
 			}

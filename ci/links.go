@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
 

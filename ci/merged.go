@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // merged is the repository as it would be after the merge: our files, and

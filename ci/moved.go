@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/protobuf"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )

@@ -10,9 +10,9 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/diskcache"
-	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // Options say what to check. The zero value judges what the work tree of the

@@ -10,7 +10,7 @@ import (
 	"reflect"
 
 	"github.com/evctl/evctl/ci/config"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // readPolicy reads the configurations of both sides, and their exceptions.

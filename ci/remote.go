@@ -12,9 +12,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/schema/sameschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/registry"
 )
 

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/internal/rulepage"
-	"github.com/evctl/evctl/internal/ruletest"
 )
 
 var declaredID = regexp.MustCompile(`\bID:\s+"([a-z]+/[a-z0-9-]+)"`)

@@ -15,9 +15,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/internal/gaterules"
 	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
-	"github.com/evctl/evctl/internal/ruletest"
 )
 
 // play makes a repository of files named STEP/PATH. The steps are commits in the order

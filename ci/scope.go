@@ -13,9 +13,9 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 )
 

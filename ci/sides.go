@@ -13,8 +13,8 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/discover"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
 	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // noteUncheckedKeys gives each service one note about the keys of its contract that no

@@ -14,8 +14,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
-	"github.com/evctl/evctl/internal/escape"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // MaxLine is the largest line of a batch in bytes, its newline included.

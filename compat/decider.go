@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema"
 	"github.com/evctl/evctl/compat/protobuf"
 	"github.com/evctl/evctl/compat/rules"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // An engine compares two versions of one format.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 func TestRememberedAnswersAreTheSame(t *testing.T) {

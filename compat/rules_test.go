@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/compat/rules/parse"
 	"github.com/evctl/evctl/compat/rules/schema"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 func TestRules(t *testing.T)  { ruletest.Run(t, "rules/testdata", rules.All(), judge) }

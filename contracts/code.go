@@ -6,7 +6,7 @@ import (
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // assignCode gives each service lint's results for its code, in linear time.
@@ -22,12 +22,12 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	if o.Exceptions != nil {
 		lint.Findings = o.Exceptions.Apply(lint.Findings, o.Waivers)[:len(lint.Findings)]
 	}
-	index := map[string]*rfcinput.Code{}
+	index := map[string]*input.Code{}
 	for _, s := range org.Fleet {
 		folder := codeFolder(fsys, path.Dir(s.File), contracts)
-		hidden.Of(s).Code.Folder, index[folder] = folder, &rfcinput.Code{Folder: folder}
+		hidden.Of(s).Code.Folder, index[folder] = folder, &input.Code{Folder: folder}
 	}
-	add := func(dir string, update func(*rfcinput.Code)) {
+	add := func(dir string, update func(*input.Code)) {
 		upwards(dir, func(dir string) {
 			if code := index[dir]; code != nil {
 				update(code)
@@ -35,19 +35,19 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 		})
 	}
 	for _, dir := range lint.Folders {
-		add(dir, func(c *rfcinput.Code) { c.Analysed = true })
+		add(dir, func(c *input.Code) { c.Analysed = true })
 	}
 	for _, f := range lint.Findings {
-		add(path.Dir(f.Position.File), func(c *rfcinput.Code) { c.Findings = append(c.Findings, f) })
+		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
 	}
 	for _, p := range hidden.Of(org).Code.Prunes {
-		add(path.Dir(p.Position.File), func(c *rfcinput.Code) { c.Prunes = append(c.Prunes, p) })
+		add(path.Dir(p.Position.File), func(c *input.Code) { c.Prunes = append(c.Prunes, p) })
 	}
 	for _, i := range hidden.Of(org).Code.Interactions {
-		add(path.Dir(i.Position.File), func(c *rfcinput.Code) { c.Interactions = append(c.Interactions, i) })
+		add(path.Dir(i.Position.File), func(c *input.Code) { c.Interactions = append(c.Interactions, i) })
 	}
 	for _, u := range hidden.Of(org).Code.Library {
-		add(path.Dir(u.Position.File), func(c *rfcinput.Code) { c.Library = append(c.Library, u) })
+		add(path.Dir(u.Position.File), func(c *input.Code) { c.Library = append(c.Library, u) })
 	}
 	for _, s := range org.Fleet {
 		code := &hidden.Of(s).Code

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // A Field says what a schema knows of a field that somebody reads.

@@ -19,7 +19,6 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 // subjects stands for the registry: the folders of schemas/events.
@@ -200,5 +199,5 @@ func codeOnly(rule string) bool {
 }
 
 func needsRun(rule string) bool {
-	return requirement.Proof(strings.ToUpper(strings.TrimPrefix(rule, "rfc/"))) != ""
+	return slices.Contains([]string{"rfc/rec-004", "rfc/key-008", "rfc/key-010", "rfc/rec-010", "rfc/key-014", "rfc/drv-003", "rfc/con-011", "rfc/dlq-001"}, rule)
 }

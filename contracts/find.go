@@ -12,7 +12,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // foreign folders hold files that are not the repository's own.

@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Options say what to judge, and by what besides the services' own files. The
@@ -43,7 +43,7 @@ type Options struct {
 	runInputs
 }
 
-type runInputs = hidden.Field[rfcinput.Run]
+type runInputs = hidden.Field[input.Run]
 
 // org loads what holds for all services.
 func (o Options) org(ctx context.Context, contracts []*service.Contract) (*service.Org, error) {

@@ -1,8 +1,8 @@
 package contracts
 
 import (
-	"github.com/evctl/evctl/internal/contracttext"
-	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfc/contracttext"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // Propose returns the text of a contract for a service that has an OpenAPI

@@ -11,9 +11,9 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // texts are contracts of all kinds: the example, those of the rules' archives,

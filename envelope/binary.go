@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/envelope/fault"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A codec judges payloads that are bytes.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // maxSchemaBytes bounds one schema file.

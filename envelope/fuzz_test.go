@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 func hostile() []string {

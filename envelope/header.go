@@ -10,8 +10,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/guid"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A wireHeader is the parsed header that a registry's serializer puts before an event.

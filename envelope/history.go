@@ -2,7 +2,7 @@ package envelope
 
 import (
 	"github.com/evctl/evctl/envelope/program"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // The defaults for Options.Window and Options.Aggregates.

@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/envelope/fault"
 	"github.com/evctl/evctl/envelope/protobuf"
 	"github.com/evctl/evctl/envelope/wire"
-	protofile "github.com/evctl/evctl/internal/protobuf"
+	protofile "github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // compileBinary prepares a schema in Avro or Protobuf.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/guid"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 // namesOf are what headers may call the schema.

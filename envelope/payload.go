@@ -7,8 +7,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // payload judges the payload by the schema that the event names, or that its

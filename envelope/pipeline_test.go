@@ -10,7 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 // mixed is a stream with some of everything, of many batches.

@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // envelopeFields counts the members of a value that are fields of the envelope.

@@ -15,7 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/app/validate"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 func TestRules(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A compiledSchema is a schema version, prepared for validating payloads.

@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/rules"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A storeSnapshot is a sealed copy of the schemas that a Checker has fetched, so that

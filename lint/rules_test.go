@@ -15,7 +15,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lintrun"
+	"github.com/evctl/evctl/internal/lint/runner"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
@@ -47,7 +47,7 @@ type Result struct {
 // Run judges the packages that match. The error wraps [load.ErrNoModule],
 // [load.ErrNoGo] or [load.ErrNoPackage], or says why the go command could not list them.
 func Run(ctx context.Context, o Options) (Result, error) {
-	r, err := lintrun.Run(ctx, lintrun.Options(o))
+	r, err := runner.Run(ctx, runner.Options(o))
 	if err == nil && len(r.Unmatched) > 0 {
 		err = fmt.Errorf("%w %s", load.ErrNoPackage, r.Unmatched[0])
 	}
@@ -56,6 +56,6 @@ func Run(ctx context.Context, o Options) (Result, error) {
 
 // Judge asks all rules, and returns sorted what is at least that sure.
 func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
-	found, _ := lintrun.Judge(p, least)
+	found, _ := runner.Judge(p, least)
 	return found
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/sameschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Canonical returns a schema's text without what never matters: for JSON the

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/sameschema"
 	"github.com/evctl/evctl/registry/rules"
 )
 

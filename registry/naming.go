@@ -3,7 +3,7 @@ package registry
 import (
 	"strings"
 
-	"github.com/evctl/evctl/internal/subjectname"
+	"github.com/evctl/evctl/internal/schema/subjectname"
 )
 
 // A Naming makes a remote registry's subject of ours: it holds {subject} once, as

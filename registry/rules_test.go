@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/templates"
-	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/files/atomicfile"
 )
 
 // A Plan is what to write, and what to add by hand.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
 )

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/app/propose"
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // Survey is what a repository holds that matters to evctl.

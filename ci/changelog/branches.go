@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text"
 )
 

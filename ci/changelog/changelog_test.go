@@ -14,7 +14,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 // Each archive holds an old and a new schema and the changelog as text and as

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 func index(i int) string { return strconv.Itoa(i) }

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/excerpt"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/internal/text/excerpt"
 )
 
 // A wording says in words what a change is, such as `optional property "note"

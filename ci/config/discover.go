@@ -11,7 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // ErrNothing says that a repository has no configuration, schemas, contracts or Go code.

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // Load reads the configuration that holds in dir: the named file, relative to

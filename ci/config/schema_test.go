@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 type object = map[string]any

@@ -18,7 +18,7 @@ import (
 	"github.com/evctl/evctl/ci/conformance"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 // result has every outcome, and text that would like to be mark-up.

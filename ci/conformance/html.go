@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 //go:embed page.html

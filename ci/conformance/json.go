@@ -3,10 +3,10 @@ package conformance
 import (
 	"io"
 
+	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output"
-	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // JSON writes the report, with the seven requirements, the standing of each service
@@ -14,7 +14,7 @@ import (
 func JSON(w io.Writer, r *Report, _ Style) error {
 	type basedVerdict struct {
 		verdict.Verdict
-		Basis rfcinput.Evidence `json:"basis,omitempty"`
+		Basis input.Evidence `json:"basis,omitempty"`
 	}
 	type clause struct {
 		Clause

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
-	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // JUnit writes a suite for each service and a case for each requirement,

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/requirement"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // notProven is the outcome of a clause that only a test of the running service can settle.
@@ -78,11 +78,11 @@ func next(s requirement.Status) string {
 }
 
 // basis returns what a pass rests on, and "" for other outcomes.
-func basis(v verdict.Verdict) rfcinput.Evidence {
+func basis(v verdict.Verdict) input.Evidence {
 	if v.Outcome != verdict.Pass {
 		return ""
 	}
-	return rfcinput.EvidenceOf(&v)
+	return input.EvidenceOf(&v)
 }
 
 // outcome names the outcome of a verdict, with the basis of a pass.

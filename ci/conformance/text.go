@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/escape"
-	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // Text writes the clauses of each requirement with their verdicts, then the standing

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 const (

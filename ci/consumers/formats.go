@@ -9,8 +9,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // Text writes the table, and for each row what a proposed schema does. The

@@ -6,8 +6,8 @@ import (
 	"io/fs"
 
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // Limits are what the organisation says of the past: how long the archive keeps

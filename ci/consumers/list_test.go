@@ -14,7 +14,7 @@ import (
 	"testing/fstest"
 
 	"github.com/evctl/evctl/ci/config"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 const billing = `apiVersion: evctl/v1

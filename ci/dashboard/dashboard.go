@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/policy"
 )

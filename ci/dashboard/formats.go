@@ -4,7 +4,7 @@ import (
 	_ "embed" // the JSON Schema
 	"io"
 
-	"github.com/evctl/evctl/internal/app/scorecard"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/internal/output"
 )
 

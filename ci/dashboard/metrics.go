@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/evctl/evctl/internal/requirement"
+	"github.com/evctl/evctl/ci/internal/requirement"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 

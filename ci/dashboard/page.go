@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/policy"
-	"github.com/evctl/evctl/internal/requirement"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 // card returns the service's scorecard. A report without one can show that a

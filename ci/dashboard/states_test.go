@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 func took(days int) *int { return &days }

@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/exposition"
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
+	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
 const (
@@ -46,7 +46,7 @@ paths:
   /pay:
     post: {operationId: pay, responses: {"201": {description: paid}}}
 `
-	metrics = `shop_dup_detector_suspected_duplicates_total{effect="charge"} 2
+	scrape = `shop_dup_detector_suspected_duplicates_total{effect="charge"} 2
 ops_unknown_outcome_total{age_bucket="under_1h"} 7
 ops_unknown_outcome_total{age_bucket=">24h"} 3
 http_requests_total{code="200"} 1e6
@@ -70,7 +70,7 @@ func repositoryWithAll(t *testing.T) gittest.Sandbox {
 		s.Commit("r", files...)
 	}
 	commit("2026-11-20", "evctl.yaml", settings, "days.yaml", days, "evctl.exceptions.yaml", filed, "evctl.baseline.yaml", known, "CODEOWNERS", "/schemas/events/order.paid/ @schema-owners\n",
-		"contract.yaml", contract, "openapi.yaml", openapi, "metrics.txt", metrics,
+		"contract.yaml", contract, "openapi.yaml", openapi, "metrics.txt", scrape,
 		"schemas/events/order.sent/1.json", "{}", "schemas/events/order.sent/subject.yaml", "mode: BACKWARD\ndeprecated: soon\n",
 		"schemas/events/order.paid/1.json", `{"$schema":"https://example.org/own","type":"object"}`)
 	commit("2026-11-30", "evctl.exceptions.yaml", strings.Replace(filed, "    decision: pending\n", decided, 1))
@@ -256,7 +256,7 @@ func TestOutcomesAreKnown(t *testing.T) {
 
 func TestMeasuresPassNonsenseOver(t *testing.T) {
 	sums := sums{values: map[string]float64{}}
-	if err := exposition.Samples("m", []byte("dup_detector_suspected_duplicates_total +Inf\n"), sums.add); err != nil || len(sums.values) != 0 {
+	if err := metrics.Samples("m", []byte("dup_detector_suspected_duplicates_total +Inf\n"), sums.add); err != nil || len(sums.values) != 0 {
 		t.Errorf("got %v, %v", sums.values, err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/exposition"
+	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
 // The metrics behind the success metrics, as the RFC's appendix names them.
@@ -28,7 +28,7 @@ func (s *source) measures(of *service.Contract) []dashboard.Measure {
 	}
 	file := path.Join(path.Dir(of.File), of.Spec.Metrics.File)
 	info, err := fs.Stat(s.files, file)
-	if err != nil || info.Size() > exposition.MaxBytes {
+	if err != nil || info.Size() > metrics.MaxBytes {
 		return nil
 	}
 	text, err := fs.ReadFile(s.files, file)
@@ -36,7 +36,7 @@ func (s *source) measures(of *service.Contract) []dashboard.Measure {
 		return nil
 	}
 	sums := sums{values: map[string]float64{}, operations: plainName(of.Spec.Metrics.OperationsTotal)}
-	if exposition.Samples(file, text, sums.add) != nil {
+	if metrics.Samples(file, text, sums.add) != nil {
 		return nil
 	}
 	var out []dashboard.Measure
@@ -59,7 +59,7 @@ type sums struct {
 	edges      []dashboard.Measure
 }
 
-func (s *sums) add(sample exposition.Sample) {
+func (s *sums) add(sample metrics.Sample) {
 	if math.IsNaN(sample.Value) || math.IsInf(sample.Value, 0) {
 		return
 	}

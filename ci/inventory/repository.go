@@ -17,7 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/git"
 )
 

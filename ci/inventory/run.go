@@ -14,10 +14,10 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // readRun reads the JSON of an earlier run. Source is how the user named the

@@ -11,13 +11,13 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 // card assesses a service by the seven requirements.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/app/scorecard"
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 func TestScorecard(t *testing.T) {

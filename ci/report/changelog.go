@@ -10,9 +10,9 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // A Changelog is what differs between two versions of one schema.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // closing tells, a family each, what was looked at, and then counts.

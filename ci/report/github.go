@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // GitHub shows ten annotations of each kind for a step and drops the rest

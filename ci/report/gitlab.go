@@ -6,8 +6,8 @@ import (
 	"io"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // GitLab writes a Code Quality report, the artifact codequality of a GitLab

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // JUnit writes the report as JUnit XML in the dialect of Jenkins (junit-10.xsd

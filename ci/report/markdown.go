@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 

@@ -3,7 +3,7 @@ package report
 import (
 	"strings"
 
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // fenced sets text in a code block whose fence the text cannot close.

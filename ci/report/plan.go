@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // Plans writes how the payloads of schemas are judged: two lines a schema, and

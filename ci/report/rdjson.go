@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // RDJSON writes a DiagnosticResult in the format of reviewdog (proto/rdf of its

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 

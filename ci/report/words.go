@@ -1,6 +1,6 @@
 package report
 
-import "github.com/evctl/evctl/internal/escape"
+import "github.com/evctl/evctl/internal/output/escape"
 
 // Clean makes text from outside safe for a terminal and for one line.
 func Clean(text string) string { return escape.Line(text) }

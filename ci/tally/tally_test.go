@@ -19,7 +19,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/webpage"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 // events is how an archive writes some events that are alike.

@@ -10,7 +10,7 @@ import (
 	"encoding/base64"
 	"html/template"
 
-	"github.com/evctl/evctl/internal/pagestyle"
+	"github.com/evctl/evctl/internal/output/pagestyle"
 )
 
 // Assets are a page's style and script, and their source expressions in the

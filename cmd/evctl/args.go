@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 func alternatives(names []string) string { return strings.Join(names, "|") }

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/internal/app/validate"
-	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/files/atomicfile"
 )
 
 func newBundle(a *app) *cobra.Command {

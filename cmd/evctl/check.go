@@ -12,9 +12,9 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/memory"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 type checkFlags struct {

@@ -13,8 +13,8 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/discover"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 func newConfig(a *app) *cobra.Command {

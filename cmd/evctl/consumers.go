@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/formats"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newConsumers(a *app) *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/internal/app/formats"
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 // hostile acts on a terminal, on GitHub's runner and on Markdown unless it is escaped.

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/waivers"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newExceptions(a *app) *cobra.Command {

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/explain"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newExceptionsAdd(a *app) *cobra.Command {

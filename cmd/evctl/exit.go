@@ -12,10 +12,10 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // exitInterrupted is the one exit code that package ci does not know.

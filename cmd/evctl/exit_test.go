@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/output"
 )
 

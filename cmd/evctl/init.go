@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newInit(a *app) *cobra.Command {

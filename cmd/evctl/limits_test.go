@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 // numbered joins n copies of a format, each with its number from 1.

@@ -19,7 +19,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/memory"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/lint/unit"
 )
 

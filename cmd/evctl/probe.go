@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/probe"
-	engine "github.com/evctl/evctl/internal/probe"
+	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
 type probeFlags struct {

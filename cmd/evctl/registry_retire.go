@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/escape"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/registry/dir"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/inventory"
 	"github.com/evctl/evctl/internal/app/formats"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/output"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/rfc"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 type rfcFlags struct {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 func newRoot(a *app) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // semantics are the flags that decide over the configuration's semantics.

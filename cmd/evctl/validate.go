@@ -14,7 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/validate"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 type validateFlags struct {

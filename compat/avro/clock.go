@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 // clock splits the name of a logical type: timestamp-millis is a timestamp in

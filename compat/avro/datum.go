@@ -3,7 +3,7 @@ package avro
 import (
 	"errors"
 
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 // An encoder writes a datum in Avro's binary and JSON encodings at once, and

@@ -1,6 +1,6 @@
 package avro
 
-import model "github.com/evctl/evctl/internal/avro"
+import model "github.com/evctl/evctl/internal/schema/avro"
 
 // choices are branches of unions and symbols of enums, by their place in the type.
 type choices map[*model.Type]map[int]bool

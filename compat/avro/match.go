@@ -1,6 +1,6 @@
 package avro
 
-import model "github.com/evctl/evctl/internal/avro"
+import model "github.com/evctl/evctl/internal/schema/avro"
 
 // How well a reader's type fits a writer's, worst first. A reader's union is
 // read with the first of its branches that fits best: the specification says

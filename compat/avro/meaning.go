@@ -9,8 +9,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
-	model "github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
+	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // meaning reports logical types that make the reader see another value than

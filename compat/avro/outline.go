@@ -3,7 +3,7 @@ package avro
 import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/outline"
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 // Outline lays a schema out as the places of events that it speaks of: a record

@@ -6,8 +6,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
 	"github.com/evctl/evctl/compat/rules/schema"
-	model "github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
+	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // read parses a schema, or says why it is none.

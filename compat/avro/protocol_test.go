@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 // decoded returns a schema from IDL, or from JSON if the text starts with a brace.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 // Limits of one comparison in one direction.

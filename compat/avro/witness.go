@@ -4,8 +4,8 @@ import (
 	"encoding/hex"
 
 	"github.com/evctl/evctl"
-	model "github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
+	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A frame is one step from the writer's root towards the place in question: a

@@ -13,8 +13,8 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/lenient"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/search"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A compileCache's table is discarded above maxNodes, or above keptNodes when its

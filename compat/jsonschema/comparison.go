@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/internal/reasonbudget"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/search"
 	"github.com/evctl/evctl/compat/rules"
-	"github.com/evctl/evctl/internal/reasonbudget"
 )
 
 // maxReasons bounds the findings of one direction.

@@ -8,7 +8,7 @@
 // compile turns texts into formulas of one table (logic), lenient rewrites them
 // for the lenient policy, search finds an event or proves that there is none,
 // reasons finds every independent cause. Witnesses are confirmed by the
-// third-party validators of internal/jsonschema.
+// third-party validators of internal/schema/jsonschema.
 //
 // The package fetches nothing and knows no modes: package compat says which
 // versions count, and merges what is found.

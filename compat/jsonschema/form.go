@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/lenient"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // A form is a compiled schema without its text: enough for a verdict, not for

@@ -9,8 +9,8 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/readable"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
-	"github.com/evctl/evctl/internal/excerpt"
 	textfmt "github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/internal/text/excerpt"
 )
 
 // message describes the change, from the old schema to the new one.

@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/pattern"
 	"github.com/evctl/evctl/compat/rules/parse"
 	"github.com/evctl/evctl/compat/rules/schema"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // invalid reports a text that is not a valid schema. Its cache entry, known, may

@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/jsonschema/value"
 	"github.com/evctl/evctl/compat/rules"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // remedy says what to do, true under the questions asked and the policy.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/search"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // Remember has [Engine.Sift] keep compiled forms in the cache. The tool's name

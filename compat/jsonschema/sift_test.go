@@ -7,7 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // sifted asks a new engine, as another run would, and counts the texts that it read.

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/readable"
 	"github.com/evctl/evctl/compat/rules"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A sharing is a name that branches of a union share, and the branch where

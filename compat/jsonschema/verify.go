@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // verify has the verifier confirm events, which are witnesses for the schemas.

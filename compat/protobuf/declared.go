@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // rest queues what the new file declares beside the subject's message, paired

@@ -32,7 +32,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // An Engine compares Protobuf schemas. It remembers files that it has compiled,

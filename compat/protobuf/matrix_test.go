@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 const header = "syntax = \"proto3\"; package p; enum E { E_ZERO = 0; E_ONE = 1; } message Sub { int32 a = 1; }\n"

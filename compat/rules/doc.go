@@ -4,4 +4,4 @@
 // [All] for the list; package compat judges by them.
 package rules
 
-//go:generate go run ../../internal/rulegen
+//go:generate go run ../../internal/devtools/rulegen

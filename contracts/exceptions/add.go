@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/evctl/evctl/internal/exceptionfile"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // A Filing is a request for an exception.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/policy"
-	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // A Calendar tells business days from others. The zero value knows Monday to

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/filelock"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/filelock"
 )
 
 // A Ruling is what the approvers say about a pending exception.

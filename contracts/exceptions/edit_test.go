@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/exceptionfile"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 const twoEntries = `# ours

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/exceptionfile"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // errShape is a file whose entries cannot be told apart by their lines.

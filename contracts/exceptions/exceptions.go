@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/exceptionfile"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // FileName is where exceptions live unless the configuration says otherwise.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/exceptionfile"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 func resolve(name string) (string, bool) { return name, strings.Contains(name, "/") }

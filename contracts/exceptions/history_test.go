@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl/internal/devtools/gittest"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/gittest"
 )
 
 func TestHistory(t *testing.T) {

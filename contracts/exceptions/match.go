@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/exceptionfile"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // A target is what a match names for one rule. Empty fields name everything.

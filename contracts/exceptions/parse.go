@@ -7,8 +7,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
-	"github.com/evctl/evctl/internal/exceptionfile"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // document is the file as it is written.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/filelock"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/filelock"
 )
 
 // A Pruned is an exception that was put away.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 func anyRule(name string) (string, bool) { return name, true }

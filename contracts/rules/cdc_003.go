@@ -9,8 +9,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/connector"
-	"github.com/evctl/evctl/internal/migrations"
+	"github.com/evctl/evctl/internal/rfc/debezium"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 var cdc003 = evctl.Rule{
@@ -86,7 +86,7 @@ func (c *capture) checkOtherTables() {
 			names = append(names, cmp.Or(p.Table, "outbox"))
 		}
 	}
-	var allowed []*migrations.Table
+	var allowed []*sqlschema.Table
 	for _, name := range names {
 		t, _ := c.schema.Table(name)
 		allowed = append(allowed, t)
@@ -108,7 +108,7 @@ func (c *capture) checkOtherTables() {
 		c.fail(c.Get("table.include.list"), "the connector also captures table %s; list only the outbox and the heartbeat table in table.include.list", captured[0])
 	}
 	if len(published) > 0 {
-		c.fail(connector.Setting{Key: p.Name, Position: p.Position}, "publication %s also includes table %s; publish only the outbox and the heartbeat table", p.Name, published[0])
+		c.fail(debezium.Setting{Key: p.Name, Position: p.Position}, "publication %s also includes table %s; publish only the outbox and the heartbeat table", p.Name, published[0])
 	}
 }
 
@@ -138,7 +138,7 @@ func (c *capture) checkTopic() {
 	if got.Router == "" {
 		return // checkColumns reports it
 	}
-	at := connector.Setting{Key: want, Position: c.Get(got.Router + "route.topic.replacement").Position}
+	at := debezium.Setting{Key: want, Position: c.Get(got.Router + "route.topic.replacement").Position}
 	switch possible, _ := path.Match(got.Topic, want); {
 	case got.Dropped:
 		c.fail(c.Get("transforms"), "a Filter transform drops the events of %s", want)

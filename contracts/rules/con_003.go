@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Con003 asks consumers to remember as long as events can come again.
@@ -127,7 +127,7 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	default:
 		passed := v.Pass(at, "dedupe retention is %s, topic retention is %s", kept, life).Because(topic.Position, "the topic's retention")
 		if prune.Constant {
-			rfcinput.Read.Set(passed)
+			input.Read.Set(passed)
 		}
 	}
 }

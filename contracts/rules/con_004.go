@@ -4,7 +4,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var con004 = evctl.Rule{
@@ -50,7 +50,7 @@ func checkCon004(s *service.Service, v *verdict.Sheet) {
 				v.Fail(column.Position, "column %s of table %s can be null; make it NOT NULL and unique", column.Name, t.Name)
 			} else {
 				u := uniqueness{id: id, optional: roleOf("consumer", nil), want: "the event id, alone or with the consumer"}
-				rfcinput.Read.Set(u.judge(v, t))
+				input.Read.Set(u.judge(v, t))
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
-//go:generate go run ../../internal/rulegen
+//go:generate go run ../../internal/devtools/rulegen
 
 // A Check writes its verdicts about one service to a sheet, at least one.
 type Check func(*service.Service, *verdict.Sheet)

@@ -9,8 +9,8 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Env002 asks for the fields that regions and failovers need.
@@ -88,9 +88,9 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 	case untraced.File != "":
 		v.Warn(untraced, "event of type %s has no traceparent; copy it from the request", p.Topic)
 	case hidden.Of(s.Org).Validate != nil && s.Org.Subjects == nil:
-		rfcinput.Read.Set(v.Pass(at, "%d sample events have valid envelopes; without a registry, payloads are not checked", looked))
+		input.Read.Set(v.Pass(at, "%d sample events have valid envelopes; without a registry, payloads are not checked", looked))
 	case hidden.Of(s.Org).Validate != nil:
-		rfcinput.Read.Set(v.Pass(at, "%d sample events are valid", looked))
+		input.Read.Set(v.Pass(at, "%d sample events are valid", looked))
 	default:
 		v.Pass(at, "%d sample events have all required fields", looked)
 	}

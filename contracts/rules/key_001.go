@@ -8,8 +8,8 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/openapi"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // Key001 asks for the header that makes an operation safe to retry.
@@ -76,7 +76,7 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *evctl.Finding
 	case e.Idempotency.Mode == "none" && harmless:
 		v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
 	case key.Required:
-		rfcinput.Read.Set(v.Pass(key.Position, "the Idempotency-Key header is required"))
+		input.Read.Set(v.Pass(key.Position, "the Idempotency-Key header is required"))
 	case ok:
 		v.Fail(openapi.Definition(key), "the Idempotency-Key header is optional, want required: true")
 	case isNear:

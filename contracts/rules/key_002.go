@@ -6,8 +6,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/openapi"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // Key002 asks for the bounds of a key's length.
@@ -49,7 +49,7 @@ func checkKey002(s *service.Service, v *verdict.Sheet) {
 		case format == "uuidv7" && (shortest > 36 || longest < 36):
 			v.Fail(at, "the Idempotency-Key schema accepts %s, but a UUID has 36", got)
 		default:
-			rfcinput.Read.Set(v.Pass(at, "%s", got))
+			input.Read.Set(v.Pass(at, "%s", got))
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Key004 asks for answers that a client can tell apart.
@@ -37,7 +37,7 @@ func checkKey004(s *service.Service, v *verdict.Sheet) {
 			v.Missing(e, e.Position, "%s %s: %s", e.Method, e.Path, strings.Join(wrong, "; "))
 			continue
 		}
-		rfcinput.Read.Set(v.Pass(e.Position, "responses 400, 409 and 422 are documented"))
+		input.Read.Set(v.Pass(e.Position, "responses 400, 409 and 422 are documented"))
 	}
 }
 

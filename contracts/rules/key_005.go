@@ -4,8 +4,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/openapi"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // Key005 asks how long to wait.
@@ -31,7 +31,7 @@ func checkKey005(s *service.Service, v *verdict.Sheet) {
 		case !ok:
 			v.NotApplicable(e.Position, "the operation documents no 409 response; see KEY-004")
 		case response.HasHeader("Retry-After"):
-			rfcinput.Read.Set(v.Pass(response.Position, "response 409 has a Retry-After header"))
+			input.Read.Set(v.Pass(response.Position, "response 409 has a Retry-After header"))
 		default:
 			v.Fail(openapi.ResponseDefinition(response), "response 409 has no Retry-After header")
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Key006 asks for one answer to an expired key.
@@ -55,7 +55,7 @@ func checkKey006(s *service.Service, v *verdict.Sheet) {
 		case other != "":
 			v.Warn(at, "expired keys get status %s here but a different status in %s; use the same status in all services", want, other)
 		default:
-			rfcinput.Read.Set(v.Pass(at, "%s is documented under %s", expiredCode, want))
+			input.Read.Set(v.Pass(at, "%s is documented under %s", expiredCode, want))
 		}
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/exposition"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
 // Obs001 asks for the four metrics.
@@ -46,7 +46,7 @@ func checkObs001(s *service.Service, v *verdict.Sheet) {
 	registered := registeredMetrics(s)
 	passRegistered := func() {
 		f, _ := metric(registered, required[0])
-		rfcinput.Read.Set(v.On("", s.MoneyMoving()).Pass(f.Position, "the Go code registers all four required metrics"))
+		input.Read.Set(v.On("", s.MoneyMoving()).Pass(f.Position, "the Go code registers all four required metrics"))
 	}
 	if registered != nil && s.Spec.Metrics.File == "" {
 		passRegistered()
@@ -83,7 +83,7 @@ func checkObs001(s *service.Service, v *verdict.Sheet) {
 }
 
 // metric finds a metric of the standard, however it is spelt.
-func metric(families []exposition.Family, name string) (exposition.Family, bool) {
+func metric(families []metrics.Family, name string) (metrics.Family, bool) {
 	for _, f := range families {
 		got := strings.Replace(strings.ReplaceAll(f.Name, ".", "_"), "_total_total", "_total", 1)
 		named := func(got string) bool { return got == name || strings.HasSuffix(got, "_"+name) }
@@ -91,5 +91,5 @@ func metric(families []exposition.Family, name string) (exposition.Family, bool)
 			return f, true
 		}
 	}
-	return exposition.Family{}, false
+	return metrics.Family{}, false
 }

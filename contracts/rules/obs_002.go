@@ -7,8 +7,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/exposition"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
 // Obs002 asks that the metrics are what their names say.
@@ -31,9 +31,9 @@ decrease, so a counter with that label is a warning.
 }
 
 func checkObs002(s *service.Service, v *verdict.Sheet) {
-	families, evidence := s.Metrics.Value, rfcinput.Declared
+	families, evidence := s.Metrics.Value, input.Declared
 	if s.Spec.Metrics.File == "" {
-		families, evidence = registeredMetrics(s), rfcinput.Read
+		families, evidence = registeredMetrics(s), input.Read
 	}
 	if families == nil && s.Spec.Metrics.File == "" && onlyAnswersReads(s) {
 		v.NotApplicable(s.Position("spec", "metrics"), "the service has no mutating operations")
@@ -54,7 +54,7 @@ func checkObs002(s *service.Service, v *verdict.Sheet) {
 	}
 }
 
-func typed(v *verdict.Sheet, name string, f exposition.Family, evidence rfcinput.Evidence) {
+func typed(v *verdict.Sheet, name string, f metrics.Family, evidence input.Evidence) {
 	want := []string{"counter"}
 	switch name {
 	case "idempotency_stuck_in_progress":

@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rec001 = evctl.Rule{
@@ -56,7 +56,7 @@ func checkRec001(s *service.Service, v *verdict.Sheet) {
 		case !fingerprint.NotNull:
 			v.Fail(fingerprint.Position, "column %s of table %s can be null, so a request can skip the comparison; make it NOT NULL", fingerprint.Name, t.Name)
 		default:
-			rfcinput.Read.Set(v.Pass(t.Position, "table %s has %s", t.Name, strings.Join(roles, ", ")))
+			input.Read.Set(v.Pass(t.Position, "table %s has %s", t.Name, strings.Join(roles, ", ")))
 		}
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rec002 = evctl.Rule{
@@ -54,6 +54,6 @@ func checkRec002(s *service.Service, v *verdict.Sheet) {
 		if c := tenant.in(t); r.Mode == "natural_key" && c != nil && !u.id.matches(c.Name) {
 			u.scope = []columnRole{tenant}
 		}
-		rfcinput.Read.Set(u.judge(v, t))
+		input.Read.Set(u.judge(v, t))
 	})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rec013 = evctl.Rule{
@@ -80,7 +80,7 @@ func checkRec013(s *service.Service, v *verdict.Sheet) {
 	case kept.Duration < ttl.Duration:
 		v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 	default:
-		rfcinput.Read.Set(v.Pass(prune.Position, "records are deleted after %s, and the TTL is %s", kept, ttl))
+		input.Read.Set(v.Pass(prune.Position, "records are deleted after %s, and the TTL is %s", kept, ttl))
 	}
 }
 
@@ -94,7 +94,7 @@ func checkMiddlewareTTL(s *service.Service, v *verdict.Sheet, m codefacts.Use, p
 	case !m.Constant:
 		v.Inconclusive(m.Position, "the TTL of the middleware is not a constant")
 	case m.Keeps >= promised.Duration:
-		rfcinput.Read.Set(v.Pass(m.Position, "the middleware honours keys for %s, and the TTL is %s", given, promised))
+		input.Read.Set(v.Pass(m.Position, "the middleware honours keys for %s, and the TTL is %s", given, promised))
 	case only || m.Keeps < shared.Duration:
 		v.Fail(m.Position, "the middleware honours keys for %s, but the TTL is %s; set TTL in its options", given, promised)
 	default:

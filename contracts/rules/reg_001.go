@@ -5,7 +5,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Reg001 asks for a schema behind every published event type.
@@ -70,6 +70,6 @@ func judgeEventType(s *service.Service, v *verdict.Sheet, event string, at evctl
 		}
 	}
 	if len(v.Verdicts) == before {
-		rfcinput.Read.Set(v.Pass(at, "registered with compatibility FULL_ALL"))
+		input.Read.Set(v.Pass(at, "registered with compatibility FULL_ALL"))
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/migrations"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 var reg003 = evctl.Rule{
@@ -34,7 +34,7 @@ Insert of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guide
 const defaultMessageBytes = 1048588
 
 func checkReg003(s *service.Service, v *verdict.Sheet) {
-	var checks []*migrations.Bound
+	var checks []*sqlschema.Bound
 	for i, p := range s.Spec.Publishes {
 		v.On(p.Topic, s.MoneyMoving())
 		bound, at := p.MaxEventBytes, s.Position("spec", "publishes", i, "maxEventBytes")
@@ -58,12 +58,12 @@ func checkReg003(s *service.Service, v *verdict.Sheet) {
 		codeView{clause: "REG-003", defect: "unvalidated event", applies: len(s.Spec.Publishes) > 0, missing: unrecognised(s, "outbox insert", isOutboxInsert),
 			rules: []string{"lint/event-not-validated"}}.judge(s, v, s.Position("spec", "publishes"))
 	} else if len(v.Verdicts) == 0 {
-		rfcinput.Read.Set(v.On("", s.MoneyMoving()).Pass(checks[0].Position, "constraint %s limits events to %d bytes", checks[0].Name, checks[0].Max))
+		input.Read.Set(v.On("", s.MoneyMoving()).Pass(checks[0].Position, "constraint %s limits events to %d bytes", checks[0].Name, checks[0].Max))
 	}
 }
 
 // eventBound returns the tightest CHECK on the length of the events in an outbox, or nil.
-func eventBound(s *service.Service, p service.Publication) (tightest *migrations.Bound) {
+func eventBound(s *service.Service, p service.Publication) (tightest *sqlschema.Bound) {
 	table := storeTable(s, &verdict.Sheet{}, evctl.Position{}, p.Store, p.Table) // without a table, the code decides
 	if table == nil {
 		return nil

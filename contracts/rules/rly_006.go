@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // rly006 asks that the mapping of aggregates to partitions and buckets stays.
@@ -59,7 +59,7 @@ func checkRly006(s *service.Service, v *verdict.Sheet) {
 		case before.Set:
 			run.Topics[p.Topic].Evidence.Set(v.Pass(at, "%d partitions, as on the base branch", now.Value))
 		case was > 0:
-			rfcinput.Declared.Set(v.Pass(at, "%d buckets, as on the base branch", was))
+			input.Declared.Set(v.Pass(at, "%d buckets, as on the base branch", was))
 		default:
 			v.NotApplicable(at, "the base branch states no partitions or buckets for %s", p.Topic)
 		}

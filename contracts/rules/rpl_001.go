@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // rpl001 asks that a replay cannot disturb live consumers.
@@ -49,7 +49,7 @@ func checkRpl001(s *service.Service, v *verdict.Sheet) {
 	}
 }
 
-func judgeReplay(s *service.Service, v *verdict.Sheet, r rfcinput.ReplayRequest) {
+func judgeReplay(s *service.Service, v *verdict.Sheet, r input.ReplayRequest) {
 	if r.Err != nil {
 		v.Broken(r.Position, "%s cannot be read", r.Position.File)
 		return
@@ -76,7 +76,7 @@ func judgeReplay(s *service.Service, v *verdict.Sheet, r rfcinput.ReplayRequest)
 	case !strings.HasPrefix(target, replayPrefix):
 		v.Inconclusive(at, "consumers in other repositories may read %s; use a topic %sNAME", target, replayPrefix)
 	default:
-		rfcinput.Read.Set(v.Pass(at, "the replay goes to %s at %d events a second and honors the quarantine list", target, r.Rate.Value))
+		input.Read.Set(v.Pass(at, "the replay goes to %s at %d events a second and honors the quarantine list", target, r.Rate.Value))
 	}
 }
 

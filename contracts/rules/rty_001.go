@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/mesh"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/mesh"
 )
 
 // Rty001 asks that one layer retries, and only one.
@@ -85,7 +85,7 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 		}
 		passed := v.Pass(at, "only the layers that create an idempotency key retry")
 		if len(s.Layers.Value) > 0 {
-			rfcinput.Read.Set(passed)
+			input.Read.Set(passed)
 		}
 	case service.Absent:
 		v.Inconclusive(at, "%s", s.Layers.Why)

@@ -5,7 +5,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rty007 = evctl.Rule{
@@ -60,7 +60,7 @@ func checkRty007(s *service.Service, v *verdict.Sheet) {
 		case b.Ratio > 0.1:
 			v.Fail(b.Position, "%s has a retry budget of %.4g%%, want 10%% or less", b.Layer, 100*b.Ratio)
 		default:
-			rfcinput.Read.Set(v.Pass(b.Position, "%s has a retry budget of %.4g%%", b.Layer, 100*b.Ratio))
+			input.Read.Set(v.Pass(b.Position, "%s has a retry budget of %.4g%%", b.Layer, 100*b.Ratio))
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/mesh"
+	"github.com/evctl/evctl/internal/rfc/mesh"
 )
 
 var rty008 = evctl.Rule{

@@ -16,9 +16,9 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/ruletest"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // run is the file run.yaml of an archive: the circumstances of the judgement.

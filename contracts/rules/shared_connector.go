@@ -8,20 +8,20 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/connector"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/migrations"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/debezium"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 // A capture is a topic that a connector publishes from an outbox.
 type capture struct {
-	connector.Query
+	debezium.Query
 	service  *service.Service
 	declared service.Publication
 	at       evctl.Position
-	schema   *migrations.Schema // nil if the migrations do not give the outbox
-	outbox   *migrations.Table
+	schema   *sqlschema.Schema // nil if the migrations do not give the outbox
+	outbox   *sqlschema.Table
 	found    []captureDefect // by the current check
 }
 
@@ -31,15 +31,15 @@ type captureDefect struct {
 	at            evctl.Position
 }
 
-func (c *capture) fail(s connector.Setting, format string, args ...any) {
+func (c *capture) fail(s debezium.Setting, format string, args ...any) {
 	c.found = append(c.found, captureDefect{(*verdict.Sheet).Fail, s.Key, fmt.Sprintf(format, args...), s.Position})
 }
 
-func (c *capture) warn(s connector.Setting, format string, args ...any) {
+func (c *capture) warn(s debezium.Setting, format string, args ...any) {
 	c.found = append(c.found, captureDefect{(*verdict.Sheet).Warn, s.Key, fmt.Sprintf(format, args...), s.Position})
 }
 
-func (c *capture) unsettled(s connector.Setting, format string, args ...any) {
+func (c *capture) unsettled(s debezium.Setting, format string, args ...any) {
 	c.found = append(c.found, captureDefect{(*verdict.Sheet).Inconclusive, s.Key, fmt.Sprintf(format, args...), s.Position})
 }
 
@@ -69,12 +69,12 @@ func judgeCaptures(s *service.Service, v *verdict.Sheet, pass string, checks, wi
 				clean = false
 				if key := d.at.String() + d.message; !reported[key] {
 					reported[key] = true
-					rfcinput.Read.Set(d.add(v.On(d.item, s.MoneyMoving()), d.at, "%s", d.message))
+					input.Read.Set(d.add(v.On(d.item, s.MoneyMoving()), d.at, "%s", d.message))
 				}
 			}
 		}
 		if clean {
-			rfcinput.Read.Set(v.Pass(c.Position, "%s", pass))
+			input.Read.Set(v.Pass(c.Position, "%s", pass))
 		}
 	}
 	if len(v.Verdicts) == 0 {
@@ -102,7 +102,7 @@ func (c *capture) load(v *verdict.Sheet) bool {
 	// Of several connectors, the one that comes closest to publishing the topic is judged.
 	best := -1
 	for _, candidate := range all {
-		q, score := connector.Query{Connector: candidate}, 0
+		q, score := debezium.Query{Connector: candidate}, 0
 		if _, excluded := q.Excludes(c.outbox.Schema, c.outbox.Name); !excluded {
 			score++
 			if path := q.Follow(c.outbox.Schema, c.outbox.Name, p.Route); path.Topic == p.Topic {
@@ -119,7 +119,7 @@ func (c *capture) load(v *verdict.Sheet) bool {
 }
 
 // publication returns the connector's publication, or nil if the migrations do not settle or create it.
-func (c *capture) publication() (p *migrations.Publication, name connector.Setting, missing bool) {
+func (c *capture) publication() (p *sqlschema.Publication, name debezium.Setting, missing bool) {
 	name = c.Get("publication.name")
 	p, problem := c.schema.Publication(name.Value)
 	if problem != nil {
@@ -131,7 +131,7 @@ func (c *capture) publication() (p *migrations.Publication, name connector.Setti
 }
 
 // reaches fails unless an action on a table passes the publication, if there is one, and the connector's lists.
-func (c *capture) reaches(p *migrations.Publication, t *migrations.Table, action string) {
+func (c *capture) reaches(p *sqlschema.Publication, t *sqlschema.Table, action string) {
 	if list, excluded := c.Excludes(t.Schema, t.Name); excluded {
 		c.fail(list, "%s leaves out %s.%s; its entries are regular expressions for the whole name", list.Key, t.Schema, t.Name)
 	}
@@ -141,7 +141,7 @@ func (c *capture) reaches(p *migrations.Publication, t *migrations.Table, action
 	if p == nil {
 		return
 	}
-	switch at := (connector.Setting{Key: p.Name + " " + t.Name, Position: p.Position}); {
+	switch at := (debezium.Setting{Key: p.Name + " " + t.Name, Position: p.Position}); {
 	case !p.Covers(t):
 		c.fail(at, "publication %s does not include table %s; add it", p.Name, t.Name)
 	case !slices.Contains(p.Actions, action):

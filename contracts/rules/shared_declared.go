@@ -11,8 +11,8 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/mesh"
-	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfc/mesh"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // consumerActs reports whether a consumer has effects: it does unless it says otherwise and names none.

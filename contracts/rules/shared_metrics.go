@@ -5,17 +5,17 @@ import (
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/exposition"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
 // registeredMetrics returns the required metrics as the Go code below the contract
 // registers them, or nil unless it registers all.
-func registeredMetrics(s *service.Service) []exposition.Family {
+func registeredMetrics(s *service.Service) []metrics.Family {
 	if uses := libraryUses(s, codefacts.Exposes, ""); len(uses) > 0 {
-		var families []exposition.Family
+		var families []metrics.Family
 		for _, name := range required {
-			families = append(families, exposition.Family{Name: name, Position: uses[0].Position})
+			families = append(families, metrics.Family{Name: name, Position: uses[0].Position})
 		}
 		return families
 	}
@@ -23,7 +23,7 @@ func registeredMetrics(s *service.Service) []exposition.Family {
 	if files == nil {
 		return nil
 	}
-	families := exposition.Registered(files, path.Dir(s.File))
+	families := metrics.Registered(files, path.Dir(s.File))
 	for _, name := range required {
 		if _, ok := metric(families, name); !ok {
 			return nil

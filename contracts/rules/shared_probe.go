@@ -3,8 +3,8 @@ package rules
 import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/evidence"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
 const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/guides/probe.md) runs the tests and writes the file that\n" +

@@ -6,9 +6,9 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/evidence"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 const (
@@ -70,7 +70,7 @@ func (p proof) judge(s *service.Service, v *verdict.Sheet, clause string) {
 	case result.Outcome != evidence.Pass:
 		unproven("%s", result.Detail)
 	default:
-		rfcinput.Proven.Set(v.Pass(p.at, "tested on %s: %s", day, result.Detail).Because(read.Results[i], "the result"))
+		input.Proven.Set(v.Pass(p.at, "tested on %s: %s", day, result.Detail).Because(read.Results[i], "the result"))
 	}
 }
 

@@ -11,12 +11,12 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/migrations"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 // storeSchema returns the schema of a store, by default of the only one. Without a
 // schema the sheet says why.
-func storeSchema(s *service.Service, v *verdict.Sheet, at evctl.Position, id string) *migrations.Schema {
+func storeSchema(s *service.Service, v *verdict.Sheet, at evctl.Position, id string) *sqlschema.Schema {
 	if id == "" && len(s.Spec.Stores) == 1 {
 		id = slices.Collect(maps.Keys(s.Spec.Stores))[0]
 	}
@@ -39,7 +39,7 @@ func storeSchema(s *service.Service, v *verdict.Sheet, at evctl.Position, id str
 
 // storeTable returns a table that the contract names at a position. Without a table the
 // sheet says why.
-func storeTable(s *service.Service, v *verdict.Sheet, at evctl.Position, store, name string) *migrations.Table {
+func storeTable(s *service.Service, v *verdict.Sheet, at evctl.Position, store, name string) *sqlschema.Table {
 	if name == "" {
 		v.NotConfigured(at, "the contract names no table")
 		return nil
@@ -92,8 +92,8 @@ func (r columnRole) matches(column string) bool {
 	})
 }
 
-func (r columnRole) in(t *migrations.Table) *migrations.Column {
-	if i := slices.IndexFunc(t.Columns, func(c *migrations.Column) bool { return r.matches(c.Name) }); i >= 0 {
+func (r columnRole) in(t *sqlschema.Table) *sqlschema.Column {
+	if i := slices.IndexFunc(t.Columns, func(c *sqlschema.Column) bool { return r.matches(c.Name) }); i >= 0 {
 		return t.Columns[i]
 	}
 	return nil
@@ -108,8 +108,8 @@ type uniqueness struct {
 }
 
 // judge passes a table that has the key, and no other key that ignores the scope.
-func (u uniqueness) judge(v *verdict.Sheet, t *migrations.Table) *verdict.Verdict {
-	var good, bad *migrations.Key
+func (u uniqueness) judge(v *verdict.Sheet, t *sqlschema.Table) *verdict.Verdict {
+	var good, bad *sqlschema.Key
 	var why string
 	for _, k := range t.Keys {
 		if !slices.ContainsFunc(k.Columns, u.id.matches) {
@@ -136,7 +136,7 @@ func (u uniqueness) judge(v *verdict.Sheet, t *migrations.Table) *verdict.Verdic
 }
 
 // defect says what is wrong with a key. A narrow key refuses rows that belong to another scope.
-func (u uniqueness) defect(t *migrations.Table, k *migrations.Key) (why string, narrow bool) {
+func (u uniqueness) defect(t *sqlschema.Table, k *sqlschema.Key) (why string, narrow bool) {
 	for _, column := range t.PartitionBy {
 		if column == "" || !slices.Contains(k.Columns, column) {
 			return "lacks the partition key, so PostgreSQL refuses the migration", false

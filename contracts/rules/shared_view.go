@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // A codeView judges a clause by the findings of lint rules in a service's code.
@@ -66,9 +66,9 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 	case w.missing != "" && (code.Analysed || looked):
 		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
-		rfcinput.Read.Set(v.Pass(at, "the analysis of Go code found no %s", w.defect))
+		input.Read.Set(v.Pass(at, "the analysis of Go code found no %s", w.defect))
 	case looked:
-		rfcinput.Read.Set(v.Pass(at, "the analyzer in spec.evidence found no %s", w.defect))
+		input.Read.Set(v.Pass(at, "the analyzer in spec.evidence found no %s", w.defect))
 	case !w.required:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:

@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // top001 asks that a topic keeps every acknowledged event.
@@ -49,7 +49,7 @@ func checkTop001(s *service.Service, v *verdict.Sheet) {
 	}
 }
 
-func judgeDurability(v *verdict.Sheet, name string, t rfcinput.Topic) {
+func judgeDurability(v *verdict.Sheet, name string, t input.Topic) {
 	var problems []string
 	at := t.Position
 	check := func(wrong bool, position evctl.Position, format string, args ...any) {

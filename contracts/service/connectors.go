@@ -1,13 +1,13 @@
 package service
 
 import (
-	"github.com/evctl/evctl/internal/connector"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfc/debezium"
 )
 
 // loadConnectors reads each file that a publication names once.
 func (s *Service) loadConnectors() error {
-	files := map[string][]*connector.Connector{}
+	files := map[string][]*debezium.Connector{}
 	hidden.Of(s).Connectors = files
 	for i, p := range s.Spec.Publishes {
 		if _, seen := files[p.Connector]; seen || p.Connector == "" {
@@ -19,7 +19,7 @@ func (s *Service) loadConnectors() error {
 			return err
 		}
 		if text != nil {
-			files[p.Connector], err = connector.Parse(s.resolve(p.Connector), text)
+			files[p.Connector], err = debezium.Parse(s.resolve(p.Connector), text)
 			s.unreadable(err)
 		}
 	}

@@ -2,7 +2,7 @@ package service
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // A Contract is the content of contract.yaml with defaults filled in. Paths are

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Report is what a tool says of the service's code in one run of a SARIF 2.1.0

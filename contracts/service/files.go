@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // reference is a file that a contract names and no rule reads yet.

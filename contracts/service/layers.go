@@ -6,7 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/mesh"
+	"github.com/evctl/evctl/internal/rfc/mesh"
 )
 
 // A Layer is configuration outside the service that makes something retry on

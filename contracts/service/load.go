@@ -10,19 +10,19 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/exposition"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/openapi"
-	"github.com/evctl/evctl/internal/rfcinput"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/metrics"
+	"github.com/evctl/evctl/internal/rfc/openapi"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // A Service is a contract with what it refers to.
 type Service struct {
 	*Contract
 	API     Input[*openapi.Document]
-	Metrics Input[[]exposition.Family]
+	Metrics Input[[]metrics.Family]
 	Layers  Input[[]Layer]     // whatever may retry, besides clients and calls
 	Samples map[string][]Event // by file relative to the repository's root
 	Reports []Report           // of tools that looked at its code
@@ -37,7 +37,7 @@ type Service struct {
 	serviceInputs
 }
 
-type serviceInputs = hidden.Field[rfcinput.Service]
+type serviceInputs = hidden.Field[input.Service]
 
 // An Input is something that a rule may need.
 type Input[T any] struct {
@@ -132,7 +132,7 @@ func (s *Service) loadMetrics() error {
 		s.Metrics.State, s.Metrics.Why = Broken, m.File+" cannot be read"
 		return err
 	}
-	families, err := exposition.Parse(s.resolve(m.File), text)
+	families, err := metrics.Parse(s.resolve(m.File), text)
 	if err == nil && len(bytes.TrimSpace(text)) == 0 {
 		err = errorAtStart(s.resolve(m.File), "found nothing, want a saved scrape in the Prometheus text format")
 	}
@@ -199,7 +199,7 @@ func (s *Service) fault(kind FaultKind, key string, at evctl.Position, message s
 // unreadable turns the errors of parsers into faults at their places.
 func (s *Service) unreadable(err error) {
 	var api *openapi.Error
-	var metrics *exposition.Error
+	var metrics *metrics.Error
 	var doc *yamldoc.Error
 	var json *jsondoc.Error
 	switch {

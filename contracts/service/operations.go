@@ -3,7 +3,7 @@ package service
 import (
 	"strings"
 
-	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // An Endpoint is an operation of the OpenAPI document with what the contract

@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Org is what holds for all services of a run. The zero value knows nothing.
@@ -30,7 +30,7 @@ type Org struct {
 	runInputs
 }
 
-type runInputs = hidden.Field[rfcinput.Run]
+type runInputs = hidden.Field[input.Run]
 
 // A Subject is an event type in the registry.
 type Subject struct {

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/suggest"
-	"github.com/evctl/evctl/internal/textenc"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/textenc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // APIVersion and Kind are what the first lines of a contract say.

@@ -5,7 +5,7 @@ import (
 	"regexp"
 
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // A Probe says how a running service is tested by evctl probe.
@@ -25,7 +25,7 @@ type Probe struct {
 	probeEvidence `yaml:",inline"`
 }
 
-type probeEvidence = hidden.Field[rfcinput.ProbeEvidence[Duration]]
+type probeEvidence = hidden.Field[input.ProbeEvidence[Duration]]
 
 // ProbeAuth names the environment variable that holds a credential.
 type ProbeAuth struct {
@@ -60,7 +60,7 @@ type ProbeCase struct {
 	probeCounter `yaml:",inline"`
 }
 
-type probeCounter = hidden.Field[rfcinput.ProbeCounter]
+type probeCounter = hidden.Field[input.ProbeCounter]
 
 // withoutPlaceholders replaces each placeholder of a body template with digits, which are
 // valid JSON in a string and as a value. Positions stay the same.

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/evidence"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // loadProofs reads the evidence files of the tests of the running service.
 func (s *Service) loadProofs() error {
-	hidden.Of(s).Proofs = map[string]rfcinput.Proof{}
+	hidden.Of(s).Proofs = map[string]input.Proof{}
 	for i, c := range s.Spec.Consumes {
 		if err := s.loadProof(c.FullReplayTest.Evidence, "spec", "consumes", i, "fullReplayTest", "evidence"); err != nil {
 			return err
@@ -36,7 +36,7 @@ func (s *Service) loadProof(name string, keys ...any) error {
 		s.Files = append(s.Files, file)
 		return nil
 	}
-	proofs[name] = rfcinput.Proof{Broken: true}
+	proofs[name] = input.Proof{Broken: true}
 	text, err := s.read(name, keys...)
 	if text == nil {
 		return err
@@ -46,7 +46,7 @@ func (s *Service) loadProof(name string, keys ...any) error {
 		s.unreadable(err)
 		return nil
 	}
-	var proof rfcinput.Proof
+	var proof input.Proof
 	proof.File, err = evidence.Parse(text)
 	if wrong := new(evidence.FormatError); errors.As(err, &wrong) {
 		s.fault(Unreadable, file, doc.PositionOf(wrong.Pointer), "not an evidence file: %s; run the test that writes it again", wrong.Message)

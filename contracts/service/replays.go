@@ -6,8 +6,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // loadReplays reads the organisation's replay requests, once for all services.
@@ -32,18 +32,18 @@ func (s *Service) loadReplays() error {
 	return nil
 }
 
-func readReplay(fsys fs.FS, file string) (rfcinput.ReplayRequest, error) {
+func readReplay(fsys fs.FS, file string) (input.ReplayRequest, error) {
 	docs, err := readDocuments(fsys, file)
 	if err != nil {
-		return rfcinput.ReplayRequest{}, err
+		return input.ReplayRequest{}, err
 	}
 	if len(docs) != 1 || docs[0].Root().Get("source", "topic").Text() == "" {
-		return rfcinput.ReplayRequest{}, errorAtStart(file, "want one replay request, with source.topic and target_topic")
+		return input.ReplayRequest{}, errorAtStart(file, "want one replay request, with source.topic and target_topic")
 	}
 	var r settingReader
 	root := docs[0].Root()
 	target := root.Get("target_topic")
-	request := rfcinput.ReplayRequest{
+	request := input.ReplayRequest{
 		Source: root.Get("source", "topic").Text(), Target: setting(target, target.Text()),
 		Rate: r.number(root.Get("max_events_per_second")), HonorsQuarantine: r.flag(root.Get("honor_quarantine_list")),
 	}

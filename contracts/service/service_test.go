@@ -12,7 +12,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 const head = "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: a, owner: b}\n"

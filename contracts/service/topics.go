@@ -12,9 +12,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/mesh"
-	"github.com/evctl/evctl/internal/rfcinput"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/mesh"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // LoadTopics reads the organisation's file of topics: a mapping topics of names
@@ -72,14 +72,14 @@ func errorAtStart(file, message string) error {
 	return &yamldoc.Error{Position: evctl.Position{File: file, Line: 1, Column: 1}, Message: message}
 }
 
-func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]rfcinput.Topic, error) {
+func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]input.Topic, error) {
 	docs, err := readDocuments(fsys, file)
 	if err != nil {
 		return nil, nil, err
 	}
 	var r settingReader
-	topics, settings := map[string]Topic{}, map[string]rfcinput.Topic{}
-	add := func(name string, spec, config yamldoc.Node, evidence rfcinput.Evidence) {
+	topics, settings := map[string]Topic{}, map[string]input.Topic{}
+	add := func(name string, spec, config yamldoc.Node, evidence input.Evidence) {
 		if _, twice := topics[name]; twice || name == "" || strings.Contains(name, "{{") {
 			r.fail(spec, "topic name %q is empty, a template or defined twice", name)
 		}
@@ -88,7 +88,7 @@ func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]rfcinput.
 			topic.Position = at.Position()
 		}
 		topics[name] = topic
-		settings[name] = rfcinput.Topic{
+		settings[name] = input.Topic{
 			Partitions: r.number(spec.Get("partitions")), Replicas: r.number(spec.Get("replicas")),
 			MinInSync: r.number(config.Get("min.insync.replicas")), MaxMessageBytes: r.number(config.Get("max.message.bytes")),
 			UncleanElection: r.flag(config.Get("unclean.leader.election.enable")), Compacted: r.compacted(config.Get("cleanup.policy")),
@@ -102,10 +102,10 @@ func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]rfcinput.
 			if !spec.Exists() {
 				spec = object
 			}
-			add(cmp.Or(spec.Get("topicName").Text(), object.Get("metadata", "name").Text()), spec, spec.Get("config"), rfcinput.Read)
+			add(cmp.Or(spec.Get("topicName").Text(), object.Get("metadata", "name").Text()), spec, spec.Get("config"), input.Read)
 		case list.IsMapping():
 			for _, entry := range list.Entries() {
-				add(entry.Key, entry.Value, entry.Value.Get("topicConfiguration"), rfcinput.Declared)
+				add(entry.Key, entry.Value, entry.Value.Get("topicConfiguration"), input.Declared)
 			}
 		default:
 			continue
@@ -127,11 +127,11 @@ func (r *settingReader) fail(node yamldoc.Node, format string, args ...any) {
 	}
 }
 
-func setting[T any](node yamldoc.Node, value T) rfcinput.Setting[T] {
+func setting[T any](node yamldoc.Node, value T) input.Setting[T] {
 	if !node.Exists() {
-		return rfcinput.Setting[T]{}
+		return input.Setting[T]{}
 	}
-	return rfcinput.Setting[T]{Value: value, Set: true, Position: node.Position()}
+	return input.Setting[T]{Value: value, Set: true, Position: node.Position()}
 }
 
 // wholeNumber also accepts 1000.0 and 6.048e+08, as Helm and JSON encoders write integers.
@@ -143,18 +143,18 @@ func wholeNumber(node yamldoc.Node) (int64, error) {
 	return n, err
 }
 
-func (r *settingReader) number(node yamldoc.Node) rfcinput.Setting[int] {
+func (r *settingReader) number(node yamldoc.Node) input.Setting[int] {
 	n, err := wholeNumber(node)
 	if node.Exists() && (err != nil || n < -1 || n > math.MaxInt32) {
 		r.fail(node, "%q is not a valid count: want a whole number", node.Text())
 	}
 	if n == -1 { // Kafka's value for the broker's default
-		return rfcinput.Setting[int]{}
+		return input.Setting[int]{}
 	}
 	return setting(node, int(n))
 }
 
-func (r *settingReader) flag(node yamldoc.Node) rfcinput.Setting[bool] {
+func (r *settingReader) flag(node yamldoc.Node) input.Setting[bool] {
 	text := strings.ToLower(node.Text())
 	if node.Exists() && text != "true" && text != "false" {
 		r.fail(node, "%q is not a boolean: want true or false", node.Text())
@@ -163,7 +163,7 @@ func (r *settingReader) flag(node yamldoc.Node) rfcinput.Setting[bool] {
 }
 
 // compacted reads a cleanup.policy, which is a list or comma-separated.
-func (r *settingReader) compacted(node yamldoc.Node) rfcinput.Setting[bool] {
+func (r *settingReader) compacted(node yamldoc.Node) input.Setting[bool] {
 	compact := false
 	for _, item := range append(node.Items(), node) {
 		for policy := range strings.SplitSeq(strings.ToLower(item.Text()), ",") {

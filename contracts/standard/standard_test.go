@@ -9,7 +9,6 @@ import (
 
 	"github.com/evctl/evctl/contracts/rules"
 	"github.com/evctl/evctl/contracts/standard"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 func TestClauses(t *testing.T) {
@@ -27,13 +26,6 @@ func TestClauses(t *testing.T) {
 			t.Errorf("%+v lacks something", c)
 		}
 		seen[c.ID], last = c, c.ID
-	}
-	for _, r := range requirement.All() {
-		for _, id := range slices.Concat(r.Rules, r.Related) {
-			if _, ok := seen[id]; !ok {
-				t.Errorf("requirement %d names %s, which is no clause", r.Number, id)
-			}
-		}
 	}
 	for _, rule := range rules.All() {
 		clause, ok := seen[rule.Aliases[0]]

@@ -5,7 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // Need reports whether an input is there; else the sheet says why it is not.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfcinput"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // An Outcome is the answer for one clause and one thing.
@@ -52,7 +52,7 @@ type Verdict struct {
 	evidenceLevel
 }
 
-type evidenceLevel = hidden.Field[rfcinput.Evidence]
+type evidenceLevel = hidden.Field[input.Evidence]
 
 // Finding returns the finding that a verdict is, if it is one of its own.
 func (v Verdict) Finding() (evctl.Finding, bool) {

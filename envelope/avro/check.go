@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/envelope/fault"
-	"github.com/evctl/evctl/internal/ascii"
-	"github.com/evctl/evctl/internal/avro"
+	"github.com/evctl/evctl/envelope/internal/ascii"
+	"github.com/evctl/evctl/internal/schema/avro"
 )
 
 // The limits of one datum.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
+	"github.com/evctl/evctl/internal/schema/avro"
 )
 
 // A Program checks data of one schema. It may be used by many goroutines.

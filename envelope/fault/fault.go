@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Fault is the first place where bytes are not what their schema says. Its

@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // node returns the node for values of which all the schemas hold, at a location

@@ -1,8 +1,8 @@
 package program
 
 import (
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // maxPatterns bounds the patterns for names of one object.

@@ -6,12 +6,12 @@
 // [Program.Validate] for each document. Whoever validates a part of a text takes
 // a [Machine] (see [Get]) and calls Run where the part begins. [Program.Plan]
 // tells what was compiled, and where a sub-schema needs more than the machine
-// can do: there the libraries behind internal/jsonschema judge the parsed part,
+// can do: there the libraries behind internal/schema/jsonschema judge the parsed part,
 // which is as correct and much slower.
 //
 // Documents are strict JSON (RFC 8259): UTF-8 without lone surrogates, no name
 // twice in an object, nothing after the value, and within the limits of
-// internal/jsondoc. Numbers are exact. Under the lenient policy names that the
+// internal/syntax/jsondoc. Numbers are exact. Under the lenient policy names that the
 // schema does not know are refused (Writer) or passed over (Reader).
 //
 // An object's members are read in three ways, each taking what the one before

@@ -3,8 +3,8 @@ package program
 import (
 	"slices"
 
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // backtracks reports whether a pattern of the schema is not linear, or none.

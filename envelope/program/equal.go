@@ -1,6 +1,6 @@
 package program
 
-import "github.com/evctl/evctl/internal/jsondoc"
+import "github.com/evctl/evctl/internal/syntax/jsondoc"
 
 // equals compares the value at i, which was read before, with a constant. It
 // returns the offset behind the value, or -1.

@@ -3,8 +3,8 @@ package program
 import (
 	"slices"
 
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A flat is what several sub-schemas ask of a value of one type, with

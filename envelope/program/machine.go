@@ -3,7 +3,7 @@ package program
 import (
 	"sync"
 
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // MaxDepth bounds nested arrays and objects.

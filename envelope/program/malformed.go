@@ -3,8 +3,8 @@ package program
 import (
 	"strings"
 
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // malformed returns a keyword whose value is not what it commonly is, or "". The

@@ -1,6 +1,6 @@
 package program
 
-import "github.com/evctl/evctl/internal/jsondoc"
+import "github.com/evctl/evctl/internal/syntax/jsondoc"
 
 // kinds is a set of JSON types, one bit for each jsondoc.Kind.
 type kinds uint8

@@ -68,7 +68,7 @@ func (m *Machine) digits(j int) int {
 	return j
 }
 
-// Limits of a number literal, those of internal/jsonschema: what is beyond is
+// Limits of a number literal, those of internal/schema/jsonschema: what is beyond is
 // for a slower judge to refuse.
 const (
 	maxDigits   = 10_000

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"sync"
 
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A pattern is an ECMA-262 expression: an automaton for ASCII where it is small

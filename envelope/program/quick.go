@@ -4,7 +4,7 @@ import (
 	"math"
 	"math/bits"
 
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A quick is a check of the most common form of a value. Where it says no,

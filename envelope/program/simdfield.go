@@ -3,7 +3,7 @@ package program
 import (
 	"math"
 
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // vector is the number of bytes that scanFieldsAVX2 looks at in one instruction.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // corpus reads a file of the measuring corpora, or skips the test.

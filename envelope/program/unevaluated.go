@@ -3,7 +3,7 @@ package program
 import (
 	"slices"
 
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // evaluators lists the schemas that name members in place of the schema's

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/evctl/evctl/envelope/fault"
-	"github.com/evctl/evctl/internal/ascii"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/envelope/internal/ascii"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // MaxDepth is how deep messages may be nested: what C++ and Java read unless

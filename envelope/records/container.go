@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/evctl/evctl/internal/avro"
+	"github.com/evctl/evctl/internal/schema/avro"
 )
 
 // The limits of an Avro container, in bytes but for the last.

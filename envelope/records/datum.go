@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // The limits of one record.

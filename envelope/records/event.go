@@ -9,8 +9,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // required are fields that tell an event from other records.

@@ -9,7 +9,7 @@ import (
 	"io"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
+	"github.com/evctl/evctl/internal/schema/avro"
 )
 
 // openContainer reads the header (Avro 1.12, "Object Container Files").

@@ -14,9 +14,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Messages returns a reader of length-delimited Protobuf messages, as protodelim

@@ -22,7 +22,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/evctl/evctl/internal/textenc"
+	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
 // maxWindow bounds the memory that a zstd stream may ask for, in bytes. It is

@@ -12,9 +12,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/guid"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 func (d *datum) float(out []byte, kind avro.Kind) ([]byte, error) {

@@ -3,4 +3,4 @@
 // the rules.
 package rules
 
-//go:generate go run ../../internal/rulegen
+//go:generate go run ../../internal/devtools/rulegen

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/evctl/evctl/internal/guid"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 // A Format is a kind of wire header.

@@ -2,4 +2,4 @@
 // released Go API. The tests of package ci run their archives, which need git.
 package gaterules
 
-//go:generate go run ../rulegen
+//go:generate go run ../devtools/rulegen

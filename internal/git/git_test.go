@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 type sandbox struct{ gittest.Sandbox }

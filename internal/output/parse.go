@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // Annotations names the format of GitHub workflow commands. It is the only

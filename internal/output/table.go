@@ -11,7 +11,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // A Table lists formats in the order that help and completion show them. W is

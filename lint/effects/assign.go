@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/lint/keynote"
-	"github.com/evctl/evctl/internal/valueflow"
+	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/valueflow"
+	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 )
 

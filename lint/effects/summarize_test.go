@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/load"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/internal/lint/pavednote"
-	"github.com/evctl/evctl/internal/sqltext"
+	"github.com/evctl/evctl/internal/lint/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/valueflow"
+	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/effects"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/lint/link"
 )
 

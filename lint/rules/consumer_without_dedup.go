@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/lint/paved"
 	"github.com/evctl/evctl/internal/lint/pavednote"
-	"github.com/evctl/evctl/internal/sqltext"
+	"github.com/evctl/evctl/internal/lint/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/link"
 )

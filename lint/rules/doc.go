@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-//go:generate go run ../../internal/rulegen
+//go:generate go run ../../internal/devtools/rulegen
 
 // A Check reports what a rule finds in a program, with how sure it is. It
 // reports each place once, in any order.

@@ -8,8 +8,8 @@ import (
 	"github.com/evctl/evctl/internal/lint/paved"
 	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/internal/lint/provenance"
+	"github.com/evctl/evctl/internal/lint/sqltext"
 	"github.com/evctl/evctl/internal/lint/tag"
-	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/link"
 )

@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // The exit codes that the go command is given.

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func writeText(findings []evctl.Finding, w io.Writer) error {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // fingerprint digests a request's method, path, query and body. The result is stored, so it

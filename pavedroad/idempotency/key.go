@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evctl/evctl/internal/guid"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad/inbox"
 )
 

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/guid"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 // maxName keeps an aggregate's type and id within what a PostgreSQL index accepts.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/discover"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // Dependents returns the subjects, sorted, of which some version refers to one

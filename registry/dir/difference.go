@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // firstDifference returns where a changed text first says something else than

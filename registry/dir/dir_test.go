@@ -11,9 +11,9 @@ import (
 	"testing/fstest"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // files makes a file system of names and texts.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/protobuf"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 // A document is a schema file, read once for all that use it.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/gittest"
 )
 
 var inPlace = Layout{Name: "events", Patterns: []Pattern{{Path: "events/{subject}.avsc"}, {Path: "proto/events/*.proto", Subject: "ship", Root: "proto", Since: "v1"}}}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/gaterules"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // A Layout says which files are which versions. All paths are relative to the

@@ -14,10 +14,10 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/filelock"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/filelock"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/filelock"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/filelock"
 )
 
 // New makes the folder of a new subject, with subject.yaml and a first version

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/discover"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/rules"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
+	"github.com/evctl/evctl/internal/schema/avro"
 )
 
 // avro finds the documents that declare the named types a schema uses. Keys

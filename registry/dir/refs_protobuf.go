@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/discover"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // protobuf follows imports. Keys are import paths, which count from a root,

@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // A Registry is the subjects of one file system. Names are read when it is

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/filelock"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/filelock"
 )
 
 // Retire adds an entry to the retired list of a subject's subject.yaml, and

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry/rules"
 )
 

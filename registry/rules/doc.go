@@ -3,4 +3,4 @@
 // code that reports them is in registry, registry/dir and registry/confluent.
 package rules
 
-//go:generate go run ../../internal/rulegen
+//go:generate go run ../../internal/devtools/rulegen

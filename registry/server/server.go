@@ -16,7 +16,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/inspect"
+	"github.com/evctl/evctl/internal/server/inspect"
 	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 	"github.com/evctl/evctl/registry/server/internal/rest"

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	checker "github.com/evctl/evctl/envelope/avro"
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 // TestBytesAgree writes random events, changes a byte in half of them, and asks

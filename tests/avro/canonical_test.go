@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/avro"
+	"github.com/evctl/evctl/internal/schema/avro"
 )
 
 // The canonical form and its fingerprint are those of a second author.

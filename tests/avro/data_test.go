@@ -14,7 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/avro"
-	model "github.com/evctl/evctl/internal/avro"
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
 // limited is hamba without its appetite for memory.

@@ -18,8 +18,8 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/avro"
-	model "github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
+	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 func schema(file, text string) *evctl.Schema {

@@ -20,7 +20,7 @@ import (
 	"google.golang.org/protobuf/reflect/protodesc"
 
 	core "github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/tests/server/servertest"
 )
 

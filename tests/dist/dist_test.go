@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 func must[T any](value T, err error) T {

@@ -139,7 +139,7 @@ func rejectImports(t *testing.T, pattern, tags string, packages ...string) {
 
 func TestProducersCarryNoSQLParser(t *testing.T) {
 	t.Parallel()
-	rejectImports(t, "./envelope", "", "pg_query", "go-pgquery", "wazero", "evctl/internal/migrations")
+	rejectImports(t, "./envelope", "", "pg_query", "go-pgquery", "wazero", "evctl/internal/rfc/sqlschema")
 }
 
 func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {

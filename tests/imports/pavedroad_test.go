@@ -12,7 +12,7 @@ func TestPavedroadCarriesNoTooling(t *testing.T) {
 	rejectImports(t, "./pavedroad/...", "",
 		"spf13/", "charmbracelet/", ours+"cmd/", ours+"ci", ours+"internal/app", // the CLI
 		"golang.org/x/tools", "go/types", ours+"lint", ours+"compat", ours+"contracts", ours+"registry", // analysis
-		"pg_query", "go-pgquery", "wazero", ours+"internal/migrations", // the SQL parser
+		"pg_query", "go-pgquery", "wazero", ours+"internal/rfc/sqlschema", // the SQL parser
 		"github.com/aws/", "cloud.google.com/", "github.com/Azure/")
 }
 

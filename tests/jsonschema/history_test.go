@@ -15,8 +15,8 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/jsonschema"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // histories returns the versions of each subject in a corpus, oldest first.

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/evctl/evctl/compat/jsonschema/pattern"
-	validators "github.com/evctl/evctl/internal/jsonschema"
+	validators "github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // byNode tells for each pattern which strings V8 finds it in; nil if it is no pattern there.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // TestCorpusProgramsAgree compiles real schemas, makes up documents, damages

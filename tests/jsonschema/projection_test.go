@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 var memberNames = []string{"a", "b", "c", "x-d"}

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/evctl/evctl/internal/migrations"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 const migration = `
@@ -43,7 +43,7 @@ func TestMigrationsAgreeWithCatalogue(t *testing.T) {
 		t.Fatal(err)
 	}
 	var lines []string
-	for _, table := range migrations.Apply(fstest.MapFS{"1.sql": {Data: []byte(migration)}}, []string{"1.sql"}, nil).Tables {
+	for _, table := range sqlschema.Apply(fstest.MapFS{"1.sql": {Data: []byte(migration)}}, []string{"1.sql"}, nil).Tables {
 		for _, c := range table.Columns {
 			lines = append(lines, fmt.Sprintf("%s.%s %t", table.Name, c.Name, c.NotNull))
 		}
@@ -106,14 +106,14 @@ func TestPublicationsAgreeWithCatalogue(t *testing.T) {
 			t.Fatal(err)
 		}
 		applied += step + ";"
-		schema := migrations.Apply(fstest.MapFS{"1.sql": {Data: []byte(applied)}}, []string{"1.sql"}, nil)
+		schema := sqlschema.Apply(fstest.MapFS{"1.sql": {Data: []byte(applied)}}, []string{"1.sql"}, nil)
 		if got := publicationLines(schema); got != want {
 			t.Errorf("after %s got\n%s\nPostgreSQL has\n%s", step, got, want)
 		}
 	}
 }
 
-func publicationLines(schema *migrations.Schema) string {
+func publicationLines(schema *sqlschema.Schema) string {
 	var lines []string
 	for _, p := range schema.Publications {
 		if _, problem := schema.Publication(p.Name); problem != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/examples/outbox"
 	"github.com/evctl/evctl/examples/outbox/orders"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 const place = `INSERT INTO orders (order_id, customer_id, status, amount_minor, currency, items) VALUES ($1, 'c_1', 'PLACED', 4599, $2, $3)`

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/rfc/probe"
 )
 
 // testCommand probes a mutant with the built command, and runs the curl line that it prints.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/evctl/evctl/internal/pgtest"
-	"github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/idempotency"
 )

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/rfc/probe"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/rfc/probe"
 )
 
 // TestRaceIsExposed counts the runs of P-06, with default rounds and waits, that fail a server

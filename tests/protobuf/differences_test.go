@@ -23,7 +23,7 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/protobuf"
-	compiler "github.com/evctl/evctl/internal/protobuf"
+	compiler "github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // A difference is a change on which buf says one thing and we another.

@@ -21,7 +21,7 @@ import (
 	"google.golang.org/protobuf/types/pluginpb"
 
 	"github.com/evctl/evctl"
-	compiler "github.com/evctl/evctl/internal/protobuf"
+	compiler "github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // generated is a Go program in which protoc and protoc-gen-go have made code of

@@ -15,7 +15,7 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/protobuf"
-	compiler "github.com/evctl/evctl/internal/protobuf"
+	compiler "github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // drawField draws the declaration of field number n, or none.

@@ -24,7 +24,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/records"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 const parcelProto = `syntax = "proto3";

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/confluent"
 	"github.com/evctl/evctl/registry/dir"

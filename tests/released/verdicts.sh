@@ -16,7 +16,7 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
 if ! go test -tags corpus -count 1 -v -run '^TestCorpus(OfficialSuite|ValidatorSuite|Peers|PeersHistory)$' \
-	./compat ./compat/jsonschema ./envelope/program ./internal/jsonschema >"$log" 2>&1 || grep -q '^--- SKIP' "$log"; then
+	./compat ./compat/jsonschema ./envelope/program ./internal/schema/jsonschema >"$log" 2>&1 || grep -q '^--- SKIP' "$log"; then
 	cat "$log"
 	echo "verdicts: a test failed, or a file is missing from $corpus" >&2
 	exit 1

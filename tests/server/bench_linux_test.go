@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 // The sides of a comparison take turns, so that all meet the same load of the machine.

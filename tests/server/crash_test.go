@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 func TestKillEmbedded(t *testing.T) {

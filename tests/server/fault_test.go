@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 func TestDatabaseFaults(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 // largeRepository is how many files a large repository has.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 // evctl is the binary under test, and source the root of its checkout.

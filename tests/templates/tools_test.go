@@ -10,7 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/evctl/evctl/ci/templates"
-	"github.com/evctl/evctl/internal/gittest"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
 func need(t *testing.T, tool string) string {

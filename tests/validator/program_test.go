@@ -12,8 +12,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A half is a compiled program and what it must agree with.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/app/scorecard"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/requirement"
 )
 
 // Fleet makes up a dashboard of some services, each in a repository of its own.

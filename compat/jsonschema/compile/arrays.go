@@ -2,7 +2,7 @@ package compile
 
 import (
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // arrays reads the keywords that judge arrays.

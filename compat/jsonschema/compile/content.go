@@ -2,7 +2,7 @@ package compile
 
 import (
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // content reads the keywords that judge what is in a string, where formats are

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // maxVisits bounds how many sub-schemas one unevaluated keyword looks at, each

@@ -2,8 +2,8 @@ package compile
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Draft is a version of JSON Schema.

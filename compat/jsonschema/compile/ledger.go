@@ -1,6 +1,6 @@
 package compile
 
-import "github.com/evctl/evctl/internal/jsondoc"
+import "github.com/evctl/evctl/internal/syntax/jsondoc"
 
 // An entry tells of a sub-schema what resource it belongs to, whether it is plain
 // (see [Memo]), and what it says then, if the memo knows that. Of those inside a

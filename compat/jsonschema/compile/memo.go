@@ -2,7 +2,7 @@ package compile
 
 import (
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A Memo compiles schemas into one table. It remembers by its text what a plain

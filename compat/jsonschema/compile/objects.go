@@ -3,7 +3,7 @@ package compile
 import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // objects reads the keywords that judge objects.

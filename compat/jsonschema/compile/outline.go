@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/outline"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Outline lays a schema out as the places of events that it speaks of. Of

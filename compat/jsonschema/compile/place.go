@@ -1,6 +1,6 @@
 package compile
 
-import "github.com/evctl/evctl/internal/jsondoc"
+import "github.com/evctl/evctl/internal/syntax/jsondoc"
 
 // A place is a sub-schema, or the value of a keyword, in a resource.
 type place struct {

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A reader compiles one sub-schema keyword by keyword.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/metaschema"
+	"github.com/evctl/evctl/internal/schema/metaschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // load parses a document and records its resources.

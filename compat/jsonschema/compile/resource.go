@@ -4,8 +4,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A resource is a schema with an address of its own: a document's root, or a

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Site is one sub-schema of a text and what each of its keywords says.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Or states that at least one of the literals holds.

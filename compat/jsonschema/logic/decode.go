@@ -6,7 +6,7 @@ import (
 
 	"github.com/evctl/evctl/compat/jsonschema/decimal"
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Decode brings what [Table.Encode] wrote into this table, where it shares its

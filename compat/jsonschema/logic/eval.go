@@ -4,7 +4,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Eval reports whether the value satisfies the literal. It takes time in

@@ -3,7 +3,7 @@ package logic
 import (
 	"slices"
 
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A format, or a kind of content, is known by the validators' checks, one string

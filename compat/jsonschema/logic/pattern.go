@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/compat/jsonschema/pattern"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A Pattern is a regular expression. Patterns of one table are equal only if

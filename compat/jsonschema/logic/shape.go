@@ -1,6 +1,6 @@
 package logic
 
-import "github.com/evctl/evctl/internal/jsonschema"
+import "github.com/evctl/evctl/internal/schema/jsonschema"
 
 // A Shape is what is known of all strings of a format, beyond its samples.
 type Shape struct {

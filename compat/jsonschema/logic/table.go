@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A Table interns nodes. It is not safe for concurrent use.

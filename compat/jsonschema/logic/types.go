@@ -4,7 +4,7 @@ import (
 	"math/bits"
 
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Types is a set of JSON types. Whole numbers and other numbers are two types,

@@ -6,8 +6,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/schema"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // ignored reports keywords that only a later draft than d applies.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/schema"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // misspelt reports names that are almost a keyword of the draft, with a value

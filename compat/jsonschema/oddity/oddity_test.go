@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // found lists what Find says of a schema: the key of each finding and, of a

@@ -10,9 +10,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/schema"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // maxWork bounds the schemas and names that a survey looks at: the places of an

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Other is what About says of a schema that nothing tells apart.

@@ -3,10 +3,10 @@ package reasons
 import (
 	"slices"
 
+	"github.com/evctl/evctl/compat/internal/reasonbudget"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/reasonbudget"
 )
 
 // report adds a reason. An enumeration is one reason for each value that the

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/decimal"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Value is one JSON value.

@@ -5,7 +5,7 @@ import (
 	"unicode"
 
 	"github.com/evctl/evctl/compat/jsonschema/decimal"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Variation makes values like some other, mostly a different one for each i from 1.

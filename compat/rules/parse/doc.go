@@ -2,4 +2,4 @@
 // being a schema at all. Call All for the list; package compat reports them.
 package parse
 
-//go:generate go run ../../../internal/rulegen
+//go:generate go run ../../../internal/devtools/rulegen

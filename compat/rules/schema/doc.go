@@ -3,4 +3,4 @@
 // compat reports them for the new version.
 package schema
 
-//go:generate go run ../../../internal/rulegen
+//go:generate go run ../../../internal/devtools/rulegen

@@ -3,4 +3,4 @@
 // The judging is in package exceptions.
 package rules
 
-//go:generate go run ../../../internal/rulegen
+//go:generate go run ../../../internal/devtools/rulegen

@@ -8,8 +8,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
-	"github.com/evctl/evctl/internal/ruletest"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // run is the file run.yaml of an archive: the circumstances of the judgement.

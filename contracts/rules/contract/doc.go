@@ -3,4 +3,4 @@
 // The judging is in package contracts.
 package contract
 
-//go:generate go run ../../../internal/rulegen
+//go:generate go run ../../../internal/devtools/rulegen

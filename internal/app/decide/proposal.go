@@ -13,7 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/registry/dir"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/protobuf"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/sameschema"
 	"github.com/evctl/evctl/internal/text"
 )
 

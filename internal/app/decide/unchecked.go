@@ -10,8 +10,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
-	"github.com/evctl/evctl/internal/jsonschema"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 // compare runs the decider on what can be compared, and records in a what cannot.

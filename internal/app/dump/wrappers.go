@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A wrapper is a kind of JSON object that carries an event.

@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // RuleByShortName returns the only rule whose id is FAMILY/name. The error

@@ -10,9 +10,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/output"
-	"github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/rfc/probe"
 )
 
 // A ProbeResult is the result of evctl probe.

@@ -15,7 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/inspect"
+	"github.com/evctl/evctl/internal/server/inspect"
 )
 
 // Tools returns the tools of a server that uses the decider.

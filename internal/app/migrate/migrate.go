@@ -16,8 +16,8 @@ import (
 
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/escape"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/registry/confluent"
 	"github.com/evctl/evctl/registry/server"
 )

@@ -14,11 +14,11 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/openapi"
-	engine "github.com/evctl/evctl/internal/probe"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/rfc/openapi"
+	engine "github.com/evctl/evctl/internal/rfc/probe"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // A contract is a loaded service with the files of its repository.

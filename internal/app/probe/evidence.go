@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/evidence"
 	"github.com/evctl/evctl/internal/hidden"
-	engine "github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
 // chooseEvidence sees, before anything is sent, that the evidence can be written. A run of

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/evidence"
-	"github.com/evctl/evctl/internal/pgtest"
-	engine "github.com/evctl/evctl/internal/probe"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
 func TestClause(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package probe is evctl probe: it builds the input of the engine (internal/probe) from flags
+// Package probe is evctl probe: it builds the input of the engine (internal/rfc/probe) from flags
 // or from a contract, and turns its results into findings and evidence. Call [Prepare].
 package probe
 
@@ -17,8 +17,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
-	engine "github.com/evctl/evctl/internal/probe"
-	"github.com/evctl/evctl/internal/textenc"
+	engine "github.com/evctl/evctl/internal/rfc/probe"
+	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
 // The environment variables. A contract may name others for the tokens.

@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/formats"
-	engine "github.com/evctl/evctl/internal/probe"
+	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
 const baseline = "P-00"

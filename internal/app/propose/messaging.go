@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/connector"
-	"github.com/evctl/evctl/internal/contracttext"
-	"github.com/evctl/evctl/internal/mesh"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/rfc/contracttext"
+	"github.com/evctl/evctl/internal/rfc/debezium"
+	"github.com/evctl/evctl/internal/rfc/mesh"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // addCode adds routes and topics. A topic is tied to an outbox or inbox only if the code or a
@@ -64,14 +64,14 @@ func (d *draft) topicEntries(code []codefacts.Interaction, kind codefacts.Intera
 // addConnector adds the Debezium connector that captures an outbox, and reports whether there is one.
 func (d *draft) addConnector(outbox table) bool {
 	for _, file := range d.own(d.connectors) {
-		connectors, _ := connector.Parse(file, []byte(head(d.files, file, yamldoc.MaxBytes+1))) // a template is skipped
+		connectors, _ := debezium.Parse(file, []byte(head(d.files, file, yamldoc.MaxBytes+1))) // a template is skipped
 		for _, c := range connectors {
-			q := connector.Query{Connector: c}
+			q := debezium.Query{Connector: c}
 			if _, excluded := q.Excludes(outbox.Schema, outbox.Name); excluded || q.Unknown != nil {
 				continue
 			}
 			entry, topic := contracttext.Entry{Comment: "name the topic", Open: true}, "TOPIC"
-			if path := q.Follow(outbox.Schema, outbox.Name, ""); q.Unknown == nil && path.Topic != "" && !strings.Contains(path.Topic, connector.AnyValue) {
+			if path := q.Follow(outbox.Schema, outbox.Name, ""); q.Unknown == nil && path.Topic != "" && !strings.Contains(path.Topic, debezium.AnyValue) {
 				entry, topic = contracttext.Entry{}, fmt.Sprintf("%q", path.Topic)
 			}
 			entry.Text = fmt.Sprintf("- {topic: %s, via: cdc, %s, connector: %q}", topic, outbox.reference(), d.relative(file))

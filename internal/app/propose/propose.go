@@ -16,9 +16,9 @@ import (
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/contracttext"
-	"github.com/evctl/evctl/internal/lintrun"
-	"github.com/evctl/evctl/internal/openapi"
+	"github.com/evctl/evctl/internal/lint/runner"
+	"github.com/evctl/evctl/internal/rfc/contracttext"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 	"github.com/evctl/evctl/internal/text"
 )
 
@@ -137,7 +137,7 @@ func (p *proposer) name(root string) string {
 func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 	module := p.moduleOf(root)
 	if _, done := p.code[module]; !done && module != "" {
-		r, err := lintrun.Run(ctx, lintrun.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module))})
+		r, err := runner.Run(ctx, runner.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module))})
 		p.code[module] = r.Facts
 		switch file := path.Join(module, "go.mod"); {
 		case err != nil:

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl/internal/app/propose"
-	"github.com/evctl/evctl/internal/ruletest"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
 // Each archive is a repository, and its file want holds the contracts from metadata on, and the notes.

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/discover"
-	"github.com/evctl/evctl/internal/textenc"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
 // An inventory lists the files and folders that say something about services, in the order of a walk.

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/contracttext"
-	"github.com/evctl/evctl/internal/migrations"
+	"github.com/evctl/evctl/internal/rfc/contracttext"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 // A table is a table of one of the service's stores.
 type table struct {
-	*migrations.Table
+	*sqlschema.Table
 	store string
 }
 
@@ -33,12 +33,12 @@ func (d *draft) addStores() {
 			d.Stores = append(d.Stores, contracttext.Entry{Text: fmt.Sprintf("%q: {engine: %s}", store, engine), Comment: "only PostgreSQL migrations are read"})
 			continue
 		}
-		files, err := migrations.List(d.files, folder)
+		files, err := sqlschema.List(d.files, folder)
 		var applied []codefacts.Use
 		if len(folders) == 1 {
 			applied, library = library, nil
 		}
-		schema := migrations.ApplyWithLibrary(d.files, files, nil, applied)
+		schema := sqlschema.ApplyWithLibrary(d.files, files, nil, applied)
 		if err == nil && len(schema.Errors) > 0 {
 			err = fmt.Errorf("%s: %s", schema.Errors[0].Position, schema.Errors[0].Message)
 		}
@@ -54,7 +54,7 @@ func (d *draft) addStores() {
 			d.tables = append(d.tables, table{t, store})
 		}
 	}
-	if tables := migrations.ApplyWithLibrary(d.files, nil, nil, library).Tables; len(tables) > 0 {
+	if tables := sqlschema.ApplyWithLibrary(d.files, nil, nil, library).Tables; len(tables) > 0 {
 		d.Stores = append(d.Stores, contracttext.Entry{Text: `"pavedroad": {engine: postgres}`, Comment: "the database that pavedroad.Migrate is given"})
 		for _, t := range tables {
 			d.tables = append(d.tables, table{t, "pavedroad"})

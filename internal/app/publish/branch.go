@@ -6,9 +6,9 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/discover"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 const mergeFirst = "only the default branch is registered: merge first, or use --dry-run"

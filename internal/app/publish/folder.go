@@ -20,8 +20,8 @@ import (
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/discover"
-	"github.com/evctl/evctl/internal/yamldoc"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 const settingsName = "subject.yaml"

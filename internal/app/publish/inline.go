@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/sameschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // selfContained returns an Avro schema with each type declared where it is first used,

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/subjectname"
+	"github.com/evctl/evctl/internal/schema/subjectname"
 	"github.com/evctl/evctl/registry"
 )
 

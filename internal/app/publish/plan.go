@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/subjectname"
+	"github.com/evctl/evctl/internal/schema/subjectname"
 	"github.com/evctl/evctl/registry/dir"
 )
 

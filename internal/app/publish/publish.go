@@ -16,7 +16,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/sameschema"
 	"github.com/evctl/evctl/registry/dir"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/atomicfile"
+	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/registry/server"
 )
 

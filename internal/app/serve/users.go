@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/userfile"
+	"github.com/evctl/evctl/internal/server/users"
 )
 
 // Lengths of a password, in characters.
@@ -27,22 +27,22 @@ type NewUser struct {
 
 // AddUser appends a user to the users file, and returns the token if it generated one.
 func AddUser(file string, u NewUser) (token string, err error) {
-	entry := userfile.User{Read: u.Read, Write: u.Write, Admin: u.Admin}
+	entry := users.User{Read: u.Read, Write: u.Write, Admin: u.Admin}
 	switch {
 	case u.Password != nil:
 		password, err := readPassword(u.Password)
 		if err != nil {
 			return "", err
 		}
-		if entry.Password, err = userfile.HashPassword(password, userfile.Iterations); err != nil {
+		if entry.Password, err = users.HashPassword(password, users.Iterations); err != nil {
 			return "", err
 		}
 	case !u.Certificate:
-		token = userfile.NewToken()
-		entry.Token = userfile.HashToken(token)
+		token = users.NewToken()
+		entry.Token = users.HashToken(token)
 	}
-	err = userfile.Add(file, u.Name, entry)
-	if _, ok := errors.AsType[userfile.EntryError](err); ok {
+	err = users.Add(file, u.Name, entry)
+	if _, ok := errors.AsType[users.EntryError](err); ok {
 		err = usage.Wrap(err, "")
 	}
 	return token, err

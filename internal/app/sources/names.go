@@ -8,11 +8,11 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/protobuf"
-	"github.com/evctl/evctl/internal/subjectname"
-	"github.com/evctl/evctl/internal/suggest"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/subjectname"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/registry/dir"
 )
 

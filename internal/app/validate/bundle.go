@@ -17,7 +17,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/schemafile"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // A MessageType names the Protobuf message type of an input.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/internal/escape"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // Due returns the rows that need action. It modifies rows.

@@ -17,8 +17,8 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/atomicfile"
-	"github.com/evctl/evctl/internal/exceptionfile"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // A Store is the exceptions file of a repository. Its methods return usage

@@ -7,7 +7,7 @@ import (
 
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/lint/relay"
-	"github.com/evctl/evctl/internal/sqltext"
+	"github.com/evctl/evctl/internal/lint/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/lint/provenance"
+	"github.com/evctl/evctl/internal/lint/sqltext"
 	"github.com/evctl/evctl/internal/lint/tag"
-	"github.com/evctl/evctl/internal/sqltext"
 	"github.com/evctl/evctl/lint/link"
 )
 

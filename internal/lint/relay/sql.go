@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/evctl/evctl/internal/sqltext"
+	"github.com/evctl/evctl/internal/lint/sqltext"
 )
 
 // The patterns apply to normalized text.

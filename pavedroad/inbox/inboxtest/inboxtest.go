@@ -12,7 +12,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/evctl/evctl/internal/evidence"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/pavedroad/inbox"
 )
 

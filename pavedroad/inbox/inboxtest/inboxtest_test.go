@@ -13,8 +13,8 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/evidence"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/inbox"
 	"github.com/evctl/evctl/pavedroad/inbox/inboxtest"

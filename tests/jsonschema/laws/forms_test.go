@@ -13,7 +13,7 @@ import (
 	sides "github.com/evctl/evctl/compat/jsonschema/lenient"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // rewrite applies f to every schema of a text, innermost first.

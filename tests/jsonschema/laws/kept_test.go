@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
-	"github.com/evctl/evctl/internal/diskcache"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // TestDecodedIsCompiled reads a form into another table: compiling the text there

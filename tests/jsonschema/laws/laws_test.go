@@ -12,8 +12,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema"
-	"github.com/evctl/evctl/internal/jsondoc"
-	validators "github.com/evctl/evctl/internal/jsonschema"
+	validators "github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/tests/jsonschema/second"
 )
 

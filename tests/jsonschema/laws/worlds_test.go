@@ -12,8 +12,8 @@ import (
 	sides "github.com/evctl/evctl/compat/jsonschema/lenient"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/value"
-	"github.com/evctl/evctl/internal/jsondoc"
-	validators "github.com/evctl/evctl/internal/jsonschema"
+	validators "github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A world is so few keywords that they meet often, and so few events that all

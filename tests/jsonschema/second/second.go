@@ -20,7 +20,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	patterns "github.com/evctl/evctl/internal/jsonschema"
+	patterns "github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // ErrCannotJudge says that the validator is not fit for a schema or a value.

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/franz"
 	"github.com/evctl/evctl/pavedroad/inbox"

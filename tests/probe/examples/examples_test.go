@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 const lease = "1s"

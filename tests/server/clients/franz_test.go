@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // A session is a client of an empty registry.

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/tests/server/servertest"
 )
 

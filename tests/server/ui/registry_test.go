@@ -15,7 +15,7 @@ import (
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/inspector"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/userfile"
+	"github.com/evctl/evctl/internal/server/users"
 	"github.com/evctl/evctl/registry/server"
 )
 
@@ -44,14 +44,14 @@ type registry struct {
 }
 
 func start(t *testing.T) registry {
-	users := filepath.Join(t.TempDir(), "users.yaml")
-	for name, user := range map[string]userfile.User{"admin": {Admin: []string{"*"}}, "team": {Read: []string{"order*", "money", "new*"}}} {
-		user.Token = userfile.HashToken(name)
-		if err := userfile.Add(users, name, user); err != nil {
+	file := filepath.Join(t.TempDir(), "users.yaml")
+	for name, user := range map[string]users.User{"admin": {Admin: []string{"*"}}, "team": {Read: []string{"order*", "money", "new*"}}} {
+		user.Token = users.HashToken(name)
+		if err := users.Add(file, name, user); err != nil {
 			t.Fatal(err)
 		}
 	}
-	o := server.Options{Store: t.TempDir(), Decider: compat.New(), Users: users}
+	o := server.Options{Store: t.TempDir(), Decider: compat.New(), Users: file}
 	*hidden.Of(&o) = inspector.Tools(o.Decider)
 	s, err := server.Open(t.Context(), o)
 	if err != nil {

@@ -31,8 +31,8 @@ var changes = []struct {
 	{"type parameter renamed", edit{"m.go", "[T ~int | ~string](T)", "[E ~int | ~string](E)"}, "", false},
 	{"same type, other spelling", edit{"m.go", "[]byte", "[]uint8"}, "", false},
 	{"private function added", edit{"m.go", "", "func helper() {}"}, "", false},
-	{"internal function added", edit{"internal/cache/cache.go", "", "func New() {}"}, "", false},
-	{"unexposed internal type changed", edit{"internal/cache/cache.go", "Size int", "Bytes int"}, "", false},
+	{"internal function added", edit{"internal/files/cache/cache.go", "", "func New() {}"}, "", false},
+	{"unexposed internal type changed", edit{"internal/files/cache/cache.go", "Size int", "Bytes int"}, "", false},
 	{"frozen struct becomes comparable", edit{"engine/engine.go", "rows []int", ""}, "", false},
 
 	{"function removed", edit{"m.go", "func Open", "func open"}, "incompatible", true},
@@ -48,8 +48,8 @@ var changes = []struct {
 	{"interface method added", edit{"m.go", "Get() []byte", "Get() []byte; Put()"}, "incompatible unlisted", true},
 	{"interface sealed", edit{"m.go", "Get() []byte", "Get() []byte; seal()"}, "incompatible unlisted", true},
 	{"struct becomes incomparable", edit{"m.go", "Name string", "Name string; tags []string"}, "incompatible", true},
-	{"exposed internal method removed", edit{"internal/cache/cache.go", ") Get()", ") get()"}, "incompatible", false},
-	{"indirectly exposed field removed", edit{"internal/cache/cache.go", "Key string", "key string"}, "incompatible", false},
+	{"exposed internal method removed", edit{"internal/files/cache/cache.go", ") Get()", ") get()"}, "incompatible", false},
+	{"indirectly exposed field removed", edit{"internal/files/cache/cache.go", "Key string", "key string"}, "incompatible", false},
 	{"frozen package removed", edit{"engine/engine.go", "package engine", "package main"}, "incompatible", false},
 	{"second module changed", edit{"plugin/plugin.go", "New()", "New(int)"}, "incompatible unlisted", false},
 
@@ -57,7 +57,7 @@ var changes = []struct {
 	{"field added", edit{"m.go", "Name string", "Name, Owner string"}, "unlisted", false},
 	{"package added", edit{"extra/extra.go", "", "package extra"}, "unlisted", false},
 	{"export added to a frozen package", edit{"engine/engine.go", "", "func New() {}"}, "frozen", false},
-	{"exposed internal method added", edit{"internal/cache/cache.go", "", "func (Cache) Put() {}"}, "frozen", false},
+	{"exposed internal method added", edit{"internal/files/cache/cache.go", "", "func (Cache) Put() {}"}, "frozen", false},
 	{"internal type newly exposed", edit{"m.go", "", "var Stats cache.Stats"}, "frozen unlisted", false},
 }
 
@@ -88,6 +88,14 @@ func TestUnreleasedExportCanBeWithdrawn(t *testing.T) {
 	edit{"m.go", "func Create() {}", ""}.apply(t, root)
 	expect(t, root, false, "stale")
 	expect(t, root, true, "")
+}
+
+func TestOnlyInternalPackagesMove(t *testing.T) {
+	root := checkout(t)
+	edit{movedFile, "", "m/engine m/motor"}.apply(t, root)
+	if _, err := run(root, modules, false); err == nil {
+		t.Error("no error")
+	}
 }
 
 func TestCodeThatDoesNotCompileIsAnError(t *testing.T) {

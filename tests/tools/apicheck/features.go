@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/types"
@@ -38,7 +39,11 @@ func loadAPI(root string, modules []string) (features, error) {
 			return nil, fmt.Errorf("%s does not compile: %v", p.PkgPath, p.Errors[0])
 		}
 	}
-	w := &walker{module: all[0].Module.Path, features: features{}, seen: map[*types.TypeName]bool{}}
+	moved, err := readMoves(root)
+	if err != nil {
+		return nil, err
+	}
+	w := &walker{module: all[0].Module.Path, moved: moved, features: features{}, seen: map[*types.TypeName]bool{}}
 	for _, p := range all {
 		if p.Name != "main" && !isInternal(p.PkgPath) {
 			w.addPackage(p.Types)
@@ -55,6 +60,7 @@ func isInternal(importPath string) bool {
 // types, because a client can use their exported members without naming them.
 type walker struct {
 	module   string
+	moved    map[string]string // the listed path of an internal package, by its present path
 	features features
 	seen     map[*types.TypeName]bool
 }
@@ -63,10 +69,12 @@ func (w *walker) owns(pkg *types.Package) bool {
 	return pkg != nil && strings.HasPrefix(pkg.Path()+"/", w.module+"/")
 }
 
-// shortPath shortens the module's path to its last element.
+// shortPath returns the path by which the lists know a package. The module's path is
+// shortened to its last element.
 func (w *walker) shortPath(pkg *types.Package) string {
 	if w.owns(pkg) {
-		return path.Base(w.module) + strings.TrimPrefix(pkg.Path(), w.module)
+		short := path.Base(w.module) + strings.TrimPrefix(pkg.Path(), w.module)
+		return cmp.Or(w.moved[short], short)
 	}
 	return pkg.Path()
 }

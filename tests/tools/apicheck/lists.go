@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 const (
 	supportedFile  = "api/supported.txt"
 	frozenFile     = "api/frozen.txt"
+	movedFile      = "api/moved.txt"
 	unreleasedMark = " // unreleased"
 )
 
@@ -50,6 +52,21 @@ func (l list) format() []byte {
 		text = append(text, '\n')
 	}
 	return text
+}
+
+// readMoves returns the listed paths of the internal packages that moved, by their
+// present paths. No client can import such a package, so its move is no break.
+func readMoves(root string) (map[string]string, error) {
+	l, err := readList(filepath.Join(root, movedFile))
+	moved := map[string]string{}
+	for line := range l.released {
+		listed, present, ok := strings.Cut(line, " ")
+		if !ok || !isInternal(listed) {
+			return nil, fmt.Errorf("%s: want the listed and the present path of an internal package, got %q", movedFile, line)
+		}
+		moved[present] = listed
+	}
+	return moved, err
 }
 
 // lists holds one list for each tier.

@@ -20,7 +20,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evctl/evctl/internal/userfile"
+	"github.com/evctl/evctl/internal/server/users"
 )
 
 func TestPatterns(t *testing.T) {
@@ -45,13 +45,13 @@ const token, secret = "evctl_TOKEN", "correct horse"
 // usersFile has ci with a token, ops with a password and host.internal with a certificate.
 func usersFile(t testing.TB) string {
 	file := filepath.Join(t.TempDir(), "users.yaml")
-	hash, _ := userfile.HashPassword(secret, 10)
-	for name, user := range map[string]userfile.User{
-		"ci":            {Token: userfile.HashToken(token), Write: []string{"order.*"}},
+	hash, _ := users.HashPassword(secret, 10)
+	for name, user := range map[string]users.User{
+		"ci":            {Token: users.HashToken(token), Write: []string{"order.*"}},
 		"ops":           {Password: hash, Admin: []string{"*"}},
 		"host.internal": {Read: []string{"*"}},
 	} {
-		if err := userfile.Add(file, name, user); err != nil {
+		if err := users.Add(file, name, user); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -102,7 +102,7 @@ func TestCredentials(t *testing.T) {
 	for _, c := range [][2]string{
 		{basic("ops", "wrong"), ""}, {basic("ops", secret), "ops"}, {basic("ops", secret), "ops"}, {basic("ops", "wrong"), ""}, {basic("ops", ""), ""},
 		{"Bearer " + token, "ci"}, {"bearer " + token, "ci"}, {basic("ci", token), "ci"}, {basic("ops", token), ""},
-		{"", ""}, {"Bearer", ""}, {"Bearer " + userfile.HashToken(token), ""}, {"Basic !", ""}, {basic("nobody", secret), ""}, {basic("host.internal", ""), ""},
+		{"", ""}, {"Bearer", ""}, {"Bearer " + users.HashToken(token), ""}, {"Basic !", ""}, {basic("nobody", secret), ""}, {basic("host.internal", ""), ""},
 	} {
 		w := send(g, request("GET", "order.paid", "Authorization", c[0]))
 		if c[1] != "" && w.Body.String() != c[1] || c[1] == "" && (w.Code != 401 || w.Header().Get("WWW-Authenticate") == "" || !json.Valid(w.Body.Bytes())) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evctl/evctl/internal/userfile"
+	"github.com/evctl/evctl/internal/server/users"
 )
 
 // Limits of failed logins.
@@ -35,7 +35,7 @@ func (g *Guard) authenticate(r *http.Request, d *directory, now time.Time) (u *u
 		return nil, 0
 	}
 	if scheme, token, _ := strings.Cut(header, " "); strings.EqualFold(scheme, "Bearer") {
-		return d.byToken[userfile.HashToken(strings.TrimSpace(token))], 0
+		return d.byToken[users.HashToken(strings.TrimSpace(token))], 0
 	}
 	name, secret, ok := r.BasicAuth()
 	if !ok {
@@ -43,7 +43,7 @@ func (g *Guard) authenticate(r *http.Request, d *directory, now time.Time) (u *u
 	}
 	from := login{address: address(r)}
 	if u = d.byName[name]; u != nil {
-		if d.byToken[userfile.HashToken(secret)] == u { // for clients that know only basic authentication
+		if d.byToken[users.HashToken(secret)] == u { // for clients that know only basic authentication
 			return u, 0
 		}
 		from.name = name
@@ -81,7 +81,7 @@ func (g *Guard) verify(ctx context.Context, p *password, secret string, from log
 		<-g.hashing
 		return wait == 0 && *p.verified.Load() == digest, wait
 	}
-	if !userfile.VerifyPassword(p.hash, secret) {
+	if !users.VerifyPassword(p.hash, secret) {
 		time.AfterFunc(time.Since(start), func() { <-g.hashing })
 		return false, 0
 	}

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/evctl/evctl/internal/userfile"
+	"github.com/evctl/evctl/internal/server/users"
 )
 
 // reloadInterval is how often the users file is read.
@@ -43,7 +43,7 @@ func readDirectory(file string, previous *directory) (*directory, error) {
 	if previous != nil && bytes.Equal(text, previous.text) {
 		return previous, nil
 	}
-	entries, err := userfile.Parse(file, text)
+	entries, err := users.Parse(file, text)
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 func testOneWinner(t *testing.T, location string) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/registry/server/internal/store"
 )
 

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/internal/pgtest"
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 	"github.com/evctl/evctl/registry/server/internal/store"

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/avro"
-	"github.com/evctl/evctl/internal/guid"
-	"github.com/evctl/evctl/internal/jsondoc"
+	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 func canonicalAvro(s *evctl.Schema, root *jsondoc.Node, normalize bool) (string, error) {

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/guid"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/jsonschema"
+	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Canonical validates a schema and returns the text to store. Texts that differ in

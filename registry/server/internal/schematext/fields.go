@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/jsondoc"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Fields returns the names of a schema's outermost fields: those of an Avro record, of

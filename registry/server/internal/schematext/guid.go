@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/evctl/evctl/internal/guid"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 // GUID returns Confluent's name for a stored text with its references, metadata and

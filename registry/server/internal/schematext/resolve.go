@@ -15,7 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/protobuf"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // Limits of one schema with all that it refers to. The parsers limit nesting.

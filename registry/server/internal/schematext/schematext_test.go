@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/guid"
-	"github.com/evctl/evctl/internal/sameschema"
+	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/internal/schema/sameschema"
 )
 
 var errNoSubject = errors.New("no such subject")

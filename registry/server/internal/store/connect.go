@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 	_ "modernc.org/sqlite" // the driver "sqlite"
 
-	"github.com/evctl/evctl/internal/filelock"
+	"github.com/evctl/evctl/internal/files/filelock"
 )
 
 // The files of a SQLite store.

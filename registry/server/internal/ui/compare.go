@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/evctl/evctl/internal/inspect"
+	"github.com/evctl/evctl/internal/server/inspect"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 

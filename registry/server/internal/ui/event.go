@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/inspect"
+	"github.com/evctl/evctl/internal/server/inspect"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 

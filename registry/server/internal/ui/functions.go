@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/escape"
-	"github.com/evctl/evctl/internal/inspect"
+	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/server/inspect"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )

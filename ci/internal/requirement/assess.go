@@ -1,0 +1,167 @@
+package requirement
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/input"
+)
+
+// A State is how a service or an operation stands against a requirement, or all of them.
+type State string
+
+// The states, the worst first. Only Holds is compliance.
+const (
+	Fails         State = "fails"
+	NotKnown      State = "not known"
+	Holds         State = "holds"
+	NotApplicable State = "not applicable"
+)
+
+// A Status is a state with its reason.
+type Status struct {
+	State    State          `json:"state"`
+	Evidence input.Evidence `json:"basis,omitempty"`    // Holds: the weakest
+	Proven   bool           `json:"proven,omitempty"`   // Holds: tests of the running service proved the clauses that need them
+	Clause   string         `json:"clause,omitempty"`   // Fails, NotKnown: the clause that decides
+	Next     string         `json:"next,omitempty"`     // Fails: what is wrong; NotKnown: the next step
+	Waived   bool           `json:"waived,omitempty"`   // Fails: exceptions cover every failure
+	Unproven bool           `json:"unproven,omitempty"` // NotKnown: only tests of the running service are missing
+
+	Verdict *verdict.Verdict `json:"-"` // the one that decides; nil if there is none
+}
+
+// An Assessment is the standing of one service.
+type Assessment struct {
+	Status                   // over all requirements
+	Requirements []Status    `json:"requirements"` // in the order of All
+	Operations   []Operation `json:"operations"`   // the mutating ones
+}
+
+// An Operation is judged by the verdicts about itself and about its service.
+type Operation struct {
+	Name  string `json:"name"`
+	Money bool   `json:"moneyMoving"`
+	Status
+	Requirements []Status `json:"requirements"` // in the order of All
+}
+
+// Assess sums up all verdicts about one service.
+func Assess(verdicts []verdict.Verdict) Assessment {
+	a := Assessment{Operations: []Operation{}}
+	byClause := map[string][]*verdict.Verdict{}
+	isOperation := map[string]bool{}
+	for i := range verdicts {
+		v := &verdicts[i]
+		byClause[v.Clause] = append(byClause[v.Clause], v)
+		if v.Clause == "KEY-001" && v.Item != "" && !isOperation[v.Item] {
+			isOperation[v.Item] = true
+			a.Operations = append(a.Operations, Operation{Name: v.Item, Money: v.Money})
+		}
+	}
+	a.Status, a.Requirements = assess(byClause, func(*verdict.Verdict) bool { return true })
+	for i := range a.Operations {
+		o := &a.Operations[i]
+		o.Status, o.Requirements = assess(byClause, func(v *verdict.Verdict) bool { return v.Item == o.Name || !isOperation[v.Item] })
+	}
+	return a
+}
+
+func assess(byClause map[string][]*verdict.Verdict, counts func(*verdict.Verdict) bool) (overall Status, each []Status) {
+	clause := func(id string) Status {
+		if len(byClause[id]) == 0 {
+			return Status{State: NotKnown, Clause: id, Next: "no verdict on " + id}
+		}
+		status := Status{State: NotApplicable}
+		for _, v := range byClause[id] {
+			if counts(v) {
+				status = worse(status, statusOf(v))
+			}
+		}
+		return status
+	}
+	overall = Status{State: NotApplicable}
+	for _, r := range All() {
+		status := r.status(clause, byClause[r.Rules[0]])
+		overall, each = worse(overall, status), append(each, status)
+	}
+	overall.Proven = overall.State == Holds && slices.ContainsFunc(each, func(s Status) bool { return s.Proven })
+	return overall, each
+}
+
+// status combines the requirement's clauses. lead are the verdicts of the first.
+func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdict) Status {
+	status := Status{State: NotApplicable}
+	for _, id := range r.Rules {
+		if Proof(id) == "" {
+			status = worse(status, clause(id))
+		}
+	}
+	for _, id := range slices.Concat(r.Rules, r.Related) {
+		if s := clause(id); s.State == Fails {
+			status = worse(status, s)
+		}
+	}
+	exempt := len(lead) == 1 && lead[0].Item == "" && lead[0].Outcome == verdict.NotApplicable
+	if status.State == NotApplicable || exempt && status.State != Fails {
+		return Status{State: NotApplicable}
+	}
+	proven := false
+	for _, id := range r.Rules {
+		if Proof(id) == "" {
+			continue
+		}
+		s := clause(id)
+		if s.State == NotKnown {
+			reason := "needs " + Proof(id)
+			if s.Verdict != nil && s.Verdict.Outcome != verdict.Pass {
+				reason = s.Verdict.Message
+			}
+			s.Unproven, s.Next = true, "not proven: "+reason
+		}
+		status, proven = worse(status, s), proven || s.State == Holds
+	}
+	status.Proven = proven && status.State == Holds
+	return status
+}
+
+// Basis says what a requirement that holds rests on, such as "read and proven".
+func Basis(weakest string, proven bool) string {
+	if proven && weakest != string(input.Proven) {
+		return weakest + " and proven"
+	}
+	return weakest
+}
+
+func statusOf(v *verdict.Verdict) Status {
+	s := Status{State: NotKnown, Clause: v.Clause, Next: v.Message, Verdict: v}
+	switch evidence := input.EvidenceOf(v); v.Outcome {
+	case verdict.NotApplicable:
+		return Status{State: NotApplicable}
+	case verdict.Fail, verdict.Waived:
+		s.State, s.Waived = Fails, v.Outcome == verdict.Waived
+	case verdict.Pass, verdict.Warn:
+		if evidence == input.Proven || Declarative(v.Clause) || evidence == input.Read && Proof(v.Clause) == "" {
+			return Status{State: Holds, Evidence: evidence}
+		}
+		s.Next = "only declared: " + v.Message + "; give evctl the code or configuration that shows it"
+	}
+	return s
+}
+
+// Rank orders statuses: the worse one has the lower rank.
+func (s Status) Rank() int {
+	return slices.Index([]bool{
+		s.State == Fails && !s.Waived, s.State == Fails,
+		s.State == NotKnown && !s.Unproven, s.State == NotKnown,
+		s.Evidence == input.Declared, s.Evidence == input.Read, s.State == Holds, true,
+	}, true)
+}
+
+// worse returns the worse status; of equals, the first.
+func worse(a, b Status) Status {
+	if b.Rank() < a.Rank() {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,251 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/hidden"
+	lintfacts "github.com/evctl/evctl/internal/lint/facts"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/load"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// Options say what to analyse. The fields are those of lint.Options.
+type Options struct {
+	Root       string            // folder that positions are relative to, absolute
+	Dir        string            // folder of the module; empty: Root
+	Packages   []string          // patterns of go list: findings elsewhere are left out; empty: ./...
+	Tags       []string          // build tags
+	Overlay    map[string][]byte // contents by absolute file name, nil for a file that is gone
+	FirstParty []string          // import paths that count as the repository's own
+	Network    bool              // modules may be downloaded
+	Env        []string          // more of the environment of the go command
+	Confidence link.Confidence   // least that is reported
+	Sinks      []catalog.Sink    // what functions do that the catalogue does not know
+	NoCache    bool              // neither read nor write the user's cache
+	Changed    []string          // files, relative to Root, for Result.Affected
+}
+
+// A Result is what was found, and what the analysis did not cover.
+type Result struct {
+	Summary
+	Places    []Place // sorted
+	Facts     codefacts.Facts
+	Unmatched []string // patterns of Options.Packages that match no package
+
+	paths map[string]string // import paths by absolute folder
+}
+
+// A Summary is the public part of a result. The fields are those of lint.Result.
+type Summary struct {
+	Findings []evctl.Finding // sorted
+	Packages int
+	Funcs    int
+	Folders  []string // of the packages, relative to the root, sorted
+	Affected []string // those of Folders that hold a file of Options.Changed or import one that does, sorted
+	// UnresolvedPublishes and UnresolvedWrites count calls that by their names
+	// publish or write, and that could not be followed.
+	UnresolvedPublishes, UnresolvedWrites int
+	Directives                            []*link.Directive // that stand in the code
+	Broken                                []load.Broken
+	Missing                               []load.Missing
+	Sinks                                 map[string]string // functions of Options.Sinks that are there, and what is wrong with each
+	Skipped                               []string          // functions too large to be looked at whole
+}
+
+// Run judges the packages that match. The error wraps [load.ErrNoModule] or
+// [load.ErrNoGo], or says why the go command could not list them.
+func Run(ctx context.Context, o Options) (Result, error) {
+	known, err := catalog.Default()
+	if err != nil {
+		return Result{}, err
+	}
+	sinks, err := entries(o.Sinks)
+	if err != nil {
+		return Result{}, err
+	}
+	known = known.With(sinks...)
+	if o.Dir == "" {
+		o.Dir = o.Root
+	}
+	facts := &cache{}
+	if !o.NoCache {
+		facts = openCache()
+		defer facts.sweep()
+	}
+	m := module{o, known, sinks, facts, o.sources()}
+	config := load.Config{
+		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
+		Cached: facts.get, Salt: o.salt(),
+	}
+	r, err := m.analyse(ctx, config)
+	if err != nil {
+		return Result{}, err
+	}
+	variants, unbuilt := o.variants(m.sources)
+	for _, v := range variants {
+		other, err := m.analyse(ctx, v.config(config))
+		if ctx.Err() != nil {
+			return Result{}, ctx.Err()
+		}
+		if err == nil {
+			r.merge(other)
+			continue
+		}
+		for _, file := range v.files {
+			unbuilt = append(unbuilt, o.place(Unbuilt, file, err.Error()))
+		}
+	}
+	r.Places = SortPlaces(slices.Concat(r.Places, unbuilt, o.generated(m.sources)))
+	o.narrow(&r, m.sources)
+	return r, nil
+}
+
+// A module holds what the builds of one module share.
+type module struct {
+	options Options
+	known   *catalog.Catalog
+	sinks   []catalog.Entry
+	cache   *cache
+	sources []source
+}
+
+// analyse runs the rules on one build.
+func (m module) analyse(ctx context.Context, config load.Config) (Result, error) {
+	o, known := m.options, m.known
+	loaded, err := load.Load(ctx, config, func(p *load.Package) {
+		m.cache.put(p.Key, p.Clean, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
+	})
+	packages, testCode := o.withoutTestCode(m.cache.take(), m.sources)
+	if err != nil {
+		return Result{}, fmt.Errorf("load Go code: %w", err)
+	}
+	program := link.Join(packages)
+	program.Missing = o.unknown(known, loaded.Missing)
+	var r Result
+	r.Summary = Summary{
+		Packages: len(packages), Funcs: len(program.Funcs), Directives: program.Directives, Broken: loaded.Broken, Missing: loaded.Missing,
+		Skipped: program.Skipped, UnresolvedPublishes: program.UnresolvedPublishes, UnresolvedWrites: program.UnresolvedWrites,
+	}
+	r.paths = map[string]string{}
+	for _, b := range loaded.Broken {
+		r.paths[b.Dir] = b.Path
+	}
+	for _, p := range packages {
+		r.paths[p.Dir] = p.Path
+		r.Folders = append(r.Folders, o.relative(p.Dir))
+	}
+	slices.Sort(r.Folders)
+	r.Affected = o.affected(loaded)
+	r.Sinks = found(packages)
+	var library fs.FS
+	if dir := *hidden.Of(&loaded); dir != "" {
+		library = os.DirFS(dir)
+	}
+	r.Facts = lintfacts.Collect(program, library)
+	r.Findings, r.Places = Judge(program, o.Confidence)
+	r.Findings = withoutEmptied(r.Findings, o.Root)
+	r.Places = slices.Concat(r.Places, testCode, unfollowed(program), truncated(program))
+	r.Findings = o.addBroken(r.Findings, loaded.Broken)
+	o.nameFetchCommand(r.Findings)
+	return r, nil
+}
+
+// affected returns the folders that the changed files are in, and those of the
+// packages that import them.
+func (o Options) affected(loaded load.Result) []string {
+	changed := map[string]bool{}
+	for _, file := range o.Changed {
+		changed[filepath.Join(o.Root, filepath.FromSlash(path.Dir(file)))] = true
+	}
+	var out []string
+	for folder := range loaded.Importers(changed) {
+		out = append(out, o.relative(folder))
+	}
+	slices.Sort(out)
+	return out
+}
+
+func entries(sinks []catalog.Sink) ([]catalog.Entry, error) {
+	var out []catalog.Entry
+	for _, sink := range sinks {
+		entry, err := sink.Entry()
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, entry)
+	}
+	return out, nil
+}
+
+// found joins what the packages know of configured functions.
+func found(packages []*effects.Package) map[string]string {
+	out := map[string]string{}
+	for _, p := range packages {
+		for _, n := range p.Named {
+			out[n.Func] = n.Fault
+		}
+	}
+	return out
+}
+
+// Judge runs all rules. It returns the findings of at least that confidence, sorted,
+// and the places of the others.
+func Judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
+	report := func(f evctl.Finding, sure link.Confidence) {
+		f.Exempt = p.Exception(f) // also of what is not sure enough
+		if sure >= least {
+			f.Confidence = sure.String()
+			out = append(out, f)
+		} else if !f.Waived() {
+			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, sure, f.Message)})
+		}
+	}
+	all, checks := rules.All(), rules.Checks()
+	unused := slices.IndexFunc(all, func(r evctl.Rule) bool { return r.ID == rules.UnusedIgnore.ID })
+	for i, check := range checks {
+		if i != unused {
+			check(p, report)
+		}
+	}
+	checks[unused](p, report) // of what the others left
+	evctl.SortFindings(out)
+	return slices.CompactFunc(out, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }), held
+}
+
+// unknown returns the missing imports of libraries that write, publish or
+// consume, as far as the catalogue knows.
+func (o Options) unknown(known *catalog.Catalog, missing []load.Missing) map[string]evctl.Position {
+	out := map[string]evctl.Position{}
+	if len(missing) == 0 {
+		return out
+	}
+	acting := known.Acting()
+	for _, m := range missing {
+		if module, ok := known.Module(m.Path); ok && acting[module] {
+			out[m.Path] = evctl.Position{File: o.relative(m.At.Filename), Line: m.At.Line, Column: m.At.Column}
+		}
+	}
+	return out
+}
+
+// relative names a file or folder below the root with slashes; others stay
+// absolute.
+func (o Options) relative(name string) string {
+	rel, err := filepath.Rel(o.Root, name)
+	if err != nil || strings.HasPrefix(rel, "..") {
+		return filepath.ToSlash(name)
+	}
+	return filepath.ToSlash(rel)
+}

@@ -1,0 +1,17 @@
+package input
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+)
+
+// Code is what lint found in the Go code of one service.
+type Code struct {
+	Folder   string // holds the code; relative to the root
+	Analysed bool
+	Findings []evctl.Finding
+	Prunes   []codefacts.Prune
+
+	Interactions []codefacts.Interaction
+	Library      []codefacts.Use
+}

@@ -1,0 +1,29 @@
+package input
+
+import "github.com/evctl/evctl"
+
+// A Topic holds the settings of a Kafka topic that service.Topic has no fields for.
+type Topic struct {
+	Partitions, Replicas, MinInSync, MaxMessageBytes Setting[int]
+	UncleanElection, Compacted                       Setting[bool]
+	// Evidence is Read for a resource that an operator applies, and Declared for a list.
+	Evidence Evidence
+	Position evctl.Position
+}
+
+// A Setting is a value that a file may leave out.
+type Setting[T any] struct {
+	Value    T
+	Set      bool
+	Position evctl.Position
+}
+
+// A ReplayRequest asks for archived events to be published again.
+type ReplayRequest struct {
+	Source           string // the topic whose archive is read
+	Target           Setting[string]
+	Rate             Setting[int] // events per second
+	HonorsQuarantine Setting[bool]
+	Position         evctl.Position
+	Err              error // why the file cannot be read
+}

@@ -1,0 +1,182 @@
+// Package sqlschema works out the tables, unique keys and publications that a folder of
+// PostgreSQL migrations leaves behind. Start with [List] and [Apply].
+//
+// Statements are parsed by PostgreSQL's own grammar, which runs as WebAssembly and takes
+// seconds to load. It is loaded only for a text that the cache does not hold.
+package sqlschema
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+)
+
+// A Schema is the state of a database after its migrations.
+type Schema struct {
+	Tables       []*Table
+	Publications []*Publication
+	Errors       []Problem // files that could not be read
+
+	gaps []gap
+}
+
+// A Problem is a place in a migration and what could not be understood there.
+type Problem struct {
+	Position evctl.Position
+	Message  string
+}
+
+// A gap is SQL whose effect is unknown. It may have changed whatever it names.
+type gap struct {
+	Problem
+	text string // lower case
+	all  bool   // it may also have changed what it does not name
+}
+
+// A Table is a table with the properties that the rules ask for.
+type Table struct {
+	Schema, Name string
+	Position     evctl.Position
+	Columns      []*Column
+	Keys         []*Key
+	Bounds       []*Bound
+	Partitioned  bool
+	PartitionBy  []string // "" stands for an expression
+
+	parent *Table
+}
+
+// A Column is a column of a table.
+type Column struct {
+	Name     string
+	NotNull  bool
+	Position evctl.Position
+}
+
+// A Key is a primary key, a unique constraint or a unique index.
+type Key struct {
+	Name       string
+	Columns    []string // "" stands for an expression
+	Primary    bool
+	Deferrable bool
+	Partial    bool // it has a predicate other than "a column of the key is not null"
+	Position   evctl.Position
+
+	label string // the columns as first named; the names of copies ignore later renames
+}
+
+// A Publication is a publication for logical replication.
+type Publication struct {
+	Name      string
+	Position  evctl.Position
+	AllTables bool
+	Schemas   []string
+	Tables    []*Table
+	Filtered  []*Table // published with a row filter or a column list
+	Actions   []string // insert, update, delete, truncate
+	ViaRoot   bool
+}
+
+// Covers reports whether the publication includes a table.
+func (p *Publication) Covers(t *Table) bool {
+	return p.AllTables || slices.Contains(p.Schemas, t.Schema) || slices.Contains(p.Tables, t) || t.parent != nil && p.Covers(t.parent)
+}
+
+// Root returns the topmost table that t is a partition of, or t.
+func (t *Table) Root() *Table {
+	for t.parent != nil {
+		t = t.parent
+	}
+	return t
+}
+
+// Column returns the column with a name, or nil.
+func (t *Table) Column(name string) *Column {
+	return find(t.Columns, func(c *Column) bool { return c.Name == name })
+}
+
+// Table returns the table with a name, which may be qualified, or nil. With a problem,
+// the migrations do not settle what the table looks like or whether it exists.
+func (s *Schema) Table(name string) (*Table, *Problem) {
+	schema, name, qualified := strings.Cut(strings.ReplaceAll(name, `"`, ""), ".")
+	if !qualified {
+		schema, name = "", schema
+	}
+	t := s.table(schema, name)
+	if t == nil {
+		t = s.table(strings.ToLower(schema), strings.ToLower(name))
+	}
+	names := []string{name}
+	if t != nil {
+		for _, k := range t.Keys {
+			names = append(names, k.Name)
+		}
+	}
+	return t, s.problem(t != nil, names...)
+}
+
+// Publication is like Table for a publication.
+func (s *Schema) Publication(name string) (*Publication, *Problem) {
+	p := s.publication(name)
+	return p, s.problem(p != nil, name)
+}
+
+func (s *Schema) problem(exists bool, names ...string) *Problem {
+	for i, g := range s.gaps {
+		if g.all || slices.ContainsFunc(names, func(name string) bool { return mentions(g.text, name) }) {
+			return &s.gaps[i].Problem
+		}
+	}
+	if !exists && len(s.Errors) > 0 {
+		return &s.Errors[0]
+	}
+	return nil
+}
+
+// table finds an unqualified name in schema public, or else in the only schema that has it.
+func (s *Schema) table(schema, name string) *Table {
+	var others []*Table
+	for _, t := range s.Tables {
+		switch {
+		case t.Name != name:
+		case t.Schema == schema, schema == "" && t.Schema == "public":
+			return t
+		case schema == "":
+			others = append(others, t)
+		}
+	}
+	if len(others) == 1 {
+		return others[0]
+	}
+	return nil
+}
+
+func (s *Schema) publication(name string) *Publication {
+	return find(s.Publications, func(p *Publication) bool { return p.Name == name })
+}
+
+func find[T any](list []*T, match func(*T) bool) *T {
+	if i := slices.IndexFunc(list, match); i >= 0 {
+		return list[i]
+	}
+	return nil
+}
+
+// mentions reports whether lower-case text has a name as a whole word.
+func mentions(text, name string) bool {
+	name = strings.ToLower(name)
+	isWord := func(i int) bool {
+		return i >= 0 && i < len(text) && (text[i] == '_' || text[i]-'a' < 26 || text[i]-'0' < 10)
+	}
+	for from := 0; name != ""; from++ {
+		i := strings.Index(text[from:], name)
+		if i < 0 {
+			break
+		}
+		if from += i; !isWord(from-1) && !isWord(from+len(name)) {
+			return true
+		}
+	}
+	return false
+}

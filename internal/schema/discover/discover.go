@@ -1,0 +1,152 @@
+// Package discover tells which files of a repository are schemas, from their names
+// and contents. The default configuration, evctl init and the gate's coverage all
+// use it, so they agree. It parses no more than that needs, and knows no git.
+package discover
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+)
+
+// Result is what a folder holds, outside foreign folders. Paths are in walk order.
+type Result struct {
+	Schemas  []string // regular files for which IsCandidate holds
+	Numbered []string // other JSON and YAML files that are named like a version
+	GoModule bool
+}
+
+// Scan searches all folders of fsys. A folder that cannot be read is skipped.
+func Scan(fsys fs.FS) (Result, error) {
+	var r Result
+	err := fs.WalkDir(fsys, ".", func(file string, d fs.DirEntry, err error) error {
+		switch {
+		case errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission):
+		case err != nil:
+			return err
+		case d.IsDir() && file != "." && isForeign(d.Name()):
+			return fs.SkipDir
+		case !d.Type().IsRegular():
+		case d.Name() == "go.mod":
+			r.GoModule = true
+		case IsCandidate(fsys, file):
+			r.Schemas = append(r.Schemas, file)
+		case Stem(file) != file && NamesVersion(file):
+			r.Numbered = append(r.Numbered, file)
+		}
+		return nil
+	})
+	return r, err
+}
+
+// NamesVersion reports whether a file's name, without a schema ending, is a version.
+func NamesVersion(file string) bool {
+	_, ok := ParseVersion(Stem(path.Base(file)))
+	return ok
+}
+
+// IsCandidate reports whether a file is a schema without any configuration: by its
+// ending, or because its $schema is a meta-schema. A file without an ending that is
+// named like a version may also be Avro or Protobuf.
+func IsCandidate(fsys fs.FS, file string) bool {
+	if SchemaEnding(file) != "" {
+		return true
+	}
+	_, known := schemafile.FormatOf(file)
+	version := !known && NamesVersion(file)
+	if !known && !version && (IsDocumentation(file) || path.Ext(file) != "" && !strings.EqualFold(path.Ext(file), ".schema")) {
+		return false
+	}
+	raw := Read(fsys, file)
+	if schemafile.DeclaresJSONSchema(file, raw) {
+		return true
+	}
+	if !version {
+		return false
+	}
+	format, _, err := schemafile.Decode(file, raw)
+	return err == nil && format != evctl.JSON
+}
+
+// Read returns a file's contents, or nil if it cannot be read or is too large for a schema.
+func Read(fsys fs.FS, file string) []byte {
+	f, err := fsys.Open(file)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil || info.IsDir() || info.Size() > jsondoc.MaxBytes {
+		return nil
+	}
+	raw := make([]byte, info.Size())
+	if _, err := io.ReadFull(f, raw); err != nil {
+		return nil
+	}
+	return raw
+}
+
+// Content classifies what a file holds.
+type Content int
+
+// The kinds of content.
+const (
+	Schema    Content = iota
+	Other             // a document of another kind, such as sample data
+	Malformed         // a syntax error
+)
+
+// ContentOf classifies a file. Protobuf is not parsed.
+func ContentOf(fsys fs.FS, file string) Content {
+	format, text, err := schemafile.Decode(file, Read(fsys, file))
+	if err == nil && format != evctl.Protobuf {
+		_, err = jsondoc.Parse(file, text)
+	}
+	switch {
+	case err != nil:
+		return Malformed
+	case format != evctl.JSON:
+		return Schema
+	}
+	_, other := jsonschema.NotASchema(&evctl.Schema{Format: format, File: file, Text: text})
+	if other || !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
+		return Other
+	}
+	return Schema
+}
+
+// Folders returns the distinct folders of the files, sorted.
+func Folders(files []string) []string {
+	folders := make([]string, len(files))
+	for i, file := range files {
+		folders[i] = path.Dir(file)
+	}
+	slices.Sort(folders)
+	return slices.Compact(folders)
+}
+
+// LinkTarget follows a chain of symbolic links at a path, and returns where it ends.
+// ok is false if the path is no link, or the chain loops or leaves fsys.
+func LinkTarget(fsys fs.FS, link string) (target string, ok bool) {
+	const maxLinks = 8
+	target = link
+	for range maxLinks {
+		next, err := fs.ReadLink(fsys, target)
+		if err != nil {
+			return target, target != link
+		}
+		if target = path.Join(path.Dir(target), next); path.IsAbs(next) || !fs.ValidPath(target) {
+			break
+		}
+	}
+	return "", false
+}
