@@ -22,6 +22,10 @@ type Change struct {
 	New       *Schema
 	Mode      Mode
 	Semantics Semantics
+	// Published says that Old holds versions of a registry, which the caller cannot correct.
+	// A Decider then skips those that were never valid schemas, and holds New to what a
+	// registry requires: it is a schema, and its references resolve.
+	Published bool
 }
 
 // A Judgement is a verdict with its reasons, sorted. An incompatible verdict

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/internal/app/validate"
 )
 
@@ -143,7 +144,7 @@ type TLSFiles struct {
 // Serve validates the events that clients send, until ctx is done.
 func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	service := validate.Service{
-		Role: s.Role, Address: s.Address, Users: s.Users, TLS: validate.TLSFiles(s.TLS),
+		Role: s.Role, Address: s.Address, Users: s.Users, TLS: tlsfiles.Files(s.TLS),
 		Grace: s.Grace, Refresh: s.Refresh, Ready: s.Ready,
 	}
 	if s.Failed != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/lint/runner"
 	"github.com/evctl/evctl/internal/text/suggest"
+	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	golang "github.com/evctl/evctl/lint/load"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -84,7 +84,7 @@ type analysis struct {
 	packages, broken int
 	writes           int // that could not be followed
 	sinks            map[string]string
-	places           []runner.Place
+	places           []lint.Place
 	facts            codefacts.Facts
 }
 
@@ -92,13 +92,13 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 	patterns := a.config.Lint.Packages
 	unmatched := slices.Clone(patterns)
 	for _, module := range modules {
-		result, err := runner.Run(ctx, a.options(module))
+		result, err := lint.Run(ctx, a.options(module))
 		switch {
 		case errors.Is(err, golang.ErrNoModule):
 			continue
 		case err != nil && ctx.Err() != nil:
 			return err
-		case err != nil:
+		case err != nil && !errors.Is(err, golang.ErrNoPackage):
 			a.findings = append(a.findings, failed(module, err))
 		case len(patterns) == 0 || len(result.Unmatched) < len(patterns):
 			a.add(result)
@@ -112,7 +112,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 	}
 	// A module that another one replaces or uses is analysed with both.
 	a.folders, a.affected = union(a.folders, nil), union(a.affected, nil)
-	a.packages, a.places = len(a.folders), runner.SortPlaces(a.places)
+	a.packages, a.places = len(a.folders), lint.SortPlaces(a.places)
 	if a.packages > 0 {
 		a.checkSinks()
 	}
@@ -126,8 +126,8 @@ func (a *analysis) sort() {
 	a.findings = slices.CompactFunc(a.findings, func(x, y evctl.Finding) bool { return x.Position == y.Position && x.ID() == y.ID() })
 }
 
-func (a *analysis) options(module string) runner.Options {
-	o := runner.Options{
+func (a *analysis) options(module string) lint.Options {
+	o := lint.Options{
 		Root: a.config.Root, Dir: filepath.Join(a.config.Root, filepath.FromSlash(module)),
 		Packages: a.config.Lint.Packages, Sinks: a.config.Lint.Sinks, Overlay: a.overlay, Confidence: link.Medium, Changed: a.changed,
 	}
@@ -139,7 +139,7 @@ func (a *analysis) options(module string) runner.Options {
 	return o
 }
 
-func (a *analysis) add(r runner.Result) {
+func (a *analysis) add(r lint.Result) {
 	a.findings = append(a.findings, r.Findings...)
 	a.folders = append(a.folders, r.Folders...)
 	a.affected = append(a.affected, r.Affected...)
@@ -147,8 +147,8 @@ func (a *analysis) add(r runner.Result) {
 	a.writes += r.UnresolvedWrites
 	a.directives = append(a.directives, r.Directives...)
 	a.skipped = append(a.skipped, r.Skipped...)
-	a.places = append(a.places, r.Places...)
-	a.facts.Add(r.Facts)
+	a.places = append(a.places, r.Uncovered...)
+	a.facts.Add(codefacts.Open(r.Facts))
 }
 
 // checkExceptions reports directives that name an exception which nobody has

@@ -20,7 +20,7 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/lint/runner"
+	"github.com/evctl/evctl/lint"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
@@ -103,7 +103,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	r.analysed = &service.Lint{Findings: a.findings, Folders: a.folders}
 	r.ledger.saw("lint", "packages", a.reported())
 	// Also where there are none: a clean result must not be taken for proof.
-	r.ledger.saw("lint", string(runner.Unfollowed), 0)
+	r.ledger.saw("lint", string(lint.Unfollowed), 0)
 	r.ledger.saw("lint", "unresolved-write-calls", a.writes)
 	a.uncovered(r.ledger["lint"])
 	r.ledger["lint"].Note = a.note()

@@ -55,6 +55,10 @@ func New() *Decider {
 // Error may stand beside a compatible verdict: a probable rename, say, or a
 // timestamp whose unit changed, which a reader reads, but not as meant.
 func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgement, error) {
+	if change.Published {
+		checked, err := Check(ctx, d, change)
+		return checked.Judgement, err
+	}
 	return d.decide(ctx, change, d.prepare(change), true)
 }
 

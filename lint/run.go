@@ -3,15 +3,24 @@ package lint
 import (
 	"context"
 	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/runner"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	lintfacts "github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
+	"github.com/evctl/evctl/lint/rules"
 )
 
-// Options say what to judge.
+// Options say what to analyse.
 type Options struct {
 	Root       string            // folder that positions are relative to, absolute
 	Dir        string            // folder of the module; empty: Root
@@ -27,7 +36,7 @@ type Options struct {
 	Changed    []string          // files, relative to Root, for Result.Affected
 }
 
-// A Result is what was found, and how much was looked at.
+// A Result is what was found, and what the analysis did not cover.
 type Result struct {
 	Findings []evctl.Finding // sorted
 	Packages int
@@ -42,20 +51,207 @@ type Result struct {
 	Missing                               []load.Missing
 	Sinks                                 map[string]string // functions of Options.Sinks that are there, and what is wrong with each
 	Skipped                               []string          // functions too large to be looked at whole
+
+	Uncovered []Place  // sorted
+	Unmatched []string // patterns of Options.Packages that match no package
+	// Facts are what the code shows the RFC's rules. They are opaque: pass them on in service.Lint.
+	Facts codefacts.Sealed
+
+	facts codefacts.Facts
+	paths map[string]string // import paths by absolute folder
 }
 
-// Run judges the packages that match. The error wraps [load.ErrNoModule],
-// [load.ErrNoGo] or [load.ErrNoPackage], or says why the go command could not list them.
+// Run judges the packages that match. The error wraps [load.ErrNoModule] or [load.ErrNoGo],
+// or says why the go command could not list them. If it wraps [load.ErrNoPackage], the
+// result is that of the other patterns.
 func Run(ctx context.Context, o Options) (Result, error) {
-	r, err := runner.Run(ctx, runner.Options(o))
-	if err == nil && len(r.Unmatched) > 0 {
-		err = fmt.Errorf("%w %s", load.ErrNoPackage, r.Unmatched[0])
+	known, err := catalog.Default()
+	if err != nil {
+		return Result{}, err
 	}
-	return Result(r.Summary), err
+	sinks, err := entries(o.Sinks)
+	if err != nil {
+		return Result{}, err
+	}
+	known = known.With(sinks...)
+	if o.Dir == "" {
+		o.Dir = o.Root
+	}
+	facts := &cache{}
+	if !o.NoCache {
+		facts = openCache()
+		defer facts.sweep()
+	}
+	m := module{o, known, sinks, facts, o.sources()}
+	config := load.Config{
+		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
+		Cached: facts.get, Salt: o.salt(),
+	}
+	r, err := m.analyse(ctx, config)
+	if err != nil {
+		return Result{}, err
+	}
+	variants, unbuilt := o.variants(m.sources)
+	for _, v := range variants {
+		other, err := m.analyse(ctx, v.config(config))
+		if ctx.Err() != nil {
+			return Result{}, ctx.Err()
+		}
+		if err == nil {
+			r.merge(other)
+			continue
+		}
+		for _, file := range v.files {
+			unbuilt = append(unbuilt, o.place(Unbuilt, file, err.Error()))
+		}
+	}
+	r.Uncovered = SortPlaces(slices.Concat(r.Uncovered, unbuilt, o.generated(m.sources)))
+	o.narrow(&r, m.sources)
+	r.Facts = codefacts.Seal(r.facts)
+	if len(r.Unmatched) > 0 {
+		return r, fmt.Errorf("%w %s", load.ErrNoPackage, r.Unmatched[0])
+	}
+	return r, nil
 }
 
-// Judge asks all rules, and returns sorted what is at least that sure.
+// A module holds what the builds of one module share.
+type module struct {
+	options Options
+	known   *catalog.Catalog
+	sinks   []catalog.Entry
+	cache   *cache
+	sources []source
+}
+
+// analyse runs the rules on one build.
+func (m module) analyse(ctx context.Context, config load.Config) (Result, error) {
+	o, known := m.options, m.known
+	loaded, err := load.Load(ctx, config, func(p *load.Package) {
+		m.cache.put(p.Key, p.Clean, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
+	})
+	packages, testCode := o.withoutTestCode(m.cache.take(), m.sources)
+	if err != nil {
+		return Result{}, fmt.Errorf("load Go code: %w", err)
+	}
+	program := link.Join(packages)
+	program.Missing = o.unknown(known, loaded.Missing)
+	r := Result{
+		Packages: len(packages), Funcs: len(program.Funcs), Directives: program.Directives, Broken: loaded.Broken, Missing: loaded.Missing,
+		Skipped: program.Skipped, UnresolvedPublishes: program.UnresolvedPublishes, UnresolvedWrites: program.UnresolvedWrites,
+	}
+	r.paths = map[string]string{}
+	for _, b := range loaded.Broken {
+		r.paths[b.Dir] = b.Path
+	}
+	for _, p := range packages {
+		r.paths[p.Dir] = p.Path
+		r.Folders = append(r.Folders, o.relative(p.Dir))
+	}
+	slices.Sort(r.Folders)
+	r.Affected = o.affected(loaded)
+	r.Sinks = found(packages)
+	var library fs.FS
+	if loaded.LibraryDir != "" {
+		library = os.DirFS(loaded.LibraryDir)
+	}
+	r.facts = lintfacts.Collect(program, library)
+	r.Findings, r.Uncovered = judge(program, o.Confidence)
+	r.Findings = withoutEmptied(r.Findings, o.Root)
+	r.Uncovered = slices.Concat(r.Uncovered, testCode, unfollowed(program), truncated(program))
+	r.Findings = o.addBroken(r.Findings, loaded.Broken)
+	o.nameFetchCommand(r.Findings)
+	return r, nil
+}
+
+// affected returns the folders that the changed files are in, and those of the
+// packages that import them.
+func (o Options) affected(loaded load.Result) []string {
+	changed := map[string]bool{}
+	for _, file := range o.Changed {
+		changed[filepath.Join(o.Root, filepath.FromSlash(path.Dir(file)))] = true
+	}
+	var out []string
+	for folder := range loaded.Importers(changed) {
+		out = append(out, o.relative(folder))
+	}
+	slices.Sort(out)
+	return out
+}
+
+func entries(sinks []catalog.Sink) ([]catalog.Entry, error) {
+	var out []catalog.Entry
+	for _, sink := range sinks {
+		entry, err := sink.Entry()
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, entry)
+	}
+	return out, nil
+}
+
+// found joins what the packages know of configured functions.
+func found(packages []*effects.Package) map[string]string {
+	out := map[string]string{}
+	for _, p := range packages {
+		for _, n := range p.Named {
+			out[n.Func] = n.Fault
+		}
+	}
+	return out
+}
+
+// Judge asks all rules, and returns the sorted findings of at least that confidence.
 func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
-	found, _ := runner.Judge(p, least)
+	found, _ := judge(p, least)
 	return found
+}
+
+// judge is Judge, and also returns the places of the findings that it holds back.
+func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
+	report := func(f evctl.Finding, sure link.Confidence) {
+		f.Exempt = p.Exception(f) // also of what is not sure enough
+		if sure >= least {
+			f.Confidence = sure.String()
+			out = append(out, f)
+		} else if !f.Waived() {
+			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, sure, f.Message)})
+		}
+	}
+	all, checks := rules.All(), rules.Checks()
+	unused := slices.IndexFunc(all, func(r evctl.Rule) bool { return r.ID == rules.UnusedIgnore.ID })
+	for i, check := range checks {
+		if i != unused {
+			check(p, report)
+		}
+	}
+	checks[unused](p, report) // of what the others left
+	evctl.SortFindings(out)
+	return slices.CompactFunc(out, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }), held
+}
+
+// unknown returns the missing imports of libraries that write, publish or
+// consume, as far as the catalogue knows.
+func (o Options) unknown(known *catalog.Catalog, missing []load.Missing) map[string]evctl.Position {
+	out := map[string]evctl.Position{}
+	if len(missing) == 0 {
+		return out
+	}
+	acting := known.Acting()
+	for _, m := range missing {
+		if module, ok := known.Module(m.Path); ok && acting[module] {
+			out[m.Path] = evctl.Position{File: o.relative(m.At.Filename), Line: m.At.Line, Column: m.At.Column}
+		}
+	}
+	return out
+}
+
+// relative names a file or folder below the root with slashes; others stay
+// absolute.
+func (o Options) relative(name string) string {
+	rel, err := filepath.Rel(o.Root, name)
+	if err != nil || strings.HasPrefix(rel, "..") {
+		return filepath.ToSlash(name)
+	}
+	return filepath.ToSlash(rel)
 }

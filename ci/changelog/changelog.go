@@ -14,7 +14,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 // between lists the differences of Avro or Protobuf in the order of their paths. Each carries the
@@ -58,7 +57,7 @@ func (d *differ) blame(f evctl.Finding, before, after tree) bool {
 }
 
 func addBreaks(c *report.Change, directions []evctl.Direction, causes ...evctl.Finding) {
-	*hidden.Of(c) = append(*hidden.Of(c), causes...)
+	c.Causes = append(c.Causes, causes...)
 	c.Breaks = append(c.Breaks, directions...)
 	slices.Sort(c.Breaks)
 	c.Breaks = slices.Compact(c.Breaks)

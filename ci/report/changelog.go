@@ -10,7 +10,6 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -38,14 +37,10 @@ type Change struct {
 	Breaks  []evctl.Direction `json:"breaks"`
 	// Undecided says that it may break in other directions, too.
 	Undecided bool `json:"undecided,omitempty"`
-
-	//lint:ignore U1000 read through package hidden
-	changeCauses
+	// Causes are the findings behind Breaks. For JSON Schema they are those of a pair of
+	// schemas that differ in this change alone.
+	Causes []evctl.Finding `json:"-"`
 }
-
-// changeCauses are the findings behind Change.Breaks. For JSON Schema they are those of
-// a pair of schemas that differ in this change alone.
-type changeCauses = hidden.Field[[]evctl.Finding]
 
 // ChangeKind tells what happened to an element.
 type ChangeKind string

@@ -7,9 +7,9 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/keynote"
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 func (w *walker) assign(s *ast.AssignStmt) {
@@ -141,7 +141,7 @@ func whole(owner *types.Named, field string) string {
 // key or an event's id by its name is given a value.
 func (w *walker) key(at token.Pos, name, tag string, v Value) {
 	for _, name := range []string{name, wireName(tag)} {
-		if catalog.IsKeyName(name) || catalog.IsEventID(name) || name == keynote.RequestID {
+		if catalog.IsKeyName(name) || catalog.IsEventID(name) || name == note.RequestID {
 			w.site(Site{Pos: w.position(at), Effects: []catalog.Effect{catalog.SetKey},
 				Roles: map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: v}})
 			return

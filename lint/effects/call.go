@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // callee returns the function, builtin or variable that a call names; nil if

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"strconv"
 
-	"github.com/evctl/evctl/internal/lint/flownote"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // maxNotedSites is the number of sites after which a function gets no more sites
@@ -20,7 +20,7 @@ func (w *walker) noteGoroutine(first int) {
 		s := &w.fn.Sites[i]
 		notes := map[string]string{} // the catalogue shares its maps
 		maps.Copy(notes, s.Notes)
-		notes[flownote.Goroutine] = strconv.Itoa(first) + "/" + notes[flownote.Goroutine]
+		notes[note.Goroutine] = strconv.Itoa(first) + "/" + notes[note.Goroutine]
 		s.Notes = notes
 	}
 }
@@ -32,7 +32,7 @@ func (w *walker) noteAssignment(field *ast.SelectorExpr, v Value) {
 		return
 	}
 	if v.Kind == Const || isTime(w.info().TypeOf(field)) {
-		w.site(Site{Pos: w.position(field.Sel.Pos()), Notes: map[string]string{flownote.Assigns: field.Sel.Name}, Args: []Value{v.plain()}})
+		w.site(Site{Pos: w.position(field.Sel.Pos()), Notes: map[string]string{note.Assigns: field.Sel.Name}, Args: []Value{v.plain()}})
 	}
 }
 
@@ -46,7 +46,7 @@ func isTime(t types.Type) bool {
 func (w *walker) noteFilter(s *ast.IfStmt) {
 	repeated := w.loops > 0 || w.fn.Outer != ""
 	if repeated && len(w.fn.Sites) < maxNotedSites && (w.appends(s.Body) || w.appends(s.Else)) {
-		w.site(Site{Pos: w.position(s.Pos()), Notes: map[string]string{flownote.Filters: "true"}})
+		w.site(Site{Pos: w.position(s.Pos()), Notes: map[string]string{note.Filters: "true"}})
 	}
 }
 

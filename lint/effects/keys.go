@@ -5,9 +5,8 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/keynote"
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // nameKey completes the roles of a call that sets a key whose name is not in a
@@ -16,10 +15,10 @@ func nameKey(site *Site, e catalog.Entry) {
 	if site.Roles == nil {
 		return
 	}
-	if name := e.Notes[keynote.KeyName]; name != "" {
+	if name := e.Notes[note.KeyName]; name != "" {
 		site.Roles[catalog.Key] = Value{Kind: Const, Text: name}
 	}
-	if e.Notes[keynote.Pairs] == "" {
+	if e.Notes[note.Pairs] == "" {
 		return
 	}
 	for i := e.Args[catalog.Key]; i+1 < len(site.Args); i += 2 {
@@ -33,7 +32,7 @@ func nameKey(site *Site, e catalog.Entry) {
 // holdKeys records which value holds the keys and options that were set since site first.
 func (w *walker) holdKeys(first int, holder Value) {
 	for i := first; i < len(w.fn.Sites); i++ {
-		if s := &w.fn.Sites[i]; s.Has(catalog.SetKey) && len(s.Args) == 0 || s.Notes[pavednote.Role] == pavednote.Field && s.Recv.Kind == Unknown {
+		if s := &w.fn.Sites[i]; s.Has(catalog.SetKey) && len(s.Args) == 0 || s.Notes[note.Role] == note.RoleField && s.Recv.Kind == Unknown {
 			s.Recv = Value{Kind: holder.Kind, Index: holder.Index, Text: holder.Text, Of: holder.Of}
 		}
 	}
@@ -49,7 +48,7 @@ func (w *walker) foreignKey(f *types.Func, recv Value, args []Value, call *ast.C
 		site.Effects = []catalog.Effect{catalog.SetKey}
 		site.Roles = map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: args[len(args)-1]}
 		if text(params.At(0).Type()) == "context.Context" {
-			site.Notes = map[string]string{keynote.Context: "true"}
+			site.Notes = map[string]string{note.Context: "true"}
 		}
 		w.site(site)
 		return
@@ -59,7 +58,7 @@ func (w *walker) foreignKey(f *types.Func, recv Value, args []Value, call *ast.C
 	}
 	for i := range min(params.Len(), len(args)) {
 		if takesToken(params.At(i).Type(), strings.TrimSuffix(f.Name(), "WithContext")) {
-			site.Effects, site.Notes = []catalog.Effect{catalog.Mutate}, map[string]string{keynote.Keyed: "true"}
+			site.Effects, site.Notes = []catalog.Effect{catalog.Mutate}, map[string]string{note.Keyed: "true"}
 			site.Roles = map[catalog.Role]Value{catalog.Value: args[i]}
 			w.site(site)
 		}

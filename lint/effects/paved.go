@@ -5,14 +5,14 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // pavedMethod adds a site for a method of pavedroad that is used as a value, such as m.Run
 // in a list of loops: whoever gets the value calls it. The site has the notes, and no effect.
 func (w *walker) pavedMethod(e *ast.SelectorExpr, f *types.Func, recv Value) {
-	if entry, ok := w.sinks.catalog.Lookup(f.FullName()); ok && entry.Notes[pavednote.Role] != "" && !w.isDead(entry.Notes, e) {
+	if entry, ok := w.sinks.catalog.Lookup(f.FullName()); ok && entry.Notes[note.Role] != "" && !w.isDead(entry.Notes, e) {
 		w.site(Site{Pos: w.position(e.Sel.Pos()), Func: entry.Func, Notes: entry.Notes, Recv: recv, How: Later})
 	}
 }
@@ -20,7 +20,7 @@ func (w *walker) pavedMethod(e *ast.SelectorExpr, f *types.Func, recv Value) {
 // isDead reports whether a node starts a loop of pavedroad in an unexported function that
 // its package never mentions.
 func (w *walker) isDead(notes map[string]string, n ast.Node) bool {
-	if notes[pavednote.Role] != pavednote.Run {
+	if notes[note.Role] != note.RoleRun {
 		return false
 	}
 	for _, file := range w.pkg.Files {
@@ -47,7 +47,7 @@ func (w *walker) mentions(function string) bool {
 // pavedLiteral adds a site for a value of a type of pavedroad that has no constructor.
 func (w *walker) pavedLiteral(e ast.Expr, t types.Type, v Value) {
 	n := named(t)
-	if n == nil || !strings.HasPrefix(pkgPath(n.Obj()), pavednote.Package) {
+	if n == nil || !strings.HasPrefix(pkgPath(n.Obj()), note.LibraryPackage) {
 		return
 	}
 	if entry, ok := w.sinks.catalog.Lookup(qualified(n.Obj())); ok {
@@ -59,7 +59,7 @@ func (w *walker) pavedLiteral(e ast.Expr, t types.Type, v Value) {
 // reports whether there is one.
 func (w *walker) pavedList(field string, value ast.Expr) (found bool) {
 	list, ok := value.(*ast.CompositeLit)
-	if !ok || !strings.HasPrefix(field, pavednote.Package) {
+	if !ok || !strings.HasPrefix(field, note.LibraryPackage) {
 		return false
 	}
 	for _, element := range list.Elts {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/keynote"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // noteRetries marks the sites, from first on, that a loop runs again after a
@@ -44,7 +44,7 @@ func (w *walker) noteRetries(loop ast.Stmt, first int) {
 	for i := first; retries && i < len(w.fn.Sites); i++ {
 		site := &w.fn.Sites[i]
 		if site.InLoop && !slices.ContainsFunc(once, func(s ast.Stmt) bool { return w.covers(s, site) }) {
-			notes := map[string]string{keynote.RetryLoop: "true"}
+			notes := map[string]string{note.RetryLoop: "true"}
 			maps.Copy(notes, site.Notes) // the catalogue shares its notes
 			site.Notes = notes
 		}

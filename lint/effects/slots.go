@@ -7,8 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // maxSources bounds the functions and slots that one value is traced to.
@@ -162,12 +163,12 @@ func (w *walker) send(s *ast.SendStmt) {
 	w.flowType(t, s.Value, v)
 	w.storeTask(t, v)
 	w.site(Site{Pos: w.position(s.Arrow), Effects: []catalog.Effect{catalog.HandOff},
-		Roles: map[catalog.Role]Value{catalog.Value: v}, Notes: w.channel(valueflow.Sends, s.Chan, to)})
+		Roles: map[catalog.Role]Value{catalog.Value: v}, Notes: w.channel(note.Sends, s.Chan, to)})
 }
 
 // receive adds a site for a value that is taken from a channel and used.
 func (w *walker) receive(from ast.Expr, v Value) {
-	if notes := w.channel(valueflow.Receives, from, v); notes != nil {
+	if notes := w.channel(note.Receives, from, v); notes != nil {
 		w.site(Site{Pos: w.position(from.Pos()), Notes: notes})
 	}
 }
@@ -203,6 +204,6 @@ func (w *walker) uncatalogued(f *types.Func, call *ast.CallExpr) {
 		return strings.HasPrefix(pkgPath(f), prefix) // telemetry is no event
 	})
 	if !isStandard(pkgPath(f)) && !local && valueflow.Publishes(owner, f.Name()) {
-		w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{valueflow.Library: name}})
+		w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{note.Library: name}})
 	}
 }

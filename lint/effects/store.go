@@ -5,7 +5,7 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/sitenote"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // store records the assignment of a value to a field or package variable that
@@ -14,7 +14,7 @@ func (w *walker) store(name string, into types.Type, e ast.Expr, v Value, litera
 	if !hasImplementers(into) && !w.wrapsInterface(into) || w.isNil(e) || len(w.fn.Sites) >= maxSites {
 		return
 	}
-	notes := map[string]string{sitenote.Store: name, sitenote.Literal: literal}
+	notes := map[string]string{note.Store: name, note.Literal: literal}
 	w.convert(into, w.info().TypeOf(e))
 	w.fn.Sites = append(w.fn.Sites, Site{Pos: w.position(e.Pos()), Notes: notes, Args: []Value{w.typed(into, e, v)}})
 }
@@ -32,7 +32,7 @@ func hasImplementers(t types.Type) bool {
 // typed adds the concrete type to a value that is converted to an interface.
 func (w *walker) typed(into types.Type, e ast.Expr, v Value) Value {
 	if w.isNil(e) && hasImplementers(into) {
-		return Value{Text: sitenote.Nil}
+		return Value{Text: note.Nil}
 	}
 	from := w.info().TypeOf(e)
 	if from == nil || !hasImplementers(into) || isInterface(from) {
@@ -48,7 +48,7 @@ func (w *walker) typed(into types.Type, e ast.Expr, v Value) Value {
 // so that the limit on parts keeps it.
 func addressed(message Value, field string) Value {
 	if strings.HasSuffix(field, "/sns.PublishInput.PhoneNumber") {
-		message.Parts = append([]Value{{Kind: Field, Text: sitenote.Phone}}, message.Parts...)
+		message.Parts = append([]Value{{Kind: Field, Text: note.Phone}}, message.Parts...)
 	}
 	return message
 }

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/tag"
+	"github.com/evctl/evctl/lint/internal/tag"
 )
 
 // A tagger follows the tags of values through one declaration in source order,

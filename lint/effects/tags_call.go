@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evctl/evctl/internal/lint/tag"
+	"github.com/evctl/evctl/lint/internal/tag"
 )
 
 // ofCall returns the tags of a call's results.

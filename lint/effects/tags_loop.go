@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/evctl/evctl/internal/lint/tag"
+	"github.com/evctl/evctl/lint/internal/tag"
 )
 
 // A retryLoop is a loop that ends on success and continues on failure.

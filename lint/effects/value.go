@@ -9,7 +9,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/sqltext"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 )
 

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/evctl/evctl/internal/lint/sitenote"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // markWorker notes on the sites from index first on that they are in a worker
@@ -17,8 +17,8 @@ func (w *walker) markWorker(s ast.Stmt, first int) {
 		return
 	}
 	for i := first; i < len(w.fn.Sites); i++ {
-		if site := &w.fn.Sites[i]; site.InLoop && site.Notes[sitenote.Worker] == "" {
-			notes := map[string]string{sitenote.Worker: w.place(s)}
+		if site := &w.fn.Sites[i]; site.InLoop && site.Notes[note.Worker] == "" {
+			notes := map[string]string{note.Worker: w.place(s)}
 			maps.Copy(notes, site.Notes) // the catalogue owns the original
 			site.Notes = notes
 		}

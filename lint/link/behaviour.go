@@ -3,10 +3,10 @@ package link
 import (
 	"slices"
 
-	"github.com/evctl/evctl/internal/lint/sitenote"
-	"github.com/evctl/evctl/internal/lint/sqltext"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // This file decides by behaviour where a name or a library function alone
@@ -24,7 +24,7 @@ func (p *Program) isSMS(v effects.Value, in *Func, depth int) bool {
 		in = p.enclosing(v.Of, in)
 	}
 	switch {
-	case len(v.Parts) > 0 && v.Parts[0].Text == sitenote.Phone:
+	case len(v.Parts) > 0 && v.Parts[0].Text == note.Phone:
 		return true
 	case in == nil || depth == maxLookups:
 		return false
@@ -96,11 +96,11 @@ func inOtherWorker(a, b *Effect) bool {
 	if a.Site == b.Site {
 		return a.Next != nil && a.Next.inWorker() || b.Next != nil && b.Next.inWorker()
 	}
-	return a.worker || b.worker || a.Site.Notes[sitenote.Worker] != b.Site.Notes[sitenote.Worker]
+	return a.worker || b.worker || a.Site.Notes[note.Worker] != b.Site.Notes[note.Worker]
 }
 
 // inWorker reports whether a worker loop of the function or a callee has the effect.
-func (e *Effect) inWorker() bool { return e.worker || e.Site.Notes[sitenote.Worker] != "" }
+func (e *Effect) inWorker() bool { return e.worker || e.Site.Notes[note.Worker] != "" }
 
 // actsAsRelay reports whether a function that is named like a relay behaves like
 // one: it handles stored rows, and does not insert them before it publishes.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // contexts finds, callers first, in which circumstances functions run: inside
@@ -60,12 +60,12 @@ func (p *Program) contexts() {
 func (p *Program) markHandlers() {
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			role := s.Notes[pavednote.Role]
-			if role != pavednote.New && role != pavednote.Consume {
+			role := s.Notes[note.Role]
+			if role != note.RoleNew && role != note.RoleConsume {
 				continue
 			}
 			for _, h := range p.Registered(s) {
-				h.givenTx, h.Consumer = h.givenTx || role == pavednote.New, true
+				h.givenTx, h.Consumer = h.givenTx || role == note.RoleNew, true
 			}
 		}
 	}

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/evctl/evctl/internal/lint/pavednote"
-	"github.com/evctl/evctl/internal/lint/sqltext"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // Limits of what is kept of one function. Beyond them the first of each class
@@ -176,7 +176,7 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			e.classify(p.text(s), s.Notes["read"] != "")
 		}
 		if e.Table == "" {
-			e.Table = cmp.Or(s.Notes[pavednote.Rows], p.table(s))
+			e.Table = cmp.Or(s.Notes[note.Rows], p.table(s))
 		}
 		if kind == catalog.Publish && p.isOutboxPublisher(s) {
 			e.Kind = catalog.Outbox

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // indirect is what a site causes to run without calling it.
@@ -43,7 +44,7 @@ func (p *Program) indexReceivers() {
 	for _, key := range sortedKeys(p.declared) {
 		sites := p.declared[key].Sites
 		for i := range sites {
-			for _, slot := range p.channels(sites[i].Notes[valueflow.Receives]) {
+			for _, slot := range p.channels(sites[i].Notes[note.Receives]) {
 				p.slots.receivers[slot] = append(p.slots.receivers[slot], receiver{key, i})
 			}
 		}
@@ -52,7 +53,7 @@ func (p *Program) indexReceivers() {
 
 // resolveIndirect finds the workers, tasks and wrapped handlers of a site.
 func (p *Program) resolveIndirect(s *Site) {
-	for _, slot := range p.channels(s.Notes[valueflow.Sends]) {
+	for _, slot := range p.channels(s.Notes[note.Sends]) {
 		for _, r := range p.slots.receivers[slot] {
 			if w := (worker{p.node(r.key, nil), r.site}); w.Func != nil && !slices.Contains(s.indirect.workers, w) {
 				s.indirect.workers = append(s.indirect.workers, w)

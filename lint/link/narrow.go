@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/evctl/evctl/internal/lint/sitenote"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // narrow restricts each call of an interface to the types that its receiver is given.
@@ -15,7 +15,7 @@ func (p *Program) narrow() {
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			s.candidates = s.Targets
-			if name := s.Notes[sitenote.Store]; name != "" {
+			if name := s.Notes[note.Store]; name != "" {
 				o.stores[name] = append(o.stores[name], s)
 			}
 			for _, t := range s.Targets {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/sitenote"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // maxOrigins bounds the values visited for one question. Beyond it, the answer
@@ -138,16 +138,16 @@ func (t originTrace) results(call *Site, field string, alone bool) bool {
 // literal visits what a struct literal gives a field that is never reassigned.
 func (t originTrace) literal(v effects.Value, q query, alone bool) bool {
 	stores := t.stores[q.field]
-	i := slices.IndexFunc(stores, func(s *Site) bool { return s.In == q.in && s.Notes[sitenote.Literal] == v.Text })
+	i := slices.IndexFunc(stores, func(s *Site) bool { return s.In == q.in && s.Notes[note.Literal] == v.Text })
 	return i >= 0 && every(stores, inLiteral) && t.visit(stores[i].Args[0], query{in: q.in, call: q.call}, alone)
 }
 
-func inLiteral(store *Site) bool { return store.Notes[sitenote.Literal] != "" }
+func inLiteral(store *Site) bool { return store.Notes[note.Literal] != "" }
 
 // maxReturns is the number of return values at which a summary stops recording them.
 const maxReturns = 6
 
-func isNil(v effects.Value) bool { return v.Kind == effects.Unknown && v.Text == sitenote.Nil }
+func isNil(v effects.Value) bool { return v.Kind == effects.Unknown && v.Text == note.Nil }
 
 // every reports whether there are items and all of them pass the test.
 func every[T any](items []T, test func(T) bool) bool {

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // An implementer is a type with its arguments that an interface may hold.

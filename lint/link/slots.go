@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // slots indexes what is stored in fields, variables, parameters and results.

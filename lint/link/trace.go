@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // A state is what may have happened when control reaches a place. A dead state
@@ -201,7 +201,7 @@ func (s *Site) sharedStep(kind catalog.Effect) bool {
 }
 
 func (e *Effect) isShared() bool {
-	return (e.Kind == catalog.Begin || e.Kind == catalog.Commit) && strings.HasPrefix(e.Func, "(*"+pavednote.Package+"/idempotency.")
+	return (e.Kind == catalog.Begin || e.Kind == catalog.Commit) && strings.HasPrefix(e.Func, "(*"+note.LibraryPackage+"/idempotency.")
 }
 
 // maxUnitOfWork bounds how many calls may lie between a function and the commit

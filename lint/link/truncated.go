@@ -3,8 +3,8 @@ package link
 import (
 	"maps"
 
-	"github.com/evctl/evctl/internal/lint/note"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // dropped records that a limit dropped an effect of the site, if it has a table or a

@@ -4,17 +4,18 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/valueflow"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // unfollowed returns the name of what a site calls or sends on, if the name says
 // that it may publish and the site was not resolved.
 func (s *Site) unfollowed() string {
-	if name := s.Notes[valueflow.Library]; name != "" {
+	if name := s.Notes[note.Library]; name != "" {
 		return sinkName(name)
 	}
-	if slots := s.Notes[valueflow.Sends]; slots != "" {
+	if slots := s.Notes[note.Sends]; slots != "" {
 		slot, _, _ := strings.Cut(slots, "\n")
 		if name := sinkName(slot); len(s.indirect.workers)+len(s.indirect.tasks) == 0 && holdsMessages(name) {
 			return "a send on " + name
@@ -48,7 +49,7 @@ func holdsMessages(name string) bool {
 // shared, so the site gets a copy.
 func (s *Site) markUnfollowed(name string) {
 	site := *s.Site
-	site.Notes = map[string]string{valueflow.Unfollowed: name}
+	site.Notes = map[string]string{note.Unfollowed: name}
 	maps.Copy(site.Notes, s.Notes)
 	s.Site = &site
 }

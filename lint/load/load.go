@@ -9,8 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/lint/pavednote"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // Config says what to load.
@@ -52,14 +51,11 @@ type Result struct {
 	Packages []string  // of the repository, sorted
 	Broken   []Broken  // packages with errors, sorted; some were analysed in part
 	Missing  []Missing // imports of own packages that could not be found, sorted
+	// LibraryDir is the folder of package pavedroad, if the code imports it.
+	LibraryDir string
 
 	checker *checker
-	//lint:ignore U1000 read through package hidden
-	libraryFolder
 }
-
-// libraryFolder holds the folder of package pavedroad, if the code imports it.
-type libraryFolder = hidden.Field[string]
 
 // Importers returns the folders of the repository's packages that stand in one
 // of the folders or import one that does, directly or not.
@@ -96,8 +92,8 @@ func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 		return Result{}, err
 	}
 	r := k.result()
-	if u := k.byPath[pavednote.Package]; u != nil {
-		*hidden.Of(&r) = u.Dir
+	if u := k.byPath[note.LibraryPackage]; u != nil {
+		r.LibraryDir = u.Dir
 	}
 	return r, nil
 }
@@ -112,7 +108,7 @@ func (c Config) isOwn(p *listed) bool {
 	if p.Module == nil {
 		return !strings.Contains(filepath.ToSlash(p.Dir), "/vendor/") || c.named(p.ImportPath)
 	}
-	if p.Module.Path == pavednote.Module { // a dependency wherever it comes from: the catalogue describes it
+	if p.Module.Path == note.LibraryModule { // a dependency wherever it comes from: the catalogue describes it
 		return p.Module.Main || c.named(p.ImportPath)
 	}
 	return p.Module.Main || p.Module.Replace != nil && p.Module.Replace.Version == "" && !isStub(p) || c.named(p.ImportPath)

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/paved"
-	"github.com/evctl/evctl/internal/lint/pavednote"
-	"github.com/evctl/evctl/internal/lint/sqltext"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -31,7 +31,7 @@ The consumer of pavedroad/franz does not deduplicate by itself: give it the Hand
 
 func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	plain := map[*link.Func]bool{} // pavedroad/franz commits the offset after them
-	for _, s := range paved.New(p).Sites(pavednote.Consume) {
+	for _, s := range paved.New(p).Sites(note.RoleConsume) {
 		for _, h := range p.Registered(s) {
 			plain[h] = true
 		}

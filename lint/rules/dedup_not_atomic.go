@@ -6,10 +6,10 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/lint/paved"
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -63,10 +63,10 @@ func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confi
 			report(finding, e.Confidence)
 		}
 	}
-	for _, s := range library.Sites(pavednote.New) {
+	for _, s := range library.Sites(note.RoleNew) {
 		check(p.Registered(s), "its inbox record", "")
 	}
-	for _, s := range library.Sites(pavednote.Wrap) {
+	for _, s := range library.Sites(note.RoleWrap) {
 		check(p.Registered(s), "its idempotency record", codefacts.RequestKey)
 	}
 	for _, f := range p.Funcs {
@@ -86,7 +86,7 @@ func writesApart(h *link.Func, e *link.Effect) bool {
 	}
 	if e.Kind == catalog.Begin || e.Kind == catalog.RunTx {
 		at := e.At()
-		own := at.Notes[pavednote.Role] == "" && at.Notes["nested"] == "" && !slices.ContainsFunc(at.Args, func(v effects.Value) bool { return v.Tx })
+		own := at.Notes[note.Role] == "" && at.Notes["nested"] == "" && !slices.ContainsFunc(at.Args, func(v effects.Value) bool { return v.Tx })
 		return own && slices.ContainsFunc(h.Effects, func(w *link.Effect) bool {
 			return w.IsWrite() && (w.Site == e.Site || w.Site.InTx && w.Site.Before.Has(e.Site.Index))
 		})

@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/paved"
-	"github.com/evctl/evctl/internal/lint/pavednote"
-	"github.com/evctl/evctl/internal/lint/provenance"
-	"github.com/evctl/evctl/internal/lint/sqltext"
-	"github.com/evctl/evctl/internal/lint/tag"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/provenance"
+	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -51,7 +51,7 @@ func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Con
 
 // insertsEvent reports whether an effect's site is the innermost handwritten call that adds an event to an outbox.
 func insertsEvent(e *link.Effect) bool {
-	if e.Kind != catalog.Outbox || paved.Note(e.At(), pavednote.Role) == pavednote.Insert || e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated {
+	if e.Kind != catalog.Outbox || paved.Note(e.At(), note.Role) == note.RoleInsert || e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated {
 		return false
 	}
 	mentions := func(text string, words ...string) bool {

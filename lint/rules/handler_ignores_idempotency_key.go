@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/paved"
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -72,7 +72,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 // changesUnwrapped returns what a handler outside pavedroad's middleware changes, unless
 // the handler takes care of keys by itself.
 func changesUnwrapped(p *link.Program, library *paved.Index, h *link.Func) *link.Effect {
-	needsWrap := library.Reaches(h, pavednote.Tx) != nil
+	needsWrap := library.Reaches(h, note.RoleTx) != nil
 	if !needsWrap && (readsKey(p, h) || p.CarriesKey(h)) {
 		return nil
 	}

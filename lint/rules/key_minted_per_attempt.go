@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -88,7 +88,7 @@ func attemptFuncs(p *link.Program) map[*link.Func]bool {
 	return out
 }
 
-func inRetryLoop(s *link.Site) bool { return s.Notes[keynote.RetryLoop] != "" }
+func inRetryLoop(s *link.Site) bool { return s.Notes[note.RetryLoop] != "" }
 
 // onlyStores reports whether sites write to the database and send nothing, like a
 // transaction that is retried after a conflict. No receiver sees its key twice.

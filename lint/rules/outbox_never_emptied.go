@@ -2,11 +2,12 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/relay"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
 
-var outboxNeverEmptied = evctl.Rule{
+// OutboxNeverEmptied needs the whole repository: any package or SQL file may remove an outbox's rows.
+var OutboxNeverEmptied = evctl.Rule{
 	ID:       "lint/outbox-never-emptied",
 	Severity: evctl.Warning,
 	Doc: `A relay reads an outbox from which no statement or partition job removes rows.
@@ -24,7 +25,7 @@ repository empties the table, ignore the finding and name that job as the reason
 func checkOutboxNeverEmptied(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, e := range relay.NeverEmptied(p) {
 		f := e.Site.In
-		finding := f.About(outboxNeverEmptied.At(e.Site.Pos, "%s reads %s for a relay, but nothing removes its rows", f.Name, e.Table), e)
+		finding := f.About(OutboxNeverEmptied.At(e.Site.Pos, "%s reads %s for a relay, but nothing removes its rows", f.Name, e.Table), e)
 		finding.Path = e.Table
 		finding.Remedy = "delete rows after publishing them, or drop old partitions; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		report(finding, link.Medium) // a job outside the repository may remove them

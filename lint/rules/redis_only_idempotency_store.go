@@ -6,9 +6,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/lint/relay"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
 

@@ -2,7 +2,7 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/relay"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
 

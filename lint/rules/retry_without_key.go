@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -83,7 +83,7 @@ func repeats(s *link.Site, e *link.Effect) bool {
 	if e.Arg >= 0 {
 		return !e.Next.Retried && slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Retry && t.Arg == e.Arg })
 	}
-	return e.Next == nil && s.Notes["retry"] == "true" || s.Notes[keynote.RetryLoop] != "" || s.InLoop && untilSuccess(s.In.Body, s.Index, false)
+	return e.Next == nil && s.Notes["retry"] == "true" || s.Notes[note.RetryLoop] != "" || s.InLoop && untilSuccess(s.In.Body, s.Index, false)
 }
 
 // untilSuccess reports whether a site stands in a loop that its success ends

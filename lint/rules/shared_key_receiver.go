@@ -5,9 +5,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/evctl/evctl/internal/lint/keynote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,7 +18,7 @@ func isPayment(p *link.Program, e *link.Effect) bool {
 		all := nameWords(p.Role(e, catalog.Path).Text + " " + e.Sink)
 		return movesMoney(procedure(p, e)) && hasAny(all, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "money", "funds", "bank", "billing", "wallet", "ledger")
 	}
-	return e.At().Notes[keynote.Payment] != "" || slices.ContainsFunc(addresses(e), func(v effects.Value) bool {
+	return e.At().Notes[note.Payment] != "" || slices.ContainsFunc(addresses(e), func(v effects.Value) bool {
 		path, _, _ := strings.Cut(v.Text, "?")
 		path = strings.TrimSuffix(path, "/")
 		slash := strings.LastIndexByte(path, '/')
@@ -63,7 +63,7 @@ func movesMoney(name string) bool {
 // changes nothing more when it is repeated. For plain HTTP, the URL decides, or
 // the names of what holds the URL and of the function that sends to it.
 func takesNoKey(p *link.Program, e *link.Effect) bool {
-	if notes := e.At().Notes; notes["kind"] != "" || notes[keynote.Idempotent] != "" {
+	if notes := e.At().Notes; notes["kind"] != "" || notes[note.Idempotent] != "" {
 		return true
 	}
 	if e.Kind == catalog.RPC || takesKey(e) || isPayment(p, e) {

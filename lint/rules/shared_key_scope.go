@@ -4,10 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/lint/keynote"
-	"github.com/evctl/evctl/internal/lint/pavednote"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -30,7 +29,7 @@ func newKeyScope(p *link.Program) keyScope {
 			k.outer[f.Outer] = nil
 		}
 		k.transport = k.transport || strings.HasSuffix(f.Name, ".RoundTrip") && setsKey(p, f) ||
-			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return s.Notes[pavednote.Role] == pavednote.Transport })
+			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return s.Notes[note.Role] == note.RoleTransport })
 		k.interceptor = k.interceptor || slices.ContainsFunc(f.Params, func(param effects.Parameter) bool {
 			return param.Type == "google.golang.org/grpc.UnaryInvoker"
 		}) && setsKey(p, f)
@@ -54,7 +53,7 @@ func (k keyScope) keyed(f *link.Func, e *link.Effect) bool {
 		case setsKey(k.Program, f) || k.CarriesKey(f):
 			return true
 		case e.Kind == catalog.RPC:
-			if k.interceptor || k.inContext(f, 0) || anyEffect(f.Sites, func(set *link.Effect) bool { return keyName(k.Program, set) == keynote.RequestID }) {
+			if k.interceptor || k.inContext(f, 0) || anyEffect(f.Sites, func(set *link.Effect) bool { return keyName(k.Program, set) == note.RequestID }) {
 				return true
 			}
 		case k.transport:
@@ -66,7 +65,7 @@ func (k keyScope) keyed(f *link.Func, e *link.Effect) bool {
 
 // takesKey reports whether an effect is a call of an SDK that has one place for
 // its key. A reference or an event id among its parameters is not a key.
-func takesKey(e *link.Effect) bool { return e.At().Notes[keynote.Keyed] != "" }
+func takesKey(e *link.Effect) bool { return e.At().Notes[note.Keyed] != "" }
 
 // keysParams reports whether the function sets a key for an SDK call, and not
 // only for its other calls.
@@ -105,7 +104,7 @@ func sameValue(a, b effects.Value) bool {
 func (k keyScope) inContext(f *link.Func, depth int) bool {
 	return depth < maxKeyDepth && len(f.Callers) > 0 && !slices.ContainsFunc(f.Callers, func(s *link.Site) bool {
 		return !anyEffect(s.In.Sites[:s.Index], func(set *link.Effect) bool {
-			return set.At().Notes[keynote.Context] != "" && catalog.IsKeyName(keyName(k.Program, set))
+			return set.At().Notes[note.Context] != "" && catalog.IsKeyName(keyName(k.Program, set))
 		}) && !k.inContext(s.In, depth+1)
 	})
 }

@@ -2,8 +2,8 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/provenance"
-	"github.com/evctl/evctl/internal/lint/tag"
+	"github.com/evctl/evctl/lint/internal/provenance"
+	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 

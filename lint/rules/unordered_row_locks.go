@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/provenance"
-	"github.com/evctl/evctl/internal/lint/sqltext"
-	"github.com/evctl/evctl/internal/lint/tag"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/provenance"
+	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 

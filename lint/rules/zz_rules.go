@@ -38,7 +38,7 @@ var (
 	//go:embed testdata/network-in-tx.txtar
 	exampleNetworkInTx string
 	//go:embed testdata/outbox-never-emptied.txtar
-	exampleoutboxNeverEmptied string
+	exampleOutboxNeverEmptied string
 	//go:embed testdata/outbox-skip-locked.txtar
 	exampleoutboxSkipLocked string
 	//go:embed testdata/outbox-wrong-handle.txtar
@@ -80,7 +80,7 @@ func All() []evctl.Rule {
 		with(KeyMintedPerAttempt, exampleKeyMintedPerAttempt),
 		with(MissingIdempotencyKey, exampleMissingIdempotencyKey),
 		with(NetworkInTx, exampleNetworkInTx),
-		with(outboxNeverEmptied, exampleoutboxNeverEmptied),
+		with(OutboxNeverEmptied, exampleOutboxNeverEmptied),
 		with(outboxSkipLocked, exampleoutboxSkipLocked),
 		with(OutboxWrongHandle, exampleOutboxWrongHandle),
 		with(PublishInTx, examplePublishInTx),

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/lint/runner"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -40,7 +39,7 @@ func (f Facts) Add(p *load.Package, sinks ...catalog.Entry) error {
 func (f Facts) Judge(folder string, least link.Confidence) []evctl.Finding {
 	found := lint.Judge(link.Join(f.packages()), least)
 	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
-		return f.Severity < evctl.Warning || f.Exempt != "" || f.Rule == rules.UnusedIgnore.ID || f.Rule == runner.NeverEmptied || !stands(f.Position, folder)
+		return f.Severity < evctl.Warning || f.Exempt != "" || f.Rule == rules.UnusedIgnore.ID || f.Rule == rules.OutboxNeverEmptied.ID || !stands(f.Position, folder)
 	})
 }
 

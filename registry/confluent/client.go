@@ -22,9 +22,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/registry"
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/evctl/evctl/registry"
 )
 
 // Config says where the registry is and who asks.
@@ -68,17 +68,17 @@ func (c Config) Environment(getenv func(string) string) Config {
 // A Registry is an open registry. It is safe for concurrent use. Versions that
 // were read are kept in memory: they never change.
 type Registry struct {
-	//lint:ignore U1000 read through package hidden
-	rawTransport
-	config Config
-	client *sr.Client
+	transport http.RoundTripper
+	config    Config
+	client    *sr.Client
 
 	mu    sync.Mutex
 	cache map[cacheKey]*answer
 }
 
-// rawTransport adds the registry's address and credentials to a request, and retries it.
-type rawTransport = hidden.Field[http.RoundTripper]
+// Transport returns the client's transport, for routes that Registry has no method for. It
+// replaces a request's host with the registry's address, adds the credentials, and retries.
+func (r *Registry) Transport() http.RoundTripper { return r.transport }
 
 // placeholder is the address that the client believes in; the transport puts
 // the real one in its place.
@@ -118,9 +118,7 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if err != nil {
 		return nil, err
 	}
-	r := &Registry{config: c, client: client, cache: map[cacheKey]*answer{}}
-	*hidden.Of(r) = retried
-	return r, nil
+	return &Registry{transport: retried, config: c, client: client, cache: map[cacheKey]*answer{}}, nil
 }
 
 func addresses(urls []string) ([]*url.URL, error) {

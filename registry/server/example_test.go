@@ -10,18 +10,20 @@ import (
 	"os"
 	"strings"
 
+	"github.com/evctl/evctl/ci/registrypage"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/registry/server"
 )
 
-// A registry for the tests of a service.
+// A registry for the tests of a service. It gives the answers of evctl registry serve.
 func Example() {
 	dir, err := os.MkdirTemp("", "registry")
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	registry, err := server.Open(context.Background(), server.Options{Store: dir, Decider: compat.New()})
+	decider := compat.New()
+	registry, err := server.Open(context.Background(), server.Options{Store: dir, Decider: decider, Page: registrypage.New(decider)})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/server/inspect"
 	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
@@ -45,12 +44,12 @@ type Options struct {
 	Audit  io.Writer    // gets a JSON line for each change and each denied request; may be nil
 	Logger *slog.Logger // gets failures; nil means slog.Default()
 
-	//lint:ignore U1000 read through package hidden
-	pageTools
+	// Page enables the web pages under /ui/. Package ci/registrypage makes one; nil means no pages.
+	Page *Page
 }
 
-// pageTools enable /ui. Only `evctl registry serve` sets them.
-type pageTools = hidden.Field[inspect.Tools]
+// A Page supplies the web pages with comparisons of schemas and validation of events.
+type Page = inspect.Page
 
 // A Server is an open registry. It is safe for concurrent use.
 type Server struct {
@@ -94,8 +93,8 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 func (s *Server) route(o Options) http.Handler {
 	api := rest.New(s.catalog, rest.Options{Logger: o.Logger, Version: version()})
 	pages := api
-	if tools := *hidden.Of(&o); tools.Compare != nil {
-		pages = ui.New(s.catalog, ui.Options{Tools: tools, Semantics: o.Semantics, MaxBody: rest.MaxBody, Logger: o.Logger})
+	if o.Page != nil {
+		pages = ui.New(s.catalog, ui.Options{Tools: inspect.ToolsOf(o.Page), Semantics: o.Semantics, MaxBody: rest.MaxBody, Logger: o.Logger})
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {

@@ -8,7 +8,7 @@ import (
 
 	pgquery "github.com/wasilibs/go-pgquery"
 
-	"github.com/evctl/evctl/internal/lint/sqltext"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
 // parse returns what PostgreSQL says of text in the terms of sqltext; ok is

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/evctl/evctl/internal/lint/sqltext"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
 // literals returns the texts of a Go file that may be SQL: PostgreSQL decides.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -62,11 +63,13 @@ type Answer struct {
 
 // Ask answers the question. An error means that no verdict was reached.
 func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error) {
-	a := Answer{question: q}
-	if err := a.compare(ctx, decider); err != nil {
+	q.Published = q.History
+	checked, err := compat.Check(ctx, decider, q.Change)
+	if err != nil {
 		return Answer{}, err
 	}
-	a.reasons = a.Findings
+	q.Change = checked.Change
+	a := Answer{Judgement: checked.Judgement, Unchecked: checked.Unchecked, Skipped: checked.Skipped, question: q, reasons: checked.Findings}
 	if q.needsStrict(a) {
 		if err := a.addStrict(ctx, decider); err != nil {
 			return Answer{}, err

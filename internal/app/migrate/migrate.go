@@ -9,14 +9,12 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/registry/confluent"
 	"github.com/evctl/evctl/registry/server"
@@ -41,7 +39,7 @@ func Import(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return usage.Wrap(err, "")
 	}
-	want, err := read(ctx, client{"source", *hidden.Of[http.RoundTripper](remote)}, nil, o.Progress)
+	want, err := read(ctx, client{"source", remote.Transport()}, nil, o.Progress)
 	if err != nil {
 		return err
 	}

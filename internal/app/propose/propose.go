@@ -16,10 +16,10 @@ import (
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/lint/runner"
 	"github.com/evctl/evctl/internal/rfc/contracttext"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 	"github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/lint"
 )
 
 // A Result is what can be proposed for a repository.
@@ -137,8 +137,8 @@ func (p *proposer) name(root string) string {
 func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 	module := p.moduleOf(root)
 	if _, done := p.code[module]; !done && module != "" {
-		r, err := runner.Run(ctx, runner.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module))})
-		p.code[module] = r.Facts
+		r, err := lint.Run(ctx, lint.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module))})
+		p.code[module] = codefacts.Open(r.Facts)
 		switch file := path.Join(module, "go.mod"); {
 		case err != nil:
 			p.note(file, "the code was not read, so routes and topics are missing: %v", err)

@@ -14,11 +14,10 @@ import (
 	"os"
 	"time"
 
+	"github.com/evctl/evctl/ci/registrypage"
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/app/inspector"
+	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/registry/server"
 )
 
@@ -36,9 +35,9 @@ const (
 
 // Options configure Run.
 type Options struct {
-	Server server.Options // Run sets Decider, AnyHost, Audit and Logger
+	Server server.Options // Run sets Decider, Page, AnyHost, Audit and Logger
 	Listen string
-	TLS    TLS
+	TLS    tlsfiles.Files
 	NoAuth bool   // allow any address and host name without authentication
 	Audit  string // a file to append to, or "-" for Stdout
 
@@ -52,9 +51,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	tlsConfig, err := o.TLS.config()
+	tlsConfig, err := o.TLS.Config()
 	if err != nil {
-		return err
+		return usage.Wrap(err, "")
 	}
 	listener, err := net.ListenTCP("tcp", address)
 	if err != nil {
@@ -74,8 +73,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		o.Server.Audit = file
 	}
 	log := slog.NewTextHandler(o.Stderr, nil)
-	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = decide.Published{Engine: compat.New()}, o.NoAuth, slog.New(log)
-	*hidden.Of(&o.Server) = inspector.Tools(compat.New())
+	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = compat.New(), o.NoAuth, slog.New(log)
+	o.Server.Page = registrypage.New(compat.New())
 	registry, err := server.Open(ctx, o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
 		return usage.Wrap(err, "create it with evctl registry add-user")

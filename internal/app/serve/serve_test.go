@@ -20,18 +20,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/registry/server"
 )
 
 func TestOnlyLoopbackIsOpenByDefault(t *testing.T) {
-	users, ca := server.Options{Users: "users.yaml"}, TLS{ClientCA: "ca.pem"}
+	users, ca := server.Options{Users: "users.yaml"}, tlsfiles.Files{ClientCA: "ca.pem"}
 	for _, c := range []struct {
 		Options
 		ok bool
 	}{
 		{Options{Listen: "127.0.0.1:0"}, true}, {Options{Listen: "[::1]:0"}, true},
 		{Options{Listen: ""}, false}, {Options{Listen: ":8081"}, false}, {Options{Listen: "0.0.0.0:8081"}, false}, {Options{Listen: "[::]:8081"}, false},
-		{Options{Listen: "8081"}, false}, {Options{Listen: ":8081", TLS: TLS{Certificate: "c", Key: "k"}}, false},
+		{Options{Listen: "8081"}, false}, {Options{Listen: ":8081", TLS: tlsfiles.Files{Certificate: "c", Key: "k"}}, false},
 		{Options{Listen: ":8081", NoAuth: true}, true}, {Options{Listen: ":8081", Server: users}, true}, {Options{Listen: ":8081", TLS: ca}, true},
 		{Options{Listen: ":8081", Server: users, NoAuth: true}, false},
 	} {
@@ -112,7 +113,7 @@ func TestMutualTLS(t *testing.T) {
 	if token, err := AddUser(users, NewUser{Name: "billing", Write: []string{"billing.*"}, Certificate: true}); err != nil || token != "" {
 		t.Fatal(token, err)
 	}
-	url, _ := start(t, Options{Server: server.Options{Users: users}, TLS: TLS{serverFile, serverFile, clientFile}})
+	url, _ := start(t, Options{Server: server.Options{Users: users}, TLS: tlsfiles.Files{Certificate: serverFile, Key: serverFile, ClientCA: clientFile}})
 	roots := x509.NewCertPool()
 	roots.AddCert(serverPair.Leaf)
 	register := func(subject string, pairs ...tls.Certificate) int {

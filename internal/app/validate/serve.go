@@ -2,17 +2,14 @@ package validate
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"fmt"
-	"os"
 	"time"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/serve"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
@@ -21,44 +18,11 @@ type Service struct {
 	Role    envelope.Role
 	Address string // see serve.Listen
 	Users   []int  // see serve.Options
-	TLS     TLSFiles
+	TLS     tlsfiles.Files
 	Grace   time.Duration   // see serve.Options
 	Refresh time.Duration   // interval between reloads of the registry; 0 loads it once
 	Ready   func(at string) // called when clients can connect
 	Failed  func(error)     // called when a reload or the fetch of schema ids fails
-}
-
-// TLSFiles are the paths of PEM files; the zero value disables TLS. The certificate
-// is read for each connection, so a renewal needs no restart.
-type TLSFiles struct {
-	Certificate, Key string
-	ClientCA         string // if set, clients need a certificate signed by one of these CAs
-}
-
-func (f TLSFiles) config() (*tls.Config, error) {
-	if f == (TLSFiles{}) {
-		return nil, nil
-	}
-	certificate := func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-		pair, err := tls.LoadX509KeyPair(f.Certificate, f.Key)
-		return &pair, err
-	}
-	if _, err := certificate(nil); err != nil {
-		return nil, fmt.Errorf("load the TLS certificate and key: %w", err)
-	}
-	c := &tls.Config{GetCertificate: certificate}
-	if f.ClientCA == "" {
-		return c, nil
-	}
-	text, err := os.ReadFile(f.ClientCA)
-	if err != nil {
-		return nil, fmt.Errorf("load the client CA: %w", err)
-	}
-	c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
-	if !c.ClientCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("load the client CA: %s contains no PEM certificate", f.ClientCA)
-	}
-	return c, nil
 }
 
 // Serve validates the events that clients send, until ctx is done.
@@ -82,7 +46,7 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 		return err
 	}
 	options := serve.Options{MaxBytes: v.MaxBytes(), Users: s.Users, Grace: s.Grace}
-	if options.TLS, err = s.TLS.config(); err != nil {
+	if options.TLS, err = s.TLS.Config(); err != nil {
 		return usage.Wrap(err, "")
 	}
 	listener, err := serve.Listen(s.Address, options)

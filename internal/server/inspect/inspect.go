@@ -1,6 +1,6 @@
 // Package inspect declares what the registry server's web page needs from the compatibility
 // engines and the event validator, which the server may not import. Package
-// internal/app/inspector implements it.
+// ci/registrypage implements it.
 package inspect
 
 import (
@@ -8,6 +8,15 @@ import (
 
 	"github.com/evctl/evctl"
 )
+
+// A Page hands Tools from one public package to another without making them API.
+type Page struct{ tools Tools }
+
+// NewPage returns the page that uses the tools.
+func NewPage(tools Tools) *Page { return &Page{tools} }
+
+// ToolsOf returns the tools of a page.
+func ToolsOf(p *Page) Tools { return p.tools }
 
 // Tools answer the questions of the page. They are safe for concurrent use.
 type Tools struct {

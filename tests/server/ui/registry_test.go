@@ -12,9 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl/ci/registrypage"
 	"github.com/evctl/evctl/compat"
-	"github.com/evctl/evctl/internal/app/inspector"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/server/users"
 	"github.com/evctl/evctl/registry/server"
 )
@@ -52,7 +51,7 @@ func start(t *testing.T) registry {
 		}
 	}
 	o := server.Options{Store: t.TempDir(), Decider: compat.New(), Users: file}
-	*hidden.Of(&o) = inspector.Tools(o.Decider)
+	o.Page = registrypage.New(o.Decider)
 	s, err := server.Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)

@@ -62,7 +62,7 @@ func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema
 	case !mode.All:
 		history = history[max(len(history)-1, 0):]
 	}
-	change := evctl.Change{New: next, Mode: mode, Semantics: c.options.Semantics}
+	change := evctl.Change{New: next, Mode: mode, Semantics: c.options.Semantics, Published: true}
 	for _, e := range history {
 		old, err := c.Source(ctx, e)
 		if err != nil {

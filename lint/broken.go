@@ -1,0 +1,78 @@
+package lint
+
+import (
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/load"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// addBroken adds a finding for each package that does not type-check, unless it
+// is for want of a library that is reported there already.
+func (o Options) addBroken(found []evctl.Finding, packages []load.Broken) []evctl.Finding {
+	for _, b := range packages {
+		f := o.broken(b)
+		if !slices.ContainsFunc(found, func(g evctl.Finding) bool { return g.Rule == f.Rule && g.Position == f.Position }) {
+			found = append(found, f)
+		}
+	}
+	evctl.SortFindings(found)
+	return found
+}
+
+// broken reports a package that does not type-check, at its first error. It is a
+// warning, since the compiler refuses it anyway; but that nothing was found in
+// what was left out says nothing.
+func (o Options) broken(b load.Broken) evctl.Finding {
+	at, message := b.At()
+	p := evctl.Position{File: o.relative(at.Filename), Line: at.Line, Column: at.Column}
+	if at.Filename == "" {
+		p = evctl.Position{File: path.Join(o.relative(o.Dir), "go.mod")}
+	}
+	how := "was only partly analysed"
+	if b.Whole {
+		how = "was not analysed"
+	}
+	message, _, _ = strings.Cut(message, "\n")
+	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
+	f.Severity, f.Confidence = evctl.Warning, link.High.String()
+	f.Subject, f.Remedy = b.Path, "fix the compile error"
+	return f
+}
+
+// nameFetchCommand adds the command that fetches a missing import to the findings about
+// it. The command is part of the message, because CI logs omit remedies.
+func (o Options) nameFetchCommand(found []evctl.Finding) {
+	for i, f := range found {
+		if f.Rule != rules.Incomplete.ID {
+			continue
+		}
+		importPath := f.Path
+		if _, rest, ok := strings.Cut(f.Message, "could not import "); ok {
+			importPath, _, _ = strings.Cut(rest, " ")
+		}
+		if importPath != "" && !strings.Contains(f.Message, "import cycle") {
+			found[i].Remedy = "run " + o.fetchCommand(importPath)
+			found[i].Message += "; " + found[i].Remedy
+		}
+	}
+}
+
+func (o Options) fetchCommand(importPath string) string {
+	words := strings.Fields(string(o.read(filepath.Join(o.Dir, "go.mod"))))
+	command := "mod download"
+	if !slices.ContainsFunc(words, func(module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }) {
+		command = "mod tidy" // go.mod does not require it
+	} else if o.read(filepath.Join(o.Dir, "vendor", "modules.txt")) != nil {
+		command = "mod vendor"
+	}
+	if dir := o.relative(o.Dir); dir != "." {
+		return "go -C " + dir + " " + command
+	}
+	return "go " + command
+}

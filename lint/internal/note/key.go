@@ -1,0 +1,16 @@
+package note
+
+// Notes that the rules about idempotency keys read. A flag has the value "true".
+const (
+	KeyName    = "key-name"   // the header or field that a function sets without taking its name
+	Pairs      = "pairs"      // flag: names and values alternate, from argument key on
+	Context    = "context"    // flag: the key travels in a context.Context
+	Payment    = "payment"    // flag: the call moves money
+	Idempotent = "idempotent" // flag: a second call changes nothing more
+	Keyed      = "keyed"      // flag: an SDK call that takes its key in argument value or in the context
+	RetryLoop  = "retry-loop" // flag: a loop runs the site again after a failure
+)
+
+// RequestID is the field by which a Protocol Buffers request is deduplicated
+// (AIP-155). Outside of an RPC, a field of this name is not a key.
+const RequestID = "RequestId"

@@ -1,0 +1,20 @@
+package note
+
+// Notes for the pairing of writes and publishes.
+const (
+	// Store marks a site that assigns its only argument to a field or package
+	// variable that is or wraps an interface. The value names the field or variable.
+	Store = "store"
+	// Literal marks a Store that is part of a struct literal. The value is the
+	// text of that literal's value.
+	Literal = "literal"
+	// Worker marks a site in a loop that runs until shutdown. The value
+	// identifies the loop.
+	Worker = "worker"
+)
+
+// Phone is the text of the part that marks a message as addressed to a phone.
+const Phone = "phone number"
+
+// Nil is the text of the value nil, whose kind is unknown.
+const Nil = "nil"

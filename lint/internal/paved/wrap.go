@@ -1,0 +1,97 @@
+package paved
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Wraps reports whether the middleware stands before a route: around its handler, among
+// the middleware of its router, or around a whole router.
+func (x *Index) Wraps(route *link.Site) bool {
+	if len(x.sites[note.RoleWrap]) == 0 {
+		return false
+	}
+	if x.inArguments(route, 0) || slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return x.wrapsRouter(wrap, route) }) {
+		return true
+	}
+	for s, i := x.producer(route.In, route.Recv), 0; s != nil && i < maxDepth; s, i = x.producer(s.In, s.Recv), i+1 {
+		if x.inArguments(s, 0) { // r.With(m.Wrap).Post(…)
+			return true
+		}
+	}
+	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool {
+		return slices.ContainsFunc(wrap.In.Sites, func(use *link.Site) bool {
+			// Middleware that a closure adds belongs to the closure's group.
+			outside := use.In.Outer != "" && strings.HasPrefix(use.In.Key, route.In.Key+"$")
+			return use.Site.Has(catalog.Middleware) && !use.Site.Has(catalog.Group) && !outside && x.inArguments(use, 0)
+		})
+	})
+}
+
+// Used reports whether the command of a route wraps anything.
+func (x *Index) Used(route *link.Site) bool {
+	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return !x.inOtherCommand(wrap, route) })
+}
+
+// wrapsRouter reports whether Wrap is given a handler that is no function, parameter or
+// type of the repository, which leaves a router.
+func (x *Index) wrapsRouter(wrap, route *link.Site) bool {
+	h, ok := wrap.Roles[catalog.Func]
+	own := x.funcs["(*"+h.Type+").ServeHTTP"] != nil || x.funcs["("+h.Type+").ServeHTTP"] != nil
+	return ok && h.Kind != effects.Param && !own && len(x.program.Registered(wrap)) == 0 && !x.inOtherCommand(wrap, route)
+}
+
+func (x *Index) inArguments(s *link.Site, depth int) bool {
+	return slices.ContainsFunc(s.Args, func(v effects.Value) bool { return x.wrapped(s.In, v, depth+1) })
+}
+
+// wrapped reports whether a value of f is Wrap, or a handler that went through it.
+func (x *Index) wrapped(f *link.Func, v effects.Value, depth int) bool {
+	if depth > maxDepth {
+		return false
+	}
+	returns := func(g *link.Func) bool {
+		return g != nil && slices.ContainsFunc(g.Returns, func(r effects.Value) bool { return x.wrapped(g, r, depth+1) })
+	}
+	if made := x.producer(f, v); made != nil {
+		return Note(made, note.Role) == note.RoleWrap || x.wrapped(made.In, made.Called, depth+1) || x.inArguments(made, depth) ||
+			slices.ContainsFunc(made.Targets, func(t link.Target) bool { return returns(t.Func) })
+	}
+	switch v.Kind {
+	case effects.FuncRef:
+		return strings.Contains(v.Text, note.LibraryPackage) && strings.HasSuffix(v.Text, ").Wrap") || returns(x.funcs[v.Text])
+	case effects.Param:
+		return v.Of == "" && len(f.Callers) > 0 && !slices.ContainsFunc(f.Callers, func(c *link.Site) bool {
+			return v.Index >= len(c.Args) || !x.wrapped(c.In, c.Args[v.Index], depth+1)
+		})
+	case effects.Field, effects.Global: // may hold any result of Wrap for the same functions
+		held := x.program.Registered(&link.Site{Site: &effects.Site{Roles: map[catalog.Role]effects.Value{catalog.Func: v}}, In: f})
+		return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool {
+			return slices.ContainsFunc(x.program.Registered(wrap), func(h *link.Func) bool { return slices.Contains(held, h) })
+		})
+	}
+	return slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return x.wrapped(f, part, depth+1) })
+}
+
+// Reaches returns a site with a role in a function or in one that it calls, or nil.
+func (x *Index) Reaches(f *link.Func, role string) *link.Site {
+	seen := map[*link.Func]bool{f: true}
+	for queue := []*link.Func{f}; len(queue) > 0 && len(x.sites[role]) > 0; queue = queue[1:] {
+		for _, s := range queue[0].Sites {
+			if Note(s, note.Role) == role {
+				return s
+			}
+			for _, t := range s.Targets {
+				if !seen[t.Func] {
+					seen[t.Func], queue = true, append(queue, t.Func)
+				}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,86 @@
+package lint
+
+import (
+	"go/build"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// narrow keeps the findings in the packages that match, and records the patterns that
+// match none. All packages are analysed, because an implementation can be anywhere.
+func (o Options) narrow(r *Result, sources []source) {
+	if len(o.Packages) == 0 {
+		return
+	}
+	for _, s := range sources { // folders with only tests or excluded files are packages too
+		if dir := filepath.Dir(s.name); r.paths[dir] == "" {
+			r.paths[dir] = ""
+		}
+	}
+	all, matched := false, map[string]bool{}
+	for _, pattern := range o.Packages {
+		if pattern == "./..." || pattern == "all" || pattern == "work" {
+			all = true
+			continue
+		}
+		matches, found := o.matcher(pattern), false
+		for dir, importPath := range r.paths {
+			if matches(dir, importPath) {
+				matched[o.relative(dir)], found = true, true
+			}
+		}
+		if !found {
+			r.Unmatched = append(r.Unmatched, pattern)
+		}
+	}
+	if all {
+		return
+	}
+	outside := func(folder string) bool { return !matched[folder] }
+	r.Folders, r.Affected = slices.DeleteFunc(r.Folders, outside), slices.DeleteFunc(r.Affected, outside)
+	r.Packages = len(r.Folders)
+	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
+		return outside(path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
+	})
+	r.Uncovered = slices.DeleteFunc(r.Uncovered, func(p Place) bool { return p.Kind == HeldBack && outside(path.Dir(p.Position.File)) })
+}
+
+// matcher returns the test for a pattern of go list. A relative folder is relative to
+// the module or to the root.
+func (o Options) matcher(pattern string) func(dir, importPath string) bool {
+	isFile := strings.HasSuffix(pattern, ".go") && o.read(filepath.Join(o.Dir, pattern)) != nil
+	if isFile {
+		pattern = filepath.Dir(pattern)
+	}
+	var folders []string
+	switch {
+	case filepath.IsAbs(pattern):
+		folders = []string{filepath.Clean(pattern)}
+	case isFile || build.IsLocalImport(filepath.ToSlash(pattern)):
+		folders = []string{filepath.Join(o.Dir, pattern), filepath.Join(o.Root, pattern)}
+	default:
+		re := wildcard(path.Clean(pattern))
+		return func(_, importPath string) bool { return re.MatchString(importPath) }
+	}
+	re := wildcard(folders...)
+	return func(dir, _ string) bool { return re.MatchString(filepath.ToSlash(dir)) }
+}
+
+// wildcard compiles alternatives in which "..." is any text, and "a/..." also matches a.
+func wildcard(patterns ...string) *regexp.Regexp {
+	var parts []string
+	for _, pattern := range patterns {
+		expr := regexp.QuoteMeta(strings.ToValidUTF8(filepath.ToSlash(pattern), "\uFFFD"))
+		if parent, ok := strings.CutSuffix(expr, `/\.\.\.`); ok {
+			expr = parent + `(/.*)?`
+		}
+		parts = append(parts, strings.ReplaceAll(expr, `\.\.\.`, `.*`))
+	}
+	return regexp.MustCompile("^(" + strings.Join(parts, "|") + ")$")
+}

@@ -1,0 +1,34 @@
+package lint
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// withoutEmptied drops the findings of [rules.OutboxNeverEmptied] about tables from which a
+// SQL file under root removes rows. A file that cannot be read leaves the finding.
+func withoutEmptied(findings []evctl.Finding, root string) []evctl.Finding {
+	applies := func(f evctl.Finding) bool { return f.Rule == rules.OutboxNeverEmptied.ID }
+	if !slices.ContainsFunc(findings, applies) {
+		return findings
+	}
+	_ = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case d.IsDir() && name != root && slices.Contains([]string{".git", "vendor", "node_modules", "testdata"}, d.Name()):
+			return fs.SkipDir
+		case d.Type().IsRegular() && strings.EqualFold(filepath.Ext(name), ".sql"):
+			text, _ := os.ReadFile(name)
+			findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool { return applies(f) && sqltext.Removes(string(text), f.Path) })
+		}
+		return nil
+	})
+	return findings
+}

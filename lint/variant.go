@@ -1,0 +1,217 @@
+package lint
+
+import (
+	"go/build"
+	"go/build/constraint"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/load"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// Limits of the search for other builds. Files beyond them are counted.
+const (
+	maxVariants = 8
+	maxTags     = 8 // of one file that are tried in every combination
+)
+
+// platforms returns a pair for each GOOS and each GOARCH, the common ones first.
+func platforms() []string {
+	return strings.Fields(`linux/amd64 darwin/arm64 windows/amd64 linux/arm64 darwin/amd64 windows/arm64 freebsd/amd64
+		js/wasm wasip1/wasm linux/386 windows/386 linux/arm openbsd/amd64 netbsd/amd64 dragonfly/amd64 solaris/amd64
+		illumos/amd64 aix/ppc64 plan9/amd64 android/arm64 ios/arm64 linux/ppc64le linux/riscv64 linux/s390x linux/loong64
+		linux/mips linux/mipsle linux/mips64 linux/mips64le`)
+}
+
+// A variant is a build that includes files which the default build excludes.
+type variant struct {
+	goos, goarch string
+	cgo          bool
+	tags         []string
+	files        []string // for which it is analysed, absolute
+}
+
+// defaultBuild returns the build that the loader uses.
+func (o Options) defaultBuild() variant {
+	v := variant{goos: build.Default.GOOS, goarch: build.Default.GOARCH, cgo: true, tags: o.Tags}
+	flags := os.Getenv("GOFLAGS")
+	for _, setting := range o.Env {
+		switch name, value, _ := strings.Cut(setting, "="); name {
+		case "GOOS":
+			v.goos = value
+		case "GOARCH":
+			v.goarch = value
+		case "GOFLAGS":
+			flags = value
+		}
+	}
+	for flag := range strings.FieldsSeq(flags) {
+		if tags, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "tags="); ok && len(o.Tags) == 0 {
+			v.tags = strings.Split(tags, ",")
+		}
+	}
+	return v
+}
+
+func (v variant) includes(s source) bool {
+	header := "package p\n"
+	if s.constraint != nil {
+		header = "//go:build " + s.constraint.String() + "\n\n" + header
+	}
+	c := build.Default
+	c.GOOS, c.GOARCH, c.CgoEnabled, c.BuildTags = v.goos, v.goarch, v.cgo, v.tags
+	c.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(header)), nil }
+	ok, _ := c.MatchFile(filepath.Split(s.name))
+	return ok
+}
+
+// config returns the loader's configuration for the variant. The salt stays, so
+// packages with unchanged files and imports are not analysed again.
+func (v variant) config(c load.Config) load.Config {
+	c.Tags = append(slices.Clone(v.tags), "evctl_variant") // never empty, so it overrides the tags of GOFLAGS
+	c.Env = append(slices.Clone(c.Env), "GOOS="+v.goos, "GOARCH="+v.goarch)
+	if !v.cgo {
+		c.Env = append(c.Env, "CGO_ENABLED=0")
+	}
+	return c
+}
+
+// variants returns builds that together include the files which the default build
+// excludes, and the places of the files that none includes.
+func (o Options) variants(sources []source) (out []variant, skipped []Place) {
+	base := o.defaultBuild()
+	for _, s := range sources {
+		if s.test || s.generated || base.includes(s) || !o.hasCalls(s) {
+			continue
+		}
+		if i := slices.IndexFunc(out, func(v variant) bool { return v.includes(s) }); i >= 0 {
+			out[i].files = append(out[i].files, s.name)
+			continue
+		}
+		switch v, ok := base.nearest(s); {
+		case !ok:
+			skipped = append(skipped, o.place(Unbuilt, s.name, "its build constraint excludes it from every build"))
+		case len(out) == maxVariants:
+			skipped = append(skipped, o.place(Unbuilt, s.name, "the module has too many builds; select this file's with GOOS, GOARCH and GOFLAGS=-tags=…"))
+		default:
+			out = append(out, v)
+		}
+	}
+	return out, skipped
+}
+
+// nearest returns a build that includes the file, on the same platform if possible.
+func (v variant) nearest(s source) (variant, bool) {
+	tags := slices.Compact(slices.Sorted(slices.Values(customTags(s.constraint))))
+	tags = tags[:min(len(tags), maxTags)]
+	kept := slices.DeleteFunc(slices.Clone(v.tags), func(tag string) bool { return slices.Contains(tags, tag) })
+	for _, platform := range append([]string{v.goos + "/" + v.goarch}, platforms()...) {
+		goos, goarch, _ := strings.Cut(platform, "/")
+		for set := range 2 << len(tags) { // a bit for each tag, and the highest for cgo
+			next := variant{goos, goarch, set>>len(tags) == 0, slices.Clone(kept), []string{s.name}}
+			for i, tag := range tags {
+				if set>>i&1 == 1 {
+					next.tags = append(next.tags, tag)
+				}
+			}
+			if next.includes(s) {
+				return next, true
+			}
+		}
+	}
+	return variant{}, false
+}
+
+// customTags returns the tags of a constraint that a program's build can set with -tags.
+func customTags(expr constraint.Expr) []string {
+	switch e := expr.(type) {
+	case *constraint.NotExpr:
+		return customTags(e.X)
+	case *constraint.AndExpr:
+		return append(customTags(e.X), customTags(e.Y)...)
+	case *constraint.OrExpr:
+		return append(customTags(e.X), customTags(e.Y)...)
+	case *constraint.TagExpr:
+		reserved := strings.Contains(e.Tag, ".") || // go1.26, goexperiment.x
+			slices.Contains([]string{"cgo", "unix", "gc", "gccgo", "ignore", "wireinject"}, e.Tag) ||
+			slices.ContainsFunc(platforms(), func(p string) bool { return slices.Contains(strings.Split(p, "/"), e.Tag) })
+		if !reserved {
+			return []string{e.Tag}
+		}
+	}
+	return nil
+}
+
+// merge adds what another build of the module shows and earlier builds did not.
+func (r *Result) merge(other Result) {
+	// A directive is unused only if no build that includes it uses it.
+	used := r.usedDirectives()
+	for at := range other.usedDirectives() {
+		used[at] = true
+	}
+	type key struct {
+		rule string
+		at   evctl.Position
+	}
+	seen := map[key]bool{}
+	for _, f := range r.Findings {
+		seen[key{f.Rule, f.Position}] = true
+	}
+	for _, f := range other.Findings {
+		if !seen[key{f.Rule, f.Position}] {
+			r.Findings = append(r.Findings, f)
+		}
+	}
+	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool { return f.Rule == rules.UnusedIgnore.ID && used[f.Position] })
+	evctl.SortFindings(r.Findings)
+
+	r.Folders, r.Affected, r.Skipped = union(r.Folders, other.Folders), union(r.Affected, other.Affected), union(r.Skipped, other.Skipped)
+	r.Packages, r.Funcs = len(r.Folders), max(r.Funcs, other.Funcs)
+	r.UnresolvedPublishes = max(r.UnresolvedPublishes, other.UnresolvedPublishes)
+	r.UnresolvedWrites = max(r.UnresolvedWrites, other.UnresolvedWrites)
+	r.Directives = appendNew(r.Directives, other.Directives, func(d *link.Directive) evctl.Position { return d.Pos })
+	r.Broken = appendNew(r.Broken, other.Broken, func(b load.Broken) string { return b.Path })
+	r.Missing = appendNew(r.Missing, other.Missing, func(m load.Missing) string { return m.Path })
+	r.Uncovered = append(r.Uncovered, other.Uncovered...)
+	r.facts.Add(other.facts)
+	maps.Copy(r.Sinks, other.Sinks)
+	maps.Copy(r.paths, other.paths)
+}
+
+func (r *Result) usedDirectives() map[evctl.Position]bool {
+	used := map[evctl.Position]bool{}
+	for _, d := range r.Directives {
+		used[d.Pos] = true
+	}
+	for _, f := range r.Findings {
+		if f.Rule == rules.UnusedIgnore.ID {
+			delete(used, f.Position)
+		}
+	}
+	return used
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// appendNew appends the items whose keys the list lacks.
+func appendNew[T any, K comparable](list, items []T, key func(T) K) []T {
+	seen := map[K]bool{}
+	for _, item := range list {
+		seen[key(item)] = true
+	}
+	for _, item := range items {
+		if !seen[key(item)] {
+			list = append(list, item)
+		}
+	}
+	return list
+}
