@@ -40,6 +40,18 @@ type Finding struct {
 	// Confidence is high, medium or low where a finding rests on what could be
 	// resolved, as those about code do; else empty.
 	Confidence string `json:"confidence,omitempty"`
+	// Values name what the change sets the element to: a type, a bound, a list. A long value
+	// is named by its start and a digest of the whole. An exception can be limited to them.
+	Values []string `json:"values,omitempty"`
+	// Excerpts hold the form in which exceptions of release da1e29a name a value, where it differs.
+	Excerpts map[string]string `json:"-"`
+	// Routes are those that a reported handler is registered for, such as "POST /orders",
+	// without the prefix of their group.
+	Routes []string `json:"routes,omitempty"`
+	// Outcome is that of the verdict behind a finding of an RFC rule: fail, warn, waived or inconclusive.
+	Outcome string `json:"outcome,omitempty"`
+	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning
+	Repeats string `json:"-"`             // fingerprint of the finding of another rule that this one restates
 
 	Exempt    string          `json:"-"` // id of the exception that the code itself names for it
 	Exception *ExceptionState `json:"exception,omitempty"`

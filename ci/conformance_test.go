@@ -18,7 +18,7 @@ func (r *repo) conformance(cache *diskcache.Cache) (services int) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	result, err := Conformance(diskcache.NewContext(r.t.Context(), cache, "test"), cfg, nil, false, now)
+	result, err := Services(r.t.Context(), Options{Config: cfg, Now: now, Cache: cache, Build: "test"})
 	if err != nil {
 		r.t.Fatal(err)
 	}

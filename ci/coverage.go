@@ -13,7 +13,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
-	"github.com/evctl/evctl/internal/gaterules"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -124,7 +124,7 @@ func (r *run) unmatched(s *sides) []gap {
 		add("compat", r.config.Schemas[i].Path, "schemas", i, "path")
 	}
 	for i, glob := range r.config.Envelope.Events {
-		if files, err := samples(s.files, []string{glob}); err == nil && len(files) == 0 {
+		if files, err := discover.Glob(s.files, []string{glob}); err == nil && len(files) == 0 {
 			add("envelope", glob, "envelope", "events", i)
 		}
 	}
@@ -142,7 +142,7 @@ func (r *run) unexplained(found []evctl.Finding) []evctl.Finding {
 	var added []evctl.Finding
 	seen := map[string]bool{}
 	for _, g := range r.coverage.gaps {
-		if seen[g.file] || !r.selected.family(g.family) && !slices.Contains(r.selected.only, gaterules.NotChecked.ID) {
+		if seen[g.file] || !r.selected.family(g.family) && !slices.Contains(r.selected.only, registryrules.NotChecked.ID) {
 			continue
 		}
 		seen[g.file] = true
@@ -154,7 +154,7 @@ func (r *run) unexplained(found []evctl.Finding) []evctl.Finding {
 				r.coverage.pinned[f.ID()] = r.coverage.pinned[f.ID()] || !g.unchanged
 			}
 		}
-		if !explained && !slices.Contains(r.selected.skip, gaterules.NotChecked.ID) {
+		if !explained && !slices.Contains(r.selected.skip, registryrules.NotChecked.ID) {
 			f := g.finding()
 			r.coverage.pinned[f.ID()] = !g.unchanged
 			added = append(added, f)
@@ -164,7 +164,7 @@ func (r *run) unexplained(found []evctl.Finding) []evctl.Finding {
 }
 
 func (g gap) finding() evctl.Finding {
-	f := gaterules.NotChecked.At(evctl.Position{File: g.file}, "not checked: %s", g.cause)
+	f := registryrules.NotChecked.At(evctl.Position{File: g.file}, "not checked: %s", g.cause)
 	f.Subject, f.Key = g.subject, g.file
 	f.Remedy = fmt.Sprintf("%s, or add %q to exclude in evctl.yaml", cmp.Or(g.remedy, "fix the cause"), g.file)
 	if g.at.File != "" {

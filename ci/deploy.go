@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -105,12 +106,11 @@ func (r *run) publishedNow(ctx context.Context, s *sides) (evctl.Source, error) 
 
 // promises asks what is wrong with the contract itself.
 func (r *run) promises(ctx context.Context, s *sides, source evctl.Source, name string) ([]evctl.Finding, error) {
-	o, err := serviceOptions(r.config, s.files, r.options.Now)
-	if err != nil {
+	o := contracts.Options{Now: r.options.Now, Services: []string{name}, Whole: true}
+	if err := services.Complete(ctx, r.config, s.files, s.current, &o); err != nil {
 		return nil, err
 	}
-	o.Services, o.Source, o.Whole, o.Field = []string{name}, source, true, fields(r.config.Semantics.Evctl())
-	o.Mode = func(subject string) evctl.Mode { return r.mode(s, subject) }
+	o.Source, o.Validate = source, nil
 	result, err := contracts.Check(ctx, s.files, o)
 	if errors.Is(err, contracts.ErrUnknownService) {
 		return nil, &UsageError{err, "evctl rfc lists the services of this repository"}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint/catalog"
 )
 
@@ -225,8 +226,8 @@ func sinksDirection(_ *scope, was, is []catalog.Sink) (out []loosening) {
 
 // losesFiles reports whether a glob matches a file, on either side, that no kept one matches.
 func losesFiles(s *scope, glob string, kept []string) bool {
-	before, _ := samples(s.published, []string{glob})
-	now, _ := samples(s.unignored, []string{glob})
+	before, _ := discover.Glob(s.published, []string{glob})
+	now, _ := discover.Glob(s.unignored, []string{glob})
 	moves := s.moves()
 	return slices.ContainsFunc(append(before, now...), func(file string) bool { return !matchesAny(kept, cmp.Or(moves[file], file)) })
 }

@@ -2,16 +2,12 @@ package ci
 
 import (
 	"context"
-	"io/fs"
 	"slices"
 
-	"github.com/bmatcuk/doublestar/v4"
-
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/validate"
-	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // events checks the configured sample files: all of them if a schema changed, and
@@ -22,7 +18,7 @@ func (r *run) events(ctx context.Context, s *sides, schemasChanged bool) ([]evct
 		r.ledger.skipped("envelope", report.NotConfigured, "")
 		return nil, nil
 	}
-	files, err := samples(s.files, globs)
+	files, err := discover.Glob(s.files, globs)
 	if err != nil {
 		return nil, err
 	}
@@ -46,29 +42,4 @@ func (r *run) events(ctx context.Context, s *sides, schemasChanged bool) ([]evct
 	}
 	r.notes = append(r.notes, result.Notes...)
 	return result.Findings, nil
-}
-
-// sampleValidator returns a function that checks one file of events, with the configured severities.
-func sampleValidator(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS) func(string) ([]evctl.Finding, error) {
-	return func(file string) ([]evctl.Finding, error) {
-		result, err := validate.Samples(ctx, cfg, registry, fsys, []string{file})
-		for i, f := range result.Findings {
-			result.Findings[i].Severity = cfg.Severity(f.Rule, f.Severity)
-		}
-		return result.Findings, err
-	}
-}
-
-// samples lists the files that the globs match, sorted, each once.
-func samples(fsys fs.FS, globs []string) ([]string, error) {
-	var files []string
-	for _, glob := range globs {
-		found, err := doublestar.Glob(fsys, glob, doublestar.WithFilesOnly())
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, found...)
-	}
-	slices.Sort(files)
-	return slices.Compact(files), nil
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
-	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
+	"github.com/evctl/evctl/internal/text/newvalue"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -85,23 +86,24 @@ func (r *run) loosenedModes(s *sides) (found []evctl.Finding) {
 	if r.base == nil || s.git == nil {
 		return nil
 	}
-	report := func(key, subject, message string, args ...any) {
-		f := rules.ModeDrift.At(r.written.Position(key), message, args...)
+	report := func(key, subject, what string, was, is any) {
+		f := rules.ModeDrift.At(r.written.Position(key), "%s was loosened from %s to %s", what, was, is)
+		newvalue.Set(&f, fmt.Sprint(is))
 		f.Position.File = cmp.Or(f.Position.File, r.base.File)
 		f.Subject, f.Path, f.Key = subject, "/"+key, "configuration"
 		found = append(found, f)
 	}
 	if r.base.Semantics.Policy == evctl.Strict && r.written.Semantics.Policy != evctl.Strict {
-		report("semantics", "", "the policy was loosened from strict to lenient")
+		report("semantics", "", "the policy", evctl.Strict, evctl.Lenient)
 	}
 	was, is := r.base.Compatibility.Mode, r.written.Compatibility.Mode
 	if registry.Looser(is, was) {
-		report("compatibility", "", "the mode was loosened from %s to %s", was, is)
+		report("compatibility", "", "the mode", was, is)
 		return found
 	}
 	for _, subject := range s.git.Subjects() {
 		if was, is := r.base.Mode(subject), r.written.Mode(subject); registry.Looser(is, was) {
-			report("overrides", subject, "the mode of %s was loosened from %s to %s", subject, was, is)
+			report("overrides", subject, "the mode of "+subject, was, is)
 		}
 	}
 	return found
@@ -130,7 +132,7 @@ func (r *run) uncovered(found []evctl.Finding, underBase *sides) {
 }
 
 func isLoosening(f evctl.Finding) bool {
-	return f.Rule == exceptionrules.GuardLoosened.ID || f.Rule == gatecontract.Weakened.ID || f.Rule == rules.ModeDrift.ID && f.Key != "registry"
+	return f.Rule == exceptionrules.GuardLoosened.ID || f.Rule == contractrules.Weakened.ID || f.Rule == rules.ModeDrift.ID && f.Key != "registry"
 }
 
 // severity is the severity of a finding under the configuration. That of a loosening

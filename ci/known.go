@@ -14,9 +14,9 @@ import (
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/files/filelock"
-	"github.com/evctl/evctl/internal/gaterules"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
+	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // baseline marks known findings and, if asked to, writes the file.
@@ -88,7 +88,7 @@ func (r *run) onBaseBranch(ctx context.Context, s *sides, found []evctl.Finding)
 	}
 	index, eligible, refused := newFindingIndex(old), slices.Clone(found), 0
 	for i, f := range found {
-		untouched := f.Rule == gaterules.NotChecked.ID && !r.coverage.pinned[f.ID()]
+		untouched := f.Rule == registryrules.NotChecked.ID && !r.coverage.pinned[f.ID()]
 		if _, has := index.take(f); !has && !untouched {
 			eligible[i] = evctl.Finding{}
 			if !f.Waived() && familyOf(f) != "exception" {

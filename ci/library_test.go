@@ -13,7 +13,6 @@ import (
 
 	"github.com/evctl/evctl/internal/app/propose"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/lint"
 )
 
@@ -77,7 +76,7 @@ func TestLibrary(t *testing.T) {
 		for _, v := range s.Verdicts {
 			if outcome := string(v.Outcome); slices.Contains(clauses, v.Clause) {
 				if outcome == "pass" {
-					outcome = string(input.EvidenceOf(&v))
+					outcome = string(v.Basis)
 				}
 				got[v.Service] = append(got[v.Service], fmt.Sprintf("%s %s: %s\n", v.Clause, outcome, strings.ReplaceAll(v.Message, "/"+v.Service+".", "/NAME.")))
 			}

@@ -15,9 +15,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/lint"
@@ -99,8 +97,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	a.checkExceptions(r.waivers.file)
-	r.facts = a.facts
-	r.analysed = &service.Lint{Findings: a.findings, Folders: a.folders}
+	r.analysed = a.forServices()
 	r.ledger.saw("lint", "packages", a.reported())
 	// Also where there are none: a clean result must not be taken for proof.
 	r.ledger.saw("lint", string(lint.Unfollowed), 0)
@@ -127,22 +124,21 @@ func (r *run) coverCode(found []evctl.Finding) {
 	}
 }
 
-// analysedCode analyses the Go modules of the work tree for those who only want
-// to know whether there is a dual write; nil if there are none, or no service.
-func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, codefacts.Facts, error) {
-	services, err := contracts.Files(files, cfg.Contracts, decide.GuessesContracts(cfg))
-	if err != nil || len(services) == 0 {
-		return nil, codefacts.Facts{}, err
-	}
+// analysedCode analyses the Go modules of the work tree for the RFC's rules; nil if there are none.
+func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
 	modules, err := goModules(files)
 	if err != nil || len(modules) == 0 {
-		return nil, codefacts.Facts{}, err
+		return nil, err
 	}
 	a := analysis{config: cfg, sinks: map[string]string{}}
 	if err := a.run(ctx, modules); err != nil || a.packages == 0 {
-		return nil, codefacts.Facts{}, err
+		return nil, err
 	}
-	return &service.Lint{Findings: a.findings, Folders: a.folders}, a.facts, nil
+	return a.forServices(), nil
+}
+
+func (a *analysis) forServices() *service.Lint {
+	return &service.Lint{Findings: a.findings, Folders: a.folders, Facts: codefacts.Seal(a.facts)}
 }
 
 // changedCode returns the Go files that the change touches, tests apart, sorted:

@@ -33,6 +33,9 @@ type Options struct {
 	WriteBaseline bool     // write or shrink the baseline; judges everything
 	WholeEvents   bool     // show witnesses in their envelope
 
+	Services []string // of [Services]: the names of those to judge; empty means all
+	Strict   bool     // of [Services]: an inconclusive verdict is an error
+
 	Cache *diskcache.Cache // of verdicts; nil means that all are worked out
 	Build string           // names the program to the cache: another build, another name
 

@@ -2,7 +2,6 @@ package ci
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 )
@@ -24,7 +23,7 @@ func withoutPromoted(found []evctl.Finding) []evctl.Finding {
 		}
 		for _, j := range clauses[f.Position] {
 			clause := &found[j]
-			if strings.HasPrefix(clause.Message, f.Message) && clause.Severity >= f.Severity && excused(*clause) == excused(f) {
+			if clause.Repeats == f.ID() && clause.Severity >= f.Severity && excused(*clause) == excused(f) {
 				clause.Remedy, clause.Related, clause.Confidence = f.Remedy, f.Related, f.Confidence
 				found[i].Rule = ""
 			}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
@@ -73,13 +72,11 @@ func (r *run) baseWithAddedContracts() (fs.FS, error) {
 	return files, nil
 }
 
-// isFailure reports whether an RFC finding, before the configuration grades it, is a
-// failed clause. A risk and an inconclusive verdict have the same fingerprint.
+// isFailure reports whether an RFC finding is a failed clause. A risk and an inconclusive
+// verdict have the same fingerprint.
 func isFailure(f evctl.Finding) bool {
-	return f.Severity >= evctl.Error || strings.Contains(f.Message, "; becomes an error after ")
+	return f.Outcome == string(verdict.Fail) || f.Outcome == string(verdict.Waived)
 }
 
 // startsFailing reports whether an RFC finding is a failure that was none on the base branch.
-func startsFailing(was, f evctl.Finding) bool {
-	return familyOf(f) == "rfc" && isFailure(f) && !isFailure(was) && was.Message != f.Message
-}
+func startsFailing(was, f evctl.Finding) bool { return isFailure(f) && !isFailure(was) }

@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // Run checks a repository and reports what it found. An error means that it
@@ -95,8 +94,7 @@ type run struct {
 	coverage  *coverage
 	unasked   bool // there is a remote registry, and it is left out
 	waivers   waivers
-	analysed  *service.Lint   // nil if no Go code was analysed
-	facts     codefacts.Facts // of the analysed code
+	analysed  *service.Lint // nil if no Go code was analysed
 	notes     []string
 	strict    int // changes that would break a reader that rejects unknown fields
 }

@@ -15,9 +15,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
-	"github.com/evctl/evctl/internal/gaterules"
-	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
+	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // play makes a repository of files named STEP/PATH. The steps are commits in the order
@@ -58,14 +58,16 @@ func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 }
 
 func TestGateRules(t *testing.T) {
-	ruletest.Run(t, "../internal/gaterules/testdata", gaterules.All(), func(t *testing.T, files map[string][]byte) []evctl.Finding {
+	_, played := ruletest.Split(registryrules.All())
+	ruletest.Run(t, "../registry/rules/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
 		r, _ := play(t, files)
 		return r.must().Findings
 	})
 }
 
 func TestContractGateRules(t *testing.T) {
-	ruletest.Run(t, "../internal/gaterules/contract/testdata", gatecontract.All(), func(t *testing.T, files map[string][]byte) []evctl.Finding {
+	_, played := ruletest.Split(contractrules.All())
+	ruletest.Run(t, "../contracts/rules/contract/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
 		r, _ := play(t, files)
 		return r.must(only("contract")).Findings
 	})

@@ -91,7 +91,7 @@ func (r *run) hasInput(s *sides) error {
 	if r.options.Staged || r.underBase || r.changesConfig() && r.hidesSchemas() || len(s.current.Subjects())+len(s.base.Subjects()) > 0 {
 		return nil
 	}
-	files, err := samples(s.files, r.config.Envelope.Events)
+	files, err := discover.Glob(s.files, r.config.Envelope.Events)
 	if err != nil || len(files) > 0 {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/gaterules"
 	"github.com/evctl/evctl/internal/text"
+	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // maxUnregistered bounds the notes about subjects that the remote registry lacks.
@@ -45,7 +45,7 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 	if len(published) == 0 || len(unknown) < len(verdicts) || names.Known(listed) > 0 {
 		return nil, nil
 	}
-	f := gaterules.NotChecked.At(r.config.Position("registry"), "not checked: the registry %s knows no subject of this repository, such as %q",
+	f := registryrules.NotChecked.At(r.config.Position("registry"), "not checked: the registry %s knows no subject of this repository, such as %q",
 		hosts(r.config.Registry), names.Theirs(published[0]))
 	f.Key = sources.NoSubjectKnown
 	f.Remedy = "run evctl registry push if nothing is registered yet, and use --offline until then; else check registry.subject-name, registry.context and the permissions of the credentials"

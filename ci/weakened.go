@@ -9,9 +9,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
-	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
 )
 
 // changedContracts reads the contracts of one side that the change touches, and returns
@@ -94,7 +94,7 @@ func (s setting) entry(name string, key any) setting {
 
 // report keys the finding by the new value, so that its exception covers no weaker one.
 func (w *weakening) report(at evctl.Position, path, is, message string, args ...any) {
-	f := gatecontract.Weakened.At(at, message, args...)
+	f := contractrules.Weakened.At(at, message, args...)
 	f.Subject, f.Path, f.Key = w.name, path, is
 	f.Remedy = "restore the contract, or first merge an approved exception for this finding"
 	w.found = append(w.found, f)

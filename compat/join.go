@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -55,6 +56,12 @@ func join(into, f evctl.Finding) evctl.Finding {
 		if !slices.Contains(into.Levels, level) {
 			into.Levels = append(slices.Clip(into.Levels), level)
 		}
+	}
+	into.Values = slices.Compact(slices.Sorted(slices.Values(slices.Concat(into.Values, f.Values))))
+	if len(f.Excerpts) > 0 {
+		excerpts := maps.Clone(f.Excerpts)
+		maps.Copy(excerpts, into.Excerpts)
+		into.Excerpts = excerpts
 	}
 	if f.Remedy != into.Remedy {
 		into.Remedy = bothRemedies(into.Remedy, f.Remedy)

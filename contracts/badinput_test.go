@@ -12,7 +12,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 // An input is a valid file of one format, and a rule that passes only if the file is read.
@@ -66,7 +65,7 @@ func checkWith(t testing.TB, name string, text []byte) (faults []evctl.Finding, 
 	}
 	fsys[name] = &fstest.MapFile{Data: text}
 	o := contracts.Options{Globs: []string{"*/contract.yaml"}, Topics: "topics.yaml", Now: today}
-	hidden.Of(&o).ReplayFiles = []string{"replay.json"}
+	o.ReplayRequests = []string{"replay.json"}
 	result, err := contracts.Check(t.Context(), unopened{fsys, t}, o)
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,6 @@ import (
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -99,11 +98,10 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 			contracts = append(contracts, c)
 		}
 	}
-	org, err := o.org(ctx, contracts)
+	org, err := o.org(ctx, fsys, contracts)
 	if err != nil {
 		return nil, Result{}, err
 	}
-	hidden.Of(org).Files, hidden.Of(org).Now = fsys, o.Now
 	if len(contracts) > 0 {
 		if err := org.LoadTopics(fsys, o.Topics); err != nil {
 			return nil, Result{}, err
@@ -123,7 +121,6 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 		org.Fleet = append(org.Fleet, s)
 	}
 	assignCode(fsys, org, o)
-	hidden.Of(org).Misread = misread(ctx, contracts, o)
 	slices.SortFunc(org.Fleet, func(a, b *service.Service) int { return strings.Compare(a.Metadata.Name, b.Metadata.Name) })
 	return org.Fleet, out, nil
 }

@@ -5,6 +5,7 @@ import (
 	"path"
 
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 )
@@ -19,6 +20,7 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	if org.Lint != nil {
 		lint = *org.Lint
 	}
+	facts := codefacts.Open(lint.Facts)
 	if o.Exceptions != nil {
 		lint.Findings = o.Exceptions.Apply(lint.Findings, o.Waivers)[:len(lint.Findings)]
 	}
@@ -40,13 +42,13 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	for _, f := range lint.Findings {
 		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
 	}
-	for _, p := range hidden.Of(org).Code.Prunes {
+	for _, p := range facts.Prunes {
 		add(path.Dir(p.Position.File), func(c *input.Code) { c.Prunes = append(c.Prunes, p) })
 	}
-	for _, i := range hidden.Of(org).Code.Interactions {
+	for _, i := range facts.Interactions {
 		add(path.Dir(i.Position.File), func(c *input.Code) { c.Interactions = append(c.Interactions, i) })
 	}
-	for _, u := range hidden.Of(org).Code.Library {
+	for _, u := range facts.Library {
 		add(path.Dir(u.Position.File), func(c *input.Code) { c.Library = append(c.Library, u) })
 	}
 	for _, s := range org.Fleet {

@@ -18,7 +18,6 @@ import (
 	"github.com/evctl/evctl/contracts/rules"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 // subjects stands for the registry: the folders of schemas/events.
@@ -95,7 +94,7 @@ var today = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
 func check(t *testing.T, fsys fs.FS) contracts.Result {
 	o := options(t, fsys, today)
-	hidden.Of(&o).Base, hidden.Of(&o).ReplayFiles = os.DirFS(orders), []string{"platform/replay.json"}
+	o.Base, o.ReplayRequests = os.DirFS(orders), []string{"platform/replay.json"}
 	result, err := contracts.Check(t.Context(), fsys, o)
 	if err != nil {
 		t.Fatal(err)

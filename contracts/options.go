@@ -2,11 +2,14 @@ package contracts
 
 import (
 	"context"
+	"io/fs"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 )
@@ -39,16 +42,37 @@ type Options struct {
 	Lint   *service.Lint // nil if no code was analysed
 	Judged []string      // files of events that the envelope family judges
 
-	//lint:ignore U1000 read through package hidden
-	runInputs
+	Base    fs.FS    // the files of the base branch; nil if there is none
+	Regions []string // in which the organisation runs services
+	// Replay and Quarantine are the organisation's files, and ReplayRequests its requests
+	// for a replay; all relative to the root.
+	Replay, Quarantine string
+	ReplayRequests     []string
+	// Validate checks a file of events as evctl validate does. Nil leaves samples unchecked.
+	Validate func(file string) ([]evctl.Finding, error)
+	// Compat holds the findings of compat/ about all event types. It is absent where the
+	// caller reports them itself.
+	Compat service.Input[[]evctl.Finding]
+	Cache  *diskcache.Cache // of parsed migrations; may be nil
 }
 
-type runInputs = hidden.Field[input.Run]
-
 // org loads what holds for all services.
-func (o Options) org(ctx context.Context, contracts []*service.Contract) (*service.Org, error) {
+func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contract) (*service.Org, error) {
 	org := &service.Org{Lint: o.Lint, Judged: o.Judged}
-	*hidden.Of(org) = *hidden.Of(&o)
+	run := hidden.Of(org)
+	*run = input.Run{
+		Now: o.Now, Files: fsys, Base: o.Base, Cache: o.Cache, Validate: o.Validate, Misread: misread(ctx, contracts, o),
+		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions,
+		Incompatible: map[string][]evctl.Finding{}, Uncompared: o.Compat.Why,
+	}
+	if o.Lint != nil {
+		run.Code = codefacts.Open(o.Lint.Facts)
+	}
+	for _, f := range o.Compat.Value {
+		if f.Severity >= evctl.Error {
+			run.Incompatible[f.Subject] = append(run.Incompatible[f.Subject], f)
+		}
+	}
 	if o.Exceptions != nil {
 		org.Exceptions = o.Exceptions.List(o.Now, o.Waivers.Calendar)
 		org.About = o.Exceptions.Apply(nil, o.Waivers)

@@ -42,25 +42,18 @@ func (o Options) broken(b load.Broken) evctl.Finding {
 	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
 	f.Severity, f.Confidence = evctl.Warning, link.High.String()
 	f.Subject, f.Remedy = b.Path, "fix the compile error"
+	if _, rest, ok := strings.Cut(message, "could not import "); ok && !strings.Contains(message, "import cycle") { // go/types has no error codes
+		importPath, _, _ := strings.Cut(rest, " ")
+		o.nameFetchCommand(&f, importPath)
+	}
 	return f
 }
 
-// nameFetchCommand adds the command that fetches a missing import to the findings about
+// nameFetchCommand adds the command that fetches a missing import to the finding about
 // it. The command is part of the message, because CI logs omit remedies.
-func (o Options) nameFetchCommand(found []evctl.Finding) {
-	for i, f := range found {
-		if f.Rule != rules.Incomplete.ID {
-			continue
-		}
-		importPath := f.Path
-		if _, rest, ok := strings.Cut(f.Message, "could not import "); ok {
-			importPath, _, _ = strings.Cut(rest, " ")
-		}
-		if importPath != "" && !strings.Contains(f.Message, "import cycle") {
-			found[i].Remedy = "run " + o.fetchCommand(importPath)
-			found[i].Message += "; " + found[i].Remedy
-		}
-	}
+func (o Options) nameFetchCommand(f *evctl.Finding, importPath string) {
+	f.Remedy = "run " + o.fetchCommand(importPath)
+	f.Message += "; " + f.Remedy
 }
 
 func (o Options) fetchCommand(importPath string) string {

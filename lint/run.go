@@ -158,8 +158,12 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	r.Findings, r.Uncovered = judge(program, o.Confidence)
 	r.Findings = withoutEmptied(r.Findings, o.Root)
 	r.Uncovered = slices.Concat(r.Uncovered, testCode, unfollowed(program), truncated(program))
+	for i, f := range r.Findings {
+		if f.Rule == rules.Incomplete.ID && f.Path != "" {
+			o.nameFetchCommand(&r.Findings[i], f.Path)
+		}
+	}
 	r.Findings = o.addBroken(r.Findings, loaded.Broken)
-	o.nameFetchCommand(r.Findings)
 	return r, nil
 }
 

@@ -16,7 +16,10 @@ import (
 	"github.com/evctl/evctl/registry/rules"
 )
 
-func TestRules(t *testing.T) { ruletest.Run(t, "rules/testdata", rules.All(), judge) }
+func TestRules(t *testing.T) {
+	plain, _ := ruletest.Split(rules.All())
+	ruletest.Run(t, "rules/testdata", plain, judge)
+}
 
 // judge reads an archive that holds trees: current/ is the change, published/
 // what the base branch has now, base/ where the change started (as published/

@@ -25,7 +25,7 @@ type Report struct {
 	Clauses  []Clause                `json:"clauses"`  // in the order of the standard
 	Faults   []evctl.Finding         `json:"faults"`   // contracts and files that cannot be read
 	Counts   map[verdict.Outcome]int `json:"counts"`   // of verdicts
-	Ruled    int                     `json:"ruled"`    // clauses that a rule looks at
+	Ruled    int                     `json:"ruled"`    // clauses that wait for no test of the running service
 }
 
 // A Service is whom the verdicts are about.
@@ -42,7 +42,7 @@ type Clause struct {
 	Level    string            `json:"level"`
 	Source   string            `json:"source"`
 	Title    string            `json:"title"`
-	Rule     string            `json:"rule,omitempty"`    // empty: only the running service can prove it
+	Rule     string            `json:"rule,omitempty"`
 	Outcome  verdict.Outcome   `json:"outcome,omitempty"` // the worst of all verdicts
 	Verdicts []verdict.Verdict `json:"verdicts,omitempty"`
 }
@@ -73,15 +73,12 @@ func New(tool string, result contracts.Result) Report {
 		ids[rule.Aliases[0]] = rule.ID
 	}
 	for _, c := range standard.Clauses() {
-		clause := Clause{ID: c.ID, Level: c.Level, Source: c.Source, Title: c.Title, Rule: ids[c.ID], Verdicts: byClause[c.ID]}
-		switch {
-		case slices.ContainsFunc(clause.Verdicts, unproven) && slices.Contains([]verdict.Outcome{verdict.Pass, verdict.NotApplicable, verdict.NotConfigured}, worst(clause.Verdicts)):
-			clause.Outcome = notProven
-		case clause.Rule != "":
-			r.Ruled++
-			clause.Outcome = worst(clause.Verdicts)
-		default:
+		if ids[c.ID] == "" {
 			continue
+		}
+		clause := Clause{ID: c.ID, Level: c.Level, Source: c.Source, Title: c.Title, Rule: ids[c.ID], Outcome: worst(byClause[c.ID]), Verdicts: byClause[c.ID]}
+		if clause.Outcome != verdict.NotProven {
+			r.Ruled++
 		}
 		r.Clauses = append(r.Clauses, clause)
 	}

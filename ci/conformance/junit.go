@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
@@ -37,9 +37,9 @@ func junitRow(r row) output.Case {
 	c := output.Case{Class: "requirements", Name: escape.Line(r.Name)}
 	text := escape.Line(strings.TrimSuffix(state(r.Status)+": "+next(r.Status), ": "))
 	switch {
-	case r.State == requirement.Holds:
+	case r.State == standard.Holds:
 		c.Output = text
-	case r.State == requirement.Fails && !r.Waived && r.Verdict.Severity >= evctl.Error:
+	case r.State == standard.Fails && !r.Waived && r.Verdict.Severity >= evctl.Error:
 		c.Failure = &output.Outcome{Message: text}
 	default:
 		c.Skipped = &output.Outcome{Message: text}

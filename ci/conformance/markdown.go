@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output/escape"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Markdown writes what needs attention, the standing of each service, and the clauses.
@@ -44,9 +44,9 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 
 // clauseOutcome names the outcome of a clause, with the weakest basis of a pass.
 func clauseOutcome(c Clause) string {
-	for _, weakest := range []input.Evidence{input.Declared, input.Read, input.Proven} {
+	for _, weakest := range []verdict.Basis{verdict.Declared, verdict.Read, verdict.Proven} {
 		for _, v := range c.Verdicts {
-			if v.Outcome == c.Outcome && basis(v) == weakest {
+			if v.Outcome == c.Outcome && v.Basis == weakest {
 				return outcome(v)
 			}
 		}

@@ -1,21 +1,14 @@
 package conformance
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
-
-// notProven is the outcome of a clause that only a test of the running service can settle.
-const notProven verdict.Outcome = "not proven"
-
-// unproven reports whether a verdict says that the evidence of a test is missing or settles nothing.
-func unproven(v verdict.Verdict) bool {
-	return v.Outcome == verdict.NotConfigured && requirement.Proof(v.Clause) != ""
-}
 
 // A standing is how one service stands against the seven requirements.
 type standing struct {
@@ -61,7 +54,7 @@ func heading(r requirement.Requirement) string { return fmt.Sprintf("%d. %s", r.
 // state names a state, with the weakest evidence if it holds.
 func state(s requirement.Status) string {
 	switch {
-	case s.State == requirement.Holds:
+	case s.State == standard.Holds:
 		return "holds, " + requirement.Basis(string(s.Evidence), s.Proven)
 	case s.Waived:
 		return "fails, waived"
@@ -77,21 +70,10 @@ func next(s requirement.Status) string {
 	return s.Clause + ": " + s.Next
 }
 
-// basis returns what a pass rests on, and "" for other outcomes.
-func basis(v verdict.Verdict) input.Evidence {
-	if v.Outcome != verdict.Pass {
-		return ""
-	}
-	return input.EvidenceOf(&v)
-}
-
 // outcome names the outcome of a verdict, with the basis of a pass.
 func outcome(v verdict.Verdict) string {
-	if b := basis(v); b != "" {
-		return "pass, " + string(b)
-	}
-	if unproven(v) {
-		return string(notProven)
+	if v.Outcome == verdict.Pass {
+		return "pass, " + string(cmp.Or(v.Basis, verdict.Declared))
 	}
 	return string(v.Outcome)
 }

@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -87,7 +88,7 @@ func textMissing(b *strings.Builder, r *Report, style Style) {
 	clauses := map[lack][]string{}
 	for _, c := range r.Clauses {
 		for _, v := range c.Verdicts {
-			if v.Outcome != verdict.Inconclusive && v.Outcome != verdict.NotConfigured && v.Outcome != verdict.Error {
+			if !slices.Contains([]verdict.Outcome{verdict.Inconclusive, verdict.NotConfigured, verdict.NotProven, verdict.Error}, v.Outcome) {
 				continue
 			}
 			l := lack{about(v), v.Message, place(v.Position, style)}
@@ -118,7 +119,7 @@ func summary(r *Report) string {
 	if len(r.Services) == 1 {
 		services = "1 service"
 	}
-	operations := map[requirement.State]int{}
+	operations := map[standard.State]int{}
 	for _, s := range standings(r) {
 		for _, o := range s.Operations {
 			operations[o.State]++
@@ -128,5 +129,5 @@ func summary(r *Report) string {
 		return services + ": " + verdicts
 	}
 	return fmt.Sprintf("%s: %s; operations: %d complying, %d failing, %d not known", services, verdicts,
-		operations[requirement.Holds], operations[requirement.Fails], operations[requirement.NotKnown])
+		operations[standard.Holds], operations[standard.Fails], operations[standard.NotKnown])
 }

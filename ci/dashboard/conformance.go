@@ -22,7 +22,7 @@ func (o Outcome) Look() look {
 		return look{"–", mute}
 	case Waived:
 		return look{"w", note}
-	case Inconclusive:
+	case Inconclusive, NotProven:
 		return look{"?", warn}
 	case Warn:
 		return look{"!", warn}

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/policy"
+	"github.com/evctl/evctl/contracts/exceptions"
 )
 
 // Version is the version of the JSON shape. It rises when a field changes its
@@ -15,7 +13,7 @@ import (
 const Version = 1
 
 // DecisionLimit is how many business days a decision may take.
-const DecisionLimit = policy.DecisionDays
+const DecisionLimit = exceptions.DecisionDays
 
 // A Dashboard is what is known of some repositories as of a day. Its lists are
 // flat: each entry names its repository. dashboard.schema.json describes its
@@ -101,12 +99,8 @@ type Service struct {
 	// mutate; nil if the contract does not tell.
 	Money    *Coverage `json:"money,omitempty"`
 	Mutating *Coverage `json:"mutating,omitempty"`
-
-	//lint:ignore U1000 read through package hidden
-	serviceCard
+	Card
 }
-
-type serviceCard = hidden.Field[scorecard.Card]
 
 // A Coverage is how many of some operations comply: every requirement that
 // applies to them holds.
@@ -137,11 +131,12 @@ const (
 	Broken        Outcome = "error" // its input cannot be read
 	NotApplicable Outcome = "not applicable"
 	NotConfigured Outcome = "not configured"
+	NotProven     Outcome = "not proven" // it waits for a test of the running service
 )
 
 // outcomes are all of them, in the order of columns and bars.
 func outcomes() []Outcome {
-	return []Outcome{Pass, Waived, Warn, Inconclusive, Fail, Broken, NotApplicable, NotConfigured}
+	return []Outcome{Pass, Waived, Warn, Inconclusive, Fail, Broken, NotProven, NotApplicable, NotConfigured}
 }
 
 // Worst returns the worst of some outcomes; what says nothing gives way.
@@ -156,7 +151,7 @@ func Worst(list ...Outcome) Outcome {
 }
 
 func severities() []Outcome {
-	return []Outcome{"", NotConfigured, NotApplicable, Pass, Waived, Warn, Inconclusive, Fail, Broken}
+	return []Outcome{"", NotConfigured, NotApplicable, Pass, NotProven, Waived, Warn, Inconclusive, Fail, Broken}
 }
 
 // A Measure is a number that a service's metrics told.

@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/evctl/evctl/internal/policy"
+	"github.com/evctl/evctl/contracts/exceptions"
 )
 
 // The states of an exception, the most urgent first.
 const (
 	stateExpired = "expired"
 	stateOverdue = "overdue"      // filed, and not decided in time
-	stateSoon    = "expires soon" // within policy.WarningDays
+	stateSoon    = "expires soon" // within exceptions.WarningDays
 	stateWaiting = "waiting"
 	stateActive  = "active"
 	stateDenied  = "denied"
@@ -60,7 +60,7 @@ func (r exceptionRow) state() (string, tone) {
 		return stateDenied, mute
 	case r.HasLeft && r.Left < 0:
 		return stateExpired, bad
-	case r.HasLeft && r.Left <= policy.WarningDays:
+	case r.HasLeft && r.Left <= exceptions.WarningDays:
 		return stateSoon, warn
 	}
 	return stateActive, good

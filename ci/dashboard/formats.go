@@ -4,7 +4,6 @@ import (
 	_ "embed" // the JSON Schema
 	"io"
 
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -34,17 +33,13 @@ var Schema string
 // JSON writes the dashboard as one indented JSON document, which evctl report
 // reads again.
 func JSON(w io.Writer, d *Dashboard) error {
-	type service struct {
-		Service
-		scorecard.Card
-	}
-	services := make([]service, len(d.Services))
-	for i, s := range d.Services {
-		services[i] = service{s, s.card()}
+	services := append([]Service{}, d.Services...)
+	for i, s := range services {
+		services[i].Card = s.card()
 	}
 	return output.JSON(w, struct {
 		*Dashboard
-		Services []service `json:"services"`
+		Services []Service `json:"services"`
 		Goals    []goal    `json:"goals"`
 	}{d, services, d.goals()})
 }

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/standard"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -120,7 +120,7 @@ func (d *Dashboard) coverage(g goal, money bool) goal {
 		if stored != nil && stored.Due != "" && (due == "" || stored.Due < due) {
 			due = stored.Due
 		}
-		if c.Total == 0 && len(card.Operations) == 0 && card.Requirements[0].State != requirement.NotApplicable {
+		if c.Total == 0 && len(card.Operations) == 0 && card.Requirements[0].State != standard.NotApplicable {
 			unlisted++
 		}
 	}

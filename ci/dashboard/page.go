@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/policy"
+	"github.com/evctl/evctl/contracts/exceptions"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -175,7 +175,7 @@ func (p *page) tiles() []tile {
 	waiting := counts[stateWaiting] + counts[stateOverdue]
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
-		{"Expiring in " + strconv.Itoa(policy.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
+		{"Expiring in " + strconv.Itoa(exceptions.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
 		{"Pending decisions", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
 		{"Open exceptions", strconv.Itoa(open), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
 		{"Known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},

@@ -6,31 +6,30 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/ci/internal/requirement"
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/contracts/standard"
 )
 
 // card returns the service's scorecard. A report without one can show that a
 // requirement fails, but never that it holds.
-func (s Service) card() scorecard.Card {
-	if card := *hidden.Of(&s); len(card.Requirements) > 0 {
-		return card
+func (s Service) card() Card {
+	if len(s.Requirements) > 0 {
+		return s.Card
 	}
-	card := scorecard.Card{Requirements: scorecard.Unknown()}
+	card := Card{Requirements: UnknownRequirements()}
 	for _, v := range s.Verdicts {
 		if v.Outcome != Fail && v.Outcome != Waived {
 			continue
 		}
-		number := scorecard.RequirementOf(v.Clause)
-		card.Findings = append(card.Findings, scorecard.Finding{Requirement: number, State: requirement.Fails, Clause: v.Clause, Message: v.Why, Fix: "See evctl explain " + v.Clause + "."})
+		number := requirement.NumberOf(v.Clause)
+		card.Findings = append(card.Findings, Finding{Requirement: number, State: standard.Fails, Clause: v.Clause, Message: v.Why, Fix: "See evctl explain " + v.Clause + "."})
 		if number > 0 {
 			r := &card.Requirements[number-1]
-			r.Waived = v.Outcome == Waived && (r.Waived || r.State != requirement.Fails)
-			r.State = requirement.Fails
+			r.Waived = v.Outcome == Waived && (r.Waived || r.State != standard.Fails)
+			r.State = standard.Fails
 		}
 	}
-	card.Findings = append(card.Findings, scorecard.Finding{State: requirement.NotKnown,
+	card.Findings = append(card.Findings, Finding{State: standard.NotKnown,
 		Message: "the stored report does not assess the requirements", Fix: "Run evctl report on the repository."})
 	return card
 }
@@ -47,14 +46,14 @@ type serviceRow struct {
 }
 
 type requirementCell struct {
-	scorecard.Requirement
+	Requirement
 	Text   string
 	Tone   tone
 	Anchor string // of the finding that explains the state
 }
 
 type findingRow struct {
-	scorecard.Finding
+	Finding
 	Anchor, Title string
 	Tone          tone
 }
@@ -77,7 +76,7 @@ func (d *Dashboard) serviceRows() []serviceRow {
 		if !hasServices[r.Name] {
 			absent, finding := r.absence()
 			row := serviceRow{Name: r.Name, Repository: r.Name, Absent: absent}
-			row.fill(len(rows), scorecard.Card{Requirements: scorecard.Unknown(), Findings: []scorecard.Finding{finding}})
+			row.fill(len(rows), Card{Requirements: UnknownRequirements(), Findings: []Finding{finding}})
 			rows = append(rows, row)
 		}
 	}
@@ -88,8 +87,8 @@ func (d *Dashboard) serviceRows() []serviceRow {
 }
 
 // absence says why a repository has no services.
-func (r Repository) absence() (string, scorecard.Finding) {
-	label, f := "no contract", scorecard.Finding{State: requirement.NotKnown,
+func (r Repository) absence() (string, Finding) {
+	label, f := "no contract", Finding{State: standard.NotKnown,
 		Message: "the repository has no service contract", Fix: "Run evctl init, or write a contract.yaml for each service."}
 	switch {
 	case r.Unjudged != "":
@@ -101,7 +100,7 @@ func (r Repository) absence() (string, scorecard.Finding) {
 }
 
 // fill adds the findings and the cells that link to them. id is unique to the row.
-func (row *serviceRow) fill(id int, card scorecard.Card) {
+func (row *serviceRow) fill(id int, card Card) {
 	titles := map[int]string{}
 	for _, r := range requirement.All() {
 		titles[r.Number] = fmt.Sprintf("%d. %s", r.Number, r.Title)
@@ -114,7 +113,7 @@ func (row *serviceRow) fill(id int, card scorecard.Card) {
 		}
 		shown := findingRow{Finding: f, Title: titles[f.Requirement], Tone: toneOf(f.State)}
 		// Requirement 0 explains the unknown cells that have no finding of their own.
-		if anchors[f.Requirement] == "" && (f.Requirement > 0 || f.State == requirement.NotKnown) {
+		if anchors[f.Requirement] == "" && (f.Requirement > 0 || f.State == standard.NotKnown) {
 			shown.Anchor = fmt.Sprintf("finding-%d-%d", id, f.Requirement)
 			anchors[f.Requirement] = shown.Anchor
 		}
@@ -123,12 +122,12 @@ func (row *serviceRow) fill(id int, card scorecard.Card) {
 	for _, r := range card.Requirements {
 		c := requirementCell{Requirement: r, Text: string(r.State), Tone: toneOf(r.State), Anchor: anchors[r.Number]}
 		switch {
-		case r.State == requirement.Fails && r.Waived:
+		case r.State == standard.Fails && r.Waived:
 			c.Text, c.Tone = "fails, waived", note
 			row.waived++
-		case r.State == requirement.Fails:
+		case r.State == standard.Fails:
 			row.fails++
-		case r.State == requirement.NotKnown:
+		case r.State == standard.NotKnown:
 			c.Anchor = or(c.Anchor, anchors[0])
 			row.unknown++
 		case r.Basis != "":
@@ -138,13 +137,13 @@ func (row *serviceRow) fill(id int, card scorecard.Card) {
 	}
 }
 
-func toneOf(state requirement.State) tone {
+func toneOf(state standard.State) tone {
 	switch state {
-	case requirement.Holds:
+	case standard.Holds:
 		return good
-	case requirement.Fails:
+	case standard.Fails:
 		return bad
-	case requirement.NotKnown:
+	case standard.NotKnown:
 		return warn
 	}
 	return mute
@@ -157,11 +156,11 @@ type operationCounts struct{ Total, Comply, Fail, Unclassified int }
 func (c operationCounts) Unknown() int { return max(0, c.Total-c.Comply-c.Fail) }
 
 // countOperations counts a service's mutating operations, or those that move money.
-func countOperations(card scorecard.Card, stored *Coverage, money bool) (c operationCounts) {
+func countOperations(card Card, stored *Coverage, money bool) (c operationCounts) {
 	if len(card.Operations) == 0 && stored != nil {
 		// Earlier releases counted an operation as compliant on its key clauses alone.
 		c.Total = stored.Total
-		if slices.ContainsFunc(card.Requirements, func(r scorecard.Requirement) bool { return r.State == requirement.Fails }) {
+		if slices.ContainsFunc(card.Requirements, func(r Requirement) bool { return r.State == standard.Fails }) {
 			c.Fail = max(0, stored.Total-stored.Compliant)
 		}
 	}
@@ -174,9 +173,9 @@ func countOperations(card scorecard.Card, stored *Coverage, money bool) (c opera
 		}
 		c.Total++
 		switch o.State {
-		case requirement.Holds:
+		case standard.Holds:
 			c.Comply++
-		case requirement.Fails:
+		case standard.Fails:
 			c.Fail++
 		}
 	}

@@ -6,10 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/ci/internal/requirement"
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/contracts/standard"
 )
 
 func took(days int) *int { return &days }
@@ -135,10 +133,10 @@ func goalOf(t *testing.T, d Dashboard, id string) goal {
 }
 
 func TestGoals(t *testing.T) {
-	holds, fails := scorecard.Operation{State: requirement.Holds, Money: true}, scorecard.Operation{State: requirement.Fails, Money: true}
-	service := func(due Day, operations ...scorecard.Operation) Dashboard {
+	holds, fails := Operation{State: standard.Holds, Money: true}, Operation{State: standard.Fails, Money: true}
+	service := func(due Day, operations ...Operation) Dashboard {
 		s := Service{Name: "a", Money: &Coverage{Due: due}}
-		*hidden.Of(&s) = scorecard.Card{Requirements: scorecard.Unknown(), Operations: operations}
+		s.Card = Card{Requirements: UnknownRequirements(), Operations: operations}
 		return Dashboard{Services: []Service{s}}
 	}
 	measures := func(list ...Measure) Dashboard { return Dashboard{Measures: list} }
@@ -153,8 +151,8 @@ func TestGoals(t *testing.T) {
 		{"money-moving", service("", holds, fails), "not yet", "org.adopted"},
 		{"money-moving", service("2026-11-30", holds, fails), "not yet", "deadline is 2026-11-30"},
 		{"money-moving", service("2026-11-29", holds, fails), "missed", "deadline was 2026-11-29"},
-		{"money-moving", service("", holds, scorecard.Operation{State: requirement.NotKnown, Money: true}), "not known", "1 is not known"},
-		{"money-moving", service("", holds, scorecard.Operation{State: requirement.Holds, Unclassified: true}), "not known", "unclassified"},
+		{"money-moving", service("", holds, Operation{State: standard.NotKnown, Money: true}), "not known", "1 is not known"},
+		{"money-moving", service("", holds, Operation{State: standard.Holds, Unclassified: true}), "not known", "unclassified"},
 		{"money-moving", Join("", "", service("", holds), service("")), "not known", "lists no operations"},
 		{"money-moving", Join("", "", service("", holds), Dashboard{Repositories: []Repository{{Name: "b"}}}), "not known", "no checked contract"},
 		{"money-moving", Dashboard{Services: []Service{{Money: &Coverage{2, 2, ""}}}}, "not known", "2 are not known"}, // an earlier release's report

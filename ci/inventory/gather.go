@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // Options say how to gather.
@@ -20,6 +21,9 @@ type Options struct {
 	Now        time.Time // what ages and states are as of
 	Offline    bool      // leave remote registries out
 	Tool       string    // evctl and its version
+
+	Cache *diskcache.Cache // see ci.Options
+	Build string
 }
 
 // Gather reads sources: a folder is a repository, a file the JSON of an earlier

@@ -17,7 +17,6 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -81,8 +80,7 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 	if s.commit, err = s.repo.Head(ctx); err != nil {
 		return err
 	}
-	cache, build := diskcache.FromContext(ctx)
-	s.report, err = ci.Run(ctx, ci.Options{Config: s.config, Against: "=HEAD", All: true, Offline: s.Offline, Now: s.Now, Tool: s.Tool, Cache: cache, Build: build})
+	s.report, err = ci.Run(ctx, ci.Options{Config: s.config, Against: "=HEAD", All: true, Offline: s.Offline, Now: s.Now, Tool: s.Tool, Cache: s.Cache, Build: s.Build})
 	for i, f := range s.report.Families {
 		if f.State == report.Cached { // a dashboard is the same with and without the cache
 			s.report.Families[i].State = report.LookedAt

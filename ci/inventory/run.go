@@ -14,9 +14,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -53,17 +51,10 @@ func parseRun(source string, text []byte) (dashboard.Dashboard, error) {
 		if err := decode(doc, dashboard.Version, &d); err != nil {
 			return d, err
 		}
-		var cards struct {
-			Services []scorecard.Card `json:"services"`
-		}
-		if err := decode(doc, dashboard.Version, &cards); err != nil {
-			return d, err
-		}
-		for i, card := range cards.Services {
-			if err := card.Validate(); err != nil {
-				return d, &jsondoc.Error{Position: doc.PositionOf(fmt.Sprintf("/services/%d", i)), Message: err.Error()}
+		for i, s := range d.Services {
+			if len(s.Requirements) > 0 && !slices.EqualFunc(s.Requirements, dashboard.UnknownRequirements(), func(a, b dashboard.Requirement) bool { return a.Number == b.Number }) {
+				return d, &jsondoc.Error{Position: doc.PositionOf(fmt.Sprintf("/services/%d", i)), Message: "want the requirements 1 to 7, in order"}
 			}
-			*hidden.Of(&d.Services[i]) = card
 		}
 		for i := range d.Repositories {
 			d.Repositories[i].From = source
@@ -261,7 +252,9 @@ func outcome(f evctl.Finding) dashboard.Outcome {
 	switch {
 	case f.Exception != nil && f.Exception.Waives:
 		return dashboard.Waived
-	case strings.HasPrefix(f.Message, "inconclusive: "):
+	case f.Outcome == string(dashboard.Inconclusive):
+		return dashboard.Inconclusive
+	case f.Outcome == "" && strings.HasPrefix(f.Message, "inconclusive: "): // as da1e29a and older releases stored it
 		return dashboard.Inconclusive
 	case f.Severity == evctl.Error:
 		return dashboard.Fail

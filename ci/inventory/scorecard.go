@@ -12,29 +12,28 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/requirement"
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 // card assesses a service by the seven requirements.
-func (s *source) card(of contracts.Service, contract *service.Contract) (card scorecard.Card) {
+func (s *source) card(of contracts.Service, contract *service.Contract) (card dashboard.Card) {
 	assessment := requirement.Assess(of.Verdicts)
 	for _, v := range of.Verdicts {
 		if v.Outcome == verdict.Fail || v.Outcome == verdict.Waived {
-			f := scorecard.Finding{Requirement: scorecard.RequirementOf(v.Clause), State: requirement.Fails, Clause: v.Clause, Message: describe(v), Fix: s.fix(v.Rule)}
+			f := dashboard.Finding{Requirement: requirement.NumberOf(v.Clause), State: standard.Fails, Clause: v.Clause, Message: describe(v), Fix: s.fix(v.Rule)}
 			card.Findings = append(card.Findings, s.locate(f, v.Position, of.File))
 		}
 	}
 	for i, status := range assessment.Requirements {
-		card.Requirements = append(card.Requirements, scorecard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Proven: status.Proven, Waived: status.Waived})
-		if status.State != requirement.NotKnown {
+		card.Requirements = append(card.Requirements, dashboard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Proven: status.Proven, Waived: status.Waived})
+		if status.State != standard.NotKnown {
 			continue
 		}
-		f, at := scorecard.Finding{Requirement: i + 1, State: status.State, Clause: status.Clause, Message: status.Next}, evctl.Position{}
+		f, at := dashboard.Finding{Requirement: i + 1, State: status.State, Clause: status.Clause, Message: status.Next}, evctl.Position{}
 		if v := status.Verdict; v != nil {
 			f.Fix, at = "See evctl explain "+v.Rule+".", v.Position
 		}
@@ -42,17 +41,17 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card sc
 	}
 	for _, o := range assessment.Operations {
 		_, classified := contract.Spec.Operations[o.Name]
-		if o.State != requirement.NotApplicable {
-			card.Operations = append(card.Operations, scorecard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: !classified})
+		if o.State != standard.NotApplicable {
+			card.Operations = append(card.Operations, dashboard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: !classified})
 		}
 	}
-	slices.SortStableFunc(card.Findings, func(a, b scorecard.Finding) int { return a.Requirement - b.Requirement })
+	slices.SortStableFunc(card.Findings, func(a, b dashboard.Finding) int { return a.Requirement - b.Requirement })
 	return card
 }
 
 // unassessed returns the PUT and DELETE operations that no rule checks because the
 // contract does not classify them.
-func (s *source) unassessed(ctx context.Context, contract *service.Contract, assessed []scorecard.Operation) ([]scorecard.Operation, error) {
+func (s *source) unassessed(ctx context.Context, contract *service.Contract, assessed []dashboard.Operation) ([]dashboard.Operation, error) {
 	apiOnly := *contract
 	apiOnly.Spec = service.Contract{}.Spec
 	apiOnly.Spec.OpenAPI = contract.Spec.OpenAPI
@@ -60,11 +59,11 @@ func (s *source) unassessed(ctx context.Context, contract *service.Contract, ass
 	if err != nil || loaded.API.State != service.Present {
 		return nil, err
 	}
-	var out []scorecard.Operation
+	var out []dashboard.Operation
 	for _, o := range loaded.API.Value.Operations {
 		_, classified := contract.Spec.Operations[o.Name()]
-		if (o.Method == "PUT" || o.Method == "DELETE") && !classified && !slices.ContainsFunc(assessed, func(a scorecard.Operation) bool { return a.Name == o.Name() }) {
-			out = append(out, scorecard.Operation{Name: o.Name(), State: requirement.NotKnown, Unclassified: true})
+		if (o.Method == "PUT" || o.Method == "DELETE") && !classified && !slices.ContainsFunc(assessed, func(a dashboard.Operation) bool { return a.Name == o.Name() }) {
+			out = append(out, dashboard.Operation{Name: o.Name(), State: standard.NotKnown, Unclassified: true})
 		}
 	}
 	return out, nil
@@ -80,8 +79,8 @@ func (s *source) unreadable(result contracts.Result) {
 		}
 		seen[f.Position.File] = true
 		row := dashboard.Service{Repository: s.name, Name: f.Position.File}
-		finding := scorecard.Finding{State: requirement.NotKnown, Message: f.Message, Fix: s.fix(f.Rule)}
-		*hidden.Of(&row) = scorecard.Card{Requirements: scorecard.Unknown(), Findings: []scorecard.Finding{s.locate(finding, f.Position, "")}}
+		finding := dashboard.Finding{State: standard.NotKnown, Message: f.Message, Fix: s.fix(f.Rule)}
+		row.Card = dashboard.Card{Requirements: dashboard.UnknownRequirements(), Findings: []dashboard.Finding{s.locate(finding, f.Position, "")}}
 		s.out.Services = append(s.out.Services, row)
 	}
 }
@@ -101,7 +100,7 @@ func (s *source) fix(id string) string {
 }
 
 // locate sets a finding's location; without a position, it is the fallback file.
-func (s *source) locate(f scorecard.Finding, at evctl.Position, fallback string) scorecard.Finding {
+func (s *source) locate(f dashboard.Finding, at evctl.Position, fallback string) dashboard.Finding {
 	if at.File == "" {
 		at = evctl.Position{File: fallback}
 	}
@@ -130,17 +129,17 @@ func fileURL(origin, commit string, at evctl.Position) string {
 }
 
 // coverage counts the operations that comply: those that move money, and all.
-func coverage(operations []scorecard.Operation, adopted time.Time) (money, mutating *dashboard.Coverage) {
+func coverage(operations []dashboard.Operation, adopted time.Time) (money, mutating *dashboard.Coverage) {
 	var half, full time.Time
 	if !adopted.IsZero() {
 		half = exceptions.LatestExpiry(adopted) // the end of the second quarter after
 		full = exceptions.LatestExpiry(half)
 	}
-	count := func(c *dashboard.Coverage, o scorecard.Operation, due time.Time) *dashboard.Coverage {
+	count := func(c *dashboard.Coverage, o dashboard.Operation, due time.Time) *dashboard.Coverage {
 		if c == nil {
 			c = &dashboard.Coverage{Due: dashboard.DayOf(due)}
 		}
-		if c.Total++; o.State == requirement.Holds {
+		if c.Total++; o.State == standard.Holds {
 			c.Compliant++
 		}
 		return c

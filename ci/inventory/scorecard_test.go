@@ -5,9 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/ci/internal/requirement"
-	"github.com/evctl/evctl/ci/internal/scorecard"
-	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/contracts/standard"
 )
 
 func TestScorecard(t *testing.T) {
@@ -19,11 +18,11 @@ func TestScorecard(t *testing.T) {
 	if err != nil || len(d.Services) != 2 || d.Services[0].Name != "b/contract.yaml" {
 		t.Fatalf("got %+v, %v; want a row for the unreadable contract", d.Services, err)
 	}
-	card := hidden.Of(&d.Services[1])
-	if o := card.Operations; len(o) != 2 || o[0] != (scorecard.Operation{Name: "pay", State: requirement.Fails, Money: true}) || !o[1].Unclassified {
+	card := d.Services[1].Card
+	if o := card.Operations; len(o) != 2 || o[0] != (dashboard.Operation{Name: "pay", State: standard.Fails, Money: true}) || !o[1].Unclassified {
 		t.Errorf("got %+v, want pay to fail and replace unclassified", o)
 	}
-	f := card.Findings[slices.IndexFunc(card.Findings, func(f scorecard.Finding) bool { return f.Clause == "KEY-001" })]
+	f := card.Findings[slices.IndexFunc(card.Findings, func(f dashboard.Finding) bool { return f.Clause == "KEY-001" })]
 	if want := "https://github.com/acme/orders/blob/" + d.Repositories[0].Commit + "/openapi.yaml#L5"; f.URL != want || f.Requirement != 1 || !strings.Contains(f.Fix, "Idempotency-Key") {
 		t.Errorf("got %+v, want a fix and %s", f, want)
 	}

@@ -11,12 +11,11 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 // services judges every contract, and reads the numbers that its metrics tell.
 func (s *source) services(ctx context.Context) error {
-	result, err := ci.Conformance(ctx, s.config, nil, false, s.Now)
+	result, err := ci.Services(ctx, ci.Options{Config: s.config, Now: s.Now, Cache: s.Cache, Build: s.Build})
 	if err != nil {
 		return fmt.Errorf("check the contracts: %w", err)
 	}
@@ -43,7 +42,7 @@ func (s *source) services(ctx context.Context) error {
 		card.Operations = append(card.Operations, more...)
 		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: of.Owner, Verdicts: clauses(of.Verdicts)}
 		out.Money, out.Mutating = coverage(card.Operations, adopted)
-		*hidden.Of(&out) = card
+		out.Card = card
 		s.out.Services = append(s.out.Services, out)
 		s.out.Measures = append(s.out.Measures, s.measures(contract)...)
 		s.adopt(contract)

@@ -10,7 +10,6 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/inventory"
 	"github.com/evctl/evctl/internal/app/formats"
-	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -67,9 +66,8 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if len(sources) == 0 {
 		sources = []string{"."}
 	}
-	ctx = diskcache.NewContext(ctx, cache(), build())
 	done := a.progress("reporting")
-	d, failure := inventory.Gather(ctx, sources, inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool()})
+	d, failure := inventory.Gather(ctx, sources, inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool(), Cache: cache(), Build: build()})
 	done()
 	if len(d.Repositories) == 0 {
 		return failure

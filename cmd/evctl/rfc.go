@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/rfc"
-	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 type rfcFlags struct {
@@ -57,7 +55,7 @@ func (a *app) rfc(ctx context.Context, services []string, f rfcFlags) error {
 	}
 	memory.LimitForAnalysis()
 	done := a.progress("judging")
-	checked, err := ci.Conformance(diskcache.NewContext(ctx, cache(), build()), conf, services, f.strict, time.Now())
+	checked, err := ci.Services(ctx, ci.Options{Config: conf, Services: services, Strict: f.strict, Cache: cache(), Build: build()})
 	done()
 	if err != nil {
 		return err

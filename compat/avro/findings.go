@@ -3,10 +3,12 @@ package avro
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
 	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
 // byDirection is a pair of rules that are one fact seen from both sides:
@@ -45,10 +47,20 @@ func (r *resolver) element(at *frame) string {
 	return fmt.Sprintf("field %q", field.Name)
 }
 
-// changed words a change from the old to the new one of two values.
-func (r *resolver) changed(what string, reader, writer any) string {
+// A change is the wording of a finding, and the new value that it names.
+type change struct{ message, value string }
+
+// changed describes a change from the old to the new one of two values.
+func (r *resolver) changed(what string, reader, writer any) change {
 	old, new := oldAndNew(r.dir, reader, writer)
-	return fmt.Sprintf("%s changed from %v to %v", what, old, new)
+	return change{fmt.Sprintf("%s changed from %v to %v", what, old, new), fmt.Sprint(new)}
+}
+
+// findingOf is finding for a change.
+func (r *resolver) findingOf(rule evctl.Rule, reader, writer model.Place, c change) evctl.Finding {
+	f := r.finding(rule, reader, writer, "%s", c.message)
+	newvalue.Set(&f, c.value)
+	return f
 }
 
 // finding reports at the new side's place and remembers the old side's.
@@ -106,21 +118,22 @@ func (r *resolver) places(rt, wt *model.Type, at *frame) (reader, writer model.P
 
 func (r *resolver) mismatch(rt, wt *model.Type, at *frame) {
 	rule, remedy := rules.FieldTypeChanged, "keep the type, and give the new one to a new field with a default"
-	message := r.changed(r.element(at), rt, wt)
+	what := r.changed(r.element(at), rt, wt)
 	readerError := fmt.Sprintf("reader wants %s, writer wrote %s", rt, wt)
 	switch {
 	case rt.Kind == model.Fixed && wt.Kind == model.Fixed && rt.Size != wt.Size:
 		_, new := oldAndNew(r.dir, rt, wt)
-		rule, message = rules.FixedSizeChanged, r.changed("size of "+new.String(), rt.Size, wt.Size)+" bytes"
+		rule, what = rules.FixedSizeChanged, r.changed("size of "+new.String(), rt.Size, wt.Size)
+		what.message, what.value = what.message+" bytes", what.value+" bytes"
 		readerError = fmt.Sprintf("reader wants %d bytes of %s, writer wrote %d of %s", rt.Size, rt, wt.Size, wt)
 	case rt.Name != "" && rt.Kind == wt.Kind:
 		rule, remedy = rules.TypeRenamed, "keep the name; an alias in the new schema helps new readers only"
 		if at == nil {
-			message = r.changed("name of the "+rt.Kind.String(), rt.Name, wt.Name)
+			what = r.changed("name of the "+rt.Kind.String(), rt.Name, wt.Name)
 		}
 	}
 	reader, writer := r.places(rt, wt, at)
-	f := r.finding(rule, reader, writer, "%s", message)
+	f := r.findingOf(rule, reader, writer, what)
 	f.Remedy = remedy
 	r.unreadable(f, readerError, wt, at)
 }
@@ -128,7 +141,14 @@ func (r *resolver) mismatch(rt, wt *model.Type, at *frame) {
 // noBranch reports a type that no branch of the reader's union reads.
 func (r *resolver) noBranch(rt, wt *model.Type, at *frame) {
 	reader, writer := r.places(rt, wt, at)
-	f := r.finding(rules.FieldTypeChanged, reader, writer, "%s", r.changed(r.element(at), rt.Describe(), wt))
+	f := r.findingOf(rules.FieldTypeChanged, reader, writer, r.changed(r.element(at), rt.Describe(), wt))
+	if r.dir == evctl.Backward { // Describe lists the first branches only
+		var all []string
+		for _, b := range rt.Branches {
+			all = append(all, b.String())
+		}
+		newvalue.SetQuoted(&f, "union of "+strings.Join(all, ", "), rt.Describe())
+	}
 	f.Remedy = "keep the type among the union's branches"
 	r.unreadable(f, fmt.Sprintf("reader wants %s, writer wrote %s", rt.Describe(), wt), wt, at)
 }
@@ -157,6 +177,7 @@ func (r *resolver) writerOnly() string {
 func (r *resolver) missingField(rt, wt *model.Type, field *model.Field, at *frame) {
 	f := r.finding(rules.RequiredFieldAdded, field.Place, wt.Place, "field %q without a default was added to %s", field.Name, rt)
 	f.Remedy = fmt.Sprintf("give %q a default", field.Name)
+	newvalue.Set(&f, fmt.Sprintf("%q without a default", field.Name))
 	if r.dir == evctl.Forward {
 		f = r.finding(rules.RequiredFieldRemoved, field.Place, wt.Place, "field %q without a default was removed from %s", field.Name, wt)
 		f.Remedy = fmt.Sprintf("keep writing %q: published readers have no default for it", field.Name)
@@ -200,8 +221,8 @@ func (r *resolver) carrier(rt, wt *model.Type, at *frame) {
 	if rt.Logical.Name != "decimal" || rt.Logical != wt.Logical || rt.Kind == wt.Kind && rt.Name == wt.Name && rt.Size == wt.Size {
 		return
 	}
-	f := r.finding(rules.DecimalCarrierChanged, rt.Place, wt.Place,
-		"%s, which not every implementation reads", r.changed("underlying type of decimal "+r.element(at), carried(rt), carried(wt)))
+	f := r.findingOf(rules.DecimalCarrierChanged, rt.Place, wt.Place, r.changed("underlying type of decimal "+r.element(at), carried(rt), carried(wt)))
+	f.Message += ", which not every implementation reads"
 	f.Remedy = "keep the type that carries the decimal, or make sure that the readers' library goes by precision and scale"
 	r.add(f, nil, nil)
 }

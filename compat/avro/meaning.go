@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/compat/rules"
 	model "github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
 // meaning reports logical types that make the reader see another value than
@@ -32,26 +33,26 @@ func (r *resolver) meaning(rt, wt *model.Type, at *frame) {
 // decimals do not match.
 func (r *resolver) decimals(rt, wt *model.Type, at *frame) {
 	rl, wl, leaf := rt.Logical, wt.Logical, r.sample(wt)
-	rule, message := rules.DecimalScaleChanged, r.changed("decimal scale of "+r.element(at), rl.Scale, wl.Scale)
+	rule, what := rules.DecimalScaleChanged, r.changed("decimal scale of "+r.element(at), rl.Scale, wl.Scale)
 	if rl.Scale == wl.Scale {
-		rule, message = rules.DecimalPrecisionChanged, r.changed("decimal precision of "+r.element(at), rl.Precision, wl.Precision)
+		rule, what = rules.DecimalPrecisionChanged, r.changed("decimal precision of "+r.element(at), rl.Precision, wl.Precision)
 		if wl.Precision > rl.Precision {
 			leaf.bytes = digits(rl.Precision+1, leaf.bytes)
 		}
 	}
 	readerError := fmt.Sprintf("reader wants decimal(%d, %d), writer wrote decimal(%d, %d)", rl.Precision, rl.Scale, wl.Precision, wl.Scale)
-	r.breaks(r.misread(rule, pair{rt, wt}, leaf, message), readerError, func() *datum { return leaf }, at)
+	r.breaks(r.misread(rule, pair{rt, wt}, leaf, what), readerError, func() *datum { return leaf }, at)
 }
 
 // remark reports a change of meaning that does not affect the verdict.
-func (r *resolver) remark(rule evctl.Rule, p pair, at *frame, message string) {
+func (r *resolver) remark(rule evctl.Rule, p pair, at *frame, what change) {
 	leaf := r.sample(p.writer)
-	r.add(r.misread(rule, p, leaf, message), func() *datum { return leaf }, at)
+	r.add(r.misread(rule, p, leaf, what), func() *datum { return leaf }, at)
 }
 
 // misread returns a finding that shows the leaf as it is written and as it is read.
-func (r *resolver) misread(rule evctl.Rule, p pair, leaf *datum, message string) evctl.Finding {
-	f := r.finding(rule, p.reader.Place, p.writer.Place, "%s", message)
+func (r *resolver) misread(rule evctl.Rule, p pair, leaf *datum, what change) evctl.Finding {
+	f := r.findingOf(rule, p.reader.Place, p.writer.Place, what)
 	f.Remedy = "keep the logical type, and give the new one to a new field with a default"
 	f.Witness = &evctl.Witness{Written: spell(leaf, effective(p.writer)), Read: spell(leaf, effective(p.reader))}
 	return f
@@ -135,6 +136,7 @@ func (r *resolver) fieldDefault(rf, wf *model.Field) {
 	}
 	f := r.finding(rules.DefaultChanged, rf.Place, wf.Place, "default of field %q changed from %s to %s",
 		rf.Name, model.Spell(wf.Default), model.Spell(rf.Default))
+	newvalue.SetQuoted(&f, string(rf.Default.Canonical()), model.Spell(rf.Default))
 	f.Path += "/default"
 	f.Witness = &evctl.Witness{Written: model.Spell(wf.Default), Read: model.Spell(rf.Default),
 		Error: fmt.Sprintf("an event from before %q came: readers of the old schema see the one value, of the new schema the other", rf.Name)}
@@ -147,6 +149,7 @@ func (r *resolver) enumDefault(rt, wt *model.Type) {
 		return
 	}
 	f := r.finding(rules.EnumDefaultChanged, rt.Place, wt.Place, "default of %s changed from %s to %s", rt, wt.Default, rt.Default)
+	newvalue.Set(&f, rt.Default)
 	f.Path += "/default"
 	f.Witness = &evctl.Witness{Written: wt.Default, Read: rt.Default,
 		Error: "an event with a symbol that neither schema has: readers of the old schema see the one value, of the new schema the other"}

@@ -41,6 +41,7 @@ func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Findi
 	f.Witness = witness
 	f.Key, f.Below = c.key(), c.below()
 	c.locate(&f)
+	c.setValue(&f)
 	f.Remedy = c.remedy(f.Rule)
 	c.origin(&f)
 	c.through(&f)

@@ -102,10 +102,8 @@ func (c *cause) indirect(keyword, element string) string {
 func (c *cause) keywordMessage(keyword, element string) string {
 	reader := text(c.Part)
 	if c.other == nil {
-		if related := relatedBound(keyword); related != "" && c.there.Whole {
-			if bound, _ := c.there.Find(related, ""); bound != nil {
-				return c.changed(element, keyword+" "+reader, related+" "+text(bound))
-			}
+		if bound := c.otherBound(); bound != nil {
+			return c.changed(element, keyword+" "+reader, bound.Keyword+" "+text(bound))
 		}
 		return c.readerOnly(keyword+" "+reader, element)
 	}
@@ -116,6 +114,16 @@ func (c *cause) keywordMessage(keyword, element string) string {
 		return c.changed(keyword+" of "+element, textfmt.Clip(a, maxQuote), textfmt.Clip(b, maxQuote))
 	}
 	return c.indirect(keyword, element)
+}
+
+// otherBound returns the writer's statement of the same bound by the other keyword, or nil.
+func (c *cause) otherBound() *compile.Part {
+	related := relatedBound(c.Part.Keyword)
+	if related == "" || !c.there.Whole {
+		return nil
+	}
+	bound, _ := c.there.Find(related, "")
+	return bound
 }
 
 // relatedBound returns the other keyword for the same bound of a number, or "".
@@ -147,13 +155,21 @@ func (c *cause) forbidden() string {
 	return c.allows(elementAt(trail[:len(trail)-1]), values)
 }
 
-// typeMessage names both types. If the writer's types follow from other keywords
-// than "type", it names the type of the value in question.
+// typeMessage names both types, or the implied one.
 func (c *cause) typeMessage(element string) string {
-	if c.other == nil && (c.there.Whole && c.there.Has("type") || slices.ContainsFunc([]string{"enum", "const", "anyOf", "oneOf"}, c.there.Has)) {
-		return c.allows(element, "type "+readable.At(c.Witness, c.inQuestion(c.Reason)).Kind.String())
+	if kind, ok := c.impliedType(); ok {
+		return c.allows(element, "type "+kind)
 	}
 	return c.changed(element, types(c.Part), types(c.other))
+}
+
+// impliedType returns the type of the value in question, if the writer's types follow from
+// other keywords than "type".
+func (c *cause) impliedType() (string, bool) {
+	if c.other == nil && (c.there.Whole && c.there.Has("type") || slices.ContainsFunc([]string{"enum", "const", "anyOf", "oneOf"}, c.there.Has)) {
+		return readable.At(c.Witness, c.inQuestion(c.Reason)).Kind.String(), true
+	}
+	return "", false
 }
 
 // types describes the keyword type; a schema without it allows any.
@@ -164,16 +180,24 @@ func types(p *compile.Part) string {
 	return reasons.TypeNames(p.Node())
 }
 
-// text returns a statement's value as it stands in the file, in short.
+// whole returns a statement's value as it stands in the file.
+func whole(p *compile.Part) string { return string(p.Node().Canonical()) + exclusiveMark(p) }
+
+// text returns a statement's value in short.
 func text(p *compile.Part) string {
-	quoted := textfmt.Clip(string(p.Node().Canonical()), maxQuote)
-	if related := relatedBound(p.Keyword); related != "" {
-		if flag := beside(p, related); flag != nil && flag.Bool { // draft 4
-			quoted += " (exclusive)"
-		}
-	}
-	return quoted
+	return textfmt.Clip(string(p.Node().Canonical()), maxQuote) + exclusiveMark(p)
 }
 
-// maxQuote bounds what a message quotes of a schema, in characters.
+// exclusiveMark tells a bound that a flag of draft 4 makes exclusive.
+func exclusiveMark(p *compile.Part) string {
+	if related := relatedBound(p.Keyword); related != "" {
+		if flag := beside(p, related); flag != nil && flag.Bool {
+			return " (exclusive)"
+		}
+	}
+	return ""
+}
+
+// maxQuote bounds what a message quotes of a schema, in characters. Exceptions of da1e29a
+// hold excerpts of this length.
 const maxQuote = 80

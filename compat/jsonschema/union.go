@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/readable"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
 // A sharing is a name that branches of a union share, and the branch where
@@ -110,6 +111,9 @@ func (s *sharing) remedy() string {
 func (c *cause) sharing(f *evctl.Finding, s *sharing) {
 	f.Rule, f.Severity = rules.UnionNameShared.ID, rules.UnionNameShared.Severity
 	f.Message, f.Key, f.Remedy = s.message(c.Part.Keyword), s.name, s.remedy()
+	if f.Values = nil; s.added {
+		newvalue.Set(f, strconv.Quote(s.name))
+	}
 	was, is, oldDoc, newDoc := c.Part, c.other, c.r.Root.Doc, c.w.Root.Doc
 	if c.direction == evctl.Backward {
 		was, is, oldDoc, newDoc = is, was, newDoc, oldDoc

@@ -26,6 +26,7 @@ func (c *comparer) fileOptions() {
 			continue
 		}
 		is := code(c.new, c.old, "option %s changed from %s to %s", name, orNothing(was[name]), orNothing(now[name]))
+		is.value = orNothing(now[name])
 		is.path, is.oldPath, is.key = "/options/"+name, "", name
 		is.remedy = fmt.Sprintf("keep %s as it is, or change the code of every consumer with the schema", name)
 		is.effects = both(source, &evctl.Witness{Error: "no event is affected: the location, names or types of generated code change"})
@@ -47,6 +48,7 @@ func (c *comparer) fieldOptions(o, n protoreflect.FieldDescriptor) {
 		return
 	}
 	is := code(n, o, "the code options of field %q changed from %s to %s", n.Name(), was, now)
+	is.value = now
 	is.remedy = "keep the field's ctype and jstype"
 	c.report(is)
 }

@@ -135,6 +135,7 @@ func (c *comparer) method(o, n protoreflect.MethodDescriptor) {
 	}
 	is := issue{rule: rules.RPCChanged, in: n, was: o, path: path(n), oldPath: path(o)}
 	is.message = fmt.Sprintf("method %s changed from %s to %s", n.Name(), was, now)
+	is.value = now
 	is.remedy = "leave the method as it is, and add one with a new name"
 	is.effects = both(wire|json|source, &evctl.Witness{Error: "any call: client and server of different versions expect different messages"})
 	c.report(is)
@@ -165,6 +166,7 @@ func (c *comparer) jsonFormat(o, n protoreflect.Descriptor) {
 	}
 	is := issue{rule: rules.JSONFormatChanged, in: n, was: o, path: path(n), oldPath: path(o)}
 	is.message = fmt.Sprintf("json_format of %s changed from ALLOW to LEGACY_BEST_EFFORT", n.Name())
+	is.value = "LEGACY_BEST_EFFORT"
 	is.remedy = "keep json_format ALLOW"
 	is.effects = both(json, &evctl.Witness{Error: "two fields or values may now have the same JSON name, and a reader sees only one of them"})
 	c.report(is)

@@ -1,6 +1,7 @@
 package protobuf
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
 // levels is a set of answers that a change turns into no.
@@ -87,6 +89,8 @@ type issue struct {
 	oldPath string // if it differs
 	key     string
 	message string
+	value   string // what the element is set to, if anything
+	excerpt string // see newvalue.SetQuoted; empty if it is the value
 	remedy  string
 	effects effects
 }
@@ -128,6 +132,9 @@ func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
 	f.Severity = e.breaks.severity(c.deciding)
 	f.Levels = e.breaks.names()
 	f.Path, f.Key, f.Direction, f.Witness, f.Remedy = is.path, is.key, dir, e.witness, is.remedy
+	if is.value != "" {
+		newvalue.SetQuoted(&f, is.value, cmp.Or(is.excerpt, is.value))
+	}
 	if is.was != nil {
 		f.Old = &evctl.OldPosition{Position: c.old.Position(is.was), Path: is.oldPath}
 		if f.Old.Path == "" {

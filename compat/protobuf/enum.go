@@ -105,6 +105,7 @@ func (c *comparer) renumberedValue(e enumPair, o, n protoreflect.EnumValueDescri
 	is := issue{rule: rules.EnumValueRenumbered, in: n, was: o, path: path(e.new), key: string(n.Name())}
 	is.path, is.oldPath = path(n), path(o)
 	is.message = fmt.Sprintf("the number of enum value %s changed from %d to %d", n.Name(), o.Number(), n.Number())
+	is.value = fmt.Sprint(n.Number())
 	is.remedy = fmt.Sprintf("keep %s = %d", o.Name(), o.Number())
 	is.effects = effects{
 		evctl.Backward: {wire | json, c.valueWitness(e, evctl.Backward, o.Number(), wire)},
@@ -136,6 +137,7 @@ func (c *comparer) valueNames(e enumPair, o, n protoreflect.EnumValueDescriptor)
 	was, is := e.oldNames[o.Number()], e.newNames[n.Number()]
 	f := issue{rule: rules.EnumValueRenamed, in: n, was: o, path: path(e.new), oldPath: path(o), key: fmt.Sprint(n.Number())}
 	f.message = fmt.Sprintf("the name of value %d in enum %s changed from %s to %s", n.Number(), e.new.Name(), aliases(was), aliases(is))
+	f.value, f.excerpt = joinNames(is), aliases(is)
 	f.remedy = fmt.Sprintf("keep %s first and declare the new name after it, with allow_alias", was[0])
 	f.effects = effects{}
 	if slices.ContainsFunc(was, func(name protoreflect.Name) bool { return !slices.Contains(is, name) }) {
@@ -147,12 +149,14 @@ func (c *comparer) valueNames(e enumPair, o, n protoreflect.EnumValueDescriptor)
 	c.report(f)
 }
 
-func aliases(names []protoreflect.Name) string {
-	text := string(names[0])
-	for _, name := range names[1:min(len(names), 10)] {
-		text += "/" + string(name)
+func aliases(names []protoreflect.Name) string { return joinNames(names[:min(len(names), 10)]) }
+
+func joinNames(names []protoreflect.Name) string {
+	var text strings.Builder
+	for _, name := range names {
+		text.WriteString("/" + string(name))
 	}
-	return text
+	return text.String()[1:]
 }
 
 // valueWitness is an event that carries an enum value.
@@ -208,6 +212,7 @@ func (c *comparer) openness(e enumPair) {
 	word := map[bool]string{true: "closed", false: "open"}
 	is := issue{rule: rules.EnumOpennessChanged, in: e.new, was: e.old, path: path(e.new), oldPath: path(e.old)}
 	is.message = fmt.Sprintf("enum %s changed from %s to %s", e.new.Name(), word[e.old.IsClosed()], word[e.new.IsClosed()])
+	is.value = word[e.new.IsClosed()]
 	is.remedy = fmt.Sprintf("keep the enum %s", word[e.old.IsClosed()])
 	dir := evctl.Backward
 	if e.old.IsClosed() {

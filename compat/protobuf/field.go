@@ -2,6 +2,7 @@ package protobuf
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -55,6 +56,7 @@ func (c *comparer) typeName(o, n protoreflect.FieldDescriptor, oldType, newType 
 	}
 	is := fieldOf(rules.GeneratedCodeChanged, o, n)
 	is.message = fmt.Sprintf("the type of field %q changed its name from %s to %s", n.Name(), oldType.FullName(), newType.FullName())
+	is.value = string(newType.FullName())
 	is.remedy = fmt.Sprintf("keep the type's name %s, or change the code of every consumer with the schema", oldType.FullName())
 	is.effects = both(source, codeWitness(oldType))
 	c.report(is)
@@ -78,6 +80,7 @@ func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
 	if o.Name() == n.Name() {
 		is.rule, is.path, is.key = rules.FieldJSONNameChanged, path(n), ""
 		is.message = fmt.Sprintf("the JSON name of field %q changed from %q to %q", n.Name(), o.JSONName(), n.JSONName())
+		is.value = strconv.Quote(n.JSONName())
 		is.remedy = fmt.Sprintf("set json_name = %q", o.JSONName())
 		breaks = json
 	}
@@ -123,15 +126,16 @@ func (c *comparer) presence(p *place, o, n protoreflect.FieldDescriptor, lost ef
 	if o.HasPresence() == n.HasPresence() || realOneof(o) != nil || realOneof(n) != nil {
 		return
 	}
-	dir, change := evctl.Backward, "explicit to implicit"
+	dir, was, now := evctl.Backward, "explicit", "implicit"
 	if n.HasPresence() {
-		dir, change = evctl.Forward, "implicit to explicit"
+		dir, was, now = evctl.Forward, now, was
 	}
 	if lost[dir].breaks&wire != 0 {
 		return
 	}
 	is := fieldOf(rules.FieldPresenceChanged, o, n)
-	is.message = fmt.Sprintf("field %q changed from %s presence, so only one side distinguishes unset from zero", n.Name(), change)
+	is.message = fmt.Sprintf("field %q changed from %s to %s presence, so only one side distinguishes unset from zero", n.Name(), was, now)
+	is.value, is.excerpt = now, now+" presence, so only one side distinguishes unset from zero"
 	is.remedy = fmt.Sprintf("declare %s as before; to distinguish unset from zero, both sides need optional", n.Name())
 	is.effects = effects{dir: {value | source, c.zeroWitness(p, dir, o, n)}}
 	if c.deciding&source != 0 {
@@ -193,6 +197,10 @@ func (c *comparer) defaults(p *place, o, n protoreflect.FieldDescriptor) {
 	f := fieldOf(rules.DefaultChanged, o, n)
 	oldText, newText := scalarText(o, o.Default()), scalarText(n, n.Default())
 	f.message = fmt.Sprintf("the default of field %q changed from %s to %s", n.Name(), oldText, newText)
+	f.value, f.excerpt = newText, newText
+	if n.Kind() == protoreflect.StringKind || n.Kind() == protoreflect.BytesKind { // scalarText shortens these
+		f.value = fmt.Sprintf("%q", n.Default().Interface())
+	}
 	f.remedy = fmt.Sprintf("keep the default %s", oldText)
 	oldReading := fmt.Sprintf(" # %s: %s by default", o.Name(), oldText)
 	newReading := fmt.Sprintf(" # %s: %s by default", n.Name(), newText)

@@ -63,6 +63,7 @@ func (c *comparer) droppedWitness(p *place, o protoreflect.FieldDescriptor, brea
 func (c *comparer) renumbered(p *place, o, n protoreflect.FieldDescriptor) {
 	is := fieldOf(rules.FieldRenumbered, o, n)
 	is.message = fmt.Sprintf("the number of field %q changed from %d to %d", n.Name(), o.Number(), n.Number())
+	is.value = fmt.Sprint(n.Number())
 	is.remedy = fmt.Sprintf("keep number %d", o.Number())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {

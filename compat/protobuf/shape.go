@@ -47,6 +47,7 @@ func (c *comparer) fieldShape(p *place, o, n protoreflect.FieldDescriptor) effec
 		is.rule = rules.FieldCardinalityChanged
 	}
 	is.message = fmt.Sprintf("field %q changed from %s to %s", n.Name(), typeText(o), typeText(n))
+	is.value = typeText(n)
 	is.remedy = fmt.Sprintf("keep %s under number %d, and add a field with a new number and name", typeText(o), o.Number())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {

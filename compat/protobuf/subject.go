@@ -19,6 +19,7 @@ func (c *comparer) packages() {
 	}
 	f := issue{rule: rules.PackageChanged, in: c.new, was: c.old, path: "/package"}
 	f.message = fmt.Sprintf("the package changed from %q to %q", was, is)
+	f.value = fmt.Sprintf("%q", is)
 	f.remedy = fmt.Sprintf("keep package %s", was)
 	f.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
@@ -118,6 +119,7 @@ func (c *comparer) indexes(o, n protoreflect.MessageDescriptor) {
 	}
 	is := issue{rule: rules.MessageOrderChanged, in: n, was: o, path: path(n), oldPath: path(o)}
 	is.message = fmt.Sprintf("the index of message %s in its file changed from %v to %v", n.Name(), was, now)
+	is.value = fmt.Sprint(now)
 	is.remedy = "leave messages in the order that they were published in, and add new ones at the end"
 	is.effects = both(frame, nil)
 	c.report(is)

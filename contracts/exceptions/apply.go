@@ -8,7 +8,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
-	"github.com/evctl/evctl/internal/policy"
 )
 
 // A Run is what exceptions are judged by, beside the findings.
@@ -114,7 +113,7 @@ func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool) []
 		return []evctl.Finding{f}
 	case !used && run.complete(e.Rules) && run.Now.After(e.DecidedAt.AddDate(0, 0, graceDays)):
 		return []evctl.Finding{e.finding(rules.Unused, "match", "%s matches no finding", e.ID)}
-	case left <= policy.WarningDays:
+	case left <= WarningDays:
 		return []evctl.Finding{e.finding(rules.Expiring, "expires_at", "%s expires on %s, %s", e.ID, format(e.ExpiresAt), within(left))}
 	}
 	return nil

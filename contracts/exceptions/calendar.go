@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evctl/evctl/internal/policy"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
@@ -105,7 +104,7 @@ func (c Calendar) BusinessDays(from, to time.Time) int {
 // day is in time: the fifth business day after it.
 func (c Calendar) Due(filed time.Time) time.Time {
 	day := startOf(filed)
-	for left := policy.DecisionDays; left > 0; {
+	for left := DecisionDays; left > 0; {
 		day = day.AddDate(0, 0, 1)
 		if c.IsBusinessDay(day) {
 			left--

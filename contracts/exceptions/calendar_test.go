@@ -3,8 +3,6 @@ package exceptions
 import (
 	"testing"
 	"time"
-
-	"github.com/evctl/evctl/internal/policy"
 )
 
 func TestParseCalendar(t *testing.T) {
@@ -45,7 +43,7 @@ func FuzzCalendar(f *testing.F) {
 			return
 		}
 		filed := time.Unix(unix, 0)
-		if due := c.Due(filed); c.BusinessDays(filed, due) != policy.DecisionDays || !c.IsBusinessDay(due) {
+		if due := c.Due(filed); c.BusinessDays(filed, due) != DecisionDays || !c.IsBusinessDay(due) {
 			t.Errorf("filed %s, due %s", filed.UTC(), due)
 		}
 	})

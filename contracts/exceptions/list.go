@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/policy"
 )
 
 // A Row is an exception as of a day, for a listing.
@@ -43,7 +42,7 @@ func (f *File) List(now time.Time, calendar Calendar) []Row {
 
 // Overdue reports whether the decision is late: not made yet, or made after
 // its last day.
-func (r Row) Overdue() bool { return r.Took > policy.DecisionDays }
+func (r Row) Overdue() bool { return r.Took > DecisionDays }
 
 // NeedsAction reports whether somebody should act now: decide what waits too
 // long, or renew or end what expires within 14 days or has expired.
@@ -52,7 +51,7 @@ func (r Row) NeedsAction() bool {
 	case string(Pending):
 		return r.Overdue()
 	case string(Approved), Expired:
-		return r.DaysLeft <= policy.WarningDays
+		return r.DaysLeft <= WarningDays
 	}
 	return false
 }

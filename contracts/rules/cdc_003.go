@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/rfc/debezium"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
@@ -34,7 +33,7 @@ columns and the worker's own configuration are not checked.
 - Confidence: exact`,
 }
 
-func checkCdc003(s *service.Service, v *verdict.Sheet) {
+func checkCdc003(s *target, v *verdict.Sheet) {
 	judgeCaptures(s, v, "connector, publication and outbox agree", []func(*capture){
 		requireSetting("plugin.name", "which uses no publication", "pgoutput"),
 		requireSetting("tasks.max", "but a slot has one reader", "1"),

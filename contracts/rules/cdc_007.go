@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -26,7 +25,7 @@ the connector include, or to a call of ` + "`pg_logical_emit_message`" + `. Rest
 - Confidence: exact`,
 }
 
-func checkCdc007(s *service.Service, v *verdict.Sheet) {
+func checkCdc007(s *target, v *verdict.Sheet) {
 	judgeCaptures(s, v, "a heartbeat advances the slot and is kept from the router",
 		[]func(*capture){(*capture).checkInterval, (*capture).checkStatement},
 		[]func(*capture){(*capture).checkHeartbeatTable, (*capture).checkHeartbeatRoute})

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 )
@@ -23,7 +22,7 @@ For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/mai
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkCon002(s *service.Service, v *verdict.Sheet) {
+func checkCon002(s *target, v *verdict.Sheet) {
 	applies := false
 	for i, c := range s.Spec.Consumes {
 		if !consumerActs(s, i) {

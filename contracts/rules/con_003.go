@@ -9,7 +9,6 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Con003 asks consumers to remember as long as events can come again.
@@ -37,7 +36,7 @@ options or their default, and the clause fails if nothing calls Run, which prune
 - Confidence: exact for what is declared`,
 }
 
-func checkCon003(s *service.Service, v *verdict.Sheet) {
+func checkCon003(s *target, v *verdict.Sheet) {
 	if len(s.Spec.Consumes) == 0 {
 		v.NotApplicable(s.Position("spec", "consumes"), "the service consumes no topics")
 	}
@@ -77,7 +76,7 @@ func remembers(d *service.Dedupe) bool {
 const defaultSegment = 7 * 24 * time.Hour
 
 // window compares how long a consumer remembers with how long events come.
-func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription) {
+func window(s *target, v *verdict.Sheet, i int, c service.Subscription) {
 	at := s.Position("spec", "consumes", i, "dedupe", "retention")
 	topic, ok := s.Org.Topics.Value[c.Topic]
 	kept := c.Dedupe.Retention
@@ -127,7 +126,7 @@ func window(s *service.Service, v *verdict.Sheet, i int, c service.Subscription)
 	default:
 		passed := v.Pass(at, "dedupe retention is %s, topic retention is %s", kept, life).Because(topic.Position, "the topic's retention")
 		if prune.Constant {
-			input.Read.Set(passed)
+			passed.RestsOn(verdict.Read)
 		}
 	}
 }

@@ -2,9 +2,7 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var con004 = evctl.Rule{
@@ -28,7 +26,7 @@ If the code calls pavedroad.Migrate, the table is read from the library's migrat
 - Confidence: exact`,
 }
 
-func checkCon004(s *service.Service, v *verdict.Sheet) {
+func checkCon004(s *target, v *verdict.Sheet) {
 	for i, c := range s.Spec.Consumes {
 		store := c.Dedupe.Store
 		for d := &c.Dedupe; d != nil; d = d.Also {
@@ -50,7 +48,7 @@ func checkCon004(s *service.Service, v *verdict.Sheet) {
 				v.Fail(column.Position, "column %s of table %s can be null; make it NOT NULL and unique", column.Name, t.Name)
 			} else {
 				u := uniqueness{id: id, optional: roleOf("consumer", nil), want: "the event id, alone or with the consumer"}
-				input.Read.Set(u.judge(v, t))
+				u.judge(v, t).RestsOn(verdict.Read)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -24,6 +23,6 @@ is dated in the future, or was made with other code or migrations.
 - Confidence: exact for the events that the test delivers`,
 }
 
-func checkCon011(s *service.Service, v *verdict.Sheet) {
+func checkCon011(s *target, v *verdict.Sheet) {
 	replayTests(s, v, func(_ int, test proof) { test.judge(s, v, "CON-011") })
 }

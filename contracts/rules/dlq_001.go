@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -23,7 +22,7 @@ retry_forever or skip fails the clause without a test.
 - Confidence: exact for the events that the test delivers`,
 }
 
-func checkDlq001(s *service.Service, v *verdict.Sheet) {
+func checkDlq001(s *target, v *verdict.Sheet) {
 	replayTests(s, v, func(i int, test proof) {
 		c, at := s.Spec.Consumes[i], s.Position("spec", "consumes", i, "onPoison")
 		switch {

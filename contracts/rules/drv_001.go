@@ -22,7 +22,7 @@ A retry then repeats the effect. Derive the key from the key of the request and 
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkDrv001(s *service.Service, v *verdict.Sheet) {
+func checkDrv001(s *target, v *verdict.Sheet) {
 	n := effectCalls(s, v, func(c service.Call, at evctl.Position, _ service.Duration) {
 		varies := slices.ContainsFunc([]string{"{attempt", "{retry", "{uuid", "{random", "{now", "{time"}, func(part string) bool { return strings.Contains(strings.ToLower(c.DerivedKey), part) })
 		if varies {

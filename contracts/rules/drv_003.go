@@ -25,7 +25,7 @@ Let a retry take the operation over when its lease ends. The tests are P-17, P-1
 - Confidence: exact for the requests that the probe sends`,
 }
 
-func checkDrv003(s *service.Service, v *verdict.Sheet) {
+func checkDrv003(s *target, v *verdict.Sheet) {
 	if s.API.State == service.Absent && len(s.Spec.Operations) == 0 {
 		v.NotApplicable(s.Position("spec", "operations"), "the contract declares no call with a side effect")
 		return

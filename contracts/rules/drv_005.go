@@ -21,7 +21,7 @@ The retry then acts twice. Shorten the TTL or the key, or name a lookup that fin
 - Confidence: exact for what is declared`,
 }
 
-func checkDrv005(s *service.Service, v *verdict.Sheet) {
+func checkDrv005(s *target, v *verdict.Sheet) {
 	if effectCalls(s, v, func(c service.Call, at evctl.Position, horizon service.Duration) {
 		length := len(strings.ReplaceAll(c.DerivedKey, "{root}", strings.Repeat("0", 36))) // a UUID
 		switch {

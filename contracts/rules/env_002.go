@@ -8,8 +8,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -35,7 +33,7 @@ the envelope rules report for the same file are not reported twice.
 - Confidence: exact for the samples`,
 }
 
-func checkEnv002(s *service.Service, v *verdict.Sheet) {
+func checkEnv002(s *target, v *verdict.Sheet) {
 	if len(s.Spec.Publishes) == 0 {
 		v.NotApplicable(s.Position("spec", "publishes"), "the service publishes no events")
 	}
@@ -43,7 +41,7 @@ func checkEnv002(s *service.Service, v *verdict.Sheet) {
 		v.On(p.Topic, s.MoneyMoving())
 		at := s.Position("spec", "publishes", i)
 		switch {
-		case p.Envelope != "v2" && (len(p.Samples) == 0 || hidden.Of(s.Org).Validate == nil):
+		case p.Envelope != "v2" && (len(p.Samples) == 0 || s.run.Validate == nil):
 			v.NotApplicable(s.Position("spec", "publishes", i, "envelope"), "the contract does not declare envelope: v2")
 		case len(p.Samples) == 0:
 			v.Inconclusive(at, "the publishes entry for %s lists no samples", p.Topic)
@@ -53,7 +51,7 @@ func checkEnv002(s *service.Service, v *verdict.Sheet) {
 	}
 }
 
-func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evctl.Position) {
+func samples(s *target, v *verdict.Sheet, p service.Publication, at evctl.Position) {
 	looked, untraced := 0, evctl.Position{}
 	for _, name := range p.Samples {
 		file := s.Resolve(name)
@@ -87,18 +85,18 @@ func samples(s *service.Service, v *verdict.Sheet, p service.Publication, at evc
 		v.Inconclusive(at, "the samples contain no event of %s", strings.Join(p.Events, ", "))
 	case untraced.File != "":
 		v.Warn(untraced, "event of type %s has no traceparent; copy it from the request", p.Topic)
-	case hidden.Of(s.Org).Validate != nil && s.Org.Subjects == nil:
-		input.Read.Set(v.Pass(at, "%d sample events have valid envelopes; without a registry, payloads are not checked", looked))
-	case hidden.Of(s.Org).Validate != nil:
-		input.Read.Set(v.Pass(at, "%d sample events are valid", looked))
+	case s.run.Validate != nil && s.Org.Subjects == nil:
+		v.PassRead(at, "%d sample events have valid envelopes; without a registry, payloads are not checked", looked)
+	case s.run.Validate != nil:
+		v.PassRead(at, "%d sample events are valid", looked)
 	default:
 		v.Pass(at, "%d sample events have all required fields", looked)
 	}
 }
 
 // validSample reports whether a file passes evctl validate, and records a verdict if not.
-func validSample(s *service.Service, v *verdict.Sheet, file string, at evctl.Position) bool {
-	validate := hidden.Of(s.Org).Validate
+func validSample(s *target, v *verdict.Sheet, file string, at evctl.Position) bool {
+	validate := s.run.Validate
 	if validate == nil {
 		return true
 	}

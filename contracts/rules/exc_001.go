@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -23,7 +22,7 @@ problem, the ` + "`exception/`" + ` rules report it and this rule refers to thei
 - Confidence: exact`,
 }
 
-func checkExc001(s *service.Service, v *verdict.Sheet) {
+func checkExc001(s *target, v *verdict.Sheet) {
 	if len(s.Waivers()) == 0 {
 		v.NotApplicable(s.Position("spec", "waivers"), "the contract lists no waivers")
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -27,7 +26,7 @@ rule refers to that finding. An exception that was decided late remains a warnin
 - Confidence: exact`,
 }
 
-func checkExc002(s *service.Service, v *verdict.Sheet) {
+func checkExc002(s *target, v *verdict.Sheet) {
 	if len(s.Waivers()) == 0 {
 		v.NotApplicable(s.Position("spec", "waivers"), "the contract lists no waivers")
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -26,7 +25,7 @@ a renewal. The ` + "`exception/`" + ` rules report the problem, and this rule re
 - Confidence: exact`,
 }
 
-func checkExc003(s *service.Service, v *verdict.Sheet) {
+func checkExc003(s *target, v *verdict.Sheet) {
 	if len(s.Waivers()) == 0 {
 		v.NotApplicable(s.Position("spec", "waivers"), "the contract lists no waivers")
 	}

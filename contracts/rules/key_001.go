@@ -2,13 +2,10 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
@@ -28,7 +25,8 @@ that the contract gives ` + "`moneyMoving`, `effects`, `calls` or `sideEffects: 
 by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side effects.
 
 The clause also fails where ` + "`lint/handler-ignores-idempotency-key`" + ` finds a Go handler that reads no key, whatever the
-document says.
+document says. If the handler's route fits several operations, because the prefix of its group is unknown, the handler
+fails and these operations are inconclusive.
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
 
@@ -37,20 +35,16 @@ For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://git
 - Confidence: exact for the document, heuristic for the code`,
 }
 
-func checkKey001(s *service.Service, v *verdict.Sheet) {
+func checkKey001(s *target, v *verdict.Sheet) {
 	handlers := keylessHandlers(s)
+	blamed, suspected, elsewhere := assignHandlers(s, handlers)
 	if len(handlers) == 0 || s.API.State != service.Absent {
-		for e := range verdict.Endpoints(v, s) {
-			var handler *evctl.Finding
-			if i := slices.IndexFunc(handlers, func(f evctl.Finding) bool { return handles(f, e) }); i >= 0 {
-				handler = new(handlers[i])
-				handlers = slices.Delete(handlers, i, i+1)
-			}
-			checkKeyHeader(v, e, handler)
+		for e := range verdict.Endpoints(v, s.Service) {
+			checkKeyHeader(v, e, blamed[e.Name()], suspected[e.Name()])
 		}
 	}
-	for _, f := range handlers {
-		v.On(f.Subject, s.MoneyMoving()).Fail(f.Position, "%s", f.Message)
+	for _, f := range elsewhere {
+		restate(v.On(f.Subject, s.MoneyMoving()), f)
 	}
 	if s.API.State != service.Present {
 		return
@@ -62,8 +56,9 @@ func checkKey001(s *service.Service, v *verdict.Sheet) {
 	}
 }
 
-// checkKeyHeader checks one operation. Handler is lint's finding about its code, or nil.
-func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *evctl.Finding) {
+// checkKeyHeader checks one operation. Handler is lint's finding about its code, and suspect
+// one about code that may be its own; each may be nil.
+func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *evctl.Finding) {
 	key, ok := e.Key()
 	near, isNear := openapi.NearMiss(e.Operation)
 	harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0 && e.Declared.SideEffects != "external" &&
@@ -72,11 +67,13 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *evctl.Finding
 	case e.Idempotency.Mode == "natural_key":
 		v.NotApplicable(e.Position, "the operation uses the natural key %s", e.Idempotency.Column)
 	case handler != nil && (key.Required || e.Idempotency.Mode == "none"):
-		v.Fail(handler.Position, "%s", handler.Message).Because(e.Position, "the operation")
+		restate(v, *handler).Because(e.Position, "the operation")
 	case e.Idempotency.Mode == "none" && harmless:
 		v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
+	case key.Required && suspect != nil:
+		v.Inconclusive(suspect.Position, "%s reads no key, and its route fits this operation as well as others", suspect.Subject).View("rfc/key-001")
 	case key.Required:
-		input.Read.Set(v.Pass(key.Position, "the Idempotency-Key header is required"))
+		v.PassRead(key.Position, "the Idempotency-Key header is required")
 	case ok:
 		v.Fail(openapi.Definition(key), "the Idempotency-Key header is optional, want required: true")
 	case isNear:
@@ -87,29 +84,11 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *evctl.Finding
 }
 
 // keylessHandlers returns lint's findings about handlers of the service that read no key.
-func keylessHandlers(s *service.Service) (found []evctl.Finding) {
-	for _, f := range hidden.Of(s).Code.Findings {
+func keylessHandlers(s *target) (found []evctl.Finding) {
+	for _, f := range s.read.Code.Findings {
 		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
 			found = append(found, f)
 		}
 	}
 	return found
-}
-
-// handles reports whether the route in a finding's message is that of an operation. The
-// route may lack the prefix of its group, and may spell parameters as :id.
-func handles(f evctl.Finding, e service.Endpoint) bool {
-	_, route, ok := strings.Cut(f.Message, " handles "+e.Method+" /")
-	route, _, _ = strings.Cut(route, " ")
-	segments := func(path string) string {
-		var b strings.Builder
-		for segment := range strings.SplitSeq(strings.Trim(path, "/"), "/") {
-			if strings.ContainsAny(segment, ":{") {
-				segment = "*"
-			}
-			b.WriteString("/" + segment)
-		}
-		return b.String()
-	}
-	return ok && (strings.HasSuffix(segments(e.Path), segments(route)) || strings.HasSuffix(segments(route), segments(e.Path)))
 }

@@ -4,9 +4,7 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
@@ -30,8 +28,8 @@ the key.
 - Confidence: exact`,
 }
 
-func checkKey002(s *service.Service, v *verdict.Sheet) {
-	for e, key := range verdict.Keyed(v, s) {
+func checkKey002(s *target, v *verdict.Sheet) {
+	for e, key := range verdict.Keyed(v, s.Service) {
 		at := openapi.Definition(key)
 		shortest, longest := key.Lengths()
 		got := fmt.Sprintf("%d to %d characters", shortest, longest)
@@ -49,7 +47,7 @@ func checkKey002(s *service.Service, v *verdict.Sheet) {
 		case format == "uuidv7" && (shortest > 36 || longest < 36):
 			v.Fail(at, "the Idempotency-Key schema accepts %s, but a UUID has 36", got)
 		default:
-			input.Read.Set(v.Pass(at, "%s", got))
+			v.PassRead(at, "%s", got)
 		}
 	}
 }

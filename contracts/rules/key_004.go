@@ -6,7 +6,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Key004 asks for answers that a client can tell apart.
@@ -31,13 +30,13 @@ the service's choice. KEY-005 covers Retry-After, and KEY-006 expired keys.
 
 const reusedCode = "idempotency_key_reused"
 
-func checkKey004(s *service.Service, v *verdict.Sheet) {
-	for e := range verdict.Keyed(v, s) {
+func checkKey004(s *target, v *verdict.Sheet) {
+	for e := range verdict.Keyed(v, s.Service) {
 		if wrong := answersOf(e); len(wrong) > 0 {
 			v.Missing(e, e.Position, "%s %s: %s", e.Method, e.Path, strings.Join(wrong, "; "))
 			continue
 		}
-		input.Read.Set(v.Pass(e.Position, "responses 400, 409 and 422 are documented"))
+		v.PassRead(e.Position, "responses 400, 409 and 422 are documented")
 	}
 }
 

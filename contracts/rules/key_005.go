@@ -2,9 +2,7 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
@@ -25,13 +23,13 @@ Declare the Retry-After header (seconds or a date) on the 409 response.
 - Confidence: exact for what is documented; the rule does not check what the service sends`,
 }
 
-func checkKey005(s *service.Service, v *verdict.Sheet) {
-	for e := range verdict.Keyed(v, s) {
+func checkKey005(s *target, v *verdict.Sheet) {
+	for e := range verdict.Keyed(v, s.Service) {
 		switch response, ok := e.Response("409"); {
 		case !ok:
 			v.NotApplicable(e.Position, "the operation documents no 409 response; see KEY-004")
 		case response.HasHeader("Retry-After"):
-			input.Read.Set(v.Pass(response.Position, "response 409 has a Retry-After header"))
+			v.PassRead(response.Position, "response 409 has a Retry-After header")
 		default:
 			v.Fail(openapi.ResponseDefinition(response), "response 409 has no Retry-After header")
 		}

@@ -5,9 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Key006 asks for one answer to an expired key.
@@ -30,12 +28,12 @@ Document the code ` + "`idempotency_key_expired`" + ` under exactly one of 422 a
 
 const expiredCode = "idempotency_key_expired"
 
-func checkKey006(s *service.Service, v *verdict.Sheet) {
+func checkKey006(s *target, v *verdict.Sheet) {
 	others := map[int]string{} // by status
 	for _, status := range []int{410, 422} {
 		others[status] = elsewhere(s, status)
 	}
-	for e := range verdict.Keyed(v, s) {
+	for e := range verdict.Keyed(v, s.Service) {
 		want := strconv.Itoa(e.Idempotency.ExpiredStatus)
 		var on []string
 		at := e.Position
@@ -55,13 +53,13 @@ func checkKey006(s *service.Service, v *verdict.Sheet) {
 		case other != "":
 			v.Warn(at, "expired keys get status %s here but a different status in %s; use the same status in all services", want, other)
 		default:
-			input.Read.Set(v.Pass(at, "%s is documented under %s", expiredCode, want))
+			v.PassRead(at, "%s is documented under %s", expiredCode, want)
 		}
 	}
 }
 
 // elsewhere names a service whose contract promises another status.
-func elsewhere(s *service.Service, status int) string {
+func elsewhere(s *target, status int) string {
 	for _, other := range s.Org.Fleet {
 		if other.Spec.Idempotency.ExpiredStatus != status && len(other.Endpoints()) > 0 {
 			return other.Metadata.Name

@@ -24,7 +24,7 @@ The tests are P-07 and P-08. A service without tenants declares ` + "`idempotenc
 - Confidence: exact for the requests that the probe sends`,
 }
 
-func checkKey008(s *service.Service, v *verdict.Sheet) {
+func checkKey008(s *target, v *verdict.Sheet) {
 	probed(s, v, "KEY-008", func(e service.Endpoint) string {
 		if e.Idempotency.Scope.Tenant == "none" && len(slices.DeleteFunc(s.Endpoints(), takesNoKey)) == 1 {
 			return "the service has no tenants, and one operation with a key"

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -22,6 +21,6 @@ query and body with the key, and answer 422 ` + "`idempotency_key_reused`" + ` i
 - Confidence: exact for the requests that the probe sends`,
 }
 
-func checkKey010(s *service.Service, v *verdict.Sheet) {
+func checkKey010(s *target, v *verdict.Sheet) {
 	probed(s, v, "KEY-010", nil)
 }

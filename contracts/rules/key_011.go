@@ -25,7 +25,7 @@ to this rule for this service. An exception with a path or operations covers onl
 - Confidence: exact for what is declared`,
 }
 
-func checkKey011(s *service.Service, v *verdict.Sheet) {
+func checkKey011(s *target, v *verdict.Sheet) {
 	check := func(gaps []service.FingerprintGap, operation string, at evctl.Position) {
 		for _, gap := range gaps {
 			v.On(gap.Client, s.MoneyMoving())

@@ -31,7 +31,7 @@ const (
 	offlineTTL    = 72 * time.Hour
 )
 
-func checkKey013(s *service.Service, v *verdict.Sheet) {
+func checkKey013(s *target, v *verdict.Sheet) {
 	at := s.Position("spec", "clients")
 	if len(s.Spec.Clients) == 0 {
 		v.NotConfigured(at, "the contract names no clients")
@@ -62,7 +62,7 @@ func checkKey013(s *service.Service, v *verdict.Sheet) {
 
 // shortestTTL returns the time to live that clients must reckon with, and the
 // operation that sets it, if it is not the service.
-func shortestTTL(s *service.Service) (ttl service.Duration, operation string) {
+func shortestTTL(s *target) (ttl service.Duration, operation string) {
 	ttl = s.Spec.Idempotency.TTL
 	for id, o := range s.Spec.Operations {
 		own := o.Idempotency.TTL

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -22,6 +21,6 @@ than the TTL with ` + "`idempotency_key_expired`" + `. The test is P-13. It cann
 - Confidence: exact for the requests that the probe sends`,
 }
 
-func checkKey014(s *service.Service, v *verdict.Sheet) {
+func checkKey014(s *target, v *verdict.Sheet) {
 	probed(s, v, "KEY-014", nil)
 }

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -19,7 +18,7 @@ Opposite orders deadlock, and short keys collide. Sort the rows before locking t
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkLck001(s *service.Service, v *verdict.Sheet) {
-	codeView{clause: "LCK-001", defect: "unordered locks or short lock keys", applies: len(s.Spec.Stores) > 0,
+func checkLck001(s *target, v *verdict.Sheet) {
+	codeView{clause: "LCK-001", defect: "unordered locks or short lock keys", applies: len(s.Spec.Stores) > 0, asWarning: true,
 		rules: []string{"lint/unordered-row-locks", "lint/short-lock-key"}}.judge(s, v, s.Position("spec", "stores"))
 }

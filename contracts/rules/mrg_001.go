@@ -4,9 +4,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 var mrg001 = evctl.Rule{
@@ -23,11 +21,11 @@ A store spans regions if it has multiRegion or a global flavor, or if org.region
 - Confidence: exact for what is declared`,
 }
 
-func checkMrg001(s *service.Service, v *verdict.Sheet) {
+func checkMrg001(s *target, v *verdict.Sheet) {
 	name := s.Spec.Idempotency.Record.Store
 	store, at := s.Spec.Stores[name], s.Position("spec", "stores", name, "multiRegion")
 	spans := at != s.Position("spec", "stores", name, "") || strings.Contains(strings.ToLower(store.Engine+store.Flavor), "global") ||
-		len(hidden.Of(s.Org).Regions) > 1 && s.Metadata.Region == ""
+		len(s.run.Regions) > 1 && s.Metadata.Region == ""
 	v.On(name, s.MoneyMoving())
 	switch homing := store.MultiRegion.Homing; {
 	case name == "" || !spans:

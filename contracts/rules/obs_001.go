@@ -4,9 +4,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
@@ -41,12 +39,12 @@ var required = []string{
 	"idempotency_replay_total", "idempotency_fingerprint_mismatch_total", "idempotency_stuck_in_progress", "ops_unknown_outcome_total",
 }
 
-func checkObs001(s *service.Service, v *verdict.Sheet) {
+func checkObs001(s *target, v *verdict.Sheet) {
 	at := s.Position("spec", "metrics")
 	registered := registeredMetrics(s)
 	passRegistered := func() {
 		f, _ := metric(registered, required[0])
-		input.Read.Set(v.On("", s.MoneyMoving()).Pass(f.Position, "the Go code registers all four required metrics"))
+		v.On("", s.MoneyMoving()).PassRead(f.Position, "the Go code registers all four required metrics")
 	}
 	if registered != nil && s.Spec.Metrics.File == "" {
 		passRegistered()

@@ -5,9 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
@@ -30,10 +28,10 @@ decrease, so a counter with that label is a warning.
 - Confidence: exact`,
 }
 
-func checkObs002(s *service.Service, v *verdict.Sheet) {
-	families, evidence := s.Metrics.Value, input.Declared
+func checkObs002(s *target, v *verdict.Sheet) {
+	families, basis := s.Metrics.Value, verdict.Declared
 	if s.Spec.Metrics.File == "" {
-		families, evidence = registeredMetrics(s), input.Read
+		families, basis = registeredMetrics(s), verdict.Read
 	}
 	if families == nil && s.Spec.Metrics.File == "" && onlyAnswersReads(s) {
 		v.NotApplicable(s.Position("spec", "metrics"), "the service has no mutating operations")
@@ -50,11 +48,11 @@ func checkObs002(s *service.Service, v *verdict.Sheet) {
 			v.NotApplicable(s.Position("spec", "metrics"), "the metric is missing; see OBS-001")
 			continue
 		}
-		typed(v, name, f, evidence)
+		typed(v, name, f, basis)
 	}
 }
 
-func typed(v *verdict.Sheet, name string, f metrics.Family, evidence input.Evidence) {
+func typed(v *verdict.Sheet, name string, f metrics.Family, basis verdict.Basis) {
 	want := []string{"counter"}
 	switch name {
 	case "idempotency_stuck_in_progress":
@@ -70,6 +68,6 @@ func typed(v *verdict.Sheet, name string, f metrics.Family, evidence input.Evide
 	case f.Type == "counter" && slices.Contains(f.Labels, "age_bucket"):
 		v.Warn(f.Position, "%s is a counter with an age_bucket label; want a gauge, because the count in a bucket can decrease", f.Name)
 	default:
-		evidence.Set(v.Pass(f.Position, "a %s", f.Type))
+		v.Pass(f.Position, "a %s", f.Type).RestsOn(basis)
 	}
 }

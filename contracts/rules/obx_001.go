@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 )
@@ -33,7 +32,7 @@ provides the table, the insert and the relay.
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkObx001(s *service.Service, v *verdict.Sheet) {
+func checkObx001(s *target, v *verdict.Sheet) {
 	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true, undeclared: codefacts.Publishes,
 		rules: []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
 }

@@ -4,9 +4,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rec001 = evctl.Rule{
@@ -30,7 +28,7 @@ If the code calls pavedroad.Migrate, the table is read from the library's migrat
 - Confidence: exact`,
 }
 
-func checkRec001(s *service.Service, v *verdict.Sheet) {
+func checkRec001(s *target, v *verdict.Sheet) {
 	recordUses(s, v, func(r recordUse) {
 		if r.Mode == "natural_key" {
 			v.NotApplicable(r.at, "a natural key needs no record")
@@ -56,7 +54,7 @@ func checkRec001(s *service.Service, v *verdict.Sheet) {
 		case !fingerprint.NotNull:
 			v.Fail(fingerprint.Position, "column %s of table %s can be null, so a request can skip the comparison; make it NOT NULL", fingerprint.Name, t.Name)
 		default:
-			input.Read.Set(v.Pass(t.Position, "table %s has %s", t.Name, strings.Join(roles, ", ")))
+			v.PassRead(t.Position, "table %s has %s", t.Name, strings.Join(roles, ", "))
 		}
 	})
 }

@@ -4,9 +4,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rec002 = evctl.Rule{
@@ -32,7 +30,7 @@ If the code calls pavedroad.Migrate, the table is read from the library's migrat
 - Confidence: exact`,
 }
 
-func checkRec002(s *service.Service, v *verdict.Sheet) {
+func checkRec002(s *target, v *verdict.Sheet) {
 	recordUses(s, v, func(r recordUse) {
 		name, tenant := r.Record.Table, roleOf("tenant", r.Record.Columns)
 		u := uniqueness{
@@ -54,6 +52,6 @@ func checkRec002(s *service.Service, v *verdict.Sheet) {
 		if c := tenant.in(t); r.Mode == "natural_key" && c != nil && !u.id.matches(c.Name) {
 			u.scope = []columnRole{tenant}
 		}
-		input.Read.Set(u.judge(v, t))
+		u.judge(v, t).RestsOn(verdict.Read)
 	})
 }

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -23,6 +22,6 @@ with 400, because its retry cannot be recognised. The tests are P-00, P-01, P-02
 - Confidence: exact for the requests that the probe sends`,
 }
 
-func checkRec004(s *service.Service, v *verdict.Sheet) {
+func checkRec004(s *target, v *verdict.Sheet) {
 	probed(s, v, "REC-004", nil)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 )
@@ -29,7 +28,7 @@ The clause fails if a wrapped handler writes outside the middleware's transactio
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkRec005(s *service.Service, v *verdict.Sheet) {
+func checkRec005(s *target, v *verdict.Sheet) {
 	durable := len(s.Spec.Operations) == 0
 	missing := "the contract does not say where the effects are stored; list the effects of the operations"
 	record := s.Spec.Idempotency.Record.Store

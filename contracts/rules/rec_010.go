@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -26,7 +25,7 @@ For Go and PostgreSQL, the middleware of
 - Confidence: a failed test is exact; a race can escape a finite number of rounds; the code analysis is heuristic`,
 }
 
-func checkRec010(s *service.Service, v *verdict.Sheet) {
+func checkRec010(s *target, v *verdict.Sheet) {
 	probed(s, v, "REC-010", nil)
 	codeView{clause: "REC-010", rules: []string{"lint/check-then-act"},
 		only: func(f evctl.Finding) bool { return f.Confidence != "low" }}.fail(s, v)

@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rec013 = evctl.Rule{
@@ -31,7 +30,7 @@ the options or their default, and the clause fails if nothing calls Run, which p
 - Confidence: exact for what is declared`,
 }
 
-func checkRec013(s *service.Service, v *verdict.Sheet) {
+func checkRec013(s *target, v *verdict.Sheet) {
 	for _, e := range s.Endpoints() {
 		if ttl := e.Idempotency.TTL; ttl.Set && e.TTL.Value != "" {
 			if published, ok := publishedTTL(e.TTL.Value); !ok {
@@ -80,13 +79,13 @@ func checkRec013(s *service.Service, v *verdict.Sheet) {
 	case kept.Duration < ttl.Duration:
 		v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 	default:
-		input.Read.Set(v.Pass(prune.Position, "records are deleted after %s, and the TTL is %s", kept, ttl))
+		v.PassRead(prune.Position, "records are deleted after %s, and the TTL is %s", kept, ttl)
 	}
 }
 
 // checkMiddlewareTTL compares the TTL of pavedroad's middleware with the longest one promised.
 // Of several middlewares it is not known which serves an operation.
-func checkMiddlewareTTL(s *service.Service, v *verdict.Sheet, m codefacts.Use, promised service.Duration, only bool) {
+func checkMiddlewareTTL(s *target, v *verdict.Sheet, m codefacts.Use, promised service.Duration, only bool) {
 	given, shared := service.Duration{Duration: m.Keeps}, s.Spec.Idempotency.TTL
 	switch {
 	case !m.Runs:
@@ -94,7 +93,7 @@ func checkMiddlewareTTL(s *service.Service, v *verdict.Sheet, m codefacts.Use, p
 	case !m.Constant:
 		v.Inconclusive(m.Position, "the TTL of the middleware is not a constant")
 	case m.Keeps >= promised.Duration:
-		input.Read.Set(v.Pass(m.Position, "the middleware honours keys for %s, and the TTL is %s", given, promised))
+		v.PassRead(m.Position, "the middleware honours keys for %s, and the TTL is %s", given, promised)
 	case only || m.Keeps < shared.Duration:
 		v.Fail(m.Position, "the middleware honours keys for %s, but the TTL is %s; set TTL in its options", given, promised)
 	default:

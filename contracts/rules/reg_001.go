@@ -1,11 +1,10 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // Reg001 asks for a schema behind every published event type.
@@ -26,7 +25,7 @@ A compat/ error or a contract/ finding about the type fails the clause too, and 
 - Confidence: exact`,
 }
 
-func checkReg001(s *service.Service, v *verdict.Sheet) {
+func checkReg001(s *target, v *verdict.Sheet) {
 	if len(s.Spec.Publishes) == 0 {
 		v.NotApplicable(s.Position("spec", "publishes"), "the service publishes no events")
 	}
@@ -53,23 +52,26 @@ func checkReg001(s *service.Service, v *verdict.Sheet) {
 }
 
 // judgeEventType passes a registered type unless another family has a finding about it.
-func judgeEventType(s *service.Service, v *verdict.Sheet, event string, at evctl.Position) {
-	run, before := hidden.Of(s.Org), len(v.Verdicts)
-	for _, findings := range []func(string) ([]evctl.Finding, error){run.Incompatible, run.Misread} {
-		if findings == nil {
-			continue
-		}
-		found, err := findings(event)
-		if err != nil {
-			v.Inconclusive(at, "the versions of %s cannot be compared: %v", event, err)
-		}
-		for _, f := range found {
-			if one := v.Fail(f.Position, "%s", f.Message).View(f.Rule); f.Waived() {
-				one.Outcome, one.Waiver = verdict.Waived, f.Exception
-			}
+func judgeEventType(s *target, v *verdict.Sheet, event string, at evctl.Position) {
+	misread, err := s.misread(event)
+	switch {
+	case s.run.Uncompared != "":
+		v.Inconclusive(at, "the versions of %s cannot be compared: %s", event, s.run.Uncompared)
+	case err != nil:
+		v.Inconclusive(at, "the versions of %s cannot be compared: %v", event, err)
+	case len(s.run.Incompatible[event])+len(misread) == 0:
+		v.PassRead(at, "registered with compatibility FULL_ALL")
+	}
+	for _, f := range slices.Concat(s.run.Incompatible[event], misread) {
+		if one := v.Fail(f.Position, "%s", f.Message).View(f.Rule); f.Waived() {
+			one.Outcome, one.Waiver = verdict.Waived, f.Exception
 		}
 	}
-	if len(v.Verdicts) == before {
-		input.Read.Set(v.Pass(at, "registered with compatibility FULL_ALL"))
+}
+
+func (s *target) misread(event string) ([]evctl.Finding, error) {
+	if s.run.Misread == nil {
+		return nil, nil
 	}
+	return s.run.Misread(event)
 }

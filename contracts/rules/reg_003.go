@@ -6,8 +6,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
@@ -33,7 +31,7 @@ Insert of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guide
 // defaultMessageBytes is Kafka's max.message.bytes where a topic does not set it.
 const defaultMessageBytes = 1048588
 
-func checkReg003(s *service.Service, v *verdict.Sheet) {
+func checkReg003(s *target, v *verdict.Sheet) {
 	var checks []*sqlschema.Bound
 	for i, p := range s.Spec.Publishes {
 		v.On(p.Topic, s.MoneyMoving())
@@ -43,7 +41,7 @@ func checkReg003(s *service.Service, v *verdict.Sheet) {
 				bound, at = check.Max, check.Position
 			}
 		}
-		switch limit := hidden.Of(s.Org).Topics[p.Topic].MaxMessageBytes; {
+		switch limit := s.run.Topics[p.Topic].MaxMessageBytes; {
 		case limit.Set && bound >= limit.Value:
 			v.Fail(at, "events of %s may have %d bytes, want less than the topic's max.message.bytes of %d", p.Topic, bound, limit.Value).Because(limit.Position, "the topic's limit")
 		case !limit.Set && bound >= defaultMessageBytes:
@@ -58,12 +56,12 @@ func checkReg003(s *service.Service, v *verdict.Sheet) {
 		codeView{clause: "REG-003", defect: "unvalidated event", applies: len(s.Spec.Publishes) > 0, missing: unrecognised(s, "outbox insert", isOutboxInsert),
 			rules: []string{"lint/event-not-validated"}}.judge(s, v, s.Position("spec", "publishes"))
 	} else if len(v.Verdicts) == 0 {
-		input.Read.Set(v.On("", s.MoneyMoving()).Pass(checks[0].Position, "constraint %s limits events to %d bytes", checks[0].Name, checks[0].Max))
+		v.On("", s.MoneyMoving()).PassRead(checks[0].Position, "constraint %s limits events to %d bytes", checks[0].Name, checks[0].Max)
 	}
 }
 
 // eventBound returns the tightest CHECK on the length of the events in an outbox, or nil.
-func eventBound(s *service.Service, p service.Publication) (tightest *sqlschema.Bound) {
+func eventBound(s *target, p service.Publication) (tightest *sqlschema.Bound) {
 	table := storeTable(s, &verdict.Sheet{}, evctl.Position{}, p.Store, p.Table) // without a table, the code decides
 	if table == nil {
 		return nil

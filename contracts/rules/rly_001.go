@@ -24,7 +24,7 @@ The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/gu
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkRly001(s *service.Service, v *verdict.Sheet) {
+func checkRly001(s *target, v *verdict.Sheet) {
 	if !slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Aggregate != "" }) {
 		v.NotApplicable(s.Position("spec", "publishes"), "no publication promises order by aggregate")
 		return

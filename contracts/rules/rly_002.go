@@ -24,7 +24,7 @@ The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/gu
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkRly002(s *service.Service, v *verdict.Sheet) {
+func checkRly002(s *target, v *verdict.Sheet) {
 	relays, pruners := libraryUses(s, codefacts.Constructs, "relay"), libraryUses(s, codefacts.Constructs, "pruner")
 	v.On("", s.MoneyMoving())
 	failIdle(v, relays, "no event leaves the outbox")

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -21,7 +20,7 @@ The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/gu
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkRly003(s *service.Service, v *verdict.Sheet) {
+func checkRly003(s *target, v *verdict.Sheet) {
 	codeView{clause: "RLY-003", defect: "high-water mark", applies: hasRelay(s), missing: unrecognised(s, "outbox relay", isRelay),
 		rules: []string{"lint/relay-high-water-mark"}}.judge(s, v, s.Position("spec", "publishes"))
 }

@@ -7,8 +7,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // rly006 asks that the mapping of aggregates to partitions and buckets stays.
@@ -29,8 +27,8 @@ rule that names the plan. Without a base branch the rule does not apply.
 - Confidence: exact for the files`,
 }
 
-func checkRly006(s *service.Service, v *verdict.Sheet) {
-	run, at := hidden.Of(s.Org), s.Position("spec", "publishes")
+func checkRly006(s *target, v *verdict.Sheet) {
+	run, at := s.run, s.Position("spec", "publishes")
 	if len(s.Spec.Publishes) == 0 {
 		v.NotApplicable(at, "the service publishes no events")
 		return
@@ -57,9 +55,9 @@ func checkRly006(s *service.Service, v *verdict.Sheet) {
 		case before.Set && !now.Set || was > 0 && p.Buckets == 0:
 			v.Inconclusive(at, "the number of partitions or buckets of %s is no longer stated; restore it", p.Topic)
 		case before.Set:
-			run.Topics[p.Topic].Evidence.Set(v.Pass(at, "%d partitions, as on the base branch", now.Value))
+			v.Pass(at, "%d partitions, as on the base branch", now.Value).RestsOn(topicBasis(run.Topics[p.Topic]))
 		case was > 0:
-			input.Declared.Set(v.Pass(at, "%d buckets, as on the base branch", was))
+			v.Pass(at, "%d buckets, as on the base branch", was)
 		default:
 			v.NotApplicable(at, "the base branch states no partitions or buckets for %s", p.Topic)
 		}

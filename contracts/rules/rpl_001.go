@@ -8,7 +8,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 )
 
@@ -36,10 +35,10 @@ consumer of that topic, else for the first service.
 
 const replayPrefix = "replay."
 
-func checkRpl001(s *service.Service, v *verdict.Sheet) {
+func checkRpl001(s *target, v *verdict.Sheet) {
 	judged := false
-	for _, request := range hidden.Of(s.Org).Replays {
-		if replayOwner(s, request.Source) == s {
+	for _, request := range s.run.Replays {
+		if replayOwner(s.Service, request.Source) == s.Service {
 			judged = true
 			judgeReplay(s, v.On(request.Position.File, s.MoneyMoving()), request)
 		}
@@ -49,7 +48,7 @@ func checkRpl001(s *service.Service, v *verdict.Sheet) {
 	}
 }
 
-func judgeReplay(s *service.Service, v *verdict.Sheet, r input.ReplayRequest) {
+func judgeReplay(s *target, v *verdict.Sheet, r input.ReplayRequest) {
 	if r.Err != nil {
 		v.Broken(r.Position, "%s cannot be read", r.Position.File)
 		return
@@ -76,7 +75,7 @@ func judgeReplay(s *service.Service, v *verdict.Sheet, r input.ReplayRequest) {
 	case !strings.HasPrefix(target, replayPrefix):
 		v.Inconclusive(at, "consumers in other repositories may read %s; use a topic %sNAME", target, replayPrefix)
 	default:
-		input.Read.Set(v.Pass(at, "the replay goes to %s at %d events a second and honors the quarantine list", target, r.Rate.Value))
+		v.PassRead(at, "the replay goes to %s at %d events a second and honors the quarantine list", target, r.Rate.Value)
 	}
 }
 

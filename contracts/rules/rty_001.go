@@ -11,8 +11,6 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/mesh"
 )
 
@@ -52,7 +50,7 @@ type hop struct {
 	at      evctl.Position
 }
 
-func checkRty001(s *service.Service, v *verdict.Sheet) {
+func checkRty001(s *target, v *verdict.Sheet) {
 	v.On("", s.MoneyMoving())
 	at := s.Position("spec", "retries")
 	if len(s.Spec.Clients) == 0 && s.Layers.State == service.Absent {
@@ -79,13 +77,13 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 			v.Inconclusive(l.Position, "%s retries on a route that may lead to %s; name the service in the route, or set its retries to 0", l.Name, s.Metadata.Name)
 			return
 		}
-		if unknown := hidden.Of(s).UnknownRetries; len(unknown) > 0 {
+		if unknown := s.read.UnknownRetries; len(unknown) > 0 {
 			v.Inconclusive(unknown[0].Position, "%s", unknown[0].Message)
 			return
 		}
 		passed := v.Pass(at, "only the layers that create an idempotency key retry")
 		if len(s.Layers.Value) > 0 {
-			input.Read.Set(passed)
+			passed.RestsOn(verdict.Read)
 		}
 	case service.Absent:
 		v.Inconclusive(at, "%s", s.Layers.Why)
@@ -96,9 +94,9 @@ func checkRty001(s *service.Service, v *verdict.Sheet) {
 
 // untiedLayer returns a retrying route whose host is no service that a contract names.
 // Names of clusters and hosts are free, so it may be this service.
-func untiedLayer(s *service.Service) (service.Layer, bool) {
+func untiedLayer(s *target) (service.Layer, bool) {
 	for _, l := range s.Layers.Value {
-		if l.Retries > 0 && !onPath(s, l.Host) && !slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return onPath(other, l.Host) }) {
+		if l.Retries > 0 && !onPath(s.Service, l.Host) && !slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return onPath(other, l.Host) }) {
 			return l, true
 		}
 	}
@@ -107,7 +105,7 @@ func untiedLayer(s *service.Service) (service.Layer, bool) {
 
 // paths returns the ways from the clients to the service, and on to each of those
 // it calls.
-func paths(s *service.Service) [][]hop {
+func paths(s *target) [][]hop {
 	var out [][]hop
 	for _, root := range roots(s) {
 		in := slices.Concat(root, layersTo(s, s.Metadata.Name))
@@ -126,9 +124,9 @@ func paths(s *service.Service) [][]hop {
 }
 
 // retryLoops returns the loops in the service's code that repeat a mutating request.
-func retryLoops(s *service.Service) []hop {
+func retryLoops(s *target) []hop {
 	var out []hop
-	for _, loop := range hidden.Of(s.Org).Code.Retries {
+	for _, loop := range s.run.Code.Retries {
 		if loop.Attempts == 1 || !slices.ContainsFunc(loop.Calls, isMutatingRequest) || !servesRequests(s, loop.Position.File) {
 			continue
 		}
@@ -151,7 +149,7 @@ func isMutatingRequest(call codefacts.Call) bool {
 
 // servesRequests reports whether a file is in retries.go.packages or, without that key,
 // in the contract's folder and in no other service's folder below it.
-func servesRequests(s *service.Service, file string) bool {
+func servesRequests(s *target, file string) bool {
 	below := func(folder string) bool { return folder == "." || strings.HasPrefix(file, folder+"/") }
 	if packages := s.Spec.Retries.Go.Packages; len(packages) > 0 {
 		return slices.ContainsFunc(packages, func(p string) bool { return below(s.Resolve(strings.TrimSuffix(p, "..."))) })
@@ -166,7 +164,7 @@ func servesRequests(s *service.Service, file string) bool {
 // roots returns the clients that matter: of those that made the key and of
 // those that did not, the one that retries most. Without clients there is one
 // root, of which nothing is known.
-func roots(s *service.Service) [][]hop {
+func roots(s *target) [][]hop {
 	worst := map[bool]hop{}
 	for i, c := range s.Spec.Clients {
 		h := hop{"client " + c.Name, max(c.MaxAttempts-1, 0), c.Role != "inner", s.Position("spec", "clients", i)}
@@ -188,7 +186,7 @@ func roots(s *service.Service) [][]hop {
 
 // retriesOf returns how often a call is repeated: as it says itself, or as the
 // contract of the service called says of this client.
-func retriesOf(s *service.Service, call service.Call) int {
+func retriesOf(s *target, call service.Call) int {
 	attempts := call.MaxAttempts
 	for _, other := range s.Org.Fleet {
 		for _, c := range other.Spec.Clients {
@@ -202,10 +200,10 @@ func retriesOf(s *service.Service, call service.Call) int {
 
 // layersTo returns the layers on the way to a service, each once, with the most
 // retries of its routes.
-func layersTo(s *service.Service, name string) []hop {
+func layersTo(s *target, name string) []hop {
 	byName := map[string]hop{}
-	for _, one := range append([]*service.Service{s}, s.Org.Fleet...) {
-		if one != s && one.Metadata.Name != name {
+	for _, one := range append([]*service.Service{s.Service}, s.Org.Fleet...) {
+		if one != s.Service && one.Metadata.Name != name {
 			continue
 		}
 		for _, l := range one.LayersTo(name) {

@@ -2,10 +2,7 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 var rty007 = evctl.Rule{
@@ -25,7 +22,7 @@ retryThrottling. A budget without a number is 20%.
 - Confidence: exact for what is declared`,
 }
 
-func checkRty007(s *service.Service, v *verdict.Sheet) {
+func checkRty007(s *target, v *verdict.Sheet) {
 	if len(s.Spec.Clients) == 0 && onlyAnswersReads(s) {
 		v.NotApplicable(s.Position("spec", "clients"), "the service has no mutating operations")
 	} else if len(s.Spec.Clients) == 0 {
@@ -47,8 +44,8 @@ func checkRty007(s *service.Service, v *verdict.Sheet) {
 			v.Pass(at, "client %s has a retry budget of %g", c.Name, c.RetryBudget)
 		}
 	}
-	for _, b := range hidden.Of(s).Budgets {
-		if b.Host != "" && !onPath(s, b.Host) {
+	for _, b := range s.read.Budgets {
+		if b.Host != "" && !onPath(s.Service, b.Host) {
 			continue
 		}
 		v.On(b.Layer, s.MoneyMoving())
@@ -60,7 +57,7 @@ func checkRty007(s *service.Service, v *verdict.Sheet) {
 		case b.Ratio > 0.1:
 			v.Fail(b.Position, "%s has a retry budget of %.4g%%, want 10%% or less", b.Layer, 100*b.Ratio)
 		default:
-			input.Read.Set(v.Pass(b.Position, "%s has a retry budget of %.4g%%", b.Layer, 100*b.Ratio))
+			v.PassRead(b.Position, "%s has a retry budget of %.4g%%", b.Layer, 100*b.Ratio)
 		}
 	}
 }

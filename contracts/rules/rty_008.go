@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/mesh"
 )
 
@@ -29,7 +27,7 @@ out. Where a product has several routes for mutating requests, the longest to th
 - Confidence: heuristic, like the code analysis`,
 }
 
-func checkRty008(s *service.Service, v *verdict.Sheet) {
+func checkRty008(s *target, v *verdict.Sheet) {
 	route := inboundTimeout(s)
 	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
 		o := s.Spec.Operations[id]
@@ -40,7 +38,7 @@ func checkRty008(s *service.Service, v *verdict.Sheet) {
 		}
 		for i, c := range o.Calls {
 			inner := timeLimit{c.Timeout.Duration, c.To, s.Position("spec", "operations", id, "calls", i, "timeout")}
-			for _, t := range hidden.Of(s).Timeouts {
+			for _, t := range s.read.Timeouts {
 				if t.Host == mesh.Host(c.To) {
 					inner = shorter(inner, timeLimit{t.Duration, c.To, t.Position})
 				}
@@ -70,9 +68,9 @@ func shorter(a, b timeLimit) timeLimit {
 
 // inboundTimeout returns the time that no mutating request to the service can exceed.
 // Routes are not tied to operations, so the longest of each product counts.
-func inboundTimeout(s *service.Service) (limit timeLimit) {
+func inboundTimeout(s *target) (limit timeLimit) {
 	longest := map[string]timeLimit{}
-	for _, t := range hidden.Of(s).Timeouts {
+	for _, t := range s.read.Timeouts {
 		known, ok := longest[t.Product]
 		if t.Host == mesh.Host(s.Metadata.Name) && (!ok || t.Duration == 0 || known.duration > 0 && t.Duration > known.duration) {
 			longest[t.Product] = timeLimit{t.Duration, "the " + t.Product + " route to " + t.Host, t.Position}

@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -17,7 +18,6 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -45,7 +45,8 @@ func TestArchives(t *testing.T) {
 }
 
 func TestContractArchives(t *testing.T) {
-	ruletest.Run(t, "contract/testdata", contract.All(), judge)
+	plain, _ := ruletest.Split(contract.All())
+	ruletest.Run(t, "contract/testdata", plain, judge)
 }
 
 func judge(t *testing.T, files map[string][]byte) []evctl.Finding {
@@ -114,16 +115,19 @@ func (r run) options(t *testing.T, files map[string][]byte) contracts.Options {
 	if r.Lint != nil {
 		o.Lint = &service.Lint{Folders: []string{".", "shop"}}
 	}
+	var code codefacts.Facts
 	for table, hours := range r.Prunes {
-		code := &hidden.Of(&o).Code
 		code.Prunes = append(code.Prunes, codefacts.Prune{Position: evctl.Position{File: "prune.go", Line: 3, Column: 2}, Table: table, Interval: time.Duration(hours) * time.Hour, Constant: hours > 0})
 	}
 	for _, rule := range r.Warnings {
 		o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: rule, Severity: evctl.Warning, Message: "a finding of " + rule, Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}})
 	}
 	for _, kind := range r.Code {
-		code := &hidden.Of(&o).Code
 		code.Interactions = append(code.Interactions, codefacts.Interaction{Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}, Kind: kind})
+	}
+	if len(code.Prunes)+len(code.Interactions) > 0 {
+		o.Lint = cmp.Or(o.Lint, &service.Lint{})
+		o.Lint.Facts = codefacts.Seal(code)
 	}
 	for _, file := range r.Lint {
 		if file != "clean" {

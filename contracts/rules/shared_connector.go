@@ -8,16 +8,14 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/debezium"
-	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 // A capture is a topic that a connector publishes from an outbox.
 type capture struct {
 	debezium.Query
-	service  *service.Service
+	service  *target
 	declared service.Publication
 	at       evctl.Position
 	schema   *sqlschema.Schema // nil if the migrations do not give the outbox
@@ -45,7 +43,7 @@ func (c *capture) unsettled(s debezium.Setting, format string, args ...any) {
 
 // judgeCaptures runs checks on each capture; those in withSchema need the migrations. A check
 // that reads a setting with an unknown value is inconclusive, whatever it found.
-func judgeCaptures(s *service.Service, v *verdict.Sheet, pass string, checks, withSchema []func(*capture)) {
+func judgeCaptures(s *target, v *verdict.Sheet, pass string, checks, withSchema []func(*capture)) {
 	reported := map[string]bool{} // topics share connectors
 	for i, p := range s.Spec.Publishes {
 		if p.Via != "cdc" && p.Connector == "" {
@@ -69,12 +67,12 @@ func judgeCaptures(s *service.Service, v *verdict.Sheet, pass string, checks, wi
 				clean = false
 				if key := d.at.String() + d.message; !reported[key] {
 					reported[key] = true
-					input.Read.Set(d.add(v.On(d.item, s.MoneyMoving()), d.at, "%s", d.message))
+					d.add(v.On(d.item, s.MoneyMoving()), d.at, "%s", d.message).RestsOn(verdict.Read)
 				}
 			}
 		}
 		if clean {
-			input.Read.Set(v.Pass(c.Position, "%s", pass))
+			v.PassRead(c.Position, "%s", pass)
 		}
 	}
 	if len(v.Verdicts) == 0 {
@@ -85,7 +83,7 @@ func judgeCaptures(s *service.Service, v *verdict.Sheet, pass string, checks, wi
 // load finds the outbox and its connector. The sheet says what is missing.
 func (c *capture) load(v *verdict.Sheet) bool {
 	p := c.declared
-	all := hidden.Of(c.service).Connectors[p.Connector]
+	all := c.service.read.Connectors[p.Connector]
 	switch {
 	case p.Connector == "":
 		v.NotConfigured(c.at, "the contract names no connector for %s; set connector in spec.publishes", p.Topic)

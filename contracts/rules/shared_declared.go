@@ -10,13 +10,12 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/mesh"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // consumerActs reports whether a consumer has effects: it does unless it says otherwise and names none.
-func consumerActs(s *service.Service, i int) bool {
+func consumerActs(s *target, i int) bool {
 	c := s.Spec.Consumes[i]
 	// The position of an absent key is that of its parent, whatever the key.
 	stated := s.Position("spec", "consumes", i, "sideEffecting") != s.Position("spec", "consumes", i, "")
@@ -35,7 +34,7 @@ func callActs(c service.Call) bool { return c.SideEffect || c.DerivedKey != "" }
 
 // effectCalls visits the declared calls that have an effect and returns their number.
 // horizon is how long a call may be repeated.
-func effectCalls(s *service.Service, v *verdict.Sheet, visit func(c service.Call, at evctl.Position, horizon service.Duration)) (n int) {
+func effectCalls(s *target, v *verdict.Sheet, visit func(c service.Call, at evctl.Position, horizon service.Duration)) (n int) {
 	each := func(calls []service.Call, horizon service.Duration, list string, key any) {
 		for i, c := range calls {
 			if callActs(c) {
@@ -58,7 +57,7 @@ func effectCalls(s *service.Service, v *verdict.Sheet, visit func(c service.Call
 }
 
 // storeApart says why a store cannot commit together with the effects; empty if it can.
-func storeApart(s *service.Service, store string, effects []string) string {
+func storeApart(s *target, store string, effects []string) string {
 	engine := strings.ToLower(s.Spec.Stores[store].Engine)
 	if slices.Contains([]string{"redis", "valkey", "memcached", "elasticache", "memory"}, engine) {
 		return "is a cache (" + engine + ")"
@@ -70,14 +69,14 @@ func storeApart(s *service.Service, store string, effects []string) string {
 }
 
 // takesRequests reports whether the service has an operation that changes something.
-func takesRequests(s *service.Service) bool {
+func takesRequests(s *target) bool {
 	return len(s.Spec.Operations) > 0 || len(s.Endpoints()) > 0
 }
 
 // onlyAnswersReads reports whether OpenAPI, the contract and the code agree that the service
 // has no mutating operation, and it declares no call with an effect.
-func onlyAnswersReads(s *service.Service) bool {
-	code := hidden.Of(s).Code
+func onlyAnswersReads(s *target) bool {
+	code := s.read.Code
 	return s.API.State == service.Present && code.Analysed && !takesRequests(s) &&
 		!slices.ContainsFunc(s.API.Value.Operations, func(o openapi.Operation) bool { return !mesh.IsRead(o.Method) }) &&
 		!slices.ContainsFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == codefacts.Serves }) &&
@@ -85,7 +84,7 @@ func onlyAnswersReads(s *service.Service) bool {
 }
 
 // hasRelay reports whether the service publishes other than by change data capture.
-func hasRelay(s *service.Service) bool {
+func hasRelay(s *target) bool {
 	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Via != "cdc" })
 }
 

@@ -7,18 +7,17 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/hidden"
 )
 
 // libraryUses returns the service's uses of pavedroad. An empty part stands for any.
-func libraryUses(s *service.Service, kind codefacts.UseKind, part string) []codefacts.Use {
-	return slices.DeleteFunc(slices.Clone(hidden.Of(s).Code.Library), func(u codefacts.Use) bool {
+func libraryUses(s *target, kind codefacts.UseKind, part string) []codefacts.Use {
+	return slices.DeleteFunc(slices.Clone(s.read.Code.Library), func(u codefacts.Use) bool {
 		return u.Kind != kind || part != "" && u.Part != part
 	})
 }
 
 // libraryInboxes returns the inboxes of pavedroad that may serve a subscription.
-func libraryInboxes(s *service.Service, c service.Subscription) []codefacts.Use {
+func libraryInboxes(s *target, c service.Subscription) []codefacts.Use {
 	return slices.DeleteFunc(libraryUses(s, codefacts.Constructs, "inbox"), func(u codefacts.Use) bool { return !u.Serves(c.Topic) })
 }
 
@@ -35,7 +34,7 @@ func failIdle(v *verdict.Sheet, uses []codefacts.Use, consequence string) {
 
 // bypassesInbox returns the call of pavedroad's Consume for a subscription whose handler
 // writes, but not to the inbox that the contract names.
-func bypassesInbox(s *service.Service, c service.Subscription) (codefacts.Use, bool) {
+func bypassesInbox(s *target, c service.Subscription) (codefacts.Use, bool) {
 	table := strings.ToLower(c.Dedupe.Table[strings.LastIndexByte(c.Dedupe.Table, '.')+1:])
 	for _, u := range libraryUses(s, codefacts.Subscribes, "") {
 		writes := slices.ContainsFunc(u.Tables, func(t string) bool { return strings.HasSuffix(t, table) || t == "inbox" })

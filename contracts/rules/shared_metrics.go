@@ -3,15 +3,13 @@ package rules
 import (
 	"path"
 
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/metrics"
 )
 
 // registeredMetrics returns the required metrics as the Go code below the contract
 // registers them, or nil unless it registers all.
-func registeredMetrics(s *service.Service) []metrics.Family {
+func registeredMetrics(s *target) []metrics.Family {
 	if uses := libraryUses(s, codefacts.Exposes, ""); len(uses) > 0 {
 		var families []metrics.Family
 		for _, name := range required {
@@ -19,7 +17,7 @@ func registeredMetrics(s *service.Service) []metrics.Family {
 		}
 		return families
 	}
-	files := hidden.Of(s.Org).Files
+	files := s.run.Files
 	if files == nil {
 		return nil
 	}

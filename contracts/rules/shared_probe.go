@@ -3,7 +3,6 @@ package rules
 import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
@@ -13,10 +12,10 @@ const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/
 
 // probed judges a clause for each operation by the evidence of evctl probe. exempt may be nil;
 // it says why the clause does not apply to an operation. A failed test overrules it.
-func probed(s *service.Service, v *verdict.Sheet, clause string, exempt func(service.Endpoint) string) {
-	named := hidden.Of(&s.Spec.Probe)
+func probed(s *target, v *verdict.Sheet, clause string, exempt func(service.Endpoint) string) {
+	named := s.Spec.Probe
 	test := proof{evidence.Probe, named.Evidence, named.MaxAge, s.Position("spec", "probe", "evidence"), "probe.evidence", "evctl probe"}
-	for e := range verdict.Keyed(v, s) {
+	for e := range verdict.Keyed(v, s.Service) {
 		why := ""
 		if takesNoKey(e) {
 			why = "the operation has the mode " + e.Idempotency.Mode

@@ -6,9 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 const (
@@ -27,16 +25,16 @@ type proof struct {
 }
 
 // judge gives the verdict on a clause for the sheet's item. What the evidence does not
-// settle is "not configured": that is no finding, and reports show it as not proven.
+// settle is not proven, which is no finding.
 // A failure does not expire while the source stays the same.
-func (p proof) judge(s *service.Service, v *verdict.Sheet, clause string) {
+func (p proof) judge(s *target, v *verdict.Sheet, clause string) {
 	unproven := func(why string, args ...any) {
-		v.NotConfigured(p.at, why+"; run %s", append(args, p.run)...)
+		v.NotProven(p.at, why+"; run %s", append(args, p.run)...)
 	}
-	read := hidden.Of(s).Proofs[p.file]
+	read := s.read.Proofs[p.file]
 	switch {
 	case p.file == "":
-		v.NotConfigured(p.at, "run %s, and name its file in %s", p.run, p.key)
+		v.NotProven(p.at, "run %s, and name its file in %s", p.run, p.key)
 		return
 	case read.Broken:
 		v.Broken(p.at, "%s cannot be read", p.file)
@@ -54,7 +52,7 @@ func (p proof) judge(s *service.Service, v *verdict.Sheet, clause string) {
 	if !p.maxAge.Set {
 		p.maxAge = service.Duration{Duration: defaultEvidenceAge}
 	}
-	age, day := hidden.Of(s.Org).Now.Sub(read.File.Time), read.File.Time.UTC().Format(time.DateOnly)
+	age, day := s.run.Now.Sub(read.File.Time), read.File.Time.UTC().Format(time.DateOnly)
 	i := read.File.Worst(clause, v.About)
 	if i < 0 {
 		unproven("%s has no result of %s for %s", p.file, clause, v.About)
@@ -70,13 +68,13 @@ func (p proof) judge(s *service.Service, v *verdict.Sheet, clause string) {
 	case result.Outcome != evidence.Pass:
 		unproven("%s", result.Detail)
 	default:
-		input.Proven.Set(v.Pass(p.at, "tested on %s: %s", day, result.Detail).Because(read.Results[i], "the result"))
+		v.Pass(p.at, "tested on %s: %s", day, result.Detail).Because(read.Results[i], "the result").RestsOn(verdict.Proven)
 	}
 }
 
 // replayTests visits the consumers with side effects, the sheet being about each, with their
 // full-replay tests.
-func replayTests(s *service.Service, v *verdict.Sheet, visit func(i int, test proof)) {
+func replayTests(s *target, v *verdict.Sheet, visit func(i int, test proof)) {
 	if len(s.Spec.Consumes) == 0 {
 		v.NotApplicable(s.Position("spec", "consumes"), "the service consumes no topics")
 	}
@@ -88,7 +86,7 @@ func replayTests(s *service.Service, v *verdict.Sheet, visit func(i int, test pr
 		case !consumerActs(s, i):
 			v.NotApplicable(at, "the consumer has no side effects")
 		case file != "" && claimed[[2]string{c.Topic, file}]:
-			v.NotConfigured(at, "%s is the evidence of another consumer of %s; give each its own file", file, c.Topic)
+			v.NotProven(at, "%s is the evidence of another consumer of %s; give each its own file", file, c.Topic)
 		default:
 			claimed[[2]string{c.Topic, file}] = true
 			visit(i, proof{evidence.FullReplay, file, c.FullReplayTest.MaxAge, at, "fullReplayTest.evidence", "the consumer's replay test (pavedroad/inbox/inboxtest)"})

@@ -10,17 +10,16 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
 // storeSchema returns the schema of a store, by default of the only one. Without a
 // schema the sheet says why.
-func storeSchema(s *service.Service, v *verdict.Sheet, at evctl.Position, id string) *sqlschema.Schema {
+func storeSchema(s *target, v *verdict.Sheet, at evctl.Position, id string) *sqlschema.Schema {
 	if id == "" && len(s.Spec.Stores) == 1 {
 		id = slices.Collect(maps.Keys(s.Spec.Stores))[0]
 	}
-	store, load := s.Spec.Stores[id], hidden.Of(s).Schemas[id]
+	store, load := s.Spec.Stores[id], s.read.Schemas[id]
 	engine := strings.ToLower(store.Engine)
 	switch {
 	case store.Migrations == "" && len(libraryUses(s, codefacts.Migrates, "")) == 0:
@@ -39,7 +38,7 @@ func storeSchema(s *service.Service, v *verdict.Sheet, at evctl.Position, id str
 
 // storeTable returns a table that the contract names at a position. Without a table the
 // sheet says why.
-func storeTable(s *service.Service, v *verdict.Sheet, at evctl.Position, store, name string) *sqlschema.Table {
+func storeTable(s *target, v *verdict.Sheet, at evctl.Position, store, name string) *sqlschema.Table {
 	if name == "" {
 		v.NotConfigured(at, "the contract names no table")
 		return nil
@@ -176,7 +175,7 @@ type recordUse struct {
 }
 
 // recordUses calls judge for each, the sheet being about it.
-func recordUses(s *service.Service, v *verdict.Sheet, judge func(recordUse)) {
+func recordUses(s *target, v *verdict.Sheet, judge func(recordUse)) {
 	shared := s.Spec.Idempotency
 	if shared.Mode != "none" && (shared.Record.Table != "" || shared.Mode == "natural_key") {
 		v.On("", s.MoneyMoving())

@@ -8,8 +8,6 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // A codeView judges a clause by the findings of lint rules in a service's code.
@@ -21,13 +19,14 @@ type codeView struct {
 	required       bool                      // without an analysis the verdict is inconclusive, and so a finding
 	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
 	missing        string                    // why a clean analysis is no pass
+	asWarning      bool                      // the clause is no more severe than lint's warning, which stands for it
 	only           func(evctl.Finding) bool  // nil keeps every finding of the rules
 }
 
 // fail adds a failure for each finding, and returns what other analyzers reported.
-func (w codeView) fail(s *service.Service, v *verdict.Sheet) (found []service.Result, looked bool) {
+func (w codeView) fail(s *target, v *verdict.Sheet) (found []service.Result, looked bool) {
 	v.On("", s.MoneyMoving())
-	code := hidden.Of(s).Code
+	code := s.read.Code
 	found, looked = s.Reported(append([]string{w.clause, "rfc/" + strings.ToLower(w.clause)}, w.rules...)...)
 	for _, f := range found {
 		if slices.Contains(w.rules, f.Rule) { // package contracts adds the results named after the clause
@@ -38,10 +37,10 @@ func (w codeView) fail(s *service.Service, v *verdict.Sheet) (found []service.Re
 		if !slices.Contains(w.rules, f.Rule) && !slices.Contains(w.own, f.Rule) || w.only != nil && !w.only(f) {
 			continue
 		}
-		one := v.On(f.Subject, s.MoneyMoving()).Fail(f.Position, "%s", f.Message)
+		one := restate(v.On(f.Subject, s.MoneyMoving()), f)
 		if f.Exception != nil && f.Exception.Waives {
 			one.View(f.Rule).Outcome, one.Waiver = verdict.Waived, f.Exception
-		} else if f.Severity == evctl.Error || w.clause == "LCK-001" { // lint's finding is as severe
+		} else if f.Severity == evctl.Error || w.asWarning { // lint's finding is as severe
 			one.View(f.Rule)
 		}
 	}
@@ -50,9 +49,9 @@ func (w codeView) fail(s *service.Service, v *verdict.Sheet) (found []service.Re
 }
 
 // judge adds a failure for each finding or, if the sheet has no failure, says what was analysed.
-func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position) {
+func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	found, looked := w.fail(s, v)
-	code := hidden.Of(s).Code
+	code := s.read.Code
 	gap := slices.IndexFunc(code.Findings, func(f evctl.Finding) bool { return f.Rule == "lint/incomplete" })
 	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })
 	switch {
@@ -66,9 +65,9 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 	case w.missing != "" && (code.Analysed || looked):
 		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
-		input.Read.Set(v.Pass(at, "the analysis of Go code found no %s", w.defect))
+		v.PassRead(at, "the analysis of Go code found no %s", w.defect)
 	case looked:
-		input.Read.Set(v.Pass(at, "the analyzer in spec.evidence found no %s", w.defect))
+		v.PassRead(at, "the analyzer in spec.evidence found no %s", w.defect)
 	case !w.required:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:
@@ -76,6 +75,13 @@ func (w codeView) judge(s *service.Service, v *verdict.Sheet, at evctl.Position)
 	default:
 		v.Inconclusive(at, "no Go code under %s was analysed", code.Folder)
 	}
+}
+
+// restate fails the clause with a finding of lint.
+func restate(v *verdict.Sheet, f evctl.Finding) *verdict.Verdict {
+	one := v.Fail(f.Position, "%s", f.Message)
+	one.Repeats = f.ID()
+	return one
 }
 
 // cacheInConsumer reports whether a finding is about a consumer that deduplicates in a cache.
@@ -87,9 +93,9 @@ func cacheInConsumer(f evctl.Finding) bool {
 func aboutRequest(f evctl.Finding) bool { return strings.HasPrefix(f.Key, codefacts.RequestKey) }
 
 // shortestPrune returns the statement that keeps a table's rows for the shortest time. One whose interval is no constant comes last.
-func shortestPrune(s *service.Service, table string) (shortest codefacts.Prune, found bool) {
+func shortestPrune(s *target, table string) (shortest codefacts.Prune, found bool) {
 	bare := func(name string) string { return strings.ToLower(name[strings.LastIndexByte(name, '.')+1:]) }
-	for _, p := range hidden.Of(s).Code.Prunes {
+	for _, p := range s.read.Code.Prunes {
 		if bare(p.Table) == bare(table) && (!found || p.Constant && (!shortest.Constant || p.Interval < shortest.Interval)) {
 			shortest, found = p, true
 		}
@@ -99,8 +105,8 @@ func shortestPrune(s *service.Service, table string) (shortest codefacts.Prune, 
 
 // unrecognised returns why a clean analysis proves nothing: the code publishes, but no interaction is the
 // part that the clause is about. Otherwise it returns "".
-func unrecognised(s *service.Service, part string, is func(codefacts.Interaction) bool) string {
-	seen := hidden.Of(s).Code.Interactions
+func unrecognised(s *target, part string, is func(codefacts.Interaction) bool) string {
+	seen := s.read.Code.Interactions
 	if slices.ContainsFunc(seen, is) || !slices.ContainsFunc(seen, func(i codefacts.Interaction) bool { return i.Kind == codefacts.Publishes }) {
 		return ""
 	}

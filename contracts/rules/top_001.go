@@ -7,7 +7,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 )
 
@@ -29,11 +28,11 @@ Set ` + "`replicas`" + ` to 3, ` + "`min.insync.replicas`" + ` to 2 and ` + "`cl
 - Confidence: exact for the files`,
 }
 
-func checkTop001(s *service.Service, v *verdict.Sheet) {
+func checkTop001(s *target, v *verdict.Sheet) {
 	for i, p := range s.Spec.Publishes {
 		v.On(p.Topic, s.MoneyMoving())
 		at := s.Position("spec", "publishes", i, "topic")
-		switch topic, ok := hidden.Of(s.Org).Topics[p.Topic]; {
+		switch topic, ok := s.run.Topics[p.Topic]; {
 		case s.Org.Topics.State == service.Broken:
 			v.Broken(at, "%s", s.Org.Topics.Why)
 		case s.Org.Topics.State != service.Present:
@@ -71,6 +70,13 @@ func judgeDurability(v *verdict.Sheet, name string, t input.Topic) {
 	case !t.Replicas.Set || !t.MinInSync.Set:
 		v.Inconclusive(at, "topic %s leaves replicas or min.insync.replicas to the broker; set them to 3 and 2", name)
 	default:
-		t.Evidence.Set(v.Pass(at, "%d replicas, %d in sync, no unclean election and no compaction", t.Replicas.Value, t.MinInSync.Value))
+		v.Pass(at, "%d replicas, %d in sync, no unclean election and no compaction", t.Replicas.Value, t.MinInSync.Value).RestsOn(topicBasis(t))
 	}
+}
+
+func topicBasis(t input.Topic) verdict.Basis {
+	if t.Applied {
+		return verdict.Read
+	}
+	return verdict.Declared
 }

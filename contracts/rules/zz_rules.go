@@ -155,9 +155,9 @@ func All() []evctl.Rule {
 	}
 }
 
-// Checks returns what judges each rule of All, in the same order.
-func Checks() []Check {
-	return []Check{
+// checks returns what judges each rule of All, in the same order.
+func checks() []check {
+	return []check{
 		checkCdc003,
 		checkCdc007,
 		checkCon002,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 )
@@ -41,7 +42,8 @@ type Subject struct {
 // Lint is what the analysis of Go code found.
 type Lint struct {
 	Findings []evctl.Finding
-	Folders  []string // analysed, relative to the repository's root; with what is below them
+	Folders  []string         // analysed, relative to the repository's root; with what is below them
+	Facts    codefacts.Sealed // those of lint.Result
 }
 
 // A Topic is a Kafka topic as far as rules need it.

@@ -3,9 +3,6 @@ package service
 import (
 	"bytes"
 	"regexp"
-
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // A Probe says how a running service is tested by evctl probe.
@@ -19,13 +16,10 @@ type Probe struct {
 	Safe            bool                 `yaml:"safe"`
 	MaxEffects      int                  `yaml:"maxEffects"`
 	Setup           []ProbeStep          `yaml:"setup"`
-	Cases           map[string]ProbeCase `yaml:"cases"` // by operationId
-
-	//lint:ignore U1000 read through package hidden
-	probeEvidence `yaml:",inline"`
+	Cases           map[string]ProbeCase `yaml:"cases"`    // by operationId
+	Evidence        string               `yaml:"evidence"` // the file that evctl probe writes
+	MaxAge          Duration             `yaml:"maxAge"`   // of that file
 }
-
-type probeEvidence = hidden.Field[input.ProbeEvidence[Duration]]
 
 // ProbeAuth names the environment variable that holds a credential.
 type ProbeAuth struct {
@@ -55,12 +49,8 @@ type ProbeCase struct {
 	Stall         struct {
 		Header map[string]string `yaml:"header"`
 	} `yaml:"stall"`
-
-	//lint:ignore U1000 read through package hidden
-	probeCounter `yaml:",inline"`
+	CountSQL string `yaml:"countSql"` // counts the effects in the database
 }
-
-type probeCounter = hidden.Field[input.ProbeCounter]
 
 // withoutPlaceholders replaces each placeholder of a body template with digits, which are
 // valid JSON in a string and as a value. Positions stay the same.

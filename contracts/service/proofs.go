@@ -23,7 +23,7 @@ func (s *Service) loadProofs() error {
 			return err
 		}
 	}
-	return s.loadProof(hidden.Of(&s.Spec.Probe).Evidence, "spec", "probe", "evidence")
+	return s.loadProof(s.Spec.Probe.Evidence, "spec", "probe", "evidence")
 }
 
 // loadProof reads one file. A missing file is no fault: the test has not run yet.

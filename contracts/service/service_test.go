@@ -151,11 +151,7 @@ func compare(t *testing.T, root, schema map[string]any, typ reflect.Type, at str
 			t.Errorf("%s: the schema takes unknown keys", at)
 		}
 		var names []string
-		fields := slices.Collect(typ.Fields())
-		if last := fields[len(fields)-1]; last.Tag.Get("yaml") == ",inline" { // a hidden.Field
-			fields = slices.AppendSeq(fields[:len(fields)-1], last.Type.Field(0).Type.Fields())
-		}
-		for _, field := range fields {
+		for field := range typ.Fields() {
 			if name := field.Tag.Get("yaml"); name != "" && name != "-" {
 				names = append(names, name)
 				if inner, ok := properties[name].(map[string]any); ok {

@@ -79,7 +79,7 @@ func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]input.Top
 	}
 	var r settingReader
 	topics, settings := map[string]Topic{}, map[string]input.Topic{}
-	add := func(name string, spec, config yamldoc.Node, evidence input.Evidence) {
+	add := func(name string, spec, config yamldoc.Node, applied bool) {
 		if _, twice := topics[name]; twice || name == "" || strings.Contains(name, "{{") {
 			r.fail(spec, "topic name %q is empty, a template or defined twice", name)
 		}
@@ -92,7 +92,7 @@ func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]input.Top
 			Partitions: r.number(spec.Get("partitions")), Replicas: r.number(spec.Get("replicas")),
 			MinInSync: r.number(config.Get("min.insync.replicas")), MaxMessageBytes: r.number(config.Get("max.message.bytes")),
 			UncleanElection: r.flag(config.Get("unclean.leader.election.enable")), Compacted: r.compacted(config.Get("cleanup.policy")),
-			Evidence: evidence, Position: spec.Position(),
+			Applied: applied, Position: spec.Position(),
 		}
 	}
 	recognized := false
@@ -102,10 +102,10 @@ func readTopics(fsys fs.FS, file string) (map[string]Topic, map[string]input.Top
 			if !spec.Exists() {
 				spec = object
 			}
-			add(cmp.Or(spec.Get("topicName").Text(), object.Get("metadata", "name").Text()), spec, spec.Get("config"), input.Read)
+			add(cmp.Or(spec.Get("topicName").Text(), object.Get("metadata", "name").Text()), spec, spec.Get("config"), true)
 		case list.IsMapping():
 			for _, entry := range list.Entries() {
-				add(entry.Key, entry.Value, entry.Value.Get("topicConfiguration"), input.Declared)
+				add(entry.Key, entry.Value, entry.Value.Get("topicConfiguration"), false)
 			}
 		default:
 			continue

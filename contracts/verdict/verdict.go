@@ -7,8 +7,6 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // An Outcome is the answer for one clause and one thing.
@@ -22,14 +20,25 @@ const (
 	Waived        Outcome = "waived"         // fails, and an exception covers it
 	NotApplicable Outcome = "not applicable" // the clause does not speak of this
 	NotConfigured Outcome = "not configured" // nobody asked: the contract names no input
+	NotProven     Outcome = "not proven"     // only a test of the running service can tell, and none has
 	Inconclusive  Outcome = "inconclusive"   // an input is missing or cannot be read this far
 	Error         Outcome = "error"          // an input is broken; contract/ has the finding
 )
 
 // Outcomes returns all outcomes, the worst first.
 func Outcomes() []Outcome {
-	return []Outcome{Error, Fail, Inconclusive, Warn, Waived, Pass, NotApplicable, NotConfigured}
+	return []Outcome{Error, Fail, Inconclusive, Warn, Waived, NotProven, Pass, NotApplicable, NotConfigured}
 }
+
+// A Basis is what a pass rests on.
+type Basis string
+
+// The bases, the weakest first.
+const (
+	Declared Basis = "declared" // in a contract, or in a text that nothing runs
+	Read     Basis = "read"     // from what runs: code, SQL, configuration
+	Proven   Basis = "proven"   // against the running service
+)
 
 // A Verdict is the answer of a rule about one thing.
 type Verdict struct {
@@ -45,14 +54,12 @@ type Verdict struct {
 	Due      string                `json:"due,omitempty"`   // YYYY-MM-DD: until then it is a warning
 	Views    string                `json:"views,omitempty"` // the rule that reports this fact, where it is not this one
 	Waiver   *evctl.ExceptionState `json:"exception,omitempty"`
+	Basis    Basis                 `json:"basis,omitempty"` // of Pass and Warn
+	// Repeats is the fingerprint of the lint finding that the verdict restates.
+	Repeats string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
-
-	//lint:ignore U1000 read through package hidden
-	evidenceLevel
 }
-
-type evidenceLevel = hidden.Field[input.Evidence]
 
 // Finding returns the finding that a verdict is, if it is one of its own.
 func (v Verdict) Finding() (evctl.Finding, bool) {
@@ -67,7 +74,7 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		message += "; becomes an error after " + v.Due
 	}
 	return evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
-		Position: v.Position, Related: v.Evidence, Exception: v.Waiver}, true
+		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Repeats: v.Repeats}, true
 }
 
 // A Sheet collects the verdicts of one rule about one service.
@@ -88,9 +95,14 @@ func (s *Sheet) add(o Outcome, at evctl.Position, message string, args []any) *V
 	return &s.Verdicts[len(s.Verdicts)-1]
 }
 
-// Pass says that the clause is kept, and what that rests on.
+// Pass says that the clause is kept, as far as declarations show.
 func (s *Sheet) Pass(at evctl.Position, message string, args ...any) *Verdict {
-	return s.add(Pass, at, message, args)
+	return s.add(Pass, at, message, args).RestsOn(Declared)
+}
+
+// PassRead says that what runs keeps the clause.
+func (s *Sheet) PassRead(at evctl.Position, message string, args ...any) *Verdict {
+	return s.Pass(at, message, args...).RestsOn(Read)
 }
 
 // Fail says that the clause is broken: what was found and what is wanted.
@@ -100,7 +112,7 @@ func (s *Sheet) Fail(at evctl.Position, message string, args ...any) *Verdict {
 
 // Warn says that the clause is kept, but barely.
 func (s *Sheet) Warn(at evctl.Position, message string, args ...any) *Verdict {
-	return s.add(Warn, at, message, args)
+	return s.add(Warn, at, message, args).RestsOn(Declared)
 }
 
 // NotApplicable says why the clause does not speak of this.
@@ -111,6 +123,11 @@ func (s *Sheet) NotApplicable(at evctl.Position, why string, args ...any) *Verdi
 // NotConfigured says which input nobody named.
 func (s *Sheet) NotConfigured(at evctl.Position, why string, args ...any) *Verdict {
 	return s.add(NotConfigured, at, why, args)
+}
+
+// NotProven says which test of the running service is missing.
+func (s *Sheet) NotProven(at evctl.Position, why string, args ...any) *Verdict {
+	return s.add(NotProven, at, why, args)
 }
 
 // Inconclusive says what is missing to judge.
@@ -134,6 +151,14 @@ func (s *Sheet) View(rule string) {
 func (v *Verdict) Because(at evctl.Position, message string, args ...any) *Verdict {
 	if at.File != "" {
 		v.Evidence = append(v.Evidence, evctl.Related{Position: at, Message: fmt.Sprintf(message, args...)})
+	}
+	return v
+}
+
+// RestsOn sets the basis of a pass or a warning. Other outcomes have none.
+func (v *Verdict) RestsOn(basis Basis) *Verdict {
+	if v.Outcome == Pass || v.Outcome == Warn {
+		v.Basis = basis
 	}
 	return v
 }

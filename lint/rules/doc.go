@@ -14,3 +14,8 @@ import (
 // A Check reports what a rule finds in a program, with how sure it is. It
 // reports each place once, in any order.
 type Check func(p *link.Program, report func(evctl.Finding, link.Confidence))
+
+// Checks returns what judges each rule of All, in the same order.
+func Checks() []Check { return checks() }
+
+type check = Check

@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
@@ -35,7 +36,12 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 	if keyMiddleware(p) {
 		return
 	}
-	library, told := paved.New(p), map[*link.Func]bool{}
+	type unkeyed struct {
+		finding    evctl.Finding
+		confidence link.Confidence
+	}
+	var found []*unkeyed
+	library, byHandler := paved.New(p), map[*link.Func]*unkeyed{}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			if !s.Site.Has(catalog.Route) {
@@ -52,20 +58,27 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 				if e == nil && used {
 					e, format = changesUnwrapped(p, library, h), "%s handles %s and changes state (%s), but the idempotency middleware does not wrap it"
 				}
-				if e == nil || told[h] {
+				if e == nil {
 					continue
 				}
-				told[h] = true
+				if first := byHandler[h]; first != nil {
+					first.finding.Routes = append(first.finding.Routes, r.constant()...)
+					continue
+				}
 				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Path()), e)
-				finding.Path = e.Sink
+				finding.Path, finding.Routes = e.Sink, r.constant()
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
 				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 				if used {
 					finding.Remedy = "pass the handler through the middleware's Wrap"
 				}
-				report(finding, e.Confidence)
+				byHandler[h] = &unkeyed{finding, e.Confidence}
+				found = append(found, byHandler[h])
 			}
 		}
+	}
+	for _, u := range found {
+		report(u.finding, u.confidence)
 	}
 }
 
@@ -116,6 +129,15 @@ func routeOf(p *link.Program, s *link.Site) route {
 		r.method, _, _ = strings.Cut(r.path.Text, " ")
 	}
 	return r
+}
+
+// constant returns the route as text, or nothing if its path is not a constant.
+func (r route) constant() []string {
+	if r.path.Kind != effects.Const {
+		return nil
+	}
+	method := strings.ToUpper(r.method)
+	return []string{facts.RouteName(method, strings.TrimPrefix(r.path.Text, method+" "))}
 }
 
 // mutates reports whether a route is for a method, and its path does not say that

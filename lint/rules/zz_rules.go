@@ -95,9 +95,9 @@ func All() []evctl.Rule {
 	}
 }
 
-// Checks returns what judges each rule of All, in the same order.
-func Checks() []Check {
-	return []Check{
+// checks returns what judges each rule of All, in the same order.
+func checks() []check {
+	return []check{
 		checkBadDirective,
 		checkCheckThenAct,
 		checkCommitBeforeEffect,

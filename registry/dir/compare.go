@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/gaterules"
+	"github.com/evctl/evctl/internal/text/newvalue"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -165,7 +165,7 @@ func newMajorVersion(name string, base, current *Registry) []evctl.Finding {
 	}
 	for _, other := range slices.Backward(base.Subjects()) {
 		if other == s.family || base.subjects[other].family == s.family {
-			f := gaterules.NewMajorVersion.At(evctl.Position{File: s.files[1]}, "%s starts subject %s, and is not compared with %s", path.Base(s.files[1]), name, other)
+			f := rules.NewMajorVersion.At(evctl.Position{File: s.files[1]}, "%s starts subject %s, and is not compared with %s", path.Base(s.files[1]), name, other)
 			f.Subject = name
 			return []evctl.Finding{f}
 		}
@@ -185,13 +185,14 @@ func loosened(name string, base, current *Registry, inherited Inherited) []evctl
 	mode, policy := inherited(name)
 	was, is := base.Settings(name), current.Settings(name)
 	var findings []evctl.Finding
-	report := func(key, message string) {
+	report := func(key, value, message string) {
 		f := rules.ModeDrift.At(current.SettingsPosition(name, key), "%s", message)
+		newvalue.Set(&f, value)
 		f.Subject, f.Key = name, key
 		findings = append(findings, f)
 	}
 	if before, after := or(was.Mode, mode), or(is.Mode, mode); registry.Looser(after, before) {
-		report("mode", fmt.Sprintf("the mode of %s was loosened from %s to %s", name, before, after))
+		report("mode", after.String(), fmt.Sprintf("the mode of %s was loosened from %s to %s", name, before, after))
 	}
 	before, after := was.Policy, is.Policy
 	if before == "" {
@@ -201,10 +202,10 @@ func loosened(name string, base, current *Registry, inherited Inherited) []evctl
 		after = policy
 	}
 	if before == evctl.Strict && after != evctl.Strict {
-		report("policy", fmt.Sprintf("the policy of %s was loosened from strict to lenient", name))
+		report("policy", string(evctl.Lenient), fmt.Sprintf("the policy of %s was loosened from strict to lenient", name))
 	}
 	if was.Closed && !is.Closed {
-		report("readers", fmt.Sprintf("readers of %s were changed from closed to open", name))
+		report("readers", "open", fmt.Sprintf("readers of %s were changed from closed to open", name))
 	}
 	return findings
 }

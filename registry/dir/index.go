@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/gaterules"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/registry/rules"
 )
 
 // An index lists the files that declare each Avro name or JSON Schema id.
@@ -131,7 +131,7 @@ func (c *closure) noteUnpinned(name string, target *evctl.Schema, declaring []st
 	if target.Subject == "" || !slices.ContainsFunc(declaring, later) {
 		return
 	}
-	f := gaterules.UnpinnedRef.At(at(), "%q means %s, not a later version of that subject", name, target.SchemaRef)
+	f := rules.UnpinnedRef.At(at(), "%q means %s, not a later version of that subject", name, target.SchemaRef)
 	f.Subject, f.Key = c.schema.Subject, name
 	f.Remedy = fmt.Sprintf("name the version in $ref, as in %s", target.SchemaRef)
 	if target.Format == evctl.Avro {

@@ -19,6 +19,10 @@ var (
 	exampleMixedFormats string
 	//go:embed testdata/mode-drift.txtar
 	exampleModeDrift string
+	//go:embed testdata/new-major-version.txtar
+	exampleNewMajorVersion string
+	//go:embed testdata/not-checked.txtar
+	exampleNotChecked string
 	//go:embed testdata/ref-outside-root.txtar
 	exampleRefOutsideRoot string
 	//go:embed testdata/ref-unresolved.txtar
@@ -35,6 +39,8 @@ var (
 	exampleSubjectClaimedTwice string
 	//go:embed testdata/subject-removed.txtar
 	exampleSubjectRemoved string
+	//go:embed testdata/unpinned-ref.txtar
+	exampleUnpinnedRef string
 	//go:embed testdata/unreadable-file.txtar
 	exampleUnreadableFile string
 	//go:embed testdata/version-gap.txtar
@@ -55,6 +61,8 @@ func All() []evctl.Rule {
 		with(InvalidSettings, exampleInvalidSettings),
 		with(MixedFormats, exampleMixedFormats),
 		with(ModeDrift, exampleModeDrift),
+		with(NewMajorVersion, exampleNewMajorVersion),
+		with(NotChecked, exampleNotChecked),
 		with(RefOutsideRoot, exampleRefOutsideRoot),
 		with(RefUnresolved, exampleRefUnresolved),
 		with(RetiredTooEarly, exampleRetiredTooEarly),
@@ -63,6 +71,7 @@ func All() []evctl.Rule {
 		with(StrayFile, exampleStrayFile),
 		with(SubjectClaimedTwice, exampleSubjectClaimedTwice),
 		with(SubjectRemoved, exampleSubjectRemoved),
+		with(UnpinnedRef, exampleUnpinnedRef),
 		with(UnreadableFile, exampleUnreadableFile),
 		with(VersionGap, exampleVersionGap),
 		with(VersionImmutable, exampleVersionImmutable),

@@ -8,9 +8,8 @@ import (
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/requirement"
-	"github.com/evctl/evctl/ci/internal/scorecard"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/contracts/standard"
 )
 
 // Fleet makes up a dashboard of some services, each in a repository of its own.
@@ -35,7 +34,7 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 			}
 			s.Verdicts = append(s.Verdicts, dashboard.Verdict{Clause: fmt.Sprintf("KEY-%03d", c+1), Outcome: state, Why: "contract.yaml:14:3"})
 		}
-		*hidden.Of(&s) = card(i)
+		s.Card = card(i)
 		d.Services = append(d.Services, s)
 		d.Measures = append(d.Measures,
 			dashboard.Measure{Repository: name, Service: s.Name, Name: dashboard.Duplicates, Value: float64(i % 2)}, dashboard.Measure{Repository: name, Service: s.Name, Name: dashboard.Operations, Value: 1_250_000},
@@ -72,25 +71,25 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 }
 
 // card makes up the scorecard of the nth service. Each has a requirement that is not known.
-func card(n int) scorecard.Card {
-	states := []requirement.State{requirement.Holds, requirement.NotKnown, requirement.Holds, requirement.Fails, requirement.NotApplicable}
-	card, overall := scorecard.Card{Requirements: scorecard.Unknown()}, requirement.NotKnown
+func card(n int) dashboard.Card {
+	states := []standard.State{standard.Holds, standard.NotKnown, standard.Holds, standard.Fails, standard.NotApplicable}
+	card, overall := dashboard.Card{Requirements: dashboard.UnknownRequirements()}, standard.NotKnown
 	for i, of := range requirement.All() {
 		r := &card.Requirements[i]
 		if i > 0 {
 			r.State = states[(n*i+n/5)%len(states)]
 		}
 		switch r.State {
-		case requirement.Holds:
+		case standard.Holds:
 			r.Basis = "read"
-		case requirement.Fails:
-			r.Waived, overall = n%4 == 3, requirement.Fails
+		case standard.Fails:
+			r.Waived, overall = n%4 == 3, standard.Fails
 			fallthrough
-		case requirement.NotKnown:
-			card.Findings = append(card.Findings, scorecard.Finding{Requirement: of.Number, State: r.State, Clause: of.Rules[0],
+		case standard.NotKnown:
+			card.Findings = append(card.Findings, dashboard.Finding{Requirement: of.Number, State: r.State, Clause: of.Rules[0],
 				Message: "pay: the setting is missing", Location: "contract.yaml:14:3", Fix: "Add the setting."})
 		}
 	}
-	card.Operations = []scorecard.Operation{{Name: "pay", State: overall, Money: true}, {Name: "note", State: overall, Unclassified: n%2 == 1}}
+	card.Operations = []dashboard.Operation{{Name: "pay", State: overall, Money: true}, {Name: "note", State: overall, Unclassified: n%2 == 1}}
 	return card
 }

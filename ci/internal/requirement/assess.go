@@ -1,27 +1,17 @@
 package requirement
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
-)
-
-// A State is how a service or an operation stands against a requirement, or all of them.
-type State string
-
-// The states, the worst first. Only Holds is compliance.
-const (
-	Fails         State = "fails"
-	NotKnown      State = "not known"
-	Holds         State = "holds"
-	NotApplicable State = "not applicable"
 )
 
 // A Status is a state with its reason.
 type Status struct {
-	State    State          `json:"state"`
-	Evidence input.Evidence `json:"basis,omitempty"`    // Holds: the weakest
+	State    standard.State `json:"state"`
+	Evidence verdict.Basis  `json:"basis,omitempty"`    // Holds: the weakest
 	Proven   bool           `json:"proven,omitempty"`   // Holds: tests of the running service proved the clauses that need them
 	Clause   string         `json:"clause,omitempty"`   // Fails, NotKnown: the clause that decides
 	Next     string         `json:"next,omitempty"`     // Fails: what is wrong; NotKnown: the next step
@@ -70,9 +60,9 @@ func Assess(verdicts []verdict.Verdict) Assessment {
 func assess(byClause map[string][]*verdict.Verdict, counts func(*verdict.Verdict) bool) (overall Status, each []Status) {
 	clause := func(id string) Status {
 		if len(byClause[id]) == 0 {
-			return Status{State: NotKnown, Clause: id, Next: "no verdict on " + id}
+			return Status{State: standard.NotKnown, Clause: id, Next: "no verdict on " + id}
 		}
-		status := Status{State: NotApplicable}
+		status := Status{State: standard.NotApplicable}
 		for _, v := range byClause[id] {
 			if counts(v) {
 				status = worse(status, statusOf(v))
@@ -80,31 +70,31 @@ func assess(byClause map[string][]*verdict.Verdict, counts func(*verdict.Verdict
 		}
 		return status
 	}
-	overall = Status{State: NotApplicable}
+	overall = Status{State: standard.NotApplicable}
 	for _, r := range All() {
 		status := r.status(clause, byClause[r.Rules[0]])
 		overall, each = worse(overall, status), append(each, status)
 	}
-	overall.Proven = overall.State == Holds && slices.ContainsFunc(each, func(s Status) bool { return s.Proven })
+	overall.Proven = overall.State == standard.Holds && slices.ContainsFunc(each, func(s Status) bool { return s.Proven })
 	return overall, each
 }
 
 // status combines the requirement's clauses. lead are the verdicts of the first.
 func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdict) Status {
-	status := Status{State: NotApplicable}
+	status := Status{State: standard.NotApplicable}
 	for _, id := range r.Rules {
 		if Proof(id) == "" {
 			status = worse(status, clause(id))
 		}
 	}
 	for _, id := range slices.Concat(r.Rules, r.Related) {
-		if s := clause(id); s.State == Fails {
+		if s := clause(id); s.State == standard.Fails {
 			status = worse(status, s)
 		}
 	}
 	exempt := len(lead) == 1 && lead[0].Item == "" && lead[0].Outcome == verdict.NotApplicable
-	if status.State == NotApplicable || exempt && status.State != Fails {
-		return Status{State: NotApplicable}
+	if status.State == standard.NotApplicable || exempt && status.State != standard.Fails {
+		return Status{State: standard.NotApplicable}
 	}
 	proven := false
 	for _, id := range r.Rules {
@@ -112,37 +102,37 @@ func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdi
 			continue
 		}
 		s := clause(id)
-		if s.State == NotKnown {
+		if s.State == standard.NotKnown {
 			reason := "needs " + Proof(id)
 			if s.Verdict != nil && s.Verdict.Outcome != verdict.Pass {
 				reason = s.Verdict.Message
 			}
 			s.Unproven, s.Next = true, "not proven: "+reason
 		}
-		status, proven = worse(status, s), proven || s.State == Holds
+		status, proven = worse(status, s), proven || s.State == standard.Holds
 	}
-	status.Proven = proven && status.State == Holds
+	status.Proven = proven && status.State == standard.Holds
 	return status
 }
 
 // Basis says what a requirement that holds rests on, such as "read and proven".
 func Basis(weakest string, proven bool) string {
-	if proven && weakest != string(input.Proven) {
+	if proven && weakest != string(verdict.Proven) {
 		return weakest + " and proven"
 	}
 	return weakest
 }
 
 func statusOf(v *verdict.Verdict) Status {
-	s := Status{State: NotKnown, Clause: v.Clause, Next: v.Message, Verdict: v}
-	switch evidence := input.EvidenceOf(v); v.Outcome {
+	s := Status{State: standard.NotKnown, Clause: v.Clause, Next: v.Message, Verdict: v}
+	switch evidence := cmp.Or(v.Basis, verdict.Declared); v.Outcome {
 	case verdict.NotApplicable:
-		return Status{State: NotApplicable}
+		return Status{State: standard.NotApplicable}
 	case verdict.Fail, verdict.Waived:
-		s.State, s.Waived = Fails, v.Outcome == verdict.Waived
+		s.State, s.Waived = standard.Fails, v.Outcome == verdict.Waived
 	case verdict.Pass, verdict.Warn:
-		if evidence == input.Proven || Declarative(v.Clause) || evidence == input.Read && Proof(v.Clause) == "" {
-			return Status{State: Holds, Evidence: evidence}
+		if evidence == verdict.Proven || Declarative(v.Clause) || evidence == verdict.Read && Proof(v.Clause) == "" {
+			return Status{State: standard.Holds, Evidence: evidence}
 		}
 		s.Next = "only declared: " + v.Message + "; give evctl the code or configuration that shows it"
 	}
@@ -152,9 +142,9 @@ func statusOf(v *verdict.Verdict) Status {
 // Rank orders statuses: the worse one has the lower rank.
 func (s Status) Rank() int {
 	return slices.Index([]bool{
-		s.State == Fails && !s.Waived, s.State == Fails,
-		s.State == NotKnown && !s.Unproven, s.State == NotKnown,
-		s.Evidence == input.Declared, s.Evidence == input.Read, s.State == Holds, true,
+		s.State == standard.Fails && !s.Waived, s.State == standard.Fails,
+		s.State == standard.NotKnown && !s.Unproven, s.State == standard.NotKnown,
+		s.Evidence == verdict.Declared, s.Evidence == verdict.Read, s.State == standard.Holds, true,
 	}, true)
 }
 

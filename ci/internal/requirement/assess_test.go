@@ -9,22 +9,19 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/rfc/input"
 )
 
-func one(clause, item string, outcome verdict.Outcome, evidence input.Evidence) verdict.Verdict {
-	v := verdict.Verdict{Clause: clause, Item: item, Outcome: outcome}
-	evidence.Set(&v)
-	return v
+func one(clause, item string, outcome verdict.Outcome, basis verdict.Basis) verdict.Verdict {
+	return verdict.Verdict{Clause: clause, Item: item, Outcome: outcome, Basis: basis}
 }
 
 // proven has the operations pay and note, and proves every clause but the one replaced.
 func proven(replaced ...verdict.Verdict) []verdict.Verdict {
-	all := []verdict.Verdict{one("KEY-001", "note", verdict.Pass, input.Proven)}
+	all := []verdict.Verdict{one("KEY-001", "note", verdict.Pass, verdict.Proven)}
 	for _, r := range requirement.All() {
 		for _, id := range r.Rules {
 			if !slices.ContainsFunc(replaced, func(v verdict.Verdict) bool { return v.Clause == id }) {
-				all = append(all, one(id, "pay", verdict.Pass, input.Proven), one(id, "note", verdict.Pass, input.Proven))
+				all = append(all, one(id, "pay", verdict.Pass, verdict.Proven), one(id, "note", verdict.Pass, verdict.Proven))
 			}
 		}
 	}
@@ -36,10 +33,10 @@ func TestOperations(t *testing.T) {
 		verdict   verdict.Verdict
 		note, pay string
 	}{
-		"weakest evidence":              {one("OBX-001", "", verdict.Pass, input.Read), "holds read", "holds read"},
-		"declared arithmetic":           {one("CON-003", "topic", verdict.Pass, input.Declared), "holds declared", "holds declared"},
-		"a declaration is not enough":   {one("REC-005", "pay", verdict.Pass, input.Declared), "holds proven", "not known REC-005"},
-		"reading is not proving":        {one("REC-004", "", verdict.Pass, input.Read), "not known REC-004", "not known REC-004"},
+		"weakest evidence":              {one("OBX-001", "", verdict.Pass, verdict.Read), "holds read", "holds read"},
+		"declared arithmetic":           {one("CON-003", "topic", verdict.Pass, verdict.Declared), "holds declared", "holds declared"},
+		"a declaration is not enough":   {one("REC-005", "pay", verdict.Pass, verdict.Declared), "holds proven", "not known REC-005"},
+		"reading is not proving":        {one("REC-004", "", verdict.Pass, verdict.Read), "not known REC-004", "not known REC-004"},
 		"a failure of one operation":    {one("KEY-001", "pay", verdict.Fail, ""), "holds proven", "fails KEY-001"},
 		"a failure of the service":      {one("RTY-001", "", verdict.Fail, ""), "fails RTY-001", "fails RTY-001"},
 		"a related failure":             {one("KEY-013", "app", verdict.Fail, ""), "fails KEY-013", "fails KEY-013"},
@@ -73,11 +70,11 @@ func TestAContractAloneCompliesWithNothing(t *testing.T) {
 			t.Fatal(err, result.Invalid)
 		}
 		a := requirement.Assess(result.Services[0].Verdicts)
-		if a.State != requirement.NotKnown || a.Next == "" {
+		if a.State != standard.NotKnown || a.Next == "" {
 			t.Errorf("the service is %+v, want not known with a next step", a.Status)
 		}
 		for i, r := range a.Requirements {
-			if r.State == requirement.Holds {
+			if r.State == standard.Holds {
 				t.Errorf("requirement %d holds for %q", i+1, spec)
 			}
 		}

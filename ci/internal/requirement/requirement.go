@@ -49,3 +49,8 @@ func Proof(clause string) string {
 func Declarative(clause string) bool {
 	return slices.Contains([]string{"KEY-011", "KEY-013", "CON-003", "DRV-005", "RTY-007", "MRG-001"}, clause)
 }
+
+// NumberOf returns the number of the requirement that a clause belongs to, or 0.
+func NumberOf(clause string) int {
+	return 1 + slices.IndexFunc(All(), func(r Requirement) bool { return r.Has(clause) })
+}

@@ -17,6 +17,8 @@ var (
 	exampleFileMissing string
 	//go:embed testdata/invalid.txtar
 	exampleInvalid string
+	//go:embed testdata/key-not-checked.txtar
+	exampleKeyNotChecked string
 	//go:embed testdata/operation-unknown.txtar
 	exampleOperationUnknown string
 	//go:embed testdata/reads-unknown.txtar
@@ -25,6 +27,8 @@ var (
 	exampleVersionRetired string
 	//go:embed testdata/version-unknown.txtar
 	exampleVersionUnknown string
+	//go:embed testdata/weakened.txtar
+	exampleWeakened string
 )
 
 // All returns the rules of the family contract/, in the order of their ids.
@@ -34,10 +38,12 @@ func All() []evctl.Rule {
 		with(FileInvalid, exampleFileInvalid),
 		with(FileMissing, exampleFileMissing),
 		with(Invalid, exampleInvalid),
+		with(KeyNotChecked, exampleKeyNotChecked),
 		with(OperationUnknown, exampleOperationUnknown),
 		with(ReadsUnknown, exampleReadsUnknown),
 		with(VersionRetired, exampleVersionRetired),
 		with(VersionUnknown, exampleVersionUnknown),
+		with(Weakened, exampleWeakened),
 	}
 }
 

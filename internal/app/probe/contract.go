@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -176,7 +175,7 @@ func (j *Job) operation(c contract, e service.Endpoint) (o engine.Operation, err
 	if o.BusinessError, err = c.body(one.BusinessError); err != nil {
 		return o, c.errorAt(err, "cases", e.Name(), "businessError")
 	}
-	if o.Counter, err = j.counter(c.base, one.Oracle.Get, one.Oracle.Count, hidden.Of(&one).CountSQL); err != nil {
+	if o.Counter, err = j.counter(c.base, one.Oracle.Get, one.Oracle.Count, one.CountSQL); err != nil {
 		return o, c.errorAt(err, "cases", e.Name())
 	}
 	o.Setup, err = c.setup(o.URL + o.Body + o.BusinessError + o.Counter.Get + o.Counter.Query)

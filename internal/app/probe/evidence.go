@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
@@ -19,7 +18,7 @@ import (
 // chooseEvidence sees, before anything is sent, that the evidence can be written. A run of
 // selected tests does not replace the file that the contract names.
 func (j *Job) chooseEvidence(c contract, root string) error {
-	switch name := hidden.Of(&c.Spec.Probe).Evidence; {
+	switch name := c.Spec.Probe.Evidence; {
 	case j.request.Evidence != "":
 		j.evidence = j.path(j.request.Evidence)
 	case name == "" || len(j.config.Only) > 0:

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/formats"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
@@ -102,10 +103,10 @@ func (j *Job) finding(s subject, test engine.Test, r engine.Result) evctl.Findin
 	f := evctl.Finding{
 		Rule: "rfc/" + strings.ToLower(clauseOf(test)), Severity: evctl.Error,
 		Subject: j.service, Path: s.name, Key: test.ID, Position: s.at,
-		Message: fmt.Sprintf("%s: %s %s: %s", s.name, test.ID, test.Name, r.Reason),
+		Message: fmt.Sprintf("%s: %s %s: %s", s.name, test.ID, test.Name, r.Reason), Outcome: string(verdict.Fail),
 	}
 	if r.Outcome == engine.Inconclusive {
-		f.Message = "inconclusive: " + f.Message
+		f.Message, f.Outcome = "inconclusive: "+f.Message, string(verdict.Inconclusive)
 		if !j.request.Strict {
 			f.Severity = evctl.Warning
 		}

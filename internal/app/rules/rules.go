@@ -13,15 +13,13 @@ import (
 	rfcrules "github.com/evctl/evctl/contracts/rules"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	enveloperules "github.com/evctl/evctl/envelope/rules"
-	"github.com/evctl/evctl/internal/gaterules"
-	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
 	lintrules "github.com/evctl/evctl/lint/rules"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // All returns the rules of all families, sorted by id.
 func All() []evctl.Rule {
-	all := slices.Concat(compatrules.All(), parse.All(), schema.All(), enveloperules.All(), lintrules.All(), registryrules.All(), gaterules.All(), exceptionrules.All(), rfcrules.All(), contractrules.All(), gatecontract.All())
+	all := slices.Concat(compatrules.All(), parse.All(), schema.All(), enveloperules.All(), lintrules.All(), registryrules.All(), exceptionrules.All(), rfcrules.All(), contractrules.All())
 	slices.SortFunc(all, func(a, b evctl.Rule) int { return strings.Compare(a.ID, b.ID) })
 	return all
 }

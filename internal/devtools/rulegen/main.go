@@ -6,7 +6,7 @@
 //	testdata/enum-value-added.txtar   schemas or events in, findings out
 //
 // Where a file also declares a function checkEnumValueAdded, all must, and the
-// list holds these functions too, as values of the package's type Check.
+// list holds these functions too, as values of the package's type check.
 //
 // Files named shared_….go hold what several rules use, and no rule.
 //
@@ -71,9 +71,9 @@ func All() []evctl.Rule {
 }
 
 {{if .Checked -}}
-// Checks returns what judges each rule of All, in the same order.
-func Checks() []Check {
-	return []Check{
+// checks returns what judges each rule of All, in the same order.
+func checks() []check {
+	return []check{
 {{- range .Rules}}
 		check{{.Title}},
 {{- end}}

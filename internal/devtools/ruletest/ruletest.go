@@ -158,3 +158,16 @@ func Compare(t *testing.T, archive *txtar.Archive, name, got string) {
 	}
 	archive.Files = append(archive.Files, txtar.File{Name: name, Data: []byte(got)})
 }
+
+// Split separates the rules whose archive is a set of files from those whose archive is a
+// repository with a pull request. The tests of package ci run the latter.
+func Split(rules []evctl.Rule) (files, repositories []evctl.Rule) {
+	for _, rule := range rules {
+		if strings.Contains(rule.Example, "\n-- pr/") {
+			repositories = append(repositories, rule)
+		} else {
+			files = append(files, rule)
+		}
+	}
+	return files, repositories
+}

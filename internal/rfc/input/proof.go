@@ -13,15 +13,3 @@ type Proof struct {
 	// Outdated says why the file is not about the service's present source; empty if it is.
 	Outdated string
 }
-
-// ProbeEvidence holds the keys of a contract's probe block that name its evidence.
-// Duration is service.Duration, which this package cannot import.
-type ProbeEvidence[Duration any] struct {
-	Evidence string   `yaml:"evidence"` // a file
-	MaxAge   Duration `yaml:"maxAge"`
-}
-
-// ProbeCounter holds the key of a probe's case that counts effects in the database.
-type ProbeCounter struct {
-	CountSQL string `yaml:"countSql"`
-}

@@ -1,5 +1,5 @@
-// Package input holds the inputs of the RFC's rules that the released types of
-// package contracts have no fields for.
+// Package input holds what package contracts reads for the RFC's rules, in the models of
+// internal parsers.
 package input
 
 import (
@@ -11,12 +11,12 @@ import (
 	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
-// A Run holds what is the same for all services. contracts.Options and service.Org
-// carry one; see package hidden.
+// A Run holds what is the same for all services. service.Org carries one;
+// see package hidden.
 type Run struct {
-	Now time.Time // package contracts sets it
+	Now time.Time
 
-	Files fs.FS // of the repository; package contracts sets it
+	Files fs.FS // of the repository
 	Base  fs.FS // of the base branch; nil if there is none
 	Code  codefacts.Facts
 	Cache *diskcache.Cache // may be nil
@@ -24,9 +24,9 @@ type Run struct {
 	// Validate checks a file of events as evctl validate does; without a registry, only their envelopes.
 	Validate func(file string) ([]evctl.Finding, error)
 
-	// Incompatible returns the errors of compat/ about an event type; nil where the run reports them itself.
-	Incompatible func(eventType string) ([]evctl.Finding, error)
-	// Misread returns the findings of contract/ about an event type; package contracts sets it.
+	Incompatible map[string][]evctl.Finding // the errors of compat/, by event type
+	Uncompared   string                     // why they are unknown; empty if they are known
+	// Misread returns the findings of contract/ about an event type.
 	Misread func(eventType string) ([]evctl.Finding, error)
 
 	Topics, BaseTopics map[string]Topic // by name; package service sets them

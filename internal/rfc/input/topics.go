@@ -6,9 +6,8 @@ import "github.com/evctl/evctl"
 type Topic struct {
 	Partitions, Replicas, MinInSync, MaxMessageBytes Setting[int]
 	UncleanElection, Compacted                       Setting[bool]
-	// Evidence is Read for a resource that an operator applies, and Declared for a list.
-	Evidence Evidence
-	Position evctl.Position
+	Applied                                          bool // it is a resource that an operator applies, not an entry of a list
+	Position                                         evctl.Position
 }
 
 // A Setting is a value that a file may leave out.

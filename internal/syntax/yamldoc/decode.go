@@ -10,7 +10,6 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/syntax/yamltree"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
@@ -160,37 +159,18 @@ func (d decoder) structure(node *yaml.Node, into reflect.Value) (err error) {
 		return err
 	}
 	fields := d.fieldsOf(into.Type())
-	carried, carriedFields := d.carriedBy(into)
 	yamltree.Entries(node, func(key, value *yaml.Node) {
 		switch index, known := fields[key.Value]; {
 		case err != nil:
 		case known:
 			err = d.value(value, into.FieldByIndex(index))
-		case carriedFields[key.Value] != nil:
-			err = d.value(value, carried.FieldByIndex(carriedFields[key.Value]))
 		case !d.Extensions || !strings.HasPrefix(key.Value, "x-"):
-			names := slices.AppendSeq(slices.Collect(maps.Keys(fields)), maps.Keys(carriedFields))
-			slices.Sort(names)
+			names := slices.Sorted(maps.Keys(fields))
 			hint := cmp.Or(suggest.Hint(key.Value, names), ": want one of "+strings.Join(names, ", "))
 			err = d.errorAt(key, "unknown key %q%s", key.Value, hint)
 		}
 	})
 	return err
-}
-
-// carriedBy returns the struct in a hidden.Field with the tag `yaml:",inline"`, and its keys.
-// A released struct accepts new keys that way.
-func (d decoder) carriedBy(into reflect.Value) (reflect.Value, map[string][]int) {
-	for field := range into.Type().Fields() {
-		if field.IsExported() || field.Tag.Get("yaml") != ",inline" {
-			continue
-		}
-		if pointer := hidden.Any(into.Addr().Interface()); pointer != nil {
-			carried := reflect.ValueOf(pointer).Elem()
-			return carried, d.fieldsOf(carried.Type())
-		}
-	}
-	return reflect.Value{}, nil
 }
 
 // checkMapping requires a mapping that merges only mappings.

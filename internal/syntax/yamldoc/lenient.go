@@ -36,10 +36,10 @@ func repair(raw []byte, err error) []byte {
 		return nil
 	}
 	before, after := text[:at], text[at:]
-	switch syntax.Message {
+	switch syntax.Problem {
 	case "found a comment without preceding whitespace": // "a"#comment
 		return slices.Concat(before, []byte(" "), after)
-	case `want ":" after this key`: // a value below its key, not indented
+	case "could not find expected ':'": // a value below its key, not indented
 		if bytes.HasSuffix(bytes.TrimSpace(before), []byte(":")) {
 			return slices.Concat(before, []byte(" "), after)
 		}
@@ -52,8 +52,7 @@ func repair(raw []byte, err error) []byte {
 		if _, err := fmt.Fscanf(bytes.NewReader(after), `%4x\u%4x`, &high, &low); err == nil && utf16.DecodeRune(high, low) > 0xffff && at > 0 {
 			return slices.Concat(before[:at-1], fmt.Appendf(nil, "U%08x", utf16.DecodeRune(high, low)), after[len(`d83d\ude00`):])
 		}
-	}
-	if strings.HasPrefix(syntax.Message, "this mapping is not closed") { // {key:[value]}
+	case "did not find expected ',' or '}'": // {key:[value]}
 		if key := regexp.MustCompile(`[{,]\s*[\w./-]+:[\[{]`).FindIndex(after); key != nil {
 			return slices.Insert(slices.Clone(text), at+key[1]-1, ' ')
 		}

@@ -15,18 +15,20 @@ import (
 type Error struct {
 	Position evctl.Position
 	Message  string
+	// Problem is the parser's own text for a syntax error: it has no error codes.
+	Problem string
 }
 
 func (e *Error) Error() string { return e.Position.String() + ": " + e.Message }
 
 func (t *Tree) errorAt(node *yaml.Node, format string, args ...any) error {
-	return &Error{t.Position(node), fmt.Sprintf(format, args...)}
+	return &Error{Position: t.Position(node), Message: fmt.Sprintf(format, args...)}
 }
 
 // errorAfter returns an error at the end of a prefix of the file.
 func (t *Tree) errorAfter(prefix []byte, message string) error {
 	line, column := bytes.Count(prefix, []byte("\n"))+1, len(prefix)-bytes.LastIndexByte(prefix, '\n')
-	return &Error{evctl.Position{File: t.file, Line: line, Column: column}, message}
+	return &Error{Position: evctl.Position{File: t.file, Line: line, Column: column}, Message: message}
 }
 
 // syntaxError gives an error of the parser its position, and says what to do
@@ -64,5 +66,5 @@ func (t *Tree) syntaxError(err error) error {
 	if name, ok := strings.CutPrefix(message, "unknown anchor '"); ok {
 		message = fmt.Sprintf("alias of an anchor %q that is not defined above", strings.TrimSuffix(name, "' referenced"))
 	}
-	return t.errorAt(at, "%s", message)
+	return &Error{Position: t.Position(at), Message: message, Problem: load.Message}
 }

@@ -33,7 +33,7 @@ func ExplainTemplate(text []byte, err error) error {
 		}
 		before, _, found := bytes.Cut(line, []byte("{{"))
 		if found && number >= invalid.Position.Line-1 && !bytes.ContainsAny(before, `#"'`) {
-			return &Error{evctl.Position{File: invalid.Position.File, Line: number, Column: len(before) + 1}, TemplateMessage}
+			return &Error{Position: evctl.Position{File: invalid.Position.File, Line: number, Column: len(before) + 1}, Message: TemplateMessage}
 		}
 	}
 	return err

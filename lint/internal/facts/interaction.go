@@ -85,6 +85,12 @@ func mutatingRoute(s *link.Site) string {
 	if method != "POST" && method != "PATCH" {
 		return ""
 	}
+	return RouteName(method, path)
+}
+
+// RouteName spells a route as "POST /orders". A part of the path that is not a constant is
+// left out at the start, and "*" elsewhere.
+func RouteName(method, path string) string {
 	return method + " " + cmp.Or(strings.ReplaceAll(strings.TrimPrefix(path, sqltext.Hole), sqltext.Hole, "*"), "/")
 }
 

@@ -1,4 +1,4 @@
-package gaterules
+package rules
 
 import "github.com/evctl/evctl"
 

@@ -1,4 +1,4 @@
-package ci
+package services
 
 import (
 	"encoding/json"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
-	gatecontract "github.com/evctl/evctl/internal/gaterules/contract"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -33,7 +33,7 @@ func noteUncheckedKeys(fsys fs.FS, services []contracts.Service) error {
 		}
 		keys := deprecatedKeys{root: schema}
 		if keys.collect(doc.Root(), schema, ""); len(keys.names) > 0 {
-			f := gatecontract.KeyNotChecked.At(keys.first, "no rule checks %s", strings.Join(keys.names, ", "))
+			f := contractrules.KeyNotChecked.At(keys.first, "no rule checks %s", strings.Join(keys.names, ", "))
 			f.Subject = s.Name
 			services[i].Faults = append(services[i].Faults, f)
 		}

@@ -1,0 +1,91 @@
+package ci
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// Services judges the services of the work tree by the RFC, as evctl rfc does. Exceptions and
+// approvers count as the work tree has them. Of the options it uses the configuration,
+// Services, Strict, Cache, Build and Now.
+func Services(ctx context.Context, o Options) (result contracts.Result, err error) {
+	cfg, err := load(o)
+	if err != nil {
+		return result, &UsageError{Err: err}
+	}
+	if o.Now.IsZero() {
+		o.Now = time.Now()
+	}
+	fsys := os.DirFS(cfg.Root)
+	files, err := services.Files(cfg, fsys)
+	if err != nil {
+		return result, err
+	}
+	inputs := contracts.Options{Services: o.Services, Strict: o.Strict, Now: o.Now, Cache: o.Cache}
+	if len(files) > 0 {
+		if inputs.Lint, err = analysedCode(ctx, cfg, fsys); err != nil {
+			return result, err
+		}
+	}
+	if inputs.Exceptions, err = readExceptions(fsys, cfg.Exceptions.File); err != nil {
+		return result, err
+	}
+	inputs.Waivers = exceptions.Run{Now: o.Now, Base: inputs.Exceptions, Approvers: cfg.Org.Approvers, All: true}
+	if inputs.Waivers.Calendar, err = Calendar(cfg, fsys); err != nil {
+		return result, err
+	}
+	var registry *dir.Registry
+	if hasRegistry(cfg) && len(files) > 0 {
+		var close func() error
+		if registry, close, err = OpenRegistry(ctx, cfg); err != nil {
+			return result, err
+		}
+		defer func() { err = errors.Join(err, close()) }()
+		inputs.Compat = compatFindings(ctx, Options{Config: cfg, Now: o.Now, Cache: o.Cache, Build: o.Build})
+	}
+	result, err = services.Check(ctx, cfg, fsys, registry, inputs)
+	for _, s := range result.Services {
+		for i, v := range s.Verdicts {
+			if v.Severity != evctl.Off {
+				s.Verdicts[i].Severity = cfg.Severity(v.Rule, v.Severity)
+			}
+		}
+	}
+	if errors.Is(err, contracts.ErrUnknownService) {
+		err = &UsageError{err, "evctl rfc without arguments shows all services"}
+	}
+	return result, err
+}
+
+// compatFindings compares the versions of all event types.
+func compatFindings(ctx context.Context, o Options) service.Input[[]evctl.Finding] {
+	o.All, o.Offline, o.Only = true, true, []string{"compat"}
+	out, err := Run(ctx, o)
+	if err != nil {
+		return service.Input[[]evctl.Finding]{State: service.Broken, Why: err.Error()}
+	}
+	found := slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return familyOf(f) != "compat" })
+	return service.Input[[]evctl.Finding]{State: service.Present, Value: found}
+}
+
+// Conformance is [Services] for the services named, or all, without a cache.
+func Conformance(ctx context.Context, cfg *config.Config, services []string, strict bool, now time.Time) (result contracts.Result, err error) {
+	return Services(ctx, Options{Config: cfg, Services: services, Strict: strict, Now: now})
+}
+
+// VerifyContracts looks at the contracts of the work tree alone, and returns
+// how many there are and what is wrong with them.
+func VerifyContracts(ctx context.Context, cfg *config.Config) (int, []evctl.Finding, error) {
+	return services.Verify(ctx, cfg, os.DirFS(cfg.Root))
+}

@@ -1,0 +1,56 @@
+// Package newvalue defines how findings and exceptions name the value that a change sets.
+// Exceptions store these names, so they are part of a file format.
+package newvalue
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/text"
+)
+
+// A value of up to maxWhole characters is its own name. A longer one is named by its first
+// characters and a digest.
+const maxWhole, lead = 80, 30
+
+// Set records the new value on a finding.
+func Set(f *evctl.Finding, value string) { SetQuoted(f, value, value) }
+
+// SetQuoted is Set for a value that exceptions of da1e29a name by an excerpt.
+func SetQuoted(f *evctl.Finding, value, excerpt string) {
+	if utf8.RuneCountInString(value) > maxWhole {
+		sum := sha256.Sum256([]byte(value))
+		value = fmt.Sprintf("%s sha256:%x", text.Clip(value, lead), sum[:16])
+	}
+	f.Values, f.Excerpts = []string{value}, nil
+	if excerpt != value {
+		f.Excerpts = map[string]string{value: excerpt}
+	}
+}
+
+// Listed reports whether an exception's list names one of a finding's values.
+func Listed(list []string, f evctl.Finding, value string) bool {
+	excerpt, differs := f.Excerpts[value]
+	if !differs {
+		excerpt = value
+	}
+	return slices.ContainsFunc(list, func(stored string) bool { return stored == value || storedAs(stored, excerpt) })
+}
+
+// storedAs reports whether da1e29a could have stored an excerpt in that form. It cut the
+// excerpt out of a sentence: from the first " to ", which may lie inside the old value, to
+// the first ", which " or to the end, where remarks may follow.
+func storedAs(stored, excerpt string) bool {
+	excerpt, _, _ = strings.Cut(excerpt, ", which ")
+	for more := true; more; _, stored, more = strings.Cut(stored, " to ") {
+		rest, ok := strings.CutPrefix(stored, excerpt)
+		if ok && (rest == "" || strings.HasPrefix(rest, "; ") || strings.HasPrefix(rest, " (version")) {
+			return true
+		}
+	}
+	return false
+}
