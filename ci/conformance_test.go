@@ -6,9 +6,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
@@ -70,5 +72,19 @@ func TestConformanceCachesMigrations(t *testing.T) {
 	r.conformance(diskcache.Open(dir, 1<<20))
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) == 0 {
 		t.Errorf("the cache is empty: %v", err)
+	}
+}
+
+func TestRFCAndCheckReadTheModeOfASubject(t *testing.T) {
+	r := newRepo(t).commit("evctl.yaml", settings, v1, paid, filepath.Dir(v1)+"/subject.yaml", "mode: BACKWARD\n",
+		"contract.yaml", serviceContract("shop")+"spec: {publishes: [{topic: orders, events: ["+filepath.Base(filepath.Dir(v1))+"]}]}\n")
+	result, err := Services(t.Context(), Options{Dir: r.root, Now: now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for command, found := range map[string][]evctl.Finding{"rfc": result.Findings(), "check": r.must(all).Findings} {
+		if !slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Rule == "rfc/reg-001" && f.Outcome == "fail" }) {
+			t.Errorf("%s passes a subject with the mode BACKWARD: %v", command, found)
+		}
 	}
 }

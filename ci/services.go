@@ -80,6 +80,8 @@ func compatFindings(ctx context.Context, o Options) service.Input[[]evctl.Findin
 }
 
 // Conformance is [Services] for the services named, or all, without a cache.
+//
+// Deprecated: Use [Services].
 func Conformance(ctx context.Context, cfg *config.Config, services []string, strict bool, now time.Time) (result contracts.Result, err error) {
 	return Services(ctx, Options{Config: cfg, Services: services, Strict: strict, Now: now})
 }

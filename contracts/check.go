@@ -168,9 +168,9 @@ func unjoin(err error) []error {
 }
 
 func invalid(at evctl.Position, message string, args ...any) evctl.Finding {
-	f := contract.Invalid.At(at, message, args...)
-	f.Subject = at.File
-	f.Key = invalidKey(f.Message)
+	fault := fmt.Sprintf(message, args...)
+	f := contract.Invalid.At(at, "%s", fault)
+	f.Subject, f.Key = at.File, invalidKey(fault)
 	return f
 }
 

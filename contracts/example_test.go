@@ -142,7 +142,7 @@ func TestBrokenExamplesFailOneRule(t *testing.T) {
 			result := check(t, patched(t, patch))
 			var failed, other []string
 			for _, v := range result.Services[0].Verdicts {
-				if strings.HasPrefix(v.Views, "rfc/") && v.Outcome == verdict.Fail || absent(v.Rule) && v.Outcome == verdict.NotConfigured {
+				if strings.HasPrefix(v.Views, "rfc/") && v.Outcome == verdict.Fail || absent(v.Rule) && (v.Outcome == verdict.NotConfigured || v.Outcome == verdict.NotProven) {
 					continue
 				}
 				switch v.Outcome {

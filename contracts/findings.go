@@ -19,7 +19,7 @@ func (r Result) Findings() []evctl.Finding {
 	}
 	evctl.SortFindings(found)
 	return slices.CompactFunc(found, func(a, b evctl.Finding) bool { // one file of two services
-		return a.Rule == b.Rule && a.Position == b.Position && a.Message == b.Message && a.Rule == "contract/file-invalid"
+		return a.Rule == b.Rule && a.Position == b.Position && a.Key == b.Key && a.Rule == "contract/file-invalid"
 	})
 }
 

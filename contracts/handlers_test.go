@@ -1,38 +1,69 @@
 package contracts_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
-// The code outweighs the document. The contract has a byte order mark.
-func TestKeylessHandlerFailsKey001(t *testing.T) {
-	files := fstest.MapFS{
-		"contract.yaml": {Data: []byte("\ufeffapiVersion: evctl/v1\nkind: Service\nmetadata: {name: a, owner: b}\nspec: {openapi: api.yaml}\n")},
-		"api.yaml":      {Data: []byte("openapi: 3.1.0\npaths: {'/v1/orders/{id}/pay': {post: {operationId: pay, parameters: [{name: Idempotency-Key, in: header, required: true}]}}}\n")},
-	}
-	lint := &service.Lint{Folders: []string{"."}}
-	for handler, route := range map[string]string{"Pay": "/orders/:id/pay", "Refund": "/refunds"} {
-		lint.Findings = append(lint.Findings, evctl.Finding{Rule: "lint/handler-ignores-idempotency-key", Subject: handler,
-			Message: handler + " handles POST " + route + " and creates a record", Position: evctl.Position{File: "main.go", Line: len(handler)}})
-	}
-	result, err := contracts.Check(t.Context(), files, contracts.Options{Globs: []string{"contract.yaml"}, Guess: true, Lint: lint})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got []string
-	for _, f := range result.Findings() {
-		if f.Rule == "rfc/key-001" {
-			got = append(got, f.Position.File+" "+f.Path)
+// Each operation requires the header in the document, so only the code can fail it.
+func TestKeylessHandlerFailsItsOwnOperation(t *testing.T) {
+	for name, c := range map[string]struct {
+		paths   string   // of the document
+		keyless []string // the routes of the handler H
+		others  []string // the routes of handlers that read the key
+		want    string
+	}{
+		"prefix of the document":     {"/v1/orders/{id}/pay /v1/orders", []string{"/orders/:id/pay"}, nil, "/v1/orders/{id}/pay=fail /v1/orders=pass"},
+		"prefix of the code":         {"/orders", []string{"/api/orders"}, nil, "/orders=fail"},
+		"exact, the longer":          {"/orders /admin/orders", []string{"/admin/orders"}, []string{"/orders"}, "/orders=pass /admin/orders=fail"},
+		"exact, the shorter":         {"/admin/orders /orders", []string{"/orders"}, []string{"/admin/orders"}, "/admin/orders=pass /orders=fail"},
+		"exact, and no other code":   {"/admin/orders /orders", []string{"/orders"}, nil, "/admin/orders=pass /orders=fail"},
+		"the only suffix left":       {"/a/orders /b/orders", []string{"/orders"}, []string{"/a/orders"}, "/a/orders=pass /b/orders=fail"},
+		"two suffixes":               {"/a/orders /b/orders /notes", []string{"/orders"}, nil, "/a/orders=inconclusive /b/orders=inconclusive /notes=pass H=fail"},
+		"one route in two groups":    {"/orders /admin/orders", []string{"/orders"}, []string{"/orders"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
+		"the root of a group":        {"/orders /notes", []string{"/"}, []string{"/notes"}, "/orders=fail /notes=pass"},
+		"beside the root of a group": {"/orders /admin/orders", []string{"/orders"}, []string{"/"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
+		"one handler, two routes":    {"/orders /carts /notes", []string{"/orders", "/carts"}, nil, "/orders=fail /carts=fail /notes=pass"},
+		"part of a segment":          {"/preorders", []string{"/orders"}, nil, "/preorders=pass H=fail"},
+	} {
+		api := "openapi: 3.1.0\npaths:\n"
+		for path := range strings.FieldsSeq(c.paths) {
+			api += fmt.Sprintf("  '%s': {post: {operationId: '%[1]s', parameters: [{name: Idempotency-Key, in: header, required: true}]}}\n", path)
 		}
-	}
-	slices.Sort(got)
-	if want := []string{"main.go Refund", "main.go pay"}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+		files := fstest.MapFS{ // the contract has a byte order mark
+			"contract.yaml": {Data: []byte("\ufeffapiVersion: evctl/v1\nkind: Service\nmetadata: {name: a, owner: b}\nspec: {openapi: api.yaml}\n")},
+			"api.yaml":      {Data: []byte(api)},
+		}
+		at := evctl.Position{File: "main.go", Line: 1}
+		handler := evctl.Finding{Rule: "lint/handler-ignores-idempotency-key", Subject: "H", Position: at}
+		for _, route := range c.keyless {
+			handler.Routes = append(handler.Routes, "POST "+route)
+		}
+		var facts codefacts.Facts
+		for _, route := range slices.Concat(c.keyless, c.others) {
+			facts.Interactions = append(facts.Interactions, codefacts.Interaction{Position: at, Kind: codefacts.Serves, Name: "POST " + route})
+		}
+		lint := &service.Lint{Folders: []string{"."}, Findings: []evctl.Finding{handler}, Facts: codefacts.Seal(facts)}
+		result, err := contracts.Check(t.Context(), files, contracts.Options{Globs: []string{"contract.yaml"}, Guess: true, Lint: lint})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, v := range result.Services[0].Verdicts {
+			if v.Clause == "KEY-001" {
+				got = append(got, v.Item+"="+string(v.Outcome))
+			}
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %v, want %s", name, got, c.want)
+		}
 	}
 }

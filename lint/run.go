@@ -149,7 +149,7 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	}
 	slices.Sort(r.Folders)
 	r.Affected = o.affected(loaded)
-	r.Sinks = found(packages)
+	r.Sinks = mergeSinkStatus(packages)
 	var library fs.FS
 	if loaded.LibraryDir != "" {
 		library = os.DirFS(loaded.LibraryDir)
@@ -194,8 +194,8 @@ func entries(sinks []catalog.Sink) ([]catalog.Entry, error) {
 	return out, nil
 }
 
-// found joins what the packages know of configured functions.
-func found(packages []*effects.Package) map[string]string {
+// mergeSinkStatus returns, for each configured sink that some package declares, what is wrong with it.
+func mergeSinkStatus(packages []*effects.Package) map[string]string {
 	out := map[string]string{}
 	for _, p := range packages {
 		for _, n := range p.Named {

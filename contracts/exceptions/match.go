@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
-// A target is what a match names for one rule. Empty fields name everything.
+// A target selects findings of one rule by fingerprint, subject or path. An empty field matches any value.
 type target struct{ rule, fingerprint, subject, path string }
 
 // targets returns what the exception names. A closed one names nothing.

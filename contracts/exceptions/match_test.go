@@ -21,7 +21,7 @@ func approvedFile(t *testing.T, match, owner, decided string) (*File, Run) {
 }
 
 func TestMatch(t *testing.T) {
-	finding := evctl.Finding{Rule: "a/b", Subject: "s", Path: "/p", Breaks: []int{1, 2}, Message: "it changed from integer to string"}
+	finding := evctl.Finding{Rule: "a/b", Subject: "s", Path: "/p", Breaks: []int{1, 2}, Values: []string{"string"}}
 	fingerprint := fmt.Sprintf("fingerprint: %q", finding.ID())
 	for _, c := range []struct {
 		match, rule, exempt string

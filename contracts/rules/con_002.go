@@ -33,7 +33,7 @@ func checkCon002(s *target, v *verdict.Sheet) {
 		at := s.Position("spec", "consumes", i, "dedupe")
 		plain, bypassed := bypassesInbox(s, c)
 		switch why := storeApart(s, c.Dedupe.Store, c.Effects); {
-		case onlyReads(c):
+		case declaresNoEffects(c):
 			v.NotConfigured(at, askForEffects, c.Topic)
 		case c.Commit == "before_tx":
 			v.Fail(s.Position("spec", "consumes", i, "commit"), "consumer of %s commits its offset before its effect; want after_tx", c.Topic)

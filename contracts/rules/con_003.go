@@ -48,7 +48,7 @@ func checkCon003(s *target, v *verdict.Sheet) {
 		switch {
 		case !consumerActs(s, i):
 			v.NotApplicable(at, "the consumer has no side effects")
-		case onlyReads(c):
+		case declaresNoEffects(c):
 			v.NotConfigured(at, askForEffects, c.Topic)
 		case c.Dedupe.Mode == "":
 			v.Fail(at, "consumer of %s has side effects but declares no dedupe; use an inbox, a high-water mark or a state guard", c.Topic)

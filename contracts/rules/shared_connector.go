@@ -96,7 +96,7 @@ func (c *capture) load(v *verdict.Sheet) bool {
 	if c.outbox = storeTable(c.service, v, c.at, p.Store, cmp.Or(p.Table, "outbox")); c.outbox == nil {
 		return len(all) == 1
 	}
-	c.schema = storeSchema(c.service, v, c.at, p.Store)
+	c.schema = schemaOfStore(c.service, v, c.at, p.Store)
 	// Of several connectors, the one that comes closest to publishing the topic is judged.
 	best := -1
 	for _, candidate := range all {

@@ -22,9 +22,9 @@ func consumerActs(s *target, i int) bool {
 	return c.SideEffecting || !stated || len(c.Effects) > 0 || slices.ContainsFunc(c.Calls, callActs)
 }
 
-// onlyReads reports whether a consumer names neither an effect nor a dedupe. Such
+// declaresNoEffects reports whether a consumer names neither an effect nor a dedupe. Such
 // contracts passed the first release, so their compliance is not known, without a finding.
-func onlyReads(c service.Subscription) bool {
+func declaresNoEffects(c service.Subscription) bool {
 	return c.Dedupe.Mode == "" && c.Commit == "" && !c.SideEffecting && len(c.Effects) == 0 && !slices.ContainsFunc(c.Calls, callActs)
 }
 

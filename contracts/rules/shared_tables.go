@@ -13,9 +13,9 @@ import (
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
-// storeSchema returns the schema of a store, by default of the only one. Without a
+// schemaOfStore returns the schema of a store, by default of the only one. Without a
 // schema the sheet says why.
-func storeSchema(s *target, v *verdict.Sheet, at evctl.Position, id string) *sqlschema.Schema {
+func schemaOfStore(s *target, v *verdict.Sheet, at evctl.Position, id string) *sqlschema.Schema {
 	if id == "" && len(s.Spec.Stores) == 1 {
 		id = slices.Collect(maps.Keys(s.Spec.Stores))[0]
 	}
@@ -43,7 +43,7 @@ func storeTable(s *target, v *verdict.Sheet, at evctl.Position, store, name stri
 		v.NotConfigured(at, "the contract names no table")
 		return nil
 	}
-	schema := storeSchema(s, v, at, store)
+	schema := schemaOfStore(s, v, at, store)
 	if schema == nil {
 		return nil
 	}

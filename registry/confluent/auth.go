@@ -12,15 +12,15 @@ import (
 	"github.com/evctl/evctl/internal/oauth"
 )
 
-// authenticating adds the credentials to each request, and removes them from error responses.
-type authenticating struct {
+// authTransport adds the credentials to each request, and removes them from error responses.
+type authTransport struct {
 	inner  http.RoundTripper
 	config Config
 	tokens *oauth.Source // nil without OAuth
 }
 
-func newAuthenticating(c Config, inner http.RoundTripper) (*authenticating, error) {
-	a := &authenticating{inner: inner, config: c}
+func newAuthTransport(c Config, inner http.RoundTripper) (*authTransport, error) {
+	a := &authTransport{inner: inner, config: c}
 	grant := oauth.Config{URL: c.OAuthURL, ClientID: c.OAuthClientID, ClientSecret: c.OAuthClientSecret, Scope: c.OAuthScope}
 	var err error
 	switch {
@@ -37,7 +37,7 @@ func newAuthenticating(c Config, inner http.RoundTripper) (*authenticating, erro
 
 // RoundTrip implements http.RoundTripper. An OAuth token that the registry rejects
 // is replaced once, since it may have been revoked before its expiry.
-func (a *authenticating) RoundTrip(req *http.Request) (*http.Response, error) {
+func (a *authTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	for renewed := false; ; renewed = true {
 		token := a.config.Token
 		if a.tokens != nil {
@@ -55,7 +55,7 @@ func (a *authenticating) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 // send makes one request and reads the whole response.
-func (a *authenticating) send(req *http.Request, token string) (resp *http.Response, err error) {
+func (a *authTransport) send(req *http.Request, token string) (resp *http.Response, err error) {
 	req = req.Clone(req.Context())
 	if req.GetBody != nil {
 		if req.Body, err = req.GetBody(); err != nil {

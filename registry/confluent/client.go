@@ -103,7 +103,7 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if err != nil {
 		return nil, err
 	}
-	authenticated, err := newAuthenticating(c, inner)
+	authenticated, err := newAuthTransport(c, inner)
 	if err != nil {
 		return nil, err
 	}

@@ -45,7 +45,11 @@ func buildAndRun(m *testing.M) int {
 
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	testscript.Run(t, testscript.Params{
+	testscript.Run(t, scriptParams())
+}
+
+func scriptParams() testscript.Params {
+	return testscript.Params{
 		Dir:           "testdata",
 		UpdateScripts: *update,
 		Setup:         setup,
@@ -62,7 +66,7 @@ func TestScripts(t *testing.T) {
 			"keep":      keep,
 			"container": container,
 		},
-	})
+	}
 }
 
 // setup shields a script from the environment of whoever runs the tests.

@@ -140,3 +140,23 @@ func TestPasswordIsOneLine(t *testing.T) {
 		}
 	}
 }
+
+func TestRenewedCertificateNeedsNoRestart(t *testing.T) {
+	file, _ := certificate(t, "first")
+	renewed, _ := certificate(t, "second")
+	url, _ := start(t, Options{TLS: tlsfiles.Files{Certificate: file, Key: file}})
+	served := func() string {
+		conn, err := tls.Dial("tcp", strings.TrimPrefix(url, "https://"), &tls.Config{InsecureSkipVerify: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		return conn.ConnectionState().PeerCertificates[0].Subject.CommonName
+	}
+	if err := os.WriteFile(file, []byte("half written"), 0o600); err != nil || served() != "first" {
+		t.Errorf("during the renewal: %s, %v", served(), err)
+	}
+	if err := os.Rename(renewed, file); err != nil || served() != "second" {
+		t.Errorf("after the renewal: %s, %v", served(), err)
+	}
+}

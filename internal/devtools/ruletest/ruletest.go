@@ -11,6 +11,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +22,8 @@ import (
 )
 
 var update = flag.Bool("update", false, "rewrite the want sections of rule archives, and other golden files")
+
+var constantMessages = flag.Bool("constant-messages", false, "the build has one message for all findings: compare the rest")
 
 // Update reports whether golden files are to be rewritten.
 func Update() bool { return *update }
@@ -72,9 +76,25 @@ func runArchive(t *testing.T, file string, rule evctl.Rule, judge func(*testing.
 		}
 		return
 	}
-	if !bytes.Equal(got, archive.Files[want].Data) {
-		t.Errorf("findings differ\n--- want\n%s--- got\n%s", archive.Files[want].Data, got)
+	wanted := archive.Files[want].Data
+	if *constantMessages {
+		got, wanted = outcomes(got), outcomes(wanted)
 	}
+	if !bytes.Equal(got, wanted) {
+		t.Errorf("findings differ\n--- want\n%s--- got\n%s", wanted, got)
+	}
+}
+
+// outcomes reduces printed findings to their place, severity, rule, path and direction, and
+// the outcome of a verdict that an archive shows. It sorts them, as messages break ties.
+func outcomes(text []byte) []byte {
+	finding := regexp.MustCompile(`(?m)^(\S*: (?:error|warning|info): )((?:pass|waived|not [a-z]+): )?(?s:.*?)(\[[a-z]+/[a-z0-9-]+\]\n(?:  (?:path|direction) .*\n)*)`)
+	var all [][]byte
+	for _, m := range finding.FindAllSubmatch(text, -1) {
+		all = append(all, slices.Concat(m[1:]...))
+	}
+	slices.SortFunc(all, bytes.Compare)
+	return slices.Concat(all...)
 }
 
 func fires(findings []evctl.Finding, id string) bool {

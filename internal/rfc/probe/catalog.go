@@ -16,22 +16,70 @@ type test struct {
 
 func catalog(rounds int) []test {
 	return []test{
-		{Test{baselineID, "baseline", "", "two operations with their own keys"}, 2, 2, false, baseline, nil},
-		{Test{"P-10", "missing key", "", "a request without a key, and one with an empty key"}, 2, 2, false, missingKey, nil},
-		{Test{"P-13", "expired key", "KEY-014", "a key older than the TTL, and one just inside it"}, 2, 2, false, expiredKey, needsTimedKeys},
-		{Test{"P-01", "replay", "REC-004", "a request, then the same again at once and after a pause"}, 1, 5, false, replay, nil},
-		{Test{"P-02", "replay marker", "REC-004", "a request twice"}, 1, 3, true, replayMarker, nil},
-		{Test{"P-03", "same key, other body", "KEY-010", "a request, its key with a changed body, and the request again"}, 2, 6, true, otherBody, needsBody},
-		{Test{"P-07", "endpoint scope", "KEY-008", "one key to two operations"}, 3, 3, true, endpointScope, needsOtherOperation},
-		{Test{"P-07b", "same key, other path", "KEY-010", "one key and body to two resources"}, 2, 4, true, otherPath, needsPathParameter},
-		{Test{"P-08", "tenant scope", "KEY-008", "one tenant's key as another tenant, with the same request and with its own"}, 4, 5, true, tenantScope, needsOtherTenant},
-		{Test{"P-09", "stored refusal", "REC-004", "a request that is declined, twice"}, 1, 3, true, storedRefusal, needsRefusal},
-		{Test{"P-05", "duplicate in flight", "REC-010", "a duplicate while the original is stalled, and one afterwards"}, 1, 4, true, inFlight, needsStall},
-		{Test{"P-06", "race", "REC-010", "two copies at the same instant, with a new key in each round"}, rounds, 2 * rounds, true, race, nil},
-		{Test{"P-16", "lost response", "", "a request whose connection is closed at once, then retries"}, 1, 1 + maxRetries, true, lostResponse, nil},
-		{Test{"P-18", "unknown outcome", "DRV-003", "a request for which the vendor acts and then fails, then retries"}, 2, 3 + maxRetries, true, unknownOutcome, needsVendor},
-		{Test{"P-19", "derived key", "DRV-003", "two operations, one of them retried after the vendor failed"}, 2, 2 + maxRetries, false, derivedKey, needsVendor},
-		{Test{"P-17", "takeover after a crash", "DRV-003", "a request during which the service is restarted, then retries"}, 2, 3 + maxRetries, true, takeover, needsRestart},
+		{
+			Test:  Test{ID: baselineID, Name: "baseline", Sends: "two operations with their own keys"},
+			calls: 2, requests: 2, run: baseline,
+		},
+		{
+			Test:  Test{ID: "P-10", Name: "missing key", Sends: "a request without a key, and one with an empty key"},
+			calls: 2, requests: 2, run: missingKey,
+		},
+		{
+			Test:  Test{ID: "P-13", Name: "expired key", Clause: "KEY-014", Sends: "a key older than the TTL, and one just inside it"},
+			calls: 2, requests: 2, run: expiredKey, needs: needsTimedKeys,
+		},
+		{
+			Test:  Test{ID: "P-01", Name: "replay", Clause: "REC-004", Sends: "a request, then the same again at once and after a pause"},
+			calls: 1, requests: 5, run: replay,
+		},
+		{
+			Test:  Test{ID: "P-02", Name: "replay marker", Clause: "REC-004", Sends: "a request twice"},
+			calls: 1, requests: 3, replays: true, run: replayMarker,
+		},
+		{
+			Test:  Test{ID: "P-03", Name: "same key, other body", Clause: "KEY-010", Sends: "a request, its key with a changed body, and the request again"},
+			calls: 2, requests: 6, replays: true, run: otherBody, needs: needsBody,
+		},
+		{
+			Test:  Test{ID: "P-07", Name: "endpoint scope", Clause: "KEY-008", Sends: "one key to two operations"},
+			calls: 3, requests: 3, replays: true, run: endpointScope, needs: needsOtherOperation,
+		},
+		{
+			Test:  Test{ID: "P-07b", Name: "same key, other path", Clause: "KEY-010", Sends: "one key and body to two resources"},
+			calls: 2, requests: 4, replays: true, run: otherPath, needs: needsPathParameter,
+		},
+		{
+			Test:  Test{ID: "P-08", Name: "tenant scope", Clause: "KEY-008", Sends: "one tenant's key as another tenant, with the same request and with its own"},
+			calls: 4, requests: 5, replays: true, run: tenantScope, needs: needsOtherTenant,
+		},
+		{
+			Test:  Test{ID: "P-09", Name: "stored refusal", Clause: "REC-004", Sends: "a request that is declined, twice"},
+			calls: 1, requests: 3, replays: true, run: storedRefusal, needs: needsRefusal,
+		},
+		{
+			Test:  Test{ID: "P-05", Name: "duplicate in flight", Clause: "REC-010", Sends: "a duplicate while the original is stalled, and one afterwards"},
+			calls: 1, requests: 4, replays: true, run: inFlight, needs: needsStall,
+		},
+		{
+			Test:  Test{ID: "P-06", Name: "race", Clause: "REC-010", Sends: "two copies at the same instant, with a new key in each round"},
+			calls: rounds, requests: 2 * rounds, replays: true, run: race,
+		},
+		{
+			Test:  Test{ID: "P-16", Name: "lost response", Sends: "a request whose connection is closed at once, then retries"},
+			calls: 1, requests: 1 + maxRetries, replays: true, run: lostResponse,
+		},
+		{
+			Test:  Test{ID: "P-18", Name: "unknown outcome", Clause: "DRV-003", Sends: "a request for which the vendor acts and then fails, then retries"},
+			calls: 2, requests: 3 + maxRetries, replays: true, run: unknownOutcome, needs: needsVendor,
+		},
+		{
+			Test:  Test{ID: "P-19", Name: "derived key", Clause: "DRV-003", Sends: "two operations, one of them retried after the vendor failed"},
+			calls: 2, requests: 2 + maxRetries, run: derivedKey, needs: needsVendor,
+		},
+		{
+			Test:  Test{ID: "P-17", Name: "takeover after a crash", Clause: "DRV-003", Sends: "a request during which the service is restarted, then retries"},
+			calls: 2, requests: 3 + maxRetries, replays: true, run: takeover, needs: needsRestart,
+		},
 	}
 }
 

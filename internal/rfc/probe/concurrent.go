@@ -25,9 +25,9 @@ func (t *trial) copies(c call, what string, spelling bool, answers ...*exchange)
 		case e.status != http.StatusConflict || e.code() != codeInProgress:
 			t.expect(e, "a duplicate in flight", http.StatusConflict, codeInProgress)
 		case !ok:
-			t.misspelled("the 409 for a duplicate in flight lacks Retry-After")
+			t.deviates("the 409 for a duplicate in flight lacks Retry-After")
 		case wait > 2*time.Minute:
-			t.misspelled("the 409 for a duplicate in flight asks for a wait of over 120 seconds")
+			t.deviates("the 409 for a duplicate in flight asks for a wait of over 120 seconds")
 		}
 	}
 }
@@ -71,7 +71,7 @@ func inFlight(t *trial) {
 	const what = "a request and its duplicate in flight"
 	t.copies(c, what, true, first, second)
 	if late {
-		t.misspelled("a duplicate in flight waited for over %s instead of getting 409", t.Waits.InFlight)
+		t.deviates("a duplicate in flight waited for over %s instead of getting 409", t.Waits.InFlight)
 	}
 	again := t.repeat(c.request())
 	if t.once(c, what, first, second, again); !again.ok() {

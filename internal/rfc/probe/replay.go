@@ -45,12 +45,12 @@ func replayMarker(t *trial) {
 	case !again.ok() || marker == "" && !t.target.same(first, again):
 		t.inconclusive("the repeated request was not replayed (%s)", again)
 	case first.marker() != "":
-		t.misspelled("the first response is marked as a replay by %s", first.marker())
+		t.deviates("the first response is marked as a replay by %s", first.marker())
 	case marker == "":
 		t.observable()
-		t.misspelled("the replay lacks the header Idempotent-Replayed: true")
+		t.deviates("the replay lacks the header Idempotent-Replayed: true")
 	case marker != markerHeader || !strings.EqualFold(again.header.Get(marker), "true"):
-		t.misspelled("the replay is marked by %s: %s, not Idempotent-Replayed: true", marker, again.header.Get(marker))
+		t.deviates("the replay is marked by %s: %s, not Idempotent-Replayed: true", marker, again.header.Get(marker))
 	}
 	t.pass("only the replay has Idempotent-Replayed: true")
 }
@@ -89,7 +89,7 @@ func storedRefusal(t *trial) {
 		t.fail("the repeat of the refusal %s is not the first response: %s", first, how)
 	case again.marker() != "":
 	case called:
-		t.misspelled("the replay of the refusal %s lacks the header Idempotent-Replayed: true", first)
+		t.deviates("the replay of the refusal %s lacks the header Idempotent-Replayed: true", first)
 	case o.marks:
 		t.fail("the refusal %s was not stored: its repeat lacks the marker that other replays have", first)
 	default:

@@ -46,8 +46,8 @@ func (t *trial) decide(outcome Outcome, format string, args ...any) {
 func (t *trial) fail(format string, args ...any)         { t.decide(Fail, format, args...) }
 func (t *trial) inconclusive(format string, args ...any) { t.decide(Inconclusive, format, args...) }
 
-// misspelled notes a deviation. It fails the test unless a broken guarantee does.
-func (t *trial) misspelled(format string, args ...any) {
+// deviates notes a deviation. It fails the test unless a broken guarantee does.
+func (t *trial) deviates(format string, args ...any) {
 	t.spelling = cmp.Or(t.spelling, t.sprintf(format, args...))
 }
 
@@ -62,9 +62,9 @@ func (t *trial) pass(format string, args ...any) {
 // expect notes a refusal that has another status or code than the standard's.
 func (t *trial) expect(e *exchange, what string, status int, code string) {
 	if e.status == status && code != "" && e.code() == "" {
-		t.misspelled("%s got %s without the error code %s", what, e, code)
+		t.deviates("%s got %s without the error code %s", what, e, code)
 	} else if e.status != status || code != "" && e.code() != code {
-		t.misspelled("%s got %s, not %s", what, e, strings.TrimSpace(fmt.Sprint(status, " ", code)))
+		t.deviates("%s got %s, not %s", what, e, strings.TrimSpace(fmt.Sprint(status, " ", code)))
 	}
 }
 

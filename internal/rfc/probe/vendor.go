@@ -52,7 +52,7 @@ func unknownOutcome(t *trial) {
 	}
 	t.recovers(c, start, calls, "after the vendor acted and failed")
 	if _, ok := first.retryAfter(); first.status != http.StatusConflict && (first.status != http.StatusServiceUnavailable || !ok) {
-		t.misspelled("an unknown outcome got %s, not 503 with Retry-After", first)
+		t.deviates("an unknown outcome got %s, not 503 with Retry-After", first)
 	}
 	t.pass("after the vendor acted and failed, the retry completed and the vendor acted once")
 }

@@ -51,7 +51,8 @@ func (p pgxPool) listen(ctx context.Context, channel string, notify func(string)
 	return listen(ctx, conn.Hijack(), channel, notify)
 }
 
-// listen closes conn, which would otherwise go on collecting notifications in a pool.
+// listen calls notify for each notification until ctx ends. It closes conn, since a pooled
+// connection would keep listening.
 func listen(ctx context.Context, conn *pgx.Conn, channel string, notify func(string)) error {
 	defer conn.Close(ctx)
 	if _, err := conn.Exec(ctx, "LISTEN "+pgx.Identifier{channel}.Sanitize()); err != nil {

@@ -33,7 +33,7 @@ var changes = []struct {
 	{"private function added", edit{"m.go", "", "func helper() {}"}, "", false},
 	{"internal function added", edit{"internal/files/cache/cache.go", "", "func New() {}"}, "", false},
 	{"unexposed internal type changed", edit{"internal/files/cache/cache.go", "Size int", "Bytes int"}, "", false},
-	{"frozen struct becomes comparable", edit{"engine/engine.go", "rows []int", ""}, "", false},
+	{"struct becomes comparable", edit{"engine/engine.go", "rows []int", ""}, "", false},
 
 	{"function removed", edit{"m.go", "func Open", "func open"}, "incompatible", true},
 	{"method removed", edit{"m.go", ") Close()", ") close()"}, "incompatible", true},
@@ -50,15 +50,16 @@ var changes = []struct {
 	{"struct becomes incomparable", edit{"m.go", "Name string", "Name string; tags []string"}, "incompatible", true},
 	{"exposed internal method removed", edit{"internal/files/cache/cache.go", ") Get()", ") get()"}, "incompatible", false},
 	{"indirectly exposed field removed", edit{"internal/files/cache/cache.go", "Key string", "key string"}, "incompatible", false},
-	{"frozen package removed", edit{"engine/engine.go", "package engine", "package main"}, "incompatible", false},
+	{"package that is not recommended removed", edit{"engine/engine.go", "package engine", "package main"}, "incompatible", false},
 	{"second module changed", edit{"plugin/plugin.go", "New()", "New(int)"}, "incompatible unlisted", false},
 
 	{"function added", edit{"m.go", "", "func Create() {}"}, "unlisted", false},
 	{"field added", edit{"m.go", "Name string", "Name, Owner string"}, "unlisted", false},
 	{"package added", edit{"extra/extra.go", "", "package extra"}, "unlisted", false},
-	{"export added to a frozen package", edit{"engine/engine.go", "", "func New() {}"}, "frozen", false},
-	{"exposed internal method added", edit{"internal/files/cache/cache.go", "", "func (Cache) Put() {}"}, "frozen", false},
-	{"internal type newly exposed", edit{"m.go", "", "var Stats cache.Stats"}, "frozen unlisted", false},
+	{"field added to a package that is not recommended", edit{"engine/engine.go", "rows []int", "rows []int; Name string"}, "unlisted", false},
+	{"opaque internal type exposed", edit{"m.go", "", "var Token cache.Token"}, "unlisted", false},
+	{"exposed internal method added", edit{"internal/files/cache/cache.go", "", "func (Cache) Put() {}"}, "internal", false},
+	{"internal type newly exposed", edit{"m.go", "", "var Stats cache.Stats"}, "internal unlisted", false},
 }
 
 func TestChanges(t *testing.T) {
@@ -69,7 +70,7 @@ func TestChanges(t *testing.T) {
 			root := checkout(t)
 			c.apply(t, root)
 			expect(t, root, false, c.want)
-			// Writing the list accepts additions to supported packages, and nothing else.
+			// Writing the list accepts additions to importable packages, and nothing else.
 			expect(t, root, true, strings.TrimSpace(strings.TrimSuffix(c.want, "unlisted")))
 
 			report := apidiff.Changes(released, rootPackage(t, root))

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	supportedFile  = "api/supported.txt"
-	frozenFile     = "api/frozen.txt"
-	movedFile      = "api/moved.txt"
-	unreleasedMark = " // unreleased"
+	supportedFile      = "api/supported.txt"
+	notRecommendedFile = "api/not-recommended.txt"
+	movedFile          = "api/moved.txt"
+	unreleasedMark     = " // unreleased"
 )
 
 // A list is the content of one file of api/.
@@ -70,43 +70,54 @@ func readMoves(root string) (map[string]string, error) {
 }
 
 // lists holds one list for each tier.
-type lists struct{ supported, frozen list }
+type lists struct{ supported, notRecommended list }
 
 func readLists(root string) (ls lists, err error) {
 	if ls.supported, err = readList(filepath.Join(root, supportedFile)); err != nil {
 		return ls, err
 	}
-	ls.frozen, err = readList(filepath.Join(root, frozenFile))
+	ls.notRecommended, err = readList(filepath.Join(root, notRecommendedFile))
 	return ls, err
 }
 
-// isFrozen reports whether a feature belongs to a frozen package or to an internal type.
-func (ls lists) isFrozen(feature string) bool {
+// tierOf returns the list that a feature belongs in. A new package is supported.
+func (ls lists) tierOf(feature string) list {
+	if pkg, _, _ := strings.Cut(feature, ","); ls.notRecommended.has(pkg) || isInternal(pkg) {
+		return ls.notRecommended
+	}
+	return ls.supported
+}
+
+// leaks reports whether a feature lets a client look inside an internal type. A struct
+// without exported members is opaque, and may be exposed.
+func leaks(feature string) bool {
 	pkg, _, _ := strings.Cut(feature, ",")
-	return ls.frozen.has(pkg) || isInternal(pkg)
+	return isInternal(pkg) && !strings.HasSuffix(feature, " struct") && !strings.HasSuffix(feature, comparableSuffix)
 }
 
 // unlisted returns the features that neither list has. A type that becomes
 // comparable, because a private field was removed, is not an addition.
 func (ls lists) unlisted(current features) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(current)), func(feature string) bool {
-		return ls.supported.has(feature) || ls.frozen.has(feature) || strings.HasSuffix(feature, comparableSuffix)
+		return ls.supported.has(feature) || ls.notRecommended.has(feature) || strings.HasSuffix(feature, comparableSuffix)
 	})
 }
 
-// update makes the unreleased lines of the supported list match the current API.
-// It never drops a released line, so it cannot hide an incompatible change.
+// update makes the unreleased lines match the current API. It never drops a released
+// line, so it cannot hide an incompatible change.
 func (ls lists) update(current features) {
-	maps.DeleteFunc(ls.supported.released, func(_ string, released bool) bool { return !released })
+	for _, l := range []list{ls.supported, ls.notRecommended} {
+		maps.DeleteFunc(l.released, func(_ string, released bool) bool { return !released })
+	}
 	for feature := range current {
-		if !ls.isFrozen(feature) && !ls.supported.has(feature) {
-			ls.supported.released[feature] = false
+		if l := ls.tierOf(feature); !leaks(feature) && !l.has(feature) {
+			l.released[feature] = false
 		}
 	}
 }
 
 func (ls lists) compare(current features) (problems []string) {
-	for _, l := range []list{ls.supported, ls.frozen} {
+	for _, l := range []list{ls.supported, ls.notRecommended} {
 		for _, feature := range slices.Sorted(maps.Keys(l.released)) {
 			switch {
 			case current[feature]:
@@ -118,8 +129,8 @@ func (ls lists) compare(current features) (problems []string) {
 		}
 	}
 	for _, feature := range ls.unlisted(current) {
-		if ls.isFrozen(feature) {
-			problems = append(problems, "frozen (no new exports here; unexport it or move it to an internal package): "+feature)
+		if leaks(feature) {
+			problems = append(problems, "internal (an exported signature exposes it; use an exported or opaque type, or unexport the member): "+feature)
 		} else {
 			problems = append(problems, "unlisted (unexport it, or run make api if it is for users): "+feature)
 		}

@@ -4,7 +4,7 @@
 //
 //	apicheck [-C ROOT] [-write] MODULE_DIR...
 //
-// With -write, it first updates the unreleased lines of api/supported.txt.
+// With -write, it first updates the unreleased lines of the lists.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 
 func main() {
 	root := flag.String("C", ".", "repository `root`")
-	write := flag.Bool("write", false, "update the unreleased lines of "+supportedFile)
+	write := flag.Bool("write", false, "update the unreleased lines of the lists")
 	flag.Parse()
 	problems, err := run(*root, flag.Args(), *write)
 	if err != nil {
@@ -44,8 +44,10 @@ func run(root string, modules []string, write bool) ([]string, error) {
 	}
 	if write {
 		listed.update(current)
-		if err := os.WriteFile(filepath.Join(root, supportedFile), listed.supported.format(), 0o644); err != nil {
-			return nil, err
+		for file, l := range map[string]list{supportedFile: listed.supported, notRecommendedFile: listed.notRecommended} {
+			if err := os.WriteFile(filepath.Join(root, file), l.format(), 0o644); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return listed.compare(current), nil
