@@ -113,7 +113,7 @@ func TestJSON(t *testing.T) {
 			unproven++
 		}
 		for _, v := range c.Verdicts {
-			if c.Outcome == "" || (v.Outcome == "pass") != (v.Basis != "") {
+			if c.Outcome == "" || (v.Outcome == "pass" || v.Outcome == "warn") != (v.Basis != "") {
 				t.Errorf("%s is %q, with the verdict %+v", c.ID, c.Outcome, v)
 			}
 		}

@@ -184,7 +184,7 @@ func (r *renamer) report(gone, appeared *compile.Part) {
 	if f.Path = appeared.Pointer(); appeared.Doc != r.main {
 		f.Path, f.Below = r.near.Pointer(), f.Path
 		if there := elsewhere(r.new, r.main, []*compile.Part{appeared}); there.File != "" {
-			f.Message, f.Related = f.Message+"; via "+there.Message, []evctl.Related{there}
+			f.Message, f.Related = f.Message+"; via "+there.name, []evctl.Related{there.related()}
 		}
 	}
 	f.Position = r.main.PositionOf(f.Path)

@@ -15,7 +15,7 @@ import (
 func (c *cause) through(f *evctl.Finding) {
 	reader := elsewhere(c.reader, c.r.Root.Doc, append(slices.Clone(c.Trail), c.Part))
 	writer := elsewhere(c.writer, c.w.Root.Doc, c.trail)
-	before, after := c.choose(writer.Message, reader.Message), c.choose(reader.Message, writer.Message)
+	before, after := c.choose(writer.name, reader.name), c.choose(reader.name, writer.name)
 	switch {
 	case before == "" && after == "":
 	case before == after:
@@ -27,19 +27,29 @@ func (c *cause) through(f *evctl.Finding) {
 	default:
 		f.Message += "; via " + before + ", now " + after
 	}
-	f.Witness.Via = reader.Message
-	for _, place := range []evctl.Related{reader, writer} {
+	f.Witness.Via = reader.name
+	for _, place := range []referenced{reader, writer} {
 		if place.File != "" {
-			f.Related = append(f.Related, place)
+			f.Related = append(f.Related, place.related())
 		}
 	}
 	f.Related = slices.Compact(f.Related)
 }
 
+// A referenced is a place in a document that a schema refers to, with the document's name.
+type referenced struct {
+	evctl.Position
+	name string
+}
+
+func (r referenced) related() evctl.Related {
+	return evctl.Related{Position: r.Position, Message: r.name}
+}
+
 // elsewhere returns the last statement of a trail if it stands in a document
 // that the schema refers to: where, and as what the registry knows that
 // document. The zero value says that it stands in the schema itself.
-func elsewhere(s *evctl.Schema, main *jsondoc.Document, trail []*compile.Part) evctl.Related {
+func elsewhere(s *evctl.Schema, main *jsondoc.Document, trail []*compile.Part) referenced {
 	last := &compile.Part{Doc: main}
 	for _, part := range trail {
 		if part != nil {
@@ -47,7 +57,7 @@ func elsewhere(s *evctl.Schema, main *jsondoc.Document, trail []*compile.Part) e
 		}
 	}
 	if last.Doc == main || last.Doc == nil {
-		return evctl.Related{}
+		return referenced{}
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Refs)) {
 		ref := s.Refs[key]
@@ -60,7 +70,7 @@ func elsewhere(s *evctl.Schema, main *jsondoc.Document, trail []*compile.Part) e
 		} else if name == "" {
 			name = key
 		}
-		return evctl.Related{Position: last.Doc.PositionOf(last.Pointer()), Message: name}
+		return referenced{last.Doc.PositionOf(last.Pointer()), name}
 	}
-	return evctl.Related{}
+	return referenced{}
 }

@@ -137,7 +137,7 @@ func (f *File) approves(e *Exception) bool {
 func (m Match) equal(n Match) bool {
 	return m.Fingerprint == n.Fingerprint && m.Service == n.Service && m.Subject == n.Subject &&
 		m.Path == n.Path && slices.Equal(m.Operations, n.Operations) &&
-		slices.Equal(m.scope.Breaks, n.scope.Breaks) && slices.Equal(m.scope.Values, n.scope.Values)
+		slices.Equal(m.Breaks, n.Breaks) && slices.Equal(m.Values, n.Values)
 }
 
 func (e *Exception) finding(rule evctl.Rule, key, message string, args ...any) evctl.Finding {

@@ -57,8 +57,7 @@ type Exception struct {
 }
 
 // A Match says which findings of the rules an exception is about: the one with
-// the fingerprint, or all that fit every other field set. A parsed match also
-// keeps the versions and values that its entry is limited to.
+// the fingerprint, or all that fit every other field set.
 type Match struct {
 	Fingerprint string   `yaml:"fingerprint"`
 	Service     string   `yaml:"service"`    // findings about a service carry its name as their subject
@@ -66,11 +65,18 @@ type Match struct {
 	Subject     string   `yaml:"subject"`
 	Path        string   `yaml:"path"`
 
-	scope exceptionfile.Scope // the keys breaks and values
+	// Breaks and Values limit the match to findings that break only these published versions,
+	// and have only these Values. A nil list sets no limit.
+	Breaks []int    `yaml:"breaks"`
+	Values []string `yaml:"values"`
+}
+
+func (m Match) scope() exceptionfile.Scope {
+	return exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values}
 }
 
 func (m Match) stored() exceptionfile.Match {
-	return exceptionfile.Match{Fingerprint: m.Fingerprint, Service: m.Service, Operations: m.Operations, Subject: m.Subject, Path: m.Path, Scope: m.scope}
+	return exceptionfile.Match{Fingerprint: m.Fingerprint, Service: m.Service, Operations: m.Operations, Subject: m.Subject, Path: m.Path, Scope: m.scope()}
 }
 
 // A File is a parsed exceptions file.

@@ -85,7 +85,7 @@ func newMatcher(f *File, states []evctl.ExceptionState) matcher {
 	m := matcher{f, states, map[target][]*group{}}
 	byKey := map[key]*group{}
 	for i := range f.Exceptions {
-		scope := f.Exceptions[i].Match.scope
+		scope := f.Exceptions[i].Match.scope()
 		for _, t := range f.Exceptions[i].targets() {
 			k := key{t, fmt.Sprintf("%d%q", scope.Breaks, scope.Values)}
 			g := byKey[k]

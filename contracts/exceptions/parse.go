@@ -167,7 +167,8 @@ func (r *reader) readRules() {
 
 func (r *reader) readMatch() {
 	m := r.Match
-	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, m.Scope.Sorted()}
+	scope := m.Scope.Sorted()
+	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, scope.Breaks, scope.Values}
 	others := m.Service != "" || len(m.Operations) > 0 || m.Subject != "" || m.Path != ""
 	switch {
 	case m.Fingerprint != "" && others:

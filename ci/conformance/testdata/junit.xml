@@ -167,16 +167,16 @@
       <skipped message="not configured: shop/contract.yaml:11:101: the contract names no table"></skipped>
     </testcase>
     <testcase classname="rfc/con-011" name="CON-011 shop jobs">
-      <skipped message="not configured: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/con-011" name="CON-011 shop late">
-      <skipped message="not configured: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/dlq-001" name="DLQ-001 shop jobs">
-      <skipped message="not configured: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/dlq-001" name="DLQ-001 shop late">
-      <skipped message="not configured: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/rpl-001" name="RPL-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: org.replay-requests lists no request for the service&#39;s topics"></skipped>

@@ -2,7 +2,6 @@ package oddity
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/schema"
@@ -16,15 +15,13 @@ func ignored(doc *jsondoc.Document, d jsonschema.Dialect) []evctl.Finding {
 	if len(keywords) == 0 {
 		return nil
 	}
-	rules := schema.All() // the package is frozen and does not export the rule
-	rule := rules[slices.IndexFunc(rules, func(r evctl.Rule) bool { return r.ID == "schema/keyword-ignored" })]
 	var findings []evctl.Finding
 	for _, k := range keywords {
 		key, where := doc.Key(k.Member), ""
 		if k.BesideRef {
 			where = " beside $ref"
 		}
-		f := rule.At(doc.Position(key.Start, key.End), "keyword %q%s is ignored: it needs draft %s, and the schema is read as draft %s", k.Name, where, k.Since, d)
+		f := schema.KeywordIgnored.At(doc.Position(key.Start, key.End), "keyword %q%s is ignored: it needs draft %s, and the schema is read as draft %s", k.Name, where, k.Since, d)
 		f.Path, f.Key = doc.PointerTo(k.Value), k.Name
 		f.Remedy = fmt.Sprintf("set $schema to %q, or remove the keyword", k.SinceURI)
 		findings = append(findings, f)

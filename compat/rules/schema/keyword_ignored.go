@@ -2,8 +2,8 @@ package schema
 
 import "github.com/evctl/evctl"
 
-// keywordIgnored is a keyword of a later draft than the schema's.
-var keywordIgnored = evctl.Rule{
+// KeywordIgnored is a keyword of a later draft than the schema's.
+var KeywordIgnored = evctl.Rule{
 	ID:       "schema/keyword-ignored",
 	Severity: evctl.Warning,
 	Doc: `A keyword belongs to a later draft than the schema's, so it has no effect.

@@ -10,7 +10,7 @@ import (
 
 var (
 	//go:embed testdata/keyword-ignored.txtar
-	examplekeywordIgnored string
+	exampleKeywordIgnored string
 	//go:embed testdata/logical-type-ignored.txtar
 	exampleLogicalTypeIgnored string
 	//go:embed testdata/misspelt-keyword.txtar
@@ -26,7 +26,7 @@ var (
 // All returns the rules of the family schema/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
-		with(keywordIgnored, examplekeywordIgnored),
+		with(KeywordIgnored, exampleKeywordIgnored),
 		with(LogicalTypeIgnored, exampleLogicalTypeIgnored),
 		with(MisspeltKeyword, exampleMisspeltKeyword),
 		with(RequiredUndeclared, exampleRequiredUndeclared),

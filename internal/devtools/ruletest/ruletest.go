@@ -88,7 +88,7 @@ func runArchive(t *testing.T, file string, rule evctl.Rule, judge func(*testing.
 // outcomes reduces printed findings to their place, severity, rule, path and direction, and
 // the outcome of a verdict that an archive shows. It sorts them, as messages break ties.
 func outcomes(text []byte) []byte {
-	finding := regexp.MustCompile(`(?m)^(\S*: (?:error|warning|info): )((?:pass|waived|not [a-z]+): )?(?s:.*?)(\[[a-z]+/[a-z0-9-]+\]\n(?:  (?:path|direction) .*\n)*)`)
+	finding := regexp.MustCompile(`(?m)^(\S*: (?:error|warning|info): )((?:pass|waived|not (?:applicable|configured|proven)): )?(?s:.*?)(\[[a-z]+/[a-z0-9-]+\]\n(?:  (?:path|direction) .*\n)*)`)
 	var all [][]byte
 	for _, m := range finding.FindAllSubmatch(text, -1) {
 		all = append(all, slices.Concat(m[1:]...))
