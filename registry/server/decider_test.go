@@ -26,7 +26,7 @@ func TestEmbeddedServerDecidesAsTheCommand(t *testing.T) {
 		body               body
 		want               int
 	}{
-		{"a dangling reference", "POST", "/subjects/a/versions", body{"schemaType": "JSON", "schema": `{"properties": {"x": {"$ref": "#/definitions/gone"}}}`}, http.StatusConflict},
+		{"a dangling reference", "POST", "/subjects/a/versions", body{"schemaType": "JSON", "schema": `{"properties": {"x": {"$ref": "#/definitions/gone"}}}`}, http.StatusUnprocessableEntity},
 		{"an OpenAPI document", "POST", "/subjects/b/versions", body{"schemaType": "JSON", "schema": `{"openapi": "3.0.0", "info": {}, "paths": {}}`}, http.StatusUnprocessableEntity},
 		{"the import mode", "PUT", "/mode/c", body{"mode": "IMPORT"}, http.StatusOK},
 		{"an invalid import", "POST", "/subjects/c/versions", body{"schemaType": "JSON", "schema": `{"required": "id"}`, "id": 900, "version": 1}, http.StatusOK},
