@@ -12,13 +12,14 @@ import (
 func newRegistry(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "registry",
-		Short:   "Manage the subjects and schema versions in this repository, or run a registry server",
-		Example: "  evctl registry ls\n  evctl registry get events/order.paid@3\n  evctl registry new invoice.sent",
+		Short:   "Manage the schemas in this repository, sync them with a remote registry, or run a registry server",
+		Example: "  evctl registry new invoice.sent\n  evctl registry push --dry-run\n  evctl registry serve",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	c.AddCommand(newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a), newRegistryPull(a), newRegistryPush(a))
-	c.AddCommand(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))
+	addGroup(c, "repository", "Schemas in this repository:", newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a))
+	addGroup(c, "remote", "A remote registry:", newRegistryPull(a), newRegistryPush(a))
+	addGroup(c, "server", "The registry server:", newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))
 	return c
 }
 

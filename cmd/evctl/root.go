@@ -51,19 +51,21 @@ func (a *app) versionOrHelp(cmd *cobra.Command, _ []string) error {
 }
 
 func (a *app) addCommands(root *cobra.Command) {
-	group := func(id, title string, commands ...*cobra.Command) {
-		root.AddGroup(&cobra.Group{ID: id, Title: title})
-		for _, c := range commands {
-			c.GroupID = id
-		}
-		root.AddCommand(commands...)
-	}
-	group("gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
-	group("schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newRegistry(a), newBundle(a), newContracts(a))
-	group("more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
+	addGroup(root, "gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
+	addGroup(root, "schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newRegistry(a), newBundle(a), newContracts(a))
+	addGroup(root, "more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID("more")
+}
+
+// addGroup adds commands that the parent's help lists under one title.
+func addGroup(parent *cobra.Command, id, title string, commands ...*cobra.Command) {
+	parent.AddGroup(&cobra.Group{ID: id, Title: title})
+	for _, c := range commands {
+		c.GroupID = id
+	}
+	parent.AddCommand(commands...)
 }
 
 // start checks the global flags; from here on errors are the command's.
