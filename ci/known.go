@@ -143,8 +143,9 @@ func (r *run) writeBaseline(ctx context.Context, name string, found, eligible []
 }
 
 func grown(name string, old, next *baseline.File) string {
+	wrote := "wrote " + name + ": " + text.Count(len(next.Entries), "known finding", "known findings")
 	if old == nil {
-		return fmt.Sprintf("wrote %s: %d known findings", name, len(next.Entries))
+		return wrote
 	}
-	return fmt.Sprintf("wrote %s: %d known findings, %d fewer; new ones are not added", name, len(next.Entries), len(old.Entries)-len(next.Entries))
+	return fmt.Sprintf("%s, %d fewer; new ones are not added", wrote, len(old.Entries)-len(next.Entries))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
@@ -110,9 +111,9 @@ func (r *run) hasInput(s *sides) error {
 		}
 	}
 	if !r.config.HasPlaces() {
-		return &UsageError{errors.New("nothing to check: found no schema, event, contract or Go code"), "list the schema files under schemas in evctl.yaml"}
+		return &UsageError{errors.New("nothing to check: found no schema, event, contract or Go code"), sources.ConfigureHint}
 	}
-	return &UsageError{fmt.Errorf("nothing to check: no file is where %s says", r.config.File), "correct the paths under registry and schemas, or add a schema there"}
+	return &UsageError{fmt.Errorf("nothing to check: the paths in %s match no file", r.config.File), "correct the paths under registry and schemas, or add a schema there"}
 }
 
 // hidesSchemas reports whether the base branch has schemas that the change excludes.

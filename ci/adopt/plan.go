@@ -50,20 +50,23 @@ func (s *Survey) Plan(ref string) Plan {
 
 const hookLine = "evctl check --staged"
 
+// addToHook keeps the exit code, which a later line of the hook would replace.
+const addToHook = hookLine + " || exit"
+
 func (s *Survey) planHook(p *Plan, ref string) {
 	switch s.Framework {
 	case "pre-commit":
-		p.Notes = append(p.Notes, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"})
+		s.ask(p, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"})
 		return
 	case "husky":
-		s.offer(p, File{".husky/pre-commit", hookLine + "\n", 0o755, "checks what a commit touches, through husky"}, hookLine)
+		s.offer(p, File{".husky/pre-commit", hookLine + "\n", 0o755, "checks what a commit touches, through husky"}, addToHook)
 		return
 	}
 	hook := filepath.Join(s.HooksDir, "pre-commit")
 	if rel, err := filepath.Rel(s.Root, hook); err == nil && filepath.IsLocal(rel) {
 		hook = filepath.ToSlash(rel)
 	}
-	s.offer(p, File{hook, templates.Hook(), 0o755, "checks what a commit touches; skip once with git commit -n"}, hookLine)
+	s.offer(p, File{hook, templates.Hook(), 0o755, "checks what a commit touches; skip once with git commit -n"}, addToHook)
 }
 
 func preCommitEntry(ref string) string {
@@ -78,23 +81,28 @@ func (s *Survey) planPipeline(p *Plan, ref string) {
 	case "gitlab":
 		const file = ".gitlab/evctl.gitlab-ci.yml"
 		s.offer(p, File{file, templates.GitLab(ref), 0o644, "checks merge requests, and everything once a night, with a dashboard"}, "")
-		p.Notes = append(p.Notes, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"})
+		s.ask(p, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"})
 	}
 }
 
-// offer plans a file, or a note if it exists and does not run evctl yet.
+// offer plans a file, or a note if it exists.
 func (s *Survey) offer(p *Plan, f File, add string) {
-	text, err := os.ReadFile(s.absolute(f.Path))
-	switch {
+	switch _, err := os.Stat(s.absolute(f.Path)); {
 	case errors.Is(err, fs.ErrNotExist):
 		p.Files = append(p.Files, f)
-	case err == nil && strings.Contains(string(text), "evctl"):
-		p.Notes = append(p.Notes, Note{Path: f.Path, Why: "mentions evctl already and is kept as it is"})
 	case add != "":
-		p.Notes = append(p.Notes, Note{f.Path, add, "exists: add the line"})
+		s.ask(p, Note{f.Path, add, "exists: add this line before any exit or exec"})
 	default:
-		p.Notes = append(p.Notes, Note{Path: f.Path, Why: "exists and is kept as it is"})
+		s.ask(p, Note{Path: f.Path, Why: "exists and is kept as it is"})
 	}
+}
+
+// ask plans a note. A file that mentions evctl needs no addition.
+func (s *Survey) ask(p *Plan, n Note) {
+	if text, err := os.ReadFile(s.absolute(n.Path)); err == nil && strings.Contains(string(text), "evctl") {
+		n = Note{Path: n.Path, Why: "mentions evctl already and is kept as it is"}
+	}
+	p.Notes = append(p.Notes, n)
 }
 
 func (s *Survey) absolute(file string) string {

@@ -108,7 +108,7 @@ func markdownDetails(b *strings.Builder, f evctl.Finding, lines []line, style St
 		fmt.Fprintf(b, "%s\n", fenced(l.text))
 	}
 	if style.Exceptions && canBeFiled(f) {
-		fmt.Fprintf(b, "  **except**\n  `evctl exceptions add %s`\n\n", f.ID())
+		fmt.Fprintf(b, "  **except**\n  `%s`\n\n", filing(f))
 	}
 }
 

@@ -238,3 +238,8 @@ func canBeFiled(f evctl.Finding) bool {
 	pending := f.Exception != nil && f.Exception.State == "pending"
 	return !f.Waived() && !pending && f.Severity > evctl.Info
 }
+
+// filing returns the command that files an exception for a finding.
+func filing(f evctl.Finding) string {
+	return "evctl exceptions add " + f.ID() + " --reason TEXT --owner TEAM"
+}

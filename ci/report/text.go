@@ -94,7 +94,7 @@ func (t *text) details(f evctl.Finding, lines []line) {
 		t.mark(l, f.Severity)
 	}
 	if t.style.Exceptions && canBeFiled(f) {
-		t.labelled("except", "evctl exceptions add "+f.ID())
+		t.labelled("except", filing(f))
 	}
 }
 

@@ -21,5 +21,6 @@ type app struct {
 	ctx     context.Context // of the command, once it has started
 	release func()          // of the timer behind --timeout
 	noCheck bool            // the command judges nothing, so its failure cannot be taken for a pass
+	offline bool            // the command has the flag --offline
 	started bool            // the command line was understood; errors are the command's from here on
 }

@@ -72,7 +72,7 @@ func (a *app) canDeploy(ctx context.Context, f compatFlags) error {
 		return err
 	}
 	style := a.style()
-	style.Elapsed, style.Rules, style.Exceptions = time.Since(start), ci.Rules(), true
+	style.Elapsed, style.Rules = time.Since(start), ci.Rules()
 	a.locate(&style, conf, false)
 	if err := a.print(&r, outputs, style); err != nil {
 		return err

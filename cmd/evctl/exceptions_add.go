@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/explain"
@@ -15,6 +14,7 @@ import (
 
 func newExceptionsAdd(a *app) *cobra.Command {
 	var f exceptions.Filing
+	var base baseFlags
 	c := &cobra.Command{
 		Use:   "add [ID]",
 		Short: "Request an exception for one finding; it waives nothing until it is approved",
@@ -28,16 +28,17 @@ use --renews, which requests a new exception with the same rules and match.`,
 		Example: `  evctl exceptions add 7c1f0a9be2d4 --reason "nobody has read legacy_id since May" --owner @payments --url https://tracker.example.com/PAY-812
   evctl exceptions add --renews EX-2026-014 --reason "the partner moves in May" --owner @payments`,
 		Args: takes(0, 1),
-		RunE: func(cmd *cobra.Command, args []string) error { return a.exceptionsAdd(cmd.Context(), args, f) },
+		RunE: func(cmd *cobra.Command, args []string) error { return a.exceptionsAdd(cmd.Context(), args, f, base) },
 	}
 	c.Flags().StringVar(&f.Reason, "reason", "", "why the finding cannot be fixed yet")
 	c.Flags().StringVar(&f.Owner, "owner", "", "the person or team that requests the exception and will fix the finding")
 	c.Flags().StringVar(&f.URL, "url", "", "link to the ticket or discussion")
 	c.Flags().StringVar(&f.Renews, "renews", "", "renew this approved `EXCEPTION`; use instead of ID")
+	base.register(c)
 	return c
 }
 
-func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exceptions.Filing) error {
+func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exceptions.Filing, base baseFlags) error {
 	if (len(args) == 0) == (filing.Renews == "") {
 		return usage("evctl check -v shows the fingerprint of each finding", "give either the fingerprint of a finding or --renews")
 	}
@@ -57,7 +58,7 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	default:
 		var checked report.Report
 		if _, err = explain.Find(args[0], func(all bool) (report.Report, error) {
-			checked, err = ci.Run(ctx, ci.Options{Config: conf, All: all, Tool: tool()})
+			checked, err = base.check(ctx, conf, all)
 			return checked, err
 		}); err != nil {
 			return err

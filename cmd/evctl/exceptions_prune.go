@@ -13,7 +13,7 @@ import (
 )
 
 func newExceptionsPrune(a *app) *cobra.Command {
-	remove := false
+	remove, against := false, ""
 	c := &cobra.Command{
 		Use:   "prune",
 		Short: "Close expired and unused exceptions",
@@ -25,20 +25,21 @@ exceptions. A comment replaces each deleted entry, so that its id is not reused.
 Comments and other entries are not changed.`,
 		Example: "  evctl exceptions prune\n  evctl exceptions prune --remove",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsPrune(cmd.Context(), remove) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsPrune(cmd.Context(), remove, against) },
 	}
 	c.Flags().BoolVar(&remove, "remove", false, "delete the entries instead of closing them")
+	c.Flags().StringVar(&against, "against", "", "use `REF` as the base branch, as in evctl check")
 	return c
 }
 
-func (a *app) exceptionsPrune(ctx context.Context, remove bool) error {
+func (a *app) exceptionsPrune(ctx context.Context, remove bool, against string) error {
 	conf, err := a.load()
 	if err != nil {
 		return err
 	}
 	now := time.Now()
 	done := a.progress("checking")
-	r, err := ci.Run(ctx, ci.Options{Config: conf, All: true, Now: now, Tool: tool()})
+	r, err := ci.Run(ctx, ci.Options{Config: conf, All: true, Against: against, Now: now, Tool: tool()})
 	done()
 	if err := cmp.Or(err, ctx.Err()); err != nil { // after an incomplete check, exceptions only seem unused
 		return err

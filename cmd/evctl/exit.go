@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output"
@@ -121,7 +122,7 @@ func (a *app) complain(err error) {
 	text := err.Error()
 	var hints []string
 	var hinted interface{ Hints() []string }
-	if errors.As(err, &hinted) {
+	if errors.As(err, &hinted) && (a.offline || !sources.HasOfflineHint(err)) {
 		hints = hinted.Hints()
 	}
 	var lacking *git.Error

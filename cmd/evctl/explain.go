@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
@@ -15,6 +14,7 @@ import (
 
 func newExplain(a *app) *cobra.Command {
 	var plan string
+	var base baseFlags
 	c := &cobra.Command{
 		Use:   "explain [RULE|ID]",
 		Short: "Explain a rule or a finding, and how to fix it",
@@ -31,7 +31,7 @@ func newExplain(a *app) *cobra.Command {
 			case len(args) == 0:
 				return report.Rules(a.stdout, ci.Rules(), a.style())
 			case explain.IsFingerprint(args[0]):
-				return a.explainFinding(cmd.Context(), args[0])
+				return a.explainFinding(cmd.Context(), args[0], base)
 			}
 			rule, err := findRule(args[0])
 			if err != nil {
@@ -41,6 +41,7 @@ func newExplain(a *app) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&plan, "plan", "", "list the parts of the schemas of `SUBJECT` (or subject@version) that need the slower fallback validator")
+	base.register(c)
 	complete(c, "plan", a.completeRefs)
 	return c
 }
@@ -61,12 +62,12 @@ func (a *app) explainPlan(ctx context.Context, subject string, args []string) er
 	return report.Plans(a.stdout, plans)
 }
 
-func (a *app) explainFinding(ctx context.Context, id string) error {
+func (a *app) explainFinding(ctx context.Context, id string, base baseFlags) error {
 	conf, err := a.load()
 	if err != nil {
 		return err
 	}
-	finding, err := findFinding(ctx, conf, id)
+	finding, err := explain.Find(id, func(all bool) (report.Report, error) { return base.check(ctx, conf, all) })
 	if err != nil {
 		return err
 	}
@@ -75,9 +76,17 @@ func (a *app) explainFinding(ctx context.Context, id string) error {
 	return explain.WriteFinding(a.stdout, finding, ci.Rules(), style)
 }
 
-// findFinding runs the gate and returns the finding with a fingerprint.
-func findFinding(ctx context.Context, conf *config.Config, id string) (evctl.Finding, error) {
-	return explain.Find(id, func(all bool) (report.Report, error) {
-		return ci.Run(ctx, ci.Options{Config: conf, All: all, Tool: tool()})
-	})
+// baseFlags repeat the flags of the evctl check that printed a fingerprint.
+type baseFlags struct {
+	against string
+	offline bool
+}
+
+func (f *baseFlags) register(c *cobra.Command) {
+	c.Flags().StringVar(&f.against, "against", "", "find ID with `REF` as the base branch, as in evctl check")
+	c.Flags().BoolVar(&f.offline, "offline", false, "find ID without the remote registry")
+}
+
+func (f baseFlags) check(ctx context.Context, conf *config.Config, all bool) (report.Report, error) {
+	return ci.Run(ctx, ci.Options{Config: conf, All: all, Against: f.against, Offline: f.offline, Tool: tool()})
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 	"text/tabwriter"
 
@@ -88,8 +89,9 @@ func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan) error {
 	if err := report.Text(a.stdout, &r, a.style()); err != nil {
 		return err
 	}
-	if n := r.Summary.Error + r.Summary.Warning; n > 0 {
-		fmt.Fprintln(a.stdout, "\nPull requests fail only for new findings. To make --all pass too, record these: evctl check --baseline write")
+	if _, err := os.Stat(conf.Path(conf.BaselineFile())); err != nil && r.Summary.Error > 0 { // an existing baseline cannot grow
+		fmt.Fprintln(a.stdout, "\nPull requests fail only for new findings. To make --all pass too, fix or exclude any file that does not parse,\n"+
+			"and record the base branch's other findings: evctl check --baseline write")
 	}
 	return nil
 }

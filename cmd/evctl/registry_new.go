@@ -15,8 +15,10 @@ import (
 func newRegistryNew(a *app) *cobra.Command {
 	var format, owner string
 	c := &cobra.Command{
-		Use:     "new SUBJECT",
-		Short:   "Create a subject with its directory, settings and first version",
+		Use:   "new SUBJECT",
+		Short: "Create a subject with its directory, settings and first version",
+		Long: `Create a subject with its directory, settings and first version, below registry.dir.
+If evctl.yaml names no place for schemas, the subject is created in schemas/events.`,
 		Example: "  evctl registry new invoice.sent --owner @billing\n  evctl registry new fee.charged --format protobuf",
 		Args:    takes(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -28,7 +30,11 @@ func newRegistryNew(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			files, err := dir.New(conf.Root, sources.Layout(conf), args[0], evctl.Format(format), owner)
+			layout, err := sources.Embedded(conf)
+			if err != nil {
+				return err
+			}
+			files, err := dir.New(conf.Root, layout, args[0], evctl.Format(format), owner)
 			if errors.Is(err, fs.ErrExist) {
 				return usage("to change its schema, add a new version file to its directory", "subject %s already exists", args[0])
 			}

@@ -77,7 +77,7 @@ func (a *app) start(cmd *cobra.Command, _ []string) error {
 	if a.timeout < 0 {
 		return usage("use 0 for no limit", "--timeout must not be negative, got %s", a.timeout)
 	}
-	a.started = true
+	a.started, a.offline = true, cmd.Flags().Lookup("offline") != nil
 	if a.timeout > 0 && (cmd.Flags().Changed("timeout") || !streams(cmd)) {
 		cmd.SetContext(a.withTimeout(cmd.Context()))
 	}

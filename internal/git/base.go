@@ -150,9 +150,9 @@ func (r *Repo) noBase(ctx context.Context, name string) *Error {
 	if name != "" {
 		return &Error{BaseBranch, "the clone has no origin/" + name + ", the default branch", r.fetchHint(ctx, "origin/"+name)}
 	}
-	hint := againstHint
+	hint := againstHint + ", or rename the default branch: git branch -m BRANCH main"
 	if slices.Contains(r.remotes(ctx), "origin") {
-		hint = r.defaultBranchHint() + ", or " + hint
+		hint = r.defaultBranchHint() + ", or " + againstHint
 	}
 	return &Error{BaseBranch, "found no base branch: neither origin/HEAD nor main nor master", hint}
 }

@@ -28,7 +28,7 @@ func NamesSubject(workDir, name string) bool {
 // A schema that is a version already is compared with the versions before it.
 func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed string) (Question, error) {
 	if cfg == nil {
-		return Question{}, usage.Errorf("set registry.dir or schemas in evctl.yaml", "%s: no registry is configured", name)
+		return Question{}, usage.Errorf(sources.ConfigureHint, "%s: no registry is configured", name)
 	}
 	subject, versions, remote, settings, err := versionsOf(ctx, cfg, name)
 	if err != nil {
@@ -79,7 +79,7 @@ func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject s
 		remote, err = client.Versions(ctx, subject)
 	}
 	if err != nil {
-		return "", nil, nil, settings, sources.WithOfflineHint(err)
+		return "", nil, nil, settings, err
 	}
 	if len(versions) == 0 {
 		for _, v := range remote {

@@ -49,12 +49,11 @@ func Pull(ctx context.Context, cfg *config.Config, out io.Writer, progress Progr
 	if cfg.Registry.Name == "" {
 		return usage.Errorf("set registry.name in evctl.yaml, such as events", "the registry has no name")
 	}
-	if cfg.Registry.Dir == "" {
-		if len(cfg.Schemas) > 0 {
-			return usage.Errorf("set registry.dir in evctl.yaml, such as schemas", "the configuration has no folder for the embedded layout")
-		}
-		cfg.Registry.Dir = path.Join(path.Dir(cfg.File), "schemas") // where evctl looks without being told
+	layout, err := sources.Embedded(cfg)
+	if err != nil {
+		return err
 	}
+	cfg.Registry.Dir = layout.Dir
 	local, close, err := sources.OpenLocal(ctx, cfg)
 	if err != nil {
 		return err

@@ -77,7 +77,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	o.Server.Page = registrypage.New(compat.New())
 	registry, err := server.Open(ctx, o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
-		return usage.Wrap(err, "create it with evctl registry add-user")
+		return usage.Wrap(err, "evctl registry add-user NAME --users "+o.Server.Users+" --read '*' creates it")
 	} else if err != nil {
 		return err
 	}

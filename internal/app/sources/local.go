@@ -5,8 +5,10 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"path"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
@@ -18,7 +20,7 @@ import (
 // in place also have the versions in HEAD's history. The caller must call close.
 func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close func() error, err error) {
 	if !hasLocal(cfg) {
-		return nil, nil, usage.Wrap(errors.New("no registry is configured"), configureHint)
+		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
 	}
 	layout := Layout(cfg)
 	if r, err = dir.Open(WorkTree(ctx, cfg), layout); err != nil {
@@ -80,6 +82,25 @@ func Layout(cfg *config.Config) dir.Layout {
 	return l
 }
 
-const configureHint = "set registry.dir or schemas in evctl.yaml"
+// Hints for a configuration that names no place for schemas, and for one that names
+// only other layouts than the embedded one.
+const (
+	ConfigureHint = "evctl registry new SUBJECT creates a schema; list existing schema files under schemas in evctl.yaml"
+	EmbedHint     = "add to evctl.yaml: registry: {name: events, dir: schemas}"
+)
+
+// Embedded returns the layout that new subjects are written to. Without configured
+// places, that is the folder in which the search for schemas finds them afterwards.
+func Embedded(cfg *config.Config) (dir.Layout, error) {
+	layout := Layout(cfg)
+	switch {
+	case layout.Dir != "":
+	case hasLocal(cfg):
+		return layout, usage.Errorf(EmbedHint, "the configuration has no folder for the embedded layout")
+	default:
+		layout.Dir, layout.Name = path.Join(path.Dir(cfg.File), "schemas"), cmp.Or(layout.Name, "events")
+	}
+	return layout, nil
+}
 
 func hasLocal(cfg *config.Config) bool { return cfg.Registry.Dir != "" || len(cfg.Schemas) > 0 }

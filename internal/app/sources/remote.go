@@ -118,6 +118,12 @@ func WithOfflineHint(err error) error {
 	return err
 }
 
+// HasOfflineHint reports whether [WithOfflineHint] added its hint to err.
+func HasOfflineHint(err error) bool {
+	_, has := errors.AsType[unreachableError](err)
+	return has
+}
+
 type unreachableError struct{ error }
 
 func (e unreachableError) Unwrap() error { return e.error }

@@ -167,7 +167,7 @@ func statError(err error) error {
 // place, from HEAD's history.
 func resolveRef(ctx context.Context, cfg *config.Config, ref evctl.SchemaRef) (schema *evctl.Schema, err error) {
 	if cfg == nil {
-		return nil, usage.Wrap(fmt.Errorf("%s: no registry is configured", ref), configureHint)
+		return nil, usage.Wrap(fmt.Errorf("%s: no registry is configured", ref), ConfigureHint)
 	}
 	registry, close, err := OpenLocal(ctx, cfg)
 	if err != nil {

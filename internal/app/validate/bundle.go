@@ -25,7 +25,7 @@ import (
 // archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, err error) {
 	if cfg == nil || cfg.Registry.Dir == "" {
-		return nil, usage.Wrap(errors.New("no schema directory to bundle"), "set one in evctl.yaml: registry: {dir: schemas}")
+		return nil, usage.Wrap(errors.New("no schema directory to bundle"), sources.EmbedHint)
 	}
 	if err := resolveRules(cfg); err != nil {
 		return nil, err

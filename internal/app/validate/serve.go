@@ -36,7 +36,7 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
 	if store.Source == nil {
-		return usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), "evctl init writes a configuration")
+		return usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), sources.ConfigureHint)
 	}
 	if err := requireSchema(ctx, store.Source, s.Role.Schema()); err != nil {
 		return err
