@@ -1,168 +1,160 @@
-// Package guides runs the guides that promise it: their blocks of commands in a
-// new repository, with the files that their other blocks hold. A guide that no
-// longer says what happens fails.
+// Package guides tests the documentation: its links, its commands and its Go code.
+//
+// The info string of a fenced block in a guide says what is done with the block:
+//
+//	console    The commands, each after "$ ", are run. See [stage.console].
+//	sh         The commands need more than evctl, git and Go, and are not run. The first
+//	           line tells the reader what: "# Needs a Kafka broker."
+//	LANG FILE  The text is written to FILE, which the paragraph above must name.
+//	go         A block with a package clause is compiled, in a module of its own.
+//
+// A guide whose first command is git init starts in an empty folder. Any other
+// guide starts in a clone of this repository.
 package guides
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
-	"strconv"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
-func TestBreakingChange(t *testing.T) { play(t, "breaking-change.md") }
+const root = "../.."
 
-// A block is a fenced part of a guide.
-type block struct {
-	kind string // console, or the language of a file
-	file string // to write
-	text string
-	line int
+// binary returns the evctl in the variable EVCTL, or else builds one. Its name is evctl.
+func binary(t *testing.T) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "evctl")
+	if given := os.Getenv("EVCTL"); given != "" {
+		check(t, os.Symlink(given, file))
+	} else {
+		output(t, root, "go", "build", "-ldflags=-s -w", "-o", file, "./cmd/evctl")
+	}
+	return file
 }
 
-// play runs a guide's blocks in their order. Time goes on by a day with each
-// block, from the first of January 2025.
-func play(t *testing.T, guide string) {
-	text, err := os.ReadFile(filepath.Join("../../docs/guides", guide))
-	if err != nil {
-		t.Fatal(err)
+func TestCommands(t *testing.T) {
+	evctl := binary(t)
+	t.Run("exist", func(t *testing.T) { commandsExist(t, evctl) })
+	output(t, root, "go", "-C", "examples/orders", "mod", "download") // the guides themselves run without network
+	cache := t.TempDir() // the guides share it and run in turn, so that Go code is analysed once
+	origin := commitWorkTree(t)
+	for _, p := range guides(t) {
+		first := slices.IndexFunc(p.blocks, func(b block) bool { return b.kind == "console" })
+		if first < 0 {
+			continue
+		}
+		t.Run(p.name, func(t *testing.T) {
+			s := newStage(t, evctl, cache)
+			if !strings.HasPrefix(p.blocks[first].text, "$ git init") {
+				output(t, s.dir, "git", "clone", "-q", origin, ".")
+			}
+			s.play(p)
+		})
 	}
-	s := newStage(t)
-	for i, b := range blocks(string(text)) {
-		s.day = time.Date(2025, 1, 1+i, 12, 0, 0, 0, time.UTC)
-		switch {
-		case b.file != "":
-			s.write(b.file, b.text)
-		case b.kind == "console":
-			s.console(b)
+}
+
+func TestEveryCommandIsRunOrMarked(t *testing.T) {
+	for _, p := range guides(t) {
+		for _, b := range p.blocks {
+			if fault := b.fault(); fault != "" {
+				t.Errorf("%s:%d: %s", p.name, b.line, fault)
+			}
 		}
 	}
 }
 
-func blocks(text string) []block {
-	var list []block
-	open := false
-	for i, line := range strings.Split(text, "\n") {
-		switch info, fence := strings.CutPrefix(line, "```"); {
-		case fence && open:
-			open = false
-		case fence:
-			open = true
-			kind, file, _ := strings.Cut(info, " ")
-			list = append(list, block{kind: kind, file: file, line: i + 2})
-		case open:
-			list[len(list)-1].text += line + "\n"
+// fault says how a block departs from the package comment, or is empty.
+func (b block) fault() string {
+	isShell := slices.Contains([]string{"sh", "bash", "shell", "zsh"}, b.kind)
+	switch {
+	case b.kind == "":
+		return "the block has no language: use console for commands that the test runs, sh for others, or text"
+	case isShell && !strings.HasPrefix(b.text, "# Needs "):
+		return `the commands are not run: make this a console block, or start it with "# Needs" and what they need`
+	case !isShell && b.kind != "console" && b.kind != "go" && regexp.MustCompile(`(?m)^(\$|evctl|git|go|make) [a-z]`).MatchString(b.text):
+		return "the block holds commands: make it a console or sh block"
+	case b.file != "" && !strings.Contains(b.above, "`"+b.file+"`"):
+		return "a reader does not see the info string: name `" + b.file + "` in the paragraph above"
+	}
+	return ""
+}
+
+// guides returns the pages for users.
+func guides(t *testing.T) []page {
+	globs := []string{"README.md", "CHANGELOG.md", "docs/tutorial.md", "docs/limits.md", "docs/performance.md", "docs/guides/*", "examples/*/README.md"}
+	all := pages(t)
+	var list []page
+	for _, glob := range globs {
+		before := len(list)
+		for _, p := range all {
+			if matched, _ := path.Match(glob, p.name); matched {
+				list = append(list, p)
+			}
+		}
+		if len(list) == before {
+			t.Fatalf("no page matches %s", glob)
 		}
 	}
 	return list
 }
 
-// A stage is the repository that a guide is about.
-type stage struct {
-	*testing.T
-	dir, bin string
-	day      time.Time
+// files lists the files of the work tree that git does not ignore.
+func files(t *testing.T) []string {
+	names := strings.Split(output(t, root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"), "\x00")
+	return slices.DeleteFunc(names, func(name string) bool {
+		info, err := os.Stat(filepath.Join(root, name))
+		return err != nil || info.IsDir()
+	})
 }
 
-func newStage(t *testing.T) *stage {
-	dir, err := filepath.EvalSymlinks(t.TempDir())
+// commitWorkTree returns a new bare repository with the files of the work tree, and a history.
+func commitWorkTree(t *testing.T) string {
+	const script = `git init -q --bare -b main "$0" && export GIT_DIR="$0" GIT_WORK_TREE=. &&
+		git update-index --add -z --stdin && git commit -qm evctl && git commit -q --allow-empty -m later`
+	origin := filepath.Join(t.TempDir(), "origin")
+	cmd := exec.Command("sh", "-c", script, origin)
+	cmd.Dir, cmd.Env = root, append(gitEnvironment(firstDay()), "PATH="+os.Getenv("PATH"))
+	cmd.Stdin = strings.NewReader(strings.Join(files(t), "\x00") + "\x00")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("commit the work tree: %v\n%s", err, out)
+	}
+	return origin
+}
+
+// output runs a program that must succeed, and returns its standard output.
+func output(t *testing.T, dir, program string, args ...string) string {
+	t.Helper()
+	var stderr strings.Builder
+	cmd := exec.Command(program, args...)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, &stderr)
+	}
+	return string(out)
+}
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, name))
+	check(t, err)
+	return string(text)
+}
+
+func write(t *testing.T, file, text string) {
+	t.Helper()
+	check(t, os.MkdirAll(filepath.Dir(file), 0o755))
+	check(t, os.WriteFile(file, []byte(text), 0o644))
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &stage{T: t, dir: filepath.Join(dir, "repository"), bin: filepath.Join(dir, "bin")}
-	if out, err := exec.Command("go", "build", "-C", "../..", "-o", filepath.Join(s.bin, "evctl"), "./cmd/evctl").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	if err := os.Mkdir(s.dir, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
-
-func (s *stage) write(name, text string) {
-	file := filepath.Join(s.dir, filepath.FromSlash(name))
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		s.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-		s.Fatal(err)
-	}
-}
-
-// console runs the commands of a block, each after a $. What follows a command
-// must be what it prints; the line … stands for any lines, and … at the end of
-// a line for any rest of it. "# exit N" after a command is its exit code.
-func (s *stage) console(b block) {
-	lines := strings.Split(strings.TrimSuffix(b.text, "\n"), "\n")
-	for i := 0; i < len(lines); {
-		command, ok := strings.CutPrefix(lines[i], "$ ")
-		if !ok {
-			s.Fatalf("line %d: want a command after $, found %q", b.line+i, lines[i])
-		}
-		at := b.line + i
-		var want []string
-		for i++; i < len(lines) && !strings.HasPrefix(lines[i], "$ "); i++ {
-			want = append(want, lines[i])
-		}
-		s.run(at, command, want)
-	}
-}
-
-func (s *stage) run(line int, command string, want []string) {
-	command, code, _ := strings.Cut(command, "# exit ")
-	exit := 0
-	if code != "" {
-		exit, _ = strconv.Atoi(code)
-	}
-	cmd := exec.Command("sh", "-c", command)
-	cmd.Dir = s.dir
-	cmd.Env = s.environment()
-	out, err := cmd.Output()
-	if got := cmd.ProcessState.ExitCode(); got != exit {
-		s.Fatalf("line %d: %s exits %d, want %d: %v\n%s%s", line, command, got, exit, err, out, stderr(err))
-	}
-	if len(want) > 0 && !matches(strings.Split(strings.TrimSuffix(string(out), "\n"), "\n"), want) {
-		s.Errorf("line %d: %s prints\n%s\nthe guide says\n%s", line, command, out, strings.Join(want, "\n"))
-	}
-}
-
-func stderr(err error) []byte {
-	if exit, ok := err.(*exec.ExitError); ok {
-		return exit.Stderr
-	}
-	return nil
-}
-
-func (s *stage) environment() []string {
-	env := []string{"PATH=" + s.bin + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + s.dir, "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_SYSTEM=" + os.DevNull}
-	for _, who := range []string{"AUTHOR", "COMMITTER"} {
-		env = append(env, "GIT_"+who+"_NAME=a", "GIT_"+who+"_EMAIL=a@example.com", fmt.Sprintf("GIT_%s_DATE=%s", who, s.day.Format(time.RFC3339)))
-	}
-	return env
-}
-
-// matches reports whether lines are those wanted.
-func matches(got, want []string) bool {
-	switch {
-	case len(want) == 0:
-		return len(got) == 0
-	case want[0] == "…":
-		for i := range len(got) + 1 {
-			if matches(got[i:], want[1:]) {
-				return true
-			}
-		}
-		return false
-	case len(got) == 0:
-		return false
-	}
-	start, open := strings.CutSuffix(want[0], "…")
-	if open && strings.HasPrefix(got[0], start) || got[0] == want[0] {
-		return matches(got[1:], want[1:])
-	}
-	return false
 }

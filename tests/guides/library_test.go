@@ -1,0 +1,61 @@
+package guides
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// newModule makes the module of a service that requires this checkout, without network.
+func newModule(t *testing.T) string {
+	t.Setenv("GOFLAGS", "-mod=mod")
+	t.Setenv("GOPROXY", "off")
+	t.Setenv("GOWORK", "off")
+	source, err := filepath.Abs(root)
+	check(t, err)
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, "go.mod"), fmt.Sprintf("module example.com/shop\ngo 1.26\nrequire github.com/evctl/evctl v0.0.0\nreplace github.com/evctl/evctl => %q\n", source))
+	write(t, filepath.Join(dir, "go.sum"), read(t, "go.sum"))
+	return dir
+}
+
+// The Go files on one page are one package.
+func TestGoFilesCompile(t *testing.T) {
+	dir := newModule(t)
+	var packages []string
+	for _, p := range guides(t) {
+		for _, b := range p.blocks {
+			if b.kind == "go" && regexp.MustCompile(`(?m)^package `).MatchString(b.text) {
+				write(t, filepath.Join(dir, p.name, fmt.Sprintf("line%d.go", b.line)), b.text)
+				packages = append(packages, p.name)
+			}
+		}
+	}
+	if !slices.Contains(packages, "README.md") {
+		t.Error("the README has no Go file")
+	}
+	output(t, dir, "go", "vet", "./...")
+}
+
+func TestModulesThatAnImportAdds(t *testing.T) {
+	rows := regexp.MustCompile("(?m)^\\| `([a-z/]+)` \\| (\\d+) \\|").FindAllStringSubmatch(read(t, "docs/guides/paved-road.md"), -1)
+	if len(rows) == 0 {
+		t.Fatal("the guide has no table of modules")
+	}
+	readme := strings.Join(strings.Fields(read(t, "README.md")), " ")
+	for _, row := range rows {
+		listed := strings.Fields(output(t, root, "go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}}{{end}}{{end}}", "./"+row[1]))
+		slices.Sort(listed)
+		modules := strconv.Itoa(len(slices.Compact(listed)))
+		if row[2] != modules {
+			t.Errorf("%s adds %s modules, and the guide says %s", row[1], modules, row[2])
+		}
+		if row[1] == "pavedroad/outbox" && !strings.Contains(readme, modules+" other modules") {
+			t.Errorf("the README does not say that its example adds %s other modules", modules)
+		}
+	}
+}

@@ -1,0 +1,179 @@
+package guides
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A stage is the terminal of a guide's reader.
+type stage struct {
+	*testing.T
+	dir     string // the working directory, which cd changes
+	scratch string // the home directory, and the files of the stage itself
+	env     []string
+	day     time.Time // of commits
+}
+
+func firstDay() time.Time { return time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC) }
+
+func newStage(t *testing.T, evctl, cache string) *stage {
+	scratch, err := filepath.EvalSymlinks(t.TempDir())
+	check(t, err)
+	s := &stage{T: t, dir: filepath.Join(scratch, "work"), scratch: scratch}
+	check(t, os.Mkdir(s.dir, 0o755))
+	s.env = []string{"PATH=" + filepath.Dir(evctl) + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + scratch,
+		"XDG_CACHE_HOME=" + cache, "EVCTL_CACHE=" + filepath.Join(scratch, "verdicts"), "GOPROXY=off", "AWS_EC2_METADATA_DISABLED=true"}
+	for _, name := range []string{"GOMODCACHE", "GOCACHE"} {
+		s.env = append(s.env, name+"="+strings.TrimSpace(output(t, root, "go", "env", name)))
+	}
+	return s
+}
+
+func gitEnvironment(day time.Time) []string {
+	env := []string{"GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_SYSTEM=" + os.DevNull,
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=maintenance.auto", "GIT_CONFIG_VALUE_0=false"} // it would outlive the test
+	for _, who := range []string{"AUTHOR", "COMMITTER"} {
+		env = append(env, "GIT_"+who+"_NAME=a", "GIT_"+who+"_EMAIL=a@example.com", "GIT_"+who+"_DATE="+day.Format(time.RFC3339))
+	}
+	return env
+}
+
+// play goes through a guide's blocks in order. Each block's commits are a day later than
+// those of the block before. The year in an exception's id becomes the current one, and
+// the registry server's port a free one.
+func (s *stage) play(p page) {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	check(s.T, err)
+	check(s.T, free.Close())
+	local := strings.NewReplacer("EX-2026-", fmt.Sprintf("EX-%d-", time.Now().UTC().Year()), "127.0.0.1:8081", free.Addr().String())
+	for i, b := range p.blocks {
+		s.day, b.text = firstDay().AddDate(0, 0, i), local.Replace(b.text)
+		switch {
+		case b.file != "":
+			write(s.T, filepath.Join(s.dir, b.file), b.text)
+		case b.kind == "console":
+			s.console(b)
+		}
+	}
+}
+
+// console runs the commands of a block. A command must exit with 0, or with N if it ends in
+// "# exit N". The lines below a command, if there are any, must match its output as [matches]
+// defines. A command that ends in "&" is a server, which runs until the end of the guide.
+func (s *stage) console(b block) {
+	lines := strings.Split(strings.TrimSuffix(b.text, "\n"), "\n")
+	for i := 0; i < len(lines); {
+		at := b.line + i
+		command, ok := strings.CutPrefix(lines[i], "$ ")
+		if !ok {
+			s.Fatalf("line %d: want a command after $, found %q", at, lines[i])
+		}
+		for ; strings.HasSuffix(lines[i], `\`); i++ {
+			command += "\n" + lines[i+1]
+		}
+		var want string
+		for i++; i < len(lines) && !strings.HasPrefix(lines[i], "$ "); i++ {
+			want += lines[i] + "\n"
+		}
+		var got string
+		if server, ok := strings.CutSuffix(command, " &"); ok {
+			got = s.start(at, server, want)
+		} else {
+			got = s.run(at, command)
+		}
+		if want != "" && !matches(got, want) {
+			s.Errorf("line %d: %s prints\n%s\nthe guide says\n%s", at, command, got, want)
+		}
+	}
+}
+
+func (s *stage) shell(script string, args ...string) *exec.Cmd {
+	cmd := exec.Command("sh", append([]string{"-c", script}, args...)...)
+	cmd.Dir, cmd.Env = s.dir, append(gitEnvironment(s.day), s.env...)
+	return cmd
+}
+
+func (s *stage) run(line int, command string) string {
+	want := 0
+	if _, code, ok := strings.Cut(command, "# exit "); ok {
+		var err error
+		want, err = strconv.Atoi(code)
+		check(s.T, err)
+	}
+	lastDir := filepath.Join(s.scratch, "pwd")
+	cmd := s.shell(`trap 'printf %s "$PWD" >"$0"' EXIT; `+command, lastDir)
+	out, _ := cmd.CombinedOutput()
+	if got := cmd.ProcessState.ExitCode(); got != want {
+		s.Fatalf("line %d: %s exits with %d, want %d\n%s", line, command, got, want, out)
+	}
+	dir, err := os.ReadFile(lastDir)
+	check(s.T, err)
+	s.dir = string(dir)
+	return string(out)
+}
+
+// start starts a server, and returns its output once that matches want, or after 30 seconds.
+func (s *stage) start(line int, command, want string) string {
+	if want == "" {
+		s.Fatalf("line %d: show the line that %s prints when it is ready", line, command)
+	}
+	log, err := os.CreateTemp(s.scratch, "server")
+	check(s.T, err)
+	defer log.Close()
+	cmd := s.shell("exec " + command)
+	cmd.Stdout, cmd.Stderr = log, log
+	check(s.T, cmd.Start())
+	s.Cleanup(func() {
+		_ = cmd.Process.Kill() // fails only if the server has ended
+		_ = cmd.Wait()
+	})
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+		out, err := os.ReadFile(log.Name())
+		check(s.T, err)
+		if matches(string(out), want) || time.Now().After(deadline) {
+			return string(out)
+		}
+	}
+}
+
+// matches reports whether got is the output that a guide shows. A line with only … stands for
+// any lines, and … within a line for any text. Times, dates and abbreviated commit ids may differ.
+func matches(got, want string) bool {
+	volatile := regexp.MustCompile(`(?m) · [\d.m]+s$| at [0-9a-f]{7}\b|\d{4}-\d\d-\d\d|in \d+ days`)
+	steady := func(text string) string { return volatile.ReplaceAllString(text, "*") }
+	pattern := "^"
+	for line := range strings.Lines(steady(want)) {
+		if strings.TrimSpace(line) == "…" {
+			pattern += `(.*\n)*`
+		} else {
+			pattern += strings.ReplaceAll(regexp.QuoteMeta(line), "…", ".*")
+		}
+	}
+	return regexp.MustCompile(pattern + "$").MatchString(steady(got))
+}
+
+func TestMatches(t *testing.T) {
+	const got = "a (1)\nb\ncompared with main at 18db21b\nno findings · 39ms\n"
+	for want, matched := range map[string]bool{
+		got: true,
+		"a …\n  …\ncompared with main at 0000000\nno findings · 1.2s\n": true,
+		"…\nb\n…\n":    true,
+		"a (1)\nb\n":   false,
+		"b\n…\n":       false,
+		"a…findings\n": false,
+		"a (2)\n…\n":   false,
+		"…\ncompared with v1 at 18db21b\n…\n": false,
+	} {
+		if matches(got, want) != matched {
+			t.Errorf("matches %q: want %v", want, matched)
+		}
+	}
+}
