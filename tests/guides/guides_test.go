@@ -41,7 +41,6 @@ func TestCommands(t *testing.T) {
 	evctl := binary(t)
 	t.Run("exist", func(t *testing.T) { commandsExist(t, evctl) })
 	output(t, root, "go", "-C", "examples/orders", "mod", "download") // the guides themselves run without network
-	cache := t.TempDir() // the guides share it and run in turn, so that Go code is analysed once
 	origin := commitWorkTree(t)
 	for _, p := range guides(t) {
 		first := slices.IndexFunc(p.blocks, func(b block) bool { return b.kind == "console" })
@@ -49,7 +48,8 @@ func TestCommands(t *testing.T) {
 			continue
 		}
 		t.Run(p.name, func(t *testing.T) {
-			s := newStage(t, evctl, cache)
+			t.Parallel()
+			s := newStage(t, evctl)
 			if !strings.HasPrefix(p.blocks[first].text, "$ git init") {
 				output(t, s.dir, "git", "clone", "-q", origin, ".")
 			}

@@ -24,13 +24,13 @@ type stage struct {
 
 func firstDay() time.Time { return time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC) }
 
-func newStage(t *testing.T, evctl, cache string) *stage {
+func newStage(t *testing.T, evctl string) *stage {
 	scratch, err := filepath.EvalSymlinks(t.TempDir())
 	check(t, err)
 	s := &stage{T: t, dir: filepath.Join(scratch, "work"), scratch: scratch}
 	check(t, os.Mkdir(s.dir, 0o755))
 	s.env = []string{"PATH=" + filepath.Dir(evctl) + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + scratch,
-		"XDG_CACHE_HOME=" + cache, "EVCTL_CACHE=" + filepath.Join(scratch, "verdicts"), "GOPROXY=off", "AWS_EC2_METADATA_DISABLED=true"}
+		"GOPROXY=off", "AWS_EC2_METADATA_DISABLED=true"}
 	for _, name := range []string{"GOMODCACHE", "GOCACHE"} {
 		s.env = append(s.env, name+"="+strings.TrimSpace(output(t, root, "go", "env", name)))
 	}
