@@ -1,6 +1,7 @@
 package git
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -49,6 +50,20 @@ func TestChangedListsSubmodules(t *testing.T) {
 	want := []Change{{Added, ".gitmodules", ""}, {Submodule, "sub", ""}}
 	if got := must(s.open("a").Changed(s.Context(), base, true))(t); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestHistoryFollowsEveryRename(t *testing.T) {
+	const renames = 52
+	s := newSandbox(t)
+	s.Repo("a")
+	first := s.Commit("a", "0.avsc", strings.Repeat("a line of text\n", 20))
+	for i := range renames {
+		s.Git("a", "mv", fmt.Sprint(i, ".avsc"), fmt.Sprint(i+1, ".avsc"))
+		s.Git("a", "commit", "-qm", "rename")
+	}
+	if got := must(s.open("a").FirstParentHistory(s.Context(), "main", fmt.Sprint(renames, ".avsc"), ""))(t); got[0].Commit != first {
+		t.Errorf("the history starts at %s", got[0].Path)
 	}
 }
 

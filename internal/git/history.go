@@ -19,9 +19,6 @@ type Revision struct {
 	Author string // the name, through .mailmap
 }
 
-// maxRenames bounds how many names one file's history is followed through.
-const maxRenames = 50
-
 // FirstParentHistory returns the revisions of a file on the first-parent
 // history of ref, oldest first, through renames. With since (a ref, which need
 // not be on that history), the first revision is the file as of since. Where a
@@ -38,7 +35,7 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 		}
 	}
 	var newestFirst []Revision
-	for range maxRenames {
+	for { // each rename moves tip to an earlier commit
 		steps, err := r.log(ctx, tip, path, stop)
 		if err != nil {
 			return nil, err
