@@ -18,7 +18,8 @@ run() { # TITLE MODULE ARGUMENT…
 	rm -f "$log.$$"
 }
 
-go build -o bin/evctl ./cmd/evctl
+go build -ldflags '-s -w' -o bin/evctl ./cmd/evctl
+export EVCTL="$PWD/bin/evctl" # for package evctltest
 run "the packages" . ./...
 # The tag purego would do the same, but recompile all that imports package crypto.
 run "as on processors without AVX2" . -tags evctl_purego ./envelope ./envelope/program

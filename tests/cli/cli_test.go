@@ -5,7 +5,6 @@ package cli
 import (
 	"errors"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 var update = flag.Bool("update", false, "rewrite the output that scripts compare with")
@@ -22,25 +23,10 @@ var update = flag.Bool("update", false, "rewrite the output that scripts compare
 var bin string
 
 func TestMain(m *testing.M) {
-	os.Exit(buildAndRun(m))
-}
-
-func buildAndRun(m *testing.M) int {
-	flag.Parse()
-	dir, err := os.MkdirTemp("", "evctl-cli-")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(dir)
-	build := exec.Command("go", "build", "-o", filepath.Join(dir, "evctl"), "./cmd/evctl")
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "build evctl: %v\n%s", err, out)
-		return 1
-	}
-	bin = dir
-	return m.Run()
+	evctltest.Use(func(path string) {
+		bin = filepath.Dir(path)
+		m.Run()
+	})
 }
 
 func TestScripts(t *testing.T) {

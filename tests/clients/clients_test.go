@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/evanw/esbuild/pkg/api"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const examples = "../../examples/clients"
@@ -42,12 +44,7 @@ func serving(t testing.TB) string {
 			t.Fatal(err)
 		}
 	}
-	build := exec.Command("go", "build", "-o", filepath.Join(dir, "evctl"), "./cmd/evctl")
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build evctl: %v\n%s", err, out)
-	}
-	server := exec.Command(filepath.Join(dir, "evctl"), "validate", "--serve", "unix:s")
+	server := exec.Command(evctltest.Path(t), "validate", "--serve", "unix:s")
 	server.Dir = dir
 	if err := server.Start(); err != nil {
 		t.Fatal(err)

@@ -24,6 +24,7 @@ import (
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const (
@@ -42,7 +43,7 @@ func TestLedgerConnector(t *testing.T) {
 		return append([]string{"java", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars + "/*"}, args...)
 	}
 	run(t, "go", "build", "-C", ledger, "-o", dir+"/ledger", ".")
-	run(t, "go", "build", "-C", "../..", "-o", dir+"/evctl", "./cmd/evctl")
+	evctl := evctltest.Path(t)
 
 	postgres, err := pgtest.Start("fsync=off", "wal_level=logical")
 	check(t, err)
@@ -97,7 +98,7 @@ func TestLedgerConnector(t *testing.T) {
 			t.Errorf("record with key %q: %s", record.Key, record.Value)
 		}
 	}
-	t.Log(run(t, dir+"/evctl", "validate", "-C", ledger, "--fail-on", "warning", "--summary", dir+"/summary.json", "kafka://"+broker+"/"+topic))
+	t.Log(run(t, evctl, "validate", "-C", ledger, "--fail-on", "warning", "--summary", dir+"/summary.json", "kafka://"+broker+"/"+topic))
 	text, err := os.ReadFile(dir + "/summary.json")
 	check(t, err)
 	var summary struct{ Types []struct{ Events int } }

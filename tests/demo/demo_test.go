@@ -5,19 +5,16 @@ package demo
 import (
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 func TestDemoPassesOnePullRequestAndStopsTheOther(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "evctl")
-	if out, err := exec.Command("go", "build", "-C", "../..", "-o", binary, "./cmd/evctl").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	demo := exec.Command("sh", "../../examples/demo.sh", binary)
+	demo := exec.Command("sh", "../../examples/demo.sh", evctltest.Path(t))
 	// No module can be downloaded, and the variables of a CI job must not matter.
 	demo.Env = append(os.Environ(), "GOPROXY=off", "GOMODCACHE="+t.TempDir(), "GITHUB_BASE_REF=elsewhere", "CI_DEFAULT_BRANCH=elsewhere")
 	out, err := demo.CombinedOutput()

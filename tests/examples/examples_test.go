@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 func must[T any](value T, err error) T {
@@ -66,8 +67,7 @@ func parse(t *testing.T, text []byte) (r report) {
 }
 
 func TestExamples(t *testing.T) {
-	root, evctl := must(filepath.Abs("../..")), filepath.Join(t.TempDir(), "evctl")
-	run(t, root, 0, "go", "build", "-o", evctl, "./cmd/evctl")
+	root, evctl := must(filepath.Abs("../..")), evctltest.Path(t)
 	repos := map[string]string{}
 	for _, file := range must(filepath.Glob(filepath.Join(root, "examples/*/go.mod"))) {
 		name := filepath.Base(filepath.Dir(file))

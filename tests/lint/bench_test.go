@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // benched are modules of different size below the checkouts, beside this
@@ -26,7 +28,7 @@ func TestCorpusBench(t *testing.T) {
 	if only == "" {
 		only = benched
 	}
-	bin := build(t)
+	bin := evctltest.Path(t)
 	repository, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -3,7 +3,7 @@
 // Package lint_test measures evctl lint against labelled functions of public
 // repositories: how many that must be reported are, how many that must not be
 // are, and what a run costs. EVCTL_LINT_CORPUS says where the repositories are,
-// EVCTL_LINT_ONLY a part of the name of those to look at, EVCTL_BIN which evctl
+// EVCTL_LINT_ONLY a part of the name of those to look at, EVCTL which evctl
 // to run; EVCTL_LINT_PEERS=1 sets it against go vet and staticcheck.
 package lint_test
 
@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // levels of confidence, in falling order; a threshold keeps all up to it.
@@ -31,7 +33,7 @@ func TestCorpusLint(t *testing.T) {
 		checkouts = "/tmp/lintcorpus"
 	}
 	labels := readLabels(t, checkouts)
-	bin := build(t)
+	bin := evctltest.Path(t)
 	modules := map[string][]*label{}
 	var order []string
 	for _, l := range labels {

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
-	"testing"
 	"time"
 )
 
@@ -47,20 +46,6 @@ type cost struct {
 
 func (c cost) String() string {
 	return fmt.Sprintf("%5.1fs wall %5.1fs CPU %5d MB", c.Wall.Seconds(), c.CPU.Seconds(), c.Peak>>20)
-}
-
-// build returns the evctl to measure: $EVCTL_BIN, or that of this repository.
-func build(t *testing.T) string {
-	if bin := os.Getenv("EVCTL_BIN"); bin != "" {
-		return bin
-	}
-	bin := filepath.Join(t.TempDir(), "evctl")
-	cmd := exec.Command("go", "build", "-o", bin, "./cmd/evctl")
-	cmd.Dir = "../.."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("build evctl: %v\n%s", err, out)
-	}
-	return bin
 }
 
 // limit is how long a command may take.

@@ -15,8 +15,8 @@ import (
 )
 
 func TestLive(t *testing.T) {
-	options := Options{Root: "../..", Bin: t.TempDir()}
-	if err := Build(t.Context(), options.Root, options.Bin); err != nil {
+	options := Options{Examples: "../../examples", Bin: t.TempDir()}
+	if err := Build(t.Context(), options.Examples, options.Bin); err != nil {
 		t.Fatal(err)
 	}
 	start := func(t *testing.T) (*System, *Client) {

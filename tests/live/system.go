@@ -23,6 +23,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // The topics of the examples.
@@ -35,30 +36,27 @@ const token = "live-example-token"
 
 func services() []string { return []string{"orders", "fulfillment", "ledger", "billing"} }
 
-// Build compiles evctl and the four services of the repository at root into the directory bin.
-func Build(ctx context.Context, root, bin string) error {
+// Build puts evctl, and the four services whose sources are in the directory examples, into the directory bin.
+func Build(ctx context.Context, examples, bin string) error {
 	bin, err := filepath.Abs(bin)
 	if err != nil {
 		return err
 	}
-	dirs := []string{"cmd/evctl"}
 	for _, name := range services() {
-		dirs = append(dirs, "examples/"+name)
-	}
-	for _, dir := range dirs {
-		build := exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-o", filepath.Join(bin, filepath.Base(dir))) // -w links faster
-		build.Dir = filepath.Join(root, dir)
+		build := exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-o", filepath.Join(bin, name)) // -w links faster
+		build.Dir = filepath.Join(examples, name)
 		if out, err := build.CombinedOutput(); err != nil {
-			return fmt.Errorf("building %s: %w\n%s", dir, err, out)
+			return fmt.Errorf("building %s: %w\n%s", build.Dir, err, out)
 		}
 	}
-	return nil
+	_, err = evctltest.Install(bin)
+	return err
 }
 
 // Options configure a System.
 type Options struct {
-	Root string // the repository
-	Bin  string // what Build wrote; an absolute path
+	Examples string // the directory of the services' sources
+	Bin      string // what Build wrote; an absolute path
 
 	// Broker is a command that calls NewBroker with its last three arguments. With it, the broker is a
 	// process that can be killed, and both it and PostgreSQL sync to disk. Without it, the broker runs
@@ -184,7 +182,7 @@ func (s *System) startServices(ctx context.Context) error {
 	start := func(name, service string, args ...string) *Process {
 		p := s.process(name, addrs[0], append([]string{filepath.Join(s.options.Bin, service)}, args...))
 		addrs = addrs[1:]
-		p.dir = filepath.Join(s.options.Root, "examples", service)
+		p.dir = filepath.Join(s.options.Examples, service)
 		p.env = []string{"DATABASE_URL=" + s.Postgres.URL(service), "KAFKA_BROKERS=" + s.Brokers, "LISTEN=" + p.Addr,
 			"PAYMENTS_URL=" + vendor.URL, "IDEMPOTENCY_LEASE=2s", "API_TOKENS=" + token + "=live"}
 		starts.Go(func() error { return p.Start(ctx) })

@@ -102,7 +102,7 @@ type Validation struct {
 func (s *System) Validate(ctx context.Context, service, topic string) (Validation, error) {
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, filepath.Join(s.options.Bin, "evctl"), "validate", "kafka://"+s.Brokers+"/"+topic, "--format", "json", "--fail-on", "never")
-	cmd.Dir, cmd.Stderr = filepath.Join(s.options.Root, "examples", service), &stderr
+	cmd.Dir, cmd.Stderr = filepath.Join(s.options.Examples, service), &stderr
 	cmd.Env = []string{"XDG_CACHE_HOME=" + s.dir} // without the user's EVCTL_KAFKA_ settings
 	out, err := cmd.Output()
 	var report struct {

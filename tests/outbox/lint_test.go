@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const repo = "../.."
@@ -53,12 +55,7 @@ func put(t *testing.T, from, to string) {
 func TestLintKnowsTheModelFromItsBreaches(t *testing.T) {
 	t.Parallel()
 	dir := copied(t)
-	evctl := filepath.Join(dir, "evctl")
-	build := exec.Command("go", "build", "-o", evctl, "./cmd/evctl")
-	build.Dir = repo
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build evctl: %v\n%s", err, out)
-	}
+	evctl := evctltest.Path(t)
 	lint := func() (found []string) {
 		cmd := exec.Command(evctl, "lint", "--format", "json", "./examples/...")
 		cmd.Dir, cmd.Env = dir, append(os.Environ(), "EVCTL_CACHE="+filepath.Join(dir, "cache"))

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/internal/rfc/probe"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // testCommand probes a mutant with the built command, and runs the curl line that it prints.
@@ -22,11 +23,6 @@ func testCommand(t *testing.T) {
 		t.Skip("curl is not installed (apt-get install curl)")
 	}
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", dir, "./cmd/evctl")
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build evctl: %v\n%s", err, out)
-	}
 	if err := os.WriteFile(filepath.Join(dir, "payment.json"), []byte(validBody), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +33,7 @@ func testCommand(t *testing.T) {
 	supervisor := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { s.restart() }))
 	defer supervisor.Close()
 	var stdout, stderr bytes.Buffer
-	cmd := exec.Command(filepath.Join(dir, "evctl"), "probe", s.URL+"/orders/{{ref}}/payments", "--body", "payment.json",
+	cmd := exec.Command(evctltest.Path(t), "probe", s.URL+"/orders/{{ref}}/payments", "--body", "payment.json",
 		"--count-get", "/count?reference={{ref}}", "--lease", lease.String(), "--stub", stub,
 		"--restart", "curl -sf --noproxy '*' -X POST "+supervisor.URL, "--only", "P-08,P-17", "-f", "text", "-f", "json=report.json")
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, env, &stdout, &stderr

@@ -3,50 +3,33 @@
 //
 // To confirm that the expectations are those of the release, run its binary:
 //
-//	go test ./released -evctl /path/to/evctl
+//	EVCTL=/path/to/evctl go test ./released
 package released
 
 import (
-	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
-var binary = flag.String("evctl", "", "absolute path of the binary to test (default: build ./cmd/evctl)")
+// binary is the path of the evctl under test.
+var binary string
 
 func TestMain(m *testing.M) {
-	flag.Parse()
-	code, err := buildAndRun(m)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-	}
-	os.Exit(code)
-}
-
-func buildAndRun(m *testing.M) (int, error) {
-	if *binary != "" {
-		return m.Run(), nil
-	}
-	dir, err := os.MkdirTemp("", "evctl-released-")
-	if err != nil {
-		return 1, err
-	}
-	defer os.RemoveAll(dir)
-	*binary = filepath.Join(dir, "evctl")
-	if out, err := exec.Command("go", "build", "-C", "../..", "-o", *binary, "./cmd/evctl").CombinedOutput(); err != nil {
-		return 1, fmt.Errorf("build evctl: %w\n%s", err, out)
-	}
-	return m.Run(), nil
+	evctltest.Use(func(path string) {
+		binary = path
+		m.Run()
+	})
 }
 
 // evctl runs the binary in an empty directory.
 func evctl(t *testing.T, args ...string) (string, error) {
-	cmd := exec.Command(*binary, args...)
+	cmd := exec.Command(binary, args...)
 	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "EVCTL_CACHE=off")
 	out, err := cmd.CombinedOutput()
 	return string(out), err

@@ -66,7 +66,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE ARGS…")
 	}
-	code, err := 0, ts.Exec(*binary, args[1:]...)
+	code, err := 0, ts.Exec(binary, args[1:]...)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		code = exit.ExitCode()
 	} else {

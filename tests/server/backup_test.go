@@ -20,7 +20,7 @@ func TestBackupUnderLoad(t *testing.T) {
 func backUpUnderLoad(t *testing.T, source, target string) {
 	h, file := new(history), filepath.Join(t.TempDir(), "backup")
 	run := func(command, store string) {
-		if out, err := exec.Command(*binary, "registry", command, store, file).CombinedOutput(); err != nil {
+		if out, err := exec.Command(binary, "registry", command, store, file).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, out)
 		}
 	}

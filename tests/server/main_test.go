@@ -4,55 +4,40 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"sync"
 	"testing"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 var (
 	subjects = flag.Int("subjects", 24, "subjects of each race")
 	kills    = flag.Int("kills", 2, "crashes of each kind")
-	binary   = flag.String("evctl", "", "the binary under test (default: build it)")
 )
+
+// binary is the path of the evctl under test.
+var binary string
 
 // bareBody names the variable that makes the test binary a bare net/http server of its value.
 const bareBody = "EVCTL_BENCH_BARE_BODY"
 
 func TestMain(m *testing.M) {
-	flag.Parse()
-	run := func() error { return buildAndRun(m) }
 	if os.Getenv(bareBody) != "" {
-		run = serveBare
+		log.Fatal(serveBare())
 	}
-	if err := run(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-}
-
-func buildAndRun(m *testing.M) error {
-	if *binary == "" {
-		dir, err := os.MkdirTemp("", "evctl-server-")
-		if err != nil {
-			return err
-		}
-		defer os.RemoveAll(dir)
-		*binary = filepath.Join(dir, "evctl")
-		if out, err := exec.Command("go", "build", "-C", "../..", "-ldflags=-s -w", "-o", *binary, "./cmd/evctl").CombinedOutput(); err != nil {
-			return fmt.Errorf("build evctl: %w\n%s", err, out)
-		}
-	}
-	m.Run()
+	evctltest.Use(func(path string) {
+		binary = path
+		m.Run()
+	})
 	if shared.server != nil {
 		shared.server.Close()
 	}
-	return nil
 }
 
 func serveBare() error {

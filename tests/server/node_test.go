@@ -27,7 +27,7 @@ type node struct {
 
 func serveCommand(flags ...string) func() *exec.Cmd {
 	args := append([]string{"registry", "serve", "--listen", "127.0.0.1:0", "--rate-limit", "10000000"}, flags...)
-	return func() *exec.Cmd { return exec.Command(*binary, args...) }
+	return func() *exec.Cmd { return exec.Command(binary, args...) }
 }
 
 func serve(t testing.TB, flags ...string) *node {

@@ -5,14 +5,16 @@ package startup
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const module = "github.com/evctl/evctl"
@@ -21,35 +23,28 @@ const module = "github.com/evctl/evctl"
 var evctl, bare string
 
 func TestMain(m *testing.M) {
-	flag.Parse()
-	dir, err := os.MkdirTemp("", "evctl-startup-")
-	if err == nil {
-		evctl, bare = filepath.Join(dir, "evctl"), filepath.Join(dir, "bare")
-		err = build(dir)
+	var err error
+	evctltest.Use(func(path string) {
+		evctl, bare = path, filepath.Join(filepath.Dir(path), "bare")
+		if err = buildBare(); err == nil {
+			m.Run()
+		}
+	})
+	if err != nil {
+		log.Fatal(err)
 	}
-	code := 1
-	if err == nil {
-		code = m.Run()
-	} else {
-		fmt.Fprintln(os.Stderr, err)
-	}
-	os.RemoveAll(dir)
-	os.Exit(code)
 }
 
-func build(dir string) error {
-	if _, err := inModule("build", "-o", evctl, "./cmd/evctl"); err != nil {
-		return err
-	}
+func buildBare() error {
 	imports, err := inModule("list", "-deps", "-f", `{{with .Module}}{{if .Main}}{{join $.Imports "\n"}}{{end}}{{end}}`, "./cmd/evctl")
 	if err != nil {
 		return err
 	}
-	source := filepath.Join(dir, "main.go")
+	source := bare + ".go"
 	if err := os.WriteFile(source, program(strings.Fields(imports)), 0o600); err != nil {
 		return err
 	}
-	_, err = inModule("build", "-o", bare, source)
+	_, err = inModule("build", "-ldflags=-s -w", "-o", bare, source)
 	return err
 }
 

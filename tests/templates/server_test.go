@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,28 +14,21 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/evctl/evctl/internal/devtools/gittest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // evctl is the binary under test, and source the root of its checkout.
 var evctl, source string
 
 func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "evctl-templates")
-	if err == nil {
-		evctl = filepath.Join(dir, "evctl")
-		source, err = filepath.Abs("../..")
+	var err error
+	if source, err = filepath.Abs("../.."); err != nil {
+		log.Fatal(err)
 	}
-	if err == nil {
-		build := exec.Command("go", "build", "-C", source, "-o", evctl, "./cmd/evctl")
-		build.Stderr = os.Stderr
-		err = build.Run()
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "build evctl:", err)
-		os.Exit(1)
-	}
-	defer os.RemoveAll(dir)
-	m.Run()
+	evctltest.Use(func(path string) {
+		evctl = path
+		m.Run()
+	})
 }
 
 const (

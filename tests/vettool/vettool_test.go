@@ -12,29 +12,18 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // bin is evctl.
 var bin string
 
-func TestMain(m *testing.M) { os.Exit(buildAndRun(m)) }
-
-func buildAndRun(m *testing.M) int {
-	dir, err := os.MkdirTemp("", "evctl-vettool-")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(dir)
-	bin = filepath.Join(dir, "evctl")
-	build := exec.Command("go", "build", "-o", bin, "./cmd/evctl")
-	build.Dir = "../.."
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "build evctl: %v\n%s", err, out)
-		return 1
-	}
-	return m.Run()
+func TestMain(m *testing.M) {
+	evctltest.Use(func(path string) {
+		bin = path
+		m.Run()
+	})
 }
 
 // module writes the archive into a folder of its own.

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const lease = "1s"
@@ -84,10 +85,9 @@ func freeAddresses() (string, string) {
 
 func TestExamplesAreProven(t *testing.T) {
 	server, root, bin := pgtest.New(t), must(filepath.Abs("../../..")), t.TempDir()
-	evctl, runs := filepath.Join(bin, "evctl"), must(strconv.Atoi(cmp.Or(os.Getenv("EVCTL_PROBE_RUNS"), "1")))
+	evctl, runs := evctltest.Path(t), must(strconv.Atoi(cmp.Or(os.Getenv("EVCTL_PROBE_RUNS"), "1")))
 	// The variables of a CI job or a git hook describe another repository.
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "GIT") || strings.HasPrefix(v, "CI_") })
-	service{t: t, dir: root, env: env}.run("go", "build", "-ldflags=-w", "-o", evctl, "./cmd/evctl")
 	for name, wantProven := range map[string]int{"orders": 11, "ledger": 10} { // five clauses of two operations, and DRV-003 of payOrder
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -48,7 +48,7 @@ func run(ctx context.Context, args []string) (err error) {
 		plan    = live.Plan{Progress: os.Stderr}
 		flags   = flag.NewFlagSet(args[0], flag.ExitOnError)
 	)
-	flags.StringVar(&options.Root, "root", "..", "the repository")
+	root := flags.String("root", "..", "the repository")
 	flags.StringVar(&options.Bin, "bin", "", "a directory with evctl and the services (default: build them in the repository's bin/live)")
 	noDedup := flags.Bool("no-dedup", false, "make the consumers forget what they have applied, so that the checks fail")
 	if args[0] == "soak" {
@@ -63,10 +63,11 @@ func run(ctx context.Context, args []string) (err error) {
 		options.Broker = []string{self, "broker"}
 	}
 	flags.Parse(args[1:])
+	options.Examples = filepath.Join(*root, "examples")
 	if options.Bin == "" {
-		options.Bin = filepath.Join(options.Root, "bin", "live")
+		options.Bin = filepath.Join(*root, "bin", "live")
 		fmt.Fprintln(os.Stderr, "Building evctl and the services.")
-		if err := live.Build(ctx, options.Root, options.Bin); err != nil {
+		if err := live.Build(ctx, options.Examples, options.Bin); err != nil {
 			return err
 		}
 	}
