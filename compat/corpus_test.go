@@ -3,43 +3,19 @@
 package compat
 
 import (
-	"bufio"
 	"bytes"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 )
-
-// corpus opens a collection of cases that is kept outside the project.
-func corpus(t *testing.T, name string) *bufio.Scanner {
-	t.Helper()
-	dir := os.Getenv("EVCTL_CORPUS")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "shared", "corpus")
-	}
-	f, err := os.Open(filepath.Join(dir, name))
-	if err != nil {
-		t.Skipf("no corpus: set EVCTL_CORPUS to its folder: %v", err)
-	}
-	t.Cleanup(func() { f.Close() })
-	z, err := gzip.NewReader(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(z)
-	lines.Buffer(nil, MaxLine)
-	return lines
-}
 
 // A question is a batch case with the verdict that is right.
 type question struct {
@@ -247,9 +223,8 @@ const otherDecimal = "a decimal has another scale or precision: by the specifica
 const harmlessOneofMove = "fields leave a oneof or enter one alone: the new reader reads all old events, and the linter knows no direction"
 
 func TestCorpusPeers(t *testing.T) {
-	lines := corpus(t, "peers.jsonl.gz")
 	var questions []question
-	for lines.Scan() {
+	for _, line := range corpus.Lines(t, "peers.jsonl.gz") {
 		var c struct {
 			question
 			Direction    string
@@ -261,7 +236,7 @@ func TestCorpusPeers(t *testing.T) {
 				WIREJSON *bool `json:"WIRE_JSON"`
 			}
 		}
-		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
+		if err := json.Unmarshal(line, &c); err != nil {
 			t.Fatal(err)
 		}
 		if c.Kind == "annotation_keyword" || c.CompileError != nil || !decides(c.Format) {
@@ -279,15 +254,14 @@ func TestCorpusPeers(t *testing.T) {
 }
 
 func TestCorpusPeersHistory(t *testing.T) {
-	lines := corpus(t, "peers-history.jsonl.gz")
 	var questions []question
-	for lines.Scan() {
+	for _, line := range corpus.Lines(t, "peers-history.jsonl.gz") {
 		var c struct {
 			ID, Format, Level, New string
 			History                []string
 			Compatible             bool
 		}
-		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
+		if err := json.Unmarshal(line, &c); err != nil {
 			t.Fatal(err)
 		}
 		if decides(c.Format) {
@@ -299,11 +273,10 @@ func TestCorpusPeersHistory(t *testing.T) {
 }
 
 func TestCorpusFieldReports(t *testing.T) {
-	lines := corpus(t, "field-reports.jsonl.gz")
 	var questions []question
-	for lines.Scan() {
+	for _, line := range corpus.Lines(t, "field-reports.jsonl.gz") {
 		var c fieldReport
-		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
+		if err := json.Unmarshal(line, &c); err != nil {
 			t.Fatal(err)
 		}
 		if strings.HasPrefix(c.Area, "compat-") {

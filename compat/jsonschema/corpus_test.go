@@ -3,16 +3,13 @@
 package jsonschema
 
 import (
-	"bufio"
-	"compress/gzip"
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 )
 
 // Each test here measures the engine against a collection of cases that is
@@ -20,31 +17,6 @@ import (
 // other validators refute:
 //
 //	go test -tags corpus -run Corpus -v ./compat/jsonschema
-
-func corpus(t *testing.T, name string, line func([]byte)) {
-	t.Helper()
-	dir := os.Getenv("EVCTL_CORPUS")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "corpus")
-	}
-	f, err := os.Open(filepath.Join(dir, name))
-	if err != nil {
-		t.Skipf("no corpus: set EVCTL_CORPUS to its folder: %v", err)
-	}
-	defer f.Close()
-	z, err := gzip.NewReader(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(z)
-	lines.Buffer(nil, 64<<20)
-	for lines.Scan() {
-		line(lines.Bytes())
-	}
-	if err := lines.Err(); err != nil {
-		t.Fatal(err)
-	}
-}
 
 func decode(t *testing.T, line []byte, into any) {
 	t.Helper()
@@ -62,7 +34,7 @@ func TestCorpusPeers(t *testing.T) {
 	directions := map[string][]evctl.Direction{
 		"backward": {evctl.Backward}, "subschema": {evctl.Backward}, "forward": {evctl.Forward}, "full": both,
 	}
-	corpus(t, "peers.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "peers.jsonl.gz") {
 		var p struct {
 			ID, Format, Draft, Old, New, Direction string
 			Compatible                             bool
@@ -72,7 +44,7 @@ func TestCorpusPeers(t *testing.T) {
 		if decode(t, line, &p); p.Format == "json" && p.Kind != "annotation_keyword" {
 			c.ask(p.ID, is(p.Compatible != p.Contradicts), schemaOf(p.Old), schemaOf(p.New), strictly(p.Draft), directions[p.Direction]...)
 		}
-	})
+	}
 	c.report()
 }
 
@@ -93,7 +65,7 @@ func TestCorpusContainmentOptional(t *testing.T) {
 }
 
 func askContainment(t *testing.T, name string, ask func(id string, want *fact, old, new *evctl.Schema, sem evctl.Semantics, dirs ...evctl.Direction)) {
-	corpus(t, name, func(line []byte) {
+	for _, line := range corpus.Lines(t, name) {
 		var p struct {
 			ID, Draft string
 			S1, S2    json.RawMessage
@@ -110,19 +82,19 @@ func askContainment(t *testing.T, name string, ask func(id string, want *fact, o
 		if p.Back != nil {
 			ask(p.ID, p.Back, schemaOf(string(p.S1)), schemaOf(string(p.S2)), sem, evctl.Forward)
 		}
-	})
+	}
 }
 
 func TestCorpusFieldReports(t *testing.T) {
 	c := newTable(t, "field-reports, compat-json, strict")
-	corpus(t, "field-reports.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "field-reports.jsonl.gz") {
 		var p struct {
 			ID, Area string
 			Input    struct{ Old, New json.RawMessage }
 			Expect   struct{ Backward, Forward, Full *fact }
 		}
 		if decode(t, line, &p); p.Area != "compat-json" || p.Input.Old == nil {
-			return
+			continue
 		}
 		ask := func(want *fact, dirs ...evctl.Direction) {
 			if want != nil {
@@ -132,7 +104,7 @@ func TestCorpusFieldReports(t *testing.T) {
 		ask(p.Expect.Backward, evctl.Backward)
 		ask(p.Expect.Forward, evctl.Forward)
 		ask(p.Expect.Full, both...)
-	})
+	}
 	c.report()
 }
 
@@ -143,19 +115,19 @@ func TestCorpusFieldReports(t *testing.T) {
 // says what they assert.
 func TestCorpusValidatorSuite(t *testing.T) {
 	remotes := map[string]*evctl.Schema{}
-	corpus(t, "validator-suite-remotes.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "validator-suite-remotes.jsonl.gz") {
 		var r struct {
 			URL    string
 			Schema json.RawMessage
 		}
 		decode(t, line, &r)
 		remotes[r.URL] = &evctl.Schema{Format: evctl.JSON, File: "remote.json", Text: r.Schema}
-	})
+	}
 	required := newTable(t, "validator suite as exact facts, required")
 	optional := newTable(t, "validator suite as exact facts, optional")
 	formats := newTable(t, "validator suite as exact facts, optional/format and content asserted")
 	optional.lax, formats.lax = true, true
-	corpus(t, "validator-suite.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "validator-suite.jsonl.gz") {
 		var g struct {
 			Draft, File, Description string
 			Schema                   json.RawMessage
@@ -173,7 +145,7 @@ func TestCorpusValidatorSuite(t *testing.T) {
 		case strings.HasPrefix(g.File, "optional"):
 			c = optional
 		case slices.Contains([]string{"format.json", "content.json"}, g.File):
-			return
+			continue
 		}
 		for _, test := range g.Tests {
 			id := strings.Join([]string{g.Draft, g.File, g.Description, test.Description}, "/")
@@ -184,7 +156,7 @@ func TestCorpusValidatorSuite(t *testing.T) {
 			c.ask(id, is(test.Valid), enum, s, sem, evctl.Backward)
 			c.ask(id, is(!test.Valid), s, not, sem, evctl.Backward)
 		}
-	})
+	}
 	required.report()
 	optional.report()
 	formats.report()
@@ -195,7 +167,7 @@ var evolutions = []string{"wikimedia-primary", "wikimedia-secondary", "iglu", "s
 
 // histories reads a collection of histories.
 func histories(t *testing.T, name string, each func(subject string, versions []*evctl.Schema)) {
-	corpus(t, "evolution-"+name+".jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "evolution-"+name+".jsonl.gz") {
 		var h struct {
 			Subject  string
 			Versions []struct{ Schema json.RawMessage }
@@ -206,7 +178,7 @@ func histories(t *testing.T, name string, each func(subject string, versions []*
 			versions = append(versions, schemaOf(string(v.Schema)))
 		}
 		each(h.Subject, versions)
-	})
+	}
 }
 
 // TestCorpusHistories compares consecutive versions of real schemas under both

@@ -3,18 +3,15 @@
 package protobuf
 
 import (
-	"bufio"
-	"compress/gzip"
 	"context"
 	jsonlib "encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 )
 
 // A corpusCase is a change with the verdicts of a linter that is not ours.
@@ -26,32 +23,6 @@ type corpusCase struct {
 		WireJSON *bool `json:"WIRE_JSON"`
 		Wire     *bool `json:"WIRE"`
 		Rules    []string
-	}
-}
-
-// corpus calls f for each Protobuf line of a file of the corpora, and skips
-// the test where they are not at hand.
-func corpus(t *testing.T, name string, f func(line []byte)) {
-	dir := os.Getenv("EVCTL_CORPUS")
-	if dir == "" {
-		dir = "../../../shared/corpus"
-	}
-	file, err := os.Open(filepath.Join(dir, name))
-	if err != nil {
-		t.Skipf("no corpus: %v", err)
-	}
-	defer file.Close()
-	unzipped, err := gzip.NewReader(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(unzipped)
-	lines.Buffer(nil, 16<<20)
-	for lines.Scan() {
-		f(lines.Bytes())
-	}
-	if err := lines.Err(); err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -97,13 +68,13 @@ const sameStructure = "a field's type has another name and the same structure: n
 func TestCorpusWireJSON(t *testing.T) {
 	for _, name := range []string{"peers.jsonl.gz", "protobuf-matrix.jsonl.gz"} {
 		right, differs := 0, 0
-		corpus(t, name, func(line []byte) {
+		for _, line := range corpus.Lines(t, name) {
 			var c corpusCase
 			if err := jsonlib.Unmarshal(line, &c); err != nil {
 				t.Fatal(err)
 			}
 			if c.Format != "protobuf" || c.Buf.WireJSON == nil {
-				return
+				continue
 			}
 			if singleOneofMove.MatchString(c.Name) {
 				explained[c.ID] = harmlessOneofMove
@@ -118,7 +89,7 @@ func TestCorpusWireJSON(t *testing.T) {
 			} else {
 				differs++
 			}
-		})
+		}
 		t.Logf("%s: %d right, %d explained", name, right, differs)
 	}
 }
@@ -149,10 +120,10 @@ type fieldReport struct {
 }
 
 func TestCorpusFieldReports(t *testing.T) {
-	corpus(t, "field-reports.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "field-reports.jsonl.gz") {
 		var r fieldReport
 		if jsonlib.Unmarshal(line, &r) != nil || r.Area != "compat-proto" || r.Expect.Wire == nil {
-			return
+			continue
 		}
 		c := corpusCase{Old: r.Input.Old, New: r.Input.New}
 		old, new := c.schemas()
@@ -169,7 +140,7 @@ func TestCorpusFieldReports(t *testing.T) {
 				agrees(t, fmt.Sprint(r.ID, " ", level, " ", dir), j, compatible)
 			}
 		}
-	})
+	}
 }
 
 func findingLines(j evctl.Judgement) string {

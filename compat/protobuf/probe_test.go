@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -28,13 +29,13 @@ type probe struct {
 // experiment on which verdicts rest.
 func TestCorpusProbes(t *testing.T) {
 	run := 0
-	corpus(t, "field-reports.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "field-reports.jsonl.gz") {
 		var r struct {
 			fieldReport
 			Expect struct{ Probes []probe }
 		}
 		if jsonlib.Unmarshal(line, &r) != nil || r.Area != "compat-proto" || r.Input.Old == "" {
-			return
+			continue
 		}
 		c := corpusCase{Old: r.Input.Old, New: r.Input.New}
 		old, new := c.schemas()
@@ -45,7 +46,7 @@ func TestCorpusProbes(t *testing.T) {
 				t.Errorf("%s: %s written with %s as %s reads as %v, want %v", r.ID, p.Value, p.WriteWith, p.Encoding, got, p.Result)
 			}
 		}
-	})
+	}
 	t.Logf("%d probes", run)
 }
 
@@ -99,7 +100,7 @@ func (p probe) wants(got any) bool {
 
 // TestCorpusReservations: what a report's schema reserves is what we compare.
 func TestCorpusReservations(t *testing.T) {
-	corpus(t, "field-reports.jsonl.gz", func(line []byte) {
+	for _, line := range corpus.Lines(t, "field-reports.jsonl.gz") {
 		var r struct {
 			ID, Area string
 			Input    struct{ Schema string }
@@ -109,7 +110,7 @@ func TestCorpusReservations(t *testing.T) {
 			}
 		}
 		if jsonlib.Unmarshal(line, &r) != nil || r.Area != "compat-proto" || r.Expect.Numbers == nil {
-			return
+			continue
 		}
 		f, err := protobuf.Compile(context.Background(), &evctl.Schema{File: "r.proto", Text: []byte(r.Input.Schema)})
 		if err != nil {
@@ -125,5 +126,5 @@ func TestCorpusReservations(t *testing.T) {
 		if !reflect.DeepEqual(numbers, r.Expect.Numbers) || m.ReservedNames().Len() != len(r.Expect.Names) {
 			t.Errorf("%s: reserved are %v, want %v", r.ID, numbers, r.Expect.Numbers)
 		}
-	})
+	}
 }

@@ -3,46 +3,17 @@
 package program_test
 
 import (
-	"bufio"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
-
-// corpus reads a file of the measuring corpora, or skips the test.
-func corpus[T any](t *testing.T, name string) (lines []T) {
-	t.Helper()
-	for _, dir := range []string{os.Getenv("EVCTL_CORPUS"), "../../../shared/corpus"} {
-		f, err := os.Open(filepath.Join(dir, name))
-		if dir == "" || err != nil {
-			continue
-		}
-		defer f.Close()
-		z, err := gzip.NewReader(f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for decoder := json.NewDecoder(bufio.NewReader(z)); decoder.More(); {
-			var line T
-			if err := decoder.Decode(&line); err != nil {
-				t.Fatal(err)
-			}
-			lines = append(lines, line)
-		}
-		return lines
-	}
-	t.Skipf("corpus %s not found: set EVCTL_CORPUS to measure", name)
-	return nil
-}
 
 type suiteGroup struct {
 	Draft, File, Description string
@@ -82,11 +53,11 @@ func reached(t *testing.T, s *evctl.Schema, remotes, into map[string]*evctl.Sche
 // the libraries say.
 func TestCorpusOfficialSuite(t *testing.T) {
 	remotes := map[string]*evctl.Schema{}
-	for _, r := range corpus[suiteRemote](t, "validator-suite-remotes.jsonl.gz") {
+	for _, r := range corpus.Values[suiteRemote](t, "validator-suite-remotes.jsonl.gz") {
 		remotes[r.URL] = &evctl.Schema{Format: evctl.JSON, File: r.URL, Text: r.Schema}
 	}
 	groups, whole, parts, tests := 0, 0, map[string]int{}, 0
-	for _, g := range corpus[suiteGroup](t, "validator-suite.jsonl.gz") {
+	for _, g := range corpus.Values[suiteGroup](t, "validator-suite.jsonl.gz") {
 		optional := strings.Contains(g.File, "optional")
 		s := &evctl.Schema{Format: evctl.JSON, File: "suite.json", Text: g.Schema, Refs: map[string]*evctl.Schema{}}
 		asserted := strings.Contains(g.File, "optional/format") || strings.Contains(g.File, "optional/content")

@@ -3,14 +3,10 @@
 package avro
 
 import (
-	"bufio"
 	"bytes"
-	"compress/gzip"
 	"context"
 	"encoding/hex"
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -18,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/avro"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -66,24 +63,9 @@ func TestCorpusReports(t *testing.T) {
 }
 
 func reports(t *testing.T, f func(report)) {
-	dir := os.Getenv("EVCTL_CORPUS")
-	if dir == "" {
-		dir = "../../../shared/corpus"
-	}
-	file, err := os.Open(filepath.Join(dir, "field-reports.jsonl.gz"))
-	if err != nil {
-		t.Skipf("no corpus: set EVCTL_CORPUS to its folder: %v", err)
-	}
-	defer file.Close()
-	unzipped, err := gzip.NewReader(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(unzipped)
-	lines.Buffer(nil, 16<<20)
-	for lines.Scan() {
+	for _, line := range corpus.Lines(t, "field-reports.jsonl.gz") {
 		var r report
-		if err := json.Unmarshal(lines.Bytes(), &r); err == nil && r.Area == "compat-avro" {
+		if err := json.Unmarshal(line, &r); err == nil && r.Area == "compat-avro" {
 			f(r)
 		}
 	}

@@ -3,18 +3,15 @@
 package jsonschema_test
 
 import (
-	"bufio"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/jsonschema"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -22,31 +19,10 @@ import (
 // histories returns the versions of each subject in a corpus, oldest first.
 func histories(t *testing.T, name string) [][]*evctl.Schema {
 	var all [][]*evctl.Schema
-	corpusLines(t, name, func(line []byte) { all = append(all, history(t, line)) })
-	return all
-}
-
-// corpusLines reads a collection that is kept outside the project.
-func corpusLines(t *testing.T, name string, each func(line []byte)) {
-	t.Helper()
-	for _, dir := range []string{os.Getenv("EVCTL_CORPUS"), "../../../shared/corpus"} {
-		f, err := os.Open(filepath.Join(dir, name))
-		if dir == "" || err != nil {
-			continue
-		}
-		defer f.Close()
-		z, err := gzip.NewReader(f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		scan := bufio.NewScanner(z)
-		scan.Buffer(nil, 64<<20)
-		for scan.Scan() {
-			each(scan.Bytes())
-		}
-		return
+	for _, line := range corpus.Lines(t, name) {
+		all = append(all, history(t, line))
 	}
-	t.Skipf("corpus %s not found: set EVCTL_CORPUS to measure", name)
+	return all
 }
 
 func history(t *testing.T, line []byte) []*evctl.Schema {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/jsonschema"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/tests/jsonschema/second"
@@ -39,12 +40,12 @@ func TestCorpusSecondAuthor(t *testing.T) {
 	}
 	for _, name := range []string{"containment", "containment-optional", "peers", "field-reports"} {
 		j := newJury(t, name+", strict, formats as annotations")
-		corpusLines(t, name+".jsonl.gz", func(line []byte) {
+		for _, line := range corpus.Lines(t, name+".jsonl.gz") {
 			if old, next, draft := pairIn(t, line); old != nil {
 				j.hear(&evctl.Schema{Format: evctl.JSON, File: "1.json", Text: old}, &evctl.Schema{Format: evctl.JSON, File: "2.json", Text: next},
 					evctl.Semantics{Policy: evctl.Strict, Draft: draft}, cmp.Or(draft, "7"))
 			}
-		})
+		}
 		j.report()
 	}
 }

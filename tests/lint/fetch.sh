@@ -3,7 +3,7 @@
 # the modules that they need: fetch.sh [LABELS [FOLDER]]. Needs git, Go and the
 # network; takes minutes and a few gigabytes. What is there already is kept.
 set -eu
-labels=${1:-${EVCTL_CORPUS:-$(dirname "$0")/../../../shared/corpus}/lint-labels.jsonl}
+labels=${1:-${EVCTL_CORPUS:?name the folder of the corpus, or give the labels}/lint-labels.jsonl}
 folder=${2:-${EVCTL_LINT_CORPUS:-/tmp/lintcorpus}}
 
 field() { # NAME: its values, one a line of labels

@@ -3,8 +3,6 @@
 package lint_test
 
 import (
-	"bufio"
-	"encoding/json"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -13,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/internal/devtools/corpus"
 )
 
 // A label says of one function in a public repository what a lint has to say of
@@ -53,22 +53,9 @@ var ruleOf = map[string]string{
 // readLabels reads the labels whose repository is checked out, and says of the
 // others that they are not. It skips the test where there are none.
 func readLabels(t *testing.T, checkouts string) []*label {
-	dir := os.Getenv("EVCTL_CORPUS")
-	if dir == "" {
-		dir = "../../../shared/corpus"
-	}
-	file, err := os.Open(filepath.Join(dir, "lint-labels.jsonl"))
-	if err != nil {
-		t.Skipf("no corpus: set EVCTL_CORPUS to its folder: %v", err)
-	}
-	defer file.Close()
 	var labels []*label
 	absent := map[string]bool{}
-	for lines := bufio.NewScanner(file); lines.Scan(); {
-		l := &label{}
-		if err := json.Unmarshal(lines.Bytes(), l); err != nil {
-			t.Fatal(err)
-		}
+	for _, l := range corpus.Values[*label](t, "lint-labels.jsonl") {
 		if !strings.Contains(l.Repo, os.Getenv("EVCTL_LINT_ONLY")) {
 			continue
 		}

@@ -3,8 +3,6 @@
 package protobuf
 
 import (
-	"bufio"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -23,6 +21,7 @@ import (
 
 	"github.com/evctl/evctl"
 	engine "github.com/evctl/evctl/compat/protobuf"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	compiler "github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -100,7 +99,7 @@ func (d difference) class(t *testing.T) string {
 
 func differences(t *testing.T) (all []difference, total int) {
 	for _, name := range []string{"peers.jsonl.gz", "protobuf-matrix.jsonl.gz"} {
-		corpusLines(t, name, func(line []byte) {
+		for _, line := range corpus.Lines(t, name) {
 			var c struct {
 				ID, Format, Direction string
 				Old, New              string
@@ -114,7 +113,7 @@ func differences(t *testing.T) (all []difference, total int) {
 				t.Fatal(err)
 			}
 			if c.Format != "protobuf" || c.Buf.Wire == nil {
-				return
+				continue
 			}
 			dirs := map[string][]evctl.Direction{"backward": {evctl.Backward}, "forward": {evctl.Forward}, "full": {evctl.Backward, evctl.Forward}}[c.Direction]
 			for level, theirs := range map[evctl.Level]bool{evctl.Wire: *c.Buf.Wire, evctl.WireJSON: *c.Buf.WireJSON} {
@@ -128,7 +127,7 @@ func differences(t *testing.T) (all []difference, total int) {
 					all = append(all, d)
 				}
 			}
-		})
+		}
 	}
 	slices.SortFunc(all, func(a, b difference) int { return strings.Compare(a.id+string(a.level), b.id+string(b.level)) })
 	return all, total
@@ -140,30 +139,6 @@ func side(file, text string, refs map[string]string) *evctl.Schema {
 		s.Refs[name] = &evctl.Schema{Format: evctl.Protobuf, File: name, Text: []byte(ref)}
 	}
 	return s
-}
-
-func corpusLines(t *testing.T, name string, f func(line []byte)) {
-	dir := os.Getenv("EVCTL_CORPUS")
-	if dir == "" {
-		dir = "../../../shared/corpus"
-	}
-	file, err := os.Open(filepath.Join(dir, name))
-	if err != nil {
-		t.Skipf("no corpus: set EVCTL_CORPUS to its folder: %v", err)
-	}
-	defer file.Close()
-	unzipped, err := gzip.NewReader(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(unzipped)
-	lines.Buffer(nil, 16<<20)
-	for lines.Scan() {
-		f(lines.Bytes())
-	}
-	if err := lines.Err(); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // evidence returns events that show who is right, and the judge of what

@@ -1,22 +1,18 @@
 #!/bin/sh
 # What `make verdicts` runs: the official JSON Schema suite and the cases of peer
-# tools, if the corpus is present. The tests fail on a wrong verdict, but only count
-# an undecided or optional one, so their counts must also equal the recorded ones.
-# With -update, it records the counts.
+# tools, from the folder that EVCTL_CORPUS names. The tests fail on a wrong verdict, but
+# only count an undecided or optional one, so their counts must also equal the recorded
+# ones. With -update, it records the counts.
 set -eu
 expected=tests/released/testdata/verdicts.txt
-corpus=${EVCTL_CORPUS:-../shared/corpus}
-if [ ! -d "$corpus" ]; then
-	echo "verdicts: skipped, there is no corpus in $corpus (EVCTL_CORPUS names its directory)"
-	exit 0
-fi
+corpus=${EVCTL_CORPUS:?no verdict was checked: name the folder of the corpus}
 EVCTL_CORPUS=$(cd "$corpus" && pwd)
 export EVCTL_CORPUS
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
 if ! go test -tags corpus -count 1 -v -run '^TestCorpus(OfficialSuite|ValidatorSuite|Peers|PeersHistory)$' \
-	./compat ./compat/jsonschema ./envelope/program ./internal/schema/jsonschema >"$log" 2>&1 || grep -q '^--- SKIP' "$log"; then
+	./compat ./compat/jsonschema ./envelope/program ./internal/schema/jsonschema >"$log" 2>&1; then
 	cat "$log"
 	echo "verdicts: a test failed, or a file is missing from $corpus" >&2
 	exit 1

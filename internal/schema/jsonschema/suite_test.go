@@ -3,42 +3,14 @@
 package jsonschema
 
 import (
-	"bufio"
-	"compress/gzip"
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/corpus"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
-
-// corpus opens a file of the measuring corpora, or skips the test.
-func corpus(t *testing.T, name string) []json.RawMessage {
-	t.Helper()
-	for _, dir := range []string{os.Getenv("EVCTL_CORPUS"), "../../../../shared/corpus"} {
-		f, err := os.Open(filepath.Join(dir, name))
-		if dir == "" || err != nil {
-			continue
-		}
-		defer f.Close()
-		z, err := gzip.NewReader(f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var lines []json.RawMessage
-		scan := bufio.NewScanner(z)
-		scan.Buffer(nil, 64<<20)
-		for scan.Scan() {
-			lines = append(lines, append(json.RawMessage(nil), scan.Bytes()...))
-		}
-		return lines
-	}
-	t.Skipf("corpus %s not found: set EVCTL_CORPUS to measure", name)
-	return nil
-}
 
 type suiteGroup struct {
 	Draft, File, Description string
@@ -52,7 +24,7 @@ type suiteGroup struct {
 
 func suite(t *testing.T) ([]suiteGroup, map[string]*evctl.Schema) {
 	remotes := map[string]*evctl.Schema{}
-	for _, line := range corpus(t, "validator-suite-remotes.jsonl.gz") {
+	for _, line := range corpus.Lines(t, "validator-suite-remotes.jsonl.gz") {
 		var remote struct {
 			URL    string
 			Schema json.RawMessage
@@ -63,7 +35,7 @@ func suite(t *testing.T) ([]suiteGroup, map[string]*evctl.Schema) {
 		remotes[remote.URL] = &evctl.Schema{Format: evctl.JSON, File: remote.URL, Text: remote.Schema}
 	}
 	var groups []suiteGroup
-	for _, line := range corpus(t, "validator-suite.jsonl.gz") {
+	for _, line := range corpus.Lines(t, "validator-suite.jsonl.gz") {
 		var g suiteGroup
 		if err := json.Unmarshal(line, &g); err != nil {
 			t.Fatal(err)
