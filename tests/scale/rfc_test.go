@@ -4,7 +4,6 @@ package scale
 
 import (
 	"fmt"
-	"os"
 	"syscall"
 	"testing"
 )
@@ -17,9 +16,6 @@ const (
 // BenchmarkContracts runs evctl rfc on 100 and 1,000 services in one Go module. The
 // CPU time would grow quadratically if lint loaded the module once per contract.
 func BenchmarkContracts(b *testing.B) {
-	if os.Getenv("EVCTL") == "" {
-		b.Skip("EVCTL does not name the binary: run make bench-scale")
-	}
 	var cpu, memory [2]float64
 	for i, services := range []int{100, 1000} {
 		dir := b.TempDir()
@@ -33,7 +29,7 @@ func BenchmarkContracts(b *testing.B) {
 		}
 		run(b, dir, "git", "init -q -b main")
 		commit(b, dir)
-		state := run(b, dir, os.Getenv("EVCTL"), "rfc")
+		state := run(b, dir, binary, "rfc")
 		cpu[i] = (state.UserTime() + state.SystemTime()).Seconds()
 		memory[i] = float64(state.SysUsage().(*syscall.Rusage).Maxrss)
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // The sizes, in entries. A command should need at most 12 times as much for the larger.
@@ -23,10 +24,17 @@ const small, large = 10_000, 100_000
 // fields is the number of findings in each subject.
 const fields = 20
 
+// binary is the path of the evctl under test.
+var binary string
+
+func TestMain(m *testing.M) {
+	evctltest.Use(func(path string) {
+		binary = path
+		m.Run()
+	})
+}
+
 func BenchmarkTenTimesTheSize(b *testing.B) {
-	if os.Getenv("EVCTL") == "" {
-		b.Skip("EVCTL does not name the binary: run make bench-scale")
-	}
 	for _, command := range []struct {
 		name string
 		fill func(b *testing.B, dir string, entries int)
@@ -48,7 +56,7 @@ func BenchmarkTenTimesTheSize(b *testing.B) {
 				run(b, dir, "git", "init -q -b main")
 				command.fill(b, dir, entries)
 				commit(b, dir)
-				state := run(b, dir, os.Getenv("EVCTL"), command.args)
+				state := run(b, dir, binary, command.args)
 				cpu[i] = (state.UserTime() + state.SystemTime()).Seconds()
 				memory[i] = float64(state.SysUsage().(*syscall.Rusage).Maxrss)
 			}
@@ -120,7 +128,7 @@ func fillApprovals(b *testing.B, dir string, entries int) {
 func fillBaseline(b *testing.B, dir string, entries int) {
 	fillBreaks(b, dir, entries)
 	commit(b, dir)
-	run(b, dir, os.Getenv("EVCTL"), "check --baseline write")
+	run(b, dir, binary, "check --baseline write")
 	text, err := os.ReadFile(filepath.Join(dir, "evctl.baseline.yaml"))
 	if got := strings.Count(string(text), "{id:"); err != nil || got < entries {
 		b.Fatalf("the baseline has %d entries, want %d: %v", got, entries, err)
