@@ -14,7 +14,7 @@ import (
 )
 
 func TestMigrate(t *testing.T) {
-	url := pgtest.New(t).Database(t)
+	url := pgtest.Shared(t).Database(t)
 	db, err := sql.Open("pgx", url)
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ import (
 )
 
 func TestOnPostgreSQL(t *testing.T) {
-	server := pgtest.New(t)
+	server := pgtest.Shared(t)
 	t.Run("pgx", func(t *testing.T) {
 		suite(t, server, func(t *testing.T, url string) pavedroad.DB[pgx.Tx] {
 			pool, err := pgxpool.New(t.Context(), url+"&pool_max_conns=12")
@@ -91,7 +91,7 @@ func newFixture[Tx any](t *testing.T, db pavedroad.DB[Tx]) fixture[Tx] {
 	return f
 }
 
-func suite[Tx any](t *testing.T, server *pgtest.Server, open func(*testing.T, string) pavedroad.DB[Tx]) {
+func suite[Tx any](t *testing.T, server *pgtest.Cluster, open func(*testing.T, string) pavedroad.DB[Tx]) {
 	url := server.Database(t)
 	for name, test := range map[string]func(fixture[Tx]){
 		"a refused event fails the transaction":   fixture[Tx].refusedEvent,

@@ -229,7 +229,8 @@ func (f fixture[Tx]) lostConnection() {
 	b := f.broker(nil)
 	thaw := f.freeze(b, outbox.RelayOptions{PublishTimeout: time.Hour})
 	f.commit(paid("a", 6)) // a claim blocks no writer
-	f.exec(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle in transaction' OR query LIKE 'LISTEN%'`)
+	f.exec(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+		WHERE datname = current_database() AND (state = 'idle in transaction' OR query LIKE 'LISTEN%')`)
 	stop := f.start(f.relay(b, outbox.RelayOptions{}))
 	f.drained()
 	stop()

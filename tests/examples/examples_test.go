@@ -89,7 +89,7 @@ func TestExamples(t *testing.T) {
 	})
 
 	t.Run("test", func(t *testing.T) {
-		server := pgtest.New(t)
+		server := pgtest.Shared(t)
 		for name, dir := range repos {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

@@ -26,7 +26,7 @@ CREATE TABLE p1 PARTITION OF p DEFAULT;
 DO $$ BEGIN CREATE UNIQUE INDEX ON c (w); END $$;`
 
 func TestMigrationsAgreeWithCatalogue(t *testing.T) {
-	db, err := sql.Open("pgx", pgtest.New(t).Database(t))
+	db, err := sql.Open("pgx", pgtest.Shared(t).Database(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ DO $$ BEGIN IF to_regclass('a') IS NULL THEN CREATE TABLE a (id int); ALTER PUBL
 DO $$ BEGIN IF EXISTS (SELECT FROM pg_publication WHERE pubname = 'guarded') THEN DROP PUBLICATION guarded; END IF; END $$`
 
 func TestPublicationsAgreeWithCatalogue(t *testing.T) {
-	db, err := sql.Open("pgx", pgtest.New(t).Database(t))
+	db, err := sql.Open("pgx", pgtest.Shared(t).Database(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ const place = `INSERT INTO orders (order_id, customer_id, status, amount_minor, 
 // service returns the example on a fresh database.
 func service(t *testing.T) (*orders.Orders, string) {
 	t.Helper()
-	dsn := pgtest.New(t).Database(t)
+	dsn := pgtest.Shared(t).Database(t)
 	db, err := sql.Open("pgx", dsn)
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ import (
 // testLibraryMisuses covers defects of a caller that the library cannot prevent.
 // Effects are counted by SQL, and nothing restarts the service.
 func testLibraryMisuses(t *testing.T) {
-	postgres := pgtest.New(t)
+	postgres := pgtest.Shared(t)
 	pool, err := pgxpool.New(t.Context(), postgres.Database(t)+"&pool_max_conns=16")
 	if err != nil {
 		t.Fatal(err)

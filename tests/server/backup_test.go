@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
 // TestBackupUnderLoad restores each kind of store into the other.
 func TestBackupUnderLoad(t *testing.T) {
 	t.Parallel()
-	postgres := sharedPostgreSQL(t)
+	postgres := pgtest.Shared(t)
 	t.Run("embedded", func(t *testing.T) { backUpUnderLoad(t, "--data="+t.TempDir(), "--store="+postgres.Database(t)) })
 	t.Run("postgres", func(t *testing.T) { backUpUnderLoad(t, "--store="+postgres.Database(t), "--data="+t.TempDir()) })
 }

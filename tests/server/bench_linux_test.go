@@ -37,7 +37,7 @@ func order(label string, version int) string {
 }
 
 func BenchmarkGetByID(b *testing.B) {
-	postgres := sharedPostgreSQL(b)
+	postgres := pgtest.Shared(b)
 	var sides []*side
 	var body string
 	add := func(name string, n *node) {
@@ -81,7 +81,7 @@ func registrations(name string, n *node) *side {
 }
 
 func BenchmarkRegister(b *testing.B) {
-	postgres := pgtest.New(b, "fsync=on")
+	postgres := &pgtest.New(b, "fsync=on").Cluster
 	other := peer(b, postgres)
 	if other == nil {
 		b.Skip("EVCTL_BENCH_PEER does not name a peer: see docs/performance.md")
@@ -94,7 +94,7 @@ func BenchmarkRegister(b *testing.B) {
 func BenchmarkTenTimesTheSubjects(b *testing.B) {
 	b.Run("embedded", func(b *testing.B) { growth(b, func() *node { return embedded(b) }) })
 	b.Run("postgres", func(b *testing.B) {
-		postgres := sharedPostgreSQL(b)
+		postgres := pgtest.Shared(b)
 		growth(b, func() *node { return serve(b, "--store", postgres.Database(b)) })
 	})
 }
@@ -147,7 +147,7 @@ func growth(b *testing.B, open func() *node) {
 
 // peer starts the command in EVCTL_BENCH_PEER, if there is one. The command must listen on
 // 127.0.0.1:$PORT, and gets an empty database in PGHOST, PGPORT, PGUSER and PGDATABASE.
-func peer(b *testing.B, postgres *pgtest.Server) *node {
+func peer(b *testing.B, postgres *pgtest.Cluster) *node {
 	command := os.Getenv("EVCTL_BENCH_PEER")
 	if command == "" {
 		return nil

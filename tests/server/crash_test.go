@@ -20,7 +20,7 @@ func TestCrashesOnPostgreSQL(t *testing.T) {
 	t.Parallel()
 	t.Run("node", func(t *testing.T) {
 		t.Parallel()
-		c := onPostgreSQL(t, sharedPostgreSQL(t).Database(t), 3)
+		c := onPostgreSQL(t, pgtest.Shared(t).Database(t), 3)
 		crashUnderLoad(t, c, func(i int) { c.node(i).restart() })
 	})
 	t.Run("database", func(t *testing.T) {

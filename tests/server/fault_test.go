@@ -13,7 +13,7 @@ import (
 )
 
 func TestDatabaseFaults(t *testing.T) {
-	postgres := sharedPostgreSQL(t)
+	postgres := pgtest.New(t)
 	t.Run("cut at COMMIT", func(t *testing.T) { cutAtCommit(t, postgres) })
 	t.Run("lost", func(t *testing.T) { loseDatabase(t, postgres) })
 }

@@ -1,15 +1,12 @@
 package server
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"log"
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
-	"sync"
 	"testing"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
@@ -35,9 +32,6 @@ func TestMain(m *testing.M) {
 		binary = path
 		m.Run()
 	})
-	if shared.server != nil {
-		shared.server.Close()
-	}
 }
 
 func serveBare() error {
@@ -51,23 +45,6 @@ func serveBare() error {
 		w.Header().Set("Content-Type", mediaType)
 		w.Write(body)
 	}))
-}
-
-var shared struct {
-	once   sync.Once
-	server *pgtest.Server
-	err    error
-}
-
-// sharedPostgreSQL returns the tests' common server. A test that crashes it must not be parallel.
-func sharedPostgreSQL(t testing.TB) *pgtest.Server {
-	shared.once.Do(func() { shared.server, shared.err = pgtest.Start("fsync=off") })
-	if errors.Is(shared.err, exec.ErrNotFound) {
-		t.Skip(shared.err)
-	} else if shared.err != nil {
-		t.Fatal(shared.err)
-	}
-	return shared.server
 }
 
 // A cluster is the nodes that share one store.
@@ -98,6 +75,6 @@ func onBothStores(t *testing.T, test func(*testing.T, cluster)) {
 	})
 	t.Run("postgres", func(t *testing.T) {
 		t.Parallel()
-		test(t, onPostgreSQL(t, sharedPostgreSQL(t).Database(t), 3))
+		test(t, onPostgreSQL(t, pgtest.Shared(t).Database(t), 3))
 	})
 }

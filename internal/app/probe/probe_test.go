@@ -35,7 +35,7 @@ func TestClause(t *testing.T) {
 }
 
 func TestDatabaseOnlyReads(t *testing.T) {
-	t.Setenv(DatabaseEnv, pgtest.New(t).Database(t))
+	t.Setenv(DatabaseEnv, pgtest.Shared(t).Database(t))
 	var d database
 	if err := d.configure(false); err != nil {
 		t.Fatal(err)

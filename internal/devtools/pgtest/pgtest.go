@@ -1,5 +1,6 @@
 // Package pgtest runs an installed PostgreSQL for tests and demos, on a loopback port
-// and in a temporary folder. A test calls [New], then [Server.Database].
+// and in a temporary folder. A test calls [Shared], or [New] if it needs settings or crashes the
+// server, and then [Cluster.Database].
 package pgtest
 
 import (
@@ -10,8 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -19,16 +18,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A Server is one cluster.
+// A Server is a cluster that this process has started, and may crash.
 type Server struct {
-	Addr string // host:port
+	Cluster
 
-	bin, dir  string
-	settings  []string
-	owner     *syscall.SysProcAttr
-	process   *exec.Cmd
-	exited    chan struct{}
-	databases atomic.Int64
+	bin, dir string
+	settings []string
+	owner    *syscall.SysProcAttr
+	process  *exec.Cmd
+	exited   chan struct{}
 }
 
 // New starts a server without fsync for the duration of a test, or skips the test if PostgreSQL
@@ -43,16 +41,6 @@ func New(t testing.TB, settings ...string) *Server {
 	}
 	t.Cleanup(s.Close)
 	return s
-}
-
-// Database returns the URL of a new, empty database.
-func (s *Server) Database(t testing.TB) string {
-	t.Helper()
-	url, err := s.Create(t.Context(), "test"+strconv.FormatInt(s.databases.Add(1), 10))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return url
 }
 
 // Start creates a cluster and starts it. The error matches exec.ErrNotFound, and says what
@@ -94,22 +82,6 @@ func (s *Server) command(program string, args ...string) *exec.Cmd {
 	cmd := exec.Command(filepath.Join(s.bin, program), append([]string{"-D", filepath.Join(s.dir, "data")}, args...)...)
 	cmd.Dir, cmd.SysProcAttr = s.dir, s.owner
 	return cmd
-}
-
-// URL returns the URL of a database of the server.
-func (s *Server) URL(database string) string {
-	return "postgres://test@" + s.Addr + "/" + database + "?sslmode=disable"
-}
-
-// Create creates a database and returns its URL.
-func (s *Server) Create(ctx context.Context, name string) (string, error) {
-	conn, err := pgx.Connect(ctx, s.URL("postgres"))
-	if err != nil {
-		return "", err
-	}
-	defer conn.Close(ctx)
-	_, err = conn.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{name}.Sanitize())
-	return s.URL(name), err
 }
 
 // Restart crashes the server if it runs, starts it at the same address, and waits until it

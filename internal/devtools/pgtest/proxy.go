@@ -28,21 +28,21 @@ func (p *Proxy) DropCommit() { p.next.Store(dropCommit) }
 func (p *Proxy) DropCommitReply() { p.next.Store(dropReply) }
 
 // Proxy starts a proxy to the database with the given URL.
-func (s *Server) Proxy(t testing.TB, url string) *Proxy {
+func (c *Cluster) Proxy(t testing.TB, url string) *Proxy {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { listener.Close() })
-	p := &Proxy{URL: strings.Replace(url, s.Addr, listener.Addr().String(), 1)}
+	p := &Proxy{URL: strings.Replace(url, c.Addr, listener.Addr().String(), 1)}
 	go func() {
 		for {
 			client, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			go p.forward(client, s.Addr)
+			go p.forward(client, c.Addr)
 		}
 	}()
 	return p

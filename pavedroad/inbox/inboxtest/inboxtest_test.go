@@ -44,7 +44,7 @@ func (w wrapped) Handle(ctx context.Context, value []byte) error {
 }
 
 func TestRun(t *testing.T) {
-	pool, err := sql.Open("pgx", pgtest.New(t).Database(t))
+	pool, err := sql.Open("pgx", pgtest.Shared(t).Database(t))
 	if err != nil {
 		t.Fatal(err)
 	}

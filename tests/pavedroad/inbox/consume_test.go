@@ -142,7 +142,7 @@ func TestMissingOptions(t *testing.T) {
 // Members join and leave and commits are cut, and then a new group reads the whole topic again.
 func TestEffectsOnce(t *testing.T) {
 	const versions = 30
-	server := pgtest.New(t)
+	server := pgtest.Shared(t)
 	proxy := server.Proxy(t, server.Database(t))
 	pool, err := pgxpool.New(t.Context(), proxy.URL)
 	must(t, err)

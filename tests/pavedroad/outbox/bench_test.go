@@ -21,7 +21,7 @@ import (
 )
 
 // durable returns a system whose commits reach the disk.
-func durable(b *testing.B) system { return newSystem(b, pgtest.New(b, "fsync=on")) }
+func durable(b *testing.B) system { return newSystem(b, &pgtest.New(b, "fsync=on").Cluster) }
 
 func (s system) exec(statement string, args ...any) {
 	_, err := s.pool.Exec(s.Context(), statement, args...)

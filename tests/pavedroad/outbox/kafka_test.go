@@ -46,7 +46,7 @@ type system struct {
 	box       *outbox.Outbox[pgx.Tx]
 }
 
-func newSystem(t testing.TB, server *pgtest.Server, options ...kfake.Opt) system {
+func newSystem(t testing.TB, server *pgtest.Cluster, options ...kfake.Opt) system {
 	pool, err := pgxpool.New(t.Context(), server.Database(t)+"&pool_max_conns=40")
 	must(t, err)
 	t.Cleanup(pool.Close)
@@ -154,7 +154,7 @@ const (
 )
 
 func TestRelay(t *testing.T) {
-	server := pgtest.New(t)
+	server := pgtest.Shared(t)
 
 	// Order 0 fails its whole batch, order 1 is too large for the client, and the others are too large only together.
 	t.Run("only the oversized record of a batch is rejected", func(t *testing.T) {

@@ -84,7 +84,7 @@ func freeAddresses() (string, string) {
 }
 
 func TestExamplesAreProven(t *testing.T) {
-	server, root, bin := pgtest.New(t), must(filepath.Abs("../../..")), t.TempDir()
+	server, root, bin := pgtest.Shared(t), must(filepath.Abs("../../..")), t.TempDir()
 	evctl, runs := evctltest.Path(t), must(strconv.Atoi(cmp.Or(os.Getenv("EVCTL_PROBE_RUNS"), "1")))
 	// The variables of a CI job or a git hook describe another repository.
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "GIT") || strings.HasPrefix(v, "CI_") })

@@ -28,6 +28,6 @@ func onBothStores(t *testing.T, test func(t *testing.T, url string)) {
 	})
 	t.Run("postgres", func(t *testing.T) {
 		t.Parallel()
-		test(t, servertest.Start(t, binary, "--store", pgtest.New(t).Database(t)))
+		test(t, servertest.Start(t, binary, "--store", pgtest.Shared(t).Database(t)))
 	})
 }

@@ -137,7 +137,7 @@ func runScenarios(t *testing.T, file string, location func(testing.TB) string) {
 
 func TestExchanges(t *testing.T) {
 	t.Run("sqlite", func(t *testing.T) { runScenarios(t, "testdata/exchanges.txtar", testing.TB.TempDir) })
-	t.Run("postgres", func(t *testing.T) { runScenarios(t, "testdata/exchanges.txtar", pgtest.New(t).Database) })
+	t.Run("postgres", func(t *testing.T) { runScenarios(t, "testdata/exchanges.txtar", pgtest.Shared(t).Database) })
 }
 
 func TestRights(t *testing.T) { runScenarios(t, "testdata/rights.txtar", testing.TB.TempDir) }
