@@ -8,7 +8,7 @@ unformatted=$(gofmt -l .)
 [ -z "$unformatted" ] || complain "run gofmt -w on: $unformatted"
 
 staticcheck=$(cd tests/tools && go tool -n staticcheck)
-tags=broker,clients,corpus,debezium,trials # these only add tests
+tags=broker,clients,corpus,debezium,record,trials # these only add tests
 for module in . tests tests/tools golangci $(dirname examples/*/go.mod); do
 	(cd "$module" && go vet -tags "$tags" ./...) || complain "go vet in $module"
 	(cd "$module" && "$staticcheck" -tags "$tags" ./...) || complain "staticcheck in $module"

@@ -1,18 +1,28 @@
-// Package released checks the two promises of docs/api.md with the files, commands,
-// flags and rule ids of the released version. It asserts results, never wording.
+// Package released checks the two promises of docs/api.md against every release. It asserts
+// results, never wording. A folder of testdata holds what one release offered and wrote:
 //
-// To confirm that the expectations are those of the release, run its binary:
+//	commands.txt, rules.txt  its commands, flags and rule ids
+//	repository.txtar         a repository with its configuration, lock, baseline, exceptions, bundle and reports
+//	scripts/                 what evctl must make of that repository
+//	registry.txtar           the server's stores, backup and users file, and the answers that the server gave
+//	tables.txtar             the library's tables, with a row in each state
+//	examples.txtar           its example services, with the evidence of the probe and of inboxtest
 //
-//	EVCTL=/path/to/evctl go test ./released
+// A release has the files of the features that it had. TestRecord, in record_test.go, writes all
+// but the scripts, and says how to add a release. Do not edit a recorded file.
 package released
 
 import (
+	"bytes"
+	"encoding/base64"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl/tests/evctltest"
 )
@@ -27,62 +37,86 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// evctl runs the binary in an empty directory.
-func evctl(t *testing.T, args ...string) (string, error) {
-	cmd := exec.Command(binary, args...)
-	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "EVCTL_CACHE=off")
-	out, err := cmd.CombinedOutput()
-	return string(out), err
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
 }
 
-// readLines returns the lines of a file in testdata that are not comments.
-func readLines(t *testing.T, name string) []string {
-	text, err := os.ReadFile(filepath.Join("testdata", name))
+func check(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	return slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, "#") })
 }
 
-func TestCommandsAcceptTheirFlags(t *testing.T) {
+// stored returns the paths of a file in each release that has one.
+func stored(t *testing.T, name string) []string {
+	files := must(filepath.Glob(filepath.Join("testdata", "*", name)))
+	if len(files) == 0 {
+		t.Fatalf("no release has %s", name)
+	}
+	return files
+}
+
+// eachRelease runs a subtest for each path of [stored].
+func eachRelease(t *testing.T, name string, test func(t *testing.T, file string)) {
 	t.Parallel()
-	// Flags are parsed before help is printed, so a flag that is unknown, or that
-	// differs in whether it takes a value, fails. An unknown subcommand prints the
-	// help of its parent, which has no usage line for it.
-	accepts := func(command string, flags ...string) bool {
-		out, err := evctl(t, slices.Concat(strings.Fields(command)[1:], flags, []string{"--help"})...)
-		_, usage, _ := strings.Cut(out, "Usage:")
-		return err == nil && strings.HasPrefix(strings.Join(strings.Fields(usage), " "), command+" ")
-	}
-	lines := readLines(t, "commands.txt")
-	global := strings.Fields(lines[0])[1:]
-	for _, line := range lines {
-		command, _, _ := strings.Cut(line, " -")
-		if !accepts(command, global...) {
-			t.Errorf("%s is missing, or rejects one of %v", command, global)
-		}
-		for _, flag := range strings.Fields(line[len(command):]) {
-			if !accepts(command, flag) {
-				t.Errorf("%s rejects %s", command, flag)
-			}
-		}
-	}
-	for _, c := range [][2]string{{"evctl check", "--missing"}, {"evctl check", "--against"}, {"evctl check", "--all=x"}, {"evctl registry missing", "-q"}} {
-		if accepts(c[0], c[1]) {
-			t.Errorf("this test does not detect that %s %s is invalid", c[0], c[1])
-		}
+	for _, file := range stored(t, name) {
+		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
+			t.Parallel()
+			test(t, file)
+		})
 	}
 }
 
-func TestRuleIDsAreKnown(t *testing.T) {
-	t.Parallel()
-	for _, id := range readLines(t, "rules.txt") {
-		if out, err := evctl(t, "explain", id); err != nil || !strings.Contains(out, id) {
-			t.Errorf("evctl explain %s: %v\n%s", id, err, out)
+// encoded ends the name of a binary file in an archive.
+const encoded = ".base64"
+
+// unpack writes the files of an archive below dir, and decodes the binary ones.
+func unpack(file, dir string) error {
+	archive, err := txtar.ParseFile(file)
+	if err != nil {
+		return err
+	}
+	for i, f := range archive.Files {
+		if name, ok := strings.CutSuffix(f.Name, encoded); ok {
+			archive.Files[i] = txtar.File{Name: name, Data: must(base64.StdEncoding.DecodeString(string(f.Data)))}
 		}
 	}
-	if _, err := evctl(t, "explain", "compat/missing"); err == nil {
-		t.Error("evctl explain accepts an unknown rule, so this test cannot fail")
+	return os.CopyFS(dir, must(txtar.FS(archive)))
+}
+
+// command returns a command without the variables of a CI job or a git hook, which describe
+// another repository.
+func command(dir string, args ...string) *exec.Cmd {
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Dir = dir
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "GIT") || strings.HasPrefix(v, "CI_") })
+	cmd.Env = append(cmd.Env, isolation()...)
+	return cmd
+}
+
+// isolation returns the variables that keep evctl and git from the user's settings. With this
+// author and date, a repository's first commit has the id that its evctl.lock records.
+func isolation() []string {
+	vars := []string{"EVCTL_CACHE=off", "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_SYSTEM=" + os.DevNull}
+	for _, role := range []string{"GIT_AUTHOR", "GIT_COMMITTER"} {
+		vars = append(vars, role+"_NAME=t", role+"_EMAIL=t@example.com", role+"_DATE=1798233241 +0000")
 	}
+	return vars
+}
+
+// run returns the standard output of a command that must succeed.
+func run(t *testing.T, dir string, args ...string) []byte {
+	t.Helper()
+	var stderr bytes.Buffer
+	cmd := command(dir, args...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%v: %v\n%s%s", args, err, out, &stderr)
+	}
+	return out
 }

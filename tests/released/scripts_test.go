@@ -1,61 +1,46 @@
 package released
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
-	"slices"
+	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
-	"golang.org/x/tools/txtar"
+
+	"github.com/evctl/evctl/envelope"
 )
 
-const repositoryArchive = "testdata/repository.txtar"
-
-// TestStoredFiles runs each script in the git repository rel. The script's own
+// TestStoredFiles runs each script of a release in its git repository rel. The script's own
 // files are in $WORK, and the reports of the release in $WORK/stored.
 func TestStoredFiles(t *testing.T) {
-	t.Parallel()
-	testscript.Run(t, testscript.Params{
-		Dir:   "testdata/scripts",
-		Setup: setup,
-		Cmds:  map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "includes": includes},
+	eachRelease(t, "repository.txtar", func(t *testing.T, file string) {
+		testscript.Run(t, testscript.Params{
+			Dir:   filepath.Join(filepath.Dir(file), "scripts"),
+			Setup: func(env *testscript.Env) error { return errors.Join(unpack(file, env.WorkDir), enterRepository(env)) },
+			Cmds:  map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "includes": includes, "bundle": bundle},
+		})
 	})
 }
 
-func setup(env *testscript.Env) error {
-	archive, err := txtar.ParseFile(repositoryArchive)
-	if err != nil {
-		return err
-	}
-	files, err := txtar.FS(archive)
-	if err != nil {
-		return err
-	}
-	if err := os.CopyFS(env.WorkDir, files); err != nil {
-		return err
-	}
+// enterRepository commits the folder rel: first what a user wrote, then what evctl wrote.
+func enterRepository(env *testscript.Env) error {
 	env.Cd = env.WorkDir + "/rel"
-	env.Vars = append(env.Vars, "EVCTL_CACHE=off", "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_SYSTEM="+os.DevNull)
-	// With this author and date the first commit has the id that evctl.lock records.
-	for _, role := range []string{"GIT_AUTHOR", "GIT_COMMITTER"} {
-		env.Vars = append(env.Vars, role+"_NAME=t", role+"_EMAIL=t@example.com", role+"_DATE=1798233241 +0000")
-	}
+	env.Vars = append(env.Vars, isolation()...)
 	for _, args := range [][]string{
-		{"init", "-b", "main"},
-		{"add", "consumers", "events", "loose", "schemas", "evctl.yaml"},
-		{"commit", "-m", "one"},
-		{"add", "."},
-		{"commit", "-m", "two"},
+		{"git", "init", "-b", "main"},
+		{"git", "add", ".", ":!evctl.lock", ":!evctl.*.yaml"},
+		{"git", "commit", "-m", "one"},
+		{"git", "add", "."},
+		{"git", "commit", "--allow-empty", "-m", "two"},
 	} {
-		git := exec.Command("git", args...)
-		git.Dir, git.Env = env.Cd, env.Vars
-		if out, err := git.CombinedOutput(); err != nil {
-			return fmt.Errorf("git %v: %w\n%s", args, err, out)
+		if out, err := command(env.Cd, args...).CombinedOutput(); err != nil {
+			return fmt.Errorf("%v: %w\n%s", args, err, out)
 		}
 	}
 	return nil
@@ -89,40 +74,28 @@ func includes(ts *testscript.TestScript, neg bool, args []string) {
 	var got, want any
 	ts.Check(json.Unmarshal([]byte(text), &want))
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &got))
-	ts.Check(include(got, want, ""))
+	ts.Check(include(got, want, "", false))
 }
 
-// unpromised lists the members that must be present but whose values can change:
-// prose, example events, the build, and the count of verdicts, which new rules raise.
-var unpromised = []string{"message", "remedy", "why", "value", "projected", "tool", "verdicts"}
-
-func include(got, want any, path string) error {
-	switch want := want.(type) {
-	case map[string]any:
-		object, _ := got.(map[string]any)
-		for name, member := range want {
-			value, ok := object[name]
-			if !ok {
-				return fmt.Errorf("%s/%s is missing", path, name)
-			}
-			if _, list := member.([]any); !list && slices.Contains(unpromised, name) {
-				continue
-			}
-			if err := include(value, member, path+"/"+name); err != nil {
-				return err
-			}
-		}
-	case []any:
-		list, _ := got.([]any)
-		for _, element := range want {
-			if !slices.ContainsFunc(list, func(candidate any) bool { return include(candidate, element, "") == nil }) {
-				return fmt.Errorf("%s has no element like %v", path, element)
-			}
-		}
-	default:
-		if got != want {
-			return fmt.Errorf("%s is %v, want %v", path, got, want)
-		}
+// bundle FILE SUBJECT EVENTS opens a bundle as a producer does. It prints, as JSON, the bundle's
+// options, the subject's number of versions, and how many lines of EVENTS are valid and invalid.
+func bundle(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: bundle FILE SUBJECT EVENTS")
 	}
-	return nil
+	files, err := envelope.FromBundle([]byte(ts.ReadFile(args[0])))
+	ts.Check(err)
+	versions, err := files.Versions(context.Background(), args[1])
+	ts.Check(err)
+	options := files.Options()
+	validator, err := envelope.NewValidator(context.Background(), files, options, args[1])
+	ts.Check(err)
+	valid := map[bool]int{}
+	for event := range strings.Lines(ts.ReadFile(args[2])) {
+		valid[validator.Validate([]byte(event)) == nil]++
+	}
+	ts.Check(json.NewEncoder(ts.Stdout()).Encode(map[string]any{
+		"registry": options.Registry, "max-bytes": options.MaxBytes, "draft": options.Semantics.Draft,
+		"versions": len(versions), "valid": valid[true], "invalid": valid[false],
+	}))
 }
