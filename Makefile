@@ -1,10 +1,13 @@
 # Everything a contributor types. Needs Go >= 1.26, git and make.
 export CGO_ENABLED = 0
 
+# Runs a command beside the PostgreSQL that its tests share.
+WITH_POSTGRES = go run ./internal/devtools/pgtest/withpostgres
+
 .PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-clients test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long
 
 install: ## put evctl into $(go env GOPATH)/bin
-	go install ./cmd/evctl
+	go install -ldflags '-s -w' ./cmd/evctl
 
 build: ## bin/evctl
 	go build -o bin/evctl ./cmd/evctl
@@ -29,10 +32,10 @@ quick: ## vet and test the packages that differ from main, or from BASE
 	@sh tests/quick.sh
 
 test: ## all tests that Go and git can run; the rest is listed as skipped
-	@sh tests/test.sh
+	@$(WITH_POSTGRES) sh tests/test.sh
 
-race: ## the packages that start goroutines, under the race detector; needs a C compiler, takes minutes
-	@sh tests/race.sh
+race: ## the library, the servers, the probe, ci and all that starts goroutines, under the race detector; needs a C compiler
+	@$(WITH_POSTGRES) sh tests/test.sh race
 
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh
@@ -83,8 +86,8 @@ bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 bench-lint: ## evctl lint beside go vet and staticcheck, on repositories that tests/lint/fetch.sh gets and on this one; takes minutes
 	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run CorpusBench ./lint
 
-bench-scale: build ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes
-	cd tests && EVCTL=$(CURDIR)/bin/evctl go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./scale
+bench-scale: ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes
+	cd tests && go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./scale
 
 bench-pavedroad: ## the library on PostgreSQL: the relay beside watermill's forwarder, its latency, the middleware beside plain SQL
 	go test -p 1 -run '^$$' -bench . ./pavedroad/...
@@ -93,10 +96,11 @@ bench-pavedroad: ## the library on PostgreSQL: the relay beside watermill's forw
 bench-server: ## the registry server beside a bare handler and the command in EVCTL_BENCH_PEER, and with ten times the subjects
 	go -C tests test -run '^$$' -bench . -benchtime 1x ./server
 
-verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; needs the corpus
+verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; EVCTL_CORPUS names their folder
 	@sh tests/released/verdicts.sh
 
-corpus: ## measure against ../shared/corpus, or $$EVCTL_CORPUS
+corpus: ## measure against the corpus; EVCTL_CORPUS is the absolute path of its folder
+	@: "$${EVCTL_CORPUS:?name the folder of the corpus}"
 	go test -tags corpus -count 1 -timeout 60m -v -run Corpus ./...
 	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run Corpus ./...
 

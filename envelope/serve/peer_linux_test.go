@@ -42,9 +42,21 @@ func ask(path string) (string, error) {
 	return bufio.NewReader(conn).ReadString('\n')
 }
 
+// repeatAsRoot runs the test again through sudo, if EVCTL_TEST_SUDO allows that.
+func repeatAsRoot(t *testing.T) {
+	if os.Getenv("EVCTL_TEST_SUDO") != "1" {
+		t.Skip("becoming another user takes root; EVCTL_TEST_SUDO=1 lets the test call sudo")
+	}
+	out, err := exec.Command("sudo", "-n", os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()) {
+		t.Errorf("as root: %v\n%s", err, out)
+	}
+}
+
 func TestUsersAreToldApart(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("becoming another user takes root")
+		repeatAsRoot(t)
+		return
 	}
 	dir, err := os.MkdirTemp("", "evctl-serve-")
 	if err != nil {
