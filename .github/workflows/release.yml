@@ -1,14 +1,20 @@
-# Publishes the archives, packages and checksums of `make dist` for a version tag.
+# Publishes the archives, packages and checksums of `make dist` for a version tag that passes the gate.
 name: release
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+*"]
 
 permissions:
-  contents: write # to create the release
+  contents: read
 
 jobs:
+  gate:
+    uses: ./.github/workflows/gate.yml
+
   release:
+    needs: gate
+    permissions:
+      contents: write # to create the release
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -19,7 +25,6 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
-      - run: make test
       - run: make dist VERSION="$GITHUB_REF_NAME"
       - name: Publish
         env:

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,9 +47,34 @@ func TestActionlint(t *testing.T) {
 	}
 	s.Write("a/action", "action.yml", text)
 	s.Write("a/.github/workflows", "evctl.yml", local.Replace(templates.Workflow("main")), "nightly.yml", local.Replace(templates.Nightly("main")),
-		"steps.yml", string(steps), "release.yml", read(t, source+"/.github/workflows/release.yml"))
+		"steps.yml", string(steps))
+	if err := os.CopyFS(s.Path("a/.github"), os.DirFS(source+"/.github")); err != nil {
+		t.Fatal(err)
+	}
 	if out, err := run(t, s.Path("a"), nil, actionlint); err != nil {
 		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestPullRequestsAndReleasesNeedTheGate(t *testing.T) {
+	type workflow struct {
+		On   map[string]any
+		Jobs map[string]struct {
+			Uses, Needs string
+			Steps       []struct{ Run string }
+		}
+	}
+	const file = "./.github/workflows/gate.yml"
+	gate := parse[workflow](t, read(t, filepath.Join(source, file)))
+	if _, ok := gate.On["pull_request"]; !ok {
+		t.Errorf("%s does not run for a pull request", file)
+	}
+	if !slices.ContainsFunc(gate.Jobs["gate"].Steps, func(step struct{ Run string }) bool { return strings.HasPrefix(step.Run, ".ci/run") }) {
+		t.Errorf("%s does not run .ci/run", file)
+	}
+	jobs := parse[workflow](t, read(t, source+"/.github/workflows/release.yml")).Jobs
+	if jobs[jobs["release"].Needs].Uses != file {
+		t.Errorf("a release does not need %s", file)
 	}
 }
 
@@ -58,7 +84,8 @@ func TestShellcheck(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh")
+	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh", source+"/.ci/run",
+		source+"/tests/check.sh", source+"/tests/quick.sh", source+"/tests/test.sh", source+"/tests/released/verdicts.sh")
 	if out, err := run(t, ".", nil, need(t, "shellcheck"), scripts...); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
