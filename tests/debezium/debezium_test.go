@@ -23,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/tests/evctltest"
 )
@@ -60,14 +61,14 @@ func TestLedgerConnector(t *testing.T) {
 		}
 	}
 
-	api, broker := freeAddress(t), freeAddress(t)
+	api, broker := loopback.Addr(t), loopback.Addr(t)
 	t.Setenv("DATABASE_URL", url)
 	t.Setenv("LISTEN", api)
 	t.Setenv("API_TOKENS", "secret=shop")
 	start(t, dir+"/ledger", "serve")
 	await(t, "the ledger", listens(api))
 
-	settings := strings.NewReplacer("@dir@", dir, "@broker@", broker, "@controller@", freeAddress(t), "@rest@", freeAddress(t))
+	settings := strings.NewReplacer("@dir@", dir, "@broker@", broker, "@controller@", loopback.Addr(t), "@rest@", loopback.Addr(t))
 	for _, name := range []string{"broker.properties", "connect.properties"} {
 		text, err := os.ReadFile(name)
 		check(t, err)
@@ -190,13 +191,6 @@ func listens(address string) func() bool {
 		conn, err := net.Dial("tcp", address)
 		return err == nil && conn.Close() == nil
 	}
-}
-
-func freeAddress(t *testing.T) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(t, err)
-	defer listener.Close()
-	return listener.Addr().String()
 }
 
 func check(t *testing.T, err error) {

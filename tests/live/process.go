@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // A Process is a program that listens at a fixed address, and can be killed and started again.
@@ -68,16 +70,15 @@ func (p *Process) failure() error {
 	}
 }
 
-// freeAddrs returns n distinct loopback addresses that nothing listens at.
-func freeAddrs(n int) ([]string, error) {
+// reserveAddrs returns n loopback addresses, which are the system's until it is closed.
+func (s *System) reserveAddrs(n int) ([]string, error) {
 	var addrs []string
 	for range n {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		addr, release, err := loopback.Reserve()
 		if err != nil {
 			return nil, err
 		}
-		defer listener.Close()
-		addrs = append(addrs, listener.Addr().String())
+		addrs, s.closers = append(addrs, addr), append(s.closers, release)
 	}
 	return addrs, nil
 }

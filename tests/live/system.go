@@ -139,7 +139,7 @@ func (s *System) startBroker(ctx context.Context) error {
 	}
 	s.proxy, s.Brokers = &brokerProxy{Listener: listener}, listener.Addr().String()
 	s.closers = append(s.closers, func() { listener.Close() })
-	addrs, err := freeAddrs(1)
+	addrs, err := s.reserveAddrs(1)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (s *System) startBroker(ctx context.Context) error {
 func (s *System) startServices(ctx context.Context) error {
 	vendor := httptest.NewServer(s.Vendor)
 	s.closers = append(s.closers, vendor.Close)
-	addrs, err := freeAddrs(6)
+	addrs, err := s.reserveAddrs(6)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/tests/evctltest"
 )
@@ -28,7 +29,7 @@ func testCommand(t *testing.T) {
 	}
 	env := append(os.Environ(), "EVCTL_PROBE_TOKEN="+tokenPrefix+"A", "EVCTL_PROBE_OTHER_TOKEN="+tokenPrefix+"B")
 
-	stub := freeAddr(t)
+	stub := loopback.Addr(t)
 	s := newServer(t, config{defect: noTenantInScope}, "http://"+stub)
 	supervisor := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { s.restart() }))
 	defer supervisor.Close()

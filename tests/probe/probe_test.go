@@ -2,19 +2,17 @@ package probe
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/rfc/probe"
 )
 
@@ -56,16 +54,6 @@ func repeat(t *testing.T, group *sync.WaitGroup, name string, run func(*testing.
 	})
 }
 
-// freeAddr returns a loopback address that nothing listens at.
-func freeAddr(t *testing.T) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().String()
-}
-
 // newConfig describes the orders and payments of the service at a URL.
 func newConfig(url, stub string, counter probe.Counter) probe.Config {
 	identity := func(tenant string) probe.Identity {
@@ -90,20 +78,16 @@ func newConfig(url, stub string, counter probe.Counter) probe.Config {
 	}
 }
 
-// runProbe probes the service that start starts. If another socket takes the stub's port first, it starts again.
+// runProbe probes the service that start starts.
 func runProbe(t *testing.T, start func(stub string) probe.Config) probe.Report {
-	for {
-		report, err := probe.Run(t.Context(), start(freeAddr(t)))
-		if errors.Is(err, syscall.EADDRINUSE) {
-			continue
-		} else if err != nil {
-			t.Fatal(err)
-		}
-		if report.Incomplete || report.Spent > report.Budget {
-			t.Errorf("incomplete: %v; spent %d of %d", report.Incomplete, report.Spent, report.Budget)
-		}
-		return report
+	report, err := probe.Run(t.Context(), start(loopback.Addr(t)))
+	if err != nil {
+		t.Fatal(err)
 	}
+	if report.Incomplete || report.Spent > report.Budget {
+		t.Errorf("incomplete: %v; spent %d of %d", report.Incomplete, report.Spent, report.Budget)
+	}
+	return report
 }
 
 // probeServer runs all tests on a new server.

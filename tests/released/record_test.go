@@ -21,6 +21,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/tools/txtar"
 
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
@@ -35,7 +36,7 @@ var release = flag.String("release", "", "the name of the release that this chec
 // commit, which confirms that the expectations are those of the release.
 //
 // Release da1e29a is older than this test. It was recorded and confirmed in its own source tree,
-// with copies of this folder, tests/evctltest, tests/live and internal/devtools/pgtest.
+// with copies of this folder, tests/evctltest, tests/live and the packages of internal/devtools that they import.
 func TestRecord(t *testing.T) {
 	if *release == "" {
 		t.Fatal("name the release with -release")
@@ -168,11 +169,8 @@ func recordExamples(t *testing.T) {
 
 // probe starts a service and writes its evidence.
 func probe(t *testing.T, dir, database string) {
-	first, second := must(net.Listen("tcp", "127.0.0.1:0")), must(net.Listen("tcp", "127.0.0.1:0"))
-	address, stub, program := first.Addr().String(), second.Addr().String(), filepath.Join(t.TempDir(), "service")
+	address, stub, program := loopback.Addr(t), loopback.Addr(t), filepath.Join(t.TempDir(), "service")
 	run(t, dir, "go", "build", "-o", program)
-	first.Close()
-	second.Close()
 	service := command(dir, "env", "DATABASE_URL="+database, "LISTEN="+address, "PAYMENTS_URL=http://"+stub,
 		"IDEMPOTENCY_LEASE=2s", "API_TOKENS=first-token=first,second-token=second", "ALLOW_STALL=true", program, "serve")
 	check(t, service.Start())

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // A Server is a cluster that this process has started, and may crash.
@@ -23,6 +25,7 @@ type Server struct {
 	Cluster
 
 	bin, dir string
+	release  func() // of the address
 	settings []string
 	owner    *syscall.SysProcAttr
 	process  *exec.Cmd
@@ -69,12 +72,9 @@ func Start(settings ...string) (_ *Server, err error) {
 	if out, err := s.command("initdb", "-U", "test", "--auth=trust", "--no-sync", "--locale=C", "--encoding=UTF8").CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("initdb: %w\n%s", err, out)
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
+	if s.Addr, s.release, err = loopback.Reserve(); err != nil {
 		return nil, err
 	}
-	s.Addr = free.Addr().String()
-	free.Close()
 	return s, s.Restart()
 }
 
@@ -134,4 +134,7 @@ func (s *Server) Crash() {
 func (s *Server) Close() {
 	s.Crash()
 	os.RemoveAll(s.dir)
+	if s.release != nil {
+		s.release()
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/tests/evctltest"
 )
@@ -75,14 +76,6 @@ func (s service) supervise(program, pidFile string) {
 	s.t.Fatalf("%s does not listen", program)
 }
 
-// freeAddresses returns two distinct loopback addresses that nothing listens at.
-func freeAddresses() (string, string) {
-	first, second := must(net.Listen("tcp", "127.0.0.1:0")), must(net.Listen("tcp", "127.0.0.1:0"))
-	defer first.Close()
-	defer second.Close()
-	return first.Addr().String(), second.Addr().String()
-}
-
 func TestExamplesAreProven(t *testing.T) {
 	server, root, bin := pgtest.Shared(t), must(filepath.Abs("../../..")), t.TempDir()
 	evctl, runs := evctltest.Path(t), must(strconv.Atoi(cmp.Or(os.Getenv("EVCTL_PROBE_RUNS"), "1")))
@@ -94,7 +87,7 @@ func TestExamplesAreProven(t *testing.T) {
 			source, program, pidFile := filepath.Join(root, "examples", name), filepath.Join(bin, name), filepath.Join(bin, name+".pid")
 			service{t: t, dir: source, env: env}.run("go", "build", "-ldflags=-w", "-o", program)
 			database := server.Database(t)
-			address, stub := freeAddresses()
+			address, stub := loopback.Addr(t), loopback.Addr(t)
 			s := service{t, t.TempDir(), address, slices.Concat(env, []string{
 				"DATABASE_URL=" + database, "LISTEN=" + address, "PAYMENTS_URL=http://" + stub, "IDEMPOTENCY_LEASE=" + lease,
 				"API_TOKENS=first-token=first,second-token=second", "ALLOW_STALL=true",
