@@ -21,24 +21,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const root = "../.."
 
-// binary returns the evctl in the variable EVCTL, or else builds one. Its name is evctl.
-func binary(t *testing.T) string {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "evctl")
-	if given := os.Getenv("EVCTL"); given != "" {
-		check(t, os.Symlink(given, file))
-	} else {
-		output(t, root, "go", "build", "-ldflags=-s -w", "-o", file, "./cmd/evctl")
-	}
-	return file
-}
-
 func TestCommands(t *testing.T) {
-	evctl := binary(t)
+	evctl := evctltest.Path(t)
 	t.Run("exist", func(t *testing.T) { commandsExist(t, evctl) })
 	output(t, root, "go", "-C", "examples/orders", "mod", "download") // the guides themselves run without network
 	origin := commitWorkTree(t)
