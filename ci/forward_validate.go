@@ -156,7 +156,8 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 // Bundle writes the embedded registry's schemas and the validation settings into one
 // archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, err error) {
-	return public(validate.Bundle(ctx, cfg))
+	bundle, _, err = validate.Bundle(ctx, cfg)
+	return bundle, publicError(err)
 }
 
 // Plans describes how the payloads of a subject, or of one version, are validated.

@@ -48,6 +48,11 @@ func forward(a, b, c, d, e func() error) { each(a, b, c, d, e) }
 func nothing() error { return nil }
 func FifthCallback() { write(); forward(nothing, nothing, nothing, nothing, func() error { return publish() }) }
 
+func LongComment() { db.QueryRow("` + repeated(600, "/* note %[1]d */ ") + `INSERT INTO orders VALUES (1) RETURNING id"); publish() }
+func HugeComment() { db.QueryRow("` + repeated(9_000, "/* note %[1]d */ ") + `INSERT INTO orders VALUES (1) RETURNING id"); publish() }
+func ManyWords() { db.QueryRow("WITH r AS (VALUES ` + strings.Repeat("(1),", 8_000) + `(1)) INSERT INTO orders SELECT * FROM r RETURNING id"); publish() }
+func LongRead() { db.QueryRow("` + repeated(600, "/* note %[1]d */ ") + `SELECT 1"); publish() }
+
 func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
 
 ` + repeated(100, "func step%[1]d() { step%[2]d(); step%[3]d(); end%[1]d() }\n") + repeated(99, "func end%[1]d() {}\n") + "func end99() { publish() }\n"
@@ -66,8 +71,12 @@ func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
 	for _, f := range r.Findings {
 		got = append(got, f.Rule+" "+strings.TrimRight(strings.TrimPrefix(f.Subject, "shop.example/shop."), "0123456789"))
 	}
+	if slices.Contains(got, "lint/dual-write LongRead") {
+		t.Error("a long query counts as a write")
+	}
 	for _, want := range []string{
 		"lint/dual-write AfterGuards", "lint/dual-write AfterReported", "lint/dual-write FifthCallback", "lint/incomplete Long", "lint/incomplete step",
+		"lint/dual-write LongComment", "lint/dual-write HugeComment", "lint/dual-write ManyWords",
 	} {
 		if !slices.Contains(got, want) {
 			t.Errorf("no %s in %q", want, slices.Compact(slices.Clone(got)))

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
+	"regexp"
 
 	"github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/files/atomicfile"
@@ -56,7 +56,7 @@ const addToHook = hookLine + " || exit"
 func (s *Survey) planHook(p *Plan, ref string) {
 	switch s.Framework {
 	case "pre-commit":
-		s.ask(p, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"})
+		s.ask(p, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"}, `(\bid: *["']?evctl\b|`+runsEvctl+`)`)
 		return
 	case "husky":
 		s.offer(p, File{".husky/pre-commit", hookLine + "\n", 0o755, "checks what a commit touches, through husky"}, addToHook)
@@ -81,7 +81,7 @@ func (s *Survey) planPipeline(p *Plan, ref string) {
 	case "gitlab":
 		const file = ".gitlab/evctl.gitlab-ci.yml"
 		s.offer(p, File{file, templates.GitLab(ref), 0o644, "checks merge requests, and everything once a night, with a dashboard"}, "")
-		s.ask(p, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"})
+		s.ask(p, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"}, regexp.QuoteMeta(file))
 	}
 }
 
@@ -91,19 +91,22 @@ func (s *Survey) offer(p *Plan, f File, add string) {
 	case errors.Is(err, fs.ErrNotExist):
 		p.Files = append(p.Files, f)
 	case add != "":
-		s.ask(p, Note{f.Path, add, "exists: add this line before any exit or exec"})
+		s.ask(p, Note{f.Path, add, "exists: add this line before any exit or exec"}, runsEvctl)
 	default:
-		s.ask(p, Note{Path: f.Path, Why: "exists and is kept as it is"})
+		p.Notes = append(p.Notes, Note{Path: f.Path, Why: "exists and is kept as it is"})
 	}
 }
 
-// ask plans a note. A file that mentions evctl needs no addition.
-func (s *Survey) ask(p *Plan, n Note) {
-	if text, err := os.ReadFile(s.absolute(n.Path)); err == nil && strings.Contains(string(text), "evctl") {
-		n = Note{Path: n.Path, Why: "mentions evctl already and is kept as it is"}
+// ask plans a note, unless a line of the file that is no comment matches the pattern of the step.
+func (s *Survey) ask(p *Plan, n Note, step string) {
+	if text, err := os.ReadFile(s.absolute(n.Path)); err == nil && regexp.MustCompile(`(?m)^[^#\n]*`+step).Match(text) {
+		n = Note{Path: n.Path, Why: "runs evctl already and is kept as it is"}
 	}
 	p.Notes = append(p.Notes, n)
 }
+
+// runsEvctl matches a command that checks, in a hook or a job.
+const runsEvctl = `\bevctl\b.*\b(check|breaking)\b`
 
 func (s *Survey) absolute(file string) string {
 	if filepath.IsAbs(file) {

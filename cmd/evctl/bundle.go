@@ -2,11 +2,13 @@ package main
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newBundle(a *app) *cobra.Command {
@@ -29,9 +31,12 @@ settings always give the same bytes. A bundle that was modified fails to load.`,
 			if offline && conf != nil {
 				conf.Registry.LeaveRemote()
 			}
-			bundle, err := validate.Bundle(cmd.Context(), conf)
+			bundle, leftOut, err := validate.Bundle(cmd.Context(), conf)
 			if err != nil {
 				return err
+			}
+			if len(leftOut) > 0 {
+				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not below registry.dir: %s\n", escape.Line(strings.Join(leftOut, ", ")))
 			}
 			if out == "-" {
 				_, err = a.stdout.Write(bundle)

@@ -15,7 +15,7 @@ import (
 
 // Limits of what is kept of one value.
 const (
-	maxText      = 4_096 // bytes of a constant
+	maxText      = 64 << 10 // bytes of a constant
 	maxParts     = 6
 	maxPartDepth = 3
 )
@@ -25,7 +25,7 @@ func constText(v constant.Value) string {
 	if v.Kind() == constant.String {
 		s = constant.StringVal(v)
 	}
-	return s[:min(len(s), maxText)]
+	return sqltext.Clip(s, maxText)
 }
 
 func (w *walker) object(id *ast.Ident) types.Object {
@@ -123,7 +123,7 @@ func join(a, b Value) Value {
 	} else {
 		text += sqltext.Hole
 	}
-	v := Value{Kind: Const, Text: text[:min(len(text), maxText)]}
+	v := Value{Kind: Const, Text: sqltext.Clip(text, maxText)}
 	for _, part := range []Value{a, b} {
 		if part.Kind != Const && len(v.Parts) < maxParts {
 			v.Parts = append(v.Parts, part.plain())
@@ -162,7 +162,7 @@ func sprintf(args []Value) Value {
 		}
 		next++
 	}
-	out.Text = b.String()[:min(b.Len(), maxText)]
+	out.Text = sqltext.Clip(b.String(), maxText)
 	return out
 }
 

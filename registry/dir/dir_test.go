@@ -166,9 +166,9 @@ func TestPatternErrors(t *testing.T) {
 func TestReferences(t *testing.T) {
 	r := open(t, files(
 		"schemas/events/order.paid/1.json", `{"properties":{"a":{"$ref":"events/money@1"},"b":{"$ref":"../order.sent/1.json#/$defs/x"},"c":{"$ref":"https://x.org/zone#"}}}`,
-		"schemas/events/money/1.json", `{"$ref":"../common/unit.json"}`,
+		"schemas/events/money/1.json", `{"$ref":"../parts/unit.json"}`,
 		"schemas/events/money/2.json", `{}`,
-		"schemas/events/common/unit.json", `{"$ref":"../order.paid/1.json"}`,
+		"schemas/events/parts/unit.json", `{"$ref":"../order.paid/1.json"}`,
 		"schemas/events/order.sent/1.json", `{"$defs":{"x":{"$ref":"#/$defs/y"},"y":{}}}`,
 		"schemas/events/zone/1.json", `{"$id":"https://x.org/zone"}`,
 		"schemas/events/ship.left/1.avsc", `{"type":"record","name":"Left","namespace":"s","fields":[{"name":"at","type":["null","s.Point"]}]}`,
@@ -182,7 +182,7 @@ func TestReferences(t *testing.T) {
 	), events)
 	same(t, "json", show(t, r, "order.paid"), []string{"events/order.paid@1 schemas/events/order.paid/1.json" +
 		" evctl:///schemas/events/order.sent/1.json=schemas/events/order.sent/1.json" +
-		" evctl:///schemas/events/common/unit.json=schemas/events/common/unit.json" +
+		" evctl:///schemas/events/parts/unit.json=schemas/events/parts/unit.json" +
 		" events/money@1=schemas/events/money/1.json" +
 		" https://x.org/zone=schemas/events/zone/1.json"})
 	same(t, "avro", show(t, r, "ship.left"), []string{"events/ship.left@1 schemas/events/ship.left/1.avsc" +
@@ -194,10 +194,10 @@ func TestReferences(t *testing.T) {
 	if err != nil || len(findings) != 1 || !strings.Contains(findings[0].Message, "money/1.proto") {
 		t.Errorf("got %v, %v, want one finding about money/1.proto", findings, err)
 	}
-	if findings, err := r.Findings(t.Context(), "shared"); len(findings) > 0 || err != nil {
+	if findings, err := r.Findings(t.Context(), "parts"); len(findings) > 0 || err != nil {
 		t.Errorf("got %v, %v, want none about a document that versions refer to", findings, err)
 	}
-	names, err := r.Dependents(t.Context(), "schemas/events/common/unit.json", "schemas/events/common/b.proto")
+	names, err := r.Dependents(t.Context(), "schemas/events/parts/unit.json", "schemas/events/common/b.proto")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -232,9 +232,9 @@ func compiles(t *testing.T, r *Registry, subjects ...string) {
 func TestReferencesAreBounded(t *testing.T) {
 	fsys := files()
 	for i := range maxRefs + 50 {
-		fsys[fmt.Sprintf("schemas/events/chain/common/%d.json", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, `{"$ref":"%d.json"}`, i+1)}
+		fsys[fmt.Sprintf("schemas/events/chain/parts/%d.json", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, `{"$ref":"%d.json"}`, i+1)}
 	}
-	fsys["schemas/events/chain/1.json"] = &fstest.MapFile{Data: []byte(`{"$ref":"common/0.json"}`)}
+	fsys["schemas/events/chain/1.json"] = &fstest.MapFile{Data: []byte(`{"$ref":"parts/0.json"}`)}
 	r := open(t, fsys, events)
 	v, err := r.Get(t.Context(), evctl.SchemaRef{Subject: "chain"})
 	if err != nil || len(v.Refs) != maxRefs {

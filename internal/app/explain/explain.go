@@ -47,7 +47,7 @@ func Find(fingerprint string, check func(all bool) (report.Report, error)) (evct
 			return r.Findings[i], nil
 		}
 	}
-	return evctl.Finding{}, usage.Errorf("evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", fingerprint)
+	return evctl.Finding{}, usage.Errorf("if the check had --against or --offline, pass them here too; evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", fingerprint)
 }
 
 // WriteFinding writes a finding with all details, followed by the page of its

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,32 +22,52 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// Bundle writes the local registry's schemas and the validation settings into one
+// Bundle writes the schemas of the embedded layout and the validation settings into one
 // archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
-func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, err error) {
+// It also returns the subjects that it leaves out because their files lie elsewhere.
+func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []string, err error) {
+	nothing := usage.Errorf("a bundle holds the files REGISTRY/SUBJECT/N.json, .avsc or .proto below registry.dir; evctl registry new SUBJECT starts one",
+		"no schema to bundle")
 	if cfg == nil || cfg.Registry.Dir == "" {
-		return nil, usage.Wrap(errors.New("no schema directory to bundle"), sources.EmbedHint)
+		return nil, nil, nothing
 	}
 	if err := resolveRules(cfg); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	store, err := sources.OpenStore(ctx, cfg)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
+	for _, subject := range store.Local.Subjects() {
+		versions, err := store.Local.Versions(ctx, subject)
+		if err != nil {
+			return nil, nil, err
+		}
+		if !slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return isEmbedded(cfg, v) }) {
+			leftOut = append(leftOut, subject)
+		}
+	}
+	if len(leftOut) == len(store.Local.Subjects()) {
+		return nil, nil, nothing
+	}
 	options := envelopeOptions(cfg, store.Local)
 	options.Rules = maps.Clone(options.Rules)
 	maps.DeleteFunc(options.Rules, func(rule string, _ evctl.Severity) bool { return !strings.HasPrefix(rule, "envelope/") })
 	withIDs, err := store.VersionsWithIDs(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	files, err := bundledFiles(ctx, cfg, store.Local)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return envelope.WriteBundle(files, options, withIDs...)
+	bundle, err = envelope.WriteBundle(files, options, withIDs...)
+	return bundle, leftOut, err
+}
+
+func isEmbedded(cfg *config.Config, v *evctl.Schema) bool {
+	return strings.HasPrefix(v.File, path.Join(cfg.Registry.Dir, cfg.Registry.Name)+"/")
 }
 
 // bundledFiles returns the registry's folder in the only form that producers read:
@@ -78,7 +99,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 			return nil, err
 		}
 		for _, v := range versions {
-			if !strings.HasPrefix(v.File, path.Join(cfg.Registry.Dir, cfg.Registry.Name)+"/") {
+			if !isEmbedded(cfg, v) {
 				continue
 			}
 			texts[name(v)] = v.Text
