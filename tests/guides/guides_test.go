@@ -7,6 +7,9 @@
 //	           line tells the reader what: "# Needs a Kafka broker."
 //	LANG FILE  The text is written to FILE, which the paragraph above must name.
 //	go         A block with a package clause is compiled, in a module of its own.
+//	yaml       One of evctl's readers must accept the block. See [TestYAMLIsRead].
+//
+// Commands in code spans are run too. See [spansRun].
 //
 // A guide whose first command is git init starts in an empty folder. Any other
 // guide starts in a clone of this repository.
@@ -29,7 +32,12 @@ const root = "../.."
 
 func TestCommands(t *testing.T) {
 	evctl := evctltest.Path(t)
-	t.Run("exist", func(t *testing.T) { commandsExist(t, evctl) })
+	help := readHelp(t, evctl)
+	t.Run("exist", func(t *testing.T) { commandsExist(t, help) })
+	t.Run("spans", func(t *testing.T) {
+		t.Parallel()
+		spansRun(t, evctl, help)
+	})
 	output(t, root, "go", "-C", "examples/orders", "mod", "download") // the guides themselves run without network
 	origin := commitWorkTree(t)
 	for _, p := range guides(t) {

@@ -29,7 +29,7 @@ func TestGoFilesCompile(t *testing.T) {
 	var packages []string
 	for _, p := range guides(t) {
 		for _, b := range p.blocks {
-			if b.kind == "go" && regexp.MustCompile(`(?m)^package `).MatchString(b.text) {
+			if b.isGoFile() {
 				write(t, filepath.Join(dir, p.name, fmt.Sprintf("line%d.go", b.line)), b.text)
 				packages = append(packages, p.name)
 			}

@@ -23,6 +23,10 @@ type block struct {
 	line  int // of the first line of text
 }
 
+func (b block) isGoFile() bool {
+	return b.kind == "go" && regexp.MustCompile(`(?m)^package `).MatchString(b.text)
+}
+
 // pages returns all Markdown files of the repository.
 func pages(t *testing.T) []page {
 	var list []page
@@ -56,6 +60,15 @@ func parse(name, text string) page {
 	}
 	p.prose = prose.String()
 	return p
+}
+
+// spans returns the text of the code spans, each on one line.
+func (p page) spans() []string {
+	var list []string
+	for _, found := range regexp.MustCompile("`([^`]*)`").FindAllStringSubmatch(p.prose, -1) {
+		list = append(list, strings.Join(strings.Fields(found[1]), " "))
+	}
+	return list
 }
 
 // anchors returns the ids that GitHub gives to the headings.

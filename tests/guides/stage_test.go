@@ -1,6 +1,7 @@
 package guides
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os"
@@ -48,7 +49,7 @@ func gitEnvironment(day time.Time) []string {
 
 // play goes through a guide's blocks in order. Each block's commits are a day later than
 // those of the block before. The year in an exception's id becomes the current one, and
-// the registry server's port a free one.
+// the registry server's port a free one. What needs the network gets a local stand-in.
 func (s *stage) play(p page) {
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	check(s.T, err)
@@ -58,9 +59,32 @@ func (s *stage) play(p page) {
 		s.day, b.text = firstDay().AddDate(0, 0, i), local.Replace(b.text)
 		switch {
 		case b.file != "":
-			write(s.T, filepath.Join(s.dir, b.file), b.text)
+			write(s.T, filepath.Join(s.dir, b.file), s.withoutNetwork(b))
 		case b.kind == "console":
+			b.text = s.withoutNetwork(b)
 			s.console(b)
+		}
+	}
+	s.schemasExist(p)
+}
+
+// schemasExist looks up the event types that the Go files of a page name, in the registry
+// that they name. The programs themselves would need a database to find a wrong name.
+func (s *stage) schemasExist(p page) {
+	var code string
+	for _, b := range p.blocks {
+		if b.isGoFile() {
+			code += b.text
+		}
+	}
+	var registry string
+	if found := regexp.MustCompile(`\bRegistry: +"([^"]*)"`).FindStringSubmatch(code); found != nil {
+		registry = found[1] + "/"
+	}
+	for _, event := range regexp.MustCompile(`\bEventType: +"([^"]*)"(?:,\s+SchemaVersion: +(\d+))?`).FindAllStringSubmatch(code, -1) {
+		ref := strings.TrimSuffix(registry+event[1]+"@"+event[2], "@")
+		if out, err := s.shell(`evctl registry get "$0"`, ref).CombinedOutput(); err != nil {
+			s.Errorf("the Go code needs the schema %s: %v\n%s", ref, err, out)
 		}
 	}
 }
@@ -108,16 +132,61 @@ func (s *stage) run(line int, command string) string {
 		want, err = strconv.Atoi(code)
 		check(s.T, err)
 	}
-	lastDir := filepath.Join(s.scratch, "pwd")
-	cmd := s.shell(`trap 'printf %s "$PWD" >"$0"' EXIT; `+command, lastDir)
-	out, _ := cmd.CombinedOutput()
-	if got := cmd.ProcessState.ExitCode(); got != want {
+	out, got := s.execute(command)
+	if got != want {
 		s.Fatalf("line %d: %s exits with %d, want %d\n%s", line, command, got, want, out)
 	}
+	return out
+}
+
+// execute returns the output and the exit code of a command line. A pipeline fails if any
+// of its commands does.
+func (s *stage) execute(command string) (string, int) {
+	lastDir, failure := filepath.Join(s.scratch, "pwd"), filepath.Join(s.scratch, "failure")
+	write(s.T, failure, "0")
+	cmd := s.shell(`trap 'printf %s "$PWD" >"$0"' EXIT; `+notePipeFailures(command), lastDir, failure)
+	out, _ := cmd.CombinedOutput()
 	dir, err := os.ReadFile(lastDir)
 	check(s.T, err)
 	s.dir = string(dir)
-	return string(out)
+	noted, err := os.ReadFile(failure)
+	check(s.T, err)
+	inPipe, err := strconv.Atoi(string(noted))
+	check(s.T, err)
+	return string(out), cmp.Or(cmd.ProcessState.ExitCode(), inPipe)
+}
+
+// notePipeFailures makes each command that fails before a | write its exit code to the file $1.
+// Debian's sh has no pipefail, and the tests must not need bash.
+func notePipeFailures(command string) string {
+	var script string
+	copied, start := 0, 0
+	for _, at := range regexp.MustCompile(`'[^']*'|"[^"]*"| #.*|&&|\|\||[;|]`).FindAllStringIndex(command, -1) {
+		switch command[at[0]:at[1]] {
+		case "|":
+			script += command[copied:start] + "{ " + command[start:at[0]] + ` || printf $? >"$1"; } `
+			copied, start = at[0], at[1]
+		case "&&", "||", ";":
+			start = at[1]
+		}
+	}
+	return script + command[copied:]
+}
+
+func TestAPipelineFailsIfAnyCommandDoes(t *testing.T) {
+	s := newStage(t, "evctl")
+	for command, want := range map[string]int{
+		"false | cat":                       1,
+		"true | sh -c 'exit 3' | cat":       3,
+		"true && false | cat && true":       1,
+		"false | sh -c 'exit 2'":            2,
+		"false || echo a | cat # false | a": 0,
+		`test 'false | a' = "false | a"`:    0,
+	} {
+		if out, got := s.execute(command); got != want {
+			t.Errorf("%s exits with %d, want %d\n%s", command, got, want, out)
+		}
+	}
 }
 
 // start starts a server, and returns its output once that matches want, or after 30 seconds.
