@@ -21,18 +21,21 @@ func TestKeylessHandlerFailsItsOwnOperation(t *testing.T) {
 		others  []string // the routes of handlers that read the key
 		want    string
 	}{
-		"prefix of the document":     {"/v1/orders/{id}/pay /v1/orders", []string{"/orders/:id/pay"}, nil, "/v1/orders/{id}/pay=fail /v1/orders=pass"},
-		"prefix of the code":         {"/orders", []string{"/api/orders"}, nil, "/orders=fail"},
-		"exact, the longer":          {"/orders /admin/orders", []string{"/admin/orders"}, []string{"/orders"}, "/orders=pass /admin/orders=fail"},
-		"exact, the shorter":         {"/admin/orders /orders", []string{"/orders"}, []string{"/admin/orders"}, "/admin/orders=pass /orders=fail"},
-		"exact, and no other code":   {"/admin/orders /orders", []string{"/orders"}, nil, "/admin/orders=pass /orders=fail"},
-		"the only suffix left":       {"/a/orders /b/orders", []string{"/orders"}, []string{"/a/orders"}, "/a/orders=pass /b/orders=fail"},
-		"two suffixes":               {"/a/orders /b/orders /notes", []string{"/orders"}, nil, "/a/orders=inconclusive /b/orders=inconclusive /notes=pass H=fail"},
-		"one route in two groups":    {"/orders /admin/orders", []string{"/orders"}, []string{"/orders"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
-		"the root of a group":        {"/orders /notes", []string{"/"}, []string{"/notes"}, "/orders=fail /notes=pass"},
-		"beside the root of a group": {"/orders /admin/orders", []string{"/orders"}, []string{"/"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
-		"one handler, two routes":    {"/orders /carts /notes", []string{"/orders", "/carts"}, nil, "/orders=fail /carts=fail /notes=pass"},
-		"part of a segment":          {"/preorders", []string{"/orders"}, nil, "/preorders=pass H=fail"},
+		"prefix of the document":       {"/v1/orders/{id}/pay /v1/orders", []string{"/orders/:id/pay"}, nil, "/v1/orders/{id}/pay=fail /v1/orders=pass"},
+		"prefix of the code":           {"/orders", []string{"/api/orders"}, nil, "/orders=fail"},
+		"exact, the longer":            {"/orders /admin/orders", []string{"/admin/orders"}, []string{"/orders"}, "/orders=pass /admin/orders=fail"},
+		"exact, the shorter":           {"/admin/orders /orders", []string{"/orders"}, []string{"/admin/orders"}, "/admin/orders=pass /orders=fail"},
+		"exact, and no other code":     {"/admin/orders /orders", []string{"/orders"}, nil, "/admin/orders=inconclusive /orders=fail"},
+		"beside an exact route":        {"/a/orders /b/orders", []string{"/orders"}, []string{"/a/orders"}, "/a/orders=inconclusive /b/orders=inconclusive H=fail"},
+		"two suffixes":                 {"/a/orders /b/orders /notes", []string{"/orders"}, nil, "/a/orders=inconclusive /b/orders=inconclusive /notes=pass H=fail"},
+		"one route in two groups":      {"/orders /admin/orders", []string{"/orders"}, []string{"/orders"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
+		"the root of a group":          {"/orders /notes", []string{"/"}, []string{"/notes"}, "/orders=inconclusive /notes=inconclusive H=fail"},
+		"an undocumented route":        {"/orders", []string{"/admin/orders"}, []string{"/orders"}, "/orders=inconclusive H=fail"},
+		"a subtree":                    {"/orders/{id}/pay /notes", []string{"/orders/"}, nil, "/orders/{id}/pay=fail /notes=pass"},
+		"another route under a prefix": {"/orders /admin/orders", []string{"/"}, []string{"/orders"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
+		"beside the root of a group":   {"/orders /admin/orders", []string{"/orders"}, []string{"/"}, "/orders=inconclusive /admin/orders=inconclusive H=fail"},
+		"one handler, two routes":      {"/orders /carts /notes", []string{"/orders", "/carts"}, nil, "/orders=fail /carts=fail /notes=pass"},
+		"part of a segment":            {"/preorders", []string{"/orders"}, nil, "/preorders=pass H=fail"},
 	} {
 		api := "openapi: 3.1.0\npaths:\n"
 		for path := range strings.FieldsSeq(c.paths) {

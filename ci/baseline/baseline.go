@@ -10,6 +10,7 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -126,7 +127,7 @@ func (f *File) Mark(findings []evctl.Finding) {
 		if findings[i].Waived() {
 			continue
 		}
-		if e := known[findings[i].ID()]; e != nil && e.covers(findings[i]) {
+		if e := cmp.Or(known[findings[i].ID()], known[findings[i].FormerID]); e != nil && e.covers(findings[i]) {
 			findings[i].Baseline = &evctl.BaselineState{Since: e.Since, Owner: e.Owner}
 		}
 	}
@@ -153,7 +154,7 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 func (f *File) Shrink(findings []evctl.Finding, complete func(rule string) bool) *File {
 	there := map[string]bool{}
 	for _, found := range findings {
-		there[found.ID()] = true
+		there[found.ID()], there[found.FormerID] = true, true
 	}
 	return &File{slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return !there[e.ID] && complete(e.Rule) })}
 }

@@ -138,16 +138,27 @@ func (r *resolver) mismatch(rt, wt *model.Type, at *frame) {
 	r.unreadable(f, readerError, wt, at)
 }
 
+// typeName names a type with all its branches or items. A named type ends the description.
+func typeName(t *model.Type) string {
+	var parts []string
+	for _, b := range t.Branches {
+		parts = append(parts, typeName(b))
+	}
+	if t.Items != nil {
+		parts = append(parts, typeName(t.Items))
+	}
+	if parts == nil {
+		return t.String()
+	}
+	return t.String() + " of " + strings.Join(parts, ", ")
+}
+
 // noBranch reports a type that no branch of the reader's union reads.
 func (r *resolver) noBranch(rt, wt *model.Type, at *frame) {
 	reader, writer := r.places(rt, wt, at)
 	f := r.findingOf(rules.FieldTypeChanged, reader, writer, r.changed(r.element(at), rt.Describe(), wt))
-	if r.dir == evctl.Backward { // Describe lists the first branches only
-		var all []string
-		for _, b := range rt.Branches {
-			all = append(all, b.String())
-		}
-		newvalue.SetQuoted(&f, "union of "+strings.Join(all, ", "), rt.Describe())
+	if r.dir == evctl.Backward {
+		newvalue.SetQuoted(&f, typeName(rt), rt.Describe())
 	}
 	f.Remedy = "keep the type among the union's branches"
 	r.unreadable(f, fmt.Sprintf("reader wants %s, writer wrote %s", rt.Describe(), wt), wt, at)
@@ -177,7 +188,7 @@ func (r *resolver) writerOnly() string {
 func (r *resolver) missingField(rt, wt *model.Type, field *model.Field, at *frame) {
 	f := r.finding(rules.RequiredFieldAdded, field.Place, wt.Place, "field %q without a default was added to %s", field.Name, rt)
 	f.Remedy = fmt.Sprintf("give %q a default", field.Name)
-	newvalue.Set(&f, fmt.Sprintf("%q without a default", field.Name))
+	newvalue.SetQuoted(&f, typeName(field.Type), fmt.Sprintf("%q without a default", field.Name))
 	if r.dir == evctl.Forward {
 		f = r.finding(rules.RequiredFieldRemoved, field.Place, wt.Place, "field %q without a default was removed from %s", field.Name, wt)
 		f.Remedy = fmt.Sprintf("keep writing %q: published readers have no default for it", field.Name)
@@ -211,6 +222,7 @@ func (r *resolver) fieldAlias(rf, wf *model.Field) {
 	}
 	old, new := oldAndNew(r.dir, rf.Name, wf.Name)
 	f := r.finding(rules.AliasNeeded, rf.Place, wf.Place, "field %q was renamed to %q%s", old, new, byAlias)
+	newvalue.Set(&f, new)
 	f.Remedy = "keep the name, or make sure that the readers' library follows aliases"
 	r.add(f, nil, nil)
 }
@@ -260,11 +272,13 @@ func (r *resolver) naming(rt, wt *model.Type) {
 	case rt.Name == wt.Name:
 	case rt.HasAlias(wt.Name):
 		f := r.finding(rules.AliasNeeded, rt.Place, wt.Place, "%s was renamed to %s%s", old, new.Name, byAlias)
+		newvalue.Set(&f, new.Name)
 		f.Remedy = "keep the name, or make sure that the readers' library follows aliases"
 		r.add(f, nil, nil)
 	case rt.ShortName() == wt.ShortName():
 		f := r.finding(rules.NamespaceChanged, rt.Place, wt.Place,
 			"%s was renamed to %s; some implementations require the same namespace", old, new.Name)
+		newvalue.Set(&f, new.Name)
 		f.Remedy = "keep the namespace, or make sure that the readers' library goes by the unqualified name"
 		r.add(f, nil, nil)
 	}

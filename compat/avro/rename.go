@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
 	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
 // renames pairs the fields that vanish from a record with equal ones that
@@ -35,6 +36,7 @@ func renames(old, new *model.Type) []evctl.Finding {
 
 func rename(gone, came *model.Field) evctl.Finding {
 	f := rules.ProbableRename.At(came.Position, "field %q was probably renamed to %q", gone.Name, came.Name)
+	newvalue.Set(&f, came.Name)
 	f.Path, f.Key = came.Path, gone.Name
 	f.Old = &evctl.OldPosition{Position: gone.Position, Path: gone.Path}
 	f.Remedy = "give " + strconv.Quote(came.Name) + " the alias " + strconv.Quote(gone.Name) +

@@ -3,11 +3,9 @@ package jsonschema
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
-	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	textfmt "github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/excerpt"
 	"github.com/evctl/evctl/internal/text/newvalue"
@@ -53,21 +51,13 @@ func (c *cause) setValue(f *evctl.Finding) {
 	}
 }
 
-// setUnion records what the branches of the new union are about.
+// setUnion records the branches of the new union.
 func setUnion(f *evctl.Finding, old, new *compile.Part) {
-	if new == nil {
-		return
+	switch {
+	case new == nil:
+	case old != nil && old.Keyword != new.Keyword && slices.Equal(branches(old), branches(new)):
+		newvalue.SetQuoted(f, new.Keyword+" "+whole(new), new.Keyword)
+	default:
+		newvalue.SetQuoted(f, whole(new), either(branches(new)))
 	}
-	if old != nil && old.Keyword != new.Keyword && slices.Equal(branches(old), branches(new)) {
-		newvalue.Set(f, new.Keyword)
-		return
-	}
-	var names []string
-	known := map[string]bool{}
-	for _, n := range new.Node().Items {
-		if name := reasons.About(n); !known[name] {
-			known[name], names = true, append(names, name)
-		}
-	}
-	newvalue.SetQuoted(f, strings.Join(names, " or "), either(branches(new)))
 }

@@ -3,6 +3,7 @@ package jsonschema
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -10,6 +11,7 @@ import (
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/newvalue"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -181,6 +183,7 @@ func (r *renamer) report(gone, appeared *compile.Part) {
 	r.seen[pair] = true
 	f := rules.ProbableRename.At(evctl.Position{File: r.new.File},
 		"property %q was probably renamed to %q", gone.Name, appeared.Name)
+	newvalue.Set(&f, strconv.Quote(appeared.Name))
 	if f.Path = appeared.Pointer(); appeared.Doc != r.main {
 		f.Path, f.Below = r.near.Pointer(), f.Path
 		if there := elsewhere(r.new, r.main, []*compile.Part{appeared}); there.File != "" {

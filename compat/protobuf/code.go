@@ -103,6 +103,7 @@ func (c *comparer) renamedSubject(o, n protoreflect.MessageDescriptor) {
 		return
 	}
 	is := code(n, o, "message %s was renamed to %s", o.FullName(), n.FullName())
+	is.value = string(n.FullName())
 	is.remedy = fmt.Sprintf("keep the name %s: generated code uses it, and so does google.protobuf.Any", o.FullName())
 	c.report(is)
 }
@@ -124,6 +125,7 @@ func (c *comparer) extensionName(p *place, o, n protoreflect.FieldDescriptor) {
 	is := fieldOf(rules.FieldRenamed, o, n)
 	is.key = fmt.Sprint(n.Number())
 	is.message = fmt.Sprintf("extension %s of %s was renamed to %s", o.FullName(), p.new.Name(), n.FullName())
+	is.value = string(n.FullName())
 	is.remedy = fmt.Sprintf("keep the name %s, or put the new name on an extension with a new number", o.FullName())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {

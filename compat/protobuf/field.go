@@ -75,6 +75,7 @@ func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
 	is.key = fmt.Sprint(n.Number())
 	is.path, is.oldPath = jsonPath(p.new.FullName()), path(o)
 	is.message = fmt.Sprintf("field %q was renamed to %q", o.Name(), n.Name())
+	is.value = string(n.Name())
 	is.remedy = fmt.Sprintf("keep the name %s, or put the new name on a field with a new number", o.Name())
 	breaks := json | source
 	if o.Name() == n.Name() {

@@ -52,6 +52,9 @@ func renamedOnly(p *place, from, to protoreflect.OneofDescriptor) bool {
 func (c *comparer) oneofMove(p *place, o, n protoreflect.FieldDescriptor, from, to protoreflect.OneofDescriptor) {
 	is := fieldOf(rules.FieldOneofChanged, o, n)
 	is.message = fmt.Sprintf("field %q moved %s", n.Name(), moveText(from, to))
+	if to != nil {
+		is.value = string(to.Name())
+	}
 	is.remedy = fmt.Sprintf("leave %s where it is, and add a field with a new number", n.Name())
 	is.effects = effects{evctl.Backward: c.oneofEffect(p, evctl.Backward, o, n), evctl.Forward: c.oneofEffect(p, evctl.Forward, o, n)}
 	for dir, e := range is.effects {

@@ -81,7 +81,7 @@ func (c *comparer) rename(o, n protoreflect.FieldDescriptor) evctl.Finding {
 	f := rules.ProbableRename.At(c.new.Position(n),
 		"field %q was probably renamed to %q, and its number changed from %d to %d",
 		o.Name(), n.Name(), o.Number(), n.Number())
-	newvalue.Set(&f, fmt.Sprint(n.Number()))
+	newvalue.SetQuoted(&f, fmt.Sprintf("%s = %d", n.Name(), n.Number()), fmt.Sprint(n.Number()))
 	f.Path, f.Key = path(n), string(o.Name())
 	f.Old = &evctl.OldPosition{Position: c.old.Position(o), Path: path(o)}
 	f.Remedy = fmt.Sprintf("keep %s = %d; or keep it beside %s and write both until every consumer has upgraded", o.Name(), o.Number(), n.Name())

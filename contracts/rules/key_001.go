@@ -25,8 +25,8 @@ that the contract gives ` + "`moneyMoving`, `effects`, `calls` or `sideEffects: 
 by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side effects.
 
 The clause also fails where ` + "`lint/handler-ignores-idempotency-key`" + ` finds a Go handler that reads no key, whatever the
-document says. If the handler's route fits several operations, because the prefix of its group is unknown, the handler
-fails and these operations are inconclusive.
+document says. Lint does not know the prefixes of route groups. If the handler's route fits several operations and
+the other routes do not tell which, the handler fails and these operations are inconclusive.
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
 
@@ -36,16 +36,16 @@ For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://git
 }
 
 func checkKey001(s *target, v *verdict.Sheet) {
-	handlers := keylessHandlers(s)
-	blamed, suspected, elsewhere := assignHandlers(s, handlers)
-	if len(handlers) == 0 || s.API.State != service.Absent {
+	blame, start := blameHandlers(s), len(v.Verdicts)
+	if len(blame.unassigned) == 0 || s.API.State != service.Absent {
 		for e := range verdict.Endpoints(v, s.Service) {
-			checkKeyHeader(v, e, blamed[e.Name()], suspected[e.Name()])
+			checkKeyHeader(v, e, blame.certain[e.Name()], blame.possible[e.Name()])
 		}
 	}
-	for _, f := range elsewhere {
-		restate(v.On(f.Subject, s.MoneyMoving()), f)
+	for _, h := range blame.unassigned {
+		restate(v.On(h.Subject, s.MoneyMoving()), h.Finding).FormerItem = h.formerItem
 	}
+	forgetTakenItems(v.Verdicts[start:])
 	if s.API.State != service.Present {
 		return
 	}
@@ -56,9 +56,21 @@ func checkKey001(s *target, v *verdict.Sheet) {
 	}
 }
 
-// checkKeyHeader checks one operation. Handler is lint's finding about its code, and suspect
-// one about code that may be its own; each may be nil.
-func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *evctl.Finding) {
+// forgetTakenItems drops a former item that another finding has now, so that an exception
+// for that finding waives no second one.
+func forgetTakenItems(verdicts []verdict.Verdict) {
+	for i, moved := range verdicts {
+		if moved.FormerItem != "" && slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
+			return v.Item == moved.FormerItem && v.Repeats != moved.Repeats && v.Views == "" && (v.Outcome == verdict.Fail || v.Outcome == verdict.Inconclusive)
+		}) {
+			verdicts[i].FormerItem = ""
+		}
+	}
+}
+
+// checkKeyHeader checks one operation. The handler certainly serves the operation, and the
+// suspect may. Each is nil if there is none.
+func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *keylessHandler) {
 	key, ok := e.Key()
 	near, isNear := openapi.NearMiss(e.Operation)
 	harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0 && e.Declared.SideEffects != "external" &&
@@ -67,10 +79,10 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *evct
 	case e.Idempotency.Mode == "natural_key":
 		v.NotApplicable(e.Position, "the operation uses the natural key %s", e.Idempotency.Column)
 	case handler != nil && (key.Required || e.Idempotency.Mode == "none"):
-		restate(v, *handler).Because(e.Position, "the operation")
+		restate(v, handler.Finding).Because(e.Position, "the operation").FormerItem = handler.formerItem
 	case e.Idempotency.Mode == "none" && harmless:
 		v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
-	case key.Required && suspect != nil:
+	case key.Required && suspect != nil: // a view: the failure of the handler is the finding
 		v.Inconclusive(suspect.Position, "%s reads no key, and its route fits this operation as well as others", suspect.Subject).View("rfc/key-001")
 	case key.Required:
 		v.PassRead(key.Position, "the Idempotency-Key header is required")
@@ -81,14 +93,4 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *evct
 	default:
 		v.Missing(e, e.Position, "%s %s has no Idempotency-Key header; declare it as a required parameter", e.Method, e.Path)
 	}
-}
-
-// keylessHandlers returns lint's findings about handlers of the service that read no key.
-func keylessHandlers(s *target) (found []evctl.Finding) {
-	for _, f := range s.read.Code.Findings {
-		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
-			found = append(found, f)
-		}
-	}
-	return found
 }

@@ -10,14 +10,17 @@ import (
 )
 
 // A route is a method and a path. In the path a parameter is "*", and the root is empty.
-type route struct{ method, path string }
+type route struct {
+	method, path string // an empty method stands for all
+	subtree      bool   // the route may serve the paths below it too
+}
 
 // parseRoute reads "POST /orders/{id}". A parameter may also be spelled :id.
 func parseRoute(text string) route {
 	var r route
 	r.method, text, _ = strings.Cut(text, " ")
 	for segment := range strings.SplitSeq(text, "/") {
-		switch {
+		switch r.subtree = segment == "" || strings.HasPrefix(segment, "*") || strings.HasSuffix(segment, "...}"); {
 		case segment == "" || segment == "{$}":
 		case strings.ContainsAny(segment, ":{*"):
 			r.path += "/*"
@@ -30,35 +33,66 @@ func parseRoute(text string) route {
 
 func routeOf(e service.Endpoint) route { return parseRoute(e.Method + " " + e.Path) }
 
-// fits reports whether a route in code may be that of an operation. The code may lack the
-// prefix of a group, and the document that of its server.
-func (r route) fits(operation route) bool {
-	return r.method == operation.method && (strings.HasSuffix(operation.path, r.path) || operation.path != "" && strings.HasSuffix(r.path, operation.path))
+// is reports whether a route in code names an operation exactly.
+func (r route) is(e service.Endpoint) bool {
+	return (r.method == "" || r.method == e.Method) && r.path == routeOf(e).path
 }
 
-// operations returns the names of the operations that a route in code may serve. Others are
-// the service's other routes. An exact match wins, unless one of those may serve it too.
-func (r route) operations(endpoints []service.Endpoint, others []route) (names []string) {
-	documented := func(other route) bool {
-		return other != r && slices.ContainsFunc(endpoints, func(e service.Endpoint) bool { return routeOf(e) == other })
+// fits reports whether a route in code may serve an operation. The code may lack the prefix of
+// a group, and the document that of its server.
+func (r route) fits(e service.Endpoint) bool {
+	path := routeOf(e).path
+	return (r.method == "" || r.method == e.Method) && (strings.HasSuffix(path, r.path) || path != "" && strings.HasSuffix(r.path, path) ||
+		r.subtree && strings.Contains(path, strings.TrimSuffix(r.path, "/*")+"/"))
+}
+
+// operations returns the operation that a route certainly serves, if any, and the others that
+// it may serve. Lint does not know the prefixes of groups, so an exact match counts only if
+// the routes around it show no sign of one: each names an operation exactly, and no two the same.
+func (r route) operations(endpoints []service.Endpoint, served []route) (certain string, possible []string) {
+	fitting := slices.DeleteFunc(slices.Clone(endpoints), func(e service.Endpoint) bool { return !r.fits(e) })
+	if len(fitting) == 1 && (r.is(fitting[0]) || !slices.ContainsFunc(served, func(other route) bool { return other.is(fitting[0]) })) {
+		return fitting[0].Name(), nil
 	}
-	for _, e := range endpoints {
-		switch operation := routeOf(e); {
-		case operation == r && !slices.ContainsFunc(others, func(other route) bool { return other.fits(r) && !documented(other) }):
-			return []string{e.Name()}
-		case r.fits(operation) && (operation == r || !slices.Contains(others, operation)):
-			names = append(names, e.Name())
+	named, prefixed := map[string]bool{}, !slices.ContainsFunc(fitting, r.is)
+	for _, other := range served {
+		if !slices.ContainsFunc(fitting, other.fits) {
+			continue
+		}
+		i := slices.IndexFunc(endpoints, func(e service.Endpoint) bool { return e.Method == r.method && other.is(e) })
+		if prefixed = prefixed || i < 0 || named[endpoints[i].Name()]; prefixed {
+			break
+		}
+		named[endpoints[i].Name()] = true
+	}
+	for _, e := range fitting {
+		if !prefixed && r.is(e) {
+			certain = e.Name()
+		} else if prefixed || !named[e.Name()] {
+			possible = append(possible, e.Name())
 		}
 	}
-	return names
+	return certain, possible
 }
 
-// assignHandlers maps lint's findings about handlers to operations, by name. A route that fits
-// several operations makes each a suspect. The findings that blame no operation are returned too.
-func assignHandlers(s *target, handlers []evctl.Finding) (blamed, suspected map[string]*evctl.Finding, elsewhere []evctl.Finding) {
+// A keylessHandler is lint's finding about a handler that reads no key.
+type keylessHandler struct {
+	evctl.Finding
+	formerItem string // of the verdict that release da1e29a gave for it
+}
+
+// handlerBlame maps keyless handlers to the names of operations.
+type handlerBlame struct {
+	certain, possible map[string]*keylessHandler
+	unassigned        []*keylessHandler // those that certainly serve no one operation
+}
+
+func blameHandlers(s *target) handlerBlame {
 	var served []route
 	for _, i := range s.read.Code.Interactions {
-		if i.Kind == codefacts.Serves {
+		if anyMethod := parseRoute(" " + i.Name); i.Kind == codefacts.ServesAnyMethod && !anyMethod.subtree {
+			served = append(served, anyMethod)
+		} else if i.Kind == codefacts.Serves {
 			served = append(served, parseRoute(i.Name))
 		}
 	}
@@ -66,26 +100,48 @@ func assignHandlers(s *target, handlers []evctl.Finding) (blamed, suspected map[
 	if s.API.State == service.Present {
 		endpoints = s.Endpoints()
 	}
-	blamed, suspected = map[string]*evctl.Finding{}, map[string]*evctl.Finding{}
-	for _, f := range handlers {
+	b := handlerBlame{certain: map[string]*keylessHandler{}, possible: map[string]*keylessHandler{}}
+	handlers := keylessHandlers(s, endpoints)
+	for _, h := range handlers {
 		assigned := false
-		for _, text := range f.Routes {
-			r, others := parseRoute(text), slices.Clone(served)
-			if i := slices.Index(others, r); i >= 0 {
-				others = slices.Delete(others, i, i+1)
+		for _, text := range h.Routes {
+			certain, possible := parseRoute(text).operations(endpoints, served)
+			if certain != "" && b.certain[certain] == nil {
+				b.certain[certain], assigned = h, true
 			}
-			names := r.operations(endpoints, others)
-			if len(names) == 1 && blamed[names[0]] == nil {
-				blamed[names[0]], assigned = &f, true
-				continue
-			}
-			for _, name := range names {
-				suspected[name] = &f
+			for _, name := range possible {
+				b.possible[name] = h
 			}
 		}
 		if !assigned {
-			elsewhere = append(elsewhere, f)
+			b.unassigned = append(b.unassigned, h)
 		}
 	}
-	return blamed, suspected, elsewhere
+	return b
+}
+
+// keylessHandlers returns the handlers of the service that read no key. Release da1e29a gave
+// each operation the first handler left whose route was a suffix of its path, or the reverse.
+func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keylessHandler) {
+	for _, f := range s.read.Code.Findings {
+		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
+			handlers = append(handlers, &keylessHandler{f, f.Subject})
+		}
+	}
+	left := slices.Clone(handlers)
+	for _, e := range endpoints {
+		i := slices.IndexFunc(left, func(h *keylessHandler) bool {
+			if len(h.Routes) == 0 {
+				return false
+			}
+			r := parseRoute(h.Routes[0])
+			r.subtree = false
+			return r.is(e) || r.path != "" && r.fits(e)
+		})
+		if i >= 0 {
+			left[i].formerItem = e.Name()
+			left = slices.Delete(left, i, i+1)
+		}
+	}
+	return handlers
 }

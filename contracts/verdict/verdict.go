@@ -57,6 +57,8 @@ type Verdict struct {
 	Basis    Basis                 `json:"basis,omitempty"` // of Pass and Warn
 	// Repeats is the fingerprint of the lint finding that the verdict restates.
 	Repeats string `json:"-"`
+	// FormerItem is the item under which an earlier release reported the same fact.
+	FormerItem string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
 }
@@ -73,8 +75,12 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 	if v.Due != "" {
 		message += "; becomes an error after " + v.Due
 	}
-	return evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
-		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Repeats: v.Repeats}, true
+	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
+		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Repeats: v.Repeats}
+	if v.FormerItem != "" && v.FormerItem != v.Item {
+		f.FormerID = evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: v.FormerItem}.ID()
+	}
+	return f, true
 }
 
 // A Sheet collects the verdicts of one rule about one service.

@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
@@ -71,7 +72,7 @@ func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confi
 	}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Route) && library.Wraps(s) && routeOf(p, s).mutates(http.MethodPost) {
+			if s.Site.Has(catalog.Route) && library.Wraps(s) && mutates(facts.RouteOf(p, s), http.MethodPost) {
 				check(p.Registered(s), "its idempotency record", codefacts.RequestKey)
 			}
 		}

@@ -47,13 +47,12 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 			if !s.Site.Has(catalog.Route) {
 				continue
 			}
-			r, used := routeOf(p, s), library.Used(s)
-			if !r.mutates(http.MethodPost) && (!used || !r.mutates(http.MethodPatch)) || library.Wraps(s) {
+			r, used := facts.RouteOf(p, s), library.Used(s)
+			if !mutates(r, http.MethodPost) && (!used || !mutates(r, http.MethodPatch)) || library.Wraps(s) {
 				continue
 			}
-			method := strings.ToUpper(r.method)
-			name := strings.TrimSpace(method + " " + strings.TrimPrefix(r.path.Text, method+" "))
-			for _, h := range r.handlers {
+			name := strings.TrimSpace(strings.Join(r.Methods, ", ") + " " + r.Path.Text)
+			for _, h := range r.Handlers {
 				e, format := createsUnkeyed(p, h), "%s handles %s and creates a record on every request (%s), but reads no idempotency key"
 				if e == nil && used {
 					e, format = changesUnwrapped(p, library, h), "%s handles %s and changes state (%s), but the idempotency middleware does not wrap it"
@@ -62,11 +61,11 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 					continue
 				}
 				if first := byHandler[h]; first != nil {
-					first.finding.Routes = append(first.finding.Routes, r.constant()...)
+					first.finding.Routes = append(first.finding.Routes, r.Names()...)
 					continue
 				}
 				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Path()), e)
-				finding.Path, finding.Routes = e.Sink, r.constant()
+				finding.Path, finding.Routes = e.Sink, r.Names()
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
 				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 				if used {
@@ -97,53 +96,10 @@ func changesUnwrapped(p *link.Program, library *paved.Index, h *link.Func) *link
 	return nil
 }
 
-// A route is what a chain of calls says of one: in one call, or, as gorilla/mux
-// has it, Methods("POST").Path("/orders").HandlerFunc(h).
-type route struct {
-	method   string
-	path     effects.Value
-	handlers []*link.Func
-}
-
-func routeOf(p *link.Program, s *link.Site) route {
-	var r route
-	for range 5 {
-		if r.method == "" {
-			r.method = s.Roles[catalog.Method].Text
-		}
-		if r.method == "" {
-			r.method = s.Notes["method"]
-		}
-		if r.path.Kind == effects.Unknown {
-			r.path = s.Roles[catalog.Path]
-		}
-		if len(r.handlers) == 0 {
-			r.handlers = p.Registered(s)
-		}
-		if s.Recv.Kind != effects.Result || s.Recv.Of != "" || s.Recv.Index >= s.Index {
-			break
-		}
-		s = s.In.Sites[s.Recv.Index]
-	}
-	if r.method == "" { // HandleFunc("POST /orders", …), router.POST("/orders", …)
-		r.method, _, _ = strings.Cut(r.path.Text, " ")
-	}
-	return r
-}
-
-// constant returns the route as text, or nothing if its path is not a constant.
-func (r route) constant() []string {
-	if r.path.Kind != effects.Const {
-		return nil
-	}
-	method := strings.ToUpper(r.method)
-	return []string{facts.RouteName(method, strings.TrimPrefix(r.path.Text, method+" "))}
-}
-
 // mutates reports whether a route is for a method, and its path does not say that
 // it reads or signs in.
-func (r route) mutates(method string) bool {
-	return strings.EqualFold(r.method, method) && (r.path.Kind != effects.Const || !catalog.IsSafePath(r.path.Text))
+func mutates(r facts.Route, method string) bool {
+	return slices.Contains(r.Methods, method) && (r.Path.Kind != effects.Const || !catalog.IsSafePath(r.Path.Text))
 }
 
 // keyMiddleware reports whether some middleware of the program reads a key.

@@ -62,7 +62,7 @@ func scriptsKeepOutcomes(t *testing.T, twin string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	judging := regexp.MustCompile(`(?m)^exits \d evctl (check|lint|rfc|compat|can-i-deploy)\b`)
+	judging := regexp.MustCompile(`(?m)^exits \d evctl (check|lint|rfc|compat)\b`)
 	server := regexp.MustCompile(`(?m)^(\[.*\] )?(registry|glue|serve|shop|server)\b`)
 	params := scriptParams()
 	params.Dir, params.UpdateScripts = "", false

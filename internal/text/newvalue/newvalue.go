@@ -41,14 +41,16 @@ func Listed(list []string, f evctl.Finding, value string) bool {
 	return slices.ContainsFunc(list, func(stored string) bool { return stored == value || storedAs(stored, excerpt) })
 }
 
-// storedAs reports whether da1e29a could have stored an excerpt in that form. It cut the
-// excerpt out of a sentence: from the first " to ", which may lie inside the old value, to
-// the first ", which " or to the end, where remarks may follow.
+// storedAs reports whether da1e29a could have stored an excerpt in that form. That release cut
+// the excerpt out of a message, with these effects:
+//   - The end of the old value precedes it, if the old value contains " to ".
+//   - It ends early at ", which " or " (breaks ".
+//   - Otherwise a remark about a reference or a remote registry may follow it.
 func storedAs(stored, excerpt string) bool {
-	excerpt, _, _ = strings.Cut(excerpt, ", which ")
+	cut, _, _ := strings.Cut(excerpt, ", which ")
+	cut, _, _ = strings.Cut(cut, " (breaks ")
 	for more := true; more; _, stored, more = strings.Cut(stored, " to ") {
-		rest, ok := strings.CutPrefix(stored, excerpt)
-		if ok && (rest == "" || strings.HasPrefix(rest, "; ") || strings.HasPrefix(rest, " (version")) {
+		if stored == cut || strings.HasPrefix(stored, excerpt+"; ") || strings.HasPrefix(stored, excerpt+" (version") {
 			return true
 		}
 	}

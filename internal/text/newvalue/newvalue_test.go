@@ -36,6 +36,8 @@ func TestListed(t *testing.T) {
 		{"string (version 1 in the registry)", "string", "string", true},
 		{`date" to "current"`, `"current"`, `"current"`, true}, // the old value was "up to date"
 		{`"up to date"`, `"date"`, `"date"`, false},
+		{`"^c; d$"`, `"^c, which d"`, `"^c, which d"`, false},
+		{`"^c`, `"^c (breaks d)$"`, `"^c (breaks d)$"`, true},
 		{`"one`, `"one, which is new"`, `"one, which is new"`, true},
 	} {
 		var f evctl.Finding

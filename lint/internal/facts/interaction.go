@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -22,10 +21,8 @@ func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 		if f.Library {
 			continue
 		}
+		out = append(out, routes(p, f)...)
 		for _, s := range f.Sites {
-			if route := mutatingRoute(s); route != "" {
-				out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Serves, Name: route})
-			}
 			if s.Site.Has(catalog.Consume) {
 				out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes,
 					Name: wholeConstant(s.Roles[catalog.Topic]), Tables: written(p.Registered(s)...)})
@@ -71,28 +68,6 @@ func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 }
 
 func isConsumer(i codefacts.Interaction) bool { return i.Kind == codefacts.Consumes }
-
-// mutatingRoute returns "POST /path" or "PATCH /path", without the prefix of a route group, or "".
-func mutatingRoute(s *link.Site) string {
-	pattern := s.Roles[catalog.Path]
-	if !s.Site.Has(catalog.Route) || pattern.Kind != effects.Const {
-		return ""
-	}
-	method, path := cmp.Or(wholeConstant(s.Roles[catalog.Method]), s.Notes["method"]), pattern.Text
-	if before, after, ok := strings.Cut(path, " "); ok && method == "" {
-		method, path = before, after
-	}
-	if method != "POST" && method != "PATCH" {
-		return ""
-	}
-	return RouteName(method, path)
-}
-
-// RouteName spells a route as "POST /orders". A part of the path that is not a constant is
-// left out at the start, and "*" elsewhere.
-func RouteName(method, path string) string {
-	return method + " " + cmp.Or(strings.ReplaceAll(strings.TrimPrefix(path, sqltext.Hole), sqltext.Hole, "*"), "/")
-}
 
 func wholeConstant(v effects.Value) string {
 	if v.Kind != effects.Const || strings.Contains(v.Text, sqltext.Hole) {
