@@ -40,7 +40,8 @@ type Finding struct {
 	// Confidence is high, medium or low where a finding rests on what could be
 	// resolved, as those about code do; else empty.
 	Confidence string `json:"confidence,omitempty"`
-	// Values name what the change sets the element to: a type, a bound, a list. A long value
+	// Values name what the change sets the element to: a type, a bound, a list. For KEY-001
+	// they name what fails: "header", or the handler. A long value
 	// is named by its start and a digest of the whole. An exception can be limited to them.
 	Values []string `json:"values,omitempty"`
 	// Excerpts hold the form in which exceptions of release da1e29a name a value, where it differs.

@@ -51,6 +51,7 @@ func FifthCallback() { write(); forward(nothing, nothing, nothing, nothing, func
 func LongComment() { db.QueryRow("` + repeated(600, "/* note %[1]d */ ") + `INSERT INTO orders VALUES (1) RETURNING id"); publish() }
 func HugeComment() { db.QueryRow("` + repeated(9_000, "/* note %[1]d */ ") + `INSERT INTO orders VALUES (1) RETURNING id"); publish() }
 func ManyWords() { db.QueryRow("WITH r AS (VALUES ` + strings.Repeat("(1),", 8_000) + `(1)) INSERT INTO orders SELECT * FROM r RETURNING id"); publish() }
+func HugePart() { q := "` + repeated(9_000, "/* note %[1]d */ ") + `"; q += "INSERT INTO orders VALUES (1) RETURNING id"; db.QueryRow(q); publish() }
 func LongRead() { db.QueryRow("` + repeated(600, "/* note %[1]d */ ") + `SELECT 1"); publish() }
 
 func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
@@ -76,7 +77,7 @@ func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
 	}
 	for _, want := range []string{
 		"lint/dual-write AfterGuards", "lint/dual-write AfterReported", "lint/dual-write FifthCallback", "lint/incomplete Long", "lint/incomplete step",
-		"lint/dual-write LongComment", "lint/dual-write HugeComment", "lint/dual-write ManyWords",
+		"lint/dual-write LongComment", "lint/dual-write HugeComment", "lint/dual-write ManyWords", "lint/dual-write HugePart",
 	} {
 		if !slices.Contains(got, want) {
 			t.Errorf("no %s in %q", want, slices.Compact(slices.Clone(got)))

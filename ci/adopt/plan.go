@@ -56,7 +56,7 @@ const addToHook = hookLine + " || exit"
 func (s *Survey) planHook(p *Plan, ref string) {
 	switch s.Framework {
 	case "pre-commit":
-		s.ask(p, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"}, `(\bid: *["']?evctl\b|`+runsEvctl+`)`)
+		s.ask(p, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"}, "("+namesHook+"|"+runsEvctl+")")
 		return
 	case "husky":
 		s.offer(p, File{".husky/pre-commit", hookLine + "\n", 0o755, "checks what a commit touches, through husky"}, addToHook)
@@ -81,7 +81,7 @@ func (s *Survey) planPipeline(p *Plan, ref string) {
 	case "gitlab":
 		const file = ".gitlab/evctl.gitlab-ci.yml"
 		s.offer(p, File{file, templates.GitLab(ref), 0o644, "checks merge requests, and everything once a night, with a dashboard"}, "")
-		s.ask(p, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"}, regexp.QuoteMeta(file))
+		s.ask(p, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"}, uncommented+regexp.QuoteMeta(file))
 	}
 }
 
@@ -97,16 +97,20 @@ func (s *Survey) offer(p *Plan, f File, add string) {
 	}
 }
 
-// ask plans a note, unless a line of the file that is no comment matches the pattern of the step.
+// ask plans a note, unless the start of a line of the file matches the pattern of the step.
 func (s *Survey) ask(p *Plan, n Note, step string) {
-	if text, err := os.ReadFile(s.absolute(n.Path)); err == nil && regexp.MustCompile(`(?m)^[^#\n]*`+step).Match(text) {
+	if text, err := os.ReadFile(s.absolute(n.Path)); err == nil && regexp.MustCompile(`(?m)^`+step).Match(text) {
 		n = Note{Path: n.Path, Why: "runs evctl already and is kept as it is"}
 	}
 	p.Notes = append(p.Notes, n)
 }
 
-// runsEvctl matches a command that checks, in a hook or a job.
-const runsEvctl = `\bevctl\b.*\b(check|breaking)\b`
+// Patterns of steps. A command in a comment or in quotes does not count.
+const (
+	uncommented = `[^#\n]*`
+	runsEvctl   = `([^#"'\n]*[\s;&|(/])?evctl( +-\S+( +[^-\s]\S*)?)* +check\b`
+	namesHook   = uncommented + `\bid: *["']?evctl(-system)?(["',}\s]|$)`
+)
 
 func (s *Survey) absolute(file string) string {
 	if filepath.IsAbs(file) {

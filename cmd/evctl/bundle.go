@@ -36,7 +36,7 @@ settings always give the same bytes. A bundle that was modified fails to load.`,
 				return err
 			}
 			if len(leftOut) > 0 {
-				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not below registry.dir: %s\n", escape.Line(strings.Join(leftOut, ", ")))
+				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not in the embedded layout: %s\n", escape.Line(strings.Join(leftOut, ", ")))
 			}
 			if out == "-" {
 				_, err = a.stdout.Write(bundle)

@@ -134,12 +134,21 @@ func (r *resolver) mismatch(rt, wt *model.Type, at *frame) {
 	}
 	reader, writer := r.places(rt, wt, at)
 	f := r.findingOf(rule, reader, writer, what)
+	if _, new := oldAndNew(r.dir, rt, wt); rule.ID == rules.FieldTypeChanged.ID {
+		newvalue.SetQuoted(&f, typeName(new), what.value)
+	}
 	f.Remedy = remedy
 	r.unreadable(f, readerError, wt, at)
 }
 
-// typeName names a type with all its branches or items. A named type ends the description.
+// typeName names a type with its logical type, and all its branches or items. A named type
+// ends the description.
 func typeName(t *model.Type) string {
+	if l := t.Logical; l.Name == "decimal" {
+		return fmt.Sprintf("%s as decimal(%d, %d)", t, l.Precision, l.Scale)
+	} else if l.Name != "" {
+		return t.String() + " as " + l.Name
+	}
 	var parts []string
 	for _, b := range t.Branches {
 		parts = append(parts, typeName(b))
@@ -173,6 +182,9 @@ func (r *resolver) foreignBranch(rt, union *model.Type, i int, at *frame) {
 	f := r.finding(rule, reader, union.Uses[i], "union branch %s was %s %s", wt, r.writerOnly(), r.element(at))
 	r.foreign.add(union, i)
 	f.Key = wt.String()
+	if r.dir == evctl.Forward {
+		newvalue.Set(&f, typeName(wt))
+	}
 	f.Remedy = "keep the union's branches; give a new type a new field with a default"
 	r.unreadable(f, fmt.Sprintf("reader wants %s, writer may write %s", rt.Describe(), wt), wt, at)
 }

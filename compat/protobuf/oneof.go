@@ -52,6 +52,7 @@ func renamedOnly(p *place, from, to protoreflect.OneofDescriptor) bool {
 func (c *comparer) oneofMove(p *place, o, n protoreflect.FieldDescriptor, from, to protoreflect.OneofDescriptor) {
 	is := fieldOf(rules.FieldOneofChanged, o, n)
 	is.message = fmt.Sprintf("field %q moved %s", n.Name(), moveText(from, to))
+	is.value = "no oneof"
 	if to != nil {
 		is.value = string(to.Name())
 	}

@@ -26,7 +26,8 @@ by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side 
 
 The clause also fails where ` + "`lint/handler-ignores-idempotency-key`" + ` finds a Go handler that reads no key, whatever the
 document says. Lint does not know the prefixes of route groups. If the handler's route fits several operations and
-the other routes do not tell which, the handler fails and these operations are inconclusive.
+the other routes do not tell which, the handler fails and these operations are inconclusive. Lint does not report a handler whose route names
+no method, as with gin's Any, or names another one first. It reports a PATCH route only in a program that uses pavedroad's middleware.
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
 
@@ -42,8 +43,17 @@ func checkKey001(s *target, v *verdict.Sheet) {
 			checkKeyHeader(v, e, blame.certain[e.Name()], blame.possible[e.Name()])
 		}
 	}
+	failed := map[string]bool{}
+	for i, one := range v.Verdicts[start:] {
+		if failed[one.Item] = one.Outcome == verdict.Fail; failed[one.Item] && one.Values == nil {
+			v.Verdicts[start+i].Values = []string{"header"}
+		}
+	}
 	for _, h := range blame.unassigned {
-		restate(v.On(h.Subject, s.MoneyMoving()), h.Finding).FormerItem = h.formerItem
+		one := failHandler(v.On(h.Subject, s.MoneyMoving()), h)
+		if len(h.Routes) > 0 && len(h.possible) > 0 && !slices.ContainsFunc(h.possible, func(name string) bool { return !failed[name] }) {
+			one.View("rfc/key-001") // whichever operation it serves has a finding already
+		}
 	}
 	forgetTakenItems(v.Verdicts[start:])
 	if s.API.State != service.Present {
@@ -54,6 +64,14 @@ func checkKey001(s *target, v *verdict.Sheet) {
 			v.On(o.Path, false).Inconclusive(o.Open[0].Position, "operations are unknown: reference %s %s", o.Open[0].Ref, o.Open[0].Why)
 		}
 	}
+}
+
+// failHandler fails the clause for a handler. Its name is the value, so that an exception for a
+// header or another handler does not cover it.
+func failHandler(v *verdict.Sheet, h *keylessHandler) *verdict.Verdict {
+	one := restate(v, h.Finding)
+	one.FormerItem, one.Values = h.formerItem, []string{h.Subject}
+	return one
 }
 
 // forgetTakenItems drops a former item that another finding has now, so that an exception
@@ -79,7 +97,7 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *keyl
 	case e.Idempotency.Mode == "natural_key":
 		v.NotApplicable(e.Position, "the operation uses the natural key %s", e.Idempotency.Column)
 	case handler != nil && (key.Required || e.Idempotency.Mode == "none"):
-		restate(v, handler.Finding).Because(e.Position, "the operation").FormerItem = handler.formerItem
+		failHandler(v, handler).Because(e.Position, "the operation")
 	case e.Idempotency.Mode == "none" && harmless:
 		v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
 	case key.Required && suspect != nil: // a view: the failure of the handler is the finding

@@ -42,8 +42,14 @@ func (r route) is(e service.Endpoint) bool {
 // a group, and the document that of its server.
 func (r route) fits(e service.Endpoint) bool {
 	path := routeOf(e).path
-	return (r.method == "" || r.method == e.Method) && (strings.HasSuffix(path, r.path) || path != "" && strings.HasSuffix(r.path, path) ||
-		r.subtree && strings.Contains(path, strings.TrimSuffix(r.path, "/*")+"/"))
+	if r.method != "" && r.method != e.Method {
+		return false
+	}
+	if path != "" && strings.HasSuffix(r.path, path) || r.subtree && strings.Contains(path, strings.TrimSuffix(r.path, "/*")+"/") {
+		return true
+	}
+	own, all := strings.Split(r.path, "/")[1:], strings.Split(path, "/")[1:]
+	return len(own) <= len(all) && slices.EqualFunc(own, all[len(all)-len(own):], func(a, b string) bool { return a == b || a == "*" })
 }
 
 // operations returns the operation that a route certainly serves, if any, and the others that
@@ -51,7 +57,11 @@ func (r route) fits(e service.Endpoint) bool {
 // the routes around it show no sign of one: each names an operation exactly, and no two the same.
 func (r route) operations(endpoints []service.Endpoint, served []route) (certain string, possible []string) {
 	fitting := slices.DeleteFunc(slices.Clone(endpoints), func(e service.Endpoint) bool { return !r.fits(e) })
-	if len(fitting) == 1 && (r.is(fitting[0]) || !slices.ContainsFunc(served, func(other route) bool { return other.is(fitting[0]) })) {
+	others := slices.Clone(served)
+	if i := slices.Index(others, r); i >= 0 {
+		others = slices.Delete(others, i, i+1)
+	}
+	if len(fitting) == 1 && !slices.ContainsFunc(others, func(other route) bool { return other.fits(fitting[0]) }) {
 		return fitting[0].Name(), nil
 	}
 	named, prefixed := map[string]bool{}, !slices.ContainsFunc(fitting, r.is)
@@ -78,7 +88,8 @@ func (r route) operations(endpoints []service.Endpoint, served []route) (certain
 // A keylessHandler is lint's finding about a handler that reads no key.
 type keylessHandler struct {
 	evctl.Finding
-	formerItem string // of the verdict that release da1e29a gave for it
+	possible   []string // the operations that it may serve
+	formerItem string   // of the verdict that release da1e29a gave for it
 }
 
 // handlerBlame maps keyless handlers to the names of operations.
@@ -109,9 +120,15 @@ func blameHandlers(s *target) handlerBlame {
 			if certain != "" && b.certain[certain] == nil {
 				b.certain[certain], assigned = h, true
 			}
-			for _, name := range possible {
-				b.possible[name] = h
+			h.possible = append(h.possible, possible...)
+		}
+		for _, e := range endpoints { // an unknown route may be any that the code does not name
+			if len(h.Routes) == 0 && !slices.ContainsFunc(served, func(r route) bool { return r.is(e) }) {
+				h.possible = append(h.possible, e.Name())
 			}
+		}
+		for _, name := range h.possible {
+			b.possible[name] = h
 		}
 		if !assigned {
 			b.unassigned = append(b.unassigned, h)
@@ -125,7 +142,7 @@ func blameHandlers(s *target) handlerBlame {
 func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keylessHandler) {
 	for _, f := range s.read.Code.Findings {
 		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
-			handlers = append(handlers, &keylessHandler{f, f.Subject})
+			handlers = append(handlers, &keylessHandler{Finding: f, formerItem: f.Subject})
 		}
 	}
 	left := slices.Clone(handlers)
@@ -134,9 +151,8 @@ func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keyle
 			if len(h.Routes) == 0 {
 				return false
 			}
-			r := parseRoute(h.Routes[0])
-			r.subtree = false
-			return r.is(e) || r.path != "" && r.fits(e)
+			r, path := parseRoute(h.Routes[0]), routeOf(e).path
+			return r.is(e) || r.method == e.Method && r.path != "" && path != "" && (strings.HasSuffix(path, r.path) || strings.HasSuffix(r.path, path))
 		})
 		if i >= 0 {
 			left[i].formerItem = e.Name()

@@ -54,7 +54,8 @@ type Verdict struct {
 	Due      string                `json:"due,omitempty"`   // YYYY-MM-DD: until then it is a warning
 	Views    string                `json:"views,omitempty"` // the rule that reports this fact, where it is not this one
 	Waiver   *evctl.ExceptionState `json:"exception,omitempty"`
-	Basis    Basis                 `json:"basis,omitempty"` // of Pass and Warn
+	Basis    Basis                 `json:"basis,omitempty"`  // of Pass and Warn
+	Values   []string              `json:"values,omitempty"` // see evctl.Finding
 	// Repeats is the fingerprint of the lint finding that the verdict restates.
 	Repeats string `json:"-"`
 	// FormerItem is the item under which an earlier release reported the same fact.
@@ -76,7 +77,7 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		message += "; becomes an error after " + v.Due
 	}
 	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
-		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Repeats: v.Repeats}
+		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Values: v.Values, Repeats: v.Repeats}
 	if v.FormerItem != "" && v.FormerItem != v.Item {
 		f.FormerID = evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: v.FormerItem}.ID()
 	}

@@ -51,7 +51,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 			if !mutates(r, http.MethodPost) && (!used || !mutates(r, http.MethodPatch)) || library.Wraps(s) {
 				continue
 			}
-			name := strings.TrimSpace(strings.Join(r.Methods, ", ") + " " + r.Path.Text)
+			name := strings.TrimSpace(strings.ToUpper(r.Methods[0]) + " " + r.Path.Text)
 			for _, h := range r.Handlers {
 				e, format := createsUnkeyed(p, h), "%s handles %s and creates a record on every request (%s), but reads no idempotency key"
 				if e == nil && used {
@@ -96,10 +96,10 @@ func changesUnwrapped(p *link.Program, library *paved.Index, h *link.Func) *link
 	return nil
 }
 
-// mutates reports whether a route is for a method, and its path does not say that
+// mutates reports whether a route's first method is the given one, and its path does not say that
 // it reads or signs in.
 func mutates(r facts.Route, method string) bool {
-	return slices.Contains(r.Methods, method) && (r.Path.Kind != effects.Const || !catalog.IsSafePath(r.Path.Text))
+	return len(r.Methods) > 0 && strings.EqualFold(r.Methods[0], method) && (r.Path.Kind != effects.Const || !catalog.IsSafePath(r.Path.Text))
 }
 
 // keyMiddleware reports whether some middleware of the program reads a key.

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"os"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -24,12 +23,10 @@ import (
 
 // Bundle writes the schemas of the embedded layout and the validation settings into one
 // archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
-// It also returns the subjects that it leaves out because their files lie elsewhere.
+// It also returns the versions that it leaves out because their files lie elsewhere.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []string, err error) {
-	nothing := usage.Errorf("a bundle holds the files REGISTRY/SUBJECT/N.json, .avsc or .proto below registry.dir; evctl registry new SUBJECT starts one",
-		"no schema to bundle")
 	if cfg == nil || cfg.Registry.Dir == "" {
-		return nil, nil, nothing
+		return nil, nil, nothingToBundle()
 	}
 	if err := resolveRules(cfg); err != nil {
 		return nil, nil, err
@@ -44,12 +41,11 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 		if err != nil {
 			return nil, nil, err
 		}
-		if !slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return isEmbedded(cfg, v) }) {
-			leftOut = append(leftOut, subject)
+		for _, v := range versions {
+			if !isEmbedded(cfg, v) {
+				leftOut = append(leftOut, v.Subject+"@"+strconv.Itoa(v.Version))
+			}
 		}
-	}
-	if len(leftOut) == len(store.Local.Subjects()) {
-		return nil, nil, nothing
 	}
 	options := envelopeOptions(cfg, store.Local)
 	options.Rules = maps.Clone(options.Rules)
@@ -64,6 +60,11 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 	}
 	bundle, err = envelope.WriteBundle(files, options, withIDs...)
 	return bundle, leftOut, err
+}
+
+func nothingToBundle() error {
+	return usage.Errorf("a bundle holds the files REGISTRY/SUBJECT/N.json, .avsc or .proto below registry.dir; evctl registry new SUBJECT starts one",
+		"no schema to bundle")
 }
 
 func isEmbedded(cfg *config.Config, v *evctl.Schema) bool {
@@ -87,7 +88,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 		texts[strings.TrimPrefix(file, prefix)] = raw
 		return err
 	})
-	if err != nil {
+	if err != nil && (len(texts) > 0 || !errors.Is(err, fs.ErrNotExist)) { // the folder itself may be missing
 		return nil, err
 	}
 	name := func(s *evctl.Schema) string {
@@ -111,6 +112,9 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 				}
 			}
 		}
+	}
+	if len(texts) == 0 {
+		return nil, nothingToBundle()
 	}
 	var buffer bytes.Buffer
 	archive := zip.NewWriter(&buffer)

@@ -43,7 +43,7 @@ type Statement struct {
 	Ignore bool // INSERT that lets a duplicate pass: ON CONFLICT, INSERT IGNORE, ON DUPLICATE KEY
 }
 
-// Read reads text. Text without a verb has the verb [Unknown]. A statement that is too long
+// Read reads text. Text without a verb has the verb [Unknown]. Text that is too long
 // to read to its end may write, so it counts as a [Call].
 func Read(text string) Statement {
 	r := reader{words: scan(text)}
@@ -52,23 +52,20 @@ func Read(text string) Statement {
 	}
 	if !r.out.Verb.Writes() {
 		r.out.Table = r.read
-		if len(r.words) >= maxWords && r.out.Verb != Unknown {
+		if len(r.words) >= maxWords {
 			return Statement{Verb: Call}
 		}
 	}
 	return r.out
 }
 
-// Clip returns at most limit bytes that stand for a text. It hides no write: if the start of
-// the text lacks one that the whole has, it returns a call of an unknown procedure.
+// Clip returns a text of at most limit bytes unchanged. A longer one may hide a write, alone
+// or as a part of a statement, so it becomes a call of an unknown procedure.
 func Clip(text string, limit int) string {
 	if len(text) <= limit {
 		return text
 	}
-	if !Read(text[:limit]).Verb.Writes() && Read(text).Verb.Writes() {
-		return "CALL " + Hole
-	}
-	return text[:limit]
+	return "CALL " + Hole + ";"
 }
 
 type reader struct {

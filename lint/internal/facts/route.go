@@ -14,9 +14,11 @@ import (
 
 // A Route is a registration of handlers with a router. Its path lacks the prefix of its group.
 type Route struct {
-	Methods  []string // in upper case; none if it takes every method
+	Methods  []string // none if it takes every method
 	Path     effects.Value
 	Handlers []*link.Func
+
+	ownPath bool // Path is that of the registration, not of its group
 }
 
 // RouteOf collects what a site and the calls that it is chained to say of a route:
@@ -28,19 +30,27 @@ func RouteOf(p *link.Program, s *link.Site) Route {
 			r.Methods = methods(s)
 		}
 		if r.Path.Kind == effects.Unknown {
-			r.Path = s.Roles[catalog.Path]
+			r.Path, r.ownPath = s.Roles[catalog.Path], s.Site.Has(catalog.Route)
 		}
 		if len(r.Handlers) == 0 {
 			r.Handlers = p.Registered(s)
 		}
-		if s = chainedTo(s); s == nil {
+		next := chainedTo(s)
+		if next == nil || registers(s) && registers(next) { // r.POST(…).Any(…) are two routes
 			break
 		}
+		s = next
 	}
-	if method, path, ok := strings.Cut(r.Path.Text, " "); ok && (r.Methods == nil || r.Methods[0] == method) { // HandleFunc("POST /orders", …)
-		r.Methods, r.Path.Text = []string{strings.ToUpper(method)}, path
+	if words := strings.Fields(r.Path.Text); len(words) == 2 && (r.Methods == nil || r.Methods[0] == words[0]) { // HandleFunc("POST /orders", …)
+		r.Methods, r.Path.Text = words[:1], words[1]
 	}
 	return r
+}
+
+// registers reports whether a site names the handler of a route.
+func registers(s *link.Site) bool {
+	_, named := s.Roles[catalog.Func]
+	return named && s.Site.Has(catalog.Route)
 }
 
 // chainedTo returns the call whose result is the receiver of a site, or nil.
@@ -56,9 +66,9 @@ func methods(s *link.Site) []string {
 	if first == "" {
 		return nil
 	}
-	all := []string{strings.ToUpper(first)}
+	all := []string{first}
 	for _, arg := range s.Args { // Methods("POST", "PATCH")
-		if method := strings.ToUpper(wholeConstant(arg)); isMutating(method) && !slices.Contains(all, method) {
+		if method := wholeConstant(arg); isMutating(method) && !slices.Contains(all, method) {
 			all = append(all, method)
 		}
 	}
@@ -68,15 +78,17 @@ func methods(s *link.Site) []string {
 func isMutating(method string) bool { return method == "POST" || method == "PATCH" }
 
 // Names spells the route as "POST /orders", once for each of POST and PATCH that it takes.
-// There is no name unless the path is a constant.
+// There is no name unless its path is known.
 func (r Route) Names() (names []string) {
 	for _, method := range r.Methods {
-		if isMutating(method) && r.Path.Kind == effects.Const {
+		if isMutating(method) && r.known() {
 			names = append(names, method+" "+r.path())
 		}
 	}
 	return names
 }
+
+func (r Route) known() bool { return r.ownPath && r.Path.Kind == effects.Const }
 
 // path leaves out an unknown part at the start, and puts "*" for any other.
 func (r Route) path() string {
@@ -99,7 +111,7 @@ func routes(p *link.Program, f *link.Func) (out []codefacts.Interaction) {
 		for _, name := range r.Names() {
 			out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Serves, Name: name})
 		}
-		if r.Methods == nil && r.Path.Kind == effects.Const && s.Notes["kind"] != "mount" {
+		if r.Methods == nil && r.known() && s.Notes["kind"] != "mount" {
 			out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.ServesAnyMethod, Name: r.path()})
 		}
 	}
