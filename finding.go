@@ -53,9 +53,9 @@ type Finding struct {
 	Outcome string `json:"outcome,omitempty"`
 	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning
 	Repeats string `json:"-"`             // fingerprint of the finding of another rule that this one restates
-	// FormerID is the fingerprint that an earlier release gave the same fact, if it differs.
-	// Exceptions and baselines with either match.
-	FormerID string `json:"-"`
+	// FormerIDs are other fingerprints that an earlier release may have given the same fact.
+	// Exceptions and baseline entries with one of them match too.
+	FormerIDs []string `json:"-"`
 
 	Exempt    string          `json:"-"` // id of the exception that the code itself names for it
 	Exception *ExceptionState `json:"exception,omitempty"`

@@ -28,7 +28,7 @@ func TestLimitsHideNoFinding(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	code := `package shop
 
-import "database/sql"
+import ("database/sql"; "net/http")
 
 var db *sql.DB
 
@@ -52,6 +52,8 @@ func LongComment() { db.QueryRow("` + repeated(600, "/* note %[1]d */ ") + `INSE
 func HugeComment() { db.QueryRow("` + repeated(9_000, "/* note %[1]d */ ") + `INSERT INTO orders VALUES (1) RETURNING id"); publish() }
 func ManyWords() { db.QueryRow("WITH r AS (VALUES ` + strings.Repeat("(1),", 8_000) + `(1)) INSERT INTO orders SELECT * FROM r RETURNING id"); publish() }
 func HugePart() { q := "` + repeated(9_000, "/* note %[1]d */ ") + `"; q += "INSERT INTO orders VALUES (1) RETURNING id"; db.QueryRow(q); publish() }
+func HugeInsert(w http.ResponseWriter, r *http.Request) { db.Exec("INSERT INTO orders VALUES ('` + strings.Repeat("x", 70_000) + `')") }
+func Routes() { http.HandleFunc("POST /orders", HugeInsert) }
 func LongRead() { db.QueryRow("` + repeated(600, "/* note %[1]d */ ") + `SELECT 1"); publish() }
 
 func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
@@ -64,7 +66,7 @@ func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
 			t.Fatal(err)
 		}
 	}
-	r, err := lint.Run(t.Context(), lint.Options{Root: dir, Confidence: link.High, NoCache: true})
+	r, err := lint.Run(t.Context(), lint.Options{Root: dir, Confidence: link.Medium, NoCache: true})
 	if err != nil || len(r.Broken) > 0 {
 		t.Fatal(err, r.Broken)
 	}
@@ -78,6 +80,7 @@ func Long() {` + repeated(2_000, "nothing() // %[1]d\n") + `write(); publish() }
 	for _, want := range []string{
 		"lint/dual-write AfterGuards", "lint/dual-write AfterReported", "lint/dual-write FifthCallback", "lint/incomplete Long", "lint/incomplete step",
 		"lint/dual-write LongComment", "lint/dual-write HugeComment", "lint/dual-write ManyWords", "lint/dual-write HugePart",
+		"lint/handler-ignores-idempotency-key HugeInsert",
 	} {
 		if !slices.Contains(got, want) {
 			t.Errorf("no %s in %q", want, slices.Compact(slices.Clone(got)))

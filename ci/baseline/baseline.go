@@ -10,7 +10,6 @@
 package baseline
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -127,11 +126,16 @@ func (f *File) Mark(findings []evctl.Finding) {
 		if findings[i].Waived() {
 			continue
 		}
-		if e := cmp.Or(known[findings[i].ID()], known[findings[i].FormerID]); e != nil && e.covers(findings[i]) {
-			findings[i].Baseline = &evctl.BaselineState{Since: e.Since, Owner: e.Owner}
+		for _, id := range fingerprints(findings[i]) {
+			if e := known[id]; e != nil && e.covers(findings[i]) {
+				findings[i].Baseline = &evctl.BaselineState{Since: e.Since, Owner: e.Owner}
+				break
+			}
 		}
 	}
 }
+
+func fingerprints(f evctl.Finding) []string { return append([]string{f.ID()}, f.FormerIDs...) }
 
 // First returns the first baseline of a repository: every finding that is not
 // waived, but for those of the families parse/ and exception/, without which
@@ -154,7 +158,9 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 func (f *File) Shrink(findings []evctl.Finding, complete func(rule string) bool) *File {
 	there := map[string]bool{}
 	for _, found := range findings {
-		there[found.ID()], there[found.FormerID] = true, true
+		for _, id := range fingerprints(found) {
+			there[id] = true
+		}
 	}
 	return &File{slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return !there[e.ID] && complete(e.Rule) })}
 }

@@ -36,9 +36,12 @@ func (e *Exception) targets() []target {
 }
 
 // targetsOf returns the targets that name a finding.
-func targetsOf(f *evctl.Finding) [6]target {
-	id := f.ID()
-	return [...]target{{f.Rule, id, "", ""}, {f.Rule, cmp.Or(f.FormerID, id), "", ""}, {f.Rule, "", f.Subject, f.Path}, {f.Rule, "", f.Subject, ""}, {f.Rule, "", "", f.Path}, {f.Rule, "", "", ""}}
+func targetsOf(f *evctl.Finding) []target {
+	targets := []target{{f.Rule, f.ID(), "", ""}, {f.Rule, "", f.Subject, f.Path}, {f.Rule, "", f.Subject, ""}, {f.Rule, "", "", f.Path}, {f.Rule, "", "", ""}}
+	for _, id := range f.FormerIDs {
+		targets = append(targets, target{rule: f.Rule, fingerprint: id})
+	}
+	return targets
 }
 
 // A group holds the exceptions with one target and one scope. They cover the

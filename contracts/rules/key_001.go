@@ -43,17 +43,13 @@ func checkKey001(s *target, v *verdict.Sheet) {
 			checkKeyHeader(v, e, blame.certain[e.Name()], blame.possible[e.Name()])
 		}
 	}
-	failed := map[string]bool{}
 	for i, one := range v.Verdicts[start:] {
-		if failed[one.Item] = one.Outcome == verdict.Fail; failed[one.Item] && one.Values == nil {
+		if one.Outcome == verdict.Fail && one.Values == nil {
 			v.Verdicts[start+i].Values = []string{"header"}
 		}
 	}
 	for _, h := range blame.unassigned {
-		one := failHandler(v.On(h.Subject, s.MoneyMoving()), h)
-		if len(h.Routes) > 0 && len(h.possible) > 0 && !slices.ContainsFunc(h.possible, func(name string) bool { return !failed[name] }) {
-			one.View("rfc/key-001") // whichever operation it serves has a finding already
-		}
+		failHandler(v.On(h.Subject, s.MoneyMoving()), h)
 	}
 	forgetTakenItems(v.Verdicts[start:])
 	if s.API.State != service.Present {
@@ -70,7 +66,7 @@ func checkKey001(s *target, v *verdict.Sheet) {
 // header or another handler does not cover it.
 func failHandler(v *verdict.Sheet, h *keylessHandler) *verdict.Verdict {
 	one := restate(v, h.Finding)
-	one.FormerItem, one.Values = h.formerItem, []string{h.Subject}
+	one.FormerItems, one.Values = []string{h.Subject, h.formerItem}, []string{h.Subject}
 	return one
 }
 
@@ -78,11 +74,11 @@ func failHandler(v *verdict.Sheet, h *keylessHandler) *verdict.Verdict {
 // for that finding waives no second one.
 func forgetTakenItems(verdicts []verdict.Verdict) {
 	for i, moved := range verdicts {
-		if moved.FormerItem != "" && slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
-			return v.Item == moved.FormerItem && v.Repeats != moved.Repeats && v.Views == "" && (v.Outcome == verdict.Fail || v.Outcome == verdict.Inconclusive)
-		}) {
-			verdicts[i].FormerItem = ""
-		}
+		verdicts[i].FormerItems = slices.DeleteFunc(moved.FormerItems, func(item string) bool {
+			return slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
+				return v.Item == item && v.Repeats != moved.Repeats && v.Views == "" && (v.Outcome == verdict.Fail || v.Outcome == verdict.Inconclusive)
+			})
+		})
 	}
 }
 

@@ -88,8 +88,7 @@ func (r route) operations(endpoints []service.Endpoint, served []route) (certain
 // A keylessHandler is lint's finding about a handler that reads no key.
 type keylessHandler struct {
 	evctl.Finding
-	possible   []string // the operations that it may serve
-	formerItem string   // of the verdict that release da1e29a gave for it
+	formerItem string // of the verdict that release da1e29a gave for it
 }
 
 // handlerBlame maps keyless handlers to the names of operations.
@@ -114,20 +113,21 @@ func blameHandlers(s *target) handlerBlame {
 	b := handlerBlame{certain: map[string]*keylessHandler{}, possible: map[string]*keylessHandler{}}
 	handlers := keylessHandlers(s, endpoints)
 	for _, h := range handlers {
+		var suspects []string
 		assigned := false
 		for _, text := range h.Routes {
 			certain, possible := parseRoute(text).operations(endpoints, served)
 			if certain != "" && b.certain[certain] == nil {
 				b.certain[certain], assigned = h, true
 			}
-			h.possible = append(h.possible, possible...)
+			suspects = append(suspects, possible...)
 		}
 		for _, e := range endpoints { // an unknown route may be any that the code does not name
 			if len(h.Routes) == 0 && !slices.ContainsFunc(served, func(r route) bool { return r.is(e) }) {
-				h.possible = append(h.possible, e.Name())
+				suspects = append(suspects, e.Name())
 			}
 		}
-		for _, name := range h.possible {
+		for _, name := range suspects {
 			b.possible[name] = h
 		}
 		if !assigned {

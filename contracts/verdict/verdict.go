@@ -58,8 +58,8 @@ type Verdict struct {
 	Values   []string              `json:"values,omitempty"` // see evctl.Finding
 	// Repeats is the fingerprint of the lint finding that the verdict restates.
 	Repeats string `json:"-"`
-	// FormerItem is the item under which an earlier release reported the same fact.
-	FormerItem string `json:"-"`
+	// FormerItems are the items under which an earlier release may have reported the same fact.
+	FormerItems []string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
 }
@@ -78,8 +78,10 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 	}
 	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
 		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Values: v.Values, Repeats: v.Repeats}
-	if v.FormerItem != "" && v.FormerItem != v.Item {
-		f.FormerID = evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: v.FormerItem}.ID()
+	for _, item := range v.FormerItems {
+		if item != v.Item {
+			f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: item}.ID())
+		}
 	}
 	return f, true
 }

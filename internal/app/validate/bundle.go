@@ -9,6 +9,8 @@ import (
 	"maps"
 	"os"
 	"path"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -113,7 +115,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 			}
 		}
 	}
-	if len(texts) == 0 {
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(texts)), regexp.MustCompile(`^[^/]+/[^/]+/\d+\.\w+$`).MatchString) { // REGISTRY/SUBJECT/N.ext
 		return nil, nothingToBundle()
 	}
 	var buffer bytes.Buffer

@@ -59,11 +59,14 @@ func Read(text string) Statement {
 	return r.out
 }
 
-// Clip returns a text of at most limit bytes unchanged. A longer one may hide a write, alone
-// or as a part of a statement, so it becomes a call of an unknown procedure.
+// Clip returns at most limit bytes that stand for a text. Unless its start is a write, a longer
+// text may hide one, alone or as part of a statement, and becomes a call of an unknown procedure.
 func Clip(text string, limit int) string {
 	if len(text) <= limit {
 		return text
+	}
+	if start := text[:limit]; Read(start).Verb.Writes() {
+		return start
 	}
 	return "CALL " + Hole + ";"
 }
