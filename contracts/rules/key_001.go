@@ -66,7 +66,7 @@ func checkKey001(s *target, v *verdict.Sheet) {
 // header or another handler does not cover it.
 func failHandler(v *verdict.Sheet, h *keylessHandler) *verdict.Verdict {
 	one := restate(v, h.Finding)
-	one.FormerItems, one.Values = []string{h.Subject, h.formerItem}, []string{h.Subject}
+	one.FormerItems, one.Values = []string{h.formerItem}, []string{h.Subject}
 	return one
 }
 

@@ -19,7 +19,7 @@ type route struct {
 func parseRoute(text string) route {
 	var r route
 	r.method, text, _ = strings.Cut(text, " ")
-	for segment := range strings.SplitSeq(text, "/") {
+	for segment := range strings.SplitSeq(strings.TrimPrefix(text, "*"), "/") { // a leading * is an unknown prefix
 		switch r.subtree = segment == "" || strings.HasPrefix(segment, "*") || strings.HasSuffix(segment, "...}"); {
 		case segment == "" || segment == "{$}":
 		case strings.ContainsAny(segment, ":{*"):
@@ -139,6 +139,7 @@ func blameHandlers(s *target) handlerBlame {
 
 // keylessHandlers returns the handlers of the service that read no key. Release da1e29a gave
 // each operation the first handler left whose route was a suffix of its path, or the reverse.
+// It read only a constant path that starts with a slash.
 func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keylessHandler) {
 	for _, f := range s.read.Code.Findings {
 		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
@@ -148,7 +149,7 @@ func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keyle
 	left := slices.Clone(handlers)
 	for _, e := range endpoints {
 		i := slices.IndexFunc(left, func(h *keylessHandler) bool {
-			if len(h.Routes) == 0 {
+			if len(h.Routes) == 0 || !strings.Contains(h.Routes[0], " /") || strings.Contains(h.Routes[0], "*") || strings.Contains(h.Routes[0], "{$}") {
 				return false
 			}
 			r, path := parseRoute(h.Routes[0]), routeOf(e).path

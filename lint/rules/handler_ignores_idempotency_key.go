@@ -61,11 +61,11 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 					continue
 				}
 				if first := byHandler[h]; first != nil {
-					first.finding.Routes = append(first.finding.Routes, r.Names()...)
+					first.finding.Routes = append(first.finding.Routes, r.Patterns()...)
 					continue
 				}
 				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Path()), e)
-				finding.Path, finding.Routes = e.Sink, r.Names()
+				finding.Path, finding.Routes = e.Sink, r.Patterns()
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
 				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 				if used {

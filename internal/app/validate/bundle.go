@@ -115,7 +115,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 			}
 		}
 	}
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(texts)), regexp.MustCompile(`^[^/]+/[^/]+/\d+\.\w+$`).MatchString) { // REGISTRY/SUBJECT/N.ext
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(texts)), regexp.MustCompile(`^[^/]+/[^/]+/[1-9]\d*\.\w+$`).MatchString) { // REGISTRY/SUBJECT/N.ext
 		return nil, nothingToBundle()
 	}
 	var buffer bytes.Buffer

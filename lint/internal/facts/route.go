@@ -88,6 +88,14 @@ func (r Route) Names() (names []string) {
 	return names
 }
 
+// Patterns are the names with "*" for an unknown part at the start of the path.
+func (r Route) Patterns() []string {
+	if strings.HasPrefix(r.Path.Text, sqltext.Hole) {
+		r.Path.Text = "*" + r.Path.Text[len(sqltext.Hole):]
+	}
+	return r.Names()
+}
+
 func (r Route) known() bool { return r.ownPath && r.Path.Kind == effects.Const }
 
 // path leaves out an unknown part at the start, and puts "*" for any other.
