@@ -46,6 +46,11 @@ type Finding struct {
 	Values []string `json:"values,omitempty"`
 	// Excerpts hold the form in which exceptions of release da1e29a name a value, where it differs.
 	Excerpts map[string]string `json:"-"`
+	// Digest identifies the new content at the place of a break. Only a finding that
+	// evctl accept can record has one.
+	Digest string `json:"digest,omitempty"`
+	// FormerDigests are those that the same break had in earlier published versions.
+	FormerDigests []string `json:"-"`
 	// Routes are those that a reported handler is registered for, such as "POST /orders",
 	// without the prefix of their group.
 	Routes []string `json:"routes,omitempty"`
@@ -53,13 +58,14 @@ type Finding struct {
 	Outcome string `json:"outcome,omitempty"`
 	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning
 	Repeats string `json:"-"`             // fingerprint of the finding of another rule that this one restates
-	// FormerIDs are other fingerprints that an earlier release may have given the same fact.
+	// FormerIDs are other fingerprints that the same fact had, in an earlier release or version.
 	// Exceptions and baseline entries with one of them match too.
 	FormerIDs []string `json:"-"`
 
 	Exempt    string          `json:"-"` // id of the exception that the code itself names for it
 	Exception *ExceptionState `json:"exception,omitempty"`
 	Baseline  *BaselineState  `json:"baseline,omitempty"`
+	Accepted  *AcceptedBreak  `json:"accepted,omitempty"`
 
 	// Key tells findings of one rule at one place apart: the enum value, the
 	// required name. It enters the fingerprint, so it must not contain
@@ -114,6 +120,15 @@ type BaselineState struct {
 	Commit string `json:"commit,omitempty"`
 }
 
+// An AcceptedBreak names the entry that records a finding as intended. It never expires.
+type AcceptedBreak struct {
+	ID       string `json:"id"`
+	Reason   string `json:"reason"`
+	Approver string `json:"approver,omitempty"`
+	// New is set if the change brings the break or the entry. Reports then show the finding.
+	New bool `json:"new,omitempty"`
+}
+
 // A Witness is a concrete event that one side writes and the other cannot
 // read. JSON fills Value (and Projected under the lenient policy), Avro Datum
 // and Hex, Protobuf Hex, Written and Read.
@@ -162,9 +177,9 @@ func (f Finding) ByDirection() []Finding {
 	return out
 }
 
-// Waived reports whether an approved exception or the baseline covers the finding.
+// Waived reports whether an approved exception, an accepted break or the baseline covers the finding.
 func (f Finding) Waived() bool {
-	return f.Baseline != nil || f.Exception != nil && f.Exception.Waives
+	return f.Accepted != nil || f.Baseline != nil || f.Exception != nil && f.Exception.Waives
 }
 
 // SortFindings orders findings by place, then rule, path and key, so that no
