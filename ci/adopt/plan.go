@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/files/atomicfile"
@@ -14,8 +16,9 @@ import (
 
 // A Plan is what to write, and what to add by hand.
 type Plan struct {
-	Files []File
-	Notes []Note
+	Files  []File
+	Notes  []Note
+	Pinned bool // a file or a note names the ref of evctl
 }
 
 // A File is missing and can be written.
@@ -45,6 +48,8 @@ func (s *Survey) Plan(ref string) Plan {
 	s.planContracts(&p)
 	s.planHook(&p, ref)
 	s.planPipeline(&p, ref)
+	p.Pinned = slices.ContainsFunc(p.Files, func(f File) bool { return strings.Contains(f.Text, "@"+ref) }) ||
+		slices.ContainsFunc(p.Notes, func(n Note) bool { return strings.Contains(n.Add, ref) })
 	return p
 }
 
@@ -70,7 +75,7 @@ func (s *Survey) planHook(p *Plan, ref string) {
 }
 
 func preCommitEntry(ref string) string {
-	return fmt.Sprintf("  - repo: https://github.com/evctl/evctl\n    rev: %s\n    hooks:\n      - id: evctl", ref)
+	return fmt.Sprintf("  - repo: https://github.com/evctl/evctl\n    rev: %q\n    hooks:\n      - id: evctl", ref)
 }
 
 func (s *Survey) planPipeline(p *Plan, ref string) {

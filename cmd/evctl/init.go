@@ -12,13 +12,14 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newInit(a *app) *cobra.Command {
 	var dryRun bool
-	var url string
+	var url, ref string
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Set up evctl in a repository: configuration, hook, workflow",
@@ -26,14 +27,19 @@ func newInit(a *app) *cobra.Command {
 a git hook and a CI workflow, and run evctl check --all. Existing files are not changed.`,
 		Example: "  evctl init --dry-run\n  evctl init",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun, url) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun, url, ref) },
 	}
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the files that would be written, without writing them")
 	c.Flags().StringVar(&url, "registry", "", "add the Confluent-compatible registry at this `URL`, and detect its subject name strategy")
+	c.Flags().StringVar(&ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary)")
 	return c
 }
 
-func (a *app) adopt(ctx context.Context, dryRun bool, url string) error {
+func (a *app) adopt(ctx context.Context, dryRun bool, url, ref string) error {
+	version, err := pin.Choose(ref, buildInfo())
+	if err != nil {
+		return err
+	}
 	survey, err := adopt.Look(ctx, a.workDir())
 	if err != nil {
 		return err
@@ -42,7 +48,7 @@ func (a *app) adopt(ctx context.Context, dryRun bool, url string) error {
 	for _, line := range survey.Lines() {
 		escape.Linef(a.stdout, "  %s", line)
 	}
-	plan := survey.Plan(pinned())
+	plan := survey.Plan(version.Ref)
 	if url != "" {
 		if survey.ConfigFile != "" {
 			return usage("set registry.url there; evctl check --all then names the subject name strategy", "--registry: %s exists already", survey.ConfigFile)
@@ -62,6 +68,9 @@ func (a *app) adopt(ctx context.Context, dryRun bool, url string) error {
 		a.printFiles("wrote:", plan.Files)
 	}
 	a.printNotes(plan.Notes)
+	if plan.Pinned && version.Warning != "" {
+		fmt.Fprintln(a.stdout, "\nwarning:", version.Warning)
+	}
 	return a.tryOut(ctx, survey.Root, plan)
 }
 

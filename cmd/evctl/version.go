@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
@@ -38,23 +37,6 @@ func buildInfo() *debug.BuildInfo {
 
 // tool is the name and version that reports carry.
 func tool() string { return "evctl " + buildInfo().Main.Version }
-
-// pinned is the git ref of evctl that workflows use.
-func pinned() string { return gitRef(buildInfo()) }
-
-// gitRef returns the tag that a binary was built from, or else its commit. A
-// pseudo-version is no git ref, and GitHub does not resolve its short commit id.
-func gitRef(info *debug.BuildInfo) string {
-	if tag := regexp.MustCompile(`^v\d+\.\d+\.\d+(-[a-z]+[.\d]{0,4})?$`); tag.MatchString(info.Main.Version) {
-		return info.Main.Version
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value
-		}
-	}
-	return "main"
-}
 
 func printVersion(w io.Writer, info *debug.BuildInfo, dependencies bool) {
 	fmt.Fprintln(w, "evctl", info.Main.Version)

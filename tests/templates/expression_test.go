@@ -33,11 +33,8 @@ func evaluate(t *testing.T, text string, values map[string]string) string {
 		case *ast.Ident, *ast.SelectorExpr:
 			return values[strings.ReplaceAll(types.ExprString(e), "ǂ", "-")]
 		case *ast.CallExpr:
-			switch types.ExprString(e.Fun) {
-			case "always":
+			if types.ExprString(e.Fun) == "always" {
 				return "true"
-			case "format":
-				return strings.ReplaceAll(value(e.Args[0]), "{0}", value(e.Args[1]))
 			}
 		case *ast.BinaryExpr:
 			x, y := value(e.X), value(e.Y)

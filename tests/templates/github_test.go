@@ -68,7 +68,7 @@ func TestGitHubEvents(t *testing.T) {
 				s := newServer(t)
 				job := s.github(event(s, c.amount), "check", c.shallow)
 				verdict(t, c.amount, job.log, job.code)
-				if strings.Contains(job.sarif, breakage) != (job.code == 1) || job.sarif == "" {
+				if uploads := name != "fork" && name != "merge queue"; (job.sarif != "") != uploads || uploads && strings.Contains(job.sarif, breakage) != (job.code == 1) {
 					t.Errorf("uploaded %q", job.sarif)
 				}
 				if strings.Contains(job.log, "from a fork") != (name == "fork") {
@@ -78,6 +78,34 @@ func TestGitHubEvents(t *testing.T) {
 					t.Errorf("the job leaves in the checkout:\n%s", left)
 				}
 			})
+		}
+	}
+}
+
+func TestAPrivateRepositoryUploadsOnlyWhenAsked(t *testing.T) {
+	for _, c := range []struct {
+		variable      string
+		uploads, says bool
+	}{{"", false, true}, {"true", true, false}, {"false", false, false}} {
+		s := newServer(t)
+		s.contexts = map[string]string{"github.event.repository.visibility": "private", "vars.EVCTL_SARIF": c.variable}
+		job := s.github(pullRequest(s, "string", "shop/orders"), "check", false)
+		verdict(t, "string", job.log, job.code)
+		if (job.sarif != "") != c.uploads || strings.Contains(job.log, "not uploaded") != c.says || !strings.Contains(job.log, "::error") {
+			t.Errorf("EVCTL_SARIF=%s: uploaded %q\n%s", c.variable, job.sarif, job.log)
+		}
+	}
+}
+
+func TestNoFailureIsHidden(t *testing.T) {
+	for _, text := range []string{templates.Workflow("v1.2.3"), templates.Nightly("v1.2.3"), templates.GitLab("v1.2.3"), templates.Hook(), read(t, action+"action.yml")} {
+		for _, word := range []string{"continue-on-error", "allow_failure", "@main", "@latest"} {
+			if strings.Contains(text, word) {
+				t.Errorf("found %s in\n%s", word, text)
+			}
+		}
+		if strings.Contains(text, "security-events: write") && !strings.Contains(text, "actions: read") {
+			t.Errorf("the upload lacks actions: read in\n%s", text)
 		}
 	}
 }
@@ -177,7 +205,9 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		Runs   struct{ Steps []step }
 	}](t, read(t, action+"action.yml"))
 	values := map[string]string{"github.event_name": e.name, "github.base_ref": e.baseRef, "github.repository": "shop/orders",
-		"github.action_ref": "main", "github.workspace": s.Path("work"), "runner.temp": temp}
+		"github.action_ref": "main", "github.workspace": s.Path("work"), "runner.temp": temp,
+		"github.server_url": "https://github.com", "github.event.repository.visibility": "public"}
+	maps.Copy(values, s.contexts)
 	for name, input := range definition.Inputs {
 		values["inputs."+name] = input.Default
 	}
@@ -186,7 +216,9 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		t.Fatal(err)
 	}
 	flatten(values, "github.event", payload)
-	flatten(values, "inputs", with)
+	for name, value := range with {
+		values["inputs."+name] = interpolate(t, fmt.Sprint(value), values)
+	}
 	s.Write("temp", "event.json", e.payload)
 	// A copy of the action without evctl's source keeps the source's hash cheap.
 	folder := s.Path("action/ci/templates/action")

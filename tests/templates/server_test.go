@@ -39,6 +39,7 @@ const (
 // A server is the repository "origin" of a hosting service. Its schema is edited
 // in place, so that a check needs the history.
 type server struct {
+	contexts map[string]string // values of GitHub's expressions that differ from a public repository's
 	gittest.Sandbox
 	t   *testing.T
 	tip string // of main, before the event

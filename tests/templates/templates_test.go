@@ -62,7 +62,9 @@ func TestFetchBaseDeepensAShallowClone(t *testing.T) {
 	}
 	for _, ago := range []int{1, 60} {
 		clone := filepath.Join(t.TempDir(), "clone")
-		git(t, t.TempDir(), "clone", "-q", "--depth=1", "--branch=topic", "file://"+origin(t, ago), clone)
+		from := origin(t, ago)
+		git(t, from, "tag", "v1.0.0", "main")
+		git(t, t.TempDir(), "clone", "-q", "--depth=1", "--branch=topic", "file://"+from, clone)
 		if out, err := run(t, clone, nil, "git", "merge-base", "HEAD", "origin/main"); err == nil {
 			t.Fatalf("the clone already knows the merge-base %s: the test shows nothing", out)
 		}
@@ -71,6 +73,9 @@ func TestFetchBaseDeepensAShallowClone(t *testing.T) {
 		}
 		if got := git(t, clone, "log", "-1", "--format=%s", git(t, clone, "merge-base", "HEAD", "origin/main")); got != "root" {
 			t.Errorf("%d commits ago: the merge-base is %q, want root", ago, got)
+		}
+		if got := git(t, clone, "tag"); got != "v1.0.0" {
+			t.Errorf("%d commits ago: the tags are %q", ago, got)
 		}
 	}
 }
@@ -97,8 +102,9 @@ func TestCheckScriptPassesArguments(t *testing.T) {
 	script, _ := filepath.Abs(action + "check.sh")
 	output := filepath.Join(dir, "output")
 	for want, env := range map[string][]string{
-		"check --all\n": {"FORK=", "SARIF=", "GITHUB_OUTPUT="},
-		"evctl: a pull request from a fork has no secrets: comparing with git only\ncheck -f text -f github -f sarif=/x.sarif --offline --all\n": {"FORK=true", "SARIF=/x.sarif", "GITHUB_OUTPUT=" + output},
+		"check --all\n": {"FORK=", "UPLOAD=false"},
+		"evctl: a pull request from a fork has no secrets: comparing with git only\ncheck --offline --all\n": {"FORK=true", "UPLOAD=false"},
+		"check -f text -f github -f sarif=x.sarif --all\n":                                                   {"FORK=", "UPLOAD=true", "SARIF=x.sarif", "GITHUB_EVENT_NAME=push", "GITHUB_ACTOR=t", "GITHUB_OUTPUT=" + output},
 	} {
 		out, err := run(t, dir, env, "sh", script, evctl, "--all")
 		if out != want {
@@ -108,8 +114,8 @@ func TestCheckScriptPassesArguments(t *testing.T) {
 			t.Errorf("the exit code of evctl is lost: %v", err)
 		}
 	}
-	if text, _ := os.ReadFile(output); string(text) != "sarif=/x.sarif\n" {
-		t.Errorf("GITHUB_OUTPUT holds %q", text)
+	if text, _ := os.ReadFile(output); len(text) > 0 {
+		t.Errorf("a file that was not written is uploaded: %q", text)
 	}
 }
 

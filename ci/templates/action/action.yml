@@ -16,8 +16,8 @@ inputs:
     description: The folder that holds evctl.yaml.
     default: "."
   sarif:
-    description: Upload findings to code scanning, if the token permits it.
-    default: "true"
+    description: Upload findings to code scanning - true, false, or auto for public repositories on github.com. A refused upload fails the job.
+    default: auto
 runs:
   using: composite
   steps:
@@ -34,7 +34,7 @@ runs:
       run: |
         if [ -n "$(git ls-files ':/go.mod' ':/*/go.mod')" ]; then echo found=true >>"$GITHUB_OUTPUT"; fi
     - if: steps.release.outputs.installed != 'true' || steps.modules.outputs.found == 'true'
-      uses: actions/setup-go@v5
+      uses: actions/setup-go@v7
       with:
         go-version: "1.26"
         cache: ${{ steps.modules.outputs.found == 'true' }}
@@ -48,7 +48,7 @@ runs:
         echo "hash=$hash" >>"$GITHUB_OUTPUT"
     - if: steps.release.outputs.installed != 'true'
       id: binary
-      uses: actions/cache@v4
+      uses: actions/cache@v6
       with:
         path: ${{ runner.temp }}/evctl-action
         key: evctl-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
@@ -82,11 +82,12 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         FORK: ${{ github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name != github.repository }}
-        SARIF: ${{ inputs.sarif == 'true' && format('{0}/evctl.sarif', runner.temp) || '' }}
+        PUBLIC: ${{ github.server_url == 'https://github.com' && github.event.repository.visibility == 'public' }}
+        UPLOAD: ${{ inputs.sarif }}
+        SARIF: ${{ runner.temp }}/evctl.sarif
       run: sh "$GITHUB_ACTION_PATH/check.sh" "$RUNNER_TEMP/evctl-action/evctl" ${{ inputs.args }}
     - if: always() && steps.check.outputs.sarif != ''
-      continue-on-error: true # a token without security-events: write
-      uses: github/codeql-action/upload-sarif@v3
+      uses: github/codeql-action/upload-sarif@v4
       with:
         sarif_file: ${{ steps.check.outputs.sarif }}
         category: evctl

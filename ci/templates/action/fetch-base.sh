@@ -4,8 +4,9 @@
 #   fetch-base.sh [BRANCH [COMMIT]]
 #
 # BRANCH is the target of a pull request or merge queue, COMMIT the one before a
-# push. A shallow clone gets its whole history, because the versions of a schema
-# that is edited in place are its commits. A complete clone stays complete.
+# push. A shallow clone gets its whole history and the tags, because the versions of
+# a schema that is edited in place are its commits, or its releases. A complete clone
+# stays complete.
 set -eu
 base=${1:-}
 base=${base#refs/heads/}
@@ -14,7 +15,7 @@ has() { git rev-parse --verify --quiet "$1^{commit}" >/dev/null; }
 
 refspec="+refs/heads/${base:-*}:refs/remotes/origin/${base:-*}"
 if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
-	git fetch --quiet --no-tags --unshallow origin "$refspec"
+	git fetch --quiet --no-tags --unshallow origin "$refspec" "+refs/tags/*:refs/tags/*"
 elif [ -n "$base" ] && ! has "refs/remotes/origin/$base"; then
 	git fetch --quiet --no-tags origin "$refspec"
 fi

@@ -8,7 +8,8 @@ on:
 
 permissions:
   contents: read
-  security-events: write # SARIF upload; without it the upload is skipped
+  security-events: write # for the upload to code scanning
+  actions: read # for that upload in a private repository
 
 # Only a pull request cancels its earlier run: each push has commits of its own.
 concurrency:
@@ -20,10 +21,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # published versions are read from the history
+          fetch-depth: 0 # published versions are read from the history and the tags
       - uses: evctl/evctl/ci/templates/action@@EVCTL_REF@
+        with:
+          # Code scanning: set the variable EVCTL_SARIF to true if a private
+          # repository has it. Findings are annotations and a summary in any case.
+          sarif: ${{ vars.EVCTL_SARIF }}
         env:
           # Only for a remote registry. A pull request from a fork has no
           # secrets: it is compared with git alone, and the summary says so.
@@ -42,7 +47,7 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           ref: ${{ github.ref }} # the branch's tip, also in a job that waited or is run again

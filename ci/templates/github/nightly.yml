@@ -15,14 +15,16 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: read
-      security-events: write
+      security-events: write # for the upload to code scanning
+      actions: read # for that upload in a private repository
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: evctl/evctl/ci/templates/action@@EVCTL_REF@
         with:
           args: --all
+          sarif: ${{ vars.EVCTL_SARIF }}
         env:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
@@ -32,7 +34,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the history of exceptions
       - uses: evctl/evctl/ci/templates/action@@EVCTL_REF@
@@ -41,13 +43,13 @@ jobs:
         env:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: evctl-dashboard
           path: evctl-dashboard/
           if-no-files-found: error
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         if: always() && vars.EVCTL_PAGES == 'true'
         with:
           path: evctl-dashboard/
@@ -61,6 +63,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
+      actions: read
       pages: write
       id-token: write
     environment:
@@ -68,4 +71,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

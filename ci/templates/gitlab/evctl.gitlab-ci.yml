@@ -26,8 +26,10 @@
       export GOPATH="$cache/go" GOCACHE="$cache/build" GOFLAGS="${GOFLAGS:-} -modcacherw"
       export PATH="$GOPATH/bin:$PATH"
     - go install github.com/evctl/evctl/cmd/evctl@@EVCTL_REF@
+    # Tags may say what is published, and a runner may reuse an older clone.
+    - git fetch --quiet --prune origin "+refs/tags/*:refs/tags/*"
     # Commits that the clone may lack: the base of a fork's merge request, and
-    # the commit that a force push replaced.
+    # the commit that a force push replaced. evctl check fails if it needs a missing one.
     - |
       for commit in ${CI_MERGE_REQUEST_DIFF_BASE_SHA:-} ${CI_COMMIT_BEFORE_SHA:-}; do
         case $commit in
@@ -39,7 +41,7 @@
       git -c core.quotepath=off ls-files go.mod '*/go.mod' | while IFS= read -r file; do
         case /$file in */vendor/* | */third_party/* | */testdata/* | */node_modules/* | */[._]*) continue ;; esac
         module=$(dirname "$file")
-        [ -d "$module/vendor" ] || go mod download -C "$module" || true
+        [ -d "$module/vendor" ] || go mod download -C "$module" || echo "evctl: could not download the dependencies of $file" >&2
       done
   after_script:
     - mv "$CI_BUILDS_DIR/evctl-cache-$CI_JOB_ID" .evctl-cache
