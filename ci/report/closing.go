@@ -30,6 +30,9 @@ func (t *text) closing(r *Report, problems []problem) {
 		parts = append(parts, t.style.Elapsed.Round(precision(t.style.Elapsed)).String())
 	}
 	t.line(strings.Join(parts, t.ink.dim(" · ")))
+	if t.style.offersAccept(r.Findings...) {
+		t.line(t.ink.dim("if the break is intended: "), acceptCommand)
+	}
 	switch id := firstRule(problems); {
 	case id == "":
 	case t.style.Details:
@@ -122,7 +125,7 @@ func exceptionsInUse(findings []evctl.Finding) string {
 	var ids []string
 	next := ""
 	for _, f := range findings {
-		if e := f.Exception; e != nil && e.Waives {
+		if e := f.Exception; e != nil && e.Waives && f.Accepted == nil {
 			ids = append(ids, e.ID)
 			if next == "" || e.Expires < next {
 				next = e.Expires

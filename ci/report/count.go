@@ -73,6 +73,8 @@ func headline(s Summary) string {
 	switch {
 	case len(parts) > 0:
 		return strings.Join(parts, ", ")
+	case s.Accepted > 0:
+		return "no open findings"
 	case s.Excepted+s.Known+s.Hidden > 0:
 		return "no new findings"
 	}
@@ -87,6 +89,7 @@ func asides(s Summary) []string {
 			parts = append(parts, fmt.Sprintf(format, n))
 		}
 	}
+	add(s.Accepted, "%d accepted "+textfmt.Plural(s.Accepted, "break", "breaks"))
 	add(s.Excepted, "%d excepted")
 	add(s.Known, "%d known")
 	add(s.Hidden, "%d hidden by --new")

@@ -16,14 +16,16 @@ const maxAnnotations = 10
 
 // GitHub writes workflow commands that annotate a pull request, errors first.
 // Of a kind with more findings than GitHub shows, the last annotation says how
-// many are left out. Findings that are waived are not annotated.
+// many are left out. Findings that are waived are not annotated, except the
+// breaks that the change accepts, which are the first notices.
 func GitHub(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
 	ex := excerpts{source: style.Source}
 	for _, severity := range []evctl.Severity{evctl.Error, evctl.Warning, evctl.Info} {
 		all := slices.DeleteFunc(slices.Clone(r.Findings), func(f evctl.Finding) bool {
-			return f.Severity != severity || f.Waived()
+			return level(f) != severity || settled(f)
 		})
+		slices.SortStableFunc(all, func(a, b evctl.Finding) int { return rank(a) - rank(b) })
 		shown := all
 		if len(all) > maxAnnotations {
 			shown = all[:maxAnnotations-1]
@@ -64,5 +66,5 @@ func annotate(b *strings.Builder, ex *excerpts, f evctl.Finding) {
 		set("endColumn", ex.character(p.File, p.Line, p.EndColumn))
 	}
 	set("title", "evctl "+f.Rule)
-	fmt.Fprintf(b, "::%s %s::%s\n", command(f.Severity), strings.Join(properties, ","), escape.Command(told(f)))
+	fmt.Fprintf(b, "::%s %s::%s\n", command(level(f)), strings.Join(properties, ","), escape.Command(told(f)))
 }

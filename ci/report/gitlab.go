@@ -12,13 +12,13 @@ import (
 
 // GitLab writes a Code Quality report, the artifact codequality of a GitLab
 // job (docs.gitlab.com/ci/testing/code_quality, "Code Quality report format").
-// Findings that are waived are left out. GitLab wants a file for each; a finding
-// without one names its subject in its place.
+// Findings that are waived are left out, except the breaks that the change accepts.
+// GitLab wants a file for each; a finding without one names its subject in its place.
 func GitLab(w io.Writer, r *Report, _ Style) error {
 	issues := []gitlabIssue{}
 	seen := map[string]int{}
 	for _, f := range r.Findings {
-		if f.Waived() {
+		if settled(f) {
 			continue
 		}
 		id := f.ID()
@@ -26,7 +26,7 @@ func GitLab(w io.Writer, r *Report, _ Style) error {
 			id = fmt.Sprintf("%s-%d", id, seen[id])
 		}
 		issues = append(issues, gitlabIssue{
-			Description: escape.Line(gitlabDescription(f)), CheckName: f.Rule, Fingerprint: id, Severity: gitlabSeverity(f.Severity),
+			Description: escape.Line(gitlabDescription(f)), CheckName: f.Rule, Fingerprint: id, Severity: gitlabSeverity(level(f)),
 			Location: gitlabLocation{
 				Path:  cmp.Or(f.Position.File, f.Subject, f.Rule),
 				Lines: gitlabLines{Begin: max(1, f.Position.Line), End: f.Position.EndLine},
@@ -56,12 +56,17 @@ type gitlabLines struct {
 
 // gitlabDescription is all that a merge request shows of a finding.
 func gitlabDescription(f evctl.Finding) string {
-	text := f.Message
+	text := message(f)
 	if b := breaks(f); b != "" {
 		text += "; " + b
 	}
 	if len(f.Consumers) > 0 {
 		text += "; hits " + hits(f)
+	}
+	if f.Accepted != nil {
+		for _, l := range without(story(f), "was", "breaks", "see", "hits") {
+			text += "; " + l.label + " " + cut(l.text)
+		}
 	}
 	return text
 }

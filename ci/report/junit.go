@@ -18,16 +18,12 @@ import (
 // its output what it is. A family without findings is one case: passed if it
 // was looked at, skipped if it was not.
 func JUnit(w io.Writer, r *Report, style Style) error {
-	fails := style.Fails
-	if fails == nil {
-		fails = func(s evctl.Severity) bool { return s >= evctl.Error }
-	}
 	var suites []output.Suite
 	for _, f := range withFindings(r) {
 		var cases []output.Case
 		for _, finding := range r.Findings {
 			if family(finding) == f.Name {
-				cases = append(cases, junitFinding(finding, fails))
+				cases = append(cases, junitFinding(finding, style.fails))
 			}
 		}
 		if len(cases) == 0 {
@@ -59,7 +55,10 @@ func junitFinding(f evctl.Finding, fails func(evctl.Severity) bool) output.Case 
 	place := cmp.Or(strings.TrimSuffix(f.Subject+"#"+f.Path, "#"), f.Position.File)
 	name := strings.Join([]string{place, strings.ToLower(string(f.Direction)), f.ID()}, " ")
 	c := output.Case{Class: f.Rule, Name: escape.Line(strings.Join(strings.Fields(name), " "))}
-	text := f.Severity.String() + ": " + told(f)
+	text := told(f)
+	if f.Accepted == nil {
+		text = f.Severity.String() + ": " + text
+	}
 	if at := escape.Line(pointAt(f.Position)); at != "" {
 		text = at + ": " + text
 	}

@@ -24,8 +24,8 @@ const (
 const openRows = 5
 
 // Markdown writes a comment for a pull request, at most MaxComment bytes long:
-// errors first, five findings open and the rest folded. It says how many
-// findings it left out.
+// errors first, then the breaks that the change accepts; five findings open and
+// the rest folded. It says how many findings it left out.
 func Markdown(w io.Writer, r *Report, style Style) error {
 	return markdown(w, r, style, MaxComment)
 }
@@ -47,8 +47,11 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
 	}
 	foot := markdownFoot(r, limit/8)
-	problems = slices.DeleteFunc(problems, problem.Waived)
-	slices.SortStableFunc(problems, func(a, b problem) int { return int(b.Severity - a.Severity) })
+	if style.offersAccept(r.Findings...) {
+		foot = "If the break is intended: `" + acceptCommand + "`\n" + foot
+	}
+	problems = slices.DeleteFunc(problems, func(p problem) bool { return settled(p.Finding) })
+	slices.SortStableFunc(problems, func(a, b problem) int { return rank(a.Finding) - rank(b.Finding) })
 	markdownFindings(&b, problems, style, limit-b.Len()-len(foot))
 	b.WriteString(foot)
 	_, err := io.WriteString(w, b.String())
@@ -79,7 +82,7 @@ func markdownFindings(b *strings.Builder, all []problem, style Style, room int) 
 func markdownFinding(p problem, style Style) string {
 	f := p.Finding
 	var b strings.Builder
-	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", f.Severity, escape.Markdown(p.title()), f.Rule, RuleURL(f.Rule))
+	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", kind(f), escape.Markdown(p.title()), f.Rule, RuleURL(f.Rule))
 	if place := f.Position.String(); place != "" {
 		fmt.Fprintf(&b, "<br>%s", markdownPlace(f.Position, style.Blob))
 	}
@@ -88,7 +91,11 @@ func markdownFinding(p problem, style Style) string {
 	if len(lines)+len(p.caused) == 0 {
 		return b.String() + "\n"
 	}
-	b.WriteString("  <details><summary>details</summary>\n\n")
+	if announced(f) {
+		b.WriteString("  <details open><summary>details</summary>\n\n")
+	} else {
+		b.WriteString("  <details><summary>details</summary>\n\n")
+	}
 	markdownDetails(&b, f, lines, style)
 	for _, c := range p.caused {
 		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escape.Markdown(c.Message), c.Rule, RuleURL(c.Rule))

@@ -26,6 +26,9 @@ func hostileReport() Report {
 			Position: evctl.Position{File: text, Line: 1, Column: 1}, Remedy: text,
 			Witness: &evctl.Witness{Value: quote(text), Written: text, Read: text, Error: text + "!"},
 			Related: []evctl.Related{{Message: text}}, Consumers: []string{text},
+		}, evctl.Finding{
+			Rule: "compat/field-removed", Severity: evctl.Error, Message: "m", Key: text,
+			Accepted: &evctl.AcceptedBreak{ID: text, Reason: text, Approver: text, New: true},
 		})
 	}
 	r := New("evctl", Against{Kind: "git", Name: "main"}, []Family{{Name: "compat", State: LookedAt, Note: "\x1b[31m"}}, findings)
@@ -66,7 +69,7 @@ func TestTextHoldsNoEscapes(t *testing.T) {
 func TestAnnotationsCannotBeForged(t *testing.T) {
 	r := hostileReport()
 	for i, line := range strings.Split(strings.TrimSuffix(write(t, GitHub, &r, Style{}), "\n"), "\n") {
-		if !strings.HasPrefix(line, "::error ") || strings.Count(line, "title=") != 1 || strings.Count(line, "file=") > 1 && !strings.Contains(line, "%2Cfile=b") {
+		if !strings.HasPrefix(line, "::error ") && !strings.HasPrefix(line, "::notice ") || strings.Count(line, "title=") != 1 || strings.Count(line, "file=") > 1 && !strings.Contains(line, "%2Cfile=b") {
 			t.Errorf("line %d: %q", i, line)
 		}
 	}

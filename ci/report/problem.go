@@ -22,7 +22,7 @@ func problemsOf(r *Report) ([]problem, Summary) {
 	all := make([]problem, len(r.Findings))
 	renames := map[string][]*problem{} // by file
 	for i, f := range r.Findings {
-		if all[i].Finding = f; f.Rule == renameRule && !f.Waived() && len(renames[f.Position.File]) < maxGroups {
+		if all[i].Finding = f; f.Rule == renameRule && len(renames[f.Position.File]) < maxGroups {
 			renames[f.Position.File] = append(renames[f.Position.File], &all[i])
 		}
 	}
@@ -44,6 +44,7 @@ func problemsOf(r *Report) ([]problem, Summary) {
 	}
 	s := r.Summary
 	s.Error, s.Warning, s.Info = s.Error-grouped.Error, s.Warning-grouped.Warning, s.Info-grouped.Info
+	s.Accepted -= grouped.Accepted
 	return problems, s
 }
 
@@ -54,9 +55,10 @@ const renameRule = "compat/probable-rename"
 const maxGroups = 1000
 
 // causes reports whether f is about the old or the new name of a rename. A
-// finding that is more severe than the rename, or waived, stays on its own.
+// finding that is more severe than the rename, or not waived by the same accepted
+// break, stays on its own.
 func causes(rename, f evctl.Finding) bool {
-	if f.Rule == renameRule || family(f) != family(rename) || f.Subject != rename.Subject || f.Waived() || f.Severity > rename.Severity {
+	if f.Rule == renameRule || family(f) != family(rename) || f.Subject != rename.Subject || !sameEntry(rename, f) || f.Severity > rename.Severity {
 		return false
 	}
 	if rename.Below != "" { // the property is in a referenced document
@@ -67,6 +69,14 @@ func causes(rename, f evctl.Finding) bool {
 		return false
 	}
 	return about(f.Path, f.Key, rename.Path) || rename.Old != nil && f.Old != nil && about(f.Old.Path, f.Key, rename.Old.Path)
+}
+
+// sameEntry reports whether two findings are both open, or accepted by one entry.
+func sameEntry(a, b evctl.Finding) bool {
+	if a.Accepted != nil && b.Accepted != nil {
+		return *a.Accepted == *b.Accepted
+	}
+	return !a.Waived() && !b.Waived()
 }
 
 // about reports whether a finding's path and key name a field: the path is inside
@@ -108,7 +118,7 @@ func unreadable(f evctl.Finding) bool {
 		f.Direction != "" && f.Witness != nil && (event(f.Witness) != "" || f.Witness.Read != "")
 }
 
-// evidence is the story of a caused finding, without a fix of its own.
+// evidence is the story of a caused finding, without a fix or reason of its own.
 func evidence(f evctl.Finding) []line {
-	return slices.DeleteFunc(story(f), func(l line) bool { return l.label == "fix" || l.label == "was" })
+	return without(story(f), "was", "fix", "reason")
 }

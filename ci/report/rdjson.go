@@ -13,11 +13,12 @@ import (
 // RDJSON writes a DiagnosticResult in the format of reviewdog (proto/rdf of its
 // repository), for `reviewdog -f=rdjson`. Columns count bytes and ranges end
 // before their end, as ours. Since reviewdog posts messages as Markdown, what
-// comes from outside is escaped. Findings that are waived are left out.
+// comes from outside is escaped. Findings that are waived are left out, except
+// the breaks that the change accepts.
 func RDJSON(w io.Writer, r *Report, _ Style) error {
 	result := rdResult{Source: rdSource{Name: "evctl", URL: "https://github.com/evctl/evctl"}, Diagnostics: []rdDiagnostic{}}
 	for _, f := range r.Findings {
-		if !f.Waived() {
+		if !settled(f) {
 			result.Diagnostics = append(result.Diagnostics, diagnostic(f))
 		}
 	}
@@ -68,7 +69,7 @@ type rdPosition struct {
 }
 
 func diagnostic(f evctl.Finding) rdDiagnostic {
-	d := rdDiagnostic{Message: rdMessage(f), Location: rdLocated(f.Position), Severity: rdSeverity(f.Severity), Code: rdCode{f.Rule, RuleURL(f.Rule)}}
+	d := rdDiagnostic{Message: rdMessage(f), Location: rdLocated(f.Position), Severity: rdSeverity(level(f)), Code: rdCode{f.Rule, RuleURL(f.Rule)}}
 	relate := func(p evctl.Position, message string) {
 		if at := rdLocated(p); at != nil {
 			d.Related = append(d.Related, rdRelated{escape.Markdown(message), at})
@@ -86,7 +87,7 @@ func diagnostic(f evctl.Finding) rdDiagnostic {
 // rdMessage is the message and the story as Markdown, a line each.
 func rdMessage(f evctl.Finding) string {
 	var b strings.Builder
-	b.WriteString(escape.Markdown(f.Message))
+	b.WriteString(escape.Markdown(message(f)))
 	for _, l := range story(f) {
 		text := escape.Code(cut(l.text))
 		if l.prose() {

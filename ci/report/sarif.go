@@ -15,7 +15,8 @@ import (
 const sarifSchema = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 
 // SARIF writes a log in the Static Analysis Results Interchange Format 2.1.0
-// (OASIS) with one run. Waived findings are results with a suppression. Columns
+// (OASIS) with one run. Waived findings are results with a suppression, except
+// the breaks that the change accepts: viewers hide what is suppressed. Columns
 // count characters, for which it reads style.Source; rules that style.Rules
 // does not hold appear by their id alone.
 func SARIF(w io.Writer, r *Report, style Style) error {
@@ -73,8 +74,8 @@ func (s *sarif) result(f evctl.Finding) sarifResult {
 	result := sarifResult{
 		RuleID:    f.Rule,
 		RuleIndex: slices.IndexFunc(s.rules, func(r sarifRule) bool { return r.ID == f.Rule }),
-		Level:     sarifLevel(f.Severity),
-		Message:   sarifText{Text: told(f)},
+		Level:     sarifLevel(level(f)),
+		Message:   sarifText{Text: sarifMessage(f)},
 		Locations: s.locations(f),
 		PartialFingerprints: map[string]string{
 			"evctl/v1": id,
@@ -84,6 +85,7 @@ func (s *sarif) result(f evctl.Finding) sarifResult {
 		Suppressions: suppressions(f),
 		Properties: &sarifProperties{
 			Subject: f.Subject, Direction: f.Direction, Breaks: f.Breaks, Sides: f.Sides, Consumers: f.Consumers, Witness: f.Witness,
+			Accepted: f.Accepted,
 		},
 	}
 	if o := f.Old; o != nil && o.File != "" {
@@ -98,6 +100,16 @@ func (s *sarif) result(f evctl.Finding) sarifResult {
 	}
 	result.CodeFlows = s.codeFlows(f.Related)
 	return result
+}
+
+// sarifMessage keeps a reason from forming an embedded link, [text](target) (3.11.6).
+func sarifMessage(f evctl.Finding) string {
+	if f.Accepted != nil {
+		entry := *f.Accepted
+		entry.Reason = strings.ReplaceAll(entry.Reason, "](", "] (")
+		f.Accepted = &entry
+	}
+	return told(f)
 }
 
 // codeFlows returns the calls among the related places as the one way through
@@ -154,15 +166,20 @@ func (s *sarif) region(p evctl.Position) *sarifRegion {
 }
 
 func suppressions(f evctl.Finding) []sarifSuppression {
-	if !f.Waived() {
+	if !settled(f) {
 		return nil
 	}
 	return []sarifSuppression{{Kind: "external", Status: "accepted", Justification: justification(f)}}
 }
 
+// justification says what waives a waived finding.
 func justification(f evctl.Finding) string {
-	label, text := waiver(f)
-	text = label + " " + text
+	if f.Accepted != nil {
+		return "accepted: " + reason(f.Accepted)
+	}
+	lines := waivers(f)
+	last := lines[len(lines)-1]
+	text := last.label + " " + last.text
 	if f.Exception != nil && f.Exception.Waives && f.Exception.Reason != "" {
 		text += ": " + f.Exception.Reason
 	}

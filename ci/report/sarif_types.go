@@ -131,4 +131,6 @@ type sarifProperties struct { // a property bag, 3.8
 	Sides     []evctl.Side    `json:"sides,omitempty"`
 	Consumers []string        `json:"consumers,omitzero"`
 	Witness   *evctl.Witness  `json:"witness,omitempty"`
+
+	Accepted *evctl.AcceptedBreak `json:"accepted,omitempty"`
 }

@@ -26,7 +26,7 @@ type span struct{ start, end int }
 
 // prose reports whether the text is a sentence, and not an event or a place.
 func (l line) prose() bool {
-	return slices.Contains([]string{"also", "breaks", "hits", "fix", "waived", "known"}, l.label)
+	return slices.Contains([]string{"also", "breaks", "hits", "fix", "reason", "waived", "known"}, l.label)
 }
 
 // story returns what a finding says below its message, in reading order: the
@@ -66,14 +66,20 @@ func story(f evctl.Finding) []line {
 		add("see", strings.TrimPrefix(pointAt(r.Position)+": "+r.Message, ": "))
 	}
 	add("hits", hits(f))
-	add("fix", f.Remedy)
-	add(waiver(f))
-	return lines
+	if f.Accepted == nil {
+		add("fix", f.Remedy)
+	}
+	return append(lines, waivers(f)...)
+}
+
+// without returns the lines that have none of the labels.
+func without(lines []line, labels ...string) []line {
+	return slices.DeleteFunc(lines, func(l line) bool { return slices.Contains(labels, l.label) })
 }
 
 // told is the message and the story in plain lines.
 func told(f evctl.Finding) string {
-	text := escape.Line(f.Message)
+	text := escape.Line(message(f))
 	for _, l := range story(f) {
 		if !l.prose() {
 			l.text = cut(l.text)
@@ -215,21 +221,35 @@ func compact(raw json.RawMessage) string {
 	return b.String()
 }
 
-// waiver says what waives a finding, or why its exception does not.
-func waiver(f evctl.Finding) (label, text string) {
-	switch e := f.Exception; {
-	case e != nil && e.Waives:
-		return "waived", fmt.Sprintf("by %s until %s", e.ID, e.Expires)
-	case e != nil && e.State == "pending":
-		return "waived", fmt.Sprintf("not yet: %s is pending", e.ID)
-	case e != nil:
-		return "waived", fmt.Sprintf("no longer: %s is %s", e.ID, e.State)
-	case f.Baseline != nil && f.Baseline.Commit != "":
-		return "known", fmt.Sprintf("inherited from commit %.7s of %s", f.Baseline.Commit, f.Baseline.Since)
-	case f.Baseline != nil:
-		return "known", strings.TrimSuffix(fmt.Sprintf("since %s, %s", f.Baseline.Since, f.Baseline.Owner), ", ")
+// waivers says why an exception does not waive a finding, and last what does.
+func waivers(f evctl.Finding) []line {
+	if f.Accepted != nil {
+		return []line{{label: "reason", text: reason(f.Accepted)}}
 	}
-	return "", ""
+	var lines []line
+	add := func(label, format string, args ...any) {
+		lines = append(lines, line{label: label, text: fmt.Sprintf(format, args...)})
+	}
+	switch e := f.Exception; {
+	case e == nil:
+	case e.Waives:
+		add("waived", "by %s until %s", e.ID, e.Expires)
+		return lines
+	case e.State == "pending":
+		add("waived", "not yet: %s is pending", e.ID)
+	case e.State == "expired" && f.Digest != "":
+		add("waived", "no longer: %s is expired; if the break is intended: %s %s", e.ID, acceptCommand, f.ID())
+	default:
+		add("waived", "no longer: %s is %s", e.ID, e.State)
+	}
+	switch b := f.Baseline; {
+	case b == nil:
+	case b.Commit != "":
+		add("known", "inherited from commit %.7s of %s", b.Commit, b.Since)
+	default:
+		add("known", "since %s", strings.TrimSuffix(b.Since+", "+b.Owner, ", "))
+	}
+	return lines
 }
 
 // canBeFiled reports whether an exception for the finding would say something

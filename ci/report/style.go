@@ -19,7 +19,7 @@ type Style struct {
 	// Pointers puts a finding's path before its message: for events, where
 	// the place alone says little.
 	Pointers bool
-	// Exceptions offers to file an exception for each finding.
+	// Exceptions offers to accept the breaks, and to file an exception for each finding.
 	Exceptions bool
 
 	// Elapsed is shown by text, from one millisecond.
@@ -34,13 +34,20 @@ type Style struct {
 	// reader stands. Nil leaves it relative to the repository's root.
 	Path func(file string) string
 	// Fails tells which findings fail the run; nil means those of severity
-	// Error. JUnit asks it.
+	// Error.
 	Fails func(evctl.Severity) bool
 	// Rules describes the rules that findings name; SARIF carries their pages.
 	Rules []evctl.Rule
 	// Blob is the address below which the files of this commit are shown,
 	// ending in a slash, for links in Markdown; may be empty.
 	Blob string
+}
+
+func (s Style) fails(severity evctl.Severity) bool {
+	if s.Fails == nil {
+		return severity >= evctl.Error
+	}
+	return s.Fails(severity)
 }
 
 // A Writer prints a report in one format.

@@ -6,12 +6,13 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// A Summary counts findings. Those that an exception or the baseline covers are
-// counted as such and not by severity.
+// A Summary counts findings. Those that an accepted break, an exception or the baseline
+// covers are counted as the first of these, and not by severity.
 type Summary struct {
 	Error    int `json:"error"`
 	Warning  int `json:"warning"`
 	Info     int `json:"info"`
+	Accepted int `json:"accepted,omitempty"`
 	Excepted int `json:"excepted"`
 	Known    int `json:"known"`  // in the baseline
 	Hidden   int `json:"hidden"` // left out by --new
@@ -45,6 +46,9 @@ func (s *Summary) add(f evctl.Finding) {
 		s.Unverified++
 	}
 	switch {
+	case f.Accepted != nil:
+		s.Accepted++
+		return
 	case f.Exception != nil && f.Exception.Waives:
 		s.Excepted++
 		return

@@ -20,7 +20,8 @@ import (
 // and with style.Details the source and the finding's story follow, indented.
 // The findings that a rename causes are listed under it and count as one.
 // Findings that are waived, and those of severity info, appear with
-// style.Verbose only; the closing lines count them.
+// style.Verbose only; the closing lines count them. A break that the change
+// accepts always appears with its story, and has "accepted" for a severity.
 func Text(w io.Writer, r *Report, style Style) error {
 	t := text{style: style, ink: newInk(w, style), excerpts: excerpts{source: style.Source}, old: excerpts{source: style.Old}}
 	shown := 0
@@ -59,26 +60,29 @@ func (t *text) line(parts ...string) {
 }
 
 func (t *text) shows(f evctl.Finding) bool {
-	return t.style.Verbose || !f.Waived() && f.Severity != evctl.Info
+	return t.style.Verbose || announced(f) || !f.Waived() && f.Severity != evctl.Info
 }
 
 func (t *text) problem(p problem) {
-	f, message := p.Finding, p.title()
+	f, title := p.Finding, p.title()
 	if t.style.Pointers && f.Path != "" {
-		message = f.Path + ": " + message
+		title = f.Path + ": " + title
 	}
-	t.line(t.ink.bold(t.place(f)), t.ink.severity(f.Severity, f.Severity.String()+":"), " ",
-		t.ink.bold(escape.Line(message)), " ", t.ink.rule(f.Rule))
-	if t.style.Details {
-		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(f.Severity, marks) })
+	t.line(t.ink.bold(t.place(f)), t.ink.severity(level(f), kind(f)+":"), " ",
+		t.ink.bold(escape.Line(title)), " ", t.ink.rule(f.Rule))
+	switch {
+	case t.style.Details:
+		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(level(f), marks) })
 		t.details(f, story(f))
+	case announced(f):
+		t.details(f, without(story(f), "was"))
 	}
 	for _, c := range p.caused {
 		if !t.shows(c) {
 			continue
 		}
 		t.line("   ", t.ink.dim("causes "), " ", escape.Line(c.Message), " ", t.ink.rule(c.Rule))
-		if t.style.Details {
+		if t.style.Details || announced(c) {
 			t.details(c, evidence(c))
 		}
 	}
@@ -91,7 +95,10 @@ func (t *text) details(f evctl.Finding, lines []line) {
 	for _, l := range lines {
 		t.labelled(l.label, l.text)
 		t.wasThere(l.place, f.Position)
-		t.mark(l, f.Severity)
+		t.mark(l, level(f))
+	}
+	if t.style.Quiet && t.style.offersAccept(f) { // no closing line offers it
+		t.labelled("accept", acceptCommand+" "+f.ID())
 	}
 	if t.style.Exceptions && canBeFiled(f) {
 		t.labelled("except", filing(f))
