@@ -59,7 +59,7 @@ func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, va
 	}
 	overrides.Apply(&q.Change)
 	old, new := q.Old[0], q.New
-	log, findings, err := changelog.Compare(ctx, compat.New(), old, new, q.Semantics)
+	log, findings, err := changelog.Compare(ctx, compat.New(), old, new, q.ReaderSemantics())
 	if err != nil {
 		return err
 	}

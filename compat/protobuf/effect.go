@@ -22,6 +22,9 @@ const (
 	value
 	source
 	frame // a Confluent frame names a message by its index in the file
+
+	// tolerated is no answer. It marks a break that the policy permits: a warning at most.
+	tolerated
 )
 
 // names lists the answers, for programs.
@@ -58,9 +61,9 @@ func deciding(level evctl.Level) levels {
 // severity weighs broken answers against those that decide.
 func (l levels) severity(deciding levels) evctl.Severity {
 	switch {
-	case l&deciding != 0:
+	case l&deciding != 0 && l&tolerated == 0:
 		return evctl.Error
-	case l&value != 0:
+	case l&(deciding|value) != 0:
 		return evctl.Warning
 	}
 	return evctl.Info

@@ -10,7 +10,8 @@
 //
 // The level configured decides which are errors: wire; wire_json (the default)
 // adds json; source adds source. Answers beyond it are findings of severity
-// Info, value is a Warning. Whether a change of type or cardinality loses
+// Info, value is a Warning. Under the lenient policy, a value that is added to
+// an open enum is a Warning at most. Whether a change of type or cardinality loses
 // anything is found by experiment: values at the edges of the writer's type
 // are written with one descriptor and read with the other. To this come the
 // precautions of the field, which no single event proves: what is removed must
@@ -63,7 +64,7 @@ func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evc
 	if len(problems) > 0 {
 		return invalid(problems), nil
 	}
-	c := newComparer(o, n, dirs, sem.Level, new.Subject != "")
+	c := newComparer(o, n, dirs, sem, new.Subject != "")
 	if err := c.run(ctx); err != nil {
 		return evctl.Judgement{}, err
 	}

@@ -25,6 +25,9 @@ type enumPair struct {
 
 // enum compares the types of two enum fields.
 func (c *comparer) enum(p *place, o, n protoreflect.FieldDescriptor) {
+	if o.Cardinality() == protoreflect.Required {
+		c.requiredEnums[o.Enum().FullName()] = true
+	}
 	c.enums(enumPair{p: p, o: o, n: n, old: o.Enum(), new: n.Enum()})
 }
 
@@ -41,7 +44,7 @@ func (c *comparer) enums(e enumPair) {
 		case n == nil:
 			c.removedValue(e, number)
 		case o == nil:
-			c.addedValue(e, n)
+			c.additions = append(c.additions, addition{&e, n})
 		default:
 			c.valueNames(e, o, n)
 		}
@@ -114,19 +117,32 @@ func (c *comparer) renumberedValue(e enumPair, o, n protoreflect.EnumValueDescri
 	c.report(is)
 }
 
+// An addition is a value that only the new enum has. Its weight depends on all
+// fields that hold the enum, so it is reported last.
+type addition struct {
+	enum  *enumPair
+	value protoreflect.EnumValueDescriptor
+}
+
+// addedValue tolerates a value that lenient readers can do without: a ProtoJSON
+// parser that drops unknown fields also drops unknown names of values.
 func (c *comparer) addedValue(e enumPair, n protoreflect.EnumValueDescriptor) {
 	if e.old.Values().ByName(n.Name()) != nil {
 		return // renumbered
 	}
+	const upgrade = "upgrade every reader before a writer uses the value: publish it in a separate version under BACKWARD"
 	is := issue{rule: rules.EnumValueAdded, in: n, was: e.old, path: path(n), oldPath: path(e.old)}
-	breaks := json
-	kind := "enum"
-	if e.old.IsClosed() {
-		breaks |= wire
-		kind = "closed enum"
+	breaks, kind := json, "enum"
+	switch {
+	case e.old.IsClosed():
+		breaks, kind, is.remedy = wire|json, "closed enum", upgrade
+	case !c.lenient || c.requiredEnums[e.old.FullName()]:
+		is.remedy = upgrade + ", or use level wire if no consumer reads JSON"
+	default:
+		breaks |= tolerated
+		is.remedy = "check that old readers handle an unknown value: binary readers keep its number, and JSON readers that ignore unknown fields drop it"
 	}
 	is.message = fmt.Sprintf("value %s = %d was added to %s %s", n.Name(), n.Number(), kind, e.new.Name())
-	is.remedy = "upgrade every reader before a writer uses the value: publish it in a separate version under BACKWARD, or use level wire if no consumer reads JSON"
 	is.effects = effects{evctl.Forward: {breaks, c.valueWitness(e, evctl.Forward, n.Number(), breaks)}}
 	c.report(is)
 }

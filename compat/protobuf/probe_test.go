@@ -58,7 +58,7 @@ func (p probe) run(t *testing.T, old, new *evctl.Schema) any {
 	}
 	om, _ := o.Subject()
 	nm, _ := n.Subject()
-	c, at, dir := newComparer(o, n, nil, "", false), &place{old: om, new: nm}, evctl.Forward
+	c, at, dir := newComparer(o, n, nil, evctl.Semantics{}, false), &place{old: om, new: nm}, evctl.Forward
 	if p.WriteWith == "old" {
 		dir = evctl.Backward
 	}

@@ -20,7 +20,7 @@ func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.F
 	if err != nil || err2 != nil || len(problems)+len(more) > 0 {
 		return nil, ctx.Err()
 	}
-	c := newComparer(o, n, nil, "", false)
+	c := newComparer(o, n, nil, evctl.Semantics{}, false)
 	c.subject()
 	var findings []evctl.Finding
 	for len(c.messages) > 0 && ctx.Err() == nil {

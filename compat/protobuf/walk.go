@@ -18,17 +18,21 @@ type comparer struct {
 	oldTypes, newTypes *dynamicpb.Types
 	asked              map[evctl.Direction]bool
 	deciding           levels
+	lenient            bool     // readers drop the names that they do not know
 	strict             bool     // the subject's message must be there
 	root               *place   // the subject's message
 	messages           []*place // still to be compared
 	seen               map[[2]protoreflect.FullName]bool
+	additions          []addition
+	requiredEnums      map[protoreflect.FullName]bool // old enums that a required field holds
 	findings           []evctl.Finding
 	found              map[bool]int // errors, and others, listed or not
 }
 
-func newComparer(old, new *protobuf.File, dirs []evctl.Direction, level evctl.Level, strict bool) *comparer {
+func newComparer(old, new *protobuf.File, dirs []evctl.Direction, sem evctl.Semantics, strict bool) *comparer {
 	c := &comparer{old: old, new: new, oldTypes: old.Types(), newTypes: new.Types(),
-		asked: map[evctl.Direction]bool{}, deciding: deciding(level), strict: strict, seen: map[[2]protoreflect.FullName]bool{}, found: map[bool]int{}}
+		asked: map[evctl.Direction]bool{}, deciding: deciding(sem.Level), lenient: sem.Policy != evctl.Strict, strict: strict,
+		seen: map[[2]protoreflect.FullName]bool{}, requiredEnums: map[protoreflect.FullName]bool{}, found: map[bool]int{}}
 	for _, dir := range dirs {
 		c.asked[dir] = true
 	}
@@ -53,14 +57,19 @@ func (c *comparer) run(ctx context.Context) error {
 	if err := c.drain(ctx); err != nil {
 		return err
 	}
-	if c.old.Named() || c.new.Named() {
-		return nil
+	if !c.old.Named() && !c.new.Named() {
+		c.gone(c.old)
+		c.rest(c.new)
+		c.extensions(c.old)
+		c.services()
+		if err := c.drain(ctx); err != nil {
+			return err
+		}
 	}
-	c.gone(c.old)
-	c.rest(c.new)
-	c.extensions(c.old)
-	c.services()
-	return c.drain(ctx)
+	for _, a := range c.additions {
+		c.addedValue(*a.enum, a.value)
+	}
+	return nil
 }
 
 func (c *comparer) drain(ctx context.Context) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/compat/impact"
+	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -63,13 +64,16 @@ type Answer struct {
 
 // Ask answers the question. An error means that no verdict was reached.
 func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error) {
-	q.Published = q.History
+	q.Published, q.Semantics = q.History, q.ReaderSemantics()
 	checked, err := compat.Check(ctx, decider, q.Change)
 	if err != nil {
 		return Answer{}, err
 	}
 	q.Change = checked.Change
 	a := Answer{Judgement: checked.Judgement, Unchecked: checked.Unchecked, Skipped: checked.Skipped, question: q, reasons: checked.Findings}
+	if q.ListStrict && q.New.Format == evctl.Protobuf {
+		a.Strict = toleratedValues(a.reasons)
+	}
 	if q.needsStrict(a) {
 		if err := a.addStrict(ctx, decider); err != nil {
 			return Answer{}, err
@@ -80,6 +84,23 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 	}
 	a.Findings = a.For(ctx, q.Consumers)
 	return a, nil
+}
+
+// ReaderSemantics returns the semantics under which the schemas are compared first. For
+// Protobuf, the strict policy finds all that the lenient one does, so closed readers need no other.
+func (q Question) ReaderSemantics() evctl.Semantics {
+	sem := q.Semantics
+	if q.ClosedReaders && q.New.Format == evctl.Protobuf {
+		sem.Policy = evctl.Strict
+	}
+	return sem
+}
+
+// toleratedValues returns the findings about Protobuf that are errors only under the strict policy.
+func toleratedValues(findings []evctl.Finding) []evctl.Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool {
+		return f.Rule != compatrules.EnumValueAdded.ID || f.Severity != evctl.Warning
+	})
 }
 
 // needsStrict reports whether the strict policy can add to the answer. Closed
