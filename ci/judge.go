@@ -22,7 +22,7 @@ type judged struct {
 	passed   []passed // new versions without an error
 	rests    []string // exceptions that retired versions rest on
 	gaps     []gap    // new versions that could not be compared
-	skipped  []int    // published versions that are not valid
+	skipped  []int    // published versions that never loaded
 	schemas  int      // versions checked
 	versions int      // versions they were compared with
 	cached   int      // of schemas, those answered from the cache
@@ -109,12 +109,12 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		if q.JoinRemote(ctx, remote) && fresh {
 			j.known = append(j.known, q.New)
 		}
-		answer, err := r.ask(ctx, q)
+		answer, err := r.askLoaded(ctx, s, &q)
 		if err != nil {
 			return err
 		}
-		for s.old && inPlace && answer.Verdict == evctl.Invalid && len(q.Old) > 0 {
-			// The change fixes a file that is invalid, and inherits from its last valid state.
+		for s.old && !answer.Loads() && len(q.Old) > 0 {
+			// The change repairs a state that does not load, and inherits from the last one that does.
 			j.findings = append(j.findings, answer.Findings...)
 			q.Old, q.New = q.Old[:len(q.Old)-1], q.Old[len(q.Old)-1]
 			if answer, err = r.ask(ctx, q); err != nil {
@@ -123,7 +123,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		}
 		j.add(q, answer, fresh)
 		if fresh && len(answer.Findings) > 0 {
-			if err := r.markIntroduced(ctx, q, j); err != nil {
+			if err := r.markIntroduced(ctx, q, answer.Compared(), j); err != nil {
 				return err
 			}
 		}
@@ -140,14 +140,18 @@ func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error)
 	return answer, err
 }
 
-// markIntroduced compares with the latest published state alone, if an earlier one has
-// the same version number. The numbers in a finding then do not tell whether it is new.
-func (r *run) markIntroduced(ctx context.Context, q decide.Question, j *judged) error {
-	last := len(q.Old) - 1
-	if last < 1 || !slices.ContainsFunc(q.Old[:last], func(s *evctl.Schema) bool { return s.Version == q.Old[last].Version }) {
+// markIntroduced compares with the latest compared state alone, if an earlier one has the
+// same version number or a later one never loaded. The numbers in a finding, and the findings
+// of the base branch, then do not tell whether it is new.
+func (r *run) markIntroduced(ctx context.Context, q decide.Question, compared []*evctl.Schema, j *judged) error {
+	last := len(compared) - 1
+	for last >= 0 && compared[last].Retired && !q.Old[last].Retired {
+		last--
+	}
+	if last < 0 || last == len(compared)-1 && !slices.ContainsFunc(compared[:last], func(s *evctl.Schema) bool { return s.Version == compared[last].Version }) {
 		return nil
 	}
-	q.Old, q.Remote, q.ListStrict = q.Old[last:], nil, false
+	q.Old, q.Remote, q.ListStrict = compared[last:last+1], nil, false
 	answer, err := q.Ask(ctx, r.decider)
 	for _, f := range answer.Findings {
 		if f.Old != nil || len(f.Breaks) > 0 {

@@ -18,7 +18,9 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	if err != nil {
 		return nil, err
 	}
-	found = s.moved.withoutRemovals(found)
+	if found, err = r.withoutRepairs(ctx, s, s.moved.withoutRemovals(found)); err != nil {
+		return nil, err
+	}
 	names := s.subjects
 	if s.all {
 		names = s.chosen // nil is everything, also folders that hold no version

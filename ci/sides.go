@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
@@ -22,10 +23,11 @@ import (
 
 // sides are the two states of the registry that a run compares.
 type sides struct {
-	base      *dir.Registry // where the change started
-	git       *dir.Registry // what the base branch publishes; nil if the change touches no schema
-	published evctl.Source  // that, joined with the remote registry if it is asked
-	remote    remote        // nil if it is not asked
+	base      *dir.Registry        // where the change started
+	git       *dir.Registry        // what the base branch publishes; nil if the change touches no schema
+	published evctl.Source         // that, joined with the remote registry if it is asked
+	remote    remote               // nil if it is not asked
+	original  func() *dir.Registry // git under the base branch's layout alone; the function or its result may be nil
 	current   *dir.Registry
 	files     fs.FS               // of the current side
 	moved     *movedTypes         // nil if no Protobuf message changed its file
@@ -58,6 +60,7 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	base.Follow(current, moves)
 	current.Continue(published)
 	s := &sides{base: base, git: published, published: published, current: current, files: r.scope.current, all: r.options.All}
+	s.original = sync.OnceValue(func() *dir.Registry { return r.original(ctx, current) })
 	if err := r.hasInput(s); err != nil {
 		return nil, err
 	}

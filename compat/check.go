@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/compat/rules/parse"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Result is a judgement with what it does not cover.
@@ -21,7 +22,7 @@ type Result struct {
 	Change evctl.Change
 	// Unchecked says why the schema, or a part of it, was not compared; "" if it was.
 	Unchecked string
-	Skipped   []int // published versions that are not valid schemas
+	Skipped   []int // published versions that never loaded: invalid, or with a reference that leads nowhere
 }
 
 // Check asks the decider about what can be compared, and reports what cannot: a document
@@ -40,13 +41,11 @@ func Check(ctx context.Context, decider evctl.Decider, change evctl.Change) (Res
 			return r, nil
 		}
 	}
-	if change.Published {
-		r.supplyMissingRefs()
-	}
 	var err error
-	r.Judgement, err = decider.Decide(ctx, r.Change)
-	if err == nil && r.Verdict == evctl.Invalid && change.Published && len(change.Old) > 0 {
-		err = r.retryWithoutInvalid(ctx, decider)
+	if change.Published && len(change.Old) > 0 {
+		err = r.decideLoaded(ctx, decider)
+	} else {
+		r.Judgement, err = decider.Decide(ctx, r.Change)
 	}
 	if err != nil {
 		return Result{}, err
@@ -61,11 +60,13 @@ func Check(ctx context.Context, decider evctl.Decider, change evctl.Change) (Res
 	return r, nil
 }
 
-// unusable reports a file that cannot be converted, or is another kind of document.
+// unusable reports a file that cannot be converted, refers to one, or is another kind of document.
 func unusable(s *evctl.Schema) (evctl.Finding, bool) {
 	var f evctl.Finding
 	var syntax *schemafile.Error
-	if s.Format != evctl.Protobuf && json.Valid(s.Text) {
+	if broken := unreadableRef(s); broken != nil {
+		f = parse.InvalidJSON.At(broken.Position, "%s", broken.Message)
+	} else if s.Format != evctl.Protobuf && json.Valid(s.Text) {
 		what, other := "", false
 		if s.Format == evctl.JSON {
 			what, other = jsonschema.NotASchema(s)
@@ -84,76 +85,18 @@ func unusable(s *evctl.Schema) (evctl.Finding, bool) {
 	return f, true
 }
 
-// supplyMissingRefs gives published JSON Schemas the documents that they refer to and
-// that only the new version has.
-func (r *Result) supplyMissingRefs() {
-	c := &r.Change
-	c.Old = slices.Clone(c.Old)
-	missing := func(ref jsonschema.BrokenRef) bool { return ref.MissingDocument }
-	for i, old := range c.Old {
-		if old.Retired || old.Format != evctl.JSON {
-			continue
-		}
-		if filled := withRefs(old, c.New); filled != old && slices.ContainsFunc(jsonschema.BrokenRefs(old, c.Semantics), missing) {
-			c.Old[i] = filled
+// unreadableRef returns the first syntax error in the documents that a JSON Schema refers
+// to, or nil. The engine would treat such a document as unknown.
+func unreadableRef(s *evctl.Schema) *jsondoc.Error {
+	for _, name := range slices.Sorted(maps.Keys(s.Refs)) {
+		var syntax *jsondoc.Error
+		if ref := s.Refs[name]; s.Format == evctl.JSON && !json.Valid(ref.Text) {
+			if _, err := jsondoc.Parse(ref.File, ref.Text); errors.As(err, &syntax) {
+				return syntax
+			}
 		}
 	}
-}
-
-// skip leaves a published version out. It keeps its number.
-func (r *Result) skip(i int) {
-	skipped := *r.Change.Old[i]
-	skipped.Retired = true
-	r.Change.Old[i] = &skipped
-	r.Skipped = append(r.Skipped, skipped.Version)
-}
-
-// withRefs returns old with the references that only from has; old itself if there are none.
-func withRefs(old, from *evctl.Schema) *evctl.Schema {
-	refs := maps.Clone(from.Refs)
-	if refs == nil {
-		return old
-	}
-	if maps.Copy(refs, old.Refs); len(refs) == len(old.Refs) {
-		return old
-	}
-	filled := *old
-	filled.Refs = refs
-	return &filled
-}
-
-// retryWithoutInvalid skips the published versions that were never valid, if the new
-// one is. The latest is not skipped for a reference that cannot be found, because it
-// may be in use.
-func (r *Result) retryWithoutInvalid(ctx context.Context, decider evctl.Decider) error {
-	c := &r.Change
-	var failure error
-	problems := func(new *evctl.Schema, old ...*evctl.Schema) []evctl.Finding {
-		j, err := decider.Decide(ctx, evctl.Change{Old: old, New: new, Mode: c.Mode, Semantics: c.Semantics})
-		if failure = errors.Join(failure, err); j.Verdict != evctl.Invalid {
-			return nil
-		}
-		return j.Findings
-	}
-	if own := problems(c.New); own != nil || failure != nil {
-		r.Findings = own
-		return failure
-	}
-	for i, old := range c.Old {
-		if old.Retired || problems(old) == nil {
-			continue
-		}
-		c.Old[i] = withRefs(old, c.New)
-		found := problems(c.New, c.Old[i])
-		unresolved := slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Rule == parse.UnresolvedRef.ID })
-		if found != nil && !(unresolved && i == len(c.Old)-1) {
-			r.skip(i)
-		}
-	}
-	if failure == nil {
-		r.Judgement, failure = decider.Decide(ctx, r.Change)
-	}
-	return failure
+	return nil
 }
 
 // addBrokenRefs reports the references of a JSON Schema that lead nowhere. The engine

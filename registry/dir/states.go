@@ -36,7 +36,7 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 	}
 	switch {
 	case s.revisions != nil:
-		s.states = distinct(r.timeline(ctx, s))
+		s.states = distinct(r.timeline(ctx, s, s.revisions))
 	case s.current != nil && r.before != nil:
 		published, err := r.before.States(ctx, name)
 		if err != nil {
@@ -54,20 +54,48 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 	return slices.Clone(s.states), nil
 }
 
+// Revisions returns the states that a published version has had, oldest first. A version
+// file has several if that file, or one that it refers to, was edited in spite of the gate.
+func (r *Registry) Revisions(ctx context.Context, name string, version int) ([]State, error) {
+	if r.InPlace(name) || r.history == nil {
+		states, err := r.States(ctx, name)
+		return slices.DeleteFunc(states, func(s State) bool { return s.Version != version }), err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s, err := r.whole(ctx, name)
+	if err != nil || s.files[version] == "" {
+		return nil, err
+	}
+	revisions, err := r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], "")
+	if err != nil {
+		return nil, err
+	}
+	var states []State
+	for _, revision := range revisions {
+		raw, err := r.history.repo.Blob(revision.Blob)
+		if err != nil {
+			return nil, err
+		}
+		states = append(states, State{r.schema(s, version, decode(revision.Path, raw)), revision.Commit})
+	}
+	return slices.CompactFunc(r.timeline(ctx, s, states), func(a, b State) bool { return a.Same(b.Schema) }), nil
+}
+
 // timeline resolves a file at each commit that changed it or a file that it refers to.
-func (r *Registry) timeline(ctx context.Context, s *subject) []State {
+func (r *Registry) timeline(ctx context.Context, s *subject, revisions []State) []State {
 	own := map[string]*evctl.Schema{} // by commit
 	files := map[string]bool{}
 	var commits []string
 	refers := false
-	for _, revision := range s.revisions {
+	for _, revision := range revisions {
 		own[revision.Commit], files[revision.File] = revision.Schema, true
 		commits = append(commits, revision.Commit)
 		c := s.closures[revision.Schema]
-		refers = refers || c != nil && c.leadsOut()
+		refers = refers || c != nil && c.leadsOut() || !s.inPlace()
 	}
 	if !refers {
-		return s.revisions
+		return revisions
 	}
 	first, tip := commits[0], r.history.commit
 	resolved := map[string]*evctl.Schema{} // by commit

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/compat/impact"
 	compatrules "github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/compat/rules/parse"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -27,7 +28,7 @@ type Question struct {
 	Severities    map[string]evctl.Severity // by rule id
 	Consumers     []impact.Consumer         // nil if no contract declares any
 	// History says that Old holds published versions, which the caller cannot change:
-	// those that were never valid are skipped.
+	// those that never loaded are skipped.
 	History bool
 	// ListStrict asks for Answer.Strict, which doubles the work.
 	ListStrict bool
@@ -55,7 +56,7 @@ type Answer struct {
 	Strict []evctl.Finding
 	// Unchecked says why the schema, or a part of it, was not compared; "" if it was.
 	Unchecked string
-	Skipped   []int // published versions that are not valid schemas
+	Skipped   []int // published versions that never loaded
 
 	question Question
 	remote   *Answer         // about Question.Remote
@@ -101,6 +102,14 @@ func toleratedValues(findings []evctl.Finding) []evctl.Finding {
 	return slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool {
 		return f.Rule != compatrules.EnumValueAdded.ID || f.Severity != evctl.Warning
 	})
+}
+
+// Compared returns Question.Old, with the skipped versions marked as retired.
+func (a Answer) Compared() []*evctl.Schema { return a.question.Old }
+
+// Loads reports whether the new schema is valid, and all its references resolve.
+func (a Answer) Loads() bool {
+	return a.Verdict != evctl.Invalid && !slices.ContainsFunc(a.reasons, func(f evctl.Finding) bool { return f.Rule == parse.UnresolvedRef.ID })
 }
 
 // needsStrict reports whether the strict policy can add to the answer. Closed

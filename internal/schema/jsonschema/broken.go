@@ -15,6 +15,8 @@ type BrokenRef struct {
 	Pointer         string         // to the keyword, in that document
 	Ref             string         // as written
 	MissingDocument bool           // otherwise the document lacks the pointer or the anchor
+	URI             string         // Ref, resolved against the base of its place
+	Unused          bool           // it stands in a definition that the root does not lead to
 }
 
 // BrokenRefs returns the references that lead nowhere, ordered by position: all
@@ -33,16 +35,22 @@ func BrokenRefs(s *evctl.Schema, sem evctl.Semantics) []BrokenRef {
 		return nil
 	}
 	var broken []BrokenRef
-	reached := map[*place]bool{}
-	for queue := []*place{b.places[parsed.Root]}; len(queue) > 0; queue = queue[1:] {
+	var definitions []*place // of the schema itself
+	reached, unused := map[*place]bool{}, false
+	for queue := []*place{b.places[parsed.Root]}; len(queue)+len(definitions) > 0; queue = queue[1:] {
+		if len(queue) == 0 {
+			queue, definitions, unused = definitions, nil, true
+		}
 		p := queue[0]
 		if p == nil || reached[p] {
 			continue
 		}
 		reached[p] = true
 		for _, sub := range subschemas(p.node, p.doc.dialect) {
-			if p.doc == b.root || sub.keyword != "$defs" && sub.keyword != "definitions" {
+			if sub.keyword != "$defs" && sub.keyword != "definitions" {
 				queue = append(queue, b.places[sub.node])
+			} else if p.doc == b.root {
+				definitions = append(definitions, b.places[sub.node])
 			}
 		}
 		for _, ref := range p.refs() {
@@ -50,12 +58,12 @@ func BrokenRefs(s *evctl.Schema, sem evctl.Semantics) []BrokenRef {
 				queue = append(queue, target)
 				continue
 			}
-			missing := !strings.HasPrefix(ref.raw, "#") && b.resource(p, ref.raw) == nil
-			if missing && isMetaschema(withoutFragment(join(p.base, ref.raw))) {
+			missing, uri := !strings.HasPrefix(ref.raw, "#") && b.resource(p, ref.raw) == nil, join(p.base, ref.raw)
+			if missing && isMetaschema(withoutFragment(uri)) {
 				continue
 			}
 			pointer := p.pointer + "/" + ref.keyword
-			broken = append(broken, BrokenRef{p.doc.PositionOf(pointer), pointer, ref.raw, missing})
+			broken = append(broken, BrokenRef{p.doc.PositionOf(pointer), pointer, ref.raw, missing, uri, unused})
 		}
 	}
 	slices.SortFunc(broken, func(a, b BrokenRef) int { return a.Position.Compare(b.Position) })

@@ -1,0 +1,146 @@
+package compat
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+)
+
+// decideLoaded compares with the published versions that loaded, and skips the others.
+// Finding out takes a parse of each, so a long history is searched only if the newest
+// version or a finding gives a cause.
+func (r *Result) decideLoaded(ctx context.Context, decider evctl.Decider) (err error) {
+	c := &r.Change
+	published := c.Old
+	c.Old = slices.Clone(published)
+	for i, old := range published {
+		if filled := withRefs(old, c.New); !old.Retired && filled != old && lacksDocument(old, c.Semantics) {
+			c.Old[i] = filled
+		}
+	}
+	dangles := func(i int) bool { return !c.Old[i].Retired && r.dangles(published[i]) && r.dangles(c.Old[i]) }
+	for i := len(published) - 1; i >= 0 && (c.Old[i].Retired || dangles(i)); i-- {
+		r.skip(i)
+	}
+	if r.Judgement, err = decider.Decide(ctx, *c); err != nil {
+		return err
+	}
+	cause := r.Verdict == evctl.Invalid
+	for i := range published {
+		cause = cause || r.names(published[i].Version) && dangles(i)
+	}
+	if !cause {
+		return nil
+	}
+	invalid := func(s *evctl.Schema) []evctl.Finding {
+		j, failure := decider.Decide(ctx, evctl.Change{New: s, Mode: c.Mode, Semantics: c.Semantics})
+		if err = errors.Join(err, failure); j.Verdict != evctl.Invalid {
+			return nil
+		}
+		return j.Findings
+	}
+	if own := invalid(c.New); own != nil || err != nil {
+		r.Findings = own
+		return err
+	}
+	for i, old := range published {
+		if dangles(i) {
+			r.skip(i)
+		} else if !c.Old[i].Retired && invalid(old) != nil {
+			if c.Old[i] = withRefs(old, c.New); r.rejects(ctx, decider, c.Old[i]) {
+				r.skip(i)
+			}
+		}
+	}
+	if err == nil {
+		r.Judgement, err = decider.Decide(ctx, *c)
+	}
+	return err
+}
+
+// rejects reports whether an engine refuses a schema as a published version, which may
+// have faults that a new one must not have.
+func (r *Result) rejects(ctx context.Context, decider evctl.Decider, old *evctl.Schema) bool {
+	c := r.Change
+	c.Old = []*evctl.Schema{old}
+	j, err := decider.Decide(ctx, c)
+	return err == nil && j.Verdict == evctl.Invalid // the last question repeats an error
+}
+
+// names reports whether a finding is about a published version.
+func (r *Result) names(version int) bool {
+	return slices.ContainsFunc(r.Findings, func(f evctl.Finding) bool {
+		return slices.Contains(f.Breaks, version) || f.Old != nil && f.Old.Version == version
+	})
+}
+
+// skip leaves a published version out. It keeps its number.
+func (r *Result) skip(i int) {
+	if skipped := *r.Change.Old[i]; !skipped.Retired {
+		skipped.Retired = true
+		r.Change.Old[i] = &skipped
+		r.Skipped = append(r.Skipped, skipped.Version)
+	}
+}
+
+// withRefs returns old with the references that only from has; old itself if there are none.
+// A document that arrives with a change may have been in use outside the repository.
+func withRefs(old, from *evctl.Schema) *evctl.Schema {
+	refs := maps.Clone(from.Refs)
+	if refs == nil {
+		return old
+	}
+	if maps.Copy(refs, old.Refs); len(refs) == len(old.Refs) {
+		return old
+	}
+	filled := *old
+	filled.Refs = refs
+	return &filled
+}
+
+func brokenRefs(s *evctl.Schema, sem evctl.Semantics) []jsonschema.BrokenRef {
+	if s.Format != evctl.JSON {
+		return nil // the engine calls the schema invalid
+	}
+	return jsonschema.BrokenRefs(s, sem)
+}
+
+func lacksDocument(s *evctl.Schema, sem evctl.Semantics) bool {
+	return slices.ContainsFunc(brokenRefs(s, sem), func(ref jsonschema.BrokenRef) bool { return ref.MissingDocument })
+}
+
+// dangles reports whether a published version uses a reference that no validator could
+// follow. A reference that the new version keeps does not count: the engine compares the rest.
+func (r *Result) dangles(old *evctl.Schema) bool {
+	c := r.Change
+	return unreadableRef(old) != nil || slices.ContainsFunc(brokenRefs(old, c.Semantics), func(ref jsonschema.BrokenRef) bool {
+		kept := func(own jsonschema.BrokenRef) bool { return own.Ref == ref.Ref && !own.Unused }
+		return !ref.Unused && !r.leadsOutside(ref) && !slices.ContainsFunc(brokenRefs(c.New, c.Semantics), kept)
+	})
+}
+
+// leadsOutside reports whether a validator may have fetched a missing document. That holds
+// for a URL, and for a path below an $id, unless the repository supplies that host's documents.
+func (r *Result) leadsOutside(ref jsonschema.BrokenRef) bool {
+	target, err := url.Parse(ref.URI)
+	if !ref.MissingDocument || err != nil || target.Host == "" && target.Opaque == "" || target.Scheme == "file" {
+		return false
+	}
+	if written, err := url.Parse(ref.Ref); err != nil || written.IsAbs() || written.Host != "" {
+		return true
+	}
+	for _, s := range append(slices.Clip(r.Change.Old), r.Change.New) {
+		for uri := range s.Refs {
+			if strings.HasPrefix(uri, target.Scheme+"://"+target.Host+"/") {
+				return false
+			}
+		}
+	}
+	return true
+}
