@@ -74,6 +74,12 @@ type Finding struct {
 	// Below leads from Path to the element where Path cannot: the element is gone,
 	// or stands in another document. It enters the fingerprint as part of the key.
 	Below string `json:"-"`
+
+	// Imported is set if the element stands in a file that the subject refers to.
+	Imported bool `json:"-"`
+	// Origin identifies the element where Position and Path depend on the subject that
+	// refers to it: one change to a shared file has one origin in all subjects.
+	Origin string `json:"-"`
 }
 
 // OldPosition is where the element stood in a published version.

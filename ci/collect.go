@@ -87,6 +87,7 @@ func (s *sides) nameSubjects(verdicts []judged) {
 		for i, f := range v.findings {
 			if owner, _ := s.current.SubjectOf(f.Position.File); f.Position.File != "" && owner != f.Subject {
 				v.findings[i].Message = f.Subject + ": " + f.Message
+				v.findings[i].Imported = true
 			}
 		}
 	}

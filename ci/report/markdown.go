@@ -80,11 +80,14 @@ func markdownFindings(b *strings.Builder, all []problem, style Style, room int) 
 }
 
 func markdownFinding(p problem, style Style) string {
-	f := p.Finding
+	f := p.lead()
 	var b strings.Builder
 	fmt.Fprintf(&b, "- **%s** %s [`%s`](%s)", kind(f), escape.Markdown(p.title()), f.Rule, RuleURL(f.Rule))
 	if place := f.Position.String(); place != "" {
 		fmt.Fprintf(&b, "<br>%s", markdownPlace(f.Position, style.Blob))
+	}
+	if names := p.importers(style.Verbose); names != "" {
+		fmt.Fprintf(&b, "<br>used by %s", escape.Markdown(names))
 	}
 	b.WriteString("\n")
 	lines := story(f)
@@ -96,16 +99,16 @@ func markdownFinding(p problem, style Style) string {
 	} else {
 		b.WriteString("  <details><summary>details</summary>\n\n")
 	}
-	markdownDetails(&b, f, lines, style)
+	markdownDetails(&b, p, lines, style)
 	for _, c := range p.caused {
-		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escape.Markdown(c.Message), c.Rule, RuleURL(c.Rule))
-		markdownDetails(&b, c, evidence(c), style)
+		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escape.Markdown(c.lead().Message), c.Rule, RuleURL(c.Rule))
+		markdownDetails(&b, c, evidence(c.lead()), style)
 	}
 	b.WriteString("  </details>\n\n")
 	return b.String()
 }
 
-func markdownDetails(b *strings.Builder, f evctl.Finding, lines []line, style Style) {
+func markdownDetails(b *strings.Builder, p problem, lines []line, style Style) {
 	for _, l := range lines {
 		fmt.Fprintf(b, "  **%s**\n", l.label)
 		if l.prose() {
@@ -114,8 +117,8 @@ func markdownDetails(b *strings.Builder, f evctl.Finding, lines []line, style St
 		}
 		fmt.Fprintf(b, "%s\n", fenced(l.text))
 	}
-	if style.Exceptions && canBeFiled(f) {
-		fmt.Fprintf(b, "  **except**\n  `%s`\n\n", filing(f))
+	if commands, more := p.filings(style); commands != nil {
+		fmt.Fprintf(b, "  **except**\n  %s\n\n", strings.TrimSpace("`"+strings.Join(commands, "`<br>`")+"` "+more))
 	}
 }
 

@@ -13,33 +13,46 @@ import (
 // findings that the same edit causes.
 type problem struct {
 	evctl.Finding
-	caused []evctl.Finding
+	repeats []evctl.Finding // the same change in other subjects that import its file
+	caused  []problem       // by a rename
 }
 
-// problemsOf groups the findings that a rename causes under that rename. The
-// summary is the report's, without the grouped findings.
+// findings returns all that the problem stands for, its own finding first.
+func (p problem) findings() []evctl.Finding {
+	all := append([]evctl.Finding{p.Finding}, p.repeats...)
+	for _, c := range p.caused {
+		all = append(all, c.findings()...)
+	}
+	return all
+}
+
+// problemsOf groups the findings of one change to a shared file, and those that a rename
+// causes under that rename. The summary counts the open and the accepted findings by problem.
 func problemsOf(r *Report) ([]problem, Summary) {
-	all := make([]problem, len(r.Findings))
+	all := byChange(r.Findings)
 	renames := map[string][]*problem{} // by file
-	for i, f := range r.Findings {
-		if all[i].Finding = f; f.Rule == renameRule && len(renames[f.Position.File]) < maxGroups {
-			renames[f.Position.File] = append(renames[f.Position.File], &all[i])
+	for i, p := range all {
+		if p.Rule == renameRule && len(renames[p.Position.File]) < maxGroups {
+			renames[p.Position.File] = append(renames[p.Position.File], &all[i])
 		}
 	}
-	var grouped Summary
-	isGrouped := make([]bool, len(all))
-	for i, f := range r.Findings {
-		candidates := renames[f.Position.File]
-		if at := slices.IndexFunc(candidates, func(p *problem) bool { return causes(p.Finding, f) }); at >= 0 {
-			candidates[at].caused = append(candidates[at].caused, f)
-			grouped.add(f)
-			isGrouped[i] = true
+	isCaused := make([]bool, len(all))
+	for i, p := range all {
+		candidates := renames[p.Position.File]
+		if at := slices.IndexFunc(candidates, func(rename *problem) bool { return causes(rename.Finding, p.Finding) }); at >= 0 {
+			candidates[at].caused = append(candidates[at].caused, p)
+			isCaused[i] = true
 		}
 	}
 	var problems []problem
+	var grouped Summary
 	for i, p := range all {
-		if !isGrouped[i] {
-			problems = append(problems, p)
+		if isCaused[i] {
+			continue
+		}
+		problems = append(problems, p)
+		for _, f := range p.findings()[1:] {
+			grouped.add(f)
 		}
 	}
 	s := r.Summary
@@ -91,20 +104,21 @@ func within(pointer, parent string) bool { return strings.HasPrefix(pointer+"/",
 // title is the message, followed by who cannot read what.
 func (p problem) title() string {
 	var backward, forward bool
-	for _, f := range append([]evctl.Finding{p.Finding}, p.caused...) {
+	for _, f := range p.findings() {
 		if unreadable(f) {
 			backward, forward = backward || f.Direction != evctl.Forward, forward || f.Direction != evctl.Backward
 		}
 	}
+	title := p.lead().Message
 	switch {
 	case backward && forward:
-		return p.Message + ": old and new readers cannot read each other's events"
+		return title + ": old and new readers cannot read each other's events"
 	case backward:
-		return p.Message + ": new readers cannot read old events"
+		return title + ": new readers cannot read old events"
 	case forward:
-		return p.Message + ": old readers cannot read new events"
+		return title + ": old readers cannot read new events"
 	}
-	return p.Message
+	return title
 }
 
 // unreadable reports whether a finding is an error that shows an event which a

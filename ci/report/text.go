@@ -18,7 +18,8 @@ import (
 //	file:line:col: severity: message [family/rule]
 //
 // and with style.Details the source and the finding's story follow, indented.
-// The findings that a rename causes are listed under it and count as one.
+// The findings that a rename causes are listed under it and count as one, and so
+// do the subjects that import a changed file.
 // Findings that are waived, and those of severity info, appear with
 // style.Verbose only; the closing lines count them. A break that the change
 // accepts always appears with its story, and has "accepted" for a severity.
@@ -64,26 +65,31 @@ func (t *text) shows(f evctl.Finding) bool {
 }
 
 func (t *text) problem(p problem) {
-	f, title := p.Finding, p.title()
+	f, title := p.lead(), p.title()
 	if t.style.Pointers && f.Path != "" {
 		title = f.Path + ": " + title
 	}
 	t.line(t.ink.bold(t.place(f)), t.ink.severity(level(f), kind(f)+":"), " ",
 		t.ink.bold(escape.Line(title)), " ", t.ink.rule(f.Rule))
+	if t.style.Details {
+		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(level(f), marks) })
+	}
+	if names := p.importers(t.style.Verbose); names != "" {
+		t.line("   ", t.ink.dim("used by"), " ", escape.Line(names))
+	}
 	switch {
 	case t.style.Details:
-		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(level(f), marks) })
-		t.details(f, story(f))
+		t.details(p, story(f))
 	case announced(f):
-		t.details(f, without(story(f), "was"))
+		t.details(p, without(story(f), "was"))
 	}
 	for _, c := range p.caused {
-		if !t.shows(c) {
+		if !t.shows(c.Finding) {
 			continue
 		}
-		t.line("   ", t.ink.dim("causes "), " ", escape.Line(c.Message), " ", t.ink.rule(c.Rule))
-		if t.style.Details || announced(c) {
-			t.details(c, evidence(c))
+		t.line("   ", t.ink.dim("causes "), " ", escape.Line(c.lead().Message), " ", t.ink.rule(c.Rule))
+		if t.style.Details || announced(c.Finding) {
+			t.details(c, evidence(c.lead()))
 		}
 	}
 	if t.style.Details {
@@ -91,7 +97,8 @@ func (t *text) problem(p problem) {
 	}
 }
 
-func (t *text) details(f evctl.Finding, lines []line) {
+func (t *text) details(p problem, lines []line) {
+	f := p.Finding
 	for _, l := range lines {
 		t.labelled(l.label, l.text)
 		t.wasThere(l.place, f.Position)
@@ -100,8 +107,8 @@ func (t *text) details(f evctl.Finding, lines []line) {
 	if t.style.Quiet && t.style.offersAccept(f) { // no closing line offers it
 		t.labelled("accept", acceptCommand+" "+f.ID())
 	}
-	if t.style.Exceptions && canBeFiled(f) {
-		t.labelled("except", filing(f))
+	if commands, more := p.filings(t.style); commands != nil {
+		t.labelled("except", strings.Join(append(commands, more), "\n"))
 	}
 }
 

@@ -45,6 +45,7 @@ func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Findi
 	f.Remedy = c.remedy(f.Rule)
 	c.origin(&f)
 	c.through(&f)
+	c.identify(&f)
 	if s := c.shared(); s != nil {
 		f.Witness.At += "/" + jsondoc.EscapePointer(s.name)
 		c.sharing(&f, s)

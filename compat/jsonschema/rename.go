@@ -198,6 +198,7 @@ func (r *renamer) report(gone, appeared *compile.Part) {
 		f.Old.File = r.old.File
 	}
 	f.Key = gone.Name
+	setOrigin(&f, r.new, site{fileOf(gone.Doc, r.oldMain, r.old), gone.Pointer()}, site{fileOf(appeared.Doc, r.main, r.new), appeared.Pointer()})
 	f.Remedy = "keep the name " + gone.Name + ", or declare both names and write both until every consumer has upgraded"
 	r.findings = append(r.findings, f)
 }

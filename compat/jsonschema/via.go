@@ -3,6 +3,7 @@ package jsonschema
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
@@ -34,6 +35,42 @@ func (c *cause) through(f *evctl.Finding) {
 		}
 	}
 	f.Related = slices.Compact(f.Related)
+}
+
+// identify names the reader's sub-schema and the writer's in whichever documents they
+// stand, so that the names do not depend on the references that lead there.
+func (c *cause) identify(f *evctl.Finding) {
+	reader := site{fileOf(c.Part.Doc, c.r.Root.Doc, c.reader), c.Part.Pointer()}
+	if i := strings.LastIndex(reader.pointer, "/"+c.Part.Keyword); i >= 0 {
+		reader.pointer = reader.pointer[:i]
+	}
+	var writer site
+	for _, s := range c.there.Sites() { // the last, in the reader's file if there is one
+		if file := fileOf(s.Doc, c.w.Root.Doc, c.writer); file == reader.file || writer.file != reader.file {
+			writer = site{file, s.Pointer()}
+		}
+	}
+	if c.direction == evctl.Backward {
+		setOrigin(f, c.new, writer, reader)
+	} else {
+		setOrigin(f, c.new, reader, writer)
+	}
+}
+
+// A site is a sub-schema by its file and its pointer.
+type site struct{ file, pointer string }
+
+func setOrigin(f *evctl.Finding, new *evctl.Schema, was, is site) {
+	f.Origin, f.Imported = was.file+"#"+was.pointer+" "+is.file+"#"+is.pointer, is.file != new.File
+}
+
+// fileOf returns a document's file. A schema's own document may have been compiled
+// under the name of another file with the same text.
+func fileOf(doc, main *jsondoc.Document, s *evctl.Schema) string {
+	if doc == main || doc == nil {
+		return s.File
+	}
+	return doc.File
 }
 
 // A referenced is a place in a document that a schema refers to, with the document's name.
