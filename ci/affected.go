@@ -21,6 +21,11 @@ import (
 // it touches all.
 func (r *run) affected(ctx context.Context, s *sides) ([]string, error) {
 	names := map[string]bool{}
+	for _, name := range r.accepted.subjects {
+		if s.has(name) {
+			names[name] = true
+		}
+	}
 	var shared []string
 	for file := range r.scope.changed {
 		if !r.couldBeSchema(file) {

@@ -192,6 +192,13 @@ func (p *basePass) addTo(r *run, found []evctl.Finding) []evctl.Finding {
 	for _, f := range p.found {
 		twins := own[keyOf(f)]
 		at := slices.IndexFunc(twins, func(i int) bool { return found[i].Subject == f.Subject })
+		if at >= 0 { // the consumers of either side count
+			twin := &found[twins[at]]
+			if len(f.Consumers) > 0 {
+				twin.Consumers = slices.Sorted(slices.Values(union(twin.Consumers, f.Consumers)))
+			}
+			f.Consumers, twin.Digest = twin.Consumers, cmp.Or(twin.Digest, f.Digest)
+		}
 		switch {
 		case len(twins) == 0:
 			found = append(found, f)

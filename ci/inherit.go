@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
@@ -58,7 +59,7 @@ func (r *run) inherit(ctx context.Context, s *sides, found []evctl.Finding) (kep
 // inheritable reports whether a finding would pass if the base branch had it too.
 func (r *run) inheritable(f evctl.Finding) bool {
 	switch {
-	case r.coverage.pinned[f.ID()], f.Exception != nil && f.Exception.State == "expired":
+	case r.coverage.pinned[f.ID()], isExpired(f) && !accepted.CanCover(f.Rule):
 		return false
 	case blinds(f): // describes this run, whatever the base branch has
 		return false
@@ -86,9 +87,7 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 		}
 		if isSchemaFamily(family) && s.git != nil {
 			base.chosen = append(base.chosen, f.Subject)
-			if base.broken[f.Subject] = append(base.broken[f.Subject], f.Breaks...); f.Old != nil {
-				base.broken[f.Subject] = append(base.broken[f.Subject], f.Old.Version)
-			}
+			base.broken[f.Subject] = append(base.broken[f.Subject], brokenBy(f)...)
 		}
 	}
 	slices.Sort(base.chosen)

@@ -94,8 +94,10 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	candidates := slices.DeleteFunc(unpublished(history, now, inPlace), func(v *evctl.Schema) bool { return settings.IsRetired(v.Version) })
 	candidates = retire(candidates, settings.IsRetired)
 	fresh := len(candidates) > 0
-	if !fresh && s.all {
-		candidates, history = newest(history, now, inPlace)
+	if last, before := newest(history, now, inPlace); !fresh && (s.all || slices.Contains(r.accepted.subjects, j.subject)) {
+		candidates, history = last, before
+	} else if r.accepting && fresh && !inPlace && len(last) > 0 && candidates[len(candidates)-1].Version < last[0].Version {
+		candidates = append(candidates, last[0]) // after the merge, the newest version is compared with the edited one
 	}
 	q.Old = retire(decide.Schemas(history), func(version int) bool {
 		irrelevant := s.broken != nil && q.Mode.All && !slices.Contains(s.broken[j.subject], version)
@@ -134,6 +136,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 
 func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error) {
 	answer, err := q.Ask(ctx, r.decider)
+	r.digestBreaks(ctx, q, answer.Findings)
 	if err == nil && r.options.WholeEvents {
 		decide.Enclose(answer.Findings, slices.Concat(q.Old, q.Remote), q.New)
 	}

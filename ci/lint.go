@@ -48,7 +48,7 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 	if err := r.readPolicy(); err != nil {
 		return report.Report{}, reached(err)
 	}
-	out, err := r.report(ctx)
+	_, out, err := r.report(ctx)
 	return out, reached(err)
 }
 

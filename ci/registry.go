@@ -35,6 +35,9 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	}
 	r.ledger.saw("registry", "subjects", len(s.looksAt()))
 	found = append(append(found, about...), retired...)
+	if err := r.digestEdits(ctx, s, found); err != nil {
+		return nil, err
+	}
 	if s.remote == nil {
 		return found, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // Run checks a repository and reports what it found. An error means that it
@@ -21,7 +22,7 @@ func Run(ctx context.Context, o Options) (report.Report, error) {
 		return report.Report{}, err
 	}
 	defer r.scope.repo.Close()
-	out, err := r.report(ctx)
+	_, out, err := r.report(ctx)
 	return out, reached(err)
 }
 
@@ -47,7 +48,7 @@ func begin(ctx context.Context, o Options) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{options: o, config: cfg, selected: selected, scope: s, decider: compat.New().Remember(o.Cache, o.Build)}
+	r := &run{options: o, config: cfg, selected: selected, scope: s, decider: compat.New().Remember(o.Cache, o.Build), compiler: &protobuf.Compiler{}}
 	if err := r.prepare(); err != nil {
 		return nil, errors.Join(err, s.repo.Close())
 	}
@@ -94,41 +95,48 @@ type run struct {
 	coverage  *coverage
 	unasked   bool // there is a remote registry, and it is left out
 	waivers   waivers
-	analysed  *service.Lint // nil if no Go code was analysed
+	accepted  acceptedBreaks
+	accepting bool               // the run is that of Accept
+	compiler  *protobuf.Compiler // for digests
+	analysed  *service.Lint      // nil if no Go code was analysed
 	notes     []string
 	strict    int // changes that would break a reader that rejects unknown fields
 }
 
-func (r *run) report(ctx context.Context) (report.Report, error) {
+func (r *run) report(ctx context.Context) (*sides, report.Report, error) {
+	if err := r.readAccepted(); err != nil {
+		return nil, report.Report{}, err
+	}
 	s, found, err := r.check(ctx)
 	if err != nil {
-		return report.Report{}, err
+		return nil, report.Report{}, err
 	}
 	pass, err := r.checkUnderBase(ctx)
 	if err != nil {
-		return report.Report{}, err
+		return nil, report.Report{}, err
 	}
 	if pass != nil && r.base != nil {
 		r.uncovered(found, pass.sides)
 	}
 	weakened, err := r.weakenedContracts()
 	if err != nil {
-		return report.Report{}, err
+		return nil, report.Report{}, err
 	}
 	found = pass.addTo(r, r.graded(slices.Concat(found, r.guards(s), weakened)))
 	if found, err = r.waive(ctx, s, found); err != nil {
-		return report.Report{}, err
+		return nil, report.Report{}, err
 	}
 	found, hidden, err := r.inherit(ctx, s, withoutPromoted(found))
 	if err != nil {
-		return report.Report{}, err
+		return nil, report.Report{}, err
 	}
+	r.excuseExpired(found, hidden)
 	out := report.New(r.options.Tool, r.against(s), r.ledger.list(), found)
 	out.FailOn = pass.failOn(r, out)
 	out.Notes = r.notes
 	out.Summary.Strict = r.strict
 	out.Hide(hidden)
-	return out, nil
+	return s, out, nil
 }
 
 // check returns the findings of the families under the run's policy, and records

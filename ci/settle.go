@@ -16,10 +16,18 @@ func (r *run) graded(found []evctl.Finding) []evctl.Finding {
 	return append(found, r.severities(r.unexplained(found))...)
 }
 
-// waive applies the exceptions, then the baseline.
+// waive applies the exceptions, the accepted breaks, then the baseline.
 func (r *run) waive(ctx context.Context, s *sides, found []evctl.Finding) ([]evctl.Finding, error) {
+	if err := r.traceBreaks(ctx, s, found); err != nil {
+		return nil, err
+	}
 	found = r.except(found)
+	r.recallExpired(found)
 	if err := r.dropReused(ctx, s, found); err != nil {
+		return nil, err
+	}
+	found, err := r.applyAccepted(ctx, s, found)
+	if err != nil {
 		return nil, err
 	}
 	return found, r.baseline(ctx, s, found)

@@ -20,12 +20,9 @@ type waivers struct {
 // readWaivers reads the exceptions of the change and of the base branch.
 func (r *run) readWaivers() error {
 	file, err := readExceptions(r.scope.current, r.config.Exceptions.File)
-	if err != nil || file == nil {
+	base := r.basePolicy()
+	if err != nil || file == nil && !r.scope.changed[base.Exceptions.File] {
 		return err
-	}
-	base := r.base
-	if base == nil {
-		base = config.Default() // under which nobody may approve
 	}
 	before, err := readExceptions(r.scope.published, base.Exceptions.File)
 	if err != nil {
@@ -41,6 +38,14 @@ func (r *run) readWaivers() error {
 		All: r.options.All, Complete: r.complete, Used: map[string]bool{},
 	}}
 	return nil
+}
+
+// basePolicy returns the base branch's configuration, or the defaults, under which nobody may approve.
+func (r *run) basePolicy() *config.Config {
+	if r.base == nil {
+		return config.Default()
+	}
+	return r.base
 }
 
 // Calendar reads the organisation's calendar below fsys, the repository's root.

@@ -51,7 +51,7 @@ func (a *app) versionOrHelp(cmd *cobra.Command, _ []string) error {
 }
 
 func (a *app) addCommands(root *cobra.Command) {
-	addGroup(root, "gate", "Checks and reports:", newCheck(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
+	addGroup(root, "gate", "Checks and reports:", newCheck(a), newAccept(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
 	addGroup(root, "schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newRegistry(a), newBundle(a), newContracts(a))
 	addGroup(root, "more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))

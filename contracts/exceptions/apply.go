@@ -2,12 +2,11 @@ package exceptions
 
 import (
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // A Run is what exceptions are judged by, beside the findings.
@@ -77,12 +76,12 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 	add := func(rule evctl.Rule, key, message string, args ...any) {
 		out = append(out, e.finding(rule, key, message, args...))
 	}
-	approver := person(e.Approver)
-	if approver == person(e.Owner) {
-		add(rules.SelfApproved, "approver", "%s is approved by its owner %s; another person must approve it", e.ID, e.Owner)
+	approval := exceptionfile.Approval{ID: e.ID, Owner: e.Owner, Approver: e.Approver}
+	if why := approval.ByOwner(); why != "" {
+		add(rules.SelfApproved, "approver", "%s", why)
 	}
-	if !slices.ContainsFunc(run.Approvers, func(a string) bool { return person(a) == approver }) {
-		add(rules.UnapprovedApprover, "approver", "%s is approved by %s, but org.approvers on the base branch lists %s", e.ID, e.Approver, names(run.Approvers))
+	if why := approval.ByOutsider(run.Approvers); why != "" {
+		add(rules.UnapprovedApprover, "approver", "%s", why)
 	}
 	if last := LatestExpiry(e.DecidedAt); e.ExpiresAt.After(last) {
 		add(rules.TooLong, "expires_at", "%s was decided on %s and expires on %s; the latest expiry date allowed is %s", e.ID, format(e.DecidedAt), format(e.ExpiresAt), format(last))
@@ -91,7 +90,7 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 	case before != nil && before.Decision == Approved && e.ExpiresAt.After(before.ExpiresAt):
 		add(rules.Stretched, "expires_at", "%s expires on %s on the base branch, but on %s in this change; restore the date and file a renewal", e.ID, format(before.ExpiresAt), format(e.ExpiresAt))
 	case !run.SameChange && !run.Base.approves(e):
-		add(rules.SameChange, "decision", "the approval of %s is not on the base branch yet, so it has no effect", e.ID)
+		add(rules.SameChange, "decision", "%s", approval.NotMerged())
 	}
 	return out
 }
@@ -130,14 +129,14 @@ func (f *File) approves(e *Exception) bool {
 	b := f.Find(e.ID)
 	return b != nil && b.Decision == Approved && b.ClosedAt.IsZero() &&
 		slices.Equal(b.Rules, e.Rules) && b.Match.equal(e.Match) &&
-		person(b.Owner) == person(e.Owner) && person(b.Approver) == person(e.Approver) &&
+		exceptionfile.Person(b.Owner) == exceptionfile.Person(e.Owner) && exceptionfile.Person(b.Approver) == exceptionfile.Person(e.Approver) &&
 		b.DecidedAt.Equal(e.DecidedAt) && b.ExpiresAt.Equal(e.ExpiresAt)
 }
 
 func (m Match) equal(n Match) bool {
 	return m.Fingerprint == n.Fingerprint && m.Service == n.Service && m.Subject == n.Subject &&
 		m.Path == n.Path && slices.Equal(m.Operations, n.Operations) &&
-		slices.Equal(m.Breaks, n.Breaks) && slices.Equal(m.Values, n.Values)
+		slices.Equal(m.Breaks, n.Breaks) && slices.Equal(m.Values, n.Values) && m.Digest == n.Digest
 }
 
 func (e *Exception) finding(rule evctl.Rule, key, message string, args ...any) evctl.Finding {
@@ -145,22 +144,4 @@ func (e *Exception) finding(rule evctl.Rule, key, message string, args ...any) e
 	f.Subject = e.ID
 	f.Path = "/" + key
 	return f
-}
-
-// person is a name as it is compared: without case, spaces, invisible
-// characters and a leading @.
-func person(name string) string {
-	return strings.TrimLeft(strings.Map(func(r rune) rune {
-		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) {
-			return -1
-		}
-		return unicode.ToLower(unicode.ToUpper(r))
-	}, name), "@")
-}
-
-func names(people []string) string {
-	if len(people) == 0 {
-		return "nobody"
-	}
-	return "only " + strings.Join(people, ", ")
 }

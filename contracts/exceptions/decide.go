@@ -3,12 +3,12 @@ package exceptions
 import (
 	"fmt"
 	"os"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/files/filelock"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // A Ruling is what the approvers say about a pending exception.
@@ -70,15 +70,14 @@ func (e *Exception) decide(r Ruling, now time.Time) error {
 	if r.ExpiresAt.IsZero() {
 		r.ExpiresAt = last
 	}
+	refused := exceptionfile.Approval{ID: e.ID, Owner: e.Owner, Approver: r.Approver}.MayDecide(r.Approvers)
 	switch state := e.State(now); {
 	case state == string(Denied) || state == Closed:
 		return fmt.Errorf("%s is %s: file a new exception", e.ID, state)
 	case state != string(Pending):
 		return fmt.Errorf("%s is already %s: to get more time, file a renewal with evctl exceptions add --renews", e.ID, state)
-	case !slices.ContainsFunc(r.Approvers, func(a string) bool { return person(a) == person(r.Approver) }):
-		return fmt.Errorf("%s is not an approver: org.approvers lists %s", r.Approver, names(r.Approvers))
-	case person(r.Approver) == person(e.Owner):
-		return fmt.Errorf("%s owns %s; another person must decide", r.Approver, e.ID)
+	case refused != nil:
+		return refused
 	case today.Before(e.FiledAt):
 		return fmt.Errorf("%s was filed on %s, which is in the future", e.ID, format(e.FiledAt))
 	case r.Decision == Approved && r.ExpiresAt.Before(today):

@@ -69,10 +69,12 @@ type Match struct {
 	// and have only these Values. A nil list sets no limit.
 	Breaks []int    `yaml:"breaks"`
 	Values []string `yaml:"values"`
+	// Digest limits the match to findings with this Digest. Empty sets no limit.
+	Digest string `yaml:"digest"`
 }
 
 func (m Match) scope() exceptionfile.Scope {
-	return exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values}
+	return exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest}
 }
 
 func (m Match) stored() exceptionfile.Match {

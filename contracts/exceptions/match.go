@@ -91,7 +91,7 @@ func newMatcher(f *File, states []evctl.ExceptionState) matcher {
 	for i := range f.Exceptions {
 		scope := f.Exceptions[i].Match.scope()
 		for _, t := range f.Exceptions[i].targets() {
-			k := key{t, fmt.Sprintf("%d%q", scope.Breaks, scope.Values)}
+			k := key{t, fmt.Sprintf("%d%q%s", scope.Breaks, scope.Values, scope.Digest)}
 			g := byKey[k]
 			if g == nil {
 				g = &group{scope: scope, best: i}

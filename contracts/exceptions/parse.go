@@ -99,7 +99,7 @@ func (r *reader) read() {
 	if strings.TrimSpace(r.Reason) == "" {
 		r.fault("reason", "reason is missing: say why the finding cannot be fixed yet")
 	}
-	if person(r.Owner) == "" {
+	if exceptionfile.Person(r.Owner) == "" {
 		r.fault("owner", "owner is missing: name who requests the exception")
 	}
 	r.e.FiledAt = r.day("filed_at", r.FiledAt, true)
@@ -168,7 +168,7 @@ func (r *reader) readRules() {
 func (r *reader) readMatch() {
 	m := r.Match
 	scope := m.Scope.Sorted()
-	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, scope.Breaks, scope.Values}
+	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, scope.Breaks, scope.Values, scope.Digest}
 	others := m.Service != "" || len(m.Operations) > 0 || m.Subject != "" || m.Path != ""
 	switch {
 	case m.Fingerprint != "" && others:
@@ -199,7 +199,7 @@ func (r *reader) readDecision() {
 	if r.e.DecidedAt.Before(r.e.FiledAt) && !r.e.DecidedAt.IsZero() {
 		r.fault("decided_at", "decided on %s before it was filed on %s", format(r.e.DecidedAt), format(r.e.FiledAt))
 	}
-	if person(r.e.Approver) == "" {
+	if exceptionfile.Person(r.e.Approver) == "" {
 		r.fault("approver", "approver is missing: name who decided")
 	}
 	r.e.ExpiresAt = r.day("expires_at", r.entry.ExpiresAt, r.Decision == Approved)

@@ -3,6 +3,7 @@ package git
 import (
 	"context"
 	"path/filepath"
+	"strings"
 )
 
 // HooksDir returns the absolute folder that git runs hooks from; the setting
@@ -25,4 +26,12 @@ func (r *Repo) Origin(ctx context.Context) string {
 		return ""
 	}
 	return url
+}
+
+// Author returns the email address that a new commit would have, or "".
+func Author(ctx context.Context, r *Repo) string {
+	ident, _ := r.line(ctx, "var", "GIT_AUTHOR_IDENT")
+	_, rest, _ := strings.Cut(ident, "<")
+	address, _, _ := strings.Cut(rest, ">")
+	return address
 }

@@ -64,5 +64,8 @@ func (m Match) flow() string {
 	if len(m.Scope.Values) > 0 {
 		parts = append(parts, "values: "+flow(m.Scope.Values))
 	}
+	if m.Scope.Digest != "" {
+		parts = append(parts, "digest: "+strconv.Quote(m.Scope.Digest))
+	}
 	return "{" + strings.Join(parts, ", ") + "}"
 }

@@ -12,34 +12,42 @@ import (
 )
 
 // A Scope limits a match to one break. A fingerprint names a rule and a place,
-// so a later break at that place has the same one. A nil list sets no limit.
+// so a later break at that place has the same one. A nil list or an empty digest sets no limit.
 type Scope struct {
 	Breaks []int    `yaml:"breaks"` // published versions
 	Values []string `yaml:"values"` // new types, bounds or other values
+	Digest string   `yaml:"digest"` // of the new content
 }
 
 // ScopeOf returns the smallest scope that covers the findings.
 func ScopeOf(findings ...evctl.Finding) Scope {
 	var s Scope
+	differ := false
 	for _, f := range findings {
 		s.Breaks = append(s.Breaks, f.Breaks...)
 		if len(f.Breaks) == 0 && f.Old != nil && f.Old.Version > 0 {
 			s.Breaks = append(s.Breaks, f.Old.Version)
 		}
 		s.Values = append(s.Values, f.Values...)
+		if s.Digest = f.Digest; f.Digest != findings[0].Digest {
+			differ = true
+		}
+	}
+	if differ { // several new versions have the fingerprint
+		s.Digest = ""
 	}
 	return s.Sorted()
 }
 
 // Sorted returns the scope with each list in order and without duplicates.
 func (s Scope) Sorted() Scope {
-	return Scope{slices.Compact(slices.Sorted(slices.Values(s.Breaks))), slices.Compact(slices.Sorted(slices.Values(s.Values)))}
+	return Scope{slices.Compact(slices.Sorted(slices.Values(s.Breaks))), slices.Compact(slices.Sorted(slices.Values(s.Values))), s.Digest}
 }
 
 // Excess describes what a finding does beyond the scope. It is empty if the
 // scope covers the finding.
 func (s Scope) Excess(f evctl.Finding) string {
-	if s.Breaks == nil && s.Values == nil {
+	if s.Breaks == nil && s.Values == nil && s.Digest == "" {
 		return ""
 	}
 	found := ScopeOf(f)
@@ -54,10 +62,16 @@ func (s Scope) Excess(f evctl.Finding) string {
 	if s.Values != nil && len(more) > 0 {
 		parts = append(parts, fmt.Sprintf("it covers a change to %s, not to %s", strings.Join(s.Values, " or "), strings.Join(more, " or ")))
 	}
+	if len(parts) == 0 && s.Digest != "" && s.Digest != f.Digest && !slices.Contains(f.FormerDigests, s.Digest) {
+		return "the schema has changed at this place since it was recorded"
+	}
 	return strings.Join(parts, "; ")
 }
 
 func versions(list []int) string {
+	if len(list) == 0 {
+		return "no version"
+	}
 	return text.Plural(len(list), "version ", "versions ") + numbers(list)
 }
 

@@ -63,12 +63,18 @@ func IsAlias(stem string) bool {
 // ConfigNames lists the names of the configuration file in the order of preference.
 func ConfigNames() []string { return []string{"evctl.yaml", ".evctl.yaml", "evctl.yml", ".evctl.yml"} }
 
+// AcceptedFolder holds the accepted breaks, one file each.
+const AcceptedFolder = "evctl.accepted"
+
 // OwnName returns the standard name of the evctl file that a file is named like, in
-// any letter case and with either YAML ending, or "".
+// any letter case and with either YAML ending, or "". Accepted breaks go by their folder.
 func OwnName(file string) string {
 	name := strings.TrimPrefix(strings.ToLower(path.Base(file)), ".")
 	if stem, ok := strings.CutSuffix(name, ".yml"); ok {
 		name = stem + ".yaml"
+	}
+	if path.Base(path.Dir(file)) == AcceptedFolder && path.Ext(name) == ".yaml" {
+		return AcceptedFolder
 	}
 	switch name {
 	case "evctl.yaml", "subject.yaml", "contract.yaml", "evctl.exceptions.yaml", "evctl.baseline.yaml":

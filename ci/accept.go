@@ -1,0 +1,159 @@
+package ci
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/text"
+)
+
+// An Intent says which breaks to accept, and why.
+type Intent struct {
+	Reason       string
+	Fingerprints []string // empty means every break that fails the check
+	// Owner asks for the decision, if the base branch names approvers. Empty means git's author.
+	Owner string
+}
+
+// An Acceptance is what [Accept] did.
+type Acceptance struct {
+	ID, File string          // of the new entry; empty if every break was refused
+	Findings []evctl.Finding // that the entry records
+	// Refused are the breaks in which a declared consumer has a say. The remedy of each says so.
+	Refused  []evctl.Finding
+	Replaced []string // files of the change's outdated entries, which are deleted
+	Pending  bool     // the entry needs an approver's decision
+}
+
+// Accept records the breaks of the current change as intended, in a new file. With All, with
+// fingerprints, on the base branch and without a change, it also records merged breaks.
+// Of the options it uses those that choose the two sides, All and the cache.
+func Accept(ctx context.Context, o Options, intent Intent) (Acceptance, error) {
+	if strings.TrimSpace(intent.Reason) == "" {
+		return Acceptance{}, &UsageError{errors.New("an accepted break needs a reason"), `--reason "why the break is intended, and safe"`}
+	}
+	o.Only, o.Skip, o.New, o.WriteBaseline = []string{"parse", "schema", "compat", "registry", "exception"}, nil, false, false
+	r, err := begin(ctx, o)
+	if err != nil {
+		return Acceptance{}, err
+	}
+	defer r.scope.repo.Close()
+	unchanged := !r.scope.touches(func(file string) bool { return discover.OwnName(file) == "" })
+	r.accepting, r.options.All = true, o.All || len(intent.Fingerprints) > 0 || r.scope.landed || unchanged
+	out, err := r.accept(ctx, intent)
+	return out, reached(err)
+}
+
+func (r *run) accept(ctx context.Context, intent Intent) (out Acceptance, err error) {
+	s, checked, err := r.report(ctx)
+	if err != nil {
+		return out, err
+	}
+	if !fs.ValidPath(accepted.Folder(r.config)) {
+		return out, &UsageError{errors.New("accepted breaks are stored beside the configuration, which is outside the repository"), "move " + r.config.File + " into the repository"}
+	}
+	chosen, err := r.choose(checked.Findings, intent.Fingerprints)
+	if err != nil {
+		return out, err
+	}
+	breaks, err := r.breaks(ctx, s, chosen)
+	if err != nil {
+		return out, err
+	}
+	for _, b := range breaks {
+		if b.Objection == "" {
+			out.Findings = append(out.Findings, *b.Finding)
+			continue
+		}
+		b.Remedy = b.Objection
+		out.Refused = append(out.Refused, *b.Finding)
+	}
+	if len(out.Findings) == 0 {
+		return out, nil
+	}
+	entry := &accepted.Entry{Reason: strings.TrimSpace(intent.Reason), Records: accepted.RecordsOf(out.Findings)}
+	if out.Pending = len(r.basePolicy().Org.Approvers) > 0; out.Pending {
+		entry.Decision, entry.Owner = exceptions.Pending, cmp.Or(strings.TrimSpace(intent.Owner), git.Author(ctx, r.scope.repo))
+		if entry.Owner == "" {
+			return out, &UsageError{errors.New("the base branch names approvers, so the entry needs an owner"), "--owner @team"}
+		}
+	}
+	if err := ctx.Err(); err != nil { // an interrupted run may have missed findings
+		return out, err
+	}
+	if err := accepted.Write(r.config, entry, r.scope.tip, r.options.Now); err != nil {
+		return out, err
+	}
+	out.ID, out.File = entry.ID, entry.File
+	out.Replaced, err = r.deleteOutdated(entry)
+	return out, err
+}
+
+// choose returns the breaks to record, of which there is at least one.
+func (r *run) choose(found []evctl.Finding, fingerprints []string) (chosen []evctl.Finding, err error) {
+	fails := func(f evctl.Finding) bool { return f.Severity == evctl.Error || r.config.FailOn.Fails(f.Severity) }
+	open := func(f evctl.Finding) bool {
+		return f.Digest != "" && f.Accepted == nil && r.accepted.Waiting[f.ID()] == nil
+	}
+	for _, id := range fingerprints {
+		named := slices.DeleteFunc(slices.Clone(found), func(f evctl.Finding) bool { return f.ID() != strings.ToLower(id) || f.Digest == "" })
+		if len(named) == 0 {
+			return nil, &UsageError{fmt.Errorf("no break has the fingerprint %q", id),
+				"accept covers compat/ findings, and a removed or edited subject or version; evctl check -v shows their fingerprints"}
+		}
+		chosen = append(chosen, slices.DeleteFunc(named, func(f evctl.Finding) bool { return !open(f) })...)
+	}
+	inherited := 0
+	for _, f := range found {
+		switch {
+		case len(fingerprints) > 0 || !open(f) || !fails(f):
+		case r.options.All || !f.Waived():
+			chosen = append(chosen, f)
+		case f.Baseline != nil:
+			inherited++
+		}
+	}
+	if len(chosen) > 0 {
+		return chosen, nil
+	}
+	for _, f := range found {
+		if e := r.accepted.Waiting[f.ID()]; e != nil {
+			return nil, &UsageError{fmt.Errorf("nothing to accept: %s records the break, and waits for an approval on the base branch", e.ID), e.DecideCommand()}
+		}
+	}
+	hint := "accept covers compat/ findings, and a removed or edited subject or version; evctl check shows other findings"
+	if inherited > 0 {
+		hint = fmt.Sprintf("the base branch has %s; evctl accept --all records merged breaks too", text.Count(inherited, "break", "breaks"))
+	}
+	return nil, &UsageError{errors.New("nothing to accept: no break fails the check"), hint}
+}
+
+// deleteOutdated deletes the change's undecided entries that the new entry replaces: they
+// name one of its findings, and cover none any more.
+func (r *run) deleteOutdated(next *accepted.Entry) (files []string, err error) {
+	recorded := map[string]bool{}
+	for _, record := range next.Records {
+		recorded[record.Fingerprint] = true
+	}
+	for _, e := range r.accepted.Entries {
+		outdated := r.accepted.isNew[e] && !r.accepted.Used[e] && e.Approver == "" && e.File != next.File && !r.scope.landed
+		if outdated && slices.ContainsFunc(e.Records, func(record accepted.Record) bool { return recorded[record.Fingerprint] }) {
+			if err := os.Remove(r.config.Path(e.File)); err != nil {
+				return files, err
+			}
+			files = append(files, e.File)
+		}
+	}
+	return files, nil
+}

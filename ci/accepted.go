@@ -1,0 +1,157 @@
+package ci
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/text"
+	registryrules "github.com/evctl/evctl/registry/rules"
+)
+
+// acceptedBreaks are the entries of a run, and what became of them.
+type acceptedBreaks struct {
+	accepted.Set
+	accepted.Outcome
+	isNew map[*accepted.Entry]bool // the base branch lacks the entry in this form
+	// subjects are those of the new entries. The run judges them, changed or not.
+	subjects []string
+}
+
+// readAccepted reads the entries, unless the run has no use for them.
+func (r *run) readAccepted() error {
+	folder := accepted.Folder(r.config)
+	if r.codeOnly || !r.options.All && !r.touchesSchemas() && !r.changesConfig() {
+		return nil
+	}
+	set, err := accepted.Read(r.scope.unignored, folder)
+	if err != nil {
+		return err
+	}
+	r.accepted = acceptedBreaks{Set: *set, isNew: map[*accepted.Entry]bool{}}
+	if r.base != nil {
+		folder = accepted.Folder(r.base)
+	}
+	for _, e := range set.Entries {
+		if !r.scope.changed[e.File] {
+			continue
+		}
+		if was, _ := accepted.ReadEntry(r.scope.published, path.Join(folder, path.Base(e.File))); !e.SameDecision(was) {
+			r.accepted.isNew[e], r.accepted.subjects = true, append(r.accepted.subjects, e.Subjects()...)
+		}
+	}
+	return nil
+}
+
+// applyAccepted marks the accepted breaks, and adds what is wrong with the entries.
+func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding) ([]evctl.Finding, error) {
+	if len(r.accepted.Entries)+len(r.accepted.Faults) == 0 {
+		return found, nil
+	}
+	breaks, err := r.breaks(ctx, s, found)
+	if err != nil {
+		return nil, err
+	}
+	policy := r.basePolicy()
+	r.accepted.Outcome = r.accepted.Apply(breaks, accepted.Run{
+		Now: r.options.Now, Approvers: policy.Org.Approvers, SameChange: policy.Exceptions.SameChange == "allow",
+		New: r.accepted.isNew, Landed: r.scope.landed,
+		Complete: func(record accepted.Record) bool {
+			return r.selected.rule(record.Rule) && !r.unasked && (s.all || slices.Contains(r.accepted.subjects, record.Subject))
+		},
+	})
+	waiting := slices.Collect(maps.Values(r.accepted.Waiting))
+	for _, e := range r.accepted.Entries {
+		if e.State() == "pending" && slices.Contains(waiting, e) {
+			r.notes = append(r.notes, fmt.Sprintf("%s waits for an approver: %s", e.ID, e.DecideCommand()))
+		}
+	}
+	if !r.selected.family("exception") {
+		return found, nil
+	}
+	r.ledger.saw("exception", "accepted-breaks", len(r.accepted.Entries))
+	return append(found, r.severities(r.wanted(r.accepted.Outcome.Findings))...), nil
+}
+
+// breaks returns the findings that an entry could cover.
+func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]accepted.Break, error) {
+	var breaks []accepted.Break
+	var touched []evctl.Finding
+	isTouched := func(f evctl.Finding) bool {
+		_, has := slices.BinarySearch(s.subjects, f.Subject)
+		return has
+	}
+	for i, f := range found {
+		if f.Digest != "" {
+			breaks = append(breaks, accepted.Break{Finding: &found[i]})
+			if isTouched(f) {
+				touched = append(touched, f)
+			}
+		}
+	}
+	if len(breaks) == 0 {
+		return nil, nil
+	}
+	var old []evctl.Finding
+	if len(touched) > 0 && r.scope.tip != "" {
+		old, _ = r.baseFindings(ctx, s, r.scope.published, touched) // without them, every break counts as new
+	}
+	declared, err := r.baseConsumers(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	index := newFindingIndex(old)
+	for i, b := range breaks {
+		_, has := index.take(*b.Finding)
+		breaks[i].Inherited = !isTouched(*b.Finding) || has && !r.coverage.pinned[b.ID()]
+		breaks[i].Objection = objection(*b.Finding, declared, breaks[i].Inherited || r.scope.landed)
+	}
+	return breaks, ctx.Err()
+}
+
+// baseConsumers returns the consumers that the base branch declares.
+func (r *run) baseConsumers(ctx context.Context, s *sides) (*consumers.Declared, error) {
+	if r.scope.tip == "" {
+		return &consumers.Declared{}, nil
+	}
+	if !r.changesConfig() && !r.changesSubjectPolicy() {
+		return r.readers(ctx, s)
+	}
+	base := *r
+	if base.underBase = true; base.base == nil {
+		base.base = r.defaultConfig()
+	}
+	cfg, files := base.policyFiles(s)
+	return decide.ReadConsumers(ctx, consumers.Sources{Config: cfg, Files: files, Offline: r.options.Staged || r.options.Offline})
+}
+
+// objection says why declared consumers have a say in a break, or returns "". Once a break is
+// merged, a consumer that has moved on to later versions has none.
+func objection(f evctl.Finding, declared *consumers.Declared, merged bool) string {
+	if len(declared.Unread) > 0 && !merged {
+		return declared.Unread[0].Position.File + " cannot be read on the base branch, and may declare a consumer"
+	}
+	broken := exceptionfile.ScopeOf(f).Breaks
+	var names []string
+	for _, c := range declared.Of(f.Subject) {
+		readsBroken := c.Replays || slices.ContainsFunc(c.Versions, func(v int) bool { return slices.Contains(broken, v) })
+		switch {
+		case f.Rule == registryrules.SubjectRemoved.ID,
+			familyOf(f) == "registry" && f.Old != nil && readsBroken,
+			slices.Contains(f.Consumers, c.Service) && (!merged || readsBroken):
+			names = append(names, c.Service)
+		}
+	}
+	if names = slices.Compact(names); len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the break hits the declared %s %s", text.Plural(len(names), "consumer", "consumers"), strings.Join(names, ", "))
+}

@@ -1,0 +1,98 @@
+package ci
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/decide"
+)
+
+// A form is what an exception or an accepted break records of a finding. A later, compatible
+// version can give the same break another fingerprint or digest.
+type form struct{ fingerprint, digest string }
+
+// traceBreaks adds their earlier forms to the breaks that are not recorded in their present one.
+func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) error {
+	recorded := map[form]bool{}
+	for _, e := range r.accepted.Entries {
+		for _, record := range e.Records {
+			recorded[form{record.Fingerprint, record.Digest}] = true
+		}
+	}
+	if r.waivers.file != nil {
+		for _, e := range r.waivers.file.Exceptions {
+			if e.Match.Digest != "" && e.ClosedAt.IsZero() {
+				recorded[form{e.Match.Fingerprint, e.Match.Digest}] = true
+			}
+		}
+	}
+	lost, open := maps.Clone(recorded), map[string][]*evctl.Finding{}
+	for i, f := range found {
+		delete(lost, form{f.ID(), f.Digest})
+		if familyOf(f) == "compat" && f.Digest != "" && !recorded[form{f.ID(), f.Digest}] {
+			open[f.Subject] = append(open[f.Subject], &found[i])
+		}
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+	for subject, breaks := range open {
+		if err := r.traceSubject(ctx, s, subject, breaks); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// traceSubject goes back through the published states for as long as they have one of the breaks.
+func (r *run) traceSubject(ctx context.Context, s *sides, subject string, breaks []*evctl.Finding) error {
+	history, err := s.git.States(ctx, subject)
+	if err != nil {
+		return err
+	}
+	declared, err := r.readers(ctx, s)
+	if err != nil {
+		return err
+	}
+	q := decide.NewQuestion(r.config, subject, s.current.Settings(subject))
+	q.Consumers, q.History = declared.Readers(subject), true
+	for last := len(history) - 1; last > 0 && len(breaks) > 0; last-- {
+		broken := map[int]bool{}
+		for _, f := range breaks {
+			for _, version := range brokenBy(*f) {
+				broken[version] = true
+			}
+		}
+		q.New = history[last].Schema
+		q.Old = retire(decide.Schemas(history[:last]), func(version int) bool { return q.Mode.All && len(broken) > 0 && !broken[version] })
+		answer, err := r.ask(ctx, q)
+		if err != nil {
+			return err
+		}
+		if answer.Verdict == evctl.Invalid {
+			continue
+		}
+		index := newFindingIndex(answer.Findings)
+		breaks = slices.DeleteFunc(breaks, func(f *evctl.Finding) bool {
+			was, has := index.take(*f)
+			if has && was.ID() != f.ID() && !slices.Contains(f.FormerIDs, was.ID()) {
+				f.FormerIDs = append(slices.Clip(f.FormerIDs), was.ID())
+			}
+			if has && !slices.Contains(f.FormerDigests, was.Digest) {
+				f.FormerDigests = append(f.FormerDigests, was.Digest)
+			}
+			return !has
+		})
+	}
+	return nil
+}
+
+// brokenBy returns the published versions that a finding is about.
+func brokenBy(f evctl.Finding) []int {
+	if f.Old != nil {
+		return append(slices.Clip(f.Breaks), f.Old.Version)
+	}
+	return f.Breaks
+}

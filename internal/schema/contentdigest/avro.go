@@ -1,0 +1,86 @@
+package contentdigest
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/avro"
+)
+
+func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
+	parsed, err := avro.Parse(s)
+	if err != nil {
+		return nil, err
+	}
+	roots := []*avro.Type{parsed.Root}
+	if parsed.Protocol != nil {
+		roots = append(roots, parsed.Protocol.Types...)
+	}
+	types, fields := map[Place]*avro.Type{}, map[Place]*avro.Field{}
+	placeOf := func(p avro.Place) Place { return Place{File: p.Position.File, Path: p.Path} }
+	for _, t := range avro.Reachable(roots...) {
+		types[placeOf(t.Place)] = t
+		for _, f := range t.Fields {
+			fields[placeOf(f.Place)] = f
+		}
+		for i, use := range t.Uses {
+			types[placeOf(use)] = t.Branches[i]
+		}
+	}
+	return func(p Place) []byte {
+		w := avroSpelling{seen: map[*avro.Type]bool{}}
+		at := Place{File: p.File, Path: p.Path}
+		for at.Path != "" && types[at] == nil && fields[at] == nil {
+			at.Path = at.Path[:max(strings.LastIndexByte(at.Path, '/'), 0)]
+		}
+		switch t := types[at]; {
+		case fields[at] != nil:
+			w.field(fields[at])
+		case t == nil:
+			for _, root := range roots {
+				w.spell(root)
+			}
+		case p.Member == "" || t.Kind != avro.Record:
+			w.spell(t)
+		case t.Field(p.Member) != nil:
+			w.field(t.Field(p.Member))
+		}
+		return w.Bytes()
+	}, nil
+}
+
+type avroSpelling struct {
+	bytes.Buffer
+	seen map[*avro.Type]bool
+}
+
+func (w *avroSpelling) spell(t *avro.Type) {
+	fmt.Fprintf(w, "(%s %q", t.Kind, t.Name)
+	defer w.WriteByte(')')
+	if t.Name != "" && w.seen[t] {
+		return
+	}
+	w.seen[t] = true
+	fmt.Fprintf(w, " %q %d %d %q %d %q %q %q", t.Logical.Name, t.Logical.Precision, t.Logical.Scale, t.ConnectName,
+		t.Size, t.Symbols, t.Default, slices.Sorted(t.Aliases()))
+	for _, f := range t.Fields {
+		w.field(f)
+	}
+	for _, branch := range t.Branches {
+		w.spell(branch)
+	}
+	if t.Items != nil {
+		w.spell(t.Items)
+	}
+}
+
+func (w *avroSpelling) field(f *avro.Field) {
+	fmt.Fprintf(w, "%q%q", f.Name, f.Aliases)
+	if f.Default != nil {
+		w.Write(f.Default.Canonical())
+	}
+	w.spell(f.Type)
+}
