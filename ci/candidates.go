@@ -11,6 +11,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -123,6 +124,8 @@ func (r *run) classifyOwn(file, name string) (g gap, isGap bool) {
 		theirs := slices.ContainsFunc(r.config.Consumers, func(place string) bool { return strings.HasPrefix(file, place+"/") })
 		g.family, g.remedy = "contract", "name it contract.yaml, and list it under contracts"
 		isGap = !theirs && !matchesAny(r.config.Contracts, file) && service.Claims(discover.Read(r.scope.current, file))
+	case discover.AcceptedFolder:
+		g.remedy, isGap = "move it to "+accepted.Folder(r.config), path.Dir(file) != accepted.Folder(r.config)
 	default:
 		g.remedy, isGap = "name it "+name+", beside evctl.yaml", file != r.config.Exceptions.File && file != r.config.BaselineFile()
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 // merged is the repository as it would be after the merge: our files, and
@@ -33,13 +34,13 @@ var (
 )
 
 // merge joins ours with what theirs changed since the ancestor, except for the
-// files that ours changed too. Of these, evctl's own files are merged line by line.
+// files that ours changed too. Of these, schemas and evctl's own files are merged line by line.
 func merge(ctx context.Context, repo *git.Repo, ours fs.FS, theirs, ancestor *git.Tree, changes []git.Change) (fs.FS, error) {
 	m := newMerged(ours, git.Files{Tree: theirs})
 	mine := map[string]bool{}
 	for _, c := range changes {
 		mine[c.Path], mine[c.Old] = true, true
-		if discover.OwnName(c.Path) == "" {
+		if _, schema := schemafile.FormatOf(c.Path); !schema && discover.OwnName(c.Path) == "" {
 			continue
 		}
 		our, old, their := discover.Read(ours, c.Path), discover.Read(git.Files{Tree: ancestor}, c.Path), discover.Read(m.theirs, c.Path)

@@ -69,7 +69,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 		run.Code = codefacts.Open(o.Lint.Facts)
 	}
 	for _, f := range o.Compat.Value {
-		if f.Severity >= evctl.Error {
+		if f.Severity >= evctl.Error && f.Accepted == nil {
 			run.Incompatible[f.Subject] = append(run.Incompatible[f.Subject], f)
 		}
 	}

@@ -18,13 +18,13 @@ func newExceptionsDecide(a *app) *cobra.Command {
 	var f decideFlags
 	c := &cobra.Command{
 		Use:   "decide ID",
-		Short: "Approve or deny a pending exception",
-		Long: `Record a decision on the pending exception ID in the exceptions file.
+		Short: "Approve or deny a pending exception or accepted break",
+		Long: `Record a decision on the pending exception or accepted break ID.
 
 An approval takes effect once it is merged into the base branch. The approver
 must be in org.approvers on that branch and must not be the exception's owner.
 Without --expires, the exception gets the latest expiry date allowed: the end of
-the second calendar quarter after the current one.`,
+the second calendar quarter after the current one. An accepted break never expires.`,
 		Example: `  evctl exceptions decide EX-2026-014 --approve --approver @platform --expires 2027-03-31
   evctl exceptions decide EX-2026-014 --deny --approver @platform`,
 		Args: takes(1, 1),
@@ -56,6 +56,12 @@ func (a *app) exceptionsDecide(id string, f decideFlags) error {
 	conf, err := a.load()
 	if err != nil {
 		return err
+	}
+	if isAccepted, err := exceptionStore(conf).DecideAccepted(id, ruling, time.Now()); err != nil {
+		return err
+	} else if isAccepted {
+		escape.Linef(a.stdout, "%s is %s by %s; the decision takes effect once it is on the base branch", id, ruling.Decision, ruling.Approver)
+		return nil
 	}
 	e, err := exceptionStore(conf).Decide(id, ruling, time.Now())
 	if err != nil {

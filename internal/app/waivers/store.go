@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
@@ -99,6 +100,27 @@ func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (excep
 		return decided, s.classify(s.fileError(err))
 	}
 	return decided, nil
+}
+
+// DecideAccepted approves or denies the pending accepted break with an id, and reports
+// whether there is an accepted break with that id.
+func (s Store) DecideAccepted(id string, ruling exceptions.Ruling, now time.Time) (bool, error) {
+	set, err := accepted.Read(os.DirFS(s.Config.Root), accepted.Folder(s.Config))
+	if err != nil {
+		return false, usage.Wrap(err, "")
+	}
+	if i := slices.IndexFunc(set.Faults, func(f evctl.Finding) bool { return f.Subject == id }); i >= 0 {
+		return true, usage.Errorf(set.Faults[i].Remedy, "%s: %s", set.Faults[i].Position, set.Faults[i].Message)
+	}
+	i := slices.IndexFunc(set.Entries, func(e *accepted.Entry) bool { return e.ID == id })
+	if i < 0 {
+		return false, nil
+	}
+	err = accepted.Decide(s.Config, set.Entries[i], ruling, now)
+	if _, ok := errors.AsType[*atomicfile.Error](err); ok || err == nil {
+		return true, atomicfile.Failed(set.Entries[i].File, err)
+	}
+	return true, usage.Wrap(err, "")
 }
 
 // Prune closes or removes the exceptions that are expired or unused. The
