@@ -119,7 +119,7 @@ func (r *run) classifyOwn(file, name string) (g gap, isGap bool) {
 		isGap = file != r.config.File && (path.Dir(file) == path.Dir(r.config.File) || !slices.Contains(discover.ConfigNames(), path.Base(file)))
 		isGap = isGap && !r.isOtherConfig(file)
 	case "subject.yaml":
-		g.remedy, isGap = "keep one subject.yaml, in the subject's folder of the embedded registry", true
+		g.remedy, isGap = "keep one subject.yaml, in the subject's folder of the embedded registry, or for other layouts in "+r.config.SubjectsDir()+"/SUBJECT", true
 	case "contract.yaml":
 		theirs := slices.ContainsFunc(r.config.Consumers, func(place string) bool { return strings.HasPrefix(file, place+"/") })
 		g.family, g.remedy = "contract", "name it contract.yaml, and list it under contracts"

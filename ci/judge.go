@@ -91,7 +91,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	q := decide.NewQuestion(r.config, j.subject, settings)
 	q.Consumers, q.History = declared.Readers(j.subject), true
 	inPlace := s.current.InPlace(j.subject)
-	candidates := slices.DeleteFunc(unpublished(history, now, inPlace), func(v *evctl.Schema) bool { return settings.IsRetired(v.Version) })
+	candidates := slices.DeleteFunc(unpublished(history, now, inPlace), func(v *evctl.Schema) bool { return !inPlace && settings.IsRetired(v.Version) })
 	candidates = retire(candidates, settings.IsRetired)
 	fresh := len(candidates) > 0
 	if last, before := newest(history, now, inPlace); !fresh && (s.all || slices.Contains(r.accepted.subjects, j.subject)) {

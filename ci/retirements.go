@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -103,15 +104,11 @@ func (r *run) retirements(ctx context.Context, s *sides) ([]evctl.Finding, error
 				return nil, err
 			}
 		}
-		published, err := r.publishedAt(ctx, s, name)
-		if err != nil {
-			return nil, err
-		}
-		if err := r.addRegistered(ctx, s, name, published); err != nil {
-			return nil, err
-		}
 		life := life(name, settings.Topic, declared, past)
-		life.Now, life.Succeeded = r.options.Now, succession(published)
+		life.Now = r.options.Now
+		if life.Succeeded, err = r.successions(ctx, s, name); err != nil {
+			return nil, err
+		}
 		found = append(found, dir.Retirements(name, settings, life)...)
 	}
 	return found, nil
@@ -137,6 +134,39 @@ func life(name, topic string, declared *consumers.Declared, past *consumers.Past
 		out.Claims = append(out.Claims, dir.Claim{Who: claim.Who, For: claim.For.Duration, Text: claim.For.String(), Why: claim.Why, Position: claim.Position})
 	}
 	return out
+}
+
+// successions tells when each version of a subject was replaced by a published one.
+func (r *run) successions(ctx context.Context, s *sides, name string) (func(int) (time.Time, bool), error) {
+	if s.current.InPlace(name) && s.git != nil {
+		replaced, err := r.replacedAt(ctx, s, name)
+		return func(version int) (time.Time, bool) { return replaced[version], !replaced[version].IsZero() }, err
+	}
+	published, err := r.publishedAt(ctx, s, name)
+	if err == nil {
+		err = r.addRegistered(ctx, s, name, published)
+	}
+	return succession(published), err
+}
+
+// replacedAt returns when each version of a file edited in place was last replaced. A file
+// may return to an earlier content, so the numbers do not tell the order.
+func (r *run) replacedAt(ctx context.Context, s *sides, name string) (map[int]time.Time, error) {
+	states, err := s.git.States(ctx, name)
+	if err != nil || len(states) == 0 {
+		return nil, err
+	}
+	var commits []string
+	for _, state := range states {
+		commits = append(commits, state.Commit)
+	}
+	times, err := git.Times(ctx, r.scope.repo, commits)
+	replaced := map[int]time.Time{}
+	for i, next := range states[1:] {
+		replaced[states[i].Version] = times[next.Commit]
+	}
+	delete(replaced, states[len(states)-1].Version)
+	return replaced, err
 }
 
 // publishedAt returns when each published version of a subject came to the base

@@ -180,6 +180,10 @@ func (r Registry) Remote() bool { return r.URL != "" || r.Glue != Glue{} }
 // BaselineFile returns where the baseline lives: beside the configuration.
 func (c *Config) BaselineFile() string { return path.Join(c.dir(), "evctl.baseline.yaml") }
 
+// SubjectsDir returns the folder with SUBJECT/subject.yaml for the subjects outside the
+// embedded registry: beside the configuration.
+func (c *Config) SubjectsDir() string { return path.Join(c.dir(), "evctl.subjects") }
+
 // dir is the folder of the configuration file, relative to Root.
 func (c *Config) dir() string { return path.Dir(c.File) }
 

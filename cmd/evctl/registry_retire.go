@@ -21,7 +21,10 @@ func newRegistryRetire(a *app) *cobra.Command {
 		Long: `Add versions to the retired list in a subject's subject.yaml, so that new schemas
 are not compared with them. evctl check accepts the retirement only if no contract
 lists the versions and their events can no longer be delivered or replayed.
-Otherwise it requires an exception.`,
+Otherwise it requires an exception.
+
+Outside the embedded registry, the file is evctl.subjects/SUBJECT/subject.yaml,
+beside evctl.yaml. evctl registry ls lists the version numbers.`,
 		Example: `  evctl registry retire order.paid 1 2 --reason "all consumers read 3" --evidence https://lag.example.com/order.paid
   evctl registry retire order.paid 1 --reason "partner moved" --exception EX-2026-014`,
 		Args:              takes(2, unlimited),
@@ -53,6 +56,9 @@ func (a *app) registryRetire(ctx context.Context, subject string, versions []str
 		return err
 	}
 	defer closing()
+	if _, err := registry.Versions(ctx, subject); err != nil {
+		return err
+	}
 	file, err := dir.Retire(conf.Root, registry, subject, entry)
 	if err != nil {
 		return &usageError{err: fmt.Errorf("%w%s", err, suggest.Hint(subject, registry.Subjects()))}

@@ -1,6 +1,7 @@
 package dir
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -64,8 +65,12 @@ func (r *Registry) removed(name string) evctl.Finding {
 	}
 	f := rules.SubjectRemoved.At(evctl.Position{File: file}, "published subject %s was removed with %s", name, gone)
 	f.Subject = name
+	f.Remedy = fmt.Sprintf("restore %s, and set deprecated in %s%s", gone, cmp.Or(r.settingsFile(s), settingsName), orAccept)
 	return f
 }
+
+// orAccept ends the remedy for a removal or an edit.
+const orAccept = "; if the change is intended, run evctl accept --reason TEXT"
 
 func removedVersions(ctx context.Context, name string, base, current *Registry) ([]evctl.Finding, error) {
 	before, err := base.Versions(ctx, name)
@@ -79,6 +84,7 @@ func removedVersions(ctx context.Context, name string, base, current *Registry) 
 		}
 		f := rules.VersionRemoved.At(evctl.Position{File: v.File}, "published version %d of %s was removed", v.Version, name)
 		f.Subject, f.Key = name, path.Base(v.File)
+		f.Remedy = fmt.Sprintf("restore the file; evctl registry retire %s %d takes the version out of comparisons%s", name, v.Version, orAccept)
 		f.Old = &evctl.OldPosition{Version: v.Version, Position: evctl.Position{File: v.File}}
 		findings = append(findings, f)
 	}
@@ -144,15 +150,18 @@ func unchanged(old, current *evctl.Schema) string {
 func immutable(v, public *evctl.Schema, file string, collides bool, next int) evctl.Finding {
 	at, pointer := firstDifference(public, v)
 	message := fmt.Sprintf("published version %d of %s was changed", v.Version, v.Subject)
+	remedy := "restore the published content, and put the change in a new version file" + orAccept
 	switch {
 	case collides:
+		remedy = "rename the file to the next free version"
 		message = fmt.Sprintf("version %d of %s was published in the meantime with other content: use number %d", v.Version, v.Subject, next)
 	case file != v.File:
 		at, pointer = evctl.Position{File: file}, ""
 		message = fmt.Sprintf("this file changes published version %d of %s, which refers to it", v.Version, v.Subject)
+		remedy = "restore the published content, and refer to a changed copy from a new version file" + orAccept
 	}
 	f := rules.VersionImmutable.At(at, "%s", message)
-	f.Subject, f.Path, f.Key = v.Subject, pointer, path.Base(v.File)
+	f.Subject, f.Path, f.Key, f.Remedy = v.Subject, pointer, path.Base(v.File), remedy
 	f.Old = &evctl.OldPosition{Version: v.Version, Position: evctl.Position{File: public.File}, Path: pointer}
 	return f
 }

@@ -35,6 +35,9 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 		for _, file := range s.files {
 			r.files[file] = s.name
 		}
+		if s.settings != "" {
+			r.files[s.settings] = s.name
+		}
 	}
 }
 

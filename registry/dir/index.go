@@ -135,7 +135,7 @@ func (c *closure) noteUnpinned(name string, target *evctl.Schema, declaring []st
 	f.Subject, f.Key = c.schema.Subject, name
 	f.Remedy = fmt.Sprintf("name the version in $ref, as in %s", target.SchemaRef)
 	if target.Format == evctl.Avro {
-		f.Remedy = fmt.Sprintf("name the version in subject.yaml, as in references: {%d: [%s]}", c.schema.Version, target.SchemaRef)
+		f.Remedy = fmt.Sprintf("name the version in %s, as in references: {%d: [%s]}", cmp.Or(c.registry.settingsFile(c.subject), settingsName), c.schema.Version, target.SchemaRef)
 	}
 	c.unpinned = append(c.unpinned, f)
 }

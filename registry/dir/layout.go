@@ -24,6 +24,8 @@ type Layout struct {
 	// ImportRoots are further folders from which Protobuf imports count, and into
 	// which any schema may refer.
 	ImportRoots []string
+	// Settings is the folder that holds SUBJECT/subject.yaml for the subjects of Patterns.
+	Settings string
 }
 
 // A Pattern says which files stand for which subjects. Path is a glob in which
@@ -55,6 +57,9 @@ func (l Layout) Paths() []string {
 		}
 	}
 	paths = append(paths, l.ImportRoots...)
+	if l.Settings != "" {
+		paths = append(paths, l.Settings)
+	}
 	if slices.Contains(paths, ".") {
 		return []string{"."}
 	}

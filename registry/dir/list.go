@@ -52,7 +52,36 @@ func (r *Registry) list() error {
 		return fmt.Errorf("read schemas: %w", err)
 	}
 	r.assign(claims)
+	r.listSettings()
 	return nil
+}
+
+// listSettings finds the subject.yaml of each subject that has no folder of its own.
+func (r *Registry) listSettings() {
+	if r.layout.Settings == "" {
+		return
+	}
+	walkFiles(r.fsys, r.layout.Settings, func(file string) {
+		s := r.subjects[strings.TrimPrefix(path.Dir(file), r.layout.Settings+"/")]
+		if s != nil && s.pattern != nil && discover.OwnName(file) == settingsName && (s.settings == "" || path.Base(file) == settingsName) {
+			delete(r.files, s.settings)
+			s.settings, r.files[file] = file, s.name
+		}
+	})
+}
+
+// settingsFile returns the subject.yaml of a subject, which need not exist; "" if the
+// layout has no place for it.
+func (r *Registry) settingsFile(s *subject) string {
+	switch {
+	case s.settings != "":
+		return s.settings
+	case s.pattern == nil:
+		return path.Join(s.folder, settingsName)
+	case r.layout.Settings != "" && fs.ValidPath(s.name):
+		return path.Join(r.layout.Settings, s.name, settingsName)
+	}
+	return ""
 }
 
 func (r *Registry) listEmbedded(add func(string, fs.DirEntry)) error {

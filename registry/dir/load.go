@@ -2,6 +2,7 @@ package dir
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,11 @@ func (r *Registry) load(ctx context.Context, s *subject) error {
 	}
 	s.versions = []*evctl.Schema{}
 	if s.inPlace() {
-		s.versions, s.err = r.loadInPlace(ctx, s)
+		written := s.Settings.Retired
+		s.Settings.Retired = nil
+		if s.versions, s.err = r.loadInPlace(ctx, s); s.err == nil {
+			r.bindRetired(s, written)
+		}
 		return s.err
 	}
 	before := 0
@@ -70,7 +75,7 @@ func (s *subject) checkFormats() {
 func (r *Registry) schema(s *subject, version int, d *evctl.Schema) *evctl.Schema {
 	message := s.Settings.Message
 	if s.pattern != nil {
-		message = s.pattern.Message
+		message = cmp.Or(message, s.pattern.Message)
 	}
 	return &evctl.Schema{
 		SchemaRef: evctl.SchemaRef{Registry: r.layout.Name, Subject: s.name, Version: version},
@@ -93,7 +98,7 @@ func (r *Registry) readSettings(s *subject) {
 		return
 	}
 	var findings []evctl.Finding
-	s.Settings, s.pins, findings = readSettings(s.settings, text, slices.Sorted(maps.Keys(s.files)))
+	s.Settings, s.pins, findings = readSettings(s.settings, text, s)
 	for _, f := range findings {
 		s.report(f)
 	}

@@ -153,7 +153,9 @@ func (r *Registry) Settings(name string) Settings {
 	if s == nil {
 		return Settings{}
 	}
-	r.readSettings(s)
+	if r.readSettings(s); s.inPlace() && len(s.Settings.Retired) > 0 {
+		_ = r.load(context.Background(), s) // numbers the retired versions; Versions returns the error
+	}
 	return s.Settings
 }
 

@@ -2,7 +2,7 @@ package dir
 
 import (
 	"bytes"
-	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -23,14 +23,24 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.subjects[name]
-	switch {
-	case s == nil:
+	if s == nil {
 		return "", fmt.Errorf("no subject %q in the registry", name)
-	case s.folder == "":
-		return "", fmt.Errorf("subject %s is not in the embedded registry, and has no %s", name, settingsName)
 	}
-	file := cmp.Or(s.settings, s.folder+"/"+settingsName)
+	file := r.settingsFile(s)
+	if file == "" {
+		return "", fmt.Errorf("the layout has no place for the %s of %s", settingsName, name)
+	}
+	if err := r.load(context.Background(), s); err != nil {
+		return "", err
+	}
+	entry, err := r.completed(s, entry)
+	if err != nil {
+		return "", err
+	}
 	target := filepath.Join(root, filepath.FromSlash(file))
+	if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
+		return "", atomicfile.Failed(file, err)
+	}
 	unlock, err := filelock.Lock(target)
 	if err != nil {
 		return "", err
@@ -40,40 +50,40 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
-	before, _, _ := readSettings(file, text, versionsOf(s)) // r may have read an older text
-	if err := checkEntry(s, before, entry); err != nil {
-		return "", err
+	before, _, _ := readSettings(file, text, s) // r may have read an older text
+	for i, v := range entry.Versions {
+		listed := func(other Retirement) bool { return slices.Contains(other.Digests, entry.Digests[i]) }
+		if s.inPlace() && slices.ContainsFunc(before.Retired, listed) || !s.inPlace() && before.IsRetired(v) {
+			return "", fmt.Errorf("version %d of %s is already retired", v, name)
+		}
 	}
 	changed := insertRetired(text, entry)
-	settings, _, findings := readSettings(file, changed, versionsOf(s))
+	settings, _, findings := readSettings(file, changed, s)
 	if len(findings) > 0 || len(settings.Retired) != len(before.Retired)+1 || !settings.IsRetired(entry.Versions[0]) {
-		return "", fmt.Errorf("%s: cannot edit the retired list: add the entry by hand", file)
+		return "", fmt.Errorf("%s: cannot edit the retired list: add the entry by hand: {%s}", file, strings.Join(entry.fields(), ", "))
 	}
 	return file, atomicfile.Write(target, changed, 0o644)
 }
 
-func checkEntry(s *subject, settings Settings, entry Retirement) error {
+// completed checks an entry, and adds the digests for a file edited in place.
+func (r *Registry) completed(s *subject, entry Retirement) (Retirement, error) {
 	if len(entry.Versions) == 0 || entry.Reason == "" || (entry.Exception == "") == (entry.Evidence == "") {
-		return errors.New("want versions, a reason, and either an exception or evidence")
+		return entry, errors.New("want versions, a reason, and either an exception or evidence")
 	}
-	for _, v := range entry.Versions {
-		if s.files[v] == "" {
-			return fmt.Errorf("subject %s has no version %d", s.name, v)
+	entry.Digests = nil
+	for _, number := range entry.Versions {
+		v := exactly(s.versions, number)
+		switch {
+		case v == nil:
+			return entry, fmt.Errorf("subject %s has no version %d", s.name, number)
+		case s.isInForce(number):
+			return entry, fmt.Errorf("version %d of %s is the present content of %s: merge a change of that file first (its description is enough), or set a sunset in %s",
+				number, s.name, v.File, r.settingsFile(s))
+		case s.inPlace():
+			entry.Digests = append(entry.Digests, digest(v))
 		}
-		if settings.IsRetired(v) {
-			return fmt.Errorf("version %d of %s is already retired", v, s.name)
-		}
 	}
-	return nil
-}
-
-func versionsOf(s *subject) []int {
-	var versions []int
-	for v := range s.files {
-		versions = append(versions, v)
-	}
-	slices.Sort(versions)
-	return versions
+	return entry, nil
 }
 
 // insertRetired puts the entry first in the list, or the list last in the file.
@@ -83,7 +93,7 @@ func insertRetired(text []byte, entry Retirement) []byte {
 		end = "\r\n"
 	}
 	lines := strings.SplitAfter(string(text), "\n")
-	at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "retired:") })
+	at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(strings.TrimPrefix(line, "\ufeff"), "retired:") })
 	if at < 0 {
 		if len(text) > 0 && text[len(text)-1] != '\n' {
 			lines = append(lines, end)
@@ -92,22 +102,28 @@ func insertRetired(text []byte, entry Retirement) []byte {
 		at = len(lines) - 1
 	}
 	indent := ""
-	if at+1 < len(lines) {
-		if rest := strings.TrimLeft(lines[at+1], " "); strings.HasPrefix(rest, "-") {
-			indent = lines[at+1][:len(lines[at+1])-len(rest)]
+	for _, line := range lines[at+1:] {
+		if rest := strings.TrimLeft(line, " "); strings.TrimSpace(rest) != "" && rest[0] != '#' {
+			if rest[0] == '-' {
+				indent = line[:len(line)-len(rest)]
+			}
+			break
 		}
 	}
-	return []byte(strings.Join(slices.Insert(lines, at+1, entryText(entry, indent, end)), ""))
+	added := indent + "- " + strings.Join(entry.fields(), end+indent+"  ") + end
+	return []byte(strings.Join(slices.Insert(lines, at+1, added), ""))
 }
 
-func entryText(entry Retirement, indent, end string) string {
-	var b strings.Builder
-	numbers := strings.ReplaceAll(strings.Trim(fmt.Sprint(entry.Versions), "[]"), " ", ", ")
-	fmt.Fprintf(&b, "%s- versions: [%s]%s", indent, numbers, end)
-	for _, field := range []struct{ key, value string }{{"reason", entry.Reason}, {"exception", entry.Exception}, {"evidence", entry.Evidence}} {
-		if field.value != "" {
-			fmt.Fprintf(&b, "%s  %s: %s%s", indent, field.key, quote(field.value), end)
+// fields returns the entry as YAML keys with their values.
+func (entry Retirement) fields() []string {
+	fields := []string{"versions: " + strings.ReplaceAll(fmt.Sprint(entry.Versions), " ", ", ")}
+	if len(entry.Digests) > 0 {
+		fields = append(fields, `sha256: ["`+strings.Join(entry.Digests, `", "`)+`"]`)
+	}
+	for _, field := range [][2]string{{"reason", entry.Reason}, {"exception", entry.Exception}, {"evidence", entry.Evidence}} {
+		if field[1] != "" {
+			fields = append(fields, field[0]+": "+quote(field[1]))
 		}
 	}
-	return b.String()
+	return fields
 }

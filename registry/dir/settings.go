@@ -32,6 +32,9 @@ type Retirement struct {
 	Reason    string `yaml:"reason"`
 	Exception string `yaml:"exception"` // id of the exception that allows it
 	Evidence  string `yaml:"evidence"`  // or why nobody reads them any more
+	// Digests identify the Versions of a file edited in place, whose numbers depend on
+	// where its history starts. In Settings, Versions are the present numbers of these contents.
+	Digests []string `yaml:"sha256"`
 
 	Position evctl.Position `yaml:"-"` // of the entry
 }
@@ -113,7 +116,7 @@ func (r *reasonText) UnmarshalText(text []byte) error {
 }
 
 // readSettings reads subject.yaml. What is wrong with it is a finding.
-func readSettings(file string, text []byte, versions []int) (Settings, map[int][]pin, []evctl.Finding) {
+func readSettings(file string, text []byte, s *subject) (Settings, map[int][]pin, []evctl.Finding) {
 	doc, err := yamldoc.Parse(file, text)
 	if err != nil {
 		return Settings{}, nil, []evctl.Finding{invalidSettings(file, err)}
@@ -129,10 +132,10 @@ func readSettings(file string, text []byte, versions []int) (Settings, map[int][
 		Owner: raw.Owner, Topic: raw.Topic, Message: raw.Message, Encoding: string(raw.Encoding), Description: raw.Description,
 		Deprecated: string(raw.Deprecated), Mode: raw.Mode.Mode, Policy: evctl.Policy(raw.Policy), Closed: raw.Readers == "closed", Sunset: string(raw.Sunset), Retired: raw.Retired,
 	}
-	return settings, raw.References, checkRetired(doc, raw.Retired, versions)
+	return settings, raw.References, checkRetired(doc, raw.Retired, s)
 }
 
-func checkRetired(doc *yamldoc.Document, retired []Retirement, versions []int) []evctl.Finding {
+func checkRetired(doc *yamldoc.Document, retired []Retirement, s *subject) []evctl.Finding {
 	var findings []evctl.Finding
 	report := func(key, format string, i int, args ...any) {
 		f := rules.InvalidSettings.At(doc.Position("retired", i, key), format, args...)
@@ -143,8 +146,13 @@ func checkRetired(doc *yamldoc.Document, retired []Retirement, versions []int) [
 		if len(r.Versions) == 0 {
 			report("versions", "retired entry names no versions", i)
 		}
-		if at := slices.IndexFunc(r.Versions, func(v int) bool { return !slices.Contains(versions, v) }); at >= 0 {
+		if at := slices.IndexFunc(r.Versions, func(v int) bool { return !s.inPlace() && s.files[v] == "" }); at >= 0 {
 			report("versions", "retired version %d does not exist", i, r.Versions[at])
+		}
+		if s.inPlace() && len(r.Digests) != len(r.Versions) {
+			report("sha256", "retired entry needs the sha256 of each version, since the file is edited in place: remove the entry, and run evctl registry retire", i)
+		} else if !s.inPlace() && len(r.Digests) > 0 {
+			report("sha256", "retired entry has sha256, but the versions are files: remove the key, and check the numbers", i)
 		}
 		if r.Reason == "" {
 			report("reason", "retired entry gives no reason", i)

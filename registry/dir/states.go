@@ -51,6 +51,9 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 			s.states = append(s.states, State{Schema: v})
 		}
 	}
+	for i, state := range s.states {
+		s.states[i].Schema = s.marked(state.Schema)
+	}
 	return slices.Clone(s.states), nil
 }
 

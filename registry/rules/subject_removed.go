@@ -9,6 +9,8 @@ var SubjectRemoved = evctl.Rule{
 	Doc: `A published subject was removed.
 
 Its events outlive the code that wrote them. Restore the files, and mark the subject
-` + "`" + `deprecated` + "`" + ` in subject.yaml. A renamed subject is a new event type: keep the old one and
-publish the new one beside it.`,
+` + "`" + `deprecated` + "`" + ` in its subject.yaml, which outside the embedded registry is
+` + "`" + `evctl.subjects/SUBJECT/subject.yaml` + "`" + `. A renamed subject is a new event type: keep the old
+one and publish the new one beside it. If the removal is intended, record it with
+` + "`" + `evctl accept --reason TEXT` + "`" + `.`,
 }

@@ -9,6 +9,7 @@ var VersionRemoved = evctl.Rule{
 	Doc: `A published version was removed.
 
 Events written with it are still in topics, archives and outboxes, and a replay needs
-it. Restore the file. To leave a version out of comparisons, retire it in subject.yaml
-with ` + "`" + `evctl registry retire` + "`" + `.`,
+it. Restore the file. To leave a version out of comparisons, retire it with
+` + "`" + `evctl registry retire` + "`" + `. If the removal is intended, record it with
+` + "`" + `evctl accept --reason TEXT` + "`" + `.`,
 }

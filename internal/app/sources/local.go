@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"path"
 
 	"github.com/evctl/evctl/ci/config"
@@ -76,6 +77,9 @@ func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 // Layout returns the schema locations that the configuration lists.
 func Layout(cfg *config.Config) dir.Layout {
 	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots}
+	if fs.ValidPath(cfg.SubjectsDir()) { // the configuration may lie outside the repository
+		l.Settings = cfg.SubjectsDir()
+	}
 	for _, s := range cfg.Schemas {
 		l.Patterns = append(l.Patterns, dir.Pattern{Path: s.Path, Subject: s.Subject, Since: s.Since, Root: s.Root, Message: s.Message})
 	}
@@ -96,7 +100,7 @@ func Embedded(cfg *config.Config) (dir.Layout, error) {
 	switch {
 	case layout.Dir != "":
 	case hasLocal(cfg):
-		return layout, usage.Errorf(EmbedHint, "the configuration has no folder for the embedded layout")
+		return layout, usage.Errorf("create the file where a path under schemas matches it, or "+EmbedHint, "the configuration has no folder for the embedded layout")
 	default:
 		layout.Dir, layout.Name = path.Join(path.Dir(cfg.File), "schemas"), cmp.Or(layout.Name, "events")
 	}
