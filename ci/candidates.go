@@ -10,6 +10,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -52,7 +53,7 @@ func (r *run) classify(ctx context.Context, s *sides, file string) (g gap, isGap
 		return missed("rename the file", "%s", reason)
 	case !r.inScope(file) || r.isSample(file):
 	case discover.IsCandidate(files, file):
-		return missed(fmt.Sprintf("add {path: %q, subject: %q} to schemas", r.relative(file), discover.SubjectName(r.relative(file))), "it is a schema, and no path in the configuration covers it")
+		return missed(fmt.Sprintf("add {path: %q, subject: %q} to schemas", config.Literal(r.relative(file)), discover.LegalName(discover.SubjectName(r.relative(file)))), "it is a schema, and no path in the configuration covers it")
 	case r.isOtherLanguage(s, file):
 		return missed("convert it to JSON Schema, Avro or Protobuf", "evctl cannot read %s files", path.Ext(file))
 	}

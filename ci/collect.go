@@ -32,6 +32,7 @@ func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 			return nil, err
 		}
 		found = append(found, about...)
+		s.current.AddFormerIDs(found)
 	}
 	if r.selected.family("envelope") {
 		events, err := r.events(ctx, s, len(s.subjects) > 0)

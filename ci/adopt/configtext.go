@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -69,9 +71,17 @@ func (s *Survey) writeRegistry(b *strings.Builder) {
 		return
 	}
 	name := slices.Min(s.Registries[dirs[0]])
-	fmt.Fprintf(b, "# Published versions, one file each: %s/%s/SUBJECT/1.json 2.json …\n", dirs[0], name)
-	fmt.Fprintf(b, "registry:\n  name: %s\n  dir: %s\n", name, dirs[0])
+	fmt.Fprintf(b, "# Published versions, one file each: %s/%s/SUBJECT/1.json 2.json …\n", scalar(dirs[0]), name)
+	fmt.Fprintf(b, "registry:\n  name: %s\n  dir: %s\n", scalar(name), scalar(dirs[0]))
 	b.WriteString("  # url: https://registry.example.com   # a Confluent-compatible registry, joined with git\n\n")
+}
+
+// scalar returns a path as a YAML string, in quotes unless it is plain.
+func scalar(file string) string {
+	if discover.IsLegal(file) && !strings.EqualFold(file, "null") {
+		return file
+	}
+	return strconv.Quote(file)
 }
 
 func (s *Survey) writeLayouts(b *strings.Builder) {

@@ -25,6 +25,15 @@ type schemaPlan struct {
 	versions int               // files of the embedded registry
 }
 
+// A naming says how much of a path a subject's name has.
+type naming int
+
+const (
+	byName naming = iota
+	withFolders
+	withEndings // and folders
+)
+
 // planSchemas chooses paths that cover every schema of the repository and nothing else.
 func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	found, err := discover.Scan(files)
@@ -38,8 +47,8 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	p.excludeSources(schemas)
 	schemas = slices.DeleteFunc(schemas, p.layout.Excludes)
 	schemas = p.chooseRegistry(schemas)
-	for _, withFolders := range []bool{false, true} {
-		p.choosePatterns(schemas, withFolders)
+	for _, names := range []naming{byName, withFolders, withEndings} {
+		p.choosePatterns(schemas, names)
 		if err := p.excludeOthers(schemas); err != nil {
 			return nil, err
 		}
@@ -92,7 +101,7 @@ func (p *schemaPlan) chooseRegistry(schemas []string) []string {
 		nested := func(file string) bool { // which the embedded layout would not read
 			return strings.HasPrefix(file, folder+"/") && discover.NamesVersion(file) && path.Dir(path.Dir(file)) != folder
 		}
-		if counts[folder] > counts[root] && !slices.ContainsFunc(schemas, nested) {
+		if counts[folder] > counts[root] && !slices.ContainsFunc(schemas, nested) && p.hasLegalFolders(folder) {
 			root = folder
 		}
 	}
@@ -103,10 +112,24 @@ func (p *schemaPlan) chooseRegistry(schemas []string) []string {
 	return slices.DeleteFunc(schemas, func(file string) bool { return strings.HasPrefix(file, root+"/") && path.Dir(file) != root })
 }
 
+// hasLegalFolders reports whether a folder and those in it can name a registry and its subjects.
+func (p *schemaPlan) hasLegalFolders(root string) bool {
+	entries, _ := fs.ReadDir(p.files, root)
+	seen := map[string]bool{}
+	for _, entry := range entries {
+		name := entry.Name()
+		if entry.IsDir() && name[0] != '.' && (discover.LegalName(name) != name || seen[strings.ToLower(name)]) {
+			return false
+		}
+		seen[strings.ToLower(name)] = true
+	}
+	return discover.IsLegal(path.Base(root))
+}
+
 // choosePatterns covers the schemas with few patterns: one for the versions below each
 // top folder, one for each schema ending, and one for the other files below each top
-// folder. Subjects include their folders only if withFolders is set.
-func (p *schemaPlan) choosePatterns(schemas []string, withFolders bool) {
+// folder.
+func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	p.layout.Patterns, p.counts = nil, map[string]int{}
 	versionFolders := discover.Folders(slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return !discover.NamesVersion(file) }))
 	type key struct{ top, ending string }
@@ -129,38 +152,45 @@ func (p *schemaPlan) choosePatterns(schemas []string, withFolders bool) {
 		p.layout.Patterns = append(p.layout.Patterns, dir.Pattern{Path: glob, Subject: subject})
 		p.counts[glob] = files
 	}
-	below := func(folder, rest string, files int) {
+	below := func(folder, rest, ending string, files int) {
 		subject := "{subject}"
-		if withFolders {
-			subject = path.Join(folder, subject)
+		if names >= withFolders && folder != "." {
+			subject = path.Join(discover.LegalName(folder), subject)
 		}
-		add(path.Join(config.Literal(folder), rest), subject, files)
+		if names == withEndings {
+			subject += ending
+		}
+		add(path.Join(config.Literal(folder), rest)+ending, subject, files)
 	}
 	byKey := func(a, b key) int { return strings.Compare(a.top+" "+a.ending, b.top+" "+b.ending) }
 	for _, k := range slices.SortedFunc(maps.Keys(versions), byKey) {
 		folders := discover.Folders(versions[k])
 		if folders[0] == k.top {
-			add(path.Join(config.Literal(k.top), "{version}"), cmp.Or(strings.TrimPrefix(k.top, "."), "schema"), len(versions[k]))
+			add(path.Join(config.Literal(k.top), "{version}"), discover.LegalName(cmp.Or(strings.TrimPrefix(k.top, "."), "schema")), len(versions[k]))
 			folders = folders[1:]
 		}
 		if len(folders) > 0 {
-			below(commonFolder(folders), "{subject...}/{version}", len(versions[k]))
+			below(commonFolder(folders), "{subject...}/{version}", "", len(versions[k]))
 		}
 	}
 	for _, ending := range slices.Sorted(maps.Keys(endings)) {
-		if withFolders {
-			add("{subject...}"+ending, "{subject}", endings[ending])
+		if names == byName {
+			below(".", "**/{subject}", ending, endings[ending])
 		} else {
-			add("**/{subject}"+ending, "{subject}", endings[ending])
+			below(".", "{subject...}", ending, endings[ending])
 		}
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(others), byKey) {
 		if folder := commonFolder(others[k]); folder != "." && k.ending != "" && p.mostlySchemas(folder, k.ending, len(others[k])) {
-			below(folder, "{subject...}"+k.ending, len(others[k]))
+			below(folder, "{subject...}", k.ending, len(others[k]))
 			continue
 		}
 		for _, file := range others[k] {
-			add(config.Literal(file), discover.Stem(file), 1)
+			subject := discover.Stem(file)
+			if names == withEndings {
+				subject = file
+			}
+			add(config.Literal(file), discover.LegalName(subject), 1)
 		}
 	}
 }
@@ -221,7 +251,7 @@ func (p *schemaPlan) excludeOthers(schemas []string) error {
 	})
 }
 
-// hasUniqueNames reports whether the patterns give each subject a legal name of its own.
+// hasUniqueNames reports whether the patterns give each subject a name of its own.
 func (p *schemaPlan) hasUniqueNames(ctx context.Context) (bool, error) {
 	registry, err := dir.Open(p.files, p.layout)
 	if err != nil {
@@ -229,7 +259,7 @@ func (p *schemaPlan) hasUniqueNames(ctx context.Context) (bool, error) {
 	}
 	findings, err := registry.Findings(ctx)
 	for _, f := range findings {
-		if f.Rule == rules.SubjectClaimedTwice.ID || f.Rule == rules.IllegalName.ID {
+		if f.Rule == rules.SubjectClaimedTwice.ID {
 			return false, nil
 		}
 	}

@@ -111,7 +111,7 @@ func layoutsOf(files []string, dir string) []Layout {
 	for _, file := range files {
 		_, besideVersions := slices.BinarySearch(folders, path.Dir(file))
 		versionOrCopy := besideVersions && (discover.NamesVersion(file) || discover.IsAlias(discover.Stem(path.Base(file))))
-		if (!versionOrCopy || discover.SchemaEnding(file) != "") && !strings.ContainsAny(file, "{}") {
+		if !versionOrCopy || discover.SchemaEnding(file) != "" {
 			single = append(single, file)
 			claims[discover.SubjectName(file)] = append(claims[discover.SubjectName(file)], file)
 		}
@@ -122,18 +122,25 @@ func layoutsOf(files []string, dir string) []Layout {
 		if file != owner(claims[subject]) {
 			subject = file
 		}
-		layouts = append(layouts, Layout{Path: Literal(path.Join(dir, file)), Subject: subject})
+		layouts = append(layouts, Layout{Path: Literal(path.Join(dir, file)), Subject: withoutPlaceholders(subject)})
 	}
 	for _, folder := range folders {
 		subject := folder
 		if folder == "." {
 			subject = "schema"
 		}
-		if !strings.ContainsAny(folder, "{}") {
-			layouts = append(layouts, Layout{Path: path.Join(Literal(path.Join(dir, folder)), "{version}"), Subject: subject})
-		}
+		layouts = append(layouts, Layout{Path: path.Join(Literal(path.Join(dir, folder)), "{version}"), Subject: withoutPlaceholders(subject)})
 	}
 	return layouts
+}
+
+// withoutPlaceholders makes a name legal if a Layout would read its braces as a
+// placeholder. The registry does so for other names, and remembers their spelling.
+func withoutPlaceholders(subject string) string {
+	if strings.Contains(subject, "{") {
+		return discover.LegalName(subject)
+	}
+	return subject
 }
 
 // owner returns which of the files that differ only in their ending gets the name
@@ -152,7 +159,8 @@ func owner(files []string) string {
 	return files[0]
 }
 
-// Literal returns the glob, and the path of a Layout, that matches one file.
+// Literal returns the glob, and the path of a Layout, that matches one file. A backslash,
+// which no configured path may have, becomes a wildcard.
 func Literal(file string) string {
-	return strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]", "{", "[{]").Replace(file)
+	return strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]", "{", "[{]", "}", "[}]", `\`, "?").Replace(file)
 }

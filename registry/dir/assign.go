@@ -29,6 +29,9 @@ func lineName(subject string, v discover.Version) string {
 	return fmt.Sprintf("%s.v%d", subject, v.Parts[0])
 }
 
+// spelled returns the member's subject before it is made legal.
+func (m member) spelled() string { return lineName(m.subject, m.version) }
+
 // assign turns the claims into subjects, and records the files that it leaves out.
 func (r *Registry) assign(claims []claim) {
 	versioned := map[string]string{} // version file to its claimed subject
@@ -52,12 +55,12 @@ func (r *Registry) assign(claims []claim) {
 		case c.name != "" && !isVersion && !discover.IsAlias(c.name):
 			r.stray(c, knownEnding)
 		case c.link:
-			r.report(c.subject, c.key(), unreadable(c.file, errLink))
+			r.report(c.legal(c.subject), c.key(), unreadable(c.file, errLink))
 			r.unused[c.file] = unused{Skipped, "it is a symbolic link"}
 		case !knownEnding && c.name != path.Base(c.file) && discover.ContentOf(r.fsys, c.file) != discover.Schema:
 			r.unused[c.file] = unused{Skipped, unknownEnding(c.file)}
 		default:
-			name := lineName(c.subject, version)
+			name := c.legal(lineName(c.subject, version))
 			groups[name] = append(groups[name], member{c, version})
 		}
 	}
@@ -111,13 +114,13 @@ func (m member) origin() string {
 }
 
 // addGroup adds the files that claim one subject name. If unrelated files claim the
-// same version, each gets a subject of its own, so that all are still checked.
+// same version, or spell the name differently, each gets a subject of its own, so that all are still checked.
 func (r *Registry) addGroup(name string, members []member, taken map[string][]member) {
 	first := map[string]member{} // by version
 	var clash []member
 	for _, m := range members {
 		other, seen := first[m.version.String()]
-		if !seen && len(first) > 0 && (m.version.Parts == nil) != (members[0].version.Parts == nil) {
+		if !seen && len(first) > 0 && ((m.version.Parts == nil) != (members[0].version.Parts == nil) || m.spelled() != members[0].spelled()) {
 			other, seen = members[0], true
 		}
 		if !seen {
@@ -144,11 +147,13 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 			r.addSubject(name, byOrigin[origin])
 			continue
 		}
-		own := path.Join(path.Dir(m.file), name)
+		spelled := path.Join(path.Dir(m.file), m.spelled())
+		own := discover.LegalName(spelled)
 		if perFolder[path.Dir(m.file)] > 1 || own != name && taken[own] != nil || r.subjects[own] != nil {
-			own = m.file
+			spelled, own = m.file, discover.LegalName(m.file)
 		}
-		r.addSubject(own, byOrigin[origin]).renamed = true
+		s := r.addSubject(own, byOrigin[origin])
+		s.spelled, s.renamed = spelled, true
 		other := clash[0]
 		if other.origin() == origin {
 			other = clash[1]
@@ -166,7 +171,7 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 // major version count from 1.
 func (r *Registry) addSubject(name string, members []member) *subject {
 	first := members[0]
-	s := &subject{name: name, lockName: name, pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
+	s := &subject{name: name, lockName: name, spelled: first.spelled(), pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
 	r.subjects[name] = s
 	if first.pattern == nil {
 		s.folder, s.settings = path.Dir(first.file), r.settings[first.subject]
@@ -175,7 +180,7 @@ func (r *Registry) addSubject(name string, members []member) *subject {
 		}
 	}
 	if len(first.version.Parts) > 1 {
-		s.family = first.subject
+		s.family = first.legal(first.subject)
 	}
 	slices.SortStableFunc(members, func(a, b member) int { return slices.Compare(a.version.Parts, b.version.Parts) })
 	number := 0

@@ -31,6 +31,7 @@ type Layout struct {
 // A Pattern says which files stand for which subjects. Path is a glob in which
 // {subject}, {version} and other {names} capture part of one path element, and
 // {name...} one or more whole elements; Subject may use them. Without {version} the files are edited in place.
+// Characters of a path that a subject name cannot have are replaced.
 type Pattern struct {
 	Path    string
 	Subject string // {subject} if empty
@@ -83,6 +84,7 @@ type matcher struct {
 	glob     string         // the path with * for every placeholder
 	captures *regexp.Regexp // nil if Path is a literal
 	inPlace  bool
+	derives  bool // only a file's path can make the subject illegal
 	order    int  // in Layout.Patterns
 	matched  bool // some file matches
 }
@@ -91,7 +93,7 @@ func compile(p Pattern) (*matcher, error) {
 	if p.Subject == "" {
 		p.Subject = "{subject}"
 	}
-	m := &matcher{Pattern: p, glob: widen(p.Path), inPlace: !strings.Contains(p.Path, "{version}")}
+	m := &matcher{Pattern: p, glob: widen(p.Path), inPlace: !strings.Contains(p.Path, "{version}"), derives: derives(p.Subject)}
 	if !doublestar.ValidatePattern(m.glob) {
 		return nil, fmt.Errorf("layout %q is not a valid glob", p.Path)
 	}
@@ -111,7 +113,7 @@ func compile(p Pattern) (*matcher, error) {
 		return m, nil
 	}
 	var err error
-	if m.captures, err = regexp.Compile("^" + translate(p.Path) + "$"); err != nil {
+	if m.captures, err = regexp.Compile("(?s)^" + translate(p.Path) + "$"); err != nil {
 		return nil, fmt.Errorf("layout %q is not a valid glob: %w", p.Path, err)
 	}
 	return m, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/files/filelock"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // New makes the folder of a new subject, with subject.yaml and a first version
@@ -21,7 +22,7 @@ func New(root string, layout Layout, name string, format evctl.Format, owner str
 	if layout.Dir == "" {
 		return nil, errors.New("no embedded registry is configured: want registry.dir in evctl.yaml")
 	}
-	if !isLegal(name) || strings.Contains(name, "/") || len(name) > maxName {
+	if !discover.IsLegal(name) || strings.Contains(name, "/") || len(name) > discover.MaxName {
 		return nil, fmt.Errorf("subject %q: want letters, digits, '.', '_' and '-' only, a letter or digit first", name)
 	}
 	registry := filepath.Join(root, filepath.FromSlash(layout.root()))

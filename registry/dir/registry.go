@@ -46,6 +46,7 @@ var _ evctl.Source = (*Registry)(nil)
 type subject struct {
 	name     string
 	lockName string         // the name in evctl.lock: see Follow
+	spelled  string         // the name before it was made legal
 	family   string         // the name without the major version, if versions have one
 	folder   string         // of the embedded layout
 	pattern  *matcher       // of other layouts; else nil
@@ -96,6 +97,7 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 		return nil, err
 	}
 	r.checkNames()
+	r.adoptLock()
 	return r, nil
 }
 
@@ -136,7 +138,7 @@ func (r *Registry) SubjectOf(file string) (string, bool) {
 	if !ok || c.name != "" && !isVersion {
 		return "", false
 	}
-	return lineName(c.subject, version), true
+	return c.legal(lineName(c.subject, version)), true
 }
 
 // InPlace reports whether a subject is one file whose versions are in git's history.

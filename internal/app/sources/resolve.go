@@ -133,14 +133,15 @@ func readStandalone(ctx context.Context, files fs.FS, layout dir.Layout, rel, na
 	if err != nil {
 		return nil, err
 	}
-	schema, err := registry.Get(ctx, evctl.SchemaRef{Subject: subject})
+	legal, _ := registry.SubjectOf(rel)
+	schema, err := registry.Get(ctx, evctl.SchemaRef{Subject: legal})
 	if _, reason := registry.Role(rel); reason != "" {
 		return nil, usage.Errorf("want a schema file", "read %s: %s", name, reason)
 	}
 	if err != nil {
 		return nil, usage.Errorf("", "read %s: %w", name, loadError(ctx, registry, err))
 	}
-	schema.Version = 0
+	schema.Subject, schema.Version = subject, 0
 	return schema, nil
 }
 

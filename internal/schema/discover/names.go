@@ -126,11 +126,3 @@ func SchemaEnding(file string) string {
 	}
 	return ""
 }
-
-// SubjectName returns a file's path without its schema ending.
-func SubjectName(file string) string {
-	if ending := SchemaEnding(file); ending != "" {
-		return file[:len(file)-len(ending)]
-	}
-	return Stem(file)
-}
