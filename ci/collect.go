@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/compat/rules/parse"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/schema/discover"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
@@ -33,6 +34,9 @@ func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		}
 		found = append(found, about...)
 		s.current.AddFormerIDs(found)
+	}
+	if r.selected.family("registry") && (len(s.looksAt()) > 0 || r.scope.touches(discover.IsBuf)) {
+		found = append(found, s.current.BufFindings()...)
 	}
 	if r.selected.family("envelope") {
 		events, err := r.events(ctx, s, len(s.subjects) > 0)

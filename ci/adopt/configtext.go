@@ -29,8 +29,9 @@ compatibility: FULL_ALL
 
 # lenient: producers write only declared fields, and consumers ignore unknown
 # fields. strict: every document that the schema accepts counts.
-semantics: {policy: lenient}
-
+`)
+	s.writeSemantics(&b)
+	b.WriteString(`
 # Samples of events, checked against the envelope and their schemas.
 # envelope: {version: 2, max-bytes: 900000, events: ["testdata/events/*.ndjson"]}
 
@@ -42,6 +43,15 @@ semantics: {policy: lenient}
 fail-on: error
 `)
 	return b.String()
+}
+
+func (s *Survey) writeSemantics(b *strings.Builder) {
+	if s.schemas == nil || s.schemas.buf.level == "" {
+		b.WriteString("semantics: {policy: lenient}\n")
+		return
+	}
+	b.WriteString("# protobuf, from buf.yaml: wire protects binary events, wire_json also ProtoJSON,\n# and source also generated code.\n")
+	fmt.Fprintf(b, "semantics: {policy: lenient, protobuf: %s}\n", s.schemas.buf.level)
 }
 
 // writeOrg offers approvers. Where contracts are proposed, it also sets the day
@@ -127,6 +137,12 @@ func (s *Survey) Lines() []string {
 	if s.schemas != nil {
 		for _, glob := range s.schemas.layout.Exclude {
 			lines = append(lines, fmt.Sprintf("excluded: %s (%s)", glob, s.schemas.reasons[glob]))
+		}
+		if s.ConfigFile == "" {
+			lines = append(lines, s.schemas.buf.lines()...)
+		}
+		for _, err := range s.schemas.buf.invalid {
+			lines = append(lines, fmt.Sprintf("invalid, so its level and ignored paths are not taken: %v", err))
 		}
 	}
 	if n := len(s.Documents); n > 0 {

@@ -20,6 +20,7 @@ import (
 type schemaPlan struct {
 	files    fs.FS
 	layout   dir.Layout
+	buf      bufPlan
 	reasons  map[string]string // for each entry of layout.Exclude
 	counts   map[string]int    // schema files by the path of their pattern
 	versions int               // files of the embedded registry
@@ -44,7 +45,11 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	schemas := slices.Concat(found.Schemas, slices.DeleteFunc(found.Numbered, func(file string) bool {
 		return discover.ContentOf(files, file) != discover.Schema
 	}))
-	p.excludeSources(schemas)
+	p.excludeTemplates(schemas)
+	p.buf = planBuf(files, slices.DeleteFunc(slices.Clone(schemas), p.layout.Excludes))
+	for _, s := range p.buf.skips {
+		p.excludeGlob(s.glob, s.reason)
+	}
 	schemas = slices.DeleteFunc(schemas, p.layout.Excludes)
 	schemas = p.chooseRegistry(schemas)
 	for _, names := range []naming{byName, withFolders, withEndings} {
@@ -61,22 +66,20 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 
 func (p *schemaPlan) exclude(file, reason string) {
 	if !p.layout.Excludes(file) {
-		p.layout.Exclude = append(p.layout.Exclude, config.Literal(file))
-		p.reasons[config.Literal(file)] = reason
+		p.excludeGlob(config.Literal(file), reason)
 	}
 }
 
-// excludeSources excludes what buf excludes, and folders of templates that schemas
-// are generated from.
-func (p *schemaPlan) excludeSources(schemas []string) {
-	seen := map[string]bool{}
+func (p *schemaPlan) excludeGlob(glob, reason string) {
+	if p.reasons[glob] == "" && !p.layout.Excludes(glob) {
+		p.layout.Exclude = append(p.layout.Exclude, glob)
+		p.reasons[glob] = reason
+	}
+}
+
+// excludeTemplates excludes folders of templates that schemas are generated from.
+func (p *schemaPlan) excludeTemplates(schemas []string) {
 	for _, file := range schemas {
-		for folder := path.Dir(file); discover.SchemaEnding(file) == ".proto" && !seen[folder]; folder = path.Dir(folder) {
-			seen[folder] = true
-			for _, excluded := range discover.ReadBuf(p.files, folder).Excludes {
-				p.exclude(excluded, "excluded by buf.yaml")
-			}
-		}
 		parts := strings.Split(path.Dir(file), "/")
 		at := slices.IndexFunc(parts, func(name string) bool { return strings.Contains(strings.ToLower(name), "template") })
 		if at >= 0 && !p.layout.Excludes(file) && discover.ContentOf(p.files, file) == discover.Malformed {

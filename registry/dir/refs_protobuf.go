@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -58,8 +57,15 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 		roots = append(roots, p.Root)
 	}
 	roots = append(roots, r.layout.ImportRoots...)
+	var invalid string // what may be the reason that the import is not found
 	if p != nil && !bundled {
-		roots = append(roots, r.modulesOf(path.Dir(c.schema.File))...)
+		buf := r.bufAbove(path.Dir(c.schema.File))
+		for _, m := range buf.Modules {
+			roots = append(roots, m.Root)
+		}
+		if len(buf.Errors) > 0 {
+			invalid = fmt.Sprintf(" (%v)", buf.Errors[0])
+		}
 	}
 	if p != nil && p.Root == "" {
 		roots = append(roots, p.base())
@@ -79,9 +85,9 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 	found = best(found, func(file string) int { return rootRank(strings.TrimSuffix(file, name), from.File) })
 	switch {
 	case len(found) == 0:
-		return nil, fmt.Errorf("%w below %s", errNoImport, describeRoots(c.roots()))
+		return nil, fmt.Errorf("%w below %s%s", errNoImport, describeRoots(c.roots()), invalid)
 	case !c.allSame(found):
-		return nil, fmt.Errorf("%w: %s and %s both fit, and import-roots in evctl.yaml names neither root", errAmbiguous, found[0], found[1])
+		return nil, fmt.Errorf("%w: %s and %s both fit, and import-roots in evctl.yaml names neither root%s", errAmbiguous, found[0], found[1], invalid)
 	}
 	return c.load(found[0])
 }
@@ -105,27 +111,6 @@ func rootRank(root, file string) int {
 		}
 	}
 	return rank
-}
-
-// modulesOf returns the roots of the buf modules that a folder's files may import,
-// their own module first.
-func (r *Registry) modulesOf(folder string) []string {
-	roots, known := r.bufRoots[folder]
-	if !known {
-		roots = discover.ReadBuf(r.fsys, folder).Roots
-		if folder != "." {
-			roots = append(roots, r.modulesOf(path.Dir(folder))...)
-		}
-		own := func(root string) int {
-			if within(folder+"/", []string{root}) {
-				return 0
-			}
-			return 1
-		}
-		slices.SortStableFunc(roots, func(a, b string) int { return own(a) - own(b) })
-		r.bufRoots[folder] = roots
-	}
-	return roots
 }
 
 // endingIn returns the .proto files whose path ends in an import path.

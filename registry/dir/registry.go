@@ -35,8 +35,8 @@ type Registry struct {
 	unused   map[string]unused // files at configured paths that are not versions
 	problems []evctl.Finding   // found while listing
 	indexes  map[indexKey]index
-	protos   map[string][]string // .proto files by base name; made when needed
-	bufRoots map[string][]string // by folder
+	protos   map[string][]string     // .proto files by base name; made when needed
+	bufs     map[string]discover.Buf // by folder
 	read     map[string]*document
 }
 
@@ -85,7 +85,7 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 	r := &Registry{
 		layout: layout, fsys: fsys, blobs: blobCache{},
 		subjects: map[string]*subject{}, files: map[string]string{}, settings: map[string]string{}, unused: map[string]unused{},
-		indexes: map[indexKey]index{}, bufRoots: map[string][]string{}, read: map[string]*document{},
+		indexes: map[indexKey]index{}, bufs: map[string]discover.Buf{}, read: map[string]*document{},
 	}
 	if err := r.compileLayout(); err != nil {
 		return nil, err
@@ -190,16 +190,19 @@ func (r *Registry) Versions(ctx context.Context, name string) ([]*evctl.Schema, 
 	return slices.Clone(s.versions), nil
 }
 
-// Get returns one version; see evctl.Source.
+// Get returns one version; see evctl.Source. A ref's registry that is not this one is
+// taken for the first folder of a subject's name.
 func (r *Registry) Get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema, error) {
-	if ref.Registry == "" || ref.Registry == r.layout.Name {
-		versions, err := r.Versions(ctx, ref.Subject)
-		if err != nil {
-			return nil, err
-		}
-		if s := pick(versions, ref.Version); s != nil {
-			return s, nil
-		}
+	name := ref.Subject
+	if ref.Registry != "" && ref.Registry != r.layout.Name {
+		name = ref.Registry + "/" + name
+	}
+	versions, err := r.Versions(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if s := pick(versions, ref.Version); s != nil {
+		return s, nil
 	}
 	return nil, fmt.Errorf("%s: %w", ref, evctl.ErrNotFound)
 }

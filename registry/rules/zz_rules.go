@@ -13,6 +13,8 @@ var (
 	exampleDrift string
 	//go:embed testdata/illegal-name.txtar
 	exampleIllegalName string
+	//go:embed testdata/invalid-buf-file.txtar
+	exampleInvalidBufFile string
 	//go:embed testdata/invalid-settings.txtar
 	exampleInvalidSettings string
 	//go:embed testdata/mixed-formats.txtar
@@ -58,6 +60,7 @@ func All() []evctl.Rule {
 	return []evctl.Rule{
 		with(Drift, exampleDrift),
 		with(IllegalName, exampleIllegalName),
+		with(InvalidBufFile, exampleInvalidBufFile),
 		with(InvalidSettings, exampleInvalidSettings),
 		with(MixedFormats, exampleMixedFormats),
 		with(ModeDrift, exampleModeDrift),

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -132,6 +133,17 @@ func Folders(files []string) []string {
 	}
 	slices.Sort(folders)
 	return slices.Compact(folders)
+}
+
+// FoldersAbove returns the folders of the files and all those above them, sorted.
+func FoldersAbove(files []string) []string {
+	seen := map[string]bool{}
+	for _, file := range files {
+		for folder := path.Dir(file); !seen[folder]; folder = path.Dir(folder) {
+			seen[folder] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(seen))
 }
 
 // LinkTarget follows a chain of symbolic links at a path, and returns where it ends.
