@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -52,7 +55,8 @@ func TestEveryKeyDeclaresItsDirection(t *testing.T) {
 	}
 }
 
-// Whatever a breaking change does to the policy files, the gate fails.
+// Whatever a breaking change does to the policy files, the gate fails. Where the base branch
+// names an approver or a consumer, an accepted break is one more such file.
 func TestNoEditOfThePolicyLetsABreakThrough(t *testing.T) {
 	const subject, loose = "schemas/events/order.paid/", "loose/order.sent.schema.json"
 	order := func(total string) string {
@@ -82,14 +86,34 @@ func TestNoEditOfThePolicyLetsABreakThrough(t *testing.T) {
 	subjects := []string{"mode: NONE\n", "retired: [{versions: [1, 2], reason: old, exception: EX-2026-001}]\n",
 		"sunset: 2020-01-01\nretired: [{versions: [1, 2], reason: old, evidence: none}]\n", "sunset: 2020-01-01\nretired: [{versions: [3], reason: old, evidence: none}]\n"}
 	base := "version: 1\n" + keys[0][0] + "\n" + keys[1][0] + "\n"
-	for seed := range uint64(45) {
+	const consumer = "billing/contract.yaml"
+	reads := func(events string) string {
+		return "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: billing, owner: billing}\nspec: {consumes: [{topic: orders, replays: true, events: " + events + "}]}\n"
+	}
+	for seed := range uint64(70) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			r := newRepo(t).write(subject+"1.json", order(`{"type":"integer"}`), subject+"2.json", order(`{"type":"integer","title":"t"}`), loose, order(`{"type":"integer"}`))
-			if text := []string{base, base + keys[6][1] + "\n", ""}[seed%3]; text != "" {
-				r.write("evctl.yaml", text)
-			}
 			change := slices.Clone(breaks[random.IntN(len(breaks))])
+			accepts := seed >= 45
+			if text := []string{base, base + keys[6][1] + "\n", ""}[seed%3]; text != "" && !accepts {
+				r.write("evctl.yaml", text)
+			} else if accepts {
+				// The entry is written where nobody has a say, so it is complete and lacks a decision.
+				r.commit("evctl.yaml", base).write(change...)
+				out, _ := Accept(t.Context(), Options{Dir: r.root, Now: now}, Intent{Reason: "intended"}) // refuses what does not parse
+				text, _ := os.ReadFile(filepath.Join(r.root, out.File))
+				r.git("checkout", "-q", ".")
+				r.git("clean", "-qfd")
+				decisions := []string{"", "decision: pending\n", "decision: approved\ndecided_at: 2026-11-01\napprover: platform\n", "decision: approved\ndecided_at: 2026-11-01\napprover: me\n"}
+				change = append(change, "evctl.accepted/entry.yaml", string(text)+"owner: orders\n"+decisions[random.IntN(len(decisions))])
+				if seed%2 == 0 {
+					r.write("evctl.yaml", base+keys[6][1]+"\n")
+				} else {
+					r.write(consumer, reads("{order.paid: [1, 2], order.sent: [1]}"))
+					change = append(change, consumer, []string{"", reads("{order.paid: [3]}"), "{"}[random.IntN(3)])
+				}
+			}
 			text := "version: 1\n"
 			for _, values := range keys {
 				text += values[random.IntN(2)*random.IntN(len(values))] + "\n"
@@ -110,7 +134,8 @@ func TestNoEditOfThePolicyLetsABreakThrough(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if out, err := r.run(); ExitCode(out, err, cfg.FailOn) != ExitFindings {
+			out, err := r.run()
+			if ExitCode(out, err, cfg.FailOn) != ExitFindings || slices.ContainsFunc(out.Findings, func(f evctl.Finding) bool { return f.Accepted != nil }) {
 				t.Errorf("error %v and findings %v after\n%s", err, names(out), strings.Join(change, "\n"))
 			}
 		})

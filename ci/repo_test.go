@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +103,38 @@ func (r *repo) must(change ...func(*Options)) report.Report {
 		r.t.Fatal(err)
 	}
 	return out
+}
+
+// accept records the breaks of the work tree. The words are --all, fingerprints, and
+// --approve=NAME, which approves the entry without asking whether NAME may.
+func (r *repo) accept(words ...string) Acceptance {
+	r.t.Helper()
+	o, intent, approver := Options{Dir: r.root, Now: now}, Intent{Reason: "intended"}, ""
+	for _, word := range words {
+		if name, ok := strings.CutPrefix(word, "--approve="); ok {
+			approver = name
+		} else if o.All = o.All || word == "--all"; word != "--all" {
+			intent.Fingerprints = append(intent.Fingerprints, word)
+		}
+	}
+	out, err := Accept(context.Background(), o, intent)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	if approver != "" {
+		r.edit(out.File, "decision: pending", "decision: approved\ndecided_at: 2026-11-30\napprover: "+strconv.Quote(approver))
+	}
+	return out
+}
+
+// edit replaces a text that a file must hold.
+func (r *repo) edit(file, old, new string) *repo {
+	r.t.Helper()
+	text, err := os.ReadFile(filepath.Join(r.root, file))
+	if err != nil || !strings.Contains(string(text), old) {
+		r.t.Fatalf("%s lacks %q: %v", file, old, err)
+	}
+	return r.write(file, strings.Replace(string(text), old, new, 1))
 }
 
 func staged(o *Options)        { o.Staged = true }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -22,7 +23,8 @@ import (
 
 // play makes a repository of files named STEP/PATH. The steps are commits in the order
 // of their names, and "pr" is a branch after all of them. The text "(deleted)" removes
-// a file, and "-> TARGET" is a symbolic link. It returns the commits' steps by id.
+// a file, and "-> TARGET" is a symbolic link. A file named "(accept)" runs evctl accept
+// before the commit, with the words of its text (see repo.accept). It returns the commits' steps by id.
 func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 	r := newRepo(t)
 	steps := map[string][]string{}
@@ -43,9 +45,12 @@ func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 				if err := errors.Join(os.MkdirAll(filepath.Dir(at), 0o755), os.Symlink(strings.TrimSpace(target), at)); err != nil {
 					t.Fatal(err)
 				}
-			} else if text != "(deleted)\n" {
+			} else if text != "(deleted)\n" && file != "(accept)" {
 				r.write(file, text)
 			}
+		}
+		if flags, ok := files[step+"/(accept)"]; ok {
+			r.accept(strings.Fields(string(flags))...)
 		}
 		r.commit()
 		head, err := exec.Command("git", "-C", r.root, "rev-parse", "HEAD").Output()
@@ -135,6 +140,8 @@ func outcome(t *testing.T, r *repo, command string, commits map[string]string) s
 		switch {
 		case f.Severity < evctl.Warning:
 			continue
+		case f.Accepted != nil:
+			state = map[bool]string{true: "newly accepted", false: "accepted"}[f.Accepted.New]
 		case f.Baseline != nil:
 			state = strings.TrimSpace("known " + commits[f.Baseline.Commit])
 		case f.Waived():
@@ -142,5 +149,5 @@ func outcome(t *testing.T, r *repo, command string, commits map[string]string) s
 		}
 		text += fmt.Sprintf("  %s: %s %s\n", f.Position.File, state, f.Rule)
 	}
-	return text
+	return regexp.MustCompile(`AB-[0-9a-f]{8}`).ReplaceAllString(text, "AB")
 }
