@@ -21,6 +21,7 @@ func (s *Survey) config() string {
 		"# evctl schema config prints its JSON Schema for editors.\nversion: 1\n\n")
 	s.writeRegistry(&b)
 	s.writeLayouts(&b)
+	s.writePublished(&b)
 	b.WriteString(`# Which published versions must read each other's events: NONE, BACKWARD,
 # FORWARD, FULL, each also _ALL for every version that is not retired.
 compatibility: FULL_ALL
@@ -144,6 +145,9 @@ func (s *Survey) Lines() []string {
 		for _, err := range s.schemas.buf.invalid {
 			lines = append(lines, fmt.Sprintf("invalid, so its level and ignored paths are not taken: %v", err))
 		}
+	}
+	if s.offersTags() {
+		lines = append(lines, fmt.Sprintf("release tags %s: if only releases publish schemas, uncomment published in evctl.yaml", s.releases))
 	}
 	if n := len(s.Documents); n > 0 {
 		lines = append(lines, text.Count(n, "OpenAPI document", "OpenAPI documents"))

@@ -35,6 +35,7 @@ type Survey struct {
 	Framework  string         // pre-commit, husky, or "" for plain git
 	Host       string         // github, gitlab, or ""
 
+	releases string // a glob of the tags that look like releases; empty if there are none
 	schemas  *schemaPlan
 	services *propose.Result
 }
@@ -50,6 +51,11 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 	if s.HooksDir, err = repo.HooksDir(ctx); err != nil {
 		return nil, err
 	}
+	tags, err := repo.TagNames(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.releases = releaseGlob(tags)
 	s.Host = host(s.Root, repo.Origin(ctx))
 	s.ConfigFile = s.first(discover.ConfigNames()...)
 	s.Codeowners = s.first(".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")

@@ -35,3 +35,9 @@ func Author(ctx context.Context, r *Repo) string {
 	address, _, _ := strings.Cut(rest, ">")
 	return address
 }
+
+// TagNames returns the names of the clone's tags.
+func (r *Repo) TagNames(ctx context.Context) ([]string, error) {
+	out, err := r.line(ctx, "for-each-ref", "--format=%(refname:lstrip=2)", "refs/tags")
+	return strings.Fields(out), err
+}

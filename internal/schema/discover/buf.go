@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
@@ -172,6 +173,10 @@ func (s bufSource) v2() ([]BufModule, error) {
 	var modules []BufModule
 	folder, err := path.Dir(s.file), s.checkRules(file.Shared.Breaking, "breaking")
 	for i, m := range file.Modules {
+		if err := cmp.Or(s.checkInside(m.Path, m.Includes, "modules", i, "includes"), s.checkInside(m.Path, m.Excludes, "modules", i, "excludes"),
+			s.checkInside(m.Path, m.Breaking.Ignore, "modules", i, "breaking", "ignore")); err != nil {
+			return nil, err
+		}
 		err = cmp.Or(err, s.checkRules(m.Breaking, "modules", i, "breaking"))
 		if m.Breaking.isEmpty() { // else it replaces the file's section as a whole
 			m.Breaking = file.Shared.Breaking
@@ -216,6 +221,16 @@ func (s bufSource) errorAt(keys []any, format string, args ...any) error {
 	at := s.doc.Position(keys...)
 	at.File, at.Line, at.Column = s.file, max(at.Line, 1), max(at.Column, 1)
 	return &yamldoc.Error{Position: at, Message: fmt.Sprintf(format, args...)}
+}
+
+// checkInside reports a path in a module's own section that is outside the module.
+func (s bufSource) checkInside(module bufPath, paths []bufPath, keys ...any) error {
+	for i, p := range paths {
+		if module != "" && module != "." && !strings.HasPrefix(string(p+"/"), string(module+"/")) {
+			return s.errorAt(append(keys, i), "%q is outside the module %q: want a path from this file's folder, such as %q", p, module, module+"/"+p)
+		}
+	}
+	return nil
 }
 
 // checkRules reports a name in a breaking section that is no category or rule of buf.
