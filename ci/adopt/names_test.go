@@ -51,3 +51,10 @@ func TestFilesThatDifferInTheirEndingKeepIt(t *testing.T) {
 		t.Errorf("got\n%s", text)
 	}
 }
+
+func TestVersionsInSeveralPlacesKeepTheirFolders(t *testing.T) {
+	text := look(t, repository(t, "eu/paid/v1.avsc", "us/sent/v1.avsc")).config()
+	if !strings.Contains(text, `subject: "eu/{subject}"`) || !strings.Contains(text, `subject: "us/{subject}"`) {
+		t.Errorf("got\n%s", text)
+	}
+}

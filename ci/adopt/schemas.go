@@ -54,6 +54,9 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	schemas = p.chooseRegistry(schemas)
 	for _, names := range []naming{byName, withFolders, withEndings} {
 		p.choosePatterns(schemas, names)
+		if names == byName && p.placesOfVersions() > 1 { // later versions of unrelated subjects could join without a clash
+			continue
+		}
 		if err := p.excludeOthers(schemas); err != nil {
 			return nil, err
 		}
@@ -62,6 +65,17 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 		}
 	}
 	return p, nil
+}
+
+// placesOfVersions counts the embedded registry and the patterns with versions as files.
+func (p *schemaPlan) placesOfVersions() int {
+	places := min(p.versions, 1)
+	for _, pattern := range p.layout.Patterns {
+		if strings.Contains(pattern.Path, "{version}") {
+			places++
+		}
+	}
+	return places
 }
 
 func (p *schemaPlan) exclude(file, reason string) {
