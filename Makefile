@@ -55,7 +55,7 @@ test-clients: ## evctl registry serve with the Go, Python and Node clients, whic
 test-catalog: ## the lint catalogue against 130 libraries, which it downloads: minutes the first time
 	cd tests/catalog && go test -v .
 
-demo: build ## two pull requests: one passes, one is stopped
+demo: build ## three pull requests: one passes, one is stopped, one accepts a break
 	@sh examples/demo.sh bin/evctl
 
 demo-live: ## the example services on PostgreSQL and Kafka, with a handler and the relays killed at the worst moments

@@ -1,10 +1,11 @@
 #!/bin/sh
-# Plays two pull requests against the service in contracts/testdata/orders, in a temporary
-# repository: one passes, and one is stopped. Needs git and Go, and no network.
+# Plays three pull requests against the service in contracts/testdata/orders, in a temporary
+# repository: one passes, one is stopped, and one accepts a break. Needs git and Go, and no
+# network.
 #
 #   examples/demo.sh EVCTL      EVCTL is the binary to run
 #
-# Exits 0 when both end as they should.
+# Exits 0 when all end as they should.
 set -eu
 
 evctl=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
@@ -21,20 +22,24 @@ export GIT_COMMITTER_NAME=demo GIT_COMMITTER_EMAIL=demo@example.com
 say() { printf '\n\033[1m%s\033[0m\n' "$*"; }
 [ -t 1 ] && [ -z "${NO_COLOR:-}" ] || say() { printf '\n%s\n' "$*"; }
 
+run() { # WANTED-EXIT-CODE ARGUMENTS, as one would type them
+	code=0
+	echo "\$ evctl $2"
+	eval "\"\$evctl\" $2" 2>&1 || code=$?
+	if [ "$code" -ne "$1" ]; then
+		echo "demo: evctl $2 exited $code, want $1" >&2
+		exit 1
+	fi
+	echo "exit $code"
+}
+
 pull_request() { # NAME WANTED-EXIT-CODE TITLE
 	git checkout -q -b "$1" main
 	git apply --index "$here/pull-requests/$1.patch"
 	git commit -q -m "$3"
 	say "Pull request: $3"
-	git --no-pager diff --stat main
-	echo "\$ evctl check -v"
-	code=0
-	"$evctl" check -v || code=$?
-	if [ "$code" -ne "$2" ]; then
-		echo "demo: evctl check exited $code, want $2" >&2
-		exit 1
-	fi
-	echo "exit $code"
+	git --no-pager diff --shortstat main
+	run "$2" 'check -v'
 }
 
 # The service without its exception and adoption date: the demo must not depend
@@ -57,6 +62,16 @@ git commit -q -m "Add the orders service"
 
 pull_request passes 0 "Add a gift note, and publish order.paid through the outbox"
 pull_request stopped 1 "Allow fractions, charge and publish directly, retry in the mesh"
+
+say "Pull request: State that an order id has 36 characters. No reader is harmed, so accept the break"
+git checkout -q -b accepted main
+sed 's/"maxLength": 64/"maxLength": 36/' schemas/events/order.paid/1.json >schemas/events/order.paid/2.json
+run 0 'accept --reason "order ids were always UUIDs"'
+run 0 'check -q'
+
+say "A break that hits a declared consumer needs a new event type instead"
+rm schemas/events/payment.settled/1.json
+run 1 'accept --reason "the event is replaced"'
 
 say "In your own repository:"
 cat <<'TEXT'

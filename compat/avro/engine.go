@@ -57,7 +57,7 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 	var findings []evctl.Finding
 	if err := r.resolveAll(); errors.Is(err, errSteps) {
 		f := rules.MoreReasons.At(r.newFile.Position, "the schemas are too large to check every field for a rename")
-		f.Key, f.Remedy = "renames", "check manually that no field was renamed, and file an exception"
+		f.Key, f.Remedy = "renames", "check manually that no field was renamed, and accept the change"
 		findings = append(findings, f)
 	} else if err != nil {
 		return nil, err

@@ -58,7 +58,7 @@ func (j *judge) removals(findings []evctl.Finding, consumers []Consumer) []evctl
 func (j *judge) unchecked(removal evctl.Finding) evctl.Finding {
 	f := rules.MoreReasons.At(evctl.Position{File: j.change.New.File}, "the schemas are too large to check every field that consumers read for its removal")
 	f.Subject, f.Key, f.Breaks, f.Consumers = removal.Subject, "removals", removal.Breaks, removal.Consumers
-	f.Remedy = "list single fields under reads, or check manually that none was removed and file an exception"
+	f.Remedy = "list single fields under reads, or check manually that none was removed and accept the change"
 	return f
 }
 

@@ -21,7 +21,7 @@ func renames(ctx context.Context, old, new *evctl.Schema, before, after *compile
 	r.compare(before.Root, after.Root)
 	if r.work > maxRenameWork {
 		f := rules.MoreReasons.At(evctl.Position{File: new.File}, "the schemas are too large to check every property for a rename")
-		f.Key, f.Remedy = "renames", "check manually that no property was renamed, and file an exception"
+		f.Key, f.Remedy = "renames", "check manually that no property was renamed, and accept the change"
 		r.findings = append(r.findings, f)
 	}
 	return r.findings

@@ -51,11 +51,11 @@ var remedies = [...]string{
 	search.Pattern:   "write the pattern without look-behind and back-references, or leave it as published",
 	search.Format:    "leave the format as published, or set semantics.formats to annotate",
 	search.Large:     "lower the count, or leave it as published: a witness is limited to 2 MiB and 20000 members or items",
-	search.Nesting:   "reduce the nesting of the schema, or file an exception",
-	search.Unproven:  "review the change manually and file an exception",
+	search.Nesting:   "reduce the nesting of the schema, or accept the change",
+	search.Unproven:  "review the change manually, and accept it",
 }
 
-const tellApart = "distinguish the branches of oneOf and anyOf by type or by a required property with const, or file an exception"
+const tellApart = "distinguish the branches of oneOf and anyOf by type or by a required property with const, or accept the change"
 
 // why words a doubt.
 func (q *question) why(d search.Doubt, part *compile.Part) string {

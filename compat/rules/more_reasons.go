@@ -17,5 +17,5 @@ The searches for renames and for removed fields that consumers read have limits 
 which very large or recursive schemas can reach.
 
 A severity, an exception or a baseline entry for a listed finding does not cover this
-one. An exception for this rule accepts every change that is not listed.`,
+one. An exception or an accepted break for this rule covers every change that is not listed.`,
 }

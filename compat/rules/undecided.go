@@ -10,6 +10,6 @@ var Undecided = evctl.Rule{
 
 The schema uses a feature that the comparison does not support, or exceeds its
 limits. An undecided comparison never passes. The finding gives the location.
-Simplify that part of the schema, keep it as published, or file an exception after a
+Simplify that part of the schema, keep it as published, or accept the change after a
 manual review.`,
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/evctl/evctl/tests/evctltest"
 )
 
-func TestDemoPassesOnePullRequestAndStopsTheOther(t *testing.T) {
+func TestDemoPassesStopsAndAccepts(t *testing.T) {
 	demo := exec.Command("sh", "../../examples/demo.sh", evctltest.Path(t))
 	// No module can be downloaded, and the variables of a CI job must not matter.
 	demo.Env = append(os.Environ(), "GOPROXY=off", "GOMODCACHE="+t.TempDir(), "GITHUB_BASE_REF=elsewhere", "CI_DEFAULT_BRANCH=elsewhere")
@@ -22,7 +22,8 @@ func TestDemoPassesOnePullRequestAndStopsTheOther(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	passes, stopped, ok := strings.Cut(string(out), "\nexit 0\n")
-	if !ok || !strings.Contains(stopped, "\nexit 1\n") {
+	stopped, accepted, stops := strings.Cut(stopped, "\nexit 1\n")
+	if !ok || !stops {
 		t.Fatalf("want exit 0, then exit 1:\n%s", out)
 	}
 	if got := rules(passes); got != nil {
@@ -31,6 +32,9 @@ func TestDemoPassesOnePullRequestAndStopsTheOther(t *testing.T) {
 	want := []string{"compat/type-widened", "envelope/occurred-at-utc", "lint/dual-write", "lint/missing-idempotency-key", "rfc/rty-001"}
 	if got := rules(stopped); !slices.Equal(got, want) {
 		t.Errorf("got the findings %v, want %v\n%s", got, want, out)
+	}
+	if _, checked, _ := strings.Cut(accepted, "$ evctl check"); !strings.Contains(checked, "order ids were always UUIDs") || !strings.Contains(checked, "new event type") {
+		t.Errorf("want the reason of the accepted break, and the advice for the refused one:\n%s", accepted)
 	}
 	const screen = 60
 	if n := strings.Count(string(out), "\n"); n > 2*screen {

@@ -11,6 +11,9 @@ var Expired = evctl.Rule{
 The findings that it waived count again. The expired exception is itself an error if it matches a finding of this run,
 and under ` + "`evctl check --all`" + `. Otherwise it is a warning, so that unrelated changes can be merged.
 
-Fix the finding and delete the entry. If you need more time, file a renewal with its own id and reason:
+A schema break that is merged cannot be undone. Its exception fails only ` + "`--all`" + `, until you record the break with
+` + "`evctl accept --all --reason TEXT`" + `. Then close the exception with ` + "`evctl exceptions prune`" + `.
+
+For other findings, fix the finding and delete the entry. If you need more time, file a renewal with its own id and reason:
 ` + "`evctl exceptions add --renews ID`" + `. Do not change the date of the old exception.`,
 }
