@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -52,7 +51,10 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 			return result, err
 		}
 		defer func() { err = errors.Join(err, close()) }()
-		inputs.Compat = compatFindings(ctx, Options{Config: cfg, Now: o.Now, Cache: o.Cache, Build: o.Build})
+		inputs.Compat = func() ([]evctl.Finding, error) {
+			out, err := Run(ctx, Options{Config: cfg, Now: o.Now, Cache: o.Cache, Build: o.Build, All: true, Offline: true, Only: []string{"compat"}})
+			return slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return familyOf(f) != "compat" }), err
+		}
 	}
 	result, err = services.Check(ctx, cfg, fsys, registry, inputs)
 	for _, s := range result.Services {
@@ -66,17 +68,6 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		err = &UsageError{err, "evctl rfc without arguments shows all services"}
 	}
 	return result, err
-}
-
-// compatFindings compares the versions of all event types.
-func compatFindings(ctx context.Context, o Options) service.Input[[]evctl.Finding] {
-	o.All, o.Offline, o.Only = true, true, []string{"compat"}
-	out, err := Run(ctx, o)
-	if err != nil {
-		return service.Input[[]evctl.Finding]{State: service.Broken, Why: err.Error()}
-	}
-	found := slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return familyOf(f) != "compat" })
-	return service.Input[[]evctl.Finding]{State: service.Present, Value: found}
 }
 
 // Conformance is [Services] for the services named, or all, without a cache.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/rules/contract"
@@ -66,8 +67,9 @@ func consumed(ctx context.Context, c *service.Contract, o Options) ([]evctl.Find
 	return found, nil
 }
 
-// misread returns a function that lists what the contracts get wrong about an event type.
-func misread(ctx context.Context, contracts []*service.Contract, o Options) func(string) ([]evctl.Finding, error) {
+// eventFaults returns a function that lists the errors of compat/ about an event type, and what
+// the contracts get wrong about it.
+func eventFaults(ctx context.Context, contracts []*service.Contract, o Options) func(string) ([]evctl.Finding, error) {
 	readers := map[string][]consumption{}
 	for _, c := range contracts {
 		for i, s := range c.Spec.Consumes {
@@ -76,6 +78,7 @@ func misread(ctx context.Context, contracts []*service.Contract, o Options) func
 			}
 		}
 	}
+	compat := sync.OnceValues(o.Compat)
 	return func(event string) (found []evctl.Finding, err error) {
 		for _, j := range readers[event] {
 			if j.published, err = o.Source.Versions(ctx, event); err != nil {
@@ -86,7 +89,12 @@ func misread(ctx context.Context, contracts []*service.Contract, o Options) func
 		if o.Exceptions != nil {
 			found = o.Exceptions.Apply(found, o.Waivers)[:len(found)]
 		}
-		return found, nil
+		if o.Compat == nil {
+			return found, nil
+		}
+		breaks, err := compat()
+		breaks = slices.DeleteFunc(slices.Clone(breaks), func(f evctl.Finding) bool { return f.Subject != event || f.Severity < evctl.Error || f.Accepted != nil })
+		return append(breaks, found...), err
 	}
 }
 

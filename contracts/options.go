@@ -50,9 +50,9 @@ type Options struct {
 	ReplayRequests     []string
 	// Validate checks a file of events as evctl validate does. Nil leaves samples unchecked.
 	Validate func(file string) ([]evctl.Finding, error)
-	// Compat holds the findings of compat/ about all event types. It is absent where the
-	// caller reports them itself.
-	Compat service.Input[[]evctl.Finding]
+	// Compat returns the findings of compat/ about all event types. It is called at most once, and
+	// is nil where the caller reports them itself.
+	Compat func() ([]evctl.Finding, error)
 	Cache  *diskcache.Cache // of parsed migrations; may be nil
 }
 
@@ -61,17 +61,11 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	org := &service.Org{Lint: o.Lint, Judged: o.Judged}
 	run := hidden.Of(org)
 	*run = input.Run{
-		Now: o.Now, Files: fsys, Base: o.Base, Cache: o.Cache, Validate: o.Validate, Misread: misread(ctx, contracts, o),
+		Now: o.Now, Files: fsys, Base: o.Base, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
 		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions,
-		Incompatible: map[string][]evctl.Finding{}, Uncompared: o.Compat.Why,
 	}
 	if o.Lint != nil {
 		run.Code = codefacts.Open(o.Lint.Facts)
-	}
-	for _, f := range o.Compat.Value {
-		if f.Severity >= evctl.Error && f.Accepted == nil {
-			run.Incompatible[f.Subject] = append(run.Incompatible[f.Subject], f)
-		}
 	}
 	if o.Exceptions != nil {
 		org.Exceptions = o.Exceptions.List(o.Now, o.Waivers.Calendar)

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"slices"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
 )
@@ -53,25 +51,19 @@ func checkReg001(s *target, v *verdict.Sheet) {
 
 // judgeEventType passes a registered type unless another family has a finding about it.
 func judgeEventType(s *target, v *verdict.Sheet, event string, at evctl.Position) {
-	misread, err := s.misread(event)
-	switch {
-	case s.run.Uncompared != "":
-		v.Inconclusive(at, "the versions of %s cannot be compared: %s", event, s.run.Uncompared)
-	case err != nil:
+	var faults []evctl.Finding
+	var err error
+	if s.run.EventFaults != nil {
+		faults, err = s.run.EventFaults(event)
+	}
+	if err != nil {
 		v.Inconclusive(at, "the versions of %s cannot be compared: %v", event, err)
-	case len(s.run.Incompatible[event])+len(misread) == 0:
+	} else if len(faults) == 0 {
 		v.PassRead(at, "registered with compatibility FULL_ALL")
 	}
-	for _, f := range slices.Concat(s.run.Incompatible[event], misread) {
+	for _, f := range faults {
 		if one := v.Fail(f.Position, "%s", f.Message).View(f.Rule); f.Waived() {
 			one.Outcome, one.Waiver = verdict.Waived, f.Exception
 		}
 	}
-}
-
-func (s *target) misread(event string) ([]evctl.Finding, error) {
-	if s.run.Misread == nil {
-		return nil, nil
-	}
-	return s.run.Misread(event)
 }

@@ -24,10 +24,8 @@ type Run struct {
 	// Validate checks a file of events as evctl validate does; without a registry, only their envelopes.
 	Validate func(file string) ([]evctl.Finding, error)
 
-	Incompatible map[string][]evctl.Finding // the errors of compat/, by event type
-	Uncompared   string                     // why they are unknown; empty if they are known
-	// Misread returns the findings of contract/ about an event type.
-	Misread func(eventType string) ([]evctl.Finding, error)
+	// EventFaults returns the errors of compat/ and the findings of contract/ about an event type.
+	EventFaults func(eventType string) ([]evctl.Finding, error)
 
 	Topics, BaseTopics map[string]Topic // by name; package service sets them
 	BaseTopicsErr      error            // why the base branch's topics cannot be read
