@@ -1,9 +1,12 @@
 package contracts
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
+	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/hidden"
@@ -24,10 +27,22 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	if o.Exceptions != nil {
 		lint.Findings = o.Exceptions.Apply(lint.Findings, o.Waivers)[:len(lint.Findings)]
 	}
+	analysed := map[string]bool{} // folders with a package at or below them
+	for _, dir := range lint.Folders {
+		upwards(dir, func(dir string) { analysed[dir] = true })
+	}
+	byFile := map[string][]evctl.Finding{}
+	for _, f := range lint.Findings {
+		byFile[f.Position.File] = append(byFile[f.Position.File], f)
+	}
 	index := map[string]*input.Code{}
 	for _, s := range org.Fleet {
-		folder := codeFolder(fsys, path.Dir(s.File), contracts)
-		hidden.Of(s).Code.Folder, index[folder] = folder, &input.Code{Folder: folder}
+		folder, module := codeFolder(fsys, path.Dir(s.File), contracts)
+		hidden.Of(s).Code.Folder = folder
+		index[folder] = &input.Code{Folder: folder, Analysed: analysed[folder], Unread: module != "" && !analysed[module]}
+		if module != "" && module != folder { // a finding about the module concerns all its services
+			index[folder].Findings = slices.Clone(byFile[path.Join(module, "go.mod")])
+		}
 	}
 	add := func(dir string, update func(*input.Code)) {
 		upwards(dir, func(dir string) {
@@ -35,9 +50,6 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 				update(code)
 			}
 		})
-	}
-	for _, dir := range lint.Folders {
-		add(dir, func(c *input.Code) { c.Analysed = true })
 	}
 	for _, f := range lint.Findings {
 		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
@@ -50,6 +62,15 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 	for _, u := range facts.Library {
 		add(path.Dir(u.Position.File), func(c *input.Code) { c.Library = append(c.Library, u) })
+	}
+	for _, r := range facts.Routes {
+		for _, at := range []evctl.Position{r.Position, cmp.Or(r.HandlerAt, r.Position)} {
+			add(path.Dir(at.File), func(c *input.Code) {
+				if n := len(c.Routes); n == 0 || c.Routes[n-1].Position != r.Position {
+					c.Routes = append(c.Routes, r)
+				}
+			})
+		}
 	}
 	for _, s := range org.Fleet {
 		code := &hidden.Of(s).Code
@@ -68,18 +89,19 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 }
 
 // codeFolder returns the Go module of a contract's folder or, if contracts share the module,
-// the largest folder that holds no other contract. Outside a module it returns the folder.
-func codeFolder(fsys fs.FS, folder string, contracts map[string]int) string {
+// the largest folder that holds no other contract. Outside a module it returns the folder,
+// and module is empty.
+func codeFolder(fsys fs.FS, folder string, contracts map[string]int) (code, module string) {
 	widest := folder
 	for dir := folder; ; dir = path.Dir(dir) {
 		if contracts[dir] == 1 {
 			widest = dir
 		}
 		if _, err := fs.Stat(fsys, path.Join(dir, "go.mod")); err == nil {
-			return widest
+			return widest, dir
 		}
 		if dir == path.Dir(dir) {
-			return folder
+			return folder, ""
 		}
 	}
 }

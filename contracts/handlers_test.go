@@ -54,8 +54,12 @@ func TestKeylessHandlerFailsItsOwnOperation(t *testing.T) {
 			handler.Routes = append(handler.Routes, "POST "+route)
 		}
 		var facts codefacts.Facts
-		for _, route := range slices.Concat(c.keyless, c.others) {
-			facts.Interactions = append(facts.Interactions, codefacts.Interaction{Position: at, Kind: codefacts.Serves, Name: "POST " + route})
+		for i, path := range slices.Concat(c.keyless, c.others) {
+			route := codefacts.Route{Position: evctl.Position{File: "main.go", Line: 2 + i}, Methods: []string{"POST"}, Path: path, Key: codefacts.ReadsKey}
+			if i < len(c.keyless) {
+				route.Handler, route.Changes, route.Key = "H", true, codefacts.IgnoresKey
+			}
+			facts.Routes = append(facts.Routes, route)
 		}
 		lint := &service.Lint{Folders: []string{"."}, Findings: []evctl.Finding{handler}, Facts: codefacts.Seal(facts)}
 		result, err := contracts.Check(t.Context(), files, contracts.Options{Globs: []string{"contract.yaml"}, Guess: true, Lint: lint})

@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
@@ -24,10 +25,10 @@ that the contract gives ` + "`moneyMoving`, `effects`, `calls` or `sideEffects: 
 ` + "`idempotency.mode: natural_key`" + ` carries its key in the body instead. An operation that changes nothing, such as a search
 by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side effects.
 
-The clause also fails where ` + "`lint/handler-ignores-idempotency-key`" + ` finds a Go handler that reads no key, whatever the
-document says. Lint does not know the prefixes of route groups. If the handler's route fits several operations and
-the other routes do not tell which, the handler fails and these operations are inconclusive. Lint does not report a handler whose route names
-no method, as with gin's Any, or names another one first. It reports a PATCH route only in a program that uses pavedroad's middleware.
+In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
+handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. An operation is
+inconclusive if its request goes to code that is not followed, or if a route that reads no key fits several operations: the prefixes
+of route groups are not known. If no route fits, or the code was not analysed, the pass is only declared.
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
 
@@ -39,13 +40,11 @@ For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://git
 func checkKey001(s *target, v *verdict.Sheet) {
 	blame, start := blameHandlers(s), len(v.Verdicts)
 	if len(blame.unassigned) == 0 || s.API.State != service.Absent {
+		readers := keyReaders(s)
 		for e := range verdict.Endpoints(v, s.Service) {
-			checkKeyHeader(v, e, blame.certain[e.Name()], blame.possible[e.Name()])
-		}
-	}
-	for i, one := range v.Verdicts[start:] {
-		if one.Outcome == verdict.Fail && one.Values == nil {
-			v.Verdicts[start+i].Values = []string{"header"}
+			if checkKeyHeader(v, e, blame.certain[e.Name()]) {
+				checkKeyRead(s, v, e, blame.possible[e.Name()], readers[e.Name()])
+			}
 		}
 	}
 	for _, h := range blame.unassigned {
@@ -82,9 +81,9 @@ func forgetTakenItems(verdicts []verdict.Verdict) {
 	}
 }
 
-// checkKeyHeader checks one operation. The handler certainly serves the operation, and the
-// suspect may. Each is nil if there is none.
-func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *keylessHandler) {
+// checkKeyHeader checks the documents of one operation, and reports whether only its code is
+// left to check. The handler is the one that lint reports for the operation, or nil.
+func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *keylessHandler) bool {
 	key, ok := e.Key()
 	near, isNear := openapi.NearMiss(e.Operation)
 	harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0 && e.Declared.SideEffects != "external" &&
@@ -96,15 +95,48 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler, suspect *keyl
 		failHandler(v, handler).Because(e.Position, "the operation")
 	case e.Idempotency.Mode == "none" && harmless:
 		v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
-	case key.Required && suspect != nil: // a view: the failure of the handler is the finding
-		v.Inconclusive(suspect.Position, "%s reads no key, and its route fits this operation as well as others", suspect.Subject).View("rfc/key-001")
 	case key.Required:
-		v.PassRead(key.Position, "the Idempotency-Key header is required")
+		return true
 	case ok:
 		v.Fail(openapi.Definition(key), "the Idempotency-Key header is optional, want required: true")
 	case isNear:
 		v.Missing(e, near.Position, "found %s, want a required header named Idempotency-Key", near.Value)
 	default:
 		v.Missing(e, e.Position, "%s %s has no Idempotency-Key header; declare it as a required parameter", e.Method, e.Path)
+	}
+	if last := &v.Verdicts[len(v.Verdicts)-1]; last.Outcome == verdict.Fail && last.Values == nil {
+		last.Values = []string{"header"}
+	}
+	return false
+}
+
+// checkKeyRead checks the code of an operation that requires the header. The suspect is a
+// handler that lint reports and that may serve the operation, or nil.
+func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keylessHandler, by keyReader) {
+	const required = "the Idempotency-Key header is required"
+	key, _ := e.Key()
+	code := s.read.Code
+	gap := slices.IndexFunc(code.Findings, isGap)
+	switch {
+	case suspect != nil: // a view: the failure of the handler is the finding
+		v.Inconclusive(suspect.Position, "%s reads no key, and its route fits this operation as well as others", suspect.Subject).View("rfc/key-001")
+	case gap >= 0:
+		restateGap(v, code.Findings[gap])
+	case by.Key == codefacts.IgnoresKey && by.certain:
+		v.Fail(by.HandlerAt, "%s handles %s %s but reads no idempotency key; read the Idempotency-Key header in the handler or its middleware", by.Handler, e.Method, e.Path).
+			Because(by.Position, "the route").Because(e.Position, "the operation").Values = []string{by.Handler}
+	case by.Key == codefacts.IgnoresKey:
+		v.Inconclusive(by.HandlerAt, "%s reads no idempotency key and may handle %s %s; read the key, or register the route with its method and whole path", by.Handler, e.Method, e.Path).
+			Because(by.Position, "the route")
+	case by.Key == codefacts.MayReadKey:
+		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s reads the key; read the Idempotency-Key header in the handler or its middleware", e.Method, e.Path)
+	case by.Key == codefacts.ReadsKey:
+		v.PassRead(key.Position, required).Because(by.Position, "the route reads the key")
+	case code.Unread:
+		v.Pass(key.Position, required+", but the Go code was not analysed")
+	case code.Analysed:
+		v.Pass(key.Position, required+", but no Go code was found to read it")
+	default:
+		v.PassRead(key.Position, required)
 	}
 }

@@ -69,7 +69,7 @@ func (r route) operations(endpoints []service.Endpoint, served []route) (certain
 		if !slices.ContainsFunc(fitting, other.fits) {
 			continue
 		}
-		i := slices.IndexFunc(endpoints, func(e service.Endpoint) bool { return e.Method == r.method && other.is(e) })
+		i := slices.IndexFunc(endpoints, func(e service.Endpoint) bool { return (r.method == "" || e.Method == r.method) && other.is(e) })
 		if prefixed = prefixed || i < 0 || named[endpoints[i].Name()]; prefixed {
 			break
 		}
@@ -85,6 +85,29 @@ func (r route) operations(endpoints []service.Endpoint, served []route) (certain
 	return certain, possible
 }
 
+// routesOf returns a route of the code once for each of its methods. An unknown path is the root.
+func routesOf(code codefacts.Route) (all []route) {
+	if len(code.Methods) == 0 {
+		return []route{parseRoute(" " + code.Path)}
+	}
+	for _, method := range code.Methods {
+		all = append(all, parseRoute(method+" "+code.Path))
+	}
+	return all
+}
+
+// servedRoutes returns the routes with a known path, except those that may only mount a router.
+func servedRoutes(s *target) (served []route) {
+	for _, code := range s.read.Code.Routes {
+		if code.Path != "" {
+			served = append(served, routesOf(code)...)
+		}
+	}
+	return slices.DeleteFunc(served, func(r route) bool { return r.method == "" && r.subtree })
+}
+
+const keylessRule = "lint/handler-ignores-idempotency-key"
+
 // A keylessHandler is lint's finding about a handler that reads no key.
 type keylessHandler struct {
 	evctl.Finding
@@ -98,21 +121,13 @@ type handlerBlame struct {
 }
 
 func blameHandlers(s *target) handlerBlame {
-	var served []route
-	for _, i := range s.read.Code.Interactions {
-		if anyMethod := parseRoute(" " + i.Name); i.Kind == codefacts.ServesAnyMethod && !anyMethod.subtree {
-			served = append(served, anyMethod)
-		} else if i.Kind == codefacts.Serves {
-			served = append(served, parseRoute(i.Name))
-		}
-	}
+	served := servedRoutes(s)
 	var endpoints []service.Endpoint
 	if s.API.State == service.Present {
 		endpoints = s.Endpoints()
 	}
 	b := handlerBlame{certain: map[string]*keylessHandler{}, possible: map[string]*keylessHandler{}}
-	handlers := keylessHandlers(s, endpoints)
-	for _, h := range handlers {
+	for _, h := range withoutCovered(keylessHandlers(s, endpoints), s.read.Code.Routes) {
 		var suspects []string
 		assigned := false
 		for _, text := range h.Routes {
@@ -142,7 +157,7 @@ func blameHandlers(s *target) handlerBlame {
 // It read only a constant path that starts with a slash.
 func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keylessHandler) {
 	for _, f := range s.read.Code.Findings {
-		if f.Rule == "lint/handler-ignores-idempotency-key" && !f.Waived() {
+		if f.Rule == keylessRule && !f.Waived() {
 			handlers = append(handlers, &keylessHandler{Finding: f, formerItem: f.Subject})
 		}
 	}
@@ -161,4 +176,28 @@ func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keyle
 		}
 	}
 	return handlers
+}
+
+// withoutCovered drops the routes on which middleware reads the key for a handler, and the
+// handlers that have no other route. Lint's rule does not see every such middleware.
+func withoutCovered(handlers []*keylessHandler, routes []codefacts.Route) []*keylessHandler {
+	type use struct{ handler, route string } // the route is empty if its path is unknown
+	covered, open := map[use]bool{}, map[use]bool{}
+	for _, r := range routes {
+		for _, method := range r.Methods {
+			u := use{r.Handler, method + " " + r.Path}
+			if r.Path == "" {
+				u.route = ""
+			}
+			open[u] = open[u] || r.Key != codefacts.ReadsKey
+			covered[u] = !open[u]
+		}
+	}
+	return slices.DeleteFunc(handlers, func(h *keylessHandler) bool {
+		if len(h.Routes) == 0 {
+			return covered[use{h.Subject, ""}]
+		}
+		h.Routes = slices.DeleteFunc(slices.Clone(h.Routes), func(route string) bool { return covered[use{h.Subject, route}] })
+		return len(h.Routes) == 0 && !open[use{h.Subject, ""}]
+	})
 }

@@ -52,7 +52,7 @@ func (w codeView) fail(s *target, v *verdict.Sheet) (found []service.Result, loo
 func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	found, looked := w.fail(s, v)
 	code := s.read.Code
-	gap := slices.IndexFunc(code.Findings, func(f evctl.Finding) bool { return f.Rule == "lint/incomplete" })
+	gap := slices.IndexFunc(code.Findings, isGap)
 	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })
 	switch {
 	case len(found) > 0 || slices.ContainsFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Fail || x.Outcome == verdict.Waived }):
@@ -61,7 +61,7 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	case !w.applies:
 		v.NotApplicable(at, "the contract declares nothing that the clause applies to")
 	case gap >= 0:
-		v.Inconclusive(code.Findings[gap].Position, "%s", code.Findings[gap].Message).View("lint/incomplete")
+		restateGap(v, code.Findings[gap])
 	case w.missing != "" && (code.Analysed || looked):
 		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
@@ -82,6 +82,14 @@ func restate(v *verdict.Sheet, f evctl.Finding) *verdict.Verdict {
 	one := v.Fail(f.Position, "%s", f.Message)
 	one.Repeats = f.ID()
 	return one
+}
+
+func isGap(f evctl.Finding) bool { return f.Rule == "lint/incomplete" }
+
+// restateGap leaves the clause open, because lint did not see all of the code.
+func restateGap(v *verdict.Sheet, f evctl.Finding) {
+	one := v.Inconclusive(f.Position, "%s", f.Message).View(f.Rule)
+	one.Repeats, one.Waiver = f.ID(), f.Exception
 }
 
 // cacheInConsumer reports whether a finding is about a consumer that deduplicates in a cache.

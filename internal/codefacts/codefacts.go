@@ -17,6 +17,7 @@ type Facts struct {
 
 	Interactions []Interaction
 	Library      []Use
+	Routes       []Route
 }
 
 // ConsumerKey begins the key of a lint finding about a consumer, where the same rule
@@ -58,6 +59,7 @@ func (f *Facts) Add(other Facts) {
 	f.Prunes = merge(f.Prunes, other.Prunes, func(p Prune) evctl.Position { return p.Position })
 	f.Interactions = merge(f.Interactions, other.Interactions, func(i Interaction) evctl.Position { return i.Position })
 	f.Library = merge(f.Library, other.Library, func(u Use) evctl.Position { return u.Position })
+	f.Routes = merge(f.Routes, other.Routes, func(r Route) evctl.Position { return r.Position })
 	f.Retries = merge(f.Retries, other.Retries, func(r Retry) evctl.Position { return r.Position })
 }
 

@@ -16,10 +16,8 @@ type InteractionKind string
 
 // The kinds of interaction.
 const (
-	Serves InteractionKind = "serves"
-	// ServesAnyMethod is a route without a method; its name is the path.
-	ServesAnyMethod InteractionKind = "serves any method"
-	Publishes       InteractionKind = "publishes"
-	Consumes        InteractionKind = "consumes"
-	Relays          InteractionKind = "relays" // reads an outbox to publish its rows
+	Serves    InteractionKind = "serves"
+	Publishes InteractionKind = "publishes"
+	Consumes  InteractionKind = "consumes"
+	Relays    InteractionKind = "relays" // reads an outbox to publish its rows
 )

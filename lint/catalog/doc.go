@@ -56,5 +56,6 @@
 //	statement=…     kind of the SQL text
 //	version=…       UUID version
 //	paved=…         the role of a function of pavedroad, with part, option, default and rows; the effect may be none
+//	ordered=true    the middleware applies only to the routes that are added later
 //	kind=…          what sort of thing, where one effect covers several
 package catalog

@@ -211,6 +211,7 @@ func (w *walker) callFunc(f *types.Func, call *ast.CallExpr) Value {
 		site.Pos = w.position(selector.Sel.Pos())
 	}
 	site.TypeArgs = w.typeArgs(call, holder)
+	w.noteMethods(&site, call)
 	return w.result(w.site(site), call)
 }
 

@@ -29,6 +29,9 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 		}
 	}
 	v := Value{Parts: parts(append([]Value{recv}, args...))}
+	if isRouter(w.info().TypeOf(call)) { // tells the routers of a function apart
+		v.Kind, v.Text = Local, w.pkg.Path+"/"+w.place(call)
+	}
 	return v
 }
 

@@ -36,6 +36,15 @@ type Func struct {
 	Sites     []Site
 	Directive []string // //evctl: directives of the declaration, such as publish
 	Returns   []Value  `json:",omitempty"` // what its first result comes from
+
+	Request RequestUse `json:",omitzero"`
+}
+
+// A RequestUse is what a function does with an HTTP request that its sites do not show.
+type RequestUse struct {
+	Delegates  bool // it passes the request to a handler that is its parameter or receiver, or to the router's next one
+	Escapes    bool // it gives the request or its headers to code that is not followed
+	KeyLibrary bool // it uses a library that is named for idempotency keys
 }
 
 // A Parameter is one parameter.

@@ -61,6 +61,7 @@ func (w *walker) body(typ *ast.FuncType, body *ast.BlockStmt) {
 	}
 	w.block(body)
 	w.fn.Body = *w.steps
+	w.noteRequestUse(body)
 }
 
 // literal summarises a function literal once, and returns its key.

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -50,13 +51,13 @@ func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Co
 func ackFirst(f *link.Func) (ack, effect *link.Effect) {
 	for _, s := range f.Sites {
 		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
-		if acks < 0 || lastingEffect(s) != nil || endsTurn(f.Body, s.Index) {
+		if acks < 0 || keys.Lasting(s) != nil || endsTurn(f.Body, s.Index) {
 			continue
 		}
 		ack := s.Effects[acks]
-		idle := !slices.ContainsFunc(f.Sites[:s.Index], func(before *link.Site) bool { return lastingEffect(before) != nil || has(before, catalog.Read) })
+		idle := !slices.ContainsFunc(f.Sites[:s.Index], func(before *link.Site) bool { return keys.Lasting(before) != nil || has(before, catalog.Read) })
 		for _, later := range f.Sites[s.Index+1:] {
-			e := lastingEffect(later)
+			e := keys.Lasting(later)
 			if e == nil && idle && ack.Next == nil {
 				e = readEffect(later)
 			}
@@ -74,9 +75,9 @@ func ackMeanwhile(f *link.Func) (ack, effect *link.Effect) {
 	for _, s := range f.Sites {
 		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
 		worksNow := func(before *link.Site) bool {
-			return before.How == s.How && relay.SameGoroutine(before, s) && lastingEffect(before) != nil
+			return before.How == s.How && relay.SameGoroutine(before, s) && keys.Lasting(before) != nil
 		}
-		if acks < 0 || lastingEffect(s) != nil || slices.ContainsFunc(f.Sites[:s.Index], worksNow) {
+		if acks < 0 || keys.Lasting(s) != nil || slices.ContainsFunc(f.Sites[:s.Index], worksNow) {
 			continue
 		}
 		for _, begun := range f.Sites[:s.Index] {
@@ -92,7 +93,7 @@ func ackMeanwhile(f *link.Func) (ack, effect *link.Effect) {
 // acknowledgement.
 func begins(s *link.Site, ack *link.Effect) *link.Effect {
 	if relay.Starts(ack.Site, s) {
-		return lastingEffect(s)
+		return keys.Lasting(s)
 	}
 	if !relay.SameGoroutine(ack.Site, s) {
 		return nil
@@ -165,16 +166,6 @@ func endsTurn(steps []effects.Step, site int) bool {
 func readEffect(s *link.Site) *link.Effect {
 	if i := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Read }); i >= 0 {
 		return s.Effects[i]
-	}
-	return nil
-}
-
-// lastingEffect returns what a site changes for good, here or elsewhere.
-func lastingEffect(s *link.Site) *link.Effect {
-	for _, e := range s.Effects {
-		if e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.Publish || e.Kind == catalog.Mutate {
-			return e
-		}
 	}
 	return nil
 }

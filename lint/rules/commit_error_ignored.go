@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -54,7 +55,7 @@ func droppedCommit(s *link.Site) *link.Effect {
 func onlyReads(f *link.Func) bool {
 	reads := false
 	for _, s := range f.Sites {
-		if lastingEffect(s) != nil {
+		if keys.Lasting(s) != nil {
 			return false
 		}
 		reads = reads || has(s, catalog.Read)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -31,7 +32,7 @@ func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Conf
 			if name == "" { // a setter
 				name = "id"
 			}
-			made := mintedHere(f, s.Roles[catalog.Value], 0)
+			made := keys.Minted(f, s.Roles[catalog.Value], 0)
 			if made == nil || !made.Site.Has(catalog.NewID) {
 				continue
 			}

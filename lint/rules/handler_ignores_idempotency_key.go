@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/facts"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
@@ -85,11 +86,11 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 // the handler takes care of keys by itself.
 func changesUnwrapped(p *link.Program, library *paved.Index, h *link.Func) *link.Effect {
 	needsWrap := library.Reaches(h, note.RoleTx) != nil
-	if !needsWrap && (readsKey(p, h) || p.CarriesKey(h)) {
+	if !needsWrap && (keys.Handles(p, h) || p.CarriesKey(h)) {
 		return nil
 	}
 	for _, s := range h.Sites {
-		if e := lastingEffect(s); e != nil && (needsWrap || !e.Ignore) {
+		if e := keys.Lasting(s); e != nil && (needsWrap || !e.Ignore) {
 			return e
 		}
 	}
@@ -106,7 +107,7 @@ func mutates(r facts.Route, method string) bool {
 func keyMiddleware(p *link.Program) bool {
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Middleware) && slices.ContainsFunc(p.Registered(s), func(m *link.Func) bool { return readsKey(p, m) || aboutKeys(m) }) {
+			if s.Site.Has(catalog.Middleware) && slices.ContainsFunc(p.Registered(s), func(m *link.Func) bool { return keys.Handles(p, m) }) {
 				return true
 			}
 		}
@@ -114,21 +115,10 @@ func keyMiddleware(p *link.Program) bool {
 	return false
 }
 
-// readsKey reports whether a function, or one that it calls, reads a key, or
-// hands on one that it did not make up.
-func readsKey(p *link.Program, f *link.Func) bool {
-	return aboutKeys(f) || slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
-			return (e.Kind == catalog.ReadKey || e.Kind == catalog.SetKey && mintedHere(e.At().In, e.At().Roles[catalog.Value], 0) == nil) &&
-				catalog.IsKeyName(p.Role(e, catalog.Key).Text) || catalog.IsKeyName(e.Table)
-		})
-	})
-}
-
 // createsUnkeyed returns what a handler adds, or hands to a broker, on each
 // request, if nothing in it looks at a key.
 func createsUnkeyed(p *link.Program, h *link.Func) *link.Effect {
-	if readsKey(p, h) || p.CarriesKey(h) {
+	if keys.Handles(p, h) || p.CarriesKey(h) {
 		return nil
 	}
 	for _, s := range h.Sites {

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -35,7 +36,7 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 				if !catalog.IsKeyName(key) {
 					continue
 				}
-				made := mintedHere(f, p.Role(e, catalog.Value), 0)
+				made := keys.Minted(f, p.Role(e, catalog.Value), 0)
 				if made == nil {
 					continue
 				}
@@ -124,44 +125,5 @@ func handlesRequests(f *link.Func) bool {
 			return true
 		}
 		return false
-	})
-}
-
-// mintedHere returns the site of the function that made the value at random, if
-// one did.
-func mintedHere(f *link.Func, v effects.Value, depth int) *link.Site {
-	if depth > 4 {
-		return nil
-	}
-	if v.Kind == effects.Result && v.Of == "" && v.Index < len(f.Sites) {
-		s := f.Sites[v.Index]
-		if s.Site.Has(catalog.NewID) || s.Site.Has(catalog.NewOrderedID) || returnsMinted(s, depth) {
-			return s
-		}
-		if made := mintedHere(f, s.Recv, depth+1); made != nil { // id.String()
-			return made
-		}
-		for _, arg := range s.Args { // stripe.String(id)
-			if made := mintedHere(f, arg, depth+1); made != nil && len(s.Args) == 1 {
-				return made
-			}
-		}
-		return nil
-	}
-	if len(v.Parts) == 1 || v.Kind == effects.Const { // a text is random if one of its parts is
-		for _, part := range v.Parts {
-			if made := mintedHere(f, part, depth+1); made != nil {
-				return made
-			}
-		}
-	}
-	return nil
-}
-
-// returnsMinted reports whether a site calls a function without arguments that
-// returns nothing but random values: newKey().
-func returnsMinted(s *link.Site, depth int) bool {
-	return len(s.Args) == 0 && len(s.Targets) > 0 && !slices.ContainsFunc(s.Targets, func(t link.Target) bool {
-		return len(t.Returns) == 0 || slices.ContainsFunc(t.Returns, func(v effects.Value) bool { return mintedHere(t.Func, v, depth+1) == nil })
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -33,7 +33,7 @@ does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blo
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
-		if !aboutKeys(f) {
+		if !keys.About(f) {
 			if guard := consumerGuard(f); guard != nil {
 				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Path()), guard)
 				finding.Path, finding.Key = guard.Sink, codefacts.ConsumerKey+finding.Key
@@ -46,7 +46,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 			continue
 		}
 		guard, sure := cacheGuard(f)
-		if guard == nil || slices.ContainsFunc(guard.Through(), aboutKeys) {
+		if guard == nil || slices.ContainsFunc(guard.Through(), keys.About) {
 			continue // told where it is done
 		}
 		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Path()), guard)
@@ -64,10 +64,10 @@ func consumerGuard(f *link.Func) *link.Effect {
 		return nil
 	}
 	guard := f.Effects[i]
-	if slices.ContainsFunc(guard.Through(), func(g *link.Func) bool { return aboutKeys(g) || consumes(g) }) {
+	if slices.ContainsFunc(guard.Through(), func(g *link.Func) bool { return keys.About(g) || consumes(g) }) {
 		return nil // reported there
 	}
-	if !slices.ContainsFunc(f.Sites[guard.Site.Index:], func(s *link.Site) bool { return lastingEffect(s) != nil }) {
+	if !slices.ContainsFunc(f.Sites[guard.Site.Index:], func(s *link.Site) bool { return keys.Lasting(s) != nil }) {
 		return nil
 	}
 	return guard
@@ -77,7 +77,7 @@ func consumerGuard(f *link.Func) *link.Effect {
 // fetch, or before an acknowledgement.
 func perMessage(s *link.Site) bool {
 	return s.In.Consumer || slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool {
-		return lastingEffect(other) == nil && !relay.Starts(s, other) &&
+		return keys.Lasting(other) == nil && !relay.Starts(s, other) &&
 			(has(other, catalog.Fetch) && s.Turn.Has(other.Index) || has(other, catalog.Ack) && other.Turn.Has(s.Index))
 	})
 }
@@ -94,15 +94,6 @@ func releases(e *link.Effect) bool {
 		}
 	}
 	return true
-}
-
-// aboutKeys reports whether a function deals with idempotency keys: it or its
-// type or package is called so, or it reads one from a request.
-func aboutKeys(f *link.Func) bool {
-	return catalog.IsKeyName(f.Key) || slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		key := s.Roles[catalog.Key]
-		return s.Site.Has(catalog.ReadKey) && key.Kind == effects.Const && catalog.IsKeyName(key.Text)
-	})
 }
 
 // keepsKeys reports whether a function also writes keys to a table.

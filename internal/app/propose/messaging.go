@@ -106,6 +106,3 @@ func (d *draft) addMesh() {
 		}
 	}
 }
-
-// isDeclarable reports whether a contract has a place for an interaction.
-func isDeclarable(i codefacts.Interaction) bool { return i.Kind != codefacts.ServesAnyMethod }

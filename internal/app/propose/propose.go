@@ -83,7 +83,7 @@ func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	code := facts.Interactions
 	d.library = facts.Library
 	d.addStores()
-	if d.API == nil && len(d.Stores) == 0 && !slices.ContainsFunc(code, isDeclarable) {
+	if d.API == nil && len(d.Stores) == 0 && len(code) == 0 {
 		return
 	}
 	d.addRecord()

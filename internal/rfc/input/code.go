@@ -9,9 +9,11 @@ import (
 type Code struct {
 	Folder   string // holds the code; relative to the root
 	Analysed bool
+	Unread   bool // the folder is in a Go module of which no package was analysed
 	Findings []evctl.Finding
 	Prunes   []codefacts.Prune
 
 	Interactions []codefacts.Interaction
 	Library      []codefacts.Use
+	Routes       []codefacts.Route
 }

@@ -28,6 +28,7 @@ func Collect(p *link.Program, library fs.FS) codefacts.Facts {
 	}
 	sorted = libraryFacts(p, library)
 	found.Interactions = interactions(p, slices.ContainsFunc(sorted.Interactions, isConsumer))
+	found.Routes = routes(p)
 	sorted.Add(found)
 	return sorted
 }

@@ -21,7 +21,11 @@ func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 		if f.Library {
 			continue
 		}
-		out = append(out, routes(p, f)...)
+		for s, r := range registrations(p, f) {
+			for _, name := range r.Names() {
+				out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Serves, Name: name})
+			}
+		}
 		for _, s := range f.Sites {
 			if s.Site.Has(catalog.Consume) {
 				out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes,

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 
@@ -9,6 +10,8 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keys"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,7 +21,9 @@ type Route struct {
 	Path     effects.Value
 	Handlers []*link.Func
 
-	ownPath bool // Path is that of the registration, not of its group
+	ownPath bool       // Path is that of the registration, not of its group
+	named   *link.Site // names the methods, unless the path does
+	handled *link.Site // names the handlers
 }
 
 // RouteOf collects what a site and the calls that it is chained to say of a route:
@@ -27,13 +32,16 @@ func RouteOf(p *link.Program, s *link.Site) Route {
 	var r Route
 	for range 5 {
 		if r.Methods == nil {
-			r.Methods = methods(s)
+			r.Methods, r.named = methods(s), s
 		}
 		if r.Path.Kind == effects.Unknown {
 			r.Path, r.ownPath = s.Roles[catalog.Path], s.Site.Has(catalog.Route)
 		}
 		if len(r.Handlers) == 0 {
 			r.Handlers = p.Registered(s)
+		}
+		if r.handled == nil && registers(s) {
+			r.handled = s
 		}
 		next := chainedTo(s)
 		if next == nil || registers(s) && registers(next) { // r.POST(…).Any(…) are two routes
@@ -42,7 +50,7 @@ func RouteOf(p *link.Program, s *link.Site) Route {
 		s = next
 	}
 	if words := strings.Fields(r.Path.Text); len(words) == 2 && (r.Methods == nil || r.Methods[0] == words[0]) { // HandleFunc("POST /orders", …)
-		r.Methods, r.Path.Text = words[:1], words[1]
+		r.Methods, r.Path.Text, r.named = words[:1], words[1], nil
 	}
 	return r
 }
@@ -89,11 +97,13 @@ func (r Route) Names() (names []string) {
 }
 
 // Patterns are the names with "*" for an unknown part at the start of the path.
-func (r Route) Patterns() []string {
-	if strings.HasPrefix(r.Path.Text, sqltext.Hole) {
-		r.Path.Text = "*" + r.Path.Text[len(sqltext.Hole):]
+func (r Route) Patterns() []string { return r.starred().Names() }
+
+func (r Route) starred() Route {
+	if rest, ok := strings.CutPrefix(r.Path.Text, sqltext.Hole); ok {
+		r.Path.Text = "*" + rest
 	}
-	return r.Names()
+	return r
 }
 
 func (r Route) known() bool { return r.ownPath && r.Path.Kind == effects.Const }
@@ -103,24 +113,65 @@ func (r Route) path() string {
 	return cmp.Or(strings.ReplaceAll(strings.TrimPrefix(r.Path.Text, sqltext.Hole), sqltext.Hole, "*"), "/")
 }
 
-// routes returns the routes that a function registers and that may take a POST or a PATCH.
-func routes(p *link.Program, f *link.Func) (out []codefacts.Interaction) {
-	continued := map[*link.Site]bool{}
-	for _, s := range f.Sites {
-		if s.Site.Has(catalog.Route) {
-			continued[chainedTo(s)] = true
+// allMethods returns the methods in upper case. Known is false unless each is a constant.
+func (r Route) allMethods() (all []string, known bool) {
+	all = slices.Clone(r.Methods)
+	if len(all) > 0 && r.named != nil {
+		if _, isArgument := r.named.Roles[catalog.Method]; isArgument {
+			all = strings.Fields(r.named.Notes[note.Methods])
+		}
+		if len(all) == 0 {
+			return nil, false
 		}
 	}
-	for _, s := range f.Sites {
-		if !s.Site.Has(catalog.Route) || continued[s] && methods(s) == nil {
-			continue
+	for i, method := range all {
+		if strings.Contains(method, sqltext.Hole) {
+			return nil, false
 		}
-		r := RouteOf(p, s)
-		for _, name := range r.Names() {
-			out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Serves, Name: name})
+		all[i] = strings.ToUpper(method)
+	}
+	return all, true
+}
+
+// registrations visits each route that a function registers, at the last call of its chain.
+func registrations(p *link.Program, f *link.Func) iter.Seq2[*link.Site, Route] {
+	return func(yield func(*link.Site, Route) bool) {
+		continued := map[*link.Site]bool{}
+		for _, s := range f.Sites {
+			if !s.Site.Has(catalog.Route) || registers(s) && chainedTo(s) != nil && registers(chainedTo(s)) {
+				continue
+			}
+			for before := chainedTo(s); before != nil && !continued[before]; before = chainedTo(before) {
+				continued[before] = true
+			}
 		}
-		if r.Methods == nil && r.known() && s.Notes["kind"] != "mount" {
-			out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.ServesAnyMethod, Name: r.path()})
+		for _, s := range f.Sites {
+			if s.Site.Has(catalog.Route) && (!continued[s] || registers(s) && methods(s) != nil) && !yield(s, RouteOf(p, s)) {
+				return
+			}
+		}
+	}
+}
+
+// routes returns all routes of a program, and what each does with an idempotency key.
+func routes(p *link.Program) (out []codefacts.Route) {
+	var index *keys.Index
+	for _, f := range p.Funcs {
+		for s, r := range registrations(p, f) {
+			if f.Library || s.Notes["kind"] == "mount" {
+				continue
+			}
+			if index == nil {
+				index = keys.New(p)
+			}
+			route, known := index.Route(cmp.Or(r.handled, s)), false
+			if route.Methods, known = r.allMethods(); !known && route.Key == codefacts.IgnoresKey {
+				route.Key = codefacts.MayReadKey
+			}
+			if route.Position = s.Pos; r.known() {
+				route.Path = r.starred().path()
+			}
+			out = append(out, route)
 		}
 	}
 	return out

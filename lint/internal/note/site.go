@@ -13,6 +13,12 @@ const (
 	Worker = "worker"
 )
 
+// Notes of routes and middleware.
+const (
+	Methods = "methods" // the constants in a route's list of methods, with spaces between them
+	Ordered = "ordered" // flag: the middleware stands only before the routes that are added later
+)
+
 // Phone is the text of the part that marks a message as addressed to a phone.
 const Phone = "phone number"
 
