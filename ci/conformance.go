@@ -38,6 +38,12 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		}
 	}
 	result, err := services.Check(ctx, r.config, s.files, registry, o)
+	if err == nil && len(result.Services) > 0 && r.analysesForServices(s) {
+		if err = r.analyseForServices(ctx, s); r.analysed != nil {
+			o.Lint = r.analysed
+			result, err = services.Check(ctx, r.config, s.files, registry, o)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +51,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	r.sawServices(result)
-	return result.Findings(), nil
+	return append(result.Findings(), r.unreportedViews(result)...), nil
 }
 
 // isChanged reports whether a file, or one below a folder, changed.
@@ -54,12 +60,12 @@ func (r *run) isChanged(name string) bool {
 }
 
 // touchesServices reports whether the change holds a file that could matter to
-// a service. Go code matters if it was analysed and there is a contract.
+// a service. Go code matters if it is analysed and there is a contract.
 func (r *run) touchesServices(s *sides) bool {
 	if r.scope.touches(func(file string) bool { return path.Ext(file) != ".go" }) {
 		return true
 	}
-	if r.analysed == nil {
+	if r.analysed == nil && !r.analysesForServices(s) {
 		return false
 	}
 	files, err := services.Files(r.config, s.files)
@@ -69,7 +75,7 @@ func (r *run) touchesServices(s *sides) bool {
 // changesCodeOf reports whether analysed Go code changed in the module that holds a
 // contract or, where no module does, below the contract's folder.
 func (r *run) changesCodeOf(s *sides, contract string) bool {
-	if r.analysed == nil {
+	if r.analysed == nil && !r.analysesForServices(s) {
 		return false
 	}
 	root := path.Dir(contract)
@@ -80,7 +86,7 @@ func (r *run) changesCodeOf(s *sides, contract string) bool {
 		root = path.Dir(contract)
 	}
 	return r.scope.touches(func(file string) bool {
-		return path.Ext(file) == ".go" && (root == "." || strings.HasPrefix(file, root+"/"))
+		return isGo(file) && !strings.HasSuffix(file, "_test.go") && (root == "." || strings.HasPrefix(file, root+"/"))
 	})
 }
 

@@ -71,11 +71,10 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if !r.selected.family("lint") {
 		return nil, nil
 	}
-	modules, err := goModules(s.files)
+	modules, err := r.modules(s)
 	if err != nil {
 		return nil, err
 	}
-	modules = withWorkingModule(modules, s.files, r.config.Root, r.options.Dir)
 	changed, err := r.changedCode(ctx, s)
 	if err != nil {
 		return nil, err
@@ -88,12 +87,8 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		r.ledger.skipped("lint", report.NotLookedAt, "no Go code changed")
 		return nil, nil
 	}
-	overlay, err := r.overlay(ctx, s)
+	a, err := r.analyse(ctx, s, modules, changed)
 	if err != nil {
-		return nil, err
-	}
-	a := analysis{config: r.config, overlay: overlay, changed: changed, otherSide: s.old || r.underBase, sinks: map[string]string{}}
-	if err := a.run(ctx, modules); err != nil {
 		return nil, err
 	}
 	a.checkExceptions(r.waivers.file)
@@ -107,6 +102,20 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	found := a.narrowed()
 	r.coverCode(found)
 	return found, nil
+}
+
+func (r *run) modules(s *sides) ([]string, error) {
+	modules, err := goModules(s.files)
+	return withWorkingModule(modules, s.files, r.config.Root, r.options.Dir), err
+}
+
+func (r *run) analyse(ctx context.Context, s *sides, modules, changed []string) (*analysis, error) {
+	overlay, err := r.overlay(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	a := &analysis{config: r.config, overlay: overlay, changed: changed, otherSide: s.old || r.underBase, sinks: map[string]string{}}
+	return a, a.run(ctx, modules)
 }
 
 // coverCode records the changed Go files that an incomplete analysis did not check.

@@ -124,6 +124,9 @@ func outcome(t *testing.T, r *repo, command string, commits map[string]string) s
 		if name, ok := strings.CutPrefix(flag, "--only="); ok {
 			flags[flag] = only(strings.Split(name, ",")...)
 		}
+		if name, ok := strings.CutPrefix(flag, "--skip="); ok {
+			flags[flag] = skip(strings.Split(name, ",")...)
+		}
 		options = append(options, flags[flag])
 	}
 	out, err := r.run(options...)
