@@ -38,6 +38,9 @@ func CanDeploy(ctx context.Context, o Options, service string) (report.Report, e
 }
 
 func (r *run) deploy(ctx context.Context, name string) (report.Report, error) {
+	if err := r.readAccepted(); err != nil {
+		return report.Report{}, err
+	}
 	s, err := r.openSides(ctx)
 	if err != nil {
 		return report.Report{}, err

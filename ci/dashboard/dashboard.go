@@ -19,17 +19,18 @@ const DecisionLimit = exceptions.DecisionDays
 // flat: each entry names its repository. dashboard.schema.json describes its
 // JSON form.
 type Dashboard struct {
-	Version      int          `json:"version"`
-	Tool         string       `json:"tool"` // evctl and its version
-	Day          Day          `json:"day"`  // ages and states are as of this day
-	Repositories []Repository `json:"repositories"`
-	Exceptions   []Exception  `json:"exceptions"`
-	Debt         []Debt       `json:"debt"`
-	Services     []Service    `json:"services"`
-	Measures     []Measure    `json:"measures"`
-	Subjects     []Subject    `json:"subjects"`
-	Consumers    []Consumer   `json:"consumers,omitempty"`
-	Events       []Event      `json:"events"`
+	Version      int             `json:"version"`
+	Tool         string          `json:"tool"` // evctl and its version
+	Day          Day             `json:"day"`  // ages and states are as of this day
+	Repositories []Repository    `json:"repositories"`
+	Exceptions   []Exception     `json:"exceptions"`
+	Debt         []Debt          `json:"debt"`
+	Accepted     []AcceptedBreak `json:"accepted,omitempty"`
+	Services     []Service       `json:"services"`
+	Measures     []Measure       `json:"measures"`
+	Subjects     []Subject       `json:"subjects"`
+	Consumers    []Consumer      `json:"consumers,omitempty"`
+	Events       []Event         `json:"events"`
 }
 
 // A Repository is one source of the dashboard.
@@ -205,6 +206,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 		d.Repositories = append(d.Repositories, p.Repositories...)
 		d.Exceptions = append(d.Exceptions, p.Exceptions...)
 		d.Debt = append(d.Debt, p.Debt...)
+		d.Accepted = append(d.Accepted, p.Accepted...)
 		d.Services = append(d.Services, p.Services...)
 		d.Measures = append(d.Measures, p.Measures...)
 		d.Subjects = append(d.Subjects, p.Subjects...)
@@ -214,6 +216,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 	sortBy(d.Repositories, func(r Repository) []string { return []string{r.Name, r.From} })
 	sortBy(d.Exceptions, func(e Exception) []string { return []string{e.Repository, e.ID} })
 	sortBy(d.Debt, func(e Debt) []string { return []string{e.Repository, e.Rule, e.Subject, e.Path, e.ID} })
+	sortBy(d.Accepted, func(b AcceptedBreak) []string { return []string{b.Repository, b.ID} })
 	sortBy(d.Services, func(s Service) []string { return []string{s.Name, s.Repository} })
 	sortBy(d.Measures, func(m Measure) []string { return []string{m.Name, m.Service, m.Edge, m.Repository} })
 	sortBy(d.Subjects, func(s Subject) []string { return []string{s.Name, s.Repository} })

@@ -37,6 +37,7 @@ func OpenMetrics(w io.Writer, d *Dashboard) error {
 	for _, row := range p.DebtOwners {
 		m.sample(float64(row.Oldest), "owner", row.Name)
 	}
+	m.accepted(d)
 	m.conformance(&p)
 	m.measures(d)
 	m.repositories(&p)

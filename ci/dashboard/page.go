@@ -29,6 +29,7 @@ type page struct {
 	DebtRules    []debtRow
 	Debts        []debtEntry
 	DebtMore     int // that Debts leaves out
+	Breaks       []acceptedRow
 	Conformance  conformance
 	Goals        []goal
 	Subjects     []subjectRow
@@ -71,7 +72,7 @@ func newPage(d *Dashboard) page {
 		DebtAge: d.debtChart(), DebtOwners: d.sumDebt(func(e Debt) string { return or(e.Owner, noOwner) }),
 		DebtRules: d.sumDebt(func(e Debt) string { return e.Rule }), Conformance: d.conformance(), Goals: d.goals(),
 		States: states(), Buckets: ageColumns(), Outcomes: outcomes(),
-		Requirements: requirement.All(), Rows: d.serviceRows(),
+		Requirements: requirement.All(), Rows: d.serviceRows(), Breaks: d.acceptedRows(),
 	}
 	unjudged := map[string]bool{}
 	for _, r := range d.Repositories {
@@ -153,6 +154,8 @@ func (r Repository) row() sourceRow {
 		row.State, row.Tone = textfmt.Count(r.Summary.Warning, "warning", "warnings"), warn
 	case r.Summary.Known+r.Summary.Excepted > 0: // what is waived has not passed
 		row.State, row.Tone = "no new findings", warn
+	case r.Summary.Accepted > 0:
+		row.State = "no open findings"
 	}
 	return row
 }

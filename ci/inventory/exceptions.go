@@ -74,7 +74,7 @@ func words(m exceptions.Match) string {
 func waived(findings []evctl.Finding, id string) int {
 	n := 0
 	for _, f := range findings {
-		if f.Exception != nil && f.Exception.ID == id && f.Exception.Waives {
+		if f.Accepted == nil && f.Exception != nil && f.Exception.ID == id && f.Exception.Waives {
 			n++
 		}
 	}

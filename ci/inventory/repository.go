@@ -48,7 +48,7 @@ func repository(ctx context.Context, dir string, o Options) (dashboard.Dashboard
 		return s.out, nil, ctx.Err()
 	}
 	if s.config != nil {
-		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.debt, s.subjects, s.consumers, s.services} {
+		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.debt, s.accepted, s.subjects, s.consumers, s.services} {
 			if err := part(ctx); err != nil {
 				s.notes = append(s.notes, err.Error())
 			}
@@ -104,7 +104,7 @@ func nameOf(origin, root string) string {
 	return path.Join(path.Base(owner), name)
 }
 
-// debt lists what the baseline holds.
+// debt lists what the baseline holds, except for breaks that were accepted since.
 func (s *source) debt(context.Context) error {
 	name := s.config.BaselineFile()
 	text, err := fs.ReadFile(s.files, name)
@@ -118,7 +118,11 @@ func (s *source) debt(context.Context) error {
 	if err != nil {
 		return err
 	}
+	accepted := acceptedIDs(s.report.Findings)
 	for _, e := range file.Entries {
+		if accepted[e.ID] {
+			continue
+		}
 		s.out.Debt = append(s.out.Debt, dashboard.Debt{Repository: s.name, ID: e.ID, Rule: e.Rule, Subject: e.Subject, Path: e.Path, Owner: e.Owner, Since: dashboard.Day(e.Since)})
 	}
 	return nil

@@ -132,6 +132,13 @@ func checkDashboard(doc *jsondoc.Document, d *dashboard.Dashboard) error {
 	for i, e := range d.Debt {
 		check(fmt.Sprintf("/debt/%d", i), e.Repository, e.Since)
 	}
+	for i, b := range d.Accepted {
+		pointer := fmt.Sprintf("/accepted/%d", i)
+		check(pointer, b.Repository, b.Day)
+		if found == nil && !slices.Contains([]string{"accepted", "pending", "approved", "denied"}, b.State) {
+			found = &jsondoc.Error{Position: doc.PositionOf(pointer + "/state"), Message: fmt.Sprintf("unknown state %q, want accepted, pending, approved or denied", b.State)}
+		}
+	}
 	for i, e := range d.Events {
 		check(fmt.Sprintf("/events/%d", i), e.Repository, e.Day)
 	}
@@ -162,14 +169,17 @@ func checkDays(doc *jsondoc.Document, pointer string, days ...dashboard.Day) err
 	return nil
 }
 
-// ofReport is what the report of evctl check tells: exceptions and debt as far
-// as findings name them, clauses that failed, findings by subject.
+// ofReport is what the report of evctl check tells: accepted breaks, exceptions and
+// debt as far as findings name them, clauses that failed, findings by subject.
 func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashboard.Dashboard, error) {
 	entry := dashboard.Repository{Name: name, From: from, Families: r.Families, Summary: r.Summary,
 		Notes: append(r.Notes, "read from an evctl check report, which lists only the exceptions, clauses and subjects that have findings")}
-	d := dashboard.Dashboard{Repositories: []dashboard.Repository{entry}}
+	d := dashboard.Dashboard{Repositories: []dashboard.Repository{entry}, Accepted: acceptedIn(name, r.Findings)}
 	known := map[string]*dashboard.Exception{}
 	for i, f := range r.Findings {
+		if f.Accepted != nil {
+			continue
+		}
 		pointer := fmt.Sprintf("/findings/%d", i)
 		if b := f.Baseline; b != nil {
 			since := dashboard.Day(b.Since)

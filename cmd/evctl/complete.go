@@ -9,6 +9,8 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/waivers"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // A completer proposes words for an argument or a flag.
@@ -82,17 +84,26 @@ func (a *app) eachSubject(ctx context.Context, visit func(registry, subject stri
 	}
 }
 
-// completePending proposes the exceptions that wait for a decision.
+// completePending proposes the exceptions and accepted breaks that wait for a decision.
 func (a *app) completePending(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	conf, err := a.load()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
 	var words []string
-	if conf, err := a.load(); err == nil {
-		if file, err := exceptionStore(conf).Read(); err == nil {
-			for _, e := range file.Exceptions {
-				if e.Decision == exceptions.Pending {
-					words = append(words, e.ID+"\t"+e.Reason)
-				}
-			}
+	propose := func(id, reason string, decision exceptions.Decision) {
+		if decision == exceptions.Pending {
+			words = append(words, id+"\t"+escape.Line(reason))
 		}
+	}
+	if file, err := exceptionStore(conf).Read(); err == nil {
+		for _, e := range file.Exceptions {
+			propose(e.ID, e.Reason, e.Decision)
+		}
+	}
+	breaks, _, _ := waivers.ReadBreaks(conf)
+	for _, b := range breaks {
+		propose(b.ID, b.Reason, b.Decision)
 	}
 	return words, cobra.ShellCompDirectiveNoFileComp
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"time"
@@ -29,18 +30,19 @@ func newExceptionsList(a *app) *cobra.Command {
 	due := false
 	c := &cobra.Command{
 		Use:   "ls",
-		Short: "List exceptions with their states and expiry dates",
-		Long: `List the exceptions. With --due, list only those that need action: pending for
+		Short: "List exceptions and accepted breaks with their states",
+		Long: `List the exceptions and, in a second table, the accepted breaks with their
+authors from git. With --due, list only those that need action: pending for
 more than five business days, expired, or expiring within 14 days.`,
 		Example: "  evctl exceptions ls\n  evctl exceptions ls --due",
 		Args:    takes(0, 0),
-		RunE:    func(*cobra.Command, []string) error { return a.exceptionsList(due) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsList(cmd.Context(), due) },
 	}
 	c.Flags().BoolVar(&due, "due", false, "list only the exceptions that need action")
 	return c
 }
 
-func (a *app) exceptionsList(due bool) error {
+func (a *app) exceptionsList(ctx context.Context, due bool) error {
 	conf, err := a.load()
 	if err != nil {
 		return err
@@ -53,18 +55,32 @@ func (a *app) exceptionsList(due bool) error {
 	if err != nil {
 		return err
 	}
-	rows, none := file.List(time.Now(), calendar), "no exceptions"
+	breaks, malformed, err := waivers.ReadBreaks(conf)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	rows, none := file.List(now, calendar), "no exceptions"
 	if due {
 		none = "nothing is due"
-		rows = waivers.Due(rows)
+		rows, breaks = waivers.Due(rows), waivers.Overdue(breaks, now, calendar)
 	}
-	if len(rows) == 0 {
+	if err := waivers.AddAuthors(ctx, conf, breaks); err != nil {
+		escape.Linef(a.stderr, "the authors of accepted breaks are not known: %v", err)
+	}
+	if len(rows)+len(breaks) == 0 {
 		fmt.Fprintln(a.stderr, none)
 	}
 	if err := waivers.WriteList(a.stdout, rows); err != nil {
 		return err
 	}
-	faults := file.Faults()
+	if len(rows) > 0 && len(breaks) > 0 {
+		fmt.Fprintln(a.stdout)
+	}
+	if err := waivers.WriteBreaks(a.stdout, breaks); err != nil {
+		return err
+	}
+	faults := append(file.Faults(), malformed...)
 	for _, f := range faults {
 		escape.Linef(a.stderr, "%s: %s: %s", f.Position, f.Severity, f.Message)
 	}
