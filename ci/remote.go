@@ -11,6 +11,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/publish"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/sameschema"
@@ -29,7 +31,7 @@ func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evc
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelRequests)
 	for _, v := range verdicts {
-		q := inquiry{sides: s, judged: v, ours: r.mode(s, v.subject)}
+		q := inquiry{sides: s, judged: v, ours: r.mode(s, v.subject), registry: r.config.Registry, breaks: r.accepted.Entries}
 		group.Go(func() error {
 			err := q.ask(ctx)
 			mu.Lock()
@@ -49,6 +51,8 @@ type inquiry struct {
 	sides    *sides
 	judged   judged
 	ours     evctl.Mode
+	registry config.Registry
+	breaks   publish.Breaks
 	findings []evctl.Finding
 	notes    []string
 }
@@ -61,9 +65,19 @@ func (q *inquiry) ask(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	q.excuseDrift(drift)
 	q.findings = append(q.findings, drift...)
-	if err := q.askMode(ctx); err != nil {
+	newest, obstacle, err := q.obstacle(ctx)
+	if err != nil {
 		return err
+	}
+	if obstacle == nil || !obstacle.Lifted() {
+		if err := q.askMode(ctx); err != nil {
+			return err
+		}
+	}
+	if obstacle != nil {
+		return q.noteObstacle(ctx, newest, obstacle)
 	}
 	checker, ok := q.sides.remote.(sources.DryRunner)
 	if !ok {
@@ -73,11 +87,7 @@ func (q *inquiry) ask(ctx context.Context) error {
 		if findSame(ctx, q.judged.remote, p.schema) != nil {
 			continue
 		}
-		submitted, err := q.withRemoteRefs(ctx, p.schema)
-		if err != nil {
-			return err
-		}
-		refused, reason, err := checker.WouldRefuse(ctx, q.judged.subject, submitted)
+		refused, reason, err := q.wouldRefuse(ctx, checker, p.schema)
 		switch {
 		case sources.IsNotAsked(err):
 			q.notes = append(q.notes, err.Error())
@@ -88,6 +98,14 @@ func (q *inquiry) ask(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (q *inquiry) wouldRefuse(ctx context.Context, checker sources.DryRunner, s *evctl.Schema) (refused bool, reason string, err error) {
+	submitted, err := q.withRemoteRefs(ctx, s)
+	if err != nil {
+		return false, "", err
+	}
+	return checker.WouldRefuse(ctx, q.judged.subject, submitted)
 }
 
 // withRemoteRefs returns a schema whose references have the remote registry's version
@@ -150,7 +168,9 @@ func (q *inquiry) askMode(ctx context.Context) error {
 		return err
 	}
 	at := q.sides.current.SettingsPosition(q.judged.subject, "mode")
-	q.findings = append(q.findings, registry.ModeDrift(q.judged.subject, at, q.ours, theirs, word)...)
+	if !q.expectsMode(theirs) {
+		q.findings = append(q.findings, registry.ModeDrift(q.judged.subject, at, q.ours, theirs, word)...)
+	}
 	notes, err := sources.CheckpointNote(ctx, q.sides.remote, q.judged.subject, word)
 	q.notes = append(q.notes, notes...)
 	return err

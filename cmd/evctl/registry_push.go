@@ -27,6 +27,9 @@ references first. Every subject is checked first, as by evctl check --all, and
 nothing is registered if that fails. A push may be repeated, or run beside
 another; one that stops halfway is finished by the next.
 
+The registry knows nothing of evctl accept. If it refuses an accepted break, push
+registers the other subjects, and prints the commands for an administrator.
+
 The exit code is 1 if the check fails or the registry refuses a schema.`,
 		Example: "  evctl registry push --dry-run\n  evctl registry push",
 		Args:    takes(0, 0),

@@ -28,6 +28,7 @@ type registration struct {
 // it is available, or the reason why Glue refuses it. A schema that the subject has
 // already keeps its number, so the call may be repeated. For a new subject, mode is its
 // compatibility mode; otherwise it is nil. Glue has no references: s.Refs must be empty.
+// A version that fails Glue's check keeps its number, which comes with the reason.
 //
 // It needs the permissions glue:CreateSchema and glue:RegisterSchemaVersion.
 func (r *Registry) Register(ctx context.Context, s *evctl.Schema, mode *evctl.Mode) (version int, reason string, err error) {
@@ -50,7 +51,7 @@ func (r *Registry) Register(ctx context.Context, s *evctl.Schema, mode *evctl.Mo
 		case state.Status == "AVAILABLE" && state.VersionNumber > 0:
 			return state.VersionNumber, "", nil
 		case state.Status == "FAILURE":
-			return 0, fmt.Sprintf("version %d has the status FAILURE: it failed Glue's compatibility check", state.VersionNumber), nil
+			return state.VersionNumber, fmt.Sprintf("version %d has the status FAILURE: it failed Glue's compatibility check", state.VersionNumber), nil
 		case err == nil && state.SchemaVersionID == "":
 			return 0, "", fmt.Errorf("AWS Glue, registry %s: the response names no version", r.config.Registry)
 		case time.Now().After(deadline):

@@ -13,12 +13,14 @@ import (
 )
 
 // A slowGlue holds one subject, a, whose later versions are PENDING when first read.
-// A definition with a field named refused then fails, and one write meets a conflict.
+// A definition with a field named refused then fails, unless the mode is NONE or the
+// checkpoint has that field too. One write meets a conflict.
 type slowGlue struct {
 	sync.Mutex
-	mode     string
-	versions []map[string]any
-	busy     bool
+	mode       string
+	versions   []map[string]any
+	busy       bool
+	checkpoint int // an index of versions
 }
 
 func (g *slowGlue) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -49,6 +51,12 @@ func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
 		return map[string]any{"Schemas": []any{map[string]any{"SchemaName": "a-value"}}}
 	case r.SchemaID.SchemaName != "" && r.SchemaID.SchemaName != "a-value":
 		return "EntityNotFoundException"
+	case operation == "UpdateSchema":
+		g.mode, g.checkpoint = mode, n-1
+		return struct{}{}
+	case operation == "DeleteSchemaVersions":
+		g.versions = g.versions[:n-1]
+		return struct{}{}
 	case operation == "CreateSchema" && n > 0:
 		return "AlreadyExistsException"
 	case operation == "RegisterSchemaVersion" && !g.busy:
@@ -56,8 +64,11 @@ func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
 		return "ConcurrentModificationException"
 	case at >= 0:
 		v := g.versions[at]
-		if v["Status"] = "AVAILABLE"; strings.Contains(v["SchemaDefinition"].(string), "refused") {
-			v["Status"] = "FAILURE"
+		marked := func(i int) bool { return strings.Contains(g.versions[i]["SchemaDefinition"].(string), "refused") }
+		if v["Status"] == "PENDING" {
+			if v["Status"] = "AVAILABLE"; marked(at) && g.mode != "NONE" && !marked(g.checkpoint) {
+				v["Status"] = "FAILURE"
+			}
 		}
 		return v
 	case r.SchemaDefinition != "":
@@ -70,7 +81,7 @@ func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
 		})
 		return g.versions[n]
 	case operation == "GetSchema" && n > 0:
-		return map[string]any{"LatestSchemaVersion": n, "Compatibility": g.mode}
+		return map[string]any{"LatestSchemaVersion": n, "Compatibility": g.mode, "SchemaCheckpoint": g.checkpoint + 1}
 	case operation == "ListSchemaVersions" && n > 0:
 		return map[string]any{"Schemas": g.versions}
 	}

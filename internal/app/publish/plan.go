@@ -20,9 +20,10 @@ type step struct {
 	subject string
 	schema  *evctl.Schema
 	refs    map[string]*step
-	mode    *evctl.Mode // set if the step creates the subject
-	version int         // the registry's number, once it is known
-	planned bool        // false while its references are being planned
+	mode    *evctl.Mode     // set if the step creates the subject
+	known   []*evctl.Schema // the subject's versions in the registry before the push
+	version int             // the registry's number, once it is known
+	planned bool            // false while its references are being planned
 }
 
 // A subjectState is what both sides have of a subject.
@@ -109,7 +110,7 @@ func (p *planner) addPending(ctx context.Context, s *subjectState, last *evctl.S
 func (p *planner) add(ctx context.Context, s *subjectState, d document) error {
 	isGlue := p.cfg.Registry.Glue != config.Glue{}
 	d.Schema = selfContained(d.Schema, isGlue)
-	next := &step{subject: s.name, schema: d.Schema, refs: map[string]*step{}}
+	next := &step{subject: s.name, schema: d.Schema, known: s.remote, refs: map[string]*step{}}
 	if len(s.remote)+len(s.steps) == 0 {
 		next.mode = new(modeOf(p.cfg, p.local, s.name))
 	}

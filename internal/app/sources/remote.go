@@ -27,6 +27,7 @@ type backend interface {
 	open(config.Registry, *Names) (Remote, error)
 	// host names the registry in reports, without credentials.
 	host(config.Registry) string
+	admin(c config.Registry, name string) Admin
 }
 
 // A Remote is the client of a remote registry.
@@ -39,7 +40,8 @@ type Remote interface {
 	// not they fit the subject name template.
 	RemoteSubjects(ctx context.Context) ([]string, error)
 	// Register adds a version unless the subject has it, and returns its number or why the
-	// registry refuses it. mode is nil unless the subject is new.
+	// registry refuses it. A refused version has a number if the registry keeps it.
+	// mode is nil unless the subject is new.
 	Register(ctx context.Context, s *evctl.Schema, mode *evctl.Mode) (version int, refusal string, err error)
 	// byHeader returns the versions that a wire header identifies, and none for the
 	// header of another kind of registry.
