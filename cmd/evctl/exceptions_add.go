@@ -57,7 +57,7 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 		return usage("evctl check -v shows the fingerprint of each finding", "%q is not a valid fingerprint: want 12 hex digits", args[0])
 	default:
 		var checked report.Report
-		if _, err = explain.Find(args[0], func(all bool) (report.Report, error) {
+		if _, err = explain.Find(conf, args[0], func(all bool) (report.Report, error) {
 			checked, err = base.check(ctx, conf, all)
 			return checked, err
 		}); err != nil {

@@ -67,7 +67,7 @@ func (a *app) explainFinding(ctx context.Context, id string, base baseFlags) err
 	if err != nil {
 		return err
 	}
-	finding, err := explain.Find(id, func(all bool) (report.Report, error) { return base.check(ctx, conf, all) })
+	finding, err := explain.Find(conf, id, func(all bool) (report.Report, error) { return base.check(ctx, conf, all) })
 	if err != nil {
 		return err
 	}

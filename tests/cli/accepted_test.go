@@ -98,7 +98,7 @@ func TestPushOfAnAcceptedEdit(t *testing.T) {
 	w.write("schemas/events/a/2.avsc", avroRecord("A", "x:int"))
 	w.accept(`would refuse`)
 	w.run(0, "evctl check --all && git commit -q --allow-empty -m later")
-	w.run(0, "evctl check --all", `registry/drift`, `-X DELETE`)
+	w.run(0, "evctl check --all -v", `registry/drift`, `-X DELETE`)
 	w.follow(w.run(1, "evctl registry push"))
 	w.registered("a-value", 3)
 	w.run(0, "evctl check --all")
@@ -112,7 +112,7 @@ func TestAcceptedRemovalsAndTheRegistry(t *testing.T) {
 	w.run(0, "rm -r schemas/events/a/2.avsc schemas/events/z")
 	w.accept()
 	w.run(0, "evctl check --all && git commit -q --allow-empty -m later && evctl registry push", `nothing to register`)
-	w.run(0, regexp.MustCompile(`curl .*`).FindString(w.run(0, "evctl check --all", `registry/drift`, `-X DELETE`)))
+	w.run(0, regexp.MustCompile(`curl .*`).FindString(w.run(0, "evctl check --all -v", `registry/drift`, `-X DELETE`)))
 	w.clean("--all")
 }
 

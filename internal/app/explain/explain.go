@@ -2,12 +2,17 @@
 package explain
 
 import (
+	"cmp"
+	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
@@ -37,7 +42,7 @@ func IsFingerprint(text string) bool {
 
 // Find returns the finding with a fingerprint. It checks the changed files
 // first, which is faster, and then the whole repository.
-func Find(fingerprint string, check func(all bool) (report.Report, error)) (evctl.Finding, error) {
+func Find(cfg *config.Config, fingerprint string, check func(all bool) (report.Report, error)) (evctl.Finding, error) {
 	for _, all := range []bool{false, true} {
 		r, err := check(all)
 		if err != nil {
@@ -47,7 +52,25 @@ func Find(fingerprint string, check func(all bool) (report.Report, error)) (evct
 			return r.Findings[i], nil
 		}
 	}
-	return evctl.Finding{}, usage.Errorf("if the check had --against or --offline, pass them here too; evctl check -f json lists the findings with their ids", "no finding has the fingerprint %s", fingerprint)
+	hint := cmp.Or(recorded(cfg, fingerprint), "if the check had --against or --offline, pass them here too; evctl check -f json lists the findings with their ids")
+	return evctl.Finding{}, usage.Errorf(hint, "no finding has the fingerprint %s", fingerprint)
+}
+
+// recorded names the accepted break that records a fingerprint, or returns "". An entry
+// outlasts findings that end with their merge, such as a removal.
+func recorded(cfg *config.Config, fingerprint string) string {
+	set, err := accepted.Read(os.DirFS(cfg.Root), accepted.Folder(cfg))
+	if err != nil {
+		return ""
+	}
+	for _, e := range set.Entries {
+		for _, r := range e.Records {
+			if r.Fingerprint == fingerprint {
+				return fmt.Sprintf("%s records it as an accepted break: %s in %s", e.File, r.Rule, r.Subject)
+			}
+		}
+	}
+	return ""
 }
 
 // WriteFinding writes a finding with all details, followed by the page of its

@@ -55,7 +55,9 @@ func (b Breaks) Obstacle(ctx context.Context, remote sources.Remote, subject str
 		return nil, err
 	}
 	oldest := registered[len(registered)-1]
-	if o.Mode.All {
+	if o.Lifted() { // the level before may have been transitive
+		oldest = registered[0]
+	} else if o.Mode.All {
 		checkpoint, err := sources.Checkpoint(ctx, remote, subject)
 		if err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -128,7 +129,7 @@ func (s Store) DecideAccepted(id string, ruling exceptions.Ruling, now time.Time
 func (s Store) Prune(findings []evctl.Finding, remove bool, now time.Time) ([]exceptions.Pruned, error) {
 	unused := map[string]bool{}
 	for _, f := range findings {
-		if f.Rule == rules.Unused.ID {
+		if f.Rule == rules.Unused.ID && path.Dir(f.Position.File) != accepted.Folder(s.Config) {
 			unused[f.Subject] = true
 		}
 	}
