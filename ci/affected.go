@@ -60,7 +60,8 @@ func (r *run) moved() bool {
 }
 
 // mayBeShared reports whether a changed file can alter what other subjects refer to.
-// A further version of a published subject cannot: references keep their version.
+// A further version of a published subject cannot: references keep their version,
+// unless that is a draft.
 func (r *run) mayBeShared(ctx context.Context, s *sides, file string) bool {
 	role, _ := s.current.Role(file)
 	name, _ := s.current.SubjectOf(file)
@@ -69,7 +70,7 @@ func (r *run) mayBeShared(ctx context.Context, s *sides, file string) bool {
 	}
 	if !s.current.InPlace(name) {
 		published, _ := s.base.Versions(ctx, name)
-		return len(published) == 0 && discover.OwnName(file) == ""
+		return (len(published) == 0 || r.byTag()) && discover.OwnName(file) == ""
 	}
 	return r.saysMore(file)
 }

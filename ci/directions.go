@@ -31,8 +31,9 @@ func configDirections() map[string]direction {
 	return map[string]direction{
 		"version":       neutral,
 		"registry.name": bySubject, "registry.dir": bySubject, "exclude": bySubject,
-		"schemas":      typed(layoutsDirection),
-		"import-roots": dropped(func(s *scope, root string, _ []string) bool { return exists(s.current, root) }),
+		"schemas":        typed(layoutsDirection),
+		"import-roots":   dropped(func(s *scope, root string, _ []string) bool { return exists(s.current, root) }),
+		"published.tags": typed(tagsDirection),
 
 		"registry.url": changedOnceSet, "registry.glue.registry": changedOnceSet, "registry.glue.region": changedOnceSet,
 		"registry.subject-name": changed, "registry.context": changed,

@@ -81,6 +81,9 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	if err != nil {
 		return err
 	}
+	if history, err = r.withoutOwnReleases(ctx, s, j.subject, history, now); err != nil {
+		return err
+	}
 	if j.known = decide.Schemas(history); s.remote != nil {
 		if j.remote, err = s.remote.Versions(ctx, j.subject); err != nil {
 			return err
@@ -125,7 +128,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		}
 		j.add(q, answer, fresh)
 		if fresh && len(answer.Findings) > 0 {
-			if err := r.markIntroduced(ctx, q, answer.Compared(), j); err != nil {
+			if err := r.markIntroduced(ctx, s, q, answer.Compared(), j); err != nil {
 				return err
 			}
 		}
@@ -143,18 +146,23 @@ func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error)
 	return answer, err
 }
 
-// markIntroduced compares with the latest compared state alone, if an earlier one has the
-// same version number or a later one never loaded. The numbers in a finding, and the findings
-// of the base branch, then do not tell whether it is new.
-func (r *run) markIntroduced(ctx context.Context, q decide.Question, compared []*evctl.Schema, j *judged) error {
+// markIntroduced compares with one state alone, where neither the numbers in a finding nor the
+// findings of the base branch tell whether it is new: with the base branch's draft, or with the
+// latest compared state if an earlier one has its number or a later one never loaded.
+func (r *run) markIntroduced(ctx context.Context, s *sides, q decide.Question, compared []*evctl.Schema, j *judged) error {
 	last := len(compared) - 1
 	for last >= 0 && compared[last].Retired && !q.Old[last].Retired {
 		last--
 	}
-	if last < 0 || last == len(compared)-1 && !slices.ContainsFunc(compared[:last], func(s *evctl.Schema) bool { return s.Version == compared[last].Version }) {
+	if last < 0 {
 		return nil
 	}
 	q.Old, q.Remote, q.ListStrict = compared[last:last+1], nil, false
+	if draft := s.draft(ctx, q.New); draft != nil {
+		q.Old = []*evctl.Schema{draft}
+	} else if last == len(compared)-1 && !slices.ContainsFunc(compared[:last], func(s *evctl.Schema) bool { return s.Version == compared[last].Version }) {
+		return nil
+	}
 	answer, err := q.Ask(ctx, r.decider)
 	for _, f := range answer.Findings {
 		if f.Old != nil || len(f.Breaks) > 0 {

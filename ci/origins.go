@@ -23,7 +23,7 @@ type origins struct {
 func (o origins) commit(ctx context.Context, f evctl.Finding) string {
 	at := f.Position
 	if state, ok := o.firstBreaking(ctx, f); ok {
-		if state.Commit != "" {
+		if state.Commit != "" && o.sides.git.InPlace(f.Subject) {
 			return state.Commit
 		}
 		at = evctl.Position{File: state.File}
@@ -48,6 +48,9 @@ func (o origins) firstBreaking(ctx context.Context, f evctl.Finding) (dir.State,
 	}
 	states, _ := o.sides.git.States(ctx, f.Subject)
 	last := len(states) - 1
+	if last < 0 || o.run.byTag() && states[last].Version == slices.Max(f.Breaks) {
+		return dir.State{}, false // the break is not released
+	}
 	broken := last - 1
 	for broken >= 0 && states[broken].Version != slices.Max(f.Breaks) {
 		broken--

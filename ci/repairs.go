@@ -16,10 +16,14 @@ import (
 // original opens what is published under the base branch's layout, if the change adds
 // places. These can hide a file that a published version refers to.
 func (r *run) original(ctx context.Context, current *dir.Registry) *dir.Registry {
-	if r.base == nil || reflect.DeepEqual(layoutOf(r.base), r.publishedLayout()) {
+	if r.base == nil {
 		return nil
 	}
-	original, err := dir.Published(ctx, r.scope.repo, r.scope.tip, layoutOf(r.base))
+	layout := layoutOf(r.base)
+	if layout.Tags = r.config.Published.Tags; reflect.DeepEqual(layout, r.publishedLayout()) {
+		return nil
+	}
+	original, err := dir.Published(ctx, r.scope.repo, r.scope.tip, layout)
 	if err != nil {
 		return nil
 	}

@@ -170,7 +170,7 @@ func (r *run) replacedAt(ctx context.Context, s *sides, name string) (map[int]ti
 }
 
 // publishedAt returns when each published version of a subject came to the base
-// branch.
+// branch, or was first in a tagged commit.
 func (r *run) publishedAt(ctx context.Context, s *sides, name string) (map[int]time.Time, error) {
 	out := map[int]time.Time{}
 	if s.git == nil || r.scope.tip == "" {
@@ -181,6 +181,12 @@ func (r *run) publishedAt(ctx context.Context, s *sides, name string) (map[int]t
 		return nil, err
 	}
 	for _, v := range versions {
+		if r.byTag() {
+			if out[v.Version], err = r.releasedAt(ctx, s, v); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		history, err := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, v.File, "")
 		if err != nil {
 			return nil, err

@@ -24,7 +24,8 @@ import (
 // play makes a repository of files named STEP/PATH. The steps are commits in the order
 // of their names, and "pr" is a branch after all of them. The text "(deleted)" removes
 // a file, and "-> TARGET" is a symbolic link. A file named "(accept)" runs evctl accept
-// before the commit, with the words of its text (see repo.accept). It returns the commits' steps by id.
+// before the commit, with the words of its text (see repo.accept). One named "(tag)" tags the
+// commit, and a step that ends in "side" is left on no branch. It returns the commits' steps by id.
 func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 	r := newRepo(t)
 	steps := map[string][]string{}
@@ -45,7 +46,7 @@ func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 				if err := errors.Join(os.MkdirAll(filepath.Dir(at), 0o755), os.Symlink(strings.TrimSpace(target), at)); err != nil {
 					t.Fatal(err)
 				}
-			} else if text != "(deleted)\n" && file != "(accept)" {
+			} else if text != "(deleted)\n" && file != "(accept)" && file != "(tag)" {
 				r.write(file, text)
 			}
 		}
@@ -58,6 +59,12 @@ func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 			t.Fatal(err)
 		}
 		commits[strings.TrimSpace(string(head))] = step
+		if tag := files[step+"/(tag)"]; tag != nil {
+			r.git(append([]string{"tag"}, strings.Fields(string(tag))...)...)
+		}
+		if strings.HasSuffix(step, "side") {
+			r.git("reset", "-q", "--hard", "HEAD^")
+		}
 	}
 	return r, commits
 }

@@ -28,6 +28,7 @@ type sides struct {
 	published evctl.Source         // that, joined with the remote registry if it is asked
 	remote    remote               // nil if it is not asked
 	original  func() *dir.Registry // git under the base branch's layout alone; the function or its result may be nil
+	drafts    func() *dir.Registry // the base branch's files, if only releases are published; may be nil too
 	current   *dir.Registry
 	files     fs.FS               // of the current side
 	moved     *movedTypes         // nil if no Protobuf message changed its file
@@ -40,12 +41,18 @@ type sides struct {
 }
 
 func (r *run) openSides(ctx context.Context) (*sides, error) {
+	if err := r.requireTags(ctx); err != nil {
+		return nil, err
+	}
 	current, err := dir.Open(r.scope.unignored, layoutOf(r.config))
 	if err != nil {
 		return nil, &UsageError{err, "evctl config verify"}
 	}
 	if !r.options.All && len(current.Subjects()) > 0 && !r.touchesSchemas() && !r.changesConfig() {
 		return &sides{current: current, files: r.scope.current}, nil
+	}
+	if err := r.checkReleases(ctx); err != nil {
+		return nil, err
 	}
 	published, err := dir.Published(ctx, r.scope.repo, r.scope.tip, r.publishedLayout())
 	if err != nil {
@@ -61,6 +68,9 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	current.Continue(published)
 	s := &sides{base: base, git: published, published: published, current: current, files: r.scope.current, all: r.options.All}
 	s.original = sync.OnceValue(func() *dir.Registry { return r.original(ctx, current) })
+	if r.byTag() {
+		s.drafts = sync.OnceValue(func() *dir.Registry { return r.openDrafts(s) })
+	}
 	if err := r.hasInput(s); err != nil {
 		return nil, err
 	}

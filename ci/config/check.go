@@ -42,7 +42,7 @@ func (c *Config) check() error {
 			return c.errorAt(choice.places, "unknown value %q%s", choice.value, hint)
 		}
 	}
-	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkSinks(), c.checkKafka(), c.checkRest())
+	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkPublished(), c.checkSinks(), c.checkKafka(), c.checkRest())
 }
 
 func (c *Config) checkRegistry() error {
@@ -98,6 +98,16 @@ func (c *Config) checkLayouts() error {
 		if c.Position("overrides", i, "compatibility") == c.Position("overrides", i) {
 			return c.errorAt([]any{"overrides", i}, "compatibility is missing")
 		}
+	}
+	return nil
+}
+
+func (c *Config) checkPublished() error {
+	switch glob := c.Published.Tags; {
+	case glob == "" && c.Position("published") != c.Position():
+		return c.errorAt([]any{"published", "tags"}, `tags is missing: want a glob such as "v*"`)
+	case !doublestar.ValidatePattern(glob) || strings.ContainsAny(glob, "{}^~: \t\n") || strings.HasPrefix(glob, "refs/tags/"):
+		return c.errorAt([]any{"published", "tags"}, `%q is not a valid glob of tag names: want one such as "v*", with *, ? and [...] only`, glob)
 	}
 	return nil
 }

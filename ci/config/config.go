@@ -32,6 +32,7 @@ type Config struct {
 	Schemas       []Layout   `yaml:"schemas"`      // first match wins
 	Exclude       []string   `yaml:"exclude"`      // globs of files and folders that are not checked
 	ImportRoots   []string   `yaml:"import-roots"` // further folders for Protobuf imports and references
+	Published     Published  `yaml:"published"`
 	Semantics     Semantics  `yaml:"semantics"`
 	Compatibility Mode       `yaml:"compatibility"`
 	Overrides     []Override `yaml:"overrides"` // first match wins
@@ -86,6 +87,11 @@ type Layout struct {
 	Since   string `yaml:"since"`   // the git ref from which versions count
 	Root    string `yaml:"root"`    // confines imports and references; empty means the repository
 	Message string `yaml:"message"` // the Protobuf message that the subject stands for
+}
+
+// Published says which states in git are published: by default, every commit of the base branch.
+type Published struct {
+	Tags string `yaml:"tags"` // a glob, as git tag --list takes it: only the commits of these tags
 }
 
 // Semantics are the choices behind evctl.Semantics, as they are written.

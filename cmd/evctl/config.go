@@ -42,6 +42,9 @@ func newConfig(a *app) *cobra.Command {
 			if err := sources.VerifyLayout(cmd.Context(), conf); err != nil {
 				return &usageError{err: err}
 			}
+			if err := sources.VerifyTags(cmd.Context(), conf); err != nil {
+				return err
+			}
 			if _, err := ci.Calendar(conf, root); err != nil {
 				return err
 			}

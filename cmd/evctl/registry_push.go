@@ -25,7 +25,8 @@ func newRegistryPush(a *app) *cobra.Command {
 		Long: `Register the versions that the default branch holds and the remote registry lacks,
 references first. Every subject is checked first, as by evctl check --all, and
 nothing is registered if that fails. A push may be repeated, or run beside
-another; one that stops halfway is finished by the next.
+another; one that stops halfway is finished by the next. If evctl.yaml has
+published.tags, HEAD must be one of those tags instead.
 
 The registry knows nothing of evctl accept. If it refuses an accepted break, push
 registers the other subjects, and prints the commands for an administrator.

@@ -32,6 +32,7 @@ type Repo struct {
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
 	logs      sync.Map // from logged to []step: what ReadHistories has read
 	folders   sync.Map // from a tree id to []listed: see ReadFiles
+	releases  sync.Map // from a glob and a base to *Releases
 	lastTree  atomic.Pointer[Tree]
 
 	mu       sync.Mutex

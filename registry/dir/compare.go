@@ -32,14 +32,16 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 	passed := func(name string) bool { return len(subjects) > 0 && !wanted[name] }
 	for _, name := range slices.DeleteFunc(base.Subjects(), passed) {
 		if current.subjects[name] == nil {
-			findings = append(findings, base.removed(name))
+			if !isDraft(ctx, published, name, "") {
+				findings = append(findings, base.removed(name))
+			}
 			continue
 		}
 		findings = append(findings, loosened(name, base, current, inherited)...)
 		if base.subjects[name].inPlace() {
 			continue
 		}
-		gone, err := removedVersions(ctx, name, base, current)
+		gone, err := removedVersions(ctx, name, base, published, current)
 		if err != nil {
 			return nil, err
 		}
@@ -72,14 +74,14 @@ func (r *Registry) removed(name string) evctl.Finding {
 // orAccept ends the remedy for a removal or an edit.
 const orAccept = "; if the change is intended, run evctl accept --reason TEXT"
 
-func removedVersions(ctx context.Context, name string, base, current *Registry) ([]evctl.Finding, error) {
+func removedVersions(ctx context.Context, name string, base *Registry, published evctl.Source, current *Registry) ([]evctl.Finding, error) {
 	before, err := base.Versions(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	var findings []evctl.Finding
 	for _, v := range before {
-		if current.subjects[name].number(base.subjects[name].labels[v.Version]) != 0 {
+		if label := base.subjects[name].labels[v.Version]; current.subjects[name].number(label) != 0 || isDraft(ctx, published, name, label) {
 			continue
 		}
 		f := rules.VersionRemoved.At(evctl.Position{File: v.File}, "published version %d of %s was removed", v.Version, name)

@@ -19,7 +19,7 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	for _, s := range r.subjects {
 		file := s.anyFile()
 		successor := current.subjects[current.files[cmp.Or(moves[file], file)]]
-		if successor != nil && successor.name != s.name && continues(s, successor) {
+		if successor != nil && !s.absent && successor.name != s.name && continues(s, successor) {
 			renamed[s] = successor.name
 		}
 	}
@@ -28,7 +28,7 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	}
 	order := slices.SortedFunc(maps.Keys(renamed), func(a, b *subject) int { return strings.Compare(a.name, b.name) })
 	for _, s := range order {
-		if r.subjects[renamed[s]] == nil {
+		if other := r.subjects[renamed[s]]; other == nil || other.absent {
 			s.name = renamed[s]
 		}
 		r.subjects[s.name] = s
@@ -60,7 +60,11 @@ func (r *Registry) Continue(published *Registry) {
 	defer r.mu.Unlock()
 	r.before = published
 	for name, s := range r.subjects {
-		if before := published.subjects[name]; before != nil && s.family != "" && before.family != "" {
+		before := published.subjects[name]
+		if before == nil {
+			continue
+		}
+		if s.released = before.released; s.family != "" && before.family != "" {
 			s.renumber(before)
 		}
 	}

@@ -17,13 +17,40 @@ type history struct {
 	commit  string
 	earlier map[string]*Registry // by commit; nil if it cannot be read
 	listed  int                  // files in earlier
+
+	releases *git.Releases       // with Layout.Tags; nil if they are not known
+	unknown  error               // why not
+	since    map[string][]string // by ref: the releases from there on
+}
+
+// revisionsOf returns the published contents of a version's file, oldest first; version 0
+// is a file edited in place.
+func (r *Registry) revisionsOf(ctx context.Context, s *subject, version int) ([]git.Revision, error) {
+	if r.byTag() {
+		shipped, err := r.shipped(ctx, s, version)
+		return slices.CompactFunc(shipped, func(a, b git.Revision) bool { return a.Path == b.Path && a.Blob == b.Blob }), err
+	}
+	since := ""
+	if s.inPlace() {
+		since = s.since()
+	}
+	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], since)
+}
+
+// revision reads a file of a commit as a version, without its references.
+func (r *Registry) revision(s *subject, version int, at git.Revision) (State, error) {
+	raw, err := r.history.repo.Blob(at.Blob)
+	if err != nil {
+		return State{}, err
+	}
+	return State{r.schema(s, version, decode(at.Path, raw)), at.Commit}, nil
 }
 
 // loadInPlace returns the versions of a file that is edited in place.
 func (r *Registry) loadInPlace(ctx context.Context, s *subject) ([]*evctl.Schema, error) {
 	file := s.files[0]
 	if r.history != nil {
-		return r.loadHistory(ctx, s, file)
+		return r.loadHistory(ctx, s)
 	}
 	d := r.document(file)
 	if d.err != nil {
@@ -40,23 +67,22 @@ func (r *Registry) loadInPlace(ctx context.Context, s *subject) ([]*evctl.Schema
 
 // loadHistory numbers the distinct contents of a file in the order of their first
 // appearance, and records every revision.
-func (r *Registry) loadHistory(ctx context.Context, s *subject, file string) ([]*evctl.Schema, error) {
-	h := r.history
-	revisions, err := h.repo.FirstParentHistory(ctx, h.commit, file, s.since())
+func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema, error) {
+	revisions, err := r.revisionsOf(ctx, s, 0)
 	if err != nil {
 		revisions = r.lock.revisions(s.lockName)
 		if !isIncomplete(err) || len(revisions) == 0 {
 			return nil, fmt.Errorf("versions of %s: %w", s.name, err)
 		}
 	}
-	var versions []*evctl.Schema
+	versions := []*evctl.Schema{}
 	numbers := map[string]int{} // by digest
 	for _, revision := range revisions {
-		raw, missing := h.repo.Blob(revision.Blob)
+		state, missing := r.revision(s, 0, revision)
 		if missing != nil { // the lack of history, if there is one, says more
 			return nil, fmt.Errorf("versions of %s: %w", s.name, cmp.Or(err, missing))
 		}
-		version := r.schema(s, 0, decode(revision.Path, raw))
+		version := state.Schema
 		form := digest(version)
 		r.digests.Store(version, form)
 		if numbers[form] == 0 {
@@ -64,7 +90,7 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject, file string) ([]
 			numbers[form] = len(versions)
 		}
 		version.Version = numbers[form]
-		s.revisions = append(s.revisions, State{version, revision.Commit})
+		s.revisions = append(s.revisions, state)
 	}
 	return versions, nil
 }

@@ -26,6 +26,8 @@ type Layout struct {
 	ImportRoots []string
 	// Settings is the folder that holds SUBJECT/subject.yaml for the subjects of Patterns.
 	Settings string
+	// Tags is a glob of git tags. If it is set, only the commits that they name are published.
+	Tags string
 }
 
 // A Pattern says which files stand for which subjects. Path is a glob in which

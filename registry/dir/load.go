@@ -36,8 +36,13 @@ func (r *Registry) load(ctx context.Context, s *subject) error {
 		}
 		return s.err
 	}
+	numbers := slices.Sorted(maps.Keys(s.files))
+	if r.byTag() {
+		s.versions, s.err = r.loadReleased(ctx, s, numbers)
+		return s.err
+	}
 	before := 0
-	for _, version := range slices.Sorted(maps.Keys(s.files)) {
+	for _, version := range numbers {
 		file := s.files[version]
 		if version != before+1 && s.family == "" {
 			s.report(gap(file, before, version))

@@ -106,7 +106,9 @@ func Freeze(ctx context.Context, root string, published *Registry) (int, error) 
 		if err != nil {
 			return 0, err
 		}
-		fmt.Fprintf(&text, "  %s:\n", quote(name))
+		if len(entries) > 0 {
+			fmt.Fprintf(&text, "  %s:\n", quote(name))
+		}
 		for _, e := range entries {
 			fmt.Fprintf(&text, "  - {version: %d, sha256: %s, blob: %s, commit: %s, path: %s}\n", e.Version, quote(e.Digest), quote(e.Blob), quote(e.Commit), quote(e.Path))
 		}
@@ -127,7 +129,7 @@ func (r *Registry) freeze(ctx context.Context, s *subject) ([]locked, error) {
 	if r.history == nil {
 		return nil, fmt.Errorf("freeze %s: opened without history", s.name)
 	}
-	revisions, err := r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[0], s.since())
+	revisions, err := r.revisionsOf(ctx, s, 0)
 	if err != nil {
 		return nil, fmt.Errorf("freeze %s: %w", s.name, err)
 	}

@@ -17,7 +17,8 @@ import (
 const maxRefs = 1000
 
 // resolve fills the Refs of a subject's versions, once. An old version of a file
-// edited in place is resolved among the files of the commit that introduced it.
+// edited in place is resolved among the files of the commit that introduced it, and a
+// released version among those of its release.
 func (r *Registry) resolve(ctx context.Context, s *subject) {
 	if s.closures != nil {
 		return
@@ -32,7 +33,7 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 			continue
 		}
 		c := r.closure(ctx, s, v)
-		if commit := commits[v]; commit != "" && i < len(s.versions)-1 && c.leadsOut() {
+		if commit := commits[v]; commit != "" && (i < len(s.versions)-1 || r.byTag()) && c.leadsOut() {
 			c = r.at(commit).closure(ctx, s, v)
 		}
 		if len(c.refs) > 0 {

@@ -55,13 +55,16 @@ type subject struct {
 	settings string         // the file subject.yaml, if there is one
 	renamed  bool           // its name was taken, and is qualified by its folder
 
+	released map[int][]string // by version: its paths in the releases
+	absent   bool             // only releases have it
+
 	read      bool // the fields below are filled
 	Settings  Settings
 	pins      map[int][]pin // by version: references in subject.yaml
 	versions  []*evctl.Schema
 	inherited []*evctl.Schema            // versions that another registry resolved
 	current   *evctl.Schema              // what a file edited in place says, without history
-	revisions []State                    // of a file edited in place, oldest first, unresolved
+	revisions []State                    // of a file edited in place, oldest first, unresolved; or of each released version file
 	states    []State                    // made when needed
 	closures  map[*evctl.Schema]*closure // of versions; nil until they are resolved
 	findings  []evctl.Finding
@@ -103,7 +106,8 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 
 // Published returns what a commit publishes: the files of its tree and, for
 // files edited in place, the distinct forms on its first-parent history. An
-// empty commit publishes nothing. Where a shallow clone lacks history and
+// empty commit publishes nothing. With [Layout.Tags], subjects and settings are the
+// commit's, and versions those of the tags. Where a clone lacks history or tags and
 // evctl.lock does not help, reading a subject fails with a *git.Error.
 func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout) (*Registry, error) {
 	tree, err := repo.Tree(ctx, commit)
@@ -114,12 +118,19 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 	if err != nil {
 		return nil, err
 	}
-	r.history = &history{repo: repo, commit: commit, earlier: map[string]*Registry{}}
+	r.history = &history{repo: repo, commit: commit, earlier: map[string]*Registry{}, since: map[string][]string{}}
+	if h := r.history; r.byTag() && commit != "" {
+		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {
+			r.listReleased()
+		}
+	}
 	return r, nil
 }
 
 // Subjects returns the names of all subjects, sorted.
-func (r *Registry) Subjects() []string { return slices.Sorted(maps.Keys(r.subjects)) }
+func (r *Registry) Subjects() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.subjects)), func(name string) bool { return r.subjects[name].absent })
+}
 
 // SubjectOf returns the subject that a file belongs to: as a version, or as
 // its subject.yaml. The file need not exist any more.
@@ -167,7 +178,7 @@ func (r *Registry) SettingsPosition(name, key string) evctl.Position {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.subjects[name]
-	if s == nil {
+	if s == nil || s.absent {
 		return evctl.Position{}
 	}
 	return r.settingsPosition(s, key)

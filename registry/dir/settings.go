@@ -146,7 +146,7 @@ func checkRetired(doc *yamldoc.Document, retired []Retirement, s *subject) []evc
 		if len(r.Versions) == 0 {
 			report("versions", "retired entry names no versions", i)
 		}
-		if at := slices.IndexFunc(r.Versions, func(v int) bool { return !s.inPlace() && s.files[v] == "" }); at >= 0 {
+		if at := slices.IndexFunc(r.Versions, func(v int) bool { return !s.inPlace() && s.files[v] == "" && s.released[v] == nil }); at >= 0 {
 			report("versions", "retired version %d does not exist", i, r.Versions[at])
 		}
 		if s.inPlace() && len(r.Digests) != len(r.Versions) {

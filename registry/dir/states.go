@@ -15,8 +15,8 @@ import (
 // A State is a schema, with everything that it refers to, as it was published.
 type State struct {
 	*evctl.Schema
-	// Commit introduced the state. It is empty for a version that is a file of its
-	// own, and for content that is not published.
+	// Commit introduced the state. For a version that is a file of its own, it is the
+	// last release that has the file, or empty. It is empty for content that is not published.
 	Commit string
 }
 
@@ -35,8 +35,10 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 		return slices.Clone(s.states), nil
 	}
 	switch {
+	case s.revisions != nil && !s.inPlace():
+		s.states = slices.Clone(s.revisions)
 	case s.revisions != nil:
-		s.states = distinct(r.timeline(ctx, s, s.revisions))
+		s.states = distinct(r.timeline(ctx, s, 0, s.revisions))
 	case s.current != nil && r.before != nil:
 		published, err := r.before.States(ctx, name)
 		if err != nil {
@@ -70,23 +72,21 @@ func (r *Registry) Revisions(ctx context.Context, name string, version int) ([]S
 	if err != nil || s.files[version] == "" {
 		return nil, err
 	}
-	revisions, err := r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], "")
+	revisions, err := r.revisionsOf(ctx, s, version)
 	if err != nil {
 		return nil, err
 	}
-	var states []State
-	for _, revision := range revisions {
-		raw, err := r.history.repo.Blob(revision.Blob)
-		if err != nil {
+	states := make([]State, len(revisions))
+	for i, revision := range revisions {
+		if states[i], err = r.revision(s, version, revision); err != nil {
 			return nil, err
 		}
-		states = append(states, State{r.schema(s, version, decode(revision.Path, raw)), revision.Commit})
 	}
-	return slices.CompactFunc(r.timeline(ctx, s, states), func(a, b State) bool { return a.Same(b.Schema) }), nil
+	return slices.CompactFunc(r.timeline(ctx, s, version, states), func(a, b State) bool { return a.Same(b.Schema) }), nil
 }
 
 // timeline resolves a file at each commit that changed it or a file that it refers to.
-func (r *Registry) timeline(ctx context.Context, s *subject, revisions []State) []State {
+func (r *Registry) timeline(ctx context.Context, s *subject, version int, revisions []State) []State {
 	own := map[string]*evctl.Schema{} // by commit
 	files := map[string]bool{}
 	var commits []string
@@ -100,13 +100,15 @@ func (r *Registry) timeline(ctx context.Context, s *subject, revisions []State) 
 	if !refers {
 		return revisions
 	}
-	first, tip := commits[0], r.history.commit
+	if !r.byTag() {
+		commits = append(commits, r.history.commit)
+	}
 	resolved := map[string]*evctl.Schema{} // by commit
-	for {
+	for first := true; ; first = false {
 		known := len(files)
 		var states []State
 		var text *evctl.Schema
-		for _, commit := range append(commits, tip) {
+		for _, commit := range commits {
 			if own[commit] != nil {
 				text = own[commit]
 			}
@@ -115,26 +117,34 @@ func (r *Registry) timeline(ctx context.Context, s *subject, revisions []State) 
 			}
 			states = append(states, State{resolved[commit], commit})
 		}
-		if len(files) == known {
+		if len(files) == known && !(first && r.byTag()) {
 			return states
 		}
-		later, err := git.Touching(ctx, r.history.repo, tip, first, slices.Sorted(maps.Keys(files)))
-		if err != nil || !containsAll(later, own, first) {
+		later, err := r.touching(ctx, s, version, commits[0], slices.Sorted(maps.Keys(files)))
+		if err != nil || !containsAll(later, own) {
 			return states // a shallow clone with a lock knows only the file's own versions
 		}
-		commits = append([]string{first}, later...)
+		commits = later
 	}
 }
 
-// containsAll reports whether commits holds every key of own except first.
-func containsAll(commits []string, own map[string]*evctl.Schema, first string) bool {
-	found := 1
-	for _, commit := range commits {
-		if own[commit] != nil && commit != first {
-			found++
-		}
+// touching returns the first published commit, those that change one of the files, and the last.
+func (r *Registry) touching(ctx context.Context, s *subject, version int, first string, files []string) ([]string, error) {
+	if r.byTag() {
+		return r.releasesTouching(ctx, s, version, files)
 	}
-	return found == len(own)
+	tip := r.history.commit
+	later, err := git.Touching(ctx, r.history.repo, tip, first, files)
+	return slices.Concat([]string{first}, later, []string{tip}), err
+}
+
+// containsAll reports whether commits holds every key of own.
+func containsAll(commits []string, own map[string]*evctl.Schema) bool {
+	missing := maps.Clone(own)
+	for _, commit := range commits {
+		delete(missing, commit)
+	}
+	return len(missing) == 0
 }
 
 // stateAt resolves a text among the files of a commit, and adds these to files.

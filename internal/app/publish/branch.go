@@ -3,6 +3,7 @@ package publish
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
@@ -11,10 +12,14 @@ import (
 	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
-const mergeFirst = "only the default branch is registered: merge first, or use --dry-run"
+const (
+	mergeFirst = "only the default branch is registered: merge first, or use --dry-run"
+	tagFirst   = "only releases are registered: check out a tag, or use --dry-run"
+)
 
 // Ready returns a usage error unless a remote registry is configured and, except for a
-// dry run, the work tree's schemas and policy are those of a commit of the default branch.
+// dry run, the work tree's schemas and policy are those of a published commit: one of the
+// default branch, or a release if the configuration names tags.
 func Ready(ctx context.Context, cfg *config.Config, dryRun bool) (err error) {
 	if _, err := openRemote(cfg); err != nil || dryRun {
 		return err
@@ -24,16 +29,35 @@ func Ready(ctx context.Context, cfg *config.Config, dryRun bool) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, repo.Close()) }()
+	head, err := repo.Head(ctx)
+	if err != nil {
+		return err
+	}
+	hint := mergeFirst
+	if glob := cfg.Published.Tags; glob != "" {
+		hint, err = tagFirst, isRelease(ctx, repo, glob, head)
+	} else {
+		err = isMerged(ctx, repo, head)
+	}
+	if err != nil {
+		return err
+	}
+	changes, err := repo.Changed(ctx, head, false)
+	for _, c := range changes {
+		if affectsPush(cfg, c.Path) || c.Old != "" && affectsPush(cfg, c.Old) {
+			return usage.Errorf(hint, "%s has changes that are not committed", c.Path)
+		}
+	}
+	return err
+}
+
+func isMerged(ctx context.Context, repo *git.Repo, head string) error {
 	base, err := repo.BaseRef(ctx)
 	if err != nil {
 		return err
 	}
 	if !base.OnIt {
 		return usage.Errorf(mergeFirst, "HEAD is not on the default branch, %s", base.Ref)
-	}
-	head, err := repo.Head(ctx)
-	if err != nil {
-		return err
 	}
 	if upstream, err := repo.Resolve(ctx, "origin/"+base.Branch); err == nil { // a repository may have no origin
 		if shared, err := repo.MergeBase(ctx, upstream); err != nil {
@@ -42,11 +66,13 @@ func Ready(ctx context.Context, cfg *config.Config, dryRun bool) (err error) {
 			return usage.Errorf(mergeFirst, "HEAD has commits that origin/%s does not have", base.Branch)
 		}
 	}
-	changes, err := repo.Changed(ctx, head, false)
-	for _, c := range changes {
-		if affectsPush(cfg, c.Path) || c.Old != "" && affectsPush(cfg, c.Old) {
-			return usage.Errorf(mergeFirst, "%s has changes that are not committed", c.Path)
-		}
+	return nil
+}
+
+func isRelease(ctx context.Context, repo *git.Repo, glob, head string) error {
+	releases, err := git.ReadReleases(ctx, repo, glob, head)
+	if err == nil && !slices.Contains(releases.Commits, head) {
+		err = usage.Errorf(tagFirst, "HEAD has no tag that matches %q", glob)
 	}
 	return err
 }

@@ -34,6 +34,22 @@ func VerifyLayout(ctx context.Context, cfg *config.Config) error {
 	return errors.Join(errs...)
 }
 
+// VerifyTags returns a *git.Error if only releases are published, and the clone lacks them.
+func VerifyTags(ctx context.Context, cfg *config.Config) error {
+	if cfg.Published.Tags == "" {
+		return nil
+	}
+	repo, err := git.Open(ctx, cfg.Root)
+	if err != nil {
+		return err
+	}
+	defer repo.Close()
+	if err := git.RequireTags(ctx, repo, cfg.Published.Tags); err != nil {
+		return fmt.Errorf("%s: %w", cfg.Position("published", "tags"), err)
+	}
+	return nil
+}
+
 // ParseConfig reads a configuration as if it were a file of the repository at root.
 func ParseConfig(ctx context.Context, root, file, text string) (*config.Config, error) {
 	cfg, err := config.Parse(file, []byte(text))
