@@ -18,16 +18,17 @@ import (
 )
 
 // A basePass checks a change that edits the policy a second time, under the base
-// branch's policy: its configuration, subject settings and consumers. What either pass
-// finds counts, so the stricter policy decides, also where two values have no order.
+// branch's policy: its configuration, subject settings, consumers and contracts. What either
+// pass finds counts, so the stricter policy decides, also where two values have no order.
 type basePass struct {
 	run   *run
 	sides *sides
 	found []evctl.Finding // at the base branch's severities, without inherited ones
 }
 
-// checkUnderBase returns nil if the change leaves the policy alone.
-func (r *run) checkUnderBase(ctx context.Context) (*basePass, error) {
+// checkUnderBase returns nil if the change leaves the policy alone. own are the findings
+// under the change's policy.
+func (r *run) checkUnderBase(ctx context.Context, own []evctl.Finding) (*basePass, error) {
 	base, configured := r.base, r.changesConfig()
 	wholeCode := r.codeOnly && r.options.All && !r.options.New && !r.options.Staged // is compared with no base
 	if r.scope.tip == "" || wholeCode || !configured && !r.changesSubjectPolicy() {
@@ -56,7 +57,11 @@ func (r *run) checkUnderBase(ctx context.Context) (*basePass, error) {
 	if err != nil {
 		return nil, fmt.Errorf("check under the base branch's configuration: %w", err)
 	}
-	return &basePass{&second, s, slices.DeleteFunc(found, evctl.Finding.Waived)}, nil
+	p := &basePass{&second, s, slices.DeleteFunc(found, evctl.Finding.Waived)}
+	if err := p.addBaseContracts(ctx, r, own); err != nil {
+		return nil, fmt.Errorf("check under the base branch's contracts: %w", err)
+	}
+	return p, nil
 }
 
 // changesConfig reports whether the change adds, edits or removes a configuration.

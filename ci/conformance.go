@@ -25,6 +25,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, nil
 	}
 	o := contracts.Options{Now: r.options.Now, Exceptions: r.waivers.file, Waivers: r.waivers.run, Lint: r.analysed, Cache: r.options.Cache}
+	o.Moved = s.relocated
 	if r.scope.tip != "" {
 		o.Base = r.scope.published
 	}

@@ -111,7 +111,7 @@ func (r *run) report(ctx context.Context) (*sides, report.Report, error) {
 	if err != nil {
 		return nil, report.Report{}, err
 	}
-	pass, err := r.checkUnderBase(ctx)
+	pass, err := r.checkUnderBase(ctx, found)
 	if err != nil {
 		return nil, report.Report{}, err
 	}

@@ -31,6 +31,7 @@ type sides struct {
 	drafts    func() *dir.Registry // the base branch's files, if only releases are published; may be nil too
 	current   *dir.Registry
 	files     fs.FS               // of the current side
+	relocated map[string]string   // see contracts.Options.Moved
 	moved     *movedTypes         // nil if no Protobuf message changed its file
 	declared  *consumers.Declared // by contracts; nil until somebody asks
 	all       bool                // look at every subject
@@ -113,7 +114,7 @@ func (r *run) hasInput(s *sides) error {
 	if err != nil || len(files) > 0 {
 		return err
 	}
-	if r.scope.tip != "" && r.selected.family("contract") {
+	if r.scope.tip != "" && (r.selected.family("contract") || r.selected.family("rfc")) {
 		if deleted, _, err := r.changedContracts(r.scope.published); err != nil || len(deleted) > 0 {
 			return err
 		}

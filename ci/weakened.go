@@ -55,11 +55,11 @@ func (r *run) weakenedContracts() (found []evctl.Finding, err error) {
 		return nil, err
 	}
 	for _, was := range before {
-		w := weakening{name: was.Metadata.Name, now: counterpart(was, after)}
-		if w.now != nil {
-			w.compare(was.Spec, w.now.Spec)
-		} else if !slices.ContainsFunc(invalid, func(f evctl.Finding) bool { return f.Position.File == was.File }) {
-			w.report(evctl.Position{File: was.File}, "", "deleted", "the contract of %s was deleted, so the service is no longer checked", w.name)
+		w := weakeningOf(was, after)
+		if w.now == nil {
+			if slices.ContainsFunc(invalid, func(f evctl.Finding) bool { return f.Position.File == was.File }) {
+				continue
+			}
 			r.ledger.saw("contract", "contracts", 1)
 		}
 		found = append(found, w.found...)
@@ -72,6 +72,17 @@ type weakening struct {
 	name  string
 	now   *service.Contract
 	found []evctl.Finding
+}
+
+// weakeningOf compares a contract of the base branch with its counterpart among the change's.
+func weakeningOf(was *service.Contract, after []*service.Contract) weakening {
+	w := weakening{name: was.Metadata.Name, now: counterpart(was, after)}
+	if w.now == nil {
+		w.report(evctl.Position{File: was.File}, "", "deleted", "the contract of %s was deleted, so the service is no longer checked", w.name)
+	} else {
+		w.compare(was.Spec, w.now.Spec)
+	}
+	return w
 }
 
 // A setting is a place in a contract. Its names identify list entries by topic or callee,

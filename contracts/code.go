@@ -17,7 +17,7 @@ import (
 func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	contracts := map[string]int{} // at or below each folder
 	for _, s := range org.Fleet {
-		upwards(path.Dir(s.File), func(dir string) { contracts[dir]++ })
+		upwards(s.Resolve("."), func(dir string) { contracts[dir]++ })
 	}
 	var lint service.Lint
 	if org.Lint != nil {
@@ -37,7 +37,7 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 	index := map[string]*input.Code{}
 	for _, s := range org.Fleet {
-		folder, module := codeFolder(fsys, path.Dir(s.File), contracts)
+		folder, module := codeFolder(fsys, s.Resolve("."), contracts)
 		hidden.Of(s).Code.Folder = folder
 		index[folder] = &input.Code{Folder: folder, Analysed: analysed[folder], Unread: module != "" && !analysed[module]}
 		if module != "" && module != folder { // a finding about the module concerns all its services

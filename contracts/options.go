@@ -42,6 +42,10 @@ type Options struct {
 	Lint   *service.Lint // nil if no code was analysed
 	Judged []string      // files of events that the envelope family judges
 
+	// Moved holds the new paths of files and folders that a contract names by their old
+	// ones, and of a contract's own folder; all relative to the root.
+	Moved map[string]string
+
 	Base    fs.FS    // the files of the base branch; nil if there is none
 	Regions []string // in which the organisation runs services
 	// Replay and Quarantine are the organisation's files, and ReplayRequests its requests
@@ -61,7 +65,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	org := &service.Org{Lint: o.Lint, Judged: o.Judged}
 	run := hidden.Of(org)
 	*run = input.Run{
-		Now: o.Now, Files: fsys, Base: o.Base, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
+		Now: o.Now, Files: fsys, Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
 		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions,
 	}
 	if o.Lint != nil {

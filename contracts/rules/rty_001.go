@@ -154,7 +154,7 @@ func servesRequests(s *target, file string) bool {
 	if packages := s.Spec.Retries.Go.Packages; len(packages) > 0 {
 		return slices.ContainsFunc(packages, func(p string) bool { return below(s.Resolve(strings.TrimSuffix(p, "..."))) })
 	}
-	own := path.Dir(s.File)
+	own := s.Resolve(".")
 	return below(own) && !slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool {
 		folder := path.Dir(other.File)
 		return folder != "." && (own == "." || len(folder) > len(own)) && below(folder)

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"path"
-
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/rfc/metrics"
 )
@@ -21,7 +19,7 @@ func registeredMetrics(s *target) []metrics.Family {
 	if files == nil {
 		return nil
 	}
-	families := metrics.Registered(files, path.Dir(s.File))
+	families := metrics.Registered(files, s.Resolve("."))
 	for _, name := range required {
 		if _, ok := metric(families, name); !ok {
 			return nil

@@ -2,6 +2,7 @@ package service
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -150,7 +151,13 @@ func isAddress(name string) bool {
 }
 
 // resolve returns a path relative to the repository's root.
-func (s *Service) resolve(name string) string { return path.Join(path.Dir(s.File), name) }
+func (s *Service) resolve(name string) string {
+	file := path.Join(path.Dir(s.File), name)
+	if s.Org == nil {
+		return file
+	}
+	return cmp.Or(hidden.Of(s.Org).Moved[file], file)
+}
 
 // read returns the text of a file that the contract names at some place, or nil
 // if there is none, which is a fault then.

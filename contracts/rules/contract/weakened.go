@@ -17,6 +17,8 @@ disappear while the service stays the same. These edits count:
 - a TTL, retention, ` + "`redelivery`" + ` or ` + "`replayWindow`" + ` is shorter or gone;
 - an input is no longer named: OpenAPI, migrations, retry configuration, metrics, samples, a connector or evidence.
 
+Without an approved exception, the change is still checked under the base branch's contract.
+
 Restore the value, or first merge an approved exception for the finding. It is an error if the base branch names
 ` + "`org.approvers`" + `, and a warning otherwise. The base branch's configuration sets its severity.`,
 }

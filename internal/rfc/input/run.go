@@ -16,8 +16,9 @@ import (
 type Run struct {
 	Now time.Time
 
-	Files fs.FS // of the repository
-	Base  fs.FS // of the base branch; nil if there is none
+	Files fs.FS             // of the repository
+	Base  fs.FS             // of the base branch; nil if there is none
+	Moved map[string]string // new paths, by those that contracts name
 	Code  codefacts.Facts
 	Cache *diskcache.Cache // may be nil
 
