@@ -33,9 +33,9 @@ func reading(s *compile.Schema) lenient.Side { return lenient.Side{Says: s.Root.
 
 // writing returns a producer's side: what it enforces only takes events away.
 func (cache *compileCache) writing(enforced, plain *compile.Schema) lenient.Side {
-	side := reading(enforced)
+	side := reading(plain)
 	if enforced != plain {
-		side.Says = cache.table.And(side.Says, plain.Root.Lit)
+		side.Says = cache.table.And(enforced.Root.Lit, side.Says)
 	}
 	return side
 }

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
@@ -9,16 +10,17 @@ import (
 // TestSharedNames says for which unions the shared name is what breaks.
 func TestSharedNames(t *testing.T) {
 	const (
-		a      = `{"required":["k"],"properties":{"k":{"const":"a"}}}`
-		an     = `{"required":["k"],"properties":{"k":{"const":"a"},"n":{"type":"integer"}}}`
-		am     = `{"required":["k"],"properties":{"k":{"const":"a"},"m":{"type":"integer"}}}`
-		as     = `{"required":["k"],"properties":{"k":{"const":"a"},"n":{"type":"string"}}}`
-		b      = `{"required":["k"],"properties":{"k":{"const":"b"}}}`
-		bn     = `{"required":["k"],"properties":{"k":{"const":"b"},"n":{"type":"integer"}}}`
-		c      = `{"required":["k"],"properties":{"k":{"const":"c"}}}`
+		a      = `{"required":["k"],"properties":{"k":{"type":"string"}}}`
+		an     = `{"required":["k"],"properties":{"k":{"type":"string"},"n":{"type":"integer"}}}`
+		am     = `{"required":["k"],"properties":{"k":{"type":"string"},"m":{"type":"integer"}}}`
+		as     = `{"required":["k"],"properties":{"k":{"type":"string"},"n":{"type":"string"}}}`
+		b      = `{"required":["k"],"properties":{"k":{"type":"integer"}}}`
+		bn     = `{"required":["k"],"properties":{"k":{"type":"integer"},"n":{"type":"integer"}}}`
+		c      = `{"required":["k"],"properties":{"k":{"type":"array"}}}`
 		closed = `,"additionalProperties":false}`
 	)
 	shut := func(branch string) string { return branch[:len(branch)-1] + closed }
+	tagged := strings.NewReplacer(`"k":{"type":"string"}`, `"k":{"const":"a"}`, `"k":{"type":"integer"}`, `"k":{"const":"b"}`).Replace
 	union := func(branches ...string) string {
 		text := ""
 		for _, branch := range branches {
@@ -33,10 +35,17 @@ func TestSharedNames(t *testing.T) {
 		"removed from an open branch":  {union(an, bn), union(a, bn), "compat/union-name-shared FORWARD"},
 		"added to a closed branch":     {union(shut(a), shut(bn)), union(shut(an), shut(bn)), "compat/union-name-shared FORWARD"},
 		"removed from a closed branch": {union(shut(an), shut(bn)), union(shut(a), shut(bn)), "compat/union-name-shared BACKWARD"},
-		"a name that is new to all":    {union(a, b), union(am, b), ""},
-		"added to all branches":        {union(a, b), union(an, bn), ""},
-		"another type in one branch":   {union(an, bn), union(as, bn), "compat/field-type-changed BACKWARD, compat/field-type-changed FORWARD"},
-		"a branch more":                {union(a, bn), union(a, bn, c), "compat/union-widened FORWARD"},
+		"added beside a tag":           {tagged(union(a, bn)), tagged(union(an, bn)), ""},
+		"removed beside a tag":         {tagged(union(shut(an), shut(bn))), tagged(union(shut(a), shut(bn))), ""},
+		"a value more for a tag": {
+			`{"anyOf":[{"required":["k","n"],"properties":{"n":{},"k":{"enum":["a"]}}},{"required":["k"],"properties":{"k":{"const":"b"}}},{"required":["z"],"properties":{"z":{}}}]}`,
+			`{"anyOf":[{"required":["k","n"],"properties":{"n":{},"k":{"enum":["a","c"]}}},{"required":["k"],"properties":{"k":{"const":"b"}}},{"required":["z"],"properties":{"z":{}}}]}`,
+			"compat/enum-value-added FORWARD",
+		},
+		"a name that is new to all":  {union(a, b), union(am, b), ""},
+		"added to all branches":      {union(a, b), union(an, bn), ""},
+		"another type in one branch": {union(an, bn), union(as, bn), "compat/field-type-changed BACKWARD, compat/field-type-changed FORWARD"},
+		"a branch more":              {union(a, bn), union(a, bn, c), "compat/union-widened FORWARD"},
 	} {
 		j := compare(t, schemaOf(test.old), schemaOf(test.new), evctl.Semantics{})
 		got := ""

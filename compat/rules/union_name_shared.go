@@ -11,9 +11,9 @@ var UnionNameShared = evctl.Rule{
 
 Adding or removing an optional property is safe if the other version does not know
 its name: producers do not write it, and consumers drop it. In a ` + "`oneOf`" + ` or ` + "`anyOf`" + `,
-a name that one branch declares is known in all branches. An open branch that does
-not declare the name allows any value for it, and a closed branch allows none. The
-change therefore narrows or widens what the branch already allowed. Use a name that
-no branch declares, or declare the property outside the union from the first version
-on.`,
+a name that one branch declares is known in all branches, unless a property with a
+different constant in each tells them apart. An open branch that does not declare
+the name allows any value for it, and a closed branch allows none. The change
+therefore narrows or widens what the branch already allowed. Use a name that no
+branch declares, or declare the property outside the union from the first version on.`,
 }

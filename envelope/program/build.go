@@ -29,9 +29,18 @@ func (k *compiler) node(places []*jsonschema.Place, l *jsonschema.Location) *nod
 }
 
 func (k *compiler) fill(n *node, places []*jsonschema.Place, l *jsonschema.Location) {
-	n.free = true
-	for kind := jsondoc.Null; kind <= jsondoc.Object; kind++ {
-		f := &flat{kind: kind}
+	var tagged *jsonschema.Tag
+	if l != nil {
+		if tagged = jsonschema.TagAt(k.known, l); tagged != nil {
+			l = tagged.Whole
+		}
+	}
+	first := jsondoc.Null
+	if n.free = !jsonschema.IsCase(l); !n.free {
+		first = jsondoc.Object
+	}
+	for kind := first; kind <= jsondoc.Object; kind++ {
+		f := &flat{kind: kind, location: l}
 		for _, p := range places {
 			k.add(f, p)
 		}
@@ -40,6 +49,10 @@ func (k *compiler) fill(n *node, places []*jsonschema.Place, l *jsonschema.Locat
 			continue
 		}
 		n.kinds |= 1 << kind
+		if kind == jsondoc.Object && tagged != nil {
+			n.tag, n.free = k.tag(places, tagged), false
+			continue
+		}
 		if kind == jsondoc.Array {
 			k.projectedItems(f, k.relevant(l, kind))
 		}

@@ -10,15 +10,16 @@ import (
 // A flat is what several sub-schemas ask of a value of one type, with
 // references, allOf and the choices that the type alone decides written out.
 type flat struct {
-	kind    jsondoc.Kind
-	never   string // the keyword by which no such value is allowed
-	layers  []*jsonschema.Place
-	whole   bool // numbers without fraction
-	enums   []values
-	choices []choice
-	slow    []slowPlace
-	active  []*jsonschema.Place // being flattened: a schema may refer to itself in place
-	done    []*jsonschema.Place
+	kind     jsondoc.Kind
+	location *jsonschema.Location // if it is a case, the branches that its tags rule out are dropped
+	never    string               // the keyword by which no such value is allowed
+	layers   []*jsonschema.Place
+	whole    bool // numbers without fraction
+	enums    []values
+	choices  []choice
+	slow     []slowPlace
+	active   []*jsonschema.Place // being flattened: a schema may refer to itself in place
+	done     []*jsonschema.Place
 }
 
 // values are what enum or const allows, of the flat's kind.
@@ -63,6 +64,9 @@ func (k *compiler) add(f *flat, p *jsonschema.Place) {
 		if !p.Node().Bool {
 			f.refuse("false")
 		}
+		return
+	case jsonschema.IsCase(f.location) && jsonschema.Refutes(k.known, f.location, p):
+		f.refuse("properties")
 		return
 	}
 	if reason := k.beyond(p, f.kind); reason != "" {
@@ -170,7 +174,7 @@ func (k *compiler) open(f *flat, p *jsonschema.Place, m jsondoc.Member) {
 
 // try flattens a schema by itself.
 func (k *compiler) try(f *flat, p *jsonschema.Place) *flat {
-	alone := &flat{kind: f.kind, active: slices.Clone(f.active)}
+	alone := &flat{kind: f.kind, location: f.location, active: slices.Clone(f.active)}
 	if p != nil {
 		k.add(alone, p)
 	}

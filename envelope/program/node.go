@@ -22,6 +22,7 @@ type node struct {
 	number    *numeric
 	array     *array
 	object    *object
+	tag       *tag // in place of object
 	checks    [jsondoc.Object + 1][]check
 	refusedBy [jsondoc.Object + 1]string // the keyword, for types not allowed
 }
@@ -47,6 +48,9 @@ func (m *Machine) value(n *node, i, depth int) (end int) {
 		}
 	case '{':
 		if n.object == nil {
+			if n.tag != nil {
+				return m.value(m.pick(n.tag, i, depth), i, depth)
+			}
 			return m.fail(i, n.refusedBy[jsondoc.Object])
 		}
 		kind, end = jsondoc.Object, m.runObject(n.object, i, depth)

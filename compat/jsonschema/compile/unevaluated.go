@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/compat/jsonschema/logic"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // maxConditions bounds the branches with patterns, tuples or contains that one
@@ -36,7 +37,7 @@ func (r *reader) unevaluated() {
 		case len(branches)+len(e.missing) == 0 && len(e.found) < maxVisits:
 			r.apply("unevaluatedProperties", "", properties, Step{Region: r.table.Region(true, fixed.names, fixed.patterns)})
 		default:
-			clauses, ok := r.leftMembers(fixed, branches, sub)
+			clauses, ok := r.leftMembers(fixed, branches, sub, r.standIn(properties))
 			r.leftover("unevaluatedProperties", properties, e, clauses, ok)
 		}
 		r.mentionRest(properties)
@@ -44,12 +45,31 @@ func (r *reader) unevaluated() {
 	if hasItems {
 		sub := r.sub(items)
 		if fixed, branches := e.split(false); fixed.items != logic.Endless {
-			clauses, ok := r.bySets(fixed, branches, func(c coverage) logic.Ref {
+			clauses, ok := r.bySets(fixed, branches, logic.True, func(c coverage) logic.Ref {
 				return r.graph.Node(logic.Node{Kind: logic.Each, N: c.items, M: logic.Endless}, r.graph.Or(append(c.contained, sub)...))
 			}, func(c coverage) bool { return c.items == logic.Endless })
 			r.leftover("unevaluatedItems", items, e, clauses, ok)
 		}
 	}
+}
+
+// unless returns the clause that a branch holds, or else the rest. Where a tag prunes
+// the branches, the lenient policy takes the stand-in for the clause.
+func (r *reader) unless(holds []logic.Ref, rest logic.Ref, standIn logic.Lit) logic.Ref {
+	clause := r.graph.Or(append(holds, rest)...)
+	if len(holds) == 0 || !r.mentions() {
+		return clause
+	}
+	return r.graph.Aside(clause, standIn)
+}
+
+// standIn returns a statement that names no member, and that an object can fail if it
+// can fail the schema for its unevaluated members.
+func (r *reader) standIn(schema place) logic.Lit {
+	if n := schema.node; n.Bool || n.Kind == jsondoc.Object && len(n.Members) == 0 {
+		return logic.True
+	}
+	return r.table.Make(logic.Node{Kind: logic.MinProps, N: 1, Region: r.table.Everything()}, nil)
 }
 
 // leftover says the clauses, if they are all.
@@ -65,7 +85,7 @@ func (r *reader) leftover(keyword string, at place, e *evaluation, clauses []log
 // leftMembers returns a clause for each name that branches list: one that
 // evaluates it holds, or the member satisfies sub. Only other names take sets of
 // branches, unless some pattern cannot be asked about a name.
-func (r *reader) leftMembers(fixed coverage, branches []coverage, sub logic.Ref) ([]logic.Ref, bool) {
+func (r *reader) leftMembers(fixed coverage, branches []coverage, sub logic.Ref, standIn logic.Lit) ([]logic.Ref, bool) {
 	var named []logic.Ref
 	if !fixed.doubtful() && !slices.ContainsFunc(branches, func(c coverage) bool { return c.doubtful() }) {
 		listing := map[string][]logic.Ref{}
@@ -82,12 +102,12 @@ func (r *reader) leftMembers(fixed coverage, branches []coverage, sub logic.Ref)
 		for _, name := range slices.Sorted(maps.Keys(listing)) {
 			if always.Has(name) == logic.No {
 				either := append(listing[name], matching(branches, name)...)
-				named = append(named, r.graph.Or(append(either, r.graph.Every(r.table.Name(name), sub))...))
+				named = append(named, r.unless(either, r.graph.Every(r.table.Name(name), sub), standIn))
 				fixed.names = append(fixed.names, name)
 			}
 		}
 	}
-	others, ok := r.bySets(fixed, branches, func(c coverage) logic.Ref {
+	others, ok := r.bySets(fixed, branches, standIn, func(c coverage) logic.Ref {
 		return r.graph.Every(r.table.Region(true, c.names, c.patterns), sub)
 	}, func(c coverage) bool { return c.everyName })
 	return append(named, others...), ok
@@ -107,7 +127,7 @@ func matching(branches []coverage, name string) (conditions []logic.Ref) {
 // or the rest that the set leaves over is as it must be. More branches leave a
 // smaller rest, hence it needs no statement that a branch fails, and no set with
 // one that evaluates all. It reports false if the sets are too many.
-func (r *reader) bySets(fixed coverage, branches []coverage, rest func(coverage) logic.Ref, all func(coverage) bool) (clauses []logic.Ref, ok bool) {
+func (r *reader) bySets(fixed coverage, branches []coverage, standIn logic.Lit, rest func(coverage) logic.Ref, all func(coverage) bool) (clauses []logic.Ref, ok bool) {
 	var total []logic.Ref
 	for _, c := range branches {
 		if all(c) {
@@ -129,7 +149,7 @@ func (r *reader) bySets(fixed coverage, branches []coverage, rest func(coverage)
 				clause = append(clause, branches[i].holds)
 			}
 		}
-		clauses = append(clauses, r.graph.Or(append(clause, rest(covered))...))
+		clauses = append(clauses, r.unless(clause, rest(covered), standIn))
 	}
 	return clauses, true
 }

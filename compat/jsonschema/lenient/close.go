@@ -6,16 +6,16 @@ import (
 
 // closed states that a value at the location holds no unknown names, there and
 // below.
-func (l *Lens) closed(at logic.Lit) logic.Ref {
+func (l *Lens) closed(at location) logic.Ref {
 	if r, ok := l.closing[at]; ok {
 		return r
 	}
-	if at == l.beyond {
+	if at.words == l.beyond {
 		return l.tooLarge()
 	}
-	f := l.facts(at)
+	f := l.facts(at.words)
 	switch {
-	case at == logic.True || f.free && !f.arrays:
+	case at.words == logic.True || f.free && !f.arrays:
 		return l.always()
 	case len(l.known)-l.before.known > maxPlaces || !l.spend(1):
 		return l.tooLarge()
@@ -23,19 +23,21 @@ func (l *Lens) closed(at logic.Lit) logic.Ref {
 	cell := l.graph.Cell()
 	l.closing[at] = cell
 	var parts []logic.Ref
-	if !f.free {
-		parts = append(parts, l.closedMembers(at, f)...)
+	if s := l.split(Place{reader: at, writer: at}); s != nil {
+		parts = l.closedCases(s)
+	} else if !f.free {
+		parts = l.closedMembers(at, f)
 	}
 	if f.arrays {
 		for _, c := range l.items(0, logic.Endless, f.indices) {
-			parts = append(parts, l.every(c, l.closed(l.step(at, c.step))))
+			parts = append(parts, l.every(c, l.closed(l.next(at, c.step))))
 		}
 	}
 	l.graph.Set(cell, l.graph.And(parts...))
 	return cell
 }
 
-func (l *Lens) closedMembers(at logic.Lit, f *facts) (parts []logic.Ref) {
+func (l *Lens) closedMembers(at location, f *facts) (parts []logic.Ref) {
 	known := f.knows(l.table)
 	if !known.Everything() {
 		parts = append(parts, l.graph.Every(l.table.Outside(known), l.never()))
@@ -46,7 +48,7 @@ func (l *Lens) closedMembers(at logic.Lit, f *facts) (parts []logic.Ref) {
 	}
 	for _, c := range classes {
 		if c.step.in(known) != logic.No {
-			parts = append(parts, l.every(c, l.closed(l.step(at, c.step))))
+			parts = append(parts, l.every(c, l.closed(l.next(at, c.step))))
 		}
 	}
 	return parts

@@ -11,4 +11,7 @@
 // form recursive schemas have finitely many. Where the reader knows every name
 // that the writer may write, there and below, the view is the schema itself: this
 // keeps shared nodes shared, which is what makes the comparison fast.
+//
+// Where a tag tells branches apart (see package tags), each case of the tag has a
+// location of its own, without the branches that the case rules out.
 package lenient

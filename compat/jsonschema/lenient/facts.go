@@ -18,6 +18,8 @@ type facts struct {
 	patterns []*logic.Pattern
 	spoken   []*logic.Pattern // patterns by which the schema tells names apart
 	arrays   bool             // the items of an array are looked into
+	items    bool             // something is said of them
+	chooses  bool             // there is a choice or a negation
 	indices  int              // items from this index on are alike
 	known    *logic.Region    // once knows was asked
 	leading  []string         // names whose members something is said of that is not flat
@@ -83,6 +85,8 @@ func (g *gathering) finish(t *logic.Table) {
 // whatever their sign.
 func (l *Lens) gather(at logic.Lit, f *gathering) {
 	n := l.table.Node(at)
+	f.chooses = f.chooses || n.Kind == logic.OneOf || at.Negative() && n.Kind != logic.Typed
+	f.items = f.items || n.Of == logic.Array && n.Kind != logic.Typed || n.Kind == logic.Opaque
 	if n.Kind != logic.Every && n.Kind != logic.Required { // these are many, and cost less than noting them
 		if f.seen[at.Node()] {
 			return
@@ -117,7 +121,7 @@ func (l *Lens) gather(at logic.Lit, f *gathering) {
 	case logic.Enum:
 		l.spend(len(n.Values))
 		for _, v := range n.Values {
-			f.leads = f.leads || len(v.Members) > 0
+			f.leads, f.items = f.leads || len(v.Members) > 0, f.items || len(v.Items) > 0
 			for _, m := range v.Members {
 				f.more = append(f.more, m.Name)
 			}

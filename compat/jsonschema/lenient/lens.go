@@ -18,7 +18,10 @@ type Lens struct {
 	known       map[logic.Lit]*facts
 	admitted    map[admission]bool
 	below       map[stepKey]logic.Lit
-	closing     map[logic.Lit]logic.Ref
+	closing     map[location]logic.Ref
+	lists       map[logic.Lit]*list
+	tags        map[location]*tag
+	splits      map[Place]*split
 	transparent map[Place]bool
 	views       map[viewKey]logic.Ref
 	partition   map[Place][]class
@@ -39,7 +42,10 @@ type Side struct{ Says, Words logic.Lit }
 
 // A Place is where a reader's sub-schema applies: all that the reader says
 // there, and all that the writer does, word for word.
-type Place struct{ reader, writer logic.Lit }
+type Place struct {
+	reader, writer location
+	pruned         bool // a tag has ruled out branches, here or above: a statement may be of unknown names
+}
 
 // New returns the lens for events of one writer and one reader. Once ctx ends,
 // or the lens has looked at more than it may, it works nothing out any more:
@@ -48,9 +54,9 @@ func New(ctx context.Context, t *logic.Table, writer, reader Side) *Lens {
 	return &Lens{
 		table: t, ctx: ctx, writer: writer, reader: reader, beyond: t.Make(logic.Node{Kind: logic.Opaque, Text: tooLarge}, nil),
 		known: map[logic.Lit]*facts{}, admitted: map[admission]bool{}, below: map[stepKey]logic.Lit{},
-		closing: map[logic.Lit]logic.Ref{}, transparent: map[Place]bool{}, views: map[viewKey]logic.Ref{},
+		closing: map[location]logic.Ref{}, transparent: map[Place]bool{}, views: map[viewKey]logic.Ref{},
 		partition: map[Place][]class{}, indices: map[indexKey]*index{}, sights: map[Place]*logic.Seen{}, together: map[string]meeting{},
-		graph: logic.NewGraph(t),
+		lists: map[logic.Lit]*list{}, tags: map[location]*tag{}, splits: map[Place]*split{}, graph: logic.NewGraph(t),
 	}
 }
 
@@ -84,13 +90,19 @@ func (l *Lens) spend(n int) bool {
 }
 
 // Root returns the place of the reader's whole schema.
-func (l *Lens) Root() Place { return Place{l.reader.Words, l.writer.Words} }
+func (l *Lens) Root() Place {
+	return l.place(location{words: l.reader.Words}, location{words: l.writer.Words}, false)
+}
 
-func (l *Lens) down(p Place, s step) Place { return Place{l.step(p.reader, s), l.step(p.writer, s)} }
+func (l *Lens) down(p Place, s step) Place {
+	return l.place(l.next(p.reader, s), l.next(p.writer, s), p.pruned)
+}
+
+func (l *Lens) next(at location, s step) location { return location{words: l.step(at.words, s)} }
 
 // Close returns close(W): the writer's schema, and no name that it does not know.
 func (l *Lens) Close() logic.Lit {
-	closed := l.closed(l.writer.Words)
+	closed := l.closed(location{words: l.writer.Words})
 	if !l.spend(0) {
 		closed = l.tooLarge()
 	}
@@ -100,7 +112,7 @@ func (l *Lens) Close() logic.Lit {
 // View returns what a sub-schema of the reader says of values whose unknown
 // names are dropped first.
 func (l *Lens) View(schema logic.Lit, at Place) logic.Lit {
-	if l.unchanged(schema) {
+	if l.unchanged(schema, at) {
 		return schema
 	}
 	view := l.view(schema, at)
@@ -131,7 +143,7 @@ func (l *Lens) members(at Place) ([]class, bool) {
 	if list, ok := l.partition[at]; ok {
 		return list, list != nil
 	}
-	list, ok := l.allMembers(l.facts(at.reader), l.facts(at.writer))
+	list, ok := l.allMembers(l.facts(at.reader.words), l.facts(at.writer.words))
 	l.partition[at] = list
 	return list, ok && l.spend(len(list))
 }
@@ -227,12 +239,16 @@ type Part struct {
 	Region   *logic.Region // of members
 	From, To int           // of items
 	Place    Place
+	Only     logic.Lit // what holds of the objects whose members these are
 }
 
 // Members splits the members of a place that lie in a region and are known to
 // the reader by the place that they lead to.
 func (l *Lens) Members(at Place, region *logic.Region) []Part {
-	known := l.facts(at.reader).knows(l.table)
+	if s := l.split(at); s != nil {
+		return l.membersByCase(s, region)
+	}
+	known := l.facts(at.reader.words).knows(l.table)
 	var classes []class
 	if _, single := region.Single(); single {
 		classes = l.named(region.Names)
@@ -251,7 +267,7 @@ func (l *Lens) Members(at Place, region *logic.Region) []Part {
 // Items splits the items of a place from one index to before another.
 func (l *Lens) Items(at Place, from, to int) []Part {
 	var parts []Part
-	for _, c := range l.items(from, to, max(l.facts(at.reader).indices, l.facts(at.writer).indices)) {
+	for _, c := range l.items(from, to, max(l.facts(at.reader.words).indices, l.facts(at.writer.words).indices)) {
 		parts = append(parts, Part{From: c.from, To: c.to, Place: l.down(at, c.step)})
 	}
 	return parts

@@ -129,7 +129,7 @@ func (w *walker) atom(at logic.Lit) logic.Lit {
 		}
 	case logic.AtLeast, logic.AtMost:
 		if s.item {
-			return w.table.Any(logic.True, n.Args[0].With(negative))
+			return w.table.Choice(logic.True, n.Args[0].With(negative))
 		}
 	}
 	return constant(!negative || n.Of&s.parent() != 0)
@@ -189,7 +189,7 @@ func (l *Lens) walkEnum(n *logic.Node, s *step, negative bool) logic.Lit {
 		}
 	}
 	if negative { // the value may differ elsewhere; the names are known all the same
-		return l.table.Any(logic.True, l.table.Enum(below))
+		return l.table.Choice(logic.True, l.table.Enum(below))
 	}
 	return l.table.Enum(below)
 }

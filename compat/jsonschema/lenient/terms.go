@@ -38,7 +38,7 @@ func (ts terms) lit(t *logic.Table) logic.Lit {
 	for i, term := range ts {
 		alternatives[i] = t.All(term...)
 	}
-	return t.Any(alternatives...)
+	return t.Choice(alternatives...)
 }
 
 // and multiplies out. Where that is too much, the longer one counts as one sub-schema.

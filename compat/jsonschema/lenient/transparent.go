@@ -56,14 +56,16 @@ func (e *exploration) visit(p Place) {
 
 // lookBelow judges one place by itself and lists the places that it leads to.
 func (l *Lens) lookBelow(p Place) (below []Place, clear bool) {
-	if p.reader == p.writer && p.reader != l.beyond || l.flat(p.reader) { // one formula knows one set of names, a flat one all
+	if p.reader == p.writer && p.reader.words != l.beyond || l.flat(p.reader.words) { // one formula knows one set of names, a flat one all
 		return nil, true
 	}
-	if len(l.transparent)-l.before.transparent > maxPlaces || !l.spend(1) || p.reader == l.beyond || p.writer == l.beyond {
+	if len(l.transparent)-l.before.transparent > maxPlaces || !l.spend(1) || p.reader.words == l.beyond || p.writer.words == l.beyond {
 		return nil, false
 	}
-	r, w := l.facts(p.reader), l.facts(p.writer)
-	if !r.free {
+	r, w := l.facts(p.reader.words), l.facts(p.writer.words)
+	if s := l.split(p); s != nil {
+		below = slices.Clone(s.places)
+	} else if !r.free {
 		if !l.covers(r, w) {
 			return nil, false
 		}

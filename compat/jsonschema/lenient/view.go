@@ -15,18 +15,22 @@ type viewKey struct {
 
 // view rewrites a sub-schema of the reader at a place.
 func (l *Lens) view(schema logic.Lit, at Place) logic.Ref {
-	if l.unchanged(schema) || l.clear(at) {
+	if l.unchanged(schema, at) || l.clear(at) {
 		return l.graph.Lit(schema)
 	}
 	key := viewKey{schema.Node(), at}
 	r, ok := l.views[key]
-	if at.reader == l.beyond || !ok && (len(l.views)-l.before.views > maxViews || !l.spend(1)) {
+	if at.reader.words == l.beyond || !ok && (len(l.views)-l.before.views > maxViews || !l.spend(1)) {
 		return l.tooLarge()
 	}
 	if !ok {
 		r = l.graph.Cell()
 		l.views[key] = r
-		l.graph.Set(r, l.viewNode(l.table.Node(schema), schema.With(schema.Negative()), at))
+		if positive, s := schema.With(schema.Negative()), l.split(at); s != nil {
+			l.graph.Set(r, caseView{l, s, map[string]logic.Ref{}}.view(positive, s.all))
+		} else {
+			l.graph.Set(r, l.viewNode(l.table.Node(schema), positive, at))
+		}
 	}
 	if schema.Negative() {
 		return r.Not()
@@ -34,16 +38,48 @@ func (l *Lens) view(schema logic.Lit, at Place) logic.Ref {
 	return r
 }
 
-// unchanged reports whether a statement says the same at any place: it is flat,
-// or of one member, whose name it knows, and flat of that.
-func (l *Lens) unchanged(schema logic.Lit) bool {
+// unchanged reports whether a statement says the same once names are dropped: it is
+// flat, or of one member, whose name the reader knows, and flat of that.
+func (l *Lens) unchanged(schema logic.Lit, at Place) bool {
 	switch n := l.table.Node(schema); n.Kind {
-	case logic.Required, logic.Mention:
+	case logic.Mention:
 		return true
+	case logic.Required:
+		return l.knowsName(at, n.Region) == logic.Yes
 	case logic.Every:
-		return n.OfOneMember() && l.flat(n.Args[0])
+		return n.OfOneMember() && l.flat(n.Args[0]) && l.knowsName(at, n.Region) == logic.Yes
 	}
 	return l.flat(schema)
+}
+
+// knowsName reports whether the reader knows the one name of a statement. Unless a tag
+// rules out the statement's branch, it does.
+func (l *Lens) knowsName(at Place, name *logic.Region) logic.Truth {
+	switch {
+	case l.tagOf(at.reader) != nil:
+		return logic.Unknown // it depends on the case
+	case !at.pruned:
+		return logic.Yes
+	}
+	return l.facts(at.reader.words).knows(l.table).Has(name.Names[0])
+}
+
+// ofName returns one view if the reader knows the name, and another if not.
+func (l *Lens) ofName(at Place, name *logic.Region, known func() logic.Ref, unknown logic.Lit) logic.Ref {
+	switch l.knowsName(at, name) {
+	case logic.Yes:
+		return known()
+	case logic.No:
+		return l.graph.Lit(unknown)
+	}
+	return l.doubt(unmatched)
+}
+
+// tellsApart reports whether the classes of names at a location lie wholly inside or
+// outside a region.
+func (f *facts) tellsApart(region *logic.Region) bool {
+	return f.free || !slices.ContainsFunc(region.Patterns, func(p *logic.Pattern) bool { return !slices.Contains(f.spoken, p) }) &&
+		(len(f.patterns) == 0 && !f.all || len(logic.Difference(region.Names, f.names.Names)) == 0)
 }
 
 func (l *Lens) viewNode(n *logic.Node, self logic.Lit, at Place) logic.Ref {
@@ -56,7 +92,14 @@ func (l *Lens) viewNode(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 		return l.graph.Node(logic.Node{Kind: n.Kind}, args...)
 	case logic.Enum:
 		return l.viewEnum(n.Values, at)
+	case logic.Required:
+		return l.ofName(at, n.Region, func() logic.Ref { return l.graph.Lit(self) }, l.table.Type(logic.Object).Not())
 	case logic.Every:
+		if n.OfOneMember() {
+			return l.ofName(at, n.Region, func() logic.Ref {
+				return l.graph.Every(n.Region, l.view(n.Args[0], l.down(at, nameStep(n.Region.Names[0]))))
+			}, logic.True)
+		}
 		return l.viewEvery(n, self, at)
 	case logic.Names, logic.MinProps, logic.MaxProps:
 		return l.viewCount(n, self, at)
@@ -71,12 +114,14 @@ func (l *Lens) viewNode(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 // viewEvery keeps what is said of known names; members with other names are
 // dropped before the reader looks.
 func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
-	known := l.facts(at.reader).knows(l.table)
-	if l.flat(n.Args[0]) && (known.Everything() || !n.Region.Complement) { // it knows its own patterns
-		return l.graph.Lit(self)
+	f := l.facts(at.reader.words)
+	if at.pruned && !f.tellsApart(n.Region) {
+		return l.tooLarge()
 	}
-	if name, ok := n.Region.Single(); ok {
-		return l.every(class{region: n.Region}, l.view(n.Args[0], l.down(at, nameStep(name))))
+	known := f.knows(l.table)
+	unknown := func(p *logic.Pattern) bool { return at.pruned && !slices.Contains(f.patterns, p) }
+	if l.flat(n.Args[0]) && (known.Everything() || !n.Region.Complement && !slices.ContainsFunc(n.Region.Patterns, unknown)) {
+		return l.graph.Lit(self)
 	}
 	if l.flat(n.Args[0]) && len(n.Region.Patterns)+len(known.Patterns) == 0 {
 		return l.graph.Lit(l.table.Every(l.table.Region(false, logic.Difference(known.Names, n.Region.Names), nil), n.Args[0]))
@@ -115,7 +160,7 @@ func (l *Lens) viewEvery(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 
 // viewCount makes propertyNames and the counts speak of known names only.
 func (l *Lens) viewCount(n *logic.Node, self logic.Lit, at Place) logic.Ref {
-	known := l.facts(at.reader).knows(l.table)
+	known := l.facts(at.reader.words).knows(l.table)
 	if known.Everything() || !n.Region.Everything() {
 		return l.graph.Lit(self)
 	}
@@ -128,7 +173,7 @@ func (l *Lens) viewCount(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 
 func (l *Lens) viewEach(n *logic.Node, at Place) logic.Ref {
 	var parts []logic.Ref
-	for _, c := range l.items(n.N, n.M, max(l.facts(at.reader).indices, l.facts(at.writer).indices)) {
+	for _, c := range l.items(n.N, n.M, max(l.facts(at.reader.words).indices, l.facts(at.writer.words).indices)) {
 		parts = append(parts, l.every(c, l.view(n.Args[0], l.down(at, c.step))))
 	}
 	return l.graph.And(parts...)
@@ -141,7 +186,7 @@ func (l *Lens) viewItems(n *logic.Node, self logic.Lit, at Place) logic.Ref {
 	if n.Kind != logic.Unique && n.Args[0] == logic.True {
 		return l.graph.Lit(self)
 	}
-	r, w := l.facts(at.reader), l.facts(at.writer)
+	r, w := l.facts(at.reader.words), l.facts(at.writer.words)
 	var places []Place
 	known := map[Place]bool{}
 	for _, c := range l.items(0, logic.Endless, max(r.indices, w.indices)) {
@@ -180,7 +225,7 @@ func least(k logic.Kind) int {
 // different from item to item.
 func (l *Lens) viewSome(n *logic.Node, at Place) logic.Ref {
 	var none []logic.Ref
-	for _, c := range l.items(0, logic.Endless, max(l.facts(at.reader).indices, l.facts(at.writer).indices)) {
+	for _, c := range l.items(0, logic.Endless, max(l.facts(at.reader.words).indices, l.facts(at.writer.words).indices)) {
 		none = append(none, l.every(c, l.view(n.Args[0], l.down(at, c.step)).Not()))
 	}
 	if n.Kind == logic.AtLeast {
@@ -198,16 +243,15 @@ func (l *Lens) viewEnum(values []*value.Value, at Place) logic.Ref {
 		if v.Kind < jsondoc.Array {
 			plain = append(plain, v)
 		} else {
-			branches = append(branches, l.viewValue(v, at))
+			branches = append(branches, l.viewValue(v, at.reader))
 		}
 	}
 	branches = append(branches, l.graph.Lit(l.table.Enum(plain)))
 	return l.graph.Or(branches...)
 }
 
-// viewValue states that a value is v once unknown names are dropped. All names
-// in v are known, as the reader's schema lists them.
-func (l *Lens) viewValue(v *value.Value, at Place) logic.Ref {
+// viewValue states that a value is v once unknown names are dropped.
+func (l *Lens) viewValue(v *value.Value, at location) logic.Ref {
 	n := len(v.Items) + len(v.Members)
 	switch v.Kind {
 	case jsondoc.Array:
@@ -217,19 +261,23 @@ func (l *Lens) viewValue(v *value.Value, at Place) logic.Ref {
 			l.graph.Node(logic.Node{Kind: logic.AtMost, N: n}, l.always()),
 		}
 		for i, item := range v.Items {
-			parts = append(parts, l.every(class{from: i, to: i + 1}, l.viewValue(item, l.down(at, itemStep(i)))))
+			parts = append(parts, l.every(class{from: i, to: i + 1}, l.viewValue(item, l.next(at, itemStep(i)))))
 		}
 		return l.graph.And(parts...)
 	case jsondoc.Object:
-		known := l.facts(at.reader).knows(l.table)
+		at = l.settled(at, v)
+		known := l.facts(at.words).knows(l.table)
 		parts := []logic.Ref{
 			l.graph.Lit(l.table.Type(logic.Object)),
 			l.graph.Node(logic.Node{Kind: logic.MaxProps, N: n, Region: known}),
 		}
 		for _, m := range v.Members {
+			if known.Has(m.Name) == logic.No {
+				return l.never()
+			}
 			parts = append(parts,
 				l.graph.Node(logic.Node{Kind: logic.Required, Text: m.Name}),
-				l.every(class{region: l.table.Name(m.Name)}, l.viewValue(m.Value, l.down(at, nameStep(m.Name)))))
+				l.every(class{region: l.table.Name(m.Name)}, l.viewValue(m.Value, l.next(at, nameStep(m.Name)))))
 		}
 		return l.graph.And(parts...)
 	}

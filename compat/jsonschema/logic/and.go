@@ -135,6 +135,9 @@ func (n *Node) compound() bool {
 	return slices.ContainsFunc(n.Values, func(v *value.Value) bool { return v.Kind >= jsondoc.Array })
 }
 
+// Lists reports whether the value is among an enumeration's.
+func (n *Node) Lists(v *value.Value) bool { return contains(n.Values, v) }
+
 func contains(ascending []*value.Value, v *value.Value) bool {
 	_, ok := slices.BinarySearchFunc(ascending, v, compareKeys)
 	return ok

@@ -16,7 +16,7 @@ func (t *Table) Decode(data []byte) (roots []Lit, ok bool) {
 	d := decoder{table: t, rest: data}
 	g := NewGraph(t)
 	defer g.Release()
-	g.wording = unchanged
+	g.wording = verbatim
 	refs := d.refs(nil)
 	var args []Ref
 	for g.Len() < d.met && !d.damaged {

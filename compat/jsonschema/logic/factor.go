@@ -32,9 +32,7 @@ func (c *conjunction) factored(common []Lit) Lit {
 	for i, l := range c.rest {
 		own := slices.DeleteFunc(slices.Clone(c.table.Node(l).Args), func(l Lit) bool { return slices.Contains(common, l) })
 		branches[i] = c.table.And(own...)
-		if branches[i] == True {
-			c.table.losses++ // what the others mention is lost
-		}
 	}
+	c.table.losses++ // a tag may decide a branch that it did not decide before
 	return c.table.And(append(slices.Clone(common), c.table.Or(branches...))...).Not()
 }

@@ -28,7 +28,6 @@ type wording uint8
 const (
 	simplified wording = iota // by Table.Make
 	verbatim                  // by Table.Keep
-	unchanged                 // they were nodes before
 )
 
 // A Ref is a vertex of a graph, or, with its lowest bit set, its negation.
@@ -257,7 +256,7 @@ func (g *Graph) resolve(v int32) {
 }
 
 func (g *Graph) make(n Node, args []Lit) Lit {
-	if g.wording == verbatim || g.wording == unchanged && n.Kind != OneOf {
+	if g.wording == verbatim {
 		return g.table.Keep(n, args)
 	}
 	losses := g.table.losses

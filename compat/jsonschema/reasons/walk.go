@@ -105,6 +105,7 @@ type position struct {
 	broken *value.Value // an event that breaks what led here
 	site   *compile.Site
 	in     *branch       // the innermost one on the way
+	only   []logic.Lit   // for each step of path, what holds of the value that it leaves; empty under the strict policy
 	exit   *compile.Part // by which the way left the reader's own text, if it has
 }
 
@@ -145,7 +146,10 @@ func (w *walker) site(s *compile.Site, at position) bool {
 func (w *walker) statements(s *compile.Site, at position) (broken bool) {
 	unions := logic.True // that are broken
 	for part := range inOrder(s.Parts()) {
-		says := w.view(part.Lit, at)
+		says := part.Lit
+		if part.Keyword != "required" { // if the reader drops a required name, the tag is to blame
+			says = w.view(says, at)
+		}
 		if part.Keyword == "" || w.follows(at.given, says) {
 			continue
 		}
@@ -262,7 +266,9 @@ func (w *walker) wrap(l logic.Lit, at position) logic.Lit {
 		if depth == 0 {
 			return l
 		}
-		l = at.path[depth-1].Wrap(w.Table, l)
+		if l = at.path[depth-1].Wrap(w.Table, l); w.Lens != nil && at.only[depth-1] != logic.True {
+			l = w.Table.Or(l, at.only[depth-1].Not())
+		}
 	}
 }
 
@@ -283,19 +289,31 @@ func (w *walker) descend(part *compile.Part, at position) bool {
 		return w.site(part.Sub, at)
 	}
 	found := map[lenient.Place]bool{} // where something breaks it breaks alike, whatever the name that leads there
-	outer, given := at.path, at.given
+	outer, only, given := at.path, at.only, at.given
 	for _, below := range w.below(part.Step, at.place) {
 		if found[below.Place] {
 			continue
 		}
 		step := compile.Step{Region: below.Region, Items: part.Step.Items, From: below.From, To: below.To}
 		at.path, at.place = append(slices.Clip(outer), step), below.Place
-		at.given = given.below(w.Table, step)
-		if w.site(part.Sub, at) {
+		at.only, at.given = append(slices.Clip(only), below.Only), given.below(w.Table, step)
+		if w.reaches(at, below.Only) && w.site(part.Sub, at) {
 			found[below.Place] = true
 		}
 	}
 	return len(found) > 0
+}
+
+// reaches reports whether an event comes to the members of objects that satisfy only.
+// Most cases of a tag contradict the branch alone, which is a much smaller search.
+func (w *walker) reaches(at position, only logic.Lit) bool {
+	if only == logic.True {
+		return true
+	}
+	if b := at.in; b != nil && len(b.of.Path) == len(at.path)-1 && w.Search.Find(b.says, only).Status == search.Empty {
+		return false
+	}
+	return w.ask(at, w.wrap(logic.False, at)).Value != nil
 }
 
 func (w *walker) below(s compile.Step, at lenient.Place) []lenient.Part {

@@ -13,6 +13,9 @@ type expr struct {
 	parts   []expr
 	keyword jsondoc.Member // of leaf
 	place   *place         // of leaf and sub
+
+	exclusive bool // of some: a true part does not settle the others, as in oneOf
+	pruned    bool // of unevaluatedProperties: a tag has pruned the branches beside it
 }
 
 type op byte
@@ -57,7 +60,7 @@ func (b *bundle) conjunct(p *place, m jsondoc.Member) []expr {
 	case "allOf":
 		return b.branches(p, m)
 	case "anyOf", "oneOf":
-		return []expr{{op: some, parts: b.branches(p, m)}}
+		return []expr{{op: some, parts: b.branches(p, m), exclusive: m.Name == "oneOf"}}
 	}
 	if !p.doc.dialect.reads(applicatorOf(m.Name)) || m.Name == "dependentRequired" && p.doc.dialect < Draft2019 {
 		return nil
@@ -119,8 +122,8 @@ func (b *bundle) dynamic(target *place, keyword string) *place {
 
 func isTrue(n *jsondoc.Node) bool { return n != nil && n.Kind == jsondoc.Bool && n.Bool }
 
-// conditional is (not if or then) and (if or else). What only the condition
-// names is known too, so the condition stands beside them as (if or true).
+// conditional is (not if or then) and (if or else). What a condition without
+// either names is known too, so it stands as (if or true).
 func (b *bundle) conditional(p *place, m jsondoc.Member) []expr {
 	condition := subOf(b.places[m.Value])
 	var es []expr
@@ -130,7 +133,10 @@ func (b *bundle) conditional(p *place, m jsondoc.Member) []expr {
 	if other := b.places[p.node.Get("else")]; other != nil {
 		es = append(es, expr{op: some, parts: []expr{condition, subOf(other)}})
 	}
-	return append(es, expr{op: some, parts: []expr{condition, {op: all}}})
+	if es == nil {
+		return []expr{{op: some, parts: []expr{condition, {op: all}}}}
+	}
+	return es
 }
 
 // dependents is, for each name: the value is no object, the name is absent, or
@@ -138,16 +144,19 @@ func (b *bundle) conditional(p *place, m jsondoc.Member) []expr {
 // names whether or not a branch comes to it.
 func (b *bundle) dependents(p *place, self expr) []expr {
 	es := []expr{self}
-	object := expr{op: leaf, keyword: jsondoc.Member{Name: "type", Value: &jsondoc.Node{Kind: jsondoc.String, Text: "object"}}, place: p}
 	for _, m := range self.keyword.Value.Members {
 		needs := required(p, m.Value)
 		if place := b.places[m.Value]; place != nil {
 			needs = subOf(place)
 		}
-		absent := not(required(p, &jsondoc.Node{Kind: jsondoc.String, Text: m.Name}))
-		es = append(es, expr{op: some, parts: []expr{not(object), absent, needs}})
+		lacking := not(required(p, &jsondoc.Node{Kind: jsondoc.String, Text: m.Name}))
+		es = append(es, expr{op: some, parts: []expr{not(isObject(p)), lacking, needs}})
 	}
 	return es
+}
+
+func isObject(p *place) expr {
+	return expr{op: leaf, keyword: jsondoc.Member{Name: "type", Value: &jsondoc.Node{Kind: jsondoc.String, Text: "object"}}, place: p}
 }
 
 // required demands a list of names, or one name.

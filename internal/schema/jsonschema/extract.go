@@ -18,7 +18,7 @@ import (
 // then the document has to be taken whole.
 //
 // The names that a schema knows do not depend on what is cut, unless a schema
-// counts against a value; policy says whether they matter.
+// counts against a value or may have a tag; policy says whether they matter.
 func (x *extractor) markAll(doc *jsondoc.Document, uri string, dialect Dialect, values *reach, policy evctl.Policy) bool {
 	x.marks.reset(doc)
 	*x = extractor{doc: doc, base: uri, dialect: dialect, named: policy != evctl.Strict, marks: x.marks, writing: writing{x.text[:0]}}
@@ -26,19 +26,70 @@ func (x *extractor) markAll(doc *jsondoc.Document, uri string, dialect Dialect, 
 		x.base = join(uri, id)
 	}
 	x.mark(doc.Root, values)
-	return !x.lost && !(x.named && x.negates)
+	return !x.lost && !(x.named && (x.negates || x.chooses && x.mayHaveTag()))
+}
+
+// mayHaveTag reports whether the marked schemas may list values for one name twice,
+// or exclude some.
+func (x *extractor) mayHaveTag() bool {
+	listed := map[string]bool{}
+	for _, properties := range x.properties {
+		for _, m := range properties.Members {
+			lists, excludes := x.mayList(m.Value, maxListDepth)
+			if excludes || lists && listed[m.Name] {
+				return true
+			}
+			listed[m.Name] = listed[m.Name] || lists
+		}
+	}
+	return false
+}
+
+// maxListDepth bounds the schemas in one another that mayList looks through.
+const maxListDepth = 4
+
+// mayList reports whether a schema may allow just a few values, or all but a few.
+func (x *extractor) mayList(n *jsondoc.Node, depth int) (lists, excludes bool) {
+	var inPlace []*jsondoc.Node
+	for _, m := range n.Members {
+		switch m.Name {
+		case "const", "enum":
+			lists = true
+		case "type":
+			lists = lists || admitsType(m.Value, "null") || admitsType(m.Value, "boolean")
+			excludes = excludes || admitsType(m.Value, "array") && admitsType(m.Value, "object")
+		case "not", "if", "$dynamicRef", "$recursiveRef":
+			excludes = true
+		case "allOf", "anyOf", "oneOf":
+			inPlace = append(inPlace, m.Value.Items...)
+		case "$ref":
+			pointer, inside := x.within(m.Value.Text)
+			target, found := x.doc.Root.At(pointer)
+			inPlace, excludes = append(inPlace, target), excludes || !inside || !found
+		}
+	}
+	for _, part := range inPlace {
+		if depth == 0 || excludes {
+			return true, true
+		}
+		more, others := x.mayList(part, depth-1)
+		lists, excludes = lists || more, others
+	}
+	return lists, excludes
 }
 
 // An extractor cuts one document after the other in the same room. The zero value
 // is ready to use.
 type extractor struct {
-	doc     *jsondoc.Document
-	base    string
-	dialect Dialect
-	named   bool // names that are known matter
-	negates bool // a schema counts against a value
-	lost    bool // something was found that the extractor cannot follow
-	marks   marks
+	doc        *jsondoc.Document
+	base       string
+	dialect    Dialect
+	named      bool            // names that are known matter
+	negates    bool            // a schema counts against a value
+	chooses    bool            // there are alternatives
+	properties []*jsondoc.Node // of the marked schemas
+	lost       bool            // something was found that the extractor cannot follow
+	marks      marks
 	writing
 	placed bool // the text refers by address
 }
@@ -52,6 +103,9 @@ func (x *extractor) mark(n *jsondoc.Node, values *reach) {
 	mark := x.marks.put(n)
 	if mark.met && slices.Contains(mark.shapes, values) {
 		return
+	}
+	if properties := n.Get("properties"); properties != nil && !mark.met {
+		x.properties = append(x.properties, properties)
 	}
 	mark.met, mark.shapes = true, append(mark.shapes, values)
 	if values != nil {
@@ -70,6 +124,8 @@ func (x *extractor) mark(n *jsondoc.Node, values *reach) {
 		switch m.Name {
 		case "not", "if", "dependencies", "dependentSchemas":
 			x.negates = true
+		case "anyOf", "oneOf", "contains":
+			x.chooses = true
 		case "$dynamicRef", "$recursiveRef", "$dynamicAnchor", "$recursiveAnchor", "contentSchema":
 			x.lost = true
 		}

@@ -17,7 +17,9 @@ type location struct {
 	constant *jsondoc.Node
 	parts    []*location
 	id       int
-	size     int // schemas and constants in the formula
+	size     int     // schemas and constants in the formula
+	tags     int     // used so far
+	by       *pruner // of the case, if it is one
 
 	facts *facts // made on first use
 }
@@ -51,6 +53,8 @@ type space struct {
 	opaque *location
 	known  map[string]*location
 	steps  map[stepKey]*location
+	lists  map[*place]*valueList
+	values map[*jsondoc.Node]map[string]*jsondoc.Node // of const and enum, by key
 }
 
 type stepKey struct {
@@ -63,7 +67,10 @@ var allKnown = &location{op: opaque, size: 1, facts: &facts{all: true, object: t
 
 func newSpace(b *bundle, blind bool) *space {
 	missing := &location{op: opaque, size: 1, id: -2, facts: &facts{all: !blind, object: true, array: true}}
-	return &space{bundle: b, blind: blind, opaque: missing, known: map[string]*location{}, steps: map[stepKey]*location{}}
+	return &space{
+		bundle: b, blind: blind, opaque: missing, known: map[string]*location{}, steps: map[stepKey]*location{},
+		lists: map[*place]*valueList{}, values: map[*jsondoc.Node]map[string]*jsondoc.Node{},
+	}
 }
 
 func (s *space) intern(l location, key string) *location {
@@ -280,7 +287,7 @@ func (w *walker) schemaChild(p *place, negated bool) *location {
 func (w *walker) expr(e expr, negated bool) *location {
 	switch e.op {
 	case leaf:
-		return w.keyword(e.keyword, e.place, negated)
+		return w.keyword(e, negated)
 	case opaque:
 		return w.opaque
 	case negate:

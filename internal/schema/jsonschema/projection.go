@@ -19,7 +19,8 @@ import (
 // or as a member of an object in const or enum. A schema for additional or
 // unevaluated properties that says anything knows every name; true and {} are
 // as absent. A location is free, every name known, if some choice of those
-// branches that admit an object names none.
+// branches that admit an object names none. A branch that the object's tags rule
+// out does not apply: see package tags.
 type Projection struct {
 	mu     sync.Mutex
 	space  *space
@@ -57,7 +58,7 @@ func (p *Projection) Project(value *jsondoc.Node) *jsondoc.Node {
 }
 
 func (p *Projection) project(at *location, n *jsondoc.Node) *jsondoc.Node {
-	if p.passes(at, n) {
+	if at = p.space.settled(at, n); p.passes(at, n) {
 		return n
 	}
 	kept := *n
@@ -131,7 +132,7 @@ func (p *Projection) Unknown(value *jsondoc.Node) []string {
 }
 
 func (p *Projection) unknown(at *location, n *jsondoc.Node, pointer string) []string {
-	if p.passes(at, n) {
+	if at = p.space.settled(at, n); p.passes(at, n) {
 		return nil
 	}
 	var found []string
@@ -157,6 +158,10 @@ type facts struct {
 	patterns []string
 	object   bool // an object can stand here
 	array    bool // an array can stand here
+	chooses  bool // there is a choice or a negation
+
+	tag      *tag
+	searched bool // for the tag
 }
 
 func (s *space) knows(l *location, name string) bool {
@@ -192,6 +197,7 @@ func (s *space) gather(l *location, f *facts, seen map[*place]bool) {
 		s.gatherSchema(l.place, f, seen)
 	}
 	if l != nil {
+		f.chooses = f.chooses || l.op == some || l.op == negate
 		for _, part := range l.parts {
 			s.gather(part, f, seen)
 		}
@@ -210,6 +216,8 @@ func (s *space) gatherSchema(p *place, f *facts, seen map[*place]bool) {
 
 func (s *space) gatherExpr(e expr, f *facts, seen map[*place]bool) {
 	switch e.op {
+	case some, negate:
+		f.chooses = true
 	case opaque:
 		f.all = f.all || !s.blind
 	case sub:

@@ -8,12 +8,12 @@ import (
 
 // keyword returns what a keyword, or its negation, says of the step. The
 // negation of a keyword with several entries is that one of them fails.
-func (w *walker) keyword(m jsondoc.Member, p *place, negated bool) *location {
+func (w *walker) keyword(e expr, negated bool) *location {
 	var parts []*location
 	if w.step.index < 0 {
-		parts = w.member(m, p, negated)
+		parts = w.member(e, negated)
 	} else {
-		parts = w.item(m, p, negated)
+		parts = w.item(e, negated)
 	}
 	if negated {
 		return w.combine(some, parts)
@@ -21,7 +21,8 @@ func (w *walker) keyword(m jsondoc.Member, p *place, negated bool) *location {
 	return w.combine(all, parts)
 }
 
-func (w *walker) member(m jsondoc.Member, p *place, negated bool) []*location {
+func (w *walker) member(e expr, negated bool) []*location {
+	m, p := e.keyword, e.place
 	switch m.Name {
 	case "properties", "patternProperties":
 		return w.entries(m, negated)
@@ -30,7 +31,7 @@ func (w *walker) member(m jsondoc.Member, p *place, negated bool) []*location {
 			return w.applied(m.Value, negated)
 		}
 	case "unevaluatedProperties":
-		return w.unevaluated(m, p, negated)
+		return w.unevaluated(e, negated)
 	case "const", "enum":
 		return w.constants(m, p)
 	}
@@ -76,12 +77,13 @@ func (w *walker) constants(m jsondoc.Member, p *place) []*location {
 	return []*location{w.combine(some, parts), nil}
 }
 
-func (w *walker) item(m jsondoc.Member, p *place, negated bool) []*location {
+func (w *walker) item(e expr, negated bool) []*location {
+	m, p := e.keyword, e.place
 	switch m.Name {
 	case "const", "enum":
 		return w.constants(m, p)
 	case "unevaluatedItems":
-		return w.unevaluated(m, p, negated)
+		return w.unevaluated(e, negated)
 	}
 	schema := appliedAt(m, p, w.step.index)
 	if schema == nil {

@@ -10,13 +10,16 @@ import (
 // unevaluated returns what unevaluatedProperties or unevaluatedItems says of the
 // step: another keyword evaluates the value there, or it satisfies the schema
 // (2020-12, section 11).
-func (w *walker) unevaluated(m jsondoc.Member, p *place, negated bool) []*location {
-	e := evaluator{w, p, map[*place]bool{}, map[*place][]*location{}}
+func (w *walker) unevaluated(keyword expr, negated bool) []*location {
+	m, p := keyword.keyword, keyword.place
+	e := evaluator{w, p, keyword.pruned, map[*place]bool{}, map[*place][]*location{}}
 	if e.always(p) {
 		return []*location{nil}
 	}
 	own, others := w.applied(m.Value, negated), e.conditions(p)
 	switch {
+	case keyword.pruned && len(others) > 0: // the branches that are left speak for themselves
+		return []*location{nil}
 	case !negated:
 		return []*location{w.combine(some, append(own, others...))}
 	case len(others) > 0:
@@ -50,6 +53,7 @@ func (b *bundle) evaluates(p, asking *place, s step, known map[*place]bool) bool
 type evaluator struct {
 	*walker
 	asking  *place
+	pruned  bool
 	certain map[*place]bool
 	found   map[*place][]*location
 }
@@ -109,7 +113,7 @@ func (e evaluator) provided(holds expr, p *place) []*location {
 	if !e.always(p) {
 		inner = e.conditions(p)
 	}
-	if inner == nil || !e.admitsExpr(holds, false) {
+	if inner == nil || !e.pruned && !e.admitsExpr(holds, false) {
 		return nil
 	}
 	return []*location{e.combine(all, []*location{e.expr(holds, false), inner[0]})}
