@@ -9,8 +9,8 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 )
 
-// A form is what an exception or an accepted break records of a finding. A later, compatible
-// version can give the same break another fingerprint or digest.
+// A form is what an exception, an accepted break or the baseline records of a finding. A later,
+// compatible version can give the same break another fingerprint or digest.
 type form struct{ fingerprint, digest string }
 
 // traceBreaks adds their earlier forms to the breaks that are not recorded in their present one.
@@ -28,10 +28,16 @@ func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) 
 			}
 		}
 	}
+	if known, _ := readBaseline(r.scope.current, r.config.BaselineFile()); known != nil && r.options.All {
+		for _, e := range known.Entries {
+			recorded[form{fingerprint: e.ID}] = true
+		}
+	}
 	lost, open := maps.Clone(recorded), map[string][]*evctl.Finding{}
 	for i, f := range found {
 		delete(lost, form{f.ID(), f.Digest})
-		if familyOf(f) == "compat" && f.Digest != "" && !recorded[form{f.ID(), f.Digest}] {
+		delete(lost, form{fingerprint: f.ID()})
+		if familyOf(f) == "compat" && f.Digest != "" && !recorded[form{f.ID(), f.Digest}] && (!recorded[form{fingerprint: f.ID()}] || len(r.accepted.Entries) > 0) {
 			open[f.Subject] = append(open[f.Subject], &found[i])
 		}
 	}

@@ -116,11 +116,10 @@ func readBaseline(fsys fs.FS, name string) (*baseline.File, error) {
 
 // writeBaseline writes the first baseline or a smaller one.
 func (r *run) writeBaseline(ctx context.Context, name string, found, eligible []evctl.Finding, now, before *baseline.File) (*baseline.File, error) {
-	owners, err := codeowners.Load(r.scope.current)
+	owner, err := r.owners()
 	if err != nil {
 		return nil, err
 	}
-	owner := func(file string) string { return strings.Join(owners.Of(file), " ") }
 	old := now
 	if old == nil {
 		old = before
@@ -131,15 +130,25 @@ func (r *run) writeBaseline(ctx context.Context, name string, found, eligible []
 	} else {
 		next = old.Shrink(found, r.complete)
 	}
-	text := next.Text()
+	r.notes = append(r.notes, grown(name, old, next))
+	return next, r.saveBaseline(ctx, next)
+}
+
+// owners returns a function that names the code owners of a file.
+func (r *run) owners() (func(file string) string, error) {
+	owners, err := codeowners.Load(r.scope.current)
+	return func(file string) string { return strings.Join(owners.Of(file), " ") }, err
+}
+
+func (r *run) saveBaseline(ctx context.Context, file *baseline.File) error {
+	name, text := r.config.BaselineFile(), file.Text()
 	if _, err := baseline.Parse(name, text); err != nil {
-		return nil, fmt.Errorf("the baseline was not written, because it could not be read back: %v", err)
+		return fmt.Errorf("the baseline was not written, because it could not be read back: %v", err)
 	}
 	if err := ctx.Err(); err != nil { // an interrupted run may have missed findings
-		return nil, err
+		return err
 	}
-	r.notes = append(r.notes, grown(name, old, next))
-	return next, atomicfile.Write(r.config.Path(name), text, 0o644)
+	return atomicfile.Write(r.config.Path(name), text, 0o644)
 }
 
 func grown(name string, old, next *baseline.File) string {

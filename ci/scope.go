@@ -46,7 +46,7 @@ func openScope(ctx context.Context, cfg *config.Config, o Options) (*scope, erro
 	if err != nil {
 		return nil, err
 	}
-	s := &scope{repo: repo, layout: layoutOf(cfg), changed: map[string]bool{}}
+	s := &scope{repo: repo, layout: layoutOf(cfg)}
 	if err := s.find(ctx, o); err != nil {
 		return nil, errors.Join(err, repo.Close())
 	}
@@ -72,16 +72,7 @@ func (s *scope) find(ctx context.Context, o Options) error {
 	if err := cmp.Or(errs[:]...); err != nil {
 		return err
 	}
-	s.changes = changes
-	for _, c := range changes {
-		s.changed[c.Path] = true
-		if c.Kind == git.Submodule {
-			s.submodules = append(s.submodules, c.Path)
-		}
-		if c.Old != "" {
-			s.changed[c.Old] = true
-		}
-	}
+	s.setChanges(changes)
 	s.published, s.ancestor, s.current = git.Files{Tree: published}, git.Files{Tree: published}, ours
 	if s.since == s.tip {
 		return nil
@@ -93,6 +84,19 @@ func (s *scope) find(ctx context.Context, o Options) error {
 	s.ancestor = git.Files{Tree: ancestor}
 	s.current, err = merge(ctx, s.repo, ours, published, ancestor, changes)
 	return err
+}
+
+func (s *scope) setChanges(changes []git.Change) {
+	s.changes, s.changed = changes, map[string]bool{}
+	for _, c := range changes {
+		s.changed[c.Path] = true
+		if c.Kind == git.Submodule {
+			s.submodules = append(s.submodules, c.Path)
+		}
+		if c.Old != "" {
+			s.changed[c.Old] = true
+		}
+	}
 }
 
 // lookBack finds the schemas of a repository that a change leaves without one,

@@ -132,13 +132,16 @@ func (s *Survey) Lines() []string {
 		names := slices.Sorted(slices.Values(s.Registries[dir]))
 		lines = append(lines, fmt.Sprintf("%s in %s", text.Count(s.Versions, "version", "versions"), dir+"/"+strings.Join(names, ", "+dir+"/")))
 	}
+	var patterns, excluded []string
 	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
-		lines = append(lines, fmt.Sprintf("%s like %s", text.Count(s.Loose[pattern], "schema file", "schema files"), pattern))
+		patterns = append(patterns, fmt.Sprintf("%s like %s", text.Count(s.Loose[pattern], "schema file", "schema files"), pattern))
 	}
+	lines = append(lines, shortened(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
 		for _, glob := range s.schemas.layout.Exclude {
-			lines = append(lines, fmt.Sprintf("excluded: %s (%s)", glob, s.schemas.reasons[glob]))
+			excluded = append(excluded, fmt.Sprintf("excluded: %s (%s)", glob, s.schemas.reasons[glob]))
 		}
+		lines = append(lines, shortened(excluded, "excluded paths in evctl.yaml")...)
 		if s.ConfigFile == "" {
 			lines = append(lines, s.schemas.buf.lines()...)
 		}

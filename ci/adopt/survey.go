@@ -3,7 +3,7 @@
 // Call [Look], show the [Survey], then [Survey.Plan] for the files that are
 // missing, and [Plan.Write] to write them. A file that exists is never touched;
 // the plan says what to add to it by hand. The package checks no schema: the
-// caller runs the gate with the configuration.
+// caller runs ci.Try with the configuration, and shows [TrialLines].
 package adopt
 
 import (

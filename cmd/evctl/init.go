@@ -1,9 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"text/tabwriter"
 
@@ -11,9 +12,9 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/adopt"
-	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
@@ -24,7 +25,8 @@ func newInit(a *app) *cobra.Command {
 		Use:   "init",
 		Short: "Set up evctl in a repository: configuration, hook, workflow",
 		Long: `Find the repository's schemas and services, write a configuration, service contracts,
-a git hook and a CI workflow, and run evctl check --all. Existing files are not changed.`,
+a git hook and a CI workflow, and run evctl check --all. Findings that the base branch
+already has are recorded in a first baseline. Existing files are not changed.`,
 		Example: "  evctl init --dry-run\n  evctl init",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun, url, ref) },
@@ -71,36 +73,32 @@ func (a *app) adopt(ctx context.Context, dryRun bool, url, ref string) error {
 	if plan.Pinned && version.Warning != "" {
 		fmt.Fprintln(a.stdout, "\nwarning:", version.Warning)
 	}
-	return a.tryOut(ctx, survey.Root, plan)
+	return a.tryOut(ctx, survey.Root, plan, dryRun)
 }
 
 // tryOut checks everything with the planned configuration, or the existing one. A
 // gate that cannot run yet, as before the first commit, is not an error.
-func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan) error {
+func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan, dryRun bool) error {
 	fmt.Fprintln(a.stdout, "\nevctl check --all says:")
 	conf, err := a.load()
 	if len(plan.Files) > 0 && plan.Files[0].Path == "evctl.yaml" {
 		conf, err = sources.ParseConfig(ctx, root, plan.Files[0].Path, plan.Files[0].Text)
 	}
-	var r report.Report
+	var trial ci.Trial
 	if err == nil {
 		done := a.progress("checking")
-		r, err = ci.Run(ctx, ci.Options{Config: conf, All: true, Offline: true, Tool: tool(), Cache: cache(), Build: build()})
+		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: !dryRun, Offline: true, Tool: tool(), Cache: cache(), Build: build()})
 		done()
 	}
-	if ctx.Err() != nil {
-		return ctx.Err()
+	if _, unwritten := errors.AsType[*atomicfile.Error](err); unwritten || ctx.Err() != nil {
+		return cmp.Or(ctx.Err(), err)
 	}
 	if err != nil {
 		fmt.Fprintln(a.stdout, "  nothing yet:", escape.Lines(err.Error()))
 		return nil
 	}
-	if err := report.Text(a.stdout, &r, a.style()); err != nil {
-		return err
-	}
-	if _, err := os.Stat(conf.Path(conf.BaselineFile())); err != nil && r.Summary.Error > 0 { // an existing baseline cannot grow
-		fmt.Fprintln(a.stdout, "\nPull requests fail only for new findings. To make --all pass too, fix or exclude any file that does not parse,\n"+
-			"and record the base branch's other findings: evctl check --baseline write")
+	for _, line := range adopt.TrialLines(trial, conf.BaselineFile(), dryRun) {
+		escape.Linef(a.stdout, "  %s", line)
 	}
 	return nil
 }

@@ -1,0 +1,37 @@
+package git
+
+import (
+	"context"
+	"strconv"
+	"strings"
+)
+
+// A Step is a commit and its first parent.
+type Step struct{ Commit, Parent string }
+
+// LastSteps returns the newest commits on the first-parent history of HEAD that changed a file
+// that one of the pathspecs matches. It leaves out a commit whose parent the clone lacks.
+func LastSteps(ctx context.Context, r *Repo, limit int, pathspecs []string) ([]Step, error) {
+	cmd := r.command(ctx, "--no-literal-pathspecs", "log", "--first-parent", "--no-show-signature", "--format=%H %P", "-n", strconv.Itoa(limit), "HEAD", "--stdin")
+	cmd.Stdin = strings.NewReader("--\n" + strings.Join(pathspecs, "\n") + "\n")
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, failure("list the last commits", err)
+	}
+	var steps []Step
+	for line := range strings.Lines(string(out)) {
+		if ids := strings.Fields(line); len(ids) > 1 {
+			steps = append(steps, Step{ids[0], ids[1]})
+		}
+	}
+	return steps, nil
+}
+
+// Changes returns the files that the commit changed.
+func (s Step) Changes(ctx context.Context, r *Repo) ([]Change, error) {
+	out, err := r.run(ctx, "diff-tree", "-r", "--raw", "-z", "--no-abbrev", "-M", s.Parent, s.Commit, "--")
+	if err != nil {
+		return nil, failure("read commit "+s.Commit, err)
+	}
+	return parseRaw(string(out)), nil
+}
