@@ -26,6 +26,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	}
 	o := contracts.Options{Now: r.options.Now, Exceptions: r.waivers.file, Waivers: r.waivers.run, Lint: r.analysed, Cache: r.options.Cache}
 	o.Moved = s.relocated
+	o.Compat = r.unreportedBreaks(ctx, s)
 	if r.scope.tip != "" {
 		o.Base = r.scope.published
 	}

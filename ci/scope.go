@@ -168,12 +168,17 @@ func (s *scope) onBase(ctx context.Context, staged bool) error {
 	return nil
 }
 
-// edited reports whether the work tree changes a schema of some subject. Other
-// JSON files, such as an earlier step's report, must not hide the last commit.
+// edited reports whether the work tree changes a schema of some subject, or adds the baseline.
+// Other JSON files, such as an earlier step's report, must not hide the last commit.
 func (s *scope) edited(ctx context.Context, head string) (bool, error) {
 	changes, err := s.repo.Changed(ctx, head, false)
 	if err != nil {
 		return false, err
+	}
+	if slices.ContainsFunc(changes, func(c git.Change) bool {
+		return c.Kind == git.Added && discover.OwnName(c.Path) == "evctl.baseline.yaml"
+	}) {
+		return true, nil // the first baseline is about the last commit too
 	}
 	changes = slices.DeleteFunc(changes, func(c git.Change) bool {
 		_, schema := schemafile.FormatOf(c.Path)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/contracts/verdict"
 )
 
 // analysesForServices reports whether the RFC's rules get an analysis of the Go code although
@@ -30,28 +31,48 @@ func (r *run) analyseForServices(ctx context.Context, s *sides) error {
 	return err
 }
 
-// unreportedViews returns a finding for each fact that a selected RFC rule leaves to a lint rule
-// which --only leaves out. The finding has the severity of lint's, and its baseline entry.
+// unreportedBreaks returns the comparison of the change's schemas for REG-001, if --only
+// selects that rule and leaves compat out. Else it returns nil.
+func (r *run) unreportedBreaks(ctx context.Context, s *sides) func() ([]evctl.Finding, error) {
+	if s.old || r.underBase || !r.selected.rule("rfc/reg-001") || r.selected.family("compat") || slices.Contains(r.selected.skip, "compat") {
+		return nil
+	}
+	return func() ([]evctl.Finding, error) {
+		o := r.options
+		o.Only = []string{"compat"}
+		out, err := Run(ctx, o)
+		return slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return familyOf(f) != "compat" }), err
+	}
+}
+
+// unreportedViews returns a finding for each fact that a selected RFC rule leaves to a rule of
+// another family, which --only leaves out. The finding has that rule's baseline entry, and lint's severity.
 func (r *run) unreportedViews(result contracts.Result) (found []evctl.Finding) {
 	asked, err := newSelection(r.options, Rules()) // the base branch is checked with another selection
-	if err != nil || len(asked.only) == 0 || r.analysed == nil {
+	if err != nil || len(asked.only) == 0 {
 		return nil
 	}
 	named, unreported := selection{only: slices.Concat(asked.only, asked.skip)}, map[string]evctl.Finding{}
-	for _, f := range r.analysed.Findings {
-		if !named.rule(f.Rule) {
+	if r.analysed != nil {
+		for _, f := range r.analysed.Findings {
 			unreported[f.ID()] = f
 		}
 	}
 	for _, s := range result.Services {
 		for _, v := range s.Verdicts {
-			viewed, ok := unreported[v.Repeats]
-			if !ok || v.Views == "" || !asked.rule(v.Rule) || v.Waiver != nil && v.Waiver.Waives {
+			if v.Views == "" || named.rule(v.Views) || !asked.rule(v.Rule) || v.Outcome == verdict.Waived {
 				continue
 			}
-			v.Views, v.Due, v.Severity = "", "", r.severity(viewed)
+			viewed, isCode := unreported[v.Repeats]
+			switch family := (evctl.Rule{ID: v.Views}).Family(); {
+			case isCode:
+				v.Due, v.Severity = "", r.severity(viewed)
+			case family == "lint" || family == "rfc" || family == "exception" || v.Outcome != verdict.Fail:
+				continue
+			}
+			v.Views = ""
 			if f, ok := v.Finding(); ok {
-				f.Remedy, f.Related, f.FormerIDs = viewed.Remedy, viewed.Related, []string{viewed.ID()}
+				f.Remedy, f.Related, f.FormerIDs = viewed.Remedy, viewed.Related, []string{v.Repeats}
 				if found = append(found, f); blinds(viewed) { // one finding stands for all clauses
 					r.coverage.pinned[f.ID()] = true
 					delete(unreported, v.Repeats)

@@ -62,7 +62,8 @@ func judgeEventType(s *target, v *verdict.Sheet, event string, at evctl.Position
 		v.PassRead(at, "registered with compatibility FULL_ALL")
 	}
 	for _, f := range faults {
-		if one := v.Fail(f.Position, "%s", f.Message).View(f.Rule); f.Waived() {
+		one := v.Fail(f.Position, "%s", f.Message).View(f.Rule)
+		if one.Repeats = f.ID(); f.Waived() {
 			one.Outcome, one.Waiver = verdict.Waived, f.Exception
 		}
 	}

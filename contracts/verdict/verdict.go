@@ -56,7 +56,7 @@ type Verdict struct {
 	Waiver   *evctl.ExceptionState `json:"exception,omitempty"`
 	Basis    Basis                 `json:"basis,omitempty"`  // of Pass and Warn
 	Values   []string              `json:"values,omitempty"` // see evctl.Finding
-	// Repeats is the fingerprint of the lint finding that the verdict restates.
+	// Repeats is the fingerprint of the finding that the verdict restates.
 	Repeats string `json:"-"`
 	// FormerItems are the items under which an earlier release may have reported the same fact.
 	FormerItems []string `json:"-"`
