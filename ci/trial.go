@@ -3,14 +3,17 @@ package ci
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -21,6 +24,46 @@ type Trial struct {
 	// Commits counts the last schema commits, at most ten, and Stopped those that the gate would
 	// have stopped as pull requests.
 	Commits, Stopped int
+
+	baseline string // the file
+	written  bool
+}
+
+// Lines says in a few lines how the trial ended.
+func (t Trial) Lines() []string {
+	var lines, errors []string
+	for _, f := range t.Report.Findings {
+		if f.Severity == evctl.Error && !f.Waived() {
+			errors = append(errors, fmt.Sprintf("%s: error: %s [%s]", f.Position, f.Message, f.Rule))
+		}
+	}
+	lines = text.Shorten(errors, "errors")
+	counts := []string{"no errors"}
+	if len(errors) > 0 {
+		counts[0] = text.Count(len(errors), "error", "errors") + " to fix or exclude"
+	}
+	if n := t.Report.Summary.Warning; n > 0 {
+		counts = append(counts, text.Count(n, "warning", "warnings"))
+	}
+	if len(errors)+t.Report.Summary.Warning > 0 {
+		counts[len(counts)-1] += "; evctl check --all -v explains each"
+	}
+	lines = append(lines, strings.Join(counts, ", "))
+	if t.Known > 0 {
+		verb := "recorded"
+		if !t.written {
+			verb = "would record"
+		}
+		lines = append(lines, fmt.Sprintf("%s %s of the base branch as known in %s", verb, text.Count(t.Known, "finding", "findings"), t.baseline))
+	}
+	if t.Commits > 0 {
+		last := fmt.Sprintf("of the last %s, the check would have stopped %d", text.Count(t.Commits, "schema commit", "schema commits"), t.Stopped)
+		if t.Stopped > 0 {
+			last += "; evctl accept lets an intended break pass"
+		}
+		lines = append(lines, last)
+	}
+	return lines
 }
 
 // Try checks everything, and tries the gate on the last schema commits. If the base branch has
@@ -38,7 +81,7 @@ func Try(ctx context.Context, o Options) (t Trial, err error) {
 	if err != nil {
 		return t, reached(err)
 	}
-	t.Report = out
+	t = Trial{Report: out, baseline: r.config.BaselineFile(), written: write}
 	if t.Known, err = r.firstBaseline(ctx, s, &t.Report, write); err != nil {
 		return t, err
 	}

@@ -136,12 +136,12 @@ func (s *Survey) Lines() []string {
 	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
 		patterns = append(patterns, fmt.Sprintf("%s like %s", text.Count(s.Loose[pattern], "schema file", "schema files"), pattern))
 	}
-	lines = append(lines, shortened(patterns, "patterns in evctl.yaml")...)
+	lines = append(lines, text.Shorten(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
 		for _, glob := range s.schemas.layout.Exclude {
 			excluded = append(excluded, fmt.Sprintf("excluded: %s (%s)", glob, s.schemas.reasons[glob]))
 		}
-		lines = append(lines, shortened(excluded, "excluded paths in evctl.yaml")...)
+		lines = append(lines, text.Shorten(excluded, "excluded paths in evctl.yaml")...)
 		if s.ConfigFile == "" {
 			lines = append(lines, s.schemas.buf.lines()...)
 		}

@@ -3,7 +3,7 @@
 // Call [Look], show the [Survey], then [Survey.Plan] for the files that are
 // missing, and [Plan.Write] to write them. A file that exists is never touched;
 // the plan says what to add to it by hand. The package checks no schema: the
-// caller runs ci.Try with the configuration, and shows [TrialLines].
+// caller runs ci.Try with the configuration.
 package adopt
 
 import (
@@ -51,7 +51,7 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 	if s.HooksDir, err = repo.HooksDir(ctx); err != nil {
 		return nil, err
 	}
-	tags, err := repo.TagNames(ctx)
+	tags, err := git.TagNames(ctx, repo)
 	if err != nil {
 		return nil, err
 	}

@@ -97,7 +97,7 @@ func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan, dryRun b
 		fmt.Fprintln(a.stdout, "  nothing yet:", escape.Lines(err.Error()))
 		return nil
 	}
-	for _, line := range adopt.TrialLines(trial, conf.BaselineFile(), dryRun) {
+	for _, line := range trial.Lines() {
 		escape.Linef(a.stdout, "  %s", line)
 	}
 	return nil

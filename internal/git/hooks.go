@@ -37,7 +37,7 @@ func Author(ctx context.Context, r *Repo) string {
 }
 
 // TagNames returns the names of the clone's tags.
-func (r *Repo) TagNames(ctx context.Context) ([]string, error) {
+func TagNames(ctx context.Context, r *Repo) ([]string, error) {
 	out, err := r.line(ctx, "for-each-ref", "--format=%(refname:lstrip=2)", "refs/tags")
 	return strings.Fields(out), err
 }
