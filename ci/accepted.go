@@ -65,7 +65,8 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 		Now: r.options.Now, Approvers: policy.Org.Approvers, SameChange: policy.Exceptions.SameChange == "allow",
 		New: r.accepted.isNew, Landed: r.scope.landed,
 		Complete: func(record accepted.Record) bool {
-			return r.selected.rule(record.Rule) && !r.unasked && (s.all || slices.Contains(r.accepted.subjects, record.Subject))
+			comparesAll := s.all && r.mode(s, record.Subject).All // else the next version ends the finding
+			return r.selected.rule(record.Rule) && !r.unasked && (comparesAll || slices.Contains(r.accepted.subjects, record.Subject))
 		},
 	})
 	waiting := slices.Collect(maps.Values(r.accepted.Waiting))

@@ -25,8 +25,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, nil
 	}
 	o := contracts.Options{Now: r.options.Now, Exceptions: r.waivers.file, Waivers: r.waivers.run, Lint: r.analysed, Cache: r.options.Cache}
-	o.Moved = s.relocated
-	o.Compat = r.unreportedBreaks(ctx, s)
+	o.Moved, o.Compat = s.relocated, r.unreportedBreaks(ctx, s)
 	if r.scope.tip != "" {
 		o.Base = r.scope.published
 	}
@@ -36,7 +35,7 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	}
 	if !s.all {
 		o.Touched = func(files []string) bool {
-			return slices.ContainsFunc(files, r.isChanged) || r.changesCodeOf(s, files[0])
+			return slices.ContainsFunc(files, r.isChanged) || r.changesCodeOf(s, files[0]) || o.Compat != nil && len(s.subjects) > 0
 		}
 	}
 	result, err := services.Check(ctx, r.config, s.files, registry, o)

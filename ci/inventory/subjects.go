@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"strings"
 	"time"
 
@@ -79,7 +78,7 @@ func (s *source) subject(ctx context.Context, registry *dir.Registry, name strin
 		if v.Retired {
 			subject.Retired++
 		}
-		for _, file := range []string{v.File, path.Join(path.Dir(v.File), "subject.yaml")} {
+		for _, file := range []string{v.File, registry.SettingsPosition(name, "").File} {
 			if at := changes[file]; at.After(changed) {
 				changed = at
 			}

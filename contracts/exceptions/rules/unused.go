@@ -16,5 +16,6 @@ Delete the entry. This rule is reported only by runs that check everything that 
 exception is merged later.
 
 An accepted break is also reported in the change that adds it, unless it has a decision of the approvers. One that
-records a merged removal or edit is not reported, because that finding ends with the merge.`,
+records a merged removal or edit is not reported, because that finding ends with the merge. Nor is a
+merged one under a mode without ` + "`_ALL`" + `.`,
 }
