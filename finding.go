@@ -75,6 +75,8 @@ type Finding struct {
 	// or stands in another document. It enters the fingerprint as part of the key.
 	Below string `json:"-"`
 
+	// Repeated is set if the finding also stands for breaks of the same statement at other paths of an event.
+	Repeated bool `json:"-"`
 	// Imported is set if the element stands in a file that the subject refers to.
 	Imported bool `json:"-"`
 	// Origin identifies the element where Position and Path depend on the subject that

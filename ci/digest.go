@@ -30,6 +30,9 @@ func (r *run) digestBreaks(ctx context.Context, q decide.Question, found []evctl
 }
 
 func placeOf(f evctl.Finding) contentdigest.Place {
+	if f.Repeated {
+		return contentdigest.Place{}
+	}
 	place := contentdigest.Place{File: f.Position.File, Path: f.Path}
 	switch f.Rule {
 	case compatrules.Undecided.ID, compatrules.MoreReasons.ID, compatrules.WriterEmpty.ID, compatrules.FormatChanged.ID:

@@ -57,6 +57,7 @@ func join(into, f evctl.Finding) evctl.Finding {
 			into.Levels = append(slices.Clip(into.Levels), level)
 		}
 	}
+	into.Repeated = into.Repeated || f.Repeated
 	into.Values = slices.Compact(slices.Sorted(slices.Values(slices.Concat(into.Values, f.Values))))
 	if len(f.Excerpts) > 0 {
 		excerpts := maps.Clone(f.Excerpts)

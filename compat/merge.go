@@ -60,7 +60,7 @@ func (m *merger) addFindings(old *evctl.Schema, findings []evctl.Finding) {
 			m.findings = append(m.findings, f)
 			continue
 		}
-		f.Breaks = union(m.findings[i].Breaks, f.Breaks)
+		f.Breaks, f.Repeated = union(m.findings[i].Breaks, f.Breaks), f.Repeated || m.findings[i].Repeated
 		m.findings[i] = f
 	}
 }

@@ -38,7 +38,7 @@ func (q *question) finding(r reasons.Reason, witness *evctl.Witness) evctl.Findi
 	c := q.cause(r)
 	f := c.rule().At(evctl.Position{}, "%s", c.message())
 	f.Direction = q.direction
-	f.Witness = witness
+	f.Witness, f.Repeated = witness, r.Repeated
 	f.Key, f.Below = c.key(), c.below()
 	c.locate(&f)
 	c.setValue(&f)

@@ -52,7 +52,7 @@ type candidate struct {
 }
 
 func (at position) reason(part *compile.Part, claim logic.Lit, witness *value.Value) Reason {
-	return Reason{Part: part, Trail: at.trail, Path: at.path, Witness: witness, Claim: claim, site: at.site, in: at.in}
+	return Reason{Part: part, Trail: at.trail, Path: at.path, Witness: witness, Claim: claim, use: use{part, at.exit}, site: at.site, in: at.in}
 }
 
 // many reports whether a step leads to members of several names.

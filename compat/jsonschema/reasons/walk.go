@@ -30,11 +30,14 @@ type Reason struct {
 	Trail   []*compile.Part // the statements that lead to Part, from the root
 	Path    []compile.Step  // the values that Part speaks of, from the root
 	Witness *value.Value
-	Claim   logic.Lit     // what the witness breaks
-	Value   *value.Value  // the value in question, of enum and const
-	Name    string        // the property in question, where a schema closes an object
-	site    *compile.Site // of Part
-	in      *branch       // the innermost one on the way
+	Claim   logic.Lit    // what the witness breaks
+	Value   *value.Value // the value in question, of enum and const
+	Name    string       // the property in question, where a schema closes an object
+	// Repeated is set if events break Part at further paths, which have no reason of their own.
+	Repeated bool
+	use      use
+	site     *compile.Site // of Part
+	in       *branch       // the innermost one on the way
 }
 
 // Result is all that a walk finds.
@@ -47,7 +50,7 @@ type Result struct {
 // Walk lists the reasons. It follows references breadth first, so that each is
 // told at its shortest path.
 func Walk(q Question) Result {
-	w := &walker{Question: q, reported: map[use]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
+	w := &walker{Question: q, reported: map[use]bool{}, repeated: map[use]bool{}, known: map[*compile.Part]bool{}, visited: map[visit]bool{}, met: map[meeting]int{}}
 	var root lenient.Place
 	if q.Lens != nil {
 		root = q.Lens.Root()
@@ -61,6 +64,9 @@ func Walk(q Question) Result {
 	for ; len(w.later) > 0 && !w.More && !w.Search.Ended(); w.later = w.later[1:] {
 		w.reportCandidate(w.later[0])
 	}
+	for i, r := range w.Reasons {
+		w.Reasons[i].Repeated = w.repeated[r.use]
+	}
 	w.Cut = w.Cut || w.Search.Ended()
 	return w.Result
 }
@@ -71,6 +77,7 @@ type walker struct {
 	later    []candidate            // of statements that are told once: others come first
 	leads    []lead                 // to members and items, not followed yet
 	reported map[use]bool           // statements that are reasons already, at another path
+	repeated map[use]bool           // those of them that are broken again
 	known    map[*compile.Part]bool // statements that are broken at some path
 
 	visited map[visit]bool // sites by whether an event breaks them; true while under way
@@ -203,7 +210,9 @@ func (w *walker) take(l lead) bool {
 
 // follow looks for reasons below a broken statement; without any it is one itself.
 func (w *walker) follow(l lead) {
-	if !w.reported[use{l.part, l.at.exit}] && (l.part.Sub == nil || !w.descend(l.part, l.at)) {
+	if u := (use{l.part, l.at.exit}); w.reported[u] {
+		w.repeated[u] = true
+	} else if l.part.Sub == nil || !w.descend(l.part, l.at) {
 		w.explain(l)
 	}
 }

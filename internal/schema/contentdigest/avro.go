@@ -20,15 +20,31 @@ func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
 		roots = append(roots, parsed.Protocol.Types...)
 	}
 	types, fields := map[Place]*avro.Type{}, map[Place]*avro.Field{}
+	owners, used := map[Place]string{}, users{} // an owner is the named type that a place is part of
 	placeOf := func(p avro.Place) Place { return Place{File: p.Position.File, Path: p.Path} }
-	for _, t := range avro.Reachable(roots...) {
-		types[placeOf(t.Place)] = t
+	var visit func(t *avro.Type, by user)
+	visit = func(t *avro.Type, by user) {
+		if t.Name != "" {
+			if used[t.Name] = append(used[t.Name], by); len(used[t.Name]) > 1 {
+				return
+			}
+			by.owner = t.Name
+		}
+		types[placeOf(t.Place)], owners[placeOf(t.Place)] = t, by.owner
 		for _, f := range t.Fields {
-			fields[placeOf(f.Place)] = f
+			fields[placeOf(f.Place)], owners[placeOf(f.Place)] = f, t.Name
+			visit(f.Type, user{t.Name, f.Name})
 		}
-		for i, use := range t.Uses {
-			types[placeOf(use)] = t.Branches[i]
+		for i, branch := range t.Branches {
+			types[placeOf(t.Uses[i])], owners[placeOf(t.Uses[i])] = branch, by.owner
+			visit(branch, by)
 		}
+		if t.Items != nil {
+			visit(t.Items, by)
+		}
+	}
+	for _, root := range roots {
+		visit(root, user{})
 	}
 	return func(p Place) []byte {
 		w := avroSpelling{seen: map[*avro.Type]bool{}}
@@ -48,6 +64,7 @@ func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
 		case t.Field(p.Member) != nil:
 			w.field(t.Field(p.Member))
 		}
+		used.print(&w, owners[at])
 		return w.Bytes()
 	}, nil
 }

@@ -19,6 +19,7 @@ func protobufSpeller(ctx context.Context, compiler *protobuf.Compiler, s *evctl.
 	if err != nil {
 		return nil, err
 	}
+	used := protobufUsers(file)
 	return func(p Place) []byte {
 		w := protobufSpelling{seen: map[protoreflect.FullName]bool{}}
 		name, member, _ := strings.Cut(strings.TrimPrefix(p.Path, "/"), "/")
@@ -33,8 +34,32 @@ func protobufSpeller(ctx context.Context, compiler *protobuf.Compiler, s *evctl.
 		default:
 			w.spell(memberOf(d, protoreflect.Name(member)))
 		}
+		used.print(&w, name)
 		return w.Bytes()
 	}, nil
+}
+
+func protobufUsers(file *protobuf.File) users {
+	used, seen := users{}, map[protoreflect.FullName]bool{}
+	for queue := protobuf.Ranked(file.Messages()); len(queue) > 0; queue = queue[1:] {
+		m := queue[0]
+		if seen[m.FullName()] {
+			continue
+		}
+		seen[m.FullName()] = true
+		for i := range m.Fields().Len() {
+			field := m.Fields().Get(i)
+			var held protoreflect.Descriptor = field.Enum()
+			if field.Message() != nil {
+				held, queue = field.Message(), append(queue, field.Message())
+			}
+			if held != nil {
+				name := string(held.FullName())
+				used[name] = append(used[name], user{string(m.FullName()), string(field.Name())})
+			}
+		}
+	}
+	return used
 }
 
 // memberOf returns nil for a member that was removed.
