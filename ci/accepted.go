@@ -111,7 +111,10 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 	}
 	index := newFindingIndex(old)
 	for i, b := range breaks {
-		_, has := index.take(*b.Finding)
+		was, has := index.take(*b.Finding)
+		if has && r.byTag() && r.accepted.Records(was) && !r.accepted.Records(*b.Finding) {
+			r.coverage.pinned[b.ID()] = true // no release has the recorded form, so the entry would stop covering the break
+		}
 		breaks[i].Inherited = !isTouched(*b.Finding) || has && !r.coverage.pinned[b.ID()]
 		breaks[i].Objection = objection(*b.Finding, declared, breaks[i].Inherited || r.scope.landed)
 	}

@@ -1,7 +1,9 @@
 package ci
 
 import (
+	"bytes"
 	"context"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -23,7 +25,7 @@ func (r *run) digestBreaks(ctx context.Context, q decide.Question, found []evctl
 			continue
 		}
 		if content == nil {
-			content, returns = contentdigest.Of(ctx, r.compiler, q.New), strconv.Itoa(countReturns(q.Old))
+			content, returns = contentdigest.Of(ctx, r.compiler, q.New), strconv.Itoa(countReturns(q.Old, q.New))
 		}
 		found[i].Digest = contentdigest.Sum(content.At(placeOf(f)), returns)
 	}
@@ -46,16 +48,21 @@ func placeOf(f evctl.Finding) contentdigest.Place {
 
 // countReturns counts the returns to an earlier state. A return takes that state's number, so
 // the versions alone do not tell a break that is made again after a revert from the first one.
-func countReturns(history []*evctl.Schema) (n int) {
-	first := map[int]*evctl.Schema{}
-	for _, s := range history {
-		if was := first[s.Version]; was == nil {
-			first[s.Version] = s
-		} else if registry.Same(was, s) {
+func countReturns(history []*evctl.Schema, next *evctl.Schema) (n int) {
+	earlier := map[int][]*evctl.Schema{}
+	for i, s := range history {
+		isNext := i == len(history)-1 && sameState(s, next) // a tag on the change has published it
+		if !isNext && slices.ContainsFunc(earlier[s.Version], func(was *evctl.Schema) bool { return sameState(was, s) }) {
 			n++
 		}
+		earlier[s.Version] = append(earlier[s.Version], s)
 	}
 	return n
+}
+
+func sameState(a, b *evctl.Schema) bool {
+	same := func(a, b *evctl.Schema) bool { return bytes.Equal(a.Text, b.Text) || registry.Same(a, b) }
+	return same(a, b) && maps.EqualFunc(a.Refs, b.Refs, same)
 }
 
 // digestEdits gives each removal and edit of what is published the digest of the content

@@ -93,6 +93,14 @@ func (s *Set) Apply(breaks []Break, run Run) Outcome {
 	return out
 }
 
+// Records reports whether an entry has a finding's fingerprint and digest, in a present or an earlier form.
+func (s *Set) Records(f evctl.Finding) bool {
+	ids, digests := append([]string{f.ID()}, f.FormerIDs...), append([]string{f.Digest}, f.FormerDigests...)
+	return slices.ContainsFunc(s.Entries, func(e *Entry) bool {
+		return slices.ContainsFunc(e.Records, func(r Record) bool { return slices.Contains(ids, r.Fingerprint) && slices.Contains(digests, r.Digest) })
+	})
+}
+
 // excess describes what a break does beyond the record. It is empty if the record covers the break.
 func (r Record) excess(b Break, run Run) string {
 	if r.Rule != b.Rule || r.Subject != b.Subject {
