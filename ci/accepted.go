@@ -4,14 +4,15 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
+	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
@@ -22,7 +23,8 @@ type acceptedBreaks struct {
 	accepted.Set
 	accepted.Outcome
 	isNew map[*accepted.Entry]bool // the base branch lacks the entry in this form
-	// subjects are those of the new entries. The run judges them, changed or not.
+	gone  accepted.Set             // the entries that the change deletes or edits
+	// subjects are those of the new and the deleted entries. The run judges them, changed or not.
 	subjects []string
 }
 
@@ -40,20 +42,24 @@ func (r *run) readAccepted() error {
 	if r.base != nil {
 		folder = accepted.Folder(r.base)
 	}
-	for _, e := range set.Entries {
-		if !r.scope.changed[e.File] {
-			continue
-		}
-		if was, _ := accepted.ReadEntry(r.scope.published, path.Join(folder, path.Base(e.File))); !e.SameDecision(was) {
-			r.accepted.isNew[e], r.accepted.subjects = true, append(r.accepted.subjects, e.Subjects()...)
-		}
+	before, err := accepted.Read(r.scope.published, folder)
+	if err != nil {
+		before = &accepted.Set{} // then every entry counts as new
+	}
+	r.accepted.gone.Entries = before.Without(set)
+	added := set.Without(before)
+	for _, e := range added {
+		r.accepted.isNew[e] = true
+	}
+	for _, e := range slices.Concat(added, r.accepted.gone.Entries) {
+		r.accepted.subjects = append(r.accepted.subjects, e.Subjects()...)
 	}
 	return nil
 }
 
 // applyAccepted marks the accepted breaks, and adds what is wrong with the entries.
 func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding) ([]evctl.Finding, error) {
-	if len(r.accepted.Entries)+len(r.accepted.Faults) == 0 {
+	if len(r.accepted.Entries)+len(r.accepted.Faults)+len(r.accepted.gone.Entries) == 0 {
 		return found, nil
 	}
 	breaks, err := r.breaks(ctx, s, found)
@@ -64,11 +70,22 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 	r.accepted.Outcome = r.accepted.Apply(breaks, accepted.Run{
 		Now: r.options.Now, Approvers: policy.Org.Approvers, SameChange: policy.Exceptions.SameChange == "allow",
 		New: r.accepted.isNew, Landed: r.scope.landed,
+		Spent: func(e *accepted.Entry, f evctl.Finding) bool { return r.changedSince(ctx, e.File, f.Position.File) },
 		Complete: func(record accepted.Record) bool {
 			comparesAll := s.all && r.mode(s, record.Subject).All // else the next version ends the finding
 			return r.selected.rule(record.Rule) && !r.unasked && (comparesAll || slices.Contains(r.accepted.subjects, record.Subject))
 		},
 	})
+	for _, b := range breaks {
+		if b.Accepted == nil && r.accepted.gone.Records(*b.Finding) {
+			r.coverage.pinned[b.ID()] = true // the change takes the acceptance back, so it answers for the break
+		}
+	}
+	for i, f := range r.accepted.Findings {
+		if f.Rule == exceptionrules.Unused.ID && !r.scope.changed[f.Position.File] {
+			r.excuse(&r.accepted.Findings[i], r.options.Now)
+		}
+	}
 	waiting := slices.Collect(maps.Values(r.accepted.Waiting))
 	for _, e := range r.accepted.Entries {
 		if e.State() == "pending" && slices.Contains(waiting, e) {
@@ -80,6 +97,16 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 	}
 	r.ledger.saw("exception", "accepted-breaks", len(r.accepted.Entries))
 	return append(found, r.severities(r.wanted(r.accepted.Outcome.Findings))...), nil
+}
+
+// changedSince reports whether the base branch changed a file after it got another one.
+func (r *run) changedSince(ctx context.Context, other, file string) bool {
+	revisions, _ := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, other, "") // a shallow clone cannot tell
+	if len(revisions) == 0 {
+		return false
+	}
+	commits, _ := git.Touching(ctx, r.scope.repo, r.scope.tip, revisions[0].Commit, []string{file})
+	return len(commits) > 0
 }
 
 // breaks returns the findings that an entry could cover.
@@ -109,7 +136,7 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 	if err != nil {
 		return nil, err
 	}
-	index := newFindingIndex(old)
+	index := newFindingIndex(old).beside(found)
 	for i, b := range breaks {
 		was, has := index.take(*b.Finding)
 		if has && r.byTag() && r.accepted.Records(was) && !r.accepted.Records(*b.Finding) {
@@ -137,6 +164,26 @@ func (r *run) baseConsumers(ctx context.Context, s *sides) (*consumers.Declared,
 	return decide.ReadConsumers(ctx, consumers.Sources{Config: cfg, Files: files, Offline: r.options.Staged || r.options.Offline})
 }
 
+// addOtherHits adds the consumers that a break hits through a version or a direction which
+// the subject's mode does not compare.
+func (r *run) addOtherHits(ctx context.Context, q decide.Question, found []evctl.Finding) error {
+	if len(q.Consumers) == 0 || q.Mode == evctl.FullAll || !slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Digest != "" }) {
+		return nil
+	}
+	q.Mode, q.ListStrict = evctl.FullAll, false
+	full, err := q.Ask(ctx, r.decider)
+	hits := map[string][]string{}
+	for _, f := range full.Findings {
+		hits[f.ID()] = append(hits[f.ID()], f.Consumers...)
+	}
+	for i, f := range found {
+		if len(hits[f.ID()]) > 0 {
+			found[i].Consumers = slices.Sorted(slices.Values(union(f.Consumers, hits[f.ID()])))
+		}
+	}
+	return err
+}
+
 // objection says why declared consumers have a say in a break, or returns "". Once a break is
 // merged, a consumer that has moved on to later versions has none.
 func objection(f evctl.Finding, declared *consumers.Declared, merged bool) string {
@@ -146,7 +193,9 @@ func objection(f evctl.Finding, declared *consumers.Declared, merged bool) strin
 	broken := exceptionfile.ScopeOf(f).Breaks
 	var names []string
 	for _, c := range declared.Of(f.Subject) {
-		readsBroken := c.Replays || slices.ContainsFunc(c.Versions, func(v int) bool { return slices.Contains(broken, v) })
+		readsBroken := c.Replays || slices.ContainsFunc(c.Versions, func(v int) bool {
+			return slices.Contains(broken, v) || familyOf(f) == "compat" && len(broken) > 0 && v < slices.Max(broken)
+		})
 		switch {
 		case f.Rule == registryrules.SubjectRemoved.ID,
 			familyOf(f) == "registry" && f.Old != nil && readsBroken,

@@ -16,7 +16,7 @@ type form struct{ fingerprint, digest string }
 // traceBreaks adds their earlier forms to the breaks that are not recorded in their present one.
 func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) error {
 	recorded := map[form]bool{}
-	for _, e := range r.accepted.Entries {
+	for _, e := range slices.Concat(r.accepted.Entries, r.accepted.gone.Entries) {
 		for _, record := range e.Records {
 			recorded[form{record.Fingerprint, record.Digest}] = true
 		}
@@ -34,7 +34,9 @@ func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) 
 		}
 	}
 	lost, open := maps.Clone(recorded), map[string][]*evctl.Finding{}
+	ofSubject := map[string][]evctl.Finding{}
 	for i, f := range found {
+		ofSubject[f.Subject] = append(ofSubject[f.Subject], f)
 		delete(lost, form{f.ID(), f.Digest})
 		delete(lost, form{fingerprint: f.ID()})
 		if familyOf(f) == "compat" && f.Digest != "" && !recorded[form{f.ID(), f.Digest}] && (!recorded[form{fingerprint: f.ID()}] || len(r.accepted.Entries) > 0) {
@@ -45,7 +47,7 @@ func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) 
 		return nil
 	}
 	for subject, breaks := range open {
-		if err := r.traceSubject(ctx, s, subject, breaks); err != nil {
+		if err := r.traceSubject(ctx, s, breaks, ofSubject[subject]); err != nil {
 			return err
 		}
 	}
@@ -53,7 +55,8 @@ func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) 
 }
 
 // traceSubject goes back through the published states for as long as they have one of the breaks.
-func (r *run) traceSubject(ctx context.Context, s *sides, subject string, breaks []*evctl.Finding) error {
+func (r *run) traceSubject(ctx context.Context, s *sides, breaks []*evctl.Finding, all []evctl.Finding) error {
+	subject := breaks[0].Subject
 	history, err := s.git.States(ctx, subject)
 	if err != nil {
 		return err
@@ -80,7 +83,7 @@ func (r *run) traceSubject(ctx context.Context, s *sides, subject string, breaks
 		if answer.Verdict == evctl.Invalid {
 			continue
 		}
-		index := newFindingIndex(answer.Findings)
+		index := newFindingIndex(answer.Findings).beside(all)
 		breaks = slices.DeleteFunc(breaks, func(f *evctl.Finding) bool {
 			was, has := index.take(*f)
 			if has && was.ID() != f.ID() && !slices.Contains(f.FormerIDs, was.ID()) {

@@ -48,10 +48,14 @@ func (r *run) excuseExpired(found, hidden []evctl.Finding) {
 		if open[e.ID] || r.options.All && !settled[e.ID] {
 			continue
 		}
-		found[i].Severity = min(f.Severity, evctl.Warning)
-		if r.config.FailOn.Fails(found[i].Severity) {
-			found[i].Baseline = &evctl.BaselineState{Since: e.ExpiresAt.Format(time.DateOnly)}
-		}
+		r.excuse(&found[i], e.ExpiresAt)
+	}
+}
+
+// excuse makes a finding about an entry a warning that fails no run.
+func (r *run) excuse(f *evctl.Finding, since time.Time) {
+	if f.Severity = min(f.Severity, evctl.Warning); r.config.FailOn.Fails(f.Severity) {
+		f.Baseline = &evctl.BaselineState{Since: since.UTC().Format(time.DateOnly)}
 	}
 }
 

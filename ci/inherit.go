@@ -37,7 +37,7 @@ func (r *run) inherit(ctx context.Context, s *sides, found []evctl.Finding) (kep
 		r.notes = append(r.notes, fmt.Sprintf("all findings count as new, because the base branch could not be checked: %v", err))
 		return found, nil, nil
 	}
-	index := newFindingIndex(old)
+	index := newFindingIndex(old).beside(found)
 	var inherited []inheritance
 	kept = make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
 	for _, f := range found {
@@ -109,71 +109,6 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 	old.selected = selection{only: slices.Compact(slices.Sorted(slices.Values(families)))}
 	old.ledger, old.coverage, old.notes = newLedger(old.selected), newCoverage(), nil
 	return old.collect(ctx, base)
-}
-
-// A findingIndex matches findings with those of the base branch, each at most once.
-type findingIndex struct {
-	byKey map[string][]*evctl.Finding
-	taken map[occurrence]bool
-}
-
-// occurrence is a use of a base finding. Each new version of a subject may inherit it.
-type occurrence struct {
-	of   *evctl.Finding
-	file string
-}
-
-func newFindingIndex(findings []evctl.Finding) findingIndex {
-	x := findingIndex{map[string][]*evctl.Finding{}, map[occurrence]bool{}}
-	for i := range findings {
-		for _, key := range identities(findings[i]) {
-			x.byKey[key] = append(x.byKey[key], &findings[i])
-		}
-	}
-	return x
-}
-
-// identities returns the fingerprint and, for a break, its place in the published
-// version, which stays when the change moves the element.
-func identities(f evctl.Finding) []string {
-	keys := []string{f.ID()}
-	if f.Old != nil && f.Old.Path != "" {
-		f.Path = fmt.Sprint("@", f.Old.Version, f.Old.Path)
-		keys = append(keys, f.ID())
-	}
-	return keys
-}
-
-func (x findingIndex) take(f evctl.Finding) (evctl.Finding, bool) {
-	for _, key := range identities(f) {
-		for len(x.byKey[key]) > 0 && x.taken[occurrence{of: x.byKey[key][0]}] {
-			x.byKey[key] = x.byKey[key][1:] // keeps many occurrences of one fingerprint linear
-		}
-		for _, was := range x.byKey[key] {
-			use := occurrence{of: was}
-			if isSchemaFamily(familyOf(f)) {
-				use.file = f.Position.File
-			}
-			if !x.taken[use] && covers(*was, f) {
-				x.taken[use] = true
-				return *was, true
-			}
-		}
-	}
-	return evctl.Finding{}, false
-}
-
-// covers reports whether an old finding breaks every version, in every direction,
-// that a new one breaks.
-func covers(was, f evctl.Finding) bool {
-	if startsFailing(was, f) || len(f.Breaks) == 0 && f.Old != nil && (was.Old == nil || was.Old.Version != f.Old.Version) {
-		return false
-	}
-	return !slices.ContainsFunc(f.ByDirection(), func(side evctl.Finding) bool {
-		return !slices.ContainsFunc(was.ByDirection(), func(old evctl.Finding) bool {
-			return old.Direction == side.Direction && !slices.ContainsFunc(side.Breaks, func(v int) bool { return !slices.Contains(old.Breaks, v) })
-		})
-	})
 }
 
 // An inheritance is a finding of the change, and the base branch's that it matches.

@@ -140,6 +140,9 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error) {
 	answer, err := q.Ask(ctx, r.decider)
 	r.digestBreaks(ctx, q, answer.Findings)
+	if err == nil {
+		err = r.addOtherHits(ctx, q, answer.Findings)
+	}
 	if err == nil && r.options.WholeEvents {
 		decide.Enclose(answer.Findings, slices.Concat(q.Old, q.Remote), q.New)
 	}

@@ -86,7 +86,7 @@ func (r *run) onBaseBranch(ctx context.Context, s *sides, found []evctl.Finding)
 	if err != nil {
 		return nil, fmt.Errorf("check the base branch for the first baseline: %w", err)
 	}
-	index, eligible, refused := newFindingIndex(old), slices.Clone(found), 0
+	index, eligible, refused := newFindingIndex(old).beside(found), slices.Clone(found), 0
 	for i, f := range found {
 		untouched := f.Rule == registryrules.NotChecked.ID && !r.coverage.pinned[f.ID()]
 		if _, has := index.take(f); !has && !untouched {

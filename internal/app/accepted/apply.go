@@ -19,6 +19,8 @@ type Run struct {
 	SameChange bool            // the base branch lets a change approve its own entries
 	New        map[*Entry]bool // the entries that the base branch lacks in this form
 	Landed     bool            // the change is the last commit of the base branch
+	// Spent reports whether the base branch changed a finding's file after it got the entry.
+	Spent func(*Entry, evctl.Finding) bool
 	// Complete reports whether the run would have found a recorded finding.
 	Complete func(Record) bool
 }
@@ -61,6 +63,9 @@ func (s *Set) Apply(breaks []Break, run Run) Outcome {
 				if why == "" {
 					matched[c.Entry] = true
 					why, waits = c.refusal(b, run)
+					if b.Objection != "" && b.Inherited && run.New[c.Entry] { // the finding itself fails no pull request
+						out.Findings = append(out.Findings, c.fault(c.position("findings", c.record), b.ID(), "%s", b.Objection))
+					}
 				}
 				switch {
 				case why == "" && b.Accepted == nil:
@@ -80,6 +85,7 @@ func (s *Set) Apply(breaks []Break, run Run) Outcome {
 			b.Related = append(slices.Clip(b.Related), miss)
 		}
 	}
+	run.SameChange = run.SameChange || run.Landed
 	for _, e := range s.Entries {
 		if run.New[e] || e.Decision == exceptions.Approved && matched[e] && !out.Used[e] {
 			out.Findings = append(out.Findings, e.problems(run)...)
@@ -121,16 +127,17 @@ func (r Record) excess(b Break, run Run) string {
 // refusal says why an entry that records a break does not cover it, or returns "".
 func (e *Entry) refusal(b Break, run Run) (why string, waits bool) {
 	settled := (b.Inherited || run.Landed) && !run.New[e]
+	run.SameChange = run.SameChange || run.Landed && b.Inherited // the approval is on the base branch by now
 	switch {
-	case b.Objection != "":
+	case b.Objection != "" && (!b.Inherited || run.New[e]):
 		return b.Objection, false
 	case e.Decision == exceptions.Denied:
 		return e.Approver + " denied it", false
 	case e.Decision == exceptions.Pending && len(run.Approvers) > 0:
 		return "it waits for an approver: " + e.DecideCommand(), true
-	case settled: // under the approvers of its time
+	case settled: // under the approvers and consumers of its time
 		return "", false
-	case e.Decision != exceptions.Approved && !run.New[e]:
+	case !run.New[e] && (e.Decision != exceptions.Approved || leavesNoFinding(b.Rule) && run.Spent(e, *b.Finding)):
 		return "it belongs to an earlier change", false
 	}
 	if problems := e.problems(run); len(problems) > 0 {

@@ -97,7 +97,7 @@ func Read(fsys fs.FS, folder string) (*Set, error) {
 		if ending := strings.ToLower(path.Ext(file.Name())); ending != ".yaml" && ending != ".yml" {
 			continue
 		}
-		e, faults := ReadEntry(fsys, path.Join(folder, file.Name()))
+		e, faults := readEntry(fsys, path.Join(folder, file.Name()))
 		if set.Faults = append(set.Faults, faults...); e != nil {
 			set.Entries = append(set.Entries, e)
 		}
@@ -105,8 +105,8 @@ func Read(fsys fs.FS, folder string) (*Set, error) {
 	return set, nil
 }
 
-// ReadEntry returns the entry in a file, or what is wrong with the file.
-func ReadEntry(fsys fs.FS, file string) (*Entry, []evctl.Finding) {
+// readEntry returns the entry in a file, or what is wrong with the file.
+func readEntry(fsys fs.FS, file string) (*Entry, []evctl.Finding) {
 	text, err := fs.ReadFile(fsys, file)
 	if err != nil {
 		return nil, []evctl.Finding{newEntry(file).fault(evctl.Position{File: file}, "", "%v", err)}
@@ -193,10 +193,22 @@ func (e *Entry) finding(rule evctl.Rule, key, message string, args ...any) evctl
 	return f
 }
 
-// SameDecision reports whether two copies of an entry record the same decision about the
-// same findings. The reason may differ.
-func (e *Entry) SameDecision(other *Entry) bool {
-	return other != nil && e.Decision == other.Decision && e.DecidedAt == other.DecidedAt &&
-		exceptionfile.Person(e.Owner) == exceptionfile.Person(other.Owner) && exceptionfile.Person(e.Approver) == exceptionfile.Person(other.Approver) &&
-		slices.EqualFunc(e.Records, other.Records, func(a, b Record) bool { return a.String() == b.String() })
+// Without returns the entries for which the other set has none with the same decision about
+// the same findings. Names and reasons may differ.
+func (s *Set) Without(other *Set) []*Entry {
+	decision := func(e *Entry) string {
+		return fmt.Sprintf("%q", []any{e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
+	}
+	unmatched, inFile := map[string]int{}, map[string]string{}
+	for _, e := range other.Entries {
+		inFile[e.File] = decision(e)
+		unmatched[inFile[e.File]]++
+	}
+	match := func(e *Entry) bool {
+		unmatched[decision(e)]--
+		return unmatched[decision(e)] >= 0
+	}
+	// A file that both sets have is matched first, so that its copy counts as another entry.
+	rest := slices.DeleteFunc(slices.Clone(s.Entries), func(e *Entry) bool { return inFile[e.File] == decision(e) && match(e) })
+	return slices.DeleteFunc(rest, match)
 }

@@ -70,6 +70,9 @@ func (s Store) Read() (*exceptions.File, error) {
 // limited to the versions that they break and to their new values.
 func (s Store) Add(filing exceptions.Filing, fingerprint string, findings []evctl.Finding, now time.Time) (string, error) {
 	findings = slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool { return f.ID() != fingerprint })
+	// Several new versions may have the fingerprint, each with other content. Each needs its own exception.
+	next := findings[max(slices.IndexFunc(findings, func(f evctl.Finding) bool { return f.Exception == nil }), 0)]
+	findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool { return f.Digest != next.Digest })
 	request := exceptionfile.Request{Rules: []string{findings[0].Rule}, Reason: filing.Reason, Owner: filing.Owner, URL: filing.URL,
 		Match: exceptionfile.Match{Fingerprint: fingerprint, Scope: exceptionfile.ScopeOf(findings...)}}
 	id, err := exceptionfile.Append(s.path(), request, now, func(text []byte) (*exceptions.File, error) {

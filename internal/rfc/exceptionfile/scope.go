@@ -19,22 +19,16 @@ type Scope struct {
 	Digest string   `yaml:"digest"` // of the new content
 }
 
-// ScopeOf returns the smallest scope that covers the findings.
+// ScopeOf returns the smallest scope that covers the findings, which must have one digest.
 func ScopeOf(findings ...evctl.Finding) Scope {
 	var s Scope
-	differ := false
 	for _, f := range findings {
 		s.Breaks = append(s.Breaks, f.Breaks...)
 		if len(f.Breaks) == 0 && f.Old != nil && f.Old.Version > 0 {
 			s.Breaks = append(s.Breaks, f.Old.Version)
 		}
 		s.Values = append(s.Values, f.Values...)
-		if s.Digest = f.Digest; f.Digest != findings[0].Digest {
-			differ = true
-		}
-	}
-	if differ { // several new versions have the fingerprint
-		s.Digest = ""
+		s.Digest = f.Digest
 	}
 	return s.Sorted()
 }
