@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"iter"
 	"runtime/debug"
 	"slices"
 
@@ -81,11 +82,16 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 	if err != nil {
 		return evctl.Judgement{}, err
 	}
-	for i, old := range versions {
+	judgements := make([]evctl.Judgement, len(versions))
+	with, order := d.series(change, versions)
+	for i, old := range order {
 		newest := latest && i == len(versions)-1
-		if err := d.compare(ctx, m, old, dirs, change.Semantics, newest); err != nil {
+		if judgements[i], err = d.compare(ctx, with, old, change.New, dirs, newest); err != nil {
 			return evctl.Judgement{}, err
 		}
+	}
+	for i, old := range versions {
+		m.add(old, judgements[i])
 	}
 	judgement := m.judgement()
 	d.keep(key, judgement)
@@ -137,32 +143,43 @@ func compared(change evctl.Change) []*evctl.Schema {
 	return versions
 }
 
-func (d *Decider) compare(ctx context.Context, m *merger, old *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics, newest bool) (err error) {
-	defer guard(&err, old, m.new)
-	if old.Format != m.new.Format {
-		m.add(old, formatChanged(old, m.new))
-		return nil
+// A series compares a new version with one older version after another.
+type series func(ctx context.Context, old *evctl.Schema, dirs []evctl.Direction) (evctl.Judgement, error)
+
+// series also returns the order of the comparisons. The Protobuf engine does not word a
+// finding twice, so it starts with the newest version, whose wording is kept.
+func (d *Decider) series(change evctl.Change, versions []*evctl.Schema) (series, iter.Seq2[int, *evctl.Schema]) {
+	e := d.engines[change.New.Format]
+	if e, ok := e.(*protobuf.Engine); ok {
+		return e.Series(change.New, change.Semantics).Compare, slices.Backward(versions)
 	}
-	e, ok := d.engines[m.new.Format]
+	return func(ctx context.Context, old *evctl.Schema, dirs []evctl.Direction) (evctl.Judgement, error) {
+		return e.Compare(ctx, old, change.New, dirs, change.Semantics)
+	}, slices.All(versions)
+}
+
+func (d *Decider) compare(ctx context.Context, with series, old, new *evctl.Schema, dirs []evctl.Direction, newest bool) (judgement evctl.Judgement, err error) {
+	defer guard(&err, old, new)
+	if old.Format != new.Format {
+		return formatChanged(old, new), nil
+	}
+	e, ok := d.engines[new.Format]
 	if !ok {
-		return fmt.Errorf("compare %s: no engine for format %q", m.new.SchemaRef, m.new.Format)
+		return judgement, fmt.Errorf("compare %s: no engine for format %q", new.SchemaRef, new.Format)
 	}
-	if identical(old, m.new) {
+	if identical(old, new) {
 		dirs = nil // a reader reads what its own schema wrote
 	}
-	judgement, err := e.Compare(ctx, old, m.new, dirs, sem)
+	judgement, err = with(ctx, old, dirs)
+	if err == nil && newest && len(dirs) > 0 && judgement.Verdict != evctl.Invalid {
+		var renames []evctl.Finding
+		renames, err = e.Renames(ctx, old, new)
+		judgement.Findings = slices.Concat(judgement.Findings, renames)
+	}
 	if err != nil {
-		return fmt.Errorf("compare %s with %s: %w", m.new.SchemaRef, old.SchemaRef, err)
+		return judgement, fmt.Errorf("compare %s with %s: %w", new.SchemaRef, old.SchemaRef, err)
 	}
-	m.add(old, judgement)
-	if newest && len(dirs) > 0 && judgement.Verdict != evctl.Invalid {
-		renames, err := e.Renames(ctx, old, m.new)
-		if err != nil {
-			return fmt.Errorf("compare %s with %s: %w", m.new.SchemaRef, old.SchemaRef, err)
-		}
-		m.addFindings(old, renames)
-	}
-	return nil
+	return judgement, nil
 }
 
 // identical reports whether two versions say the same byte for byte, through

@@ -43,12 +43,12 @@ func orNothing(text string) string {
 
 // fieldOptions compares what the options of a field tell code generators.
 func (c *comparer) fieldOptions(o, n protoreflect.FieldDescriptor) {
-	was, now := protobuf.FieldCode(o), protobuf.FieldCode(n)
+	was, now := protobuf.CodeOf(o), protobuf.CodeOf(n)
 	if was == now {
 		return
 	}
 	is := code(n, o, "the code options of field %q changed from %s to %s", n.Name(), was, now)
-	is.value = now
+	is.value = now.String()
 	is.remedy = "keep the field's ctype and jstype"
 	c.report(is)
 }

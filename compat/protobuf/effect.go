@@ -40,11 +40,20 @@ func (l levels) names() []string {
 
 // String lists them for people.
 func (l levels) String() string {
-	text := strings.Join(l.names(), ", ")
+	names := l.names()
+	for i, name := range names {
+		switch name {
+		case "json":
+			names[i] = "JSON"
+		case "frame":
+			names[i] = "readers with a hard-coded message index"
+		}
+	}
+	text := strings.Join(names, ", ")
 	if at := strings.LastIndex(text, ", "); at >= 0 {
 		text = text[:at] + " and" + text[at+1:]
 	}
-	return strings.NewReplacer("json", "JSON", "frame", "readers with a hard-coded message index").Replace(text)
+	return text
 }
 
 // deciding returns the answers that the configured level makes errors.
@@ -125,10 +134,14 @@ func (c *comparer) count(breaks levels) int {
 	return c.found[breaks.severity(c.deciding) == evctl.Error]
 }
 
+// admit counts a finding, and reports whether it is listed.
+func (c *comparer) admit(breaks levels) bool {
+	c.found[breaks.severity(c.deciding) == evctl.Error]++
+	return c.count(breaks) <= maxFindings
+}
+
 func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
-	full := c.count(e.breaks) >= maxFindings
-	c.found[e.breaks.severity(c.deciding) == evctl.Error]++
-	if full {
+	if !c.admit(e.breaks) {
 		return
 	}
 	f := is.rule.At(c.new.Position(is.in), "%s (breaks %s)", is.message, e.breaks)

@@ -22,11 +22,10 @@
 // schema does not name its message, all other types of the file are compared
 // too, by name.
 //
-// The package knows two versions at a time and no mode.
+// The package knows no mode. A [Series] compares one version with many.
 package protobuf
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -46,31 +45,7 @@ func New() *Engine { return &Engine{} }
 // Compare answers the questions in dirs. Without a question it only says what
 // keeps new from being a schema. The error means that ctx ended.
 func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
-	n, problems, err := e.compileNew(ctx, old, new)
-	if err != nil {
-		return evctl.Judgement{}, err
-	}
-	if len(dirs) == 0 {
-		return invalid(append(problems, unnamed(n, new)...)), nil
-	}
-	o, more, err := compile(ctx, old, e.compiler.CompilePublished)
-	if err != nil {
-		return evctl.Judgement{}, err
-	}
-	problems = append(problems, more...)
-	if len(problems) == 0 && len(unnamed(o, old)) > 0 {
-		problems = unnamed(n, new) // neither has the message; a change of mind is a finding
-	}
-	if len(problems) > 0 {
-		return invalid(problems), nil
-	}
-	c := newComparer(o, n, dirs, sem, new.Subject != "")
-	if err := c.run(ctx); err != nil {
-		return evctl.Judgement{}, err
-	}
-	c.more()
-	evctl.SortFindings(c.findings)
-	return evctl.Judgement{Verdict: c.verdict(), Findings: c.findings}, nil
+	return e.Series(new, sem).Compare(ctx, old, dirs)
 }
 
 // invalid is the answer where a schema does not compile.
@@ -80,15 +55,6 @@ func invalid(problems []evctl.Finding) evctl.Judgement {
 	}
 	evctl.SortFindings(problems)
 	return evctl.Judgement{Verdict: evctl.Invalid, Findings: problems}
-}
-
-// compileNew compiles a version that is not published yet, unless only what it
-// imports is new.
-func (e *Engine) compileNew(ctx context.Context, old, new *evctl.Schema) (*protobuf.File, []evctl.Finding, error) {
-	if old != nil && old != new && bytes.Equal(old.Text, new.Text) {
-		return compile(ctx, new, e.compiler.CompilePublished)
-	}
-	return compile(ctx, new, e.compiler.Compile)
 }
 
 // compiling is how a schema that is new, or one that is published, becomes a file.

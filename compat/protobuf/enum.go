@@ -1,6 +1,7 @@
 package protobuf
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,9 +19,6 @@ type enumPair struct {
 	p        *place
 	o, n     protoreflect.FieldDescriptor
 	old, new protoreflect.EnumDescriptor
-	// the names of each number, in the order of declaration; writers of
-	// ProtoJSON use the first
-	oldNames, newNames map[protoreflect.EnumNumber][]protoreflect.Name
 }
 
 // enum compares the types of two enum fields.
@@ -37,15 +35,18 @@ func (c *comparer) enums(e enumPair) {
 		return
 	}
 	c.seen[pair] = true
-	e.oldNames, e.newNames = names(e.old), names(e.new)
-	for _, number := range numbers(e.old, e.new) {
-		o, n := e.old.Values().ByNumber(number), e.new.Values().ByNumber(number)
+	for was, is := sortedValues(e.old), sortedValues(e.new); len(was)+len(is) > 0; {
+		var o, n values
 		switch {
-		case n == nil:
-			c.removedValue(e, number)
-		case o == nil:
-			c.additions = append(c.additions, addition{&e, n})
+		case len(is) == 0 || len(was) > 0 && was[0].Number() < is[0].Number():
+			o, was = was.cut()
+			c.removedValue(e, o)
+		case len(was) == 0 || is[0].Number() < was[0].Number():
+			n, is = is.cut()
+			c.additions = append(c.additions, addition{&e, n[0]})
 		default:
+			o, was = was.cut()
+			n, is = is.cut()
 			c.valueNames(e, o, n)
 		}
 	}
@@ -54,30 +55,39 @@ func (c *comparer) enums(e enumPair) {
 	c.openness(e)
 }
 
-// numbers returns the numbers of both enums, ascending.
-func numbers(enums ...protoreflect.EnumDescriptor) []protoreflect.EnumNumber {
-	var list []protoreflect.EnumNumber
-	for _, e := range enums {
-		for i := range e.Values().Len() {
-			list = append(list, e.Values().Get(i).Number())
-		}
+// values are those of an enum by number. Aliases keep the order of their declaration;
+// writers of ProtoJSON use the first.
+type values []protoreflect.EnumValueDescriptor
+
+func sortedValues(e protoreflect.EnumDescriptor) values {
+	declared := e.Values()
+	list := make(values, declared.Len())
+	for i := range list {
+		list[i] = declared.Get(i)
 	}
-	slices.Sort(list)
-	return slices.Compact(list)
+	slices.SortStableFunc(list, func(a, b protoreflect.EnumValueDescriptor) int { return cmp.Compare(a.Number(), b.Number()) })
+	return list
 }
 
-func names(e protoreflect.EnumDescriptor) map[protoreflect.EnumNumber][]protoreflect.Name {
-	byNumber := map[protoreflect.EnumNumber][]protoreflect.Name{}
-	for i := range e.Values().Len() {
-		v := e.Values().Get(i)
-		byNumber[v.Number()] = append(byNumber[v.Number()], v.Name())
+// cut splits off the values of the first number.
+func (v values) cut() (first, rest values) {
+	n := 1
+	for n < len(v) && v[n].Number() == v[0].Number() {
+		n++
 	}
-	return byNumber
+	return v[:n], v[n:]
 }
 
-func (c *comparer) removedValue(e enumPair, number protoreflect.EnumNumber) {
-	gone := e.oldNames[number]
-	o := e.old.Values().ByNumber(number)
+func (v values) names() []protoreflect.Name {
+	names := make([]protoreflect.Name, len(v))
+	for i, value := range v {
+		names[i] = value.Name()
+	}
+	return names
+}
+
+func (c *comparer) removedValue(e enumPair, gone values) {
+	o, number := gone[0], gone[0].Number()
 	is := issue{rule: rules.EnumValueRemoved, in: e.new, was: o, path: path(e.new), oldPath: path(o), key: string(o.Name())}
 	if n := e.new.Values().ByName(o.Name()); n != nil {
 		c.renumberedValue(e, o, n)
@@ -89,7 +99,7 @@ func (c *comparer) removedValue(e enumPair, number protoreflect.EnumNumber) {
 		breaks |= wire
 		free = append(free, fmt.Sprintf("number %d", number))
 	}
-	for _, name := range gone {
+	for _, name := range gone.names() {
 		if !e.new.ReservedNames().Has(name) && e.new.Values().ByName(name) == nil {
 			breaks |= json
 			free = append(free, fmt.Sprintf("name %s", name))
@@ -131,26 +141,38 @@ func (c *comparer) addedValue(e enumPair, n protoreflect.EnumValueDescriptor) {
 		return // renumbered
 	}
 	const upgrade = "upgrade every reader before a writer uses the value: publish it in a separate version under BACKWARD"
-	is := issue{rule: rules.EnumValueAdded, in: n, was: e.old, path: path(n), oldPath: path(e.old)}
-	breaks, kind := json, "enum"
+	breaks, kind, remedy := json, "enum", ""
 	switch {
 	case e.old.IsClosed():
-		breaks, kind, is.remedy = wire|json, "closed enum", upgrade
+		breaks, kind, remedy = wire|json, "closed enum", upgrade
 	case !c.lenient || c.requiredEnums[e.old.FullName()]:
-		is.remedy = upgrade + ", or use level wire if no consumer reads JSON"
+		remedy = upgrade + ", or use level wire if no consumer reads JSON"
 	default:
 		breaks |= tolerated
-		is.remedy = "check that old readers handle an unknown value: binary readers keep its number, and JSON readers that ignore unknown fields drop it"
+		remedy = "check that old readers handle an unknown value: binary readers keep its number, and JSON readers that ignore unknown fields drop it"
 	}
+	if f := c.told[n.FullName()]; f != nil && c.asked[evctl.Forward] {
+		if c.admit(breaks) {
+			c.repeated = append(c.repeated, f)
+		}
+		return
+	}
+	is := issue{rule: rules.EnumValueAdded, in: n, was: e.old, path: path(n), oldPath: path(e.old), remedy: remedy}
 	is.message = fmt.Sprintf("value %s = %d was added to %s %s", n.Name(), n.Number(), kind, e.new.Name())
 	is.effects = effects{evctl.Forward: {breaks, c.valueWitness(e, evctl.Forward, n.Number(), breaks)}}
-	c.report(is)
+	at := len(c.findings)
+	if c.report(is); at < len(c.findings) {
+		c.worded[n.FullName()] = new(c.findings[at])
+	}
 }
 
 // valueNames compares the names of one number. A side breaks if the other
 // writes a name that it does not have for the number.
-func (c *comparer) valueNames(e enumPair, o, n protoreflect.EnumValueDescriptor) {
-	was, is := e.oldNames[o.Number()], e.newNames[n.Number()]
+func (c *comparer) valueNames(e enumPair, old, new values) {
+	if slices.EqualFunc(old, new, func(o, n protoreflect.EnumValueDescriptor) bool { return o.Name() == n.Name() }) {
+		return
+	}
+	o, n, was, is := old[0], new[0], old.names(), new.names()
 	f := issue{rule: rules.EnumValueRenamed, in: n, was: o, path: path(e.new), oldPath: path(o), key: fmt.Sprint(n.Number())}
 	f.message = fmt.Sprintf("the name of value %d in enum %s changed from %s to %s", n.Number(), e.new.Name(), aliases(was), aliases(is))
 	f.value, f.excerpt = joinNames(is), aliases(is)
@@ -181,12 +203,12 @@ func (c *comparer) valueWitness(e enumPair, dir evctl.Direction, number protoref
 		return nil
 	}
 	if e.p == nil {
-		written := e.oldNames
+		written := e.old
 		if dir == evctl.Forward {
-			written = e.newNames
+			written = e.new
 		}
 		return &evctl.Witness{Error: fmt.Sprintf("no message of the file uses the enum; one that does writes %d or %q",
-			number, written[number][0])}
+			number, written.Values().ByNumber(number).Name())}
 	}
 	fd := writerField(dir, e.o, e.n)
 	m := dynamicpb.NewMessage(e.p.end(dir, true))
@@ -243,8 +265,8 @@ func (c *comparer) unknownNumber(e enumPair, dir evctl.Direction) *evctl.Witness
 	if e.p == nil || e.o.IsMap() {
 		return nil
 	}
-	all := numbers(e.old, e.new)
-	number := all[len(all)-1]
+	was, is := sortedValues(e.old), sortedValues(e.new)
+	number := max(was[len(was)-1].Number(), is[len(is)-1].Number())
 	if number == 1<<31-1 {
 		return nil
 	}

@@ -19,7 +19,7 @@ func (c *comparer) field(p *place, o, n protoreflect.FieldDescriptor) {
 	c.fieldOptions(o, n)
 	c.required(p, o, n)
 	var lost effects
-	if shape(o) != shape(n) {
+	if !sameShape(o, n) {
 		lost = c.fieldShape(p, o, n)
 	}
 	if !o.IsMap() && !o.IsList() && !n.IsMap() && !n.IsList() && !isEntry(p) {
@@ -51,7 +51,7 @@ func (c *comparer) descend(p *place, o, n protoreflect.FieldDescriptor) {
 // typeName notes that generated code calls a field's type otherwise. Bytes and
 // ProtoJSON do not name it.
 func (c *comparer) typeName(o, n protoreflect.FieldDescriptor, oldType, newType protoreflect.Descriptor) {
-	if o.IsMap() || newType.FullName() == c.newName(oldType.FullName()) || newType.FullName() == oldType.FullName() {
+	if o.IsMap() || newType.FullName() == oldType.FullName() || newType.FullName() == c.newName(oldType.FullName()) {
 		return
 	}
 	is := fieldOf(rules.GeneratedCodeChanged, o, n)
@@ -189,7 +189,7 @@ func (c *comparer) validation(p *place, o, n protoreflect.FieldDescriptor) {
 // defaults compares what a reader sees where the field is absent. A writer that
 // requires the field never omits it.
 func (c *comparer) defaults(p *place, o, n protoreflect.FieldDescriptor) {
-	if o.Message() != nil || shape(o) != shape(n) {
+	if o.Message() != nil || !sameShape(o, n) || o.Default().Equal(n.Default()) && !o.HasDefault() && !n.HasDefault() {
 		return
 	}
 	if scalarMeaning(o, o.Default()) == scalarMeaning(n, n.Default()) {

@@ -74,12 +74,17 @@ func (c *comparer) renumbered(p *place, o, n protoreflect.FieldDescriptor) {
 	c.report(is)
 }
 
-// addedField checks a field whose number the old version does not have.
-func (c *comparer) addedField(p *place, n protoreflect.FieldDescriptor) {
-	if n.Cardinality() != protoreflect.Required {
+// addedFields checks the fields whose numbers the old version does not have. Only
+// required ones matter.
+func (c *comparer) addedFields(p *place) {
+	if p.new.RequiredNumbers().Len() == 0 {
 		return
 	}
-	c.requiredAdded(p, n, p.old)
+	for _, n := range byNumber(p.new.Fields()) {
+		if n.Cardinality() == protoreflect.Required && p.old.Fields().ByNumber(n.Number()) == nil {
+			c.requiredAdded(p, n, p.old)
+		}
+	}
 }
 
 // required compares whether readers insist on a field.
@@ -140,7 +145,7 @@ func (c *comparer) missing(p *place, dir evctl.Direction, fd protoreflect.FieldD
 func addCompanion(p *place, event *dynamicpb.Message) {
 	for _, o := range byNumber(p.old.Fields()) {
 		n := p.new.Fields().ByNumber(o.Number())
-		if n == nil || o.Name() != n.Name() || shape(o) != shape(n) || o.Message() != nil || o.Enum() != nil ||
+		if n == nil || o.Name() != n.Name() || !sameShape(o, n) || o.Message() != nil || o.Enum() != nil ||
 			o.Cardinality() != n.Cardinality() || !o.IsList() && scalarMeaning(o, o.Default()) != scalarMeaning(n, n.Default()) {
 			continue
 		}

@@ -12,8 +12,8 @@ import (
 
 // oneofs finds fields that moved into a oneof, out of one or to another. A
 // oneof that merely got another name still holds the same fields.
-func (c *comparer) oneofs(p *place) {
-	for _, o := range byNumber(p.old.Fields()) {
+func (c *comparer) oneofs(p *place, old []protoreflect.FieldDescriptor) {
+	for _, o := range old {
 		n := p.new.Fields().ByNumber(o.Number())
 		if n == nil {
 			continue

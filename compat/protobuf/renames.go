@@ -15,7 +15,7 @@ import (
 // vanish while one of the same type appears beside them under another number.
 // Schemas that do not compile have none. The error means that ctx ended.
 func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
-	n, problems, err := e.compileNew(ctx, old, new)
+	n, problems, err := e.Series(new, evctl.Semantics{}).compileNew(ctx, old)
 	o, more, err2 := compile(ctx, old, e.compiler.CompilePublished)
 	if err != nil || err2 != nil || len(problems)+len(more) > 0 {
 		return nil, ctx.Err()

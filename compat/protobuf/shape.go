@@ -10,18 +10,12 @@ import (
 	"github.com/evctl/evctl/compat/rules"
 )
 
-// shape is how a field's type reads in a schema, messages and enums unnamed.
-func shape(fd protoreflect.FieldDescriptor) string {
-	switch {
-	case fd.IsMap():
-		return "map"
-	case fd.IsList():
-		return "repeated " + fd.Kind().String()
-	}
-	return fd.Kind().String()
+// sameShape reports whether two fields' types read alike in a schema, messages and enums unnamed.
+func sameShape(o, n protoreflect.FieldDescriptor) bool {
+	return o.IsMap() == n.IsMap() && o.IsList() == n.IsList() && (o.IsMap() || o.Kind() == n.Kind())
 }
 
-// typeText is shape with names, for messages to people.
+// typeText is how a field's type reads in a schema, for messages to people.
 func typeText(fd protoreflect.FieldDescriptor) string {
 	kind := fd.Kind().String()
 	switch {

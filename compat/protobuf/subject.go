@@ -2,6 +2,7 @@ package protobuf
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -90,6 +91,9 @@ func (c *comparer) oldName(name protoreflect.FullName) protoreflect.FullName {
 }
 
 func moved(name, from, to protoreflect.FullName) protoreflect.FullName {
+	if from == to && len(name) > len(from) && name[len(from)] == '.' && name[:len(from)] == from {
+		return name
+	}
 	local := strings.TrimPrefix(strings.TrimPrefix(string(name), string(from)), ".")
 	if to == "" {
 		return protoreflect.FullName(local)
@@ -114,7 +118,7 @@ func (c *comparer) subjectGone(o, n protoreflect.MessageDescriptor, breaks level
 // indexes notes that a message stands elsewhere in its file.
 func (c *comparer) indexes(o, n protoreflect.MessageDescriptor) {
 	was, now := protobuf.MessageIndexes(o), protobuf.MessageIndexes(n)
-	if fmt.Sprint(was) == fmt.Sprint(now) {
+	if slices.Equal(was, now) {
 		return
 	}
 	is := issue{rule: rules.MessageOrderChanged, in: n, was: o, path: path(n), oldPath: path(o)}

@@ -26,13 +26,15 @@ type comparer struct {
 	additions          []addition
 	requiredEnums      map[protoreflect.FullName]bool // old enums that a required field holds
 	findings           []evctl.Finding
-	found              map[bool]int // errors, and others, listed or not
+	found              map[bool]int     // errors, and others, listed or not
+	told, worded       addedValues      // by earlier comparisons of a Series, and by this one
+	repeated           []*evctl.Finding // of told
 }
 
 func newComparer(old, new *protobuf.File, dirs []evctl.Direction, sem evctl.Semantics, strict bool) *comparer {
 	c := &comparer{old: old, new: new, oldTypes: old.Types(), newTypes: new.Types(),
 		asked: map[evctl.Direction]bool{}, deciding: deciding(sem.Level), lenient: sem.Policy != evctl.Strict, strict: strict,
-		seen: map[[2]protoreflect.FullName]bool{}, requiredEnums: map[protoreflect.FullName]bool{}, found: map[bool]int{}}
+		worded: addedValues{}, seen: make(map[[2]protoreflect.FullName]bool, 32), requiredEnums: map[protoreflect.FullName]bool{}, found: map[bool]int{}}
 	for _, dir := range dirs {
 		c.asked[dir] = true
 	}
@@ -102,7 +104,8 @@ func (c *comparer) visit(p *place) {
 // message compares the fields, oneofs and reservations of two messages. It stops
 // early when ctx ends.
 func (c *comparer) message(ctx context.Context, p *place) {
-	for _, o := range byNumber(p.old.Fields()) {
+	old := byNumber(p.old.Fields())
+	for _, o := range old {
 		if ctx.Err() != nil {
 			return
 		}
@@ -112,12 +115,8 @@ func (c *comparer) message(ctx context.Context, p *place) {
 			c.removedField(p, o)
 		}
 	}
-	for _, n := range byNumber(p.new.Fields()) {
-		if p.old.Fields().ByNumber(n.Number()) == nil {
-			c.addedField(p, n)
-		}
-	}
-	c.oneofs(p)
+	c.addedFields(p)
+	c.oneofs(p, old)
 	c.oneofNames(p)
 	c.extensionRanges(p)
 	c.reserved(p.old, p.new, messageReservations(p.old), messageReservations(p.new))

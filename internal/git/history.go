@@ -151,6 +151,29 @@ func (r *Repo) ReadHistories(ctx context.Context, ref string, paths []string, si
 			return err
 		}
 	}
+	if err := r.readLogs(ctx, tip, paths, stop); err != nil {
+		return err
+	}
+	var added []step
+	for _, path := range paths {
+		if known, ok := r.logs.Load(logged{tip, path, stop}); ok {
+			if steps := known.([]step); len(steps) > 0 && steps[len(steps)-1].status == 'A' {
+				added = append(added, steps[len(steps)-1])
+			}
+		}
+	}
+	return r.readRenames(ctx, added...)
+}
+
+// readLogs runs git once for the plain paths that log does not know yet.
+func (r *Repo) readLogs(ctx context.Context, tip string, paths []string, stop string) error {
+	paths = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(paths))), func(path string) bool {
+		_, known := r.logs.Load(logged{tip, path, stop})
+		return known || !isPlain(path)
+	})
+	if len(paths) == 0 {
+		return nil
+	}
 	cmd := r.command(ctx, append(logArgs(tip, stop), "--stdin")...)
 	cmd.Stdin = strings.NewReader("--\n" + strings.Join(paths, "\n") + "\n")
 	out, err := cmd.Output()
@@ -166,9 +189,7 @@ func (r *Repo) ReadHistories(ctx context.Context, ref string, paths []string, si
 		byPath[s.Path] = append(byPath[s.Path], s)
 	}
 	for _, path := range paths {
-		if isPlain(path) {
-			r.logs.Store(logged{tip, path, stop}, byPath[path])
-		}
+		r.logs.Store(logged{tip, path, stop}, byPath[path])
 	}
 	return nil
 }
@@ -176,23 +197,6 @@ func (r *Repo) ReadHistories(ctx context.Context, ref string, paths []string, si
 // isPlain reports whether git writes a path as it is.
 func isPlain(path string) bool {
 	return strings.IndexFunc(path, func(c rune) bool { return c < ' ' || c == '"' || c == '\\' || c == 0x7f }) < 0
-}
-
-// renamedFrom returns the path that a commit renamed to the one it added.
-func (r *Repo) renamedFrom(ctx context.Context, added step) (string, error) {
-	if added.parent == "" {
-		return "", nil
-	}
-	out, err := r.run(ctx, "diff-tree", "-r", "-M", "--raw", "-z", "--no-abbrev", "--diff-filter=R", added.parent, added.Commit, "--")
-	if err != nil {
-		return "", failure("look for renames in "+added.Commit, err)
-	}
-	for _, change := range parseRaw(string(out)) {
-		if change.Kind == Renamed && change.Path == added.Path {
-			return change.Old, nil
-		}
-	}
-	return "", nil
 }
 
 func (r *Repo) revisionAt(ctx context.Context, commit, path string) (Revision, bool, error) {
@@ -211,16 +215,4 @@ func (r *Repo) revisionAt(ctx context.Context, commit, path string) (Revision, b
 	seconds, author, _ := strings.Cut(line, " ")
 	unix, err := strconv.ParseInt(seconds, 10, 64)
 	return Revision{Commit: commit, Path: path, Blob: blob, Time: time.Unix(unix, 0).UTC(), Author: author}, true, err
-}
-
-// Touching returns the commits on the first-parent history of tip, after the commit
-// stop, that changed one of the paths, oldest first.
-func Touching(ctx context.Context, r *Repo, tip, stop string, paths []string) ([]string, error) {
-	cmd := r.command(ctx, "rev-list", "--first-parent", "--reverse", tip, "^"+stop, "--stdin")
-	cmd.Stdin = strings.NewReader("--\n" + strings.Join(paths, "\n") + "\n")
-	out, err := cmd.Output()
-	if err != nil {
-		return nil, failure("read the history of "+strconv.Itoa(len(paths))+" files", err)
-	}
-	return strings.Fields(string(out)), nil
 }

@@ -30,7 +30,9 @@ type Repo struct {
 	bare      bool
 	shallow   bool
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
-	logs      sync.Map // from logged to []step: what ReadHistories has read
+	logs      sync.Map // from logged to []step: what readLogs has read
+	renames   sync.Map // from a commit to its old paths by new ones
+	lines     sync.Map // from a tip and a stop to []string: see firstParents
 	folders   sync.Map // from a tree id to []listed: see ReadFiles
 	releases  sync.Map // from a glob and a base to *Releases
 	lastTree  atomic.Pointer[Tree]

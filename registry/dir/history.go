@@ -15,8 +15,8 @@ import (
 type history struct {
 	repo    *git.Repo
 	commit  string
-	earlier map[string]*Registry // by commit; nil if it cannot be read
-	listed  int                  // files in earlier
+	earlier map[snapshot]*Registry // nil if it cannot be read
+	listed  int                    // files in earlier
 
 	releases *git.Releases       // with Layout.Tags; nil if they are not known
 	unknown  error               // why not
@@ -30,11 +30,15 @@ func (r *Registry) revisionsOf(ctx context.Context, s *subject, version int) ([]
 		shipped, err := r.shipped(ctx, s, version)
 		return slices.CompactFunc(shipped, func(a, b git.Revision) bool { return a.Path == b.Path && a.Blob == b.Blob }), err
 	}
-	since := ""
-	if s.inPlace() {
-		since = s.since()
+	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], s.historySince())
+}
+
+// historySince returns the ref at which the history of the subject's files starts, or "".
+func (s *subject) historySince() string {
+	if !s.inPlace() {
+		return ""
 	}
-	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], since)
+	return s.since()
 }
 
 // revision reads a file of a commit as a version, without its references.
@@ -95,17 +99,25 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema
 	return versions, nil
 }
 
-// ReadHistories reads the histories of many subjects with one run of git instead of
-// one each. Errors are reported when a subject is read.
+// ReadHistories reads the histories of many subjects, and of the Protobuf files that they
+// import, with one run of git instead of one each. Errors are reported when a subject is read.
 func (r *Registry) ReadHistories(ctx context.Context, subjects []string) {
-	const few = 4
-	if r.history == nil || len(subjects) <= few {
+	if r.history == nil {
 		return
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	files := map[string][]string{} // by the ref from which versions count
 	for _, name := range subjects {
-		if s := r.subjects[name]; s != nil && s.inPlace() {
-			files[s.since()] = append(files[s.since()], s.files[0])
+		s := r.subjects[name]
+		if s == nil || !s.inPlace() || s.versions != nil {
+			continue
+		}
+		files[s.since()] = append(files[s.since()], s.files[0])
+		if isProto(s.files[0]) && r.document(s.files[0]).err == nil {
+			for _, ref := range r.closure(ctx, s, r.document(s.files[0]).schema).refs {
+				files[s.since()] = append(files[s.since()], ref.File)
+			}
 		}
 	}
 	for since, paths := range files {
@@ -141,15 +153,28 @@ func (r *Registry) continued(ctx context.Context, s *subject, current *evctl.Sch
 // maxListed bounds the file names that are kept of earlier commits.
 const maxListed = 1_000_000
 
+// A snapshot is the files of a commit, with or without their subjects.
+type snapshot struct {
+	commit   string
+	subjects bool
+}
+
+// closureAt resolves a schema among the files of an earlier commit. Finding that commit's
+// subjects is most of the work, and a Protobuf import needs them only if it may mean a version.
+func (r *Registry) closureAt(ctx context.Context, commit string, s *subject, v *evctl.Schema) *closure {
+	versioned := r.layout.Dir != "" || slices.ContainsFunc(r.matchers, func(m *matcher) bool { return !m.inPlace })
+	return r.at(snapshot{commit, versioned || len(s.pins) > 0 || v.Format != evctl.Protobuf}).closure(ctx, s, v)
+}
+
 // at returns the registry of an earlier commit, or r if that cannot be read.
-func (r *Registry) at(commit string) *Registry {
+func (r *Registry) at(key snapshot) *Registry {
 	h := r.history
-	if commit == h.commit {
+	if key.commit == h.commit {
 		return r
 	}
-	then, known := h.earlier[commit]
+	then, known := h.earlier[key]
 	if !known {
-		files, err := git.ReadFiles(h.repo, commit)
+		files, err := git.ReadFiles(h.repo, key.commit)
 		if err != nil {
 			return r
 		}
@@ -157,10 +182,14 @@ func (r *Registry) at(commit string) *Registry {
 			clear(h.earlier)
 			h.listed = files.Len()
 		}
-		if then, err = Open(files, r.layout); err == nil {
+		layout := r.layout
+		if !key.subjects {
+			layout.Patterns = nil
+		}
+		if then, err = Open(files, layout); err == nil {
 			then.blobs = r.blobs
 		}
-		h.earlier[commit] = then
+		h.earlier[key] = then
 	}
 	return cmp.Or(then, r)
 }

@@ -34,7 +34,7 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 		}
 		c := r.closure(ctx, s, v)
 		if commit := commits[v]; commit != "" && (i < len(s.versions)-1 || r.byTag()) && c.leadsOut() {
-			c = r.at(commit).closure(ctx, s, v)
+			c = r.closureAt(ctx, commit, s, v)
 		}
 		if len(c.refs) > 0 {
 			v.Refs = c.refs

@@ -134,7 +134,7 @@ func (r *Registry) touching(ctx context.Context, s *subject, version int, first 
 		return r.releasesTouching(ctx, s, version, files)
 	}
 	tip := r.history.commit
-	later, err := git.Touching(ctx, r.history.repo, tip, first, files)
+	later, err := git.TouchingFiles(ctx, r.history.repo, tip, first, files, s.historySince())
 	return slices.Concat([]string{first}, later, []string{tip}), err
 }
 
@@ -150,7 +150,7 @@ func containsAll(commits []string, own map[string]*evctl.Schema) bool {
 // stateAt resolves a text among the files of a commit, and adds these to files.
 func (r *Registry) stateAt(ctx context.Context, s *subject, text *evctl.Schema, commit string, files map[string]bool) *evctl.Schema {
 	state := *text
-	state.Refs = r.at(commit).closure(ctx, s, &state).refs
+	state.Refs = r.closureAt(ctx, commit, s, &state).refs
 	for _, ref := range state.Refs {
 		files[ref.File] = true
 	}

@@ -124,7 +124,7 @@ func (w *protobufSpelling) spell(d protoreflect.Descriptor) {
 
 func (w *protobufSpelling) field(d protoreflect.FieldDescriptor) {
 	fmt.Fprintf(w, " %d %d %d %q %t %t %t %q", d.Number(), d.Kind(), d.Cardinality(), d.JSONName(), d.HasPresence(), d.IsPacked(),
-		protobuf.VerifiesUTF8(d), protobuf.FieldCode(d))
+		protobuf.VerifiesUTF8(d), protobuf.CodeOf(d).String())
 	if oneof := d.ContainingOneof(); oneof != nil {
 		fmt.Fprintf(w, " oneof %s", oneof.Name())
 	}

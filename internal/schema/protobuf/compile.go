@@ -27,6 +27,15 @@ const (
 	maxErrors = 100
 )
 
+// A role says how thoroughly a file is compiled. A unit of one role serves the later ones too.
+type role int
+
+const (
+	proposed  role = iota // custom options are interpreted
+	imported              // by a proposed file, whose custom options may reach all of its types
+	published             // it may share a link: see linkKey
+)
+
 // Compile is Compiler.Compile for a single schema.
 func Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
 	return new(Compiler).Compile(ctx, s)
@@ -39,31 +48,34 @@ func Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
 // A missing import is a problem only where a type cannot be resolved without it.
 // In a file that lacks an import, custom options that do not resolve are dropped.
 func (c *Compiler) Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
-	return c.compile(ctx, s, allOptions)
+	return c.compile(ctx, s, proposed)
 }
 
 // CompilePublished is Compile for a schema that is published already: what its
 // custom options say is neither checked nor kept, which saves half the work.
 // Custom options of imports are passed over in either case.
 func (c *Compiler) CompilePublished(ctx context.Context, s *evctl.Schema) (*File, error) {
-	return c.compile(ctx, s, standardOptions)
+	return c.compile(ctx, s, published)
 }
 
-func (c *Compiler) compile(ctx context.Context, s *evctl.Schema, o optionSet) (*File, error) {
-	l := newLoader(c, s)
-	root, err := l.load(ctx, l.root, o)
+func (c *Compiler) compile(ctx context.Context, s *evctl.Schema, as role) (*File, error) {
+	l := newLoader(c, s, max(as, imported))
+	root, err := l.load(ctx, l.root, as)
 	if err != nil {
 		return nil, err
 	}
 	if err := l.problems(); err != nil {
 		return nil, err
 	}
-	f := &File{FileDescriptor: root.file, message: s.Message, units: l.units, names: l.files(), set: new(protoregistry.Files)}
-	if err := root.register(f.set); err != nil {
-		return nil, atFault(s, "%v", err)
+	if root.conflict != nil {
+		return nil, atFault(s, "%v", root.conflict)
 	}
-	for _, u := range l.besides(ctx) {
-		_ = u.register(f.set) // what declares a name again is left out
+	f := &File{FileDescriptor: root.file, message: s.Message, units: l.units, names: l.files(), set: root.set}
+	if besides := l.besides(ctx); len(besides) > 0 {
+		f.set = new(protoregistry.Files)
+		for _, u := range append([]*unit{root}, besides...) {
+			_ = u.register(f.set) // what declares a name again is left out
+		}
 	}
 	return f, nil
 }

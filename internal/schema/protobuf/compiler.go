@@ -1,7 +1,7 @@
 package protobuf
 
 import (
-	"fmt"
+	"encoding/binary"
 	"hash/maphash"
 	"sync"
 
@@ -34,16 +34,26 @@ type kept struct {
 	units   map[unitKey]*unit
 	imports map[digest][]string // of texts
 	trees   map[digest]*tree    // of texts under their paths
+	links   map[digest]*unit    // by linkKey
 }
 
 type unitKey struct {
 	digest
-	options optionSet
+	role role
 }
 
 // A digest tells texts apart, or files that compile to different things. Its
 // seeds are drawn at random, so that nobody can write two of one digest.
 type digest [2]uint64
+
+func (d digest) appendTo(key []byte) []byte {
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(key, d[0]), d[1])
+}
+
+// appendText appends a part of a key, with its length.
+func appendText(key []byte, text string) []byte {
+	return append(binary.AppendUvarint(key, uint64(len(text))), text...)
+}
 
 func (c *Compiler) digest(text []byte) digest {
 	c.once.Do(func() {
@@ -72,38 +82,47 @@ func (c *Compiler) scan(text []byte) (digest, []string) {
 	return d, paths
 }
 
-// unit returns the unit of that digest; the caller compiles it. Where standard
-// options will do, a unit with all of them does as well. Size is that of the
-// source in bytes.
-func (c *Compiler) unit(d digest, o optionSet, size int) *unit {
+// unit returns the unit of that digest, or a good one of an earlier role. The
+// caller compiles and weighs it.
+func (c *Compiler) unit(d digest, as role) *unit {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if o == standardOptions {
-		if u := c.find(unitKey{d, allOptions}, size); u != nil && u.good.Load() {
+	for earlier := range as {
+		if u := c.find(unitKey{d, earlier}); u != nil && u.good.Load() {
 			return u
 		}
 	}
-	key := unitKey{d, o}
-	u := c.find(key, size)
+	key := unitKey{d, as}
+	u := c.find(key)
 	if u == nil {
 		u = &unit{digest: d}
-		c.room(size)
+		c.room(0)
 		c.recent.units[key] = u
 	}
 	return u
 }
 
+// weigh counts a compiled unit against maxKept. Size is that of its source in bytes.
+func (c *Compiler) weigh(u *unit, size int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if u.weight = size; u.shared {
+		u.weight /= 4 // it adds only a descriptor
+	}
+	c.room(u.weight)
+}
+
 // tree returns a text parsed, once for all that it may be linked with. Digest is
 // the text's.
 func (c *Compiler) tree(name string, text []byte, d digest) *tree {
-	key := c.digest(fmt.Appendf(nil, "tree %q %x", name, d))
+	key := c.digest(d.appendTo([]byte(name)))
 	c.mu.Lock()
 	t := c.recent.trees[key]
 	if t == nil {
 		t = c.older.trees[key]
 	}
 	if t == nil {
-		t = &tree{}
+		t = &tree{key: key}
 	}
 	c.room(0)
 	c.recent.trees[key] = t
@@ -113,11 +132,11 @@ func (c *Compiler) tree(name string, text []byte, d digest) *tree {
 }
 
 // find returns a unit that is known, which makes it recent, or nil.
-func (c *Compiler) find(key unitKey, size int) *unit {
+func (c *Compiler) find(key unitKey) *unit {
 	u := c.recent.units[key]
 	if u == nil && c.older.units[key] != nil {
 		u = c.older.units[key]
-		c.room(size)
+		c.room(u.weight)
 		c.recent.units[key] = u
 	}
 	return u
@@ -127,7 +146,7 @@ func (c *Compiler) find(key unitKey, size int) *unit {
 // forgotten.
 func (c *Compiler) room(size int) {
 	if c.bytes += size; c.bytes > maxKept/2 || c.recent.units == nil {
-		c.recent, c.older, c.bytes = kept{map[unitKey]*unit{}, map[digest][]string{}, map[digest]*tree{}}, c.recent, size
+		c.recent, c.older, c.bytes = kept{map[unitKey]*unit{}, map[digest][]string{}, map[digest]*tree{}, map[digest]*unit{}}, c.recent, size
 	}
 }
 

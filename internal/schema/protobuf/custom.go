@@ -9,14 +9,6 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-// optionSet says which options of a file are interpreted.
-type optionSet bool
-
-const (
-	standardOptions optionSet = false // those of descriptor.proto
-	allOptions      optionSet = true  // custom ones as well
-)
-
 // dropCustomOptions removes the options that name an extension for which keep is
 // false, and returns the names of those extensions.
 func dropCustomOptions(file *descriptorpb.FileDescriptorProto, keep func(extension string) bool) (dropped []string) {

@@ -12,6 +12,9 @@ import (
 // written as ProtoJSON: feature json_format is LEGACY_BEST_EFFORT, as in
 // proto2.
 func LegacyJSON(d protoreflect.Descriptor) bool {
+	if syntax := d.Syntax(); syntax != protoreflect.Editions { // resolving a feature parses its defaults
+		return syntax == protoreflect.Proto2
+	}
 	jsonFormat := (*descriptorpb.FeatureSet)(nil).ProtoReflect().Descriptor().Fields().ByName("json_format")
 	v, err := protoutil.ResolveFeature(d, jsonFormat)
 	return err == nil && v.Enum() == descriptorpb.FeatureSet_LEGACY_BEST_EFFORT.Number()
@@ -30,6 +33,9 @@ func Idempotency(m protoreflect.MethodDescriptor) string {
 // VerifiesUTF8 reports whether readers refuse a string of the field that is not
 // UTF-8: feature utf8_validation is VERIFY, as in proto3.
 func VerifiesUTF8(d protoreflect.FieldDescriptor) bool {
+	if syntax := d.Syntax(); syntax != protoreflect.Editions {
+		return syntax == protoreflect.Proto3
+	}
 	validation := (*descriptorpb.FeatureSet)(nil).ProtoReflect().Descriptor().Fields().ByName("utf8_validation")
 	v, err := protoutil.ResolveFeature(d, validation)
 	return err == nil && v.Enum() == descriptorpb.FeatureSet_VERIFY.Number()
@@ -47,7 +53,7 @@ func CodeOptionNames() []string {
 func CodeOptions(file protoreflect.FileDescriptor) map[string]string {
 	set := map[string]string{}
 	options, ok := file.Options().(*descriptorpb.FileOptions)
-	if !ok {
+	if !ok || options == nil {
 		return set
 	}
 	m := options.ProtoReflect()
@@ -66,8 +72,16 @@ func CodeOptions(file protoreflect.FileDescriptor) map[string]string {
 	return set
 }
 
-// FieldCode names what a field's options ask of code generators.
-func FieldCode(fd protoreflect.FieldDescriptor) string {
-	options, _ := fd.Options().(*descriptorpb.FieldOptions)
-	return fmt.Sprintf("ctype %s and jstype %s", options.GetCtype(), options.GetJstype())
+// A FieldCode is what a field's options ask of code generators.
+type FieldCode struct {
+	ctype  descriptorpb.FieldOptions_CType
+	jstype descriptorpb.FieldOptions_JSType
 }
+
+// CodeOf returns the FieldCode of a field.
+func CodeOf(fd protoreflect.FieldDescriptor) FieldCode {
+	options, _ := fd.Options().(*descriptorpb.FieldOptions)
+	return FieldCode{options.GetCtype(), options.GetJstype()}
+}
+
+func (c FieldCode) String() string { return fmt.Sprintf("ctype %s and jstype %s", c.ctype, c.jstype) }

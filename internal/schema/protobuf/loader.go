@@ -2,7 +2,6 @@ package protobuf
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,14 +14,15 @@ import (
 type loader struct {
 	compiler *Compiler
 	schema   *evctl.Schema
+	imports  role             // of all files but the root
 	root     string           // the schema's own name for the compiler
 	units    map[string]*unit // by import path
 	path     []string         // from the root to the file that is being loaded
 	bytes    int
 }
 
-func newLoader(c *Compiler, s *evctl.Schema) *loader {
-	l := &loader{compiler: c, schema: s, root: s.File, units: map[string]*unit{}}
+func newLoader(c *Compiler, s *evctl.Schema, imports role) *loader {
+	l := &loader{compiler: c, schema: s, imports: imports, root: s.File, units: map[string]*unit{}}
 	if _, taken := s.Refs[l.root]; taken || l.root == "" {
 		l.root += "#schema" // no import path of ours
 	}
@@ -32,7 +32,7 @@ func newLoader(c *Compiler, s *evctl.Schema) *loader {
 // load compiles a file of the schema and what it imports. What is wrong with
 // the texts stands in the units; the error is that the schema is too large, or
 // that ctx ended.
-func (l *loader) load(ctx context.Context, name string, o optionSet) (*unit, error) {
+func (l *loader) load(ctx context.Context, name string, as role) (*unit, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -43,23 +43,25 @@ func (l *loader) load(ctx context.Context, name string, o optionSet) (*unit, err
 	l.path = append(l.path, name)
 	defer func() { l.path = l.path[:len(l.path)-1] }()
 	own, paths := l.compiler.scan(text)
-	job := job{name: name, options: o, nothing: l.compiler.nothing}
-	key := fmt.Appendf(nil, "%q %x", name, own)
+	job := job{name: name, role: as, compiler: l.compiler}
+	key := own.appendTo(appendText(make([]byte, 0, 1024), name))
 	for _, path := range paths {
 		dep, err := l.dependency(ctx, path)
 		if err != nil {
 			return nil, err
 		}
 		job.imports = append(job.imports, dep)
-		key = fmt.Appendf(key, " %q %q", path, dep.refusal)
+		var d digest
 		if dep.unit != nil {
-			key = fmt.Appendf(key, " %x", dep.unit.digest)
+			d = dep.unit.digest
 		}
+		key = d.appendTo(appendText(appendText(key, path), dep.refusal))
 	}
-	u := l.compiler.unit(l.compiler.digest(key), o, len(text))
+	u := l.compiler.unit(l.compiler.digest(key), as)
 	u.done.Do(func() {
 		job.tree = l.compiler.tree(name, text, own)
 		u.compile(job)
+		l.compiler.weigh(u, len(text))
 	})
 	l.units[name] = u
 	return u, nil
@@ -88,7 +90,7 @@ func (l *loader) dependency(ctx context.Context, path string) (dependency, error
 		}
 		return dependency{path: path, missing: true}, nil
 	}
-	u, err := l.load(ctx, path, standardOptions)
+	u, err := l.load(ctx, path, l.imports)
 	return dependency{path: path, unit: u}, err
 }
 
@@ -138,7 +140,7 @@ func (l *loader) besides(ctx context.Context) []*unit {
 		if l.units[name] != nil {
 			continue
 		}
-		if u, err := l.load(ctx, name, standardOptions); err == nil && u.file != nil {
+		if u, err := l.load(ctx, name, l.imports); err == nil && u.file != nil {
 			units = append(units, u)
 		}
 	}

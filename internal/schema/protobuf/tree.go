@@ -12,10 +12,12 @@ import (
 
 // A tree is a text parsed under a path.
 type tree struct {
+	key      digest    // of the text and the path
 	done     sync.Once // guards the fields below
 	source   *source
-	file     *ast.FileNode // nil if nothing could be read; then there are problems
-	problems []Problem     // their positions lack the file
+	words    map[string]bool // names and keywords
+	file     *ast.FileNode   // nil if nothing could be read; then there are problems
+	problems []Problem       // their positions lack the file
 }
 
 func (t *tree) parse(name string, text []byte) {
@@ -29,6 +31,7 @@ func (t *tree) parse(name string, text []byte) {
 		t.problems = []Problem{p}
 		return
 	}
+	t.words = words(t.source.bare)
 	found := &problems{source: t.source}
 	file, err := parser.Parse(name, bytes.NewReader(t.source.bare), reporter.NewHandler(found.reporter()))
 	t.file, t.problems = file, found.list

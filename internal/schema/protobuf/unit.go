@@ -23,24 +23,29 @@ import (
 type unit struct {
 	digest
 	good     atomic.Bool // compiled, without problems
+	weight   int         // guarded by the Compiler
 	done     sync.Once   // guards the fields below
 	name     string
 	source   *source
+	public   bool // it may pass on the names of its imports
+	shared   bool // linked and tree are another unit's
 	imports  []*unit
 	missing  []missingImport // that the file could take names from
 	linked   linker.File
 	tree     linker.Result               // linked, with positions; nil for standard files
 	file     protoreflect.FileDescriptor // linked, with tables for look-ups; nil if there are problems
+	set      *protoregistry.Files        // file and all that it imports; not to be changed
+	conflict error                       // why set lacks the file
 	problems []Problem                   // their positions lack the file
 }
 
 // A job is what a unit is compiled from.
 type job struct {
-	name    string
-	tree    *tree
-	options optionSet
-	imports []dependency
-	nothing protoreflect.FileDescriptor // for trusted files
+	name     string
+	tree     *tree
+	role     role
+	imports  []dependency
+	compiler *Compiler
 }
 
 func (u *unit) compile(j job) {
@@ -51,7 +56,7 @@ func (u *unit) compile(j job) {
 			u.refuse("the Protobuf compiler failed on this file: %v", p)
 		}
 	}()
-	u.source = j.tree.source
+	u.source, u.public = j.tree.source, j.tree.words["public"]
 	if j.tree.file == nil {
 		u.problems = j.tree.problems
 		return
@@ -78,6 +83,10 @@ func (u *unit) link(j job, found *problems) error {
 	if len(found.list) > 0 || !ready {
 		return nil
 	}
+	key, shareable := j.linkKey()
+	if shareable && u.share(j.compiler.link(key)) {
+		return nil
+	}
 	parsed, err := parser.ResultFromAST(j.tree.file, true, handler)
 	if err != nil || len(found.list) > 0 {
 		return err
@@ -86,15 +95,15 @@ func (u *unit) link(j job, found *problems) error {
 	u.removeMissingImports(file, j.imports)
 	var droppedOptions []string
 	switch {
-	case j.options == standardOptions: // to interpret custom options is most of a compilation
+	case j.role != proposed: // to interpret custom options is most of a compilation
 		droppedOptions = dropCustomOptions(file, func(string) bool { return false })
 	case len(u.missing) > 0:
 		droppedOptions = dropCustomOptions(file, u.visibleExtensions(file))
 	}
 	var files linker.Files
 	for _, dep := range u.imports {
-		if j.options == standardOptions {
-			files = append(files, trusted{dep.linked, j.nothing})
+		if j.role != proposed {
+			files = append(files, trusted{dep.linked, j.compiler.nothing})
 		} else {
 			files = append(files, dep.linked)
 		}
@@ -111,7 +120,13 @@ func (u *unit) link(j job, found *problems) error {
 	if err := u.tree.ValidateOptions(handler, symbols); err != nil {
 		return err
 	}
-	return u.describe()
+	if err := u.describe(); err != nil {
+		return err
+	}
+	if shareable && len(found.list) == 0 {
+		j.compiler.keepLink(key, u)
+	}
+	return nil
 }
 
 // takeImports reports import cycles, and whether all imports that exist have
@@ -141,7 +156,9 @@ func (u *unit) describe() error {
 		}
 	}
 	var err error
-	u.file, err = protodesc.NewFile(u.tree.FileDescriptorProto(), known)
+	if u.file, err = protodesc.NewFile(u.tree.FileDescriptorProto(), known); err == nil {
+		u.set, u.conflict = known, u.register(known)
+	}
 	return err
 }
 
