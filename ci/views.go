@@ -74,6 +74,7 @@ func (r *run) unreportedViews(result contracts.Result) (found []evctl.Finding) {
 			if f, ok := v.Finding(); ok {
 				f.Remedy, f.Related, f.FormerIDs = viewed.Remedy, viewed.Related, []string{v.Repeats}
 				if found = append(found, f); blinds(viewed) { // one finding stands for all clauses
+					found[len(found)-1].Message += "; --skip lint leaves the Go code out"
 					r.coverage.pinned[f.ID()] = true
 					delete(unreported, v.Repeats)
 				}

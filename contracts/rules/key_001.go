@@ -28,7 +28,8 @@ by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
 handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. An operation is
 inconclusive if its request goes to code that is not followed, or if a route that reads no key fits several operations: the prefixes
-of route groups are not known. If no route fits, or the code was not analysed, the pass is only declared.
+of route groups are not known. The pass is only declared if no route fits, if the code that reads the key may serve another operation,
+or if the code was not analysed.
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
 
@@ -36,6 +37,12 @@ For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://git
 - Inputs: OpenAPI, contract, Go code
 - Confidence: exact for the document, heuristic for the code`,
 }
+
+// The keys of verdicts about code. An exception or baseline entry for an operation's header covers neither.
+const (
+	keylessCode = "keyless"
+	unclearCode = "unclear"
+)
 
 func checkKey001(s *target, v *verdict.Sheet) {
 	blame, start := blameHandlers(s), len(v.Verdicts)
@@ -65,7 +72,11 @@ func checkKey001(s *target, v *verdict.Sheet) {
 // header or another handler does not cover it.
 func failHandler(v *verdict.Sheet, h *keylessHandler) *verdict.Verdict {
 	one := restate(v, h.Finding)
-	one.FormerItems, one.Values = []string{h.formerItem}, []string{h.Subject}
+	if one.Values = []string{h.Subject}; h.formerItem == "" {
+		one.Key = keylessCode
+	} else {
+		one.FormerItems = []string{h.formerItem}
+	}
 	return one
 }
 
@@ -75,7 +86,7 @@ func forgetTakenItems(verdicts []verdict.Verdict) {
 	for i, moved := range verdicts {
 		verdicts[i].FormerItems = slices.DeleteFunc(moved.FormerItems, func(item string) bool {
 			return slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
-				return v.Item == item && v.Repeats != moved.Repeats && v.Views == "" && (v.Outcome == verdict.Fail || v.Outcome == verdict.Inconclusive)
+				return v.Item == item && v.Key == "" && v.Repeats != moved.Repeats && v.Views == "" && (v.Outcome == verdict.Fail || v.Outcome == verdict.Inconclusive)
 			})
 		})
 	}
@@ -123,15 +134,18 @@ func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keyl
 	case gap >= 0:
 		restateGap(v, code.Findings[gap])
 	case by.Key == codefacts.IgnoresKey && by.certain:
-		v.Fail(by.HandlerAt, "%s handles %s %s but reads no idempotency key; read the Idempotency-Key header in the handler or its middleware", by.Handler, e.Method, e.Path).
-			Because(by.Position, "the route").Because(e.Position, "the operation").Values = []string{by.Handler}
+		one := v.Fail(by.HandlerAt, "%s handles %s %s but reads no idempotency key; read the Idempotency-Key header in the handler or its middleware", by.Handler, e.Method, e.Path).
+			Because(by.Position, "the route").Because(e.Position, "the operation")
+		one.Key, one.Values = keylessCode, []string{by.Handler}
 	case by.Key == codefacts.IgnoresKey:
 		v.Inconclusive(by.HandlerAt, "%s reads no idempotency key and may handle %s %s; read the key, or register the route with its method and whole path", by.Handler, e.Method, e.Path).
-			Because(by.Position, "the route")
+			Because(by.Position, "the route").Key = unclearCode
 	case by.Key == codefacts.MayReadKey:
-		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s reads the key; read the Idempotency-Key header in the handler or its middleware", e.Method, e.Path)
-	case by.Key == codefacts.ReadsKey:
+		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s reads the key; read the Idempotency-Key header in the handler or its middleware", e.Method, e.Path).Key = unclearCode
+	case by.Key == codefacts.ReadsKey && by.certain:
 		v.PassRead(key.Position, required).Because(by.Position, "the route reads the key")
+	case by.Key == codefacts.ReadsKey:
+		v.Pass(key.Position, required+", but the code that reads it may serve another operation").Because(by.Position, "the route")
 	case code.Unread:
 		v.Pass(key.Position, required+", but the Go code was not analysed")
 	case code.Analysed:

@@ -103,21 +103,24 @@ func servedRoutes(s *target) (served []route) {
 			served = append(served, routesOf(code)...)
 		}
 	}
-	return slices.DeleteFunc(served, func(r route) bool { return r.method == "" && r.subtree })
+	return slices.DeleteFunc(served, route.mounts)
 }
+
+// mounts reports whether a route takes every request below its path, as that of a mounted router does.
+func (r route) mounts() bool { return r.method == "" && r.subtree }
 
 const keylessRule = "lint/handler-ignores-idempotency-key"
 
 // A keylessHandler is lint's finding about a handler that reads no key.
 type keylessHandler struct {
 	evctl.Finding
-	formerItem string // of the verdict that release da1e29a gave for it
+	formerItem string // of the verdict that release da1e29a gave for it; empty for a route that it did not read
 }
 
 // handlerBlame maps keyless handlers to the names of operations.
 type handlerBlame struct {
 	certain, possible map[string]*keylessHandler
-	unassigned        []*keylessHandler // those that certainly serve no one operation
+	unassigned        []*keylessHandler // those whose first route certainly serves no one operation
 }
 
 func blameHandlers(s *target) handlerBlame {
@@ -130,10 +133,15 @@ func blameHandlers(s *target) handlerBlame {
 	for _, h := range withoutCovered(keylessHandlers(s, endpoints), s.read.Code.Routes) {
 		var suspects []string
 		assigned := false
-		for _, text := range h.Routes {
+		for i, text := range h.Routes {
 			certain, possible := parseRoute(text).operations(endpoints, served)
-			if certain != "" && b.certain[certain] == nil {
+			switch {
+			case certain == "" || b.certain[certain] != nil:
+			case i == 0 || certain == h.formerItem:
 				b.certain[certain], assigned = h, true
+			default: // an exception for the first route does not cover another
+				b.certain[certain] = &keylessHandler{Finding: h.Finding}
+				b.certain[certain].Message = h.Subject + " also handles " + text + ", and reads no idempotency key"
 			}
 			suspects = append(suspects, possible...)
 		}

@@ -56,6 +56,8 @@ type Verdict struct {
 	Waiver   *evctl.ExceptionState `json:"exception,omitempty"`
 	Basis    Basis                 `json:"basis,omitempty"`  // of Pass and Warn
 	Values   []string              `json:"values,omitempty"` // see evctl.Finding
+	// Key tells the fingerprint of the verdict from that of another about the same item.
+	Key string `json:"-"`
 	// Repeats is the fingerprint of the finding that the verdict restates.
 	Repeats string `json:"-"`
 	// FormerItems are the items under which an earlier release may have reported the same fact.
@@ -76,7 +78,7 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 	if v.Due != "" {
 		message += "; becomes an error after " + v.Due
 	}
-	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Message: message,
+	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Key: v.Key, Message: message,
 		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Values: v.Values, Repeats: v.Repeats}
 	for _, item := range v.FormerItems {
 		if item != v.Item {

@@ -12,6 +12,7 @@ type Route struct {
 	HandlerAt evctl.Position
 	Changes   bool // the handler writes, publishes or sends a mutating request
 	Key       KeyUse
+	Guarded   bool // middleware reads the key, whichever branch the handler takes
 }
 
 // A KeyUse says whether the handler of a route, or its middleware, reads the idempotency key.

@@ -55,7 +55,10 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 		use.Delegates = true
 	case w.Own(pkgPath(f)):
 		use.Escapes = use.Escapes || takes && f.Signature().Recv() != nil && isInterface(f.Signature().Recv().Type())
-	case slices.ContainsFunc(call.Args, w.isRequestHeader), takesAllHeaders(f.Name()), f.Name() == "Clone" && selector != nil && w.isRequestHeader(selector.X):
+	case takesAllHeaders(f.Name()), slices.ContainsFunc(call.Args, w.isHeaderBinding):
+		use.Escapes, use.BindsKey = true, use.BindsKey || slices.ContainsFunc(call.Args, w.hasKeyHeader)
+	case slices.ContainsFunc(call.Args, w.isRequestHeader), !isStandard(pkgPath(f)) && slices.ContainsFunc(call.Args, w.hasKeyHeader),
+		f.Name() == "Clone" && selector != nil && w.isRequestHeader(selector.X):
 		use.Escapes = true
 	case takes && !isStandard(pkgPath(f)):
 		_, catalogued := w.Catalog.Module(pkgPath(f))
@@ -66,6 +69,27 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 // takesAllHeaders reports whether a router's method hands out the headers of a request at once.
 func takesAllHeaders(method string) bool {
 	return strings.Contains(method, "BindHeader") || strings.Contains(method, "ReqHeader")
+}
+
+// isHeaderBinding reports whether an expression is a library's decoder of headers: binding.Header.
+func (w *walker) isHeaderBinding(e ast.Expr) bool {
+	selector, ok := ast.Unparen(e).(*ast.SelectorExpr)
+	return ok && selector.Sel.Name == "Header" && w.info().Selections[selector] == nil
+}
+
+// hasKeyHeader reports whether an expression points to a struct with a field tagged `header:"Idempotency-Key"`.
+func (w *walker) hasKeyHeader(e ast.Expr) bool {
+	pointer, ok := underlying(w.info().TypeOf(e)).(*types.Pointer)
+	if !ok {
+		return false
+	}
+	fields, ok := pointer.Elem().Underlying().(*types.Struct)
+	for i := 0; ok && i < fields.NumFields(); i++ {
+		if tag := strings.ToLower(fields.Tag(i)); strings.Contains(tag, `header:"idempotency-key`) {
+			return true
+		}
+	}
+	return false
 }
 
 // isRequestHeader reports whether an expression may be the headers of a request. Those of

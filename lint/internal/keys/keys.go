@@ -12,7 +12,7 @@ import (
 // About reports whether a function deals with idempotency keys: it or its
 // type or package is called so, or it reads one from a request.
 func About(f *link.Func) bool {
-	return catalog.IsKeyName(f.Key) || slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
+	return catalog.IsKeyName(f.Key) || f.Request.BindsKey || slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
 		key := s.Roles[catalog.Key]
 		return s.Site.Has(catalog.ReadKey) && key.Kind == effects.Const && catalog.IsKeyName(key.Text)
 	})

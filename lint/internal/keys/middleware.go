@@ -44,8 +44,8 @@ func (x *Index) findMiddleware() set {
 				continue
 			}
 			for _, v := range routers {
-				m.routers = append(m.routers, x.follow(f, v, false, 0)...)
-				m.parents = append(m.parents, x.follow(f, v, true, 0)...)
+				m.routers = append(m.routers, x.follow(origin{f, v}, reach{sole: true}, 0)...)
+				m.parents = append(m.parents, x.follow(origin{f, v}, reach{sole: true, parents: true}, 0)...)
 			}
 			x.middleware = append(x.middleware, m)
 		}
@@ -84,56 +84,97 @@ func (x *Index) isLibraryMiddleware(f *link.Func, v effects.Value) bool {
 	return made != nil && made.Site.Has(catalog.ReadKey) && len(made.Roles) == 0
 }
 
-// before returns what the middleware of a route's routers does with the key. Middleware of
-// an unrelated router may read it, because one router may be mounted in the other.
+// before returns what the middleware of a route's routers does with the key. It reads the key only if it
+// does so on each router that the route is registered with. Middleware of an unrelated router
+// may read it, because one router may be mounted in the other.
 func (x *Index) before(route *link.Site) codefacts.KeyUse {
-	use, lineage := codefacts.IgnoresKey, x.follow(route.In, route.Recv, true, 0)
+	start := origin{route.In, route.Recv}
+	use, lineage := codefacts.IgnoresKey, x.follow(start, reach{parents: true}, 0)
 	within := func(r router) bool { return slices.Contains(lineage, r) }
+	var reading []router
 	for _, m := range x.middleware {
 		late := m.site.Notes[note.Ordered] != "" && m.site.In == route.In && m.site.Index > route.Index
-		switch covers := slices.ContainsFunc(m.routers, within); {
-		case covers && late:
-		case covers && m.use == codefacts.ReadsKey:
-			return m.use
-		case covers || !slices.ContainsFunc(m.parents, within):
-			use = codefacts.MayReadKey
+		covers := slices.ContainsFunc(m.routers, within)
+		if covers && late || !covers && slices.ContainsFunc(m.parents, within) {
+			continue
 		}
+		if use = codefacts.MayReadKey; m.use == codefacts.ReadsKey {
+			reading = append(reading, m.routers...)
+		}
+	}
+	if len(reading) > 0 && x.always(start, reading, 0) {
+		return codefacts.ReadsKey
 	}
 	return use
 }
 
-// identify returns the router that a value of f is, if it can be told from others.
-func (x *Index) identify(f *link.Func, v effects.Value) []router {
-	switch f = x.owner(f, v); {
+// An origin is a value of a function.
+type origin struct {
+	in    *link.Func
+	value effects.Value
+}
+
+// A reach says how far a router is followed.
+type reach struct {
+	parents bool // to the routers that it is a group of
+	sole    bool // not into a function with several callers, which makes another router for each
+}
+
+// identify returns the router that a value is, if it can be told from others.
+func (x *Index) identify(o origin) []router {
+	switch f, v := x.owner(o.in, o.value), o.value; {
 	case v.Kind == effects.Unknown || v.Kind == effects.Const || f == nil:
 		return nil
 	case v.Kind == effects.Param || v.Kind == effects.Result || v.Kind == effects.Recv:
 		return []router{{kind: v.Kind, of: f.Key, index: v.Index}}
 	}
-	return []router{{kind: v.Kind, text: v.Text}}
+	return []router{{kind: o.value.Kind, text: o.value.Text}}
 }
 
-// follow returns the routers that a value of f is: in its callers, inside the wrappers around it
-// and in the function that returns it. With parents, it adds the routers that they are groups of.
-func (x *Index) follow(f *link.Func, v effects.Value, parents bool, depth int) []router {
-	found := x.identify(f, v)
-	if f = x.owner(f, v); depth > maxDepth || f == nil {
-		return found
+// follow returns the routers that a value may be.
+func (x *Index) follow(o origin, far reach, depth int) []router {
+	found := x.identify(o)
+	if depth <= maxDepth {
+		for _, from := range x.origins(o, far) {
+			found = append(found, x.follow(from, far, depth+1)...)
+		}
+	}
+	return found
+}
+
+// always reports whether a value is one of the routers, or a group of one, wherever it comes from.
+func (x *Index) always(o origin, routers []router, depth int) bool {
+	if slices.ContainsFunc(x.identify(o), func(r router) bool { return slices.Contains(routers, r) }) {
+		return true
+	}
+	all := x.origins(o, reach{parents: true})
+	return depth <= maxDepth && len(all) > 0 && !slices.ContainsFunc(all, func(from origin) bool { return !x.always(from, routers, depth+1) })
+}
+
+// origins returns where a router comes from: the callers of its function, the inside of a
+// wrapper around it, or the function that returns it.
+func (x *Index) origins(o origin, far reach) (found []origin) {
+	f, v := x.owner(o.in, o.value), o.value
+	if f == nil {
+		return nil
 	}
 	add := func(in *link.Func, values ...effects.Value) {
 		for _, v := range values {
-			found = append(found, x.follow(in, v, parents, depth+1)...)
+			found = append(found, origin{in, v})
 		}
 	}
 	v.Of = ""
 	switch made := x.producer(f, v); {
 	case made != nil && len(made.Site.Effects) > 0:
-		if parents || !made.Site.Has(catalog.Group) {
+		if far.parents || !made.Site.Has(catalog.Group) {
 			add(f, made.Recv)
 		}
 	case made != nil:
 		for _, t := range made.Targets {
-			if add(t.Func, t.Returns...); x.wrappers[t.Func] {
+			if !far.sole || len(t.Func.Callers) <= 1 {
+				add(t.Func, t.Returns...)
+			}
+			if x.wrappers[t.Func] {
 				add(f, made.Args...)
 			}
 		}
@@ -144,7 +185,7 @@ func (x *Index) follow(f *link.Func, v effects.Value, parents bool, depth int) [
 			}
 		}
 		for _, s := range x.groups[f.Key] {
-			if parents {
+			if far.parents {
 				add(s.In, s.Recv)
 			}
 		}

@@ -118,6 +118,7 @@ func (x *Index) classify(f *link.Func) {
 			add(x.mayRead, !constant && (name.Kind != effects.Param || name.Of != "")) // a caller names a parameter
 		}
 	}
+	add(x.reads, f.Request.BindsKey)
 	add(x.mayRead, f.Request.KeyLibrary)
 	add(x.escapes, f.Request.Escapes || slices.Contains(x.program.Skipped, f.Key))
 	add(x.routing, f.Has(catalog.Route))
@@ -141,13 +142,14 @@ func (x *Index) Route(s *link.Site) (r codefacts.Route) {
 			r.Handler, r.HandlerAt, r.Changes = h.Subject(), h.Pos, changes
 		}
 	}
+	around := slices.DeleteFunc(slices.Clone(all), func(f *link.Func) bool { return slices.Contains(handlers, f) })
 	switch before := x.before(s); {
 	case x.library.Wraps(s):
-		r.Key = codefacts.ReadsKey
+		r.Key, r.Guarded = codefacts.ReadsKey, true
 	case x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap):
 		r.Key = codefacts.IgnoresKey
 	case before == codefacts.ReadsKey || !mixed && (x.reads.any(all) || slices.ContainsFunc(handlers, x.program.CarriesKey)):
-		r.Key = codefacts.ReadsKey
+		r.Key, r.Guarded = codefacts.ReadsKey, before == codefacts.ReadsKey || x.reads.any(around)
 	case before == codefacts.MayReadKey || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.use(all) != codefacts.IgnoresKey:
 		r.Key = codefacts.MayReadKey
 	default:
