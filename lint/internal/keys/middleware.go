@@ -37,7 +37,7 @@ func (x *Index) findMiddleware() set {
 				placed[g] = true
 			}
 			m := middleware{site: s, use: x.use(funcs)}
-			if slices.ContainsFunc(s.Args, func(v effects.Value) bool { return x.isLibraryMiddleware(f, v) }) {
+			if routers != nil && x.library.Takes(s) || slices.ContainsFunc(s.Args, func(v effects.Value) bool { return x.isLibraryMiddleware(f, v) }) {
 				m.use = codefacts.ReadsKey
 			}
 			if m.use == codefacts.IgnoresKey || routers == nil {

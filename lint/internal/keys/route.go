@@ -143,14 +143,14 @@ func (x *Index) Route(s *link.Site) (r codefacts.Route) {
 		}
 	}
 	around := slices.DeleteFunc(slices.Clone(all), func(f *link.Func) bool { return slices.Contains(handlers, f) })
-	switch before := x.before(s); {
-	case x.library.Wraps(s):
+	switch before, wraps := x.before(s), x.library.Wraps(s); {
+	case wraps && (before == codefacts.ReadsKey || x.library.WrapsHandler(s)):
 		r.Key, r.Guarded = codefacts.ReadsKey, true
-	case x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap):
+	case !wraps && x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap):
 		r.Key = codefacts.IgnoresKey
 	case before == codefacts.ReadsKey || !mixed && (x.reads.any(all) || slices.ContainsFunc(handlers, x.program.CarriesKey)):
 		r.Key, r.Guarded = codefacts.ReadsKey, before == codefacts.ReadsKey || x.reads.any(around)
-	case before == codefacts.MayReadKey || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.use(all) != codefacts.IgnoresKey:
+	case wraps || before == codefacts.MayReadKey || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.use(all) != codefacts.IgnoresKey:
 		r.Key = codefacts.MayReadKey
 	default:
 		r.Key = codefacts.IgnoresKey

@@ -16,7 +16,7 @@ func (x *Index) Wraps(route *link.Site) bool {
 	if len(x.sites[note.RoleWrap]) == 0 {
 		return false
 	}
-	if x.inArguments(route, 0) || slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return x.wrapsRouter(wrap, route) }) {
+	if x.WrapsHandler(route) {
 		return true
 	}
 	for s, i := x.producer(route.In, route.Recv), 0; s != nil && i < maxDepth; s, i = x.producer(s.In, s.Recv), i+1 {
@@ -31,6 +31,16 @@ func (x *Index) Wraps(route *link.Site) bool {
 			return use.Site.Has(catalog.Middleware) && !use.Site.Has(catalog.Group) && !outside && x.inArguments(use, 0)
 		})
 	})
+}
+
+// WrapsHandler reports whether the middleware is around the handler of a route, or around a whole router.
+func (x *Index) WrapsHandler(route *link.Site) bool {
+	return x.Takes(route) || slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return x.wrapsRouter(wrap, route) })
+}
+
+// Takes reports whether an argument of a site is Wrap, or a handler that went through Wrap.
+func (x *Index) Takes(s *link.Site) bool {
+	return len(x.sites[note.RoleWrap]) > 0 && x.inArguments(s, 0)
 }
 
 // Used reports whether the command of a route wraps anything.
