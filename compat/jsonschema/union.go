@@ -1,7 +1,9 @@
 package jsonschema
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,7 +21,8 @@ import (
 type sharing struct {
 	name   string
 	branch int
-	added  bool // the new schema declares it there, the old one does not
+	added  bool   // the new schema declares it there, the old one does not
+	tag    string // a property whose constant would tell the branches apart if it were required
 }
 
 // shared finds the name behind the break of a union under the lenient policy:
@@ -30,14 +33,26 @@ func (c *cause) shared() *sharing {
 		return nil
 	}
 	at := c.inQuestion(c.Reason)
-	for _, m := range readable.At(c.Reason.Witness, at).Members {
+	members := readable.At(c.Reason.Witness, at).Members
+	for _, m := range members {
 		name := m.Name
 		reader, writer := declaring(c.Part, name), declaring(c.other, name)
 		branch, declared := differ(reader, writer)
 		if branch < 0 || c.table.Eval(c.Claim, readable.Without(c.Reason.Witness, at, name)) != logic.Yes {
 			continue
 		}
-		return &sharing{name, branch, declared == (c.direction == evctl.Backward)}
+		s, union := &sharing{name: name, branch: branch, added: declared == (c.direction == evctl.Backward)}, c.other
+		if c.direction == evctl.Backward {
+			union = c.Part
+		}
+		tags := optionalTags(union, branch)
+		for _, m := range members { // the event that breaks has no tag
+			tags = slices.DeleteFunc(tags, func(tag string) bool { return tag == m.Name })
+		}
+		if len(tags) > 0 {
+			s.tag = tags[0]
+		}
+		return s
 	}
 	return nil
 }
@@ -64,7 +79,7 @@ func declaring(union *compile.Part, name string) []bool {
 	branches := union.Node().Items
 	list := make([]bool, len(branches))
 	for i, branch := range branches {
-		list[i] = declares(union.Doc, branch, name, maxDeclared)
+		list[i] = slices.ContainsFunc(conjuncts(union.Doc, branch, maxDeclared), func(n *jsondoc.Node) bool { return n.Get("properties").Member(name) != nil })
 	}
 	return list
 }
@@ -72,24 +87,62 @@ func declaring(union *compile.Part, name string) []bool {
 // maxDeclared bounds the references and conjunctions that lead to a declaration.
 const maxDeclared = 5
 
-func declares(doc *jsondoc.Document, n *jsondoc.Node, name string, depth int) bool {
-	if depth == 0 || n.Get("properties").Member(name) != nil {
-		return depth > 0
-	}
-	if ref := n.Get("$ref"); ref != nil {
-		pointer, local := strings.CutPrefix(ref.Text, "#/")
-		if target, ok := doc.Root.At("/" + pointer); local && ok && declares(doc, target, name, depth-1) {
-			return true
-		}
-	}
-	if all := n.Get("allOf"); all != nil {
-		for _, part := range all.Items {
-			if declares(doc, part, name, depth-1) {
-				return true
+// conjuncts returns a subschema with those that its local $ref and its allOf add, each once.
+func conjuncts(doc *jsondoc.Document, n *jsondoc.Node, depth int) []*jsondoc.Node {
+	all, seen := []*jsondoc.Node{n}, map[*jsondoc.Node]bool{n: true}
+	for start := 0; depth > 1; depth-- {
+		level := all[start:]
+		start = len(all)
+		for _, n := range level {
+			parts := n.ItemsOf("allOf")
+			if pointer, local := strings.CutPrefix(n.TextOf("$ref"), "#/"); local {
+				if target, ok := doc.Root.At("/" + pointer); ok {
+					parts = append(slices.Clip(parts), target)
+				}
+			}
+			for _, part := range parts {
+				if !seen[part] {
+					seen[part], all = true, append(all, part)
+				}
 			}
 		}
 	}
-	return false
+	return all
+}
+
+// optionalTags returns the properties that have one constant in a branch and another in a
+// second branch, and that one of the two does not require.
+func optionalTags(union *compile.Part, branch int) (tags []string) {
+	branches := union.Node().Items
+	own, required := constants(union.Doc, branches[branch])
+	for _, other := range branches {
+		values, alsoRequired := constants(union.Doc, other)
+		for name, value := range values {
+			if own[name] != "" && own[name] != value && !(required[name] && alsoRequired[name]) {
+				tags = append(tags, name)
+			}
+		}
+	}
+	slices.Sort(tags)
+	return slices.Compact(tags)
+}
+
+// constants returns the values that a branch lists for its properties, and the names that it requires.
+func constants(doc *jsondoc.Document, branch *jsondoc.Node) (values map[string]string, required map[string]bool) {
+	values, required = map[string]string{}, map[string]bool{}
+	for _, n := range conjuncts(doc, branch, maxDeclared) {
+		for _, name := range n.ItemsOf("required") {
+			required[name.Text] = true
+		}
+		if properties := n.Get("properties"); properties != nil {
+			for _, m := range properties.Members {
+				if list := cmp.Or(m.Value.Get("const"), m.Value.Get("enum")); list != nil {
+					values[m.Name] = string(list.Canonical())
+				}
+			}
+		}
+	}
+	return values, required
 }
 
 func (s *sharing) message(keyword string) string {
@@ -101,10 +154,17 @@ func (s *sharing) message(keyword string) string {
 }
 
 func (s *sharing) remedy() string {
+	remedy := fmt.Sprintf("keep %q declared in branch %d", s.name, s.branch+1)
 	if s.added {
-		return "use a name that no branch declares: the branches share their property names, so this one already has a meaning in every branch"
+		remedy = "use a name that no branch declares"
 	}
-	return fmt.Sprintf("keep %q declared in branch %d", s.name, s.branch+1)
+	switch {
+	case s.tag != "":
+		return fmt.Sprintf("require %q in every branch, so that its constant tells them apart; if all events have it already, accept the breaks of that change. Otherwise %s", s.tag, remedy)
+	case s.added:
+		return remedy + ": the branches share their property names, so this one already has a meaning in every branch"
+	}
+	return remedy
 }
 
 // sharing makes the finding one of a shared name, at its branch.

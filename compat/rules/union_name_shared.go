@@ -15,5 +15,8 @@ a name that one branch declares is known in all branches, unless a property with
 different constant in each tells them apart. An open branch that does not declare
 the name allows any value for it, and a closed branch allows none. The change
 therefore narrows or widens what the branch already allowed. Use a name that no
-branch declares, or declare the property outside the union from the first version on.`,
+branch declares, or declare the property outside the union from the first version on.
+
+A constant tells branches apart only in events that have it. If the branches have
+one that is optional, require it.`,
 }
