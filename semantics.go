@@ -13,6 +13,9 @@ type Semantics struct {
 	AssertFormats bool   // `format` rejects values; else it is an annotation
 	Draft         string // dialect of a JSON Schema without $schema: 4, 6, 7, 2019-09, 2020-12; empty means 7, or what its keywords need
 	Level         Level  // which Protobuf answer decides
+	// Tolerant says that the new schema is published too, so it may have the faults that
+	// a published version is compared with, such as an invalid default.
+	Tolerant bool
 }
 
 // Policy says what happens to names that a schema does not know.

@@ -22,7 +22,7 @@ import (
 func (r *run) affected(ctx context.Context, s *sides) ([]string, error) {
 	names := map[string]bool{}
 	for _, name := range r.accepted.subjects {
-		if s.has(name) {
+		if s.has(name) || r.byTag() { // a removal counts until it is released
 			names[name] = true
 		}
 	}

@@ -40,6 +40,8 @@ type gap struct {
 	remedy    string         // besides excluding the file
 	at        evctl.Position // if more is known than the file
 	unchanged bool           // the change does not touch the file: only a warning
+	// unavoidable says that nothing published can be compared with the file: a warning of its own.
+	unavoidable bool
 }
 
 // blockedFamily returns the family that a finding keeps from checking its file, or "".
@@ -132,7 +134,7 @@ func (r *run) unmatched(s *sides) []gap {
 }
 
 func (g gap) explainedBy(f evctl.Finding) bool {
-	return blockedFamily(f) == g.family && (f.Position.File == g.file || g.subject != "" && f.Subject == g.subject)
+	return !g.unavoidable && blockedFamily(f) == g.family && (f.Position.File == g.file || g.subject != "" && f.Subject == g.subject)
 }
 
 // unexplained returns a finding for each gap that no error accounts for, pins the
@@ -170,7 +172,10 @@ func (g gap) finding() evctl.Finding {
 	if g.at.File != "" {
 		f.Position, f.Message, f.Remedy = g.at, fmt.Sprintf("%s: %s", g.file, g.cause), g.remedy
 	}
-	if g.unchanged {
+	if g.unavoidable {
+		f.Remedy = g.remedy
+	}
+	if g.unchanged || g.unavoidable {
 		f.Severity = evctl.Warning
 	}
 	return f

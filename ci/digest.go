@@ -67,13 +67,13 @@ func sameState(a, b *evctl.Schema) bool {
 
 // digestEdits gives each removal and edit of what is published the digest of the content
 // before and after it.
-func (r *run) digestEdits(ctx context.Context, s *sides, found []evctl.Finding) error {
+func (r *run) digestEdits(ctx context.Context, found []evctl.Finding, sides ...evctl.Source) error {
 	for i, f := range found {
 		if familyOf(f) != "registry" || !accepted.CanCover(f.Rule) {
 			continue
 		}
 		var parts []string
-		for _, side := range []evctl.Source{s.git, s.current} {
+		for _, side := range sides {
 			if f.Rule == registryrules.VersionGap.ID {
 				break
 			}

@@ -118,11 +118,8 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		if err != nil {
 			return err
 		}
-		for s.old && !answer.Loads() && len(q.Old) > 0 {
-			// The change repairs a state that does not load, and inherits from the last one that does.
-			j.findings = append(j.findings, answer.Findings...)
-			q.Old, q.New = q.Old[:len(q.Old)-1], q.Old[len(q.Old)-1]
-			if answer, err = r.ask(ctx, q); err != nil {
+		if s.old {
+			if answer, err = r.askRepaired(ctx, &q, answer, j); err != nil {
 				return err
 			}
 		}
@@ -185,10 +182,8 @@ func (j *judged) add(q decide.Question, answer decide.Answer, fresh bool) {
 	if answer.Cached {
 		j.cached++
 	}
-	for _, old := range slices.Concat(q.Old, q.Remote) {
-		if !old.Retired && len(q.Mode.Directions()) > 0 && answer.Verdict != evctl.Invalid {
-			j.versions++
-		}
+	if len(q.Mode.Directions()) > 0 && answer.Verdict != evctl.Invalid {
+		j.count(q, answer, fresh)
 	}
 	j.findings = append(j.findings, answer.Findings...)
 	if !decide.HasError(answer.Findings) {

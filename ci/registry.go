@@ -2,9 +2,11 @@ package ci
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -14,11 +16,12 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	if !r.selected.family("registry") {
 		return nil, nil
 	}
-	found, err := dir.Compare(ctx, s.base, s.git, s.current, r.defaults, s.subjects...)
+	found, err := r.edits(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	if found, err = r.withoutRepairs(ctx, s, s.moved.withoutRemovals(found)); err != nil {
+	merged, err := r.unreleased(ctx, s, found)
+	if err != nil {
 		return nil, err
 	}
 	names := s.subjects
@@ -35,10 +38,10 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	}
 	r.ledger.saw("registry", "subjects", len(s.looksAt()))
 	found = append(append(found, about...), retired...)
-	if err := r.digestEdits(ctx, s, found); err != nil {
+	if err := r.digestEdits(ctx, found, s.git, s.current); err != nil {
 		return nil, err
 	}
-	if s.remote == nil {
+	if found = append(found, merged...); s.remote == nil {
 		return found, nil
 	}
 	said, err := r.askRemote(ctx, s, verdicts)
@@ -47,6 +50,28 @@ func (r *run) registry(ctx context.Context, s *sides, verdicts []judged) ([]evct
 	}
 	unknown, err := r.unregistered(ctx, s, verdicts)
 	return slices.Concat(found, said, unknown), err
+}
+
+// edits returns what a change does to published versions and must not.
+func (r *run) edits(ctx context.Context, s *sides) ([]evctl.Finding, error) {
+	found, err := dir.Compare(ctx, s.base, s.git, s.current, r.defaults, s.subjects...)
+	if err != nil {
+		return nil, err
+	}
+	return r.withoutRepairs(ctx, s, s.moved.withoutRemovals(found))
+}
+
+// keepRenamed lets the change's entry for a renamed file precede the base branch's patterns,
+// so that the file keeps its subject under the base branch's policy too.
+func (r *run) keepRenamed() {
+	if !r.underBase {
+		return
+	}
+	renamed := slices.Collect(maps.Values(r.scope.moves()))
+	kept := slices.DeleteFunc(slices.Clone(r.config.Schemas), func(l config.Layout) bool {
+		return l.Subject == "" || !slices.Contains(renamed, l.Path) || !slices.Contains(r.written.Schemas, l)
+	})
+	r.config.Schemas = union(kept, r.config.Schemas)
 }
 
 // mode is what a subject is judged by.

@@ -67,8 +67,40 @@ func (r *run) askLoaded(ctx context.Context, s *sides, q *decide.Question) (deci
 	return r.ask(ctx, *q)
 }
 
+// askRepaired finds what a change inherits that repairs the base branch's state: the breaks of
+// that state, if it is compared in spite of its faults, or else those of the last one that is.
+func (r *run) askRepaired(ctx context.Context, q *decide.Question, answer decide.Answer, j *judged) (_ decide.Answer, err error) {
+	for err == nil && !answer.Loads() && len(q.Old) > 0 {
+		j.findings = append(j.findings, answer.Findings...)
+		tolerant := *q
+		tolerant.Semantics.Tolerant = true
+		if answer, err = r.ask(ctx, tolerant); err == nil && !answer.Loads() {
+			q.Old, q.New = q.Old[:len(q.Old)-1], q.Old[len(q.Old)-1]
+			answer, err = r.ask(ctx, *q)
+		}
+	}
+	return answer, err
+}
+
+// count adds the versions that were compared, and warns of a change that has none because
+// all were skipped.
+func (j *judged) count(q decide.Question, answer decide.Answer, fresh bool) {
+	compared := -len(answer.Skipped)
+	for _, old := range slices.Concat(q.Old, q.Remote) {
+		if !old.Retired {
+			compared++
+		}
+	}
+	if j.versions += compared; fresh && compared == 0 && len(answer.Skipped) > 0 {
+		j.gaps = append(j.gaps, gap{file: q.New.File, family: "compat", subject: j.subject, unavoidable: true,
+			cause:  "no published version of " + j.subject + " is a valid schema, so the change was compared with nothing",
+			remedy: "check manually that the change fits the events in use; later changes are compared with this version"})
+	}
+}
+
 // withoutRepairs drops the finding that a published version was edited, if that version
-// does not load. The edit is compared with the states that loaded, like a new version.
+// does not load, or has a fault that the edit removes without a break. The edit is
+// compared with the states that loaded, like a new version.
 func (r *run) withoutRepairs(ctx context.Context, s *sides, found []evctl.Finding) ([]evctl.Finding, error) {
 	var failure error
 	found = slices.DeleteFunc(found, func(f evctl.Finding) bool {
@@ -94,8 +126,21 @@ func (r *run) repairs(ctx context.Context, s *sides, ref evctl.SchemaRef) (repai
 	}
 	q.Old, q.Mode, q.History = retire(q.Old, func(int) bool { return false }), evctl.FullAll, true
 	answer, err := q.Ask(ctx, r.decider)
-	if err != nil || len(answer.Skipped) < len(q.Old) {
+	if err != nil {
 		return false, err
+	}
+	if len(answer.Skipped) < len(q.Old) {
+		if answer.Verdict != evctl.Compatible || decide.HasError(answer.Findings) {
+			return false, nil
+		}
+		for _, old := range q.Old {
+			alone := q
+			alone.Old, alone.New = nil, old
+			if answer, err = alone.Ask(ctx, r.decider); err != nil || answer.Verdict != evctl.Invalid {
+				return false, err
+			}
+		}
+		return true, nil
 	}
 	_, err = s.git.Revisions(ctx, ref.Subject, ref.Version) // without history, the states that loaded are not known
 	return err == nil, err

@@ -30,7 +30,10 @@ type Result struct {
 func Check(ctx context.Context, decider evctl.Decider, change evctl.Change) (Result, error) {
 	r := Result{Change: change}
 	r.Change.Published = false
-	named := []*evctl.Schema{change.New} // the schemas that the caller answers for
+	if change.Semantics.Tolerant {
+		r.Change.New = withoutDuplicates(change.New, nil)
+	}
+	named := []*evctl.Schema{r.Change.New} // the schemas that the caller answers for
 	if !change.Published {
 		named = append(named, change.Old...)
 	}

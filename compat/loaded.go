@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"maps"
@@ -9,7 +10,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // decideLoaded compares with the published versions that loaded, and skips the others.
@@ -32,6 +35,16 @@ func (r *Result) decideLoaded(ctx context.Context, decider evctl.Decider) (err e
 		return err
 	}
 	cause := r.Verdict == evctl.Invalid
+	if cause || slices.ContainsFunc(r.Findings, func(f evctl.Finding) bool { return f.Rule == rules.Undecided.ID }) {
+		read := make([]*evctl.Schema, len(published))
+		for i, old := range published {
+			read[i] = withoutDuplicates(old, c.New.Refs)
+		}
+		if !slices.Equal(read, published) {
+			c.Old, r.Skipped = read, nil
+			return r.decideLoaded(ctx, decider)
+		}
+	}
 	for i := range published {
 		cause = cause || r.names(published[i].Version) && dangles(i)
 	}
@@ -62,6 +75,35 @@ func (r *Result) decideLoaded(ctx context.Context, decider evctl.Decider) (err e
 		r.Judgement, err = decider.Decide(ctx, *c)
 	}
 	return err
+}
+
+// withoutDuplicates returns a published schema as common parsers read it: of the members
+// with one name, the last counts. The result is s itself if no document has such members.
+// A document that is the same in kept stays as it is, and so equal on both sides.
+func withoutDuplicates(s *evctl.Schema, kept map[string]*evctl.Schema) *evctl.Schema {
+	if s.Format == evctl.Protobuf {
+		return s
+	}
+	read, changed := *s, false
+	read.Text, changed = jsondoc.KeepLast(s.Text)
+	read.Refs = maps.Clone(s.Refs)
+	copies := map[*evctl.Schema]*evctl.Schema{} // a document may have several names
+	for name, ref := range s.Refs {
+		if kept[name] != nil && bytes.Equal(kept[name].Text, ref.Text) {
+			continue
+		}
+		if text, differs := jsondoc.KeepLast(ref.Text); differs {
+			if copies[ref] == nil {
+				copies[ref] = new(*ref)
+				copies[ref].Text = text
+			}
+			read.Refs[name], changed = copies[ref], true
+		}
+	}
+	if !changed {
+		return s
+	}
+	return &read
 }
 
 // rejects reports whether an engine refuses a schema as a published version, which may

@@ -17,8 +17,11 @@ func New() *Engine { return &Engine{} }
 
 // Compare resolves new against old in the directions asked for. Both policies
 // are one for Avro: a reader ignores fields it does not know.
-func (*Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, _ evctl.Semantics) (evctl.Judgement, error) {
+func (*Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
 	n, invalid := readNew(new)
+	if sem.Tolerant && n != nil {
+		invalid = nil
+	}
 	o, invalidOld := read(old)
 	if invalid = append(invalid, invalidOld...); len(invalid) > 0 {
 		return evctl.Judgement{Verdict: evctl.Invalid, Findings: invalid}, nil

@@ -166,7 +166,7 @@ func isLocal(s *evctl.Schema, c *compile.Schema) bool {
 // compile compiles a schema once. The producer's side enforces
 // x-extensible-enum, where there is one.
 func (cache *compileCache) compile(ctx context.Context, p *cachedSchema, sem evctl.Semantics, enforce bool) (*compile.Schema, error) {
-	sem.Level = "" // says nothing to JSON
+	sem.Level, sem.Tolerant = "", false // say nothing to the compiler
 	c := cache.compileWith(ctx, p, compile.Options{Semantics: sem})
 	if c.err == nil && enforce && c.schema.Open {
 		c = cache.compileWith(ctx, p, compile.Options{Semantics: sem, Enforce: true})

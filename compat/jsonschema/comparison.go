@@ -41,7 +41,7 @@ func (c *comparison) run() (evctl.Judgement, error) {
 	if err != nil {
 		return c.invalid(c.new, c.after, err), nil
 	}
-	if faults := c.faults(c.after, c.sem); len(faults) > 0 {
+	if faults := c.faults(c.after, c.sem); len(faults) > 0 && !c.sem.Tolerant {
 		return evctl.Judgement{Verdict: evctl.Invalid, Findings: inFile(c.new, faults)}, nil
 	}
 	c.findings = append(c.findings, inFile(c.new, c.after.oddities(after))...)

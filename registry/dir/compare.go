@@ -68,7 +68,22 @@ func (r *Registry) removed(name string) evctl.Finding {
 	f := rules.SubjectRemoved.At(evctl.Position{File: file}, "published subject %s was removed with %s", name, gone)
 	f.Subject = name
 	f.Remedy = fmt.Sprintf("restore %s, and set deprecated in %s%s", gone, cmp.Or(r.settingsFile(s), settingsName), orAccept)
+	if s.movedTo != "" && s.pattern != nil {
+		f.Message = fmt.Sprintf("published subject %s was removed: %s was renamed to %s, and the subject's name comes from the path", name, file, s.movedTo)
+		f.Remedy = fmt.Sprintf("to keep the subject, put %s first under schemas in evctl.yaml%s", s.entryAt(s.movedTo), orAccept)
+	}
 	return f
+}
+
+// entryAt returns the entry of evctl.yaml under which a file is this subject.
+func (s *subject) entryAt(file string) string {
+	entry := fmt.Sprintf("{path: %q, subject: %q", file, s.name)
+	for _, key := range [][2]string{{"since", s.pattern.Since}, {"root", s.pattern.Root}, {"message", s.pattern.Message}} {
+		if key[1] != "" {
+			entry += fmt.Sprintf(", %s: %q", key[0], key[1])
+		}
+	}
+	return entry + "}"
 }
 
 // orAccept ends the remedy for a removal or an edit.

@@ -19,8 +19,12 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	for _, s := range r.subjects {
 		file := s.anyFile()
 		successor := current.subjects[current.files[cmp.Or(moves[file], file)]]
-		if successor != nil && !s.absent && successor.name != s.name && continues(s, successor) {
+		switch {
+		case successor == nil || s.absent || successor.name == s.name:
+		case continues(s, successor):
 			renamed[s] = successor.name
+		case s.inPlace() && successor.inPlace() && r.subjects[successor.name] == nil:
+			s.movedTo = moves[file]
 		}
 	}
 	for s := range renamed {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // avro finds the documents that declare the named types a schema uses. Keys
@@ -16,6 +17,7 @@ import (
 func (c *closure) avro() {
 	schema := *c.schema
 	schema.Refs = c.refs
+	schema.Text, _ = jsondoc.KeepLast(schema.Text) // see parsePublished
 	for {
 		_, err := avro.Parse(&schema)
 		var unknown *avro.Error

@@ -28,7 +28,7 @@ func (c *closure) json() {
 		if !jsonschema.MayRefer(from.document.Text) {
 			continue
 		}
-		doc, err := jsondoc.Parse(from.document.File, from.document.Text)
+		doc, err := parsePublished(from.document)
 		if err != nil {
 			continue // the engines say so
 		}
@@ -50,6 +50,17 @@ func (c *closure) json() {
 			}
 		}
 	}
+}
+
+// parsePublished reads a document in spite of duplicate names, since it is compared with
+// them once it is published.
+func parsePublished(s *evctl.Schema) (*jsondoc.Document, error) {
+	doc, err := jsondoc.Parse(s.File, s.Text)
+	if err != nil {
+		text, _ := jsondoc.KeepLast(s.Text)
+		return jsondoc.Parse(s.File, text)
+	}
+	return doc, nil
 }
 
 // jsonTarget finds what a reference means, and the key for it: a schema ref, an
@@ -133,7 +144,7 @@ func jsonIDs(s *evctl.Schema) []string {
 	if !bytes.Contains(s.Text, []byte(`id"`)) && !bytes.Contains(s.Text, []byte(`"self"`)) {
 		return nil
 	}
-	doc, err := jsondoc.Parse(s.File, s.Text)
+	doc, err := parsePublished(s)
 	if err != nil {
 		return nil
 	}

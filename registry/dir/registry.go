@@ -54,6 +54,7 @@ type subject struct {
 	labels   map[int]string // the versions as file names spell them, normalized
 	settings string         // the file subject.yaml, if there is one
 	renamed  bool           // its name was taken, and is qualified by its folder
+	movedTo  string         // the new path of its file, if that starts another subject: see Follow
 
 	released map[int][]string // by version: its paths in the releases
 	absent   bool             // only releases have it

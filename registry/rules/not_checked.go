@@ -14,5 +14,6 @@ reached through a symbolic link or a submodule, or a configured path matches
 nothing. Fix the cause, or list the file under ` + "`exclude`" + ` in evctl.yaml.
 
 For a changed file this is an error that neither the baseline nor ` + "`--new`" + ` hides.
-With ` + "`--all`" + `, unchanged files are reported as warnings.`,
+With ` + "`--all`" + `, unchanged files are reported as warnings. A changed schema whose
+published versions are all invalid is a warning too: it is compared with nothing.`,
 }

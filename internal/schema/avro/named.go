@@ -1,6 +1,7 @@
 package avro
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,9 @@ func (p *parser) declare(kind Kind, n *jsondoc.Node, a at) (*Type, at, error) {
 	name, err := a.name(n)
 	if err != nil {
 		return nil, a, err
+	}
+	if !isFullName(name) { // many implementations accept a hyphen in a namespace
+		p.fault(a.badName(n, name))
 	}
 	t := &Type{Kind: kind, Name: name, Place: a.place(n)}
 	if isPrimitive(t.ShortName()) {
@@ -53,12 +57,18 @@ func (a at) name(n *jsondoc.Node) (string, error) {
 		space = ns.Text
 	}
 	full := qualify(name.Text, space)
-	for part := range strings.SplitSeq(full, ".") {
-		if !isName(part) {
-			return "", a.down("name").errorf(name, "%q is no name: want letters, digits and _, no digit first", full)
-		}
+	if last := strings.LastIndexByte(full, '.') + 1; !isFullName(strings.ReplaceAll(full[:last], "-", "_") + full[last:]) {
+		return "", a.badName(n, full)
 	}
 	return full, nil
+}
+
+func (a at) badName(n *jsondoc.Node, full string) *Error {
+	return a.down("name").errorf(n.Get("name"), "%q is no name: want letters, digits and _, no digit first", full)
+}
+
+func isFullName(full string) bool {
+	return !slices.ContainsFunc(strings.Split(full, "."), func(part string) bool { return !isName(part) })
 }
 
 // qualify returns the full name of a name that stands in a namespace.
