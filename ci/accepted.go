@@ -103,7 +103,7 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 func (r *run) changedSince(ctx context.Context, other, file string) bool {
 	revisions, _ := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, other, "") // a shallow clone cannot tell
 	if len(revisions) == 0 {
-		return false
+		return !exists(r.scope.published, other) // the change renames it
 	}
 	commits, _ := git.Touching(ctx, r.scope.repo, r.scope.tip, revisions[0].Commit, []string{file})
 	return len(commits) > 0
@@ -136,14 +136,20 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 	if err != nil {
 		return nil, err
 	}
-	index := newFindingIndex(old).beside(found)
+	index, editsPolicy := newFindingIndex(old).beside(found), r.changesConfig() || r.changesSubjectPolicy()
 	for i, b := range breaks {
 		was, has := index.take(*b.Finding)
 		if has && r.byTag() && r.accepted.Records(was) && !r.accepted.Records(*b.Finding) {
 			r.coverage.pinned[b.ID()] = true // no release has the recorded form, so the entry would stop covering the break
 		}
 		breaks[i].Inherited = !isTouched(*b.Finding) || has && !r.coverage.pinned[b.ID()]
-		breaks[i].Objection = objection(*b.Finding, declared, breaks[i].Inherited || r.scope.landed)
+		f := *b.Finding
+		if breaks[i].Inherited && editsPolicy { // the base pass leaves merged breaks out, so any consumer may be hit
+			for _, c := range declared.Of(f.Subject) {
+				f.Consumers = append(slices.Clip(f.Consumers), c.Service)
+			}
+		}
+		breaks[i].Objection = objection(f, declared, breaks[i].Inherited || r.scope.landed)
 	}
 	return breaks, ctx.Err()
 }

@@ -49,7 +49,7 @@ func placeOf(f evctl.Finding) contentdigest.Place {
 // countReturns counts the returns to an earlier state. A return takes that state's number, so
 // the versions alone do not tell a break that is made again after a revert from the first one.
 func countReturns(history []*evctl.Schema, next *evctl.Schema) (n int) {
-	earlier := map[int][]*evctl.Schema{}
+	earlier, sameState := map[int][]*evctl.Schema{}, forms{}.sameState
 	for i, s := range history {
 		isNext := i == len(history)-1 && sameState(s, next) // a tag on the change has published it
 		if !isNext && slices.ContainsFunc(earlier[s.Version], func(was *evctl.Schema) bool { return sameState(was, s) }) {
@@ -60,8 +60,23 @@ func countReturns(history []*evctl.Schema, next *evctl.Schema) (n int) {
 	return n
 }
 
-func sameState(a, b *evctl.Schema) bool {
-	same := func(a, b *evctl.Schema) bool { return bytes.Equal(a.Text, b.Text) || registry.Same(a, b) }
+// forms holds canonical texts by the first byte of their source, which states share.
+type forms map[*byte]string
+
+func (f forms) of(s *evctl.Schema) string {
+	if len(s.Text) == 0 {
+		return ""
+	}
+	if _, known := f[&s.Text[0]]; !known {
+		f[&s.Text[0]] = string(registry.Canonical(s.Format, s.Text))
+	}
+	return f[&s.Text[0]]
+}
+
+func (f forms) sameState(a, b *evctl.Schema) bool {
+	same := func(a, b *evctl.Schema) bool {
+		return bytes.Equal(a.Text, b.Text) || a.Format == b.Format && f.of(a) == f.of(b)
+	}
 	return same(a, b) && maps.EqualFunc(a.Refs, b.Refs, same)
 }
 

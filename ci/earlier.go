@@ -2,7 +2,6 @@ package ci
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -33,18 +32,16 @@ func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) 
 			recorded[form{fingerprint: e.ID}] = true
 		}
 	}
-	lost, open := maps.Clone(recorded), map[string][]*evctl.Finding{}
+	if len(recorded) == 0 {
+		return nil
+	}
+	open := map[string][]*evctl.Finding{}
 	ofSubject := map[string][]evctl.Finding{}
 	for i, f := range found {
 		ofSubject[f.Subject] = append(ofSubject[f.Subject], f)
-		delete(lost, form{f.ID(), f.Digest})
-		delete(lost, form{fingerprint: f.ID()})
 		if familyOf(f) == "compat" && f.Digest != "" && !recorded[form{f.ID(), f.Digest}] && (!recorded[form{fingerprint: f.ID()}] || len(r.accepted.Entries) > 0) {
 			open[f.Subject] = append(open[f.Subject], &found[i])
 		}
-	}
-	if len(lost) == 0 {
-		return nil
 	}
 	for subject, breaks := range open {
 		if err := r.traceSubject(ctx, s, breaks, ofSubject[subject]); err != nil {

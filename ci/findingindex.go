@@ -11,7 +11,13 @@ import (
 type findingIndex struct {
 	byKey map[string][]*evctl.Finding
 	taken map[occurrence]bool
-	stays map[form]bool // the forms that the change has too
+	stays map[stay]bool
+}
+
+// A stay is a form that a file of the change has.
+type stay struct {
+	form
+	file string
 }
 
 // occurrence is a use of a base finding. Each new version of a subject may inherit it.
@@ -21,7 +27,7 @@ type occurrence struct {
 }
 
 func newFindingIndex(findings []evctl.Finding) findingIndex {
-	x := findingIndex{map[string][]*evctl.Finding{}, map[occurrence]bool{}, map[form]bool{}}
+	x := findingIndex{map[string][]*evctl.Finding{}, map[occurrence]bool{}, map[stay]bool{}}
 	for i := range findings {
 		for _, key := range identities(findings[i]) {
 			x.byKey[key] = append(x.byKey[key], &findings[i])
@@ -45,13 +51,13 @@ func identities(f evctl.Finding) []string {
 // it is cannot also be the one that moved.
 func (x findingIndex) beside(found []evctl.Finding) findingIndex {
 	for _, f := range found {
-		x.stays[form{f.ID(), f.Digest}] = true
+		x.stays[stay{form{f.ID(), f.Digest}, f.Position.File}] = true
 	}
 	return x
 }
 
 // take prefers the same break at the same place, then the same break at another place, then
-// any with the fingerprint, which a position in a list may give to several fields.
+// one with the fingerprint and the old place. A position in a list may give one fingerprint to several fields.
 func (x findingIndex) take(f evctl.Finding) (evctl.Finding, bool) {
 	keys := identities(f)
 	if was, has := x.takeAt(keys[0], f, func(was *evctl.Finding) bool { return was.Digest == f.Digest }); has {
@@ -59,13 +65,15 @@ func (x findingIndex) take(f evctl.Finding) (evctl.Finding, bool) {
 	}
 	if len(keys) > 1 {
 		moved := func(was *evctl.Finding) bool {
-			return !x.stays[form{was.ID(), was.Digest}] && (was.Digest == f.Digest || slices.Equal(was.Values, f.Values))
+			return !x.stays[stay{form{was.ID(), was.Digest}, f.Position.File}] && (was.Digest == f.Digest || slices.Equal(was.Values, f.Values))
 		}
 		if was, has := x.takeAt(keys[1], f, moved); has {
 			return was, true
 		}
 	}
-	return x.takeAt(keys[0], f, func(*evctl.Finding) bool { return true })
+	return x.takeAt(keys[0], f, func(was *evctl.Finding) bool {
+		return was.Old == nil || f.Old == nil || was.Old.Version != f.Old.Version || was.Old.Path == f.Old.Path
+	})
 }
 
 func (x findingIndex) takeAt(key string, f evctl.Finding, fits func(was *evctl.Finding) bool) (evctl.Finding, bool) {

@@ -52,6 +52,11 @@ func linkTarget(files fs.FS, name string) string {
 // what the base branch's files tell.
 func (r *run) baseConfig() *config.Config {
 	name, text := findConfig(r.scope.published, r.config.File)
+	for from, to := range r.scope.moves() {
+		if name == "" && to == r.config.File && discover.OwnName(from) == "evctl.yaml" { // the change moves its folder
+			name, text = findConfig(r.scope.published, from)
+		}
+	}
 	if name == "" {
 		if r.config.File != "" {
 			return nil

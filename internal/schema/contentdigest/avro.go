@@ -20,7 +20,7 @@ func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
 		roots = append(roots, parsed.Protocol.Types...)
 	}
 	types, fields := map[Place]*avro.Type{}, map[Place]*avro.Field{}
-	owners, used := map[Place]string{}, users{} // an owner is the named type that a place is part of
+	owners, used := map[Place]user{}, users{} // the named type, and its field, that a place is part of
 	placeOf := func(p avro.Place) Place { return Place{File: p.Position.File, Path: p.Path} }
 	var visit func(t *avro.Type, by user)
 	visit = func(t *avro.Type, by user) {
@@ -28,15 +28,15 @@ func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
 			if used[t.Name] = append(used[t.Name], by); len(used[t.Name]) > 1 {
 				return
 			}
-			by.owner = t.Name
+			by = user{owner: t.Name}
 		}
-		types[placeOf(t.Place)], owners[placeOf(t.Place)] = t, by.owner
+		types[placeOf(t.Place)], owners[placeOf(t.Place)] = t, by
 		for _, f := range t.Fields {
-			fields[placeOf(f.Place)], owners[placeOf(f.Place)] = f, t.Name
+			fields[placeOf(f.Place)], owners[placeOf(f.Place)] = f, by
 			visit(f.Type, user{t.Name, f.Name})
 		}
 		for i, branch := range t.Branches {
-			types[placeOf(t.Uses[i])], owners[placeOf(t.Uses[i])] = branch, by.owner
+			types[placeOf(t.Uses[i])], owners[placeOf(t.Uses[i])] = branch, by
 			visit(branch, by)
 		}
 		if t.Items != nil {
@@ -64,7 +64,8 @@ func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
 		case t.Field(p.Member) != nil:
 			w.field(t.Field(p.Member))
 		}
-		used.print(&w, owners[at])
+		w.WriteString(owners[at].field) // a path has only the position of a field
+		used.print(&w, owners[at].owner)
 		return w.Bytes()
 	}, nil
 }
