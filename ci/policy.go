@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"reflect"
+	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -52,10 +55,8 @@ func linkTarget(files fs.FS, name string) string {
 // what the base branch's files tell.
 func (r *run) baseConfig() *config.Config {
 	name, text := findConfig(r.scope.published, r.config.File)
-	for from, to := range r.scope.moves() {
-		if name == "" && to == r.config.File && discover.OwnName(from) == "evctl.yaml" { // the change moves its folder
-			name, text = findConfig(r.scope.published, from)
-		}
+	if from := r.formerFolder(); name == "" && from != "" {
+		name, text = findConfig(r.scope.published, path.Join(from, path.Base(r.config.File)))
 	}
 	if name == "" {
 		if r.config.File != "" {
@@ -78,6 +79,24 @@ func (r *run) baseConfig() *config.Config {
 	base.Root = r.config.Root
 	_ = base.ResolveRules(Rules()) // a rule that is gone guards nothing
 	return base
+}
+
+// formerFolder returns the folder from which the change moves the configuration, or "". Git may
+// pair equal configurations wrongly, so the folder from which most files came decides.
+func (r *run) formerFolder() (former string) {
+	folder, files := path.Dir(r.config.File)+"/", map[string]int{}
+	for from, to := range r.scope.moves() {
+		rest, inside := strings.CutPrefix("./"+to, "./"+strings.TrimPrefix(folder, "./"))
+		if old, same := strings.CutSuffix("./"+from, "/"+rest); inside && same && to != r.config.File {
+			files[path.Clean(old)]++
+		}
+	}
+	for _, old := range slices.Sorted(maps.Keys(files)) {
+		if kept, _ := findConfig(r.scope.current, path.Join(old, path.Base(r.config.File))); kept == "" && files[old] > files[former] {
+			former = old
+		}
+	}
+	return former
 }
 
 // readMergedConfig replaces the work tree's configuration with that of the merge result,

@@ -97,6 +97,9 @@ func (r *run) publishedLayout() dir.Layout {
 	layout.Patterns = union(was.Patterns, layout.Patterns)
 	layout.ImportRoots = union(was.ImportRoots, layout.ImportRoots)
 	layout.Exclude = slices.DeleteFunc(slices.Clone(layout.Exclude), func(glob string) bool { return !slices.Contains(was.Exclude, glob) })
+	if path.Dir(r.base.File) != path.Dir(r.config.File) { // the change moves the configuration
+		layout.Exclude, layout.Settings = was.Exclude, was.Settings
+	}
 	return layout
 }
 

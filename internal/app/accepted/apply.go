@@ -137,7 +137,7 @@ func (e *Entry) refusal(b Break, run Run) (why string, waits bool) {
 		return "it waits for an approver: " + e.DecideCommand(), true
 	case settled: // under the approvers and consumers of its time
 		return "", false
-	case !run.New[e] && (e.Decision != exceptions.Approved || leavesNoFinding(b.Rule) && run.Spent(e, *b.Finding)):
+	case !run.New[e] && (e.Decision != exceptions.Approved || run.Spent(e, *b.Finding)):
 		return "it belongs to an earlier change", false
 	}
 	if problems := e.problems(run); len(problems) > 0 {
