@@ -13,8 +13,8 @@ import (
 // Operations with an exception keep a finding of their own.
 func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 	type cause struct {
-		rule, message string
-		at            evctl.Position
+		rule, key, message string
+		at                 evctl.Position
 	}
 	var found []evctl.Finding
 	index, sharers := map[cause]int{}, map[int]int{}
@@ -23,7 +23,7 @@ func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 		if !ok {
 			continue
 		}
-		c := cause{v.Rule, v.Message, v.Position}
+		c := cause{v.Rule, v.Key, v.Message, v.Position}
 		switch i, seen := index[c]; {
 		case v.Waiver != nil || !strings.HasPrefix(v.Rule, "rfc/key-00"):
 			found = append(found, f)
