@@ -23,6 +23,7 @@ import (
 type Result struct {
 	Schemas  []string // regular files for which IsCandidate holds
 	Numbered []string // other JSON and YAML files that are named like a version
+	Others   []string // the remaining JSON and YAML files; a [Finder] tells what they hold
 	GoModule bool
 }
 
@@ -43,6 +44,8 @@ func Scan(fsys fs.FS) (Result, error) {
 			r.Schemas = append(r.Schemas, file)
 		case Stem(file) != file && NamesVersion(file):
 			r.Numbered = append(r.Numbered, file)
+		case Stem(file) != file:
+			r.Others = append(r.Others, file)
 		}
 		return nil
 	})
@@ -59,23 +62,26 @@ func NamesVersion(file string) bool {
 // ending, or because its $schema is a meta-schema. A file without an ending that is
 // named like a version may also be Avro or Protobuf.
 func IsCandidate(fsys fs.FS, file string) bool {
+	declared, _ := isDeclared(fsys, file)
+	return declared
+}
+
+// isDeclared is IsCandidate, and also returns the contents if it had to read them.
+func isDeclared(fsys fs.FS, file string) (declared bool, raw []byte) {
 	if SchemaEnding(file) != "" {
-		return true
+		return true, nil
 	}
 	_, known := schemafile.FormatOf(file)
 	version := !known && NamesVersion(file)
 	if !known && !version && (IsDocumentation(file) || path.Ext(file) != "" && !strings.EqualFold(path.Ext(file), ".schema")) {
-		return false
+		return false, nil
 	}
-	raw := Read(fsys, file)
-	if schemafile.DeclaresJSONSchema(file, raw) {
-		return true
-	}
-	if !version {
-		return false
+	raw = Read(fsys, file)
+	if declared = schemafile.DeclaresJSONSchema(file, raw); declared || !version {
+		return declared, raw
 	}
 	format, _, err := schemafile.Decode(file, raw)
-	return err == nil && format != evctl.JSON
+	return err == nil && format != evctl.JSON, raw
 }
 
 // Read returns a file's contents, or nil if it cannot be read or is too large for a schema.

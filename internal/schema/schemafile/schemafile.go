@@ -63,14 +63,16 @@ func FormatOf(file string) (evctl.Format, bool) {
 }
 
 // Decode returns a file's format and the text that engines read. A file whose
-// ending [FormatOf] does not know is recognized by its content. JSON and Protobuf
-// in UTF-8 are neither parsed nor copied. The format is also returned with an
-// error, which is an [*Error].
+// ending [FormatOf] does not know is recognized by its content, and so is Avro in a
+// .json file. JSON and Protobuf in UTF-8 are not copied, and their syntax is not checked.
+// The format is also returned with an error, which is an [*Error].
 func Decode(file string, raw []byte) (evctl.Format, []byte, error) {
 	text, err := textenc.ToUTF8(raw)
 	s, ok := syntaxOf(file)
 	if !ok {
 		s = detectSyntax(text)
+	} else if strings.EqualFold(path.Ext(file), ".json") && isAvro(text) {
+		s = syntax{evctl.Avro, blankComments}
 	}
 	if err != nil {
 		return s.format, nil, errorAt(file, text, len(text), err.Error())
