@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -67,15 +68,23 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 		return nil, err
 	}
 	policy := r.basePolicy()
+	var unknown error
 	r.accepted.Outcome = r.accepted.Apply(breaks, accepted.Run{
 		Now: r.options.Now, Approvers: policy.Org.Approvers, SameChange: policy.Exceptions.SameChange == "allow",
 		New: r.accepted.isNew, Landed: r.scope.landed,
-		Spent: func(e *accepted.Entry, f evctl.Finding) bool { return r.changedSince(ctx, e.File, f.Position.File) },
+		Spent: func(e *accepted.Entry, f evctl.Finding) bool {
+			spent, err := r.changedSince(ctx, e.File, f.Position.File)
+			unknown = cmp.Or(unknown, err)
+			return spent
+		},
 		Complete: func(record accepted.Record) bool {
 			comparesAll := s.all && r.mode(s, record.Subject).All // else the next version ends the finding
 			return r.selected.rule(record.Rule) && !r.unasked && (comparesAll || slices.Contains(r.accepted.subjects, record.Subject))
 		},
 	})
+	if unknown != nil {
+		return nil, fmt.Errorf("find out whether an approval is spent: %w", unknown)
+	}
 	for _, b := range breaks {
 		if b.Accepted == nil && r.accepted.gone.Records(*b.Finding) {
 			r.coverage.pinned[b.ID()] = true // the change takes the acceptance back, so it answers for the break
@@ -100,13 +109,13 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 }
 
 // changedSince reports whether the base branch changed a file after it got another one.
-func (r *run) changedSince(ctx context.Context, other, file string) bool {
-	revisions, _ := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, other, "") // a shallow clone cannot tell
-	if len(revisions) == 0 {
-		return !exists(r.scope.published, other) // the change renames it
+func (r *run) changedSince(ctx context.Context, other, file string) (bool, error) {
+	revisions, err := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, other, "")
+	if len(revisions) == 0 { // the change renames it
+		return true, err
 	}
-	commits, _ := git.Touching(ctx, r.scope.repo, r.scope.tip, revisions[0].Commit, []string{file})
-	return len(commits) > 0
+	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, revisions[0].Commit, []string{file})
+	return len(commits) > 0, err
 }
 
 // breaks returns the findings that an entry could cover.
@@ -136,7 +145,11 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 	if err != nil {
 		return nil, err
 	}
-	index, editsPolicy := newFindingIndex(old).beside(found), r.changesConfig() || r.changesSubjectPolicy()
+	own, err := r.readers(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	index := newFindingIndex(old).beside(found)
 	for i, b := range breaks {
 		was, has := index.take(*b.Finding)
 		if has && r.byTag() && r.accepted.Records(was) && !r.accepted.Records(*b.Finding) {
@@ -144,14 +157,19 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 		}
 		breaks[i].Inherited = !isTouched(*b.Finding) || has && !r.coverage.pinned[b.ID()]
 		f := *b.Finding
-		if breaks[i].Inherited && editsPolicy { // the base pass leaves merged breaks out, so any consumer may be hit
-			for _, c := range declared.Of(f.Subject) {
+		for _, c := range declared.Of(f.Subject) {
+			// The base pass leaves merged breaks out, so a declaration that the change edits counts as hit.
+			if breaks[i].Inherited && !slices.ContainsFunc(own.Of(f.Subject), func(now consumers.Consumer) bool { return readsAlike(c, now) }) {
 				f.Consumers = append(slices.Clip(f.Consumers), c.Service)
 			}
 		}
 		breaks[i].Objection = objection(f, declared, breaks[i].Inherited || r.scope.landed)
 	}
 	return breaks, ctx.Err()
+}
+
+func readsAlike(a, b consumers.Consumer) bool {
+	return a.Service == b.Service && a.Replays == b.Replays && slices.Equal(a.Versions, b.Versions) && slices.Equal(a.Reads, b.Reads)
 }
 
 // baseConsumers returns the consumers that the base branch declares.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 
@@ -114,7 +115,7 @@ func (r *run) withPlaces(c config.Config) *config.Config {
 		c.Schemas = slices.DeleteFunc(slices.Clone(c.Schemas), func(l config.Layout) bool { return r.base == nil && isBelow(l.Path, root) })
 	}
 	c.Exclude = r.harmlessExcludes(&c)
-	c.Schemas = union(c.Schemas, own.Schemas)
+	c.Schemas = union(r.renamedPlaces(), union(c.Schemas, own.Schemas))
 	c.ImportRoots = union(c.ImportRoots, own.ImportRoots)
 	c.Envelope.Events = union(c.Envelope.Events, own.Envelope.Events)
 	c.Contracts = union(c.Contracts, own.Contracts)
@@ -125,6 +126,15 @@ func (r *run) withPlaces(c config.Config) *config.Config {
 	}
 	c.File, c.Exceptions.File = own.File, own.Exceptions.File
 	return &c
+}
+
+// renamedPlaces returns the change's entries for renamed files. They precede the base branch's
+// patterns, so that each file keeps its subject under the base branch's policy too.
+func (r *run) renamedPlaces() []config.Layout {
+	renamed := slices.Collect(maps.Values(r.scope.moves()))
+	return slices.DeleteFunc(slices.Clone(r.written.Schemas), func(l config.Layout) bool {
+		return l.Subject == "" || !slices.Contains(renamed, l.Path)
+	})
 }
 
 func union[T comparable](first, second []T) []T {

@@ -1,33 +1,28 @@
 package ci
 
 import (
-	"bytes"
 	"context"
-	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/evctl/evctl"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
-	"github.com/evctl/evctl/registry"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // digestBreaks gives each break the digest of the new content at its place.
 func (r *run) digestBreaks(ctx context.Context, q decide.Question, found []evctl.Finding) {
 	var content *contentdigest.Schema
-	returns := ""
 	for i, f := range found {
 		if familyOf(f) != "compat" || f.Severity <= evctl.Info {
 			continue
 		}
 		if content == nil {
-			content, returns = contentdigest.Of(ctx, r.compiler, q.New), strconv.Itoa(countReturns(q.Old, q.New))
+			content = contentdigest.Of(ctx, r.compiler, q.New)
 		}
-		found[i].Digest = contentdigest.Sum(content.At(placeOf(f)), returns)
+		found[i].Digest = content.At(placeOf(f))
 	}
 }
 
@@ -44,40 +39,6 @@ func placeOf(f evctl.Finding) contentdigest.Place {
 		place.Member = f.Key
 	}
 	return place
-}
-
-// countReturns counts the returns to an earlier state. A return takes that state's number, so
-// the versions alone do not tell a break that is made again after a revert from the first one.
-func countReturns(history []*evctl.Schema, next *evctl.Schema) (n int) {
-	earlier, sameState := map[int][]*evctl.Schema{}, forms{}.sameState
-	for i, s := range history {
-		isNext := i == len(history)-1 && sameState(s, next) // a tag on the change has published it
-		if !isNext && slices.ContainsFunc(earlier[s.Version], func(was *evctl.Schema) bool { return sameState(was, s) }) {
-			n++
-		}
-		earlier[s.Version] = append(earlier[s.Version], s)
-	}
-	return n
-}
-
-// forms holds canonical texts by the first byte of their source, which states share.
-type forms map[*byte]string
-
-func (f forms) of(s *evctl.Schema) string {
-	if len(s.Text) == 0 {
-		return ""
-	}
-	if _, known := f[&s.Text[0]]; !known {
-		f[&s.Text[0]] = string(registry.Canonical(s.Format, s.Text))
-	}
-	return f[&s.Text[0]]
-}
-
-func (f forms) sameState(a, b *evctl.Schema) bool {
-	same := func(a, b *evctl.Schema) bool {
-		return bytes.Equal(a.Text, b.Text) || a.Format == b.Format && f.of(a) == f.of(b)
-	}
-	return same(a, b) && maps.EqualFunc(a.Refs, b.Refs, same)
 }
 
 // digestEdits gives each removal and edit of what is published the digest of the content

@@ -27,9 +27,11 @@ func (r *run) traceBreaks(ctx context.Context, s *sides, found []evctl.Finding) 
 			}
 		}
 	}
-	if known, _ := readBaseline(r.scope.current, r.config.BaselineFile()); known != nil && r.options.All {
-		for _, e := range known.Entries {
-			recorded[form{fingerprint: e.ID}] = true
+	if r.options.All {
+		if known, _ := readBaseline(r.scope.current, r.config.BaselineFile()); known != nil {
+			for _, e := range known.Entries {
+				recorded[form{fingerprint: e.ID}] = true
+			}
 		}
 	}
 	if len(recorded) == 0 {

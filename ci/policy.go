@@ -2,6 +2,7 @@ package ci
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -55,8 +56,8 @@ func linkTarget(files fs.FS, name string) string {
 // what the base branch's files tell.
 func (r *run) baseConfig() *config.Config {
 	name, text := findConfig(r.scope.published, r.config.File)
-	if from := r.formerFolder(); name == "" && from != "" {
-		name, text = findConfig(r.scope.published, path.Join(from, path.Base(r.config.File)))
+	if name == "" {
+		name, text = findConfig(r.scope.published, path.Join(r.formerFolder(), path.Base(r.config.File)))
 	}
 	if name == "" {
 		if r.config.File != "" {
@@ -81,8 +82,8 @@ func (r *run) baseConfig() *config.Config {
 	return base
 }
 
-// formerFolder returns the folder from which the change moves the configuration, or "". Git may
-// pair equal configurations wrongly, so the folder from which most files came decides.
+// formerFolder returns the folder from which the change moves the configuration, or else its
+// own. Git may pair equal configurations wrongly, so the folder from which most files came decides.
 func (r *run) formerFolder() (former string) {
 	folder, files := path.Dir(r.config.File)+"/", map[string]int{}
 	for from, to := range r.scope.moves() {
@@ -96,7 +97,7 @@ func (r *run) formerFolder() (former string) {
 			former = old
 		}
 	}
-	return former
+	return cmp.Or(former, folder)
 }
 
 // readMergedConfig replaces the work tree's configuration with that of the merge result,

@@ -2,11 +2,9 @@ package ci
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -59,19 +57,6 @@ func (r *run) edits(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	return r.withoutRepairs(ctx, s, s.moved.withoutRemovals(found))
-}
-
-// keepRenamed lets the change's entry for a renamed file precede the base branch's patterns,
-// so that the file keeps its subject under the base branch's policy too.
-func (r *run) keepRenamed() {
-	if !r.underBase {
-		return
-	}
-	renamed := slices.Collect(maps.Values(r.scope.moves()))
-	kept := slices.DeleteFunc(slices.Clone(r.config.Schemas), func(l config.Layout) bool {
-		return l.Subject == "" || !slices.Contains(renamed, l.Path) || !slices.Contains(r.written.Schemas, l)
-	})
-	r.config.Schemas = union(kept, r.config.Schemas)
 }
 
 // mode is what a subject is judged by.

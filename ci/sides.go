@@ -45,7 +45,6 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	if err := r.requireTags(ctx); err != nil {
 		return nil, err
 	}
-	r.keepRenamed()
 	current, err := dir.Open(r.scope.unignored, layoutOf(r.config))
 	if err != nil {
 		return nil, &UsageError{err, "evctl config verify"}

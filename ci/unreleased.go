@@ -48,18 +48,19 @@ func (r *run) unreleased(ctx context.Context, s *sides, own []evctl.Finding) ([]
 	return found, nil
 }
 
-// sinceRelease returns a run and sides whose change is everything since the latest release
-// left the base branch; nil if no release precedes the change.
+// sinceRelease returns a run and sides whose change is the whole difference from the latest
+// release, on whatever branch that was made; nil if no release precedes the change.
 func (r *run) sinceRelease(ctx context.Context, s *sides) (*run, *sides, error) {
 	releases, err := git.ReadReleases(ctx, r.scope.repo, r.config.Published.Tags, r.scope.tip)
 	if err != nil || releases.Latest == "" {
 		return nil, nil, err
 	}
-	fork, changes, err := git.SinceFork(ctx, r.scope.repo, "refs/tags/"+releases.Latest, r.scope.tip)
+	latest := releases.Commits[len(releases.Commits)-1]
+	changes, err := git.Between(ctx, r.scope.repo, latest, r.scope.tip)
 	if err != nil {
 		return nil, nil, err
 	}
-	tree, err := r.scope.repo.Tree(ctx, fork)
+	tree, err := r.scope.repo.Tree(ctx, latest)
 	if err != nil {
 		return nil, nil, err
 	}
