@@ -122,6 +122,9 @@ func (r *run) tally(verdicts []judged) []evctl.Finding {
 	}
 	for _, v := range verdicts {
 		found = append(found, v.findings...)
+		if v.replaced != "" {
+			r.notes = append(r.notes, "the version numbers of "+v.subject+" also count the deleted file "+v.replaced+": check the numbers in contracts; evctl registry freeze records them")
+		}
 		r.coverage.gaps = append(r.coverage.gaps, v.gaps...)
 		for _, id := range v.introduced {
 			r.coverage.pinned[id] = true

@@ -23,6 +23,7 @@ type judged struct {
 	rests    []string // exceptions that retired versions rest on
 	gaps     []gap    // new versions that could not be compared
 	skipped  []int    // published versions that never loaded
+	replaced string   // see dir.Registry.Replaced
 	schemas  int      // versions checked
 	versions int      // versions they were compared with
 	cached   int      // of schemas, those answered from the cache
@@ -81,6 +82,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	if err != nil {
 		return err
 	}
+	j.replaced = s.git.Replaced(j.subject)
 	if history, err = r.withoutOwnReleases(ctx, s, j.subject, history, now); err != nil {
 		return err
 	}

@@ -11,7 +11,8 @@ import (
 
 // Follow gives the subjects of r, an earlier state, the names that they have in
 // current, where a name changed only because it includes a folder. moves maps old
-// paths to new ones. Any other new name is a new subject. Call it before a subject is read.
+// paths to new ones. Any other new name is a new subject, unless a deleted file
+// held it. Call it before a subject is read.
 func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -43,6 +44,7 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 			r.files[s.settings] = s.name
 		}
 	}
+	r.expect(current)
 }
 
 // continues reports whether two subjects of one file differ in their folders only,

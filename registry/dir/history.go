@@ -18,6 +18,9 @@ type history struct {
 	earlier map[snapshot]*Registry // nil if it cannot be read
 	listed  int                    // files in earlier
 
+	removals  map[[2]string][]removal // by place and since: see removalsIn
+	positions map[string]int          // of the commits; made when needed
+
 	releases *git.Releases       // with Layout.Tags; nil if they are not known
 	unknown  error               // why not
 	since    map[string][]string // by ref: the releases from there on
@@ -30,7 +33,15 @@ func (r *Registry) revisionsOf(ctx context.Context, s *subject, version int) ([]
 		shipped, err := r.shipped(ctx, s, version)
 		return slices.CompactFunc(shipped, func(a, b git.Revision) bool { return a.Path == b.Path && a.Blob == b.Blob }), err
 	}
-	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], s.historySince())
+	return r.committed(ctx, s, version)
+}
+
+// committed returns the revisions of a version's file on the first-parent history.
+func (r *Registry) committed(ctx context.Context, s *subject, version int) ([]git.Revision, error) {
+	if s.inPlace() {
+		return r.held(ctx, s)
+	}
+	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], "")
 }
 
 // historySince returns the ref at which the history of the subject's files starts, or "".

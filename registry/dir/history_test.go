@@ -159,3 +159,27 @@ func TestFreezeNothing(t *testing.T) {
 		t.Errorf("a lock was written: %v", err)
 	}
 }
+
+func TestReplacedFileKeepsLockedNumbers(t *testing.T) {
+	layout := Layout{Name: "events", Patterns: []Pattern{{Path: "events/**/{subject}.avsc"}}}
+	s := gittest.New(t)
+	s.Repo("a")
+	s.Commit("a", "events/old/paid.avsc", paid1)
+	s.Git("a", "rm", "-q", "events/old/paid.avsc")
+	s.Commit("a")
+	restored := s.Commit("a", "events/paid.avsc", paid2)
+	check := func(name, replaced string, want ...string) *Registry {
+		r := published(t, s.Path("a"), "HEAD", layout)
+		same(t, name, show(t, r, "paid"), want)
+		same(t, name, []string{r.Replaced("paid")}, []string{replaced})
+		return r
+	}
+	both := []string{"events/paid@1 events/old/paid.avsc", "events/paid@2 events/paid.avsc"}
+	if _, err := Freeze(t.Context(), s.Path("a"), check("no lock", "events/old/paid.avsc", both...)); err != nil {
+		t.Fatal(err)
+	}
+	s.Commit("a")
+	check("frozen", "", both...)
+	s.Commit("a", "evctl.lock", "subjects: {paid: [{version: 1, commit: "+quote(restored)+", sha256: "+digest(decode("paid.avsc", []byte(paid2)))+"}]}")
+	check("frozen without the deleted file", "", "events/paid@1 events/paid.avsc")
+}

@@ -57,7 +57,8 @@ type subject struct {
 	movedTo  string         // the new path of its file, if that starts another subject: see Follow
 
 	released map[int][]string // by version: its paths in the releases
-	absent   bool             // only releases have it
+	absent   bool             // only releases or earlier commits have it, if any
+	replaced string           // see Registry.Replaced
 
 	read      bool // the fields below are filled
 	Settings  Settings
@@ -119,7 +120,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 	if err != nil {
 		return nil, err
 	}
-	r.history = &history{repo: repo, commit: commit, earlier: map[snapshot]*Registry{}, since: map[string][]string{}}
+	r.history = &history{repo: repo, commit: commit, earlier: map[snapshot]*Registry{}, since: map[string][]string{}, removals: map[[2]string][]removal{}}
 	if h := r.history; r.byTag() && commit != "" {
 		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {
 			r.listReleased()

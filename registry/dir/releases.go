@@ -75,7 +75,7 @@ func (r *Registry) shipped(ctx context.Context, s *subject, version int) ([]git.
 	}
 	paths := []string{s.files[version]}
 	if s.inPlace() || len(s.released[version]) == 0 { // the file may have moved
-		revisions, err := h.repo.FirstParentHistory(ctx, h.commit, s.files[version], s.since())
+		revisions, err := r.committed(ctx, s, version)
 		if err != nil {
 			return nil, err
 		}

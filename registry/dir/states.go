@@ -2,6 +2,7 @@ package dir
 
 import (
 	"context"
+	"io/fs"
 	"maps"
 	"slices"
 	"strconv"
@@ -100,7 +101,7 @@ func (r *Registry) timeline(ctx context.Context, s *subject, version int, revisi
 	if !refers {
 		return revisions
 	}
-	if !r.byTag() {
+	if !r.byTag() && !s.absent {
 		commits = append(commits, r.history.commit)
 	}
 	resolved := map[string]*evctl.Schema{} // by commit
@@ -111,6 +112,9 @@ func (r *Registry) timeline(ctx context.Context, s *subject, version int, revisi
 		for _, commit := range commits {
 			if own[commit] != nil {
 				text = own[commit]
+			}
+			if own[commit] == nil && s.absent && !r.byTag() && !r.had(commit, text.File) {
+				continue
 			}
 			if resolved[commit] == nil {
 				resolved[commit] = r.stateAt(ctx, s, text, commit, files)
@@ -126,6 +130,12 @@ func (r *Registry) timeline(ctx context.Context, s *subject, version int, revisi
 		}
 		commits = later
 	}
+}
+
+// had reports whether a commit has a file.
+func (r *Registry) had(commit, file string) bool {
+	_, err := fs.Stat(r.at(snapshot{commit: commit}).fsys, file)
+	return err == nil
 }
 
 // touching returns the first published commit, those that change one of the files, and the last.
