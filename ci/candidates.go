@@ -31,7 +31,10 @@ func (r *run) classify(ctx context.Context, s *sides, file string) (g gap, isGap
 	}
 	files := r.scope.current
 	info, err := fs.Lstat(files, file)
-	if err != nil || info.IsDir() || r.selected.family("compat") && r.isReferenced(ctx, s, file) {
+	if err != nil {
+		return r.classifyDeleted(ctx, s, file)
+	}
+	if info.IsDir() || r.selected.family("compat") && r.isReferenced(ctx, s, file) {
 		return g, false
 	}
 	if info.Mode()&fs.ModeSymlink != 0 && role == dir.Unclaimed {
@@ -50,14 +53,48 @@ func (r *run) classify(ctx context.Context, s *sides, file string) (g gap, isGap
 	case role == dir.Skipped:
 		return missed("replace it with a regular file in one of these formats", "%s", reason)
 	case role == dir.Stray && discover.ContentOf(files, file) != discover.Other:
-		return missed("rename the file", "%s", reason)
+		kind := discover.KindOf(file, discover.Read(files, file))
+		return gap{family: "compat", cause: reason, remedy: "rename the file", guessed: kind != discover.None && kind != discover.JSONSchema}, true
 	case !r.inScope(file) || r.isSample(file):
-	case discover.IsCandidate(files, file):
-		return missed(fmt.Sprintf("add {path: %q, subject: %q} to schemas", config.Literal(r.relative(file)), discover.LegalName(discover.SubjectName(r.relative(file)))), "it is a schema, and no path in the configuration covers it")
-	case r.isOtherLanguage(s, file):
+		return g, false
+	}
+	if kind := r.coverage.current.Kind(file); kind != discover.None {
+		cause := fmt.Sprintf("it is %s, and no path in the configuration covers it", kind)
+		return gap{family: "compat", cause: cause, remedy: r.howToCover(file, kind), guessed: kind != discover.Declared}, true
+	}
+	if r.isOtherLanguage(s, file) {
 		return missed("convert it to JSON Schema, Avro or Protobuf", "evctl cannot read %s files", path.Ext(file))
 	}
 	return g, false
+}
+
+// classifyDeleted finds a deleted schema that was neither a subject nor a part of one.
+func (r *run) classifyDeleted(ctx context.Context, s *sides, file string) (g gap, isGap bool) {
+	if s.base == nil || !r.inScope(file) || r.isSample(file) {
+		return g, false
+	}
+	if role, _ := s.base.Role(file); role != dir.Unclaimed || r.coverage.moves[file] != "" {
+		return g, false
+	}
+	kind := r.coverage.ancestor.Kind(file)
+	if kind == discover.None || kind == discover.Declared {
+		return g, false
+	}
+	dependents, _ := s.base.Dependents(ctx, file) // an error has ended the run already
+	cause := fmt.Sprintf("the deleted file was %s, and no path in the configuration covered it", kind)
+	return gap{family: "compat", cause: cause, remedy: "make sure that no consumer reads its events", guessed: true}, len(dependents) == 0
+}
+
+// howToCover returns the remedy for a schema that no path covers.
+func (r *run) howToCover(file string, kind discover.Kind) string {
+	file = r.relative(file)
+	switch {
+	case kind != discover.Declared && r.config.File == "":
+		return "run evctl init"
+	case kind == discover.Declared || kind == discover.JSONSchema || kind == discover.Avro:
+		return fmt.Sprintf("add {path: %q, subject: %q} to schemas", config.Literal(file), discover.LegalName(discover.SubjectName(file)))
+	}
+	return fmt.Sprintf("add {path: %q} to schemas", config.Literal(file))
 }
 
 // inScope reports whether a file is below the folder of the configuration.

@@ -25,6 +25,9 @@ type coverage struct {
 	// pinned holds the fingerprints that are never baselined, inherited or hidden.
 	pinned map[string]bool
 
+	current, ancestor *discover.Finder
+	moves             map[string]string // see scope.moves
+
 	links      map[string]string // symbolic link to its target; made when needed
 	referenced map[string]bool   // files that the checked subjects refer to; made when needed
 }
@@ -40,6 +43,7 @@ type gap struct {
 	remedy    string         // besides excluding the file
 	at        evctl.Position // if more is known than the file
 	unchanged bool           // the change does not touch the file: only a warning
+	guessed   bool           // only its content tells that the file is a contract: only a warning
 	// unavoidable says that nothing published can be compared with the file: a warning of its own.
 	unavoidable bool
 }
@@ -80,6 +84,8 @@ func (r *run) cover(ctx context.Context, s *sides, found []evctl.Finding) []evct
 
 // coverFiles classifies the changed files, and with --all every file.
 func (r *run) coverFiles(ctx context.Context, s *sides) {
+	c := r.coverage
+	c.current, c.ancestor, c.moves = discover.NewFinder(r.scope.current), discover.NewFinder(r.scope.ancestor), r.scope.moves()
 	files := maps.Clone(r.scope.changed)
 	if s.all {
 		_ = fs.WalkDir(r.scope.unignored, path.Dir(r.config.File), func(file string, d fs.DirEntry, err error) error {
@@ -101,7 +107,7 @@ func (r *run) coverFiles(ctx context.Context, s *sides) {
 		}
 		if why := r.exclusion(s, file); why == "" {
 			g.file, g.unchanged = file, !files[file]
-			r.coverage.gaps = append(r.coverage.gaps, g)
+			c.gaps = append(c.gaps, g)
 		} else if files[file] {
 			excluded = append(excluded, fmt.Sprintf("%s (%s)", file, why))
 		}
@@ -157,6 +163,9 @@ func (r *run) unexplained(found []evctl.Finding) []evctl.Finding {
 			}
 		}
 		if !explained && !slices.Contains(r.selected.skip, registryrules.NotChecked.ID) {
+			if g.family == "compat" && g.at.File == "" && !g.unchanged {
+				r.schemaChanged()
+			}
 			f := g.finding()
 			r.coverage.pinned[f.ID()] = !g.unchanged
 			added = append(added, f)
@@ -175,10 +184,19 @@ func (g gap) finding() evctl.Finding {
 	if g.unavoidable {
 		f.Remedy = g.remedy
 	}
-	if g.unchanged || g.unavoidable {
+	if g.unchanged || g.guessed || g.unavoidable {
 		f.Severity = evctl.Warning
 	}
 	return f
+}
+
+// schemaChanged withdraws the reason of the families that were skipped because no subject changed.
+func (r *run) schemaChanged() {
+	for _, name := range []string{"parse", "schema", "registry", "envelope"} {
+		if r.selected.family(name) && r.ledger[name].State == report.NotLookedAt {
+			r.ledger[name].Note = ""
+		}
+	}
 }
 
 // missed counts a file that a family did not check.

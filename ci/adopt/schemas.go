@@ -42,7 +42,12 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 		return nil, err
 	}
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
-	schemas := slices.Concat(found.Schemas, slices.DeleteFunc(found.Numbered, func(file string) bool {
+	finder := discover.NewFinder(files)
+	undeclared := slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool {
+		kind := finder.Kind(file)
+		return kind != discover.JSONSchema && kind != discover.Avro
+	})
+	schemas := slices.Concat(found.Schemas, slices.DeleteFunc(slices.Concat(found.Numbered, undeclared), func(file string) bool {
 		return discover.ContentOf(files, file) != discover.Schema
 	}))
 	p.excludeTemplates(schemas)

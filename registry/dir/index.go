@@ -23,6 +23,7 @@ type index map[string][]string
 type indexKey struct {
 	format evctl.Format
 	root   string
+	ending evctl.Format // that the files' names stand for
 }
 
 // indexed reads the files of an index when a reference first needs it.
@@ -32,7 +33,10 @@ func (r *Registry) indexed(key indexKey) index {
 	}
 	x := index{}
 	add := func(file string) {
-		if format, known := schemafile.FormatOf(file); known && format != key.format {
+		if format, known := schemafile.FormatOf(file); known && format != key.ending {
+			return
+		}
+		if d := r.document(file); d.err != nil || d.schema.Format != key.format {
 			return
 		}
 		for _, name := range r.document(file).declared() {
@@ -64,14 +68,23 @@ func (r *Registry) indexed(key indexKey) index {
 // preferred, then a file that declares the name at its top, then the nearest.
 func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, at func() evctl.Position, everywhere bool) (*evctl.Schema, error) {
 	r := c.registry
-	found := r.indexed(indexKey{format, ""})[name]
-	imported := []string(nil)
-	if format == evctl.Avro {
-		imported = c.imported()
+	var found, imported []string
+	endings := []evctl.Format{format}
+	if format == evctl.Avro { // a .json file may be a copy of an .avsc file: the referrer's ending comes first
+		imported, endings = c.imported(), append(endings, evctl.JSON)
+		if ending, _ := schemafile.FormatOf(from.File); ending == evctl.JSON {
+			slices.Reverse(endings)
+		}
 	}
-	if everywhere && (len(found) == 0 || len(imported) > 0) {
-		for _, root := range c.roots() {
-			found = slices.Concat(found, r.indexed(indexKey{format, root})[name])
+	for _, ending := range endings {
+		if len(found) > 0 {
+			break
+		}
+		found = r.indexed(indexKey{format, "", ending})[name]
+		if everywhere && (len(found) == 0 || len(imported) > 0) {
+			for _, root := range c.roots() {
+				found = slices.Concat(found, r.indexed(indexKey{format, root, ending})[name])
+			}
 		}
 	}
 	for _, file := range found {

@@ -15,5 +15,9 @@ nothing. Fix the cause, or list the file under ` + "`exclude`" + ` in evctl.yaml
 
 For a changed file this is an error that neither the baseline nor ` + "`--new`" + ` hides.
 With ` + "`--all`" + `, unchanged files are reported as warnings. A changed schema whose
-published versions are all invalid is a warning too: it is compared with nothing.`,
+published versions are all invalid is a warning too: it is compared with nothing.
+
+A file that only its content shows to be a contract is a warning until a path covers
+it: JSON Schema without ` + "`$schema`" + `, Avro in a .json file, an AsyncAPI document or
+message, or an EventBridge schema.`,
 }
