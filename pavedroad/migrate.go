@@ -2,6 +2,7 @@ package pavedroad
 
 import (
 	"context"
+	"database/sql"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -62,39 +63,90 @@ func migrationsOf(parts []Part) ([]migration, error) {
 // Migrations returns the SQL that creates the tables of some parts, or of all if none is
 // named. Each migration starts with a comment that names it, so after an upgrade the new
 // ones can be told from those already copied.
-func Migrations(parts ...Part) (string, error) {
+func Migrations(parts ...Part) (string, error) { return MigrationsIn("", parts...) }
+
+// MigrationsIn is [Migrations] for the tables of [DB.InSchema].
+func MigrationsIn(schema string, parts ...Part) (string, error) {
 	list, err := migrationsOf(parts)
 	if err != nil {
 		return "", err
 	}
-	text := createHistory
-	for _, m := range list {
-		text += m.text
-	}
-	return text, nil
+	return script(identifier(schema), state{}, list), nil
+}
+
+// Pending returns the SQL of the migrations that the database lacks, of some parts or of all
+// if none is named. It is empty if the database is up to date.
+func Pending[Tx any](ctx context.Context, db DB[Tx], parts ...Part) (string, error) {
+	d := driver.DB[Tx](db)
+	return pending(ctx, d.InSchema("").Pool(), d.Schema(), parts)
 }
 
 // Migrate applies the migrations that the database lacks, of some parts or of all if none is
-// named, in one transaction. Any number of processes may call it at once.
+// named, in one transaction. Any number of processes may call it at once. If the database is
+// up to date, it needs only the right to read pavedroad_migrations.
 func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
-	list, err := migrationsOf(parts)
-	if err != nil {
+	if _, err := migrationsOf(parts); err != nil {
 		return err
 	}
-	return driver.DB[Tx](db).Transact(ctx, func(_ Tx, q driver.Querier) error {
-		if _, err := q.Exec(ctx, fmt.Sprintf("SELECT pg_advisory_xact_lock(%d); %s", int64(migrationLock), createHistory)); err != nil {
-			return fmt.Errorf("pavedroad: creating the table of migrations: %w", err)
+	d := driver.DB[Tx](db)
+	return d.InSchema("").At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error {
+		if _, err := q.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrationLock)); err != nil {
+			return fmt.Errorf("pavedroad: waiting for other migrations: %w", err)
 		}
-		for _, m := range list {
-			var applied bool
-			err := driver.QueryRow(ctx, q, []any{&applied}, "SELECT EXISTS (SELECT FROM pavedroad_migrations WHERE name = $1)", m.name)
-			if err == nil && !applied {
-				_, err = q.Exec(ctx, m.text)
-			}
-			if err != nil {
-				return fmt.Errorf("pavedroad: migration %s: %w", m.name, err)
-			}
+		text, err := pending(ctx, q, d.Schema(), parts)
+		if err != nil || text == "" {
+			return err
+		}
+		if _, err = q.Exec(ctx, text); driver.State(err) == "42P07" {
+			return fmt.Errorf("pavedroad: migrating: %w; DB.InSchema keeps the library's tables apart from others", err)
+		} else if err != nil {
+			return fmt.Errorf("pavedroad: migrating: %w", err)
 		}
 		return nil
 	})
+}
+
+// A state is what a database has of the library.
+type state struct{ schema, history bool }
+
+// Without a schema, tables are created in the first one of the search_path. A role that cannot
+// create there uses the tables that its search_path finds.
+const findHistory = `SELECT coalesce(to_regnamespace(nullif($1::text, ''))::text, ''), coalesce(to_regclass(CASE
+	WHEN $1 <> '' THEN $1 || '.'
+	WHEN has_schema_privilege(current_schema(), 'CREATE') THEN quote_ident(current_schema()) || '.'
+	ELSE '' END || 'pavedroad_migrations')::text, '')`
+
+func pending(ctx context.Context, q driver.Querier, schema string, parts []Part) (string, error) {
+	list, err := migrationsOf(parts)
+	if err != nil {
+		return "", err
+	}
+	var namespace, history string
+	if err = driver.QueryRow(ctx, q, []any{&namespace, &history}, findHistory, schema); err == nil && history != "" {
+		err = q.Query(ctx, func(row driver.Row) error {
+			var name string
+			err := row.Scan(&name)
+			list = slices.DeleteFunc(list, func(m migration) bool { return m.name == name })
+			return err
+		}, "SELECT name FROM "+history)
+	}
+	if err != nil {
+		return "", fmt.Errorf("pavedroad: reading the table of migrations: %w", err)
+	}
+	return script(schema, state{namespace != "", history != ""}, list), nil
+}
+
+// script leaves out what exists, since even IF NOT EXISTS needs the right to create.
+func script(schema string, has state, list []migration) string {
+	var text string
+	if !has.history {
+		text = createHistory
+	}
+	for _, m := range list {
+		text += m.text
+	}
+	if text = driver.Qualify(schema, text); schema != "" && !has.schema {
+		text = "CREATE SCHEMA IF NOT EXISTS " + schema + ";\n" + text
+	}
+	return text
 }

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl/internal/app/library"
 	"github.com/evctl/evctl/pavedroad"
 )
 
@@ -22,14 +24,16 @@ func newPavedroad(a *app) *cobra.Command {
 
 func newPavedroadSQL(a *app) *cobra.Command {
 	names := []string{string(pavedroad.Idempotency), string(pavedroad.Outbox), string(pavedroad.Inbox)}
-	return &cobra.Command{
+	var database library.Database
+	c := &cobra.Command{
 		Use:   "sql [PART...]",
 		Short: "Print the SQL that creates the library's tables in PostgreSQL",
 		Long: `Print the SQL that creates the library's tables in PostgreSQL.
 
 A PART is idempotency, outbox or inbox; the default is all three. Save the output
-among the service's migrations.`,
-		Example:   "  evctl pavedroad sql > db/001_pavedroad.sql\n  evctl pavedroad sql idempotency outbox",
+among the service's migrations. After an upgrade, --database prints only the
+migrations that a database lacks; it changes nothing.`,
+		Example:   "  evctl pavedroad sql > db/001_pavedroad.sql\n  evctl pavedroad sql idempotency outbox\n  evctl pavedroad sql outbox --database postgres://orders@localhost/orders",
 		ValidArgs: names,
 		Args: func(cmd *cobra.Command, args []string) error {
 			for _, arg := range args {
@@ -39,16 +43,22 @@ among the service's migrations.`,
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, args []string) error {
-			parts := make([]pavedroad.Part, len(args))
-			for i, arg := range args {
-				parts[i] = pavedroad.Part(arg)
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("database") && database.URL == "" {
+				return usage("--database postgres://USER@HOST:5432/DATABASE", "--database is empty")
 			}
-			text, err := pavedroad.Migrations(parts...)
-			if err == nil {
-				_, err = io.WriteString(a.stdout, text)
+			text, err := database.SQL(cmd.Context(), args)
+			if err != nil {
+				return err
 			}
+			if text == "" {
+				fmt.Fprintln(a.stderr, "the database is up to date")
+			}
+			_, err = io.WriteString(a.stdout, text)
 			return err
 		},
 	}
+	c.Flags().StringVar(&database.URL, "database", "", "print only what the database at a postgres:// `URL` lacks; the password may be in $PGPASSWORD")
+	c.Flags().StringVar(&database.Schema, "schema", "", "put the tables in the schema `NAME`, as DB.InSchema does")
+	return c
 }

@@ -39,7 +39,7 @@ const (
 	insertEvent = `WITH inserted AS (
 		INSERT INTO outbox (id, topic, aggregatetype, aggregateid, aggregate_version, writer_epoch, type, payload)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8))
-		SELECT CASE WHEN pg_try_advisory_xact_lock(` + lockClass + `, 'outbox'::regclass::oid::int) THEN pg_notify('` + channel + `', '') END`
+		SELECT CASE WHEN pg_try_advisory_xact_lock(` + lockClass + `, to_regclass('outbox')::oid::int) THEN pg_notify('` + channel + `', '') END`
 
 	failTransaction = `DO $$ BEGIN RAISE EXCEPTION 'outbox: an event of this transaction was not stored'; END $$`
 	failTimeout     = 5 * time.Second
@@ -55,20 +55,19 @@ const (
 // or oversized event, the error wraps an [*envelope.InvalidError].
 func (o *Outbox[Tx]) Insert(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
 	t := o.db.In(tx)
-	err := o.insert(ctx, t, topic, e)
+	err := o.insert(ctx, tx, topic, e)
 	if err == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), failTimeout)
 	defer cancel()
-	var fromServer interface{ SQLState() string }
-	if _, raised := t.Exec(ctx, failTransaction); !errors.As(raised, &fromServer) {
+	if _, raised := t.Exec(ctx, failTransaction); driver.State(raised) == "" {
 		_ = t.Rollback(ctx) // the statement may not have arrived; a failed rollback also ends tx
 	}
 	return fmt.Errorf("outbox: %w", err)
 }
 
-func (o *Outbox[Tx]) insert(ctx context.Context, q driver.Querier, topic string, e *envelope.Envelope) error {
+func (o *Outbox[Tx]) insert(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
 	switch {
 	case o.validator == nil:
 		return errors.New("the validator is nil")
@@ -84,7 +83,11 @@ func (o *Outbox[Tx]) insert(ctx context.Context, q driver.Querier, topic string,
 	if limit := o.validator.MaxBytes(); len(event) > limit { // a validator that only observes returns no error
 		return fmt.Errorf("the event has %d bytes, and the limit is %d", len(event), limit)
 	}
-	_, err = q.Exec(ctx, insertEvent, e.EventID, topic, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch, e.EventType, string(event))
+	db, err := o.db.Locate(ctx, tx, "outbox_buckets") // a service may have an outbox of its own
+	if err != nil {
+		return err
+	}
+	_, err = db.In(tx).Exec(ctx, insertEvent, e.EventID, topic, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch, e.EventType, string(event))
 	return err
 }
 

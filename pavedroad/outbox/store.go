@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"strconv"
 	"strings"
@@ -39,7 +40,7 @@ func databaseOf[Tx any](db driver.DB[Tx], timeout time.Duration) database {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(caller), timeout)
 		defer cancel()
 		defer context.AfterFunc(caller, func() { time.AfterFunc(stopGrace, cancel) })()
-		return db.Transact(ctx, func(_ Tx, q driver.Querier) error {
+		return db.At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error {
 			if _, err := q.Exec(ctx, configure, strconv.FormatInt(timeout.Milliseconds(), 10)); err != nil {
 				return err
 			}
@@ -95,7 +96,7 @@ func deadLetters(list string) source {
 	return source{
 		list: list,
 		claim: `SELECT unnest($1::text::smallint[])
-			WHERE pg_try_advisory_xact_lock(` + lockClass + `, 'outbox_dead_letters'::regclass::oid::int)`,
+			WHERE pg_try_advisory_xact_lock(` + lockClass + `, to_regclass('outbox_dead_letters')::oid::int)`,
 		read:   `SELECT ` + eventColumns + `, false FROM outbox_dead_letters` + inBatch + ` ORDER BY seq`,
 		remove: `DELETE FROM outbox_dead_letters` + inBatch,
 	}

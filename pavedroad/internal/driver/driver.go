@@ -1,12 +1,14 @@
 // Package driver runs the library's statements on database/sql or on pgx.
 //
 // Statements must work with any driver of database/sql, so their arguments are
-// scalars: pass a list as the text of an array, with a cast.
+// scalars: pass a list as the text of an array, with a cast. They name the library's
+// tables without a schema, in the forms that [Qualify] knows.
 package driver
 
 import (
 	"context"
 	"database/sql"
+	"errors"
 )
 
 // A Querier runs statements, on a pool or in a transaction.
@@ -28,24 +30,58 @@ type Transaction interface {
 }
 
 // A DB is a pool whose transactions have the type Tx. pavedroad.DB converts to it.
-type DB[Tx any] struct{ pool pool[Tx] }
+type DB[Tx any] struct {
+	pool      pool[Tx]
+	schema    string // of the tables, as SQL; if empty, the search_path decides
+	isolation sql.IsolationLevel
+	qualified *statements
+}
 
 type pool[Tx any] interface {
 	Querier
-	begin(ctx context.Context) (Tx, error)
+	begin(ctx context.Context, level sql.IsolationLevel) (Tx, error)
 	in(tx Tx) Transaction
 	listen(ctx context.Context, channel string, notify func(payload string)) error
 }
 
-// Pool runs statements outside any transaction.
-func (db DB[Tx]) Pool() Querier { return db.pool }
+func newDB[Tx any](p pool[Tx]) DB[Tx] { return DB[Tx]{pool: p, qualified: &statements{}} }
 
-// Begin starts a transaction at READ COMMITTED, whatever the server's default. The end of
-// ctx does not end the transaction: the caller must commit it or roll it back.
-func (db DB[Tx]) Begin(ctx context.Context) (Tx, error) { return db.pool.begin(ctx) }
+// InSchema returns the DB whose tables are in a schema, which is named as in SQL.
+func (db DB[Tx]) InSchema(schema string) DB[Tx] {
+	db.schema = schema
+	return db
+}
+
+// Schema is the argument of InSchema.
+func (db DB[Tx]) Schema() string { return db.schema }
+
+// At returns the DB whose transactions have an isolation level. Work of the library alone
+// that needs a new snapshot for each statement must ask for READ COMMITTED.
+func (db DB[Tx]) At(level sql.IsolationLevel) DB[Tx] {
+	db.isolation = level
+	return db
+}
+
+// Pool runs statements outside any transaction, and so at the database's default level.
+func (db DB[Tx]) Pool() Querier { return db.qualified.on(db.pool, db.schema) }
+
+// Begin starts a transaction. The end of ctx does not end the transaction: the caller must
+// commit it or roll it back.
+func (db DB[Tx]) Begin(ctx context.Context) (Tx, error) { return db.pool.begin(ctx, db.isolation) }
 
 // In returns the library's view of a transaction, which may be the caller's own.
-func (db DB[Tx]) In(tx Tx) Transaction { return db.pool.in(tx) }
+func (db DB[Tx]) In(tx Tx) Transaction {
+	t := db.pool.in(tx)
+	return transaction{db.qualified.on(t, db.schema), t}
+}
+
+type transaction struct {
+	Querier
+	end Transaction
+}
+
+func (t transaction) Commit(ctx context.Context) error   { return t.end.Commit(ctx) }
+func (t transaction) Rollback(ctx context.Context) error { return t.end.Rollback(ctx) }
 
 // Transact commits what do wrote, or rolls it back if do fails or panics.
 func (db DB[Tx]) Transact(ctx context.Context, do func(Tx, Querier) error) error {
@@ -80,6 +116,19 @@ func QueryRow(ctx context.Context, q Querier, into []any, statement string, args
 	}
 	return missing
 }
+
+// State returns the SQLSTATE of an error from the server, or "".
+func State(err error) string {
+	var fromServer interface{ SQLState() string }
+	if errors.As(err, &fromServer) {
+		return fromServer.SQLState()
+	}
+	return ""
+}
+
+// IsConflict reports whether the server ended a transaction because of a concurrent one, by a
+// serialization failure or a deadlock. Nothing was committed, and another attempt may succeed.
+func IsConflict(err error) bool { return State(err) == "40001" || State(err) == "40P01" }
 
 type rows interface {
 	Row

@@ -2,6 +2,8 @@ package driver
 
 import (
 	"context"
+	"database/sql"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -9,7 +11,7 @@ import (
 )
 
 // PGX adapts a pool of pgx.
-func PGX(pool *pgxpool.Pool) DB[pgx.Tx] { return DB[pgx.Tx]{pgxPool{pgxQuerier{pool}, pool}} }
+func PGX(pool *pgxpool.Pool) DB[pgx.Tx] { return newDB(pgxPool{pgxQuerier{pool}, pool}) }
 
 type pgxQuerier struct {
 	on interface {
@@ -37,8 +39,12 @@ type pgxPool struct {
 	pool *pgxpool.Pool
 }
 
-func (p pgxPool) begin(ctx context.Context) (pgx.Tx, error) {
-	return p.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.ReadCommitted})
+func (p pgxPool) begin(ctx context.Context, level sql.IsolationLevel) (pgx.Tx, error) {
+	var options pgx.TxOptions
+	if level != sql.LevelDefault {
+		options.IsoLevel = pgx.TxIsoLevel(strings.ToLower(level.String()))
+	}
+	return p.pool.BeginTx(ctx, options)
 }
 
 func (pgxPool) in(tx pgx.Tx) Transaction { return pgxTx{pgxQuerier{tx}, tx} }

@@ -10,7 +10,7 @@ import (
 )
 
 // SQL adapts a pool of database/sql.
-func SQL(db *sql.DB) DB[*sql.Tx] { return DB[*sql.Tx]{sqlPool{sqlQuerier{db}, db}} }
+func SQL(db *sql.DB) DB[*sql.Tx] { return newDB(sqlPool{sqlQuerier{db}, db}) }
 
 type sqlQuerier struct {
 	on interface {
@@ -42,10 +42,10 @@ type sqlPool struct {
 }
 
 // begin lets ctx bound only the wait: database/sql would roll back when ctx ends, and pgx would not.
-func (p sqlPool) begin(ctx context.Context) (*sql.Tx, error) {
+func (p sqlPool) begin(ctx context.Context, level sql.IsolationLevel) (*sql.Tx, error) {
 	lifetime, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, cancel)
-	tx, err := p.db.BeginTx(lifetime, &sql.TxOptions{Isolation: sql.LevelReadCommitted})
+	tx, err := p.db.BeginTx(lifetime, &sql.TxOptions{Isolation: level})
 	if !stop() {
 		return nil, ctx.Err()
 	}
