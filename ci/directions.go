@@ -48,6 +48,11 @@ func configDirections() map[string]direction {
 			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))
 		}),
 		"envelope.events": dropped(losesFiles),
+		"envelope.cloudevents.accept": typed(func(_ *scope, was, is *bool) []loosening {
+			return loosenedIf(was != nil && !*was && (is == nil || *is), "false", "true or unset")
+		}),
+		"envelope.cloudevents.version-attribute":   changedOnceSet,
+		"envelope.cloudevents.aggregate-attribute": changed,
 
 		"lint.packages":       dropped(losesPackages),
 		"lint.min-confidence": ordered("high", "medium", "low"),

@@ -29,6 +29,7 @@ type bundled struct {
 	MaxBytes      int                       `json:"maxBytes,omitempty"`
 	Rules         map[string]evctl.Severity `json:"rules,omitempty"`
 	Names         map[string]called         `json:"names,omitempty"` // by schema ref
+	CloudEvents   bool                      `json:"cloudEvents,omitempty"`
 }
 
 // called is what a registry calls a version.
@@ -45,20 +46,21 @@ func bundle(o Options, named []*evctl.Schema) bundled {
 			names[v.SchemaRef.String()] = name
 		}
 	}
-	return bundled{s.Policy, o.Policies, s.AssertFormats, s.Draft, s.Level, o.Registry, o.Version, o.MaxBytes, o.Rules, names}
+	return bundled{s.Policy, o.Policies, s.AssertFormats, s.Draft, s.Level, o.Registry, o.Version, o.MaxBytes, o.Rules, names, o.CloudEvents.Accept}
 }
 
 func (b bundled) options() Options {
 	return Options{
 		Semantics: evctl.Semantics{Policy: b.Policy, AssertFormats: b.AssertFormats, Draft: b.Draft, Level: b.Level},
 		Policies:  b.Policies, Registry: b.Registry, Version: b.Version, MaxBytes: b.MaxBytes, Rules: b.Rules,
+		CloudEvents: CloudEvents{Accept: b.CloudEvents},
 	}
 }
 
 // WriteBundle writes all schemas in fsys, laid out as for FromFS, to one file that a
 // program can embed. The bundle includes the options Semantics, Policies, Registry,
-// Version, MaxBytes and Rules, the registry ids of the schemas in named, and a
-// checksum. The same input always gives the same bytes.
+// Version, MaxBytes, Rules and CloudEvents.Accept, the registry ids of the schemas in
+// named, and a checksum. The same input always gives the same bytes.
 func WriteBundle(fsys fs.FS, o Options, named ...*evctl.Schema) ([]byte, error) {
 	b := bundler{sum: sha256.New()}
 	b.zip = zip.NewWriter(&b.out)

@@ -45,6 +45,8 @@ type result struct {
 	ref          evctl.SchemaRef // that it names, as far as it is legal
 	unchecked    bool            // the payload was not looked at
 	unregistered bool            // no schema is registered for it
+	cloud        *cloudEvent     // nil if it is no CloudEvent
+	batch        []result        // of each CloudEvent, if it is a batch
 }
 
 // invalid reports whether a finding is an error, but for the one that says that
@@ -63,35 +65,51 @@ type fullValidator struct {
 	options Options
 	role    Role
 	file    string
+	given   evctl.SchemaRef // the schema of a CloudEvent's data instead of its type; may be zero
 	result
 }
 
 // check validates an event. The header may be nil.
 func (c *Checker) check(ctx context.Context, file string, event []byte, h *wireHeader, role Role) (result, error) {
 	j := &fullValidator{options: c.options, role: role, file: file}
-	if len(event) > c.options.MaxBytes {
+	err := j.check(ctx, c.store, event, h)
+	return j.result, err
+}
+
+// check validates an event in the envelope or, if the options accept it, a CloudEvent.
+func (j *fullValidator) check(ctx context.Context, store *schemaStore, event []byte, h *wireHeader) error {
+	switch accept := j.options.CloudEvents.Accept; {
+	case len(event) > j.options.MaxBytes:
 		j.oversized(len(event))
-		return j.result, nil
+	case h.isBinary():
+		return j.binaryCloudEvent(ctx, store, event, h)
+	case h != nil && h.broken != nil:
+		j.add(rules.EventJSON.At(j.start(), "cannot read the event%s: %v", h.where(), h.broken))
+	case !j.parseValue(event):
+	case accept && isCloudEvent(j.doc.Root, h):
+		return j.structuredCloudEvent(ctx, store, j.doc.Root, h)
+	case accept && isBatch(j.doc.Root):
+		return j.cloudEventBatch(ctx, store)
+	case j.takeObject():
+		return j.envelope(ctx, store, h)
 	}
-	if h != nil && h.broken != nil {
-		j.add(rules.EventJSON.At(evctl.Position{File: file, Line: 1, Column: 1}, "cannot read the event%s: %v", h.where(), h.broken))
-		return j.result, nil
-	}
-	if !j.parse(event) {
-		return j.result, nil
-	}
-	j.version = max(versionOf(j.event), c.options.Version)
+	return nil
+}
+
+// envelope validates j.event as an event in the envelope.
+func (j *fullValidator) envelope(ctx context.Context, store *schemaStore, h *wireHeader) error {
+	j.version = max(versionOf(j.event), j.options.Version)
 	if t := j.event.Get("event_type"); t != nil && t.Kind == jsondoc.String && isEventType(t.Text) {
 		j.subject = t.Text
 	}
 	j.result.ref = j.ref()
 	j.fields()
-	err := j.payload(ctx, c.store)
+	err := j.payload(ctx, store)
 	if err == nil {
-		err = j.checkHeader(ctx, c.store, h)
+		err = j.checkHeader(ctx, store, h)
 	}
 	evctl.SortFindings(j.findings)
-	return j.result, err
+	return err
 }
 
 func (j *fullValidator) oversized(size int) {
@@ -119,16 +137,16 @@ func (j *fullValidator) parseValue(text []byte) bool {
 }
 
 // parse reads the event, and reports why it is none.
-func (j *fullValidator) parse(text []byte) bool {
-	if !j.parseValue(text) {
+func (j *fullValidator) parse(text []byte) bool { return j.parseValue(text) && j.takeObject() }
+
+// takeObject makes the root of j.doc the event, or reports that it is no object.
+func (j *fullValidator) takeObject() bool {
+	root := j.doc.Root
+	if root.Kind != jsondoc.Object {
+		j.report(rules.EventJSON, root, "", "", "the event is %s, want an object", article(root.Kind))
 		return false
 	}
-	doc := j.doc
-	if doc.Root.Kind != jsondoc.Object {
-		j.report(rules.EventJSON, doc.Root, "", "", "the event is %s, want an object", article(doc.Root.Kind))
-		return false
-	}
-	j.event = doc.Root
+	j.event = root
 	return true
 }
 
@@ -150,7 +168,7 @@ func (j *fullValidator) reportField(rule evctl.Rule, name string, at *jsondoc.No
 
 // report adds a finding. The key tells findings of the rule at one path apart.
 func (j *fullValidator) report(rule evctl.Rule, at *jsondoc.Node, path, key, format string, args ...any) {
-	f := rule.At(j.doc.Position(at.Start, at.End), format, args...)
+	f := rule.At(j.position(at), format, args...)
 	f.Path, f.Key = path, key
 	j.add(f)
 }
@@ -168,6 +186,15 @@ func adjust(f *evctl.Finding, severities map[string]evctl.Severity) bool {
 		f.Severity = severity
 	}
 	return f.Severity != evctl.Off
+}
+
+// position returns where a node of the event is. The headers of a CloudEvent in binary
+// mode are at the start of the record.
+func (j *fullValidator) position(at *jsondoc.Node) evctl.Position {
+	if j.cloud != nil && j.cloud.binary {
+		return j.start()
+	}
+	return j.doc.Position(at.Start, at.End)
 }
 
 // show quotes a string, clips a number, and names the type of what must not be

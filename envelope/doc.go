@@ -24,6 +24,9 @@
 // evctl_json_only omits support for both: such payloads are then reported as
 // unchecked, which is an error.
 //
+// With [CloudEvents].Accept, the package also validates CloudEvents 1.0: their attributes,
+// and their data against the schema that they name. They are parsed into a tree.
+//
 // The package gets schemas only from an [evctl.Source]. It publishes nothing, and
 // writes no files except the temporary files of [Checker.Forks].
 package envelope

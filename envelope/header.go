@@ -20,6 +20,8 @@ type wireHeader struct {
 	name   wire.Name
 	err    error // why it says nothing
 	broken error // why what stands behind it is no event
+
+	binding *binding // nil unless the message's headers announce a CloudEvent
 }
 
 // where says what stands before the event.
@@ -32,7 +34,7 @@ func (h *wireHeader) where() string {
 
 // none reports that nothing stood before the event.
 func (h *wireHeader) none() bool {
-	return h == nil || h.name.Format == wire.Bare && h.err == nil && h.broken == nil
+	return h == nil || h.name.Format == wire.Bare && h.err == nil && h.broken == nil && h.binding == nil
 }
 
 // kept returns a copy that outlives the event, nil if there is none.
@@ -120,7 +122,7 @@ func (c *compiledSchema) told(format wire.Format) wire.Name {
 // what is known without asking anybody. Where a reader names its own schema, fullValidator
 // looks for that of the event.
 func (h *wireHeader) agreesWith(role Role, c *compiledSchema, home *schemaStore) bool {
-	return h.none() || h.err == nil && !role.names() && home.agreement(c, h.name) == agrees
+	return h.none() || h.err == nil && !h.isBinary() && !role.names() && home.agreement(c, h.name) == agrees
 }
 
 // agreement compares with what is known without asking anybody.

@@ -33,7 +33,7 @@ const golden = 0x9e3779b97f4a7c15
 // A stamp is what the order of a stream is judged by.
 type stamp struct {
 	aggregate      digest // of type and id
-	epoch, version int64
+	epoch, version int64  // epoch 0: the event has an id but no place in an aggregate
 	id             digest // of event_id
 	content        content
 	line           int
@@ -142,6 +142,10 @@ func (h *history) add(s *stamp, same func(content) bool) (rel relation, line int
 			return repeated, past.line, 0
 		}
 		rel, line = reused, past.line
+	}
+	if s.epoch == 0 {
+		h.recent.add(s, h.sequence)
+		return rel, line, 0
 	}
 	a := h.aggregates.get(s.aggregate)
 	if a == nil {

@@ -109,9 +109,6 @@ func (d *directory) find(ctx context.Context, name wire.Name) ([]*evctl.Schema, 
 func (d *directory) add(compiled []*compiledSchema) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	slices.SortFunc(compiled, func(a, b *compiledSchema) int {
-		return cmp.Or(cmp.Compare(a.schema.Subject, b.schema.Subject), cmp.Compare(a.schema.Version, b.schema.Version))
-	})
 	for _, c := range compiled {
 		for _, name := range c.names() {
 			d.known[name] = append(d.known[name], c.schema)
@@ -119,16 +116,33 @@ func (d *directory) add(compiled []*compiledSchema) {
 	}
 }
 
-// all returns the compiled schemas of all versions, none of a source that does not list
-// its subjects.
+// all returns the compiled schemas of all versions.
 func (l *schemaStore) all(ctx context.Context) (compiled []*compiledSchema, err error) {
+	versions, err := l.versions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range versions {
+		c, err := l.schemaFor(ctx, v.SchemaRef)
+		if err != nil {
+			return nil, err
+		}
+		if c.schema != nil {
+			compiled = append(compiled, c)
+		}
+	}
+	return compiled, nil
+}
+
+// versions returns all versions by subject and number, none of a source that does not list
+// its subjects.
+func (l *schemaStore) versions(ctx context.Context) (all []*evctl.Schema, err error) {
 	if l.sealed {
 		for ref, c := range l.compiled {
 			if ref == c.schema.SchemaRef {
-				compiled = append(compiled, c)
+				all = append(all, c.schema)
 			}
 		}
-		return compiled, nil
 	}
 	subjects, _ := subjectsOf(l.source)
 	for _, subject := range subjects {
@@ -136,15 +150,10 @@ func (l *schemaStore) all(ctx context.Context) (compiled []*compiledSchema, err 
 		if err != nil {
 			return nil, fmt.Errorf("get versions of %s: %w", subject, err)
 		}
-		for _, v := range versions {
-			c, err := l.schemaFor(ctx, v.SchemaRef)
-			if err != nil {
-				return nil, err
-			}
-			if c.schema != nil {
-				compiled = append(compiled, c)
-			}
-		}
+		all = append(all, versions...)
 	}
-	return compiled, nil
+	slices.SortFunc(all, func(a, b *evctl.Schema) int {
+		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Version, b.Version))
+	})
+	return all, nil
 }

@@ -22,8 +22,10 @@ type Options struct {
 	// MaxBytes is the largest event, in bytes as written. A larger one is
 	// reported and not parsed. 0 means DefaultMaxBytes.
 	MaxBytes int
-	Role     Role
-	Origin   Origin
+	// CloudEvents says whether CloudEvents are valid too, and how they are ordered.
+	CloudEvents CloudEvents
+	Role        Role
+	Origin      Origin
 	// Rules changes severities, by rule id. Off drops the finding.
 	Rules map[string]evctl.Severity
 	// Mode selects what a Validator does with an invalid event.

@@ -47,17 +47,17 @@ func (s *stream) reportForeign(e *entry) {
 	j := &fullValidator{options: s.checker.options, file: s.Name}
 	object := e.result.event
 	j.doc, j.unchecked, e.plain = e.result.doc, true, true
-	kind := "has no envelope"
+	kind, why := "has no envelope", ""
 	if i := slices.IndexFunc(object.Members, func(m jsondoc.Member) bool { return hasEnvelope(m.Value) }); i >= 0 {
 		kind = "has an event inside its member " + quote(object.Members[i].Name)
 	}
 	switch {
 	case object.Get("specversion") != nil:
-		kind = "is a CloudEvent"
+		kind, why = "is a CloudEvent", ", and CloudEvents are not accepted"
 	case !e.header.none():
 		kind += ", and its " + e.header.name.Schema() + " is unknown"
 	}
-	j.report(rules.NotAnEvent, object, "", kind, "not an evctl event: the record %s", kind)
+	j.report(rules.NotAnEvent, object, "", kind, "not an evctl event: the record %s%s", kind, why)
 	e.result = j.result
 }
 
@@ -66,7 +66,7 @@ func (s *stream) reportForeign(e *entry) {
 func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 	var name wire.Name
 	if h := e.header; h != nil {
-		if name = h.name; h.err != nil || h.broken != nil {
+		if name = h.name; h.err != nil || h.broken != nil || h.isBinary() {
 			return nil
 		}
 	}
@@ -74,13 +74,13 @@ func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 		return nil
 	}
 	j := &fullValidator{options: s.checker.options, role: s.checker.options.Role, file: s.Name}
-	if isObject(e.text) && mayHaveEnvelope(e.text) {
+	if isObject(e.text) && mayHaveEnvelope(e.text) || mayBeCloudEvent(e.text, e.header) {
 		if j.doc, _ = jsondoc.Parse(s.Name, e.text); j.doc != nil && hasEnvelope(j.doc.Root) {
 			return nil
 		}
 	}
 	c, other, err := s.plainSchema(ctx, name)
-	if c == nil || err != nil {
+	if c == nil || err != nil || j.doc != nil && holdsData(j.doc.Root, e.header, c) {
 		return err
 	}
 	ref := c.schema.SchemaRef
@@ -92,9 +92,8 @@ func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 		j.recordNotChecked(ref, c.err)
 	case c.bytes != nil:
 		j.binaryRecord(c, name.Format, e.text)
-	case j.role.reads && c.reads.Validate(e.text) == nil, !j.role.reads && c.writes.Validate(e.text) == nil:
-	case j.doc != nil || j.parseValue(e.text):
-		j.jsonPayload(c, j.doc.Root)
+	default:
+		j.jsonRecord(c, e.text)
 	}
 	for i := range j.findings {
 		j.findings[i].Path = strings.TrimPrefix(j.findings[i].Path, "/payload")
@@ -102,6 +101,16 @@ func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 	evctl.SortFindings(j.findings)
 	e.result, e.plain = j.result, true
 	return nil
+}
+
+// holdsData reports whether a record is a CloudEvent, or a batch, of which the schema
+// describes only the data.
+func holdsData(record *jsondoc.Node, h *wireHeader, c *compiledSchema) bool {
+	if !isCloudEvent(record, h) {
+		return isBatch(record)
+	}
+	hasData := record.Get("data") != nil || record.Get("data_base64") != nil
+	return !c.describesCloudEvent() && (hasData || !c.declares("specversion"))
 }
 
 // expected returns the schema that the user named for plain records, or the zero ref.
@@ -145,6 +154,13 @@ func (l *schemaStore) compileNamed(schema *evctl.Schema) *compiledSchema {
 		c, _ = l.named.LoadOrStore(schema, compile(schema, l.semantics(schema.Subject)))
 	}
 	return c.(*compiledSchema)
+}
+
+// jsonRecord validates a JSON text, which j.doc holds if it has been parsed.
+func (j *fullValidator) jsonRecord(c *compiledSchema, text []byte) {
+	if !c.accepts(j.role, text) && (j.doc != nil || j.parseValue(text)) {
+		j.jsonPayload(c, j.doc.Root)
+	}
 }
 
 // binaryRecord validates an Avro datum or a Protobuf message after a header of the format.

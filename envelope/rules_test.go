@@ -74,7 +74,7 @@ func source(t testing.TB, files map[string][]byte) evctl.Source {
 }
 
 func options(t *testing.T, files map[string][]byte) envelope.Options {
-	var o envelope.Options
+	o := envelope.Options{CloudEvents: envelope.CloudEvents{Accept: true}} // as the command does
 	flags := flag.NewFlagSet("validate", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	as, from := flags.String("as", "writer", ""), flags.String("source", "topic", "")

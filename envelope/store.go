@@ -30,6 +30,9 @@ type compiledSchema struct {
 	bytes *codec             // of a schema that is no JSON Schema
 	names func() []wire.Name // that headers may have for the schema
 
+	id       func() string   // its absolute $id, or ""
+	declared func() []string // see declaredNames
+
 	// The libraries word the faults. They are compiled when the first is asked for.
 	writer func() (*jsonschema.Validator, error)
 	reader func() (*jsonschema.Validator, error)
@@ -43,11 +46,21 @@ func (c *compiledSchema) subject() string {
 	return c.schema.Subject
 }
 
+// accepts reports whether a JSON Schema plainly accepts a text in the role.
+func (c *compiledSchema) accepts(role Role, text []byte) bool {
+	if role.reads {
+		return c.reads.Validate(text) == nil
+	}
+	return c.writes.Validate(text) == nil
+}
+
 // compile prepares a schema. If that fails, the result holds the error, which is
 // reported for each event.
 func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
 	c := &compiledSchema{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
 	c.names = sync.OnceValue(func() []wire.Name { return namesOf(c) })
+	c.id = sync.OnceValue(func() string { return absoluteID(schema) })
+	c.declared = sync.OnceValue(func() []string { return declaredNames(schema, semantics) })
 	if schema.Format != evctl.JSON {
 		c.bytes, c.err = compileBinary(schema)
 		return c
@@ -76,6 +89,7 @@ type schemaStore struct {
 	sealed    bool          // all is loaded
 	indexes   []schemaIndex // then
 	directory func() *directory
+	ids       idIndex
 
 	mu       sync.RWMutex
 	compiled map[evctl.SchemaRef]*compiledSchema

@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -73,12 +74,13 @@ type Stream struct {
 
 // A Record is one event of a stream.
 type Record struct {
-	Text   []byte // valid until the next record is read; with Stream.Framed, may start with a wire header
-	Header []byte // the record header [wire.Header], nil if there is none; with Stream.Framed
-	Line   int    // of its first byte, from 1
-	Offset int64  // in the stream
-	Next   int64  // offset of the next record; 0 means directly after Text
-	Last   bool   // the next record is not available yet, so validate this one without waiting
+	Text    []byte   // valid until the next record is read; with Stream.Framed, may start with a wire header
+	Header  []byte   // the record header [wire.Header], nil if there is none; with Stream.Framed
+	Headers []Header // all record headers, which may hold a CloudEvent's attributes; with Stream.Framed
+	Line    int      // of its first byte, from 1
+	Offset  int64    // in the stream
+	Next    int64    // offset of the next record; 0 means directly after Text
+	Last    bool     // the next record is not available yet, so validate this one without waiting
 }
 
 // Split splits r into events as ReadStream does. The returned function yields one
@@ -140,7 +142,14 @@ func (s *stream) record(ctx context.Context, f *frame) error {
 	r, err := s.Records()
 	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last}
 	if err == nil && s.Framed {
-		f.text, f.header, err = s.unwrap(ctx, r)
+		b := s.checker.options.binding(r.Headers, r.Header, r.Text)
+		if b == nil || b.attributes == nil { // else the text is data, whose schema decides how they are framed
+			f.text, f.header, err = s.unwrap(ctx, r)
+		}
+		if b != nil {
+			f.header = cmp.Or(f.header, &wireHeader{})
+			f.header.binding = b
+		}
 	}
 	f.size = len(f.text)
 	return err
@@ -166,6 +175,9 @@ func (s *stream) at(p evctl.Position, f frame) evctl.Position {
 // means that it could not be compared with an earlier one.
 func (s *stream) event(e *entry) error {
 	r := &e.result
+	if r.batch != nil {
+		return s.batchedEvents(e)
+	}
 	for i := range r.findings {
 		r.findings[i].Position = s.at(r.findings[i].Position, e.frame)
 	}
@@ -202,6 +214,9 @@ func shift(p *evctl.Position, line int) {
 
 func (s *stream) count(r *result) {
 	s.summary.Events++
+	if r.cloud != nil {
+		s.summary.CloudEvents.count(r)
+	}
 	if r.unregistered {
 		s.summary.Unregistered++
 	}
@@ -220,6 +235,9 @@ func (s *stream) order(e *entry) {
 	if !e.stamped {
 		s.summary.Unordered++
 		return
+	}
+	if e.stamp.epoch == 0 {
+		s.summary.CloudEvents.Unordered++
 	}
 	rel, earlier, due := s.history.add(&e.stamp, func(past content) bool { return s.archive.same(past, e) })
 	if s.archive.err != nil {
@@ -249,13 +267,20 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 		j.parse(e.text)
 		r.doc, r.event, r.subject = j.doc, j.event, j.event.Get("event_type").Text
 	}
-	aggregate := r.event.Get("aggregate_type").Text + "/" + r.event.Get("aggregate_id").Text
-	rule, field, message := describe(rel, e.stamp, aggregate, r.event.Get("event_id").Text, due)
-	if r.event.Get(field) == nil { // an event of version 1 has no epoch
-		field = "aggregate_version"
+	id, version, aggregate := "event_id", "aggregate_version", r.event.TextOf("aggregate_type")+"/"+r.event.TextOf("aggregate_id")
+	if o := s.checker.options.CloudEvents; r.cloud != nil {
+		id, version, aggregate = "id", o.VersionAttribute, r.cloudAggregate(o)
 	}
-	at := r.event.Get(field)
-	f := rule.At(s.at(r.doc.Position(at.Start, at.End), e.frame), "%s", message)
+	rule, message := describe(rel, e.stamp, aggregate, r.event.TextOf(id), due)
+	field := version
+	switch {
+	case rel == reused || rel == repeated:
+		field = id
+	case rel == stale && r.event.Get("writer_epoch") != nil: // an event of version 1 has no epoch
+		field = "writer_epoch"
+	}
+	j := fullValidator{file: s.Name, result: *r}
+	f := rule.At(s.at(j.position(r.event.Get(field)), e.frame), "%s", message)
 	f.Subject, f.Path, f.Key = r.subject, "/"+field, aggregate
 	if earlier > 0 {
 		there := s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{line: earlier})
@@ -266,30 +291,25 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 	}
 }
 
-// describe returns the rule that a relation breaks, the field to point at and
-// the message, which is empty if it breaks none.
-func describe(rel relation, e stamp, aggregate, id string, due int64) (rule evctl.Rule, field, message string) {
+// describe returns the rule that a relation breaks and the message, which is empty if it
+// breaks none.
+func describe(rel relation, e stamp, aggregate, id string, due int64) (rule evctl.Rule, message string) {
 	aggregate, id = quote(aggregate), quote(id)
 	switch rel {
 	case gap:
-		return rules.VersionGap, "aggregate_version",
-			fmt.Sprintf("got version %d of %s, expected version %d: %s", e.version, aggregate, due, missing(due, e.version-1))
+		return rules.VersionGap, fmt.Sprintf("got version %d of %s, expected version %d: %s", e.version, aggregate, due, missing(due, e.version-1))
 	case late:
-		return rules.VersionOrder, "aggregate_version",
-			fmt.Sprintf("version %d of %s arrived after version %d", e.version, aggregate, due)
+		return rules.VersionOrder, fmt.Sprintf("version %d of %s arrived after version %d", e.version, aggregate, due)
 	case conflict:
-		return rules.VersionConflict, "aggregate_version",
-			fmt.Sprintf("version %d of %s in epoch %d is used by event %s and by an earlier event", e.version, aggregate, e.epoch, id)
+		return rules.VersionConflict, fmt.Sprintf("version %d of %s in epoch %d is used by event %s and by an earlier event", e.version, aggregate, e.epoch, id)
 	case stale:
-		return rules.StaleWriter, "writer_epoch",
-			fmt.Sprintf("a writer with epoch %d wrote version %d of %s after epoch %d took over", e.epoch, e.version, aggregate, due)
+		return rules.StaleWriter, fmt.Sprintf("a writer with epoch %d wrote version %d of %s after epoch %d took over", e.epoch, e.version, aggregate, due)
 	case reused:
-		return rules.EventIDReused, "event_id",
-			fmt.Sprintf("event id %s was already used for an event with different content", id)
+		return rules.EventIDReused, fmt.Sprintf("event id %s was already used for an event with different content", id)
 	case repeated:
-		return rules.OutboxDuplicate, "event_id", fmt.Sprintf("event %s is already in the outbox", id)
+		return rules.OutboxDuplicate, fmt.Sprintf("event %s is already in the outbox", id)
 	}
-	return evctl.Rule{}, "", ""
+	return evctl.Rule{}, ""
 }
 
 func missing(from, to int64) string {

@@ -9,6 +9,8 @@ type Summary struct {
 
 	// Plain counts records without an envelope that were validated against a schema.
 	Plain int `json:"plain,omitempty"`
+	// CloudEvents counts those of the events that are CloudEvents.
+	CloudEvents CloudEventCounts `json:"cloudevents,omitzero"`
 
 	Unregistered int `json:"unregistered"` // events whose schema is not registered
 	Redelivered  int `json:"redelivered"`  // events seen before, unchanged
@@ -32,6 +34,7 @@ func (s *Summary) Add(other Summary) {
 	s.Invalid += other.Invalid
 	s.Unchecked += other.Unchecked
 	s.Plain += other.Plain
+	s.CloudEvents.add(other.CloudEvents)
 	s.Unregistered += other.Unregistered
 	s.Redelivered += other.Redelivered
 	s.Aggregates += other.Aggregates

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
+	"github.com/evctl/evctl/envelope/wire"
 )
 
 // A Validator validates events against schemas that it loaded and compiled when it was
@@ -49,6 +50,9 @@ func subjectsOf(source evctl.Source) ([]string, error) {
 // parsed.
 func (v *Validator) MaxBytes() int { return v.current.Load().options.MaxBytes }
 
+// AcceptsCloudEvents returns Options.CloudEvents.Accept.
+func (v *Validator) AcceptsCloudEvents() bool { return v.current.Load().options.CloudEvents.Accept }
+
 // Validate validates an event as its producer. Call it with the exact bytes that go
 // into the outbox, before the insert. The error is an *InvalidError, which refers to
 // those bytes.
@@ -69,6 +73,26 @@ func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 	c := v.current.Load()
 	event, h := unwrap(header, value, c.options.MaxBytes)
 	return c.validateAndObserve(&role, event, &h)
+}
+
+// ValidateMessage is like ValidateRecord, for a Kafka record with all its headers. If
+// Options.CloudEvents accepts CloudEvents, the headers may hold the attributes of one in
+// binary mode, with the prefix ce_ or ce-.
+func (v *Validator) ValidateMessage(role Role, headers []Header, value []byte) error {
+	c := v.current.Load()
+	var schemaID []byte
+	for _, h := range headers {
+		if h.Key == wire.Header {
+			schemaID = h.Value
+		}
+	}
+	b := c.options.binding(headers, schemaID, value)
+	var h wireHeader
+	if b == nil || b.attributes == nil {
+		value, h = unwrap(schemaID, value, c.options.MaxBytes)
+	}
+	h.binding = b
+	return c.validateAndObserve(&role, value, &h)
 }
 
 // validateAndObserve validates an event and calls the observer. The header may be nil.
@@ -107,7 +131,7 @@ func (c *Checker) validate(role *Role, event []byte, h *wireHeader) (subject str
 		switch {
 		case said == valid && (h == nil || h.agreesWith(*role, by, c.store)):
 			return by.subject(), nil
-		case said == invalid:
+		case said == invalid && !(c.options.CloudEvents.Accept && mayBeCloudEvent(event, h)):
 			return by.subject(), &InvalidError{checker: c, asked: unusual(role, h), event: event, keyword: fault.Keyword, offset: fault.Offset}
 		}
 	}

@@ -165,9 +165,16 @@ func (s *stream) check(ctx context.Context, e *entry) error {
 			return err
 		}
 	}
-	var err error
-	if e.result, err = c.check(ctx, s.Name, e.text, e.header, c.options.Role); err != nil {
+	j := &fullValidator{options: c.options, role: c.options.Role, file: s.Name}
+	if s.Plain {
+		j.given = s.Subject
+	}
+	if err := j.check(ctx, c.store, e.text, e.header); err != nil {
 		return err
+	}
+	if e.result = j.result; j.cloud != nil {
+		s.stampCloudEvent(e)
+		return nil
 	}
 	if s.Plain && e.result.event != nil && isForeign(e.result.event) {
 		s.reportForeign(e)

@@ -128,6 +128,12 @@ func (c *Config) checkRest() error {
 	if c.Envelope.MaxBytes <= 0 {
 		return c.errorAt([]any{"envelope", "max-bytes"}, "%d is not a valid size: want a number of bytes above 0", c.Envelope.MaxBytes)
 	}
+	cloud := c.Envelope.CloudEvents
+	for _, a := range [][2]string{{"version-attribute", cloud.VersionAttribute}, {"aggregate-attribute", cloud.AggregateAttribute}} {
+		if strings.Trim(a[1], "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
+			return c.errorAt([]any{"envelope", "cloudevents", a[0]}, "%q is not a valid attribute name: want only a-z and 0-9, without the prefix ce_", a[1])
+		}
+	}
 	for i, place := range c.Consumers {
 		if isAddress(place) {
 			if err := c.checkAddress(place, "consumers", i); err != nil {

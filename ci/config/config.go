@@ -113,6 +113,17 @@ type Envelope struct {
 	Version  int      `yaml:"version"`   // 1, 2; 0 lets each event tell
 	MaxBytes int      `yaml:"max-bytes"` // of one event
 	Events   []string `yaml:"events"`    // globs of NDJSON files
+
+	CloudEvents CloudEvents `yaml:"cloudevents"`
+}
+
+// CloudEvents says where CloudEvents are valid, and how they are ordered.
+type CloudEvents struct {
+	// Accept is nil if only the commands accept CloudEvents. If it is true, so do the
+	// validators that use a bundle. If it is false, nothing does.
+	Accept             *bool  `yaml:"accept"`
+	VersionAttribute   string `yaml:"version-attribute"`   // empty: order is not checked
+	AggregateAttribute string `yaml:"aggregate-attribute"` // empty: subject
 }
 
 // Lint says which Go code to analyse.

@@ -54,7 +54,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 		Semantics:     Semantics{evctl.Strict, "assert", "2020-12", evctl.SourceLevel},
 		Compatibility: Mode{evctl.Mode{Backward: true, All: true}},
 		Overrides:     []Override{{"internal.audit.*", Mode{}}, {"internal.*", Mode{evctl.Mode{Backward: true}}}},
-		Envelope:      Envelope{2, 1000, []string{"services/orders/testdata/events/*.ndjson"}},
+		Envelope:      Envelope{Version: 2, MaxBytes: 1000, Events: []string{"services/orders/testdata/events/*.ndjson"}},
 		Kafka: Kafka{
 			TLS:  KafkaTLS{true, "services/orders/ca.pem", "/run/secrets/cert.pem", "/run/secrets/key.pem"},
 			SASL: SASL{Mechanism: "oauthbearer", TokenFile: "services/orders/token", Extensions: map[string]string{"logicalCluster": "lkc-1"}},

@@ -34,6 +34,10 @@ the order of each aggregate's versions. Events are checked on all CPUs and repor
 in input order. A record without an envelope is checked against the schema that its
 id names, or against --subject.
 
+A CloudEvent is recognized by its specversion, in JSON or in Kafka headers. Its
+attributes are checked, and its data against the schema that its dataschema or wire
+header names, or else against --subject or the latest version of its type.
+
 A file may contain one JSON event per line or a JSON array of events, or be an Avro
 container or a Parquet file. All but Parquet may be compressed. Dumps of kcat -J,
 rpk, Kafka Connect, SNS, SQS and EventBridge are unwrapped. A directory is searched
@@ -85,7 +89,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags := c.Flags()
 	flags.StringVar(&f.As, "as", "writer", "apply the policy for a `writer` or for a reader")
 	flags.StringVar(&f.Reader, "reader", "", "with --as reader, the schema `REF` to read with (default: the one each event names)")
-	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope against this `SUBJECT` or SUBJECT@VERSION (default: the schema that each record's id names)")
+	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope, and the data of CloudEvents, against this `SUBJECT` or SUBJECT@VERSION (default: the schema that each record's id names)")
 	flags.StringVar(&f.Source, "source", "topic", "where the events come from: `topic` (redeliveries are allowed) or outbox")
 	formatFlag(c, &f.formats)
 	flags.StringVar(&f.ForkOf, "fork-of", "", "compare with another dump `FILE` of the same stream, and report only aggregate versions that differ")

@@ -13,19 +13,18 @@
 //
 // The record's value is the event. It may have a wire header, as a prefix or as a
 // record header, which must name the same schema as the event. Keys and topics are not
-// checked. A consumer calls [Validate] on the records that it fetches.
+// checked. If the validator accepts CloudEvents, a record may be one in either mode. A
+// consumer calls [Validate] on the records that it fetches.
 package franz
 
 import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/wire"
 )
 
 // A Hook rejects invalid records. It must come after all hooks that modify records.
@@ -55,14 +54,13 @@ func (h *Hook) OnProduceRecordBuffered(r *kgo.Record) {
 }
 
 // Validate validates a record's event in the given role. See
-// [envelope.Validator.ValidateRecord].
+// [envelope.Validator.ValidateMessage].
 func Validate(v *envelope.Validator, role envelope.Role, r *kgo.Record) error {
-	for _, h := range slices.Backward(r.Headers) {
-		if h.Key == wire.Header {
-			return v.ValidateRecord(role, h.Value, r.Value)
-		}
+	headers := make([]envelope.Header, 0, 16) // on the stack
+	for _, h := range r.Headers {
+		headers = append(headers, envelope.Header(h))
 	}
-	return v.ValidateRecord(role, nil, r.Value)
+	return v.ValidateMessage(role, headers, r.Value)
 }
 
 // A refusal stands in the context of a record that was refused.

@@ -45,7 +45,7 @@ func NewBatch(v *envelope.Validator, limits Limits) func(http.Handler) http.Hand
 				answer(w, unreadable(err))
 				return
 			}
-			if p := judge(v, body, limits); p != nil {
+			if p := judge(v, r.Header, body, limits); p != nil {
 				answer(w, *p)
 				return
 			}
@@ -55,12 +55,18 @@ func NewBatch(v *envelope.Validator, limits Limits) func(http.Handler) http.Hand
 }
 
 // judge returns nil if the events of the body may go on.
-func judge(v *envelope.Validator, body []byte, limits Limits) *Problem {
+func judge(v *envelope.Validator, header http.Header, body []byte, limits Limits) *Problem {
 	if len(body) > limits.Bytes {
 		return tooLarge("the request body exceeds the limit of %d bytes", limits.Bytes)
 	}
 	var p *Problem
 	next, left := envelope.Split(bytes.NewReader(body), v.MaxBytes()), maxListed
+	if isBinary(v, header) {
+		if err := validate(v, header, body); err != nil {
+			return p.with(0, err, &left)
+		}
+		return nil
+	}
 	for i := 0; ; i++ {
 		event, err := next()
 		switch {

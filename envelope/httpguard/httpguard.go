@@ -6,6 +6,9 @@
 // lists the violations. A valid event goes to the next handler, which can read the
 // whole body. The validator's mode applies: in mode Observe, no event is rejected.
 //
+// If the validator accepts CloudEvents, a request may be one in structured, batched or
+// binary mode.
+//
 // The middleware does not decode a Content-Encoding, authenticate clients or set
 // timeouts. Use other middleware and the fields of http.Server for those.
 package httpguard
@@ -16,6 +19,8 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
+	"strings"
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
@@ -31,13 +36,46 @@ func New(v *envelope.Validator) func(http.Handler) http.Handler {
 				answer(w, unreadable(err))
 				return
 			}
-			if err := v.Validate(event); err != nil {
+			if err := validate(v, r.Header, event); err != nil {
 				answer(w, refused(err))
 				return
 			}
 			next.ServeHTTP(w, again(r, event))
 		})
 	}
+}
+
+// validate validates a body, which is the data of a CloudEvent if the headers say so.
+func validate(v *envelope.Validator, header http.Header, body []byte) error {
+	if !isBinary(v, header) {
+		return v.Validate(body)
+	}
+	headers := []envelope.Header{{Key: "content-type", Value: []byte(header.Get("Content-Type"))}}
+	for key := range header {
+		if strings.HasPrefix(key, "Ce-") {
+			headers = append(headers, envelope.Header{Key: key, Value: []byte(attribute(key, header.Get(key)))})
+		}
+	}
+	return v.ValidateMessage(envelope.Writer(), headers, body)
+}
+
+// isBinary reports whether a request is a CloudEvent in binary mode, and v accepts those.
+func isBinary(v *envelope.Validator, header http.Header) bool {
+	return v.AcceptsCloudEvents() && (header.Get("Ce-Specversion") != "" || header.Get("Ce-Id") != "" && header.Get("Ce-Type") != "") &&
+		!strings.HasPrefix(strings.ToLower(header.Get("Content-Type")), "application/cloudevents")
+}
+
+// attribute removes the percent-encoding of the CloudEvents HTTP binding. Not all SDKs
+// apply it, so a URI keeps the escapes that it needs.
+func attribute(key, value string) string {
+	decoded, err := url.PathUnescape(value)
+	if err != nil {
+		return value
+	}
+	if u, err := url.Parse(decoded); err == nil && decoded != value && (key == "Ce-Source" || key == "Ce-Dataschema") {
+		return u.String()
+	}
+	return decoded
 }
 
 // prompt bounds, in bytes, what is allocated for a body before it has come.

@@ -9,5 +9,6 @@ var EventIDReused = evctl.Rule{
 	Doc: `Two different events have the same event id.
 
 Consumers deduplicate by id, so they drop the second event and its effect is lost. Events are compared by value: member
-order and whitespace are ignored. Never edit an event, and generate a new id for each new event.`,
+order and whitespace are ignored. Never edit an event, and generate a new id for each new event. The id of a
+CloudEvent is compared within its source.`,
 }

@@ -8,7 +8,8 @@ var NotAnEvent = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The record has no envelope, and no schema is known for it.
 
-The record is a JSON object of another kind, such as a CloudEvent, so nothing in it was checked. A report lists the first
+The record is a JSON object with neither the envelope nor the specversion of a CloudEvent, so nothing in it was checked.
+A CloudEvent is reported too if evctl.yaml sets ` + "`envelope.cloudevents.accept: false`" + `. A report lists the first
 record of each kind, and counts all of them as invalid. To check such records against a schema, pass ` + "`--subject`" + `, or
 configure the registry that assigned the ids in their wire headers. If the event is inside a member, extract it first,
 for example with jq.`,

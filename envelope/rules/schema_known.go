@@ -10,5 +10,8 @@ var SchemaKnown = evctl.Rule{
 
 An event names its schema by event_type and schema_version. That version must be published before the first event uses
 it, or consumers receive a payload without a contract. Publish the version, or correct schema_version. For a consumer,
-this rule also reports an event whose type differs from the subject of the consumer's schema.`,
+this rule also reports an event whose type differs from the subject of the consumer's schema.
+
+A CloudEvent names its schema by dataschema, by a wire header or by its type. Set dataschema to the $id or the schema ref
+of a published version, or name the subject like the type.`,
 }

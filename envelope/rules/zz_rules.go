@@ -11,8 +11,12 @@ import (
 var (
 	//go:embed testdata/aggregate-id-string.txtar
 	exampleAggregateIDString string
+	//go:embed testdata/cloudevent-attribute.txtar
+	exampleCloudeventAttribute string
 	//go:embed testdata/count-from-one.txtar
 	exampleCountFromOne string
+	//go:embed testdata/dataschema-known.txtar
+	exampleDataschemaKnown string
 	//go:embed testdata/event-id-reused.txtar
 	exampleEventIDReused string
 	//go:embed testdata/event-id-uuid.txtar
@@ -73,7 +77,9 @@ var (
 func All() []evctl.Rule {
 	return []evctl.Rule{
 		with(AggregateIDString, exampleAggregateIDString),
+		with(CloudeventAttribute, exampleCloudeventAttribute),
 		with(CountFromOne, exampleCountFromOne),
+		with(DataschemaKnown, exampleDataschemaKnown),
 		with(EventIDReused, exampleEventIDReused),
 		with(EventIDUUID, exampleEventIDUUID),
 		with(EventIDV7, exampleEventIDV7),

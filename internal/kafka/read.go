@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"io"
+	"iter"
 	"slices"
 	"sync/atomic"
 
@@ -27,6 +28,17 @@ func (r Record) Header(name string) []byte {
 		}
 	}
 	return nil
+}
+
+// Headers returns the names and values of all headers, in their order.
+func (r Record) Headers() iter.Seq2[string, []byte] {
+	return func(yield func(string, []byte) bool) {
+		for _, h := range r.headers {
+			if !yield(h.Key, h.Value) {
+				return
+			}
+		}
+	}
 }
 
 // A Reader returns the records of a range, one after another, then io.EOF.

@@ -153,6 +153,9 @@ func (u *unwrapper) open(all []envelope.Record, r envelope.Record, depth int) ([
 		if in.Header == nil {
 			in.Header = r.Header
 		}
+		if in.Headers == nil {
+			in.Headers = r.Headers
+		}
 		if all, err = u.open(all, in, depth+1); err != nil {
 			return nil, err
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl/envelope"
@@ -60,7 +61,7 @@ type wrapped struct {
 // recognize returns nil if the text is not a wrapper.
 func recognize(text []byte) *wrapped {
 	var members map[string]json.RawMessage
-	if bytes.HasPrefix(text, []byte(`{"event_id"`)) || json.Unmarshal(text, &members) != nil || members["event_id"] != nil {
+	if bytes.HasPrefix(text, []byte(`{"event_id"`)) || json.Unmarshal(text, &members) != nil || members["event_id"] != nil || members["specversion"] != nil {
 		return nil
 	}
 	for _, w := range wrappers() {
@@ -87,33 +88,54 @@ func (w *wrapped) contents() (inner []envelope.Record, err error) {
 	if value == nil || string(value) == "null" {
 		return nil, nil
 	}
-	r := envelope.Record{Header: schemaHeader(w.members["headers"])}
+	r := envelope.Record{Headers: recordHeaders(w.members["headers"])}
+	r.Header = headerValue(r.Headers, wire.Header)
 	if value[0] == '"' {
 		r.Text = unquote(value)
 	} else if r.Text = oneLine(value); w.name == connect {
 		r.Text = withoutNulls(r.Text)
 	}
-	binary := r.Header != nil || isFramed(r.Text)
+	binary := r.Header != nil || isFramed(r.Text) || headerValue(r.Headers, "ce_specversion") != nil && !json.Valid(r.Text)
 	if w.name == rpk && binary && (bytes.Contains(value, []byte(`\ufffd`)) || bytes.Contains(r.Header, []byte("\ufffd"))) {
 		return nil, errors.New("rpk has replaced the bytes of a binary value that are not UTF-8: validate kafka://BROKER/TOPIC, or a dump by kcat -J")
 	}
 	return []envelope.Record{r}, nil
 }
 
-// schemaHeader returns the value of [wire.Header] among the headers of a Kafka record, or
-// nil. kcat prints names and values in one array, rpk an object for each header.
-func schemaHeader(headers json.RawMessage) []byte {
-	var items []json.RawMessage
-	if !bytes.Contains(headers, []byte(wire.Header)) || json.Unmarshal(headers, &items) != nil {
-		return nil
-	}
-	for i, item := range items {
-		var h struct{ Key, Value json.RawMessage }
-		if json.Unmarshal(item, &h) != nil && i%2 == 0 && i+1 < len(items) {
-			h.Key, h.Value = item, items[i+1]
+// recordHeaders reads the headers of a Kafka record. kcat prints names and values in one
+// array or in one object, rpk an object for each header.
+func recordHeaders(printed json.RawMessage) (headers []envelope.Header) {
+	add := func(key string, value json.RawMessage) {
+		if bytes.HasPrefix(value, []byte(`"`)) {
+			headers = append(headers, envelope.Header{Key: key, Value: unquote(value)})
 		}
-		if string(h.Key) == `"`+wire.Header+`"` && bytes.HasPrefix(h.Value, []byte(`"`)) {
-			return unquote(h.Value)
+	}
+	var byName map[string]json.RawMessage
+	if json.Unmarshal(printed, &byName) == nil {
+		for _, key := range slices.Sorted(maps.Keys(byName)) {
+			add(key, byName[key])
+		}
+	}
+	var items []json.RawMessage
+	_ = json.Unmarshal(printed, &items) // anything else has no items
+	for i, item := range items {
+		var h struct {
+			Key   string
+			Value json.RawMessage
+		}
+		if json.Unmarshal(item, &h) != nil && i%2 == 0 && i+1 < len(items) && json.Unmarshal(item, &h.Key) == nil {
+			h.Value = items[i+1]
+		}
+		add(h.Key, h.Value)
+	}
+	return headers
+}
+
+// headerValue returns the last header of that name, or nil.
+func headerValue(headers []envelope.Header, key string) []byte {
+	for _, h := range slices.Backward(headers) {
+		if h.Key == key {
+			return h.Value
 		}
 	}
 	return nil

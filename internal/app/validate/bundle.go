@@ -50,6 +50,7 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 		}
 	}
 	options := envelopeOptions(cfg, store.Local)
+	options.CloudEvents.Accept = options.CloudEvents.Accept && cfg.Envelope.CloudEvents.Accept != nil // a producer needs an explicit choice
 	options.Rules = maps.Clone(options.Rules)
 	maps.DeleteFunc(options.Rules, func(rule string, _ evctl.Severity) bool { return !strings.HasPrefix(rule, "envelope/") })
 	withIDs, err := store.VersionsWithIDs(ctx)

@@ -118,6 +118,7 @@ func (t *topicRun) checkPartition(ctx context.Context, r *kafka.Reader) error {
 	t.mu.Lock()
 	t.partitions = append(t.partitions, p)
 	t.mu.Unlock()
+	var headers []envelope.Header // of the last record
 	stream := envelope.Stream{
 		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, Unordered: t.Unordered, FailFast: t.FailFast,
 		Framed: true,
@@ -127,7 +128,11 @@ func (t *topicRun) checkPartition(ctx context.Context, r *kafka.Reader) error {
 				err = errStopped
 			}
 			t.bytesRead.Add(int64(len(record.Value)))
-			return envelope.Record{Text: record.Value, Header: record.Header(wire.Header), Line: int(record.Offset) + 1,
+			headers = headers[:0]
+			for key, value := range record.Headers() {
+				headers = append(headers, envelope.Header{Key: key, Value: value})
+			}
+			return envelope.Record{Text: record.Value, Header: record.Header(wire.Header), Headers: headers, Line: int(record.Offset) + 1,
 				Offset: record.Offset, Next: record.Offset + 1, Last: record.Last}, err
 		},
 		Place:    func(line int) (string, int) { return fmt.Sprintf("%s@%d", p.name, line-1), 1 },

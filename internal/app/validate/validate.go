@@ -149,10 +149,10 @@ const (
 	minAggregates = 1 << 14
 )
 
-// A collector keeps up to MaxFindings findings of each severity, and the first of each
-// kind of record that is not an event.
+// A collector keeps up to MaxFindings findings of each severity, but only the first for
+// each kind of record that is not an event, and for each subject with an unknown dataschema.
 type collector struct {
-	foreign  map[string]bool
+	listed   map[[2]string]bool // rule and key
 	findings []evctl.Finding
 	kept     map[evctl.Severity]int
 	omitted  int
@@ -160,18 +160,18 @@ type collector struct {
 
 func (c *collector) add(f evctl.Finding) {
 	if c.kept == nil {
-		c.kept, c.foreign = map[evctl.Severity]int{}, map[string]bool{}
+		c.kept, c.listed = map[evctl.Severity]int{}, map[[2]string]bool{}
 	}
-	isForeign := f.Rule == envelopeRules.NotAnEvent.ID
-	if isForeign && c.foreign[f.Key] {
+	once, kind := f.Rule == envelopeRules.NotAnEvent.ID || f.Rule == envelopeRules.DataschemaKnown.ID, [2]string{f.Rule, f.Key}
+	if once && c.listed[kind] {
 		return
 	}
 	if c.kept[f.Severity] == MaxFindings {
 		c.omitted++
 		return
 	}
-	if isForeign {
-		c.foreign[f.Key] = true
+	if once {
+		c.listed[kind] = true
 	}
 	c.kept[f.Severity]++
 	c.findings = append(c.findings, f)
@@ -188,9 +188,13 @@ func resolveRules(cfg *config.Config) error {
 // envelopeOptions returns the validation settings of the configuration and of the
 // registry's subjects. The registry may be nil.
 func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Options {
+	cloud := cfg.Envelope.CloudEvents
 	options := envelope.Options{
 		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, Version: cfg.Envelope.Version,
 		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules,
+		CloudEvents: envelope.CloudEvents{
+			Accept: cloud.Accept == nil || *cloud.Accept, VersionAttribute: cloud.VersionAttribute, AggregateAttribute: cloud.AggregateAttribute,
+		},
 	}
 	if registry == nil {
 		return options
@@ -248,6 +252,15 @@ func limitNotes(s envelope.Summary, omitted int) []string {
 		}
 	}
 	add(s.Plain, "records without an envelope, checked against their schema only: %d")
+	cloud := s.CloudEvents
+	add(cloud.ByDataSchema, "CloudEvents checked against the schema that their dataschema names: %d")
+	add(cloud.ByWireHeader, "CloudEvents checked against the schema that their wire header names: %d")
+	add(cloud.ByType, "CloudEvents checked against the latest version of their type: %d")
+	add(cloud.ByCaller, "CloudEvents checked against the schema that --subject or --reader names: %d")
+	add(cloud.Unordered, "CloudEvents whose order was not checked: %d; it needs an aggregate, and the version that envelope.cloudevents.version-attribute names")
+	if s.Forgotten > 0 {
+		add(cloud.Unordered, "CloudEvents whose id was compared only with the last %[2]d events: %[1]d", s.Window)
+	}
 	add(omitted, "findings omitted: %d; a report holds at most %d of each severity", MaxFindings)
 	add(s.Unverified, "%d events have an old aggregate version and an id outside the window of %d recent ids: they may be redeliveries or conflicts", s.Window)
 	add(s.Untracked, "events whose order was not checked because there are too many aggregates: %d")

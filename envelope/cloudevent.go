@@ -1,0 +1,195 @@
+package envelope
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+)
+
+// CloudEvents are the options for events in the format CloudEvents 1.0.
+type CloudEvents struct {
+	// Accept makes a CloudEvent valid if its attributes and its data are. Without it,
+	// a CloudEvent is invalid, because it lacks the fields of the envelope.
+	Accept bool
+	// VersionAttribute is the extension attribute that holds the aggregate's version.
+	// If it is empty, a stream checks the ids of CloudEvents but not their order.
+	VersionAttribute string
+	// AggregateAttribute is the attribute that identifies an aggregate within a source.
+	// Empty means subject.
+	AggregateAttribute string
+}
+
+// A Header is a header of a Kafka record or of an HTTP request. A nil Value is absent.
+type Header struct {
+	Key   string
+	Value []byte
+}
+
+// A binding is what the headers of a message say about its CloudEvent.
+type binding struct {
+	attributes []byte // a JSON object in binary mode; nil in structured mode
+	schemaID   []byte // the record header [wire.Header]
+}
+
+// bindingOf returns nil if the headers announce no CloudEvent, or if the value has the
+// envelope. Of two headers with one name, the last counts.
+func bindingOf(headers []Header, schemaID, value []byte, limit int) *binding {
+	var attributes map[string]string
+	var contentType string
+	for _, h := range headers {
+		switch key := strings.ToLower(h.Key); {
+		case h.Value == nil:
+		case key == "content-type":
+			contentType = string(h.Value)
+		case strings.HasPrefix(key, "ce_"), strings.HasPrefix(key, "ce-"):
+			if attributes == nil {
+				attributes = map[string]string{}
+			}
+			attributes[key[len("ce_"):]] = string(h.Value)
+		}
+	}
+	if strings.HasPrefix(mediaType(contentType), "application/cloudevents") {
+		if !isJSONType(contentType) {
+			return nil // another event format
+		}
+		return &binding{}
+	}
+	if attributes["specversion"] == "" && (attributes["id"] == "" || attributes["type"] == "") {
+		return nil
+	}
+	if text, _ := unwrap(schemaID, value, limit); isObject(text) && mayHaveEnvelope(text) {
+		if doc, err := jsondoc.Parse("", text); err == nil && hasEnvelope(doc.Root) {
+			return nil
+		}
+	}
+	if contentType != "" {
+		attributes["datacontenttype"] = contentType
+	}
+	b := &binding{attributes: []byte("{"), schemaID: bytes.Clone(schemaID)}
+	for _, name := range slices.Sorted(maps.Keys(attributes)) {
+		// Invalid UTF-8 becomes a noncharacter, which no attribute may contain.
+		b.attributes = append(jsondoc.AppendString(b.attributes, strings.ToValidUTF8(name, "\uffff")), ':')
+		b.attributes = append(jsondoc.AppendString(b.attributes, strings.ToValidUTF8(attributes[name], "\uffff")), ',')
+	}
+	b.attributes[len(b.attributes)-1] = '}'
+	return b
+}
+
+// binding is bindingOf under the options.
+func (o *Options) binding(headers []Header, schemaID, value []byte) *binding {
+	if !o.CloudEvents.Accept || len(headers) == 0 {
+		return nil
+	}
+	return bindingOf(headers, schemaID, value, o.MaxBytes)
+}
+
+// isBinary reports whether the text after h is the data of a CloudEvent in binary mode.
+func (h *wireHeader) isBinary() bool { return h.isCloudEvent() && h.binding.attributes != nil }
+
+// isCloudEvent reports whether the message's headers announce a CloudEvent.
+func (h *wireHeader) isCloudEvent() bool { return h != nil && h.binding != nil }
+
+// mayBeCloudEvent rules out most other events without parsing them.
+func mayBeCloudEvent(text []byte, h *wireHeader) bool {
+	return h.isCloudEvent() || bytes.Contains(text, []byte(`"specversion"`)) || bytes.Contains(text, []byte(`\u00`))
+}
+
+// isCloudEvent reports whether a value is meant as a CloudEvent in structured mode.
+func isCloudEvent(value *jsondoc.Node, h *wireHeader) bool {
+	return value.Kind == jsondoc.Object && (value.Get("specversion") != nil || h.isCloudEvent()) && !hasEnvelope(value)
+}
+
+// isBatch reports whether a value is an array of CloudEvents.
+func isBatch(value *jsondoc.Node) bool {
+	return len(value.Items) > 0 && !slices.ContainsFunc(value.Items, func(item *jsondoc.Node) bool { return !isCloudEvent(item, nil) })
+}
+
+// A cloudEvent is one CloudEvent, in either mode. Its attributes are the members of
+// result.event.
+type cloudEvent struct {
+	binary  bool          // the attributes come from headers, and so have no position
+	data    *jsondoc.Node // the member data or data_base64; nil if there is none
+	encoded bool          // the data are bytes instead of a JSON value
+	bytes   []byte
+	broken  bool // the data cannot be read, which is reported
+	by      schemaChoice
+}
+
+// attribute returns nil for an attribute that is absent or null.
+func (r *result) attribute(name string) *jsondoc.Node {
+	if value := r.event.Get(name); value != nil && value.Kind != jsondoc.Null {
+		return value
+	}
+	return nil
+}
+
+// binaryCloudEvent validates a CloudEvent whose attributes are in headers.
+func (j *fullValidator) binaryCloudEvent(ctx context.Context, store *schemaStore, data []byte, h *wireHeader) error {
+	if !j.parseValue(h.binding.attributes) {
+		return nil
+	}
+	j.event, j.cloud = j.doc.Root, &cloudEvent{binary: true, encoded: true, bytes: data}
+	return j.cloudEvent(ctx, store, h)
+}
+
+// structuredCloudEvent validates a CloudEvent that is an object of j.doc.
+func (j *fullValidator) structuredCloudEvent(ctx context.Context, store *schemaStore, event *jsondoc.Node, h *wireHeader) error {
+	j.event, j.cloud = event, &cloudEvent{}
+	j.readData()
+	return j.cloudEvent(ctx, store, h)
+}
+
+// cloudEventBatch validates each CloudEvent of an array. The findings of the batch are
+// those of its events, with the index of the event before each path.
+func (j *fullValidator) cloudEventBatch(ctx context.Context, store *schemaStore) error {
+	for i, event := range j.doc.Root.Items {
+		one := &fullValidator{options: j.options, role: j.role, file: j.file, given: j.given, result: result{doc: j.doc}}
+		if err := one.structuredCloudEvent(ctx, store, event, nil); err != nil {
+			return err
+		}
+		j.batch = append(j.batch, one.result)
+		for _, f := range one.findings {
+			f.Path = "/" + strconv.Itoa(i) + f.Path
+			j.findings = append(j.findings, f)
+		}
+	}
+	return nil
+}
+
+// cloudEvent validates the attributes, and the data against the schema that the event names.
+func (j *fullValidator) cloudEvent(ctx context.Context, store *schemaStore, h *wireHeader) error {
+	j.attributes()
+	j.unchecked = true // until the data have been checked
+	if !j.cloud.broken {
+		c, frame, err := j.dataSchema(ctx, store, h)
+		if err != nil {
+			return err
+		}
+		if c != nil {
+			j.checkData(c, frame)
+		}
+	}
+	for i := range j.findings {
+		j.findings[i].Subject = j.subject
+	}
+	evctl.SortFindings(j.findings)
+	return nil
+}
+
+// mediaType returns a content type in lower case and without its parameters.
+func mediaType(contentType string) string {
+	name, _, _ := strings.Cut(contentType, ";")
+	return strings.ToLower(strings.TrimSpace(name))
+}
+
+// isJSONType reports whether a content type means JSON, as an absent one does.
+func isJSONType(contentType string) bool {
+	name := mediaType(contentType)
+	return name == "" || strings.HasSuffix(name, "/json") || strings.HasSuffix(name, "+json")
+}

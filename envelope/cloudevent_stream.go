@@ -1,0 +1,110 @@
+package envelope
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+)
+
+// CloudEventCounts are the counts of the CloudEvents in a stream.
+type CloudEventCounts struct {
+	Events int `json:"events"`
+	// The events whose schema was selected by dataschema, by a wire header, as the latest
+	// version of their type, and by Stream.Subject or the reader's role.
+	ByDataSchema int `json:"by_dataschema"`
+	ByWireHeader int `json:"by_wire_header"`
+	ByType       int `json:"by_type"`
+	ByCaller     int `json:"by_caller"`
+	// Unordered counts events whose id was checked but whose order was not, because they
+	// have no aggregate or version; see [CloudEvents].
+	Unordered int `json:"unordered"`
+}
+
+func (c *CloudEventCounts) add(other CloudEventCounts) {
+	c.Events += other.Events
+	c.ByDataSchema += other.ByDataSchema
+	c.ByWireHeader += other.ByWireHeader
+	c.ByType += other.ByType
+	c.ByCaller += other.ByCaller
+	c.Unordered += other.Unordered
+}
+
+func (c *CloudEventCounts) count(r *result) {
+	if c.Events++; r.unchecked {
+		return
+	}
+	switch r.cloud.by {
+	case byDataSchema:
+		c.ByDataSchema++
+	case byWireHeader:
+		c.ByWireHeader++
+	case byType:
+		c.ByType++
+	case byCaller:
+		c.ByCaller++
+	}
+}
+
+// stampCloudEvent sets the time and the stamp of an entry that holds a CloudEvent. An id
+// is unique within its source, and so is an aggregate.
+func (s *stream) stampCloudEvent(e *entry) {
+	r, o := &e.result, s.checker.options.CloudEvents
+	if s.Times {
+		e.occurred = timeOf([]byte(strings.ToUpper(r.event.TextOf("time"))))
+	}
+	source, id := []byte(r.event.TextOf("source")), []byte(r.event.TextOf("id"))
+	if e.stamped = !s.Unordered && len(source) > 0 && len(id) > 0; !e.stamped {
+		return
+	}
+	e.stamp = stamp{id: digestOf(source, id), content: r.cloudContent(), line: e.line}
+	if at, aggregate := r.attribute(o.VersionAttribute), r.cloudAggregate(o); o.VersionAttribute != "" && at != nil && aggregate != "" {
+		if version, ok := aggregateVersionOf(at); ok {
+			e.stamp.aggregate, e.stamp.epoch, e.stamp.version = digestOf(source, []byte(aggregate)), 1, version
+		}
+	}
+}
+
+// cloudAggregate returns "" if the event names no aggregate.
+func (r *result) cloudAggregate(o CloudEvents) string {
+	if at := r.attribute(cmp.Or(o.AggregateAttribute, "subject")); at != nil {
+		return at.Text
+	}
+	return ""
+}
+
+// cloudContent hashes attributes as the strings that headers carry, and data by value, so
+// that an event has the same content in both modes.
+func (r *result) cloudContent() content {
+	var sum uint64
+	for _, m := range r.event.Members {
+		text := m.Value.Text
+		if m.Value.Kind == jsondoc.Bool {
+			text = strconv.FormatBool(m.Value.Bool)
+		}
+		if m.Value.Kind != jsondoc.Null && m.Value != r.cloud.data && m.Name != "datacontenttype" {
+			sum += digestOf([]byte(m.Name), []byte(text)).high
+		}
+	}
+	data := r.cloud.bytes
+	if at := r.cloud.data; at != nil && !r.cloud.encoded {
+		data = r.doc.Text[at.Start:at.End]
+	}
+	if isJSON(data) {
+		return hashed(sum + uint64(contentOf(data)))
+	}
+	return hashed(sum + digestOf(data).high)
+}
+
+// batchedEvents takes each CloudEvent of a batch into account as an event of its own.
+func (s *stream) batchedEvents(e *entry) error {
+	for _, r := range e.result.batch {
+		one := &entry{frame: e.frame, result: r}
+		s.stampCloudEvent(one)
+		if err := s.event(one); err != nil {
+			return err
+		}
+	}
+	return nil
+}
