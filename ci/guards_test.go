@@ -12,7 +12,7 @@ import (
 const guarded = approvers + `rules: {schema/unknown-dialect: error, exception/overdue: info}
 fail-on: warning
 exceptions: {same-change: deny}
-envelope: {max-bytes: 1000}
+envelope: {max-bytes: 1000, cloudevents: {accept: false, version-attribute: seq}}
 semantics: {formats: assert, protobuf: source}
 lint: {min-confidence: low}
 `
@@ -26,6 +26,8 @@ func TestAChangeCannotLoosenItsOwnGuards(t *testing.T) {
 		"never":       {"fail-on: warning", "fail-on: never", "fail-on was warning on the base branch, and is never now"},
 		"same-change": {"deny", "allow", "exceptions.same-change was deny on the base branch, and is allow now"},
 		"max-bytes":   {"1000", "1001", "envelope.max-bytes was 1000 on the base branch, and is 1001 now"},
+		"cloudevents": {"accept: false, ", "", "envelope.cloudevents.accept was false on the base branch, and is true or unset now"},
+		"order":       {": seq", ": other", "envelope.cloudevents.version-attribute was seq on the base branch, and is other now"},
 		"formats":     {"assert", "annotate", "semantics.formats was assert on the base branch, and is annotate now"},
 		"protobuf":    {"source", "wire_json", "semantics.protobuf was source on the base branch, and is wire_json now"},
 		"confidence":  {"low", "high", "lint.min-confidence was low on the base branch, and is high now"},

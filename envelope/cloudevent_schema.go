@@ -36,13 +36,16 @@ func dataSchemaRef(uri string) (evctl.SchemaRef, bool) {
 // their wire header too. A nil schema means that a finding says why there is none.
 func (j *fullValidator) dataSchema(ctx context.Context, store *schemaStore, h *wireHeader) (*compiledSchema, wire.Frame, error) {
 	s := schemaSearch{fullValidator: j, store: store}
+	if h != nil {
+		s.header = *h
+	}
 	j.result.ref.Subject = j.event.TextOf("type")
 	if store.empty() {
 		j.report(rules.PayloadUnchecked, j.event, "", "", "the data was not checked: no registry is configured")
 		return nil, s.frame, nil
 	}
-	for _, step := range []func(context.Context, *wireHeader) (bool, error){s.byDefault, s.byDataSchema, s.byWireHeader, s.settle} {
-		if ok, err := step(ctx, h); !ok || err != nil {
+	for _, step := range []func(context.Context) (bool, error){s.byDefault, s.byDataSchema, s.byWireHeader, s.settle} {
+		if ok, err := step(ctx); !ok || err != nil {
 			return nil, s.frame, err
 		}
 	}
@@ -54,6 +57,7 @@ func (j *fullValidator) dataSchema(ctx context.Context, store *schemaStore, h *w
 type schemaSearch struct {
 	*fullValidator
 	store    *schemaStore
+	header   wireHeader
 	expected *compiledSchema // by the caller or by the type; its schema may be nil
 	found    *compiledSchema // likewise
 	by       schemaChoice
@@ -77,7 +81,7 @@ func (s *schemaSearch) reportAttribute(rule evctl.Rule, name, format string, arg
 	}
 }
 
-func (s *schemaSearch) byDefault(ctx context.Context, _ *wireHeader) (_ bool, err error) {
+func (s *schemaSearch) byDefault(ctx context.Context) (_ bool, err error) {
 	ref := s.given
 	if s.by = byCaller; ref.Subject == "" {
 		ref, s.by = evctl.SchemaRef{Registry: s.options.Registry, Subject: s.event.TextOf("type")}, byType
@@ -89,7 +93,7 @@ func (s *schemaSearch) byDefault(ctx context.Context, _ *wireHeader) (_ bool, er
 	return true, err
 }
 
-func (s *schemaSearch) byDataSchema(ctx context.Context, _ *wireHeader) (bool, error) {
+func (s *schemaSearch) byDataSchema(ctx context.Context) (bool, error) {
 	uri := strings.TrimSuffix(s.event.TextOf("dataschema"), "#")
 	if uri == "" {
 		return true, nil
@@ -136,8 +140,8 @@ func (s *schemaSearch) prefer(versions []*evctl.Schema) *evctl.Schema {
 	return versions[len(versions)-1]
 }
 
-func (s *schemaSearch) byWireHeader(ctx context.Context, h *wireHeader) (bool, error) {
-	name, err := s.unframe(h)
+func (s *schemaSearch) byWireHeader(ctx context.Context) (bool, error) {
+	name, err := s.unframe()
 	if err != nil {
 		s.reportAttribute(rules.HeaderAgrees, "", "%v", err)
 		return false, nil
@@ -171,11 +175,11 @@ func (s *schemaSearch) byWireHeader(ctx context.Context, h *wireHeader) (bool, e
 // unframe sets s.frame, and returns the name in the wire header of the data or of the
 // event. Bytes that are valid as they are have no header: an Avro datum often starts
 // like one.
-func (s *schemaSearch) unframe(h *wireHeader) (wire.Name, error) {
+func (s *schemaSearch) unframe() (wire.Name, error) {
 	var schemaID []byte
 	data, codec := s.cloud.bytes, s.found.bytes
 	if s.frame.Payload = data; s.cloud.binary {
-		schemaID = h.binding.schemaID
+		schemaID = s.header.binding.schemaID
 	}
 	if schemaID != nil || codec == nil || codec.check(data, s.role.reads) != nil {
 		switch f, err := wire.ParseRecord(schemaID, data); {
@@ -187,14 +191,11 @@ func (s *schemaSearch) unframe(h *wireHeader) (wire.Name, error) {
 			return f.Name, err
 		}
 	}
-	if h == nil {
-		return wire.Name{}, nil
-	}
-	return h.name, h.err
+	return s.header.name, s.header.err
 }
 
 // settle compares the schema that was found with what else the event and the caller say.
-func (s *schemaSearch) settle(ctx context.Context, _ *wireHeader) (bool, error) {
+func (s *schemaSearch) settle(ctx context.Context) (bool, error) {
 	found := s.found.schema
 	if found == nil {
 		if kind := s.event.TextOf("type"); kind != "" {

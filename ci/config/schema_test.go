@@ -45,6 +45,8 @@ func agree(t *testing.T, at string, schema object, typ reflect.Type, definitions
 	case reflect.Slice:
 		inner, _ := schema["items"].(object)
 		agree(t, at+"/[]", inner, typ.Elem(), definitions)
+	case reflect.Pointer:
+		agree(t, at, schema, typ.Elem(), definitions)
 	case reflect.Int:
 		if schema["type"] != "integer" && schema["enum"] == nil {
 			t.Errorf("%s is %v, want an integer", at, schema["type"])
