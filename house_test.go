@@ -134,7 +134,7 @@ var homes = map[string][]string{
 	"github.com/hamba/avro":                 {"internal/schema/avro"},
 	"github.com/bufbuild/protocompile":      {"internal/schema/protobuf"},
 	"github.com/go-json-experiment/json":    {"internal/syntax/jsondoc"},
-	"go.yaml.in/yaml":                       {"internal/syntax/yamltree", "internal/syntax/yamldoc", "internal/rfc/openapi"},
+	"go.yaml.in/yaml":                       {"internal/syntax/yamltree", "internal/syntax/yamldoc", "internal/rfc/openapi", "internal/schema/eventdoc"},
 	"github.com/gofrs/flock":                {"internal/files/filelock"},
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz", "pavedroad/franz"},
 	"github.com/aws":                        {"registry/glue", "internal/kafka"},

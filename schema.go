@@ -96,6 +96,34 @@ type Schema struct {
 	ID     uint32
 	GUID   string // in lower case
 	GlueID string // the SchemaVersionId of AWS Glue, a UUID in lower case
+	// Extract is set if Text is not the content of File, but was put together from
+	// its parts, as the payload of an AsyncAPI message is.
+	Extract *Extract
+}
+
+// An Extract tells where the parts of a schema's text are written.
+type Extract struct {
+	Lines []Position        // for each line of the text
+	Files map[string][]byte // the contents of the files that Lines name
+}
+
+// Locate turns a position in Text into the position in the file that people edit.
+// Other positions are returned as they are.
+func (s *Schema) Locate(at Position) Position {
+	if s.Extract == nil || at.File != s.File || len(s.Extract.Lines) == 0 {
+		return at
+	}
+	return s.Extract.Lines[min(max(at.Line, 1), len(s.Extract.Lines))-1]
+}
+
+// Source returns the text of a file as it was when the schema was read, if the
+// positions that Locate returns may point into that file.
+func (s *Schema) Source(file string) (text []byte, ok bool) {
+	if s.Extract == nil {
+		return s.Text, file == s.File
+	}
+	text, ok = s.Extract.Files[file]
+	return text, ok
 }
 
 // BaseURI is the address against which relative references in Text resolve

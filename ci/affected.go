@@ -32,7 +32,7 @@ func (r *run) affected(ctx context.Context, s *sides) ([]string, error) {
 			continue
 		}
 		for _, side := range []*dir.Registry{s.base, s.current} {
-			if name, ok := side.SubjectOf(file); ok {
+			if name, ok := side.SubjectOf(file); ok && name != "" {
 				names[name] = true
 			}
 		}

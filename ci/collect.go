@@ -35,6 +35,7 @@ func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		found = append(found, about...)
 		s.current.AddFormerIDs(found)
 	}
+	r.coverMessages(s)
 	if r.selected.family("registry") && (len(s.looksAt()) > 0 || r.scope.touches(discover.IsBuf)) {
 		found = append(found, s.current.BufFindings()...)
 	}

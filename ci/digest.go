@@ -48,7 +48,7 @@ func (r *run) digestEdits(ctx context.Context, found []evctl.Finding, sides ...e
 		if familyOf(f) != "registry" || !accepted.CanCover(f.Rule) {
 			continue
 		}
-		var parts []string
+		parts := slices.Clone(f.Values)
 		for _, side := range sides {
 			if f.Rule == registryrules.VersionGap.ID {
 				break

@@ -13,6 +13,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -82,7 +83,7 @@ func (c *Config) checkLayouts() error {
 		if l.Path == "" {
 			return c.errorAt([]any{"schemas", i}, "path is missing")
 		}
-		if l.Subject == "" && !strings.Contains(l.Path, "{subject}") && !strings.Contains(l.Path, "{subject...}") {
+		if l.Subject == "" && !strings.Contains(l.Path, "{subject}") && !strings.Contains(l.Path, "{subject...}") && !mayNameDocuments(l.Path) {
 			return c.errorAt([]any{"schemas", i, "path"}, "no subject name: put {subject} in the path, or add the key subject")
 		}
 	}
@@ -100,6 +101,11 @@ func (c *Config) checkLayouts() error {
 		}
 	}
 	return nil
+}
+
+// mayNameDocuments reports whether a path can match AsyncAPI documents, whose messages have names.
+func mayNameDocuments(glob string) bool {
+	return !strings.Contains(glob, "{version}") && discover.SchemaEnding(glob) == ""
 }
 
 func (c *Config) checkPublished() error {

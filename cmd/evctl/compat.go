@@ -134,8 +134,8 @@ func (a *app) compat(ctx context.Context, oldName, newName string, f compatFlags
 // textOf returns a schema's text as it was compared, and other files as they are.
 func textOf(s *evctl.Schema, others func(string) ([]byte, error)) func(string) ([]byte, error) {
 	return func(file string) ([]byte, error) {
-		if file == s.File {
-			return s.Text, nil
+		if text, ok := s.Source(file); ok {
+			return text, nil
 		}
 		return others(file)
 	}

@@ -32,13 +32,16 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 	passed := func(name string) bool { return len(subjects) > 0 && !wanted[name] }
 	for _, name := range slices.DeleteFunc(base.Subjects(), passed) {
 		if current.subjects[name] == nil {
-			if !isDraft(ctx, published, name, "") {
+			if !isDraft(ctx, published, name, "") && !current.hides(base.subjects[name]) {
 				findings = append(findings, base.removed(name))
 			}
 			continue
 		}
 		findings = append(findings, loosened(name, base, current, inherited)...)
 		if base.subjects[name].inPlace() {
+			if !isDraft(ctx, published, name, "") {
+				findings = append(findings, leftTopics(base.subjects[name], current.subjects[name])...)
+			}
 			continue
 		}
 		gone, err := removedVersions(ctx, name, base, published, current)
@@ -60,6 +63,9 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 
 func (r *Registry) removed(name string) evctl.Finding {
 	s := r.subjects[name]
+	if s.message != nil {
+		return removedMessage(s)
+	}
 	file := s.anyFile()
 	gone := s.folder
 	if s.pattern != nil {

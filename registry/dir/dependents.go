@@ -25,6 +25,9 @@ func (r *Registry) Dependents(ctx context.Context, files ...string) ([]string, e
 			others = append(others, file)
 		}
 	}
+	if err := r.messageDependents(ctx, files, names); err != nil {
+		return nil, err
+	}
 	if len(protos) > 0 {
 		r.protoDependents(protos, names)
 	}
@@ -45,7 +48,7 @@ func (r *Registry) otherDependents(ctx context.Context, files []string, names ma
 		wanted[file] = true
 	}
 	for name, s := range r.subjects {
-		if isProto(s.anyFile()) {
+		if isProto(s.anyFile()) || s.message != nil {
 			continue
 		}
 		if _, err := r.whole(ctx, name); err != nil {

@@ -16,6 +16,7 @@ import (
 func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.followMessages(current, moves)
 	renamed := map[*subject]string{}
 	for _, s := range r.subjects {
 		file := s.anyFile()
@@ -65,6 +66,7 @@ func (r *Registry) Continue(published *Registry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.before = published
+	r.keepHeaders(published)
 	for name, s := range r.subjects {
 		before := published.subjects[name]
 		if before == nil {

@@ -29,6 +29,9 @@ type history struct {
 // revisionsOf returns the published contents of a version's file, oldest first; version 0
 // is a file edited in place.
 func (r *Registry) revisionsOf(ctx context.Context, s *subject, version int) ([]git.Revision, error) {
+	if s.message != nil {
+		return r.messageRevisions(ctx, s)
+	}
 	if r.byTag() {
 		shipped, err := r.shipped(ctx, s, version)
 		return slices.CompactFunc(shipped, func(a, b git.Revision) bool { return a.Path == b.Path && a.Blob == b.Blob }), err
@@ -54,6 +57,9 @@ func (s *subject) historySince() string {
 
 // revision reads a file of a commit as a version, without its references.
 func (r *Registry) revision(s *subject, version int, at git.Revision) (State, error) {
+	if s.message != nil {
+		return r.messageAt(s, at)
+	}
 	raw, err := r.history.repo.Blob(at.Blob)
 	if err != nil {
 		return State{}, err
@@ -67,7 +73,10 @@ func (r *Registry) loadInPlace(ctx context.Context, s *subject) ([]*evctl.Schema
 	if r.history != nil {
 		return r.loadHistory(ctx, s)
 	}
-	d := r.document(file)
+	d := r.content(s)
+	if d == nil {
+		return []*evctl.Schema{}, nil // see Unchecked
+	}
 	if d.err != nil {
 		s.report(unreadable(file, d.err))
 		return []*evctl.Schema{}, nil

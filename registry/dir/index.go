@@ -54,7 +54,7 @@ func (r *Registry) indexed(key indexKey) index {
 	} else {
 		walkFiles(r.fsys, key.root, func(file string) {
 			_, known := schemafile.FormatOf(file)
-			if role, _ := r.Role(file); known && role != Member && role != Copy {
+			if role, _ := r.Role(file); known && r.files[file] == "" && role != Copy {
 				add(file)
 			}
 		})

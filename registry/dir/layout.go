@@ -1,6 +1,7 @@
 package dir
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"regexp"
@@ -34,9 +35,12 @@ type Layout struct {
 // {subject}, {version} and other {names} capture part of one path element, and
 // {name...} one or more whole elements; Subject may use them. Without {version} the files are edited in place.
 // Characters of a path that a subject name cannot have are replaced.
+//
+// If Subject has {message} and Path does not, the files are AsyncAPI or EventBridge
+// documents, and each message that they send is a subject edited in place.
 type Pattern struct {
 	Path    string
-	Subject string // {subject} if empty
+	Subject string // if empty, {subject} where Path has it, and else {message}
 	Since   string // git ref from which versions count; empty means the beginning
 	Root    string // folder that confines references and imports; the whole repository if empty
 	Message string // Protobuf message
@@ -83,18 +87,20 @@ const lockFile = "evctl.lock"
 // matcher is a compiled Pattern.
 type matcher struct {
 	Pattern
-	glob     string         // the path with * for every placeholder
-	captures *regexp.Regexp // nil if Path is a literal
-	inPlace  bool
-	derives  bool // only a file's path can make the subject illegal
-	order    int  // in Layout.Patterns
-	matched  bool // some file matches
+	glob      string         // the path with * for every placeholder
+	captures  *regexp.Regexp // nil if Path is a literal
+	inPlace   bool
+	documents bool // the files hold messages
+	derives   bool // only a file's path can make the subject illegal
+	order     int  // in Layout.Patterns
+	matched   bool // some file matches
 }
 
 func compile(p Pattern) (*matcher, error) {
-	if p.Subject == "" {
+	if p.Subject == "" && slices.Contains(placeholders(p.Path), "subject") {
 		p.Subject = "{subject}"
 	}
+	p.Subject = cmp.Or(p.Subject, messageName)
 	m := &matcher{Pattern: p, glob: widen(p.Path), inPlace: !strings.Contains(p.Path, "{version}"), derives: derives(p.Subject)}
 	if !doublestar.ValidatePattern(m.glob) {
 		return nil, fmt.Errorf("layout %q is not a valid glob", p.Path)
@@ -107,7 +113,9 @@ func compile(p Pattern) (*matcher, error) {
 		known[name] = true
 	}
 	for _, name := range placeholders(p.Subject) {
-		if !known[name] {
+		if !known[name] && name == "message" && m.inPlace {
+			m.documents = true
+		} else if !known[name] {
 			return nil, fmt.Errorf("layout %q has no {%s}, which its subject %q needs", p.Path, name, p.Subject)
 		}
 	}
@@ -177,7 +185,12 @@ func (m *matcher) match(file string) (subject, version string, ok bool) {
 			continue
 		}
 		if found := m.captures.FindStringSubmatch(spelling); found != nil {
-			captured := func(name string) string { return found[m.captures.SubexpIndex(name)] }
+			captured := func(name string) string {
+				if at := m.captures.SubexpIndex(name); at >= 0 {
+					return found[at]
+				}
+				return messageName
+			}
 			if !m.inPlace {
 				version = discover.Stem(captured("version"))
 			}

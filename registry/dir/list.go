@@ -40,6 +40,9 @@ type claim struct {
 func (r *Registry) list() error {
 	var claims []claim
 	add := func(file string, entry fs.DirEntry) {
+		if r.listDocument(file, entry) {
+			return
+		}
 		if c, ok := r.claim(file, true); ok {
 			c.link = !entry.Type().IsRegular()
 			claims = append(claims, c)
@@ -52,6 +55,7 @@ func (r *Registry) list() error {
 		return fmt.Errorf("read schemas: %w", err)
 	}
 	r.assign(claims)
+	r.assignMessages()
 	r.listSettings()
 	return nil
 }
@@ -174,7 +178,7 @@ func (r *Registry) claim(file string, listing bool) (c claim, ok bool) {
 	settled := false
 	for _, m := range r.matchersFor(file) {
 		subject, name, matches := m.match(file)
-		if !matches || m.captures != nil && (discover.OwnName(file) != "" || discover.IsDocumentation(file)) {
+		if !matches || m.documents || m.captures != nil && (discover.OwnName(file) != "" || discover.IsDocumentation(file)) {
 			continue
 		}
 		if listing {

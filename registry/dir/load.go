@@ -84,7 +84,7 @@ func (r *Registry) schema(s *subject, version int, d *evctl.Schema) *evctl.Schem
 	}
 	return &evctl.Schema{
 		SchemaRef: evctl.SchemaRef{Registry: r.layout.Name, Subject: s.name, Version: version},
-		Format:    d.Format, File: d.File, Text: d.Text, Message: message, Retired: s.Settings.IsRetired(version),
+		Format:    d.Format, File: d.File, Text: d.Text, Extract: d.Extract, Message: message, Retired: s.Settings.IsRetired(version),
 	}
 }
 
@@ -134,8 +134,10 @@ func unreadable(file string, err error) evctl.Finding {
 }
 
 // readFile reads a regular file of at most maxBytes.
-func (r *Registry) readFile(file string) ([]byte, error) {
-	f, err := r.fsys.Open(file)
+func (r *Registry) readFile(file string) ([]byte, error) { return readFile(r.fsys, file) }
+
+func readFile(files fs.FS, file string) ([]byte, error) {
+	f, err := files.Open(file)
 	if err != nil {
 		return nil, bare(err)
 	}

@@ -136,11 +136,11 @@ func (r *Registry) freeze(ctx context.Context, s *subject) ([]locked, error) {
 	forms := map[string]bool{}
 	var entries []locked
 	for _, revision := range revisions {
-		raw, err := r.history.repo.Blob(revision.Blob)
+		state, err := r.revision(s, 0, revision)
 		if err != nil {
 			return nil, fmt.Errorf("freeze %s: %w", s.name, err)
 		}
-		if form := digest(decode(revision.Path, raw)); !forms[form] {
+		if form := digest(state.Schema); !forms[form] {
 			forms[form] = true
 			entries = append(entries, locked{len(forms), form, revision.Blob, revision.Commit, revision.Path})
 		}

@@ -163,7 +163,7 @@ func (c *closure) unresolved(from *evctl.Schema, at evctl.Position, pointer, ref
 	if errors.Is(cause, errAmbiguous) {
 		remedy = "remove or rename one of the two"
 	}
-	f := rule.At(at, "%q: %s", ref, reason)
+	f := rule.At(c.schema.Locate(at), "%q: %s", ref, reason)
 	f.Path, f.Key, f.Remedy = pointer, ref, remedy
 	if errors.Is(cause, errNoImport) {
 		f.Remedy = "add the file to the repository (for a buf dependency: buf export), and list its root under import-roots in evctl.yaml if it is not found"

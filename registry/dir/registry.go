@@ -38,6 +38,8 @@ type Registry struct {
 	protos   map[string][]string     // .proto files by base name; made when needed
 	bufs     map[string]discover.Buf // by folder
 	read     map[string]*document
+
+	catalog catalog
 }
 
 var _ evctl.Source = (*Registry)(nil)
@@ -55,6 +57,8 @@ type subject struct {
 	settings string         // the file subject.yaml, if there is one
 	renamed  bool           // its name was taken, and is qualified by its folder
 	movedTo  string         // the new path of its file, if that starts another subject: see Follow
+
+	message *message // if the subject is part of a document
 
 	released map[int][]string // by version: its paths in the releases
 	absent   bool             // only releases or earlier commits have it, if any
@@ -88,7 +92,7 @@ func (s *subject) since() string {
 // a folder cannot be read; what is wrong with single files are Findings.
 func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 	r := &Registry{
-		layout: layout, fsys: fsys, blobs: blobCache{},
+		layout: layout, fsys: fsys, blobs: blobCache{}, catalog: newCatalog(),
 		subjects: map[string]*subject{}, files: map[string]string{}, settings: map[string]string{}, unused: map[string]unused{},
 		indexes: map[indexKey]index{}, bufs: map[string]discover.Buf{}, read: map[string]*document{},
 	}
@@ -135,13 +139,17 @@ func (r *Registry) Subjects() []string {
 }
 
 // SubjectOf returns the subject that a file belongs to: as a version, or as
-// its subject.yaml. The file need not exist any more.
+// its subject.yaml. The file need not exist any more. The name is empty for a
+// document of messages, and for the files that it refers to: see [Registry.Dependents].
 func (r *Registry) SubjectOf(file string) (string, bool) {
 	if r.layout.Excludes(file) {
 		return "", false
 	}
 	if name, ok := r.files[file]; ok {
 		return name, true
+	}
+	if r.catalog.parts[file] {
+		return "", true
 	}
 	if name, _, ok := r.layout.embedded(file); ok {
 		return name, true

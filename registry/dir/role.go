@@ -19,7 +19,7 @@ type unused struct {
 
 // Role returns the role of an existing file and, for Stray and Skipped, the reason.
 func (r *Registry) Role(file string) (role Role, reason string) {
-	if _, ok := r.files[file]; ok {
+	if _, ok := r.files[file]; ok || r.catalog.parts[file] {
 		return Member, ""
 	}
 	u := r.unused[file]

@@ -41,6 +41,8 @@ var (
 	exampleSubjectClaimedTwice string
 	//go:embed testdata/subject-removed.txtar
 	exampleSubjectRemoved string
+	//go:embed testdata/topic-changed.txtar
+	exampleTopicChanged string
 	//go:embed testdata/unpinned-ref.txtar
 	exampleUnpinnedRef string
 	//go:embed testdata/unreadable-file.txtar
@@ -74,6 +76,7 @@ func All() []evctl.Rule {
 		with(StrayFile, exampleStrayFile),
 		with(SubjectClaimedTwice, exampleSubjectClaimedTwice),
 		with(SubjectRemoved, exampleSubjectRemoved),
+		with(TopicChanged, exampleTopicChanged),
 		with(UnpinnedRef, exampleUnpinnedRef),
 		with(UnreadableFile, exampleUnreadableFile),
 		with(VersionGap, exampleVersionGap),

@@ -37,7 +37,8 @@ func CanCover(rule string) bool {
 
 // leavesNoFinding reports whether a rule's findings end with the merge of their change.
 func leavesNoFinding(rule string) bool {
-	return rule == registryrules.SubjectRemoved.ID || rule == registryrules.VersionRemoved.ID || rule == registryrules.VersionImmutable.ID
+	return rule == registryrules.SubjectRemoved.ID || rule == registryrules.VersionRemoved.ID || rule == registryrules.VersionImmutable.ID ||
+		rule == registryrules.TopicChanged.ID
 }
 
 // An Entry records the breaks of one change. Days are YYYY-MM-DD.

@@ -59,6 +59,7 @@ type Answer struct {
 	Skipped   []int // published versions that never loaded
 
 	question Question
+	about    *evctl.Schema   // see About
 	remote   *Answer         // about Question.Remote
 	reasons  []evctl.Finding // before consumers and severities
 }
@@ -72,6 +73,7 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 	}
 	q.Change = checked.Change
 	a := Answer{Judgement: checked.Judgement, Unchecked: checked.Unchecked, Skipped: checked.Skipped, question: q, reasons: checked.Findings}
+	a.about = About(ctx, decider, q.Change, a.Verdict)
 	if q.ListStrict && q.New.Format == evctl.Protobuf {
 		a.Strict = toleratedValues(a.reasons)
 	}
@@ -80,6 +82,7 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 			return Answer{}, err
 		}
 	}
+	Locate(a.Strict, q.Old, q.New)
 	if err := a.addRemote(ctx, decider); err != nil {
 		return Answer{}, err
 	}
@@ -152,6 +155,7 @@ func (a Answer) For(ctx context.Context, consumers []impact.Consumer) []evctl.Fi
 	if consumers != nil && a.Verdict != evctl.Invalid {
 		findings = impact.Judge(ctx, a.question.Change, findings, consumers)
 	}
+	Locate(findings, a.question.Old, a.about)
 	for i, f := range findings {
 		if severity, ok := a.question.Severities[f.Rule]; ok {
 			findings[i].Severity = severity

@@ -36,8 +36,8 @@ func Diff() Set[DiffResult] {
 func sourceOf(schemas ...*evctl.Schema) func(file string) ([]byte, error) {
 	return func(file string) ([]byte, error) {
 		for _, s := range schemas {
-			if s.File == file {
-				return s.Text, nil
+			if text, ok := s.Source(file); ok {
+				return text, nil
 			}
 		}
 		return nil, fs.ErrNotExist

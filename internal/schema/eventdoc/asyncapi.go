@@ -1,0 +1,256 @@
+package eventdoc
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+)
+
+func (r *reader) asyncAPI(root *node) {
+	version := root.get("asyncapi")
+	switch major, _, _ := strings.Cut(version.scalar(), "."); major {
+	case "2":
+		r.v2 = true
+		r.channels2(root)
+	case "3":
+		r.operations3(root)
+	default:
+		r.refuse(root.source, version.gap("convert the document to AsyncAPI 2 or 3", "evctl cannot read AsyncAPI version %q", version.text))
+		return
+	}
+	if len(r.uses)+len(r.doc.Gaps) > 0 {
+		return
+	}
+	r.doc.Library = true
+	for _, channel := range r.object("channels", root.get("channels")).members() {
+		r.channel3(channel, nil, true)
+	}
+	inChannels := slices.Clone(r.uses)
+	for _, m := range r.object("messages", r.object("components", root.get("components")).get("messages")).members() {
+		if u := r.message(m, m.key, Topic{}); !slices.ContainsFunc(inChannels, func(c *use) bool { return c.Definition == u.Definition }) {
+			u.sent = true
+			r.add(u, Topic{})
+		}
+	}
+}
+
+// object resolves a part of the document that may be missing. If it is no object, it is a gap.
+func (r *reader) object(name string, n *node) *node {
+	return r.expect(jsondoc.Object, name, n)
+}
+
+func (r *reader) expect(kind jsondoc.Kind, name string, n *node) *node {
+	n, gap := r.resolve(n)
+	if gap == nil && n.isSet() && !n.is(kind) {
+		gap = n.gap("correct the document", "found %s, want %s", n.kind, kind)
+	}
+	if gap != nil {
+		r.skip(name, gap)
+	}
+	if !n.is(kind) {
+		return nil
+	}
+	return n
+}
+
+// channels2 reads AsyncAPI 2, whose verbs say what others may do.
+func (r *reader) channels2(root *node) {
+	for _, entry := range r.object("channels", root.get("channels")).members() {
+		channel := r.object(entry.key, entry)
+		topic := r.topic(channel, Topic{entry.key, entry.at})
+		for _, verb := range []string{"subscribe", "publish"} {
+			r.messages2(r.object(entry.key, channel.get(verb)).get("message"), topic, verb == "subscribe", nil)
+		}
+	}
+}
+
+func (r *reader) messages2(n *node, topic Topic, sent bool, open []*node) {
+	switch m, _ := r.resolve(n); {
+	case !n.isSet() || slices.Contains(open, m):
+	case m.get("oneOf") != nil && m.get("payload") == nil:
+		if list := r.expect(jsondoc.Array, topic.Name, m.get("oneOf")); list != nil && len(open) < 3 {
+			for _, item := range list.children {
+				r.messages2(item, topic, sent, append(open, m))
+			}
+		} else if list != nil {
+			r.skip(topic.Name, list.gap("list the messages in one oneOf", "oneOf is nested too deeply"))
+		}
+	default:
+		u := r.message(n, "", topic)
+		u.sent = sent
+		r.add(u, topic)
+	}
+}
+
+// operations3 reads AsyncAPI 3. The application sends the reply to what it receives.
+func (r *reader) operations3(root *node) {
+	for _, entry := range r.object("operations", root.get("operations")).members() {
+		operation := r.object(entry.key, entry)
+		switch action := operation.get("action").scalar(); {
+		case operation == nil:
+		case action != "send" && action != "receive":
+			r.skip(entry.key, cmp.Or(operation.get("action"), operation).gap("write send or receive", "the operation's action is %q", action))
+		case !operation.get("channel").isSet():
+			r.skip(entry.key, operation.gap("add channel with a $ref", "the operation has no channel"))
+		default:
+			r.channel3(operation.get("channel"), operation.get("messages"), action == "send")
+			if reply := r.object(entry.key, operation.get("reply")); reply != nil {
+				r.channel3(reply.get("channel"), reply.get("messages"), action == "receive")
+			}
+		}
+	}
+	if len(r.uses) == 0 {
+		return
+	}
+	for _, entry := range r.object("channels", root.get("channels")).members() {
+		if channel, _ := r.resolve(entry); channel.get("messages") != nil {
+			r.channel3(channel, nil, false)
+		}
+	}
+}
+
+// channel3 adds the listed messages of a channel, or all if none is listed.
+func (r *reader) channel3(n, listed *node, sent bool) {
+	name := lastName(n)
+	channel := r.object(name, n)
+	var topic Topic
+	if address := channel.get("address"); address.isSet() {
+		topic = Topic{address.text, address.at}
+	}
+	topic = r.topic(channel, topic)
+	messages := r.object(name, channel.get("messages")).members()
+	if listed = r.expect(jsondoc.Array, name, listed); listed != nil && len(listed.children) > 0 {
+		messages = listed.children
+	}
+	for _, m := range messages {
+		u := r.message(m, cmp.Or(m.key, lastName(m)), Topic{Name: cmp.Or(topic.Name, name)})
+		u.sent = sent
+		r.add(u, topic)
+	}
+}
+
+// topic returns the topic of a channel's Kafka binding, or else its address.
+func (r *reader) topic(channel *node, address Topic) Topic {
+	bindings, _ := r.resolve(channel.get("bindings"))
+	kafka, _ := r.resolve(bindings.get("kafka"))
+	if topic := kafka.get("topic"); topic.isSet() {
+		return Topic{topic.text, topic.at}
+	}
+	return address
+}
+
+// lastName returns the last name in a reference, or the key of another value.
+func lastName(n *node) string {
+	if n.ref() != nil {
+		return jsondoc.UnescapePointer(stem(n.ref().text))
+	}
+	if n == nil {
+		return ""
+	}
+	return n.key
+}
+
+// stem returns the last token of a pointer, or a file's name without its ending.
+func stem(address string) string {
+	file, pointer, _ := strings.Cut(address, "#")
+	if strings.Trim(pointer, "/") != "" {
+		return path.Base(pointer)
+	}
+	return strings.TrimSuffix(path.Base(file), path.Ext(file))
+}
+
+// generatedKey matches the keys that stand for no name, as the converter to AsyncAPI 3 writes them.
+var generatedKey = regexp.MustCompile(`^$|(^|\.)message(\.\d+)?$`)
+
+// message reads a message or a reference to one. key is its key in the channel, if any.
+func (r *reader) message(n *node, key string, channel Topic) *use {
+	m, gap := r.resolve(n)
+	if gap == nil && !m.is(jsondoc.Object) {
+		gap = m.gap("correct the document", "found %s, want a message", m.kind)
+	}
+	u := &use{}
+	if gap != nil {
+		u.Definition, key = gap.Position, cmp.Or(key, lastName(n))
+	} else if u.Definition = m.at; m == m.source.root {
+		key = stem(m.source.name)
+	} else if m != n {
+		key = m.key
+	}
+	field, broken := r.withTraits(m)
+	switch name := cmp.Or(field("name").scalar(), field("messageId").scalar()); {
+	case field("name").scalar() != "":
+		u.label, u.naming = legal(name), declared
+	case name != "" || !generatedKey.MatchString(key):
+		u.label, u.naming = legal(cmp.Or(name, key)), byKey
+	default:
+		u.label = legal(channel.Name)
+	}
+	payload, format, headers := m.get("payload"), field("schemaFormat"), field("headers")
+	u.HasHeaders = headers.isSet()
+	u.payload = func() (*evctl.Schema, *Gap) {
+		schema, own := r.schema(payload, format, u.Definition)
+		return schema, cmp.Or(gap, broken, own, withoutPayload(m))
+	}
+	u.headers = func() (*evctl.Schema, *Gap) { return r.headers(headers, u.Definition, gap == nil && broken == nil) }
+	return u
+}
+
+// withoutPayload reports a schema that stands in the place of a message.
+func withoutPayload(m *node) *Gap {
+	if m.get("payload") == nil && cmp.Or(m.get("properties"), m.get("fields"), m.get("schema"), m.get("allOf"), m.get("oneOf"), m.get("anyOf")) != nil {
+		return m.gap("put the schema under payload", "found a schema, want a message")
+	}
+	return nil
+}
+
+// withTraits returns the fields of a message. Traits are merged in their order; in
+// AsyncAPI 2 they override the message, and in AsyncAPI 3 the message overrides them.
+func (r *reader) withTraits(m *node) (field func(name string) *node, gap *Gap) {
+	var layers []*node
+	traits, gap := r.resolve(m.get("traits"))
+	if traits.is(jsondoc.Array) {
+		for _, item := range traits.children {
+			trait, broken := r.resolve(item)
+			layers, gap = append(layers, trait), cmp.Or(gap, broken)
+		}
+	} else if traits.isSet() {
+		gap = traits.gap("correct the document", "found %s, want a list of traits", traits.kind)
+	}
+	if r.v2 {
+		layers = slices.Insert(layers, 0, m)
+	} else {
+		layers = append(layers, m)
+	}
+	return func(name string) (value *node) {
+		for _, layer := range layers {
+			value = r.merge(value, layer.get(name), 0)
+		}
+		return value
+	}, gap
+}
+
+// messageFile reads a file that is a message, or that holds only messages by name.
+func (r *reader) messageFile(root *node) bool {
+	isMessage := func(n *node) bool {
+		return n.get("payload").is(jsondoc.Object) && cmp.Or(n.get("$schema"), n.get("properties"), n.get("type")) == nil && n.key != "properties"
+	}
+	messages := []*node{root}
+	if !isMessage(root) {
+		messages = root.members()
+	}
+	if len(messages) == 0 || slices.ContainsFunc(messages, func(n *node) bool { return !isMessage(n) }) {
+		return false
+	}
+	r.doc.Library = true
+	for _, m := range messages {
+		u := r.message(m, m.key, Topic{})
+		u.sent = true
+		r.add(u, Topic{})
+	}
+	return true
+}

@@ -1,0 +1,208 @@
+package dir
+
+import (
+	"context"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/eventdoc"
+	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/registry/rules"
+)
+
+// messageName stands for the name of a message in the subject of a Pattern.
+const messageName = "{message}"
+
+// A catalog holds the documents of messages that the layout covers.
+type catalog struct {
+	documents map[string]*listed
+	parts     map[string]bool // the documents, and the files that they refer to
+	others    map[string]bool // files of another kind that a path names by itself
+	subjects  map[messageKey]*subject
+
+	revisions map[[2]string][]git.Revision     // by document and since
+	earlier   map[[2]string]*eventdoc.Document // by path and commit
+}
+
+func newCatalog() catalog {
+	return catalog{
+		documents: map[string]*listed{}, parts: map[string]bool{}, others: map[string]bool{}, subjects: map[messageKey]*subject{},
+		revisions: map[[2]string][]git.Revision{}, earlier: map[[2]string]*eventdoc.Document{},
+	}
+}
+
+// listed is a document with the pattern that covers it.
+type listed struct {
+	*eventdoc.Document
+	pattern *matcher
+	subject string // the pattern's, with only messageName left to replace
+}
+
+// A message is the payload or the headers of a message, as a subject.
+type message struct {
+	*eventdoc.Message
+	document *eventdoc.Document
+	headers  bool
+	senders  []*listed // the documents that send this definition
+	topics   []eventdoc.Topic
+	states   map[string]*eventdoc.Message // by commit; made with the history
+}
+
+type messageKey struct {
+	file, name string
+	headers    bool
+}
+
+// of returns the subject's schema in some state of its message; nil if there is none.
+func (m *message) of(state *eventdoc.Message) *evctl.Schema {
+	switch {
+	case state == nil:
+		return nil
+	case m.headers:
+		return state.Headers
+	}
+	return state.Payload
+}
+
+// listDocument reads a file that a pattern for documents matches, and reports whether it is
+// one. A file that cannot be parsed counts as one, unless another pattern claims it.
+func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
+	for _, m := range r.matchersFor(file) {
+		if !m.documents {
+			continue
+		}
+		subject, _, matches := m.match(file)
+		if format, _ := schemafile.FormatOf(file); !matches || m.captures != nil && (format != evctl.JSON || discover.OwnName(file) != "") {
+			continue
+		}
+		if m.matched = true; r.layout.Excludes(file) || !entry.Type().IsRegular() && m.captures != nil {
+			return false
+		}
+		doc := eventdoc.Read(file, func(part string) ([]byte, error) {
+			if part == file && !entry.Type().IsRegular() {
+				return nil, errLink
+			}
+			return r.readPart(r.fsys, m, file, part)
+		})
+		if _, claimed := r.claim(file, false); claimed && (doc == nil || doc.Broken) {
+			return false
+		}
+		if doc == nil {
+			r.catalog.others[file] = m.captures == nil
+			return false
+		}
+		r.catalog.documents[file] = &listed{doc, m, subject}
+		for _, part := range doc.Files {
+			r.catalog.parts[part] = true
+		}
+		return true
+	}
+	return false
+}
+
+// readPart reads a document, or a file that the document may refer to.
+func (r *Registry) readPart(files fs.FS, m *matcher, document, file string) ([]byte, error) {
+	if target, ok := discover.LinkTarget(files, file); ok {
+		file = target
+	}
+	if file != document && m.Root != "" && !within(file, append([]string{m.Root}, r.layout.ImportRoots...)) {
+		return nil, errOutside
+	}
+	return readFile(files, file)
+}
+
+// assignMessages makes subjects of the messages. Documents that send one definition share
+// its subject. If a name has several definitions, each is checked under its document's path.
+func (r *Registry) assignMessages() {
+	used := map[evctl.Position]bool{} // definitions whose documents say who sends them
+	for _, d := range r.catalog.documents {
+		for _, definition := range d.Uses {
+			used[definition] = used[definition] || !d.Library
+		}
+	}
+	byName := map[string][]*message{}
+	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
+		d := r.catalog.documents[file]
+		for _, m := range d.Messages {
+			if d.Library && used[m.Definition] {
+				continue
+			}
+			name := discover.LegalName(strings.ReplaceAll(d.subject, messageName, m.Name))
+			at := slices.IndexFunc(byName[name], func(other *message) bool { return other.Definition == m.Definition })
+			if at < 0 {
+				at, byName[name] = len(byName[name]), append(byName[name], &message{Message: m, document: d.Document})
+			}
+			known := byName[name][at]
+			known.senders, known.topics = append(known.senders, d), append(known.topics, m.Topics...)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		taken := r.subjects[name] != nil || len(byName[name]) > 1
+		for _, m := range byName[name] {
+			own := name
+			if taken {
+				own = discover.LegalName(path.Join(m.document.File, m.Name))
+				f := rules.SubjectClaimedTwice.At(m.Definition, "several schemas map to subject %s; this one is checked as %s", name, own)
+				f.Severity, f.Remedy = evctl.Warning, `refer to one definition, or give each document's entry in evctl.yaml a subject such as "orders.{message}"`
+				r.report(own, m.document.File, f)
+			}
+			if r.addMessage(own, *m, false); m.HasHeaders {
+				r.addMessage(own+eventdoc.HeadersSuffix, *m, true)
+			}
+		}
+	}
+}
+
+// addMessage adds a subject. A name that is taken gets a further suffix.
+func (r *Registry) addMessage(name string, m message, headers bool) *subject {
+	for r.subjects[name] != nil {
+		name += "_"
+	}
+	m.headers = headers
+	s := &subject{name: name, lockName: name, pattern: m.senders[0].pattern, files: map[int]string{0: m.document.File}, message: &m}
+	r.subjects[name] = s
+	for _, d := range m.senders {
+		r.catalog.subjects[messageKey{d.File, m.Name, headers}] = s
+	}
+	return s
+}
+
+// content returns what a subject edited in place says; nil for a message that cannot be read.
+func (r *Registry) content(s *subject) *document {
+	if s.message == nil {
+		return r.document(s.files[0])
+	}
+	if schema := s.message.of(s.message.Message); schema != nil {
+		return &document{schema: schema}
+	}
+	return nil
+}
+
+// messageSubjects returns the subjects that are messages, by name.
+func (r *Registry) messageSubjects() []*subject {
+	all := slices.DeleteFunc(slices.Collect(maps.Values(r.subjects)), func(s *subject) bool { return s.message == nil })
+	slices.SortFunc(all, func(a, b *subject) int { return strings.Compare(a.name, b.name) })
+	return all
+}
+
+// messageDependents adds the messages whose documents or schemas lead to one of the files.
+func (r *Registry) messageDependents(ctx context.Context, files []string, names map[string]bool) error {
+	for _, s := range r.messageSubjects() {
+		if _, err := r.whole(ctx, s.name); err != nil {
+			return err
+		}
+		c := s.closures[s.current]
+		if slices.ContainsFunc(files, func(file string) bool {
+			return c != nil && c.consulted[file] || slices.ContainsFunc(s.message.senders, func(d *listed) bool { return slices.Contains(d.Files, file) })
+		}) {
+			names[s.name] = true
+		}
+	}
+	return nil
+}
