@@ -5,11 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
@@ -79,6 +81,9 @@ func unusable(s *evctl.Schema) (evctl.Finding, bool) {
 		}
 		f = parse.InvalidSchema.At(evctl.Position{File: s.File}, "this file is %s, not a JSON Schema", what)
 		f.Key, f.Remedy = "not-a-schema", "put the schema in a file of its own; in a repository, list this file under exclude in evctl.yaml"
+		if discover.KindOf(s.File, s.Text).HasMessages() {
+			f.Remedy = fmt.Sprintf("add {path: %q} to schemas in evctl.yaml, without a subject: each message is one", s.File)
+		}
 	} else if _, _, err := schemafile.Decode(s.File, s.Text); errors.As(err, &syntax) {
 		f = parse.InvalidSchema.At(syntax.Position, "%s", syntax.Message)
 	} else {

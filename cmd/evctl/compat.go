@@ -38,6 +38,9 @@ without a version, NEW is checked as its next version, against the versions that
 the compatibility mode selects. The exit code is 0 if compatible, 1 if
 incompatible or undecided, and 2 if a schema is invalid.
 
+Two AsyncAPI or EventBridge documents are compared message by message; FILE#NAME
+is one message.
+
 With --can-i-deploy, check whether a service is safe to deploy: the schemas that
 its contract publishes must be compatible with the published versions, and it must
 be able to read the events that it consumes. The exit code is 0 for yes, 1 for no,
@@ -45,6 +48,7 @@ and 3 if the check could not run.`,
 		Example: `  evctl compat old.avsc new.avsc
   evctl compat events/order.paid@3 schemas/events/order.paid/4.json --mode BACKWARD
   evctl compat events/order.paid proposed.avsc
+  evctl compat main:asyncapi.yaml asyncapi.yaml
   evctl compat --batch cases.ndjson > answers.ndjson
   evctl compat --can-i-deploy orders`,
 		Args: func(cmd *cobra.Command, args []string) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
@@ -90,6 +91,7 @@ func (a *app) loadFor(names ...string) (*config.Config, error) {
 }
 
 func (a *app) isFile(name string) bool {
+	name, _ = sources.SplitMessage(a.workDir(), name)
 	info, err := os.Stat(a.path(name))
 	return err == nil && info.Mode().IsRegular()
 }

@@ -94,6 +94,7 @@ func (r *Registry) readSettings(s *subject) {
 		return
 	}
 	s.read = true
+	defer s.inheritTopic()
 	if s.settings == "" {
 		return
 	}

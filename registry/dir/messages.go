@@ -184,6 +184,13 @@ func (r *Registry) content(s *subject) *document {
 	return nil
 }
 
+// inheritTopic gives a message its first topic, unless subject.yaml names one.
+func (s *subject) inheritTopic() {
+	if m := s.message; m != nil && !m.headers && len(m.topics) > 0 && s.Settings.Topic == "" {
+		s.Settings.Topic = m.topics[0].Name
+	}
+}
+
 // messageSubjects returns the subjects that are messages, by name.
 func (r *Registry) messageSubjects() []*subject {
 	all := slices.DeleteFunc(slices.Collect(maps.Values(r.subjects)), func(s *subject) bool { return s.message == nil })

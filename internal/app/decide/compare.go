@@ -55,6 +55,11 @@ func (o Overrides) Apply(change *evctl.Change) {
 
 // Compare answers a request, and also returns the schemas that it compared.
 func Compare(ctx context.Context, decider evctl.Decider, r Request) (report.Report, evctl.Change, error) {
+	if both, err := openDocuments(ctx, r); err != nil {
+		return report.Report{}, evctl.Change{}, err
+	} else if both != nil {
+		return both.compare(ctx, decider, r)
+	}
 	q, err := r.question(ctx)
 	if err != nil {
 		return report.Report{}, q.Change, err

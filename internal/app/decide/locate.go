@@ -7,9 +7,9 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// About returns the schema that the findings of a verdict point into: the new one,
+// about returns the schema that the findings of a verdict point into: the new one,
 // unless only the old one of a pair is invalid.
-func About(ctx context.Context, decider evctl.Decider, c evctl.Change, verdict evctl.Verdict) *evctl.Schema {
+func about(ctx context.Context, decider evctl.Decider, c evctl.Change, verdict evctl.Verdict) *evctl.Schema {
 	if verdict != evctl.Invalid || len(c.Old) != 1 || c.Old[0].Extract == nil && c.New.Extract == nil {
 		return c.New
 	}
@@ -19,8 +19,8 @@ func About(ctx context.Context, decider evctl.Decider, c evctl.Change, verdict e
 	return c.New
 }
 
-// Locate moves the positions of findings from extracted texts to the files that people edit.
-func Locate(findings []evctl.Finding, history []*evctl.Schema, next *evctl.Schema) {
+// locate moves the positions of findings from extracted texts to the files that people edit.
+func locate(findings []evctl.Finding, history []*evctl.Schema, next *evctl.Schema) {
 	for i := range findings {
 		f := &findings[i]
 		if f.Old != nil {

@@ -122,6 +122,8 @@ func Pair(ctx context.Context, cfg *config.Config, workDir, oldName, newName str
 		for _, s := range pair {
 			if owner, _ := local.SubjectOf(s.File); owner == s.Subject || s.Version > 0 {
 				subject, settings = s.Subject, local.Settings(s.Subject)
+			} else if name := subjectOfMessage(ctx, local, s); name != "" {
+				subject, settings = name, local.Settings(name)
 			}
 		}
 	}

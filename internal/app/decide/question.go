@@ -59,7 +59,7 @@ type Answer struct {
 	Skipped   []int // published versions that never loaded
 
 	question Question
-	about    *evctl.Schema   // see About
+	about    *evctl.Schema   // see about
 	remote   *Answer         // about Question.Remote
 	reasons  []evctl.Finding // before consumers and severities
 }
@@ -73,7 +73,7 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 	}
 	q.Change = checked.Change
 	a := Answer{Judgement: checked.Judgement, Unchecked: checked.Unchecked, Skipped: checked.Skipped, question: q, reasons: checked.Findings}
-	a.about = About(ctx, decider, q.Change, a.Verdict)
+	a.about = about(ctx, decider, q.Change, a.Verdict)
 	if q.ListStrict && q.New.Format == evctl.Protobuf {
 		a.Strict = toleratedValues(a.reasons)
 	}
@@ -82,7 +82,7 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 			return Answer{}, err
 		}
 	}
-	Locate(a.Strict, q.Old, q.New)
+	locate(a.Strict, q.Old, q.New)
 	if err := a.addRemote(ctx, decider); err != nil {
 		return Answer{}, err
 	}
@@ -155,7 +155,7 @@ func (a Answer) For(ctx context.Context, consumers []impact.Consumer) []evctl.Fi
 	if consumers != nil && a.Verdict != evctl.Invalid {
 		findings = impact.Judge(ctx, a.question.Change, findings, consumers)
 	}
-	Locate(findings, a.question.Old, a.about)
+	locate(findings, a.question.Old, a.about)
 	for i, f := range findings {
 		if severity, ok := a.question.Severities[f.Rule]; ok {
 			findings[i].Severity = severity

@@ -22,16 +22,23 @@ import (
 //
 //	order.json              a file, relative to workDir
 //	HEAD~2:order.json       a file at a git revision
+//	asyncapi.yaml#OrderPaid a message of such a file; the only one without #NAME
 //	events/order.paid@3     a version in the local registry; the latest without @N
 //	events:order.paid@3     a version in the configured remote registry
 //
 // An invalid or unknown name is a usage error. cfg may be nil.
-func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*evctl.Schema, error) {
+func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (schema *evctl.Schema, err error) {
 	if NamesFile(workDir, name) {
-		if revision, file, ok := splitRevision(workDir, name); ok {
-			return resolveRevision(ctx, cfg, workDir, revision, file)
-		}
-		return resolveFile(ctx, cfg, workDir, name)
+		file, message := SplitMessage(workDir, name)
+		err = atFile(ctx, cfg, workDir, file, func(at place) (err error) {
+			if message != "" || at.isDocument() {
+				schema, err = at.message(ctx, message)
+			} else {
+				schema, err = readInRepository(ctx, at.config, at.files, at.file, file)
+			}
+			return err
+		})
+		return schema, err
 	}
 	registry, rest, remote := strings.Cut(name, ":")
 	ref, err := parseRef(rest)
@@ -50,6 +57,7 @@ func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*ev
 // NamesFile reports whether a name for [Resolve] is a file and not a schema ref: it
 // has a schema's ending, or such a file exists in the work tree.
 func NamesFile(workDir, name string) bool {
+	name, _ = SplitMessage(workDir, name)
 	if _, ok := schemafile.FormatOf(name); ok {
 		return true
 	}
@@ -73,30 +81,39 @@ func parseRef(text string) (evctl.SchemaRef, error) {
 	return ref, err
 }
 
-// resolveFile loads a file as a version of the configured registry if it belongs to
-// that registry, and as a standalone schema otherwise.
-func resolveFile(ctx context.Context, cfg *config.Config, workDir, name string) (*evctl.Schema, error) {
+// A place is a file among those that it may refer to.
+type place struct {
+	files  fs.FS
+	file   string
+	config *config.Config // nil if the file is outside the repository
+}
+
+// atFile finds a file, which may be at a git revision. The place is valid during the call of use.
+func atFile(ctx context.Context, cfg *config.Config, workDir, name string, use func(place) error) error {
+	if revision, file, ok := splitRevision(workDir, name); ok {
+		return atRevision(ctx, cfg, workDir, revision, file, use)
+	}
 	file := name
 	if !filepath.IsAbs(file) {
 		file = filepath.Join(workDir, file)
 	}
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
-		return nil, usage.Wrap(fmt.Errorf("read %s: %w", name, statError(err)), "want a schema file")
+		return usage.Wrap(fmt.Errorf("read %s: %w", name, statError(err)), "want a schema file")
 	}
 	real, err := realPath(file)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if cfg != nil {
 		if rel, err := filepath.Rel(cfg.Root, real); err == nil && filepath.IsLocal(rel) {
-			return readInRepository(ctx, cfg, WorkTree(ctx, cfg), filepath.ToSlash(rel), name)
+			return use(place{WorkTree(ctx, cfg), filepath.ToSlash(rel), cfg})
 		}
 	}
 	root, rel := filepath.Dir(real), filepath.Base(real)
 	if local := filepath.ToSlash(filepath.Clean(name)); fs.ValidPath(local) {
 		root, rel = workDir, local // positions show the name that was typed
 	}
-	return readStandalone(ctx, os.DirFS(root), dir.Layout{}, rel, name)
+	return use(place{os.DirFS(root), rel, nil})
 }
 
 // readInRepository loads a file as the version that it is, or else as a standalone schema.

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/git"
@@ -30,26 +29,26 @@ func splitRevision(workDir, name string) (revision, file string, ok bool) {
 	return revision, file, err != nil
 }
 
-// resolveRevision loads a file and its references at a git revision. As in git, the
+// atRevision finds a file at a git revision. As in git, the
 // path is relative to the repository root, or to workDir if it begins with ./ or ../.
-func resolveRevision(ctx context.Context, cfg *config.Config, workDir, revision, name string) (schema *evctl.Schema, err error) {
+func atRevision(ctx context.Context, cfg *config.Config, workDir, revision, name string, use func(place) error) (err error) {
 	repo, err := git.Open(ctx, workDir)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, repo.Close()) }()
 	tree, err := repo.Tree(ctx, revision)
 	if err != nil {
-		return nil, usage.Wrap(err, "want REVISION:PATH, as in git show")
+		return usage.Wrap(err, "want REVISION:PATH, as in git show")
 	}
 	file, err := repositoryPath(repo.Root(), workDir, name)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if info, err := fs.Stat(tree, file); err != nil || !info.Mode().IsRegular() {
-		return nil, usage.Wrap(fmt.Errorf("read %s:%s: %w", revision, name, statError(err)), "git ls-tree -r --name-only "+revision+" lists files")
+		return usage.Wrap(fmt.Errorf("read %s:%s: %w", revision, name, statError(err)), "git ls-tree -r --name-only "+revision+" lists files")
 	}
-	return readInRepository(ctx, cfg, git.Files{Tree: tree}, file, revision+":"+name)
+	return use(place{git.Files{Tree: tree}, file, cfg})
 }
 
 // repositoryPath returns name as a slash-separated path from the repository root.

@@ -196,7 +196,12 @@ func (r *reader) message(n *node, key string, channel Topic) *use {
 		schema, own := r.schema(payload, format, u.Definition)
 		return schema, cmp.Or(gap, broken, own, withoutPayload(m))
 	}
-	u.headers = func() (*evctl.Schema, *Gap) { return r.headers(headers, u.Definition, gap == nil && broken == nil) }
+	u.headers = func() (*evctl.Schema, *Gap) {
+		if gap != nil || broken != nil {
+			return nil, nil // the payload has the gap
+		}
+		return r.headers(headers, u.Definition)
+	}
 	return u
 }
 

@@ -26,7 +26,7 @@ func (r *reader) eventBridge(root *node) bool {
 		r.add(&use{
 			Message: Message{Definition: schema.at, label: legal(name), naming: declared}, sent: true,
 			payload: func() (*evctl.Schema, *Gap) { return r.schema(schema, format, schema.at) },
-			headers: func() (*evctl.Schema, *Gap) { return r.headers(nil, schema.at, true) },
+			headers: func() (*evctl.Schema, *Gap) { return r.headers(nil, schema.at) },
 		}, topic)
 	}
 	return len(r.uses) > 0

@@ -182,6 +182,7 @@ func (r *reader) extracted(name string, extract func() (*evctl.Schema, *Gap)) *e
 func (r *reader) receive(u *use) {
 	payload, _ := u.payload()
 	headers, _ := u.headers()
+	headers = cmp.Or(headers, payload)
 	verb := "an operation with action: send"
 	if r.v2 {
 		verb = "subscribe, which in AsyncAPI 2 means that others may subscribe"

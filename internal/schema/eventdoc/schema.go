@@ -70,9 +70,9 @@ func (r *reader) schema(n, format *node, message evctl.Position) (*evctl.Schema,
 	return r.write(kind, whole), x.gap
 }
 
-// headers extracts the headers of a message, which are not known if the message is not readable.
-func (r *reader) headers(n *node, message evctl.Position, readable bool) (*evctl.Schema, *Gap) {
-	if n.isSet() && readable {
+// headers extracts the headers of a message. n may be nil.
+func (r *reader) headers(n *node, message evctl.Position) (*evctl.Schema, *Gap) {
+	if n.isSet() {
 		return r.schema(n, nil, message)
 	}
 	none := &node{kind: jsondoc.Object, at: message, children: []*node{
