@@ -13,7 +13,6 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/schema/discover"
 )

@@ -7,7 +7,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/ci/changelog"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/decide"
@@ -24,7 +23,8 @@ func newDiff(a *app) *cobra.Command {
 breaks: BACKWARD if the new schema cannot read old events, FORWARD if the old
 schema cannot read new events. Breaking changes do not affect the exit code; use
 evctl compat to fail on them. A schema is a file, a file at a git revision
-(HEAD~1:schemas/order.json), or a ref (events/order.paid@3).`,
+(HEAD~1:schemas/order.json), or a ref (events/order.paid@3). Two AsyncAPI or
+EventBridge documents are compared message by message; FILE#NAME is one message.`,
 		Example: `  evctl diff events/order.paid@2 events/order.paid@3
   evctl diff events/order.paid@2 schemas/events/order.paid/3.json -f markdown
   evctl diff main:schemas/order.proto schemas/order.proto
@@ -53,13 +53,7 @@ func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, va
 	if err != nil {
 		return err
 	}
-	q, err := decide.Pair(ctx, conf, a.workDir(), oldName, newName)
-	if err != nil {
-		return err
-	}
-	overrides.Apply(&q.Change)
-	old, new := q.Old[0], q.New
-	log, findings, err := changelog.Compare(ctx, compat.New(), old, new, q.ReaderSemantics())
+	log, findings, change, err := decide.Diff(ctx, compat.New(), decide.Request{Config: conf, WorkDir: a.workDir(), Old: oldName, New: newName, Overrides: overrides})
 	if err != nil {
 		return err
 	}
@@ -69,7 +63,7 @@ func (a *app) diff(ctx context.Context, oldName, newName string, s semantics, va
 	log.Tool, log.Old, log.New = tool(), oldName, newName
 	style := a.style()
 	style.Rules = ci.Rules()
-	return formats.Diff().Write(a.stdout, a.dir, targets, formats.DiffResult{Changelog: log, Findings: findings, Old: old, New: new}, style)
+	return formats.Diff().Write(a.stdout, a.dir, targets, formats.DiffResult{Changelog: log, Findings: findings, Old: change.Old[0], New: change.New}, style)
 }
 
 // invalid prints why a schema is invalid.

@@ -127,12 +127,13 @@ func worse(a, b evctl.Verdict) evctl.Verdict {
 
 // sample returns a change whose schemas hold the files of both documents, for excerpts.
 func (d *documents) sample() evctl.Change {
-	change := evctl.Change{Old: []*evctl.Schema{{}}, New: &evctl.Schema{}}
+	change := evctl.Change{New: &evctl.Schema{}}
 	for _, q := range d.questions {
-		if change.New = q.New; len(q.Old) > 0 {
-			return q.Change
+		if change = q.Change; len(q.Old) > 0 {
+			return change
 		}
 	}
+	change.Old = []*evctl.Schema{{}}
 	return change
 }
 

@@ -73,8 +73,7 @@ func (a *Answer) addRemote(ctx context.Context, decider evctl.Decider) error {
 	if err != nil {
 		return err
 	}
-	order := []evctl.Verdict{evctl.Compatible, evctl.Undecided, evctl.Incompatible, evctl.Invalid}
-	a.Verdict = order[max(slices.Index(order, a.Verdict), slices.Index(order, remote.Verdict))]
+	a.Verdict = worse(a.Verdict, remote.Verdict)
 	if a.Unchecked == "" {
 		a.Unchecked = remote.Unchecked
 	}

@@ -4,13 +4,13 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/eventdoc"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -72,7 +72,7 @@ func (at place) message(ctx context.Context, name string) (*evctl.Schema, error)
 		return nil, err
 	}
 	names := d.Subjects()
-	if name == "" && (len(names) == 1 || len(names) == 2 && names[1] == names[0]+".headers") {
+	if name == "" && (len(names) == 1 || len(names) == 2 && names[1] == names[0]+eventdoc.HeadersSuffix) {
 		name = names[0]
 	}
 	if schema, err := d.Get(ctx, evctl.SchemaRef{Subject: name}); err == nil {
@@ -87,7 +87,7 @@ func (at place) message(ctx context.Context, name string) (*evctl.Schema, error)
 	if len(names) == 0 {
 		return nil, usage.Errorf("want a document that sends a message", "%s has no message", at.file)
 	}
-	hint := "add #NAME to the file: " + strings.Join(text.Shorten(slices.Clone(names), "messages"), ", ")
+	hint := "add #NAME to the file: " + strings.Join(text.Shorten(names, "messages"), ", ")
 	if name == "" {
 		return nil, usage.Errorf(hint, "%s has several messages", at.file)
 	}

@@ -35,6 +35,9 @@ func (k Kind) String() string {
 	}[k]
 }
 
+// HasMessages reports whether a file of the kind holds messages, each with its own name and schema.
+func (k Kind) HasMessages() bool { return k == AsyncAPI || k == AsyncAPIMessage || k == EventBridge }
+
 // KindOf tells the kind of a JSON or YAML file from its contents alone, and is never
 // Declared. It parses the file only if the top-level keys fit a kind. Where these leave
 // no doubt, a syntax error does not hide the kind.
