@@ -8,6 +8,9 @@ func (r *run) coverMessages(s *sides) {
 		return
 	}
 	for _, f := range s.current.Unchecked(s.base, func(file string) bool { return s.all || r.scope.changed[file] }) {
+		if !s.all {
+			r.schemaChanged()
+		}
 		r.coverage.gaps = append(r.coverage.gaps, gap{
 			file: f.Key, at: f.Position, family: "compat", subject: f.Subject, cause: f.Message, remedy: f.Remedy, unchanged: f.Severity < evctl.Error,
 		})

@@ -104,7 +104,7 @@ func (r *run) retirements(ctx context.Context, s *sides) ([]evctl.Finding, error
 				return nil, err
 			}
 		}
-		life := life(name, settings.Topic, declared, past)
+		life := life(name, s.current.Topic(name), declared, past)
 		life.Now = r.options.Now
 		if life.Succeeded, err = r.successions(ctx, s, name); err != nil {
 			return nil, err

@@ -106,7 +106,7 @@ func (r *run) publishedLayout() dir.Layout {
 // neither side: a run over nothing is not a pass. A hook is left alone, since
 // what is configured may not be staged yet.
 func (r *run) hasInput(s *sides) error {
-	if r.options.Staged || r.underBase || r.changesConfig() && r.hidesSchemas() || len(s.current.Subjects())+len(s.base.Subjects()) > 0 {
+	if r.options.Staged || r.underBase || r.changesConfig() && r.hidesSchemas() || len(s.current.Subjects())+len(s.base.Subjects())+len(s.current.Unchecked(nil, nil)) > 0 {
 		return nil
 	}
 	files, err := discover.Glob(s.files, r.config.Envelope.Events)

@@ -111,7 +111,11 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 		b.WriteString("schemas:\n")
 	}
 	for _, p := range layout.Patterns {
-		fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(s.Loose[p.Path], "file", "files"))
+		subject := ""
+		if p.Subject != "" { // a message has a name of its own
+			subject = fmt.Sprintf(", subject: %q", p.Subject)
+		}
+		fmt.Fprintf(b, "  - {path: %q%s}   # %s\n", p.Path, subject, text.Count(s.Loose[p.Path], "file", "files"))
 	}
 	b.WriteString("\n# Files and folders that are not checked. Any other changed schema must be covered above.\n")
 	if len(layout.Exclude) == 0 {

@@ -18,12 +18,13 @@ import (
 
 // schemaPlan is the part of the configuration that says where schemas are.
 type schemaPlan struct {
-	files    fs.FS
-	layout   dir.Layout
-	buf      bufPlan
-	reasons  map[string]string // for each entry of layout.Exclude
-	counts   map[string]int    // schema files by the path of their pattern
-	versions int               // files of the embedded registry
+	files     fs.FS
+	layout    dir.Layout
+	buf       bufPlan
+	reasons   map[string]string // for each entry of layout.Exclude
+	counts    map[string]int    // schema files by the path of their pattern
+	documents []string          // of messages; see addDocuments
+	versions  int               // files of the embedded registry
 }
 
 // A naming says how much of a path a subject's name has.
@@ -43,6 +44,7 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	}
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
 	finder := discover.NewFinder(files)
+	p.documents = slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool { return !finder.Kind(file).HasMessages() })
 	undeclared := slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool {
 		kind := finder.Kind(file)
 		return kind != discover.JSONSchema && kind != discover.Avro

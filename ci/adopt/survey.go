@@ -69,6 +69,9 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 	if s.schemas, err = planSchemas(ctx, files); err != nil {
 		return nil, err
 	}
+	if err := s.schemas.addDocuments(ctx); err != nil {
+		return nil, err
+	}
 	if layout := s.schemas.layout; layout.Dir != "" {
 		s.Registries[layout.Dir], s.Versions = []string{layout.Name}, s.schemas.versions
 	}

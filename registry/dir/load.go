@@ -94,7 +94,6 @@ func (r *Registry) readSettings(s *subject) {
 		return
 	}
 	s.read = true
-	defer s.inheritTopic()
 	if s.settings == "" {
 		return
 	}

@@ -184,11 +184,13 @@ func (r *Registry) content(s *subject) *document {
 	return nil
 }
 
-// inheritTopic gives a message its first topic, unless subject.yaml names one.
-func (s *subject) inheritTopic() {
-	if m := s.message; m != nil && !m.headers && len(m.topics) > 0 && s.Settings.Topic == "" {
-		s.Settings.Topic = m.topics[0].Name
+// Topic returns the topic that subject.yaml names, or else the first of a message; or "".
+func (r *Registry) Topic(name string) string {
+	topic := r.Settings(name).Topic
+	if s := r.subjects[name]; topic == "" && s != nil && s.message != nil && !s.message.headers && len(s.message.topics) > 0 {
+		return s.message.topics[0].Name
 	}
+	return topic
 }
 
 // messageSubjects returns the subjects that are messages, by name.

@@ -56,7 +56,7 @@ func (n *Names) Theirs(subject string) string {
 		record = recordName(n.locals[at], subject)
 		topic = strings.TrimSuffix(name, "-"+record)
 	}
-	topic = cmp.Or(n.locals[at].Settings(subject).Topic, topic)
+	topic = cmp.Or(n.locals[at].Topic(subject), topic)
 	return strings.NewReplacer("{subject}", name, "{topic}", topic, "{record}", record).Replace(n.template)
 }
 

@@ -3,6 +3,7 @@ package validate
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -23,11 +24,11 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// Bundle writes the schemas of the embedded layout and the validation settings into one
-// archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
+// Bundle writes the schemas of the embedded layout, the messages of documents and the validation
+// settings into one archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
 // It also returns the versions that it leaves out because their files lie elsewhere.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []string, err error) {
-	if cfg == nil || cfg.Registry.Dir == "" {
+	if cfg == nil || !cfg.HasPlaces() {
 		return nil, nil, nothingToBundle()
 	}
 	if err := resolveRules(cfg); err != nil {
@@ -44,7 +45,7 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 			return nil, nil, err
 		}
 		for _, v := range versions {
-			if !isEmbedded(cfg, v) {
+			if !isBundled(cfg, v) {
 				leftOut = append(leftOut, v.Subject+"@"+strconv.Itoa(v.Version))
 			}
 		}
@@ -66,12 +67,16 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 }
 
 func nothingToBundle() error {
-	return usage.Errorf("a bundle holds the files REGISTRY/SUBJECT/N.json, .avsc or .proto below registry.dir; evctl registry new SUBJECT starts one",
+	return usage.Errorf("a bundle holds the files REGISTRY/SUBJECT/N.json, .avsc or .proto below registry.dir, and the messages of AsyncAPI documents; evctl registry new SUBJECT starts one",
 		"no schema to bundle")
 }
 
-func isEmbedded(cfg *config.Config, v *evctl.Schema) bool {
-	return strings.HasPrefix(v.File, path.Join(cfg.Registry.Dir, cfg.Registry.Name)+"/")
+// isBundled reports whether a version is in the embedded layout, or is a message that fits it.
+func isBundled(cfg *config.Config, v *evctl.Schema) bool {
+	if v.Extract != nil {
+		return len(v.Refs) == 0 && !strings.Contains(v.Subject, "/")
+	}
+	return cfg.Registry.Dir != "" && strings.HasPrefix(v.File, path.Join(cfg.Registry.Dir, cfg.Registry.Name)+"/")
 }
 
 // bundledFiles returns the registry's folder in the only form that producers read:
@@ -80,6 +85,9 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 	prefix := path.Clean(cfg.Registry.Dir) + "/"
 	texts := map[string][]byte{}
 	err := fs.WalkDir(os.DirFS(cfg.Root), path.Clean(prefix), func(file string, d fs.DirEntry, err error) error {
+		if cfg.Registry.Dir == "" {
+			return fs.SkipAll
+		}
 		role, _ := local.Role(file)
 		if _, ok := evctl.FormatOf(file); err != nil || d.IsDir() || !ok || role == dir.Member || role == dir.Copy {
 			return err
@@ -95,7 +103,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 		return nil, err
 	}
 	name := func(s *evctl.Schema) string {
-		return path.Join(s.Registry, s.Subject, strconv.Itoa(s.Version)+s.Format.Ext())
+		return path.Join(cmp.Or(s.Registry, "events"), s.Subject, strconv.Itoa(s.Version)+s.Format.Ext())
 	}
 	for _, subject := range local.Subjects() {
 		versions, err := local.Versions(ctx, subject)
@@ -103,7 +111,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 			return nil, err
 		}
 		for _, v := range versions {
-			if !isEmbedded(cfg, v) {
+			if !isBundled(cfg, v) {
 				continue
 			}
 			texts[name(v)] = v.Text
