@@ -22,8 +22,8 @@ const messageName = "{message}"
 // A catalog holds the documents of messages that the layout covers.
 type catalog struct {
 	documents map[string]*listed
-	parts     map[string]bool // the documents, and the files that they refer to
-	others    map[string]bool // files of another kind that a path names by itself
+	parts     map[string]bool     // the documents, and the files that they refer to
+	others    map[*matcher]string // a file of another kind that a pattern matches
 	subjects  map[messageKey]*subject
 
 	revisions map[[2]string][]git.Revision     // by document and since
@@ -32,7 +32,7 @@ type catalog struct {
 
 func newCatalog() catalog {
 	return catalog{
-		documents: map[string]*listed{}, parts: map[string]bool{}, others: map[string]bool{}, subjects: map[messageKey]*subject{},
+		documents: map[string]*listed{}, parts: map[string]bool{}, others: map[*matcher]string{}, subjects: map[messageKey]*subject{},
 		revisions: map[[2]string][]git.Revision{}, earlier: map[[2]string]*eventdoc.Document{},
 	}
 }
@@ -94,7 +94,7 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 			return false
 		}
 		if doc == nil {
-			r.catalog.others[file] = m.captures == nil
+			r.catalog.others[m] = file
 			return false
 		}
 		r.catalog.documents[file] = &listed{doc, m, subject}

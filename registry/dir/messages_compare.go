@@ -149,13 +149,15 @@ func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evc
 			}
 		}
 	}
-	for _, file := range slices.Sorted(maps.Keys(r.catalog.others)) {
-		if r.catalog.others[file] {
-			add(file, eventdoc.Gap{
-				Position: evctl.Position{File: file}, Cause: "the file is no AsyncAPI or EventBridge document, and its entry under schemas names no subject",
-				Remedy: "if the file is a schema, add the key subject to the entry",
-			}, evctl.Error)
-		}
+	others := maps.Clone(r.catalog.others)
+	for _, d := range r.catalog.documents {
+		delete(others, d.pattern) // a glob may also match what its documents refer to
+	}
+	for _, file := range slices.Sorted(maps.Values(others)) {
+		add(file, eventdoc.Gap{
+			Position: evctl.Position{File: file}, Cause: "the file is no AsyncAPI or EventBridge document, and its entry under schemas names no subject",
+			Remedy: "if the file is a schema, put {subject} in the entry's path, or add the key subject",
+		}, evctl.Error)
 	}
 	return findings
 }
