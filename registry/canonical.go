@@ -2,7 +2,6 @@ package registry
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -83,7 +82,7 @@ func protobufToken(text string) string {
 	return text[:1]
 }
 
-func isSpace(c byte) bool { return slices.Contains([]byte(" \t\r\n\v\f"), c) }
+func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' }
 
 func isWord(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '.' || c >= 0x80

@@ -57,7 +57,8 @@ func environment() []string {
 		name, _, _ := strings.Cut(entry, "=")
 		return slices.Contains(locals, name)
 	})
-	return append(env, "LC_ALL=C", "LANGUAGE=", "GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0")
+	return append(env, "LC_ALL=C", "LANGUAGE=", "GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
+		"GIT_FLUSH=0") // or git writes each commit of a log by itself
 }
 
 // ownEnvironment keeps what a hook was told about this very repository: the

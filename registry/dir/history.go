@@ -107,8 +107,7 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema
 			return nil, fmt.Errorf("versions of %s: %w", s.name, cmp.Or(err, missing))
 		}
 		version := state.Schema
-		form := digest(version)
-		r.digests.Store(version, form)
+		form := r.digestOf(version)
 		if numbers[form] == 0 {
 			versions = append(versions, version)
 			numbers[form] = len(versions)
@@ -214,10 +213,15 @@ func (r *Registry) at(key snapshot) *Registry {
 	return cmp.Or(then, r)
 }
 
-// digestOf is digest for a version of r, which history has usually computed.
+// digestOf is digest, computed once for a text that many states and subjects share.
 func (r *Registry) digestOf(v *evctl.Schema) string {
-	if form, ok := r.digests.Load(v); ok {
-		return form.(string)
+	if len(v.Text) == 0 {
+		return digest(v)
 	}
-	return digest(v)
+	form, known := r.digests.Load(&v.Text[0])
+	if !known {
+		form = digest(v)
+		r.digests.Store(&v.Text[0], form)
+	}
+	return form.(string)
 }

@@ -26,7 +26,7 @@ type Registry struct {
 	lock     lock
 	before   *Registry // what is published, where files edited in place go on from it
 	blobs    blobCache // shared with the registries of earlier commits
-	digests  sync.Map  // from a version in history to its digest
+	digests  sync.Map  // from the first byte of a text to its digest
 
 	mu       sync.Mutex
 	subjects map[string]*subject

@@ -39,7 +39,7 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 	case s.revisions != nil && !s.inPlace():
 		s.states = slices.Clone(s.revisions)
 	case s.revisions != nil:
-		s.states = distinct(r.timeline(ctx, s, 0, s.revisions))
+		s.states = r.distinct(r.timeline(ctx, s, 0, s.revisions))
 	case s.current != nil && r.before != nil:
 		published, err := r.before.States(ctx, name)
 		if err != nil {
@@ -171,19 +171,14 @@ func (r *Registry) stateAt(ctx context.Context, s *subject, text *evctl.Schema, 
 }
 
 // distinct keeps each content once, where its last unbroken run began.
-func distinct(timeline []State) []State {
-	digests := map[*byte]string{} // documents share their texts
+func (r *Registry) distinct(timeline []State) []State {
 	keys := make([]string, len(timeline))
 	for i, state := range timeline {
 		parts := []string{strconv.Itoa(state.Version)}
 		for _, ref := range state.Refs {
-			if len(ref.Text) == 0 {
-				continue
+			if len(ref.Text) > 0 {
+				parts = append(parts, r.digestOf(ref))
 			}
-			if digests[&ref.Text[0]] == "" {
-				digests[&ref.Text[0]] = digest(ref)
-			}
-			parts = append(parts, digests[&ref.Text[0]])
 		}
 		slices.Sort(parts[1:])
 		keys[i] = strings.Join(parts, " ")
