@@ -91,7 +91,7 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 	if err := setFailOn(conf, f.failOn); err != nil {
 		return err
 	}
-	memory.LimitForAnalysis()
+	memory.TuneForCheck()
 	start := time.Now()
 	done := a.progress("checking")
 	r, err := ci.Run(ctx, ci.Options{

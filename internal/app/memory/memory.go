@@ -24,6 +24,21 @@ func LimitForAnalysis() {
 	}
 }
 
+// TuneForCheck is LimitForAnalysis with no collection below 256 MiB. The check of a
+// change usually ends before that, and keeps much of what it allocates.
+func TuneForCheck() {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		LimitForAnalysis()
+		return
+	}
+	debug.SetGCPercent(-1)
+	debug.SetMemoryLimit(256 << 20)
+	runtime.AddCleanup(new(*byte), func(struct{}) {
+		TuneForShortRun()
+		LimitForAnalysis()
+	}, struct{}{})
+}
+
 // limitWhileItFits sets the soft limit, and lifts it once the live heap takes three
 // quarters of it: the collector would then run nearly all the time. It checks
 // again after each collection.
