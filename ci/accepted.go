@@ -13,7 +13,6 @@ import (
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
@@ -73,7 +72,7 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 		Now: r.options.Now, Approvers: policy.Org.Approvers, SameChange: policy.Exceptions.SameChange == "allow",
 		New: r.accepted.isNew, Landed: r.scope.landed,
 		Spent: func(e *accepted.Entry, f evctl.Finding) bool {
-			spent, err := r.changedSince(ctx, e.File, f.Position.File)
+			spent, err := r.spent(ctx, s, e, f)
 			unknown = cmp.Or(unknown, err)
 			return spent
 		},
@@ -106,16 +105,6 @@ func (r *run) applyAccepted(ctx context.Context, s *sides, found []evctl.Finding
 	}
 	r.ledger.saw("exception", "accepted-breaks", len(r.accepted.Entries))
 	return append(found, r.severities(r.wanted(r.accepted.Outcome.Findings))...), nil
-}
-
-// changedSince reports whether the base branch changed a file after it got another one.
-func (r *run) changedSince(ctx context.Context, other, file string) (bool, error) {
-	revisions, err := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, other, "")
-	if len(revisions) == 0 { // the change renames it
-		return true, err
-	}
-	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, revisions[0].Commit, []string{file})
-	return len(commits) > 0, err
 }
 
 // breaks returns the findings that an entry could cover.

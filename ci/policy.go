@@ -83,12 +83,16 @@ func (r *run) baseConfig() *config.Config {
 }
 
 // formerFolder returns the folder from which the change moves the configuration, or else its
-// own. Git may pair equal configurations wrongly, so the folder from which most files came decides.
+// own. Git may pair equal configurations wrongly, so the folder from which most other files came wins.
 func (r *run) formerFolder() (former string) {
 	folder, files := path.Dir(r.config.File)+"/", map[string]int{}
 	for from, to := range r.scope.moves() {
+		if to == r.config.File {
+			former = path.Dir(from)
+			continue
+		}
 		rest, inside := strings.CutPrefix("./"+to, "./"+strings.TrimPrefix(folder, "./"))
-		if old, same := strings.CutSuffix("./"+from, "/"+rest); inside && same && to != r.config.File {
+		if old, same := strings.CutSuffix("./"+from, "/"+rest); inside && same {
 			files[path.Clean(old)]++
 		}
 	}

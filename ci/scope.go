@@ -168,8 +168,8 @@ func (s *scope) onBase(ctx context.Context, staged bool) error {
 	return nil
 }
 
-// edited reports whether the work tree changes a schema of some subject, or adds the baseline.
-// Other JSON files, such as an earlier step's report, must not hide the last commit.
+// edited reports whether the work tree changes a subject's schema or a file that one refers to, or adds
+// the baseline. Other JSON files, such as an earlier step's report, must not hide the last commit.
 func (s *scope) edited(ctx context.Context, head string) (bool, error) {
 	changes, err := s.repo.Changed(ctx, head, false)
 	if err != nil {
@@ -196,14 +196,16 @@ func (s *scope) edited(ctx context.Context, head string) (bool, error) {
 		return false, &UsageError{err, "evctl config verify"}
 	}
 	nowhere := s.layout.Dir == "" && len(s.layout.Patterns) == 0
-	return slices.ContainsFunc(changes, func(c git.Change) bool {
-		_, ok := registry.SubjectOf(c.Path)
-		if nowhere { // whoever removes the last schema removes what tells where schemas are
-			_, err := fs.Stat(files, c.Path)
-			ok = errors.Is(err, fs.ErrNotExist)
+	var others []string
+	for _, c := range changes {
+		// Whoever removes the last schema removes what tells where schemas are.
+		if _, ok := registry.SubjectOf(c.Path); ok && !nowhere || nowhere && !exists(files, c.Path) {
+			return true, nil
 		}
-		return ok
-	}), nil
+		others = append(others, c.Path)
+	}
+	dependents, err := registry.Dependents(ctx, others...)
+	return len(dependents) > 0, err
 }
 
 // touches reports whether a changed file meets a condition.

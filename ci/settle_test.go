@@ -233,18 +233,3 @@ func TestWhatIsMendedLeavesTheBaseline(t *testing.T) {
 		t.Errorf("%v, and wrote\n%s", out.Notes, text)
 	}
 }
-
-func TestAShallowCloneCannotTellWhetherAnApprovalIsSpent(t *testing.T) {
-	const first, second = "schemas/events/order/1.json", "schemas/events/order/2.json"
-	r := newRepo(t).commit("evctl.yaml", "version: 1\norg: {approvers: [\"@platform\"]}\n", first, `{"type": "integer"}`)
-	r.write(second, `{"type": "string"}`).accept("--approve=@platform")
-	r.git("clean", "-fq", second)
-	r.commit().commit().branch("change").commit(second, `{"type": "string"}`)
-	for depth, want := range map[string]int{"--depth=2": ExitNotRun, "--depth=4": ExitClean} {
-		clone := &repo{t, t.TempDir()}
-		clone.git("clone", "-q", depth, "file://"+r.root, ".")
-		if out, err := clone.run(against("HEAD~1")); code(out, err) != want {
-			t.Errorf("%s: got %v, %v; want exit %d", depth, names(out), err, want)
-		}
-	}
-}

@@ -19,8 +19,13 @@ func (r *run) unreleased(ctx context.Context, s *sides, own []evctl.Finding) ([]
 	if !r.byTag() || r.scope.tip == "" || !r.options.All && len(r.accepted.subjects) == 0 {
 		return nil, nil
 	}
-	whole, released, err := r.sinceRelease(ctx, s)
-	if whole == nil {
+	releases, err := git.ReadReleases(ctx, r.scope.repo, r.config.Published.Tags, r.scope.tip)
+	if err != nil || releases.Latest == "" {
+		return nil, err
+	}
+	latest := releases.Commits[len(releases.Commits)-1]
+	whole, released, err := r.sinceRelease(ctx, s, latest)
+	if err != nil {
 		return nil, err
 	}
 	found, err := whole.edits(ctx, released)
@@ -34,7 +39,8 @@ func (r *run) unreleased(ctx context.Context, s *sides, own []evctl.Finding) ([]
 		}
 	}
 	found = slices.DeleteFunc(found, func(f evctl.Finding) bool {
-		return !accepted.CanCover(f.Rule) || isOwn[f.ID()] || !r.options.All && !slices.Contains(r.accepted.subjects, f.Subject)
+		return !accepted.CanCover(f.Rule) || isOwn[f.ID()] || !r.options.All && !slices.Contains(r.accepted.subjects, f.Subject) ||
+			whole.scope.changed[f.Position.File] && r.neverHad(ctx, latest, f.Position.File)
 	})
 	for i, f := range found {
 		compared := []evctl.Source{released.git, s.current}
@@ -48,14 +54,15 @@ func (r *run) unreleased(ctx context.Context, s *sides, own []evctl.Finding) ([]
 	return found, nil
 }
 
-// sinceRelease returns a run and sides whose change is the whole difference from the latest
-// release, on whatever branch that was made; nil if no release precedes the change.
-func (r *run) sinceRelease(ctx context.Context, s *sides) (*run, *sides, error) {
-	releases, err := git.ReadReleases(ctx, r.scope.repo, r.config.Published.Tags, r.scope.tip)
-	if err != nil || releases.Latest == "" {
-		return nil, nil, err
-	}
-	latest := releases.Commits[len(releases.Commits)-1]
+// neverHad reports whether a file differs from a release only because the release was made on
+// another branch: neither the base branch nor the change has touched the file since they parted.
+func (r *run) neverHad(ctx context.Context, release, file string) bool {
+	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, release, []string{file})
+	return err == nil && len(commits) == 0 && !r.scope.changed[file]
+}
+
+// sinceRelease returns a run and sides whose change is the whole difference from a release.
+func (r *run) sinceRelease(ctx context.Context, s *sides, latest string) (*run, *sides, error) {
 	changes, err := git.Between(ctx, r.scope.repo, latest, r.scope.tip)
 	if err != nil {
 		return nil, nil, err

@@ -10,3 +10,8 @@ func Between(ctx context.Context, r *Repo, from, to string) ([]Change, error) {
 	}
 	return parseRaw(string(out)), nil
 }
+
+// Precedes reports whether a commit is known to be an ancestor of another one.
+func Precedes(ctx context.Context, r *Repo, commit, later string) bool {
+	return commit != later && r.contains(ctx, later, commit)
+}

@@ -19,7 +19,7 @@ type Run struct {
 	SameChange bool            // the base branch lets a change approve its own entries
 	New        map[*Entry]bool // the entries that the base branch lacks in this form
 	Landed     bool            // the change is the last commit of the base branch
-	// Spent reports whether the base branch changed a finding's file after it got the entry.
+	// Spent reports whether the base branch has had a break since it got the entry.
 	Spent func(*Entry, evctl.Finding) bool
 	// Complete reports whether the run would have found a recorded finding.
 	Complete func(Record) bool

@@ -1,0 +1,63 @@
+package ci
+
+import (
+	"fmt"
+	"testing"
+)
+
+const withApprover = "version: 1\norg: {approvers: [\"@platform\"]}\n"
+
+// approve commits an approved entry for a change, without the change.
+func (r *repo) approve(files ...string) *repo {
+	r.t.Helper()
+	r.git("add", r.write(files...).accept("--approve=@platform").File)
+	r.git("checkout", "-q", "--", ".")
+	r.git("clean", "-fdq")
+	return r.commit()
+}
+
+func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
+	enum := func(values string) string { return fmt.Sprintf(`{"enum": [%s]}`, values) }
+	const direct, shared = "s/order.json", "lib/kind.json"
+	for name, c := range map[string]struct {
+		file    string
+		between []string // the states that are merged after the approval
+		want    int
+	}{
+		"unused":                    {direct, nil, ExitClean},
+		"another edit":              {direct, []string{enum("1") + "\n"}, ExitClean},
+		"reverted":                  {direct, []string{enum("1, 2"), enum("1")}, ExitFindings},
+		"unused in a shared file":   {shared, nil, ExitClean},
+		"reverted in a shared file": {shared, []string{enum("1, 2"), enum("1")}, ExitFindings},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepo(t).write("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, `{"$ref": "../lib/kind.json"}`)
+			r.commit(c.file, enum("1")).approve(c.file, enum("1, 2"))
+			for _, state := range c.between {
+				r.commit(c.file, state)
+			}
+			if out, err := r.branch("change").commit(c.file, enum("1, 2")).run(); code(out, err) != c.want {
+				t.Errorf("got %v, %v; want exit %d", names(out), err, c.want)
+			}
+		})
+	}
+	t.Run("a revert", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1")).commit(direct, enum("1, 2"))
+		if out, err := r.approve(direct, enum("1")).branch("change").commit(direct, enum("1")).run(); code(out, err) != ExitClean {
+			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+}
+
+func TestAShallowCloneCannotTellWhetherAnApprovalIsSpent(t *testing.T) {
+	const file = "schemas/events/order/1.json"
+	r := newRepo(t).commit("evctl.yaml", withApprover, file, `{"type": "integer"}`, "schemas/events/kept/1.json", `{"type": "string"}`)
+	r.approve(file, "").commit().branch("change").commit(file, "")
+	for depth, want := range map[string]int{"--depth=2": ExitNotRun, "--depth=4": ExitClean} {
+		clone := &repo{t, t.TempDir()}
+		clone.git("clone", "-q", depth, "file://"+r.root, ".")
+		if out, err := clone.run(against("HEAD~1")); code(out, err) != want {
+			t.Errorf("%s: got %v, %v; want exit %d", depth, names(out), err, want)
+		}
+	}
+}
