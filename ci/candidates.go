@@ -182,6 +182,9 @@ func (r *run) isReferenced(ctx context.Context, s *sides, file string) bool {
 	if c.referenced == nil {
 		c.referenced = map[string]bool{}
 		for _, name := range s.looksAt() {
+			for _, file := range s.current.AliasRefs(ctx, name) {
+				c.referenced[file] = true
+			}
 			states, _ := s.current.States(ctx, name) // an error has ended the run already
 			if s.current.InPlace(name) && len(states) > 0 {
 				states = states[len(states)-1:]

@@ -133,6 +133,12 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 		}
 		q.Old = append(slices.Clone(q.Old), q.New)
 	}
+	if !fresh || inPlace {
+		candidates = nil
+	}
+	if err := r.judgeUnnumbered(ctx, s, q, retire(decide.Schemas(now), settings.IsRetired), candidates, j); err != nil {
+		return err
+	}
 	return r.judgeMovedTypes(ctx, s, declared, j)
 }
 

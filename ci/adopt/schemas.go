@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
@@ -19,6 +20,9 @@ import (
 // schemaPlan is the part of the configuration that says where schemas are.
 type schemaPlan struct {
 	files     fs.FS
+	repo      *git.Repo // open only while the plan is made
+	finder    *discover.Finder
+	series    []*series
 	layout    dir.Layout
 	buf       bufPlan
 	reasons   map[string]string // for each entry of layout.Exclude
@@ -37,7 +41,7 @@ const (
 )
 
 // planSchemas chooses paths that cover every schema of the repository and nothing else.
-func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
+func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan, error) {
 	found, err := discover.Scan(files)
 	if err != nil {
 		return nil, err
@@ -45,6 +49,7 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
 	finder := discover.NewFinder(files)
 	p.documents = slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool { return !finder.Kind(file).HasMessages() })
+	p.repo, p.finder = repo, finder
 	undeclared := slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool {
 		kind := finder.Kind(file)
 		return kind != discover.JSONSchema && kind != discover.Avro
@@ -59,6 +64,7 @@ func planSchemas(ctx context.Context, files fs.FS) (*schemaPlan, error) {
 	}
 	schemas = slices.DeleteFunc(schemas, p.layout.Excludes)
 	schemas = p.chooseRegistry(schemas)
+	p.chooseSeries(ctx, schemas)
 	for _, names := range []naming{byName, withFolders, withEndings} {
 		p.choosePatterns(schemas, names)
 		if names == byName && p.placesOfVersions() > 1 { // later versions of unrelated subjects could join without a clash
@@ -151,10 +157,11 @@ func (p *schemaPlan) hasLegalFolders(root string) bool {
 }
 
 // choosePatterns covers the schemas with few patterns: one for the versions below each
-// top folder, one for each schema ending, and one for the other files below each top
+// top folder, one for each series and each schema ending, and one for the other files below each top
 // folder.
 func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	p.layout.Patterns, p.counts = nil, map[string]int{}
+	series, schemas := p.seriesPatterns(schemas, names)
 	versionFolders := discover.Folders(slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return !discover.NamesVersion(file) }))
 	type key struct{ top, ending string }
 	versions, others, endings := map[key][]string{}, map[key][]string{}, map[string]int{}
@@ -197,6 +204,7 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 			below(commonFolder(folders), "{subject...}/{version}", "", len(versions[k]))
 		}
 	}
+	p.layout.Patterns = append(p.layout.Patterns, series...)
 	for _, ending := range slices.Sorted(maps.Keys(endings)) {
 		if names == byName {
 			below(".", "**/{subject}", ending, endings[ending])
@@ -235,7 +243,7 @@ func commonFolder(paths []string) string {
 func (p *schemaPlan) mostlySchemas(folder, ending string, schemas int) bool {
 	others := 0
 	_ = fs.WalkDir(p.files, folder, func(file string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() && strings.EqualFold(path.Ext(file), ending) && discover.ContentOf(p.files, file) != discover.Schema {
+		if err == nil && !d.IsDir() && strings.EqualFold(path.Ext(file), ending) && (discover.ContentOf(p.files, file) != discover.Schema || p.isAside(file)) {
 			others++
 		}
 		return nil
@@ -269,10 +277,19 @@ func (p *schemaPlan) excludeOthers(schemas []string) error {
 		case d.Type()&fs.ModeSymlink != 0:
 			p.exclude(file, "a symbolic link")
 		case role == dir.Skipped || discover.ContentOf(p.files, file) != discover.Schema:
-			p.exclude(file, "not a schema that evctl reads")
+			if !p.layout.Excludes(file) {
+				p.excludeGlob(p.everyVersion(file), "not a schema that evctl reads")
+			}
+		case p.isAside(file):
+			p.exclude(file, "a fixture, or a part of an HTTP API")
 		}
 		return nil
 	})
+}
+
+// isAside reports whether a file holds a schema that its place makes no candidate.
+func (p *schemaPlan) isAside(file string) bool {
+	return p.finder.Kind(file) == discover.None && discover.KindOf(file, discover.Read(p.files, file)) != discover.None
 }
 
 // hasUniqueNames reports whether the patterns give each subject a name of its own.
@@ -289,7 +306,7 @@ func (p *schemaPlan) hasUniqueNames(ctx context.Context) (bool, error) {
 	}
 	for _, name := range registry.Subjects() { // versions in several folders share a subject without a clash
 		versions, _ := registry.Versions(ctx, name)
-		if slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return path.Dir(v.File) != path.Dir(versions[0].File) }) {
+		if slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return home(v.File) != home(versions[0].File) }) {
 			return false, nil
 		}
 	}

@@ -2,7 +2,7 @@
 //
 // Call [Look], show the [Survey], then [Survey.Plan] for the files that are
 // missing, and [Plan.Write] to write them. A file that exists is never touched;
-// the plan says what to add to it by hand. The package checks no schema: the
+// the plan says what to add to it by hand. The package reports no finding: the
 // caller runs ci.Try with the configuration.
 package adopt
 
@@ -66,7 +66,7 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 		s.Framework = "husky"
 	}
 	files := git.WithoutIgnored(ctx, s.Root, os.DirFS(s.Root))
-	if s.schemas, err = planSchemas(ctx, files); err != nil {
+	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
 		return nil, err
 	}
 	if err := s.schemas.addDocuments(ctx); err != nil {

@@ -34,14 +34,15 @@ func (m member) spelled() string { return lineName(m.subject, m.version) }
 
 // assign turns the claims into subjects, and records the files that it leaves out.
 func (r *Registry) assign(claims []claim) {
-	versioned := map[string]string{} // version file to its claimed subject
-	numbered := map[string]bool{}    // claimed subjects that have versions
+	versioned := map[string]string{}  // version file to its claimed subject
+	numbered := map[string][]member{} // the versions of each claimed subject
 	for _, c := range claims {
-		if _, ok := discover.ParseVersion(c.name); ok && !c.link {
-			versioned[c.file], numbered[c.subject] = c.subject, true
+		if version, ok := discover.ParseVersion(c.name); ok && !c.link {
+			versioned[c.file], numbered[c.subject] = c.subject, append(numbered[c.subject], member{c, version})
 		}
 	}
 	groups := map[string][]member{}
+	var aliases []claim
 	for _, c := range claims {
 		version, isVersion := discover.ParseVersion(c.name)
 		_, knownEnding := schemafile.FormatOf(c.file)
@@ -50,7 +51,10 @@ func (r *Registry) assign(claims []claim) {
 			target, _ = discover.LinkTarget(r.fsys, c.file)
 		}
 		switch {
-		case numbered[c.subject] && discover.IsAlias(c.name), versioned[target] != "":
+		case numbered[c.subject] != nil && discover.IsAlias(c.name):
+			aliases = append(aliases, c)
+		case c.behind != "":
+		case versioned[target] != "":
 			r.unused[c.file] = unused{role: Copy}
 		case c.name != "" && !isVersion && !discover.IsAlias(c.name):
 			r.stray(c, knownEnding)
@@ -66,6 +70,9 @@ func (r *Registry) assign(claims []claim) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		r.addGroup(name, groups[name], groups)
+	}
+	for _, c := range aliases {
+		r.addAlias(c, numbered[c.subject])
 	}
 	for name, file := range r.settings {
 		if _, used := r.files[file]; !used && r.subjects[name] == nil {

@@ -55,7 +55,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 		if err != nil {
 			return nil, err
 		}
-		findings = slices.Concat(findings, edited, newMajorVersion(name, base, current))
+		findings = slices.Concat(findings, edited, newMajorVersion(name, base, current), numberedSibling(name, base, current), movedAliases(ctx, name, base, current))
 	}
 	evctl.SortFindings(findings)
 	return findings, nil

@@ -28,6 +28,7 @@ func (r *Registry) Dependents(ctx context.Context, files ...string) ([]string, e
 	if err := r.messageDependents(ctx, files, names); err != nil {
 		return nil, err
 	}
+	r.aliasDependents(ctx, files, names)
 	if len(protos) > 0 {
 		r.protoDependents(protos, names)
 	}

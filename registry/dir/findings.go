@@ -23,7 +23,7 @@ func (r *Registry) Findings(ctx context.Context, names ...string) ([]evctl.Findi
 		if err != nil {
 			return nil, err
 		}
-		for _, f := range slices.Concat(s.findings, s.referenceFindings(ctx)) {
+		for _, f := range slices.Concat(s.findings, s.referenceFindings(ctx), r.aliasFindings(ctx, s)) {
 			f.Subject = name
 			findings = append(findings, f)
 		}

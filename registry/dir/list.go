@@ -34,6 +34,7 @@ type claim struct {
 	pattern       *matcher // nil in the embedded layout
 	name          string   // what stands for the version in the path; empty for a file edited in place
 	link          bool     // a symbolic link, or another file that is not regular
+	behind        string   // the claimed file, if file is a link to its folder
 }
 
 // list finds the subjects.
@@ -46,6 +47,9 @@ func (r *Registry) list() error {
 		if c, ok := r.claim(file, true); ok {
 			c.link = !entry.Type().IsRegular()
 			claims = append(claims, c)
+		}
+		if !entry.Type().IsRegular() {
+			claims = append(claims, r.aliasClaims(file)...)
 		}
 	}
 	if err := r.listEmbedded(add); err != nil {
@@ -186,7 +190,7 @@ func (r *Registry) claim(file string, listing bool) (c claim, ok bool) {
 		}
 		_, isVersion := discover.ParseVersion(name)
 		usable := m.inPlace || isVersion
-		if !ok || !settled && usable && (!discover.IsAlias(c.name) || strings.Contains(m.Path, c.name)) {
+		if !ok || !settled && (usable || discover.IsAlias(name)) && (!discover.IsAlias(c.name) || strings.Contains(m.Path, c.name)) {
 			c, ok, settled = claim{file: file, subject: subject, pattern: m, name: name}, true, usable
 		}
 	}

@@ -55,6 +55,7 @@ type subject struct {
 	files    map[int]string // by version; of a file edited in place, by 0
 	labels   map[int]string // the versions as file names spell them, normalized
 	settings string         // the file subject.yaml, if there is one
+	aliases  []*alias       // its files named latest or current
 	renamed  bool           // its name was taken, and is qualified by its folder
 	movedTo  string         // the new path of its file, if that starts another subject: see Follow
 

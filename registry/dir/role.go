@@ -7,7 +7,7 @@ type Role int
 const (
 	Unclaimed Role = iota // no configured path matches the file
 	Member                // a version of a subject, or its subject.yaml
-	Copy                  // current, latest, or a link to or another encoding of a version
+	Copy                  // a link to or another encoding of a version, or current or latest: see Unnumbered
 	Stray                 // its name should be a version and is not
 	Skipped               // a configured path matches it, and it cannot be used
 )

@@ -11,5 +11,8 @@ var NewMajorVersion = evctl.Rule{
 Where files are named like ` + "`2.1.0`" + ` or ` + "`1-0-2`" + `, each major (or MODEL) version is a
 subject of its own. Consumers of an earlier major version cannot be expected to read
 the new events: publish both until every consumer has moved. If the change is
-compatible, give it the next minor version instead.`,
+compatible, give it the next minor version instead.
+
+The same holds for ` + "`order.v2.json`" + ` beside ` + "`order.v1.json`" + ` if both are edited in place,
+and for a ` + "`latest`" + ` file that becomes the copy of another major version.`,
 }

@@ -16,6 +16,7 @@ type Finder struct {
 	fsys     fs.FS
 	searched map[string]bool // folders whose OpenAPI documents were followed
 	apiParts map[string]bool // those documents, and the files that they refer to
+	unread   []string        // of apiParts, sorted
 }
 
 // NewFinder returns a Finder for the files of fsys.
@@ -46,40 +47,59 @@ func isFixture(file string) bool {
 	})
 }
 
+// isAPIPart reads no more than it must: the nearest folders first, and of the files
+// that are referred to, those whose paths are nearest to the one that is sought.
 func (f *Finder) isAPIPart(file string) bool {
-	for _, folder := range FoldersAbove([]string{file}) {
-		if f.searched[folder] {
-			continue
-		}
-		f.searched[folder] = true
-		entries, _ := fs.ReadDir(f.fsys, folder)
-		for _, entry := range entries {
-			if doc := path.Join(folder, entry.Name()); Stem(doc) != doc && SchemaEnding(doc) == "" && isHTTPAPI(doc, Read(f.fsys, doc)) {
-				f.follow(doc)
+	for folder := file; !f.apiParts[file]; {
+		if len(f.unread) > 0 {
+			at, _ := slices.BinarySearch(f.unread, file)
+			if at == len(f.unread) || at > 0 && strings.HasPrefix(f.unread[at-1], path.Dir(path.Dir(file))) {
+				at--
 			}
+			part := f.unread[at]
+			f.unread = slices.Delete(f.unread, at, at+1)
+			f.follow(part)
+		} else if folder == "." {
+			return false
+		} else if folder = path.Dir(folder); !f.searched[folder] {
+			f.search(folder)
 		}
 	}
-	return f.apiParts[file]
+	return true
+}
+
+// search adds the documents of HTTP APIs in a folder.
+func (f *Finder) search(folder string) {
+	f.searched[folder] = true
+	entries, _ := fs.ReadDir(f.fsys, folder)
+	for _, entry := range entries {
+		if doc := path.Join(folder, entry.Name()); Stem(doc) != doc && SchemaEnding(doc) == "" && !f.apiParts[doc] && isHTTPAPI(doc, Read(f.fsys, doc)) {
+			f.add(doc)
+		}
+	}
 }
 
 func isHTTPAPI(file string, raw []byte) bool {
 	return (bytes.Contains(raw, []byte("openapi")) || bytes.Contains(raw, []byte("swagger"))) && kindOf(file, raw) == httpAPI
 }
 
-// follow adds a file to the parts of an API, with all that it refers to.
-func (f *Finder) follow(file string) {
-	if f.apiParts[file] {
-		return
+func (f *Finder) add(part string) {
+	if !f.apiParts[part] {
+		at, _ := slices.BinarySearch(f.unread, part)
+		f.apiParts[part], f.unread = true, slices.Insert(f.unread, at, part)
 	}
-	f.apiParts[file] = true
-	text, _ := textenc.ToUTF8(Read(f.fsys, file))
+}
+
+// follow adds the files that a part of an API refers to.
+func (f *Finder) follow(part string) {
+	text, _ := textenc.ToUTF8(Read(f.fsys, part))
 	for _, rest := range bytes.Split(text, []byte("$ref"))[1:] {
 		rest = bytes.TrimLeft(rest, "\"': \t\r\n>-")
 		if end := bytes.IndexAny(rest, "\"'#,} \t\r\n"); end >= 0 {
 			rest = rest[:end]
 		}
-		if target := path.Join(path.Dir(file), string(rest)); Stem(target) != target {
-			f.follow(target)
+		if target := path.Join(path.Dir(part), string(rest)); Stem(target) != target {
+			f.add(target)
 		}
 	}
 }

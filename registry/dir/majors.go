@@ -1,0 +1,62 @@
+package dir
+
+import (
+	"context"
+	"path"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/registry/rules"
+)
+
+// numberedSibling reports a new subject edited in place whose path differs from that of a
+// published one only in a version. The next Protobuf package is another type, and needs no word.
+func numberedSibling(name string, base, current *Registry) []evctl.Finding {
+	file := current.subjects[name].files[0]
+	place, ok := discover.PlaceOf(file)
+	if !ok || isProto(file) || base.subjects[name] != nil || base.files[file] != "" {
+		return nil
+	}
+	for _, other := range slices.Backward(base.Subjects()) {
+		sibling := base.subjects[other].files[0]
+		if len(sibling) <= len(place.Before) || sibling[:len(place.Before)] != place.Before {
+			continue
+		}
+		if p, ok := discover.PlaceOf(sibling); ok && p.Before == place.Before && p.After == place.After {
+			f := rules.NewMajorVersion.At(evctl.Position{File: file}, "%s starts subject %s, and is not compared with %s", file, name, other)
+			f.Subject, f.Remedy = name, "if both are versions of one event type, put {version} into their path in evctl.yaml"
+			return []evctl.Finding{f}
+		}
+	}
+	return nil
+}
+
+// movedAliases reports an alias that becomes the copy of another published major version.
+func movedAliases(ctx context.Context, name string, base, current *Registry) (findings []evctl.Finding) {
+	if base.subjects[name] == nil {
+		return nil
+	}
+	before := base.copied(ctx, name)
+	for file, line := range current.copied(ctx, name) {
+		if was := before[file]; was != "" && was != line {
+			f := rules.NewMajorVersion.At(evctl.Position{File: file}, "%s moves to subject %s, and is not compared with %s", path.Base(file), line, was)
+			f.Subject, f.Key, f.Remedy = name, file, "make sure that whoever reads this file can follow"
+			findings = append(findings, f)
+		}
+	}
+	return findings
+}
+
+// copied returns, for each alias of a subject that equals a version, the last subject with such a version.
+func (r *Registry) copied(ctx context.Context, name string) map[string]string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s, lines := r.subjects[name], map[string]string{}
+	for _, a := range s.aliases {
+		if line := r.copiedLine(ctx, s, a); line != nil {
+			lines[a.entry] = line.name
+		}
+	}
+	return lines
+}
