@@ -26,6 +26,9 @@ func (r *run) classify(ctx context.Context, s *sides, file string) (g gap, isGap
 		return r.classifySubmodule(ctx, s, file)
 	}
 	role, reason := s.current.Role(file)
+	if role == dir.Copy && r.lacksGenerated(s, file) {
+		return missed("run jsonschema-tools materialize", "versions are generated from it, and none changed with it")
+	}
 	if role == dir.Member || role == dir.Copy || path.Ext(file) == ".go" || discover.IsDocumentation(file) {
 		return g, false
 	}
@@ -66,6 +69,14 @@ func (r *run) classify(ctx context.Context, s *sides, file string) (g gap, isGap
 		return missed("convert it to JSON Schema, Avro or Protobuf", "evctl cannot read %s files", path.Ext(file))
 	}
 	return g, false
+}
+
+// lacksGenerated reports whether the change edits a generator's source, and no version beside it.
+func (r *run) lacksGenerated(s *sides, file string) bool {
+	return r.scope.changed[file] && discover.IsSource(r.scope.current, file) && r.saysMore(file) && !r.scope.touches(func(other string) bool {
+		role, _ := s.current.Role(other)
+		return role == dir.Member && path.Dir(other) == path.Dir(file)
+	})
 }
 
 // classifyDeleted finds a deleted schema that was neither a subject nor a part of one.

@@ -259,7 +259,7 @@ func (p *schemaPlan) excludeOthers(schemas []string) error {
 		return err
 	}
 	wanted := map[string]bool{}
-	for _, file := range schemas {
+	for _, file := range slices.Concat(schemas, p.documents) {
 		wanted[file] = true
 	}
 	return fs.WalkDir(p.files, ".", func(file string, d fs.DirEntry, err error) error {

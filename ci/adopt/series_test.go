@@ -50,7 +50,7 @@ func layoutOf(t *testing.T, files []txtar.File) string {
 	layout := look(t, root).schemas.layout
 	var b strings.Builder
 	for _, p := range layout.Patterns {
-		fmt.Fprintf(&b, "%s as %s\n", p.Path, p.Subject)
+		fmt.Fprintln(&b, strings.TrimSpace(p.Path+" as "+p.Subject))
 	}
 	for _, glob := range layout.Exclude {
 		fmt.Fprintf(&b, "exclude %s\n", glob)

@@ -51,6 +51,9 @@ func (r *Registry) isFolder(file string) bool {
 // addAlias gives an alias to its subject. versions are the claims of the same subject.
 func (r *Registry) addAlias(c claim, versions []member) {
 	r.unused[c.file] = unused{role: Copy}
+	if discover.IsSource(r.fsys, c.file) {
+		return
+	}
 	a := &alias{entry: c.file, source: c.file}
 	if target, ok := discover.LinkTarget(r.fsys, c.file); c.behind != "" {
 		a.source = c.behind

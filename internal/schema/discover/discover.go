@@ -152,6 +152,15 @@ func FoldersAbove(files []string) []string {
 	return slices.Sorted(maps.Keys(seen))
 }
 
+// IsSource reports whether a file is the current file from which jsonschema-tools generates
+// the versions beside it. The tool merges allOf and adds bounds, so the file is no schema of events.
+func IsSource(fsys fs.FS, file string) bool {
+	return Stem(path.Base(file)) == "current" && slices.ContainsFunc(FoldersAbove([]string{file}), func(folder string) bool {
+		_, err := fs.Stat(fsys, path.Join(folder, ".jsonschema-tools.yaml"))
+		return err == nil
+	})
+}
+
 // LinkTarget follows a chain of symbolic links at a path, and returns where it ends.
 // ok is false if the path is no link, or the chain loops or leaves fsys.
 func LinkTarget(fsys fs.FS, link string) (target string, ok bool) {
