@@ -24,12 +24,14 @@ import (
 	"github.com/evctl/evctl/pavedroad/inbox"
 )
 
-const topic, partitions = "orders.events", 4
+const topic, partitions = "orders.events", 8
 
 type broker struct {
 	*testing.T
-	client *kgo.Client
-	seeds  []string
+	cluster *kfake.Cluster
+	client  *kgo.Client
+	seeds   []string
+	options franz.ConsumeOptions // further ones for consume
 }
 
 func must(t *testing.T, err error) {
@@ -46,7 +48,7 @@ func newBroker(t *testing.T) broker {
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0))
 	must(t, err)
 	t.Cleanup(client.Close)
-	return broker{t, client, cluster.ListenAddrs()}
+	return broker{T: t, cluster: cluster, client: client, seeds: cluster.ListenAddrs()}
 }
 
 func (b broker) produce(partition int, value []byte) {
@@ -58,8 +60,8 @@ func (b broker) consume(group string, handle func(context.Context, []byte) error
 	ctx, cancel := context.WithCancel(b.Context())
 	done := make(chan error)
 	go func() {
-		done <- franz.Consume(ctx, franz.ConsumeOptions{Brokers: b.seeds, Group: group, Topics: []string{topic},
-			Client: []kgo.Opt{kgo.HeartbeatInterval(100 * time.Millisecond)}, Logger: slog.New(slog.DiscardHandler)}, handle)
+		done <- franz.Consume(ctx, franz.ConsumeOptions{Brokers: b.seeds, Group: group, Topics: []string{topic}, Workers: b.options.Workers,
+			Client: append([]kgo.Opt{kgo.HeartbeatInterval(100 * time.Millisecond)}, b.options.Client...), Logger: slog.New(slog.DiscardHandler)}, handle)
 	}()
 	stop = sync.OnceFunc(func() {
 		cancel()
@@ -92,6 +94,13 @@ func (b broker) awaitOffsets(group string, want [partitions]int64) {
 			b.Fatalf("committed %v, want %v", got, want)
 		}
 	}
+}
+
+func each(offset int64) (offsets [partitions]int64) {
+	for p := range offsets {
+		offsets[p] = offset
+	}
+	return offsets
 }
 
 func TestFailureHoldsOnePartition(t *testing.T) {
@@ -141,7 +150,7 @@ func TestMissingOptions(t *testing.T) {
 
 // Members join and leave and commits are cut, and then a new group reads the whole topic again.
 func TestEffectsOnce(t *testing.T) {
-	const versions = 30
+	const versions = 15
 	server := pgtest.Shared(t)
 	proxy := server.Proxy(t, server.Database(t))
 	pool, err := pgxpool.New(t.Context(), proxy.URL)
@@ -196,7 +205,8 @@ func TestEffectsOnce(t *testing.T) {
 	}
 	proxy.DropCommit()
 	stopFirst()
-	end := [partitions]int64{2*versions + 4, 2 * versions, 2 * versions, 2 * versions}
+	end := each(2 * versions)
+	end[0] += 4
 	b.awaitOffsets("g", end)
 	b.consume("reset", c.Handle)
 	b.awaitOffsets("reset", end)

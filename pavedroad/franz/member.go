@@ -1,0 +1,155 @@
+package franz
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+const (
+	commitInterval = 100 * time.Millisecond
+	commitRetry    = time.Second
+	commitTimeout  = 5 * time.Second
+	revokeGrace    = 2 * time.Second
+)
+
+type topicPartition struct {
+	topic  string
+	number int32
+}
+
+// A member is one consumer of a group. It passes fetched records to their partitions, and
+// commits what the partitions have handled.
+type member struct {
+	handle  func(context.Context, []byte) error
+	workers workers
+	log     *slog.Logger
+
+	// committing is held during a commit, and to remove a partition. So no commit can follow that
+	// of the partition's next owner.
+	committing sync.Mutex
+	mu         sync.Mutex
+	partitions map[topicPartition]*partition // owned, and fetched from
+}
+
+func (m *member) run(ctx context.Context, client *kgo.Client) {
+	var committer sync.WaitGroup
+	committer.Go(func() {
+		for wait := commitInterval; sleep(ctx, wait); {
+			if wait = commitInterval; !m.commit(client) {
+				wait = commitRetry
+			}
+		}
+	})
+	// No partition changes its owner between a poll and AllowRebalance.
+	for fetches := client.PollFetches(ctx); ctx.Err() == nil; fetches = client.PollFetches(ctx) {
+		fetches.EachError(func(topic string, partition int32, err error) {
+			m.log.Error("franz: fetch failed", "topic", topic, "partition", partition, "error", err)
+		})
+		fetches.EachPartition(func(fetched kgo.FetchTopicPartition) {
+			if len(fetched.Records) > 0 {
+				m.partition(ctx, client, topicPartition{fetched.Topic, fetched.Partition}).add(fetched.Records)
+			}
+		})
+		client.AllowRebalance()
+	}
+	committer.Wait()
+	m.revoke(client, m.all())
+}
+
+// partition starts the partition if it is new.
+func (m *member) partition(ctx context.Context, client *kgo.Client, key topicPartition) *partition {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.partitions[key] == nil {
+		m.partitions[key] = startPartition(ctx, client, m, key)
+	}
+	return m.partitions[key]
+}
+
+func (m *member) all() []*partition {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Collect(maps.Values(m.partitions))
+}
+
+func (m *member) among(topics map[string][]int32) []*partition {
+	return slices.DeleteFunc(m.all(), func(p *partition) bool { return !slices.Contains(topics[p.topic], p.number) })
+}
+
+// revoke lets the calls in progress finish, commits, and gives the partitions up.
+func (m *member) revoke(client *kgo.Client, partitions []*partition) {
+	if len(partitions) == 0 {
+		return
+	}
+	stop(partitions, revokeGrace)
+	m.commit(client)
+	m.remove(partitions)
+}
+
+// lose gives up partitions that may have another owner already.
+func (m *member) lose(partitions []*partition) {
+	stop(partitions, 0)
+	m.remove(partitions)
+}
+
+// stop starts no further call, cancels those that outlast the grace, and waits for all of them.
+func stop(partitions []*partition, grace time.Duration) {
+	for _, p := range partitions {
+		p.stop()
+		time.AfterFunc(grace, p.cancelCall)
+	}
+	for _, p := range partitions {
+		<-p.stopped
+	}
+}
+
+func (m *member) remove(partitions []*partition) {
+	m.committing.Lock()
+	defer m.committing.Unlock()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, p := range partitions {
+		delete(m.partitions, p.topicPartition)
+		p.drop()
+	}
+}
+
+// commit reports whether all that was handled before the call is committed.
+func (m *member) commit(client *kgo.Client) bool {
+	m.committing.Lock()
+	defer m.committing.Unlock()
+	var records []*kgo.Record
+	partitions := m.all()
+	for _, p := range partitions {
+		records = append(records, p.uncommitted.Load())
+	}
+	handled := slices.DeleteFunc(slices.Clone(records), func(r *kgo.Record) bool { return r == nil })
+	if len(handled) == 0 {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), commitTimeout)
+	defer cancel()
+	if err := client.CommitRecords(ctx, handled...); err != nil {
+		m.log.Error("franz: offset commit failed; the records may be delivered again", "error", err)
+		return false
+	}
+	for i, p := range partitions {
+		p.uncommitted.CompareAndSwap(records[i], nil)
+	}
+	return true
+}
+
+// sleep reports whether d passed before ctx ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
