@@ -54,6 +54,9 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 			return nil, err
 		}
 	}
+	if s.past, err = r.pastMoves(ctx, s.git, r.scope.tip, s.protobufSubjects(ctx)); err != nil {
+		return nil, err
+	}
 	var mu sync.Mutex
 	var out []judged
 	group, ctx := errgroup.WithContext(ctx)
@@ -139,7 +142,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	if err := r.judgeUnnumbered(ctx, s, q, retire(decide.Schemas(now), settings.IsRetired), candidates, j); err != nil {
 		return err
 	}
-	return r.judgeMovedTypes(ctx, s, declared, j)
+	return r.judgeMovedTypes(ctx, s, q, j)
 }
 
 func (r *run) ask(ctx context.Context, q decide.Question) (decide.Answer, error) {

@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/consumers"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -27,8 +26,8 @@ type movedTypes struct {
 }
 
 type movedMessage struct {
-	name     string
-	from, to *evctl.Schema
+	name string // of a top-level message
+	from string // the subject that had it
 }
 
 // movedTypes compares the types of the changed subjects before and after the change.
@@ -57,25 +56,24 @@ func (r *run) movedTypes(ctx context.Context, s *sides) (*movedTypes, error) {
 			}
 		}
 	}
-	var compiler protobuf.Compiler
 	declares := map[string]string{} // full name to subject, after the change
 	own := map[string]map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(after)) {
-		own[name] = declaredTypes(ctx, &compiler, after[name])
+		own[name] = declaredTypes(ctx, r.compiler, after[name])
 		for typ := range own[name] {
 			declares[typ] = name
 		}
 	}
 	m := &movedTypes{into: map[string][]movedMessage{}, outOf: map[string][]string{}, emptied: map[string]bool{}}
 	for _, name := range slices.Sorted(maps.Keys(before)) {
-		types := declaredTypes(ctx, &compiler, before[name])
+		types := declaredTypes(ctx, r.compiler, before[name])
 		for _, typ := range slices.Sorted(maps.Keys(types)) {
 			if _, stays := own[name][typ]; stays || declares[typ] == "" {
 				continue
 			}
 			m.outOf[name] = append(m.outOf[name], typ)
-			if to := declares[typ]; types[typ] {
-				m.into[to] = append(m.into[to], movedMessage{typ, before[name], after[to]})
+			if to := declares[typ]; types[typ] && !types[string(protoreflect.FullName(typ).Parent())] {
+				m.into[to] = append(m.into[to], movedMessage{typ, name})
 			}
 		}
 		m.emptied[name] = len(types) > 0 && len(m.outOf[name]) == len(types)
@@ -102,39 +100,90 @@ func declaredTypes(ctx context.Context, compiler *protobuf.Compiler, s *evctl.Sc
 	return types
 }
 
-// judgeMovedTypes compares each message that moved into a subject with its published
-// form, and drops the finding that a message which moved out was removed.
-func (r *run) judgeMovedTypes(ctx context.Context, s *sides, declared *consumers.Declared, j *judged) error {
-	if s.moved == nil {
+// judgeMovedTypes compares each message that moved into a subject, in the change or before it,
+// with its states in other files. It drops the finding that a message which moved was removed.
+func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Question, j *judged) error {
+	if asked.New == nil || asked.New.Format != evctl.Protobuf {
 		return nil
 	}
+	var moved []string
+	former := map[string][]*evctl.Schema{} // by message
+	var err error
+	for _, m := range s.past {
+		if m.subject != j.subject {
+			continue
+		}
+		has := declaredTypes(ctx, r.compiler, asked.New)[m.message]
+		if has == m.gained {
+			moved = append(moved, m.message)
+		}
+		if has && m.gained && asked.Mode.All {
+			if former[m.message], err = r.statesBefore(ctx, m, 0); err != nil {
+				return err
+			}
+		}
+	}
+	var arrived []string
+	if s.moved != nil {
+		for _, m := range s.moved.into[j.subject] {
+			if former[m.name], err = r.formerStates(ctx, s.git, r.scope.tip, m.from, m.name, 0); err != nil {
+				return err
+			}
+			arrived = append(arrived, m.name)
+		}
+		moved = slices.Concat(moved, arrived, s.moved.outOf[j.subject])
+	}
 	j.findings = slices.DeleteFunc(j.findings, func(f evctl.Finding) bool {
-		return f.Rule == compatrules.MessageRemoved.ID && f.Severity < evctl.Error &&
-			slices.ContainsFunc(s.moved.outOf[j.subject], func(name string) bool {
-				return strings.HasSuffix(f.Path, string(protoreflect.FullName(name).Name()))
-			})
+		return f.Rule == compatrules.MessageRemoved.ID && asked.New.Message == "" && slices.Contains(moved, strings.TrimPrefix(f.Path, "/"))
 	})
 	known := map[string]bool{}
 	for _, f := range j.findings {
 		known[f.ID()] = true
 	}
-	for _, m := range s.moved.into[j.subject] {
-		old, new := *m.from, *m.to
-		old.Message, new.Message = m.name, m.name
-		q := decide.NewQuestion(r.config, old.Subject, dir.Settings{})
-		q.Old, q.New, q.Consumers = []*evctl.Schema{&old}, &new, declared.Readers(old.Subject)
-		answer, err := r.ask(ctx, q)
+	for _, name := range slices.Sorted(maps.Keys(former)) {
+		found, err := r.judgeMoved(ctx, s, name, former[name], asked.New)
 		if err != nil {
 			return err
 		}
-		for _, f := range answer.Findings {
-			if !known[f.ID()] {
+		for _, f := range found { // what has no direction is about one change, such as a rename
+			if !known[f.ID()] && (f.Direction != "" || slices.Contains(arrived, name)) {
 				known[f.ID()] = true
 				j.findings = append(j.findings, f)
 			}
 		}
 	}
 	return nil
+}
+
+// judgeMoved compares a message and those nested in it with their former states, under the
+// settings of the subject that had them last.
+func (r *run) judgeMoved(ctx context.Context, s *sides, name string, former []*evctl.Schema, now *evctl.Schema) (found []evctl.Finding, _ error) {
+	if len(former) == 0 {
+		return nil, nil
+	}
+	last := former[len(former)-1]
+	q := decide.NewQuestion(r.config, last.Subject, s.git.Settings(last.Subject))
+	q.Consumers, q.History = s.declared.Readers(last.Subject), true
+	has := declaredTypes(ctx, r.compiler, now)
+	for _, typ := range slices.Sorted(maps.Keys(declaredTypes(ctx, r.compiler, last))) {
+		if !has[typ] || typ != name && !strings.HasPrefix(typ, name+".") {
+			continue
+		}
+		q.Old, q.New = nil, new(*now)
+		q.New.Message = typ
+		for _, state := range former {
+			if declaredTypes(ctx, r.compiler, state)[typ] {
+				q.Old = append(q.Old, new(*state))
+				q.Old[len(q.Old)-1].Message = typ
+			}
+		}
+		answer, err := r.ask(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, answer.Findings...)
+	}
+	return found, nil
 }
 
 // withoutRemovals drops the removal of a subject whose types have all moved. m may be nil.

@@ -97,7 +97,7 @@ type run struct {
 	waivers   waivers
 	accepted  acceptedBreaks
 	accepting bool               // the run is that of Accept
-	compiler  *protobuf.Compiler // for digests
+	compiler  *protobuf.Compiler // for digests and moved messages
 	analysed  *service.Lint      // nil if no Go code was analysed
 	notes     []string
 	strict    int // changes that would break a reader that rejects unknown fields

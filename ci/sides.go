@@ -33,6 +33,7 @@ type sides struct {
 	files     fs.FS               // of the current side
 	relocated map[string]string   // see contracts.Options.Moved
 	moved     *movedTypes         // nil if no Protobuf message changed its file
+	past      []pastMove          // of the subjects to look at
 	declared  *consumers.Declared // by contracts; nil until somebody asks
 	all       bool                // look at every subject
 	old       bool                // current is the base branch: see inherit

@@ -26,6 +26,12 @@ type engine interface {
 	Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error)
 }
 
+// An annotated engine has a format with annotations that readers may act on.
+type annotated interface {
+	// Ignored finds the changes of annotations. The error means that ctx ended.
+	Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) ([]evctl.Finding, error)
+}
+
 // A Decider implements evctl.Decider. Make one with New.
 type Decider struct {
 	engines map[evctl.Format]engine
@@ -64,7 +70,7 @@ func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgem
 }
 
 // decide is Decide for some of the versions compared; latest says that the
-// newest of all is among them, the only one that renames are looked for in.
+// newest of all is among them, the only one that renames and ignored changes are looked for in.
 func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*evctl.Schema, latest bool) (evctl.Judgement, error) {
 	m := newMerger(change.New)
 	dirs := change.Mode.Directions()
@@ -86,7 +92,7 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 	with, order := d.series(change, versions)
 	for i, old := range order {
 		newest := latest && i == len(versions)-1
-		if judgements[i], err = d.compare(ctx, with, old, change.New, dirs, newest); err != nil {
+		if judgements[i], err = d.compare(ctx, with, old, change, dirs, newest); err != nil {
 			return evctl.Judgement{}, err
 		}
 	}
@@ -158,7 +164,8 @@ func (d *Decider) series(change evctl.Change, versions []*evctl.Schema) (series,
 	}, slices.All(versions)
 }
 
-func (d *Decider) compare(ctx context.Context, with series, old, new *evctl.Schema, dirs []evctl.Direction, newest bool) (judgement evctl.Judgement, err error) {
+func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, change evctl.Change, dirs []evctl.Direction, newest bool) (judgement evctl.Judgement, err error) {
+	new := change.New
 	defer guard(&err, old, new)
 	if old.Format != new.Format {
 		return formatChanged(old, new), nil
@@ -172,9 +179,12 @@ func (d *Decider) compare(ctx context.Context, with series, old, new *evctl.Sche
 	}
 	judgement, err = with(ctx, old, dirs)
 	if err == nil && newest && len(dirs) > 0 && judgement.Verdict != evctl.Invalid {
-		var renames []evctl.Finding
+		var renames, ignored []evctl.Finding
 		renames, err = e.Renames(ctx, old, new)
-		judgement.Findings = slices.Concat(judgement.Findings, renames)
+		if a, ok := e.(annotated); ok && err == nil {
+			ignored, err = a.Ignored(ctx, old, new, change.Semantics)
+		}
+		judgement.Findings = slices.Concat(judgement.Findings, renames, ignored)
 	}
 	if err != nil {
 		return judgement, fmt.Errorf("compare %s with %s: %w", new.SchemaRef, old.SchemaRef, err)

@@ -65,6 +65,9 @@ func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
 		c.bytes, c.err = compileBinary(schema)
 		return c
 	}
+	if c.err = jsonschema.OnlyDefinitions(schema); c.err != nil {
+		return c
+	}
 	var resolved *program.Contract
 	if resolved, c.err = program.Read(schema, semantics); c.err != nil {
 		return c

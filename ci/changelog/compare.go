@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/compat/rules"
 )
 
 // Compare returns the changelog from one version to another with the answers of
@@ -36,6 +37,11 @@ func Compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema,
 		return nil, nil, err
 	}
 	log.Changes = append(log.Changes, changes...)
+	for _, f := range findings {
+		if f.Rule == rules.IgnoredChange.ID && new.Format == evctl.Protobuf { // descriptors may lack the options
+			log.Changes = append(log.Changes, report.Change{Kind: report.Changed, Path: f.Path, Summary: f.Message, Breaks: []evctl.Direction{}, Undecided: true})
+		}
+	}
 	for _, f := range elsewhere {
 		log.Elsewhere = append(log.Elsewhere, report.Identify(f))
 	}

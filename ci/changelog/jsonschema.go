@@ -20,6 +20,7 @@ type walk struct {
 	met      map[[2]*jsondoc.Node]*span
 	work     int // statements and bytes looked at
 	depth    int
+	byName   bool // the definitions are the contract
 }
 
 // A difference is a change, with the means to tell whom it breaks. Without any
@@ -58,6 +59,7 @@ func betweenJSON(ctx context.Context, j judge, old, new *evctl.Schema) ([]report
 		return nil, err
 	}
 	w := &walk{old: before, new: after, met: map[[2]*jsondoc.Node]*span{}}
+	_, w.byName = jsonschema.Definitions(before.root.Node)
 	if w.schemas(place{}, before.root, after.root); !w.spend(0) {
 		return nil, fmt.Errorf("list the changes from %s to %s: over the limit of %d keywords or %d levels of references; use evctl compat to find breaking changes",
 			old.File, new.File, maxWork/statementWork, maxDepth)
@@ -210,7 +212,7 @@ func (w *walk) note(at place, words string, was, is statement) *difference {
 // add lists a change with its trials; along is what comes or goes with it.
 func (w *walk) add(at place, words string, was, is statement, along ...statement) {
 	switch d, keyword := w.note(at, words, was, is), cmp.Or(is, was).keyword; {
-	case keyword != "" && !asserts(keyword):
+	case keyword != "" && !asserts(keyword) && !(isDefinitions(keyword) && is.Node == nil && w.byName):
 	case was.Node == nil:
 		d.trials = []trial{{of: w.new, at: is, along: along}}
 	case is.Node == nil:

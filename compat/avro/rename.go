@@ -2,7 +2,9 @@ package avro
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
@@ -10,28 +12,54 @@ import (
 	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
-// renames pairs the fields that vanish from a record with equal ones that
-// appear: same type, same default. Each is paired once, in order.
-func renames(old, new *model.Type) []evctl.Finding {
-	kept := map[*model.Field]bool{}
-	appeared := map[string][]*model.Field{} // by signature
+// renames pairs the fields that vanish from a record with equal ones that appear: same type,
+// same default. An optional field that is left is paired by its type alone. Each is paired once, in order.
+func renames(old, new *model.Type) (findings []evctl.Finding) {
+	paired := map[*model.Field]bool{}
 	for _, f := range new.Fields {
 		if from := readerField(f, old); from != nil {
-			kept[from] = true
-		} else {
-			appeared[signature(f)] = append(appeared[signature(f)], f)
+			paired[from], paired[f] = true, true
 		}
 	}
-	var findings []evctl.Finding
-	for _, gone := range old.Fields {
-		like := appeared[signature(gone)]
-		if kept[gone] || len(like) == 0 {
-			continue
+	pair := func(key func(*model.Field) string, finding func(gone, came *model.Field) evctl.Finding, optional bool) {
+		appeared := map[string][]*model.Field{}
+		for _, f := range new.Fields {
+			if !paired[f] {
+				appeared[key(f)] = append(appeared[key(f)], f)
+			}
 		}
-		findings = append(findings, rename(gone, like[0]))
-		appeared[signature(gone)] = like[1:]
+		for _, gone := range old.Fields {
+			if paired[gone] || optional && gone.Default == nil {
+				continue
+			}
+			if like := appeared[key(gone)]; len(like) > 0 {
+				findings = append(findings, finding(gone, like[0]))
+				paired[gone], paired[like[0]], appeared[key(gone)] = true, true, like[1:]
+			}
+		}
 	}
+	pair(signature, rename, false)
+	pair(valueTypes, likelyRename, true)
 	return findings
+}
+
+func likelyRename(gone, came *model.Field) evctl.Finding {
+	f := rename(gone, came)
+	f.Rule, f.Severity = rules.IgnoredChange.ID, rules.IgnoredChange.Severity
+	f.Message = fmt.Sprintf("optional field %q was removed and %q of the same type was added: if that is a rename, readers lose the value", gone.Name, came.Name)
+	return f
+}
+
+// valueTypes spells the types of a field's values other than null.
+func valueTypes(f *model.Field) string {
+	var types []string
+	for _, t := range append([]*model.Type{f.Type}, f.Type.Branches...) {
+		if t.Kind != model.Null && t.Kind != model.Union {
+			types = append(types, typeSignature(t))
+		}
+	}
+	slices.Sort(types)
+	return strings.Join(types, " or ")
 }
 
 func rename(gone, came *model.Field) evctl.Finding {

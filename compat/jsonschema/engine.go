@@ -54,16 +54,19 @@ func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evc
 	defer e.giveBack(cache)
 	bounded, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
-	c := &comparison{caller: ctx, ctx: bounded, compileCache: cache, old: old, new: new, before: cache.entry(old), after: cache.entry(new), dirs: dirs, sem: sem}
-	return c.run()
+	p := cache.pair(old, new)
+	c := &comparison{caller: ctx, ctx: bounded, compileCache: cache, old: p.old, new: p.new, before: cache.entry(p.old), after: cache.entry(p.new), dirs: dirs, sem: sem}
+	j, err := c.run()
+	return p.complete(j, dirs), err
 }
 
-// Renames finds properties that vanish while one with an equal sub-schema
-// appears beside them in the same object. The error means that ctx ended.
+// Renames finds properties that vanish while one with an equal sub-schema, or of their
+// type, appears beside them in the same object. The error means that ctx ended.
 func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
 	cache := e.borrow(old, new)
 	defer e.giveBack(cache)
-	was, is := cache.entry(old), cache.entry(new)
+	p := cache.pair(old, new)
+	was, is := cache.entry(p.old), cache.entry(p.new)
 	if was.latest != nil && is.latest != nil && !mayRename(ctx, was.latest, is.latest) {
 		return nil, ctx.Err()
 	}
@@ -76,7 +79,7 @@ func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.F
 	if err != nil {
 		return nil, ctx.Err()
 	}
-	return renames(ctx, old, new, before, after), ctx.Err()
+	return p.restore(renames(ctx, p.old, p.new, before, after)), ctx.Err()
 }
 
 // borrow returns a compileCache to compare two schemas in.

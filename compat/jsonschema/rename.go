@@ -17,7 +17,7 @@ import (
 
 // renames pairs the properties that vanish with those that appear beside them.
 func renames(ctx context.Context, old, new *evctl.Schema, before, after *compile.Schema) []evctl.Finding {
-	r := &renamer{ctx: ctx, old: old, new: new, main: after.Root.Doc, oldMain: before.Root.Doc, seen: map[[2]*compile.Site]bool{}}
+	r := newRenamer(ctx, old, new, before, after)
 	r.compare(before.Root, after.Root)
 	if r.work > maxRenameWork {
 		f := rules.MoreReasons.At(evctl.Position{File: new.File}, "the schemas are too large to check every property for a rename")
@@ -47,6 +47,10 @@ type renamer struct {
 	glance, any bool // see mayRename
 }
 
+func newRenamer(ctx context.Context, old, new *evctl.Schema, before, after *compile.Schema) *renamer {
+	return &renamer{ctx: ctx, old: old, new: new, main: after.Root.Doc, oldMain: before.Root.Doc, seen: map[[2]*compile.Site]bool{}}
+}
+
 // maxRenameWork bounds the statements that one search for renames looks at:
 // schemas that refer to themselves may pair each place with every other.
 const maxRenameWork = 1_000_000
@@ -56,18 +60,23 @@ func (r *renamer) compare(before, after *compile.Site) {
 	if before.Lit == after.Lit || r.any || r.seen[pair] || r.work > maxRenameWork || r.ctx.Err() != nil {
 		return
 	}
-	r.seen[pair] = true
-	if outer := r.near; after.Doc == r.main {
-		r.near = after
-		defer func() { r.near = outer }()
-	}
+	defer r.enter(pair)()
 	was, is := reasons.Start(before), reasons.Start(after)
-	r.members(was.Children(), is.Children())
+	r.members(was, is.Children())
 	branches, work := reasons.Branches(was, is, maxRenameWork-r.work)
 	r.work += work
 	for _, b := range branches {
 		r.compare(b[0], b[1])
 	}
+}
+
+// enter marks a pair as seen, and returns the function that leaves it.
+func (r *renamer) enter(pair [2]*compile.Site) (leave func()) {
+	outer := r.near
+	if r.seen[pair] = true; pair[1].Doc == r.main {
+		r.near = pair[1]
+	}
+	return func() { r.near = outer }
 }
 
 // kept reports whether all that was is there in the same order, as it mostly is, and compares it.
@@ -85,12 +94,14 @@ func (r *renamer) kept(was, is []*compile.Part) bool {
 
 func isRest(p *compile.Part) bool { return p.Keyword == "additionalProperties" }
 
-func (r *renamer) members(was, now []*compile.Part) {
+func (r *renamer) members(object reasons.Location, now []*compile.Part) {
+	was := object.Children()
 	if r.work += len(was) + len(now) + 1; r.kept(was, now) {
 		return
 	}
 	is := childrenOf(now)
 	var candidates map[logic.Lit][]*compile.Part
+	var unpaired []*compile.Part
 	for _, gone := range was {
 		same, ok := is.like(gone)
 		if !ok && candidates == nil {
@@ -104,10 +115,21 @@ func (r *renamer) members(was, now []*compile.Part) {
 		case gone.Keyword == "properties":
 			if list := candidates[gone.Sub.Lit]; len(list) > 0 {
 				i := nearest(gone.Name, list)
-				r.report(gone, list[i])
+				r.report(rules.ProbableRename, "property %q was probably renamed to %q", gone, list[i])
 				candidates[gone.Sub.Lit] = slices.Delete(list, i, i+1)
+			} else {
+				unpaired = append(unpaired, gone)
 			}
 		}
+	}
+	if len(unpaired) > 0 {
+		left := map[*compile.Part]bool{}
+		for _, list := range candidates {
+			for _, p := range list {
+				left[p] = true
+			}
+		}
+		r.likelyRenames(object, unpaired, slices.DeleteFunc(now, func(p *compile.Part) bool { return !left[p] }))
 	}
 }
 
@@ -175,30 +197,39 @@ func (c children) without(other children) map[logic.Lit][]*compile.Part {
 	return appeared
 }
 
-func (r *renamer) report(gone, appeared *compile.Part) {
+func (r *renamer) report(rule evctl.Rule, format string, gone, appeared *compile.Part) {
 	pair := [2]*compile.Site{gone.Sub, appeared.Sub}
 	if r.seen[pair] { // by another way
 		return
 	}
 	r.seen[pair] = true
-	f := rules.ProbableRename.At(evctl.Position{File: r.new.File},
-		"property %q was probably renamed to %q", gone.Name, appeared.Name)
+	f := rule.At(evctl.Position{}, format, gone.Name, appeared.Name)
 	newvalue.Set(&f, strconv.Quote(appeared.Name))
-	if f.Path = appeared.Pointer(); appeared.Doc != r.main {
+	f.Key = gone.Name
+	f.Remedy = "keep the name " + gone.Name + ", or declare both names and write both until every consumer has upgraded"
+	r.add(f, spot{gone.Doc, gone.Pointer()}, spot{appeared.Doc, appeared.Pointer()})
+}
+
+// A spot is a place in a document.
+type spot struct {
+	doc     *jsondoc.Document
+	pointer string
+}
+
+// add records a finding at its places in the old and the new version.
+func (r *renamer) add(f evctl.Finding, was, is spot) {
+	if f.Path = is.pointer; is.doc != r.main {
 		f.Path, f.Below = r.near.Pointer(), f.Path
-		if there := elsewhere(r.new, r.main, []*compile.Part{appeared}); there.File != "" {
+		if there := referencedAt(r.new, is); there.File != "" {
 			f.Message, f.Related = f.Message+"; via "+there.name, []evctl.Related{there.related()}
 		}
 	}
 	f.Position = r.main.PositionOf(f.Path)
 	f.Position.File = r.new.File
-	if gone.Doc == r.oldMain {
-		path := gone.Pointer()
-		f.Old = &evctl.OldPosition{Position: r.oldMain.PositionOf(path), Path: path}
+	if was.doc == r.oldMain {
+		f.Old = &evctl.OldPosition{Position: r.oldMain.PositionOf(was.pointer), Path: was.pointer}
 		f.Old.File = r.old.File
 	}
-	f.Key = gone.Name
-	setOrigin(&f, r.new, site{fileOf(gone.Doc, r.oldMain, r.old), gone.Pointer()}, site{fileOf(appeared.Doc, r.main, r.new), appeared.Pointer()})
-	f.Remedy = "keep the name " + gone.Name + ", or declare both names and write both until every consumer has upgraded"
+	setOrigin(&f, r.new, site{fileOf(was.doc, r.oldMain, r.old), was.pointer}, site{fileOf(is.doc, r.main, r.new), is.pointer})
 	r.findings = append(r.findings, f)
 }

@@ -31,6 +31,9 @@ func (e *Engine) Sift(ctx context.Context, versions []*evctl.Schema, new *evctl.
 func (e *Engine) sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
 	cache := e.borrow(versions[0], new)
 	defer e.giveBack(cache)
+	if _, open := cache.entry(new).definitions(); open { // forms do not hold the definitions
+		return versions
+	}
 	after, err := cache.form(ctx, cache.entry(new), sem)
 	if err != nil {
 		return versions

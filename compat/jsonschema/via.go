@@ -96,9 +96,13 @@ func elsewhere(s *evctl.Schema, main *jsondoc.Document, trail []*compile.Part) r
 	if last.Doc == main || last.Doc == nil {
 		return referenced{}
 	}
+	return referencedAt(s, spot{last.Doc, last.Pointer()})
+}
+
+func referencedAt(s *evctl.Schema, at spot) referenced {
 	for _, key := range slices.Sorted(maps.Keys(s.Refs)) {
 		ref := s.Refs[key]
-		if ref.File != last.Doc.File {
+		if ref.File != at.doc.File {
 			continue
 		}
 		name := ref.File
@@ -107,7 +111,7 @@ func elsewhere(s *evctl.Schema, main *jsondoc.Document, trail []*compile.Part) r
 		} else if name == "" {
 			name = key
 		}
-		return referenced{last.Doc.PositionOf(last.Pointer()), name}
+		return referenced{at.doc.PositionOf(at.pointer), name}
 	}
 	return referenced{}
 }

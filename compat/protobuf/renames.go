@@ -3,6 +3,7 @@ package protobuf
 import (
 	"context"
 	"fmt"
+	"iter"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -15,22 +16,38 @@ import (
 // vanish while one of the same type appears beside them under another number.
 // Schemas that do not compile have none. The error means that ctx ended.
 func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
-	n, problems, err := e.Series(new, evctl.Semantics{}).compileNew(ctx, old)
-	o, more, err2 := compile(ctx, old, e.compiler.CompilePublished)
-	if err != nil || err2 != nil || len(problems)+len(more) > 0 {
+	c := e.unasked(ctx, old, new, evctl.Semantics{})
+	if c == nil {
 		return nil, ctx.Err()
 	}
-	c := newComparer(o, n, nil, evctl.Semantics{}, false)
 	c.subject()
 	var findings []evctl.Finding
-	for len(c.messages) > 0 && ctx.Err() == nil {
-		p := c.messages[0]
-		c.messages = c.messages[1:]
+	for p := range c.places(ctx) {
 		findings = append(findings, c.renames(p)...)
-		c.visitFields(p)
 	}
 	evctl.SortFindings(findings)
 	return findings, ctx.Err()
+}
+
+// unasked returns a comparer that only pairs elements; nil if a schema does not compile.
+func (e *Engine) unasked(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) *comparer {
+	n, problems, err := e.Series(new, sem).compileNew(ctx, old)
+	o, more, err2 := compile(ctx, old, e.compiler.CompilePublished)
+	if err != nil || err2 != nil || len(problems)+len(more) > 0 {
+		return nil
+	}
+	return newComparer(o, n, nil, evctl.Semantics{}, false)
+}
+
+// places yields the queued pairs of messages, and those that their fields reach.
+func (c *comparer) places(ctx context.Context) iter.Seq[*place] {
+	return func(yield func(*place) bool) {
+		for len(c.messages) > 0 && ctx.Err() == nil && yield(c.messages[0]) {
+			p := c.messages[0]
+			c.messages = c.messages[1:]
+			c.visitFields(p)
+		}
+	}
 }
 
 // visitFields queues the messages that the fields of both versions hold.

@@ -64,10 +64,10 @@ func (s *Series) Compare(ctx context.Context, old *evctl.Schema, dirs []evctl.Di
 	return evctl.Judgement{Verdict: c.verdict(), Findings: findings}, nil
 }
 
-// compileNew compiles the new version as one that is not published yet, unless only
-// what it imports is new.
+// compileNew compiles the new version as one that is not published yet, unless the semantics
+// say that it is, or only what it imports is new.
 func (s *Series) compileNew(ctx context.Context, old *evctl.Schema) (file *protobuf.File, problems []evctl.Finding, err error) {
-	published := old != nil && old != s.new && bytes.Equal(old.Text, s.new.Text)
+	published := s.sem.Tolerant || old != nil && old != s.new && bytes.Equal(old.Text, s.new.Text)
 	with := s.engine.compiler.Compile
 	if published {
 		with = s.engine.compiler.CompilePublished

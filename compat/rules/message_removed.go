@@ -10,8 +10,8 @@ var MessageRemoved = evctl.Rule{
 
 Readers of one version have no message with which to decode events of the other.
 Keep the message, and publish a different kind of event under a different subject.
-Other messages in the file may be added and removed.
 
-In Avro IDL and Avro protocols, every top-level record that no other type uses
-counts as such a message.`,
+Unless the subject names its message, a file may hold several: in Protobuf, Avro IDL
+and Avro protocols, every top-level message or record that nothing else in the file
+uses; in a JSON Schema whose top level accepts every event, every definition.`,
 }

@@ -10,5 +10,5 @@ var StringFormatNarrowed = evctl.Rule{
 
 With ` + "`semantics.formats: assert`" + `, new readers reject old strings in any other
 format. Keep ` + "`format`" + ` as published. By default ` + "`format`" + ` is an annotation, which
-rejects nothing and is not reported.`,
+rejects nothing; a change is then the warning compat/ignored-change.`,
 }

@@ -77,6 +77,8 @@ var (
 	exampleFormatChanged string
 	//go:embed testdata/generated-code-changed.txtar
 	exampleGeneratedCodeChanged string
+	//go:embed testdata/ignored-change.txtar
+	exampleIgnoredChange string
 	//go:embed testdata/items-closed.txtar
 	exampleItemsClosed string
 	//go:embed testdata/items-opened.txtar
@@ -214,6 +216,7 @@ func All() []evctl.Rule {
 		with(FixedSizeChanged, exampleFixedSizeChanged),
 		with(FormatChanged, exampleFormatChanged),
 		with(GeneratedCodeChanged, exampleGeneratedCodeChanged),
+		with(IgnoredChange, exampleIgnoredChange),
 		with(ItemsClosed, exampleItemsClosed),
 		with(ItemsOpened, exampleItemsOpened),
 		with(JSONFormatChanged, exampleJSONFormatChanged),

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/outline"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -28,6 +29,12 @@ func Outline(s *evctl.Schema, semantics evctl.Semantics) (*outline.Schema, error
 	c.loadRefs(s)
 	o := &outliner{compiler: c, main: root.res.doc, parts: map[*jsondoc.Node]*outline.Part{}}
 	top := o.part(root)
+	definitions, _ := jsonschema.Definitions(doc.Root)
+	for _, d := range definitions { // an event may be of any
+		if at, err := c.walk(root, d.Pointer); err == nil {
+			top.Perhaps = append(top.Perhaps, o.part(at))
+		}
+	}
 	for len(o.open) > 0 {
 		next := o.open[len(o.open)-1]
 		o.open = o.open[:len(o.open)-1]

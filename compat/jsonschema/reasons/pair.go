@@ -103,6 +103,45 @@ func Branches(before, after Location, limit int) (list [][2]*compile.Site, work 
 	return list, work
 }
 
+// EqualBranches lists the pairs that Branches leaves out because they say the same. Of several
+// such branches, those with one text are paired first.
+func EqualBranches(before, after Location) (list [][2]*compile.Site) {
+	type form struct {
+		lit  logic.Lit
+		text string
+	}
+	left := [2][]*compile.Part{before.branches(), after.branches()}
+	for _, formOf := range []func(*compile.Part) form{
+		func(b *compile.Part) form { return form{b.Lit, string(b.Node().Canonical())} },
+		func(b *compile.Part) form { return form{lit: b.Lit} },
+	} {
+		waiting, paired := map[form][]*compile.Part{}, map[*compile.Part]bool{}
+		for _, b := range left[1] {
+			f := formOf(b)
+			waiting[f] = append(waiting[f], b)
+		}
+		for _, b := range left[0] {
+			if f := formOf(b); len(waiting[f]) > 0 {
+				list = append(list, [2]*compile.Site{b.Sub, waiting[f][0].Sub})
+				paired[b], paired[waiting[f][0]], waiting[f] = true, true, waiting[f][1:]
+			}
+		}
+		for i := range left {
+			left[i] = slices.DeleteFunc(left[i], func(b *compile.Part) bool { return paired[b] })
+		}
+	}
+	return list
+}
+
+func (l Location) branches() (list []*compile.Part) {
+	for s, part := range l.statements {
+		if hasBranches(part) {
+			list = append(list, branchesOf(s.Site, part)...)
+		}
+	}
+	return list
+}
+
 // TagOf is [Tag] of a branch and of what it applies in place.
 func TagOf(branch *compile.Site) string {
 	for _, s := range branch.InPlace() {

@@ -16,7 +16,7 @@ type BrokenRef struct {
 	Ref             string         // as written
 	MissingDocument bool           // otherwise the document lacks the pointer or the anchor
 	URI             string         // Ref, resolved against the base of its place
-	Unused          bool           // it stands in a definition that the root does not lead to
+	Unused          bool           // it stands in a definition that the root does not lead to, and the root says something
 }
 
 // BrokenRefs returns the references that lead nowhere, ordered by position: all
@@ -39,7 +39,7 @@ func BrokenRefs(s *evctl.Schema, sem evctl.Semantics) []BrokenRef {
 	reached, unused := map[*place]bool{}, false
 	for queue := []*place{b.places[parsed.Root]}; len(queue)+len(definitions) > 0; queue = queue[1:] {
 		if len(queue) == 0 {
-			queue, definitions, unused = definitions, nil, true
+			queue, definitions, unused = definitions, nil, !isOpen(parsed.Root)
 		}
 		p := queue[0]
 		if p == nil || reached[p] {

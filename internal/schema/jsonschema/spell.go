@@ -26,7 +26,8 @@ func NewSpeller(s *evctl.Schema) (*Speller, error) {
 }
 
 // Spell prints the innermost schema that holds the pointer. With a property's name, it leaves
-// out what that schema says of its other properties.
+// out what that schema says of its other properties. A top level that accepts every event
+// is printed with its definitions.
 func (s *Speller) Spell(pointer, property string) []byte {
 	w := spelling{bundle: s.bundle, seen: map[*place]int{}}
 	node := s.bundle.root.Root
@@ -44,6 +45,14 @@ func (s *Speller) Spell(pointer, property string) []byte {
 		w.value(s.bundle.root.Root)
 	case property == "":
 		w.schema(at)
+		if at.node == s.bundle.root.Root {
+			definitions, _ := Definitions(at.node)
+			slices.SortFunc(definitions, func(a, b Definition) int { return strings.Compare(a.Name, b.Name) })
+			for _, d := range definitions {
+				w.Write(jsondoc.AppendString(nil, d.Name))
+				w.value(d.Node)
+			}
+		}
 	default:
 		w.schema(at, "properties", "required")
 		fmt.Fprint(&w, slices.ContainsFunc(at.node.ItemsOf("required"), func(n *jsondoc.Node) bool { return n.Text == property }))

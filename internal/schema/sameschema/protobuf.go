@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protodesc"
@@ -50,7 +51,24 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 			return nil, err
 		}
 	}
-	return parts, nil
+	return append(parts, validationRules(s, used)), nil
+}
+
+// validationRules spells the rules of the used types, which a compilation drops if it lacks their import.
+func validationRules(s *evctl.Schema, used usedTypes) []byte {
+	var lines []string
+	for _, file := range append(slices.Collect(maps.Values(s.Refs)), s) {
+		if !protobuf.MayHaveRules(file.Text) {
+			continue
+		}
+		for name, rules := range protobuf.Read(file.Text).Rules {
+			if full := protoreflect.FullName(name); used[full] != nil || used[full.Parent()] != nil {
+				lines = append(lines, name+" "+rules)
+			}
+		}
+	}
+	slices.Sort(lines)
+	return []byte(strings.Join(slices.Compact(lines), "\n"))
 }
 
 // usedTypes holds messages and enums by full name.

@@ -28,11 +28,16 @@ func TestSame(t *testing.T) {
 	posted := func(path, name string) string {
 		return header + `import "` + path + `"; message Posted { ` + name + ` total = 1; }`
 	}
+	ruled := func(rule string) string {
+		return header + `import "buf/validate/validate.proto"; message A { string s = 1 [(buf.validate.field).string` + rule + `]; }`
+	}
 	for name, test := range map[string]struct {
 		format evctl.Format
 		a, b   texts
 		same   bool
 	}{
+		"a validation rule": {evctl.Protobuf, texts{ruled(".min_len = 2")}, texts{ruled(".min_len = 5")}, false},
+		"a rule respelled":  {evctl.Protobuf, texts{ruled(".min_len = 2")}, texts{ruled(" = {min_len: 2}")}, true},
 		"java string":       {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","avro.java.string":"String"}`)}, true},
 		"java map":          {evctl.Avro, texts{record(`{"type":"map","values":"int"}`)}, texts{record(`{"avro.java.string":"String","type":"map","values":"int"}`)}, true},
 		"logical type":      {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","logicalType":"uuid"}`)}, false},

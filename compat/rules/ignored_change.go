@@ -1,0 +1,17 @@
+package rules
+
+import "github.com/evctl/evctl"
+
+// IgnoredChange is a change that the comparison ignores, but readers may not.
+var IgnoredChange = evctl.Rule{
+	ID:       "compat/ignored-change",
+	Severity: evctl.Warning,
+	Doc: `The change does not affect the verdict, but readers may depend on what changed.
+
+Code generators turn ` + "`format` and `nullable`" + ` into types. A consumer that runs protovalidate
+or protoc-gen-validate rejects the events that break its rules. An optional field that
+vanishes while another of its type appears may be a rename, which loses the value.
+
+Check the readers, or undo the change. Only the newest published version is looked at,
+so later changes do not repeat the warning.`,
+}
