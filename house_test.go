@@ -140,7 +140,7 @@ var homes = map[string][]string{
 	"github.com/aws":                        {"registry/glue", "internal/kafka"},
 	"golang.org/x/oauth2":                   {"internal/oauth"},
 	"github.com/prometheus":                 {"envelope/prommetrics", "pavedroad/pavedroadprom", "pavedroad/idempotency/idempotencyprom"},
-	"go.opentelemetry.io":                   {"envelope/otelmetrics"},
+	"go.opentelemetry.io":                   {"envelope/otelmetrics", "pavedroad/internal/traceparent", "pavedroad/internal/tracing"},
 	"github.com/klauspost/compress":         {"envelope/records"},
 	"github.com/spf13/cobra":                {"cmd/evctl"},
 	"github.com/charmbracelet/lipgloss":     {"ci/report"},

@@ -42,12 +42,6 @@ func traceContext(r *http.Request) context.Context {
 	return propagation.TraceContext{}.Extract(r.Context(), propagation.HeaderCarrier(r.Header))
 }
 
-func traceparent(ctx context.Context) string {
-	fields := propagation.MapCarrier{}
-	propagation.TraceContext{}.Inject(ctx, fields)
-	return fields.Get("traceparent")
-}
-
 // list responds with one page. The query's parameters are the tenant, the request's "after" and filter.
 func list[T any](w http.ResponseWriter, r *http.Request, pool *pgxpool.Pool, query string, filter any) {
 	after, err := strconv.ParseInt(cmp.Or(r.FormValue("after"), "0"), 10, 64)

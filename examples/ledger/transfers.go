@@ -131,7 +131,6 @@ func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e e
 		OriginRegion:     s.region,
 		Producer:         "ledger",
 		CorrelationID:    "transfer-" + strconv.FormatInt(e.TransferID, 10),
-		Traceparent:      traceparent(ctx),
 		Payload:          payload,
 	})
 }

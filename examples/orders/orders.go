@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5"
-	"go.opentelemetry.io/otel/propagation"
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad/idempotency"
@@ -67,13 +66,11 @@ func (s *service) emit(ctx context.Context, tx pgx.Tx, eventType string, o order
 	if err != nil {
 		return err
 	}
-	trace := propagation.MapCarrier{}
-	propagation.TraceContext{}.Inject(ctx, trace)
 	return s.outbox.Insert(ctx, tx, "orders.events", &envelope.Envelope{
 		EventType: eventType, SchemaVersion: 1, SchemaRef: "events/" + eventType + "@1",
 		AggregateType: "order", AggregateID: o.ID, AggregateVersion: version,
 		WriterEpoch: 1, OriginRegion: "eu-west-1", // one region, which never fails over
-		Producer: "orders", CorrelationID: o.ID, Traceparent: trace.Get("traceparent"), Payload: payload,
+		Producer: "orders", CorrelationID: o.ID, Payload: payload,
 	})
 }
 

@@ -35,7 +35,8 @@ type ConsumeOptions struct {
 // holds up its own partition only.
 //
 // The context of a call ends with ctx, when the partition is lost, or 2 s after a rebalance has
-// asked for the partition. The rebalance waits until the call returns.
+// asked for the partition. The rebalance waits until the call returns. The context has the
+// record's header "traceparent" as its remote OpenTelemetry span.
 //
 // Consume leaves the group and returns nil when ctx has ended and all calls have returned.
 // An error means invalid options.

@@ -9,12 +9,14 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/evctl/evctl/pavedroad/internal/traceparent"
 )
 
 const (
 	// A partition is not fetched while its queue has queueBytes. So it holds less than that, plus one fetch.
 	queueBytes     = 1 << 20
-	recordOverhead = 256 // bytes of a queued record besides its value
+	recordOverhead = 384 // bytes of a queued record besides its value
 
 	minRedelivery = 100 * time.Millisecond
 	maxRedelivery = 10 * time.Second
@@ -26,6 +28,7 @@ type partition struct {
 	member *member
 	client *kgo.Client
 
+	calls       context.Context
 	stop        context.CancelFunc // lets the call in progress finish
 	cancelCall  context.CancelFunc // stops too
 	stopped     chan struct{}
@@ -41,10 +44,10 @@ func startPartition(ctx context.Context, client *kgo.Client, m *member, key topi
 	p := &partition{topicPartition: key, member: m, client: client, stopped: make(chan struct{}), added: make(chan struct{}, 1)}
 	calls, cancelCall := context.WithCancel(ctx)
 	running, stop := context.WithCancel(calls)
-	p.cancelCall, p.stop = cancelCall, stop
+	p.calls, p.cancelCall, p.stop = calls, cancelCall, stop
 	go func() {
 		defer close(p.stopped)
-		for r := p.first(running); r != nil && p.deliver(running, calls, r); r = p.first(running) {
+		for r := p.first(running); r != nil && p.deliver(running, r); r = p.first(running) {
 			p.uncommitted.Store(r)
 			p.removeFirst(r)
 		}
@@ -53,10 +56,10 @@ func startPartition(ctx context.Context, client *kgo.Client, m *member, key topi
 }
 
 // deliver calls the handler until it succeeds, and reports whether it did so before running ended.
-func (p *partition) deliver(running, calls context.Context, r *kgo.Record) bool {
+func (p *partition) deliver(running context.Context, r *kgo.Record) bool {
 	for delay := minRedelivery; ; delay = min(2*delay, maxRedelivery) {
 		// The handler may keep or change the value.
-		err := p.member.workers.do(running, func() error { return p.member.handle(calls, bytes.Clone(r.Value)) })
+		err := p.member.workers.do(running, func() error { return p.member.handle(r.Context, bytes.Clone(r.Value)) })
 		if err == nil || running.Err() != nil {
 			return err == nil
 		}
@@ -65,13 +68,24 @@ func (p *partition) deliver(running, calls context.Context, r *kgo.Record) bool 
 	}
 }
 
-// add queues copies: a fetched record keeps the whole response in memory, with other partitions' records.
+// detach copies what is needed of a fetched record, which keeps the whole response in memory.
+// The copy's Context is that of its calls.
+func (p *partition) detach(r *kgo.Record) *kgo.Record {
+	ctx := p.calls
+	for _, header := range r.Headers {
+		if header.Key == traceparent.Name {
+			ctx = traceparent.With(p.calls, string(header.Value))
+		}
+	}
+	return &kgo.Record{Topic: r.Topic, Partition: r.Partition, LeaderEpoch: r.LeaderEpoch, Offset: r.Offset, Value: bytes.Clone(r.Value), Context: ctx}
+}
+
 func (p *partition) add(records []*kgo.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	size := p.size
 	for _, r := range records {
-		p.queue = append(p.queue, &kgo.Record{Topic: r.Topic, Partition: r.Partition, LeaderEpoch: r.LeaderEpoch, Offset: r.Offset, Value: bytes.Clone(r.Value)})
+		p.queue = append(p.queue, p.detach(r))
 		size += sizeOf(r)
 	}
 	p.resize(size)

@@ -12,11 +12,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/evctl/evctl/pavedroad/internal/traceparent"
 	"github.com/evctl/evctl/pavedroad/outbox"
 )
 
 // A Publisher is an [outbox.Publisher] for Kafka. A record has the aggregate id as its key
-// and the event id in the header "id", as with Debezium's outbox router.
+// and the event id in the header "id", as with Debezium's outbox router. The header
+// "traceparent" repeats the event's, if it has one.
 type Publisher struct {
 	options []kgo.Opt
 	turn    chan struct{} // held by one call at a time, so that a record can be sent alone
@@ -94,8 +96,7 @@ func (p *Publisher) Publish(ctx context.Context, messages []outbox.Message) []er
 func produce(ctx context.Context, client *kgo.Client, messages []outbox.Message, indexes []int, results []error) {
 	records, indexOf := make([]*kgo.Record, len(indexes)), make(map[*kgo.Record]int, len(indexes))
 	for n, i := range indexes {
-		m := messages[i]
-		records[n] = &kgo.Record{Topic: m.Topic, Key: []byte(m.Key), Value: m.Value, Headers: []kgo.RecordHeader{{Key: "id", Value: []byte(m.ID)}}}
+		records[n] = recordOf(messages[i])
 		indexOf[records[n]] = i
 	}
 	var suspects []int
@@ -114,6 +115,14 @@ func produce(ctx context.Context, client *kgo.Client, messages []outbox.Message,
 	for half := range slices.Chunk(suspects, max(1, (len(suspects)+1)/2)) {
 		produce(ctx, client, messages, half, results)
 	}
+}
+
+func recordOf(m outbox.Message) *kgo.Record {
+	headers := []kgo.RecordHeader{{Key: "id", Value: []byte(m.ID)}}
+	if parent := traceparent.OfEvent(m.Value); parent != "" {
+		headers = append(headers, kgo.RecordHeader{Key: traceparent.Name, Value: []byte(parent)})
+	}
+	return &kgo.Record{Topic: m.Topic, Key: []byte(m.Key), Value: m.Value, Headers: headers}
 }
 
 func isAny(err error, targets ...error) bool {

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/tracing"
 )
 
 // inQueue selects the dead letters of an aggregate that later events wait for. It matches
@@ -180,6 +181,8 @@ func (s *step[Tx]) apply(ctx context.Context, r *record) error {
 }
 
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
+	ctx, end := tracing.Process(ctx, s.options.Name, e)
+	defer func() { end(err) }()
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = Permanent(fmt.Errorf("panic: %v\n%s", cause, debug.Stack()))

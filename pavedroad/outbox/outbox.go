@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/traceparent"
 )
 
 // An Outbox writes events. It is safe for concurrent use.
@@ -48,6 +49,8 @@ const (
 // Insert validates an event and stores it in tx, to be published to topic. It sets the
 // event's id and time in e if they are empty.
 //
+// An event without a Traceparent is stored with that of the OpenTelemetry span in ctx.
+//
 // Call Insert after the statement that locks the aggregate's row: the events of an
 // aggregate are published in the order of the calls.
 //
@@ -75,6 +78,10 @@ func (o *Outbox[Tx]) insert(ctx context.Context, tx Tx, topic string, e *envelop
 		return errors.New("the event is nil")
 	case topic == "":
 		return errors.New("the topic is empty")
+	}
+	if e.Traceparent == "" {
+		e.Traceparent = traceparent.Of(ctx)
+		defer func() { e.Traceparent = "" }() // the next use of e may belong to another trace
 	}
 	event, err := o.validator.Marshal(e)
 	if err != nil {

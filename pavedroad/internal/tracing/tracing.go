@@ -1,0 +1,39 @@
+// Package tracing records the library's spans with OpenTelemetry's global tracer provider.
+package tracing
+
+import (
+	"context"
+
+	"go.opentelemetry.io/otel"
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/pavedroad/internal/traceparent"
+)
+
+const scope = "github.com/evctl/evctl/pavedroad"
+
+// Process starts the span of a consumer's handler. Its parent is the event's traceparent, which a
+// stored event keeps, or else the span of ctx. It links to a span of ctx that is not its parent,
+// such as an operator's replay. The caller must call end with the handler's result.
+func Process(ctx context.Context, consumer string, e *envelope.Envelope) (_ context.Context, end func(error)) {
+	cause := trace.SpanContextFromContext(ctx)
+	ctx = traceparent.With(ctx, e.Traceparent)
+	options := []trace.SpanStartOption{trace.WithSpanKind(trace.SpanKindConsumer), trace.WithAttributes(
+		attribute.String("messaging.operation.type", "process"),
+		attribute.String("messaging.consumer.group.name", consumer),
+		attribute.String("messaging.message.id", e.EventID),
+	)}
+	if cause.IsValid() && !cause.Equal(trace.SpanContextFromContext(ctx)) {
+		options = append(options, trace.WithLinks(trace.Link{SpanContext: cause}))
+	}
+	ctx, span := otel.Tracer(scope).Start(ctx, "process "+e.EventType, options...)
+	return ctx, func(err error) {
+		if err != nil {
+			span.SetStatus(codes.Error, err.Error())
+		}
+		span.End()
+	}
+}
