@@ -26,10 +26,10 @@ that the contract gives ` + "`moneyMoving`, `effects`, `calls` or `sideEffects: 
 by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side effects.
 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
-handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. An operation is
-inconclusive if its request goes to code that is not followed, or if a route that reads no key fits several operations: the prefixes
-of route groups are not known. The pass is only declared if no route fits, if the code that reads the key may serve another operation,
-or if the code was not analysed.
+handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. A middleware
+counts only if it reads the key on every path to the route. An operation is inconclusive if that is not proved, if its request goes to
+code that is not followed, or if a route that reads no key fits several operations: the prefixes of route groups are not known.
+The pass is only declared if no route fits, if the code that reads the key may serve another operation, or if the code was not analysed.
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
 

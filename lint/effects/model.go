@@ -38,6 +38,7 @@ type Func struct {
 	Returns   []Value  `json:",omitempty"` // what its first result comes from
 
 	Request RequestUse `json:",omitzero"`
+	Wiring  []byte     `json:",omitempty"` // encoded: how a declaration builds routers and handlers
 }
 
 // A RequestUse is what a function does with an HTTP request that its sites do not show.

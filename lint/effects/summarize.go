@@ -117,6 +117,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 	}
 	w.body(decl.Type, decl.Body)
 	w.tag(decl)
+	f.Wiring = w.wire(decl)
 	s.out.Funcs = append(s.out.Funcs, f)
 }
 

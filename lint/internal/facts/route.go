@@ -164,8 +164,9 @@ func routes(p *link.Program) (out []codefacts.Route) {
 			if index == nil {
 				index = keys.New(p)
 			}
-			route, known := index.Route(cmp.Or(r.handled, s)), false
-			if route.Methods, known = r.allMethods(); !known && route.Key == codefacts.IgnoresKey {
+			methods, known := r.allMethods()
+			route := index.Route(cmp.Or(r.handled, s), methods)
+			if route.Methods = methods; !known && route.Key == codefacts.IgnoresKey {
 				route.Key = codefacts.MayReadKey
 			}
 			if route.Position = s.Pos; r.known() {

@@ -3,7 +3,6 @@ package keys
 import (
 	"slices"
 
-	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -18,10 +17,9 @@ type router struct {
 	text  string
 }
 
-// A middleware deals with the keys of a router's requests.
+// A middleware may deal with the keys of a router's requests.
 type middleware struct {
 	site    *link.Site
-	use     codefacts.KeyUse
 	routers []router // any of them may be the one; none if it is not known
 	parents []router // that they are groups of
 }
@@ -36,13 +34,11 @@ func (x *Index) findMiddleware() set {
 			for _, g := range funcs {
 				placed[g] = true
 			}
-			m := middleware{site: s, use: x.use(funcs)}
-			if routers != nil && x.library.Takes(s) || slices.ContainsFunc(s.Args, func(v effects.Value) bool { return x.isLibraryMiddleware(f, v) }) {
-				m.use = codefacts.ReadsKey
-			}
-			if m.use == codefacts.IgnoresKey || routers == nil {
+			library := slices.ContainsFunc(s.Args, func(v effects.Value) bool { return x.isLibraryMiddleware(f, v) })
+			if routers == nil || !library && !x.library.Takes(s) && !x.mayUse(funcs) {
 				continue
 			}
+			m := middleware{site: s}
 			for _, v := range routers {
 				m.routers = append(m.routers, x.follow(origin{f, v}, reach{sole: true}, 0)...)
 				m.parents = append(m.parents, x.follow(origin{f, v}, reach{sole: true, parents: true}, 0)...)
@@ -84,28 +80,17 @@ func (x *Index) isLibraryMiddleware(f *link.Func, v effects.Value) bool {
 	return made != nil && made.Site.Has(catalog.ReadKey) && len(made.Roles) == 0
 }
 
-// before returns what the middleware of a route's routers does with the key. It reads the key only if it
-// does so on each router that the route is registered with. Middleware of an unrelated router
-// may read it, because one router may be mounted in the other.
-func (x *Index) before(route *link.Site) codefacts.KeyUse {
-	start := origin{route.In, route.Recv}
-	use, lineage := codefacts.IgnoresKey, x.follow(start, reach{parents: true}, 0)
+// mayCover reports whether a middleware that deals with keys may stand before a route. That of an
+// unrelated router may, because one router may be mounted in the other.
+func (x *Index) mayCover(route *link.Site) bool {
+	lineage := x.follow(origin{route.In, route.Recv}, reach{parents: true}, 0)
 	within := func(r router) bool { return slices.Contains(lineage, r) }
-	var reading []router
-	for _, m := range x.middleware {
-		late := m.site.Notes[note.Ordered] != "" && m.site.In == route.In && m.site.Index > route.Index
-		covers := slices.ContainsFunc(m.routers, within)
-		if covers && late || !covers && slices.ContainsFunc(m.parents, within) {
-			continue
+	return slices.ContainsFunc(x.middleware, func(m middleware) bool {
+		if slices.ContainsFunc(m.routers, within) {
+			return m.site.Notes[note.Ordered] == "" || m.site.In != route.In || m.site.Index <= route.Index
 		}
-		if use = codefacts.MayReadKey; m.use == codefacts.ReadsKey {
-			reading = append(reading, m.routers...)
-		}
-	}
-	if len(reading) > 0 && x.always(start, reading, 0) {
-		return codefacts.ReadsKey
-	}
-	return use
+		return !slices.ContainsFunc(m.parents, within)
+	})
 }
 
 // An origin is a value of a function.
@@ -140,15 +125,6 @@ func (x *Index) follow(o origin, far reach, depth int) []router {
 		}
 	}
 	return found
-}
-
-// always reports whether a value is one of the routers, or a group of one, wherever it comes from.
-func (x *Index) always(o origin, routers []router, depth int) bool {
-	if slices.ContainsFunc(x.identify(o), func(r router) bool { return slices.Contains(routers, r) }) {
-		return true
-	}
-	all := x.origins(o, reach{parents: true})
-	return depth <= maxDepth && len(all) > 0 && !slices.ContainsFunc(all, func(from origin) bool { return !x.always(from, routers, depth+1) })
 }
 
 // origins returns where a router comes from: the callers of its function, the inside of a

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/cover"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
@@ -44,13 +45,15 @@ type Index struct {
 	funcs   map[string]*link.Func // by key
 
 	// A function is in a set for what it does itself, in its literals or in its callees.
-	reads   set
-	mayRead set // deals with keys, or reads a header whose name is not known
-	escapes set // gives the request to code that is not followed
-	routing set // registers routes
+	reads    set
+	mayRead  set // deals with keys, or reads a header whose name is not known
+	escapes  set // gives the request to code that is not followed
+	forwards set // passes the request to another handler
+	routing  set // registers routes
 
 	wrappers   set                     // pass the request on to a parameter, themselves or in a literal
 	groups     map[string][]*link.Site // by the key of a function: the sites that give it a router
+	proofs     cover.Proofs
 	middleware []middleware
 	loose      bool // some middleware reads a key, and its routes are not known
 }
@@ -58,7 +61,7 @@ type Index struct {
 // New indexes a program.
 func New(p *link.Program) *Index {
 	x := &Index{program: p, library: paved.New(p), funcs: map[string]*link.Func{}, groups: map[string][]*link.Site{},
-		reads: set{}, mayRead: set{}, escapes: set{}, routing: set{}, wrappers: set{}}
+		reads: set{}, mayRead: set{}, escapes: set{}, forwards: set{}, routing: set{}, wrappers: set{}}
 	for _, f := range p.Funcs {
 		x.funcs[f.Key] = f
 	}
@@ -83,10 +86,11 @@ func New(p *link.Program) *Index {
 		}
 		x.classify(f)
 	}
-	for _, s := range []set{x.reads, x.mayRead, x.escapes, x.routing} {
+	for _, s := range []set{x.reads, x.mayRead, x.escapes, x.forwards, x.routing} {
 		s.spread(callers)
 	}
 	x.wrappers.spread(outers)
+	x.proofs = cover.Prove(p, x.readsItself, func(s *link.Site) bool { return Lasting(s) != nil })
 	placed := x.findMiddleware()
 	placed.spread(callees)
 	x.loose = slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
@@ -121,20 +125,21 @@ func (x *Index) classify(f *link.Func) {
 	add(x.reads, f.Request.BindsKey)
 	add(x.mayRead, f.Request.KeyLibrary)
 	add(x.escapes, f.Request.Escapes || slices.Contains(x.program.Skipped, f.Key))
+	add(x.forwards, f.Request.Delegates || slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return strings.HasPrefix(s.Method, "ServeHTTP(") }))
 	add(x.routing, f.Has(catalog.Route))
 	add(x.wrappers, f.Request.Delegates)
 }
 
-// Route returns the handler of the site that registers it, and what becomes of the key.
-func (x *Index) Route(s *link.Site) (r codefacts.Route) {
+// Route returns the handler of the site that registers it, and what becomes of the key in requests
+// with the methods. Only a proof makes a middleware count; the values of sites tell whether one may.
+func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	var all, handlers []*link.Func // handlers are those of the last argument that has any
-	mixed := false                 // the handler is one of several, of which some read no key
-	for _, arg := range s.Args {
+	last := false                  // that argument is the last of all
+	for i, arg := range s.Args {
 		funcs := x.functions(s.In, arg, 0)
 		all = append(all, funcs...)
 		if funcs = slices.DeleteFunc(funcs, func(f *link.Func) bool { return x.wrappers[f] }); len(funcs) > 0 {
-			// A variable or a field holds one of its functions, and a call joins them.
-			handlers, mixed = funcs, arg.Kind != effects.Result && len(funcs) > 1 && slices.ContainsFunc(funcs, func(f *link.Func) bool { return !x.reads[f] })
+			handlers, last = funcs, i == len(s.Args)-1
 		}
 	}
 	for _, h := range handlers {
@@ -142,15 +147,13 @@ func (x *Index) Route(s *link.Site) (r codefacts.Route) {
 			r.Handler, r.HandlerAt, r.Changes = h.Subject(), h.Pos, changes
 		}
 	}
-	around := slices.DeleteFunc(slices.Clone(all), func(f *link.Func) bool { return slices.Contains(handlers, f) })
-	switch before, wraps := x.before(s), x.library.Wraps(s); {
-	case wraps && (before == codefacts.ReadsKey || x.library.WrapsHandler(s)):
-		r.Key, r.Guarded = codefacts.ReadsKey, true
+	keyed := last && !x.forwards.any(handlers) && !slices.ContainsFunc(handlers, func(h *link.Func) bool { return !x.readsItself(h) })
+	switch proof, wraps := x.proofs.Of(s, methods), x.library.Wraps(s); {
 	case !wraps && x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap):
 		r.Key = codefacts.IgnoresKey
-	case before == codefacts.ReadsKey || !mixed && (x.reads.any(all) || slices.ContainsFunc(handlers, x.program.CarriesKey)):
-		r.Key, r.Guarded = codefacts.ReadsKey, before == codefacts.ReadsKey || x.reads.any(around)
-	case wraps || before == codefacts.MayReadKey || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.use(all) != codefacts.IgnoresKey:
+	case proof != cover.None || keyed:
+		r.Key, r.Guarded = codefacts.ReadsKey, proof == cover.ByMiddleware
+	case wraps || x.mayCover(s) || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.mayUse(all):
 		r.Key = codefacts.MayReadKey
 	default:
 		r.Key = codefacts.IgnoresKey
@@ -158,15 +161,14 @@ func (x *Index) Route(s *link.Site) (r codefacts.Route) {
 	return r
 }
 
-// use returns the most that one of the functions does with a key.
-func (x *Index) use(funcs []*link.Func) codefacts.KeyUse {
-	switch {
-	case x.reads.any(funcs):
-		return codefacts.ReadsKey
-	case x.mayRead.any(funcs) || slices.ContainsFunc(funcs, func(f *link.Func) bool { return About(f) || !x.wrappers[f] && Handles(x.program, f) }):
-		return codefacts.MayReadKey
-	}
-	return codefacts.IgnoresKey
+// readsItself reports whether a handler reads the key, or is given it in a parameter.
+func (x *Index) readsItself(h *link.Func) bool { return x.reads[h] || x.program.CarriesKey(h) }
+
+// mayUse reports whether one of the functions may do something with a key.
+func (x *Index) mayUse(funcs []*link.Func) bool {
+	return slices.ContainsFunc(funcs, func(f *link.Func) bool {
+		return x.readsItself(f) || x.mayRead[f] || About(f) || !x.wrappers[f] && Handles(x.program, f)
+	})
 }
 
 // needsWrap reports whether a handler uses the transaction of pavedroad's middleware.

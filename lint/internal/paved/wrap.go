@@ -10,13 +10,13 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Wraps reports whether the middleware stands before a route: around its handler, among
+// Wraps reports whether the middleware may stand before a route: around its handler, among
 // the middleware of its router, or around a whole router.
 func (x *Index) Wraps(route *link.Site) bool {
 	if len(x.sites[note.RoleWrap]) == 0 {
 		return false
 	}
-	if x.WrapsHandler(route) {
+	if x.Takes(route) || slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return x.wrapsRouter(wrap, route) }) {
 		return true
 	}
 	for s, i := x.producer(route.In, route.Recv), 0; s != nil && i < maxDepth; s, i = x.producer(s.In, s.Recv), i+1 {
@@ -33,12 +33,7 @@ func (x *Index) Wraps(route *link.Site) bool {
 	})
 }
 
-// WrapsHandler reports whether the middleware is around the handler of a route, or around a whole router.
-func (x *Index) WrapsHandler(route *link.Site) bool {
-	return x.Takes(route) || slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return x.wrapsRouter(wrap, route) })
-}
-
-// Takes reports whether an argument of a site is Wrap, or a handler that went through Wrap.
+// Takes reports whether an argument of a site may be Wrap, or a handler that went through Wrap.
 func (x *Index) Takes(s *link.Site) bool {
 	return len(x.sites[note.RoleWrap]) > 0 && x.inArguments(s, 0)
 }

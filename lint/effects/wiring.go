@@ -1,0 +1,320 @@
+package effects
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// A wirer writes down the wiring of one declaration.
+type wirer struct {
+	*walker
+	results  *types.Tuple      // of the innermost function
+	elements map[string]string // by the text x[i]: the variable of a loop over all of x
+}
+
+func node(op wiring.Op, name string, kids ...wiring.Node) wiring.Node {
+	return wiring.Node{Op: op, Name: name, Kids: kids}
+}
+
+// variable names a local variable within its declaration.
+func (w *wirer) variable(obj types.Object) string {
+	return strconv.Itoa(w.pkg.Fset.PositionFor(obj.Pos(), false).Offset)
+}
+
+// wire returns the encoded wiring of a declaration. It is nil if the declaration has nothing to do with
+// requests, has a goto, or is too large.
+func (w *walker) wire(decl *ast.FuncDecl) []byte {
+	relevant, followed := false, !slices.Contains(w.out.Skipped, w.fn.Key)
+	ast.Inspect(decl, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.BranchStmt:
+			followed = followed && n.Tok != token.GOTO
+		case *ast.Ident:
+			relevant = relevant || w.isWired(w.info().TypeOf(n), 2)
+		}
+		return true
+	})
+	if !relevant || !followed {
+		return nil
+	}
+	return (&wirer{walker: w, elements: map[string]string{}}).function(w.fn.Key, w.sig, decl.Body).Encode()
+}
+
+// isWired reports whether a type is, takes, returns or holds a request, a handler or a router.
+func (w *walker) isWired(t types.Type, depth int) bool {
+	if t == nil || depth < 0 {
+		return false
+	}
+	if s := w.shape(t); isRequest(t) || s == wiring.Router || s == wiring.Handler || s == wiring.Reader {
+		return true
+	}
+	var parts []*types.Var
+	if sig, ok := t.Underlying().(*types.Signature); ok {
+		parts = slices.AppendSeq(slices.Collect(sig.Params().Variables()), sig.Results().Variables())
+	} else if s, ok := underlying(t).(*types.Struct); ok && w.ownType(t) != "" {
+		parts = slices.Collect(s.Fields())
+	} else if p, ok := t.Underlying().(*types.Pointer); ok && isStruct(p.Elem()) {
+		return w.isWired(p.Elem(), depth)
+	}
+	return slices.ContainsFunc(parts, func(v *types.Var) bool { return w.isWired(v.Type(), depth-1) })
+}
+
+func (w *walker) shape(t types.Type) wiring.Shape {
+	sig, isFunc := underlying(t).(*types.Signature)
+	switch n := named(t); {
+	case isFunc && slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(p *types.Var) bool { return isRequest(p.Type()) }):
+		answers := sig.Results().Len() == 0 || sig.Results().Len() == 1 && isError(sig.Results().At(0).Type())
+		first, last := text(sig.Params().At(0).Type()), sig.Params().At(sig.Params().Len()-1).Type()
+		if answers && !isError(last) && (first == "net/http.ResponseWriter" || first != "*net/http.Request" && isRequest(last)) {
+			return wiring.Handler
+		}
+		return wiring.Reader
+	case isFunc && sig.Results().Len() > 0:
+		return wiring.Wrapper
+	case isFunc:
+		return wiring.Callback
+	case n == nil:
+	case !w.Own(pkgPath(n.Obj())) && (isRouter(t) || slices.Contains([]string{"RouterGroup", "IRouter", "IRoutes"}, n.Obj().Name())):
+		return wiring.Router
+	case qualified(n.Obj()) == "net/http.Handler":
+		return wiring.Handler
+	case n.Obj().Name() == "Group" && strings.Contains(pkgPath(n.Obj()), "/echo"):
+		return wiring.Router
+	default:
+		for m := range n.Methods() {
+			if m.Name() == "ServeHTTP" {
+				return wiring.Handler
+			}
+		}
+	}
+	return wiring.Other
+}
+
+// function puts the receiver first among the parameters. The name of a variadic one ends with dots.
+func (w *wirer) function(key string, sig *types.Signature, body *ast.BlockStmt) wiring.Node {
+	defer func(outer *types.Tuple) { w.results = outer }(w.results)
+	w.results = sig.Results()
+	f, params := node(wiring.Literal, key), slices.Collect(sig.Params().Variables())
+	if sig.Recv() != nil {
+		params = slices.Insert(params, 0, sig.Recv())
+	}
+	for _, p := range params {
+		if f.Names = append(f.Names, w.variable(p)); isStruct(p.Type()) {
+			f.Kids = append(f.Kids, node(wiring.Define, w.variable(p), node(wiring.Copy, "", node(wiring.Var, w.variable(p)))))
+		}
+	}
+	if sig.Variadic() {
+		f.Names[len(f.Names)-1] += "..."
+	}
+	for result := range sig.Results().Variables() {
+		if result.Name() != "" {
+			f.Kids = append(f.Kids, node(wiring.Define, w.variable(result), w.zero(result.Type())))
+		}
+	}
+	f.Kids = append(f.Kids, w.statement(body))
+	return f
+}
+
+func isStruct(t types.Type) bool {
+	_, ok := underlying(t).(*types.Struct)
+	return ok
+}
+
+func (w *wirer) zero(t types.Type) wiring.Node {
+	if isStruct(t) {
+		return node(wiring.Struct, w.ownType(t))
+	}
+	return node(wiring.Nil, "")
+}
+
+// values returns expressions whose values are assigned or passed on.
+func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
+	for _, e := range list {
+		n := w.value(e)
+		if n.Op != wiring.Struct && n.Op != wiring.Call && isStruct(w.info().TypeOf(e)) {
+			n = wiring.Node{Op: wiring.Copy, Shape: n.Shape, Kids: []wiring.Node{n}}
+		}
+		nodes = append(nodes, n)
+	}
+	return nodes
+}
+
+func (w *wirer) value(e ast.Expr) wiring.Node {
+	n, t := w.operation(ast.Unparen(e)), w.info().TypeOf(e)
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		t = tuple.At(0).Type()
+	}
+	n.Shape = w.shape(t)
+	return n
+}
+
+func (w *wirer) operation(e ast.Expr) wiring.Node {
+	switch tv := w.info().Types[e]; {
+	case tv.Value != nil && tv.Value.Kind() == constant.String:
+		text := constant.StringVal(tv.Value)
+		return node(wiring.Text, text[:min(len(text), 64)])
+	case tv.IsNil():
+		return node(wiring.Nil, "")
+	case tv.Value != nil || tv.IsType():
+		return wiring.Node{}
+	}
+	switch e := e.(type) {
+	case *ast.Ident:
+		return w.name(e)
+	case *ast.SelectorExpr:
+		return w.selection(e)
+	case *ast.CallExpr:
+		return w.invocation(e)
+	case *ast.CompositeLit:
+		return w.construction(e)
+	case *ast.FuncLit:
+		if sig, ok := w.info().TypeOf(e).(*types.Signature); ok {
+			return w.function(w.summarizer.literals[e], sig, e.Body)
+		}
+	case *ast.TypeAssertExpr:
+		return w.value(e.X)
+	case *ast.StarExpr:
+		if isStruct(w.info().TypeOf(e)) {
+			return w.value(e.X)
+		}
+	case *ast.UnaryExpr:
+		if e.Op == token.AND && isStruct(w.info().TypeOf(e.X)) {
+			return w.value(e.X)
+		} else if e.Op == token.AND {
+			return node(wiring.Address, "", w.value(e.X))
+		}
+	case *ast.BinaryExpr:
+		if e.Op == token.LAND || e.Op == token.LOR {
+			return node(wiring.Block, "", w.value(e.X), maybe(w.value(e.Y)))
+		}
+		return node(wiring.Block, "", w.value(e.X), w.value(e.Y))
+	case *ast.IndexExpr:
+		if name, ok := w.elements[types.ExprString(e)]; ok {
+			return node(wiring.Var, name)
+		} else if w.info().Types[e.Index].IsType() {
+			return w.value(e.X)
+		}
+		return node(wiring.Element, "", w.value(e.X), w.value(e.Index))
+	}
+	return w.opaque(e)
+}
+
+// opaque stands for a construct without a node of its own.
+func (w *wirer) opaque(of ast.Node) (n wiring.Node) {
+	ast.Inspect(of, func(inner ast.Node) bool {
+		e, ok := inner.(ast.Expr)
+		if ok && inner != of {
+			n.Kids = append(n.Kids, w.value(e))
+		}
+		return !ok || inner == of
+	})
+	return n
+}
+
+func (w *wirer) name(id *ast.Ident) wiring.Node {
+	switch obj := w.object(id).(type) {
+	case *types.Func:
+		return node(wiring.Func, obj.Origin().FullName())
+	case *types.Var:
+		if w.isGlobal(obj) {
+			return node(wiring.Global, qualified(obj))
+		}
+		return node(wiring.Var, w.variable(obj))
+	}
+	return wiring.Node{}
+}
+
+// selection spells out the embedded fields of the repository's types.
+func (w *wirer) selection(e *ast.SelectorExpr) wiring.Node {
+	sel := w.info().Selections[e]
+	switch {
+	case w.packageOf(e.X) != nil:
+		return w.name(e.Sel)
+	case sel == nil:
+		return node(wiring.Method, e.Sel.Name, w.value(e.X))
+	case sel.Kind() == types.MethodExpr:
+		return node(wiring.Opaque, "", w.name(e.Sel))
+	}
+	base, t := w.value(e.X), sel.Recv()
+	for _, i := range sel.Index()[:len(sel.Index())-1] {
+		if n := named(t); n != nil && isStruct(n) && w.ownType(t) != "" {
+			base = node(wiring.Field, n.Underlying().(*types.Struct).Field(i).Name(), base)
+		}
+		t = structField(t, i)
+	}
+	switch f, ok := sel.Obj().(*types.Func); {
+	case !ok:
+		return node(wiring.Field, e.Sel.Name, base)
+	case isInterface(t):
+		return node(wiring.Method, e.Sel.Name, base)
+	default:
+		return node(wiring.Func, f.Origin().FullName(), base)
+	}
+}
+
+func (w *wirer) construction(e *ast.CompositeLit) wiring.Node {
+	t := w.info().TypeOf(e)
+	if _, ok := underlying(t).(*types.Slice); ok {
+		return node(wiring.List, "", w.values(e.Elts...)...)
+	}
+	fields, ok := underlying(t).(*types.Struct)
+	if !ok || w.ownType(t) == "" {
+		return w.opaque(e)
+	}
+	n := node(wiring.Struct, w.ownType(t))
+	for i, element := range e.Elts {
+		if kv, ok := element.(*ast.KeyValueExpr); ok {
+			n.Kids = append(n.Kids, node(wiring.Field, nameOf(kv.Key), w.values(kv.Value)...))
+		} else if i < fields.NumFields() {
+			n.Kids = append(n.Kids, node(wiring.Field, fields.Field(i).Name(), w.values(element)...))
+		}
+	}
+	return n
+}
+
+func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
+	args := w.values(call.Args...)
+	if call.Ellipsis.IsValid() {
+		last := len(args) - 1
+		args[last] = wiring.Node{Op: wiring.Spread, Shape: w.shape(elem(w.info().TypeOf(call.Args[last]))), Kids: []wiring.Node{args[last]}}
+	}
+	if w.info().Types[call.Fun].IsType() && len(args) == 1 {
+		if t := w.info().TypeOf(call.Fun); w.ownType(t) != "" && !isInterface(t) {
+			return node(wiring.Convert, w.ownType(t), args...)
+		}
+		return args[0]
+	}
+	n, onRequest := wiring.Node{Op: wiring.Call, Pos: w.position(call.Pos())}, false
+	if selector, ok := uninstantiated(call.Fun).(*ast.SelectorExpr); ok {
+		if _, isVar := w.callee(call).(*types.Var); !isVar {
+			n.Pos, onRequest = w.position(selector.Sel.Pos()), isRequest(w.info().TypeOf(selector.X))
+		}
+	}
+	_, builtin := w.callee(call).(*types.Builtin)
+	switch name := nameOf(call.Fun); {
+	case w.ends(call), onRequest && strings.HasPrefix(name, "Abort"):
+		return node(wiring.Block, "", node(wiring.Opaque, "", args...), node(wiring.Stop, ""))
+	case onRequest && name == "Next":
+		return node(wiring.Next, "")
+	case builtin && name == "append" && len(args) > 0:
+		args[0] = node(wiring.Spread, "", args[0])
+		return node(wiring.List, "", args...)
+	case builtin && name == "new" && len(args) == 1 && w.info().Types[call.Args[0]].IsType() && w.ownType(w.info().TypeOf(call)) != "":
+		return node(wiring.Struct, w.ownType(w.info().TypeOf(call)))
+	case builtin && name == "len":
+		return node(wiring.Block, "", args...)
+	case builtin:
+		return node(wiring.Opaque, "", args...)
+	case (takesAllHeaders(name) || slices.ContainsFunc(call.Args, w.isHeaderBinding)) && slices.ContainsFunc(call.Args, w.hasKeyHeader):
+		return node(wiring.ReadKey, "")
+	}
+	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
+	return n
+}

@@ -1,0 +1,244 @@
+package effects
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// maybe is a branch that runs the nodes or nothing.
+func maybe(nodes ...wiring.Node) wiring.Node {
+	return node(wiring.Branch, "", node(wiring.Block, "", nodes...), node(wiring.Block, ""))
+}
+
+func (w *wirer) statements(list ...ast.Stmt) wiring.Node {
+	block := node(wiring.Block, "")
+	for _, s := range list {
+		if s != nil {
+			block.Kids = append(block.Kids, w.statement(s))
+		}
+	}
+	return block
+}
+
+func (w *wirer) statement(s ast.Stmt) wiring.Node {
+	switch s := s.(type) {
+	case *ast.BlockStmt:
+		return w.statements(s.List...)
+	case *ast.LabeledStmt:
+		return w.statement(s.Stmt)
+	case *ast.ExprStmt:
+		return w.value(s.X)
+	case *ast.GoStmt:
+		return maybe(w.value(s.Call))
+	case *ast.DeferStmt:
+		return maybe(w.value(s.Call))
+	case *ast.AssignStmt:
+		if s.Tok != token.ASSIGN && s.Tok != token.DEFINE {
+			return w.assignment(s.Lhs, []wiring.Node{w.opaque(s)})
+		}
+		return w.assignment(s.Lhs, w.values(s.Rhs...))
+	case *ast.DeclStmt:
+		return w.declaration(s.Decl.(*ast.GenDecl))
+	case *ast.ReturnStmt:
+		return w.exit(s)
+	case *ast.IfStmt:
+		yes, no := w.statements(s.Body), w.statements(s.Else)
+		yes.Names, no.Names = w.methodsWith(s.Cond, false), w.methodsWith(s.Cond, true)
+		return node(wiring.Block, "", w.statements(s.Init), w.value(s.Cond), node(wiring.Branch, "", yes, no))
+	case *ast.SwitchStmt:
+		return node(wiring.Block, "", w.statements(s.Init), w.optionalValue(s.Tag), w.cases(s.Tag, s.Body))
+	case *ast.TypeSwitchStmt:
+		return node(wiring.Block, "", w.statements(s.Init), w.opaque(s.Assign), w.cases(nil, s.Body))
+	case *ast.SelectStmt:
+		return w.cases(nil, s.Body)
+	case *ast.ForStmt:
+		if list, index := countsDown(s); list != nil {
+			return w.each(list, index, nil, s.Body)
+		}
+		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Loop, "", w.optionalValue(s.Cond), w.statements(s.Body, s.Post)))
+	case *ast.RangeStmt:
+		if call, ok := s.X.(*ast.CallExpr); ok && len(call.Args) == 1 && w.value(call.Fun).Name == "slices.Backward" {
+			return w.each(call.Args[0], s.Key, s.Value, s.Body)
+		}
+		return w.each(s.X, s.Key, s.Value, s.Body)
+	}
+	return w.opaque(s)
+}
+
+func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
+	if e == nil {
+		return wiring.Node{}
+	}
+	return w.value(e)
+}
+
+// assignment follows only the first result of a call.
+func (w *wirer) assignment(targets []ast.Expr, values []wiring.Node) wiring.Node {
+	block, assign := node(wiring.Block, ""), node(wiring.Assign, "")
+	values = append(values, make([]wiring.Node, len(targets))...)
+	for i, target := range targets {
+		if id, ok := target.(*ast.Ident); ok && w.info().Defs[id] != nil {
+			block.Kids = append(block.Kids, node(wiring.Define, w.variable(w.info().Defs[id]), node(wiring.Nil, "")))
+		}
+		to := w.value(target)
+		if _, ok := ast.Unparen(target).(*ast.StarExpr); ok {
+			to = node(wiring.Opaque, "", to)
+		}
+		assign.Kids = append(assign.Kids, to, values[i])
+	}
+	block.Kids = append(block.Kids, assign)
+	return block
+}
+
+func (w *wirer) declaration(decl *ast.GenDecl) wiring.Node {
+	block := node(wiring.Block, "")
+	for _, spec := range decl.Specs {
+		if spec, ok := spec.(*ast.ValueSpec); ok && decl.Tok == token.VAR {
+			var targets []ast.Expr
+			values := w.values(spec.Values...)
+			for _, name := range spec.Names {
+				if targets = append(targets, name); len(spec.Values) == 0 {
+					values = append(values, w.zero(w.info().TypeOf(name)))
+				}
+			}
+			block.Kids = append(block.Kids, w.assignment(targets, values))
+		}
+	}
+	return block
+}
+
+// exit takes the `return nil, err` of a constructor for the end of the setup.
+func (w *wirer) exit(s *ast.ReturnStmt) wiring.Node {
+	values := w.values(s.Results...)
+	for i := 0; len(s.Results) == 0 && i < w.results.Len(); i++ {
+		values = append(values, node(wiring.Var, w.variable(w.results.At(i))))
+	}
+	n := node(wiring.Return, "", values...)
+	if last := len(values) - 1; last > 0 && last < w.results.Len() && isError(w.results.At(last).Type()) &&
+		values[0].Op == wiring.Nil && values[last].Op != wiring.Nil && w.isWired(w.results.At(0).Type(), 2) && !isRequest(w.results.At(0).Type()) {
+		n.Op = wiring.Stop
+	}
+	return n
+}
+
+// cases returns the arms of a switch or select, and an empty one unless there is a default.
+func (w *wirer) cases(tag ast.Expr, body *ast.BlockStmt) wiring.Node {
+	branch, rest := node(wiring.Branch, ""), node(wiring.Block, "")
+	var taken []string // the methods that some case certainly takes
+	for _, clause := range body.List {
+		c, ok := clause.(*ast.CaseClause)
+		if !ok {
+			comm := clause.(*ast.CommClause)
+			branch.Kids = append(branch.Kids, node(wiring.Jumps, "", w.statements(comm.Comm), w.statements(comm.Body...)))
+			continue
+		}
+		arm := node(wiring.Block, "", node(wiring.Block, "", w.values(c.List...)...), w.statements(c.Body...))
+		if jumps(c) {
+			arm.Op = wiring.Jumps
+		}
+		if c.List == nil {
+			rest = arm
+			continue
+		}
+		arm.Names = wiring.Methods()
+		for _, e := range c.List {
+			if tag != nil {
+				e = &ast.BinaryExpr{X: tag, Op: token.EQL, Y: e}
+			}
+			never := w.methodsWith(e, false)
+			arm.Names = slices.DeleteFunc(arm.Names, func(m string) bool { return !slices.Contains(never, m) })
+			taken = append(taken, w.methodsWith(e, true)...)
+		}
+		branch.Kids = append(branch.Kids, arm)
+	}
+	rest.Names = taken
+	branch.Kids = append(branch.Kids, rest)
+	if slices.ContainsFunc(branch.Kids, func(arm wiring.Node) bool { return arm.Op == wiring.Jumps }) { // one arm may fall into another
+		for i := range branch.Kids {
+			branch.Kids[i].Names = nil
+		}
+	}
+	return branch
+}
+
+// jumps reports whether a statement has a break, a continue or a fallthrough, or changes a counter.
+func jumps(s ast.Stmt) (found bool) {
+	ast.Inspect(s, func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.BranchStmt, *ast.IncDecStmt:
+			found = true
+		}
+		return !found
+	})
+	return found
+}
+
+// countsDown returns x and i of `for i := len(x) - 1; i >= 0; i--`.
+func countsDown(s *ast.ForStmt) (list, index ast.Expr) {
+	init, _ := s.Init.(*ast.AssignStmt)
+	post, _ := s.Post.(*ast.IncDecStmt)
+	if init == nil || post == nil || s.Cond == nil || post.Tok != token.DEC {
+		return nil, nil
+	}
+	i := types.ExprString(init.Lhs[0])
+	if last, ok := init.Rhs[0].(*ast.BinaryExpr); ok && types.ExprString(s.Cond) == i+" >= 0" && types.ExprString(post.X) == i {
+		if length, ok := last.X.(*ast.CallExpr); ok && len(length.Args) == 1 && types.ExprString(last) == "len("+types.ExprString(length.Args[0])+") - 1" {
+			return length.Args[0], init.Lhs[0]
+		}
+	}
+	return nil, nil
+}
+
+// each returns a loop over the elements of a list. The index and the item may be nil.
+func (w *wirer) each(list, index, item ast.Expr, body *ast.BlockStmt) wiring.Node {
+	name, turn := w.place(body), node(wiring.Block, "")
+	if index != nil {
+		element := types.ExprString(&ast.IndexExpr{X: list, Index: index})
+		w.elements[element] = name
+		defer delete(w.elements, element)
+		turn.Kids = append(turn.Kids, w.assignment([]ast.Expr{index}, nil))
+	}
+	if item != nil {
+		turn.Kids = append(turn.Kids, w.assignment([]ast.Expr{item}, []wiring.Node{node(wiring.Var, name)}))
+	}
+	if turn.Kids = append(turn.Kids, w.statement(body)); jumps(body) {
+		turn = node(wiring.Loop, "", turn)
+	}
+	return node(wiring.Each, name, w.value(list), turn)
+}
+
+// methodsWith returns the HTTP methods for which a condition certainly has the outcome.
+func (w *wirer) methodsWith(condition ast.Expr, outcome bool) []string {
+	return slices.DeleteFunc(wiring.Methods(), func(method string) bool { return !w.decides(condition, method, outcome) })
+}
+
+func (w *wirer) decides(condition ast.Expr, method string, outcome bool) bool {
+	switch e := ast.Unparen(condition).(type) {
+	case *ast.UnaryExpr:
+		return e.Op == token.NOT && w.decides(e.X, method, !outcome)
+	case *ast.BinaryExpr:
+		switch name := w.info().Types[e.Y].Value; {
+		case e.Op == token.LOR && outcome, e.Op == token.LAND && !outcome:
+			return w.decides(e.X, method, outcome) || w.decides(e.Y, method, outcome)
+		case e.Op == token.LOR, e.Op == token.LAND:
+			return w.decides(e.X, method, outcome) && w.decides(e.Y, method, outcome)
+		case (e.Op == token.EQL || e.Op == token.NEQ) && name != nil && w.isMethod(e.X):
+			return name.Kind() == constant.String && (constant.StringVal(name) == method) == (e.Op == token.EQL) == outcome
+		}
+	}
+	return false
+}
+
+// isMethod reports whether an expression is the method of a request.
+func (w *wirer) isMethod(e ast.Expr) bool {
+	if call, ok := e.(*ast.CallExpr); ok {
+		e = call.Fun
+	}
+	selector, ok := e.(*ast.SelectorExpr)
+	return ok && selector.Sel.Name == "Method" && isRequest(w.info().TypeOf(selector.X))
+}

@@ -1,0 +1,185 @@
+// Package cover proves that the idempotency key is read for every request that reaches a route.
+//
+// It runs the wiring of a program on symbolic values: first the setup, from each function that
+// no other calls, then one request for each HTTP method. A middleware counts if the same router
+// object has it on every path, or if it wraps the handler. What is not followed proves nothing.
+package cover
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/wiring"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Beyond maxSteps or maxDepth nothing is proved.
+const (
+	maxSteps = 2_000_000
+	maxDepth = 200
+)
+
+// A Proof says who reads the key for a route, in ascending strength.
+type Proof int
+
+// The proofs.
+const (
+	None         Proof = iota
+	ByHandler          // each handler that a request reaches with its key unread has a read of its own
+	ByMiddleware       // the key is read before any handler runs
+)
+
+// Proofs holds the proofs of a program by route and method.
+type Proofs map[request]Proof
+
+type request struct {
+	route  evctl.Position
+	method string
+}
+
+// Of returns the weakest proof for the methods of a route. No methods stand for all.
+func (p Proofs) Of(route *link.Site, methods []string) Proof {
+	all := wiring.Methods()
+	proof, named := ByMiddleware, slices.ContainsFunc(methods, func(m string) bool { return slices.Contains(all, m) })
+	for _, method := range all {
+		if !named || slices.Contains(methods, method) {
+			proof = min(proof, p[request{route.Pos, method}])
+		}
+	}
+	return proof
+}
+
+// A machine runs the wiring of one program.
+type machine struct {
+	funcs   map[string]*link.Func   // by key
+	code    map[string]*wiring.Node // by key
+	entries []*wiring.Node
+	sites   map[evctl.Position][]*link.Site
+	reads   func(*link.Func) bool
+	changes func(*link.Site) bool
+	proofs  Proofs
+
+	steps, depth int
+	running      map[*wiring.Node]int
+	region       *region
+	read         bool // the key was read on every path to here
+	dead         bool // no path leads here
+
+	globals *object
+	fields  map[string][]*cell // by name
+	escaped map[*object]bool
+	exposed []*object // may be sent requests by code that is not followed
+	routers []*object
+
+	method   string // of the request; empty during the setup
+	trip     trip
+	acted    bool // the present handler changed state before the key was read
+	serving  map[*object]bool
+	adapters []*object        // whose ServeHTTP method has the request
+	entered  map[*object]bool // by router: whether every request so far came with its key read
+	guarding map[*object]bool // by middleware
+}
+
+// Prove runs a program. Reads tells the handlers that read the key, and changes the sites that change state.
+func Prove(p *link.Program, reads func(*link.Func) bool, changes func(*link.Site) bool) Proofs {
+	m := &machine{funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{}, reads: reads, changes: changes, proofs: Proofs{},
+		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}, serving: map[*object]bool{}}
+	mentioned := map[string]bool{}
+	for _, f := range p.Funcs {
+		m.funcs[f.Key] = f
+		if code := wiring.Decode(f.Wiring); code != nil {
+			m.code[f.Key] = code
+			mention(code, mentioned)
+		}
+		for _, s := range f.Sites {
+			if s.How != effects.Later && (s.Func != "" || s.Iface != nil || s.Called.Kind != effects.Unknown) {
+				m.sites[s.Pos] = append(m.sites[s.Pos], s)
+			}
+		}
+	}
+	m.open()
+	for _, f := range p.Funcs {
+		if code := m.code[f.Key]; code != nil && (len(f.Callers) == 0 && !mentioned[f.Key] || slices.ContainsFunc(f.Callers, m.unseen)) {
+			m.start(code)
+		}
+	}
+	for i := 0; i < len(m.entries); i++ {
+		m.globals, m.fields = &object{}, map[string][]*cell{}
+		m.perhaps(func() { m.escape(m.invoke(&object{code: m.entries[i]}, nil)) })
+	}
+	for _, m.method = range wiring.Methods() {
+		m.request()
+	}
+	if m.steps > maxSteps {
+		return nil
+	}
+	return m.proofs
+}
+
+// start adds a function to those that run with unknown arguments.
+func (m *machine) start(code *wiring.Node) {
+	if !slices.Contains(m.entries, code) {
+		m.entries = append(m.entries, code)
+	}
+}
+
+// mention adds the functions that a node names.
+func mention(n *wiring.Node, names map[string]bool) {
+	if n.Op == wiring.Func {
+		names[n.Name] = true
+	}
+	for i := range n.Kids {
+		mention(&n.Kids[i], names)
+	}
+}
+
+// unseen reports whether a call is in a declaration without wiring.
+func (m *machine) unseen(s *link.Site) bool {
+	declaration, _, _ := strings.Cut(s.In.Key, "$")
+	return m.code[declaration] == nil
+}
+
+// request sends a request to each exposed handler. A router gets one directly if it has an
+// unknown origin, or if neither a handler nor another router leads to it.
+func (m *machine) request() {
+	m.entered, m.guarding = map[*object]bool{}, map[*object]bool{}
+	inner := map[*object]bool{}
+	for _, v := range m.routers {
+		clear(m.entered)
+		m.follow(true, func() { m.enter(v) })
+		for other := range m.entered {
+			inner[other] = inner[other] || other != v
+		}
+	}
+	clear(m.entered)
+	served := 0
+	expose := func() {
+		for ; served < len(m.exposed); served++ {
+			m.follow(false, func() { m.serve(m.exposed[served]) })
+		}
+	}
+	for _, outermost := range []bool{true, false} {
+		expose()
+		for _, v := range m.routers {
+			if _, ok := m.entered[v]; !v.made || !ok && (!inner[v] || !outermost) {
+				m.follow(false, func() { m.enter(v) })
+			}
+		}
+	}
+	expose()
+}
+
+// record weakens the proof of a route by one trip.
+func (m *machine) record(route evctl.Position, t trip) {
+	proof, r := ByMiddleware, request{route, m.method}
+	if t.unread {
+		proof = None
+	} else if t.unguarded {
+		proof = ByHandler
+	}
+	if before, ok := m.proofs[r]; !ok || proof < before {
+		m.proofs[r] = proof
+	}
+}

@@ -1,0 +1,252 @@
+package cover
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// A frame is one call of a function.
+type frame struct {
+	vars     map[string]*cell
+	returned []*object
+	unread   bool // some return left the key unread
+}
+
+func (f *frame) variable(name string) *cell {
+	if f.vars[name] == nil {
+		f.vars[name] = &cell{value: &object{}}
+	}
+	return f.vars[name]
+}
+
+// invoke runs a function. Missing arguments are unknown. A recursive call is not followed, but a
+// handler may be nested in another with the same code.
+func (m *machine) invoke(fn *object, args []*object) *object {
+	if m.running[fn.code] > 0 && (m.method == "" || args != nil || fn.shape != wiring.Handler) {
+		m.start(fn.code)
+		m.arrive(nil)
+		m.escape(slices.Concat(fn.recv, args)...)
+		return &object{}
+	}
+	if m.depth++; m.depth > maxDepth {
+		m.steps = maxSteps
+	}
+	f, outer := &frame{vars: map[string]*cell{}}, m.region
+	maps.Copy(f.vars, fn.vars)
+	known := args != nil
+	args = slices.Concat(fn.recv, args)
+	for i, name := range fn.code.Names {
+		if name, variadic := strings.CutSuffix(name, "..."); variadic && known && i <= len(args) {
+			f.vars[name] = &cell{value: &object{list: true, items: args[i:]}}
+		} else if i < len(args) {
+			f.vars[name] = &cell{value: args[i]}
+		}
+	}
+	m.running[fn.code]++
+	m.evalAll(f, fn.code.Kids)
+	m.running[fn.code]--
+	m.closeTo(outer)
+	m.depth--
+	if len(f.returned) > 0 {
+		m.read, m.dead = (m.read || m.dead) && !f.unread, false
+	}
+	return join(f.returned...)
+}
+
+// perhaps runs code that may not run at all.
+func (m *machine) perhaps(run func()) {
+	outer, read, dead := m.region, m.read, m.dead
+	m.open()
+	run()
+	m.closeTo(outer)
+	m.read, m.dead = read, dead
+}
+
+// oneOf runs n alternatives. The key is read afterwards if each that goes on reads it.
+func (m *machine) oneOf(n int, run func(int)) {
+	read, dead := true, true
+	for i := range n {
+		m.perhaps(func() {
+			run(i)
+			read, dead = read && (m.read || m.dead), dead && m.dead
+		})
+	}
+	m.read, m.dead = read, dead
+}
+
+// evalAll evaluates expressions or statements in order. A list that is spread gives its elements,
+// or one value that may be any of them.
+func (m *machine) evalAll(f *frame, nodes []wiring.Node) []*object {
+	values := []*object{}
+	for i := range nodes {
+		switch v := m.eval(f, &nodes[i]); {
+		case nodes[i].Op != wiring.Spread:
+			values = append(values, v)
+		case v != nil && v.list:
+			values = append(values, v.items...)
+		case v != nil:
+			m.escape(v)
+			values = append(values, &object{})
+		}
+	}
+	return values
+}
+
+func (m *machine) eval(f *frame, n *wiring.Node) *object {
+	if m.steps++; m.dead || m.steps > maxSteps {
+		return nil
+	}
+	switch n.Op {
+	case wiring.Nil:
+		return nil
+	case wiring.Text:
+		return &object{text: n.Name}
+	case wiring.Var, wiring.Global, wiring.Field:
+		return m.place(f, n).get()
+	case wiring.Address:
+		c := m.place(f, &n.Kids[0])
+		c.lost = true
+		m.escape(c.value)
+	case wiring.Copy:
+		return m.clone(m.eval(f, &n.Kids[0]))
+	case wiring.Struct:
+		v := &object{typ: n.Name, made: true}
+		for _, field := range n.Kids {
+			m.field(v, field.Name).value = m.eval(f, &field.Kids[0])
+		}
+		return v
+	case wiring.Convert:
+		v := m.eval(f, &n.Kids[0])
+		if v != nil && v.code != nil {
+			return &object{typ: n.Name, code: v.code, vars: v.vars, recv: v.recv, shape: v.shape}
+		} else if v != nil && v.list {
+			return v
+		}
+		return &object{typ: n.Name, either: []*object{v}}
+	case wiring.List:
+		return &object{list: true, items: m.evalAll(f, n.Kids)}
+	case wiring.Spread:
+		return m.eval(f, &n.Kids[0])
+	case wiring.Func, wiring.Method:
+		return m.function(n, m.evalAll(f, n.Kids))
+	case wiring.Literal:
+		return &object{code: n, vars: maps.Clone(f.vars), shape: n.Shape}
+	case wiring.Call:
+		return m.call(f, n)
+	case wiring.Opaque, wiring.Element:
+		values := m.evalAll(f, n.Kids)
+		m.escape(values...)
+		return &object{shape: behaviour(values)}
+	default:
+		m.execute(f, n)
+	}
+	return &object{}
+}
+
+// behaviour returns Callback if one of the values is a function.
+func behaviour(values []*object) wiring.Shape {
+	if slices.ContainsFunc(values, func(v *object) bool { return v != nil && (v.code != nil || v.shape == wiring.Callback) }) {
+		return wiring.Callback
+	}
+	return wiring.Other
+}
+
+// place returns the cell that an expression names.
+func (m *machine) place(f *frame, n *wiring.Node) *cell {
+	switch n.Op {
+	case wiring.Var:
+		return f.variable(n.Name)
+	case wiring.Global:
+		return m.field(m.globals, n.Name)
+	case wiring.Field:
+		return m.field(m.eval(f, &n.Kids[0]), n.Name)
+	}
+	return &cell{value: m.eval(f, n), lost: true}
+}
+
+func (m *machine) execute(f *frame, n *wiring.Node) {
+	switch returns := len(f.returned); n.Op {
+	case wiring.Block:
+		m.evalAll(f, n.Kids)
+	case wiring.Jumps:
+		m.perhaps(func() { m.evalAll(f, n.Kids) })
+	case wiring.Branch, wiring.Loop, wiring.Each:
+		if m.choose(f, n); len(f.returned) > returns {
+			m.open() // the rest of the function may not run
+		}
+	case wiring.Define:
+		f.vars[n.Name] = &cell{value: m.eval(f, &n.Kids[0])}
+	case wiring.Assign:
+		m.assign(f, n.Kids)
+	case wiring.Return:
+		values := append(m.evalAll(f, n.Kids), nil)
+		if m.escape(values[1:]...); !m.dead {
+			f.returned, f.unread, m.dead = append(f.returned, values[0]), f.unread || !m.read, true
+		}
+	case wiring.Stop:
+		m.evalAll(f, n.Kids)
+		m.dead = true
+	case wiring.ReadKey:
+		m.read = true
+	case wiring.Next:
+		m.serve(nil)
+	}
+}
+
+// choose runs a branch or a loop. A loop runs twice, so that a turn sees what another assigns.
+func (m *machine) choose(f *frame, n *wiring.Node) {
+	repeat := func(body []wiring.Node) {
+		for range 2 {
+			m.perhaps(func() { m.evalAll(f, body) })
+		}
+	}
+	switch n.Op {
+	case wiring.Branch:
+		arms := slices.DeleteFunc(slices.Clone(n.Kids), func(arm wiring.Node) bool { return slices.Contains(arm.Names, m.method) })
+		m.oneOf(len(arms), func(i int) { m.execute(f, &arms[i]) })
+	case wiring.Loop:
+		repeat(n.Kids)
+	case wiring.Each:
+		list := m.eval(f, &n.Kids[0])
+		if list == nil || !list.list {
+			m.escape(list)
+			f.vars[n.Name] = &cell{value: &object{}}
+			repeat(n.Kids[1:])
+			return
+		}
+		for _, item := range list.items {
+			f.vars[n.Name] = &cell{value: item}
+			m.eval(f, &n.Kids[1])
+		}
+	}
+}
+
+// assign evaluates all values before it assigns any.
+func (m *machine) assign(f *frame, pairs []wiring.Node) {
+	var values []*object
+	for i := 1; i < len(pairs); i += 2 {
+		values = append(values, m.eval(f, &pairs[i]))
+	}
+	for i, v := range values {
+		switch target := &pairs[2*i]; target.Op {
+		case wiring.Var:
+			m.set(f.variable(target.Name), v)
+		case wiring.Global:
+			m.store(m.globals, target.Name, v)
+		case wiring.Field:
+			m.store(m.eval(f, &target.Kids[0]), target.Name, v)
+		default: // an element, or what a pointer points to
+			for _, holder := range m.evalAll(f, target.Kids) {
+				if m.escape(holder); holder != nil {
+					for _, c := range holder.fields {
+						c.lost = true
+					}
+				}
+			}
+			m.escape(v)
+		}
+	}
+}

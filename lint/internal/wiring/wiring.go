@@ -1,0 +1,88 @@
+// Package wiring describes how a function builds routers and handlers. Unlike the values of
+// sites, which say where a value may come from, the description is exact or says Opaque.
+package wiring
+
+import (
+	"encoding/json"
+
+	"github.com/evctl/evctl"
+)
+
+// An Op is what a node does.
+type Op uint8
+
+// The expressions.
+const (
+	Opaque  Op = iota // any other construct: its Kids go to code that is not followed
+	Nil               // nil, or no value yet
+	Text              // the constant Name
+	Var               // the local variable Name
+	Global            // the package variable Name
+	Field             // the field Name of Kids[0]
+	Address           // a pointer to Kids[0], through which it may change at any time
+	Copy              // a copy of the struct Kids[0]
+	Struct            // a literal of the repository's type Name; each of Kids is a Field with its value
+	Convert           // Kids[0] as the repository's type Name
+	List              // a slice of Kids
+	Spread            // the elements of Kids[0], among arguments or in a List
+	Element           // some element of Kids[0]
+	Func              // the declared function Name; Kids holds the receiver of a method
+	Method            // the method Name of the interface Kids[0]
+	Literal           // the function Name with the parameters Names and the body Kids
+	Call              // a call of Kids[0] with the other Kids
+	ReadKey           // binds the key of the request to a struct
+	Next              // passes the request to the router's next handler
+)
+
+// The statements.
+const (
+	Block  Op = iota + Next + 1 // Kids in order; as an arm, it is not taken for the HTTP methods Names
+	Jumps                       // an arm that may be left at any point
+	Branch                      // one of the arms Kids
+	Loop                        // Kids, any number of times
+	Each                        // Kids[1] for each element of Kids[0], which is the variable Name
+	Define                      // the new variable Name with the value Kids[0]
+	Assign                      // each even one of Kids gets the value of the next
+	Return                      // leaves the function with the first result Kids[0]
+	Stop                        // ends the program, its setup or the request
+)
+
+// A Shape is what the type of an expression says.
+type Shape uint8
+
+// The shapes.
+const (
+	Other    Shape = iota
+	Router         // of a library
+	Handler        // answers a request
+	Reader         // any other function that takes a request
+	Wrapper        // any other function with a result, such as a middleware
+	Callback       // any other function
+)
+
+// A Node is an expression or a statement.
+type Node struct {
+	Op    Op             `json:",omitzero"`
+	Shape Shape          `json:",omitzero"`
+	Name  string         `json:",omitzero"`
+	Names []string       `json:",omitempty"`
+	Pos   evctl.Position `json:",omitzero"` // of a call, as in its site
+	Kids  []Node         `json:",omitempty"`
+}
+
+// Encode returns a node as a summary holds it.
+func (n Node) Encode() []byte {
+	data, _ := json.Marshal(n) // a node is plain data
+	return data
+}
+
+// Decode returns the node that Encode wrote, or nil.
+func Decode(data []byte) (n *Node) {
+	if len(data) == 0 || json.Unmarshal(data, &n) != nil {
+		return nil
+	}
+	return n
+}
+
+// Methods returns the HTTP methods that may need an idempotency key.
+func Methods() []string { return []string{"POST", "PUT", "PATCH", "DELETE"} }
