@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
@@ -266,7 +267,13 @@ func (w *wirer) construction(e *ast.CompositeLit) wiring.Node {
 	}
 	fields, ok := underlying(t).(*types.Struct)
 	if !ok || w.ownType(t) == "" {
-		return w.opaque(e)
+		n := w.opaque(e)
+		if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) { // its options only look up patterns in a router
+			n.Kids = slices.DeleteFunc(n.Kids, func(kid wiring.Node) bool {
+				return slices.ContainsFunc(kid.Kids, func(v wiring.Node) bool { return v.Shape == wiring.Router })
+			})
+		}
+		return n
 	}
 	n := node(wiring.Struct, w.ownType(t))
 	for i, element := range e.Elts {

@@ -75,8 +75,7 @@ type machine struct {
 
 	method   string // of the request; empty during the setup
 	trip     trip
-	acted    bool // the present handler changed state before the key was read
-	serving  map[*object]bool
+	acted    bool             // the present handler changed state before the key was read
 	adapters []*object        // whose ServeHTTP method has the request
 	entered  map[*object]bool // by router: whether every request so far came with its key read
 	guarding map[*object]bool // by middleware
@@ -85,7 +84,7 @@ type machine struct {
 // Prove runs a program. Reads tells the handlers that read the key, and changes the sites that change state.
 func Prove(p *link.Program, reads func(*link.Func) bool, changes func(*link.Site) bool) Proofs {
 	m := &machine{funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{}, reads: reads, changes: changes, proofs: Proofs{},
-		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}, serving: map[*object]bool{}}
+		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
 	mentioned := map[string]bool{}
 	for _, f := range p.Funcs {
 		m.funcs[f.Key] = f

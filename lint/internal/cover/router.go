@@ -94,6 +94,13 @@ type trip struct {
 	passed    int  // how often a handler was given the request
 	unguarded bool // a handler got it before the key was read
 	unread    bool // such a handler is not known to read the key itself
+	seen      map[visit]bool
+}
+
+// A visit is a handler with the state in which a request comes to it.
+type visit struct {
+	handler       *object
+	read, adapted bool
 }
 
 // pass gives the request to a handler. Outside of a request, the handler escapes.
@@ -108,14 +115,16 @@ func (m *machine) pass(h *object) {
 // serve follows the request into a handler.
 func (m *machine) serve(h *object) {
 	m.trip.passed++
-	if m.steps++; h == nil || m.steps > maxSteps || m.serving[h] || m.running[h.code] > maxNesting {
+	if m.steps++; h == nil || m.steps > maxSteps || m.running[h.code] > maxNesting {
 		m.arrive(nil)
 		return
 	}
-	m.serving[h] = true
-	defer delete(m.serving, h)
-	if method := m.methodOf(h, "ServeHTTP", wiring.Handler); method != nil && m.running[method.code] <= maxNesting && !slices.Contains(m.adapters, h) {
-		delete(m.serving, h) // the method of a function type calls its receiver
+	visit := visit{h, m.read, slices.Contains(m.adapters, h)} // the method of a function type calls its receiver
+	if m.trip.seen[visit] {
+		return
+	}
+	m.trip.seen[visit] = true
+	if method := m.methodOf(h, "ServeHTTP", wiring.Handler); method != nil && !visit.adapted {
 		m.adapters = append(m.adapters, h)
 		m.serve(method)
 		m.adapters = m.adapters[:len(m.adapters)-1]
@@ -159,7 +168,7 @@ func (m *machine) arrive(handler *link.Func) {
 func (m *machine) follow(read bool, run func()) trip {
 	outer := m.trip
 	defer func() { m.trip = outer }()
-	m.trip = trip{}
+	m.trip = trip{seen: map[visit]bool{}}
 	m.perhaps(func() {
 		m.read, m.dead = read, false
 		run()

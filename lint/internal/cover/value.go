@@ -48,8 +48,14 @@ type region struct {
 func join(values ...*object) *object {
 	var all []*object
 	for _, v := range values {
-		if v != nil && !slices.Contains(all, v) {
-			all = append(all, v)
+		alternatives := []*object{v}
+		if v != nil && v.typ == "" && len(v.either) > 0 && slices.ContainsFunc(values, func(other *object) bool { return other != v && other != nil }) {
+			alternatives = v.either
+		}
+		for _, one := range alternatives {
+			if one != nil && !slices.Contains(all, one) {
+				all = append(all, one)
+			}
 		}
 	}
 	switch {
@@ -120,7 +126,7 @@ func (m *machine) store(of *object, name string, v *object) {
 		m.escape(v)
 		for _, other := range m.fields[name] {
 			if m.steps++; other != c && other.value != nil {
-				m.set(other, &object{either: []*object{other.value, {}}})
+				m.set(other, join(other.value, &object{}))
 			}
 		}
 	}
