@@ -268,7 +268,7 @@ func (w *wirer) construction(e *ast.CompositeLit) wiring.Node {
 	fields, ok := underlying(t).(*types.Struct)
 	if !ok || w.ownType(t) == "" {
 		n := w.opaque(e)
-		if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) { // its options only look up patterns in a router
+		if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) { // pavedroad sends a router only requests whose key it has read
 			n.Kids = slices.DeleteFunc(n.Kids, func(kid wiring.Node) bool {
 				return slices.ContainsFunc(kid.Kids, func(v wiring.Node) bool { return v.Shape == wiring.Router })
 			})

@@ -41,8 +41,12 @@ type cell struct {
 type region struct {
 	outer  *region
 	closed bool
+	cells  []*cell             // that the region assigns, in order
 	held   map[*cell][]*object // each value that a cell had in the region, and before it
 }
+
+// maxAlternatives bounds the values that a cell may hold. Beyond it the value is unknown.
+const maxAlternatives = 16
 
 // join returns a value that is one of the values. Nil counts only where using it does not panic.
 func join(values ...*object) *object {
@@ -76,9 +80,15 @@ func (m *machine) closeTo(outer *region) {
 	for m.region != outer {
 		r := m.region
 		r.closed, m.region = true, r.outer
-		for c, values := range r.held {
+		for _, c := range r.cells {
+			values := r.held[c]
 			c.value = values[0]
-			m.set(c, join(values...))
+			v := join(values...)
+			if m.steps += len(values); v != nil && len(v.either) > maxAlternatives {
+				m.escape(v.either...)
+				v = &object{}
+			}
+			m.set(c, v)
 		}
 	}
 }
@@ -88,7 +98,7 @@ func (m *machine) set(c *cell, v *object) {
 		m.escape(v)
 	}
 	if m.region.held[c] == nil {
-		m.region.held[c] = []*object{c.value}
+		m.region.cells, m.region.held[c] = append(m.region.cells, c), []*object{c.value}
 	}
 	m.region.held[c], c.value = append(m.region.held[c], v), v
 }
@@ -124,13 +134,20 @@ func (m *machine) store(of *object, name string, v *object) {
 	c := m.field(of, name)
 	if of == nil || !of.made || of.typ == "" {
 		m.escape(v)
+		m.steps += len(m.fields[name]) / 64
 		for _, other := range m.fields[name] {
-			if m.steps++; other != c && other.value != nil {
-				m.set(other, join(other.value, &object{}))
+			if other != c && other.value.isKnown() {
+				m.escape(other.value)
+				m.set(other, &object{})
 			}
 		}
 	}
 	m.set(c, v)
+}
+
+// isKnown reports whether a proof could rest on a value.
+func (v *object) isKnown() bool {
+	return v != nil && (v.made || v.guard || v.list || v.code != nil || v.parent != nil || v.text != "" || len(v.uses)+len(v.either)+len(v.wraps)+len(v.fields) > 0)
 }
 
 // clone copies a struct.
