@@ -99,7 +99,7 @@ func (db DB[Tx]) Transact(ctx context.Context, do func(Tx, Querier) error) error
 
 // Listen holds a connection and passes on the notifications of a channel, until ctx ends or
 // the connection is lost. It calls notify with "" once it listens. The error is
-// errors.ErrUnsupported for a driver of database/sql other than pgx.
+// errors.ErrUnsupported behind a pooler, and for a driver of database/sql other than pgx.
 func (db DB[Tx]) Listen(ctx context.Context, channel string, notify func(payload string)) error {
 	return db.pool.listen(ctx, channel, notify)
 }

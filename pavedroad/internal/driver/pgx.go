@@ -3,6 +3,7 @@ package driver
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -61,6 +62,15 @@ func (p pgxPool) listen(ctx context.Context, channel string, notify func(string)
 // connection would keep listening.
 func listen(ctx context.Context, conn *pgx.Conn, channel string, notify func(string)) error {
 	defer conn.Close(ctx)
+	// A pooler gives its client a made-up process id, since it routes cancel requests by that id. It
+	// would leave LISTEN on a server connection that it lends to others, and does not tell its mode.
+	var backend uint32
+	if err := conn.QueryRow(ctx, "SELECT pg_backend_pid()", pgx.QueryExecModeExec).Scan(&backend); err != nil {
+		return err
+	}
+	if backend != conn.PgConn().PID() {
+		return errors.ErrUnsupported
+	}
 	if _, err := conn.Exec(ctx, "LISTEN "+pgx.Identifier{channel}.Sanitize()); err != nil {
 		return err
 	}
