@@ -32,7 +32,11 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 	passed := func(name string) bool { return len(subjects) > 0 && !wanted[name] }
 	for _, name := range slices.DeleteFunc(base.Subjects(), passed) {
 		if current.subjects[name] == nil {
-			if !isDraft(ctx, published, name, "") && !current.hides(base.subjects[name]) {
+			switch s := base.subjects[name]; {
+			case isDraft(ctx, published, name, ""):
+			case s.message != nil:
+				findings = append(findings, current.removedMessage(s)...)
+			default:
 				findings = append(findings, base.removed(name))
 			}
 			continue
@@ -63,9 +67,6 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 
 func (r *Registry) removed(name string) evctl.Finding {
 	s := r.subjects[name]
-	if s.message != nil {
-		return removedMessage(s)
-	}
 	file := s.anyFile()
 	gone := s.folder
 	if s.pattern != nil {

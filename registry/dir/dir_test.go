@@ -154,7 +154,9 @@ func TestPatterns(t *testing.T) {
 }
 
 func TestPatternErrors(t *testing.T) {
-	for path, want := range map[string]string{} {
+	for path, want := range map[string]string{
+		"a/[": "is not a valid glob", "{subject}/{subject}.json": "holds {subject} twice", "a/{version}.json": "has no {subject}",
+	} {
 		if _, err := Open(files(), Layout{Patterns: []Pattern{{Path: path}}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", path, err, want)
 		}

@@ -97,7 +97,7 @@ type matcher struct {
 }
 
 func compile(p Pattern) (*matcher, error) {
-	if p.Subject == "" && slices.Contains(placeholders(p.Path), "subject") {
+	if names := placeholders(p.Path); p.Subject == "" && (slices.Contains(names, "subject") || slices.Contains(names, "version")) {
 		p.Subject = "{subject}"
 	}
 	p.Subject = cmp.Or(p.Subject, messageName)

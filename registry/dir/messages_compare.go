@@ -66,19 +66,19 @@ func (r *Registry) keepHeaders(published *Registry) {
 	}
 }
 
-// hides reports whether a subject of an earlier state is no removal of its own: its document
-// cannot be read any more, or it holds the headers of a message.
-func (r *Registry) hides(s *subject) bool {
-	d := r.catalog.documents[s.files[0]]
-	return s.message != nil && (s.message.headers || d != nil && d.Broken)
-}
-
-func removedMessage(s *subject) evctl.Finding {
-	at := evctl.Position{File: s.files[0]}
+// removedMessage reports a message of an earlier state that r lacks. Its headers are no removal
+// of their own, and nothing is known of a document that cannot be read.
+func (r *Registry) removedMessage(s *subject) []evctl.Finding {
+	at, d := evctl.Position{File: s.files[0]}, r.catalog.documents[s.files[0]]
+	if s.message.headers || d != nil && d.Broken {
+		return nil
+	}
+	if d != nil {
+		at = d.Position
+	}
 	f := rules.SubjectRemoved.At(at, "published subject %s was removed: %s no longer sends the message", s.name, at.File)
 	f.Subject, f.Remedy = s.name, "restore the message and its operation, and set deprecated in its payload"+orAccept
-	f.Related = []evctl.Related{{Position: s.message.Definition, Message: "where the message was defined"}}
-	return f
+	return []evctl.Finding{f}
 }
 
 // leftTopics reports the topics that a message is no longer sent to.

@@ -23,17 +23,32 @@ func (r *reader) asyncAPI(root *node) {
 		r.refuse(root.source, version.gap("convert the document to AsyncAPI 2 or 3", "evctl cannot read AsyncAPI version %q", version.text))
 		return
 	}
-	if len(r.uses)+len(r.doc.Gaps) > 0 {
-		return
+	r.doc.Library = len(r.uses)+len(r.doc.Gaps) == 0
+	r.doc.Position = cmp.Or(root.get("channels"), root.get("components"), root).at
+	r.remaining(root)
+}
+
+// remaining adds the messages that no operation uses. They count as sent if there is no operation.
+func (r *reader) remaining(root *node) {
+	part := func(n *node, name string) *node {
+		if r.doc.Library {
+			return r.object(name, n.get(name))
+		}
+		n, _ = r.resolve(n.get(name))
+		return n
 	}
-	r.doc.Library = true
-	for _, channel := range r.object("channels", root.get("channels")).members() {
-		r.channel3(channel, nil, true)
+	for _, entry := range part(root, "channels").members() {
+		if channel, _ := r.resolve(entry); !r.v2 && (r.doc.Library || channel.get("messages") != nil) {
+			r.channel3(entry, nil, r.doc.Library)
+		}
 	}
-	inChannels := slices.Clone(r.uses)
-	for _, m := range r.object("messages", r.object("components", root.get("components")).get("messages")).members() {
-		if u := r.message(m, m.key, Topic{}); !slices.ContainsFunc(inChannels, func(c *use) bool { return c.Definition == u.Definition }) {
-			u.sent = true
+	used := map[evctl.Position]bool{}
+	for _, u := range r.uses {
+		used[u.Definition] = true
+	}
+	for _, m := range part(part(root, "components"), "messages").members() {
+		if u := r.message(m, m.key, Topic{}); !used[u.Definition] {
+			u.sent = r.doc.Library
 			r.add(u, Topic{})
 		}
 	}
@@ -102,14 +117,6 @@ func (r *reader) operations3(root *node) {
 			if reply := r.object(entry.key, operation.get("reply")); reply != nil {
 				r.channel3(reply.get("channel"), reply.get("messages"), action == "receive")
 			}
-		}
-	}
-	if len(r.uses) == 0 {
-		return
-	}
-	for _, entry := range r.object("channels", root.get("channels")).members() {
-		if channel, _ := r.resolve(entry); channel.get("messages") != nil {
-			r.channel3(channel, nil, false)
 		}
 	}
 }

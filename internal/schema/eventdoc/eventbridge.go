@@ -29,5 +29,8 @@ func (r *reader) eventBridge(root *node) bool {
 			headers: func() (*evctl.Schema, *Gap) { return r.headers(nil, schema.at) },
 		}, topic)
 	}
+	if len(r.uses) > 0 {
+		r.doc.Position = root.get("components").get("schemas").at
+	}
 	return len(r.uses) > 0
 }

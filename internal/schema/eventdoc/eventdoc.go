@@ -20,7 +20,8 @@ import (
 // A Document is what one file says about events.
 type Document struct {
 	File     string
-	Messages []*Message // that the application sends, with distinct names
+	Position evctl.Position // of the part that lists the messages
+	Messages []*Message     // that the application sends, with distinct names
 	Gaps     []Gap
 	Files    []string // that were read or looked for, the document first
 	// Broken says that the file cannot be read, so its messages are not known.
@@ -75,12 +76,10 @@ type Gap struct {
 	Content       [sha256.Size]byte // changes with the part, as far as it was read
 }
 
-func (g *Gap) Error() string { return g.Cause }
-
 // Read returns the document in a file, or nil if the file is well formed and of another
 // kind. read returns a file by its slash-separated path from the repository's root.
 func Read(file string, read func(file string) ([]byte, error)) *Document {
-	r := &reader{read: read, files: map[string]*source{}, texts: map[string][]byte{}, doc: &Document{File: file}}
+	r := &reader{read: read, files: map[string]*source{}, texts: map[string][]byte{}, doc: &Document{File: file, Position: evctl.Position{File: file}}}
 	s := r.open(file)
 	switch root := s.root; {
 	case s.gap != nil:
@@ -123,7 +122,9 @@ func (r *reader) refuse(s *source, g *Gap) {
 
 // skip records a part whose messages are not known.
 func (r *reader) skip(name string, g *Gap) {
-	r.doc.Gaps = append(r.doc.Gaps, Gap{Name: name, Position: g.Position, Cause: g.Cause, Remedy: g.Remedy, Content: g.Content})
+	if gap := (Gap{Name: name, Position: g.Position, Cause: g.Cause, Remedy: g.Remedy, Content: g.Content}); !slices.Contains(r.doc.Gaps, gap) {
+		r.doc.Gaps = append(r.doc.Gaps, gap)
+	}
 }
 
 // add records a use. Uses of one definition under one name are one message.

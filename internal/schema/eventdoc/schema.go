@@ -204,7 +204,7 @@ func (x *extraction) subschema(n *node, depth int) *node {
 		switch m.key {
 		case "$ref":
 			return x.reference(n)
-		case "$id", "$schema":
+		case "$id", "id", "$schema":
 			if depth > 0 {
 				return nil
 			}
