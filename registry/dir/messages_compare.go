@@ -22,6 +22,7 @@ func (r *Registry) followMessages(current *Registry, moves map[string]string) {
 		if d == nil {
 			continue
 		}
+		s.movedTo = d.File
 		if now := d.Match(m.document, m.Message); now != nil {
 			if payload := current.catalog.subjects[messageKey{d.File, now.Name, false}]; payload != nil && m.headers {
 				renamed[s] = payload.name + eventdoc.HeadersSuffix
@@ -69,7 +70,7 @@ func (r *Registry) keepHeaders(published *Registry) {
 // removedMessage reports a message of an earlier state that r lacks. Its headers are no removal
 // of their own, and nothing is known of a document that cannot be read.
 func (r *Registry) removedMessage(s *subject) []evctl.Finding {
-	at, d := evctl.Position{File: s.files[0]}, r.catalog.documents[s.files[0]]
+	at, d := evctl.Position{File: s.files[0]}, r.catalog.documents[cmp.Or(s.movedTo, s.files[0])]
 	if s.message.headers || d != nil && d.Broken {
 		return nil
 	}
@@ -116,11 +117,17 @@ func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evc
 		name, cause string
 		content     [32]byte
 	}
+	formOf := func(g eventdoc.Gap) form {
+		if g.Received {
+			return form{content: g.Content} // its name may change with the version of AsyncAPI
+		}
+		return form{g.Name, g.Cause, g.Content}
+	}
 	known := map[form]bool{}
 	if base != nil {
 		for _, d := range base.catalog.documents {
 			for _, g := range d.Gaps {
-				known[form{g.Name, g.Cause, g.Content}] = true
+				known[formOf(g)] = true
 			}
 		}
 	}
@@ -141,7 +148,7 @@ func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evc
 	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
 		d := r.catalog.documents[file]
 		for _, g := range d.Gaps {
-			switch changed := !known[form{g.Name, g.Cause, g.Content}]; {
+			switch changed := !known[formOf(g)]; {
 			case changed && !g.Received:
 				add(file, g, evctl.Error)
 			case changed && !checked[g.Position], !g.Received && slices.ContainsFunc(d.Files, shown):

@@ -119,6 +119,11 @@ func (r *Registry) documentAt(s *subject, at git.Revision) (*eventdoc.Document, 
 func (r *Registry) messageAt(s *subject, at git.Revision) (State, error) {
 	m := s.message
 	state := m.states[at.Commit]
+	if now := m.of(m.Message); state == nil && now != nil && slices.ContainsFunc(r.lock.Subjects[s.lockName], func(v locked) bool {
+		return v.Commit == at.Commit && v.Digest == digest(now)
+	}) {
+		state = m.Message // a shallow clone lacks that document, if another message has changed since
+	}
 	if state == nil {
 		doc, err := r.documentAt(s, at)
 		if err != nil {

@@ -175,7 +175,7 @@ func (d *documents) diff(ctx context.Context, decider evctl.Decider) (*report.Ch
 		all.Elsewhere = append(all.Elsewhere, report.Identify(f))
 	}
 	for _, name := range d.added {
-		all.Changes = append(all.Changes, report.Change{Kind: report.Added, Path: name, Summary: "message " + name, Breaks: []evctl.Direction{}})
+		all.Changes = append(all.Changes, report.Change{Kind: report.Added, Path: name, Summary: "message " + name + " added", Breaks: []evctl.Direction{}})
 	}
 	for _, q := range d.questions {
 		if len(q.Old) == 0 {
@@ -186,7 +186,7 @@ func (d *documents) diff(ctx context.Context, decider evctl.Decider) (*report.Ch
 			return nil, nil, err
 		}
 		for _, c := range log.Changes {
-			c.Path = q.New.Subject + "#" + c.Path
+			c.Path, c.Summary = q.New.Subject+"#"+c.Path, q.New.Subject+": "+c.Summary
 			all.Changes = append(all.Changes, c)
 		}
 		all.Backward, all.Forward = worse(all.Backward, log.Backward), worse(all.Forward, log.Forward)

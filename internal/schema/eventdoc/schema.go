@@ -313,7 +313,7 @@ func (r *reader) write(format evctl.Format, root *node) *evctl.Schema {
 // follow each other; any other string has one position.
 func linesOf(n *node) (lines []evctl.Position) {
 	number := n.at.Line
-	if n != n.source.root {
+	if n.source.format != evctl.Protobuf {
 		number++
 	}
 	_, rest := n.source.line(number)
