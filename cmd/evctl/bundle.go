@@ -17,10 +17,13 @@ func newBundle(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "bundle",
 		Short: "Write the registry's schemas to one file for go:embed",
-		Long: `Write the schemas of the embedded registry and the validation settings to one file,
-which a producer embeds and loads with envelope.FromBundle. If a remote registry is
-configured, the bundle includes its schema ids and GUIDs. The same schemas, ids and
-settings always give the same bytes. A bundle that was modified fails to load.`,
+		Long: `Write the schemas of the embedded registry, the messages of AsyncAPI and EventBridge
+documents, and the validation settings to one file, which a producer embeds and loads
+with envelope.FromBundle.
+
+If a remote registry is configured, the bundle includes its schema ids and GUIDs. The
+same schemas, ids and settings always give the same bytes. A bundle that was modified
+fails to load.`,
 		Example: `  evctl bundle -o internal/contracts/contracts.zip`,
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -36,7 +39,7 @@ settings always give the same bytes. A bundle that was modified fails to load.`,
 				return err
 			}
 			if len(leftOut) > 0 {
-				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not in the embedded layout: %s\n", escape.Line(strings.Join(leftOut, ", ")))
+				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not in the embedded layout or cannot be read: %s\n", escape.Line(strings.Join(leftOut, ", ")))
 			}
 			if out == "-" {
 				_, err = a.stdout.Write(bundle)

@@ -9,7 +9,8 @@
 //
 // Versions are files, such as DIR/REGISTRY/SUBJECT/N.json with an optional
 // subject.yaml, or the states in git's history of a file edited in place, whose
-// subject.yaml is below [Layout.Settings]. YAML and Avro IDL are converted to JSON when
+// subject.yaml is below [Layout.Settings]. Each message of an AsyncAPI or EventBridge
+// document is edited in place too. YAML and Avro IDL are converted to JSON when
 // they are read. References resolve inside the repository; nothing is fetched. Schemas
 // are parsed only as far as references need: other packages check validity and
 // compatibility.

@@ -28,12 +28,13 @@ type catalog struct {
 
 	revisions map[[2]string][]git.Revision     // by document and since
 	earlier   map[[2]string]*eventdoc.Document // by path and commit
+	schemas   map[[3]string]*evctl.Schema      // of earlier: see shared
 }
 
 func newCatalog() catalog {
 	return catalog{
 		documents: map[string]*listed{}, parts: map[string]bool{}, others: map[*matcher]string{}, subjects: map[messageKey]*subject{},
-		revisions: map[[2]string][]git.Revision{}, earlier: map[[2]string]*eventdoc.Document{},
+		revisions: map[[2]string][]git.Revision{}, earlier: map[[2]string]*eventdoc.Document{}, schemas: map[[3]string]*evctl.Schema{},
 	}
 }
 

@@ -111,6 +111,7 @@ func leftTopics(before, after *subject) []evctl.Finding {
 // Unchecked returns a finding of registry/not-checked for each part of a document of messages
 // that yields no schema. It is an error if base, which may be nil, lacks the part or has it in
 // another form. Otherwise it is a warning, and returned only if shown holds for a file of the document.
+// Without base, shown is not called.
 // A message that the application does not send is a warning, and returned only if it changed.
 func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evctl.Finding {
 	type form struct {

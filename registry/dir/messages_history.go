@@ -58,7 +58,7 @@ func (r *Registry) documentRevisions(ctx context.Context, s *subject) (own []git
 	}
 	for {
 		known := len(files)
-		for _, at := range all {
+		for _, at := range slices.Backward(all) {
 			doc, err := r.documentAt(s, at)
 			if err != nil {
 				return nil, err
@@ -109,10 +109,28 @@ func (r *Registry) documentAt(s *subject, at git.Revision) (*eventdoc.Document, 
 		}
 		return r.readPart(files, s.pattern, at.Path, file)
 	})
-	if err == nil {
-		r.catalog.earlier[key] = doc
+	if err != nil {
+		return nil, err
 	}
-	return doc, err
+	for i := 0; doc != nil && i < len(doc.Messages); i++ {
+		m := doc.Messages[i]
+		m.Payload, m.Headers = r.catalog.shared(m.Name, m.Payload), r.catalog.shared(m.Name, m.Headers)
+	}
+	r.catalog.earlier[key] = doc
+	return doc, nil
+}
+
+// shared returns the first schema that a message had with this text, so that a long
+// history holds each text once. s may be nil.
+func (c *catalog) shared(name string, s *evctl.Schema) *evctl.Schema {
+	if s == nil {
+		return nil
+	}
+	key := [3]string{s.File, name, string(s.Text)}
+	if c.schemas[key] == nil {
+		c.schemas[key] = s
+	}
+	return c.schemas[key]
 }
 
 // messageAt returns a message as a commit has it. The revision may come from evctl.lock.

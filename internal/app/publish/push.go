@@ -47,6 +47,11 @@ func Push(ctx context.Context, cfg *config.Config, dryRun bool, out io.Writer, p
 	if p.steps, err = plan(ctx, cfg, local, remote, progress); err != nil {
 		return err
 	}
+	for _, f := range local.Unchecked(nil, nil) {
+		if f.Severity == evctl.Error {
+			escape.Linef(out, "skipped %s: %s: %s", f.Key, f.Position, f.Message)
+		}
+	}
 	switch {
 	case len(p.steps) == 0:
 		escape.Linef(out, "nothing to register: %s is up to date with %s", sources.Host(cfg.Registry), text.Count(len(local.Subjects()), "subject", "subjects"))

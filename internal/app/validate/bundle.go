@@ -28,7 +28,7 @@ import (
 // settings into one archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
 // It also returns the versions that it leaves out because their files lie elsewhere.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []string, err error) {
-	if cfg == nil || !cfg.HasPlaces() {
+	if cfg == nil || cfg.Registry.Dir == "" && !slices.ContainsFunc(cfg.Schemas, namesMessages) {
 		return nil, nil, nothingToBundle()
 	}
 	if err := resolveRules(cfg); err != nil {
@@ -50,6 +50,11 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 			}
 		}
 	}
+	for _, f := range store.Local.Unchecked(nil, nil) {
+		if f.Severity == evctl.Error {
+			leftOut = append(leftOut, f.Key)
+		}
+	}
 	options := envelopeOptions(cfg, store.Local)
 	options.CloudEvents.Accept = options.CloudEvents.Accept && cfg.Envelope.CloudEvents.Accept != nil // a producer needs an explicit choice
 	options.Rules = maps.Clone(options.Rules)
@@ -64,6 +69,11 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 	}
 	bundle, err = envelope.WriteBundle(files, options, withIDs...)
 	return bundle, leftOut, err
+}
+
+// namesMessages reports whether an entry is for documents whose messages are the subjects.
+func namesMessages(l config.Layout) bool {
+	return strings.Contains(l.Subject, "{message}") || l.Subject == "" && !strings.Contains(l.Path, "{subject")
 }
 
 func nothingToBundle() error {
