@@ -35,12 +35,13 @@ type extraction struct {
 	root        *node            // of the schema in its file
 	copied      map[*node]string // targets of references, by the name that leads to the copy
 	definitions []*node          // targets of a JSON Schema's references
+	open        map[*node]bool   // values that are being inlined
 	gap         *Gap             // the first
 }
 
 // schema extracts a payload. n and format may be nil. The schema is returned with a gap too.
 func (r *reader) schema(n, format *node, message evctl.Position) (*evctl.Schema, *Gap) {
-	x := &extraction{reader: r, copied: map[*node]string{}}
+	x := &extraction{reader: r, copied: map[*node]string{}, open: map[*node]bool{}}
 	if !n.isSet() {
 		return r.write(evctl.JSON, &node{kind: jsondoc.Object, at: message}), nil
 	}
@@ -102,7 +103,7 @@ func (x *extraction) enter(n *node, depth int) (*node, bool) {
 	case x.values > maxValues:
 		x.fail(n.gap("split the document", "the schemas of the document have more values than the limit of %d", maxValues))
 	case depth >= jsondoc.MaxDepth:
-		x.fail(n.gap("let one of the references lead to a definition", "the schema is part of a cycle of references, or deeper than the limit of %d", jsondoc.MaxDepth))
+		x.fail(n.gap("simplify the schema", "the schema is deeper than the limit of %d", jsondoc.MaxDepth))
 	default:
 		return &out, true
 	}
@@ -140,6 +141,12 @@ func (x *extraction) inlined(n *node, depth int) *node {
 	if name := x.copied[target]; name != "" {
 		return &node{kind: jsondoc.String, text: name, at: n.at}
 	}
+	if x.open[target] {
+		x.fail(n.gap("let one of the references lead to a named type", "the reference is part of a cycle of references"))
+		return x.data(n, depth)
+	}
+	x.open[target] = true
+	defer delete(x.open, target)
 	if name := target.get("name").scalar(); name != "" && slices.Contains([]string{"record", "error", "enum", "fixed"}, target.get("type").scalar()) {
 		if space := target.get("namespace").scalar(); space != "" && !strings.Contains(name, ".") {
 			name = space + "." + name
