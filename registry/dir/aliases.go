@@ -18,9 +18,10 @@ import (
 // An alias is a file with latest or current in the place of its version. It belongs to
 // the subject of the highest version.
 type alias struct {
-	entry  string     // the file, or the symbolic link that leads to it or to its folder
-	source string     // the file that holds the text
-	lines  []*subject // of all major versions
+	entry     string     // the file, or the symbolic link that leads to it or to its folder
+	source    string     // the file that holds the text
+	lines     []*subject // of all major versions
+	isVersion bool       // source is the file of one of their versions
 
 	read    bool // the fields below are filled
 	closure *closure
@@ -28,11 +29,8 @@ type alias struct {
 }
 
 // aliasClaims returns the claims behind a symbolic link named latest or current that leads to a folder.
-func (r *Registry) aliasClaims(link string) (claims []claim) {
-	if !discover.IsAlias(path.Base(link)) {
-		return nil
-	}
-	if target, ok := discover.LinkTarget(r.fsys, link); ok && r.isFolder(target) {
+func (r *Registry) aliasClaims(link, target string) (claims []claim) {
+	if discover.IsAlias(path.Base(link)) && target != "" && r.isFolder(target) {
 		walkFiles(r.fsys, target, func(file string) {
 			if c, ok := r.claim(link+strings.TrimPrefix(file, target), false); ok && discover.IsAlias(c.name) {
 				c.file, c.behind = link, file
@@ -44,6 +42,9 @@ func (r *Registry) aliasClaims(link string) (claims []claim) {
 }
 
 func (r *Registry) isFolder(file string) bool {
+	if discover.Stem(file) != file {
+		return false
+	}
 	info, err := fs.Stat(r.fsys, file)
 	return err == nil && info.IsDir()
 }
@@ -51,18 +52,12 @@ func (r *Registry) isFolder(file string) bool {
 // addAlias gives an alias to its subject. versions are the claims of the same subject.
 func (r *Registry) addAlias(c claim, versions []member) {
 	r.unused[c.file] = unused{role: Copy}
-	if discover.IsSource(r.fsys, c.file) {
+	if c.target != "" && r.isFolder(c.target) || discover.IsSource(r.fsys, c.file) {
 		return
 	}
-	a := &alias{entry: c.file, source: c.file}
-	if target, ok := discover.LinkTarget(r.fsys, c.file); c.behind != "" {
-		a.source = c.behind
-	} else if ok && r.isFolder(target) {
-		return
-	} else if ok {
-		a.source = target
-	}
-	if r.files[a.source] == "" {
+	a := &alias{entry: c.file, source: cmp.Or(c.behind, c.target, c.file)}
+	a.isVersion = slices.ContainsFunc(versions, func(m member) bool { return m.file == a.source })
+	if !a.isVersion && r.files[a.source] == "" {
 		r.unused[a.source] = unused{role: Copy}
 	}
 	slices.SortStableFunc(versions, func(a, b member) int { return slices.Compare(a.version.Parts, b.version.Parts) })
@@ -230,7 +225,7 @@ func (r *Registry) aliasDependents(ctx context.Context, files []string, names ma
 	for name, s := range r.subjects {
 		for _, a := range s.aliases {
 			if slices.ContainsFunc(files, func(file string) bool {
-				return file == a.entry || file == a.source || r.readAlias(ctx, s, a) != nil && a.closure.consulted[file]
+				return file == a.entry || file == a.source || !a.isVersion && r.readAlias(ctx, s, a) != nil && a.closure.consulted[file]
 			}) {
 				names[name] = true
 			}

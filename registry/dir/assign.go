@@ -46,15 +46,11 @@ func (r *Registry) assign(claims []claim) {
 	for _, c := range claims {
 		version, isVersion := discover.ParseVersion(c.name)
 		_, knownEnding := schemafile.FormatOf(c.file)
-		target := ""
-		if c.link {
-			target, _ = discover.LinkTarget(r.fsys, c.file)
-		}
 		switch {
 		case numbered[c.subject] != nil && discover.IsAlias(c.name):
 			aliases = append(aliases, c)
 		case c.behind != "":
-		case versioned[target] != "":
+		case versioned[c.target] != "":
 			r.unused[c.file] = unused{role: Copy}
 		case c.name != "" && !isVersion && !discover.IsAlias(c.name):
 			r.stray(c, knownEnding)

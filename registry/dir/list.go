@@ -34,6 +34,7 @@ type claim struct {
 	pattern       *matcher // nil in the embedded layout
 	name          string   // what stands for the version in the path; empty for a file edited in place
 	link          bool     // a symbolic link, or another file that is not regular
+	target        string   // of a link; empty if it leads nowhere
 	behind        string   // the claimed file, if file is a link to its folder
 }
 
@@ -44,12 +45,13 @@ func (r *Registry) list() error {
 		if r.listDocument(file, entry) {
 			return
 		}
-		if c, ok := r.claim(file, true); ok {
-			c.link = !entry.Type().IsRegular()
-			claims = append(claims, c)
+		c, ok := r.claim(file, true)
+		if c.link = !entry.Type().IsRegular(); c.link && (ok || discover.IsAlias(entry.Name())) {
+			c.target, _ = discover.LinkTarget(r.fsys, file)
+			claims = append(claims, r.aliasClaims(file, c.target)...)
 		}
-		if !entry.Type().IsRegular() {
-			claims = append(claims, r.aliasClaims(file)...)
+		if ok {
+			claims = append(claims, c)
 		}
 	}
 	if err := r.listEmbedded(add); err != nil {

@@ -71,6 +71,9 @@ func isDeclared(fsys fs.FS, file string) (declared bool, raw []byte) {
 	if SchemaEnding(file) != "" {
 		return true, nil
 	}
+	if isLockFile(file) {
+		return false, nil
+	}
 	_, known := schemafile.FormatOf(file)
 	version := !known && NamesVersion(file)
 	if !known && !version && (IsDocumentation(file) || path.Ext(file) != "" && !strings.EqualFold(path.Ext(file), ".schema")) {
@@ -82,6 +85,11 @@ func isDeclared(fsys fs.FS, file string) (declared bool, raw []byte) {
 	}
 	format, _, err := schemafile.Decode(file, raw)
 	return err == nil && format != evctl.JSON, raw
+}
+
+// isLockFile reports whether a package manager wrote a file, which is then too long to read for nothing.
+func isLockFile(file string) bool {
+	return slices.Contains([]string{"package-lock.json", "npm-shrinkwrap.json", "pnpm-lock.yaml", "packages.lock.json"}, path.Base(file))
 }
 
 // Read returns a file's contents, or nil if it cannot be read or is too large for a schema.
