@@ -13,13 +13,15 @@ import (
 // A Status says why a record is not applied.
 type Status string
 
-// The statuses. Dead and Gap park the later events of their aggregate.
+// The statuses. Dead, Gap and Retrying park the later events of their aggregate.
 const (
-	Dead      Status = "dead"      // the event is invalid, or the handler failed permanently
+	Dead      Status = "dead"      // the event is invalid, or the handler failed permanently or too often
 	Gap       Status = "gap"       // an earlier version is missing; applied when that one arrives
 	Parked    Status = "parked"    // waits behind an earlier event; applied after that one
 	Stale     Status = "stale"     // another event has taken its version, or its epoch has ended
 	Malformed Status = "malformed" // names no aggregate and version
+	Retrying  Status = "retrying"  // the handler failed, and the aggregate has stepped aside until the next attempt
+	Forked    Status = "forked"    // is applied, but its epoch reuses a version that an earlier epoch has applied
 
 	discarded Status = "discarded" // kept so that a redelivery is recognised
 )
@@ -30,7 +32,7 @@ var (
 	ErrNotApplied = errors.New("the event is not applied")
 )
 
-// A DeadLetter is a record that was received and not applied.
+// A DeadLetter is a record that was received and not applied, or that is Forked.
 type DeadLetter struct {
 	ID               int64     `json:"dead_letter_id"`
 	Consumer         string    `json:"consumer"`
@@ -41,28 +43,47 @@ type DeadLetter struct {
 	WriterEpoch      int64     `json:"writer_epoch"`
 	Status           Status    `json:"status"`
 	Reason           string    `json:"reason"`
-	ParkedBehindIt   int       `json:"parked_behind_it"` // with status Dead or Gap
+	ParkedBehindIt   int       `json:"parked_behind_it"` // with status Dead, Gap or Retrying
 	FirstSeen        time.Time `json:"first_seen"`
-	Record           []byte    `json:"-"` // as delivered
+	Attempts         int       `json:"attempts,omitzero"`     // used up, with status Retrying
+	NextAttempt      time.Time `json:"next_attempt,omitzero"` // with status Retrying
+	Record           []byte    `json:"-"`                     // as delivered
+}
+
+// query runs a statement that reads letters: the dead letters of the consumer $1, with the status
+// that is shown. The table has only the statuses that every release knows. A Retrying record is
+// parked there, and a Forked one is malformed with an aggregate, which no release applies again.
+func (c *Consumer[Tx]) query(ctx context.Context, each func(driver.Row) error, statement string, args ...any) error {
+	return c.own(ctx, func(s session[Tx]) error {
+		retries := `SELECT ''::bytea AS digest, 0 AS attempts, now() AS next_attempt_at WHERE false`
+		if s.migrated {
+			retries = `SELECT digest, attempts, next_attempt_at FROM inbox_retries WHERE consumer = $1 AND next_attempt_at IS NOT NULL`
+		}
+		return s.q.Query(ctx, each, `WITH letters AS (SELECT d.*, coalesce(attempts, 0) AS attempts, next_attempt_at, CASE
+				WHEN r.digest IS NOT NULL THEN 'retrying' WHEN status = 'malformed' AND aggregate_type <> '' THEN 'forked' ELSE status END AS shown
+			FROM inbox_dead_letters d LEFT JOIN (`+retries+`) r ON r.digest = d.digest AND status = 'parked'
+			WHERE consumer = $1 AND status <> 'discarded') `+statement, args...)
+	})
 }
 
 // DeadLetters returns up to limit dead letters with an ID above after, in order of ID.
 func (c *Consumer[Tx]) DeadLetters(ctx context.Context, after int64, limit int) ([]DeadLetter, error) {
 	list := []DeadLetter{}
-	err := c.db.Pool().Query(ctx, func(row driver.Row) error {
+	err := c.query(ctx, func(row driver.Row) error {
 		d := DeadLetter{Consumer: c.options.Name}
+		var next sql.NullTime
 		err := row.Scan(&d.ID, &d.EventID, &d.AggregateType, &d.AggregateID, &d.AggregateVersion, &d.WriterEpoch,
-			(*string)(&d.Status), &d.Reason, &d.FirstSeen, &d.Record, &d.ParkedBehindIt)
+			(*string)(&d.Status), &d.Reason, &d.FirstSeen, &d.Attempts, &next, &d.Record, &d.ParkedBehindIt)
+		d.NextAttempt = next.Time
 		list = append(list, d)
 		return err
 	}, `SELECT dead_letter_id, coalesce(event_id::text, ''), aggregate_type, aggregate_id, aggregate_version, writer_epoch,
-			status, reason, first_seen, record,
+			shown, reason, first_seen, attempts, next_attempt_at, record,
 			(SELECT count(*) FROM inbox_dead_letters p
-			WHERE d.status IN ('dead', 'gap') AND p.status IN ('dead', 'gap', 'parked')
+			WHERE d.shown IN ('dead', 'gap', 'retrying') AND p.status IN ('dead', 'gap', 'parked')
 				AND (p.consumer, p.aggregate_type, p.aggregate_id) = (d.consumer, d.aggregate_type, d.aggregate_id)
 				AND (p.writer_epoch, p.aggregate_version, p.dead_letter_id) > (d.writer_epoch, d.aggregate_version, d.dead_letter_id))
-		FROM inbox_dead_letters d WHERE consumer = $1 AND dead_letter_id > $2 AND status <> 'discarded'
-		ORDER BY dead_letter_id LIMIT $3`, c.options.Name, after, limit)
+		FROM letters d WHERE dead_letter_id > $2 ORDER BY dead_letter_id LIMIT $3`, c.options.Name, after, limit)
 	if err != nil {
 		return nil, fmt.Errorf("inbox: listing dead letters: %w", err)
 	}
@@ -71,14 +92,14 @@ func (c *Consumer[Tx]) DeadLetters(ctx context.Context, after int64, limit int) 
 
 // Count returns the number of dead letters of each status, for a gauge to alert on.
 func (c *Consumer[Tx]) Count(ctx context.Context) (map[Status]int, error) {
-	counts := map[Status]int{Dead: 0, Gap: 0, Parked: 0, Stale: 0, Malformed: 0}
-	err := c.db.Pool().Query(ctx, func(row driver.Row) error {
+	counts := map[Status]int{Dead: 0, Gap: 0, Parked: 0, Stale: 0, Malformed: 0, Retrying: 0, Forked: 0}
+	err := c.query(ctx, func(row driver.Row) error {
 		var status string
 		var n int
 		err := row.Scan(&status, &n)
 		counts[Status(status)] = n
 		return err
-	}, `SELECT status, count(*) FROM inbox_dead_letters WHERE consumer = $1 AND status <> 'discarded' GROUP BY status`, c.options.Name)
+	}, `SELECT shown, count(*) FROM letters GROUP BY shown`, c.options.Name)
 	if err != nil {
 		return nil, fmt.Errorf("inbox: counting dead letters: %w", err)
 	}
@@ -89,47 +110,53 @@ func (c *Consumer[Tx]) Count(ctx context.Context) (map[Status]int, error) {
 // order and each in its own transaction. It never breaks the order. The error matches
 // [ErrNotApplied] if this dead letter remains; a parked event that fails becomes the next one.
 func (c *Consumer[Tx]) Replay(ctx context.Context, id int64) error {
-	err := c.resolve(ctx, id, func(s *step[Tx], r *record) error {
+	failure := c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
 		if r.status != Dead {
 			return nil
 		}
-		return s.store(ctx, r, Parked, "a replay is in progress")
+		return s.write(ctx, r, Parked, "a replay is in progress")
 	})
-	if err != nil {
+	if exceptAside(failure) != nil {
+		return failure
+	}
+	switch left, err := c.DeadLetters(ctx, id-1, 1); {
+	case err != nil:
 		return err
-	}
-	var status, reason string
-	err = driver.QueryRow(ctx, c.db.Pool(), []any{&status, &reason}, `SELECT status, reason FROM inbox_dead_letters WHERE dead_letter_id = $1`, id)
-	if errors.Is(err, sql.ErrNoRows) {
+	case len(left) == 0 || left[0].ID != id || left[0].Status == Forked:
 		return nil
+	case failure != nil:
+		return fmt.Errorf("%w; %w: %s", failure, ErrNotApplied, left[0].Status)
+	default:
+		return fmt.Errorf("inbox: dead letter %d: %w: %s: %s", id, ErrNotApplied, left[0].Status, left[0].Reason)
 	}
-	if err == nil {
-		err = fmt.Errorf("%w: %s: %s", ErrNotApplied, status, reason)
-	}
-	return fmt.Errorf("inbox: dead letter %d: %w", id, err)
 }
 
 // Force applies a dead letter out of order, and then the events parked behind it. It accepts
-// a Gap that will never be filled, or gives a Stale event its effect after all. The error
-// matches [ErrNotApplied] for any other status, and if the handler fails permanently.
+// a Gap that will never be filled, or gives its effect after all to a Stale event, or to one
+// that is Dead because it has the id of another. The error matches [ErrNotApplied] for any other
+// dead letter, and if the handler fails permanently.
 func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
-	return c.resolve(ctx, id, func(s *step[Tx], r *record) error {
-		switch {
-		case r.status != Gap && r.status != Stale:
+	return exceptAside(c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
+		switch id, err := s.identify(ctx, r); {
+		case err != nil:
+			return err
+		case r.status != Gap && r.status != Stale && (r.status != Dead || id.reused == nil):
 			return fmt.Errorf("%w: its status is %s, want gap or stale", ErrNotApplied, r.status)
+		case s.hasFailed(r) && (s.failed.kind == permanent || s.failed.kind == early):
+			return fmt.Errorf("%w: %w", ErrNotApplied, s.failed.err)
 		case s.hasFailed(r):
-			return fmt.Errorf("%w: %w", ErrNotApplied, s.failure)
+			return s.failed.err
 		}
 		s.warn(r, "inbox: an event was forced", "status", string(r.status))
-		return s.apply(ctx, r)
-	})
+		return s.apply(ctx, r, true)
+	}))
 }
 
-// Discard gives up a dead letter, and applies the events parked behind it. A Dead event's
-// version counts as applied, unless a corrected event with that version is parked.
+// Discard gives up a dead letter, and applies the events parked behind it. The version of a Dead
+// or Retrying event counts as applied, unless a corrected event with that version is parked.
 func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
-	return c.resolve(ctx, id, func(s *step[Tx], r *record) error {
-		if err := s.store(ctx, r, discarded, "discarded with status "+string(r.status)); err != nil || r.status != Dead {
+	return exceptAside(c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
+		if err := s.store(ctx, r, discarded, "discarded with status "+string(r.status)); err != nil || r.status != Dead && r.status != Retrying {
 			return err
 		}
 		_, err := load(ctx, s.q, inQueue+` AND (writer_epoch, aggregate_version) <= ($4, $5) LIMIT 1`, c.options.Name, r.kind, r.id, r.epoch, r.version)
@@ -137,11 +164,11 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 			return s.advance(ctx, r)
 		}
 		return err
-	})
+	}))
 }
 
 // resolve changes a dead letter under the lock of its aggregate, and drains the aggregate.
-func (c *Consumer[Tx]) resolve(ctx context.Context, id int64, change func(*step[Tx], *record) error) error {
+func (c *Consumer[Tx]) resolve(ctx context.Context, id int64, change func(context.Context, *step[Tx], *record) error) error {
 	find := func(q driver.Querier) (*record, error) {
 		r, err := load(ctx, q, `consumer = $1 AND dead_letter_id = $2 AND status <> 'discarded'`, c.options.Name, id)
 		if errors.Is(err, sql.ErrNoRows) {
@@ -149,18 +176,28 @@ func (c *Consumer[Tx]) resolve(ctx context.Context, id int64, change func(*step[
 		}
 		return r, err
 	}
-	r, err := find(c.db.Pool())
+	var r *record
+	err := c.own(ctx, func(s session[Tx]) (err error) {
+		r, err = find(s.q)
+		return err
+	})
 	if err == nil {
-		err = c.locked(ctx, r.aggregate, func(s *step[Tx]) error {
+		err = c.locked(ctx, r.aggregate, operator, func(ctx context.Context, s *step[Tx]) error {
 			current, err := find(s.q)
+			if err == nil {
+				err = s.loadTrouble(ctx)
+			}
 			if err != nil {
 				return err
 			}
-			return change(s, current)
+			if current.status == Parked && s.trouble.aside && s.trouble.of(current) {
+				current.status = Retrying
+			}
+			return change(ctx, s, current)
 		})
 	}
 	if err == nil {
-		err = c.drain(ctx, r.aggregate)
+		err = c.drain(ctx, r.aggregate, operator)
 	}
 	if err != nil {
 		return fmt.Errorf("inbox: dead letter %d: %w", id, err)

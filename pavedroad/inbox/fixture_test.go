@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"hash/crc32"
 	"log/slog"
+	"net"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -32,6 +34,7 @@ type consumer interface {
 	Force(context.Context, int64) error
 	Discard(context.Context, int64) error
 	Run(context.Context) error
+	pavedroad.Source
 }
 
 // A fixture is a database whose table effects lists the events applied, in order.
@@ -40,12 +43,13 @@ type fixture struct {
 	db      *sql.DB // direct
 	proxy   *pgtest.Proxy
 	connect func(inbox.Options) consumer // through the proxy
+	calls   atomic.Int64                 // of the handler
 	fixed   atomic.Bool                  // the handler no longer fails
 }
 
 var errVendor = fmt.Errorf("vendor: %w", context.DeadlineExceeded)
 
-func newFixture(t *testing.T, server *pgtest.Server, usePGX bool) *fixture {
+func newFixture(t *testing.T, server *pgtest.Server, usePGX bool, schema string) *fixture {
 	url := server.Database(t)
 	f := &fixture{T: t, proxy: server.Proxy(t, url)}
 	open := func(url string) *sql.DB {
@@ -54,16 +58,21 @@ func newFixture(t *testing.T, server *pgtest.Server, usePGX bool) *fixture {
 		t.Cleanup(func() { db.Close() })
 		return db
 	}
-	f.db = open(url)
-	f.must(pavedroad.Migrate(t.Context(), pavedroad.FromSQL(f.db), pavedroad.Inbox))
+	f.db = open(url + "&search_path=public,road")
+	f.must(pavedroad.Migrate(t.Context(), pavedroad.FromSQL(f.db).InSchema(schema), pavedroad.Inbox))
+	if schema != "" { // beside a table of the service, and at the strictest level
+		f.exec(`CREATE SCHEMA service; CREATE TABLE service.inbox (); DO $$ BEGIN EXECUTE format(
+			'ALTER DATABASE %1$I SET search_path = service, public; ALTER DATABASE %1$I SET default_transaction_isolation = serializable', current_database()); END $$`)
+	}
+	f.exec(`CREATE TABLE parents (id INT PRIMARY KEY); CREATE TABLE children (id INT REFERENCES parents); CREATE SCHEMA tenant`)
 	f.exec(`CREATE TABLE effects (n SERIAL, name TEXT); CREATE TABLE once (n INT UNIQUE DEFERRABLE INITIALLY DEFERRED)`)
 	if usePGX {
 		pool, err := pgxpool.New(t.Context(), f.proxy.URL)
 		f.must(err)
 		t.Cleanup(pool.Close)
-		f.connect = connector[pgx.Tx](f, pavedroad.FromPGX(pool))
+		f.connect = connector[pgx.Tx](f, pavedroad.FromPGX(pool).InSchema(schema))
 	} else {
-		f.connect = connector(f, pavedroad.FromSQL(open(f.proxy.URL)))
+		f.connect = connector(f, pavedroad.FromSQL(open(f.proxy.URL)).InSchema(schema))
 	}
 	return f
 }
@@ -78,7 +87,11 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 		return inbox.New(db, o, func(ctx context.Context, tx Tx, e *envelope.Envelope) error {
 			q := driver.DB[Tx](db).In(tx)
 			name, failure, _ := strings.Cut(e.CorrelationID, "!")
-			if _, err := q.Exec(ctx, `INSERT INTO effects (name) VALUES ($1)`, name); err != nil || f.fixed.Load() {
+			f.calls.Add(1)
+			if failure == "slow" {
+				time.Sleep(400 * time.Millisecond)
+			}
+			if _, err := q.Exec(ctx, `INSERT INTO public.effects (name) VALUES ($1)`, name); err != nil || f.fixed.Load() {
 				return err
 			}
 			var err error
@@ -95,6 +108,27 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 				_, err = q.Exec(ctx, `INSERT INTO once VALUES (1), (1)`)
 			case "timeout":
 				err = errVendor
+			case "outage":
+				err = pavedroad.Outage(errVendor)
+			case "refused":
+				err = &net.OpError{Op: "dial", Err: errVendor}
+			case "hang":
+				<-ctx.Done()
+				err = ctx.Err()
+			case "freeze":
+				for !f.fixed.Load() {
+					time.Sleep(10 * time.Millisecond)
+				}
+			case "child":
+				_, err = q.Exec(ctx, `INSERT INTO children VALUES (1)`)
+			case "parent":
+				_, err = q.Exec(ctx, `INSERT INTO parents VALUES (1)`)
+			case "tenant":
+				_, err = q.Exec(ctx, `SET search_path = tenant; SET LOCAL ROLE pg_monitor`)
+			case "key":
+				_, err = q.Exec(ctx, `INSERT INTO effects (name) VALUES ($1)`, inbox.DerivedKey(ctx, "charge"))
+			case "terminate":
+				_, err = q.Exec(ctx, `SELECT pg_terminate_backend(pg_backend_pid())`)
 			case "deadlock":
 				_, err = q.Exec(ctx, `DO $$ BEGIN RAISE deadlock_detected; END $$`)
 			}
@@ -141,7 +175,8 @@ func (f *fixture) text(query string) (text string) {
 
 func (f *fixture) reset() {
 	f.fixed.Store(false)
-	f.exec(`DELETE FROM effects; DELETE FROM inbox; DELETE FROM inbox_aggregates; DELETE FROM inbox_dead_letters`)
+	f.calls.Store(0)
+	f.exec(`DELETE FROM inbox_retries; DELETE FROM effects; DELETE FROM inbox; DELETE FROM inbox_aggregates; DELETE FROM inbox_dead_letters`)
 }
 
 func (f *fixture) deliver(c consumer, names string) {

@@ -10,16 +10,15 @@ package inbox
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"time"
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/meter"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // DefaultRetention outlasts a topic that keeps events for 7 days, plus an open segment of 7 days.
@@ -54,6 +53,12 @@ type Options struct {
 	// Retention is how long [Consumer.Run] keeps event ids. It must cover the topic's
 	// retention.ms plus segment.ms. 0 means DefaultRetention.
 	Retention time.Duration
+	// Retries is the schedule of an event that keeps failing.
+	Retries pavedroad.RetryPolicy
+	// IdleTimeout is how long the database keeps the locks of a consumer that is silent, for
+	// example frozen. A handler that is silent for longer runs again, and the consumer then allows
+	// twice its time for an hour. 0 means 30 s.
+	IdleTimeout time.Duration
 	// Logger receives dead letters, forks and the errors of Run. Nil means slog.Default().
 	Logger *slog.Logger
 }
@@ -65,60 +70,56 @@ type Consumer[Tx any] struct {
 	options Options
 	handler func(context.Context, Tx, *envelope.Envelope) error
 	log     *slog.Logger
+	upgrade *driver.Upgrade
+	idle    idleTimeout
+	retrier retrier
+	results meter.Counter
 }
 
-// New returns a consumer. It panics if the options have no name or a negative retention.
+// New returns a consumer. It panics if the options have no name or a negative value.
 //
-// The handler writes its effect in tx, and neither commits nor rolls back. The event becomes
-// a dead letter if the handler panics, or fails with a [Permanent] error, a
-// json.UnmarshalTypeError, or an SQL error of class 22 (data exception) or 23 (constraint violation).
-// Any other error is transient: the event is to be delivered again.
+// The handler writes its effect in tx, and neither commits nor rolls back. It must be safe for
+// concurrent use. The event becomes a dead letter if the handler panics, or fails with a [Permanent]
+// error, a json.UnmarshalTypeError, or an SQL error of class 22 (data exception) or 23 (constraint
+// violation) other than a foreign key's. After any other error the event is retried, as
+// Options.Retries says. Mark the failure of a whole system with [pavedroad.Outage].
 func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.Context, tx Tx, e *envelope.Envelope) error) *Consumer[Tx] {
-	if options.Name == "" || options.Retention < 0 {
-		panic("inbox: Options need a Name, and a Retention that is not negative")
+	if options.Name == "" || min(options.Retention, options.IdleTimeout) < 0 || !retry.Policy(options.Retries).Valid() {
+		panic("inbox: Options need a Name, and a Retention, IdleTimeout and Retries that are not negative")
 	}
 	options.Retention = cmp.Or(options.Retention, DefaultRetention)
-	return &Consumer[Tx]{driver.DB[Tx](db), options, handler, cmp.Or(options.Logger, slog.Default()).With("consumer", options.Name)}
+	c := &Consumer[Tx]{db: driver.DB[Tx](db), options: options, handler: handler, log: cmp.Or(options.Logger, slog.Default()).With("consumer", options.Name)}
+	c.upgrade = &driver.Upgrade{Name: "inbox/0002", Missing: "an event that keeps failing holds up its partition", Log: c.log}
+	c.upgrade.Probe = `SELECT ` + retry.Usable("inbox_retries", "inbox_positions")
+	c.idle.least, c.retrier.wake = cmp.Or(options.IdleTimeout, 30*time.Second), make(chan struct{}, 1)
+	for _, result := range []string{resultApplied, resultDuplicate, resultFailed} {
+		c.results.Add(0, options.Name, result)
+	}
+	return c
 }
 
 // Handle takes the value of one record: an event in JSON. Nil means that the record is
 // applied, was applied before, or is stored as a dead letter, so its offset may be committed.
 // After an error, deliver the record again before any later record of its partition.
+//
+// A record that keeps failing is stored too, and retried in the background: by [Consumer.Run], or
+// else by a goroutine that ends when no record waits or the pool is closed.
 func (c *Consumer[Tx]) Handle(ctx context.Context, value []byte) error {
 	r := parse(value)
 	if r.aggregate == (aggregate{}) {
 		return c.storeMalformed(ctx, r)
 	}
+	c.retrier.noteDeadline(ctx)
 	var queued bool
-	err := c.locked(ctx, r.aggregate, func(s *step[Tx]) (err error) {
+	err := c.locked(ctx, r.aggregate, delivery, func(ctx context.Context, s *step[Tx]) (err error) {
 		queued, err = s.receive(ctx, r)
 		return err
 	})
 	if err == nil && queued {
-		err = c.drain(ctx, r.aggregate)
+		err = c.drain(ctx, r.aggregate, delivery)
 	}
-	if err != nil {
+	if exceptAside(err) != nil {
 		return fmt.Errorf("inbox: %s: %w", r, err)
 	}
 	return nil
-}
-
-// Permanent marks a handler's error as one that a retry cannot cure. Permanent(nil) is nil.
-func Permanent(err error) error {
-	if err == nil {
-		return nil
-	}
-	return permanentError{err}
-}
-
-type permanentError struct{ error }
-
-func (e permanentError) Unwrap() error { return e.error }
-
-func isPermanent(err error) bool {
-	var state interface{ SQLState() string }
-	if errors.As(err, &state) && (strings.HasPrefix(state.SQLState(), "22") || strings.HasPrefix(state.SQLState(), "23")) {
-		return true
-	}
-	return errors.As(err, new(permanentError)) || errors.As(err, new(*json.UnmarshalTypeError))
 }

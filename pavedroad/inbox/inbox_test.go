@@ -20,16 +20,19 @@ import (
 
 func TestConsumer(t *testing.T) {
 	server := pgtest.New(t)
-	for _, name := range []string{"sql", "pgx"} {
+	for _, name := range []string{"sql", "pgx", "pgx in a schema"} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(t, server, name == "pgx")
+			f := newFixture(t, server, name != "sql", map[string]string{"pgx in a schema": "road"}[name])
 			for _, test := range []struct {
 				name string
 				run  func(*fixture)
 			}{
 				{"deliveries", testDeliveries}, {"transient", testTransient}, {"malformed", testMalformed}, {"validation", testValidation},
 				{"replay", testReplay}, {"force and discard", testForceAndDiscard}, {"commit", testLostCommit}, {"instances", testInstances},
-				{"maintenance", testMaintenance}, {"outage", func(f *fixture) { testOutage(f, server) }},
+				{"maintenance", testMaintenance}, {"step aside", testStepAside}, {"last attempt", testLastAttempt}, {"no attempts", testNoAttempts},
+				{"early", testEarly}, {"deadline", testDeadline}, {"idle", testIdle}, {"reused id", testReusedID}, {"fork", testFork},
+				{"derived key", testDerivedKey}, {"not migrated", testNotMigrated}, {"tenant", testTenant},
+				{"outage", func(f *fixture) { testOutage(f, server) }},
 			} {
 				t.Run(test.name, func(t *testing.T) {
 					f.T = t
@@ -55,7 +58,7 @@ func testDeliveries(f *fixture) {
 		{inbox.Options{Order: inbox.AnyOrder}, "a5 a2 a2", "a5 a2", ""},
 		{inbox.Options{Types: []string{"order.paid"}}, "a1? a2 a3?!panic a4", "a2 a4", ""},
 		{inbox.Options{}, "a1 a2 a2' a3", "a1 a2 a3", "a2:stale"},
-		{inbox.Options{}, "a1 a2 a3 a3@2 a4 a4@2", "a1 a2 a3 a3@2 a4@2", "a4:stale"},
+		{inbox.Options{}, "a1 a2 a3 a3@2 a4 a4@2", "a1 a2 a3 a3@2 a4@2", "a3:forked a4:stale"},
 		{inbox.Options{}, "a1 a3@2 a2", "a1 a2 a3@2", ""},
 		{inbox.Options{}, "a1 a2!permanent a3 b1", "a1 b1", "a2:dead a3:parked"},
 		{inbox.Options{Order: inbox.Increasing}, "a2!permanent a7 b3", "b3", "a2:dead a7:parked"},

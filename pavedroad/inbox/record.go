@@ -97,9 +97,3 @@ func isUUID(s string) bool {
 	_, ok := guid.Parse(s)
 	return ok
 }
-
-// storable shortens a reason, and removes what a TEXT column rejects.
-func storable(reason string) string {
-	const limit = 4096
-	return strings.ToValidUTF8(strings.ReplaceAll(reason[:min(len(reason), limit)], "\x00", `\0`), "\uFFFD")
-}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // Whatever a topic delivers must fit the columns of a dead letter, or it would stop its partition.
@@ -15,7 +17,7 @@ func FuzzParse(f *testing.F) {
 		r := parse(value)
 		columns := []string{r.kind, r.id, r.eventID}
 		if _, err := r.event(); err != nil {
-			columns = append(columns, storable(err.Error()))
+			columns = append(columns, retry.Storable(err.Error()))
 		} else if r.eventID == "" || r.id == "" || !r.after(position{}) {
 			t.Errorf("accepted %+v", r)
 		}

@@ -3,9 +3,11 @@ package inbox
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 const (
@@ -13,21 +15,22 @@ const (
 	pruneBatch  = 5000
 )
 
-// Run does the consumer's maintenance, at once and then each minute, until ctx ends; it then
-// returns nil. It deletes the event ids and the discarded dead letters that are older than
+// Run retries the aggregates that have stepped aside, until ctx ends; it then returns nil. At once
+// and then each minute, it deletes the event ids and the discarded dead letters that are older than
 // Options.Retention, and finishes replays that were interrupted. Errors go to the logger.
 // Every instance may call Run.
 func (c *Consumer[Tx]) Run(ctx context.Context) error {
-	for {
+	c.retrier.addRuns(1)
+	defer c.retrier.addRuns(-1)
+	var retries sync.WaitGroup
+	defer retries.Wait()
+	retries.Go(func() { c.retryLoop(ctx, func(bool) bool { return false }) })
+	for ; ctx.Err() == nil; retry.Sleep(ctx, runInterval, nil) {
 		if err := errors.Join(c.prune(ctx), c.resume(ctx)); err != nil && ctx.Err() == nil {
 			c.log.Error("inbox: maintenance failed", "error", err)
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(runInterval):
-		}
 	}
+	return nil
 }
 
 func (c *Consumer[Tx]) prune(ctx context.Context) error {
@@ -41,8 +44,11 @@ func (c *Consumer[Tx]) prune(ctx context.Context) error {
 			LIMIT $3 FOR UPDATE SKIP LOCKED))`,
 	} {
 		for deleted := int64(pruneBatch); deleted == pruneBatch; {
-			var err error
-			if deleted, err = c.db.Pool().Exec(ctx, statement, c.options.Name, c.options.Retention.Seconds(), pruneBatch); err != nil {
+			err := c.own(ctx, func(s session[Tx]) (err error) {
+				deleted, err = s.q.Exec(ctx, statement, c.options.Name, c.options.Retention.Seconds(), pruneBatch)
+				return err
+			})
+			if err != nil {
 				return err
 			}
 		}
@@ -53,14 +59,14 @@ func (c *Consumer[Tx]) prune(ctx context.Context) error {
 // resume drains the queues whose first event waits for nothing.
 func (c *Consumer[Tx]) resume(ctx context.Context) error {
 	var ready []aggregate
-	err := c.db.Pool().Query(ctx, func(row driver.Row) error {
+	err := c.query(ctx, func(row driver.Row) error {
 		var a aggregate
 		err := row.Scan(&a.kind, &a.id)
 		ready = append(ready, a)
 		return err
 	}, `SELECT aggregate_type, aggregate_id FROM (
-			SELECT DISTINCT ON (aggregate_type, aggregate_id) aggregate_type, aggregate_id, writer_epoch, aggregate_version, status
-			FROM inbox_dead_letters WHERE consumer = $1 AND status IN ('dead', 'gap', 'parked')
+			SELECT DISTINCT ON (aggregate_type, aggregate_id) aggregate_type, aggregate_id, writer_epoch, aggregate_version, shown AS status
+			FROM letters WHERE status IN ('dead', 'gap', 'parked')
 			ORDER BY aggregate_type, aggregate_id, writer_epoch, aggregate_version, dead_letter_id) head
 		JOIN inbox_aggregates mark USING (aggregate_type, aggregate_id)
 		WHERE mark.consumer = $1 AND (status = 'parked' OR status = 'gap' AND ($2 OR head.aggregate_version - 1 <= mark.aggregate_version OR $3 AND mark.aggregate_version = 0))`,
@@ -70,7 +76,7 @@ func (c *Consumer[Tx]) resume(ctx context.Context) error {
 	}
 	var first error
 	for _, a := range ready {
-		if err := c.drain(ctx, a); first == nil {
+		if err := exceptAside(c.drain(ctx, a, schedule)); first == nil {
 			first = err
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/handling"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 	"github.com/evctl/evctl/pavedroad/internal/tracing"
 )
 
@@ -19,60 +21,71 @@ import (
 // the index inbox_dead_letters_in_order.
 const inQueue = `consumer = $1 AND aggregate_type = $2 AND aggregate_id = $3 AND status IN ('dead', 'gap', 'parked')`
 
+// A trigger is the cause of a step.
+type trigger int
+
+const (
+	delivery trigger = iota // a call of Handle, which leaves a record that waits aside to its schedule
+	schedule                // the consumer's own maintenance
+	operator                // Replay, Force or Discard, which do not wait for the schedule
+)
+
 // A step is one transaction that holds the lock of an aggregate, and applies at most one event.
+// No statement of the library follows a handler that has succeeded, so a handler may change the
+// transaction's search_path and role.
 type step[Tx any] struct {
 	*Consumer[Tx]
-	tx        Tx
-	q         driver.Querier
-	mark      position  // of the last event applied
-	firstSeen time.Time // of the aggregate
-	attempted *record   // the record that this step tried to apply
-	failed    *record   // the record that the previous attempt could not apply
-	failure   error     // and why
-	committed []func()  // log entries, true only after the commit
-}
+	session[Tx]
+	aggregate
+	by        trigger
+	idleLimit time.Duration
+	failed    *failure // of the previous step
 
-// locked runs do in a step. If applying a record fails permanently, be it at COMMIT, the
-// step is rolled back and runs again, and then stores that record as a dead letter.
-func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, do func(*step[Tx]) error) error {
-	s := &step[Tx]{Consumer: c}
-	for {
-		err := c.db.Transact(ctx, func(tx Tx, q driver.Querier) error {
-			s.tx, s.q = tx, q
-			err := driver.QueryRow(ctx, q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen}, `
-				INSERT INTO inbox_aggregates AS a (consumer, aggregate_type, aggregate_id) VALUES ($1, $2, $3)
-				ON CONFLICT (consumer, aggregate_type, aggregate_id) DO UPDATE SET writer_epoch = a.writer_epoch
-				RETURNING writer_epoch, aggregate_version, first_seen`, c.options.Name, a.kind, a.id)
-			if err != nil {
-				return err
-			}
-			return do(s)
-		})
-		if err == nil {
-			for _, log := range s.committed {
-				log()
-			}
-			return nil
-		}
-		if s.attempted == nil || ctx.Err() != nil || !isPermanent(err) {
-			return err
-		}
-		s = &step[Tx]{Consumer: c, failed: s.attempted, failure: err}
-	}
+	mark        position  // of the last event applied
+	firstSeen   time.Time // of the aggregate
+	trouble     trouble
+	othersAside bool // some aggregate of the consumer has stepped aside
+
+	attempted *record       // the record that this step tried to apply
+	took      time.Duration // by the handler
+	connected bool          // the handler failed, and the database still answered
+	waits     bool          // a record waits for its next attempt
+	result    error         // for the caller, after the commit
+	committed []func()      // reports, true only after the commit
 }
 
 // receive takes a record from the topic, and reports whether its aggregate has a queue.
 // A duplicate reports the queue too: its first delivery may have ended before draining it.
 func (s *step[Tx]) receive(ctx context.Context, r *record) (queued bool, err error) {
-	var seen bool
-	err = driver.QueryRow(ctx, s.q, []any{&queued, &seen}, `
+	troubles := `false, false`
+	if s.migrated {
+		troubles = `EXISTS (SELECT FROM inbox_retries` + ofAggregate + `),
+			EXISTS (SELECT FROM inbox_retries WHERE consumer = $1 AND next_attempt_at IS NOT NULL)`
+	}
+	var known, stored, troubled bool
+	err = driver.QueryRow(ctx, s.q, []any{&queued, &known, &stored, &troubled, &s.othersAside}, `
 		SELECT EXISTS (SELECT FROM inbox_dead_letters WHERE `+inQueue+`),
-			EXISTS (SELECT FROM inbox WHERE consumer = $1 AND event_id = NULLIF($4, '')::uuid)
-			OR EXISTS (SELECT FROM inbox_dead_letters WHERE consumer = $1 AND digest = $5)`,
+			EXISTS (SELECT FROM inbox WHERE consumer = $1 AND event_id = NULLIF($4, '')::uuid),
+			EXISTS (SELECT FROM inbox_dead_letters WHERE consumer = $1 AND digest = $5), `+troubles,
 		s.options.Name, r.kind, r.id, r.eventID, r.digest[:])
+	if s.othersAside {
+		s.startRetries(ctx, false)
+	}
+	if err == nil && troubled && !queued {
+		if err = s.loadTrouble(ctx); err == nil {
+			err = s.clearTrouble(ctx)
+		}
+	}
+	var id identity
+	if err == nil && known && !stored {
+		id, err = s.identify(ctx, r)
+	}
 	switch {
-	case err != nil || seen:
-		return queued, err
+	case err != nil:
+		return false, err
+	case stored || id.applied:
+		s.count(resultDuplicate)
+		return queued, nil
 	case queued:
 		return true, s.store(ctx, r, Parked, "an earlier event of the aggregate is not applied")
 	}
@@ -80,25 +93,40 @@ func (s *step[Tx]) receive(ctx context.Context, r *record) (queued bool, err err
 	return false, err
 }
 
-// drain settles an aggregate's queue in order, up to the first dead event or gap.
-func (c *Consumer[Tx]) drain(ctx context.Context, a aggregate) error {
-	for more := true; more; {
-		err := c.locked(ctx, a, func(s *step[Tx]) error {
-			more = false
-			r, err := load(ctx, s.q, inQueue+` ORDER BY writer_epoch, aggregate_version, dead_letter_id LIMIT 1`, c.options.Name, a.kind, a.id)
-			if errors.Is(err, sql.ErrNoRows) || err == nil && r.status == Dead {
-				return nil
-			}
-			if err == nil {
-				more, err = s.settle(ctx, r)
+// drain settles an aggregate's queue in order, up to the first dead event, gap or failure.
+func (c *Consumer[Tx]) drain(ctx context.Context, a aggregate, by trigger) (err error) {
+	for more := true; more && err == nil; {
+		limited, cancel := ctx, func() {}
+		if by == schedule {
+			limited, cancel = context.WithTimeout(ctx, c.retryTimeout())
+		}
+		err = c.locked(limited, a, by, func(ctx context.Context, s *step[Tx]) (err error) {
+			if more, err = s.next(ctx); err == nil && !more && !s.waits {
+				err = s.clearTrouble(ctx)
 			}
 			return err
 		})
-		if err != nil {
-			return err
-		}
+		cancel()
 	}
-	return nil
+	return err
+}
+
+// next settles the head of the queue, and reports whether the following record may be settled.
+func (s *step[Tx]) next(ctx context.Context) (bool, error) {
+	if err := s.loadTrouble(ctx); err != nil {
+		return false, err
+	}
+	r, err := load(ctx, s.q, inQueue+` ORDER BY writer_epoch, aggregate_version, dead_letter_id LIMIT 1`, s.options.Name, s.kind, s.id)
+	switch t := s.trouble; {
+	case errors.Is(err, sql.ErrNoRows):
+		return false, nil
+	case err != nil || r.status == Dead:
+		return false, err
+	case t.aside && t.of(r) && (s.by == delivery || s.by == schedule && !t.due):
+		s.waits = true
+		return false, nil
+	}
+	return s.settle(ctx, r)
 }
 
 // misplaced returns Stale or Gap, or "" if p may be applied now.
@@ -121,26 +149,25 @@ func (s *step[Tx]) settle(ctx context.Context, r *record) (bool, error) {
 	case Gap:
 		return false, s.store(ctx, r, Gap, fmt.Sprintf("version %d has not arrived", s.mark.version+1))
 	case Stale:
-		var applied bool // a copy in other bytes was queued too
-		err := driver.QueryRow(ctx, s.q, []any{&applied},
-			`SELECT EXISTS (SELECT FROM inbox WHERE consumer = $1 AND event_id = NULLIF($2, '')::uuid)`, s.options.Name, r.eventID)
-		switch {
+		switch id, err := s.identify(ctx, r); {
 		case err != nil:
 			return false, err
-		case !applied && !s.forgotten(r):
+		case id.applied: // a copy in other bytes was queued too
+		case id.reused != nil:
+			return true, s.store(ctx, r, Stale, id.reused.Error())
+		case !s.forgotten(r):
 			return true, s.store(ctx, r, Stale, fmt.Sprintf("another event has brought the aggregate to %s", s.mark))
-		case !applied:
+		default:
 			s.warn(r, "inbox: skipped an event that is older than the retention and than its aggregate's version")
 		}
+		s.count(resultDuplicate)
 		return true, s.remove(ctx, r)
 	}
 	if s.hasFailed(r) {
-		return false, s.store(ctx, r, Dead, s.failure.Error())
+		return false, s.fail(ctx, r)
 	}
-	return true, s.apply(ctx, r)
+	return true, s.apply(ctx, r, false)
 }
-
-func (s *step[Tx]) hasFailed(r *record) bool { return s.failed != nil && s.failed.digest == r.digest }
 
 // forgotten reports whether pruning may have removed the record's id.
 func (s *step[Tx]) forgotten(r *record) bool {
@@ -148,26 +175,41 @@ func (s *step[Tx]) forgotten(r *record) bool {
 	return err == nil && time.Since(s.firstSeen) > s.options.Retention && time.Since(e.OccurredAt.Time()) > s.options.Retention
 }
 
-// apply records the event's id and position, and runs the handler if the id is new.
-func (s *step[Tx]) apply(ctx context.Context, r *record) error {
+// apply records the event's id and position, and runs the handler unless the event was applied
+// before. Only force applies an event with the id of another.
+func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 	e, err := r.event()
 	if err != nil {
 		s.attempted = r
 		return Permanent(err)
 	}
-	if err := s.remove(ctx, r); err != nil {
+	var id identity
+	claimed, err := s.claim(ctx, r)
+	if err == nil && !claimed {
+		id, err = s.identify(ctx, r)
+	}
+	switch {
+	case err != nil:
+		return err
+	case id.applied:
+		s.count(resultDuplicate)
+		return s.remove(ctx, r)
+	case id.reused != nil && !force:
+		s.attempted = r
+		return Permanent(id.reused)
+	case id.reused != nil:
+		err = errors.Join(s.advance(ctx, r), s.write(ctx, r, discarded, "forced with the id of another event"))
+	case !claimed:
+		return errors.New("the event id was pruned during the step")
+	case r.epoch > s.mark.epoch && r.version <= s.mark.version:
+		err = s.store(ctx, r, Forked, fmt.Sprintf("the event is applied, but its epoch reuses a version: reconcile the effects up to %s", s.mark))
+	default:
+		err = s.remove(ctx, r)
+	}
+	if err != nil {
 		return err
 	}
-	inserted, err := s.q.Exec(ctx, `INSERT INTO inbox (consumer, event_id) VALUES ($1, $2) ON CONFLICT DO NOTHING`, s.options.Name, r.eventID)
-	if err != nil || inserted == 0 {
-		return err
-	}
-	if r.epoch > s.mark.epoch && r.version <= s.mark.version {
-		s.warn(r, "inbox: a new epoch reuses a version; reconcile the effects of the old epoch", "applied", s.mark.String())
-	}
-	if err := s.advance(ctx, r); err != nil {
-		return err
-	}
+	s.count(resultApplied)
 	if types := s.options.Types; len(types) > 0 && !slices.Contains(types, e.EventType) {
 		return nil
 	}
@@ -183,29 +225,47 @@ func (s *step[Tx]) apply(ctx context.Context, r *record) error {
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
 	ctx, end := tracing.Process(ctx, s.options.Name, e)
 	defer func() { end(err) }()
-	defer func() {
+	defer func(start time.Time) {
 		if cause := recover(); cause != nil {
 			err = Permanent(fmt.Errorf("panic: %v\n%s", cause, debug.Stack()))
 		}
-	}()
-	return s.handler(ctx, s.tx, e)
+		if s.took = time.Since(start); ctx.Err() == nil {
+			s.idle.observe(s.took)
+		}
+		if retry.Disconnected(err) { // from the database, or from a vendor?
+			_, probe := s.q.Exec(ctx, `SELECT 1`)
+			s.connected = probe == nil || ctx.Err() != nil || driver.State(probe) == "25P02"
+		}
+	}(time.Now())
+	event := handling.Event{Consumer: s.options.Name, ID: e.EventID, AggregateType: e.AggregateType, AggregateID: e.AggregateID, Version: e.AggregateVersion}
+	return s.handler(handling.With(ctx, event), s.tx, e)
 }
 
-// advance moves the high-water mark to the record, and never back.
+// advanceMark moves the high-water mark, and never back.
+const advanceMark = `UPDATE inbox_aggregates SET writer_epoch = $4, aggregate_version = $5` + ofAggregate + ` AND (writer_epoch, aggregate_version) < ($4, $5)`
+
 func (s *step[Tx]) advance(ctx context.Context, r *record) error {
-	if !r.after(s.mark) {
-		return nil
-	}
-	_, err := s.q.Exec(ctx, `UPDATE inbox_aggregates SET writer_epoch = $4, aggregate_version = $5
-		WHERE consumer = $1 AND aggregate_type = $2 AND aggregate_id = $3`, s.options.Name, r.kind, r.id, r.epoch, r.version)
+	_, err := s.q.Exec(ctx, advanceMark, s.options.Name, r.kind, r.id, r.epoch, r.version)
 	return err
 }
 
-// store creates or updates the record's dead letter.
+// store creates or updates the record's dead letter, and reports a new status.
 func (s *step[Tx]) store(ctx context.Context, r *record, status Status, reason string) error {
-	reason = storable(reason)
-	if status != r.status && status != Parked {
+	reason = retry.Storable(reason)
+	if status != r.status {
+		s.count(string(status))
+	}
+	if status == Forked {
+		s.warn(r, "inbox: a new epoch reuses a version; reconcile the effects of the old epoch", "applied", s.mark.String())
+	} else if status != r.status && status != Parked {
 		s.warn(r, "inbox: a record is not applied", "status", string(status), "reason", reason)
+	}
+	return s.write(ctx, r, status, reason)
+}
+
+func (s *step[Tx]) write(ctx context.Context, r *record, status Status, reason string) error {
+	if status == Forked {
+		status = Malformed // see Consumer.query
 	}
 	if r.stored != 0 {
 		_, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET status = $2, reason = $3, updated_at = now() WHERE dead_letter_id = $1`, r.stored, string(status), reason)
@@ -220,12 +280,22 @@ func (s *step[Tx]) store(ctx context.Context, r *record, status Status, reason s
 
 // storeMalformed needs no lock: the record has no aggregate.
 func (c *Consumer[Tx]) storeMalformed(ctx context.Context, r *record) error {
-	s := &step[Tx]{Consumer: c, q: c.db.Pool()}
-	if err := s.store(ctx, r, Malformed, r.defect.Error()); err != nil {
+	s := &step[Tx]{Consumer: c}
+	err := c.own(ctx, func(in session[Tx]) error {
+		s.session = in
+		return s.store(ctx, r, Malformed, r.defect.Error())
+	})
+	if err != nil {
 		return fmt.Errorf("inbox: storing a malformed record: %w", err)
 	}
-	s.committed[0]()
+	s.report()
 	return nil
+}
+
+func (s *step[Tx]) report() {
+	for _, report := range s.committed {
+		report()
+	}
 }
 
 // remove deletes the record's dead letter, if it has one.
@@ -253,6 +323,8 @@ func load(ctx context.Context, q driver.Querier, condition string, args ...any) 
 		return nil, err
 	}
 	r := parse(value)
-	r.stored, r.status = id, Status(status)
+	if r.stored, r.status = id, Status(status); r.status == Malformed && r.aggregate != (aggregate{}) {
+		r.status = Forked
+	}
 	return r, nil
 }

@@ -32,7 +32,7 @@ type Test struct {
 	Effects func(ctx context.Context) (int, error)
 
 	Window [][]byte // valid events, in the topic's order
-	Poison []byte   // an event after the window that the consumer rejects permanently
+	Poison []byte   // an event after the window that the consumer cannot apply
 	Behind []byte   // the next event of the aggregate of Poison, valid
 	Other  []byte   // a further event of another aggregate, valid and with an effect
 
@@ -111,6 +111,7 @@ func (test Test) deliver(ctx context.Context, records ...[]byte) (o outcome, err
 	}
 	o.effects = after - before
 	o.letters, err = test.Consumer.DeadLetters(ctx, last, math.MaxInt32)
+	o.letters = slices.DeleteFunc(o.letters, func(d inbox.DeadLetter) bool { return d.Status == inbox.Forked }) // is applied
 	return o, err
 }
 
@@ -144,6 +145,9 @@ func (test Test) replay(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%d events had %d effects, and none when delivered again", len(test.Window), first.effects), test.redeliver(ctx, test.Window...)
 }
 
+// poisonDeliveries is how often a poison event may fail before its aggregate steps aside.
+const poisonDeliveries = 5
+
 func (test Test) poison(ctx context.Context) error {
 	if a := aggregateOf(test.Poison); a == "" || a != aggregateOf(test.Behind) || a == aggregateOf(test.Other) || aggregateOf(test.Other) == "" {
 		return errors.New("the test needs Poison and Behind of one aggregate, and Other of another")
@@ -151,12 +155,16 @@ func (test Test) poison(ctx context.Context) error {
 	has := func(o outcome, status inbox.Status) bool {
 		return slices.ContainsFunc(o.letters, func(d inbox.DeadLetter) bool { return d.Status == status })
 	}
-	switch o, err := test.deliver(ctx, test.Poison); {
+	o, err := test.deliver(ctx, test.Poison)
+	for n := 1; n < poisonDeliveries && err == nil && o.refused != nil && o.effects == 0; n++ {
+		o, err = test.deliver(ctx, test.Poison)
+	}
+	switch {
 	case err != nil:
 		return err
 	case o.refused != nil:
 		return violated("the poison event stops its partition; return inbox.Permanent from the handler: %w", o.refused)
-	case len(o.letters) > 0 && !has(o, inbox.Dead):
+	case len(o.letters) > 0 && !has(o, inbox.Dead) && !has(o, inbox.Retrying):
 		return fmt.Errorf("the poison event did not reach the handler (%s): %s", o.letters[0].Status, o.letters[0].Reason)
 	case len(o.letters) == 0:
 		return violated("the poison event was accepted or skipped, and left no dead letter")

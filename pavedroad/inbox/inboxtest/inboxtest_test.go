@@ -62,7 +62,8 @@ func TestRun(t *testing.T) {
 		want     string // the outcomes of CON-011 and DLQ-001
 	}{
 		{"correct", permanent, func(*inboxtest.Test) {}, "pass pass"},
-		{"poison is retried", errors.New("no currency"), func(*inboxtest.Test) {}, "pass fail"},
+		{"poison is retried", errors.New("no currency"), func(*inboxtest.Test) {}, "pass pass"},
+		{"poison counts as an outage", pavedroad.Outage(errors.New("no currency")), func(*inboxtest.Test) {}, "pass fail"},
 		{"poison is skipped", nil, func(*inboxtest.Test) {}, "pass fail"},
 		{"effect before dedup", permanent, func(test *inboxtest.Test) { test.Consumer = wrapped{test.Consumer, func() { effects++ }} }, "fail fail"},
 		{"nothing is counted", permanent, func(test *inboxtest.Test) {

@@ -10,13 +10,13 @@ import (
 )
 
 // Qualify puts a schema, named as in SQL, before the library's tables in a statement.
-// It knows a table after TABLE, INTO, ON, FROM, JOIN, UPDATE, USING and TABLE IF NOT EXISTS,
+// It knows a table after TABLE, INTO, ON, FROM, JOIN, UPDATE, USING, REFERENCES and TABLE IF NOT EXISTS,
 // and in to_regclass('…').
 func Qualify(schema, statement string) string {
 	if schema == "" {
 		return statement
 	}
-	pattern := regexp.MustCompile(`(\b(?:TABLE|TABLE IF NOT EXISTS|INTO|ON|FROM|JOIN|UPDATE|USING)\s+|to_regclass\(')((?:idempotency|outbox|inbox|pavedroad)\w*)`)
+	pattern := regexp.MustCompile(`(\b(?:TABLE|TABLE IF NOT EXISTS|INTO|ON|FROM|JOIN|UPDATE|USING|REFERENCES)\s+|to_regclass\(')((?:idempotency|outbox|inbox|pavedroad)\w*)`)
 	return pattern.ReplaceAllStringFunc(statement, func(match string) string {
 		parts, name := pattern.FindStringSubmatch(match), schema
 		if strings.HasSuffix(parts[1], "'") {

@@ -1,0 +1,125 @@
+package inbox
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
+)
+
+const (
+	maxConflicts     = 10              // of a step that has reached the handler
+	maxLockConflicts = 200             // before the handler, where each means that another step has committed
+	recordTimeout    = 5 * time.Second // for storing a failure after the caller's deadline
+)
+
+// A session is a transaction, and what it knows of the library's tables.
+type session[Tx any] struct {
+	tx       Tx
+	q        driver.Querier
+	migrated bool
+}
+
+// transact finds the tables first, since an earlier handler may have changed the connection's search_path.
+func (c *Consumer[Tx]) transact(ctx context.Context, db driver.DB[Tx], do func(session[Tx]) error) error {
+	return db.Transact(ctx, func(tx Tx, _ driver.Querier) error {
+		db, err := db.Locate(ctx, tx, "inbox_aggregates")
+		if err != nil {
+			return err
+		}
+		s := session[Tx]{tx: tx, q: db.In(tx)}
+		if s.migrated, err = c.upgrade.Applied(ctx, s.q); err != nil {
+			return err
+		}
+		return do(s)
+	})
+}
+
+// own runs work of the library alone, which no handler shares.
+func (c *Consumer[Tx]) own(ctx context.Context, do func(session[Tx]) error) error {
+	return c.transact(ctx, c.db.At(sql.LevelReadCommitted), do)
+}
+
+// Every step writes the aggregate's row, so at any isolation level a step sees all earlier ones
+// or has a conflict. The timeouts free the lock of a consumer that is frozen or cut off.
+const lockAggregate = `INSERT INTO inbox_aggregates AS a (consumer, aggregate_type, aggregate_id) VALUES ($1, $2, $3)
+	ON CONFLICT (consumer, aggregate_type, aggregate_id) DO UPDATE SET writer_epoch = a.writer_epoch
+	RETURNING writer_epoch, aggregate_version, first_seen, set_config('tcp_user_timeout', $4::int::text, true) ||
+		set_config('idle_in_transaction_session_timeout', least($4::int,
+			nullif(1000 * extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval), 0))::int::text, true)`
+
+// locked runs do in a step. If applying a record fails, be it at COMMIT, the step is rolled back
+// and runs again, and then stores the failure.
+func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do func(context.Context, *step[Tx]) error) error {
+	var failed *failure
+	for conflicts := 0; ; {
+		s := &step[Tx]{Consumer: c, aggregate: a, by: by, failed: failed, idleLimit: c.idle.limit()}
+		if failed != nil && failed.kind == ofDatabase {
+			s.result = failed.err // also if the commit took effect after all
+		}
+		err := c.transact(ctx, c.db, func(in session[Tx]) error {
+			s.session = in
+			err := driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen, new(string)},
+				lockAggregate, c.options.Name, a.kind, a.id, s.idleLimit.Milliseconds())
+			if err != nil {
+				return err
+			}
+			return do(ctx, s)
+		})
+		switch running := ctx.Err() == nil; {
+		case err == nil:
+			s.report()
+			return s.result
+		case running && s.took > s.idleLimit && c.idle.limit() > s.idleLimit:
+			c.log.Warn("inbox: a handler took longer than Options.IdleTimeout, and runs again with a longer one", "took", s.took)
+			continue
+		case running && driver.IsConflict(err) && (conflicts < maxConflicts || s.attempted == nil && conflicts < maxLockConflicts):
+			conflicts++
+			retry.Sleep(ctx, rand.N(time.Millisecond<<min(conflicts, 7)), nil)
+			continue
+		case s.attempted == nil || errors.Is(ctx.Err(), context.Canceled):
+			return err
+		}
+		if failed = s.classify(err); failed.kind != permanent && (!s.migrated || failed.kind == outage && by == delivery) {
+			c.results.Add(1, c.options.Name, resultFailed)
+			return err
+		}
+		if ctx.Err() != nil { // a handler that always meets the caller's deadline must step aside too
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
+			defer cancel()
+		}
+	}
+}
+
+// An idleTimeout is how long a step may be silent. The server cannot tell a slow handler from a
+// frozen one, so the limit is twice the longest recent call if that is more than the option.
+type idleTimeout struct {
+	least time.Duration
+
+	mu      sync.Mutex
+	longest time.Duration
+	at      time.Time // of the longest call
+}
+
+func (t *idleTimeout) limit() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if time.Since(t.at) > time.Hour {
+		t.longest = 0
+	}
+	return min(max(t.least, 2*t.longest, time.Millisecond), 24*time.Hour)
+}
+
+func (t *idleTimeout) observe(took time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if took > t.longest {
+		t.longest, t.at = took, time.Now()
+	}
+}
