@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/internal/retry"
+	"github.com/evctl/evctl/pavedroad/internal/tracing"
 )
 
 const (
@@ -43,7 +44,7 @@ func (c *Consumer[Tx]) startRetries(ctx context.Context, wake bool) {
 	defer r.mu.Unlock()
 	if r.runs == 0 && !r.detached {
 		r.detached = true
-		go c.retryLoop(context.WithoutCancel(ctx), r.detachedLoopEnds)
+		go c.retryLoop(tracing.Without(context.WithoutCancel(ctx)), r.detachedLoopEnds)
 	} else if wake {
 		retry.Wake(r.wake)
 	}

@@ -37,3 +37,8 @@ func Process(ctx context.Context, consumer string, e *envelope.Envelope) (_ cont
 		span.End()
 	}
 }
+
+// Without returns a context that has no span, for a loop that outlasts the call that starts it.
+func Without(ctx context.Context) context.Context {
+	return trace.ContextWithSpanContext(ctx, trace.SpanContext{})
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -216,7 +217,8 @@ func TestEffectsOnce(t *testing.T) {
 		FROM (SELECT version, row_number() OVER (PARTITION BY aggregate ORDER BY n) AS place FROM effects) e`).Scan(&effects, &inOrder))
 	left, err := c.Count(t.Context())
 	must(t, err)
-	if got := fmt.Sprint(left); effects != partitions*versions || inOrder != effects || got != "map[dead:1 gap:0 malformed:2 parked:1 stale:0]" {
+	maps.DeleteFunc(left, func(_ inbox.Status, n int) bool { return n == 0 })
+	if got := fmt.Sprint(left); effects != partitions*versions || inOrder != effects || got != "map[dead:1 malformed:2 parked:1]" {
 		t.Errorf("%d effects, %d of them in order, and the dead letters %s", effects, inOrder, got)
 	}
 }
