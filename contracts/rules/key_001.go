@@ -127,7 +127,7 @@ func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keyl
 	const required = "the Idempotency-Key header is required"
 	key, _ := e.Key()
 	code := s.read.Code
-	gap := slices.IndexFunc(code.Findings, isGap)
+	gap, observing := slices.IndexFunc(code.Findings, isGap), libraryUses(s, codefacts.Observes, "")
 	switch {
 	case suspect != nil: // a view: the failure of the handler is the finding
 		v.Inconclusive(suspect.Position, "%s reads no key, and its route fits this operation as well as others", suspect.Subject).View("rfc/key-001")
@@ -142,6 +142,8 @@ func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keyl
 			Because(by.Position, "the route").Key = unclearCode
 	case by.Key == codefacts.MayReadKey:
 		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s reads the key; read the Idempotency-Key header in the handler or its middleware", e.Method, e.Path).Key = unclearCode
+	case len(observing) > 0:
+		v.Inconclusive(observing[0].Position, "the middleware may serve %s %s without a key; remove Observe once all clients send one", e.Method, e.Path).Key = unclearCode
 	case by.Key == codefacts.ReadsKey && by.certain:
 		v.PassRead(key.Position, required).Because(by.Position, "the route reads the key")
 	case by.Key == codefacts.ReadsKey:

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -111,8 +112,13 @@ func TestDeadLetterIsListedAndReplayed(t *testing.T) {
 }
 
 func TestLibraryMigrationsAreCurrent(t *testing.T) {
-	want := must(pavedroad.Migrations(pavedroad.Inbox))
-	if string(must(os.ReadFile("db/0001_pavedroad.sql"))) != want {
-		t.Errorf("db/ lacks a part of the library's migrations:\n%s", want)
+	var saved string
+	for _, file := range must(filepath.Glob("db/*.sql")) {
+		saved += string(must(os.ReadFile(file)))
+	}
+	for migration := range strings.SplitSeq(must(pavedroad.Migrations(pavedroad.Inbox)), "\n-- pavedroad ") {
+		if !strings.Contains(saved, migration) {
+			t.Errorf("db/ lacks a migration of the library:\n%s", migration)
+		}
 	}
 }

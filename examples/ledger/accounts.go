@@ -37,13 +37,13 @@ func validReference(text string) bool {
 	return len(text) <= 200 && utf8.ValidString(text) && !strings.ContainsRune(text, 0)
 }
 
-func (s *service) openAccount(w http.ResponseWriter, r *http.Request) {
+func (s *service) openAccount(w http.ResponseWriter, r *http.Request) error {
 	stallForProbe(r)
 	var a account
 	err := json.NewDecoder(r.Body).Decode(&a)
 	if err != nil || a.Kind != "USER" && a.Kind != "SYSTEM" || !validCurrency(a.Currency) || !validReference(a.Reference) {
 		problem(w, http.StatusBadRequest, "invalid_request", "want the kind USER or SYSTEM, a currency and a reference of up to 200 bytes")
-		return
+		return nil
 	}
 	ctx := r.Context()
 	tx, err := s.keys.Tx(ctx)
@@ -53,11 +53,10 @@ func (s *service) openAccount(w http.ResponseWriter, r *http.Request) {
 			RETURNING account_id, balance_minor, entry_seq`,
 			idempotency.Tenant(ctx), a.Kind, a.Currency, a.Reference).Scan(&a.ID, &a.BalanceMinor, &a.EntrySeq)
 	}
-	if err != nil {
-		fail(w, r, err)
-		return
+	if err == nil {
+		respond(w, http.StatusCreated, a)
 	}
-	respond(w, http.StatusCreated, a)
+	return err
 }
 
 func (s *service) listAccounts(w http.ResponseWriter, r *http.Request) {

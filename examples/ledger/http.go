@@ -70,7 +70,6 @@ func problem(w http.ResponseWriter, status int, code, detail string) {
 	json.NewEncoder(w).Encode(map[string]any{"title": http.StatusText(status), "status": status, "code": code, "detail": detail})
 }
 
-// fail responds with 500, which rolls a wrapped handler's transaction back.
 func fail(w http.ResponseWriter, r *http.Request, err error) {
 	slog.ErrorContext(r.Context(), "request failed", "route", r.Pattern, "error", err)
 	problem(w, http.StatusInternalServerError, "internal_error", "retry the same request")

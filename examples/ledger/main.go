@@ -31,8 +31,8 @@ import (
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/franz"
 	"github.com/evctl/evctl/pavedroad/idempotency"
-	"github.com/evctl/evctl/pavedroad/idempotency/idempotencyprom"
 	"github.com/evctl/evctl/pavedroad/outbox"
+	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
 //go:embed schemas
@@ -84,7 +84,7 @@ func run(ctx context.Context, mode string) error {
 	s.route(api)
 
 	metrics := prometheus.NewRegistry()
-	metrics.MustRegister(idempotencyprom.NewCollector(s.keys.Metrics))
+	metrics.MustRegister(pavedroadprom.NewCollector(s.keys))
 	s.registerGauges(ctx, metrics)
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
@@ -110,8 +110,8 @@ func run(ctx context.Context, mode string) error {
 }
 
 func (s *service) route(api *http.ServeMux) {
-	api.Handle("POST /accounts", s.keys.Wrap(http.HandlerFunc(s.openAccount)))
-	api.Handle("POST /transfers", s.keys.Wrap(http.HandlerFunc(s.createTransfer)))
+	api.Handle("POST /accounts", s.keys.Handle("open-account", s.openAccount))
+	api.Handle("POST /transfers", s.keys.Handle("create-transfer", s.createTransfer))
 	api.HandleFunc("GET /accounts", s.listAccounts)
 	api.HandleFunc("GET /accounts/{account}/entries", s.listEntries)
 	api.HandleFunc("GET /transfers", s.listTransfers)

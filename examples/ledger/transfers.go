@@ -40,13 +40,13 @@ type entryPosted struct {
 
 // createTransfer runs inside the idempotency middleware. A 422 is stored like a 201, so the
 // retry of a refused transfer is refused too, even if the account has funds by then.
-func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) {
+func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) error {
 	stallForProbe(r)
 	var t transfer
 	err := json.NewDecoder(r.Body).Decode(&t)
 	if err != nil || t.From == t.To || t.AmountMinor < 1 || t.AmountMinor > maxAmountMinor || !validCurrency(t.Currency) || !validReference(t.Reference) {
 		problem(w, http.StatusBadRequest, "invalid_request", "want two different accounts, amount_minor from 1 to 10^12, a currency and a reference of up to 200 bytes")
-		return
+		return nil
 	}
 	switch err := s.post(traceContext(r), &t); {
 	case errors.Is(err, errUnknownAccount):
@@ -54,14 +54,14 @@ func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) {
 	case errors.Is(err, errInsufficientFunds):
 		problem(w, http.StatusUnprocessableEntity, "insufficient_funds", err.Error())
 	case err != nil:
-		fail(w, r, err)
+		return err
 	default:
 		respond(w, http.StatusCreated, t)
 	}
+	return nil
 }
 
 // post writes a transfer, its two entries and their events in the transaction of the key.
-// Every refusal comes before the first write, because a 422 commits.
 func (s *service) post(ctx context.Context, t *transfer) error {
 	tx, err := s.keys.Tx(ctx)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 )
 
-// A handler's error becomes a 500, for which the middleware rolls back and stores no response.
+// A handler needs no idempotency key. Its error becomes a 500.
 type handler func(http.ResponseWriter, *http.Request) error
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -185,8 +186,13 @@ func TestMetricsAreThoseOfTheContractAndTheAlerts(t *testing.T) {
 }
 
 func TestLibraryMigrationsAreCurrent(t *testing.T) {
-	want := must(pavedroad.Migrations(pavedroad.Idempotency, pavedroad.Outbox))
-	if string(must(os.ReadFile("db/0001_pavedroad.sql"))) != want {
-		t.Errorf("db/ lacks a part of the library's migrations:\n%s", want)
+	var saved string
+	for _, file := range must(filepath.Glob("db/*.sql")) {
+		saved += string(must(os.ReadFile(file)))
+	}
+	for migration := range strings.SplitSeq(must(pavedroad.Migrations(pavedroad.Idempotency, pavedroad.Outbox)), "\n-- pavedroad ") {
+		if !strings.Contains(saved, migration) {
+			t.Errorf("db/ lacks a migration of the library:\n%s", migration)
+		}
 	}
 }

@@ -53,6 +53,7 @@ func (s *service) payOrder(w http.ResponseWriter, r *http.Request) error {
 		if err := s.release(ctx, o); err != nil {
 			return err
 		}
+		idempotency.KeepWrites(ctx)                                    // a refusal would roll the release back
 		return problem(w, http.StatusPaymentRequired, "card_declined") // stored: a retry gets it again
 	} else if err != nil {
 		return err // the card may have been charged, so the operation stays in progress

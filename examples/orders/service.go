@@ -15,8 +15,8 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/idempotency"
-	"github.com/evctl/evctl/pavedroad/idempotency/idempotencyprom"
 	"github.com/evctl/evctl/pavedroad/outbox"
+	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
 type service struct {
@@ -32,11 +32,11 @@ func newService(pool *pgxpool.Pool, box *outbox.Outbox[pgx.Tx], metrics promethe
 	keys := idempotency.New(pavedroad.FromPGX(pool), idempotency.Options{
 		Tenant: c.tenants.of, Routes: mux, Lease: c.lease, StuckAfter: 10 * c.lease,
 	})
-	metrics.MustRegister(idempotencyprom.NewCollector(keys.Metrics))
+	metrics.MustRegister(pavedroadprom.NewCollector(keys))
 
 	s := &service{config: c, pool: pool, keys: keys, outbox: box, routes: mux}
-	mux.Handle("POST /orders", keys.Wrap(handler(s.placeOrder)))
-	mux.Handle("POST /orders/{order_id}/payment", keys.Wrap(handler(s.payOrder)))
+	mux.Handle("POST /orders", keys.Handle("place-order", s.placeOrder))
+	mux.Handle("POST /orders/{order_id}/payment", keys.Handle("pay-order", s.payOrder))
 	mux.Handle("GET /orders", handler(s.listOrders))
 	mux.Handle("GET /payments", handler(s.listPayments))
 	return s

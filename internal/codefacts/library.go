@@ -29,6 +29,7 @@ type UseKind string
 // The kinds of use.
 const (
 	Constructs UseKind = "constructs" // a value with a loop
+	Observes   UseKind = "observes"   // may let the middleware serve requests without a key
 	Subscribes UseKind = "subscribes"
 	Inserts    UseKind = "inserts" // into the outbox
 	Exposes    UseKind = "exposes" // the standard's metrics

@@ -29,7 +29,7 @@ a retry with the stored response. A middleware that does this for a group of rou
 For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
 
-A handler under that middleware's Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
+A handler under that middleware's Handle or Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
 is not wrapped is reported for any write, and for any use of the middleware's transaction.`,
 }
 
@@ -70,7 +70,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
 				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 				if used {
-					finding.Remedy = "pass the handler through the middleware's Wrap"
+					finding.Remedy = "pass the handler through the middleware's Handle"
 				}
 				byHandler[h] = &unkeyed{finding, e.Confidence}
 				found = append(found, byHandler[h])

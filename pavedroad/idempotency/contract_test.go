@@ -114,7 +114,7 @@ func testStatuses[Tx any](f *fixture[Tx]) {
 		s.do(request(target, key, "")).want(f, first)
 		s.do(request(target, key, "")).want(f, second)
 	}
-	for _, status := range strings.Fields("400 401 403 404 405 408 413 415 425 429 500 503") {
+	for _, status := range strings.Fields("400 401 403 404 405 408 413 415 425 429 499 500 503") {
 		twice("/"+status, status, status)
 	}
 	twice("/409?retry=1", "409 retry", "409 retry")
@@ -207,7 +207,7 @@ func testMisuse[Tx any](f *fixture[Tx]) {
 
 	silent := f.service(Options{Lease: 20 * time.Millisecond})
 	silent.handle("/", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
-	silent.post(key).want(f, "500 internal_error")
+	silent.post(key).want(f, timedOut)
 }
 
 func testPruning[Tx any](f *fixture[Tx]) {

@@ -30,17 +30,18 @@ func Example() {
 	m := idempotency.New(pavedroad.FromSQL(db), idempotency.Options{Tenant: tenantOf, Routes: mux})
 	go m.Run(context.Background())
 
-	mux.Handle("POST /likes/{post}", m.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	mux.Handle("POST /likes/{post}", m.Handle("like", func(w http.ResponseWriter, r *http.Request) error {
 		tx, err := m.Tx(r.Context())
-		if err == nil {
-			_, err = tx.ExecContext(r.Context(), "UPDATE posts SET likes = likes + 1 WHERE id = $1", r.PathValue("post"))
-		}
 		if err != nil {
-			http.Error(w, "try again", http.StatusInternalServerError)
-			return
+			return err
+		}
+		if _, err = tx.ExecContext(r.Context(), "UPDATE posts SET likes = likes + 1 WHERE id = $1", r.PathValue("post")); err != nil {
+			return err
 		}
 		w.WriteHeader(http.StatusNoContent)
-	})))
+		return nil
+	}))
+	mux.Handle("GET /operations/{key}", m.Lookup())
 	log.Fatal(http.ListenAndServe("localhost:8080", authenticate(mux)))
 }
 
@@ -76,15 +77,15 @@ func ExampleMiddleware_Checkpoint() {
 		}
 		return id, markPaid(ctx, tx, id)
 	}
-	mux.Handle("POST /orders", m.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	mux.Handle("POST /orders", m.Handle("place-order", func(w http.ResponseWriter, r *http.Request) error {
 		id, err := placeOrder(r.Context())
 		if err != nil {
-			http.Error(w, "try again", http.StatusInternalServerError)
-			return
+			return err
 		}
 		w.Header().Set("Location", "/orders/"+id)
 		w.WriteHeader(http.StatusCreated)
-	})))
+		return nil
+	}))
 }
 
 func ExampleTransport() {

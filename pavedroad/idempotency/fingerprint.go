@@ -1,7 +1,11 @@
 package idempotency
 
 import (
+	"bytes"
 	"encoding/json"
+	"io"
+	"mime"
+	"mime/multipart"
 	"net/http"
 	"net/url"
 	"strings"
@@ -9,8 +13,40 @@ import (
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// fingerprint digests a request's method, path, query and body. The result is stored, so it
-// must never change.
+// An identity holds the digests of a request. Both are stored, so neither may ever change.
+type identity struct {
+	// fingerprint covers the method, path, query and body, and is what every release compares.
+	fingerprint []byte
+	// content is the same for all spellings of a form, and covers the host if the route names one.
+	content []byte
+	hosted  bool
+}
+
+func identify(r *http.Request, body []byte, volatile []string) identity {
+	id := identity{fingerprint: fingerprint(r, body, volatile)}
+	id.content = id.fingerprint
+	if form, isForm := canonicalForm(r, body); isForm {
+		id.content = fingerprint(r, form, nil)
+	}
+	if host := patternHost(r.Pattern); host != "" {
+		id.content, id.hosted = digest([]byte(host), id.content), true
+	}
+	return id
+}
+
+func (id identity) same(other identity) bool {
+	return bytes.Equal(id.fingerprint, other.fingerprint) || bytes.Equal(id.content, other.content)
+}
+
+// patternHost returns the host of a pattern of the form [METHOD ][HOST]/[PATH].
+func patternHost(pattern string) string {
+	before, _, isPath := strings.Cut(pattern, "/")
+	if !isPath {
+		return ""
+	}
+	return before[strings.LastIndexAny(before, " \t")+1:]
+}
+
 func fingerprint(r *http.Request, body []byte, volatile []string) []byte {
 	target, err := url.ParseRequestURI(r.RequestURI) // has the prefix that http.StripPrefix removes from r.URL
 	if err != nil {
@@ -20,11 +56,42 @@ func fingerprint(r *http.Request, body []byte, volatile []string) []byte {
 	if values, err := url.ParseQuery(query); err == nil {
 		query = values.Encode()
 	}
-	mediaType, _, _ := strings.Cut(strings.ToLower(r.Header.Get("Content-Type")), ";")
-	if mediaType = strings.TrimSpace(mediaType); mediaType == "" || mediaType == "application/json" || strings.HasSuffix(mediaType, "+json") {
+	if kind := mediaType(r); kind == "" || kind == "application/json" || strings.HasSuffix(kind, "+json") {
 		body = canonicalJSON(body, volatile)
 	}
 	return digest([]byte(r.Method), []byte(target.EscapedPath()), []byte(query), body)
+}
+
+func mediaType(r *http.Request) string {
+	kind, _, _ := strings.Cut(strings.ToLower(r.Header.Get("Content-Type")), ";")
+	return strings.TrimSpace(kind)
+}
+
+// canonicalForm sorts the fields of a valid form by name, and drops the boundary of a multipart
+// body. Fields of one name keep their order, since they form a list.
+func canonicalForm(r *http.Request, body []byte) (form []byte, isForm bool) {
+	kind, parameters, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if kind == "application/x-www-form-urlencoded" {
+		values, err := url.ParseQuery(string(body))
+		return []byte(values.Encode()), err == nil
+	}
+	if !strings.HasPrefix(kind, "multipart/") {
+		return nil, false
+	}
+	fields, parts := url.Values{}, multipart.NewReader(bytes.NewReader(body), parameters["boundary"])
+	for {
+		part, err := parts.NextRawPart()
+		if err != nil {
+			closed := bytes.Contains(body, []byte("--"+parameters["boundary"]+"--")) // a cut body may end in io.EOF too
+			return []byte(fields.Encode()), closed && err == io.EOF
+		}
+		content, err := io.ReadAll(part)
+		if err != nil {
+			return nil, false
+		}
+		part.Header.Del("Content-Length")
+		fields.Add(part.FormName(), string(digest([]byte(url.Values(part.Header).Encode()), content)))
+	}
 }
 
 // canonicalJSON sorts members, and drops white space, needless escapes and volatile members.

@@ -59,10 +59,13 @@ func suite[Tx any](t *testing.T, server *pgtest.Server, open opener[Tx]) {
 		"copy in flight": testCopyInFlight[Tx], "burst on a small pool": testBurst[Tx], "client gone": testClientGone[Tx],
 		"lost commit": testLostCommit[Tx], "database down": testDatabaseDown[Tx], "frozen handler": testFrozenHandler[Tx],
 		"resume": testResume[Tx], "takeover": testTakeover[Tx], "resolver": testResolver[Tx], "pruning": testPruning[Tx],
-		"locked record": testLockedRecord[Tx],
+		"locked record": testLockedRecord[Tx], "handle": testHandle[Tx], "deadline": testDeadline[Tx], "frameworks": testFrameworks[Tx],
+		"renamed route": testRenamedRoute[Tx], "two names at once": testTwoNamesAtOnce[Tx], "forms": testForms[Tx], "gzip": testGzip[Tx],
+		"unmigrated": testUnmigrated[Tx], "serializable": testSerializable[Tx], "session": testSession[Tx], "own schema": testOwnSchema[Tx],
+		"observe": testObserve[Tx], "lookup": testLookup[Tx], "tenants": testTenants[Tx], "duplicates": testDuplicates[Tx], "model": testModel[Tx],
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := &fixture[Tx]{T: t, server: server, url: url, open: open, admin: driver.DB[Tx](open(t, url, 1)).Pool()}
+			f := (&fixture[Tx]{T: t, server: server, open: open}).at(url)
 			f.exec("DELETE FROM idempotency_keys; DELETE FROM effects")
 			test(f)
 		})
@@ -84,6 +87,11 @@ type fixture[Tx any] struct {
 	url    string
 	open   opener[Tx]
 	admin  driver.Querier
+}
+
+// at returns the fixture for another URL.
+func (f *fixture[Tx]) at(url string) *fixture[Tx] {
+	return &fixture[Tx]{T: f.T, server: f.server, url: url, open: f.open, admin: driver.DB[Tx](f.open(f, url, 1)).Pool()}
 }
 
 func (f *fixture[Tx]) exec(statement string, args ...any) {
@@ -129,6 +137,11 @@ func (f *fixture[Tx]) serviceAt(url string, poolSize int, options Options) *serv
 
 func (s *service[Tx]) handle(pattern string, handler http.HandlerFunc) *service[Tx] {
 	s.mux.Handle(pattern, s.Wrap(handler))
+	return s
+}
+
+func (s *service[Tx]) named(pattern, name string, handler func(http.ResponseWriter, *http.Request) error) *service[Tx] {
+	s.mux.Handle(pattern, s.Handle(name, handler))
 	return s
 }
 
@@ -220,11 +233,13 @@ func (r reply) String() string {
 }
 
 const (
-	busy    = "409 idempotency_key_in_progress retry"
-	reused  = "422 idempotency_key_reused"
-	tooOld  = "422 idempotency_key_expired"
-	unknown = "503 idempotency_outcome_unknown retry"
-	noStore = "503 idempotency_store_unavailable retry"
+	busy     = "409 idempotency_key_in_progress retry"
+	reused   = "422 idempotency_key_reused"
+	tooOld   = "422 idempotency_key_expired"
+	unknown  = "503 idempotency_outcome_unknown retry"
+	noStore  = "503 idempotency_store_unavailable retry"
+	timedOut = "503 deadline_exceeded retry"
+	conflict = "503 transaction_conflict retry"
 )
 
 func (r reply) want(t testing.TB, want string) reply {

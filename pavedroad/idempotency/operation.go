@@ -1,15 +1,11 @@
 package idempotency
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"runtime/debug"
-	"time"
 )
 
 // ErrTakenOver means that the handler's lease ended and another attempt owns the operation.
@@ -17,9 +13,8 @@ import (
 var ErrTakenOver = errors.New("idempotency: another attempt has taken over the operation")
 
 var (
-	errNoOperation = errors.New("idempotency: the context is not that of a handler which this middleware wraps")
+	errNoOperation = errors.New("idempotency: the context is not that of a handler of this middleware")
 	errFinished    = errors.New("idempotency: the handler has returned")
-	errLeaseEnded  = errors.New("idempotency: the lease has ended")
 )
 
 type (
@@ -30,20 +25,27 @@ type (
 // An operation is one attempt at a request. Only the handler's goroutine uses it.
 type operation[Tx any] struct {
 	scope
-	m           *Middleware[Tx]
-	request     *http.Request
-	body        []byte
-	fingerprint []byte
+	identity
+	handler
+	m       *Middleware[Tx]
+	outer   http.ResponseWriter // the router's
+	request *http.Request
+	body    []byte
+	client  string
 
 	version int64
 	point   string
 	state   []byte
-	lease   *time.Timer // ends the handler's context
+	lease   *lease
 
 	tx        Tx
-	open      bool  // tx is in use
-	committed bool  // a commit has, or may have, succeeded
-	err       error // ends the attempt, whatever the handler answers
+	session   session // as tx began
+	open      bool    // tx is in use
+	lent      bool    // the handler has got tx
+	keep      bool    // a refusal commits
+	bypassed  bool    // the handler has answered the client itself
+	committed bool    // a commit has, or may have, succeeded
+	err       error   // ends the attempt, whatever the handler answers
 }
 
 func (m *Middleware[Tx]) operation(ctx context.Context) (*operation[Tx], error) {
@@ -54,8 +56,9 @@ func (m *Middleware[Tx]) operation(ctx context.Context) (*operation[Tx], error) 
 	return op, op.err
 }
 
-// Tx returns the transaction for a wrapped handler's writes, given the request's context. It
-// is the same one until the next [Middleware.Checkpoint], and runs at READ COMMITTED.
+// Tx returns the transaction for a handler's writes, given the request's context. It
+// is the same one until the next [Middleware.Checkpoint]. Its isolation level is the database's
+// default, or that of [pavedroad.DB.WithIsolation].
 //
 // The middleware ends the transaction: the handler must not commit it or roll it back. The
 // handler should not use the pool meanwhile, since that waits for a second connection.
@@ -67,6 +70,7 @@ func (m *Middleware[Tx]) Tx(ctx context.Context) (tx Tx, err error) {
 	if op.err = op.ensureTx(ctx); op.err != nil {
 		return tx, op.err
 	}
+	op.lent = true
 	return op.tx, nil
 }
 
@@ -99,10 +103,10 @@ func (m *Middleware[Tx]) RecoveryPoint(ctx context.Context, state any) (string, 
 }
 
 // DerivedKey returns the idempotency key for one step's call to another service: a UUID that
-// is the same in every attempt, and differs by tenant, route, key and step. If the request's
+// is the same in every attempt, and differs by tenant, operation, key and step. If the request's
 // key is a UUIDv7, so is the result, with the same time.
 //
-// It panics if ctx is not that of a wrapped handler, because a call without a key is unsafe.
+// It panics if ctx is not that of a middleware's handler, because a call without a key is unsafe.
 func DerivedKey(ctx context.Context, step string) string {
 	s, ok := ctx.Value(scopeKey{}).(scope)
 	if !ok {
@@ -111,84 +115,21 @@ func DerivedKey(ctx context.Context, step string) string {
 	return s.derive(step)
 }
 
-// Tenant returns the tenant of a wrapped handler's request, or of a request from the resolver,
+// Tenant returns the tenant of a handler's request, or of a request from the resolver,
 // which has no credentials. It returns "" for any other context.
 func Tenant(ctx context.Context) string {
 	s, _ := ctx.Value(scopeKey{}).(scope)
 	return s.tenant
 }
 
-// run calls the handler of an operation that owns its key, and settles the key.
-func (op *operation[Tx]) run(handler http.Handler) *response {
-	detached := context.WithoutCancel(op.request.Context())
-	ctx, cancel := context.WithCancelCause(context.WithValue(context.WithValue(detached, operationKey{}, op), scopeKey{}, op.scope))
-	op.lease = time.AfterFunc(op.m.options.Lease, func() {
-		op.m.uncommitted.CompareAndDelete(op.scope, op) // the handler may never return
-		cancel(errLeaseEnded)
-	})
-	defer func() {
-		op.lease.Stop()
-		op.rollback(detached) // for runtime.Goexit in the handler
-		op.err = errFinished
-		cancel(nil)
-	}()
-
-	answer, err := op.call(ctx, handler)
-
-	settling, stop := context.WithTimeout(detached, storeTimeout)
-	defer stop()
-	if err == nil && op.err == nil && final(answer.status, answer.header) {
-		if op.err = op.complete(settling, answer); op.err == nil {
-			return answer
-		}
+// KeepWrites lets the handler's refusal commit its writes, such as a declined order with its 402.
+// It panics if ctx is not that of a middleware's handler.
+func KeepWrites(ctx context.Context) {
+	op, ok := ctx.Value(operationKey{}).(interface{ keepWrites() })
+	if !ok {
+		panic(errNoOperation)
 	}
-	op.rollback(settling)
-	switch {
-	case errors.Is(op.err, ErrTakenOver):
-		return inProgress()
-	case op.committed:
-		if err = errors.Join(err, op.err); err == nil {
-			err = fmt.Errorf("the handler answered %d after recovery point %q", answer.status, op.point)
-		}
-		op.m.unknown.Add(1)
-		op.log("the outcome is unknown", errors.Join(err, op.endLease(settling)))
-		return problem(http.StatusServiceUnavailable, "idempotency_outcome_unknown", "The operation may have had an effect. Retry with the same key.")
-	case err != nil:
-		op.log("the handler failed", err)
-		return problem(http.StatusInternalServerError, "internal_error", "The request failed and had no effect.")
-	case op.err != nil:
-		return op.unavailable(op.err)
-	}
-	return answer
+	op.keepWrites()
 }
 
-func (op *operation[Tx]) call(ctx context.Context, handler http.Handler) (_ *response, err error) {
-	defer func() {
-		if v := recover(); v != nil {
-			err = fmt.Errorf("panic: %v\n%s", v, debug.Stack())
-		}
-	}()
-	r := op.request.WithContext(ctx)
-	r.Body = io.NopCloser(bytes.NewReader(op.body))
-	w := &recorder{pending: http.Header{}, limit: op.m.options.MaxResponseBytes}
-	handler.ServeHTTP(w, r)
-	if w.overflow {
-		return nil, errResponseTooLarge
-	}
-	if w.status == 0 && ctx.Err() != nil {
-		return nil, errLeaseEnded // a handler that gives up in silence has not succeeded
-	}
-	w.WriteHeader(http.StatusOK)
-	return &w.response, nil
-}
-
-func (op *operation[Tx]) unavailable(err error) *response {
-	if !errors.Is(err, context.Canceled) {
-		op.log("the record cannot be written", err)
-	}
-	return problem(http.StatusServiceUnavailable, "idempotency_store_unavailable", "The request could not be completed. Retry with the same key.")
-}
-
-func (op *operation[Tx]) log(message string, err error) {
-	op.m.options.Logger.Error("idempotency: "+message, "tenant", op.tenant, "endpoint", op.endpoint, "key", op.key, "attempt", op.version, "error", err)
-}
+func (op *operation[Tx]) keepWrites() { op.keep = true }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,23 +23,43 @@ const (
 
 const (
 	byScope = ` WHERE tenant_id = $1 AND endpoint = $2 AND idem_key = $3`
+	// unfinished avoids the predicate of the resolver's index, which the planner would prefer to the
+	// primary key. Its scan visits the records of all running requests, and conflicts under SERIALIZABLE.
+	unfinished = ` AND status NOT IN ('completed', 'expired')`
 	// byOwner is the fence: it matches nothing after a takeover.
-	byOwner = byScope + ` AND version = $4 AND status = 'in_progress'`
+	byOwner = byScope + ` AND version = $4` + unfinished
 
-	// The primary key decides who runs. The advisory lock only keeps a copy from waiting for
+	hasContent = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('idempotency_keys') AND attname = 'content')
+		AND to_regclass('idempotency_recent') IS NOT NULL`
+
+	// The unique indexes decide who runs. The advisory locks only keep a copy from waiting for
 	// the first request's commit. The timeout frees the key if the process freezes or is cut off.
-	insertRecord = `INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at)
-		SELECT $1::text, $2::text, $3::text, $4::bytea, $5::boolean, now() + make_interval(secs => $6)
-		WHERE pg_try_advisory_xact_lock($7) AND set_config('idle_in_transaction_session_timeout', $8, true) IS NOT NULL
-		ON CONFLICT DO NOTHING`
-	selectRecord = `SELECT fingerprint, CASE WHEN expires_at < now() THEN 'expired' ELSE status END,
-		coalesce(locked_until <= clock_timestamp(), false),
-		coalesce(response_code, 0), coalesce(response_headers, ''), response_body FROM idempotency_keys` + byScope
-	// lockRecord must not update: insertRecord waits for an uncommitted update, but not for a lock.
-	lockRecord = `SELECT set_config('idle_in_transaction_session_timeout', $5, true) FROM idempotency_keys` + byOwner + ` FOR UPDATE`
+	insertColumns = `INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at`
+	insertValues  = `) SELECT $1::text, $2::text, $3::text, $4::bytea, $5::boolean, now() + make_interval(secs => $6)`
+	insertLock    = ` WHERE pg_try_advisory_xact_lock($7) AND set_config('idle_in_transaction_session_timeout', $8, true) IS NOT NULL`
+	insertEnd     = ` ON CONFLICT DO NOTHING RETURNING ` + sessionColumns
+	insertByScope = insertColumns + insertValues + insertLock + insertEnd
+	// Records without content have an index of their own, to which this statement adds nothing.
+	// So under SERIALIZABLE its search conflicts with no other request.
+	insertByContent = insertColumns + `, content` + insertValues + `, $9::bytea` + insertLock + ` AND pg_try_advisory_xact_lock($10)
+		AND NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL AND fingerprint = $4 AND $11)` + insertEnd
+
+	currentStatus = `CASE WHEN expires_at < now() THEN 'expired' ELSE status END`
+	// The last column is whether the record is of another request.
+	selectColumns = `SELECT endpoint, ` + currentStatus + `, coalesce(locked_until <= clock_timestamp(), false),
+		coalesce(response_code, 0), coalesce(response_headers, ''), response_body, fingerprint <> $4`
+	selectByScope   = selectColumns + ` FROM idempotency_keys` + byScope
+	selectByContent = selectColumns + ` AND content IS DISTINCT FROM $5 AS differs FROM ` + recordsOfKey + `
+		WHERE endpoint = $2 OR content = $5 OR content IS NULL AND fingerprint = $4 AND $6 ORDER BY differs, endpoint <> $2, created_at LIMIT 1`
+	// recordsOfKey holds the records of the tenant $1 and the key $3. Each half has its index.
+	recordsOfKey = `(SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NOT NULL
+		UNION ALL SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL) AS records`
+
+	// lockRecord must not update: an insert waits for an uncommitted update, but not for a lock.
+	lockRecord = `SELECT set_config('idle_in_transaction_session_timeout', $5, true), ` + sessionColumns + ` FROM idempotency_keys` + byOwner + ` FOR UPDATE`
 	// A record that a handler committed by itself has no lease. It is never taken over, as its writes would repeat.
 	takeOverRecord = `UPDATE idempotency_keys SET version = version + 1, locked_until = clock_timestamp() + make_interval(secs => $4)` + byScope + `
-		AND EXISTS (SELECT FROM idempotency_keys` + byScope + ` AND status = 'in_progress'
+		AND EXISTS (SELECT FROM idempotency_keys` + byScope + unfinished + `
 			AND locked_until <= clock_timestamp() - make_interval(secs => $5) FOR UPDATE SKIP LOCKED)
 		RETURNING version, recovery_point, recovery_state`
 	checkpointRecord = `UPDATE idempotency_keys SET recovery_point = $5, recovery_state = $6, request = coalesce(request, $7),
@@ -48,40 +69,55 @@ const (
 	endRecordLease = `UPDATE idempotency_keys SET locked_until = clock_timestamp()` + byOwner + ` AND locked_until IS NOT NULL`
 )
 
-// A record is what an earlier request left. The fingerprint is nil if it has not committed.
+// A record is what an earlier request left. One that has not committed is only in progress.
 type record struct {
-	fingerprint []byte
-	status      string
-	leaseEnded  bool
-	response    response
+	endpoint   string
+	status     string
+	differs    bool // it is of another request
+	leaseEnded bool
+	response   response
 }
 
 // insert leaves a transaction open with the operation's record, or returns the existing record.
-func (op *operation[Tx]) insert(ctx context.Context) (*record, error) {
+func (op *operation[Tx]) insert(ctx context.Context) (found *record, err error) {
 	if err := op.begin(ctx); err != nil {
 		return nil, err
 	}
+	defer func() {
+		if driver.IsConflict(err) { // a copy has committed since the snapshot
+			found, err = &record{status: statusInProgress}, nil
+		}
+		if found != nil || err != nil {
+			op.rollback(ctx)
+		}
+	}()
 	q := op.m.db.In(op.tx)
+	byContent, err := op.m.upgrade.Applied(ctx, q)
+	if err != nil {
+		return nil, err
+	}
 	_, dated := keyTime(op.key)
-	inserted, err := q.Exec(ctx, insertRecord, op.tenant, op.endpoint, op.key, op.fingerprint, dated, op.m.options.TTL.Seconds(), op.lockID(), op.idleTimeout())
-	if err == nil && inserted == 1 {
+	insert, find, key := insertByScope, selectByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint}
+	values := slices.Concat(key, []any{dated, op.m.ttl(op.tenant).Seconds(), op.lockID(), op.idleTimeout()})
+	if byContent {
+		insert, values = insertByContent, append(values, op.content, scope{op.tenant, string(op.content), op.key}.lockID(), !op.hosted)
+		find, key = selectByContent, append(key, op.content, !op.hosted)
+	}
+	if err = driver.QueryRow(ctx, q, op.session.columns(), insert, values...); err == nil {
 		op.version = 1
 		op.m.uncommitted.Store(op.scope, op)
-		return nil, nil
 	}
-	defer op.rollback(ctx)
-	if err != nil {
+	if !errors.Is(err, sql.ErrNoRows) {
 		return nil, err
 	}
 	r := &record{status: statusInProgress}
 	var header string
-	err = driver.QueryRow(ctx, q, []any{&r.fingerprint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body},
-		selectRecord, op.tenant, op.endpoint, op.key)
+	err = driver.QueryRow(ctx, q, []any{&r.endpoint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body, &r.differs}, find, key...)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return nil, err
 	}
-	values, err := url.ParseQuery(header)
-	r.response.header = http.Header(values)
+	fields, err := url.ParseQuery(header)
+	r.response.header = http.Header(fields)
 	return r, err
 }
 
@@ -94,10 +130,12 @@ func (op *operation[Tx]) idleTimeout() string {
 func (op *operation[Tx]) takeOver(ctx context.Context, idle time.Duration) error {
 	err := driver.QueryRow(ctx, op.m.db.Pool(), []any{&op.version, &op.point, &op.state},
 		takeOverRecord, op.tenant, op.endpoint, op.key, op.m.options.Lease.Seconds(), idle.Seconds())
-	if errors.Is(err, sql.ErrNoRows) {
+	if errors.Is(err, sql.ErrNoRows) || driver.IsConflict(err) {
 		return ErrTakenOver
 	}
-	op.committed = err == nil
+	if op.committed = err == nil; op.committed {
+		op.m.counts.takeovers.Add(1, op.label())
+	}
 	return err
 }
 
@@ -109,7 +147,7 @@ func (op *operation[Tx]) ensureTx(ctx context.Context) error {
 	if err := op.begin(ctx); err != nil {
 		return err
 	}
-	err := driver.QueryRow(ctx, op.m.db.In(op.tx), []any{new(string)}, lockRecord, op.tenant, op.endpoint, op.key, op.version, op.idleTimeout())
+	err := driver.QueryRow(ctx, op.m.db.In(op.tx), append([]any{new(string)}, op.session.columns()...), lockRecord, op.tenant, op.endpoint, op.key, op.version, op.idleTimeout())
 	if errors.Is(err, sql.ErrNoRows) {
 		return ErrTakenOver
 	}
@@ -134,16 +172,23 @@ func (op *operation[Tx]) checkpoint(ctx context.Context, point string, state any
 		return err
 	}
 	op.point, op.state = point, encoded
-	op.lease.Reset(op.m.options.Lease)
+	op.lease.renew()
 	return nil
 }
 
+// complete stores the response. A refusal is stored without the handler's writes, unless they are to be kept.
 func (op *operation[Tx]) complete(ctx context.Context, r *response) error {
-	err := op.commit(ctx, completeRecord, r.status, r.storedHeader(), r.body)
-	if r.status < 400 || !aborted(err) {
-		return err
+	store := func() error { return op.commit(ctx, completeRecord, r.status, r.storedHeader(), r.body) }
+	switch {
+	case r.status < 400 || op.keep || !op.lent:
+		return store()
+	case op.name == "":
+		// Under Wrap, only a failed statement, such as a unique violation, drops the writes.
+		if err := store(); driver.State(err) != "25P02" {
+			return err
+		}
 	}
-	// The handler turned a failed statement, such as a unique violation, into a refusal.
+	// A savepoint would keep the key meanwhile, but cost every request a round trip.
 	op.rollback(ctx)
 	if !op.committed {
 		if other, err := op.insert(ctx); err != nil {
@@ -152,13 +197,7 @@ func (op *operation[Tx]) complete(ctx context.Context, r *response) error {
 			return ErrTakenOver
 		}
 	}
-	return op.commit(ctx, completeRecord, r.status, r.storedHeader(), r.body)
-}
-
-// aborted reports whether an earlier statement of the transaction failed.
-func aborted(err error) bool {
-	var state interface{ SQLState() string }
-	return errors.As(err, &state) && state.SQLState() == "25P02"
+	return store()
 }
 
 // commit updates the record, if the operation still owns it, and commits the transaction.
@@ -166,8 +205,7 @@ func (op *operation[Tx]) commit(ctx context.Context, update string, args ...any)
 	if err := op.ensureTx(ctx); err != nil {
 		return err
 	}
-	tx := op.m.db.In(op.tx)
-	updated, err := tx.Exec(ctx, update, append([]any{op.tenant, op.endpoint, op.key, op.version}, args...)...)
+	updated, err := op.execAsBegun(ctx, update, append([]any{op.tenant, op.endpoint, op.key, op.version}, args...))
 	if err != nil {
 		return err
 	}
@@ -175,8 +213,9 @@ func (op *operation[Tx]) commit(ctx context.Context, update string, args ...any)
 		return ErrTakenOver
 	}
 	op.closeTx()
-	op.committed = true
-	return tx.Commit(ctx)
+	err = op.m.db.In(op.tx).Commit(ctx)
+	op.committed = op.committed || !driver.IsConflict(err)
+	return err
 }
 
 // endLease lets the next retry resume at once.
@@ -187,7 +226,9 @@ func (op *operation[Tx]) endLease(ctx context.Context) error {
 
 func (op *operation[Tx]) begin(ctx context.Context) (err error) {
 	op.tx, err = op.m.db.Begin(ctx)
-	op.open = err == nil
+	if op.open = err == nil; op.open {
+		op.session.mayChangeRole, err = op.m.otherRoles.Holds(ctx, op.m.db.In(op.tx))
+	}
 	return err
 }
 
@@ -199,6 +240,6 @@ func (op *operation[Tx]) rollback(ctx context.Context) {
 }
 
 func (op *operation[Tx]) closeTx() {
-	op.open = false
+	op.open, op.lent = false, false
 	op.m.uncommitted.CompareAndDelete(op.scope, op)
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"io"
@@ -20,7 +21,9 @@ const (
 	// resolvers is the number of operations that one process resumes at once.
 	resolvers = 4
 
-	countStuck = `SELECT count(*) FROM idempotency_keys WHERE status = 'in_progress' AND created_at <= now() - make_interval(secs => $1)`
+	countStuck = `SELECT count(*) FILTER (WHERE age < interval '1 hour'), count(*) FILTER (WHERE age >= interval '1 hour' AND age < interval '1 day'),
+		count(*) FILTER (WHERE age >= interval '1 day') FROM (SELECT now() - created_at AS age FROM idempotency_keys
+			WHERE status = 'in_progress' AND created_at <= now() - make_interval(secs => $1)) AS stuck`
 	// The order keeps operations that always fail from starving the others.
 	selectStuck = `SELECT tenant_id, endpoint, idem_key FROM idempotency_keys
 		WHERE status = 'in_progress' AND locked_until <= now() - make_interval(secs => $1) AND expires_at > now()
@@ -48,7 +51,7 @@ const (
 func (m *Middleware[Tx]) Run(ctx context.Context) error {
 	interval := min(max(m.options.StuckAfter/2, time.Millisecond), 30*time.Second)
 	var loops errgroup.Group
-	for _, task := range []func(context.Context) error{m.resolve, m.count, m.prune} {
+	for _, task := range []func(context.Context) error{m.resolve, m.count, m.prune, m.pruneRecent} {
 		loops.Go(func() error {
 			for wait := interval; ctx.Err() == nil; {
 				if err := task(ctx); err != nil && ctx.Err() == nil {
@@ -76,26 +79,32 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 func (m *Middleware[Tx]) count(ctx context.Context) error {
-	var stuck int64
-	if err := driver.QueryRow(ctx, m.db.Pool(), []any{&stuck}, countStuck, m.options.StuckAfter.Seconds()); err != nil {
+	var stuck [3]int64
+	if err := driver.QueryRow(ctx, m.db.Pool(), []any{&stuck[0], &stuck[1], &stuck[2]}, countStuck, m.options.StuckAfter.Seconds()); err != nil {
 		return fmt.Errorf("counting stuck operations: %w", err)
 	}
-	m.stuck.Store(stuck)
+	m.counts.stuck.Store(&stuck)
 	return nil
 }
 
 func (m *Middleware[Tx]) prune(ctx context.Context) error {
 	for pruned := pruneBatch; pruned == pruneBatch; {
-		if err := driver.QueryRow(ctx, m.db.Pool(), []any{&pruned}, pruneRecords, pruneBatch); err != nil {
+		err := m.maintain(ctx, func(q driver.Querier) error { return driver.QueryRow(ctx, q, []any{&pruned}, pruneRecords, pruneBatch) })
+		if err != nil {
 			return fmt.Errorf("pruning: %w", err)
 		}
 	}
 	return nil
 }
 
+// maintain runs the library's own writes at a level at which they make no request fail.
+func (m *Middleware[Tx]) maintain(ctx context.Context, do func(driver.Querier) error) error {
+	return m.db.At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error { return do(q) })
+}
+
 type resolverKey struct{}
 
-// A resolution travels in the context of a stored request, through the router to Wrap.
+// A resolution travels in the context of a stored request, through the router to the handler.
 type resolution struct {
 	scope
 	arrived bool
@@ -119,7 +128,7 @@ func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 	group.SetLimit(resolvers)
 	for _, s := range stuck {
 		group.Go(func() error {
-			if err := m.route(ctx, s); err != nil && ctx.Err() == nil {
+			if err := m.resend(ctx, s); err != nil && ctx.Err() == nil {
 				(&operation[Tx]{m: m, scope: s}).log("a stuck operation cannot be resumed", err)
 			}
 			return nil
@@ -128,8 +137,8 @@ func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 	return group.Wait()
 }
 
-// route sends an operation's stored request to the router, which sets its path values.
-func (m *Middleware[Tx]) route(ctx context.Context, s scope) (err error) {
+// resend sends an operation's stored request to the router, which sets its path values.
+func (m *Middleware[Tx]) resend(ctx context.Context, s scope) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("panic: %v", v)
@@ -148,35 +157,33 @@ func (m *Middleware[Tx]) route(ctx context.Context, s scope) (err error) {
 	w := &recorder{pending: http.Header{}, limit: m.options.MaxResponseBytes}
 	m.options.Routes.ServeHTTP(w, r.WithContext(context.WithValue(context.WithValue(ctx, resolverKey{}, stuck), scopeKey{}, s)))
 	if !stuck.arrived {
-		return fmt.Errorf("the router answered %d without reaching the wrapped handler; Options.Routes must have the route and no authentication", w.status)
+		return fmt.Errorf("the router answered %d without reaching the middleware's handler; Options.Routes must have the route and no authentication", w.status)
 	}
 	return nil
 }
 
-// resume is Wrap's part of a resolution.
-func (m *Middleware[Tx]) resume(stuck *resolution, handler http.Handler, r *http.Request) {
-	stuck.arrived = true
-	op := &operation[Tx]{m: m, scope: stuck.scope, request: r}
-	var err error
-	if got := endpoint(r); got != op.endpoint {
-		err = fmt.Errorf("the request now matches the route %q", got)
-	} else if op.body, err = io.ReadAll(r.Body); err == nil {
-		err = op.takeOver(r.Context(), m.options.StuckAfter)
+// resume is the handler's part of a resolution. The operation keeps its scope, whatever the
+// route is called now.
+func (op *operation[Tx]) resume(stuck *resolution) {
+	stuck.arrived, op.scope = true, stuck.scope
+	ctx, err := op.request.Context(), error(nil)
+	if op.body, err = io.ReadAll(op.request.Body); err == nil {
+		err = op.takeOver(ctx, op.m.options.StuckAfter)
 	}
 	if err == nil {
-		op.run(handler)
-	} else if !errors.Is(err, ErrTakenOver) && r.Context().Err() == nil {
+		op.run()
+	} else if !errors.Is(err, ErrTakenOver) && ctx.Err() == nil {
 		op.log("a stuck operation cannot be resumed", err)
 	}
 }
 
-// encodeRequest keeps only the headers that describe content: any other may be a credential.
+// encodeRequest keeps only the headers that describe content, and the trace: any other may be a credential.
 func encodeRequest(r *http.Request, body []byte) ([]byte, error) {
 	kept := http.Request{
 		Method: r.Method, URL: r.URL, Host: r.Host, Header: http.Header{"User-Agent": {""}},
 		Body: io.NopCloser(bytes.NewReader(body)), ContentLength: int64(len(body)),
 	}
-	for _, name := range []string{"Content-Type", "Content-Encoding", "Accept", "Accept-Language"} {
+	for _, name := range []string{"Content-Type", "Content-Encoding", "Accept", "Accept-Language", "Traceparent"} {
 		kept.Header[name] = r.Header[name]
 	}
 	var encoded bytes.Buffer

@@ -1,11 +1,16 @@
 package idempotency
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"mime"
 	"net/http"
 	"net/url"
+	"strings"
 )
 
 // The codes that a Transport acts on.
@@ -28,7 +33,7 @@ func final(status int, header http.Header) bool {
 	switch status {
 	case 409:
 		return header.Get("Retry-After") == ""
-	case 400, 401, 403, 404, 405, 408, 413, 415, 425, 429:
+	case 400, 401, 403, 404, 405, 408, 413, 415, 425, 429, 499:
 		return false
 	}
 	return status < 500
@@ -58,6 +63,49 @@ func (r *response) storedHeader() string {
 		}
 	}
 	return stored.Encode()
+}
+
+// readableBy undoes the gzip of a stored response for a request that does not ask for gzip.
+func (r *response) readableBy(request *http.Request) *response {
+	if r.header.Get("Content-Encoding") != "gzip" || acceptsGzip(request) {
+		return r
+	}
+	if packed, err := gzip.NewReader(bytes.NewReader(r.body)); err == nil {
+		if body, err := io.ReadAll(packed); err == nil {
+			r.body = body
+			r.header.Del("Content-Encoding")
+			r.header.Del("Content-Length")
+		}
+	}
+	return r
+}
+
+func acceptsGzip(r *http.Request) bool {
+	for coding := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
+		if name, parameters, _ := mime.ParseMediaType(coding); name == "gzip" {
+			quality, weighted := parameters["q"]
+			return !weighted || strings.Trim(quality, "0.") != ""
+		}
+	}
+	return false
+}
+
+// A watchedWriter notes whether a response has begun.
+type watchedWriter struct {
+	http.ResponseWriter
+	started bool
+}
+
+func (w *watchedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w *watchedWriter) WriteHeader(status int) {
+	w.started = w.started || status >= 200
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w *watchedWriter) Write(p []byte) (int, error) {
+	w.started = true
+	return w.ResponseWriter.Write(p)
 }
 
 // A recorder holds a handler's response until the commit.
@@ -98,8 +146,20 @@ func problem(status int, code, detail string) *response {
 	return &response{status, header, append(body, '\n')}
 }
 
-func inProgress() *response {
-	return problem(http.StatusConflict, codeInProgress, "A request with this key is in progress. Retry with the same key.")
+func failed() *response {
+	return problem(http.StatusInternalServerError, "internal_error", "The request failed and had no effect.")
+}
+
+func storeUnavailable() *response {
+	return problem(http.StatusServiceUnavailable, "idempotency_store_unavailable", "The request could not be completed. Retry with the same key.")
+}
+
+func malformed(err error) *response {
+	return problem(http.StatusBadRequest, "idempotency_key_malformed", "Invalid Idempotency-Key: "+err.Error()+".")
+}
+
+func invalidScope() *response {
+	return problem(http.StatusBadRequest, "idempotency_scope_invalid", "The tenant id or the path is too long, or is not valid text.")
 }
 
 func expired() *response {

@@ -13,6 +13,9 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/internal/meter"
 )
 
 // The retry budget: a request earns one token, and a retry costs ten.
@@ -49,6 +52,21 @@ type Transport struct {
 
 	mu    sync.Mutex
 	spent int // tokens missing from the budget
+	sent  *meter.Counter
+}
+
+// Collect implements [pavedroad.Source], without a query.
+func (t *Transport) Collect(context.Context) []pavedroad.Metric {
+	return []pavedroad.Metric{t.attempts().Metric("rpc_attempts_total", "Attempts of requests with a key, by whether they are retries.", "callee", "retry")}
+}
+
+func (t *Transport) attempts() *meter.Counter {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.sent == nil {
+		t.sent = new(meter.Counter)
+	}
+	return t.sent
 }
 
 // An UnknownOutcomeError means that an operation may or may not have taken effect. Repeat
@@ -100,6 +118,7 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	for attempt := 1; ; attempt++ {
 		unknown := &UnknownOutcomeError{Key: key}
 		wait := rand.N(100 * time.Millisecond << min(attempt, 8))
+		t.attempts().Add(1, r.URL.Host, strconv.FormatBool(attempt > 1))
 		resp, err := t.attempt(r, key, body)
 		if unknown.Err = err; err == nil {
 			code := errorCode(resp)

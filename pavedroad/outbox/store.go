@@ -129,7 +129,7 @@ func (s source) claimBuckets(ctx context.Context, q driver.Querier, batch []entr
 		}
 		claimed[bucket] = true
 		return nil
-	}, s.claim, array(wanted))
+	}, s.claim, driver.Array(wanted))
 	return claimed, err
 }
 
@@ -141,18 +141,18 @@ func (s source) events(ctx context.Context, q driver.Querier, batch []entry) ([]
 		events = append(events, event{})
 		e := &events[len(events)-1]
 		return row.Scan(&e.seq, &e.hash, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked)
-	}, s.read, array(seqsOf(batch)))
+	}, s.read, driver.Array(seqsOf(batch)))
 	return events, err
 }
 
 func (s source) record(ctx context.Context, q driver.Querier, out outcome) error {
 	if len(out.acknowledged) > 0 {
-		if _, err := q.Exec(ctx, s.remove, array(out.acknowledged)); err != nil {
+		if _, err := q.Exec(ctx, s.remove, driver.Array(out.acknowledged)); err != nil {
 			return fmt.Errorf("deleting published events: %w", err)
 		}
 	}
 	if s.parks && len(out.parked) > 0 {
-		if _, err := q.Exec(ctx, parkEvents, array(seqsOf(out.parked))); err != nil {
+		if _, err := q.Exec(ctx, parkEvents, driver.Array(seqsOf(out.parked))); err != nil {
 			return fmt.Errorf("moving dead letters: %w", err)
 		}
 	}
@@ -171,16 +171,4 @@ func seqsOf(entries []entry) []int64 {
 		seqs[i] = e.seq
 	}
 	return seqs
-}
-
-// array returns the text of a PostgreSQL array.
-func array(numbers []int64) string {
-	text := []byte{'{'}
-	for i, n := range numbers {
-		if i > 0 {
-			text = append(text, ',')
-		}
-		text = strconv.AppendInt(text, n, 10)
-	}
-	return string(append(text, '}'))
 }

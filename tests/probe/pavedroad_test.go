@@ -112,14 +112,15 @@ func libraryService(pool *pgxpool.Pool, misuse defect, vendor string) http.Handl
 		}
 		return &response{status: http.StatusCreated, body: fmt.Sprintf(`{"id":%q}`, id)}
 	}
-	handler := m.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	handler := func(w http.ResponseWriter, r *http.Request) error {
 		resp := execute(r)
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(resp.status)
-		fmt.Fprint(w, resp.body)
-	}))
+		_, err := fmt.Fprint(w, resp.body)
+		return err
+	}
 	mux := http.NewServeMux()
-	mux.Handle("POST /orders", handler)
-	mux.Handle("POST /orders/{order}/payments", handler)
+	mux.Handle("POST /orders", m.Handle("order", handler))
+	mux.Handle("POST /orders/{order}/payments", m.Handle("pay", handler))
 	return mux
 }

@@ -59,6 +59,7 @@ func newService(t *testing.T, url string, faulty bool) *service {
 	s.validator = must(envelope.NewValidator(t.Context(), must(envelope.FromFS(schemas)), envelope.Options{Registry: "events"}))
 	s.keys = idempotency.New(s.db, idempotency.Options{Tenant: func(*http.Request) string { return "depot" },
 		Routes: s.routes, TTL: century, StuckAfter: 100 * time.Millisecond, Logger: quiet()})
+	//lint:ignore SA1019 the release has only Wrap
 	s.routes.Handle("POST /parcels/{id}/label", s.keys.Wrap(http.HandlerFunc(s.label)))
 	s.consumer = inbox.New(s.db, inbox.Options{Name: "tracking", Retention: century, Logger: quiet()}, s.track)
 	return s

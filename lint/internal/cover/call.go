@@ -28,7 +28,7 @@ func (m *machine) resolve(n *wiring.Node, recv []*object) *object {
 	switch code := m.code[n.Name]; {
 	case n.Op == wiring.Method:
 		return m.methodOf(recv[0], n.Name, n.Shape)
-	case strings.Contains(n.Name, note.LibraryPackage) && strings.HasSuffix(n.Name, ").Wrap"):
+	case note.IsWrap(n.Name):
 		return &object{guard: true, shape: wiring.Wrapper}
 	case code != nil:
 		return &object{code: code, recv: recv, shape: n.Shape}

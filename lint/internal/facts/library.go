@@ -44,8 +44,13 @@ func libraryFacts(p *link.Program, files fs.FS) (found codefacts.Facts) {
 	for _, s := range x.Sites(note.RoleNew) {
 		u := codefacts.Use{Position: s.Pos, Kind: codefacts.Constructs, Part: s.Notes[note.Part], Runs: x.Runs(s), Topics: topics[s]}
 		if fallback, err := time.ParseDuration(s.Notes[note.Default]); err == nil {
-			if values := x.Numbers(s, int64(fallback)); values != nil {
+			if values := x.Numbers(s, int64(fallback)); values != nil && len(x.Setters(s, "TenantTTL")) == 0 {
 				u.Keeps, u.Constant = time.Duration(slices.Min(values)), true
+			}
+		}
+		if u.Part == "idempotency" {
+			for _, setter := range x.Setters(s, "Observe") {
+				use(codefacts.Use{Position: setter.Pos, Kind: codefacts.Observes})
 			}
 		}
 		if use(u); u.Part == "relay" && u.Runs {
@@ -63,7 +68,12 @@ func libraryFacts(p *link.Program, files fs.FS) (found codefacts.Facts) {
 		use(codefacts.Use{Position: s.Pos, Kind: codefacts.Inserts})
 	}
 	for _, s := range x.Sites(note.RoleMetrics) {
-		use(codefacts.Use{Position: s.Pos, Kind: codefacts.Exposes})
+		part := s.Notes[note.Part]
+		if part == "" || slices.ContainsFunc(s.Args, func(v effects.Value) bool {
+			return strings.Contains(v.Type, note.LibraryPackage+"/"+part+".Middleware")
+		}) {
+			use(codefacts.Use{Position: s.Pos, Kind: codefacts.Exposes})
+		}
 	}
 	for _, s := range x.Sites(note.RoleMigrate) {
 		use(codefacts.Use{Position: s.Pos, Kind: codefacts.Migrates, Migrations: migrationsOf(files, s.Args[min(2, len(s.Args)):])})

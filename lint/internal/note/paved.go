@@ -1,5 +1,7 @@
 package note
 
+import "strings"
+
 // LibraryModule is the module of pavedroad, and LibraryPackage its root package.
 const (
 	LibraryModule  = "github.com/evctl/evctl"
@@ -27,6 +29,11 @@ const (
 	RoleHandle    = "handle"    // deduplicates a message
 	RoleConsume   = "consume"   // calls argument func with each message and commits its offset afterwards
 	RoleMigrate   = "migrate"   // creates the tables of the parts that follow the database among its arguments
-	RoleMetrics   = "metrics"   // exposes the standard's four metrics
+	RoleMetrics   = "metrics"   // exposes the standard's four metrics; with a part, only if that is among its arguments
 	RoleTransport = "transport" // gives each request a key and retries it
 )
+
+// IsWrap reports whether a function is a method of the middleware that has RoleWrap.
+func IsWrap(name string) bool {
+	return strings.Contains(name, LibraryPackage+"/idempotency.") && (strings.HasSuffix(name, ").Wrap") || strings.HasSuffix(name, ").Handle"))
+}

@@ -142,6 +142,18 @@ func (x *Index) Numbers(s *link.Site, fallback int64) (numbers []int64) {
 	return numbers
 }
 
+// Setters returns the sites that may give an option of a constructor another value than false.
+func (x *Index) Setters(constructor *link.Site, option string) []*link.Site {
+	fields, ok := x.option(constructor.In, constructor.Roles[catalog.Value], option, 0)
+	if !ok {
+		fields = x.sites[note.RoleField]
+	}
+	return slices.DeleteFunc(slices.Clone(fields), func(s *link.Site) bool {
+		v := s.Roles[catalog.Value]
+		return s.Notes[note.Option] != option || x.inOtherCommand(s, constructor) || v.Kind == effects.Const && v.Text == "false" && len(v.Parts) == 0
+	})
+}
+
 // Options returns the sites that set a site's option. Ok is false if the options are neither a
 // literal or local variable, nor the result of a function that returns one.
 func (x *Index) Options(s *link.Site) (fields []*link.Site, ok bool) {

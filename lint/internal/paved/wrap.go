@@ -69,7 +69,7 @@ func (x *Index) wrapped(f *link.Func, v effects.Value, depth int) bool {
 	}
 	switch v.Kind {
 	case effects.FuncRef:
-		return strings.Contains(v.Text, note.LibraryPackage) && strings.HasSuffix(v.Text, ").Wrap") || returns(x.funcs[v.Text])
+		return note.IsWrap(v.Text) || returns(x.funcs[v.Text]) || x.adapts(x.funcs[v.Text])
 	case effects.Param:
 		return v.Of == "" && len(f.Callers) > 0 && !slices.ContainsFunc(f.Callers, func(c *link.Site) bool {
 			return v.Index >= len(c.Args) || !x.wrapped(c.In, c.Args[v.Index], depth+1)
@@ -81,6 +81,12 @@ func (x *Index) wrapped(f *link.Func, v effects.Value, depth int) bool {
 		})
 	}
 	return slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return x.wrapped(f, part, depth+1) })
+}
+
+// adapts reports whether a function serves a request through the middleware itself, as the
+// middleware for a framework does.
+func (x *Index) adapts(f *link.Func) bool {
+	return f != nil && slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return Note(s, note.Role) == note.RoleWrap })
 }
 
 // Reaches returns a site with a role in a function or in one that it calls, or nil.

@@ -12,6 +12,7 @@ import (
 )
 
 // NewCollector returns the standard's four metrics. Pass it a middleware's Metrics method.
+// Package pavedroadprom exports these with labels, and others; register one of the two.
 func NewCollector(metrics func() idempotency.Metrics) prometheus.Collector {
 	all := []prometheus.Collector{
 		prometheus.NewCounterFunc(prometheus.CounterOpts{

@@ -9,6 +9,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"strconv"
 )
 
 // A Querier runs statements, on a pool or in a transaction.
@@ -129,6 +130,18 @@ func State(err error) string {
 // IsConflict reports whether the server ended a transaction because of a concurrent one, by a
 // serialization failure or a deadlock. Nothing was committed, and another attempt may succeed.
 func IsConflict(err error) bool { return State(err) == "40001" || State(err) == "40P01" }
+
+// Array returns the text of a PostgreSQL array.
+func Array(numbers []int64) string {
+	text := []byte{'{'}
+	for i, n := range numbers {
+		if i > 0 {
+			text = append(text, ',')
+		}
+		text = strconv.AppendInt(text, n, 10)
+	}
+	return string(append(text, '}'))
+}
 
 type rows interface {
 	Row

@@ -1,0 +1,130 @@
+package idempotency
+
+import (
+	"bytes"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl/pavedroad"
+)
+
+// paying returns a service whose operation has a name, and reports its derived keys.
+func (f *fixture[Tx]) paying(name string, vendor func(key string) error) *service[Tx] {
+	s := f.service(Options{StuckAfter: time.Millisecond})
+	return s.named("POST /orders/{id}", name, func(w http.ResponseWriter, r *http.Request) error {
+		if err := vendor(DerivedKey(r.Context(), "charge")); err != nil {
+			return err
+		}
+		id, err := s.write(r.Context(), "paid")
+		respond(w, id, err)
+		return err
+	})
+}
+
+func testRenamedRoute[Tx any](f *fixture[Tx]) {
+	charges := map[string]bool{}
+	charge := func(key string) error { charges[key] = true; return nil }
+	wrapped := f.service(Options{}).phased(func(_ *http.Request, key string) error { charge(key); return io.EOF })
+	renamed := f.paying("pay", charge)
+	for _, earlier := range []string{"SELECT", "UPDATE idempotency_keys SET content = NULL"} { // the second is a record of da1e29a
+		retried, resolved := NewKey(), NewKey()
+		wrapped.post(retried).want(f, unknown)
+		wrapped.post(resolved).want(f, unknown)
+		f.exec(earlier)
+		renamed.post(retried).want(f, "201")
+		time.Sleep(5 * time.Millisecond)
+		must(f, renamed.resolve(f.Context()))
+		f.paying("pay again", charge).post(resolved).want(f, "201 replayed")
+		renamed.do(request("/orders/8", retried, "{}")).want(f, "201") // another request under another name
+	}
+	if f.want("SELECT count(*) FROM effects WHERE name = 'paid'", "6"); len(charges) != 6 {
+		f.Errorf("six operations made %d charges", len(charges))
+	}
+
+	key := NewKey()
+	clear(charges)
+	f.paying("POST /orders/{shop}", func(key string) error { charge(key); return io.EOF }).post(key).want(f, "500 internal_error")
+	if wrapped.post(key); len(charges) != 1 {
+		f.Error("an operation that is named like its route has other derived keys than under Wrap")
+	}
+
+	hosts := f.service(Options{})
+	for _, host := range []string{"a.example", "b.example"} {
+		hosts.handle("POST "+host+"/", func(http.ResponseWriter, *http.Request) {})
+		hosts.do(request("http://"+host+"/", key, "")).want(f, "200")
+	}
+}
+
+func testTwoNamesAtOnce[Tx any](f *fixture[Tx]) {
+	g, key := newGate(), NewKey()
+	first := f.paying("pay", func(string) error { g.pause(); return nil }).start(key)
+	<-g.reached
+	second := f.paying("settle", func(string) error { return nil })
+	second.post(key).want(f, busy)
+	close(g.opened)
+	(<-first).want(f, "201")
+	second.post(key).want(f, "201 replayed")
+	f.wantEffects("paid")
+}
+
+func testForms[Tx any](f *fixture[Tx]) {
+	s := f.service(Options{}).local(nil)
+	send := func(key, kind, body string) reply {
+		r := request("/", key, body)
+		r.Header.Set("Content-Type", kind)
+		return s.do(r)
+	}
+	const encoded = "application/x-www-form-urlencoded"
+	key := NewKey()
+	send(key, encoded, "b=x+y&a=1&a=2").want(f, "201")
+	send(key, encoded+"; charset=utf-8", "a=1&b=x%20y&a=2").want(f, "201 replayed")
+	send(key, encoded, "a=2&a=1&b=x+y").want(f, reused)
+	f.exec("UPDATE idempotency_keys SET content = NULL")
+	send(key, encoded, "b=x+y&a=1&a=2").want(f, "201 replayed")
+
+	parts := func(fields string) (kind, body string) {
+		var text bytes.Buffer
+		form := multipart.NewWriter(&text)
+		for field := range strings.FieldsSeq(fields) {
+			name, value, _ := strings.Cut(field, "=")
+			file, _ := form.CreateFormFile(name[:1], name)
+			io.WriteString(file, value)
+		}
+		form.Close()
+		return form.FormDataContentType(), text.String()
+	}
+	key = NewKey()
+	for _, c := range [][2]string{{"a.txt=1 b.txt=2", "201"}, {"b.txt=2 a.txt=1", "201 replayed"}, {"a.txt=1 b.txt=3", reused}, {"a.pdf=1 b.txt=2", reused}, {"a.txt=1", reused}} {
+		kind, body := parts(c[0])
+		send(key, kind, body).want(f, c[1])
+	}
+	kind, body := parts("a.txt=1 b.txt=2 c.txt=3")
+	send(key, kind, body[:strings.LastIndex(body, "Content-Disposition")]).want(f, reused)
+}
+
+func testUnmigrated[Tx any](f *fixture[Tx]) {
+	url := f.server.Database(f)
+	db := f.open(f, url, 1)
+	all, err := pavedroad.Migrations(pavedroad.Idempotency)
+	must(f, err)
+	released, _, _ := strings.Cut(all, "-- pavedroad idempotency/0002")
+	f = f.at(url)
+	f.exec(released + "CREATE TABLE effects (id SERIAL, name TEXT)")
+
+	s, key := f.paying("pay", func(string) error { return nil }), NewKey()
+	s.mux.Handle("GET /operations/{key}", s.Lookup())
+	s.post(key).want(f, "201")
+	s.post(key).want(f, "201 replayed")
+	s.do(request("/orders/8", key, "{}")).want(f, reused)
+	s.lookUp(key).want(f, noStore)
+	if !s.logs.contains("waiting for migration idempotency/0002") {
+		f.Errorf("the log does not name the migration: %s", &s.logs.text)
+	}
+	must(f, pavedroad.Migrate(f.Context(), db, pavedroad.Idempotency))
+	eventually(f, "the migration to be noticed", func() bool { return s.lookUp(key).Code == http.StatusOK })
+	f.paying("renamed", func(string) error { return nil }).post(key).want(f, "201 replayed")
+	f.wantEffects("paid")
+}

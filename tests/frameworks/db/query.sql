@@ -1,0 +1,2 @@
+-- name: InsertPayment :exec
+INSERT INTO payments (order_id) VALUES ($1);
