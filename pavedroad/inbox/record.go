@@ -7,15 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/pavedroad/internal/handling"
 )
-
-// maxName keeps an aggregate's type and id within what a PostgreSQL index accepts.
-const maxName = 1024
 
 type aggregate struct{ kind, id string }
 
@@ -56,15 +52,14 @@ func parse(value []byte) *record {
 		Version int64  `json:"aggregate_version"`
 		Epoch   int64  `json:"writer_epoch"`
 	}
-	switch err := json.Unmarshal(r.text(), &head); {
+	err := json.Unmarshal(r.text(), &head)
+	switch misplaced := handling.Placeable(head.Type, head.ID, head.Version, head.Epoch); {
 	case len(value) == 0:
 		r.defect = errors.New("the record has no value (a tombstone)")
 	case err != nil:
 		r.defect = fmt.Errorf("the record is not an event in JSON: %w", err)
-	case !isName(head.Type) || !isName(head.ID):
-		r.defect = fmt.Errorf("aggregate_type and aggregate_id must have 1 to %d bytes of UTF-8, without NUL", maxName)
-	case head.Version < 1 || head.Epoch < 0:
-		r.defect = errors.New("aggregate_version and writer_epoch must be at least 1")
+	case misplaced != nil:
+		r.defect = misplaced
 	default:
 		r.aggregate, r.position = aggregate{head.Type, head.ID}, position{max(head.Epoch, 1), head.Version}
 		if id, _ := head.EventID.(string); isUUID(id) {
@@ -86,11 +81,6 @@ func (r *record) event() (*envelope.Envelope, error) {
 		return nil, errors.New("event_type is missing")
 	}
 	return e, nil
-}
-
-// isName also rejects U+FFFD, which the decoder puts in the place of any invalid byte.
-func isName(s string) bool {
-	return s != "" && len(s) <= maxName && !strings.ContainsAny(s, "\x00"+string(utf8.RuneError))
 }
 
 func isUUID(s string) bool {

@@ -41,6 +41,14 @@ func TestOnPostgreSQL(t *testing.T) {
 			return pavedroad.FromSQL(db)
 		})
 	})
+	t.Run("in a schema, and serializable", func(t *testing.T) {
+		suite(t, server, func(t *testing.T, url string) pavedroad.DB[pgx.Tx] {
+			pool, err := pgxpool.New(t.Context(), url+"&pool_max_conns=12&default_transaction_isolation=serializable")
+			must(t, err)
+			t.Cleanup(pool.Close)
+			return pavedroad.FromPGX(pool).InSchema("Road").WithIsolation(sql.LevelReadCommitted)
+		})
+	})
 	t.Run("a driver that cannot listen", func(t *testing.T) {
 		config, err := pgx.ParseConfig(server.Database(t))
 		must(t, err)
@@ -86,7 +94,10 @@ func (d otherDriver) Connect(ctx context.Context) (sqldriver.Conn, error) {
 
 func newFixture[Tx any](t *testing.T, db pavedroad.DB[Tx]) fixture[Tx] {
 	f := fixture[Tx]{t, db, driver.DB[Tx](db), outbox.New(db, newValidator(t, envelope.Enforce))}
-	f.exec(`DROP SCHEMA public CASCADE; CREATE SCHEMA public`)
+	f.exec(`DROP SCHEMA public CASCADE; CREATE SCHEMA public; DROP SCHEMA IF EXISTS "Road" CASCADE`)
+	if f.raw.Schema() != "" {
+		f.exec(`CREATE TABLE public.outbox ()`) // of the service
+	}
 	must(t, pavedroad.Migrate(t.Context(), db, pavedroad.Outbox))
 	return f
 }
@@ -102,6 +113,12 @@ func suite[Tx any](t *testing.T, server *pgtest.Cluster, open func(*testing.T, s
 		"several relays keep the order":           fixture[Tx].severalRelays,
 		"a failed event is not overtaken":         fixture[Tx].failedEvent,
 		"a poison row holds up its aggregate":     fixture[Tx].poison,
+		"sick aggregates step aside":              fixture[Tx].sickAggregates,
+		"a topic that hangs holds up no other":    fixture[Tx].hangingTopic,
+		"the last attempt makes a dead letter":    fixture[Tx].lastAttempt,
+		"the tables are not migrated":             fixture[Tx].notMigrated,
+		"an event id is not used again":           fixture[Tx].reusedID,
+		"the service sets a role and a path":      fixture[Tx].tenant,
 		"deleting a dead letter skips it":         fixture[Tx].discard,
 		"an outage makes no dead letter":          fixture[Tx].outage,
 		"missing results acknowledge nothing":     fixture[Tx].missingResults,

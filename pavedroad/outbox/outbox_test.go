@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/outbox"
 )
 
@@ -37,6 +38,8 @@ func (f fixture[Tx]) refusedEvent() {
 		{"marshal", f.Context(), f.box, "orders", with(`{`), false},
 		{"canceled", cancelled, f.box, "orders", paid("a", 2), false},
 		{"duplicate key", f.Context(), f.box, "orders", paid("a", 1), false},
+		{"U+FFFD", f.Context(), f.box, "orders", paid("a\ufffd", 1), false},
+		{"U+FFFD", f.Context(), f.box, "orders", paid("a\xff", 1), false},
 		{"topic is empty", f.Context(), f.box, "", paid("a", 2), false},
 		{"event is nil", f.Context(), f.box, "orders", nil, false},
 		{"validator is nil", f.Context(), outbox.New(f.db, nil), "orders", paid("a", 2), false},
@@ -73,13 +76,55 @@ func (f fixture[Tx]) validatedBytes() {
 	}
 }
 
+func (f fixture[Tx]) reusedID() {
+	e := paid("a", 1)
+	_, rolledBack := f.begin(e)
+	must(f.T, rolledBack.Rollback(f.Context()))
+	id := e.EventID
+	e.AggregateVersion++ // another writer came first
+	if f.commit(e); e.EventID != id || id == "" {
+		f.Errorf("the id %q became %q", id, e.EventID)
+	}
+	f.exec(`DELETE FROM outbox`) // as the relay does
+	f.commit(e)                  // the same event again
+	for _, change := range []func(*envelope.Envelope){
+		func(e *envelope.Envelope) { e.AggregateID = "other" },
+		func(e *envelope.Envelope) { e.AggregateVersion++ },
+	} {
+		fresh := paid("b", 1)
+		for _, original := range []*envelope.Envelope{e, fresh} {
+			tx, t := f.begin(fresh)
+			copied := *original
+			change(&copied)
+			if err := f.box.Insert(f.Context(), tx, "orders", &copied); err == nil || !strings.Contains(err.Error(), "clear EventID") || t.Commit(f.Context()) == nil {
+				f.Errorf("a copy of %s: %v", original.AggregateID, err)
+			}
+			t.Rollback(f.Context())
+		}
+	}
+}
+
+func (f fixture[Tx]) tenant() {
+	tx, t := f.begin()
+	_, err := t.Exec(f.Context(), `SET LOCAL search_path = tenant; SET LOCAL ROLE pg_monitor`)
+	must(f.T, errors.Join(err, f.box.Insert(f.Context(), tx, "orders", paid("a", 1))))
+	var role string
+	must(f.T, driver.QueryRow(f.Context(), t, []any{&role}, `SELECT current_user::text`))
+	if must(f.T, t.Commit(f.Context())); role != "pg_monitor" || f.count("outbox JOIN outbox_event_ids USING (id)") != 1 {
+		f.Errorf("the role is %s, or the event is missing", role)
+	}
+}
+
 func (f fixture[Tx]) prune() {
+	f.exec(`INSERT INTO outbox_event_ids SELECT gen_random_uuid(), 0, now() - h * interval '1 hour' FROM unnest('{23,25}'::int[]) h`)
 	f.fill("old", 1, 10_500)
 	f.exec(`UPDATE outbox SET created_at = now() - interval '73 hours'`)
 	f.fill("recent", 1, 3)
 	f.exec(`UPDATE outbox SET created_at = now() - interval '71 hours' WHERE aggregateid = 'recent'`)
 	f.start(outbox.NewPruner(f.db, outbox.PrunerOptions{}))
-	f.await("pruning", func() bool { return f.count("outbox WHERE aggregateid = 'old'") == 0 })
+	f.await("pruning", func() bool {
+		return f.count("outbox WHERE aggregateid = 'old'") == 0 && f.count("outbox_event_ids") == 1
+	})
 	if n := f.count("outbox"); n != 3 {
 		f.Errorf("%d rows remain, want 3", n)
 	}

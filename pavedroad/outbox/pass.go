@@ -3,9 +3,12 @@ package outbox
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // The limits of a batch, which is the work of one transaction.
@@ -17,16 +20,21 @@ const (
 
 // An entry is what a pass knows of a row before it reads the row.
 type entry struct {
-	seq  int64
-	hash int64 // of the aggregate
-	size int
+	seq   int64
+	hash  int64 // of the aggregate
+	topic int64 // its hash
+	size  int
+
+	group   int64 // 0, or the sick topic of the aggregate's first event; a batch has one group
+	suspect bool  // its last attempt failed
 }
 
 func (e entry) bucket() int64 { return e.hash & (buckets - 1) }
 
 type progress struct {
 	removed    int  // rows that left the table
-	incomplete bool // the list was full, or another relay held a claim
+	scheduled  int  // aggregates that got a next attempt
+	incomplete bool // the list was full or was left early, or another relay held a claim
 }
 
 // A pass publishes the rows that one snapshot listed, in batches.
@@ -43,41 +51,70 @@ type pass struct {
 }
 
 func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
-	entries, err := from.entries(ctx, r.db)
+	entries, err := r.list(ctx, from)
 	if err != nil {
 		return progress{}, err
 	}
+	r.health.prioritise(entries)
 	p := pass{progress: progress{incomplete: len(entries) == listLength}, rest: entries, failed: map[int64]bool{}, parked: map[int64]bool{}}
-	var failure error
+	var first error
 	for batch := p.next(); len(batch) > 0; batch = p.next() {
+		group, suspects := batch[0].group, slices.ContainsFunc(batch, func(e entry) bool { return e.suspect })
 		out, err := r.relayBatch(ctx, from, &p, batch)
 		if err != nil {
 			return p.progress, err
 		}
-		p.removed += len(out.acknowledged)
-		if from.parks {
-			p.removed += len(out.parked)
+		first = cmp.Or(first, out.err)
+		r.note(ctx, from, &p, out)
+		if out.hung { // events of healthy topics have arrived meanwhile
+			p.incomplete = true
+			break
 		}
-		clear(p.parked)
-		for _, e := range out.parked {
-			p.parked[e.hash] = true
-		}
-		for _, e := range out.rejected {
-			if from.parks {
-				r.options.Logger.ErrorContext(ctx, "outbox: event moved to outbox_dead_letters", "event_id", e.ID, "topic", e.Topic, "error", e.reason)
-			} else {
-				p.failed[e.hash] = true
-			}
-		}
-		for _, e := range out.failed {
-			p.failed[e.hash] = true
-		}
-		failure = cmp.Or(failure, out.err)
-		if len(out.failed) > 1 && len(out.acknowledged) == 0 {
-			break // the broker is probably down
+		if suspects && len(out.failed) > 0 && len(out.acknowledged)+len(out.parked) == 0 { // the topic or the broker is down
+			p.rest = slices.DeleteFunc(p.rest, func(e entry) bool { return e.group == group })
 		}
 	}
-	return p.progress, failure
+	return p.progress, first
+}
+
+// list looks past a list that aggregates with failures fill, at most once in a PublishTimeout.
+func (r *Relay) list(ctx context.Context, from source) ([]entry, error) {
+	entries, err := from.entries(ctx, r.db)
+	if err != nil || !from.parks || len(entries) < listLength || time.Since(time.Unix(0, r.searched.Load())) < r.options.PublishTimeout {
+		return entries, err
+	}
+	if sick := r.health.suspectedAggregates(entries); sick != nil {
+		others, err := source{list: listOthers, migratedList: listOthers}.entries(ctx, r.db, driver.Array(sick))
+		r.searched.Store(time.Now().UnixNano())
+		return append(others[:min(len(others), listLength/2)], entries[:listLength-min(len(others), listLength/2)]...), err
+	}
+	return entries, nil
+}
+
+// note takes the outcome of a batch that has committed.
+func (r *Relay) note(ctx context.Context, from source, p *pass, out outcome) {
+	p.removed += len(out.acknowledged)
+	p.scheduled += len(out.aside)
+	for _, e := range out.failed {
+		p.failed[e.hash], p.incomplete = true, p.incomplete || out.err == nil // cut off by the end of the batch
+	}
+	clear(p.parked)
+	for _, e := range out.parked {
+		if from.parks {
+			p.parked[e.hash] = true
+		} else {
+			p.failed[e.hash] = true
+		}
+	}
+	for _, f := range out.rejected {
+		if !f.dead {
+			r.options.Logger.ErrorContext(ctx, "outbox: event moved to outbox_dead_letters", "event_id", f.ID, "topic", f.Topic, "error", f.err)
+		}
+	}
+	if from.parks && len(out.parked) > 0 {
+		p.removed += len(out.parked)
+		retry.Wake(r.parked)
+	}
 }
 
 // next takes a batch from the list.
@@ -87,6 +124,9 @@ func (p *pass) next() (batch []entry) {
 		e := p.rest[0]
 		if p.lost[e.bucket()] || p.failed[e.hash] {
 			continue
+		}
+		if len(batch) > 0 && e.group != batch[0].group {
+			break
 		}
 		if rounds[e.hash]++; rounds[e.hash] > batchRounds && !p.parked[e.hash] {
 			break
@@ -98,7 +138,11 @@ func (p *pass) next() (batch []entry) {
 
 // relayBatch claims, reads, publishes and removes a batch. The claim ends with the transaction.
 func (r *Relay) relayBatch(ctx context.Context, from source, p *pass, batch []entry) (out outcome, err error) {
-	err = r.db.transact(ctx, func(statements context.Context, q driver.Querier) error {
+	err = r.db.transact(ctx, func(statements context.Context, q session) error {
+		patience := r.options.PublishTimeout
+		if from.parks && q.migrated {
+			patience = r.health.patience(batch)
+		}
 		claimed, err := from.claimBuckets(statements, q, batch)
 		if err != nil {
 			return err
@@ -113,10 +157,17 @@ func (r *Relay) relayBatch(ctx context.Context, from source, p *pass, batch []en
 		if err != nil {
 			return err
 		}
-		limited, cancel := context.WithTimeout(ctx, r.options.PublishTimeout)
-		defer cancel()
-		out = publish(limited, r.publisher, events)
-		return from.record(statements, q, out)
+		// An event leaves the outbox only if the broker works. One that has left always gets a next attempt.
+		out = r.publish(ctx, events, patience, func(f failure) bool { return q.migrated && !f.dead && (f.proven || !from.parks) })
+		if err := from.record(statements, q, out); err != nil {
+			return err
+		}
+		dead, err := r.schedule(statements, q, out.aside)
+		if err != nil {
+			return fmt.Errorf("storing the next attempts: %w", err)
+		}
+		out.rejected = append(out.rejected, dead...)
+		return bury(statements, q, out.rejected)
 	})
 	return out, err
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // PrunerOptions configure a Pruner. The zero value holds the defaults.
@@ -32,13 +33,15 @@ const (
 
 	pruneEvents = `DELETE FROM outbox WHERE seq = ANY (ARRAY(SELECT seq FROM outbox ORDER BY seq LIMIT 10000))
 		AND created_at < now() - make_interval(secs => $1)`
+	pruneIDs = `DELETE FROM outbox_event_ids WHERE id = ANY (ARRAY(SELECT id FROM outbox_event_ids
+		WHERE created_at < now() - interval '24 hours' LIMIT 10000 FOR UPDATE SKIP LOCKED))`
 )
 
 // NewPruner returns a pruner, which does nothing until it is run.
 func NewPruner[Tx any](db pavedroad.DB[Tx], options PrunerOptions) *Pruner {
 	options.Retention = cmp.Or(options.Retention, 72*time.Hour)
 	options.Logger = cmp.Or(options.Logger, slog.Default())
-	return &Pruner{databaseOf(driver.DB[Tx](db), pruneInterval), options}
+	return &Pruner{databaseOf(driver.DB[Tx](db), pruneInterval, options.Logger), options}
 }
 
 // Run prunes at once and then each minute, until ctx ends, and then returns nil. It outlasts
@@ -49,16 +52,28 @@ func (p *Pruner) Run(ctx context.Context) error {
 	}
 	for ctx.Err() == nil {
 		var deleted int64
-		err := p.db.transact(ctx, func(ctx context.Context, q driver.Querier) (err error) {
+		err := p.db.transact(ctx, func(ctx context.Context, q session) (err error) {
 			deleted, err = q.Exec(ctx, pruneEvents, p.options.Retention.Seconds())
 			return err
 		})
-		if err != nil && ctx.Err() == nil {
+		if err = cmp.Or(err, p.db.pruneEventIDs(ctx)); err != nil && ctx.Err() == nil {
 			p.options.Logger.WarnContext(ctx, "outbox: pruning failed", "error", err)
 		}
 		if err != nil || deleted < batchEvents {
-			sleep(ctx, pruneInterval, nil)
+			retry.Sleep(ctx, pruneInterval, nil)
 		}
 	}
 	return nil
+}
+
+func (db database) pruneEventIDs(ctx context.Context) (err error) {
+	for deleted := int64(batchEvents); deleted >= batchEvents && err == nil; {
+		err = db.transact(ctx, func(ctx context.Context, s session) (err error) {
+			if deleted = 0; s.migrated {
+				deleted, err = s.Exec(ctx, pruneIDs)
+			}
+			return err
+		})
+	}
+	return err
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 )
 
 // A Message is one stored event.
@@ -26,8 +28,10 @@ type Publisher interface {
 
 // ErrRejected is wrapped by a Publisher's result if the broker works but refuses that
 // message, for example for its size. The event becomes a dead letter. After any other
-// error the event stays in the outbox.
+// error the event is retried, as RelayOptions.Retries says.
 var ErrRejected = errors.New("rejected by the broker")
+
+func isFailure(result error) bool { return result != nil && !errors.Is(result, ErrRejected) }
 
 type aggregate struct{ kind, id string }
 
@@ -36,26 +40,33 @@ type event struct {
 	Message
 	entry
 	aggregateType string
-	parked        bool // an earlier event of the aggregate is a dead letter
+	parked        bool // an earlier event of the aggregate is in outbox_dead_letters
+	dead          bool // it is a dead letter
 }
 
 // An outcome sorts the events of a batch by what became of them.
 type outcome struct {
 	acknowledged []int64
-	parked       []entry // rejected, or behind a rejected event
-	rejected     []rejection
-	failed       []entry // of each aggregate, the first event that must be sent again
-	err          error   // of one failed event
+	parked       []entry // rejected or set aside, or behind such an event
+	rejected     []failure
+	aside        []failure // whose next attempt is to be stored
+	failed       []entry   // of each other aggregate, the first event that must be sent again
+	err          error     // of one event that failed
+	hung         bool      // a call reached its timeout
 }
 
-type rejection struct {
+type failure struct {
 	event
-	reason error
+	err    error
+	proven bool // the broker works, so the failure uses up an attempt
 }
 
 // publish sends events in rounds of one event per aggregate. An event is sent only after the
 // acknowledgement of its predecessor, so no failure of a broker or relay lets it overtake.
-func publish(ctx context.Context, p Publisher, events []event) (out outcome) {
+// Each round may take up to patience.
+func (r *Relay) publish(caller context.Context, events []event, patience time.Duration, setAside func(failure) bool) (out outcome) {
+	ctx, cancel := context.WithTimeout(caller, r.options.PublishTimeout)
+	defer cancel()
 	var queues [][]event
 	index := map[aggregate]int{}
 	for _, e := range events {
@@ -69,50 +80,62 @@ func publish(ctx context.Context, p Publisher, events []event) (out outcome) {
 		}
 		queues[index[a]] = append(queues[index[a]], e)
 	}
-	for len(queues) > 0 {
-		results := publishHeads(ctx, p, queues)
+	for first := true; len(queues) > 0; first = false {
+		c := r.publishHeads(ctx, queues, patience)
+		c.cut = caller.Err() != nil || !first && ctx.Err() != nil
+		proven := r.health.record(c)
 		var next [][]event
 		for i, queue := range queues {
-			switch head, err := queue[0], results[i]; {
-			case err == nil:
-				out.acknowledged = append(out.acknowledged, head.seq)
+			f := failure{queue[0], c.results[i], proven[queue[0].seq]}
+			if isFailure(f.err) && !c.cut {
+				if out.hung = out.hung || c.hung; out.err == nil {
+					out.err = fmt.Errorf("publishing event %s to %s: %w", f.ID, f.Topic, f.err)
+				}
+			}
+			if f.err != nil && !c.cut {
+				r.refused.Add(1, f.Topic)
+			}
+			switch {
+			case f.err == nil:
+				out.acknowledged = append(out.acknowledged, f.seq)
 				if len(queue) > 1 {
 					next = append(next, queue[1:])
 				}
-			case errors.Is(err, ErrRejected):
-				out.rejected = append(out.rejected, rejection{head, err})
-				for _, e := range queue {
-					out.parked = append(out.parked, e.entry)
-				}
+				continue
+			case !isFailure(f.err):
+				out.rejected = append(out.rejected, f)
+			case !c.cut && setAside(f):
+				out.aside = append(out.aside, f)
 			default:
-				out.failed = append(out.failed, head.entry)
-				if out.err == nil {
-					out.err = fmt.Errorf("publishing event %s to %s: %w", head.ID, head.Topic, err)
-				}
+				out.failed = append(out.failed, f.entry)
+				continue
+			}
+			for _, e := range queue {
+				out.parked = append(out.parked, e.entry)
 			}
 		}
 		queues = next
 	}
+	r.published.Add(int64(len(out.acknowledged)))
 	return out
 }
 
-// publishHeads returns one result for each queue, whatever the publisher returns.
-func publishHeads(ctx context.Context, p Publisher, queues [][]event) []error {
+// publishHeads has one result for each queue, whatever the publisher returns.
+func (r *Relay) publishHeads(ctx context.Context, queues [][]event, patience time.Duration) call {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	c, messages := call{events: make([]event, len(queues)), start: time.Now()}, make([]Message, len(queues))
+	for i, queue := range queues {
+		c.events[i], messages[i] = queue[0], queue[0].Message
+	}
 	err := ctx.Err()
 	if err == nil {
-		messages := make([]Message, len(queues))
-		for i, queue := range queues {
-			messages[i] = queue[0].Message
+		c.results = r.publisher.Publish(ctx, messages)
+		if c.hung = ctx.Err() != nil; len(c.results) == len(messages) {
+			return c
 		}
-		results := p.Publish(ctx, messages)
-		if len(results) == len(messages) {
-			return results
-		}
-		err = fmt.Errorf("the publisher returned %d results for %d messages", len(results), len(messages))
+		err = fmt.Errorf("the publisher returned %d results for %d messages", len(c.results), len(messages))
 	}
-	results := make([]error, len(queues))
-	for i := range results {
-		results[i] = err
-	}
-	return results
+	c.results = slices.Repeat([]error{err}, len(messages))
+	return c
 }

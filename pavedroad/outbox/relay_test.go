@@ -106,9 +106,11 @@ func (f fixture[Tx]) failedEvent() {
 		return nil
 	})
 	f.start(f.relay(b, outbox.RelayOptions{}))
-	f.await("the other aggregate", func() bool { return f.count("outbox") == 99 })
+	f.await("the other aggregate", func() bool {
+		return f.count("(SELECT FROM outbox UNION ALL SELECT FROM outbox_dead_letters) waiting") == 99
+	})
 	repaired.Store(true)
-	f.drained()
+	f.published()
 	b.want(200)
 }
 

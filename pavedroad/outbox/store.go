@@ -4,24 +4,31 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"log/slog"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 const (
-	buckets    = 16 // the rows of outbox_buckets
-	listLength = 50_000
+	buckets    = 16     // the rows of outbox_buckets
+	listLength = 50_000 // the LIMIT of the lists
 )
 
 // A database is a pool without the type of its transactions.
 type database struct {
 	// transact gives do a context that outlasts the caller's by a moment, so that a relay that is
 	// stopped still deletes what the broker acknowledged.
-	transact func(ctx context.Context, do func(context.Context, driver.Querier) error) error
+	transact func(ctx context.Context, do func(context.Context, session) error) error
 	listen   func(ctx context.Context, channel string, notify func(string)) error
+}
+
+// A session is a transaction of the library alone.
+type session struct {
+	driver.Querier
+	migrated bool
 }
 
 // The timeouts end the claim of a relay that is frozen or cut off. The planner settings keep a
@@ -32,34 +39,45 @@ const configure = `SELECT set_config('idle_in_transaction_session_timeout', $1, 
 const stopGrace = time.Second
 
 // databaseOf limits each transaction to timeout, in the client and in the server.
-func databaseOf[Tx any](db driver.DB[Tx], timeout time.Duration) database {
-	return database{listen: db.Listen, transact: func(caller context.Context, do func(context.Context, driver.Querier) error) error {
+func databaseOf[Tx any](db driver.DB[Tx], timeout time.Duration, log *slog.Logger) database {
+	upgrade := &driver.Upgrade{Name: migration, Missing: "an event that keeps failing stays in the outbox, and never becomes a dead letter", Log: log}
+	upgrade.Probe = `SELECT ` + retry.Usable("outbox_retries", "outbox_event_ids")
+	return database{listen: db.Listen, transact: func(caller context.Context, do func(context.Context, session) error) error {
 		if err := caller.Err(); err != nil {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(caller), timeout)
 		defer cancel()
 		defer context.AfterFunc(caller, func() { time.AfterFunc(stopGrace, cancel) })()
-		return db.At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error {
+		return db.At(sql.LevelReadCommitted).Transact(ctx, func(tx Tx, q driver.Querier) error {
 			if _, err := q.Exec(ctx, configure, strconv.FormatInt(timeout.Milliseconds(), 10)); err != nil {
 				return err
 			}
-			return do(ctx, q)
+			db, err := db.Locate(ctx, tx, "outbox_buckets") // the service may have changed the connection's search_path
+			if err != nil {
+				return err
+			}
+			s := session{Querier: db.In(tx)}
+			if s.migrated, err = upgrade.Applied(ctx, s); err != nil {
+				return err
+			}
+			return do(ctx, s)
 		})
 	}}
 }
 
 // A source holds the statements that publish one table.
 type source struct {
-	list, claim, read, remove string
-	parks                     bool // rejected events move to the dead letters
+	list, migratedList  string // "" lists nothing
+	claim, read, remove string
+	parks               bool // rejected events, and those that step aside, move to the dead letters
 }
 
 const (
 	// All relays of a database must agree on the hash, so it must never change.
 	hashColumn   = `hashtextextended(aggregatetype || '/' || aggregateid, 0)`
-	entryColumns = `seq, ` + hashColumn + `, octet_length(payload)`
-	eventColumns = `seq, ` + hashColumn + `, id::text, topic, aggregatetype, aggregateid, payload`
+	entryColumns = `seq, ` + hashColumn + `, hashtextextended(topic, 0), octet_length(payload)`
+	eventColumns = entryColumns + `, id::text, topic, aggregatetype, aggregateid, payload`
 	rowColumns   = `seq, id, topic, aggregatetype, aggregateid, aggregate_version, writer_epoch, type, payload, created_at`
 	inBatch      = ` WHERE seq = ANY ($1::text::bigint[])`
 
@@ -69,21 +87,25 @@ const (
 
 	// The first dead letter of each aggregate is the only one worth sending while it is rejected.
 	// The lists have no limit, because rejected rows stay and would hide the rows after them.
+	// They take a further condition.
 	listFirstDeadLetters = `SELECT DISTINCT ON (aggregatetype, aggregateid) ` + entryColumns + `
-		FROM outbox_dead_letters ORDER BY aggregatetype, aggregateid, seq`
+		FROM outbox_dead_letters d WHERE true %s ORDER BY aggregatetype, aggregateid, seq`
 	listUnblockedDeadLetters = `SELECT ` + entryColumns + ` FROM outbox_dead_letters d
 		WHERE (SELECT reason IS NULL FROM outbox_dead_letters WHERE (aggregatetype, aggregateid) = (d.aggregatetype, d.aggregateid)
-			ORDER BY aggregatetype, aggregateid, seq LIMIT 1)
+			ORDER BY aggregatetype, aggregateid, seq LIMIT 1) %s
 		ORDER BY seq`
+
+	listPending = `SELECT ` + entryColumns + ` FROM outbox ORDER BY seq LIMIT 50000`
+	listOthers  = `SELECT ` + entryColumns + ` FROM outbox WHERE ` + hashColumn + ` NOT IN (SELECT unnest($1::text::bigint[])) ORDER BY seq LIMIT 50000`
 )
 
 func pending() source {
 	return source{
-		list:  `SELECT ` + entryColumns + ` FROM outbox ORDER BY seq LIMIT ` + strconv.Itoa(listLength),
+		list: listPending, migratedList: listPending,
 		claim: `SELECT bucket FROM outbox_buckets WHERE bucket = ANY ($1::text::smallint[]) FOR UPDATE SKIP LOCKED`,
 		// EXISTS would let the planner hash all dead letters for each batch.
 		read: `SELECT ` + eventColumns + `, (SELECT true FROM outbox_dead_letters
-			WHERE (aggregatetype, aggregateid) = (o.aggregatetype, o.aggregateid) LIMIT 1) IS NOT NULL
+			WHERE (aggregatetype, aggregateid) = (o.aggregatetype, o.aggregateid) LIMIT 1) IS NOT NULL, false
 			FROM outbox o` + inBatch + ` ORDER BY seq`,
 		remove: `DELETE FROM outbox` + inBatch,
 		parks:  true,
@@ -92,24 +114,31 @@ func pending() source {
 
 // deadLetters claims with one advisory lock, so a slow retry holds no bucket. That is safe:
 // while an aggregate has a dead letter, none of its events is published from the outbox.
-func deadLetters(list string) source {
+func deadLetters(list, migratedList string) source {
 	return source{
-		list: list,
+		list: list, migratedList: migratedList,
 		claim: `SELECT unnest($1::text::smallint[])
 			WHERE pg_try_advisory_xact_lock(` + lockClass + `, to_regclass('outbox_dead_letters')::oid::int)`,
-		read:   `SELECT ` + eventColumns + `, false FROM outbox_dead_letters` + inBatch + ` ORDER BY seq`,
+		read:   `SELECT ` + eventColumns + `, false, reason IS NOT NULL FROM outbox_dead_letters` + inBatch + ` ORDER BY seq`,
 		remove: `DELETE FROM outbox_dead_letters` + inBatch,
 	}
 }
 
-func (s source) entries(ctx context.Context, db database) (entries []entry, err error) {
-	err = db.transact(ctx, func(ctx context.Context, q driver.Querier) error {
+func (s source) entries(ctx context.Context, db database, args ...any) (entries []entry, err error) {
+	err = db.transact(ctx, func(ctx context.Context, in session) error {
+		list := s.list
+		if in.migrated {
+			list = s.migratedList
+		}
+		if list == "" {
+			return nil
+		}
 		var e entry
-		return q.Query(ctx, func(row driver.Row) error {
-			err := row.Scan(&e.seq, &e.hash, &e.size)
+		return in.Query(ctx, func(row driver.Row) error {
+			err := row.Scan(&e.seq, &e.hash, &e.topic, &e.size)
 			entries = append(entries, e)
 			return err
-		}, s.list)
+		}, list, args...)
 	})
 	return entries, err
 }
@@ -140,7 +169,7 @@ func (s source) events(ctx context.Context, q driver.Querier, batch []entry) ([]
 	err := q.Query(ctx, func(row driver.Row) error {
 		events = append(events, event{})
 		e := &events[len(events)-1]
-		return row.Scan(&e.seq, &e.hash, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked)
+		return row.Scan(&e.seq, &e.hash, &e.topic, &e.size, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked, &e.dead)
 	}, s.read, driver.Array(seqsOf(batch)))
 	return events, err
 }
@@ -156,10 +185,14 @@ func (s source) record(ctx context.Context, q driver.Querier, out outcome) error
 			return fmt.Errorf("moving dead letters: %w", err)
 		}
 	}
-	for _, e := range out.rejected {
-		reason := strings.ToValidUTF8(strings.ReplaceAll(e.reason.Error(), "\x00", ""), "?") // as TEXT requires
-		if _, err := q.Exec(ctx, recordReason, e.seq, reason); err != nil {
-			return fmt.Errorf("recording a rejection: %w", err)
+	return nil
+}
+
+// bury makes dead letters of events in outbox_dead_letters.
+func bury(ctx context.Context, q driver.Querier, failures []failure) error {
+	for _, f := range failures {
+		if _, err := q.Exec(ctx, recordReason, f.seq, retry.Storable(f.err.Error())); err != nil {
+			return fmt.Errorf("recording a dead letter: %w", err)
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -56,9 +57,16 @@ func (u *Upgrade) Applied(ctx context.Context, q Querier) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("looking for migration %s: %w", u.Name, err)
 	}
-	if !applied && !u.logged.Swap(true) {
-		u.Log.WarnContext(ctx, "pavedroad: waiting for migration "+u.Name+", or for the right to use its tables", "until_then", u.Missing,
-			"fix", "call pavedroad.Migrate, or apply the output of evctl pavedroad sql --database URL")
+	if !applied {
+		u.Report(ctx)
 	}
 	return applied, nil
+}
+
+// Report logs once that the part waits for the migration.
+func (u *Upgrade) Report(ctx context.Context) {
+	if !u.logged.Swap(true) {
+		cmp.Or(u.Log, slog.Default()).WarnContext(ctx, "pavedroad: waiting for migration "+u.Name+", or for the right to use its tables", "until_then", u.Missing,
+			"fix", "call pavedroad.Migrate, or apply the output of evctl pavedroad sql --database URL")
+	}
 }

@@ -1,0 +1,78 @@
+package outbox
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/meter"
+)
+
+// A Status describes the events that no relay has published yet.
+type Status struct {
+	// OldestAge is the age of the oldest event, dead letters included, or 0 if there is none.
+	OldestAge time.Duration
+	// DeadLetters counts the events that were rejected or failed too often, and those that wait for them.
+	DeadLetters int64
+	// Retrying counts the aggregates that have stepped aside and have attempts left.
+	Retrying int64
+}
+
+const (
+	selectStatus = `SELECT coalesce(extract(epoch FROM clock_timestamp() - least(
+		(SELECT created_at FROM outbox ORDER BY seq LIMIT 1), min(created_at))), 0)::float8, `
+	countLetters = `count(*), 0 FROM outbox_dead_letters`
+	// Only a dead letter has a reason.
+	countLettersAndRetries = `coalesce(sum(events) FILTER (WHERE dead), 0)::bigint, count(*) FILTER (WHERE NOT dead) FROM (
+		SELECT min(created_at) AS created_at, count(*) AS events, count(reason) > 0 AS dead
+		FROM outbox_dead_letters GROUP BY aggregatetype, aggregateid) aggregates`
+)
+
+// Status reads the status from the database, so it is correct while no relay runs.
+// It does not describe change data capture, which leaves published rows in the table.
+func (o *Outbox[Tx]) Status(ctx context.Context) (Status, error) { return o.own.status(ctx) }
+
+func (db database) status(ctx context.Context) (status Status, err error) {
+	var seconds float64
+	err = db.transact(ctx, func(_ context.Context, s session) error {
+		counts := countLetters
+		if s.migrated {
+			counts = countLettersAndRetries
+		}
+		return driver.QueryRow(ctx, s, []any{&seconds, &status.DeadLetters, &status.Retrying}, selectStatus+counts)
+	})
+	if err != nil {
+		return Status{}, fmt.Errorf("outbox: reading the status: %w", err)
+	}
+	status.OldestAge = time.Duration(seconds * float64(time.Second))
+	return status, nil
+}
+
+// Collect implements [pavedroad.Source] with the gauges of [Outbox.Status]. They are +Inf if the
+// database does not answer, so that an unknown age raises the alert.
+func (o *Outbox[Tx]) Collect(ctx context.Context) []pavedroad.Metric { return o.own.gauges(ctx) }
+
+// Collect implements [pavedroad.Source] with the gauges of [Outbox.Collect], and the relay's counters.
+func (r *Relay) Collect(ctx context.Context) []pavedroad.Metric {
+	return append(r.db.gauges(ctx),
+		r.published.Metric("outbox_published_total", "Events that the broker has acknowledged."),
+		r.refused.Metric("outbox_publish_errors_total", "Attempts that failed or were rejected.", "topic"))
+}
+
+func (db database) gauges(ctx context.Context) []pavedroad.Metric {
+	s, err := db.status(ctx)
+	gauge := func(name, help string, value float64) pavedroad.Metric {
+		if err != nil {
+			value = math.Inf(1)
+		}
+		return meter.Gauge(name, help, value)
+	}
+	return []pavedroad.Metric{
+		gauge("outbox_oldest_unpublished_age_seconds", "The age of the oldest event that no relay has published.", s.OldestAge.Seconds()),
+		gauge("outbox_dead_letters", "Dead letters, and the events that wait for them.", float64(s.DeadLetters)),
+		gauge("outbox_retrying_aggregates", "Aggregates that have stepped aside and are retried.", float64(s.Retrying)),
+	}
+}
