@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,12 +22,20 @@ import (
 // "traceparent" repeats the event's, if it has one.
 type Publisher struct {
 	options []kgo.Opt
-	turn    chan struct{} // held by one call at a time, so that a record can be sent alone
-	client  *kgo.Client   // nil after a failure
-	closed  bool
+	idle    chan *producer
+	close   sync.Once
 }
 
-// NewPublisher returns a publisher with a client of its own, which connects when it is
+// producers lets a relay publish its outbox while a retry hangs.
+const producers = 2
+
+// A producer serves one call at a time, so that a record can be sent alone.
+type producer struct {
+	client *kgo.Client // nil before its first use and after a failure
+	closed bool
+}
+
+// NewPublisher returns a publisher with clients of its own, which connect when they are
 // first used. Pass at least kgo.SeedBrokers. Whatever the options say, the publisher waits
 // for all in-sync replicas and partitions by key as the Java client does.
 func NewPublisher(options ...kgo.Opt) (*Publisher, error) {
@@ -39,33 +48,44 @@ func NewPublisher(options ...kgo.Opt) (*Publisher, error) {
 	if err != nil {
 		return nil, fmt.Errorf("franz: %w", err)
 	}
-	return &Publisher{options: options, turn: make(chan struct{}, 1), client: client}, nil
+	p := &Publisher{options: options, idle: make(chan *producer, producers)}
+	for range producers {
+		p.idle <- &producer{client: client}
+		client = nil
+	}
+	return p, nil
 }
 
-// Close waits for a running Publish, and closes the client.
+// Close waits for the running calls of Publish, and closes the clients.
 func (p *Publisher) Close() {
-	p.turn <- struct{}{}
-	defer func() { <-p.turn }()
-	if p.closed = true; p.client != nil {
-		p.client.Close()
-		p.client = nil
-	}
+	p.close.Do(func() {
+		for range producers {
+			if idle := <-p.idle; idle.client != nil {
+				idle.client.Close()
+			}
+			defer func() { p.idle <- &producer{closed: true} }()
+		}
+	})
 }
 
 // Publish implements [outbox.Publisher]. A result wraps [outbox.ErrRejected] if the record
 // is too large or invalid, or if its topic is missing or forbidden.
 func (p *Publisher) Publish(ctx context.Context, messages []outbox.Message) []error {
 	select {
-	case p.turn <- struct{}{}:
-		defer func() { <-p.turn }()
+	case idle := <-p.idle:
+		defer func() { p.idle <- idle }()
+		return idle.publish(ctx, p.options, messages)
 	case <-ctx.Done():
 		return slices.Repeat([]error{ctx.Err()}, len(messages))
 	}
+}
+
+func (p *producer) publish(ctx context.Context, options []kgo.Opt, messages []outbox.Message) []error {
 	if p.closed {
 		return slices.Repeat([]error{kgo.ErrClientClosed}, len(messages))
 	}
 	if p.client == nil {
-		client, err := kgo.NewClient(p.options...)
+		client, err := kgo.NewClient(options...)
 		if err != nil {
 			return slices.Repeat([]error{err}, len(messages))
 		}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -228,6 +229,34 @@ func TestRelay(t *testing.T) {
 		silent.Store(false)
 		s.consume(topic, 3)
 		s.await(drained + " AND " + noDeadLetters)
+	})
+
+	t.Run("a topic that does not answer holds up no other", func(t *testing.T) {
+		s := newSystem(t, server, kfake.SeedTopics(1, "audit"))
+		var repaired atomic.Bool
+		audit := s.cluster.TopicInfo("audit").TopicID
+		s.cluster.ControlKey(kmsg.Produce.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+			s.cluster.KeepControl()
+			sick := func(t kmsg.ProduceRequestTopic) bool { return t.Topic == "audit" || t.TopicID == audit }
+			return nil, nil, !repaired.Load() && slices.ContainsFunc(request.(*kmsg.ProduceRequest).Topics, sick)
+		})
+		const timeout = 2 * time.Second
+		s.relay(s.publisher(), outbox.RelayOptions{PublishTimeout: timeout})
+		s.commit("audit", paid(1, 1, ""), paid(1, 2, ""))
+		s.commit(topic, paid(2, 1, ""))
+		s.await(drained) // from now on, a retry hangs most of the time
+		start := time.Now()
+		for version := 2; version <= 6; version++ {
+			time.Sleep(timeout / 10)
+			s.commit(topic, paid(2, version, ""))
+			s.await(drained)
+		}
+		if took := time.Since(start); took > 2*timeout {
+			t.Errorf("five healthy events took %v", took)
+		}
+		repaired.Store(true)
+		s.consume("audit", 2)
+		s.consume(topic, 6)
 	})
 
 	t.Run("a broker that is down rejects nothing", func(t *testing.T) {
