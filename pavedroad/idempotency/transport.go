@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/internal/handling"
 	"github.com/evctl/evctl/pavedroad/internal/meter"
 )
 
@@ -46,7 +47,8 @@ type Transport struct {
 	AttemptTimeout time.Duration
 
 	// Horizon is the age of a key after which no attempt starts. The age of a UUIDv7 counts from
-	// its time, and of another key from the call. Keep it an hour below the server's TTL.
+	// its time, and of another key from the call. So does that of a key that starts with the id of
+	// the event that an inbox's handler works on. Keep it an hour below the server's TTL.
 	// The default is 71 hours.
 	Horizon time.Duration
 
@@ -103,7 +105,7 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	key := operationKeyOf(r)
 	bare, _ := parseKey([]string{key}) // the server judges the key
 	minted, dated := keyTime(bare)
-	if !dated {
+	if !dated || handling.StartsKey(r.Context(), bare) {
 		minted = time.Now()
 	}
 	horizon := minted.Add(cmp.Or(t.Horizon, defaultTTL-time.Hour))

@@ -24,7 +24,7 @@ import (
 type Outbox[Tx any] struct {
 	db        driver.DB[Tx]
 	validator *envelope.Validator
-	own       database        // for the status
+	own       *database       // for the status
 	waiting   *driver.Upgrade // only logs: Insert asks in each transaction, whose role may be any
 }
 
@@ -32,7 +32,7 @@ type Outbox[Tx any] struct {
 func New[Tx any](db pavedroad.DB[Tx], validator *envelope.Validator) *Outbox[Tx] {
 	d := driver.DB[Tx](db)
 	waiting := &driver.Upgrade{Name: migration, Missing: "Insert does not notice an event id that is used again"}
-	return &Outbox[Tx]{d, validator, databaseOf(d, time.Minute, slog.New(slog.DiscardHandler)), waiting}
+	return &Outbox[Tx]{d, validator, new(databaseOf(d, time.Minute, slog.New(slog.DiscardHandler))), waiting}
 }
 
 const (
