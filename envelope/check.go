@@ -46,6 +46,7 @@ type result struct {
 	unchecked    bool            // the payload was not looked at
 	unregistered bool            // no schema is registered for it
 	cloud        *cloudEvent     // nil if it is no CloudEvent
+	whole        bool            // a schema was applied to the whole CloudEvent, not to its data
 	batch        []result        // of each CloudEvent, if it is a batch
 }
 

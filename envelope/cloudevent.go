@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -35,13 +36,12 @@ type Header struct {
 type binding struct {
 	attributes []byte // a JSON object in binary mode; nil in structured mode
 	schemaID   []byte // the record header [wire.Header]
+	tombstone  bool   // a record of a stream has no value
 }
 
-// bindingOf returns nil if the headers announce no CloudEvent, or if the value has the
-// envelope. Of two headers with one name, the last counts.
-func bindingOf(headers []Header, schemaID, value []byte, limit int) *binding {
-	var attributes map[string]string
-	var contentType string
+// headerAttributes returns the attributes of a CloudEvent in binary mode, or nil if the
+// headers announce none. Of two headers with one name, the last counts.
+func headerAttributes(headers []Header) (attributes map[string]string, contentType string) {
 	for _, h := range headers {
 		switch key := strings.ToLower(h.Key); {
 		case h.Value == nil:
@@ -54,22 +54,40 @@ func bindingOf(headers []Header, schemaID, value []byte, limit int) *binding {
 			attributes[key[len("ce_"):]] = string(h.Value)
 		}
 	}
-	if strings.HasPrefix(mediaType(contentType), "application/cloudevents") {
-		if !isJSONType(contentType) {
-			return nil // another event format
-		}
-		return &binding{}
-	}
-	if attributes["specversion"] == "" && (attributes["id"] == "" || attributes["type"] == "") {
-		return nil
-	}
-	if text, _ := unwrap(schemaID, value, limit); isObject(text) && mayHaveEnvelope(text) {
-		if doc, err := jsondoc.Parse("", text); err == nil && hasEnvelope(doc.Root) {
-			return nil
-		}
+	if isEventFormat(contentType) || attributes["specversion"] == "" && (attributes["id"] == "" || attributes["type"] == "") {
+		return nil, contentType
 	}
 	if contentType != "" {
 		attributes["datacontenttype"] = contentType
+	}
+	return attributes, contentType
+}
+
+// IsBinaryCloudEvent reports whether the record's headers announce a CloudEvent in binary
+// mode, of which Text is the data.
+func (r Record) IsBinaryCloudEvent() bool {
+	attributes, _ := headerAttributes(r.Headers)
+	return attributes != nil
+}
+
+// bindingOf returns nil if the headers announce no CloudEvent, or if the value has the
+// envelope. A value that is itself the announced CloudEvent is in structured mode.
+func bindingOf(headers []Header, schemaID, value []byte, limit int) *binding {
+	attributes, contentType := headerAttributes(headers)
+	if attributes == nil {
+		if isEventFormat(contentType) && isJSONType(contentType) {
+			return &binding{}
+		}
+		return nil
+	}
+	if text, _ := unwrap(schemaID, value, limit); isObject(text) && (mayHaveEnvelope(text) || mayBeCloudEvent(text, nil)) {
+		switch doc, err := jsondoc.Parse("", text); {
+		case err != nil:
+		case hasEnvelope(doc.Root):
+			return nil
+		case isCloudEvent(doc.Root, nil) && (attributes["id"] == "" || doc.Root.TextOf("id") == attributes["id"] || doc.Root.TextOf("type") == attributes["type"]):
+			return &binding{}
+		}
 	}
 	b := &binding{attributes: []byte("{"), schemaID: bytes.Clone(schemaID)}
 	for _, name := range slices.Sorted(maps.Keys(attributes)) {
@@ -81,14 +99,6 @@ func bindingOf(headers []Header, schemaID, value []byte, limit int) *binding {
 	return b
 }
 
-// binding is bindingOf under the options.
-func (o *Options) binding(headers []Header, schemaID, value []byte) *binding {
-	if !o.CloudEvents.Accept || len(headers) == 0 {
-		return nil
-	}
-	return bindingOf(headers, schemaID, value, o.MaxBytes)
-}
-
 // isBinary reports whether the text after h is the data of a CloudEvent in binary mode.
 func (h *wireHeader) isBinary() bool { return h.isCloudEvent() && h.binding.attributes != nil }
 
@@ -97,28 +107,54 @@ func (h *wireHeader) isCloudEvent() bool { return h != nil && h.binding != nil }
 
 // mayBeCloudEvent rules out most other events without parsing them.
 func mayBeCloudEvent(text []byte, h *wireHeader) bool {
-	return h.isCloudEvent() || bytes.Contains(text, []byte(`"specversion"`)) || bytes.Contains(text, []byte(`\u00`))
+	return h.isCloudEvent() || slices.ContainsFunc([]string{`pecversion"`, `pecVersion"`, `PECVERSION"`, `\u00`},
+		func(part string) bool { return bytes.Contains(text, []byte(part)) })
 }
+
+// versionMember returns the name of the member specversion, or "". Other formats have a
+// specVersion too, so another letter case counts only beside data.
+func versionMember(value *jsondoc.Node) (name string) {
+	hasData := false
+	for _, m := range value.Members {
+		if strings.EqualFold(m.Name, "specversion") && name != "specversion" {
+			name = m.Name
+		}
+		hasData = hasData || isDataMember(strings.ToLower(m.Name))
+	}
+	if name != "specversion" && !hasData {
+		return ""
+	}
+	return name
+}
+
+func isDataMember(name string) bool { return name == "data" || name == "data_base64" }
 
 // isCloudEvent reports whether a value is meant as a CloudEvent in structured mode.
 func isCloudEvent(value *jsondoc.Node, h *wireHeader) bool {
-	return value.Kind == jsondoc.Object && (value.Get("specversion") != nil || h.isCloudEvent()) && !hasEnvelope(value)
+	return value.Kind == jsondoc.Object && (h.isCloudEvent() || versionMember(value) != "") && !hasEnvelope(value)
 }
 
-// isBatch reports whether a value is an array of CloudEvents.
+// isBatch reports whether a value is meant as an array of CloudEvents.
 func isBatch(value *jsondoc.Node) bool {
-	return len(value.Items) > 0 && !slices.ContainsFunc(value.Items, func(item *jsondoc.Node) bool { return !isCloudEvent(item, nil) })
+	return slices.ContainsFunc(value.Items, func(item *jsondoc.Node) bool { return isCloudEvent(item, nil) })
+}
+
+func isEmptyBatch(text []byte) bool {
+	const space = " \t\r\n"
+	rest, isArray := bytes.CutPrefix(bytes.TrimLeft(text, space), []byte("["))
+	return isArray && string(bytes.Trim(rest, space)) == "]"
 }
 
 // A cloudEvent is one CloudEvent, in either mode. Its attributes are the members of
 // result.event.
 type cloudEvent struct {
-	binary  bool          // the attributes come from headers, and so have no position
-	data    *jsondoc.Node // the member data or data_base64; nil if there is none
-	encoded bool          // the data are bytes instead of a JSON value
-	bytes   []byte
-	broken  bool // the data cannot be read, which is reported
-	by      schemaChoice
+	binary    bool          // the attributes come from headers, and so have no position
+	data      *jsondoc.Node // the member data or data_base64; nil if there is none
+	encoded   bool          // the data are bytes instead of a JSON value
+	bytes     []byte
+	broken    bool // the data cannot be read, which is reported
+	tombstone bool // the record has no value, so there is no data to check
+	by        schemaChoice
 }
 
 // attribute returns nil for an attribute that is absent or null.
@@ -131,10 +167,15 @@ func (r *result) attribute(name string) *jsondoc.Node {
 
 // binaryCloudEvent validates a CloudEvent whose attributes are in headers.
 func (j *fullValidator) binaryCloudEvent(ctx context.Context, store *schemaStore, data []byte, h *wireHeader) error {
+	if !j.options.CloudEvents.Accept {
+		j.unchecked = true
+		j.add(rules.NotAnEvent.At(j.start(), "not an evctl event: the record is a CloudEvent, and CloudEvents are not accepted"))
+		return nil
+	}
 	if !j.parseValue(h.binding.attributes) {
 		return nil
 	}
-	j.event, j.cloud = j.doc.Root, &cloudEvent{binary: true, encoded: true, bytes: data}
+	j.event, j.cloud = j.doc.Root, &cloudEvent{binary: true, encoded: true, bytes: data, tombstone: h.binding.tombstone}
 	return j.cloudEvent(ctx, store, h)
 }
 
@@ -167,12 +208,12 @@ func (j *fullValidator) cloudEvent(ctx context.Context, store *schemaStore, h *w
 	j.attributes()
 	j.unchecked = true // until the data have been checked
 	if !j.cloud.broken {
-		c, frame, err := j.dataSchema(ctx, store, h)
+		schemas, frame, err := j.dataSchemas(ctx, store, h)
 		if err != nil {
 			return err
 		}
-		if c != nil {
-			j.checkData(c, frame)
+		if j.unchecked = schemas == nil; !j.unchecked && !j.cloud.tombstone {
+			j.checkData(schemas, frame)
 		}
 	}
 	for i := range j.findings {
@@ -186,6 +227,11 @@ func (j *fullValidator) cloudEvent(ctx context.Context, store *schemaStore, h *w
 func mediaType(contentType string) string {
 	name, _, _ := strings.Cut(contentType, ";")
 	return strings.ToLower(strings.TrimSpace(name))
+}
+
+// isEventFormat reports whether a content type is that of a CloudEvent in structured mode.
+func isEventFormat(contentType string) bool {
+	return strings.HasPrefix(mediaType(contentType), "application/cloudevents")
 }
 
 // isJSONType reports whether a content type means JSON, as an absent one does.

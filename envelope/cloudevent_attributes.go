@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -46,18 +47,34 @@ func (j *fullValidator) attributes() {
 		}
 	}
 	for _, m := range j.event.Members {
-		isData := m.Name == "data" || m.Name == "data_base64"
+		isData := isDataMember(m.Name)
 		switch {
 		case m.Value.Kind == jsondoc.Null, isData && !j.cloud.binary:
 		case isData:
 			j.reportField(rules.CloudeventAttribute, m.Name, m.Value, "%s is not an attribute; in binary mode the data is the record's value", m.Name)
-		case m.Name == "" || !only(m.Name, "abcdefghijklmnopqrstuvwxyz0123456789"):
-			j.report(rules.CloudeventAttribute, j.doc.Key(m), "/"+jsondoc.EscapePointer(m.Name), "name",
-				"an attribute's name is %s, want only a-z and 0-9", quote(m.Name))
+		case !isAttributeName(m.Name):
+			j.attributeName(m)
 		default:
 			j.attributeValue(m.Name, m.Value)
 		}
 	}
+}
+
+func isAttributeName(name string) bool {
+	return name != "" && only(name, "abcdefghijklmnopqrstuvwxyz0123456789")
+}
+
+// attributeName reports an illegal name. Upper case in an extension is only a warning,
+// because SDKs read it and producers such as Debezium write it.
+func (j *fullValidator) attributeName(m jsondoc.Member) {
+	f := rules.CloudeventAttribute.At(j.position(j.doc.Key(m)), "an attribute's name is %s, want only a-z and 0-9", quote(m.Name))
+	f.Path, f.Key = "/"+jsondoc.EscapePointer(m.Name), "name"
+	lower := strings.ToLower(m.Name)
+	if _, defined := contextAttributeOf(lower); isAttributeName(lower) && !defined && !isDataMember(lower) {
+		f.Severity = evctl.Warning
+		j.attributeValue(m.Name, m.Value)
+	}
+	j.add(f)
 }
 
 func (j *fullValidator) attributeValue(name string, value *jsondoc.Node) {
@@ -136,8 +153,9 @@ func isURIReference(s string) bool {
 	return malformed == nil && badEscape == nil
 }
 
+// isDataSchema accepts "#", with which Azure Event Grid names no schema.
 func isDataSchema(s string) bool {
-	if _, ok := dataSchemaRef(s); ok {
+	if _, ok := dataSchemaRef(s); ok || s == "#" {
 		return true
 	}
 	u, err := url.Parse(s)

@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,65 +10,145 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// checkData validates the data of a CloudEvent as a plain record is validated, and
-// moves the findings to the event. The frame holds data that are bytes.
-func (j *fullValidator) checkData(c *compiledSchema, frame wire.Frame) {
-	e, ref := j.cloud, c.schema.SchemaRef
-	k := &fullValidator{options: j.options, role: j.role, file: j.file}
-	contentType := j.event.TextOf("datacontenttype")
-	path, located := "/data", false // located: the findings have their positions in the event
-	switch {
+// checkData validates a CloudEvent against each schema as a plain record is validated,
+// and moves the findings to the event. The frame holds data that are bytes.
+func (j *fullValidator) checkData(schemas []*compiledSchema, frame wire.Frame) {
+	d := dataCheck{fullValidator: j, frame: frame, contentType: j.event.TextOf("datacontenttype")}
+	if frame.Format != wire.Bare { // the wire header tells the format
+		d.contentType = ""
+	}
+	if e := j.cloud; e.encoded {
+		d.text = frame.Payload
+	} else if e.data != nil {
+		d.text = j.doc.Text[e.data.Start:e.data.End]
+	}
+	for _, c := range schemas {
+		if c.err == nil && c.bytes == nil && d.isWhole(c) {
+			d.wholeEvent(c)
+		} else {
+			d.dataAlone(c)
+		}
+	}
+	if !d.seen && len(d.text) > 0 {
+		k, reason := d.record(), errors.New("the schema describes a whole CloudEvent, but not its data")
+		if schemas[0].declares("data") {
+			reason = d.wrongType(schemas[0])
+		}
+		k.recordNotChecked(schemas[0].schema.SchemaRef, reason)
+		d.take(k, "/data", false)
+	}
+}
+
+// A dataCheck is the state of checkData.
+type dataCheck struct {
+	*fullValidator
+	frame       wire.Frame
+	contentType string
+	text        []byte // the data; empty if there is none
+	seen        bool   // a schema was applied to the data, or a finding says why not
+}
+
+// record returns a validator whose findings are for take.
+func (d *dataCheck) record() *fullValidator {
+	return &fullValidator{options: d.options, role: d.role, file: d.file}
+}
+
+// take moves the findings of k to a path of the event. located means that they have their
+// positions in the event.
+func (d *dataCheck) take(k *fullValidator, path string, located bool) {
+	d.unchecked = d.unchecked || k.unchecked
+	for _, f := range k.findings {
+		if f.Path = path + strings.TrimPrefix(f.Path, "/payload"); !located {
+			f.Position = d.dataPosition()
+		}
+		d.findings = append(d.findings, f)
+	}
+}
+
+func (d *dataCheck) isWhole(c *compiledSchema) bool {
+	data := d.cloud.data
+	if d.cloud.encoded && (c.declares("data") || c.declares("specversion")) {
+		if doc, err := jsondoc.Parse("", d.text); err == nil {
+			data = doc.Root
+		}
+	}
+	return c.describesEvent(data, d.cloud.binary)
+}
+
+func (d *dataCheck) wrongType(c *compiledSchema) error {
+	return fmt.Errorf("datacontenttype is %s, but the schema is for %s data", quote(d.contentType), c.schema.Format)
+}
+
+// excludes reports whether a content type rules out data in a format. Avro and Protobuf
+// have no standard media type, so any binary type may be theirs.
+func excludes(contentType string, format evctl.Format) bool {
+	name, other := mediaType(contentType), "avro"
+	switch format {
+	case evctl.JSON:
+		return !isJSONType(name)
+	case evctl.Avro:
+		other = "protobuf"
+	}
+	return name != "" && isJSONType(name) || strings.HasPrefix(name, "text/") || strings.HasSuffix(name, "xml") || strings.HasSuffix(name, other)
+}
+
+// dataAlone applies a schema to the data.
+func (d *dataCheck) dataAlone(c *compiledSchema) {
+	e, ref, k, located := d.cloud, c.schema.SchemaRef, d.record(), false
+	switch d.seen = true; {
 	case c.err != nil:
 		k.recordNotChecked(ref, c.err)
 	case c.bytes != nil && !e.encoded && e.data != nil:
 		k.recordNotChecked(ref, errors.New("the schema is "+string(c.schema.Format)+"; put the serialized bytes into data_base64"))
+	case excludes(d.contentType, c.schema.Format):
+		k.recordNotChecked(ref, d.wrongType(c))
 	case c.bytes != nil:
-		j.binaryData(k, c, frame)
-	case c.describesCloudEvent() && e.member() != "" && !c.declares(e.member()):
-		k.recordNotChecked(ref, errors.New("the schema describes a whole CloudEvent, but not its "+e.member()))
-	case c.describesCloudEvent() && !e.binary:
-		k.doc, path, located = j.doc, "", true
-		k.jsonPayload(c, j.event)
-	case !isJSONType(contentType) && frame.Format == wire.Bare:
-		k.recordNotChecked(ref, fmt.Errorf("datacontenttype is %s, but a JSON Schema needs JSON data", quote(contentType)))
-	case c.describesCloudEvent():
-		if path = ""; len(frame.Payload) == 0 {
-			k.jsonRecord(c, j.doc.Text)
-		} else if k.parseValue(frame.Payload) {
-			k.doc = nil
-			k.jsonRecord(c, slices.Concat([]byte(`{"data":`), frame.Payload, []byte(","), j.doc.Text[1:]))
-		}
-	case e.encoded && len(frame.Payload) > 0:
-		located = e.binary
-		k.jsonRecord(c, frame.Payload)
-	case e.encoded || e.data == nil:
-		if !c.accepts(j.role, []byte("null")) {
+		d.binaryData(k, c, d.frame)
+	case len(d.text) == 0:
+		if !c.accepts(d.role, []byte("null")) {
 			k.add(rules.PayloadValid.At(k.start(), "%s: the event has no data, but the schema does not allow null", ref))
 		}
-	case !c.accepts(j.role, j.doc.Text[e.data.Start:e.data.End]):
-		k.doc, located = j.doc, true
+	case e.encoded:
+		located = e.binary
+		k.jsonRecord(c, d.text)
+	case !c.accepts(d.role, d.text):
+		k.doc, located = d.doc, true
 		k.jsonPayload(c, e.data)
 	}
-	j.unchecked = k.unchecked
-	for _, f := range k.findings {
-		if f.Path = path + strings.TrimPrefix(f.Path, "/payload"); !located {
-			f.Position = j.dataPosition()
-		}
-		j.findings = append(j.findings, f)
-	}
+	d.take(k, "/data", located)
 }
 
-// member returns the member that holds the data in structured mode; "" without data.
-func (e *cloudEvent) member() string {
-	switch {
-	case e.data == nil && len(e.bytes) == 0:
-		return ""
-	case e.encoded && !e.binary:
-		return "data_base64"
+// wholeEvent applies a schema to the event in structured mode, with JSON bytes decoded
+// into data. It leaves out data and a content-type header that the schema does not declare.
+func (d *dataCheck) wholeEvent(c *compiledSchema) {
+	e, k := d.cloud, d.record()
+	withData := len(d.text) > 0 && c.declares("data") && (!e.encoded || isJSONType(d.contentType))
+	d.whole, d.seen = true, d.seen || withData
+	if !e.encoded && (withData || e.data == nil) {
+		k.doc = d.doc
+		k.jsonPayload(c, d.event)
+		d.take(k, "", true)
+		return
 	}
-	return "data"
+	var members [][]byte
+	if withData {
+		if parser := d.record(); !parser.parseValue(d.text) {
+			d.take(parser, "/data", e.binary)
+			return
+		}
+		members = append(members, slices.Concat([]byte(`"data":`), d.text))
+	}
+	for _, m := range d.event.Members {
+		optional := isDataMember(m.Name) || e.binary && m.Name == "datacontenttype"
+		if !(withData && isDataMember(m.Name)) && (!optional || c.declares(m.Name)) {
+			members = append(members, slices.Concat(jsondoc.AppendString(nil, m.Name), []byte(":"), d.doc.Text[m.Value.Start:m.Value.End]))
+		}
+	}
+	k.jsonRecord(c, slices.Concat([]byte("{"), bytes.Join(members, []byte(",")), []byte("}")))
+	d.take(k, "", false)
 }
 
 // binaryData validates Avro or Protobuf with k. The message indexes of a wire header may

@@ -9,7 +9,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
-	"github.com/evctl/evctl/internal/schema/jsonschema"
 )
 
 // A schemaChoice is what selected the schema of a CloudEvent's data.
@@ -31,10 +30,11 @@ func dataSchemaRef(uri string) (evctl.SchemaRef, bool) {
 	return ref, err == nil && !strings.Contains(text, ":")
 }
 
-// dataSchema selects the schema of the data: by dataschema, then by a wire header, then
-// the caller's subject or the latest version of the type. It returns the data without
-// their wire header too. A nil schema means that a finding says why there is none.
-func (j *fullValidator) dataSchema(ctx context.Context, store *schemaStore, h *wireHeader) (*compiledSchema, wire.Frame, error) {
+// dataSchemas selects the schema of the data: by dataschema, then by a wire header, then
+// the caller's subject or the latest version of the type. If these differ and one is of
+// the whole event, all of them apply. It returns the data without their wire header too.
+// Without schemas, a finding says why there is none.
+func (j *fullValidator) dataSchemas(ctx context.Context, store *schemaStore, h *wireHeader) ([]*compiledSchema, wire.Frame, error) {
 	s := schemaSearch{fullValidator: j, store: store}
 	if h != nil {
 		s.header = *h
@@ -44,22 +44,23 @@ func (j *fullValidator) dataSchema(ctx context.Context, store *schemaStore, h *w
 		j.report(rules.PayloadUnchecked, j.event, "", "", "the data was not checked: no registry is configured")
 		return nil, s.frame, nil
 	}
-	for _, step := range []func(context.Context) (bool, error){s.byDefault, s.byDataSchema, s.byWireHeader, s.settle} {
+	for _, step := range []func(context.Context) (bool, error){s.byDefault, s.byDataSchema, s.byWireHeader, s.settle, s.byReader} {
 		if ok, err := step(ctx); !ok || err != nil {
 			return nil, s.frame, err
 		}
 	}
-	return s.found, s.frame, nil
+	return s.all, s.frame, nil
 }
 
-// A schemaSearch is the state of dataSchema. A step returns false after a finding that
+// A schemaSearch is the state of dataSchemas. A step returns false after a finding that
 // leaves the data without a schema.
 type schemaSearch struct {
 	*fullValidator
 	store    *schemaStore
 	header   wireHeader
-	expected *compiledSchema // by the caller or by the type; its schema may be nil
-	found    *compiledSchema // likewise
+	expected *compiledSchema   // by the caller or by the type; its schema may be nil
+	found    *compiledSchema   // likewise
+	all      []*compiledSchema // found first, and the others that apply
 	by       schemaChoice
 	frame    wire.Frame
 	stray    bool // dataschema matches no schema
@@ -160,7 +161,9 @@ func (s *schemaSearch) byWireHeader(ctx context.Context) (bool, error) {
 	switch {
 	case s.by != byDataSchema && len(known) > 0:
 		s.found, s.by = s.store.compileNamed(s.prefer(known)), byWireHeader
-	case said == agrees, len(known) > 0 && s.store.compileNamed(known[0]).describesCloudEvent():
+	case said == agrees:
+	case len(known) > 0 && known[0].Subject != s.found.subject() && combine(s.found, s.store.compileNamed(s.prefer(known))):
+		s.all = append(s.all, s.store.compileNamed(s.prefer(known)))
 	case s.by == byDataSchema && said == differs:
 		s.reportAttribute(rules.HeaderAgrees, "", "the schema in the %s is %s, want %s", name.Format, spell(name, known...), s.found.spell(name.Format))
 		return false, nil
@@ -204,14 +207,19 @@ func (s *schemaSearch) settle(ctx context.Context) (bool, error) {
 		return s.unknown("", "no schema is known for the CloudEvent")
 	}
 	s.subject, s.result.ref = found.Subject, found.SchemaRef
-	if s.stray && !s.found.describesCloudEvent() {
+	if s.stray {
 		at := s.attribute("dataschema")
-		if s.by == byType && s.found.id() != "" && !s.role.names() {
+		if s.by != byWireHeader && s.found.id() != "" && !s.role.names() {
 			return s.unknown("dataschema", "dataschema is %s, want the $id of a version of %s, such as %s", s.show(at), found.Subject, quote(s.found.id()))
 		}
 		s.report(rules.DataschemaKnown, at, "/dataschema", found.Subject, "dataschema %s is not the $id of a registered schema; the data was checked against %s", s.show(at), found.SchemaRef)
 	}
-	if want := s.expected.subject(); want != "" && want != found.Subject && !s.expected.describesCloudEvent() && !s.found.describesCloudEvent() {
+	s.all, s.cloud.by = slices.Insert(s.all, 0, s.found), s.by
+	switch want := s.expected.subject(); {
+	case want == "" || s.indexOf(want) >= 0:
+	case combine(s.found, s.expected):
+		s.all = append(s.all, s.expected)
+	default:
 		rule, attribute := rules.SchemaRefAgrees, "dataschema"
 		if s.by == byWireHeader {
 			rule, attribute = rules.HeaderAgrees, ""
@@ -219,43 +227,37 @@ func (s *schemaSearch) settle(ctx context.Context) (bool, error) {
 		s.reportAttribute(rule, attribute, "the event's schema is %s, want a version of %s", found.SchemaRef, want)
 		return false, nil
 	}
-	if s.role.names() {
-		reader, err := s.store.schemaFor(ctx, s.role.with)
-		switch {
-		case err != nil:
-			return false, err
-		case reader.schema == nil:
-			return s.unknown("", "the reader's schema %s is not registered", s.role.with)
-		case reader.subject() != found.Subject:
-			s.reportAttribute(rules.SchemaKnown, "type", "the event's schema is %s, but the reader's schema is for %s", found.SchemaRef, reader.subject())
-			return false, nil
-		case found.Format == evctl.JSON || s.by == byType: // bytes are read with the writer's schema if it is known
-			s.found, s.by = reader, byCaller
-		}
-	}
-	s.cloud.by = s.by
 	return true, nil
 }
 
-// declaredNames returns the member names that a JSON Schema declares at its top level.
-func declaredNames(schema *evctl.Schema, semantics evctl.Semantics) []string {
-	if schema.Format != evctl.JSON {
-		return nil
-	}
-	p, err := jsonschema.NewProjection(schema, semantics)
-	if err != nil {
-		return nil // compiling it says so
-	}
-	return p.Facts(p.Root()).Names
+// combine reports whether schemas of two subjects can apply to one event.
+func combine(a, b *compiledSchema) bool {
+	return a.declares("specversion") || b.declares("specversion")
 }
 
-func (c *compiledSchema) declares(name string) bool { return slices.Contains(c.declared(), name) }
+func (s *schemaSearch) indexOf(subject string) int {
+	return slices.IndexFunc(s.all, func(c *compiledSchema) bool { return c.subject() == subject })
+}
 
-// describesCloudEvent reports whether the schema is of a whole CloudEvent instead of its
-// data. Data may use some of the same names.
-func (c *compiledSchema) describesCloudEvent() bool {
-	version, data := c.declares("specversion"), c.declares("data") || c.declares("data_base64")
-	return version && data || (version || data) && c.declares("source") && c.declares("type")
+// byReader puts the reader's schema in the place of the writer's.
+func (s *schemaSearch) byReader(ctx context.Context) (bool, error) {
+	if !s.role.names() {
+		return true, nil
+	}
+	reader, err := s.store.schemaFor(ctx, s.role.with)
+	if err != nil {
+		return false, err
+	}
+	switch i := s.indexOf(reader.subject()); {
+	case reader.schema == nil:
+		return s.unknown("", "the reader's schema %s is not registered", s.role.with)
+	case i < 0:
+		s.reportAttribute(rules.SchemaKnown, "type", "the event's schema is %s, but the reader's schema is for %s", s.found.schema.SchemaRef, reader.subject())
+		return false, nil
+	case s.all[i].schema.Format == evctl.JSON || s.by == byType: // bytes are read with the writer's schema if it is known
+		s.all[i], s.cloud.by = reader, byCaller
+	}
+	return true, nil
 }
 
 // An idIndex finds versions by their $id. It is filled on first use.

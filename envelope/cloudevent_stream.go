@@ -2,10 +2,7 @@ package envelope
 
 import (
 	"cmp"
-	"strconv"
 	"strings"
-
-	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // CloudEventCounts are the counts of the CloudEvents in a stream.
@@ -17,6 +14,12 @@ type CloudEventCounts struct {
 	ByWireHeader int `json:"by_wire_header"`
 	ByType       int `json:"by_type"`
 	ByCaller     int `json:"by_caller"`
+	// Whole counts events, and plain records that are CloudEvents, to which a schema was
+	// applied as a whole instead of to their data.
+	Whole int `json:"whole"`
+	// Tombstones counts events in binary mode without a value. Their attributes were
+	// checked, and their schema is known.
+	Tombstones int `json:"tombstones"`
 	// Unordered counts events whose id was checked but whose order was not, because they
 	// have no aggregate or version; see [CloudEvents].
 	Unordered int `json:"unordered"`
@@ -28,21 +31,30 @@ func (c *CloudEventCounts) add(other CloudEventCounts) {
 	c.ByWireHeader += other.ByWireHeader
 	c.ByType += other.ByType
 	c.ByCaller += other.ByCaller
+	c.Whole += other.Whole
+	c.Tombstones += other.Tombstones
 	c.Unordered += other.Unordered
 }
 
 func (c *CloudEventCounts) count(r *result) {
-	if c.Events++; r.unchecked {
+	if r.whole {
+		c.Whole++
+	}
+	if r.cloud == nil {
 		return
 	}
-	switch r.cloud.by {
-	case byDataSchema:
+	c.Events++
+	switch by := r.cloud.by; {
+	case r.unchecked:
+	case r.cloud.tombstone:
+		c.Tombstones++
+	case by == byDataSchema:
 		c.ByDataSchema++
-	case byWireHeader:
+	case by == byWireHeader:
 		c.ByWireHeader++
-	case byType:
+	case by == byType:
 		c.ByType++
-	case byCaller:
+	case by == byCaller:
 		c.ByCaller++
 	}
 }
@@ -58,7 +70,7 @@ func (s *stream) stampCloudEvent(e *entry) {
 	if e.stamped = !s.Unordered && len(source) > 0 && len(id) > 0; !e.stamped {
 		return
 	}
-	e.stamp = stamp{id: digestOf(source, id), content: r.cloudContent(), line: e.line}
+	e.stamp = stamp{id: digestOf(source, id), content: r.cloudContent(o), line: e.line}
 	if at, aggregate := r.attribute(o.VersionAttribute), r.cloudAggregate(o); o.VersionAttribute != "" && at != nil && aggregate != "" {
 		if version, ok := aggregateVersionOf(at); ok {
 			e.stamp.aggregate, e.stamp.epoch, e.stamp.version = digestOf(source, []byte(aggregate)), 1, version
@@ -75,16 +87,13 @@ func (r *result) cloudAggregate(o CloudEvents) string {
 }
 
 // cloudContent hashes attributes as the strings that headers carry, and data by value, so
-// that an event has the same content in both modes.
-func (r *result) cloudContent() content {
+// that an event has the same content in both modes. It leaves out the other attributes,
+// which an intermediary may set on each delivery.
+func (r *result) cloudContent(o CloudEvents) content {
 	var sum uint64
-	for _, m := range r.event.Members {
-		text := m.Value.Text
-		if m.Value.Kind == jsondoc.Bool {
-			text = strconv.FormatBool(m.Value.Bool)
-		}
-		if m.Value.Kind != jsondoc.Null && m.Value != r.cloud.data && m.Name != "datacontenttype" {
-			sum += digestOf([]byte(m.Name), []byte(text)).high
+	for _, name := range []string{"type", "subject", "dataschema", o.VersionAttribute, o.AggregateAttribute} {
+		if at := r.attribute(name); at != nil {
+			sum += digestOf([]byte(name), []byte(at.Text)).high
 		}
 	}
 	data := r.cloud.bytes

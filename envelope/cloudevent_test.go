@@ -17,6 +17,7 @@ import (
 
 // cloudSchemas returns a bundle's schemas, of which three have registry ids.
 func cloudSchemas(t testing.TB) *envelope.Files {
+	const attributes = `"specversion":{},"id":{},"source":{},"type":{}`
 	fsys := fstest.MapFS{}
 	for name, text := range map[string]string{
 		"order.paid/1.json": `{"$id":"https://example.com/paid/1","type":"object","properties":{"amount":{"type":"string"}}}`,
@@ -30,8 +31,15 @@ func cloudSchemas(t testing.TB) *envelope.Files {
 			{"properties":{"type":{"const":"whole"},"data":{"properties":{"amount":{"type":"integer"}}}},"required":["type"]},
 			{"properties":{"type":{"const":"other"},"data":{"type":"string"}},"required":["type"]}]}],
 			"$defs":{"base":{"properties":{"specversion":{},"id":{},"source":{}}}}}`,
-		"count/1.avsc": `{"type":"record","name":"C","fields":[{"name":"n","type":"int"},{"name":"text","type":"string"}]}`,
-		"note/1.proto": `syntax = "proto3"; message Note { string text = 1; } message Other { int32 n = 1; }`,
+		"event/1.json": `{"$id":"https://example.com/event/1","properties":{` + attributes + `,"dataschema":{},"data_base64":{},
+			"data":{"properties":{"amount":{"type":"integer","maximum":9}}}}}`,
+		"generic/1.json": `{"properties":{` + attributes + `,"dataschema":{},"datacontenttype":{},"data":{},"data_base64":{}}}`,
+		"bare/1.json":    `{"properties":{` + attributes + `,"dataschema":{}}}`,
+		"partial/1.json": `{"required":["type","data"],"properties":{"id":{},"type":{},"data":{"properties":{"amount":{"type":"integer"}}}}}`,
+		"hook/1.json":    `{"required":["source","type","data"],"properties":{"source":{},"type":{},"data":{},"try":{"type":"integer"}}}`,
+		"batch/1.json":   `{"type":"array","items":{"properties":{` + attributes + `}}}`,
+		"count/1.avsc":   `{"type":"record","name":"C","fields":[{"name":"n","type":"int"},{"name":"text","type":"string"}]}`,
+		"note/1.proto":   `syntax = "proto3"; message Note { string text = 1; } message Other { int32 n = 1; }`,
 	} {
 		fsys["events/"+name] = &fstest.MapFile{Data: []byte(text)}
 	}
@@ -146,9 +154,26 @@ func cloudCases() map[string]cloudCase {
 		"data with a specversion": {structured("Plain", `"data":{"specversion":"x"}`), "payload-valid /data/specversion"},
 		"whole":                   {structured("whole", good), ""},
 		"whole, wrong data":       {structured("whole", bad), "payload-valid /type; payload-valid /data; " + wrong},
-		"whole, base64":           {structured("whole", inBase64(`{}`)), "payload-unchecked /data"},
+		"whole, base64":           {structured("whole", inBase64(`{}`)), ""},
 		"whole, binary":           {binaryMode("whole", `{"amount":5}`), ""},
 
+		"whole, wrong base64":     {structured("event", inBase64(`{"amount":"5"}`)), wrong},
+		"whole, XML":              {structured("generic", `"datacontenttype":"text/xml"`, inBase64("<a/>")), "payload-unchecked /data"},
+		"whole, content-type":     {binaryMode("event", `{"amount":5}`, "content-type=application/json"), ""},
+		"whole, not JSON":         {binaryMode("event", `1,"id":2`), "event-json /data"},
+		"whole without data":      {structured("bare", good), "payload-unchecked /data"},
+		"whole, unregistered $id": {structured("event", `"dataschema":"https://example.com/event/9"`, good), "schema-known /dataschema"},
+		"whole by dataschema":     {structured(paid, `"dataschema":"events/generic@1"`, bad), wrong},
+		"whole by type":           {structured("event", `"dataschema":"events/order.paid@2"`, `"data":{"amount":10}`), wrong},
+		"attributes and data":     {structured("bare", `"dataschema":"events/order.paid@2"`, good), ""},
+		"whole and Avro":          {structured("generic", `"dataschema":"events/count@1"`, `"datacontenttype":"avro/binary"`, inBase64("\x02\x02a")), ""},
+		"data with data":          {structured("hook", `"data":{"source":1,"type":1,"data":1,"try":"x"}`), "payload-valid /data/try"},
+		"data with data, binary":  {binaryMode("hook", `{"source":1,"type":1,"data":1}`), ""},
+		"both modes":              {binaryMode(paid, string(structured(paid, bad).Text), "content-type=application/json"), wrong},
+		"dataschema of nothing":   {structured(paid, `"dataschema":"#"`, good), ""},
+
+		"Avro, JSON type":         {binaryMode("count", "\x02\x02a", "content-type=application/json"), "payload-unchecked /data"},
+		"Protobuf, JSON type":     {structured("note", `"datacontenttype":"application/json"`), "payload-unchecked /data"},
 		"Avro":                    {structured("count", inBase64("\x02\x02a")), ""},
 		"Avro like a prefix":      {structured("count", inBase64("\x00\x08abcd")), ""},
 		"Avro, truncated":         {structured("count", inBase64("\x02\x04a")), "payload-valid /data/text"},
@@ -215,8 +240,10 @@ func TestCloudEventsNeedTheOption(t *testing.T) {
 		}
 	}
 	reading := envelope.NewChecker(cloudSchemas(t), envelope.Options{Role: envelope.Reader(evctl.SchemaRef{})})
-	if _, found := readRecords(t, reading, "order.paid", structured("order.paid", `"data":{}`)); rulesAndPaths(found) != "not-an-event" {
-		t.Errorf("with a subject: got %v", found)
+	for _, r := range []envelope.Record{structured("order.paid", `"data":{}`), binaryMode("order.paid", "{}")} {
+		if _, found := readRecords(t, reading, "order.paid", r); rulesAndPaths(found) != "not-an-event" {
+			t.Errorf("%s with a subject: got %v", r.Text, found)
+		}
 	}
 }
 
@@ -249,6 +276,18 @@ func TestCloudEventsUnderASubjectOrAReader(t *testing.T) {
 		{"whole", "", structured("whole", good, `"Any_Name":1`), "", 1},
 		{"Plain", "", envelope.Record{Text: []byte(`{"specversion":3}`)}, "", 1},
 		{"Plain", "", structured("x", `"data":{"specversion":3}`), "", 0},
+		{"order.paid", "", structured("x", `"dataschema":"https://example.com/paid/3"`, good), "schema-known /dataschema", 0},
+		{"order.paid", "", envelope.Record{Text: []byte(`{"specVersion":"1.0","id":"1","source":"/s","type":"x",` + good + `}`)},
+			"cloudevent-attribute; cloudevent-attribute /specVersion", 0},
+		{"order.paid", "", envelope.Record{Text: []byte(`{"specVersion":"1.5","amount":1}`)}, "", 1},
+		{"partial", "", structured("x", good), "", 1},
+		{"partial", "", structured("x", `"data":{"id":"1","amount":"5"}`), wrong, 1},
+		{"partial", "", binaryMode("x", `{"amount":"5"}`), wrong, 0},
+		{"hook", "", binaryMode("x", `{"source":1,"type":1,"try":1}`), "payload-valid /data", 0},
+		{"event", "", structured("x", inBase64(`{"amount":"5"}`)), wrong, 0},
+		{"event", "", binaryMode("x", string(structured("x", good).Text), "content-type=application/json"), "", 1},
+		{"batch", "", batch, "", 1},
+		{"", "order.paid", structured("order.paid", `"dataschema":"events/generic@1"`, bad), wrong, 0},
 		{"", "order.paid", structured("order.paid", `"dataschema":"events/order.paid@1"`, bad), wrong, 0},
 		{"", "order.paid", structured("order.paid", `"dataschema":"events/order.paid@9"`, good), "", 0},
 		{"", "order.paid", structured("ping", good), "schema-known /type", 0},
@@ -282,6 +321,13 @@ func TestBatchOfCloudEvents(t *testing.T) {
 	if v := invalid.Violations()[0]; string(batch[v.Offset:][:v.Length]) != `"5"` {
 		t.Errorf("got %+v", v)
 	}
+	if err := cloudValidator(t).Validate([]byte("[ ]")); err != nil {
+		t.Errorf("the empty batch: %v", err)
+	}
+	invalid, ok = errors.AsType[*envelope.InvalidError](cloudValidator(t).Validate(fmt.Appendf(nil, "[%s,7]", structured("ping").Text)))
+	if !ok || invalid.Findings()[0].Path != "/1" {
+		t.Errorf("an item that is no event: got %v", invalid)
+	}
 	sum, found := readRecords(t, envelope.NewChecker(cloudSchemas(t), accepting()), "", envelope.Record{Text: batch})
 	if sum.Events != 2 || rulesAndPaths(found) != "payload-valid /data/amount; event-id-reused /id" || found[0].Position.Line != 2 {
 		t.Errorf("got %+v, %v", sum, found)
@@ -294,21 +340,21 @@ func TestIDsAndOrderOfCloudEvents(t *testing.T) {
 	}
 	records := []envelope.Record{
 		event("1", "/shop", "1"),
-		structured("order.paid", `"subject":"o1"`, `"seq":1`, `"data":{"amount":5}`), // the same event
+		structured("order.paid", `"subject":"o1"`, `"seq":1`, `"knativearrivaltime":"now"`, `"data":{"amount":5}`), // the same event
 		event("1", "/other", "7"),
 		event("2", "/shop", "003"),
-		event("2", "/shop", "4"),
+		event("2", "/shop", "4"), // a redelivery unless seq orders the events
 		event("3", "/shop", "x"),
 	}
 	for attribute, want := range map[string]string{
-		"":    "event-id-reused /id",
+		"":    "",
 		"seq": "version-gap /seq; event-id-reused /id; cloudevent-attribute /seq",
 	} {
 		o := accepting()
 		o.CloudEvents.VersionAttribute = attribute
 		sum, found := readRecords(t, envelope.NewChecker(cloudSchemas(t), o), "", records...)
-		unordered := map[string]int{"": 6, "seq": 1}[attribute]
-		if got := rulesAndPaths(found); got != want || sum.Redelivered != 1 || sum.CloudEvents.Unordered != unordered || sum.CloudEvents.ByType != 6 {
+		unordered, again := map[string]int{"": 6, "seq": 1}[attribute], map[string]int{"": 2, "seq": 1}[attribute]
+		if got := rulesAndPaths(found); got != want || sum.Redelivered != again || sum.CloudEvents.Unordered != unordered || sum.CloudEvents.ByType != 6 {
 			t.Errorf("attribute %q: got %q, %+v", attribute, got, sum)
 		}
 	}

@@ -52,7 +52,7 @@ func (s *stream) reportForeign(e *entry) {
 		kind = "has an event inside its member " + quote(object.Members[i].Name)
 	}
 	switch {
-	case object.Get("specversion") != nil:
+	case versionMember(object) != "":
 		kind, why = "is a CloudEvent", ", and CloudEvents are not accepted"
 	case !e.header.none():
 		kind += ", and its " + e.header.name.Schema() + " is unknown"
@@ -80,11 +80,12 @@ func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 		}
 	}
 	c, other, err := s.plainSchema(ctx, name)
-	if c == nil || err != nil || j.doc != nil && holdsData(j.doc.Root, e.header, c) {
+	if c == nil || err != nil || j.doc != nil && !c.describesRecord(j.doc.Root, e.header) {
 		return err
 	}
 	ref := c.schema.SchemaRef
 	j.subject, j.result.ref = ref.Subject, ref
+	j.whole = j.doc != nil && isCloudEvent(j.doc.Root, e.header) && c.declares("data")
 	switch {
 	case other:
 		j.add(rules.HeaderAgrees.At(j.start(), "the schema in the %s is %s, want a version of %s", name.Format, spell(name, c.schema), s.expected().Subject))
@@ -101,16 +102,6 @@ func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 	evctl.SortFindings(j.findings)
 	e.result, e.plain = j.result, true
 	return nil
-}
-
-// holdsData reports whether a record is a CloudEvent, or a batch, of which the schema
-// describes only the data.
-func holdsData(record *jsondoc.Node, h *wireHeader, c *compiledSchema) bool {
-	if !isCloudEvent(record, h) {
-		return isBatch(record)
-	}
-	hasData := record.Get("data") != nil || record.Get("data_base64") != nil
-	return !c.describesCloudEvent() && (hasData || !c.declares("specversion"))
 }
 
 // expected returns the schema that the user named for plain records, or the zero ref.

@@ -30,8 +30,8 @@ type compiledSchema struct {
 	bytes *codec             // of a schema that is no JSON Schema
 	names func() []wire.Name // that headers may have for the schema
 
-	id       func() string   // its absolute $id, or ""
-	declared func() []string // see declaredNames
+	id    func() string // its absolute $id, or ""
+	shape func() shape
 
 	// The libraries word the faults. They are compiled when the first is asked for.
 	writer func() (*jsonschema.Validator, error)
@@ -60,7 +60,7 @@ func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
 	c := &compiledSchema{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
 	c.names = sync.OnceValue(func() []wire.Name { return namesOf(c) })
 	c.id = sync.OnceValue(func() string { return absoluteID(schema) })
-	c.declared = sync.OnceValue(func() []string { return declaredNames(schema, semantics) })
+	c.shape = sync.OnceValue(func() shape { return shapeOf(schema, semantics) })
 	if schema.Format != evctl.JSON {
 		c.bytes, c.err = compileBinary(schema)
 		return c

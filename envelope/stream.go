@@ -142,13 +142,13 @@ func (s *stream) record(ctx context.Context, f *frame) error {
 	r, err := s.Records()
 	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last}
 	if err == nil && s.Framed {
-		b := s.checker.options.binding(r.Headers, r.Header, r.Text)
+		b := bindingOf(r.Headers, r.Header, r.Text, s.checker.options.MaxBytes)
 		if b == nil || b.attributes == nil { // else the text is data, whose schema decides how they are framed
 			f.text, f.header, err = s.unwrap(ctx, r)
 		}
 		if b != nil {
 			f.header = cmp.Or(f.header, &wireHeader{})
-			f.header.binding = b
+			f.header.binding, b.tombstone = b, r.Text == nil
 		}
 	}
 	f.size = len(f.text)
@@ -214,7 +214,7 @@ func shift(p *evctl.Position, line int) {
 
 func (s *stream) count(r *result) {
 	s.summary.Events++
-	if r.cloud != nil {
+	if r.cloud != nil || r.whole {
 		s.summary.CloudEvents.count(r)
 	}
 	if r.unregistered {

@@ -86,7 +86,10 @@ func (v *Validator) ValidateMessage(role Role, headers []Header, value []byte) e
 			schemaID = h.Value
 		}
 	}
-	b := c.options.binding(headers, schemaID, value)
+	var b *binding
+	if c.options.CloudEvents.Accept {
+		b = bindingOf(headers, schemaID, value, c.options.MaxBytes)
+	}
 	var h wireHeader
 	if b == nil || b.attributes == nil {
 		value, h = unwrap(schemaID, value, c.options.MaxBytes)
@@ -131,6 +134,8 @@ func (c *Checker) validate(role *Role, event []byte, h *wireHeader) (subject str
 		switch {
 		case said == valid && (h == nil || h.agreesWith(*role, by, c.store)):
 			return by.subject(), nil
+		case c.options.CloudEvents.Accept && h.none() && isEmptyBatch(event):
+			return "", nil
 		case said == invalid && !(c.options.CloudEvents.Accept && mayBeCloudEvent(event, h)):
 			return by.subject(), &InvalidError{checker: c, asked: unusual(role, h), event: event, keyword: fault.Keyword, offset: fault.Offset}
 		}

@@ -10,5 +10,6 @@ var EventIDReused = evctl.Rule{
 
 Consumers deduplicate by id, so they drop the second event and its effect is lost. Events are compared by value: member
 order and whitespace are ignored. Never edit an event, and generate a new id for each new event. The id of a
-CloudEvent is compared within its source.`,
+CloudEvent is compared within its source, and its content is type, subject, dataschema, data and the attributes that
+order it.`,
 }

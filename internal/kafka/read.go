@@ -13,8 +13,8 @@ import (
 // A Record is one event of a partition.
 type Record struct {
 	Offset int64
-	Value  []byte
-	Last   bool // no other is at hand yet
+	Value  []byte // nil in a tombstone
+	Last   bool   // no other is at hand yet
 
 	headers []kgo.RecordHeader
 }
@@ -42,7 +42,7 @@ func (r Record) Headers() iter.Seq2[string, []byte] {
 }
 
 // A Reader returns the records of a range, one after another, then io.EOF.
-// Tombstones and control records are passed over.
+// Control records are passed over.
 type Reader struct {
 	Range
 	Skipped int64 // offsets between a group's committed offset and the range
@@ -54,7 +54,6 @@ type Reader struct {
 	ended      bool          // batches is closed; known to the delivery alone
 	next, done atomic.Int64  // offsets
 	silent     atomic.Int64  // records that were expected and did not come
-	tombstones atomic.Int64
 }
 
 func newReader(ctx context.Context, r Range) *Reader {
@@ -93,9 +92,6 @@ func (r *Reader) Reached() int64 { return r.next.Load() }
 // Silent counts the offsets at the end of the range that compaction has removed.
 func (r *Reader) Silent() int64 { return r.silent.Load() }
 
-// Tombstones counts the records without a value among those read.
-func (r *Reader) Tombstones() int { return int(r.tombstones.Load()) }
-
 // hand passes records on; false means that the range has ended.
 func (r *Reader) hand(records []*kgo.Record) bool {
 	var batch []*kgo.Record
@@ -106,11 +102,7 @@ func (r *Reader) hand(records []*kgo.Record) bool {
 			break
 		}
 		next = max(next, record.Offset+1) // a probe may be past control records
-		switch {
-		case record.Attrs.IsControl():
-		case record.Value == nil:
-			r.tombstones.Add(1)
-		default:
+		if !record.Attrs.IsControl() {
 			batch = append(batch, record)
 		}
 	}

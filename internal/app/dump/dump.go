@@ -77,8 +77,8 @@ func (p *replay) Read(b []byte) (n int, err error) {
 	return n, p.err
 }
 
-// Unwrap returns the records of source without their wrappers. Each keeps the position
-// of its wrapper.
+// Unwrap returns the records of source without their wrappers, and skips tombstones. Each
+// record keeps the position of its wrapper.
 func Unwrap(source func() (envelope.Record, error), counts Counts) func() (envelope.Record, error) {
 	return (&unwrapper{source: source, counts: counts, single: true}).next
 }
@@ -95,6 +95,10 @@ type unwrapper struct {
 func (u *unwrapper) next() (envelope.Record, error) {
 	for len(u.pending) == 0 {
 		outer, err := u.source()
+		if err == nil && u.single && isTombstone(outer) {
+			u.counts[Tombstones]++
+			continue
+		}
 		if err != nil || u.single && (outer.Header != nil || !mayBeWrapper(outer.Text)) {
 			return outer, err
 		}
@@ -128,14 +132,17 @@ func (u *unwrapper) next() (envelope.Record, error) {
 	return r, nil
 }
 
+// isTombstone reports whether a record has nothing to validate.
+func isTombstone(r envelope.Record) bool { return r.Text == nil && !r.IsBinaryCloudEvent() }
+
 // maxDepth limits wrappers within wrappers. A batch of SQS messages that hold SNS
 // notifications of EventBridge events has four.
 const maxDepth = 6
 
-// open appends the events in a record to all.
+// open appends the events in a record to all. The data of a CloudEvent is never a wrapper.
 func (u *unwrapper) open(all []envelope.Record, r envelope.Record, depth int) ([]envelope.Record, error) {
 	w := recognize(r.Text)
-	if w == nil || depth == maxDepth {
+	if w == nil || depth == maxDepth || r.IsBinaryCloudEvent() {
 		return append(all, r), nil
 	}
 	inner, err := w.contents()

@@ -85,17 +85,18 @@ func (w *wrapped) contents() (inner []envelope.Record, err error) {
 		}
 		return inner, err
 	}
-	if value == nil || string(value) == "null" {
-		return nil, nil
-	}
 	r := envelope.Record{Headers: recordHeaders(w.members["headers"])}
 	r.Header = headerValue(r.Headers, wire.Header)
-	if value[0] == '"' {
+	if value == nil || string(value) == "null" {
+		if isTombstone(r) {
+			return nil, nil
+		}
+	} else if value[0] == '"' {
 		r.Text = unquote(value)
 	} else if r.Text = oneLine(value); w.name == connect {
 		r.Text = withoutNulls(r.Text)
 	}
-	binary := r.Header != nil || isFramed(r.Text) || headerValue(r.Headers, "ce_specversion") != nil && !json.Valid(r.Text)
+	binary := r.Header != nil || isFramed(r.Text) || r.IsBinaryCloudEvent() && !json.Valid(r.Text)
 	if w.name == rpk && binary && (bytes.Contains(value, []byte(`\ufffd`)) || bytes.Contains(r.Header, []byte("\ufffd"))) {
 		return nil, errors.New("rpk has replaced the bytes of a binary value that are not UTF-8: validate kafka://BROKER/TOPIC, or a dump by kcat -J")
 	}

@@ -186,14 +186,12 @@ func (t *topicRun) merge() {
 	slices.SortStableFunc(t.partitions, func(a, b *partition) int {
 		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.From, b.From))
 	})
-	tombstones := 0
 	for _, p := range t.partitions {
 		t.sum.Add(p.sum)
 		t.found.omitted += p.found.omitted
 		for _, f := range p.found.findings {
 			t.found.add(f)
 		}
-		tombstones += p.Tombstones()
 		if n := p.Silent(); n > 0 {
 			t.notes = append(t.notes, fmt.Sprintf("%s: the last %d offsets before %d have no records, because the topic is compacted", p.name, n, p.To))
 		}
@@ -203,9 +201,6 @@ func (t *topicRun) merge() {
 		if p.Reached() < p.To {
 			t.notes = append(t.notes, fmt.Sprintf("%s was not read up to its end offset %d", p.name, p.To))
 		}
-	}
-	if tombstones > 0 {
-		t.notes = append(t.notes, fmt.Sprintf("tombstones skipped (records without a value): %d", tombstones))
 	}
 }
 

@@ -257,6 +257,8 @@ func limitNotes(s envelope.Summary, omitted int) []string {
 	add(cloud.ByWireHeader, "CloudEvents checked against the schema that their wire header names: %d")
 	add(cloud.ByType, "CloudEvents checked against the latest version of their type: %d")
 	add(cloud.ByCaller, "CloudEvents checked against the schema that --subject or --reader names: %d")
+	add(cloud.Whole, "CloudEvents whose schema was read as that of the whole event, not of the data: %d")
+	add(cloud.Tombstones, "CloudEvents without a value (tombstones), of which only the attributes were checked: %d")
 	add(cloud.Unordered, "CloudEvents whose order was not checked: %d; it needs an aggregate, and the version that envelope.cloudevents.version-attribute names")
 	if s.Forgotten > 0 {
 		add(cloud.Unordered, "CloudEvents whose id was compared only with the last %[2]d events: %[1]d", s.Window)

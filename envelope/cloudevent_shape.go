@@ -1,0 +1,69 @@
+package envelope
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+)
+
+// A shape holds the member names that a JSON Schema declares at its top level, in its
+// member data, and in its items. It tells which part of a CloudEvent the schema describes.
+type shape struct{ top, data, items []string }
+
+func shapeOf(schema *evctl.Schema, semantics evctl.Semantics) shape {
+	if schema.Format != evctl.JSON {
+		return shape{}
+	}
+	p, err := jsonschema.NewProjection(schema, semantics)
+	if err != nil {
+		return shape{} // compiling it says so
+	}
+	root := p.Root()
+	return shape{p.Facts(root).Names, p.Facts(p.Member(root, "data")).Names, p.Facts(p.Item(root, 0)).Names}
+}
+
+func (c *compiledSchema) declares(name string) bool { return slices.Contains(c.shape().top, name) }
+
+// describesEvent reports whether the schema is of a whole CloudEvent instead of its data,
+// which may be nil. A schema that declares data but not specversion may be either: the
+// level that declares more members of the data decides, and in a tie the schema describes
+// the record's value.
+func (c *compiledSchema) describesEvent(data *jsondoc.Node, binary bool) bool {
+	if data == nil {
+		data = &jsondoc.Node{}
+	}
+	switch {
+	case !c.declares("data"):
+		return c.declares("specversion") && data.Get("specversion") == nil
+	case c.declares("specversion"):
+		return true
+	}
+	var inside, top int
+	for _, m := range data.Members {
+		if slices.Contains(c.shape().data, m.Name) {
+			inside++
+		}
+		if _, attribute := contextAttributeOf(m.Name); !attribute && c.declares(m.Name) {
+			top++
+		}
+	}
+	return inside > top || inside == top && !binary
+}
+
+// describesRecord reports whether the schema is enough to validate a record as it stands.
+// It is not if the record is a CloudEvent or a batch with data that the schema would miss.
+func (c *compiledSchema) describesRecord(record *jsondoc.Node, h *wireHeader) bool {
+	switch items := c.shape().items; {
+	case isBatch(record):
+		data := record.Items[0].Get("data")
+		return slices.Contains(items, "specversion") || slices.Contains(items, "data") && data != nil && data.Kind != jsondoc.Array
+	case !isCloudEvent(record, h):
+		return true
+	case record.Get("specversion") == nil && c.declares(versionMember(record)):
+		return true
+	}
+	encoded := record.TextOf("data_base64") != "" && c.declares("data")
+	return !encoded && c.describesEvent(record.Get("data"), false)
+}
