@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,9 +27,11 @@ func (j *fullValidator) checkData(schemas []*compiledSchema, frame wire.Frame) {
 		d.text = j.doc.Text[e.data.Start:e.data.End]
 	}
 	for _, c := range schemas {
-		if c.err == nil && c.bytes == nil && d.isWhole(c) {
+		whole, alone := d.readings(c)
+		if whole {
 			d.wholeEvent(c)
-		} else {
+		}
+		if alone {
 			d.dataAlone(c)
 		}
 	}
@@ -68,18 +71,26 @@ func (d *dataCheck) take(k *fullValidator, path string, located bool) {
 	}
 }
 
-func (d *dataCheck) isWhole(c *compiledSchema) bool {
-	data := d.cloud.data
-	if d.cloud.encoded && (c.declares("data") || c.declares("specversion")) {
+// readings tells whether a schema applies to the whole event and to the data alone. A
+// schema that may be of either applies to both if it would check no member of the data.
+func (d *dataCheck) readings(c *compiledSchema) (whole, alone bool) {
+	if c.err != nil || !c.declares("data") && !c.declares("specversion") {
+		return false, true
+	}
+	data := cmp.Or(d.cloud.data, &jsondoc.Node{})
+	if d.cloud.encoded {
 		if doc, err := jsondoc.Parse("", d.text); err == nil {
 			data = doc.Root
 		}
 	}
-	return c.describesEvent(data, d.cloud.binary)
+	if c.describesEvent(data, d.cloud.binary) {
+		return true, false
+	}
+	return !slices.ContainsFunc(data.Members, func(m jsondoc.Member) bool { return c.declares(m.Name) }), true
 }
 
 func (d *dataCheck) wrongType(c *compiledSchema) error {
-	return fmt.Errorf("datacontenttype is %s, but the schema is for %s data", quote(d.contentType), c.schema.Format)
+	return fmt.Errorf("datacontenttype is %s, but the schema's format is %s", quote(d.contentType), c.schema.Format)
 }
 
 // excludes reports whether a content type rules out data in a format. Avro and Protobuf

@@ -94,3 +94,22 @@ func FuzzAttach(f *testing.F) {
 		}
 	})
 }
+
+func TestUnwrapLeavesBinaryCloudEventsOfATopic(t *testing.T) {
+	const data = `{"schema":{},"payload":{"n":1}}`
+	binary := []envelope.Header{{Key: "CE_specversion", Value: []byte("1.0")}}
+	records := []envelope.Record{{Text: []byte(data), Headers: binary}, {}, {Headers: binary}, {Text: []byte(data)}}
+	counts := Counts{}
+	next := Unwrap(func() (r envelope.Record, err error) {
+		r, records = records[0], records[1:]
+		return r, nil
+	}, counts)
+	for _, want := range []string{data, "", `{"n":1}`} {
+		if r, err := next(); err != nil || string(r.Text) != want {
+			t.Errorf("got %q, %v, want %q", r.Text, err, want)
+		}
+	}
+	if counts[Tombstones] != 1 {
+		t.Errorf("got %v, want one tombstone", counts)
+	}
+}
