@@ -140,6 +140,8 @@ func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keyl
 	case by.Key == codefacts.IgnoresKey:
 		v.Inconclusive(by.HandlerAt, "%s reads no idempotency key and may handle %s %s; read the key, or register the route with its method and whole path", by.Handler, e.Method, e.Path).
 			Because(by.Position, "the route").Key = unclearCode
+	case by.TooLarge:
+		v.Inconclusive(by.Position, "the module is too large to prove that a middleware covers %s %s; read the key in the handler, or file an exception", e.Method, e.Path).Key = unclearCode
 	case by.Key == codefacts.MayReadKey:
 		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s reads the key; read the Idempotency-Key header in the handler or its middleware", e.Method, e.Path).Key = unclearCode
 	case len(observing) > 0:

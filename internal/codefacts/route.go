@@ -13,6 +13,7 @@ type Route struct {
 	Changes   bool // the handler writes, publishes or sends a mutating request
 	Key       KeyUse
 	Guarded   bool // middleware reads the key, whichever branch the handler takes
+	TooLarge  bool // the program exceeds the limit of the proof that a middleware covers a route
 }
 
 // A KeyUse says whether the handler of a route, or its middleware, reads the idempotency key.

@@ -202,7 +202,7 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 		} else if w.info().Types[e.Index].IsType() {
 			return w.value(e.X)
 		}
-		return node(wiring.Element, "", w.value(e.X), w.value(e.Index))
+		return node(wiring.Opaque, "", w.value(e.X), w.value(e.Index))
 	}
 	return w.opaque(e)
 }

@@ -70,7 +70,7 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 	case site.Site.Has(catalog.ReadKey) && len(site.Roles) == 0: // a library's middleware; a function among its options may make it skip requests
 		return &object{guard: behaviour(valuesOf(args)) == wiring.Other, shape: wiring.Handler}
 	case site.Site.Has(catalog.ReadKey):
-		m.read = m.read || len(args) > 0 && args[0].value != nil && strings.Contains(strings.ToLower(args[0].value.text), "idempoten")
+		m.read = m.read || len(args) > 0 && args[0].value != nil && note.IsKeyHeader(args[0].value.text)
 	case static && isServe(callee) && len(recv) > 0:
 		m.pass(recv[0])
 	case callee.Shape == wiring.Handler && (!static || m.method != "" && fn == nil && callee.Op == wiring.Method):
@@ -88,7 +88,7 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 }
 
 // act notes a call that is not followed.
-func (m *machine) act(site *link.Site) { m.acted = m.acted || !m.read && m.changes(site) }
+func (m *machine) act(site *link.Site) { m.acted = m.acted || !m.read && m.Changes(site) }
 
 // An argument is a value with the shape of its expression.
 type argument struct {

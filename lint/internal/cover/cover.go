@@ -53,18 +53,18 @@ func (p Proofs) Of(route *link.Site, methods []string) Proof {
 
 // A machine runs the wiring of one program.
 type machine struct {
+	Facts
 	funcs   map[string]*link.Func   // by key
 	code    map[string]*wiring.Node // by key
 	entries []*wiring.Node
 	sites   map[evctl.Position][]*link.Site
-	reads   func(*link.Func) bool
-	changes func(*link.Site) bool
 	proofs  Proofs
 
 	steps, depth int
 	running      map[*wiring.Node]int
 	region       *region
 	read         bool // the key was read on every path to here
+	decided      bool // with the key read, some path has ended the request; a middleware that only logs the key ends none
 	dead         bool // no path leads here
 
 	globals *object
@@ -81,9 +81,16 @@ type machine struct {
 	guarding map[*object]bool // by middleware
 }
 
-// Prove runs a program. Reads tells the handlers that read the key, and changes the sites that change state.
-func Prove(p *link.Program, reads func(*link.Func) bool, changes func(*link.Site) bool) Proofs {
-	m := &machine{funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{}, reads: reads, changes: changes, proofs: Proofs{},
+// Facts are what the run asks about a program.
+type Facts struct {
+	Reads   func(*link.Func) bool // a handler reads the key
+	Changes func(*link.Site) bool // a site changes state
+	Safe    func(*link.Site) bool // a route takes only methods that need no key
+}
+
+// Prove runs a program. The result is nil if the run reaches a limit.
+func Prove(p *link.Program, facts Facts) Proofs {
+	m := &machine{Facts: facts, funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{}, proofs: Proofs{},
 		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
 	mentioned := map[string]bool{}
 	for _, f := range p.Funcs {

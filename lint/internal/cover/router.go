@@ -77,7 +77,7 @@ func (m *machine) register(site *link.Site, recv []*object, args []argument) *ob
 			on.uses = append(on.uses, u)
 		}
 	}
-	if site.Site.Has(catalog.Route) {
+	if site.Site.Has(catalog.Route) && !m.Safe(site) {
 		if on.root().routes == nil {
 			m.routers = append(m.routers, on.root())
 		}
@@ -115,6 +115,8 @@ func (m *machine) pass(h *object) {
 // serve follows the request into a handler.
 func (m *machine) serve(h *object) {
 	m.trip.passed++
+	m.read = m.read && m.decided
+	defer func(decided bool) { m.decided = decided }(m.decided)
 	if m.steps++; h == nil || m.steps > maxSteps || m.running[h.code] > maxNesting {
 		m.arrive(nil)
 		return
@@ -130,7 +132,7 @@ func (m *machine) serve(h *object) {
 		m.adapters = m.adapters[:len(m.adapters)-1]
 		return
 	}
-	m.read = m.read || h.guard
+	m.read, m.decided = m.read || h.guard, m.read || h.guard
 	if h.root().routes != nil {
 		m.enter(h.root())
 	}
@@ -160,17 +162,17 @@ func (m *machine) serve(h *object) {
 // arrive notes that the request has reached its last handler, which is nil if it is not known.
 func (m *machine) arrive(handler *link.Func) {
 	if !m.read {
-		m.trip.unguarded, m.trip.unread = true, m.trip.unread || handler == nil || !m.reads(handler)
+		m.trip.unguarded, m.trip.unread = true, m.trip.unread || handler == nil || !m.Reads(handler)
 	}
 }
 
 // follow sends a request on a trip of its own.
 func (m *machine) follow(read bool, run func()) trip {
-	outer := m.trip
-	defer func() { m.trip = outer }()
+	outer, decided := m.trip, m.decided
+	defer func() { m.trip, m.decided = outer, decided }()
 	m.trip = trip{seen: map[visit]bool{}}
 	m.perhaps(func() {
-		m.read, m.dead = read, false
+		m.read, m.decided, m.dead = read, read, false
 		run()
 	})
 	return m.trip
@@ -193,7 +195,7 @@ func (m *machine) enter(v *object) {
 	}
 }
 
-// guards reports whether a middleware reads the key before it passes any request on.
+// guards reports whether a middleware reads the key before it passes any request on, and may then end a request.
 func (m *machine) guards(u use) bool {
 	if known, ok := m.guarding[u.value]; ok || u.value == nil {
 		return known
@@ -205,7 +207,7 @@ func (m *machine) guards(u use) bool {
 			read = true
 		} else { // the router goes on when the middleware returns
 			m.apply(u.value, nil, wiring.Other)
-			read = u.value.guard || m.read && !m.dead
+			read = u.value.guard || m.read && m.decided && !m.dead
 		}
 	})
 	m.guarding[u.value] = read && !t.unguarded

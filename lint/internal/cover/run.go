@@ -136,7 +136,7 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 		return &object{code: n, vars: maps.Clone(f.vars), shape: n.Shape}
 	case wiring.Call:
 		return m.call(f, n)
-	case wiring.Opaque, wiring.Element:
+	case wiring.Opaque:
 		values := m.evalAll(f, n.Kids)
 		m.escape(values...)
 		return &object{shape: behaviour(values)}
@@ -206,7 +206,13 @@ func (m *machine) choose(f *frame, n *wiring.Node) {
 	switch n.Op {
 	case wiring.Branch:
 		arms := slices.DeleteFunc(slices.Clone(n.Kids), func(arm wiring.Node) bool { return slices.Contains(arm.Names, m.method) })
-		m.oneOf(len(arms), func(i int) { m.execute(f, &arms[i]) })
+		stays := func(arm wiring.Node) bool { return len(arm.Kids) > 0 && !passesOn(arm) }
+		m.decided = m.decided || m.read && slices.ContainsFunc(arms, passesOn) && slices.ContainsFunc(arms, stays)
+		m.oneOf(len(arms), func(i int) {
+			passed := m.trip.passed
+			m.execute(f, &arms[i])
+			m.decided = m.decided || m.read && m.dead && m.trip.passed == passed
+		})
 	case wiring.Loop:
 		repeat(n.Kids)
 	case wiring.Each:
@@ -222,6 +228,11 @@ func (m *machine) choose(f *frame, n *wiring.Node) {
 			m.eval(f, &n.Kids[1])
 		}
 	}
+}
+
+// passesOn reports whether code gives the request to a handler by itself.
+func passesOn(n wiring.Node) bool {
+	return n.Op == wiring.Next || n.Op == wiring.Call && (isServe(&n.Kids[0]) || n.Kids[0].Shape == wiring.Handler) || slices.ContainsFunc(n.Kids, passesOn)
 }
 
 // assign evaluates all values before it assigns any.

@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"iter"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -162,7 +163,10 @@ func routes(p *link.Program) (out []codefacts.Route) {
 				continue
 			}
 			if index == nil {
-				index = keys.New(p)
+				index = keys.New(p, func(s *link.Site) bool {
+					methods := RouteOf(p, s).Methods
+					return len(methods) > 0 && !slices.ContainsFunc(methods, func(m string) bool { return m != http.MethodGet && m != http.MethodHead })
+				})
 			}
 			methods, known := r.allMethods()
 			route := index.Route(cmp.Or(r.handled, s), methods)

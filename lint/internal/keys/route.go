@@ -58,8 +58,8 @@ type Index struct {
 	loose      bool // some middleware reads a key, and its routes are not known
 }
 
-// New indexes a program.
-func New(p *link.Program) *Index {
+// New indexes a program. Safe tells the routes whose methods need no key.
+func New(p *link.Program, safe func(*link.Site) bool) *Index {
 	x := &Index{program: p, library: paved.New(p), funcs: map[string]*link.Func{}, groups: map[string][]*link.Site{},
 		reads: set{}, mayRead: set{}, escapes: set{}, forwards: set{}, routing: set{}, wrappers: set{}}
 	for _, f := range p.Funcs {
@@ -90,7 +90,7 @@ func New(p *link.Program) *Index {
 		s.spread(callers)
 	}
 	x.wrappers.spread(outers)
-	x.proofs = cover.Prove(p, x.readsItself, func(s *link.Site) bool { return Lasting(s) != nil })
+	x.proofs = cover.Prove(p, cover.Facts{Reads: x.readsItself, Changes: func(s *link.Site) bool { return Lasting(s) != nil }, Safe: safe})
 	placed := x.findMiddleware()
 	placed.spread(callees)
 	x.loose = slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
@@ -118,7 +118,7 @@ func (x *Index) classify(f *link.Func) {
 			}
 			name := x.program.Role(e, catalog.Key)
 			constant := name.Kind == effects.Const && len(name.Parts) == 0
-			add(x.reads, constant && strings.Contains(strings.ToLower(name.Text), "idempoten"))
+			add(x.reads, constant && note.IsKeyHeader(name.Text))
 			add(x.mayRead, !constant && (name.Kind != effects.Param || name.Of != "")) // a caller names a parameter
 		}
 	}
@@ -134,12 +134,12 @@ func (x *Index) classify(f *link.Func) {
 // with the methods. Only a proof makes a middleware count; the values of sites tell whether one may.
 func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	var all, handlers []*link.Func // handlers are those of the last argument that has any
-	last := false                  // that argument is the last of all
+	last := false                  // that argument is the last of all, and none before it changes state
 	for i, arg := range s.Args {
 		funcs := x.functions(s.In, arg, 0)
 		all = append(all, funcs...)
 		if funcs = slices.DeleteFunc(funcs, func(f *link.Func) bool { return x.wrappers[f] }); len(funcs) > 0 {
-			handlers, last = funcs, i == len(s.Args)-1
+			handlers, last = funcs, i == len(s.Args)-1 && !slices.ContainsFunc(handlers, changesState)
 		}
 	}
 	for _, h := range handlers {
@@ -149,12 +149,16 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	}
 	keyed := last && !x.forwards.any(handlers) && !slices.ContainsFunc(handlers, func(h *link.Func) bool { return !x.readsItself(h) })
 	switch proof, wraps := x.proofs.Of(s, methods), x.library.Wraps(s); {
+	case proof == cover.ByMiddleware && (wraps || x.library.PassesWrap(s)):
+		r.Key, r.Guarded = codefacts.ReadsKey, true
 	case !wraps && x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap):
-		r.Key = codefacts.IgnoresKey
+		if r.Key = codefacts.IgnoresKey; x.library.PassesWrap(s) {
+			r.Key = codefacts.MayReadKey
+		}
 	case proof != cover.None || keyed:
 		r.Key, r.Guarded = codefacts.ReadsKey, proof == cover.ByMiddleware
 	case wraps || x.mayCover(s) || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.mayUse(all):
-		r.Key = codefacts.MayReadKey
+		r.Key, r.TooLarge = codefacts.MayReadKey, x.proofs == nil
 	default:
 		r.Key = codefacts.IgnoresKey
 	}

@@ -1,5 +1,7 @@
 package note
 
+import "strings"
+
 // Notes that the rules about idempotency keys read. A flag has the value "true".
 const (
 	KeyName    = "key-name"   // the header or field that a function sets without taking its name
@@ -14,3 +16,9 @@ const (
 // RequestID is the field by which a Protocol Buffers request is deduplicated
 // (AIP-155). Outside of an RPC, a field of this name is not a key.
 const RequestID = "RequestId"
+
+// IsKeyHeader reports whether a header holds an idempotency key. Idempotent-Replayed does not.
+func IsKeyHeader(name string) bool {
+	name = strings.ToLower(name)
+	return strings.Contains(name, "idempoten") && !strings.Contains(name, "replay")
+}

@@ -43,6 +43,11 @@ func (x *Index) Used(route *link.Site) bool {
 	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return !x.inOtherCommand(wrap, route) })
 }
 
+// PassesWrap reports whether the command of a route uses Wrap as a value, which may reach any route.
+func (x *Index) PassesWrap(route *link.Site) bool {
+	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return wrap.How == effects.Later && !x.inOtherCommand(wrap, route) })
+}
+
 // wrapsRouter reports whether Wrap is given a handler that is no function, parameter or
 // type of the repository, which leaves a router.
 func (x *Index) wrapsRouter(wrap, route *link.Site) bool {

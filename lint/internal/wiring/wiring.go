@@ -25,7 +25,6 @@ const (
 	Convert           // Kids[0] as the repository's type Name
 	List              // a slice of Kids
 	Spread            // the elements of Kids[0], among arguments or in a List
-	Element           // some element of Kids[0]
 	Func              // the declared function Name; Kids holds the receiver of a method
 	Method            // the method Name of the interface Kids[0]
 	Literal           // the function Name with the parameters Names and the body Kids
