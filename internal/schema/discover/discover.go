@@ -11,7 +11,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
@@ -23,7 +22,7 @@ import (
 type Result struct {
 	Schemas  []string // regular files for which IsCandidate holds
 	Numbered []string // other JSON and YAML files that are named like a version
-	Others   []string // the remaining JSON and YAML files; a [Finder] tells what they hold
+	Others   []string // the remaining JSON, YAML and .schema files; a [Finder] tells what they hold
 	GoModule bool
 }
 
@@ -44,7 +43,7 @@ func Scan(fsys fs.FS) (Result, error) {
 			r.Schemas = append(r.Schemas, file)
 		case Stem(file) != file && NamesVersion(file):
 			r.Numbered = append(r.Numbered, file)
-		case Stem(file) != file:
+		case Stem(file) != file || hasOpenEnding(file):
 			r.Others = append(r.Others, file)
 		}
 		return nil
@@ -76,7 +75,7 @@ func isDeclared(fsys fs.FS, file string) (declared bool, raw []byte) {
 	}
 	_, known := schemafile.FormatOf(file)
 	version := !known && NamesVersion(file)
-	if !known && !version && (IsDocumentation(file) || path.Ext(file) != "" && !strings.EqualFold(path.Ext(file), ".schema")) {
+	if !known && !version && (IsDocumentation(file) || path.Ext(file) != "" && !hasOpenEnding(file)) {
 		return false, nil
 	}
 	raw = Read(fsys, file)

@@ -16,7 +16,7 @@ type Finder struct {
 	fsys     fs.FS
 	searched map[string]bool // folders whose OpenAPI documents were followed
 	apiParts map[string]bool // those documents, and the files that they refer to
-	unread   []string        // of apiParts, sorted
+	unread   []string        // of apiParts
 }
 
 // NewFinder returns a Finder for the files of fsys.
@@ -47,17 +47,12 @@ func isFixture(file string) bool {
 	})
 }
 
-// isAPIPart reads no more than it must: the nearest folders first, and of the files
-// that are referred to, those whose paths are nearest to the one that is sought.
+// isAPIPart searches the nearest folders first, and stops once it finds the file.
 func (f *Finder) isAPIPart(file string) bool {
 	for folder := file; !f.apiParts[file]; {
 		if len(f.unread) > 0 {
-			at, _ := slices.BinarySearch(f.unread, file)
-			if at == len(f.unread) || at > 0 && strings.HasPrefix(f.unread[at-1], path.Dir(path.Dir(file))) {
-				at--
-			}
-			part := f.unread[at]
-			f.unread = slices.Delete(f.unread, at, at+1)
+			part := f.unread[0]
+			f.unread = f.unread[1:]
 			f.follow(part)
 		} else if folder == "." {
 			return false
@@ -85,8 +80,7 @@ func isHTTPAPI(file string, raw []byte) bool {
 
 func (f *Finder) add(part string) {
 	if !f.apiParts[part] {
-		at, _ := slices.BinarySearch(f.unread, part)
-		f.apiParts[part], f.unread = true, slices.Insert(f.unread, at, part)
+		f.apiParts[part], f.unread = true, append(f.unread, part)
 	}
 }
 

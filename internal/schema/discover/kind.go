@@ -19,8 +19,8 @@ type Kind int
 const (
 	None            Kind = iota
 	Declared             // a schema by its ending or its $schema: see IsCandidate
-	JSONSchema           // without $schema
-	Avro                 // in a .json file
+	JSONSchema           // without $schema, or with one of its own
+	Avro                 // in a .json or .schema file
 	AsyncAPI             // a document
 	AsyncAPIMessage      // a Message Object in a file of its own
 	EventBridge          // an OpenAPI document whose schemas are events
@@ -30,7 +30,7 @@ const (
 // String completes "the file is …".
 func (k Kind) String() string {
 	return [...]string{
-		"no schema", "a schema", "a JSON Schema without $schema", "an Avro schema", "an AsyncAPI document",
+		"no schema", "a schema", "a JSON Schema without a standard $schema", "an Avro schema", "an AsyncAPI document",
 		"an AsyncAPI message", "an EventBridge schema", "an OpenAPI document",
 	}[k]
 }
@@ -49,11 +49,12 @@ func KindOf(file string, raw []byte) Kind {
 }
 
 func kindOf(file string, raw []byte) Kind {
-	if format, _ := schemafile.FormatOf(file); format != evctl.JSON {
+	if format, _ := schemafile.FormatOf(file); format != evctl.JSON && !hasOpenEnding(file) {
 		return None
 	}
 	text, _ := textenc.ToUTF8(raw)
 	top, ok := outlineOf(file, text)
+	isObject := top.has("properties") && top.startsWith("type", "object")
 	switch {
 	case !ok:
 	case top.startsWithDigit("openapi") && (top.hasNoPaths() || bytes.Contains(text, []byte(eventBridgePrefix))) && isEventBridge(parse(file, raw), text):
@@ -62,15 +63,16 @@ func kindOf(file string, raw []byte) Kind {
 		return httpAPI
 	case top.startsWithDigit("asyncapi") && top.has("info", "channels", "operations", "components"):
 		return AsyncAPI
-	case top.has("$schema"): // of a configuration file, since it is no meta-schema
+	case top.has("$schema") && !isObject: // of a configuration file, since it is no meta-schema
 	case top.has("payload") && !top.has("properties"):
 		if root := parse(file, raw); root == nil && top.has("contentType", "schemaFormat") || isMessage(root) {
 			return AsyncAPIMessage
 		}
-	case strings.EqualFold(path.Ext(file), ".json") && (len(top) == 0 || top.has("fields", "symbols", "size", "protocol")) && isAvro(file, raw):
+	case (strings.EqualFold(path.Ext(file), ".json") || hasOpenEnding(file)) &&
+		(len(top) == 0 || top.has("fields", "symbols", "size", "protocol", "items", "values")) && isAvro(file, raw):
 		return Avro
 	case top.has("properties", "$defs", "definitions", "oneOf", "anyOf", "allOf") || top.has("type") && top.has("items", "enum", "additionalProperties"):
-		if root := parse(file, raw); root == nil && top.has("properties") && top.startsWith("type", "object") || isSchema(root) {
+		if root := parse(file, raw); root == nil && isObject || isSchema(root) {
 			return JSONSchema
 		}
 	}
@@ -143,7 +145,7 @@ func isAvro(file string, raw []byte) bool {
 		return false
 	}
 	root := parse(file, raw)
-	return root == nil || (root.Get("name") != nil || root.Get("type") == nil) && !slices.ContainsFunc(root.Items, func(n *jsondoc.Node) bool {
+	return root == nil || (root.Get("name") != nil || root.Get("type") == nil || root.Get("items") != nil || root.Get("values") != nil) && !slices.ContainsFunc(root.Items, func(n *jsondoc.Node) bool {
 		return n.Kind != jsondoc.String && (!schemafile.IsAvroType(n) || n.Get("mode") != nil)
 	})
 }

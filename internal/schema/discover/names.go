@@ -55,6 +55,9 @@ func Stem(file string) string {
 	return file
 }
 
+// hasOpenEnding reports whether a file's ending says that it is a schema, and not in which language.
+func hasOpenEnding(file string) bool { return strings.EqualFold(path.Ext(file), ".schema") }
+
 // IsAlias reports whether a name without its ending stands for the newest version.
 func IsAlias(stem string) bool {
 	return strings.EqualFold(stem, "current") || strings.EqualFold(stem, "latest")

@@ -2,6 +2,7 @@ package discover
 
 import (
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -35,7 +36,7 @@ func placesOf(file string) (places []Place) {
 	stem := SubjectName(file)
 	start := len(file) - len(path.Base(file))
 	for i := start; i < len(stem); i++ {
-		switch afterSeparator := i > start && strings.ContainsRune("._-@", rune(stem[i-1])); {
+		switch afterSeparator := i > start && strings.ContainsRune(separators, rune(stem[i-1])); {
 		case (afterSeparator && (stem[i] == 'v' || stem[i] == 'V') || i > start && stem[i] == 'V') && NamesVersion(stem[i:]):
 			places = append(places, Place{stem[:i+1], stem[i+1:], file[len(stem):]})
 		case afterSeparator || i == start && stem != Stem(file):
@@ -47,4 +48,36 @@ func placesOf(file string) (places []Place) {
 		places = append(places, Place{before, name, file[len(folder):]})
 	}
 	return places
+}
+
+// Unversioned returns a path without its ending, and without all that people write for a version
+// as a folder or at the end of a name: a number, a date, a pre-release, latest or current.
+func Unversioned(file string) string {
+	var names []string
+	for name := range strings.SplitSeq(SubjectName(file), "/") {
+		for i := range len(name) {
+			starts := i == 0 || name[i] == 'V' || strings.IndexByte(separators, name[i-1]) >= 0
+			if starts && looksLikeVersion(name[i:]) {
+				name = strings.TrimRight(name[:i], separators)
+				break
+			}
+		}
+		if name != "" {
+			names = append(names, name)
+		}
+	}
+	return path.Join(names...)
+}
+
+// separators may stand between a name and its version.
+const separators = "._-@"
+
+// looksLikeVersion is wider than ParseVersion. A long number must start like a year.
+func looksLikeVersion(text string) bool {
+	const digits, short = "0123456789", 3
+	number := strings.TrimPrefix(strings.ToLower(text), "v")
+	length := len(number) - len(strings.TrimLeft(number, digits))
+	label := strings.Trim(number, digits+separators)
+	return IsAlias(text) || length > 0 && (length <= short || strings.HasPrefix(number, "20")) &&
+		slices.Contains([]string{"", "alpha", "beta", "rc", "preview", "snapshot"}, label)
 }

@@ -9,7 +9,7 @@ import (
 
 // isSchema reports whether a value that does not call itself a JSON Schema has the shape
 // of one. Data also has members named type, properties or definitions, so their values
-// must be schemas, and only an object's schema may have keys of its own.
+// must be schemas. Unless it is an object's schema, at most half of its keys may be its own.
 func isSchema(n *jsondoc.Node) bool {
 	if n == nil || n.Kind != jsondoc.Object || n.Get("type") != nil && !hasType(n) {
 		return false
@@ -18,22 +18,23 @@ func isSchema(n *jsondoc.Node) bool {
 	if hasType(n) && properties.schemas > properties.others {
 		return true
 	}
-	if countForeign(n, isKeyword) > 0 {
+	foreign := countForeign(n, isKeyword)
+	if foreign*2 > len(n.Members) {
 		return false
 	}
 	parts := tallyOf(slices.Concat(valuesOf(n.Get("$defs")), valuesOf(n.Get("definitions")), n.ItemsOf("oneOf"), n.ItemsOf("anyOf"), n.ItemsOf("allOf")))
 	return parts.schemas > parts.others ||
-		properties.schemas > properties.others && !isIndexMapping(n) ||
-		hasType(n) && (len(n.ItemsOf("enum")) > 0 || isSubschema(n.Get("items")) || isSubschema(n.Get("additionalProperties"))) ||
-		hasType(n) && len(valuesOf(n.Get("properties"))) > properties.others*2
+		properties.schemas > properties.others && (len(n.Members)-foreign > 1 || !isIndexMapping(n)) ||
+		hasType(n) && (isSubschema(n.Get("items")) || isSubschema(n.Get("additionalProperties"))) ||
+		hasType(n) && foreign == 0 && (len(n.ItemsOf("enum")) > 0 || len(valuesOf(n.Get("properties"))) > properties.others*2)
 }
 
-// isIndexMapping reports whether a value could be a mapping of Elasticsearch, which has
-// only properties, and shares some names of types with JSON Schema.
+// isIndexMapping reports whether a value's properties could be a mapping of Elasticsearch,
+// which shares some names of types with JSON Schema.
 func isIndexMapping(n *jsondoc.Node) bool {
-	return len(n.Members) == 1 && !slices.ContainsFunc(valuesOf(n.Get("properties")), func(p *jsondoc.Node) bool {
+	return !slices.ContainsFunc(valuesOf(n.Get("properties")), func(p *jsondoc.Node) bool {
 		if p.Get("properties") != nil {
-			return !isIndexMapping(&jsondoc.Node{Members: []jsondoc.Member{*p.Member("properties")}})
+			return !isIndexMapping(p)
 		}
 		return isSubschema(p) && !slices.Contains([]string{"integer", "boolean", "object"}, p.TextOf("type"))
 	})
@@ -80,7 +81,7 @@ func isKeyword(key string) bool {
 		"id", "title", "description", "default", "example", "examples", "deprecated", "readOnly", "writeOnly", "name", "version":
 		return true
 	}
-	return strings.HasPrefix(key, "$") || strings.HasPrefix(key, "x-")
+	return strings.HasPrefix(key, "$") || strings.HasPrefix(key, "x-") || strings.HasPrefix(key, "meta:")
 }
 
 func countForeign(n *jsondoc.Node, known func(key string) bool) (count int) {

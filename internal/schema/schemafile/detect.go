@@ -30,8 +30,8 @@ func startsAssignment(text []byte, keyword string) bool {
 	return ok && bytes.HasPrefix(skipComments(rest), []byte("="))
 }
 
-// isAvro reports whether a JSON text is a named Avro type, or a union or protocol that
-// declares one. A syntax error does not hide a named type.
+// isAvro reports whether a JSON text is a named Avro type, or a union, array, map or protocol
+// that declares one. A syntax error does not hide a named type.
 func isAvro(text []byte) bool {
 	has := func(word string) bool { return bytes.Contains(text, []byte(`"`+word+`"`)) }
 	if !slices.ContainsFunc(avroKinds(), func(k avroKind) bool { return has(k.member) && has(k.name) }) {
@@ -43,7 +43,7 @@ func isAvro(text []byte) bool {
 	}) {
 		return true
 	}
-	if len(top) > 0 && top["protocol"] == nil {
+	if len(top) > 0 && top["protocol"] == nil && top["items"] == nil && top["values"] == nil {
 		return false
 	}
 	text, err := blankComments("", text)
@@ -51,7 +51,18 @@ func isAvro(text []byte) bool {
 		return false
 	}
 	doc, err := jsondoc.Parse("", text)
-	return err == nil && slices.ContainsFunc(slices.Concat(doc.Root.Items, doc.Root.ItemsOf("types")), IsAvroType)
+	return err == nil && (declaresAvroType(doc.Root) || slices.ContainsFunc(doc.Root.ItemsOf("types"), IsAvroType))
+}
+
+// declaresAvroType reports whether a value is a named type, or a union, array or map of one.
+func declaresAvroType(n *jsondoc.Node) bool {
+	switch n.TextOf("type") {
+	case "array":
+		return declaresAvroType(n.Get("items"))
+	case "map":
+		return declaresAvroType(n.Get("values"))
+	}
+	return n != nil && (IsAvroType(n) || slices.ContainsFunc(n.Items, declaresAvroType))
 }
 
 // An avroKind is a kind of named type, and the member that only this kind has.
