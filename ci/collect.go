@@ -124,7 +124,9 @@ func (r *run) tally(verdicts []judged) []evctl.Finding {
 	for _, v := range verdicts {
 		found = append(found, v.findings...)
 		if v.replaced != "" {
-			r.notes = append(r.notes, "the version numbers of "+v.subject+" also count the deleted file "+v.replaced+": check the numbers in contracts; evctl registry freeze records them")
+			r.notes = append(r.notes, "the version numbers of "+v.subject+" also count the deleted file "+v.replaced+
+				", which earlier releases of evctl did not count: to keep their numbers, run evctl registry freeze with the earlier release and commit evctl.lock; "+
+				"to take the new numbers, correct contracts and schema refs, and run it with this release")
 		}
 		r.coverage.gaps = append(r.coverage.gaps, v.gaps...)
 		for _, id := range v.introduced {

@@ -124,6 +124,9 @@ func (r *run) repairs(ctx context.Context, s *sides, ref evctl.SchemaRef) (repai
 			q.Old = append(q.Old, old)
 		}
 	}
+	if len(q.Old) == 0 { // the version is restored
+		return false, nil
+	}
 	q.Old, q.Mode, q.History = retire(q.Old, func(int) bool { return false }), evctl.FullAll, true
 	answer, err := q.Ask(ctx, r.decider)
 	if err != nil {

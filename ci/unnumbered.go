@@ -2,6 +2,7 @@ package ci
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -31,25 +32,65 @@ func (r *run) judgeUnnumbered(ctx context.Context, s *sides, q decide.Question, 
 	if len(added) == 0 {
 		return nil
 	}
-	if q.Old = decide.Schemas(s.git.UnnumberedStates(ctx, j.subject)); len(q.Old) == 0 {
-		return nil
+	states, err := r.bindingStates(ctx, s, q, j.subject)
+	if err != nil {
+		return err
 	}
 	for _, q.New = range added {
-		answer, err := r.ask(ctx, q)
-		if err != nil {
-			return err
-		}
-		j.versions += len(q.Old) - len(answer.Skipped)
-		for _, f := range answer.Findings {
-			if f.Old == nil && len(f.Breaks) == 0 {
+		for _, state := range slices.Backward(states) {
+			q.Old = []*evctl.Schema{state.Schema}
+			answer, err := r.ask(ctx, q)
+			if err != nil {
+				return err
+			}
+			if len(answer.Skipped) > 0 {
 				continue
 			}
-			if j.introduced = append(j.introduced, f.ID()); !slices.ContainsFunc(j.findings, func(o evctl.Finding) bool { return o.ID() == f.ID() }) {
-				j.findings = append(j.findings, f)
+			if j.addAgainst(state, answer); !q.Mode.All {
+				break
 			}
 		}
 	}
 	return nil
+}
+
+// bindingStates returns the published contents of latest and current files, except those that
+// break the published versions: no schema could agree with both.
+func (r *run) bindingStates(ctx context.Context, s *sides, q decide.Question, subject string) (binding []dir.State, err error) {
+	versions, err := s.git.Versions(ctx, subject)
+	if err != nil {
+		return nil, err
+	}
+	q.Old = retire(versions, s.current.Settings(subject).IsRetired)
+	for _, state := range s.git.UnnumberedStates(ctx, subject) {
+		q.New = state.Schema
+		answer, err := q.Ask(ctx, r.decider)
+		if err != nil {
+			return nil, err
+		}
+		if answer.Verdict != evctl.Incompatible {
+			binding = append(binding, state)
+		}
+	}
+	return binding, nil
+}
+
+// addAgainst records the breaks of a published content that has no number, and names that content.
+func (j *judged) addAgainst(state dir.State, answer decide.Answer) {
+	j.versions++
+	name := fmt.Sprintf(" (compared with %s of commit %.7s)", state.File, state.Commit)
+	for _, f := range answer.Findings {
+		if f.Old == nil && len(f.Breaks) == 0 {
+			continue
+		}
+		f.Message, f.Sides = f.Message+name, slices.Clone(f.Sides)
+		for i := range f.Sides {
+			f.Sides[i].Message += name
+		}
+		if j.introduced = append(j.introduced, f.ID()); !slices.ContainsFunc(j.findings, func(o evctl.Finding) bool { return o.ID() == f.ID() }) {
+			j.findings = append(j.findings, f)
+		}
+	}
 }
 
 // addUnnumbered records an answer about a content that no registry is to get.

@@ -156,7 +156,7 @@ func (r *Registry) UnnumberedStates(ctx context.Context, name string) []State {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.subjects[name]
-	if s == nil || len(s.aliases) == 0 || r.history == nil {
+	if s == nil || len(s.files) == 0 || r.history == nil {
 		return nil
 	}
 	var states []State
@@ -171,8 +171,22 @@ func (r *Registry) UnnumberedStates(ctx context.Context, name string) []State {
 	return states
 }
 
-// aliasCommits returns the published commits with the subject's newest version at which an alias may differ.
+// aliasCommits returns the published commits with the subject's newest version at which an
+// alias, present or deleted, may differ.
 func (r *Registry) aliasCommits(ctx context.Context, s *subject) (commits []string) {
+	var files []string
+	for _, a := range s.aliases {
+		files = append(files, a.entry, a.source)
+	}
+	deleted, _ := r.deletedFiles(ctx, s)
+	for _, gone := range deleted {
+		if discover.IsAlias(gone.version) {
+			files = append(files, gone.file)
+		}
+	}
+	if len(files) == 0 {
+		return nil
+	}
 	h, newest := r.history, slices.Max(slices.Collect(maps.Keys(s.files)))
 	if r.byTag() {
 		shipped, _ := r.shipped(ctx, s, newest) // reading the subject returns the error
@@ -180,10 +194,6 @@ func (r *Registry) aliasCommits(ctx context.Context, s *subject) (commits []stri
 			commits = append(commits, release.Commit)
 		}
 		return commits
-	}
-	var files []string
-	for _, a := range s.aliases {
-		files = append(files, a.entry, a.source)
 	}
 	if added, _ := r.committed(ctx, s, newest); len(added) > 0 {
 		later, _ := git.TouchingFiles(ctx, h.repo, h.commit, added[0].Commit, slices.Compact(files), "")

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/text/newvalue"
@@ -54,12 +55,17 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 		}
 		findings = append(findings, gone...)
 	}
+	series := sync.OnceValue(base.bySeries)
 	for _, name := range slices.DeleteFunc(current.Subjects(), passed) {
 		edited, err := editedVersions(ctx, name, base, published, current)
 		if err != nil {
 			return nil, err
 		}
-		findings = slices.Concat(findings, edited, newMajorVersion(name, base, current), numberedSibling(name, base, current), movedAliases(ctx, name, base, current))
+		started := newMajorVersion(name, base, current)
+		if started == nil {
+			started = numberedSibling(name, base, current, series)
+		}
+		findings = slices.Concat(findings, edited, started, movedAliases(ctx, name, base, current))
 	}
 	evctl.SortFindings(findings)
 	return findings, nil
@@ -136,7 +142,11 @@ func editedVersions(ctx context.Context, name string, base *Registry, published 
 		started := exactly(old, base.subjects[name].number(current.subjects[name].labels[v.Version]))
 		public := exactly(now, v.Version)
 		if public == nil {
-			findings = append(findings, current.unpinned(v)...)
+			differs, err := restored(ctx, published, current.subjects[name], v)
+			if err != nil {
+				return nil, err
+			}
+			findings = slices.Concat(findings, differs, current.unpinned(v))
 		}
 		if public == nil || started != nil && unchanged(started, v) == "" {
 			continue

@@ -47,14 +47,6 @@ func (r *Registry) committed(ctx context.Context, s *subject, version int) ([]gi
 	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], "")
 }
 
-// historySince returns the ref at which the history of the subject's files starts, or "".
-func (s *subject) historySince() string {
-	if !s.inPlace() {
-		return ""
-	}
-	return s.since()
-}
-
 // revision reads a file of a commit as a version, without its references.
 func (r *Registry) revision(s *subject, version int, at git.Revision) (State, error) {
 	if s.message != nil {

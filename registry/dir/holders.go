@@ -16,7 +16,8 @@ import (
 type removal struct {
 	*git.Removal
 	file    string
-	subject string // that the layout gives the path today, if it is a file edited in place
+	subject string // that the layout gives the path today, without a major version
+	version string // what stands for the version in the path; empty for a file edited in place
 }
 
 // held returns the revisions of every file that held a subject edited in place, oldest first:
@@ -34,7 +35,7 @@ func (r *Registry) held(ctx context.Context, s *subject) ([]git.Revision, error)
 			return nil, err
 		}
 		for _, gone := range removals {
-			if gone.subject == s.name || s.replaces(gone, all) {
+			if gone.version == "" && (gone.subject == s.name || s.replaces(gone, all)) {
 				if all, err = r.join(ctx, s, all, gone); err != nil {
 					return nil, err
 				}
@@ -86,10 +87,10 @@ func (r *Registry) removalsIn(ctx context.Context, place, since string) ([]remov
 	var found []removal
 	for i, commit := range commits {
 		for _, file := range commit.Deleted {
-			if c, claimed := r.claim(file, false); claimed && c.name == "" {
-				found = append(found, removal{&commits[i], file, c.legal(c.subject)})
-			} else if _, known := schemafile.FormatOf(file); known && !claimed && !r.layout.Excludes(file) {
-				found = append(found, removal{&commits[i], file, ""})
+			if c, claimed := r.claim(file, false); claimed {
+				found = append(found, removal{&commits[i], file, c.legal(c.subject), c.name})
+			} else if _, known := schemafile.FormatOf(file); known && !r.layout.Excludes(file) {
+				found = append(found, removal{Removal: &commits[i], file: file})
 			}
 		}
 	}

@@ -10,22 +10,29 @@ import (
 	"github.com/evctl/evctl/registry/rules"
 )
 
-// numberedSibling reports a new subject edited in place whose path differs from that of a
-// published one only in a version. The next Protobuf package is another type, and needs no word.
-func numberedSibling(name string, base, current *Registry) []evctl.Finding {
-	file := current.subjects[name].files[0]
-	place, ok := discover.PlaceOf(file)
-	if !ok || isProto(file) || base.subjects[name] != nil || base.files[file] != "" {
+// bySeries returns the subjects by their path without versions, each list sorted.
+func (r *Registry) bySeries() map[string][]string {
+	names := map[string][]string{}
+	for _, name := range r.Subjects() {
+		series := discover.Unversioned(r.subjects[name].anyFile())
+		names[series] = append(names[series], name)
+	}
+	return names
+}
+
+// numberedSibling reports a new subject whose path differs from that of a published one only in
+// a version, if one of them is edited in place. The next Protobuf package is another type, and needs no word.
+func numberedSibling(name string, base, current *Registry, series func() map[string][]string) []evctl.Finding {
+	s := current.subjects[name]
+	file := s.anyFile()
+	if isProto(file) || base.subjects[name] != nil || base.files[file] != "" {
 		return nil
 	}
-	for _, other := range slices.Backward(base.Subjects()) {
-		sibling := base.subjects[other].files[0]
-		if len(sibling) <= len(place.Before) || sibling[:len(place.Before)] != place.Before {
-			continue
-		}
-		if p, ok := discover.PlaceOf(sibling); ok && p.Before == place.Before && p.After == place.After {
+	for _, other := range slices.Backward(series()[discover.Unversioned(file)]) {
+		sibling := base.subjects[other]
+		if (s.inPlace() || sibling.inPlace()) && discover.SubjectName(sibling.anyFile()) != discover.SubjectName(file) {
 			f := rules.NewMajorVersion.At(evctl.Position{File: file}, "%s starts subject %s, and is not compared with %s", file, name, other)
-			f.Subject, f.Remedy = name, "if both are versions of one event type, put {version} into their path in evctl.yaml"
+			f.Subject, f.Remedy = name, "if both are versions of one event type, number the files alike, and put {version} into their path in evctl.yaml"
 			return []evctl.Finding{f}
 		}
 	}

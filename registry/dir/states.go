@@ -143,8 +143,11 @@ func (r *Registry) touching(ctx context.Context, s *subject, version int, first 
 	if r.byTag() {
 		return r.releasesTouching(ctx, s, version, files)
 	}
-	tip := r.history.commit
-	later, err := git.TouchingFiles(ctx, r.history.repo, tip, first, files, s.historySince())
+	tip, since := r.history.commit, ""
+	if s.inPlace() {
+		since = s.since()
+	}
+	later, err := git.TouchingFiles(ctx, r.history.repo, tip, first, files, since)
 	return slices.Concat([]string{first}, later, []string{tip}), err
 }
 

@@ -13,6 +13,6 @@ subject of its own. Consumers of an earlier major version cannot be expected to 
 the new events: publish both until every consumer has moved. If the change is
 compatible, give it the next minor version instead.
 
-The same holds for ` + "`order.v2.json`" + ` beside ` + "`order.v1.json`" + ` if both are edited in place,
+The same holds for ` + "`order.v2.json`" + ` beside ` + "`order.v1.json`" + ` or ` + "`order.json`" + ` if one is edited in place,
 and for a ` + "`latest`" + ` file that becomes the copy of another major version.`,
 }

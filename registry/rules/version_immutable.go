@@ -11,6 +11,7 @@ var VersionImmutable = evctl.Rule{
 Consumers read old events with the version that they were written with, and caches
 keep that version. Restore the published content and add the change as the next
 version file. Spacing, key order and Protobuf comments may change; descriptions may not.
+A deleted version may return only with its last content.
 A version that never loaded may be repaired. If the base branch published the same number
 while your branch was open, use the next free number. If the edit is intended, record it
 with ` + "`" + `evctl accept --reason TEXT` + "`" + `.`,

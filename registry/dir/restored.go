@@ -1,0 +1,66 @@
+package dir
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
+)
+
+// deletedFiles returns the deleted files that stood for a version or an alias of a subject,
+// newest first, as far as the clone has them. The subject may belong to another registry.
+func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, error) {
+	if r.history == nil || r.history.commit == "" || s.inPlace() {
+		return nil, nil
+	}
+	place := r.layout.root()
+	if s.pattern != nil {
+		place = s.pattern.base()
+	}
+	removals, err := r.removalsIn(ctx, cmp.Or(place, "."), "")
+	if errors.As(err, new(*git.Error)) { // version files need no history
+		err = nil
+	}
+	return slices.DeleteFunc(slices.Clone(removals), func(gone removal) bool { return gone.subject != cmp.Or(s.family, s.name) }), err
+}
+
+// restored reports a new version that differs from a deleted one of the same name. Where only
+// releases are published, these still have the deleted version.
+func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.Schema) ([]evctl.Finding, error) {
+	r, ok := published.(*Registry)
+	if !ok || r.byTag() {
+		return nil, nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	deleted, err := r.deletedFiles(ctx, s)
+	for _, gone := range deleted {
+		if version, ok := discover.ParseVersion(gone.version); !ok || version.String() != s.labels[v.Version] {
+			continue
+		}
+		then := r.at(snapshot{gone.Parent, true})
+		was, err := then.whole(ctx, then.files[gone.file])
+		if err != nil {
+			return nil, err
+		}
+		old := exactly(was.versions, was.number(s.labels[v.Version]))
+		if old == nil {
+			continue // a copy or a link
+		}
+		file := unchanged(old, v)
+		if file == "" {
+			break
+		}
+		f := immutable(v, old, file, false, 0)
+		f.Message += fmt.Sprintf(": commit %.7s deleted %s with other content", gone.Commit, path.Base(gone.file))
+		f.Remedy = fmt.Sprintf("restore the content of commit %.7s, and put the change in a new version file%s", gone.Parent, orAccept)
+		return []evctl.Finding{f}, nil
+	}
+	return nil, err
+}
