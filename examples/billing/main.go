@@ -29,6 +29,7 @@ import (
 
 	"github.com/evctl/evctl/pavedroad/franz"
 	"github.com/evctl/evctl/pavedroad/inbox"
+	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
 const usage = "usage: DATABASE_URL=postgres://… billing [reconcile | dead-letters | replay ID]"
@@ -84,7 +85,7 @@ func run(ctx context.Context, args []string) error {
 
 func (s *service) serve(ctx context.Context) error {
 	metrics := prometheus.NewRegistry()
-	s.registerDeadLetters(ctx, metrics)
+	metrics.MustRegister(pavedroadprom.NewCollector(s.consumer))
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /fees/{account}", s.showFees)

@@ -6,26 +6,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/evctl/evctl/pavedroad/inbox"
 )
-
-// registerDeadLetters counts at each scrape. Without the database, the scrape fails.
-func (s *service) registerDeadLetters(ctx context.Context, metrics prometheus.Registerer) {
-	desc := prometheus.NewDesc("inbox_dead_letters", "Events that were received and not applied.", []string{"status"}, nil)
-	metrics.MustRegister(prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
-		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-		defer cancel()
-		counts, err := s.consumer.Count(ctx)
-		if err != nil {
-			out <- prometheus.NewInvalidMetric(desc, err)
-			return
-		}
-		for _, status := range []inbox.Status{inbox.Dead, inbox.Gap, inbox.Parked, inbox.Stale, inbox.Malformed} {
-			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(counts[status]), string(status))
-		}
-	}))
-}
 
 // reconcileEvery exports the result of a reconciliation at each interval, until ctx ends.
 func (s *service) reconcileEvery(ctx context.Context, interval time.Duration, metrics prometheus.Registerer) error {

@@ -11,12 +11,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/evctl/evctl/pavedroad/inbox"
+	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
 // routes only read, and have no authentication: they are for the internal network.
 func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx]) http.Handler {
 	metrics := prometheus.NewRegistry()
-	metrics.MustRegister(deadLetterGauge(consumer))
+	metrics.MustRegister(pavedroadprom.NewCollector(consumer))
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
@@ -34,23 +35,6 @@ func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx]) http.Handler {
 		w.Write(body)
 	})
 	return mux
-}
-
-// deadLetterGauge fails the scrape if the database does not answer.
-func deadLetterGauge(consumer *inbox.Consumer[*sql.Tx]) prometheus.Collector {
-	gauge := prometheus.NewDesc("inbox_dead_letters", "Events that were received and not applied.", []string{"status"}, nil)
-	return prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-		defer cancel()
-		counts, err := consumer.Count(ctx)
-		if err != nil {
-			out <- prometheus.NewInvalidMetric(gauge, err)
-			return
-		}
-		for _, status := range []inbox.Status{inbox.Dead, inbox.Gap, inbox.Parked, inbox.Stale, inbox.Malformed} {
-			out <- prometheus.MustNewConstMetric(gauge, prometheus.GaugeValue, float64(counts[status]), string(status))
-		}
-	})
 }
 
 // serve answers requests until ctx ends, and then gives those in progress ten seconds.

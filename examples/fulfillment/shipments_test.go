@@ -96,7 +96,7 @@ func TestDeadLetterIsListedAndReplayed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	wantPage("/metrics", `inbox_dead_letters{status="dead"} 1`)
+	wantPage("/metrics", `inbox_dead_letters{consumer="fulfillment",status="dead"} 1`)
 
 	var out bytes.Buffer
 	var letter inbox.DeadLetter
@@ -108,7 +108,7 @@ func TestDeadLetterIsListedAndReplayed(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantPage("/shipments?order_id=a", "shipment_id")
-	wantPage("/metrics", `inbox_dead_letters{status="dead"} 0`)
+	wantPage("/metrics", `inbox_dead_letters{consumer="fulfillment",status="dead"} 0`)
 }
 
 func TestLibraryMigrationsAreCurrent(t *testing.T) {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"embed"
 	"io/fs"
-	"math"
 	"net/http"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -64,17 +62,6 @@ func newOutbox(ctx context.Context, pool *pgxpool.Pool) (*outbox.Outbox[pgx.Tx],
 
 func newMetrics(box *outbox.Outbox[pgx.Tx]) *prometheus.Registry {
 	metrics := prometheus.NewRegistry()
-	metrics.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "outbox_oldest_unpublished_age_seconds",
-		Help: "Age of the oldest unpublished event; +Inf if the database does not answer.",
-	}, func() float64 {
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-		defer cancel()
-		status, err := box.Status(ctx)
-		if err != nil {
-			return math.Inf(1)
-		}
-		return status.OldestAge.Seconds()
-	}))
+	metrics.MustRegister(pavedroadprom.NewCollector(box))
 	return metrics
 }
