@@ -1,11 +1,16 @@
 package live
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
 	"net"
+	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -27,7 +32,7 @@ func NewBroker(addr, advertised, dir string) (*kfake.Cluster, error) {
 	}
 	options := []kfake.Opt{
 		kfake.NumBrokers(1),
-		kfake.SeedTopics(partitions, OrdersTopic, LedgerTopic),
+		kfake.SeedTopics(partitions, OrdersTopic, LedgerTopic, AuditTopic),
 		kfake.ListenFn(func(network, _ string) (net.Listener, error) {
 			listener, err := net.Listen(network, addr)
 			return advertiser{listener, public}, err
@@ -59,6 +64,57 @@ func (a advertiser) Addr() net.Addr { return a.addr }
 type brokerProxy struct {
 	net.Listener
 	beforeRequest, beforeReply trap[[]byte]
+
+	sick    atomic.Pointer[sickTopic]
+	refused atomic.Int64 // requests with records of the sick topic
+}
+
+// A sickTopic has too few replicas. The proxy hides it from the broker under another name and id,
+// and changes the broker's error. So the other topics of a request are served.
+type sickTopic struct {
+	name string
+	id   [16]byte
+}
+
+func (t *sickTopic) alias() sickTopic {
+	alias := sickTopic{strings.ToUpper(t.name), t.id}
+	alias.id[0]++
+	return alias
+}
+
+// hide returns a changed copy of a request that produces to the topic, or nil.
+func (t *sickTopic) hide(request []byte) []byte {
+	if t == nil || kmsg.Key(binary.BigEndian.Uint16(request[4:])) != kmsg.Produce {
+		return nil
+	}
+	alias := t.alias()
+	hidden := bytes.ReplaceAll(bytes.ReplaceAll(request, t.id[:], alias.id[:]), []byte(t.name), []byte(alias.name))
+	if bytes.Equal(hidden, request) {
+		return nil
+	}
+	return hidden
+}
+
+// refuse rewrites the reply to a hidden request. It returns nil if it cannot read the reply.
+func (t *sickTopic) refuse(request, reply []byte) []byte {
+	response, header := kmsg.ProduceResponse{Version: int16(binary.BigEndian.Uint16(request[6:]))}, 8
+	if response.IsFlexible() {
+		header++ // no tags
+	}
+	if response.ReadFrom(reply[header:]) != nil {
+		return nil
+	}
+	for i, alias := 0, t.alias(); i < len(response.Topics); i++ {
+		if topic := &response.Topics[i]; topic.Topic == alias.name || topic.TopicID == alias.id {
+			topic.Topic, topic.TopicID = t.name, t.id
+			for p := range topic.Partitions {
+				topic.Partitions[p].ErrorCode = kerr.NotEnoughReplicas.Code
+			}
+		}
+	}
+	reply = response.AppendTo(slices.Clone(reply[:header]))
+	binary.BigEndian.PutUint32(reply, uint32(len(reply)-4))
+	return reply
 }
 
 func (p *brokerProxy) serve(broker string) {
@@ -78,28 +134,50 @@ func (p *brokerProxy) forward(client net.Conn, broker string) {
 		return
 	}
 	defer server.Close()
-	var pending sync.Map // requests by correlation id
+	type exchange struct {
+		request []byte
+		hidden  *sickTopic
+	}
+	var pending sync.Map // by correlation id
 	go func() {
 		defer client.Close()
-		copyFrames(client, server, func(reply []byte) bool {
-			request, ok := pending.LoadAndDelete(string(reply[4:8]))
-			return !ok || p.beforeReply.pass(request.([]byte))
+		copyFrames(client, server, func(reply []byte) []byte {
+			value, _ := pending.LoadAndDelete(string(reply[4:8]))
+			switch e, ok := value.(exchange); {
+			case ok && !p.beforeReply.pass(e.request):
+				return nil
+			case e.hidden != nil:
+				p.refused.Add(1)
+				return e.hidden.refuse(e.request, reply)
+			}
+			return reply
 		})
 	}()
-	copyFrames(server, client, func(request []byte) bool {
-		pending.Store(string(request[8:12]), request)
-		return p.beforeRequest.pass(request)
+	copyFrames(server, client, func(request []byte) []byte {
+		e, sick := exchange{request: request}, p.sick.Load()
+		if hidden := sick.hide(request); hidden != nil {
+			e = exchange{hidden, sick}
+		}
+		pending.Store(string(request[8:12]), e)
+		if !p.beforeRequest.pass(request) {
+			return nil
+		}
+		return e.request
 	})
 }
 
-func copyFrames(to io.Writer, from io.Reader, pass func(frame []byte) bool) {
+// copyFrames writes what pass makes of each frame, and stops at nil.
+func copyFrames(to io.Writer, from io.Reader, pass func(frame []byte) []byte) {
 	for {
 		frame := make([]byte, 4, 12)
 		if _, err := io.ReadFull(from, frame); err != nil {
 			return
 		}
 		frame = append(frame, make([]byte, binary.BigEndian.Uint32(frame))...)
-		if _, err := io.ReadFull(from, frame[4:]); err != nil || !pass(frame) {
+		if _, err := io.ReadFull(from, frame[4:]); err != nil {
+			return
+		}
+		if frame = pass(frame); frame == nil {
 			return
 		}
 		if _, err := to.Write(frame); err != nil {

@@ -131,7 +131,7 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 	r.compare("order", e.acknowledged["order"], orders)
 	r.compare("payment of", e.acknowledged["payment"], rows("orders", "order_id", "charge_id", "payments"))
 	r.compare("charge for", rows("orders", "order_id", "charge_id, amount_minor", "payments JOIN orders USING (order_id)"), charges)
-	r.compare("event of order", rows("orders", "order_id, v", "(ARRAY['order.placed', 'order.paid'])[v], amount_minor", "orders, generate_series(1, version) v"), e.distinct(OrdersTopic))
+	r.compare("event of order", rows("orders", "order_id, v", "(ARRAY['order.placed', 'order.paid'])[v], amount_minor", "orders, generate_series(1, version) v"), distinct(e.events[OrdersTopic]))
 	r.compare("shipment of", rows("orders", "order_id", "sku, quantity", "orders WHERE order_id IN (SELECT order_id FROM payments)"), shipments)
 
 	transfers := rows("ledger", "reference", "transfer_id, from_account_id, to_account_id, amount_minor", "transfers")
@@ -141,7 +141,7 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 	r.compare("entry of transfer",
 		rows("ledger", "transfer_id, account", "amount", "transfers, LATERAL (VALUES (from_account_id, -amount_minor), (to_account_id, amount_minor)) leg (account, amount)"),
 		rows("ledger", "transfer_id, account_id", "amount_minor", "ledger_entries"))
-	r.compare("event of account", entries, e.distinct(LedgerTopic))
+	r.compare("event of account", entries, distinct(e.events[LedgerTopic]))
 	billed := rows("billing", "account_id", "entries, balance_minor, fees_minor", "billing_accounts")
 	r.compare("billing (entries, balance, fees) of account",
 		rows("ledger", "account_id", "count(*), sum(amount_minor), 10 * count(*) FILTER (WHERE amount_minor < 0)", "ledger_entries GROUP BY account_id"), billed)
@@ -170,7 +170,7 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 		if validation.Events != records {
 			r.add(Invalid, "%s: read %d of %d records", c.topic, validation.Events, records)
 		}
-		duplicates := records - len(e.distinct(c.topic))
+		duplicates := records - len(distinct(e.events[c.topic]))
 		r.Duplicates += duplicates
 		r.Counts = append(r.Counts, fmt.Sprintf("%s: %d records, of which %d redeliveries; evctl validate read %d", c.topic, records, duplicates, validation.Events))
 	}
@@ -178,9 +178,9 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 }
 
 // distinct returns a fact for each event of a topic. A redelivery has the id of an earlier record.
-func (e *evidence) distinct(topic string) (facts []fact) {
+func distinct(events []envelope.Envelope) (facts []fact) {
 	seen := map[string]bool{}
-	for _, event := range e.events[topic] {
+	for _, event := range events {
 		if seen[event.EventID] {
 			continue
 		}

@@ -73,7 +73,11 @@ func (c *Client) Random(ctx context.Context, random *rand.Rand) error {
 		from := max(0, random.IntN(accounts+4)-4) // favours the SYSTEM account, which funds the others
 		return c.Transfer(ctx, from, (from+1+random.IntN(accounts-1))%accounts, amount)
 	}
-	order, err := c.Place(ctx, amount)
+	sku := "mug"
+	if random.IntN(100) == 0 {
+		sku = poisonSKU
+	}
+	order, err := c.place(ctx, sku, amount)
 	if err == nil && random.IntN(10) == 0 {
 		err = c.Pay(ctx, order, declinedCard)
 	}
@@ -85,8 +89,12 @@ func (c *Client) Random(ctx context.Context, random *rand.Rand) error {
 
 // Place places an order and returns its id.
 func (c *Client) Place(ctx context.Context, amount int64) (string, error) {
+	return c.place(ctx, "mug", amount)
+}
+
+func (c *Client) place(ctx context.Context, sku string, amount int64) (string, error) {
 	reference := c.reference()
-	a, err := c.post(ctx, c.system.Orders, "/orders", map[string]any{"reference": reference, "sku": "mug", "quantity": 1 + amount%3, "amount_minor": amount, "currency": "EUR"}, "")
+	a, err := c.post(ctx, c.system.Orders, "/orders", map[string]any{"reference": reference, "sku": sku, "quantity": 1 + amount%3, "amount_minor": amount, "currency": "EUR"}, "")
 	if err == nil {
 		c.record("order", reference, a.OrderID, amount)
 	}

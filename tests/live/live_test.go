@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -19,7 +20,7 @@ func TestLive(t *testing.T) {
 	if err := Build(t.Context(), options.Examples, options.Bin); err != nil {
 		t.Fatal(err)
 	}
-	start := func(t *testing.T) (*System, *Client) {
+	start := func(t *testing.T, options Options) (*System, *Client) {
 		t.Parallel()
 		s, err := Start(t.Context(), options)
 		if errors.Is(err, exec.ErrNotFound) {
@@ -34,7 +35,7 @@ func TestLive(t *testing.T) {
 	}
 
 	t.Run("demo", func(t *testing.T) {
-		s, client := start(t)
+		s, client := start(t, options)
 		var story strings.Builder
 		report, err := s.Demo(t.Context(), client, &story)
 		must(t, err)
@@ -49,8 +50,19 @@ func TestLive(t *testing.T) {
 		testPlantedFaults(t, s, client)
 	})
 
+	t.Run("short soak", func(t *testing.T) {
+		strict := options
+		strict.Strict = true
+		s, client := start(t, strict)
+		report, err := s.Soak(t.Context(), client, Plan{Duration: 8 * time.Second, Kills: 4, Rate: 20, Seed: 1, Progress: t.Output()})
+		must(t, err)
+		if report.Err() != nil {
+			t.Error(report)
+		}
+	})
+
 	t.Run("without dedup", func(t *testing.T) {
-		s, client := start(t)
+		s, client := start(t, options)
 		must(t, s.DisableDedup(t.Context()))
 		report, err := s.Demo(t.Context(), client, new(strings.Builder))
 		must(t, err)

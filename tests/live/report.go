@@ -19,6 +19,7 @@ const (
 	Gap        Fault = "gaps"                   // an aggregate lacks a version
 	Unbalanced Fault = "unbalanced sums"        // the ledger does not sum to zero, or a balance is not the sum of its entries
 	Stuck      Fault = "stuck or dead-lettered" // work is unfinished after the drain
+	HeldUp     Fault = "held up by the sick"    // a healthy aggregate waits for one that fails
 	Invalid    Fault = "findings of evctl validate"
 )
 
@@ -40,7 +41,7 @@ func (r *Report) String() string {
 		fmt.Fprintln(&b, line)
 	}
 	fmt.Fprintln(&b)
-	for _, fault := range []Fault{Lost, Ghost, Double, Mismatch, Gap, Unbalanced, Stuck, Invalid} {
+	for _, fault := range []Fault{Lost, Ghost, Double, Mismatch, Gap, Unbalanced, Stuck, HeldUp, Invalid} {
 		found := r.Faults[fault]
 		fmt.Fprintf(&b, "%5d %s\n", len(found), fault)
 		for _, example := range found[:min(len(found), 5)] {

@@ -38,7 +38,7 @@ type target struct {
 	arm        func() Moment
 }
 
-// targets returns ten targets, two of each kind.
+// targets returns two targets of each kind. A broker in this process is none.
 func (s *System) targets() []target {
 	process := func(kind string, p *Process, moment string, arm func() Moment) target {
 		return target{kind, p.Name, p.Kill, p.Start, moment, arm}
@@ -56,16 +56,23 @@ func (s *System) targets() []target {
 		list = append(list,
 			process("relay", chain.relay, moment, stored),
 			process("consumer", chain.consumer, "before an offset commit", func() Moment { return s.BeforeOffsetCommit(chain.topic) }),
-			process("broker", s.Broker, moment, stored),
 			target{"database", "postgres", s.Postgres.Crash, func(context.Context) error { return s.Postgres.Restart() }, moment, stored})
+		if s.Broker != nil {
+			list = append(list, process("broker", s.Broker, moment, stored))
+		}
 	}
 	return list
 }
 
-// Soak loads the services, kills their parts one at a time, drains the system and checks it. It needs Options.Broker.
+// Soak makes some aggregates fail, loads the services, and kills their parts one at a time. It requires
+// the healthy aggregates to finish first. Then it cures the others, drains the system and checks it.
 func (s *System) Soak(ctx context.Context, client *Client, plan Plan) (*Report, error) {
-	if s.Broker == nil || plan.Rate < 1 || plan.Kills < 0 || plan.Duration <= 0 {
-		return nil, errors.New("a soak needs a broker process, a positive rate and duration, and zero or more kills")
+	if plan.Rate < 1 || plan.Kills < 0 || plan.Duration <= 0 {
+		return nil, errors.New("a soak needs a positive rate and duration, and zero or more kills")
+	}
+	sick, err := s.infect(ctx, client)
+	if err != nil {
+		return nil, err
 	}
 	began, ticks, done := time.Now(), time.NewTicker(time.Second/time.Duration(plan.Rate)), make(chan struct{})
 	defer ticks.Stop()
@@ -97,9 +104,9 @@ func (s *System) Soak(ctx context.Context, client *Client, plan Plan) (*Report, 
 	}
 	load := time.Since(began).Round(time.Second)
 	fmt.Fprintln(plan.Progress, "Draining and checking.")
-	report, err := s.Check(ctx, client)
+	report, err := sick.check(ctx)
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, s.failure())
 	}
 	var byKind []string
 	for _, kind := range []string{"handler", "relay", "consumer", "broker", "database"} {

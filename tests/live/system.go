@@ -62,6 +62,9 @@ type Options struct {
 	// process that can be killed, and both it and PostgreSQL sync to disk. Without it, the broker runs
 	// in this process.
 	Broker []string
+
+	// Strict puts orders and fulfillment behind PgBouncer, and makes the ledger's database SERIALIZABLE.
+	Strict bool
 }
 
 // A System is the four services and what they need.
@@ -76,6 +79,7 @@ type System struct {
 	Broker                           *Process // nil without Options.Broker
 
 	options   Options
+	pgBouncer *pgtest.PgBouncer // nil without Options.Strict
 	dir       string
 	proxy     *brokerProxy
 	kafka     *kgo.Client
@@ -86,7 +90,7 @@ type System struct {
 	beforeResponse trap[string]
 }
 
-// Start starts a system. Without PostgreSQL, the error matches exec.ErrNotFound and says what to install.
+// Start starts a system. Without PostgreSQL or PgBouncer, the error matches exec.ErrNotFound and says what to install.
 func Start(ctx context.Context, options Options) (*System, error) {
 	s := &System{options: options, DB: map[string]*pgxpool.Pool{}, Vendor: &Vendor{byKey: map[string]int{}}}
 	for _, step := range []func(context.Context) error{s.startPostgres, s.startBroker, s.startServices} {
@@ -128,8 +132,24 @@ func (s *System) startPostgres(ctx context.Context) (err error) {
 		}
 		s.closers = append(s.closers, s.DB[name].Close)
 	}
-	s.dir, err = os.MkdirTemp("", "evctl-live-")
+	if s.dir, err = os.MkdirTemp("", "evctl-live-"); err != nil || !s.options.Strict {
+		return err
+	}
+	if s.pgBouncer, err = s.Postgres.StartPgBouncer(); err != nil {
+		return err
+	}
+	s.closers = append(s.closers, s.pgBouncer.Close)
+	_, err = s.DB["orders"].Exec(ctx, "ALTER DATABASE ledger SET default_transaction_isolation = serializable")
 	return err
+}
+
+// databaseURL is the one that a service gets.
+func (s *System) databaseURL(service string) string {
+	url := s.Postgres.URL(service)
+	if s.options.Strict && (service == "orders" || service == "fulfillment") {
+		return s.pgBouncer.URL(url) + "&default_query_exec_mode=cache_describe"
+	}
+	return url
 }
 
 func (s *System) startBroker(ctx context.Context) error {
@@ -183,7 +203,7 @@ func (s *System) startServices(ctx context.Context) error {
 		p := s.process(name, addrs[0], append([]string{filepath.Join(s.options.Bin, service)}, args...))
 		addrs = addrs[1:]
 		p.dir = filepath.Join(s.options.Examples, service)
-		p.env = []string{"DATABASE_URL=" + s.Postgres.URL(service), "KAFKA_BROKERS=" + s.Brokers, "LISTEN=" + p.Addr,
+		p.env = []string{"DATABASE_URL=" + s.databaseURL(service), "KAFKA_BROKERS=" + s.Brokers, "LISTEN=" + p.Addr,
 			"PAYMENTS_URL=" + vendor.URL, "IDEMPOTENCY_LEASE=2s", "API_TOKENS=" + token + "=live"}
 		starts.Go(func() error { return p.Start(ctx) })
 		return p

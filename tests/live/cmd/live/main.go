@@ -60,7 +60,7 @@ func run(ctx context.Context, args []string) (err error) {
 		if err != nil {
 			return err
 		}
-		options.Broker = []string{self, "broker"}
+		options.Broker, options.Strict = []string{self, "broker"}, true
 	}
 	flags.Parse(args[1:])
 	options.Examples = filepath.Join(*root, "examples")
