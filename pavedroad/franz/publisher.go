@@ -40,8 +40,8 @@ type producer struct {
 // for all in-sync replicas and partitions by key as the Java client does.
 func NewPublisher(options ...kgo.Opt) (*Publisher, error) {
 	options = slices.Concat(
-		// A missing topic must be reported well within the relay's timeout.
-		[]kgo.Opt{kgo.MetadataMinAge(100 * time.Millisecond), kgo.UnknownTopicRetries(1), kgo.DisableClientMetrics()},
+		// A missing or sick topic must be reported well within the relay's timeout. The relay does the retries.
+		[]kgo.Opt{kgo.MetadataMinAge(100 * time.Millisecond), kgo.UnknownTopicRetries(1), kgo.RecordRetries(2), kgo.DisableClientMetrics()},
 		options,
 		[]kgo.Opt{kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordPartitioner(kgo.StickyKeyPartitioner(nil))})
 	client, err := kgo.NewClient(options...)
