@@ -210,7 +210,7 @@ func objection(f evctl.Finding, declared *consumers.Declared, merged bool) strin
 			return slices.Contains(broken, v) || familyOf(f) == "compat" && len(broken) > 0 && v < slices.Max(broken)
 		})
 		switch {
-		case f.Rule == registryrules.SubjectRemoved.ID, f.Rule == registryrules.TopicChanged.ID,
+		case f.Rule == registryrules.SubjectRemoved.ID, f.Rule == registryrules.TopicChanged.ID, f.Rule == registryrules.ContentTypeChanged.ID,
 			familyOf(f) == "registry" && f.Old != nil && readsBroken,
 			slices.Contains(f.Consumers, c.Service) && (!merged || readsBroken):
 			names = append(names, c.Service)

@@ -7,17 +7,19 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
 	"github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
-// Ignored finds changes of format and nullable that the semantics ignore. The error means that ctx ended.
+// Ignored finds changes of format, nullable and the keywords beside $ref that the semantics ignore. The error means that ctx ended.
 func (e *Engine) Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) ([]evctl.Finding, error) {
 	if !mayAnnotate(old) && !mayAnnotate(new) {
 		return nil, nil
@@ -37,7 +39,7 @@ func (e *Engine) Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.
 
 func mayAnnotate(s *evctl.Schema) bool {
 	return slices.ContainsFunc(append(slices.Collect(maps.Values(s.Refs)), s), func(s *evctl.Schema) bool {
-		return bytes.Contains(s.Text, []byte(`"format"`)) || bytes.Contains(s.Text, []byte(`"nullable"`))
+		return bytes.Contains(s.Text, []byte(`"format"`)) || bytes.Contains(s.Text, []byte(`"nullable"`)) || bytes.Contains(s.Text, []byte(`"$ref"`))
 	})
 }
 
@@ -57,6 +59,7 @@ func (r *renamer) annotations(before, after *compile.Site, name string) {
 			r.annotation("nullable", was, is, name)
 		}
 	}
+	r.besideRef(was, is, name)
 	now := childrenOf(is.Children())
 	r.work += len(now.list) + 1
 	for _, p := range was.Children() {
@@ -103,6 +106,36 @@ func annotated(l reasons.Location, keyword string) (spot, string) {
 		}
 	}
 	return spot{l.Sites()[0].Doc, l.Sites()[0].Pointer()}, "none"
+}
+
+// besideRef reports a change of the constraints that a $ref hides before draft 2019-09.
+func (r *renamer) besideRef(was, is reasons.Location, name string) {
+	from, oldValue := hidden(was)
+	to, newValue := hidden(is)
+	if slices.Equal(oldValue, newValue) {
+		return
+	}
+	f := rules.IgnoredChange.At(evctl.Position{}, "the keywords beside $ref in %s changed, which is not compared: the schema's draft ignores them", name)
+	newvalue.Set(&f, strings.Join(newValue, ","))
+	f.Key, f.Remedy = "$ref", "put the $ref into allOf, so that the keywords beside it count"
+	r.add(f, from, to)
+}
+
+// hidden returns the constraints of a location that a $ref hides, and the place of the last such $ref.
+func hidden(l reasons.Location) (at spot, keywords []string) {
+	at = spot{l.Sites()[0].Doc, l.Sites()[0].Pointer()}
+	for _, s := range l.Sites() {
+		if s.Node().Get("$ref") == nil || slices.ContainsFunc(s.Parts(), func(p compile.Part) bool { return p.Keyword != "$ref" }) {
+			continue
+		}
+		for _, m := range s.Node().Members {
+			if jsonschema.ConstrainsBesideRef(m) {
+				at, keywords = spot{s.Doc, s.Pointer() + "/$ref"}, append(keywords, m.Name+":"+string(m.Value.Canonical()))
+			}
+		}
+	}
+	slices.Sort(keywords)
+	return at, keywords
 }
 
 // likelyRenames pairs the optional properties that vanish with those of their type that appear.

@@ -10,7 +10,8 @@ var IgnoredChange = evctl.Rule{
 
 Code generators turn ` + "`format` and `nullable`" + ` into types. A consumer that runs protovalidate
 or protoc-gen-validate rejects the events that break its rules. An optional field that
-vanishes while another of its type appears may be a rename, which loses the value.
+vanishes while another of its type appears may be a rename, which loses the value. Drafts before
+2019-09 ignore the keywords beside ` + "`$ref`" + `, but many tools apply them.
 
 Check the readers, or undo the change. Only the newest published version is looked at,
 so later changes do not repeat the warning.`,

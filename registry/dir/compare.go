@@ -45,7 +45,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 		findings = append(findings, loosened(name, base, current, inherited)...)
 		if base.subjects[name].inPlace() {
 			if !isDraft(ctx, published, name, "") {
-				findings = append(findings, leftTopics(base.subjects[name], current.subjects[name])...)
+				findings = append(findings, current.changedSending(base.subjects[name], current.subjects[name])...)
 			}
 			continue
 		}

@@ -66,7 +66,7 @@ func (r *Registry) Continue(published *Registry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.before = published
-	r.keepHeaders(published)
+	r.keepMessages(published)
 	for name, s := range r.subjects {
 		before := published.subjects[name]
 		if before == nil {

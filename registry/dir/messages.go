@@ -43,16 +43,20 @@ type listed struct {
 	*eventdoc.Document
 	pattern *matcher
 	subject string // the pattern's, with only messageName left to replace
+	// read is set if the document has a URL, which may be the $id of a subject that is listed later.
+	read func(file string) ([]byte, error)
 }
 
 // A message is the payload or the headers of a message, as a subject.
 type message struct {
 	*eventdoc.Message
-	document *eventdoc.Document
-	headers  bool
-	senders  []*listed // the documents that send this definition
-	topics   []eventdoc.Topic
-	states   map[string]*eventdoc.Message // by commit; made with the history
+	document   *eventdoc.Document
+	headers    bool
+	senders    []*listed // the documents that send this definition
+	topics     []eventdoc.Topic
+	kept       bool                         // only the comparison with an earlier state needs the subject
+	mergedInto string                       // the subject that a later state has for this message and for another
+	states     map[string]*eventdoc.Message // by commit; made with the history
 }
 
 type messageKey struct {
@@ -85,12 +89,14 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 		if m.matched = true; r.layout.Excludes(file) || !entry.Type().IsRegular() && m.captures != nil {
 			return false
 		}
-		doc := eventdoc.Read(file, func(part string) ([]byte, error) {
+		read := func(part string) ([]byte, error) {
 			if part == file && !entry.Type().IsRegular() {
 				return nil, errLink
 			}
 			return r.readPart(r.fsys, m, file, part)
-		})
+		}
+		needsIDs := false
+		doc := eventdoc.Read(file, read, func(string) string { needsIDs = true; return "" })
 		if _, claimed := r.claim(file, false); claimed && (doc == nil || doc.Broken) {
 			return false
 		}
@@ -98,9 +104,9 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 			r.catalog.others[m] = file
 			return false
 		}
-		r.catalog.documents[file] = &listed{doc, m, subject}
-		for _, part := range doc.Files {
-			r.catalog.parts[part] = true
+		d := &listed{Document: doc, pattern: m, subject: subject}
+		if r.catalog.documents[file] = d; needsIDs {
+			d.read = read
 		}
 		return true
 	}
@@ -118,20 +124,60 @@ func (r *Registry) readPart(files fs.FS, m *matcher, document, file string) ([]b
 	return readFile(files, file)
 }
 
+// withTargets adds the files that symbolic links among the parts lead to.
+func withTargets(files fs.FS, parts []string) []string {
+	for _, part := range parts[1:] {
+		if target, ok := discover.LinkTarget(files, part); ok {
+			parts = append(parts, target)
+		}
+	}
+	return parts
+}
+
+// fileOfID returns the file that declares an $id, if one subject does; of several versions, the first.
+func (r *Registry) fileOfID(id string) string {
+	files := r.indexed(indexKey{evctl.JSON, "", evctl.JSON})[id]
+	if len(files) == 0 || slices.ContainsFunc(files, func(file string) bool { return r.files[file] != r.files[files[0]] }) {
+		return ""
+	}
+	return files[0]
+}
+
+// subjectFor returns the subject of a document's message, or nil. For a document
+// without operations, that may be the subject of a sender.
+func (r *Registry) subjectFor(d *listed, m *eventdoc.Message) *subject {
+	if s := r.catalog.subjects[messageKey{d.File, m.Name, false}]; s != nil {
+		return s
+	}
+	for _, s := range r.messageSubjects() {
+		if s.message.Definition == m.Definition && !s.message.headers {
+			return s
+		}
+	}
+	return nil
+}
+
 // assignMessages makes subjects of the messages. Documents that send one definition share
 // its subject. If a name has several definitions, each is checked under its document's path.
 func (r *Registry) assignMessages() {
-	used := map[evctl.Position]bool{} // definitions whose documents say who sends them
+	sent := map[evctl.Position]bool{} // definitions that an operation sends
 	for _, d := range r.catalog.documents {
-		for _, definition := range d.Uses {
-			used[definition] = used[definition] || !d.Library
+		if d.read != nil {
+			d.Document = eventdoc.Read(d.File, d.read, r.fileOfID)
+		}
+		d.Files = withTargets(r.fsys, d.Files)
+		for _, part := range d.Files {
+			r.catalog.parts[part] = true
+		}
+		for _, m := range d.Messages {
+			sent[m.Definition] = sent[m.Definition] || !d.Library
 		}
 	}
 	byName := map[string][]*message{}
 	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
 		d := r.catalog.documents[file]
 		for _, m := range d.Messages {
-			if d.Library && used[m.Definition] {
+			if d.Library && sent[m.Definition] {
 				continue
 			}
 			name := discover.LegalName(strings.ReplaceAll(d.subject, messageName, m.Name))
@@ -169,7 +215,9 @@ func (r *Registry) addMessage(name string, m message, headers bool) *subject {
 	s := &subject{name: name, lockName: name, pattern: m.senders[0].pattern, files: map[int]string{0: m.document.File}, message: &m}
 	r.subjects[name] = s
 	for _, d := range m.senders {
-		r.catalog.subjects[messageKey{d.File, m.Name, headers}] = s
+		if key := (messageKey{d.File, m.Name, headers}); r.catalog.subjects[key] == nil {
+			r.catalog.subjects[key] = s
+		}
 	}
 	return s
 }

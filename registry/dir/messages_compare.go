@@ -3,7 +3,7 @@ package dir
 import (
 	"cmp"
 	"fmt"
-	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -15,32 +15,34 @@ import (
 // followMessages gives the messages of r the subjects that they have in current. With a
 // history, it adds those that only current has, since an earlier commit may have them too.
 func (r *Registry) followMessages(current *Registry, moves map[string]string) {
-	renamed := map[*subject]string{}
+	var renamed []*subject
+	names, staying := map[*subject]string{}, map[string]bool{}
 	for _, s := range r.messageSubjects() {
-		m := s.message
-		d := current.catalog.documents[cmp.Or(moves[s.files[0]], s.files[0])]
-		if d == nil {
-			continue
-		}
-		s.movedTo = d.File
-		if now := d.Match(m.document, m.Message); now != nil {
-			if payload := current.catalog.subjects[messageKey{d.File, now.Name, false}]; payload != nil && m.headers {
-				renamed[s] = payload.name + eventdoc.HeadersSuffix
-			} else if payload != nil {
-				renamed[s] = payload.name
-			}
+		switch name := current.successorOf(s, moves); name {
+		case "":
+		case s.name:
+			staying[name] = true
+		default:
+			renamed, names[s] = append(renamed, s), name
+			delete(r.subjects, s.name)
 		}
 	}
-	for s := range renamed {
-		delete(r.subjects, s.name)
-	}
-	for _, s := range slices.SortedFunc(maps.Keys(renamed), func(a, b *subject) int { return strings.Compare(a.name, b.name) }) {
-		if r.subjects[renamed[s]] == nil {
-			s.name = renamed[s]
+	for i := 0; i < len(renamed); i++ {
+		s := renamed[i]
+		name, holder := names[s], r.subjects[names[s]]
+		switch {
+		case name == "":
+			name = s.name
+		case holder != nil && (staying[name] || holder.message == nil):
+			name, s.message.mergedInto = s.name, name
+		case holder != nil: // a removed message, whose number another one takes
+			renamed = append(renamed, holder)
+			delete(r.subjects, name)
 		}
-		if r.subjects[s.name] == nil {
-			r.subjects[s.name] = s
+		for name != names[s] && (r.subjects[name] != nil || current.lists(name)) {
+			name = path.Join(s.files[0], name)
 		}
+		s.name, r.subjects[name], staying[name] = name, s, true
 	}
 	if r.history == nil || r.history.commit == "" {
 		return
@@ -57,21 +59,67 @@ func (r *Registry) followMessages(current *Registry, moves map[string]string) {
 	}
 }
 
-// keepHeaders adds the headers that a published message has and its present state lacks.
-func (r *Registry) keepHeaders(published *Registry) {
-	for _, s := range r.messageSubjects() {
-		name := s.name + eventdoc.HeadersSuffix
-		if was := published.subjects[name]; was != nil && was.message != nil && was.message.headers && r.subjects[name] == nil {
-			r.addMessage(name, *s.message, true)
+// successorOf returns the name that a message of an earlier state has in r, or "".
+func (r *Registry) successorOf(s *subject, moves map[string]string) string {
+	s.movedTo = moves[s.files[0]]
+	for _, was := range s.message.senders {
+		d := r.catalog.documents[cmp.Or(moves[was.File], was.File)]
+		m := was.Find(s.message.Name)
+		if d == nil || m == nil {
+			continue
+		}
+		if now := d.Match(was.Document, m); now == nil {
+			continue
+		} else if payload := r.subjectFor(d, now); payload != nil && s.message.headers {
+			return payload.name + eventdoc.HeadersSuffix
+		} else if payload != nil {
+			return payload.name
+		}
+	}
+	return ""
+}
+
+// lists reports whether the files of r give a subject the name.
+func (r *Registry) lists(name string) bool {
+	s := r.subjects[name]
+	return s != nil && (s.message == nil || !s.message.kept)
+}
+
+// keepMessages adds the published subjects that r has in another form, so that they are compared:
+// headers that a message no longer declares, and a message that now shares another's definition.
+func (r *Registry) keepMessages(published *Registry) {
+	for _, was := range published.messageSubjects() {
+		name := cmp.Or(was.message.mergedInto, was.name)
+		if was.message.headers {
+			name = strings.TrimSuffix(name, eventdoc.HeadersSuffix)
+		}
+		if now := r.subjects[name]; now != nil && now.message != nil && r.subjects[was.name] == nil {
+			r.addMessage(was.name, *now.message, was.message.headers).message.kept = true
 		}
 	}
 }
 
-// removedMessage reports a message of an earlier state that r lacks. Its headers are no removal
-// of their own, and nothing is known of a document that cannot be read.
+// hides reports whether a sender of an earlier state has a new gap, in which the message may be.
+func (r *Registry) hides(s *subject) bool {
+	for i, was := range s.message.senders {
+		d := r.catalog.documents[was.File]
+		if i == 0 && s.movedTo != "" {
+			d = r.catalog.documents[s.movedTo]
+		}
+		if d != nil && slices.ContainsFunc(d.Gaps, func(g eventdoc.Gap) bool {
+			return g.Hides && !slices.ContainsFunc(was.Gaps, func(old eventdoc.Gap) bool { return old.Cause == g.Cause })
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// removedMessage reports a message of an earlier state that r does not send. Its headers are
+// no removal of their own, and Unchecked reports a gap that hides the message.
 func (r *Registry) removedMessage(s *subject) []evctl.Finding {
 	at, d := evctl.Position{File: s.files[0]}, r.catalog.documents[cmp.Or(s.movedTo, s.files[0])]
-	if s.message.headers || d != nil && d.Broken {
+	if s.message.headers || r.hides(s) {
 		return nil
 	}
 	if d != nil {
@@ -82,11 +130,28 @@ func (r *Registry) removedMessage(s *subject) []evctl.Finding {
 	return []evctl.Finding{f}
 }
 
-// leftTopics reports the topics that a message is no longer sent to.
-func leftTopics(before, after *subject) []evctl.Finding {
-	if before.message == nil || after.message == nil || before.message.headers {
+// changedSending reports how a message is sent differently than in an earlier state.
+func (r *Registry) changedSending(before, after *subject) []evctl.Finding {
+	was, is := before.message, after.message
+	if was == nil || is == nil || was.headers || r.hides(before) {
 		return nil
 	}
+	hasOperations := func(d *listed) bool { return !d.Library }
+	if slices.ContainsFunc(was.senders, hasOperations) && !slices.ContainsFunc(is.senders, hasOperations) {
+		return r.removedMessage(before)
+	}
+	findings := leftTopics(before, after)
+	if was.ContentType != is.ContentType && was.ContentType != "" && is.ContentType != "" {
+		f := rules.ContentTypeChanged.At(is.ContentTypeAt, "the content type of %s was changed from %q to %q", after.name, was.ContentType, is.ContentType)
+		f.Subject, f.Key, f.Values = after.name, was.ContentType, []string{is.ContentType}
+		f.Remedy = "restore the content type, and send the new encoding as another message" + orAccept
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// leftTopics reports the topics that a message is no longer sent to.
+func leftTopics(before, after *subject) []evctl.Finding {
 	without := func(topics, others []eventdoc.Topic) []eventdoc.Topic {
 		return slices.DeleteFunc(slices.Clone(topics), func(t eventdoc.Topic) bool { return slices.ContainsFunc(others, t.Same) })
 	}
@@ -104,68 +169,6 @@ func leftTopics(before, after *subject) []evctl.Finding {
 		f.Subject, f.Key = after.name, old.Name
 		f.Remedy = fmt.Sprintf("send the message to %q as well, until its consumers have moved%s", old.Name, orAccept)
 		findings = append(findings, f)
-	}
-	return findings
-}
-
-// Unchecked returns a finding of registry/not-checked for each part of a document of messages
-// that yields no schema. It is an error if base, which may be nil, lacks the part or has it in
-// another form. Otherwise it is a warning, and returned only if shown holds for a file of the document.
-// Without base, shown is not called.
-// A message that the application does not send is a warning, and returned only if it changed.
-func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evctl.Finding {
-	type form struct {
-		name, cause string
-		content     [32]byte
-	}
-	formOf := func(g eventdoc.Gap) form {
-		if g.Received {
-			return form{content: g.Content} // its name may change with the version of AsyncAPI
-		}
-		return form{g.Name, g.Cause, g.Content}
-	}
-	known := map[form]bool{}
-	if base != nil {
-		for _, d := range base.catalog.documents {
-			for _, g := range d.Gaps {
-				known[formOf(g)] = true
-			}
-		}
-	}
-	checked := map[evctl.Position]bool{}
-	for _, s := range r.messageSubjects() {
-		checked[s.message.Definition] = true
-	}
-	var findings []evctl.Finding
-	add := func(file string, g eventdoc.Gap, severity evctl.Severity) {
-		f := rules.NotChecked.At(g.Position, "not checked: %s", g.Cause)
-		f.Severity, f.Key, f.Remedy = severity, strings.TrimSuffix(file+"#"+g.Name, "#"), g.Remedy
-		name, headers := strings.CutSuffix(g.Name, eventdoc.HeadersSuffix)
-		if s := r.catalog.subjects[messageKey{file, name, headers}]; s != nil && !g.Received {
-			f.Subject = s.name
-		}
-		findings = append(findings, f)
-	}
-	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
-		d := r.catalog.documents[file]
-		for _, g := range d.Gaps {
-			switch changed := !known[formOf(g)]; {
-			case changed && !g.Received:
-				add(file, g, evctl.Error)
-			case changed && !checked[g.Position], !g.Received && slices.ContainsFunc(d.Files, shown):
-				add(file, g, evctl.Warning)
-			}
-		}
-	}
-	others := maps.Clone(r.catalog.others)
-	for _, d := range r.catalog.documents {
-		delete(others, d.pattern) // a glob may also match what its documents refer to
-	}
-	for _, file := range slices.Sorted(maps.Values(others)) {
-		add(file, eventdoc.Gap{
-			Position: evctl.Position{File: file}, Cause: "the file is no AsyncAPI or EventBridge document, and its entry under schemas names no subject",
-			Remedy: "if the file is a schema, put {subject} in the entry's path, or add the key subject",
-		}, evctl.Error)
 	}
 	return findings
 }

@@ -11,31 +11,122 @@ import (
 	"github.com/evctl/evctl/internal/schema/eventdoc"
 )
 
-// messageRevisions returns the commits at which a message can be read, among those that change
-// its document or a file that the document refers to; oldest first.
+// A holding is what one document says of a message from a commit on; state is nil if it lacks the message.
+type holding struct {
+	git.Revision
+	position int // of the commit
+	state    *eventdoc.Message
+}
+
+// messageRevisions returns the commits at which a message can be read, among those that change a
+// document or a file that it refers to; oldest first. At each time, the first document that has
+// the message counts. The history of a payload starts when one is declared.
 func (r *Registry) messageRevisions(ctx context.Context, s *subject) ([]git.Revision, error) {
-	all, err := r.documentRevisions(ctx, s)
+	m := s.message
+	documents, err := r.possibleSenders(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	m := s.message
-	m.states = map[string]*eventdoc.Message{}
-	later, state := m.document, m.Message
-	var found []git.Revision
-	for _, at := range slices.Backward(all) {
-		doc, err := r.documentAt(s, at)
+	var tracks [][]holding
+	var all []holding
+	for _, d := range documents {
+		track, err := r.track(ctx, s, d)
 		if err != nil {
 			return nil, err
 		}
-		if match := doc.Match(later, state); match != nil {
-			later, state, m.states[at.Commit] = doc, match, match
+		for _, at := range track {
+			if at.state != nil && !slices.ContainsFunc(tracks, func(other []holding) bool {
+				next, _ := slices.BinarySearchFunc(other, at.position+1, func(h holding, position int) int { return h.position - position })
+				return next > 0 && other[next-1].state != nil
+			}) {
+				all = append(all, at)
+			}
 		}
-		if m.of(m.states[at.Commit]) != nil {
-			found = append(found, at)
+		tracks = append(tracks, track)
+	}
+	slices.SortStableFunc(all, func(a, b holding) int { return a.position - b.position })
+	m.states = map[string]*eventdoc.Message{}
+	var found []git.Revision
+	for _, at := range all {
+		if m.states[at.Commit] = at.state; m.of(at.state) != nil && (m.headers || at.state.HasPayload || len(found) > 0) {
+			found = append(found, at.Revision)
 		}
 	}
-	slices.Reverse(found)
 	return found, nil
+}
+
+// A sender is a document that may have sent a message.
+type sender struct {
+	file    string
+	pattern *matcher
+	now     *eventdoc.Document // if it sends the message
+	deleted string             // the commit, if any
+}
+
+// possibleSenders returns the senders of a message, then the other documents that would give
+// the message the same subject, and then the deleted ones.
+func (r *Registry) possibleSenders(ctx context.Context, s *subject) (all []sender, _ error) {
+	m := s.message
+	add := func(d sender, subject string) {
+		if (d.now != nil || subject == m.senders[0].subject) && !slices.ContainsFunc(all, func(other sender) bool { return other.file == d.file }) {
+			all = append(all, d)
+		}
+	}
+	for _, d := range m.senders {
+		add(sender{file: d.File, pattern: d.pattern, now: d.Document}, d.subject)
+	}
+	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
+		if d := r.catalog.documents[file]; r.catalog.subjects[messageKey{file, m.Name, false}] == nil {
+			add(sender{file: file, pattern: d.pattern}, d.subject)
+		}
+	}
+	removals, err := r.removalsIn(ctx, "", s.since())
+	for _, gone := range removals {
+		for _, p := range r.matchersFor(gone.file) {
+			if subject, _, matches := p.match(gone.file); matches && p.documents && gone.subject == "" && r.catalog.documents[gone.file] == nil {
+				add(sender{file: gone.file, pattern: p, deleted: gone.Commit}, subject)
+			}
+		}
+	}
+	return all, err
+}
+
+// track follows a message back through the revisions of one document, and returns them oldest first.
+func (r *Registry) track(ctx context.Context, s *subject, d sender) (track []holding, err error) {
+	h, in := r.history, *s
+	in.files, in.pattern = map[int]string{0: d.file}, d.pattern
+	revisions, err := r.documentRevisions(ctx, &in)
+	if err != nil || len(revisions) == 0 {
+		return nil, err
+	}
+	if h.positions == nil {
+		if h.positions, err = git.Positions(ctx, h.repo, h.commit); err != nil {
+			h.positions = nil
+			return nil, err
+		}
+	}
+	later, state := d.now, d.now.Find(s.message.Name)
+	for _, at := range slices.Backward(revisions) {
+		position := h.positions[at.Commit]
+		if r.byTag() {
+			position = slices.Index(h.releases.Commits, at.Commit)
+		} else if d.deleted != "" && position >= h.positions[d.deleted] {
+			continue
+		}
+		doc, err := r.documentAt(&in, at)
+		if err != nil {
+			return nil, err
+		}
+		match := doc.Find(s.message.Name)
+		if state != nil {
+			match = doc.Match(later, state)
+		}
+		if track = append(track, holding{at, position, match}); match != nil {
+			later, state = doc, match
+		}
+	}
+	slices.Reverse(track)
+	return track, nil
 }
 
 // documentRevisions returns a document at each commit that changes it or a file that it refers to.
@@ -108,9 +199,17 @@ func (r *Registry) documentAt(s *subject, at git.Revision) (*eventdoc.Document, 
 			return nil, err
 		}
 		return r.readPart(files, s.pattern, at.Path, file)
+	}, func(id string) string {
+		if r.layout.Dir == "" && !slices.ContainsFunc(r.matchers, func(m *matcher) bool { return !m.documents }) {
+			return "" // no commit has a schema file
+		}
+		return r.at(snapshot{at.Commit, true}).fileOfID(id)
 	})
 	if err != nil {
 		return nil, err
+	}
+	if doc != nil && files != nil {
+		doc.Files = withTargets(files, doc.Files)
 	}
 	for i := 0; doc != nil && i < len(doc.Messages); i++ {
 		m := doc.Messages[i]

@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	//go:embed testdata/content-type-changed.txtar
+	exampleContentTypeChanged string
 	//go:embed testdata/drift.txtar
 	exampleDrift string
 	//go:embed testdata/illegal-name.txtar
@@ -60,6 +62,7 @@ var (
 // All returns the rules of the family registry/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(ContentTypeChanged, exampleContentTypeChanged),
 		with(Drift, exampleDrift),
 		with(IllegalName, exampleIllegalName),
 		with(InvalidBufFile, exampleInvalidBufFile),

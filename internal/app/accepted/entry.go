@@ -38,7 +38,7 @@ func CanCover(rule string) bool {
 // leavesNoFinding reports whether a rule's findings end with the merge of their change.
 func leavesNoFinding(rule string) bool {
 	return rule == registryrules.SubjectRemoved.ID || rule == registryrules.VersionRemoved.ID || rule == registryrules.VersionImmutable.ID ||
-		rule == registryrules.TopicChanged.ID
+		rule == registryrules.TopicChanged.ID || rule == registryrules.ContentTypeChanged.ID
 }
 
 // An Entry records the breaks of one change. Days are YYYY-MM-DD.

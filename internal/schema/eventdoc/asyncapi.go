@@ -2,6 +2,7 @@ package eventdoc
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"path"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 func (r *reader) asyncAPI(root *node) {
 	version := root.get("asyncapi")
+	r.contentType = root.get("defaultContentType")
 	switch major, _, _ := strings.Cut(version.scalar(), "."); major {
 	case "2":
 		r.v2 = true
@@ -23,9 +25,13 @@ func (r *reader) asyncAPI(root *node) {
 		r.refuse(root.source, version.gap("convert the document to AsyncAPI 2 or 3", "evctl cannot read AsyncAPI version %q", version.text))
 		return
 	}
-	r.doc.Library = len(r.uses)+len(r.doc.Gaps) == 0
+	r.doc.Library = len(r.uses)+len(r.doc.Gaps)+len(root.get("operations").members()) == 0
 	r.doc.Position = cmp.Or(root.get("channels"), root.get("components"), root).at
+	used := len(r.uses)
 	r.remaining(root)
+	for _, u := range r.uses[used:] {
+		u.unused = true
+	}
 }
 
 // remaining adds the messages that no operation uses. They count as sent if there is no operation.
@@ -121,7 +127,7 @@ func (r *reader) operations3(root *node) {
 	}
 }
 
-// channel3 adds the listed messages of a channel, or all if none is listed.
+// channel3 adds the listed messages of a channel, or all if there is no list.
 func (r *reader) channel3(n, listed *node, sent bool) {
 	name := lastName(n)
 	channel := r.object(name, n)
@@ -131,7 +137,7 @@ func (r *reader) channel3(n, listed *node, sent bool) {
 	}
 	topic = r.topic(channel, topic)
 	messages := r.object(name, channel.get("messages")).members()
-	if listed = r.expect(jsondoc.Array, name, listed); listed != nil && len(listed.children) > 0 {
+	if listed = r.expect(jsondoc.Array, name, listed); listed != nil {
 		messages = listed.children
 	}
 	for _, m := range messages {
@@ -189,27 +195,35 @@ func (r *reader) message(n *node, key string, channel Topic) *use {
 		key = m.key
 	}
 	field, broken := r.withTraits(m)
-	switch name := cmp.Or(field("name").scalar(), field("messageId").scalar()); {
-	case field("name").scalar() != "":
-		u.label, u.naming = legal(name), declared
-	case name != "" || !generatedKey.MatchString(key):
-		u.label, u.naming = legal(cmp.Or(name, key)), byKey
-	default:
-		u.label = legal(channel.Name)
+	if name := field("name").scalar(); name != "" {
+		u.declared = legal(name)
 	}
-	payload, format, headers := m.get("payload"), field("schemaFormat"), field("headers")
-	u.HasHeaders = headers.isSet()
+	if id := field("messageId").scalar(); id != "" || !generatedKey.MatchString(key) {
+		u.key = legal(cmp.Or(id, key))
+	}
+	u.label, u.hidden = cmp.Or(u.declared, u.key, legal(channel.Name)), gap != nil || broken != nil
+	if contentType := cmp.Or(field("contentType"), r.contentType); contentType != nil {
+		name, _, _ := strings.Cut(contentType.scalar(), ";")
+		u.ContentType, u.ContentTypeAt = strings.ToLower(strings.TrimSpace(name)), contentType.at
+	}
+	payload, format, headers, misplaced := m.get("payload"), field("schemaFormat"), field("headers"), withoutPayload(m)
+	if misplaced != nil {
+		payload = m // so that the gap changes with it
+	}
+	u.HasPayload, u.HasHeaders = payload.isSet(), headers.isSet()
 	u.payload = func() (*evctl.Schema, *Gap) {
 		schema, own := r.schema(payload, format, u.Definition)
-		return schema, cmp.Or(gap, broken, own, withoutPayload(m))
+		return schema, cmp.Or(gap, broken, misplaced, own)
 	}
-	u.headers = func() (*evctl.Schema, *Gap) {
-		if gap != nil || broken != nil {
-			return nil, nil // the payload has the gap
-		}
-		return r.headers(headers, u.Definition)
-	}
+	u.headers = func() (*evctl.Schema, *Gap) { return r.headers(headers, u.Definition) }
 	return u
+}
+
+// joined returns the first of two gaps, with a content that changes with both. first may be nil.
+func joined(first, next *Gap) *Gap {
+	gap := *cmp.Or(first, next)
+	gap.Content = sha256.Sum256(slices.Concat(gap.Content[:], next.Content[:], []byte(next.Cause)))
+	return &gap
 }
 
 // withoutPayload reports a schema that stands in the place of a message.
@@ -228,7 +242,9 @@ func (r *reader) withTraits(m *node) (field func(name string) *node, gap *Gap) {
 	if traits.is(jsondoc.Array) {
 		for _, item := range traits.children {
 			trait, broken := r.resolve(item)
-			layers, gap = append(layers, trait), cmp.Or(gap, broken)
+			if layers = append(layers, trait); broken != nil {
+				gap = joined(gap, broken)
+			}
 		}
 	} else if traits.isSet() {
 		gap = traits.gap("correct the document", "found %s, want a list of traits", traits.kind)

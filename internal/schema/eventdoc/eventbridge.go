@@ -24,7 +24,7 @@ func (r *reader) eventBridge(root *node) bool {
 			topic = Topic{source.text, source.at}
 		}
 		r.add(&use{
-			Message: Message{Definition: schema.at, label: legal(name), naming: declared}, sent: true,
+			Message: Message{Definition: schema.at, label: legal(name), declared: legal(name), HasPayload: true}, sent: true,
 			payload: func() (*evctl.Schema, *Gap) { return r.schema(schema, format, schema.at) },
 			headers: func() (*evctl.Schema, *Gap) { return r.headers(nil, schema.at) },
 		}, topic)

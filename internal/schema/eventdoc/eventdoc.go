@@ -28,8 +28,6 @@ type Document struct {
 	Broken bool
 	// Library says that the file has no operations, so all its messages count as sent.
 	Library bool
-	// Uses holds the Definition of each message that is sent or received.
-	Uses []evctl.Position
 }
 
 // A Message is one kind of event.
@@ -39,20 +37,17 @@ type Message struct {
 	Topics     []Topic
 	// Payload and Headers are nil if they cannot be read; the document has a Gap then.
 	Payload, Headers *evctl.Schema
+	HasPayload       bool // otherwise Payload accepts everything
 	HasHeaders       bool // otherwise Headers is an object without properties
+	// ContentType is the media type without parameters, in lower case; empty if none is declared.
+	ContentType   string
+	ContentTypeAt evctl.Position
 
-	label  string // Name before it was made distinct
-	naming naming
+	label    string // Name before it was made distinct
+	declared string // the value of name
+	key      string // its messageId or key; empty if that is generated
+	distinct bool   // no other message of the document has the label, which is not the channel's
 }
-
-// A naming says where the name of a message comes from.
-type naming int
-
-const (
-	byChannel naming = iota
-	byKey
-	declared
-)
 
 // A Topic is where a message is sent: a channel's address, or the source of an EventBridge event.
 type Topic struct {
@@ -60,11 +55,22 @@ type Topic struct {
 	Position evctl.Position
 }
 
-var parameter = regexp.MustCompile(`(^|[^${])\{[^{}]*\}`)
+// parameter also matches ${…} and {{…}}, which are part of the name.
+var parameter = regexp.MustCompile(`\$?\{+[^{}]*\}+`)
 
 // Same reports whether two topics differ at most in the names of their parameters.
+// A parameter that moves to the place of another is a difference.
 func (t Topic) Same(other Topic) bool {
-	return parameter.ReplaceAllString(t.Name, "$1{}") == parameter.ReplaceAllString(other.Name, "$1{}")
+	own, others := parameter.FindAllString(t.Name, -1), parameter.FindAllString(other.Name, -1)
+	if len(own) != len(others) || !slices.Equal(parameter.Split(t.Name, -1), parameter.Split(other.Name, -1)) {
+		return false
+	}
+	for i, name := range own {
+		if name != others[i] && (name[0] == '$' || others[i][0] == '$' || name[1] == '{' || others[i][1] == '{' || slices.Contains(others, name)) {
+			return false
+		}
+	}
+	return true
 }
 
 // A Gap is a part of a document that yields no schema.
@@ -73,13 +79,15 @@ type Gap struct {
 	Position      evctl.Position
 	Cause, Remedy string
 	Received      bool              // the part can be read, but the application does not send it
+	Hides         bool              // the part may send messages whose names or topics are not known
 	Content       [sha256.Size]byte // changes with the part, as far as it was read
 }
 
 // Read returns the document in a file, or nil if the file is well formed and of another
-// kind. read returns a file by its slash-separated path from the repository's root.
-func Read(file string, read func(file string) ([]byte, error)) *Document {
-	r := &reader{read: read, files: map[string]*source{}, texts: map[string][]byte{}, doc: &Document{File: file, Position: evctl.Position{File: file}}}
+// kind. read returns a file by its slash-separated path from the repository's root; locate
+// returns the file that has an absolute $id, or "".
+func Read(file string, read func(file string) ([]byte, error), locate func(id string) string) *Document {
+	r := &reader{read: read, locate: locate, files: map[string]*source{}, texts: map[string][]byte{}, doc: &Document{File: file, Position: evctl.Position{File: file}}}
 	s := r.open(file)
 	switch root := s.root; {
 	case s.gap != nil:
@@ -99,30 +107,35 @@ func Read(file string, read func(file string) ([]byte, error)) *Document {
 
 // A reader reads one document.
 type reader struct {
-	read   func(file string) ([]byte, error)
-	files  map[string]*source
-	texts  map[string][]byte // of the files
-	doc    *Document
-	v2     bool // traits override the message
-	uses   []*use
-	values int // written for all schemas
+	read        func(file string) ([]byte, error)
+	locate      func(id string) string
+	files       map[string]*source
+	texts       map[string][]byte // of the files
+	doc         *Document
+	v2          bool // traits override the message
+	uses        []*use
+	contentType *node // the default
+	values      int   // written for all schemas
 }
 
 // A use is a message with what the document does with it.
 type use struct {
 	Message
 	sent             bool
+	unused           bool // no operation that can be read names it
+	hidden           bool // its definition or a trait cannot be read
 	payload, headers func() (*evctl.Schema, *Gap)
 }
 
 func (r *reader) refuse(s *source, g *Gap) {
-	g.Content = sha256.Sum256(s.raw)
+	g.Content, g.Hides = r.digestUnparsed(s), true
 	r.doc.Broken, r.doc.Gaps = true, []Gap{*g}
 }
 
 // skip records a part whose messages are not known.
 func (r *reader) skip(name string, g *Gap) {
-	if gap := (Gap{Name: name, Position: g.Position, Cause: g.Cause, Remedy: g.Remedy, Content: g.Content}); !slices.Contains(r.doc.Gaps, gap) {
+	gap := *g
+	if gap.Name, gap.Hides = name, true; !slices.Contains(r.doc.Gaps, gap) {
 		r.doc.Gaps = append(r.doc.Gaps, gap)
 	}
 }
@@ -151,39 +164,56 @@ func (r *reader) finish() {
 			labels[u.label]++
 		}
 	}
+	skipped := len(r.doc.Gaps) > 0
 	for _, u := range r.uses {
-		r.doc.Uses = append(r.doc.Uses, u.Definition)
 		if u.Name = u.label; !u.sent {
-			r.receive(u)
+			r.receive(u, skipped)
 			continue
 		}
-		if labels[u.label] > 1 && u.naming != byChannel && len(u.Topics) > 0 {
+		if u.distinct = !u.unnamed() && labels[u.label] == 1; !u.unnamed() && !u.distinct && len(u.Topics) > 0 {
 			u.Name = legal(u.Topics[0].Name) + "." + u.label
 		}
 		if taken[u.Name]++; taken[u.Name] > 1 {
 			u.Name = fmt.Sprintf("%s.%d", u.Name, taken[u.Name])
 		}
-		u.Payload, u.Headers = r.extracted(u.Name, u.payload), r.extracted(u.Name+HeadersSuffix, u.headers)
+		r.extract(u)
 		m := u.Message // without the functions, which hold the parsed files
 		r.doc.Messages = append(r.doc.Messages, &m)
 	}
 }
 
-func (r *reader) extracted(name string, extract func() (*evctl.Schema, *Gap)) *evctl.Schema {
-	schema, gap := extract()
-	if gap == nil {
-		return schema
+// extract gives a message its schemas, or records their gaps.
+func (r *reader) extract(u *use) {
+	record := func(name string, gap Gap, parts ...[]byte) {
+		gap.Name, gap.Hides, gap.Content = name, u.hidden, sha256.Sum256(slices.Concat(append(parts, gap.Content[:])...))
+		r.doc.Gaps = append(r.doc.Gaps, gap)
 	}
-	whole := *gap
-	whole.Content = sha256.Sum256(append(schema.Text, gap.Content[:]...))
-	r.skip(name, &whole)
-	return nil
+	payload, gap := u.payload()
+	headers, headersGap := u.headers()
+	if u.hidden { // a trait may change either schema
+		record(u.Name, *gap, payload.Text, headers.Text)
+		return
+	}
+	if u.Payload = payload; gap != nil {
+		u.Payload = nil
+		record(u.Name, *gap, payload.Text)
+	}
+	if u.Headers = headers; headersGap != nil {
+		u.Headers = nil
+		record(u.Name+HeadersSuffix, *headersGap, headers.Text)
+	}
 }
 
-func (r *reader) receive(u *use) {
+// receive records a message that is not sent. If parts of the document were skipped,
+// an unused message counts as content of the first, which may send it.
+func (r *reader) receive(u *use, skipped bool) {
 	payload, _ := u.payload()
 	headers, _ := u.headers()
-	headers = cmp.Or(headers, payload)
+	if u.unused && skipped {
+		first := &r.doc.Gaps[0]
+		first.Content = sha256.Sum256(slices.Concat(first.Content[:], payload.Text, headers.Text))
+		return
+	}
 	verb := "an operation with action: send"
 	if r.v2 {
 		verb = "subscribe, which in AsyncAPI 2 means that others may subscribe"
@@ -201,52 +231,4 @@ var illegal = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 func legal(name string) string {
 	name = strings.NewReplacer("/", ".", "{", "", "}", "").Replace(name)
 	return cmp.Or(strings.Trim(illegal.ReplaceAllString(name, "_"), "._-"), "message")
-}
-
-// Find returns the message of a name, or nil. d may be nil.
-func (d *Document) Find(name string) *Message {
-	if d != nil {
-		for _, m := range d.Messages {
-			if m.Name == name {
-				return m
-			}
-		}
-	}
-	return nil
-}
-
-// Match returns the message of d that stands for a message of another state of the
-// document, or nil. A name that the message does not declare may change, as it does
-// between AsyncAPI 2 and 3: then the topic and the payload tell. d may be nil.
-func (d *Document) Match(other *Document, m *Message) *Message {
-	if same := d.Find(m.Name); same != nil || d == nil {
-		return same
-	}
-	if found := d.renamed(other, m); found != nil && other.renamed(d, found) == m {
-		return found
-	}
-	return nil
-}
-
-// renamed returns the only message under a new name that may be m, or nil.
-func (d *Document) renamed(other *Document, m *Message) *Message {
-	var equal, possible []*Message
-	for _, c := range d.Messages {
-		if other.Find(c.Name) != nil || !slices.ContainsFunc(c.Topics, func(t Topic) bool { return slices.ContainsFunc(m.Topics, t.Same) }) {
-			continue
-		}
-		weakest := min(c.naming, m.naming)
-		if c.label == m.label || weakest != declared && samePayload(c, m) {
-			equal = append(equal, c)
-		} else if weakest == byChannel {
-			possible = append(possible, c)
-		}
-	}
-	if len(equal) == 0 {
-		equal = possible
-	}
-	if len(equal) != 1 {
-		return nil
-	}
-	return equal[0]
 }

@@ -32,6 +32,8 @@ func archive(t testing.TB) (*txtar.Archive, func(string) ([]byte, error)) {
 	return a, func(file string) ([]byte, error) { return fs.ReadFile(files, file) }
 }
 
+func noIDs(string) string { return "" }
+
 // describe prints each schema, with the position of the last "type" in its text.
 func describe(d *Document) string {
 	if d == nil {
@@ -78,9 +80,9 @@ func TestRead(t *testing.T) {
 			continue
 		}
 		if *update {
-			a.Files[i].Data = []byte(describe(Read(file, read)))
+			a.Files[i].Data = []byte(describe(Read(file, read, noIDs)))
 		}
-		for _, got := range []string{describe(Read(file, read)), describe(Read(file, windows))} {
+		for _, got := range []string{describe(Read(file, read, noIDs)), describe(Read(file, windows, noIDs))} {
 			if got != string(a.Files[i].Data) {
 				t.Errorf("%s: got\n%swant\n%s", file, got, a.Files[i].Data)
 			}
@@ -106,7 +108,7 @@ func FuzzRead(f *testing.F) {
 				return raw, nil
 			}
 			return read(file)
-		})
+		}, noIDs)
 		if d == nil {
 			return
 		}

@@ -36,6 +36,7 @@ type extraction struct {
 	copied      map[*node]string // targets of references, by the name that leads to the copy
 	definitions []*node          // targets of a JSON Schema's references
 	open        map[*node]bool   // values that are being inlined
+	draft       *node            // the $schema of a part whose keywords draft 7 lacks
 	gap         *Gap             // the first
 }
 
@@ -83,14 +84,7 @@ func (r *reader) headers(n *node, message evctl.Position) (*evctl.Schema, *Gap) 
 	return r.write(evctl.JSON, none), nil
 }
 
-func (x *extraction) fail(gap *Gap) {
-	if x.gap == nil {
-		x.gap = new(*gap)
-	}
-	for i, b := range gap.Content { // of a file that cannot be parsed
-		x.gap.Content[i] = x.gap.Content[i]*31 + b
-	}
-}
+func (x *extraction) fail(gap *Gap) { x.gap = joined(x.gap, gap) }
 
 // enter returns a copy of a value without its parts, and whether these may be copied.
 func (x *extraction) enter(n *node, depth int) (*node, bool) {
@@ -184,6 +178,7 @@ func (x *extraction) jsonSchema(n *node) *node {
 	if len(definitions.children) > 0 {
 		root.children = append(root.children, definitions)
 	}
+	x.declareDraft(root)
 	return root
 }
 
@@ -235,6 +230,7 @@ func (x *extraction) subschema(n *node, depth int) *node {
 		}
 		out.children = slices.DeleteFunc(out.children, func(m *node) bool { return m.key == "nullable" })
 	}
+	x.keepMeaning(n, out)
 	return out
 }
 
@@ -335,13 +331,4 @@ func linesOf(n *node) (lines []evctl.Position) {
 		lines, number = append(lines, at), number+1
 	}
 	return lines
-}
-
-func samePayload(a, b *Message) bool {
-	if a.Payload == nil || b.Payload == nil {
-		return false
-	}
-	x, err := jsondoc.Canonical(a.Payload.Text)
-	y, _ := jsondoc.Canonical(b.Payload.Text)
-	return err == nil && bytes.Equal(x, y) || bytes.Equal(a.Payload.Text, b.Payload.Text)
 }

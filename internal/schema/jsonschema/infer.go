@@ -58,13 +58,16 @@ func IgnoredKeywords(doc *jsondoc.Document, d Dialect) []IgnoredKeyword {
 // schemas often have such constraints and rely on their being ignored.
 func firstDraft(doc *jsondoc.Document, schema *jsondoc.Node, m jsondoc.Member) Dialect {
 	since := introduced(m.Name)
-	if since >= Draft2019 || m.Name == "$ref" || m.Name == "$defs" || m.Name == "definitions" || !hasRef(schema) || doc.Root.Get("$defs") == nil {
-		return since
-	}
-	if _, constrains := classify(m); constrains {
+	if since < Draft2019 && hasRef(schema) && doc.Root.Get("$defs") != nil && ConstrainsBesideRef(m) {
 		return Draft2019
 	}
 	return since
+}
+
+// ConstrainsBesideRef reports whether a member of a schema with $ref constrains the value in a draft that reads it.
+func ConstrainsBesideRef(m jsondoc.Member) bool {
+	_, constrains := classify(m)
+	return constrains && m.Name != "$ref" && m.Name != "$defs" && m.Name != "definitions"
 }
 
 // introduced returns the draft that added a keyword; 0 for those of draft 4,
