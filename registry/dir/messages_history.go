@@ -27,6 +27,15 @@ func (r *Registry) messageRevisions(ctx context.Context, s *subject) ([]git.Revi
 	if err != nil {
 		return nil, err
 	}
+	var unread []string
+	for _, d := range documents {
+		if _, known := r.catalog.revisions[[2]string{d.file, s.since()}]; !known {
+			unread = append(unread, d.file)
+		}
+	}
+	if len(unread) > 1 {
+		_ = r.history.repo.ReadHistories(ctx, r.history.commit, unread, s.since()) // one run of git; track reports an error
+	}
 	var tracks [][]holding
 	var all []holding
 	for _, d := range documents {
@@ -59,7 +68,7 @@ func (r *Registry) messageRevisions(ctx context.Context, s *subject) ([]git.Revi
 type sender struct {
 	file    string
 	pattern *matcher
-	now     *eventdoc.Document // if it sends the message
+	now     *eventdoc.Document // if it has the message
 	deleted string             // the commit, if any
 }
 
@@ -76,7 +85,10 @@ func (r *Registry) possibleSenders(ctx context.Context, s *subject) (all []sende
 		add(sender{file: d.File, pattern: d.pattern, now: d.Document}, d.subject)
 	}
 	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
-		if d := r.catalog.documents[file]; r.catalog.subjects[messageKey{file, m.Name, false}] == nil {
+		d := r.catalog.documents[file]
+		if same := d.Find(m.Name); same != nil && same.Definition == m.Definition { // a message file
+			add(sender{file: file, pattern: d.pattern, now: d.Document}, d.subject)
+		} else if same == nil {
 			add(sender{file: file, pattern: d.pattern}, d.subject)
 		}
 	}
@@ -140,7 +152,7 @@ func (r *Registry) documentRevisions(ctx context.Context, s *subject) (own []git
 	} else {
 		own, err = h.repo.FirstParentHistory(ctx, h.commit, s.files[0], s.since())
 	}
-	if err != nil || len(own) == 0 {
+	if err != nil {
 		return nil, err
 	}
 	all, files := own, map[string]bool{}
