@@ -45,6 +45,7 @@ type result struct {
 	ref          evctl.SchemaRef // that it names, as far as it is legal
 	unchecked    bool            // the payload was not looked at
 	unregistered bool            // no schema is registered for it
+	usedSchema   *compiledSchema // of the payload; nil if there is none
 	cloud        *cloudEvent     // nil if it is no CloudEvent
 	whole        bool            // a schema was applied to the whole CloudEvent, not to its data
 	batch        []result        // of each CloudEvent, if it is a batch

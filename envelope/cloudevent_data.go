@@ -109,6 +109,7 @@ func excludes(contentType string, format evctl.Format) bool {
 // dataAlone applies a schema to the data.
 func (d *dataCheck) dataAlone(c *compiledSchema) {
 	e, ref, k, located := d.cloud, c.schema.SchemaRef, d.record(), false
+	d.usedSchema = c
 	switch d.seen = true; {
 	case c.err != nil:
 		k.recordNotChecked(ref, c.err)

@@ -85,6 +85,7 @@ func (j *fullValidator) notRegistered(ref evctl.SchemaRef, newest int) {
 
 func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *compiledSchema, payload *jsondoc.Node) error {
 	ref, json := c.schema.SchemaRef, c.schema.Format == evctl.JSON
+	j.usedSchema = c
 	switch {
 	case json && payload.Kind != jsondoc.Object:
 		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is JSON Schema and requires an object", article(payload.Kind), ref)

@@ -84,7 +84,7 @@ func (s *stream) checkPlain(ctx context.Context, e *entry) error {
 		return err
 	}
 	ref := c.schema.SchemaRef
-	j.subject, j.result.ref = ref.Subject, ref
+	j.subject, j.result.ref, j.usedSchema = ref.Subject, ref, c
 	j.whole = j.doc != nil && isCloudEvent(j.doc.Root, e.header) && c.declares("data")
 	switch {
 	case other:

@@ -27,6 +27,8 @@ type compiledSchema struct {
 	reads  *program.Program
 	known  *jsonschema.Projection // nil under the strict policy
 
+	vacuous error // why the schema accepts every payload: a stream warns of it
+
 	bytes *codec             // of a schema that is no JSON Schema
 	names func() []wire.Name // that headers may have for the schema
 
@@ -65,9 +67,7 @@ func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
 		c.bytes, c.err = compileBinary(schema)
 		return c
 	}
-	if c.err = jsonschema.OnlyDefinitions(schema); c.err != nil {
-		return c
-	}
+	c.vacuous = jsonschema.OnlyDefinitions(schema)
 	var resolved *program.Contract
 	if resolved, c.err = program.Read(schema, semantics); c.err != nil {
 		return c

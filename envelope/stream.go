@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -134,7 +135,8 @@ type stream struct {
 
 	_       [128]byte // workers read what is above; no line of the cache has that and what each event changes
 	summary Summary
-	offset  int64 // where the last event ends
+	offset  int64             // where the last event ends
+	vacuous []evctl.SchemaRef // see warnVacuous
 }
 
 // record reads the next of Records.
@@ -212,7 +214,23 @@ func shift(p *evctl.Position, line int) {
 	}
 }
 
+// warnVacuous reports, once in a stream, a schema that accepts every payload.
+func (s *stream) warnVacuous(c *compiledSchema) {
+	if c == nil || c.vacuous == nil || slices.Contains(s.vacuous, c.schema.SchemaRef) {
+		return
+	}
+	s.vacuous = append(s.vacuous, c.schema.SchemaRef)
+	f := rules.NothingChecked.At(evctl.Position{File: s.Name}, "%s: %v", c.schema.SchemaRef, c.vacuous)
+	f.Key = c.schema.SchemaRef.String()
+	j := fullValidator{options: s.checker.options}
+	j.add(f)
+	for _, f := range j.findings {
+		s.report(f)
+	}
+}
+
 func (s *stream) count(r *result) {
+	s.warnVacuous(r.usedSchema)
 	s.summary.Events++
 	if r.cloud != nil || r.whole {
 		s.summary.CloudEvents.count(r)

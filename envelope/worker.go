@@ -115,7 +115,7 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
 		e.result.ref = evctl.SchemaRef{Subject: string(r.written(eventType)), Version: int(r.number(schemaVersion))}
 	}
-	if s.Times {
+	if e.result.usedSchema = r.usedSchema; s.Times {
 		e.occurred = timeOf(r.written(occurredAt))
 	}
 	if s.Unordered {
