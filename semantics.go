@@ -16,6 +16,10 @@ type Semantics struct {
 	// Tolerant says that the new schema is published too, so it may have the faults that
 	// a published version is compared with, such as an invalid default.
 	Tolerant bool
+	// RootOnly says that the top level of a JSON Schema, or the subject's Protobuf message, is
+	// the only event of its file, as in a registry server. Other definitions and messages may
+	// then be removed or renamed.
+	RootOnly bool
 }
 
 // Policy says what happens to names that a schema does not know.

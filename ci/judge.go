@@ -128,6 +128,9 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 				return err
 			}
 		}
+		if !fresh { // only the change that removes an event has the finding
+			answer.Findings = slices.DeleteFunc(answer.Findings, isOtherEvent)
+		}
 		j.add(q, answer, fresh)
 		if fresh && len(answer.Findings) > 0 {
 			if err := r.markIntroduced(ctx, s, q, answer.Compared(), j); err != nil {

@@ -17,8 +17,8 @@ import (
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
-// movedTypes lists the Protobuf messages that a change moves between files edited in
-// place. A message is known by its full name, wherever it is declared.
+// movedTypes lists the Protobuf messages that a change moves between subjects.
+// A message is known by its full name, wherever it is declared.
 type movedTypes struct {
 	into    map[string][]movedMessage // by the subject that has it now
 	outOf   map[string][]string       // full names, by the subject that had them
@@ -43,17 +43,23 @@ func (r *run) movedTypes(ctx context.Context, s *sides) (*movedTypes, error) {
 	}
 	before, after := map[string]*evctl.Schema{}, map[string]*evctl.Schema{}
 	for _, name := range s.subjects {
-		for side, schemas := range map[*dir.Registry]map[string]*evctl.Schema{s.git: before, s.current: after} {
-			if !side.InPlace(name) {
-				continue
-			}
-			states, err := side.States(ctx, name)
-			if err != nil {
-				return nil, err
-			}
-			if last := len(states) - 1; last >= 0 && states[last].Format == evctl.Protobuf && r.scope.changed[states[last].File] {
-				schemas[name] = states[last].Schema
-			}
+		was, err := s.git.States(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		is, err := s.current.States(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		was, is = was[max(len(was)-1, 0):], is[max(len(is)-1, 0):]
+		if !slices.ContainsFunc(slices.Concat(was, is), func(s dir.State) bool { return r.scope.changed[s.File] }) {
+			continue
+		}
+		if len(was) > 0 && was[0].Format == evctl.Protobuf {
+			before[name] = was[0].Schema
+		}
+		if len(is) > 0 && is[0].Format == evctl.Protobuf {
+			after[name] = is[0].Schema
 		}
 	}
 	declares := map[string]string{} // full name to subject, after the change
@@ -76,7 +82,7 @@ func (r *run) movedTypes(ctx context.Context, s *sides) (*movedTypes, error) {
 				m.into[to] = append(m.into[to], movedMessage{typ, name})
 			}
 		}
-		m.emptied[name] = len(types) > 0 && len(m.outOf[name]) == len(types)
+		m.emptied[name] = s.git.InPlace(name) && len(types) > 0 && len(m.outOf[name]) == len(types)
 	}
 	return m, ctx.Err()
 }
@@ -134,7 +140,8 @@ func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Questi
 		moved = slices.Concat(moved, arrived, s.moved.outOf[j.subject])
 	}
 	j.findings = slices.DeleteFunc(j.findings, func(f evctl.Finding) bool {
-		return f.Rule == compatrules.MessageRemoved.ID && asked.New.Message == "" && slices.Contains(moved, strings.TrimPrefix(f.Path, "/"))
+		movable := isOtherEvent(f) || s.current.InPlace(j.subject) // a numbered version keeps the subject's message
+		return f.Rule == compatrules.MessageRemoved.ID && movable && asked.New.Message == "" && slices.Contains(moved, strings.TrimPrefix(f.Path, "/"))
 	})
 	known := map[string]bool{}
 	for _, f := range j.findings {
@@ -153,6 +160,11 @@ func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Questi
 		}
 	}
 	return nil
+}
+
+// isOtherEvent reports whether a finding is about a whole definition, or a message beside the subject's.
+func isOtherEvent(f evctl.Finding) bool {
+	return f.Key == compatrules.OtherEvent && (f.Rule == compatrules.MessageRemoved.ID || f.Rule == compatrules.IgnoredChange.ID)
 }
 
 // judgeMoved compares a message and those nested in it with their former states, under the

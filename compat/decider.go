@@ -26,10 +26,10 @@ type engine interface {
 	Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error)
 }
 
-// An annotated engine has a format with annotations that readers may act on.
-type annotated interface {
-	// Ignored finds the changes of annotations. The error means that ctx ended.
-	Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) ([]evctl.Finding, error)
+// A reviewer is an engine that has more to say of the last step than its renames.
+type reviewer interface {
+	// Review finds renames, removed events and ignored changes. The error means that ctx ended.
+	Review(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) ([]evctl.Finding, error)
 }
 
 // A Decider implements evctl.Decider. Make one with New.
@@ -70,7 +70,7 @@ func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgem
 }
 
 // decide is Decide for some of the versions compared; latest says that the
-// newest of all is among them, the only one that renames and ignored changes are looked for in.
+// newest of all is among them, the only one that is reviewed.
 func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*evctl.Schema, latest bool) (evctl.Judgement, error) {
 	m := newMerger(change.New)
 	dirs := change.Mode.Directions()
@@ -179,12 +179,16 @@ func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, c
 	}
 	judgement, err = with(ctx, old, dirs)
 	if err == nil && newest && len(dirs) > 0 && judgement.Verdict != evctl.Invalid {
-		var renames, ignored []evctl.Finding
-		renames, err = e.Renames(ctx, old, new)
-		if a, ok := e.(annotated); ok && err == nil {
-			ignored, err = a.Ignored(ctx, old, new, change.Semantics)
+		var found []evctl.Finding
+		if r, ok := e.(reviewer); ok {
+			found, err = r.Review(ctx, old, new, dirs, change.Semantics)
+		} else {
+			found, err = e.Renames(ctx, old, new)
 		}
-		judgement.Findings = slices.Concat(judgement.Findings, renames, ignored)
+		if slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Direction != "" && f.Severity == evctl.Error }) {
+			judgement.Verdict = evctl.Incompatible
+		}
+		judgement.Findings = slices.Concat(judgement.Findings, found)
 	}
 	if err != nil {
 		return judgement, fmt.Errorf("compare %s with %s: %w", new.SchemaRef, old.SchemaRef, err)

@@ -3,6 +3,7 @@ package changelog
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
@@ -38,8 +39,15 @@ func Compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema,
 	}
 	log.Changes = append(log.Changes, changes...)
 	for _, f := range findings {
-		if f.Rule == rules.IgnoredChange.ID && new.Format == evctl.Protobuf { // descriptors may lack the options
-			log.Changes = append(log.Changes, report.Change{Kind: report.Changed, Path: f.Path, Summary: f.Message, Breaks: []evctl.Direction{}, Undecided: true})
+		switch {
+		case f.Rule != rules.IgnoredChange.ID:
+		case new.Format == evctl.Protobuf: // descriptors may lack the options
+			log.Changes = append(log.Changes, report.Change{Kind: report.Changed, Path: f.Path, Summary: f.Message, Breaks: []evctl.Direction{}, Ignored: true})
+		case f.Key == rules.OtherEvent:
+			for i, c := range log.Changes { // components is listed as one value
+				inside := strings.HasPrefix(c.Path+"/", f.Path+"/") || c.Path != "" && strings.HasPrefix(f.Path, c.Path+"/")
+				log.Changes[i].Ignored = c.Ignored || inside && len(c.Breaks) == 0
+			}
 		}
 	}
 	for _, f := range elsewhere {

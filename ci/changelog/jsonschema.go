@@ -20,6 +20,7 @@ type walk struct {
 	met      map[[2]*jsondoc.Node]*span
 	work     int // statements and bytes looked at
 	depth    int
+	formats  bool // format is asserted
 	byName   bool // the definitions are the contract
 }
 
@@ -58,7 +59,7 @@ func betweenJSON(ctx context.Context, j judge, old, new *evctl.Schema) ([]report
 	if err != nil {
 		return nil, err
 	}
-	w := &walk{old: before, new: after, met: map[[2]*jsondoc.Node]*span{}}
+	w := &walk{old: before, new: after, formats: j.sem.AssertFormats, met: map[[2]*jsondoc.Node]*span{}}
 	_, w.byName = jsonschema.Definitions(before.root.Node)
 	if w.schemas(place{}, before.root, after.root); !w.spend(0) {
 		return nil, fmt.Errorf("list the changes from %s to %s: over the limit of %d keywords or %d levels of references; use evctl compat to find breaking changes",
@@ -211,7 +212,9 @@ func (w *walk) note(at place, words string, was, is statement) *difference {
 
 // add lists a change with its trials; along is what comes or goes with it.
 func (w *walk) add(at place, words string, was, is statement, along ...statement) {
-	switch d, keyword := w.note(at, words, was, is), cmp.Or(is, was).keyword; {
+	d, keyword := w.note(at, words, was, is), cmp.Or(is, was).keyword
+	d.Ignored = keyword == "format" && !w.formats || keyword == "nullable"
+	switch {
 	case keyword != "" && !asserts(keyword) && !(isDefinitions(keyword) && is.Node == nil && w.byName):
 	case was.Node == nil:
 		d.trials = []trial{{of: w.new, at: is, along: along}}

@@ -67,6 +67,7 @@ func (j judge) all(ctx context.Context, w *walk) ([]report.Change, error) {
 				d.Undecided = d.Undecided || part.Undecided
 			}
 		}
+		d.Ignored = d.Ignored && len(d.Breaks) == 0
 		changes[i] = d.Change
 	}
 	return changes, nil

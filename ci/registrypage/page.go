@@ -39,7 +39,7 @@ func compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema,
 		change := inspect.Change{Summary: c.Summary, Path: c.Path, Breaks: c.Breaks, Verdict: evctl.Compatible}
 		if len(c.Breaks) > 0 {
 			change.Verdict = evctl.Incompatible
-		} else if c.Undecided || len(log.Elsewhere) > 0 { // an unexplained error may stem from any change
+		} else if c.Undecided || c.Ignored || len(log.Elsewhere) > 0 { // an unexplained error may stem from any change
 			change.Verdict = evctl.Undecided
 		}
 		for _, cause := range c.Causes {

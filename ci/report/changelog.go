@@ -37,6 +37,8 @@ type Change struct {
 	Breaks  []evctl.Direction `json:"breaks"`
 	// Undecided says that it may break in other directions, too.
 	Undecided bool `json:"undecided,omitempty"`
+	// Ignored says that the comparison ignores the change, although readers may not.
+	Ignored bool `json:"ignored,omitempty"`
 	// Causes are the findings behind Breaks. For JSON Schema they are those of a pair of
 	// schemas that differ in this change alone.
 	Causes []evctl.Finding `json:"-"`
@@ -127,6 +129,8 @@ func (t *text) effect(c Change, complete bool) string {
 		return t.ink.severity(evctl.Error, c.broken())
 	case c.Undecided:
 		return t.ink.severity(evctl.Warning, "undecided")
+	case c.Ignored:
+		return t.ink.severity(evctl.Warning, "ignored")
 	case complete:
 		return t.ink.good("compatible")
 	}
@@ -154,7 +158,7 @@ func markdownChangelog(w io.Writer, c *Changelog) error {
 			continue
 		}
 		title := part.title
-		if title == "Compatible" && (len(c.Elsewhere) > 0 || slices.ContainsFunc(rest, func(c Change) bool { return c.Undecided })) {
+		if title == "Compatible" && (len(c.Elsewhere) > 0 || slices.ContainsFunc(rest, func(c Change) bool { return c.Undecided || c.Ignored })) {
 			title = "Other changes"
 		}
 		fmt.Fprintf(&b, "**%s**\n\n", title)
@@ -164,6 +168,8 @@ func markdownChangelog(w io.Writer, c *Changelog) error {
 				fmt.Fprintf(&b, " (%s)", change.broken())
 			} else if change.Undecided {
 				b.WriteString(" (undecided)")
+			} else if change.Ignored {
+				b.WriteString(" (ignored)")
 			}
 			b.WriteString("\n")
 		}

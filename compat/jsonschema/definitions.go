@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -19,7 +18,6 @@ import (
 type pairing struct {
 	old, new *evctl.Schema
 	was, is  catalog // zero if the versions are compared as they are
-	removed  []jsonschema.Definition
 }
 
 // A catalog is a document with the pointers of its definitions, by name.
@@ -36,11 +34,11 @@ func (p *cachedSchema) definitions() ([]jsonschema.Definition, bool) {
 	return jsonschema.Definitions(p.doc.Root)
 }
 
-func (cache *compileCache) pair(old, new *evctl.Schema) *pairing {
+func (cache *compileCache) pair(old, new *evctl.Schema, sem evctl.Semantics) *pairing {
 	before, after := cache.entry(old), cache.entry(new)
 	is, open := after.definitions()
 	was, wasOpen := before.definitions()
-	if !open || !wasOpen || len(was)+len(is) == 0 {
+	if sem.RootOnly || !open || !wasOpen || len(was)+len(is) == 0 {
 		return &pairing{old: old, new: new}
 	}
 	p := &pairing{was: catalog{before.doc, map[string]string{}}, is: catalog{after.doc, map[string]string{}}}
@@ -51,8 +49,6 @@ func (cache *compileCache) pair(old, new *evctl.Schema) *pairing {
 	for _, d := range was {
 		if p.was.pointers[d.Name] = d.Pointer; p.is.pointers[d.Name] != "" {
 			common = append(common, d.Name)
-		} else {
-			p.removed = append(p.removed, d)
 		}
 	}
 	p.old, p.new = p.was.exposed(old, common), p.is.exposed(new, common)
@@ -119,23 +115,4 @@ func member(object []byte, token string) []byte {
 		return nil
 	}
 	return []byte(doc.Source(doc.Root.Child(token)))
-}
-
-// complete restores the findings of a comparison, and adds the removed definitions.
-func (p *pairing) complete(j evctl.Judgement, dirs []evctl.Direction) evctl.Judgement {
-	if j.Findings = p.restore(j.Findings); j.Verdict == evctl.Invalid {
-		return j
-	}
-	for _, d := range p.removed {
-		for _, dir := range dirs {
-			f := rules.MessageRemoved.At(p.is.doc.PositionOf(d.Pointer), "definition %q was removed", d.Name)
-			f.Path, f.Direction, f.Position.File = d.Pointer, dir, p.new.File
-			f.Old = &evctl.OldPosition{Position: p.was.doc.PositionOf(d.Pointer), Path: d.Pointer}
-			f.Old.File = p.old.File
-			f.Witness = &evctl.Witness{Error: "any event of " + d.Name + ": the new side has no definition to read it with"}
-			f.Remedy = "keep the definition: the top level accepts every event, so each definition is a contract"
-			j.Verdict, j.Findings = evctl.Incompatible, append(j.Findings, f)
-		}
-	}
-	return j
 }

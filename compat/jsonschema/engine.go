@@ -54,10 +54,11 @@ func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evc
 	defer e.giveBack(cache)
 	bounded, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
-	p := cache.pair(old, new)
+	p := cache.pair(old, new, sem)
 	c := &comparison{caller: ctx, ctx: bounded, compileCache: cache, old: p.old, new: p.new, before: cache.entry(p.old), after: cache.entry(p.new), dirs: dirs, sem: sem}
 	j, err := c.run()
-	return p.complete(j, dirs), err
+	j.Findings = p.restore(j.Findings)
+	return j, err
 }
 
 // Renames finds properties that vanish while one with an equal sub-schema, or of their
@@ -65,21 +66,34 @@ func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evc
 func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
 	cache := e.borrow(old, new)
 	defer e.giveBack(cache)
-	p := cache.pair(old, new)
+	return cache.renames(ctx, &pairing{old: old, new: new}), ctx.Err()
+}
+
+// Review finds what is reported against the newest version only: renames, removed
+// definitions and ignored changes. The error means that ctx ended.
+func (e *Engine) Review(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) ([]evctl.Finding, error) {
+	cache := e.borrow(old, new)
+	defer e.giveBack(cache)
+	p := cache.pair(old, new, sem)
+	found := p.restore(append(cache.renames(ctx, p), cache.ignored(ctx, p, sem)...))
+	return append(found, cache.uncompared(p, dirs, sem)...), ctx.Err()
+}
+
+func (cache *compileCache) renames(ctx context.Context, p *pairing) []evctl.Finding {
 	was, is := cache.entry(p.old), cache.entry(p.new)
 	if was.latest != nil && is.latest != nil && !mayRename(ctx, was.latest, is.latest) {
-		return nil, ctx.Err()
+		return nil
 	}
 	sem := evctl.Semantics{Policy: evctl.Strict}
 	before, err := cache.compile(ctx, was, sem, false)
 	if err != nil {
-		return nil, ctx.Err()
+		return nil
 	}
 	after, err := cache.compile(ctx, is, sem, false)
 	if err != nil {
-		return nil, ctx.Err()
+		return nil
 	}
-	return p.restore(renames(ctx, p.old, p.new, before, after)), ctx.Err()
+	return renames(ctx, p.old, p.new, before, after)
 }
 
 // borrow returns a compileCache to compare two schemas in.

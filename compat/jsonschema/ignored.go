@@ -19,22 +19,19 @@ import (
 	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
-// Ignored finds changes of format, nullable and the keywords beside $ref that the semantics ignore. The error means that ctx ended.
-func (e *Engine) Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) ([]evctl.Finding, error) {
-	if !mayAnnotate(old) && !mayAnnotate(new) {
-		return nil, nil
+// ignored finds changes of format, nullable and the keywords beside $ref that the semantics ignore.
+func (cache *compileCache) ignored(ctx context.Context, p *pairing, sem evctl.Semantics) []evctl.Finding {
+	if !mayAnnotate(p.old) && !mayAnnotate(p.new) {
+		return nil
 	}
-	cache := e.borrow(old, new)
-	defer e.giveBack(cache)
-	p := cache.pair(old, new)
 	before, oldErr := cache.compile(ctx, cache.entry(p.old), sem, false)
 	after, err := cache.compile(ctx, cache.entry(p.new), sem, false)
 	if cmp.Or(oldErr, err) != nil {
-		return nil, ctx.Err()
+		return nil
 	}
 	r := newRenamer(ctx, p.old, p.new, before, after)
 	r.annotations(before.Root, after.Root, "the event")
-	return p.restore(r.findings), ctx.Err()
+	return r.findings
 }
 
 func mayAnnotate(s *evctl.Schema) bool {
@@ -69,6 +66,9 @@ func (r *renamer) annotations(before, after *compile.Site, name string) {
 			r.annotations(p.Sub, same.Sub, "the values in "+name)
 		}
 	}
+	if had, has := subschema(was, "propertyNames"), subschema(is, "propertyNames"); had != nil && has != nil {
+		r.annotations(had, has, "the names in "+name)
+	}
 	branches, work := reasons.Branches(was, is, maxRenameWork-r.work)
 	r.work += work
 	for _, b := range append(branches, reasons.EqualBranches(was, is)...) {
@@ -78,12 +78,34 @@ func (r *renamer) annotations(before, after *compile.Site, name string) {
 
 func source(s *compile.Site) string { return s.Doc.Source(s.Node()) }
 
-// typesAt returns the types that a location names; 0 if it names none.
-func typesAt(l reasons.Location) logic.Types {
+// subschema returns the schema under a keyword of a location, or nil.
+func subschema(l reasons.Location, keyword string) *compile.Site {
+	for _, s := range l.Sites() {
+		if n := s.Node().Get(keyword); n != nil {
+			if b := s.Branch(keyword, n); b != nil {
+				return b.Sub
+			}
+		}
+	}
+	return nil
+}
+
+// typesAt returns the types that a location names, or else those of the values that it lists; 0 if neither.
+func typesAt(l reasons.Location) (types logic.Types) {
 	if part, _ := l.Find("type", ""); part != nil {
 		return typesOf(part)
 	}
-	return 0
+	names := map[jsondoc.Kind]string{jsondoc.String: "string", jsondoc.Number: "number", jsondoc.Bool: "boolean",
+		jsondoc.Null: "null", jsondoc.Array: "array", jsondoc.Object: "object"}
+	for _, s := range l.Sites() {
+		for _, value := range append(slices.Clip(s.Node().ItemsOf("enum")), s.Node().Get("const")) {
+			if value != nil {
+				named, _ := logic.TypeNamed(names[value.Kind])
+				types |= named
+			}
+		}
+	}
+	return types
 }
 
 func (r *renamer) annotation(keyword string, was, is reasons.Location, name string) {

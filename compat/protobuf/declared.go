@@ -2,7 +2,6 @@ package protobuf
 
 import (
 	"fmt"
-	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
@@ -51,51 +50,12 @@ func (c *comparer) present(o protoreflect.Descriptor) bool {
 	n := c.new.Anywhere(c.newName(o.FullName()))
 	subject, _ := c.old.Subject()
 	switch {
-	case n == nil && o != subject && c.deciding&source == 0 && c.isEvent(o): // else typeGone is an error
-		c.eventGone(o)
 	case n == nil && o != subject: // whose absence is a finding of its own
 		c.typeGone(o)
 	case n != nil && n.ParentFile().Path() != c.new.Path() && o.Parent() == o.ParentFile():
 		c.movedType(o, n)
 	}
 	return n != nil
-}
-
-// isEvent reports whether a type of the old file is a top-level message that no other message
-// or method of the file uses. Those that use a type are compared through it.
-func (c *comparer) isEvent(o protoreflect.Descriptor) bool {
-	if _, isMessage := o.(protoreflect.MessageDescriptor); !isMessage || o.Parent() != o.ParentFile() {
-		return false
-	}
-	if c.used == nil {
-		c.used = map[protoreflect.FullName]bool{}
-		for _, m := range protobuf.Ranked(c.old.Messages()) {
-			for _, fd := range byNumber(m.Fields()) {
-				if t := fd.Message(); t != nil && !strings.HasPrefix(string(fd.FullName()), string(t.FullName())+".") {
-					c.used[t.FullName()] = true
-				}
-			}
-		}
-		for i := range c.old.Services().Len() {
-			for j, methods := 0, c.old.Services().Get(i).Methods(); j < methods.Len(); j++ {
-				c.used[methods.Get(j).Input().FullName()], c.used[methods.Get(j).Output().FullName()] = true, true
-			}
-		}
-	}
-	return !c.used[o.FullName()]
-}
-
-// eventGone weighs the removal of an event like that of the subject's message.
-func (c *comparer) eventGone(o protoreflect.Descriptor) {
-	breaks := value | source
-	if c.strict {
-		breaks = wire | json | source
-	}
-	is := issue{rule: rules.MessageRemoved, in: c.new, was: o, path: path(o)}
-	is.message = fmt.Sprintf("message %s was removed", o.FullName())
-	is.remedy = "keep the message; if the subject stands for one message of the file, name that one under message in evctl.yaml or subject.yaml"
-	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("any event of %s: the new side has no message to read it with", o.Name())})
-	c.report(is)
 }
 
 // declarer is a file or a message.

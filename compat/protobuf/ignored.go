@@ -3,7 +3,6 @@ package protobuf
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 
@@ -19,21 +18,11 @@ import (
 // maxRuleText bounds the validation rules that a message quotes, in bytes.
 const maxRuleText = 200
 
-// Ignored finds changed validation rules of the messages, fields and oneofs that Compare
-// pairs. The error means that ctx ended.
-func (e *Engine) Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) ([]evctl.Finding, error) {
-	was, is := changedRules(old, new), changedRules(new, old)
-	if maps.Equal(was, is) {
-		return nil, nil
+// changedValidation compares the validation rules of two messages, and of their fields and oneofs.
+func (c *comparer) changedValidation(p *place, was, is map[string]string) (findings []evctl.Finding) {
+	if len(was)+len(is) == 0 {
+		return nil
 	}
-	c := e.unasked(ctx, old, new, sem)
-	if c == nil {
-		return nil, ctx.Err()
-	}
-	if c.subject(); !c.old.Named() && !c.new.Named() {
-		c.rest(c.new)
-	}
-	var findings []evctl.Finding
 	compare := func(o, n protoreflect.Descriptor) {
 		before, after := was[string(o.FullName())], is[string(n.FullName())]
 		if before == after {
@@ -46,20 +35,18 @@ func (e *Engine) Ignored(ctx context.Context, old, new *evctl.Schema, sem evctl.
 		f.Old = &evctl.OldPosition{Position: c.old.Position(o), Path: path(o)}
 		findings = append(findings, f)
 	}
-	for p := range c.places(ctx) {
-		compare(p.old, p.new)
-		for _, o := range byNumber(p.old.Fields()) {
-			if n := p.new.Fields().ByNumber(o.Number()); n != nil {
-				compare(o, n)
-			}
-		}
-		for i := range p.old.Oneofs().Len() {
-			if o := p.old.Oneofs().Get(i); p.new.Oneofs().ByName(o.Name()) != nil {
-				compare(o, p.new.Oneofs().ByName(o.Name()))
-			}
+	compare(p.old, p.new)
+	for _, o := range byNumber(p.old.Fields()) {
+		if n := p.new.Fields().ByNumber(o.Number()); n != nil {
+			compare(o, n)
 		}
 	}
-	return findings, ctx.Err()
+	for i := range p.old.Oneofs().Len() {
+		if o := p.old.Oneofs().Get(i); p.new.Oneofs().ByName(o.Name()) != nil {
+			compare(o, p.new.Oneofs().ByName(o.Name()))
+		}
+	}
+	return findings
 }
 
 // changedRules returns the validation rules in those files of a schema that the other version lacks.

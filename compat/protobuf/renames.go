@@ -16,27 +16,43 @@ import (
 // vanish while one of the same type appears beside them under another number.
 // Schemas that do not compile have none. The error means that ctx ended.
 func (e *Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
-	c := e.unasked(ctx, old, new, evctl.Semantics{})
-	if c == nil {
-		return nil, ctx.Err()
-	}
-	c.subject()
-	var findings []evctl.Finding
-	for p := range c.places(ctx) {
-		findings = append(findings, c.renames(p)...)
-	}
-	evctl.SortFindings(findings)
-	return findings, ctx.Err()
+	return e.review(ctx, old, new, nil, evctl.Semantics{RootOnly: true}, nil, nil)
 }
 
-// unasked returns a comparer that only pairs elements; nil if a schema does not compile.
-func (e *Engine) unasked(ctx context.Context, old, new *evctl.Schema, sem evctl.Semantics) *comparer {
+// Review finds what is reported against the newest version only: renamed fields, removed
+// messages and changed validation rules. The error means that ctx ended.
+func (e *Engine) Review(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) ([]evctl.Finding, error) {
+	return e.review(ctx, old, new, dirs, sem, changedRules(old, new), changedRules(new, old))
+}
+
+// review takes the validation rules of both versions.
+func (e *Engine) review(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics, was, is map[string]string) ([]evctl.Finding, error) {
 	n, problems, err := e.Series(new, sem).compileNew(ctx, old)
 	o, more, err2 := compile(ctx, old, e.compiler.CompilePublished)
 	if err != nil || err2 != nil || len(problems)+len(more) > 0 {
-		return nil
+		return nil, ctx.Err()
 	}
-	return newComparer(o, n, nil, evctl.Semantics{}, false)
+	c := newComparer(o, n, nil, sem, new.Subject != "") // without a question, it only pairs elements
+	c.subject()
+	var findings []evctl.Finding
+	visit := func() {
+		for p := range c.places(ctx) {
+			findings = append(append(findings, c.renames(p)...), c.changedValidation(p, was, is)...)
+		}
+	}
+	if visit(); !sem.RootOnly && !o.Named() && !n.Named() {
+		c.rest(n)
+		visit()
+		for _, dir := range dirs {
+			c.asked[dir] = true
+		}
+		if c.deciding&source == 0 { // else the comparison has an error for each
+			c.removedEvents(ctx)
+		}
+	}
+	findings = append(findings, c.findings...)
+	evctl.SortFindings(findings)
+	return findings, ctx.Err()
 }
 
 // places yields the queued pairs of messages, and those that their fields reach.

@@ -25,7 +25,6 @@ type comparer struct {
 	seen               map[[2]protoreflect.FullName]bool
 	additions          []addition
 	requiredEnums      map[protoreflect.FullName]bool // old enums that a required field holds
-	used               map[protoreflect.FullName]bool // see isEvent
 	findings           []evctl.Finding
 	found              map[bool]int     // errors, and others, listed or not
 	told, worded       addedValues      // by earlier comparisons of a Series, and by this one

@@ -12,6 +12,7 @@ Code generators turn ` + "`format` and `nullable`" + ` into types. A consumer th
 or protoc-gen-validate rejects the events that break its rules. An optional field that
 vanishes while another of its type appears may be a rename, which loses the value. Drafts before
 2019-09 ignore the keywords beside ` + "`$ref`" + `, but many tools apply them.
+A definition that the top level does not lead to may be the schema of an event.
 
 Check the readers, or undo the change. Only the newest published version is looked at,
 so later changes do not repeat the warning.`,

@@ -13,5 +13,11 @@ Keep the message, and publish a different kind of event under a different subjec
 
 Unless the subject names its message, a file may hold several: in Protobuf, Avro IDL
 and Avro protocols, every top-level message or record that nothing else in the file
-uses; in a JSON Schema whose top level accepts every event, every definition.`,
+uses; in a JSON Schema whose top level accepts every event, every definition that no
+remaining one uses. Such a message or definition is reported for the change that
+removes it, and not if it only gets another name.`,
 }
+
+// OtherEvent is the key of a finding about a whole definition, or a whole Protobuf message
+// other than the subject's. Such a finding concerns the last step of a history only.
+const OtherEvent = "other-event"

@@ -32,6 +32,12 @@ func TestEmbeddedServerDecidesAsTheCommand(t *testing.T) {
 		{"an invalid import", "POST", "/subjects/c/versions", body{"schemaType": "JSON", "schema": `{"required": "id"}`, "id": 900, "version": 1}, http.StatusOK},
 		{"the normal mode", "PUT", "/mode/c", body{"mode": "READWRITE"}, http.StatusOK},
 		{"the version after it", "POST", "/subjects/c/versions", body{"schemaType": "JSON", "schema": `{"required": ["id"]}`}, http.StatusOK},
+		{"two messages", "POST", "/subjects/p/versions", body{"schemaType": "PROTOBUF", "schema": `syntax = "proto3"; message A {} message M { int64 n = 1; }`}, http.StatusOK},
+		{"a field of the second renamed", "POST", "/subjects/p/versions", body{"schemaType": "PROTOBUF", "schema": `syntax = "proto3"; message A {} message M { reserved 1; reserved "n"; int64 k = 2; }`}, http.StatusOK},
+		{"the second removed", "POST", "/subjects/p/versions", body{"schemaType": "PROTOBUF", "schema": `syntax = "proto3"; message A {}`}, http.StatusOK},
+		{"a field added afterwards", "POST", "/subjects/p/versions", body{"schemaType": "PROTOBUF", "schema": `syntax = "proto3"; message A { string id = 1; }`}, http.StatusOK},
+		{"two definitions", "POST", "/subjects/d/versions", body{"schemaType": "JSON", "schema": `{"definitions": {"A": {"type": "integer"}, "B": {}}}`}, http.StatusOK},
+		{"one changed, one removed", "POST", "/subjects/d/versions", body{"schemaType": "JSON", "schema": `{"definitions": {"A": {"type": "string"}}}`}, http.StatusOK},
 		{"the page", "GET", "/ui/", nil, http.StatusOK},
 	} {
 		text, _ := json.Marshal(c.body)

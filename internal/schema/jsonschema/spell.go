@@ -67,6 +67,7 @@ type spelling struct {
 	bytes.Buffer
 	bundle  *bundle
 	seen    map[*place]int
+	shallow bool // references are not expanded
 	dynamic bool // all schemas are printed, or being printed
 }
 
@@ -97,7 +98,7 @@ func (w *spelling) keyword(p *place, m jsondoc.Member) {
 	w.Write(jsondoc.AppendString(nil, m.Name))
 	switch m.Name {
 	case "$ref":
-		if target := w.bundle.resolve(p, m.Value.Text); target != nil {
+		if target := w.bundle.resolve(p, m.Value.Text); target != nil && !w.shallow {
 			w.schema(target)
 			return
 		}

@@ -63,6 +63,7 @@ func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema
 		history = history[max(len(history)-1, 0):]
 	}
 	change := evctl.Change{New: next, Mode: mode, Semantics: c.options.Semantics, Published: true}
+	change.Semantics.RootOnly = true
 	for _, e := range history {
 		old, err := c.Source(ctx, e)
 		if err != nil {

@@ -1,0 +1,88 @@
+package protobuf
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+)
+
+// removedEvents reports the top-level messages that the new schema has under no name, unless
+// the old file uses them: their users are compared.
+func (c *comparer) removedEvents(ctx context.Context) {
+	var appeared []protoreflect.MessageDescriptor
+	for i := range c.new.Messages().Len() {
+		if n := c.new.Messages().Get(i); c.old.Anywhere(c.oldName(n.FullName())) == nil && (c.root == nil || n != c.root.new) {
+			appeared = append(appeared, n)
+		}
+	}
+	var used map[protoreflect.FullName]bool
+	for i := 1; i < c.old.Messages().Len() && ctx.Err() == nil; i++ { // the first is the subject's
+		o := c.old.Messages().Get(i)
+		if c.new.Anywhere(c.newName(o.FullName())) != nil {
+			continue
+		}
+		if used == nil {
+			used = usedMessages(c.old)
+		}
+		if at := slices.IndexFunc(appeared, func(n protoreflect.MessageDescriptor) bool { return c.isRenamed(ctx, o, n) }); at >= 0 {
+			appeared = slices.Delete(appeared, at, at+1)
+		} else if !used[o.FullName()] {
+			c.eventGone(o)
+		}
+	}
+}
+
+// isRenamed reports whether n has the fields of o, and can take its place.
+func (c *comparer) isRenamed(ctx context.Context, o, n protoreflect.MessageDescriptor) bool {
+	for i := range o.Fields().Len() {
+		was := o.Fields().Get(i)
+		if is := n.Fields().ByNumber(was.Number()); is == nil || is.Name() != was.Name() {
+			return false
+		}
+	}
+	if o.Fields().Len() == 0 {
+		return n.Fields().Len() == 0
+	}
+	trial := newComparer(c.old, c.new, nil, evctl.Semantics{}, false)
+	trial.asked, trial.deciding, trial.lenient = c.asked, c.deciding, c.lenient
+	trial.visit(&place{old: o, new: n})
+	return trial.drain(ctx) == nil && trial.verdict() == evctl.Compatible
+}
+
+// usedMessages returns the messages that another message, or a method, of the file uses.
+func usedMessages(file *protobuf.File) map[protoreflect.FullName]bool {
+	used := map[protoreflect.FullName]bool{}
+	for _, m := range protobuf.Ranked(file.Messages()) {
+		for _, fd := range byNumber(m.Fields()) {
+			if t := fd.Message(); t != nil && !strings.HasPrefix(string(fd.FullName()), string(t.FullName())+".") {
+				used[t.FullName()] = true
+			}
+		}
+	}
+	for i := range file.Services().Len() {
+		for j, methods := 0, file.Services().Get(i).Methods(); j < methods.Len(); j++ {
+			used[methods.Get(j).Input().FullName()], used[methods.Get(j).Output().FullName()] = true, true
+		}
+	}
+	return used
+}
+
+// eventGone weighs the removal of an event like that of the subject's message.
+func (c *comparer) eventGone(o protoreflect.Descriptor) {
+	breaks := value | source
+	if c.strict {
+		breaks = wire | json | source
+	}
+	is := issue{rule: rules.MessageRemoved, in: c.new, was: o, path: path(o), key: rules.OtherEvent}
+	is.message = fmt.Sprintf("message %s was removed", o.FullName())
+	is.remedy = "keep the message; if the subject stands for one message of the file, name that one under message in evctl.yaml or subject.yaml"
+	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("any event of %s: the new side has no message to read it with", o.Name())})
+	c.report(is)
+}
