@@ -195,7 +195,7 @@ func (m *machine) enter(v *object) {
 	}
 }
 
-// guards reports whether a middleware reads the key before it passes any request on, and may then end a request.
+// guards reports whether a middleware reads the key before it passes any request on, and may end a request.
 func (m *machine) guards(u use) bool {
 	if known, ok := m.guarding[u.value]; ok || u.value == nil {
 		return known

@@ -45,6 +45,7 @@ func (m *machine) invoke(fn *object, args []*object) *object {
 			f.vars[name] = &cell{value: args[i]}
 		}
 	}
+	m.decided = m.decided || m.method != "" && m.decides(fn.code)
 	m.running[fn.code]++
 	m.evalAll(f, fn.code.Kids)
 	m.running[fn.code]--
@@ -206,13 +207,7 @@ func (m *machine) choose(f *frame, n *wiring.Node) {
 	switch n.Op {
 	case wiring.Branch:
 		arms := slices.DeleteFunc(slices.Clone(n.Kids), func(arm wiring.Node) bool { return slices.Contains(arm.Names, m.method) })
-		stays := func(arm wiring.Node) bool { return len(arm.Kids) > 0 && !passesOn(arm) }
-		m.decided = m.decided || m.read && slices.ContainsFunc(arms, passesOn) && slices.ContainsFunc(arms, stays)
-		m.oneOf(len(arms), func(i int) {
-			passed := m.trip.passed
-			m.execute(f, &arms[i])
-			m.decided = m.decided || m.read && m.dead && m.trip.passed == passed
-		})
+		m.oneOf(len(arms), func(i int) { m.execute(f, &arms[i]) })
 	case wiring.Loop:
 		repeat(n.Kids)
 	case wiring.Each:
@@ -228,11 +223,6 @@ func (m *machine) choose(f *frame, n *wiring.Node) {
 			m.eval(f, &n.Kids[1])
 		}
 	}
-}
-
-// passesOn reports whether code gives the request to a handler by itself.
-func passesOn(n wiring.Node) bool {
-	return n.Op == wiring.Next || n.Op == wiring.Call && (isServe(&n.Kids[0]) || n.Kids[0].Shape == wiring.Handler) || slices.ContainsFunc(n.Kids, passesOn)
 }
 
 // assign evaluates all values before it assigns any.
