@@ -89,13 +89,14 @@ func (op *operation[Tx]) attempt() (answer *response, err error) {
 
 // interpretSilence gives a status to a handler that has recorded none, or returns errSilent.
 func (op *operation[Tx]) interpretSilence(w *recorder) error {
-	status, inFramework := frameworkStatus(op.outer)
-	switch {
-	case status != 0:
-		op.bypassed, w.pending = true, op.outer.Header()
+	status, sent, inFramework := frameworkStatus(op.outer)
+	switch op.bypassed = sent; {
+	case sent:
+		w.pending = op.outer.Header()
 		op.m.bypassed.Do(func() {
 			op.log("a handler answers before the commit, and its body is not stored", errors.New("it writes to the framework's own writer; see the guide's recipe"))
 		})
+	case status != 0:
 	case op.name != "" || inFramework || op.lease.ended():
 		return errSilent
 	default:

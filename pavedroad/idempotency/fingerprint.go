@@ -19,7 +19,7 @@ type identity struct {
 	fingerprint []byte
 	// content is the same for all spellings of a form, and covers the host if the route names one.
 	content []byte
-	hosted  bool
+	host    string // of the route, or else of the request
 }
 
 func identify(r *http.Request, body []byte, volatile []string) identity {
@@ -28,8 +28,10 @@ func identify(r *http.Request, body []byte, volatile []string) identity {
 	if form, isForm := canonicalForm(r, body); isForm {
 		id.content = fingerprint(r, form, nil)
 	}
-	if host := patternHost(r.Pattern); host != "" {
-		id.content, id.hosted = digest([]byte(host), id.content), true
+	if id.host = patternHost(r.Pattern); id.host != "" {
+		id.content = digest([]byte(id.host), id.content)
+	} else if requested := (&url.URL{Host: r.Host}).Hostname(); storable(requested) {
+		id.host = requested
 	}
 	return id
 }

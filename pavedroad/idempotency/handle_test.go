@@ -135,6 +135,17 @@ func testFrameworks[Tx any](f *fixture[Tx]) {
 	}
 	f.wantEffects("order")
 	f.want("SELECT response_code FROM idempotency_keys", "201")
+
+	w := httptest.NewRecorder()
+	s.handle("/aborted", func(_ http.ResponseWriter, r *http.Request) {
+		tx, _ := s.Tx(r.Context())
+		s.db.In(tx).Exec(r.Context(), "SELECT 1/0")
+		w.Code = http.StatusNoContent // noted, and not sent
+	})
+	s.mux.ServeHTTP(ginWriter{w}, request("/aborted", NewKey(), ""))
+	if w.Code != http.StatusServiceUnavailable {
+		f.Errorf("a failed commit got %d", w.Code)
+	}
 }
 
 func testGzip[Tx any](f *fixture[Tx]) {

@@ -55,7 +55,9 @@ func testRenamedRoute[Tx any](f *fixture[Tx]) {
 	for _, host := range []string{"a.example", "b.example"} {
 		hosts.handle("POST "+host+"/", func(http.ResponseWriter, *http.Request) {})
 		hosts.do(request("http://"+host+"/", key, "")).want(f, "200")
+		f.exec("UPDATE idempotency_keys SET content = NULL")
 	}
+	f.service(Options{}).named("POST b.example/", "pay", nil).do(request("http://b.example/", key, "")).want(f, "200 replayed")
 }
 
 func testTwoNamesAtOnce[Tx any](f *fixture[Tx]) {

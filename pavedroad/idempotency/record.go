@@ -32,6 +32,9 @@ const (
 	hasContent = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('idempotency_keys') AND attname = 'content')
 		AND to_regclass('idempotency_recent') IS NOT NULL`
 
+	// endpointHost is the host of the route of a record that Wrap wrote, or ''.
+	endpointHost = `coalesce(substring(endpoint, '^[A-Z]+ ([^ /]+)/'), '')`
+
 	// The unique indexes decide who runs. The advisory locks only keep a copy from waiting for
 	// the first request's commit. The timeout frees the key if the process freezes or is cut off.
 	insertColumns = `INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at`
@@ -42,7 +45,8 @@ const (
 	// Records without content have an index of their own, to which this statement adds nothing.
 	// So under SERIALIZABLE its search conflicts with no other request.
 	insertByContent = insertColumns + `, content` + insertValues + `, $9::bytea` + insertLock + ` AND pg_try_advisory_xact_lock($10)
-		AND NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL AND fingerprint = $4 AND $11)` + insertEnd
+		AND NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL AND fingerprint = $4
+			AND ` + endpointHost + ` IN ('', $11))` + insertEnd
 
 	currentStatus = `CASE WHEN expires_at < now() THEN 'expired' ELSE status END`
 	// The last column is whether the record is of another request.
@@ -50,7 +54,8 @@ const (
 		coalesce(response_code, 0), coalesce(response_headers, ''), response_body, fingerprint <> $4`
 	selectByScope   = selectColumns + ` FROM idempotency_keys` + byScope
 	selectByContent = selectColumns + ` AND content IS DISTINCT FROM $5 AS differs FROM ` + recordsOfKey + `
-		WHERE endpoint = $2 OR content = $5 OR content IS NULL AND fingerprint = $4 AND $6 ORDER BY differs, endpoint <> $2, created_at LIMIT 1`
+		WHERE endpoint = $2 OR content = $5 OR content IS NULL AND fingerprint = $4 AND ` + endpointHost + ` IN ('', $6)
+		ORDER BY differs, endpoint <> $2, created_at LIMIT 1`
 	// recordsOfKey holds the records of the tenant $1 and the key $3. Each half has its index.
 	recordsOfKey = `(SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NOT NULL
 		UNION ALL SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL) AS records`
@@ -100,8 +105,8 @@ func (op *operation[Tx]) insert(ctx context.Context) (found *record, err error) 
 	insert, find, key := insertByScope, selectByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint}
 	values := slices.Concat(key, []any{dated, op.m.ttl(op.tenant).Seconds(), op.lockID(), op.idleTimeout()})
 	if byContent {
-		insert, values = insertByContent, append(values, op.content, scope{op.tenant, string(op.content), op.key}.lockID(), !op.hosted)
-		find, key = selectByContent, append(key, op.content, !op.hosted)
+		insert, values = insertByContent, append(values, op.content, scope{op.tenant, string(op.content), op.key}.lockID(), op.host)
+		find, key = selectByContent, append(key, op.content, op.host)
 	}
 	if err = driver.QueryRow(ctx, q, op.session.columns(), insert, values...); err == nil {
 		op.version = 1

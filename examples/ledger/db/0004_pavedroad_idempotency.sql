@@ -1,7 +1,7 @@
 -- pavedroad idempotency/0002
 -- content is the digest by which a request is found whatever its route is called. Earlier versions
 -- of the library leave it NULL. On a large table, first run the next three statements by hand,
--- with CREATE INDEX CONCURRENTLY: this migration then blocks no request.
+-- with CREATE INDEX CONCURRENTLY. This migration then only waits for the running requests.
 ALTER TABLE idempotency_keys ADD COLUMN IF NOT EXISTS content BYTEA;
 CREATE UNIQUE INDEX IF NOT EXISTS idempotency_keys_by_content ON idempotency_keys (tenant_id, idem_key, content) WHERE content IS NOT NULL;
 CREATE INDEX IF NOT EXISTS idempotency_keys_without_content ON idempotency_keys (tenant_id, idem_key) WHERE content IS NULL;

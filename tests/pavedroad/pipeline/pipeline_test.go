@@ -94,18 +94,15 @@ func newShop[Tx any](t *testing.T, db pavedroad.DB[Tx], handle func(context.Cont
 		consumer: inbox.New(db, inbox.Options{Name: "shipping", Logger: log}, handle),
 	}
 	keys := idempotency.New(db, idempotency.Options{Tenant: func(*http.Request) string { return "shop" }, Routes: s.routes, Logger: log})
-	s.routes.Handle("POST /orders/{id}", keys.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s.routes.Handle("POST /orders/{id}", keys.Handle("place", func(w http.ResponseWriter, r *http.Request) error {
 		tx, err := keys.Tx(r.Context())
 		if err == nil {
 			err = s.box.Insert(r.Context(), tx, topic, placed(r.PathValue("id")))
 		}
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
-		}
 		w.WriteHeader(http.StatusCreated)
 		w.Write([]byte(r.PathValue("id")))
-	})))
+		return err
+	}))
 
 	ctx, cancel := context.WithCancel(t.Context())
 	var loops sync.WaitGroup
