@@ -140,8 +140,8 @@ func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Questi
 		moved = slices.Concat(moved, arrived, s.moved.outOf[j.subject])
 	}
 	j.findings = slices.DeleteFunc(j.findings, func(f evctl.Finding) bool {
-		movable := isOtherEvent(f) || s.current.InPlace(j.subject) // a numbered version keeps the subject's message
-		return f.Rule == compatrules.MessageRemoved.ID && movable && asked.New.Message == "" && slices.Contains(moved, strings.TrimPrefix(f.Path, "/"))
+		movable := isOtherEvent(f) || f.Rule == compatrules.MessageRemoved.ID && s.current.InPlace(j.subject) // a numbered version keeps the subject's message
+		return movable && asked.New.Message == "" && slices.Contains(moved, strings.TrimPrefix(f.Path, "/"))
 	})
 	known := map[string]bool{}
 	for _, f := range j.findings {

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,7 +52,7 @@ func TestNewerKeywordsSelectTheDraft(t *testing.T) {
 			if j, err = New().Decide(t.Context(), change); err != nil || j.Verdict != evctl.Compatible {
 				t.Errorf("draft 7: got %v, %v", j, err)
 			}
-			if test.ref == "" && (len(j.Findings) != 1 || j.Findings[0].Rule != "schema/keyword-ignored") {
+			if test.ref == "" && !slices.ContainsFunc(j.Findings, func(f evctl.Finding) bool { return f.Rule == "schema/keyword-ignored" }) {
 				t.Errorf("draft 7: got %v, want a warning", j.Findings)
 			}
 		})

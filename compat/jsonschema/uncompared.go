@@ -1,12 +1,15 @@
 package jsonschema
 
 import (
+	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // uncompared reports the definitions that changed or went where no comparison leads.
@@ -19,10 +22,11 @@ func (cache *compileCache) uncompared(p *pairing, dirs []evctl.Direction, sem ev
 	for _, d := range jsonschema.AllDefinitions(after.Root) {
 		is[d.Name] = d
 	}
-	had := map[string]bool{}
+	had, sameFiles := map[string]bool{}, maps.EqualFunc(p.old.Refs, p.new.Refs, sameFile)
+	throughFile := func(d jsonschema.Definition) bool { return !sameFiles && refersOutside(d.Node) }
 	changed := slices.DeleteFunc(jsonschema.AllDefinitions(before.Root), func(d jsonschema.Definition) bool {
 		had[d.Name] = true
-		return is[d.Name].Node != nil && before.Source(d.Node) == after.Source(is[d.Name].Node)
+		return is[d.Name].Node != nil && before.Source(d.Node) == after.Source(is[d.Name].Node) && !throughFile(d)
 	})
 	if len(changed) == 0 {
 		return nil
@@ -40,7 +44,7 @@ func (cache *compileCache) uncompared(p *pairing, dirs []evctl.Direction, sem ev
 	}
 	for _, d := range changed {
 		now, kept := is[d.Name]
-		if old.Reaches(d) && (!kept || new.Reaches(now)) || kept && old.Says(d) == new.Says(now) {
+		if old.Reaches(d) && (!kept || new.Reaches(now)) || kept && old.Says(d) == new.Says(now) && !throughFile(d) {
 			continue
 		}
 		add := func(f evctl.Finding) {
@@ -50,6 +54,8 @@ func (cache *compileCache) uncompared(p *pairing, dirs []evctl.Direction, sem ev
 			findings = append(findings, f)
 		}
 		switch says := old.Says(d); {
+		case kept && says == new.Says(now):
+			add(ignoredDefinition(d, "may have changed through a file that it refers to"))
 		case kept:
 			add(ignoredDefinition(d, "changed"))
 		case appeared[says] > 0:
@@ -64,6 +70,15 @@ func (cache *compileCache) uncompared(p *pairing, dirs []evctl.Direction, sem ev
 		}
 	}
 	return findings
+}
+
+func sameFile(a, b *evctl.Schema) bool { return bytes.Equal(a.Text, b.Text) }
+
+// refersOutside reports whether a schema has a reference to another file.
+func refersOutside(n *jsondoc.Node) bool {
+	ref := n.TextOf("$ref")
+	return ref != "" && ref[0] != '#' || slices.ContainsFunc(n.Items, refersOutside) ||
+		slices.ContainsFunc(n.Members, func(m jsondoc.Member) bool { return refersOutside(m.Value) })
 }
 
 func ignoredDefinition(d jsonschema.Definition, change string) evctl.Finding {

@@ -32,6 +32,9 @@ func (c *comparer) removedEvents(ctx context.Context) {
 			used = usedMessages(c.old)
 		}
 		if at := slices.IndexFunc(appeared, func(n protoreflect.MessageDescriptor) bool { return c.isRenamed(ctx, o, n) }); at >= 0 {
+			if !used[o.FullName()] {
+				c.eventRenamed(o, appeared[at])
+			}
 			appeared = slices.Delete(appeared, at, at+1)
 		} else if !used[o.FullName()] {
 			c.eventGone(o)
@@ -39,16 +42,16 @@ func (c *comparer) removedEvents(ctx context.Context) {
 	}
 }
 
-// isRenamed reports whether n has the fields of o, and can take its place.
+// isRenamed reports whether n has exactly the fields of o, and can take its place.
 func (c *comparer) isRenamed(ctx context.Context, o, n protoreflect.MessageDescriptor) bool {
+	if o.Fields().Len() != n.Fields().Len() {
+		return false
+	}
 	for i := range o.Fields().Len() {
 		was := o.Fields().Get(i)
 		if is := n.Fields().ByNumber(was.Number()); is == nil || is.Name() != was.Name() {
 			return false
 		}
-	}
-	if o.Fields().Len() == 0 {
-		return n.Fields().Len() == 0
 	}
 	trial := newComparer(c.old, c.new, nil, evctl.Semantics{}, false)
 	trial.asked, trial.deciding, trial.lenient = c.asked, c.deciding, c.lenient
@@ -72,6 +75,14 @@ func usedMessages(file *protobuf.File) map[protoreflect.FullName]bool {
 		}
 	}
 	return used
+}
+
+// eventRenamed warns, since another event with the same fields looks like a rename too.
+func (c *comparer) eventRenamed(o, n protoreflect.Descriptor) {
+	f := rules.IgnoredChange.At(c.new.Position(n), "message %s was removed, or renamed to %s, which has the same fields", o.FullName(), n.Name())
+	f.Path, f.Key, f.Remedy = path(o), rules.OtherEvent, "keep the message, unless no reader tells events apart by its name"
+	f.Old = &evctl.OldPosition{Position: c.old.Position(o), Path: path(o)}
+	c.findings = append(c.findings, f)
 }
 
 // eventGone weighs the removal of an event like that of the subject's message.

@@ -54,6 +54,7 @@ type message struct {
 	headers    bool
 	senders    []*listed // the documents that send this definition
 	topics     []eventdoc.Topic
+	typed      []*eventdoc.Message          // as each sender has it, if with a content type
 	kept       bool                         // only the comparison with an earlier state needs the subject
 	mergedInto string                       // the subject that a later state has for this message and for another
 	states     map[string]*eventdoc.Message // by commit; made with the history
@@ -187,6 +188,9 @@ func (r *Registry) assignMessages() {
 			}
 			known := byName[name][at]
 			known.senders, known.topics = append(known.senders, d), append(known.topics, m.Topics...)
+			if m.ContentType != "" {
+				known.typed = append(known.typed, m)
+			}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
@@ -197,6 +201,11 @@ func (r *Registry) assignMessages() {
 				own = discover.LegalName(path.Join(m.document.File, m.Name))
 				f := rules.SubjectClaimedTwice.At(m.Definition, "several schemas map to subject %s; this one is checked as %s", name, own)
 				f.Severity, f.Remedy = evctl.Warning, `refer to one definition, or give each document's entry in evctl.yaml a subject such as "orders.{message}"`
+				r.report(own, m.document.File, f)
+			}
+			if label, shared := m.SharedName(); shared && !taken {
+				f := rules.SubjectClaimedTwice.At(m.Definition, "several messages are named %s; this one is checked as %s", label, own)
+				f.Severity, f.Remedy = evctl.Warning, "give each message a name of its own"
 				r.report(own, m.document.File, f)
 			}
 			if r.addMessage(own, *m, false); m.HasHeaders {

@@ -141,9 +141,13 @@ func (r *Registry) changedSending(before, after *subject) []evctl.Finding {
 		return r.removedMessage(before)
 	}
 	findings := leftTopics(before, after)
-	if was.ContentType != is.ContentType && was.ContentType != "" && is.ContentType != "" {
-		f := rules.ContentTypeChanged.At(is.ContentTypeAt, "the content type of %s was changed from %q to %q", after.name, was.ContentType, is.ContentType)
-		f.Subject, f.Key, f.Values = after.name, was.ContentType, []string{is.ContentType}
+	at := slices.IndexFunc(is.typed, func(m *eventdoc.Message) bool {
+		return !slices.ContainsFunc(was.typed, func(old *eventdoc.Message) bool { return old.ContentType == m.ContentType })
+	})
+	if at >= 0 && len(was.typed) > 0 {
+		old, now := was.typed[0].ContentType, is.typed[at]
+		f := rules.ContentTypeChanged.At(now.ContentTypeAt, "the content type of %s was changed from %q to %q", after.name, old, now.ContentType)
+		f.Subject, f.Key, f.Values = after.name, old, []string{now.ContentType}
 		f.Remedy = "restore the content type, and send the new encoding as another message" + orAccept
 		findings = append(findings, f)
 	}

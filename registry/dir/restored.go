@@ -58,7 +58,7 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 			break
 		}
 		f := immutable(v, old, file, false, 0)
-		f.Message += fmt.Sprintf(": commit %.7s deleted %s with other content", gone.Commit, path.Base(gone.file))
+		f.Message += fmt.Sprintf(": commit %.7s deleted %s, which then said or referred to something else", gone.Commit, path.Base(gone.file))
 		f.Remedy = fmt.Sprintf("restore the content of commit %.7s, and put the change in a new version file%s", gone.Parent, orAccept)
 		return []evctl.Finding{f}, nil
 	}

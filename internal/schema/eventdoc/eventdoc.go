@@ -49,6 +49,11 @@ type Message struct {
 	distinct bool   // no other message of the document has the label, which is not the channel's
 }
 
+// SharedName returns the name that the message declares, and whether another one of its document declares it too.
+func (m *Message) SharedName() (name string, shared bool) {
+	return m.declared, m.declared != "" && !m.distinct
+}
+
 // A Topic is where a message is sent: a channel's address, or the source of an EventBridge event.
 type Topic struct {
 	Name     string
