@@ -47,8 +47,9 @@ const (
 )
 
 // Insert validates an event and stores it in tx, to be published to topic. It sets the
-// event's id and time in e if they are empty. It refuses an id that an event of another aggregate or
-// version got within the last day, so clear EventID in an envelope that is copied or used again.
+// event's id and time in e if they are empty. It refuses an id that an event of another aggregate,
+// version, type or payload got within the last day, so clear EventID in an envelope that is
+// copied or used again.
 //
 // An event without a Traceparent is stored with that of the OpenTelemetry span in ctx.
 //

@@ -87,6 +87,16 @@ func (f fixture[Tx]) reusedID() {
 	}
 	f.exec(`DELETE FROM outbox`) // as the relay does
 	f.commit(e)                  // the same event again
+	f.exec(`DELETE FROM outbox`)
+	otherType, otherPayload := *e, *e
+	otherType.EventType, otherPayload.Payload = "order.refunded", json.RawMessage(`{"note":"other"}`)
+	for _, copied := range []*envelope.Envelope{&otherType, &otherPayload} {
+		tx, t := f.begin()
+		if err := outbox.New(f.db, newValidator(f.T, envelope.Observe)).Insert(f.Context(), tx, "orders", copied); err == nil || !strings.Contains(err.Error(), "clear EventID") {
+			f.Errorf("%s with %s: %v", copied.EventType, copied.Payload, err)
+		}
+		t.Rollback(f.Context())
+	}
 	for _, change := range []func(*envelope.Envelope){
 		func(e *envelope.Envelope) { e.AggregateID = "other" },
 		func(e *envelope.Envelope) { e.AggregateVersion++ },

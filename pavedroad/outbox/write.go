@@ -2,7 +2,9 @@ package outbox
 
 import (
 	"context"
+	"crypto/sha256"
 	"database/sql"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -18,10 +20,10 @@ const (
 	notify = `SELECT CASE WHEN pg_try_advisory_xact_lock(` + lockClass + `, to_regclass('outbox')::oid::int) THEN pg_notify('` + channel + `', '') END`
 
 	insertEvent = `WITH inserted AS (` + insertRow + `) ` + notify
-	// The statement has no row if the id is known at another position. The epoch is no part of a
-	// position, since a failover may publish an event again in the next one.
+	// The statement has no row if the id is known with another position or content ($9). The epoch
+	// is no part of either, since a failover may publish an event again in the next one.
 	insertEventAndID = `WITH inserted AS (` + insertRow + `), claimed AS (
-		INSERT INTO outbox_event_ids AS known (id, position_hash) VALUES ($1, hashtextextended(length($3) || ' ' || $3 || $4, $5))
+		INSERT INTO outbox_event_ids AS known (id, position_hash) VALUES ($1, hashtextextended($9::text || length($3) || ' ' || $3 || $4, $5))
 		ON CONFLICT (id) DO UPDATE SET created_at = now() WHERE known.position_hash = excluded.position_hash RETURNING id) ` + notify + ` FROM claimed`
 
 	// The schema is the one of $1, or that which [driver.DB.Locate] would find: a service may have an outbox of its own.
@@ -49,6 +51,12 @@ func (o *Outbox[Tx]) accessOf(ctx context.Context, q driver.Querier) (access, er
 	return a, err
 }
 
+// contentOf hashes the type and the payload, whatever its white space.
+func contentOf(e *envelope.Envelope) string {
+	payload, _ := json.Marshal(e.Payload) // the validator has marshalled it before
+	return fmt.Sprintf("%x", sha256.Sum256(append([]byte(e.EventType+"\x00"), payload...)))
+}
+
 // write stores an event. If the service has set a role that cannot, the connection's own role does.
 func (o *Outbox[Tx]) write(ctx context.Context, tx Tx, topic string, e *envelope.Envelope, value []byte) (err error) {
 	t := o.db.In(tx)
@@ -67,13 +75,16 @@ func (o *Outbox[Tx]) write(ctx context.Context, tx Tx, topic string, e *envelope
 		return err
 	}
 	q, statement := o.db.InSchema(a.schema).In(tx), insertEventAndID
-	if !a.ids {
+	args := []any{e.EventID, topic, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch, e.EventType, string(value)}
+	if a.ids {
+		args = append(args, contentOf(e))
+	} else {
 		statement = insertEvent
 		o.waiting.Report(ctx)
 	}
-	n, err := q.Exec(ctx, statement, e.EventID, topic, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch, e.EventType, string(value))
+	n, err := q.Exec(ctx, statement, args...)
 	if err == nil && n == 0 {
-		return fmt.Errorf("the event id %s belongs to another aggregate or version; clear EventID in an envelope that is copied or used again", e.EventID)
+		return fmt.Errorf("the event id %s belongs to another aggregate, version, type or payload; clear EventID in an envelope that is copied or used again", e.EventID)
 	}
 	return err
 }
