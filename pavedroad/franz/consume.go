@@ -22,8 +22,8 @@ type ConsumeOptions struct {
 	// the oldest record, and reads committed records only. Automatic commits are always off.
 	Client []kgo.Opt
 	// Workers limits the calls of the handler in progress, so as many slow calls hold up all
-	// partitions. 0 means 4 calls, not counting those that have lasted 250 ms. A partition has
-	// one call at a time, and each call of an inbox holds a connection of its pool.
+	// partitions. 0 means 4. A partition has one call at a time. Each call of an inbox holds
+	// a connection, so raise Workers and the size of the pool together.
 	Workers int
 	// Logger receives the errors that Consume retries. Nil means slog.Default().
 	Logger *slog.Logger
@@ -32,7 +32,7 @@ type ConsumeOptions struct {
 // Consume joins a consumer group, and passes the value of each record to handle, in the order
 // of its partition. It commits an offset only after handle has returned nil. After an error it
 // delivers that record again, with back-off and without limit. A call that fails or is slow
-// holds up its own partition only.
+// holds up its own partition only, while a worker is free.
 //
 // The context of a call ends with ctx, when the partition is lost, or 2 s after a rebalance has
 // asked for the partition. The rebalance waits until the call returns. The context has the

@@ -67,6 +67,7 @@ func TestSlowCallsHoldTheirOwnPartitions(t *testing.T) {
 			b.produce(p, []byte(value))
 		}
 	}
+	b.options.Workers = partitions
 	stop := b.consume("g", v.handle)
 	v.awaitCalls(t, partitions-1)
 	for range 3 {
@@ -88,16 +89,18 @@ func TestSlowCallsHoldTheirOwnPartitions(t *testing.T) {
 
 func TestWorkersLimitSlowCallsToo(t *testing.T) {
 	t.Parallel()
-	b, v := newBroker(t), newVendor()
-	b.produceEach("slow")
-	b.options.Workers = 2
-	b.consume("g", v.handle)
-	v.awaitCalls(t, 2)
-	if time.Sleep(time.Second); v.waiting.Load() != 2 {
-		t.Errorf("%d calls with 2 workers", v.waiting.Load())
+	for workers, want := range map[int]int32{0: 4, 2: 2} {
+		b, v := newBroker(t), newVendor()
+		b.produceEach("slow")
+		b.options.Workers = workers
+		b.consume("g", v.handle)
+		v.awaitCalls(t, want)
+		if time.Sleep(time.Second); v.waiting.Load() != want {
+			t.Errorf("%d calls with Workers %d, want %d", v.waiting.Load(), workers, want)
+		}
+		close(v.answer)
+		b.awaitOffsets("g", each(1))
 	}
-	close(v.answer)
-	b.awaitOffsets("g", each(1))
 }
 
 // polled counts the bytes that the client has passed on.
@@ -149,6 +152,7 @@ func TestRebalanceCancelsOnlyTheCallsOfRevokedPartitions(t *testing.T) {
 	large := string(make([]byte, 600_000))
 	b.produceEach("before", "slow", large, large)
 	var revoked atomic.Int32
+	b.options.Workers = partitions
 	own := b
 	own.options.Client = []kgo.Opt{kgo.OnPartitionsRevoked(func(_ context.Context, _ *kgo.Client, topics map[string][]int32) {
 		revoked.Add(int32(len(topics[topic])))
@@ -177,6 +181,7 @@ func TestLostPartitionStartsAgainAtItsCommittedOffset(t *testing.T) {
 	b, v := newBroker(t), newVendor()
 	b.produceEach("before", "slow", "after")
 	var lost, after atomic.Int32
+	b.options.Workers = partitions
 	b.options.Client = []kgo.Opt{kgo.OnPartitionsLost(func(context.Context, *kgo.Client, map[string][]int32) { lost.Add(1) })}
 	b.consume("g", func(ctx context.Context, value []byte) error {
 		if string(value) == "after" {
