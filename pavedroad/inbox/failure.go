@@ -89,6 +89,7 @@ type trouble struct {
 	retry.History
 	digest     []byte // nil if there is no row
 	aside, due bool
+	abandoned  bool // due for abandonedAfter
 }
 
 func (t trouble) of(r *record) bool { return bytes.Equal(t.digest, r.digest[:]) }
@@ -100,22 +101,28 @@ func (s *step[Tx]) loadTrouble(ctx context.Context) error {
 		return nil
 	}
 	t := &s.trouble
-	err := driver.QueryRow(ctx, s.q, []any{&t.digest, &t.Attempts, &t.Seconds, &t.aside, &t.due}, `
+	err := driver.QueryRow(ctx, s.q, []any{&t.digest, &t.Attempts, &t.Seconds, &t.aside, &t.due, &t.abandoned}, `
 		SELECT digest, attempts, extract(epoch FROM clock_timestamp() - failing_since)::float8,
-			next_attempt_at IS NOT NULL, (next_attempt_at <= clock_timestamp()) IS TRUE
-		FROM inbox_retries`+ofAggregate, s.options.Name, s.kind, s.id)
+			next_attempt_at IS NOT NULL, (next_attempt_at <= clock_timestamp()) IS TRUE,
+			(next_attempt_at <= clock_timestamp() - make_interval(secs => $4)) IS TRUE
+		FROM inbox_retries`+ofAggregate, s.options.Name, s.kind, s.id, abandonedAfter.Seconds())
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil
 	}
 	return err
 }
 
-func (s *step[Tx]) clearTrouble(ctx context.Context) error {
+// clearTrouble deletes the aggregate's row, unless parkAside has queued a record that can be settled.
+func (s *step[Tx]) clearTrouble(ctx context.Context) (kept bool, err error) {
 	if s.trouble.digest == nil {
-		return nil
+		return false, nil
 	}
-	_, err := s.q.Exec(ctx, `DELETE FROM inbox_retries`+ofAggregate, s.options.Name, s.kind, s.id)
-	return err
+	if _, err := s.q.Exec(ctx, `SELECT FROM inbox_retries`+ofAggregate+` FOR UPDATE`, s.options.Name, s.kind, s.id); err != nil {
+		return false, err
+	}
+	n, err := s.q.Exec(ctx, `DELETE FROM inbox_retries`+ofAggregate+`
+		AND (SELECT status FROM inbox_dead_letters WHERE `+headOfQueue+`) IS DISTINCT FROM 'parked'`, s.options.Name, s.kind, s.id)
+	return n == 0, err
 }
 
 // fail stores the failure of the previous step. A record that steps aside is parked at the head of
@@ -139,12 +146,13 @@ func (s *step[Tx]) fail(ctx context.Context, r *record) error {
 		if !s.trouble.aside || !s.trouble.of(r) {
 			s.warn(r, "inbox: an aggregate steps aside, and its event will be retried", "error", v.Reason)
 		}
-		if s.by != schedule {
-			s.committed = append(s.committed, func() { s.startRetries(ctx, true) })
-		}
 		if err := s.write(ctx, r, Parked, v.Reason); err != nil {
 			return err
 		}
+		s.committed = append(s.committed, func() {
+			s.held.hold(r.digest, nil)
+			s.startRetries(true)
+		})
 	}
 	_, err := s.q.Exec(ctx, `
 		INSERT INTO inbox_retries (consumer, aggregate_type, aggregate_id, digest, attempts, last_error, failing_since, next_attempt_at)

@@ -45,7 +45,12 @@ type fixture struct {
 	connect func(inbox.Options) consumer // through the proxy
 	calls   atomic.Int64                 // of the handler
 	fixed   atomic.Bool                  // the handler no longer fails
+	frozen  atomic.Bool                  // the handler waits
+	waiting atomic.Bool                  // the handler has waited
 }
+
+// The handler adds the value of labelKey to the name of its effect.
+type labelKey struct{}
 
 var errVendor = fmt.Errorf("vendor: %w", context.DeadlineExceeded)
 
@@ -88,6 +93,13 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 			q := driver.DB[Tx](db).In(tx)
 			name, failure, _ := strings.Cut(e.CorrelationID, "!")
 			f.calls.Add(1)
+			if label, ok := ctx.Value(labelKey{}).(string); ok {
+				name += "/" + label
+			}
+			for f.frozen.Load() {
+				f.waiting.Store(true)
+				time.Sleep(10 * time.Millisecond)
+			}
 			if failure == "slow" {
 				time.Sleep(400 * time.Millisecond)
 			}

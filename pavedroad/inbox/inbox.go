@@ -73,6 +73,7 @@ type Consumer[Tx any] struct {
 	upgrade *driver.Upgrade
 	idle    idleTimeout
 	retrier retrier
+	held    heldRecords
 	results meter.Counter
 }
 
@@ -92,6 +93,7 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 	c.upgrade = &driver.Upgrade{Name: "inbox/0002", Missing: "an event that keeps failing holds up its partition", Log: c.log}
 	c.upgrade.Probe = `SELECT ` + retry.Usable("inbox_retries", "inbox_positions")
 	c.idle.least, c.retrier.wake = cmp.Or(options.IdleTimeout, 30*time.Second), make(chan struct{}, 1)
+	c.held.records = map[digest]context.Context{}
 	for _, result := range []string{resultApplied, resultDuplicate, resultFailed} {
 		c.results.Add(0, options.Name, result)
 	}
@@ -103,18 +105,15 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 // After an error, deliver the record again before any later record of its partition.
 //
 // A record that keeps failing is stored too, and retried in the background: by [Consumer.Run], or
-// else by a goroutine that ends when no record waits or the pool is closed.
+// else by a goroutine that ends when no record waits or the pool is closed. The handler's context
+// then has the values of ctx, unless another Consumer has taken the record over, as after a restart.
 func (c *Consumer[Tx]) Handle(ctx context.Context, value []byte) error {
 	r := parse(value)
 	if r.aggregate == (aggregate{}) {
 		return c.storeMalformed(ctx, r)
 	}
 	c.retrier.noteDeadline(ctx)
-	var queued bool
-	err := c.locked(ctx, r.aggregate, delivery, func(ctx context.Context, s *step[Tx]) (err error) {
-		queued, err = s.receive(ctx, r)
-		return err
-	})
+	queued, err := c.deliver(ctx, r)
 	if err == nil && queued {
 		err = c.drain(ctx, r.aggregate, delivery)
 	}

@@ -32,6 +32,7 @@ func TestConsumer(t *testing.T) {
 				{"maintenance", testMaintenance}, {"step aside", testStepAside}, {"last attempt", testLastAttempt}, {"no attempts", testNoAttempts},
 				{"early", testEarly}, {"deadline", testDeadline}, {"idle", testIdle}, {"reused id", testReusedID}, {"fork", testFork},
 				{"derived key", testDerivedKey}, {"not migrated", testNotMigrated}, {"tenant", testTenant},
+				{"shared name", testSharedName}, {"taken over", testTakenOver}, {"context values", testContextValues}, {"slow retry", testSlowRetry},
 				{"outage", func(f *fixture) { testOutage(f, server) }},
 			} {
 				t.Run(test.name, func(t *testing.T) {

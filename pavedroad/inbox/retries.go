@@ -9,13 +9,11 @@ import (
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/internal/retry"
-	"github.com/evctl/evctl/pavedroad/internal/tracing"
 )
 
 const (
 	retryPoll  = 5 * time.Second // finds the aggregates that another instance has set aside
-	retryPause = time.Second     // after an error of the database
-	retryBatch = 100
+	retryPause = time.Second     // after an error of the database, and while a due retry is left to another Consumer
 )
 
 // A retrier is the state of the loops that retry the aggregates that have stepped aside.
@@ -38,13 +36,13 @@ func (r *retrier) noteDeadline(ctx context.Context) {
 }
 
 // startRetries makes sure that a loop runs. Without Run, one does for as long as an aggregate waits aside.
-func (c *Consumer[Tx]) startRetries(ctx context.Context, wake bool) {
+func (c *Consumer[Tx]) startRetries(wake bool) {
 	r := &c.retrier
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.runs == 0 && !r.detached {
 		r.detached = true
-		go c.retryLoop(tracing.Without(context.WithoutCancel(ctx)), r.detachedLoopEnds)
+		go c.retryLoop(context.Background(), r.detachedLoopEnds)
 	} else if wake {
 		retry.Wake(r.wake)
 	}
@@ -83,31 +81,37 @@ func (c *Consumer[Tx]) retryLoop(ctx context.Context, ends func(idle bool) bool)
 	}
 }
 
-// retryDue drains some aggregates whose next attempt is due, and returns the time to the next round.
+// retryDue drains the aggregates whose next attempt is due, and returns the time to the next round.
 func (c *Consumer[Tx]) retryDue(ctx context.Context) (wait time.Duration, waiting bool, err error) {
-	var due []aggregate
-	wait = retryPoll
+	var list []asideAggregate
 	listing, cancel := context.WithTimeout(ctx, c.idle.limit())
 	defer cancel()
-	err = c.own(listing, func(s session[Tx]) error {
-		if !s.migrated {
-			return nil
+	err = c.own(listing, func(s session[Tx]) (err error) {
+		if err = c.sweepHeld(listing, s); err == nil && s.migrated {
+			list, err = c.listAside(listing, s.q)
 		}
-		return s.q.Query(listing, func(row driver.Row) error {
-			var a aggregate
-			var seconds float64
-			err := row.Scan(&a.kind, &a.id, &seconds)
-			if wait, waiting = min(wait, time.Duration(seconds*float64(time.Second))), true; seconds <= 0 {
-				due = append(due, a)
-			}
-			return err
-		}, `SELECT aggregate_type, aggregate_id, extract(epoch FROM next_attempt_at - clock_timestamp())::float8
-			FROM inbox_retries WHERE consumer = $1 AND next_attempt_at IS NOT NULL ORDER BY next_attempt_at LIMIT $2`, c.options.Name, retryBatch)
+		return err
 	})
+	var due []aggregate
+	wait = retryPoll
+	for _, a := range list {
+		if a.wait > 0 {
+			wait = min(wait, a.wait)
+			continue
+		}
+		if wait = min(wait, retryPause); len(a.head) == 0 || c.held.has(a.head) || -a.wait >= abandonedAfter {
+			due = append(due, a.aggregate)
+		}
+	}
+	if len(due) > 0 {
+		renewing, stop := context.WithCancel(ctx)
+		defer stop()
+		go c.renewHeld(renewing)
+	}
 	for _, a := range due {
 		err = cmp.Or(err, exceptAside(c.drain(ctx, a, schedule)))
 	}
-	return wait, waiting, err
+	return wait, len(list) > 0, err
 }
 
 // retryTimeout keeps a handler that waits for its context from holding up all other retries.

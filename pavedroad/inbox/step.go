@@ -21,6 +21,8 @@ import (
 // the index inbox_dead_letters_in_order.
 const inQueue = `consumer = $1 AND aggregate_type = $2 AND aggregate_id = $3 AND status IN ('dead', 'gap', 'parked')`
 
+const headOfQueue = inQueue + ` ORDER BY writer_epoch, aggregate_version, dead_letter_id LIMIT 1`
+
 // A trigger is the cause of a step.
 type trigger int
 
@@ -40,6 +42,7 @@ type step[Tx any] struct {
 	by        trigger
 	idleLimit time.Duration
 	failed    *failure // of the previous step
+	unlocked  bool     // the step only parks a record; see parkAside
 
 	mark        position  // of the last event applied
 	firstSeen   time.Time // of the aggregate
@@ -68,12 +71,15 @@ func (s *step[Tx]) receive(ctx context.Context, r *record) (queued bool, err err
 			EXISTS (SELECT FROM inbox WHERE consumer = $1 AND event_id = NULLIF($4, '')::uuid),
 			EXISTS (SELECT FROM inbox_dead_letters WHERE consumer = $1 AND digest = $5), `+troubles,
 		s.options.Name, r.kind, r.id, r.eventID, r.digest[:])
+	if queued = queued || s.unlocked; stored && queued {
+		s.holdDelivered(ctx, r)
+	}
 	if s.othersAside {
-		s.startRetries(ctx, false)
+		s.startRetries(false)
 	}
 	if err == nil && troubled && !queued {
 		if err = s.loadTrouble(ctx); err == nil {
-			err = s.clearTrouble(ctx)
+			queued, err = s.clearTrouble(ctx)
 		}
 	}
 	var id identity
@@ -102,11 +108,14 @@ func (c *Consumer[Tx]) drain(ctx context.Context, a aggregate, by trigger) (err 
 		}
 		err = c.locked(limited, a, by, func(ctx context.Context, s *step[Tx]) (err error) {
 			if more, err = s.next(ctx); err == nil && !more && !s.waits {
-				err = s.clearTrouble(ctx)
+				more, err = s.clearTrouble(ctx)
 			}
 			return err
 		})
 		cancel()
+	}
+	if errors.Is(err, errAside) {
+		return nil
 	}
 	return err
 }
@@ -116,15 +125,15 @@ func (s *step[Tx]) next(ctx context.Context) (bool, error) {
 	if err := s.loadTrouble(ctx); err != nil {
 		return false, err
 	}
-	r, err := load(ctx, s.q, inQueue+` ORDER BY writer_epoch, aggregate_version, dead_letter_id LIMIT 1`, s.options.Name, s.kind, s.id)
-	switch t := s.trouble; {
+	r, err := load(ctx, s.q, headOfQueue, s.options.Name, s.kind, s.id)
+	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return false, nil
 	case err != nil || r.status == Dead:
 		return false, err
-	case t.aside && t.of(r) && (s.by == delivery || s.by == schedule && !t.due):
-		s.waits = true
-		return false, nil
+	}
+	if s.waits, err = s.mustWait(ctx, r); s.waits || err != nil {
+		return false, err
 	}
 	return s.settle(ctx, r)
 }
@@ -210,7 +219,7 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 		return err
 	}
 	s.count(resultApplied)
-	if types := s.options.Types; len(types) > 0 && !slices.Contains(types, e.EventType) {
+	if !s.reads(e) {
 		return nil
 	}
 	s.attempted = r
@@ -219,7 +228,17 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 			return Permanent(err)
 		}
 	}
-	return s.call(ctx, e)
+	return s.call(s.handlerContext(ctx, r), e)
+}
+
+// skips reports whether the record is an event of a type that the handler does not read.
+func (c *Consumer[Tx]) skips(r *record) bool {
+	e, err := r.event()
+	return err == nil && !c.reads(e)
+}
+
+func (c *Consumer[Tx]) reads(e *envelope.Envelope) bool {
+	return len(c.options.Types) == 0 || slices.Contains(c.options.Types, e.EventType)
 }
 
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
@@ -267,6 +286,11 @@ func (s *step[Tx]) write(ctx context.Context, r *record, status Status, reason s
 	if status == Forked {
 		status = Malformed // see Consumer.query
 	}
+	if status != Gap && status != Parked {
+		s.release(r)
+	} else if r.stored == 0 {
+		s.holdDelivered(ctx, r)
+	}
 	if r.stored != 0 {
 		_, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET status = $2, reason = $3, updated_at = now() WHERE dead_letter_id = $1`, r.stored, string(status), reason)
 		return err
@@ -303,6 +327,7 @@ func (s *step[Tx]) remove(ctx context.Context, r *record) error {
 	if r.stored == 0 {
 		return nil
 	}
+	s.release(r)
 	_, err := s.q.Exec(ctx, `DELETE FROM inbox_dead_letters WHERE dead_letter_id = $1`, r.stored)
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -47,7 +48,8 @@ func (c *Consumer[Tx]) own(ctx context.Context, do func(session[Tx]) error) erro
 
 // Every step writes the aggregate's row, so at any isolation level a step sees all earlier ones
 // or has a conflict. The timeouts free the lock of a consumer that is frozen or cut off.
-const lockAggregate = `INSERT INTO inbox_aggregates AS a (consumer, aggregate_type, aggregate_id) VALUES ($1, $2, $3)
+// The statement takes a condition under which it locks nothing and has no row.
+const lockAggregate = `INSERT INTO inbox_aggregates AS a (consumer, aggregate_type, aggregate_id) SELECT $1::text, $2::text, $3::text WHERE NOT %s
 	ON CONFLICT (consumer, aggregate_type, aggregate_id) DO UPDATE SET writer_epoch = a.writer_epoch
 	RETURNING writer_epoch, aggregate_version, first_seen, set_config('tcp_user_timeout', $4::int::text, true) ||
 		set_config('idle_in_transaction_session_timeout', least($4::int,
@@ -64,9 +66,15 @@ func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do f
 		}
 		err := c.transact(ctx, c.db, func(in session[Tx]) error {
 			s.session = in
+			unless := `false`
+			if by == delivery && s.migrated && failed == nil {
+				unless = isAside
+			}
 			err := driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen, new(string)},
-				lockAggregate, c.options.Name, a.kind, a.id, s.idleLimit.Milliseconds())
-			if err != nil {
+				fmt.Sprintf(lockAggregate, unless), c.options.Name, a.kind, a.id, s.idleLimit.Milliseconds())
+			if errors.Is(err, sql.ErrNoRows) {
+				return errAside
+			} else if err != nil {
 				return err
 			}
 			return do(ctx, s)

@@ -1,0 +1,126 @@
+package inbox_test
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/inbox"
+)
+
+var quickRetries = pavedroad.RetryPolicy{MaxBackoff: 100 * time.Millisecond}
+
+func (f *fixture) labelled(label string) context.Context {
+	return context.WithValue(f.Context(), labelKey{}, label)
+}
+
+func (f *fixture) run(c consumer, label string) (stop func()) {
+	ctx, cancel := context.WithCancel(f.labelled(label))
+	var running sync.WaitGroup
+	running.Go(func() { c.Run(ctx) })
+	return func() { cancel(); running.Wait() }
+}
+
+// Each record is applied by the Consumer that received it.
+func testSharedName(f *fixture) {
+	for _, types := range [][2][]string{{{"order.paid"}, {"order.noted"}}, {}} {
+		f.reset()
+		paid := f.connect(inbox.Options{Name: fmt.Sprint("shared", types), Types: types[0], Retries: quickRetries})
+		noted := f.connect(inbox.Options{Name: fmt.Sprint("shared", types), Types: types[1], Retries: quickRetries})
+		stopPaid := f.run(paid, "paid")
+		f.insist(paid, "a1!timeout")
+		f.deliver(noted, "a2?")
+		f.deliver(paid, "a3")
+		stopPaid()
+		f.fixed.Store(true)
+		stopNoted := f.run(noted, "noted")
+		time.Sleep(300 * time.Millisecond)
+		f.want(paid, "", "a1:retrying a2:parked a3:parked")
+		stopPaid = f.run(paid, "paid")
+		f.eventually(func() bool { return f.text(`SELECT count(*) FROM inbox_dead_letters`) == "0" })
+		stopPaid()
+		stopNoted()
+		if got := f.text(effects); got != "a1/paid a2? a3/paid" && got != "a1/paid a2?/noted a3/paid" { // the loop of noted may have started before Run
+			f.Errorf("applied %q", got)
+		}
+	}
+}
+
+func testTakenOver(f *fixture) {
+	gone := f.connect(inbox.Options{Name: "taken over"})
+	stop := f.run(gone, "gone")
+	f.insist(gone, "a1!timeout")
+	f.deliver(gone, "a2 a3? a4 a5?")
+	stop()
+	f.fixed.Store(true)
+	f.exec(`UPDATE inbox_retries SET next_attempt_at = now() - interval '1 min'`)
+	other := f.connect(inbox.Options{Name: "taken over", Types: []string{"order.noted"}})
+	stop = f.run(other, "other")
+	time.Sleep(300 * time.Millisecond)
+	if other.Replay(f.Context(), f.letters(other)[0].ID) == nil {
+		f.Error("a replay has skipped the event")
+	}
+	stop()
+	f.want(other, "", "a1:retrying a2:parked a3:parked a4:parked a5:parked")
+	stop = f.run(f.connect(inbox.Options{Name: "taken over", Types: []string{"order.paid"}}), "next")
+	f.settled()
+	stop()
+	f.want(other, "a1/next a2/next a4/next", "")
+
+	// A drain was interrupted after the record that failed.
+	f.reset()
+	stop = f.run(gone, "gone")
+	f.insist(gone, "b1!timeout")
+	f.deliver(gone, "b2")
+	stop()
+	f.exec(`DELETE FROM inbox_dead_letters WHERE aggregate_version = 1; UPDATE inbox_aggregates SET writer_epoch = 1, aggregate_version = 1;
+		UPDATE inbox_retries SET next_attempt_at = now() - interval '1 min'`)
+	stop = f.run(other, "other")
+	time.Sleep(300 * time.Millisecond)
+	stop()
+	f.want(other, "", "b2:parked")
+}
+
+func testContextValues(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Retries: quickRetries})
+	f.deliver(f.connect(inbox.Options{Name: f.Name()}), "c3")
+	for _, d := range [][2]string{{"c2", "carol"}, {"c1", "dave"}, {"a1!timeout", "alice"}, {"b1!timeout", "bob"}, {"b2", "erin"}} {
+		f.eventually(func() bool { return c.Handle(f.labelled(d[1]), event(d[0])) == nil })
+	}
+	f.deliver(c, "a2")
+	f.fixed.Store(true)
+	f.settled()
+	const want = "a1/alice a2 b1/bob b2/erin c1/dave c2/carol c3"
+	if got := f.text(`SELECT string_agg(name, ' ' ORDER BY name) FROM effects`); got != want {
+		f.Errorf("applied %q, want %q", got, want)
+	}
+}
+
+// While a retry holds the lock, records are parked at once, and the retry does not look abandoned.
+func testSlowRetry(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Retries: quickRetries})
+	defer f.fixed.Store(true)
+	f.insist(c, "a1!timeout")
+	f.frozen.Store(true)
+	defer f.frozen.Store(false)
+	f.eventually(func() bool { return f.waiting.Load() })
+	for _, name := range []string{"a2", "a1!timeout", "a3"} {
+		ctx, cancel := context.WithTimeout(f.Context(), 3*time.Second)
+		defer cancel()
+		f.must(c.Handle(ctx, event(name)))
+	}
+	f.exec(`UPDATE inbox_retries SET next_attempt_at = now() - interval '1 hour'`)
+	f.eventually(func() bool {
+		return f.text(`SELECT next_attempt_at > now() - interval '1 min' FROM inbox_retries`) == "true"
+	})
+	calls := f.calls.Load()
+	f.fixed.Store(true)
+	f.frozen.Store(false)
+	f.settled()
+	f.want(c, "a1 a2 a3", "")
+	if n := f.calls.Load() - calls; n != 2 {
+		f.Errorf("%d further calls, want 2", n)
+	}
+}
