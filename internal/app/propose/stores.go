@@ -107,7 +107,8 @@ func (t table) isOutbox() bool {
 
 func (t table) isInbox() bool {
 	consumed := t.column("eventid messageid msgid") != "" && t.column("consumer consumergroup consumername handler") != ""
-	return !t.isNamed("dead") && t.Name != "inbox_aggregates" && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
+	auxiliary := t.Name == "inbox_aggregates" || t.Name == "inbox_positions" || t.Name == "inbox_retries" // of pavedroad
+	return !t.isNamed("dead") && !auxiliary && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
 }
 
 // reference returns the keys by which a contract names the table.
