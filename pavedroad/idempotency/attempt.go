@@ -97,6 +97,9 @@ func (op *operation[Tx]) interpretSilence(w *recorder) error {
 			op.log("a handler answers before the commit, and its body is not stored", errors.New("it writes to the framework's own writer; see the guide's recipe"))
 		})
 	case status != 0:
+		w.pending = op.outer.Header().Clone()
+		w.pending.Del("Set-Cookie") // the framework's writer keeps these two
+		w.pending.Del("Vary")
 	case op.name != "" || inFramework || op.lease.ended():
 		return errSilent
 	default:

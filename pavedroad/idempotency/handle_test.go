@@ -129,12 +129,12 @@ func testFrameworks[Tx any](f *fixture[Tx]) {
 
 	for _, status := range []int{http.StatusBadGateway, http.StatusCreated} {
 		w := httptest.NewRecorder()
-		direct = func() { w.WriteHeader(status) }
+		direct = func() { w.Header().Set("Location", "/7"); w.WriteHeader(status) }
 		s.mux.ServeHTTP(ginWriter{w}, request("/", NewKey(), ""))
 		reply{w}.want(f, strconv.Itoa(status))
 	}
 	f.wantEffects("order")
-	f.want("SELECT response_code FROM idempotency_keys", "201")
+	f.want("SELECT response_code || ' ' || response_headers FROM idempotency_keys", "201 Location=%2F7")
 
 	w := httptest.NewRecorder()
 	s.handle("/aborted", func(_ http.ResponseWriter, r *http.Request) {

@@ -39,6 +39,10 @@ func (c *Consumer[Tx]) parkAside(ctx context.Context, r *record) (parked bool, e
 		s.session = in
 		n, err := s.q.Exec(ctx, `UPDATE inbox_retries SET attempts = attempts`+ofAggregate+` AND next_attempt_at IS NOT NULL`, c.options.Name, r.kind, r.id)
 		if parked = n > 0; parked && err == nil {
+			err = driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version},
+				`SELECT writer_epoch, aggregate_version FROM inbox_aggregates`+ofAggregate, c.options.Name, r.kind, r.id)
+		}
+		if parked && err == nil {
 			_, err = s.receive(ctx, r)
 		}
 		return err
@@ -89,13 +93,17 @@ func (s *step[Tx]) mustWait(ctx context.Context, r *record) (bool, error) {
 	case !s.skips(r) || s.by == delivery || s.held.has(t.digest):
 		return false, nil
 	}
-	// Only a Consumer that reads an event of the aggregate may skip another.
-	foreign := true
+	return s.isForeign(ctx) // only a Consumer that reads an event of the aggregate may skip another
+}
+
+// isForeign reports whether the aggregate has a queue, of which the Consumer reads no event.
+func (s *step[Tx]) isForeign(ctx context.Context) (bool, error) {
+	queued, read := false, false
 	err := s.q.Query(ctx, func(row driver.Row) error {
 		var value []byte
 		err := row.Scan(&value)
-		foreign = foreign && s.skips(parse(value))
+		queued, read = true, read || !s.skips(parse(value))
 		return err
 	}, `SELECT record FROM inbox_dead_letters WHERE `+inQueue, s.options.Name, s.kind, s.id)
-	return foreign, err
+	return queued && !read, err
 }

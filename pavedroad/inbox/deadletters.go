@@ -114,6 +114,9 @@ func (c *Consumer[Tx]) Replay(ctx context.Context, id int64) error {
 		if r.status != Dead {
 			return nil
 		}
+		if s.skips(r) {
+			return fmt.Errorf("%w: its type is not among this Consumer's Types", ErrNotApplied)
+		}
 		return s.write(ctx, r, Parked, "a replay is in progress")
 	})
 	if exceptAside(failure) != nil {
@@ -158,6 +161,11 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 	return exceptAside(c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
 		if err := s.store(ctx, r, discarded, "discarded with status "+string(r.status)); err != nil || r.status != Dead && r.status != Retrying {
 			return err
+		}
+		if foreign, err := s.isForeign(ctx); err != nil {
+			return err
+		} else if foreign && s.skips(r) {
+			return fmt.Errorf("%w: this Consumer would skip the events behind it; use one that reads their types, or discard them first", ErrNotApplied)
 		}
 		_, err := load(ctx, s.q, inQueue+` AND (writer_epoch, aggregate_version) <= ($4, $5) LIMIT 1`, c.options.Name, r.kind, r.id, r.epoch, r.version)
 		if errors.Is(err, sql.ErrNoRows) {

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
@@ -28,6 +29,7 @@ type heldRecords struct {
 	mu      sync.Mutex
 	records map[digest]context.Context // the values of each delivery; nil if the record was taken over
 	swept   time.Time
+	ofRun   atomic.Pointer[context.Context] // the values of the call of Run
 }
 
 // hold keeps the values that the record has if values is nil.
@@ -164,6 +166,9 @@ func (s *step[Tx]) handlerContext(ctx context.Context, r *record) context.Contex
 	}
 	if s.by != delivery {
 		v.sources = append(v.sources, ctx)
+	}
+	if run := s.held.ofRun.Load(); run != nil {
+		v.sources = append(v.sources, *run)
 	}
 	return v
 }

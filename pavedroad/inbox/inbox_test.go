@@ -33,6 +33,7 @@ func TestConsumer(t *testing.T) {
 				{"early", testEarly}, {"deadline", testDeadline}, {"idle", testIdle}, {"reused id", testReusedID}, {"fork", testFork},
 				{"derived key", testDerivedKey}, {"not migrated", testNotMigrated}, {"tenant", testTenant},
 				{"shared name", testSharedName}, {"taken over", testTakenOver}, {"context values", testContextValues}, {"slow retry", testSlowRetry},
+				{"another consumer's letter", testForeignLetter}, {"values of Run", testValuesOfRun}, {"older duplicate", testOlderDuplicate},
 				{"outage", func(f *fixture) { testOutage(f, server) }},
 			} {
 				t.Run(test.name, func(t *testing.T) {

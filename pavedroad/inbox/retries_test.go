@@ -2,6 +2,7 @@ package inbox_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -123,4 +124,37 @@ func testSlowRetry(f *fixture) {
 	if n := f.calls.Load() - calls; n != 2 {
 		f.Errorf("%d further calls, want 2", n)
 	}
+}
+
+func testForeignLetter(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}, Retries: quickRetries})
+	other := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.noted"}})
+	f.deliver(c, "a1!panic a2")
+	id := f.letters(other)[0].ID
+	for _, err := range []error{other.Replay(f.Context(), id), other.Discard(f.Context(), id)} {
+		if !errors.Is(err, inbox.ErrNotApplied) {
+			f.Errorf("got %v", err)
+		}
+	}
+	f.want(c, "", "a1:dead a2:parked")
+}
+
+func testValuesOfRun(f *fixture) {
+	f.deliver(f.connect(inbox.Options{Name: f.Name()}), "a2")
+	c := f.connect(inbox.Options{Name: f.Name()})
+	f.run(c, "service")()
+	f.must(c.Handle(f.labelled("alice"), event("a1")))
+	f.want(c, "a1/alice a2/service", "")
+}
+
+// An earlier release stored no position with an event's id.
+func testOlderDuplicate(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Retries: quickRetries})
+	defer f.settled()
+	defer f.fixed.Store(true)
+	f.deliver(c, "a1")
+	f.exec(`DELETE FROM inbox_positions`)
+	f.insist(c, "a2!timeout")
+	f.deliver(c, "a1")
+	f.want(c, "a1", "a2:retrying")
 }

@@ -20,6 +20,7 @@ const (
 // Options.Retention, and finishes replays that were interrupted. Errors go to the logger.
 // Every instance may call Run.
 func (c *Consumer[Tx]) Run(ctx context.Context) error {
+	c.held.ofRun.Store(new(context.WithoutCancel(ctx)))
 	c.retrier.addRuns(1)
 	defer c.retrier.addRuns(-1)
 	var retries sync.WaitGroup

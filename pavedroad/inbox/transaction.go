@@ -41,9 +41,15 @@ func (c *Consumer[Tx]) transact(ctx context.Context, db driver.DB[Tx], do func(s
 	})
 }
 
-// own runs work of the library alone, which no handler shares.
+// own runs work of the library alone, which no handler shares. Its locks are freed like those of a step.
 func (c *Consumer[Tx]) own(ctx context.Context, do func(session[Tx]) error) error {
-	return c.transact(ctx, c.db.At(sql.LevelReadCommitted), do)
+	return c.transact(ctx, c.db.At(sql.LevelReadCommitted), func(s session[Tx]) error {
+		const limit = `SELECT set_config('idle_in_transaction_session_timeout', $1::int::text, true), set_config('tcp_user_timeout', $1::int::text, true)`
+		if _, err := s.q.Exec(ctx, limit, max(c.idle.limit(), recordTimeout).Milliseconds()); err != nil {
+			return err
+		}
+		return do(s)
+	})
 }
 
 // Every step writes the aggregate's row, so at any isolation level a step sees all earlier ones
