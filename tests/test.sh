@@ -15,7 +15,7 @@ run() { # TITLE MODULE ARGUMENT…
 	echo "== $1"
 	dir=$2
 	shift 2
-	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off "$@") || fail=1 # make check vets
+	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 20m "$@") || fail=1 # make check vets
 	cat "$work/last" >>"$work/log"
 	rm -f "$work/last"
 }
@@ -50,8 +50,8 @@ race() {
 	long='Incidents|ReadsBack100000Entries|HugeLinesAreNotHeld|ValidatorAgreesWithChecker|DecimalsAgreeWithFractions|SIMDScanChangesNoVerdict'
 	# Without cgo, the go commands that tests run find their packages in the build cache.
 	pure='env CGO_ENABLED=0'
-	run "the packages, under the race detector" . -race -timeout 20m -exec "$pure" -skip "^Test($clocked|$long)\$" "$@"
-	run "beside peers and servers, under the race detector" tests -race -timeout 20m -exec "$pure" -count=1 \
+	run "the packages, under the race detector" . -race -exec "$pure" -skip "^Test($clocked|$long)\$" "$@"
+	run "beside peers and servers, under the race detector" tests -race -exec "$pure" -count=1 \
 		./pavedroad/... ./franz ./clients ./server/... ./probe
 
 	for report in "$work"/race.*; do
