@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -177,8 +176,14 @@ func stem(address string) string {
 	return strings.TrimSuffix(path.Base(file), path.Ext(file))
 }
 
-// generatedKey matches the keys that stand for no name, as the converter to AsyncAPI 3 writes them.
-var generatedKey = regexp.MustCompile(`^$|(^|\.)message(\.\d+)?$`)
+// isGenerated reports whether a key stands for no name, as the converter to AsyncAPI 3 writes
+// them: [PREFIX.]message[.NUMBER].
+func isGenerated(key string) bool {
+	if rest := strings.TrimRight(key, "0123456789"); rest != key {
+		return strings.HasSuffix("."+rest, ".message.")
+	}
+	return key == "" || strings.HasSuffix("."+key, ".message")
+}
 
 // message reads a message or a reference to one. key is its key in the channel, if any.
 func (r *reader) message(n *node, key string, channel Topic) *use {
@@ -198,7 +203,7 @@ func (r *reader) message(n *node, key string, channel Topic) *use {
 	if name := field("name").scalar(); name != "" {
 		u.declared = legal(name)
 	}
-	if id := field("messageId").scalar(); id != "" || !generatedKey.MatchString(key) {
+	if id := field("messageId").scalar(); id != "" || !isGenerated(key) {
 		u.key = legal(cmp.Or(id, key))
 	}
 	u.label, u.hidden = cmp.Or(u.declared, u.key, legal(channel.Name)), gap != nil || broken != nil

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/evctl/evctl"
 )
@@ -60,12 +61,13 @@ type Topic struct {
 	Position evctl.Position
 }
 
-// parameter also matches ${…} and {{…}}, which are part of the name.
-var parameter = regexp.MustCompile(`\$?\{+[^{}]*\}+`)
-
 // Same reports whether two topics differ at most in the names of their parameters.
 // A parameter that moves to the place of another is a difference.
 func (t Topic) Same(other Topic) bool {
+	if t.Name == other.Name || !strings.Contains(t.Name, "{") {
+		return t.Name == other.Name
+	}
+	parameter := regexp.MustCompile(`\$?\{+[^{}]*\}+`) // also ${…} and {{…}}, which are part of the name
 	own, others := parameter.FindAllString(t.Name, -1), parameter.FindAllString(other.Name, -1)
 	if len(own) != len(others) || !slices.Equal(parameter.Split(t.Name, -1), parameter.Split(other.Name, -1)) {
 		return false
@@ -230,10 +232,11 @@ func (r *reader) receive(u *use, skipped bool) {
 	})
 }
 
-var illegal = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
-
 // legal returns a name that a subject can have. A topic's slashes become dots.
 func legal(name string) string {
 	name = strings.NewReplacer("/", ".", "{", "", "}", "").Replace(name)
-	return cmp.Or(strings.Trim(illegal.ReplaceAllString(name, "_"), "._-"), "message")
+	parts := strings.FieldsFunc(name, func(c rune) bool {
+		return c > unicode.MaxASCII || !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("._-", c)
+	})
+	return cmp.Or(strings.Trim(strings.Join(parts, "_"), "._-"), "message")
 }

@@ -131,11 +131,10 @@ func (s *source) beside(name string) string {
 	return path.Join(path.Dir(s.name), name)
 }
 
-var mention = regexp.MustCompile(`\$ref["']?\s*:\s*["']?([^\s"'#,{}:]+)(?:[\s"'#,}]|$)`)
-
 // digestUnparsed returns a digest of a file that cannot be parsed, and of the files that
 // its text seems to refer to, also through others.
 func (r *reader) digestUnparsed(s *source) [sha256.Size]byte {
+	mention := regexp.MustCompile(`\$ref["']?\s*:\s*["']?([^\s"'#,{}:]+)(?:[\s"'#,}]|$)`)
 	sum := sha256.New()
 	for sources, i := []*source{s}, 0; i < len(sources); i++ {
 		sum.Write(sources[i].raw)
