@@ -12,10 +12,11 @@ import (
 )
 
 // spent reports whether the base branch has had a break since it got the approval for it.
-// A removal or an edit leaves no state behind, so there any change of the file counts.
+// A removal, an edit or a deleted version file leaves no state behind, so there any change of the file counts.
 func (r *run) spent(ctx context.Context, s *sides, approval *accepted.Entry, f evctl.Finding) (bool, error) {
 	var states []dir.State
-	if familyOf(f) == "compat" {
+	byState := familyOf(f) == "compat" && (s.current.InPlace(f.Subject) || exists(r.scope.published, f.Position.File))
+	if byState {
 		history, err := s.git.States(ctx, f.Subject)
 		states = slices.DeleteFunc(history, func(state dir.State) bool {
 			return state.Commit == "" || contentdigest.Of(ctx, r.compiler, state.Schema).At(placeOf(f)) != f.Digest
@@ -29,7 +30,7 @@ func (r *run) spent(ctx context.Context, s *sides, approval *accepted.Entry, f e
 		return true, err
 	}
 	approved := revisions[0].Commit
-	if familyOf(f) == "compat" {
+	if byState {
 		return slices.ContainsFunc(states, func(state dir.State) bool { return !git.Precedes(ctx, r.scope.repo, state.Commit, approved) }), nil
 	}
 	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, approved, []string{f.Position.File})

@@ -41,6 +41,14 @@ func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
 			}
 		})
 	}
+	t.Run("a version file that was deleted", func(t *testing.T) {
+		const second = "schemas/events/order/2.json"
+		r := newRepo(t).commit("evctl.yaml", withApprover, "schemas/events/order/1.json", enum("1")).approve(second, enum("1, 2"))
+		r.commit(second, enum("1, 2")).commit(second, "")
+		if out, err := r.branch("change").commit(second, enum("1, 2")).run(); code(out, err) != ExitFindings {
+			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
 	t.Run("a revert", func(t *testing.T) {
 		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1")).commit(direct, enum("1, 2"))
 		if out, err := r.approve(direct, enum("1")).branch("change").commit(direct, enum("1")).run(); code(out, err) != ExitClean {

@@ -29,7 +29,7 @@ func (c *compiledSchema) declares(name string) bool { return slices.Contains(c.s
 // describesEvent reports whether the schema is of a whole CloudEvent instead of its data,
 // which may be nil. A schema that declares data but not specversion may be either: the
 // level that declares more members of the data decides, and in a tie the schema describes
-// the record's value, unless the data has a member data too.
+// the record's value, unless the data has an object named data too.
 func (c *compiledSchema) describesEvent(data *jsondoc.Node, binary bool) bool {
 	if data == nil {
 		data = &jsondoc.Node{}
@@ -49,7 +49,8 @@ func (c *compiledSchema) describesEvent(data *jsondoc.Node, binary bool) bool {
 			top++
 		}
 	}
-	return inside > top || inside == top && !binary && data.Get("data") == nil
+	nested := data.Get("data")
+	return inside > top || inside == top && !binary && (nested == nil || nested.Kind != jsondoc.Object)
 }
 
 // describesRecord reports whether the schema is enough to validate a record as it stands.

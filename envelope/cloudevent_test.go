@@ -286,6 +286,7 @@ func TestCloudEventsUnderASubjectOrAReader(t *testing.T) {
 		{"partial", "", structured("x", `"data":{"id":"1","amount":"5"}`), wrong, 1},
 		{"partial", "", binaryMode("x", `{"amount":"5"}`), wrong, 0},
 		{"relay", "", structured("x", `"data":{"id":"1","data":{"amount":"5"}}`), "payload-valid /data/data/amount", 0},
+		{"partial", "", structured("x", `"data":{"amount":"5","data":"blob"}`), wrong, 1},
 		{"open", "", binaryMode("x", `{"other":1}`), "payload-valid /data", 0},
 		{"hook", "", binaryMode("x", `{"source":1,"type":1,"try":1}`), "payload-valid /data", 0},
 		{"event", "", structured("x", inBase64(`{"amount":"5"}`)), wrong, 0},

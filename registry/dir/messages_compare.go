@@ -141,15 +141,29 @@ func (r *Registry) changedSending(before, after *subject) []evctl.Finding {
 		return r.removedMessage(before)
 	}
 	findings := leftTopics(before, after)
-	at := slices.IndexFunc(is.typed, func(m *eventdoc.Message) bool {
-		return !slices.ContainsFunc(was.typed, func(old *eventdoc.Message) bool { return old.ContentType == m.ContentType })
-	})
-	if at >= 0 && len(was.typed) > 0 {
-		old, now := was.typed[0].ContentType, is.typed[at]
-		f := rules.ContentTypeChanged.At(now.ContentTypeAt, "the content type of %s was changed from %q to %q", after.name, old, now.ContentType)
-		f.Subject, f.Key, f.Values = after.name, old, []string{now.ContentType}
+	if len(was.typed) == 0 {
+		return findings
+	}
+	changed := func(f evctl.Finding, old, now string) []evctl.Finding {
+		f.Subject, f.Key, f.Values = after.name, old, []string{now}
 		f.Remedy = "restore the content type, and send the new encoding as another message" + orAccept
-		findings = append(findings, f)
+		return append(findings, f)
+	}
+	if old := was.typed[0].ContentType; len(is.typed) == 0 { // a later change could then declare any type
+		f := rules.ContentTypeChanged.At(is.Definition, "%s no longer declares the content type %q", after.name, old)
+		f.Severity = evctl.Warning
+		return changed(f, old, "")
+	}
+	for _, now := range is.typed {
+		earlier := slices.DeleteFunc(slices.Clone(was.typed), func(old *eventdoc.Message) bool {
+			return !slices.ContainsFunc(old.Topics, func(t eventdoc.Topic) bool { return slices.ContainsFunc(now.Topics, t.Same) })
+		})
+		if len(earlier) == 0 { // a new topic may have the type of any other
+			earlier = was.typed
+		}
+		if old := earlier[0].ContentType; !slices.ContainsFunc(earlier, func(m *eventdoc.Message) bool { return m.ContentType == now.ContentType }) {
+			return changed(rules.ContentTypeChanged.At(now.ContentTypeAt, "the content type of %s was changed from %q to %q", after.name, old, now.ContentType), old, now.ContentType)
+		}
 	}
 	return findings
 }
