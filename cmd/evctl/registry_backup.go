@@ -29,21 +29,26 @@ output. The server may be running.`,
 
 func newRegistryRestore(a *app) *cobra.Command {
 	var store storeFlags
+	var lastID int
 	c := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Fill an empty store of the registry server from a backup",
 		Long: `Fill an empty store of the registry server from the backup in FILE, or for - from standard
-input, completely or not at all. A backup of SQLite also restores to PostgreSQL, and the reverse.`,
-		Example: "  evctl registry restore registry.backup --data restored",
+input, completely or not at all. A backup of SQLite also restores to PostgreSQL, and the reverse.
+
+Events may carry ids that were given out after the backup. Pass the highest one, or any larger
+number, as --ids-above, so that no such id is given to another schema.`,
+		Example: "  evctl registry restore registry.backup --data restored --ids-above 5000",
 		Args:    takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			location, err := store.location(a, cmd)
 			if err != nil {
 				return err
 			}
-			return serve.Restore(cmd.Context(), location, a.pathOrStream(args[0]), a.stdin)
+			return serve.Restore(cmd.Context(), location, a.pathOrStream(args[0]), lastID, a.stdin)
 		},
 	}
+	c.Flags().IntVar(&lastID, "ids-above", 0, "give out only ids above this `ID`, in every context")
 	store.add(c)
 	return c
 }

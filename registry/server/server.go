@@ -76,7 +76,10 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	if s.store, err = store.Open(ctx, o.Store); err != nil {
 		return nil, err
 	}
-	settings := catalog.Options{Decider: o.Decider, Semantics: o.Semantics}
+	if s.store.Created() {
+		o.Logger.Info("created an empty store", "id", s.store.ID())
+	}
+	settings := catalog.Options{Decider: o.Decider, Semantics: o.Semantics, Logger: o.Logger}
 	if o.Mode != nil {
 		settings.Level = strings.Replace(o.Mode.String(), "_ALL", "_TRANSITIVE", 1)
 	}
@@ -119,28 +122,13 @@ func version() string {
 // ServeHTTP answers the REST interface, /metrics, /healthz and /readyz. The last two need no credentials.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch r.URL.Path {
-	case "/healthz":
+	case "/healthz", "/readyz": // an open server answers reads from memory, whatever state its store is in
 		io.WriteString(w, "ok\n")
-	case "/readyz":
-		s.ready(w, r)
 	default:
 		start, response := time.Now(), &access.Response{ResponseWriter: w, Status: http.StatusOK}
 		s.guard.Serve(response, r, start, s.routes)
 		s.metrics.observe(r.Method, response.Status, time.Since(start))
 	}
-}
-
-// readyTimeout is how long /readyz waits for the store.
-const readyTimeout = 2 * time.Second
-
-func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
-	defer cancel()
-	if s.catalog.Ready(ctx) != nil {
-		access.Refuse(w, 50301, "The store does not answer, or takes no writes.")
-		return
-	}
-	io.WriteString(w, "ok\n")
 }
 
 // Close closes the store. Call it after the last request has ended.
@@ -157,5 +145,11 @@ func Backup(ctx context.Context, location string, w io.Writer) error {
 
 // Restore fills an empty store of either kind from a backup, completely or not at all.
 func Restore(ctx context.Context, location string, r io.Reader) error {
-	return store.Restore(ctx, location, r)
+	return RestoreAbove(ctx, location, r, 0)
+}
+
+// RestoreAbove is Restore, after which every context gives out only ids above lastID. Pass the
+// highest id that may have been given out since the backup.
+func RestoreAbove(ctx context.Context, location string, r io.Reader, lastID int) error {
+	return catalog.Restore(ctx, location, r, lastID)
 }

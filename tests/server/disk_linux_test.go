@@ -37,18 +37,13 @@ func TestFullDisk(t *testing.T) {
 			t.Errorf("%v, want a server error", r)
 		}
 		h.verify(t, cluster{n})
-		if size == 0 {
-			if r := n.get("/readyz"); !r.serverError() {
-				t.Errorf("%v, want a server error", r)
-			}
-		}
-		n.must(n.get("/healthz"))
+		n.must(n.get("/readyz")) // a load balancer would take the reads away too
+		n.wantGauge("store_write_failed", 1)
 
 		restore()
-		// A load balancer sends no write to a node that is not ready.
-		eventually(t, "the server is ready", func() bool { return n.get("/readyz").ok() })
 		n.must(h.register(n, subject, 1))
 		n.must(h.register(n, "kept", 2+round))
+		n.wantGauge("store_write_failed", 0)
 	}
 	n.restart()
 	h.verify(t, cluster{n})

@@ -53,14 +53,14 @@ func loseDatabase(t *testing.T, postgres *pgtest.Server) {
 	paths := []string{fmt.Sprint("/schemas/ids/", id), "/subjects", "/subjects/kept/versions", "/subjects/kept/versions/latest", "/schemas", "/config", "/mode"}
 	before := map[string]response{}
 	for _, path := range paths {
-		before[path] = c[0].must(c[0].get("%s", path)) // the other node has not seen the schema
+		before[path] = c[0].must(c[1].get("%s", path))
 	}
 
 	postgres.Crash()
 	for _, n := range c {
 		for _, path := range paths {
-			if r := n.get("%s", path); r != before[path] && !r.serverError() {
-				t.Errorf("%v, want a server error or %v", r, before[path])
+			if r := n.get("%s", path); r != before[path] {
+				t.Errorf("%v, want %v", r, before[path])
 			}
 		}
 		for _, r := range []response{
@@ -69,20 +69,20 @@ func loseDatabase(t *testing.T, postgres *pgtest.Server) {
 			n.put("/config", `{"compatibility":"NONE"}`),
 			n.get("/schemas/ids/%d", id+1), // another node may have given this id
 			n.send(t.Context(), "POST", "/compatibility/subjects/kept/versions/latest?verbose=true", avro("new", `{"name":"x","type":"int"}`)),
-			n.get("/readyz"),
+			n.get("/subjects/new/versions/latest"),
 		} {
 			if !r.serverError() {
 				t.Errorf("%v, want a server error", r)
 			}
 		}
-		n.must(n.get("/healthz"))
+		n.must(n.get("/readyz"))
+		n.must(h.register(n, "kept", 1))
 	}
 
 	if err := postgres.Restart(); err != nil {
 		t.Fatal(err)
 	}
 	for i, n := range c {
-		eventually(t, "the node is ready", func() bool { return n.get("/readyz").ok() })
 		eventually(t, "the node writes", func() bool { return h.register(n, "kept", 2+i).ok() })
 	}
 	h.verify(t, c)

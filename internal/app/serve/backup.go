@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math"
 	"os"
 
 	"github.com/evctl/evctl/internal/app/usage"
@@ -24,14 +25,18 @@ func Backup(ctx context.Context, store, file string, stdout io.Writer) error {
 }
 
 // Restore fills an empty store from a file, or for "-" from stdin.
-func Restore(ctx context.Context, store, file string, stdin io.Reader) error {
+// New ids are above lastID.
+func Restore(ctx context.Context, store, file string, lastID int, stdin io.Reader) error {
+	if lastID < 0 || lastID >= math.MaxInt32 {
+		return usage.Errorf("", "--ids-above must be between 0 and %d", math.MaxInt32-1)
+	}
 	if file == "-" {
-		return server.Restore(ctx, store, stdin)
+		return server.RestoreAbove(ctx, store, stdin, lastID)
 	}
 	backup, err := os.Open(file)
 	if err != nil {
 		return usage.Wrap(err, "")
 	}
 	defer backup.Close()
-	return server.Restore(ctx, store, backup)
+	return server.RestoreAbove(ctx, store, backup, lastID)
 }

@@ -2,11 +2,10 @@ package catalog
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/evctl/evctl/registry/server/internal/store"
 )
 
 func testRegister(t *testing.T, location string) {
@@ -58,7 +57,7 @@ func testBadInput(t *testing.T, location string) {
 	n.want("400")(n.SetConfig(n.ctx, "a", ConfigUpdate{"normalize": []byte(`[]`)}))
 	n.want("42204")(n.SetMode(n.ctx, "a", "fast", false))
 	n.want("42202")(ParseVersion("2147483648"))
-	if _, at := n.position(); at.Revision != 0 {
+	if at := n.position(); at.Revision != 0 {
 		t.Errorf("bad input made %d commits", at.Revision)
 	}
 }
@@ -193,7 +192,12 @@ func testImport(t *testing.T, location string) {
 	n.want("c@1#51")(n.Register(ctx, "c", avro("long")))
 	must(n.SetMode(ctx, "d", Import, false))
 	must(n.Register(ctx, "d", imported(avro("float"), maxNumber, 1)))
-	n.want("42205")(n.Register(ctx, "f", avro("double")))
+	must(n.Register(ctx, "d", imported(avro("bytes"), spareIDs+2, 2)))
+	n.want(fmt.Sprint("f@1#", spareIDs+1))(n.Register(ctx, "f", avro("double")))
+	must(n.DeleteSubject(ctx, "f", false))
+	must(n.DeleteSubject(ctx, "f", true))
+	n.want(fmt.Sprint("g@1#", spareIDs+3))(n.Register(ctx, "g", avro("boolean")))
+	n.want(fmt.Sprint(spareIDs+3))(n.LastGiven(), nil)
 }
 
 func testContexts(t *testing.T, location string) {
@@ -238,7 +242,7 @@ func TestDatabaseOfFormat1(t *testing.T) {
 func testBackupOfFormat1(t *testing.T, location string) {
 	backup := must(os.Open("testdata/format1/backup.jsonl"))
 	defer backup.Close()
-	if err := store.Restore(t.Context(), location, backup); err != nil {
+	if err := Restore(t.Context(), location, backup, 0); err != nil {
 		t.Fatal(err)
 	}
 	checkFormat1(start(t, location, Options{}))

@@ -120,8 +120,10 @@ func testLostDatabase(t *testing.T, server *pgtest.Server) {
 	must(n.Register(n.ctx, "a", avro("int")))
 	server.Crash()
 	n.want("a@1#1")(n.ByID(n.ctx, 1, "a", nil))
-	n.want("50001")(n.ByID(n.ctx, 2, "", nil))
-	n.want("50001")(n.Subjects(n.ctx, "", Live))
+	visit := &Visit{Context: n.ctx}
+	_, err := n.ByID(visit, 2, "", nil)
+	n.want("50001")(nil, visit.End(err))
+	n.want("[a]")(n.Subjects(n.ctx, "", Live))
 	n.want("50001")(n.Register(n.ctx, "b", avro("long")))
 	if err := server.Restart(); err != nil {
 		t.Fatal(err)

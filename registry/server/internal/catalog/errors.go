@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/registry/server/internal/store"
 )
 
 // An Error is a failure with the status and body that clients expect. Every error of
@@ -71,6 +72,8 @@ func failure(err error) error {
 	e := Errorf(CodeStore, "Error in the backend data store")
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		e = Errorf(CodeTimeout, "Operation timed out")
+	} else if errors.Is(err, store.ErrDiverged) {
+		e.Message += ": it lacks changes that this server knows, and needs recovery by an operator"
 	}
 	e.Cause = err
 	return e

@@ -154,10 +154,9 @@ func (t *transaction) insert(key versionKey, schema *Schema) (Entry, error) {
 	}
 	if !imported {
 		if schema.ID = t.idOf(schema); schema.ID == 0 {
-			if counter.LastID >= maxNumber {
+			if schema.ID = t.nextID(schema.Context); schema.ID > maxNumber {
 				return Entry{}, Errorf(CodeNotPermitted, "Context %s has no id left", schema.Context)
 			}
-			schema.ID = counter.LastID + 1
 		}
 	}
 	known := t.schemas[schema.key()]

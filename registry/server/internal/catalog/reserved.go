@@ -25,6 +25,9 @@ func (m *Metadata) reserved() map[string]bool {
 // verdict judges a proposal. With the setting validateFields it also refuses one that uses
 // a reserved field name, or that drops a name which the previous version reserved.
 func (c *Catalog) verdict(ctx context.Context, p *proposal) (Verdict, error) {
+	if err := c.current(ctx); err != nil { // a verdict on a part of the history would be no verdict
+		return Verdict{}, err
+	}
 	history := p.history()
 	v, err := c.judge(ctx, history, p.source, p.config.Level)
 	if err != nil || p.config.ValidateFields == nil || !*p.config.ValidateFields {

@@ -40,6 +40,9 @@ type pendingWrite struct {
 // write runs plan in a transaction and returns its result after a durable commit.
 // A plan that fails changes nothing. Plans block all reads, so they parse nothing.
 func write[T any](ctx context.Context, c *Catalog, plan func(*transaction) (T, error)) (none T, _ error) {
+	if o := c.outage.Load(); o != nil && o.hangs {
+		return none, o.err
+	}
 	var result T
 	w := &pendingWrite{done: make(chan error, 1), plan: func(t *transaction) (err error) {
 		if err = ctx.Err(); err == nil {
@@ -116,18 +119,14 @@ func (c *Catalog) collect(batch []*pendingWrite) []*pendingWrite {
 func (c *Catalog) commit(ctx context.Context, plan func(*transaction)) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	base, at := c.position()
 	var planned []change
-	at, err := c.store.Write(ctx, at, func(missed store.Changes) ([]store.Record, error) {
+	at, err := c.store.Write(ctx, c.position(), func(missed store.Changes) ([]store.Record, error) {
 		changes, err := decode(missed.Records)
 		if err != nil {
 			return nil, err
 		}
 		c.mu.Lock()
-		if err = c.advance(base, missed, changes); err == nil && c.state.at != missed.Position {
-			err = errReset
-		}
-		if base = c.state; err == nil {
+		if err = c.advance(missed.Position, changes); err == nil {
 			t := transaction{state: c.state}
 			plan(&t)
 			planned = slices.Clone(t.changes)
@@ -145,7 +144,10 @@ func (c *Catalog) commit(ctx context.Context, plan func(*transaction)) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.advance(base, store.Changes{Position: at}, planned)
+	if at.Revision < c.state.at.Revision { // a reader has taken this commit and later ones
+		return nil
+	}
+	return c.advance(at, planned)
 }
 
 // A keyedLock has one lock for each key that is in use.

@@ -23,7 +23,8 @@ const (
 )
 
 type request struct {
-	ctx     context.Context
+	ctx     context.Context // the visit
+	visit   catalog.Visit
 	http    *http.Request
 	writer  http.ResponseWriter
 	context string    // from the prefix /contexts/{name}, or empty

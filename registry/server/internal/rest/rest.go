@@ -49,8 +49,10 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	best, acceptable := negotiate(req.Header["Accept"], h.types)
 	status := http.StatusOK
-	body, err := encode(h.dispatch(&request{http: req, writer: w, ctx: req.Context()}, acceptable))
-	if err != nil {
+	r := &request{http: req, writer: w, visit: catalog.Visit{Context: req.Context()}}
+	r.ctx = &r.visit
+	body, err := encode(h.dispatch(r, acceptable))
+	if err = r.visit.End(err); err != nil {
 		status, body = h.failure(req, err)
 	} else if body == nil {
 		w.WriteHeader(http.StatusNoContent)

@@ -33,7 +33,6 @@ func filter[T any](list []T, keep func(T) bool) []T {
 
 // subject returns the subject that the path names. The right is required on an alias and on its target.
 func (h *handler) subject(r *request, right access.Right) (string, error) {
-	r.ctx = catalog.ForRequest(r.ctx)
 	name := catalog.Canonical(r.qualify(r.args[0]))
 	if err := r.require(right, name); err != nil {
 		return "", err
@@ -59,7 +58,6 @@ func (h *handler) requireReferences(r *request, subject string, refs []catalog.R
 	if access.Everywhere(r.ctx, access.Read) {
 		return nil
 	}
-	r.ctx = catalog.ForRequest(r.ctx)
 	return h.walkReferences(r, subject, refs, map[catalog.Reference]bool{})
 }
 

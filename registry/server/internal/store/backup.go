@@ -35,7 +35,9 @@ func Backup(ctx context.Context, location string, w io.Writer) (err error) {
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 	h, err := readHead(ctx, s.db, selectHead)
-	if err != nil {
+	if errors.Is(err, ErrDiverged) {
+		return errors.New("the database holds no registry")
+	} else if err != nil {
 		return fmt.Errorf("read the store: %w", err)
 	}
 	sum, out := sha256.New(), bufio.NewWriter(w)
@@ -59,13 +61,9 @@ func Backup(ctx context.Context, location string, w io.Writer) (err error) {
 	return out.Flush()
 }
 
-// Restore fills an empty store from a backup, completely or not at all. A store that has
+// Restore fills an empty store with the records of a backup, completely or not at all. A store that has
 // ever issued an id is not empty, so a restore cannot lower a counter.
-func Restore(ctx context.Context, location string, r io.Reader) (err error) {
-	records, err := readBackup(bufio.NewReader(r))
-	if err != nil {
-		return err
-	}
+func Restore(ctx context.Context, location string, records []Record) (err error) {
 	s, err := Open(ctx, location)
 	if err != nil {
 		return err
@@ -80,12 +78,33 @@ func Restore(ctx context.Context, location string, r io.Reader) (err error) {
 	return err
 }
 
-// readBackup accepts CRLF line ends and a byte order mark, which a transfer may have added.
-func readBackup(r *bufio.Reader) (records []Record, err error) {
-	sum := sha256.New()
-	for number := 1; ; number++ {
-		line, err := r.ReadBytes('\n')
-		if err != nil && err != io.EOF {
+// Limits of a line of a backup, in bytes. JSON escapes can make a record six times its request.
+const (
+	maxHeader = 4 << 10
+	maxRecord = 64 << 20
+)
+
+// readLine stops at a line that is over the limit, and returns none of it.
+func readLine(r *bufio.Reader, limit int) (line []byte, _ error) {
+	var parts [][]byte
+	for size := 0; size <= limit; {
+		part, err := r.ReadSlice('\n')
+		parts, size = append(parts, bytes.Clone(part)), size+len(part)
+		if err == nil || err == io.EOF {
+			return bytes.Join(parts, nil), nil
+		} else if err != bufio.ErrBufferFull {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// ReadBackup accepts CRLF line ends and a byte order mark, which a transfer may have added.
+func ReadBackup(backup io.Reader) (records []Record, err error) {
+	r, sum := bufio.NewReader(backup), sha256.New()
+	for number, limit := 1, maxHeader; ; number, limit = number+1, maxRecord {
+		line, err := readLine(r, limit)
+		if err != nil {
 			return nil, err
 		}
 		line = bytes.TrimRight(bytes.TrimPrefix(line, []byte("\uFEFF")), "\r\n")

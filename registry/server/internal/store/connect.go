@@ -26,6 +26,7 @@ const (
 const (
 	maxConnections = 8
 	connectTimeout = 5 * time.Second
+	maxIdle        = 20 * time.Second // after a network fault, each idle connection could hang a query
 )
 
 // connect opens a database without reading it. Only a writer creates and locks a directory.
@@ -45,6 +46,9 @@ func connect(location string, writer bool) (s *Store, err error) {
 	}
 	s.db.SetMaxOpenConns(maxConnections)
 	s.db.SetMaxIdleConns(maxConnections)
+	if s.shared {
+		s.db.SetConnMaxIdleTime(maxIdle)
+	}
 	return s, nil
 }
 
@@ -62,6 +66,9 @@ func connectPostgres(location string) (*Store, error) {
 	}
 	if config.ConnectTimeout == 0 {
 		config.ConnectTimeout = connectTimeout
+	}
+	if !strings.Contains(location, "default_query_exec_mode=") { // a pooler does not keep prepared statements
+		config.DefaultQueryExecMode = pgx.QueryExecModeExec
 	}
 	return &Store{db: stdlib.OpenDB(*config), backend: backend{
 		shared:         true,
@@ -99,7 +106,7 @@ func connectSQLite(dir string, writer bool) (_ *Store, err error) {
 	// SQLite goes on writing to a file that was removed.
 	s.present = func() error {
 		if now, err := os.Stat(file); err != nil || !os.SameFile(opened, now) {
-			return fmt.Errorf("%s was removed or replaced while in use: restart the server", file)
+			return fmt.Errorf("%w: %s was removed or replaced while in use", ErrDiverged, file)
 		}
 		return nil
 	}

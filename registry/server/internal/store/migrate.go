@@ -67,6 +67,7 @@ func (s *Store) migrate(ctx context.Context, steps [][]string) error {
 		if format >= len(steps) {
 			return false, checkFormat(format, len(steps))
 		}
+		s.created = format == 0
 		for _, step := range steps[format:] {
 			for _, statement := range step {
 				exec(statement)

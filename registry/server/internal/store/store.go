@@ -14,7 +14,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -31,35 +30,19 @@ type Record struct {
 	Value string
 }
 
-// A Position is a state of the store. The zero value is before every write.
-type Position struct {
-	Revision int64
-	commit   string // random: tells apart equal revisions of a database that was set back
-}
-
 // Changes lead from one position to another.
 type Changes struct {
 	Position
 	Records []Record // the latest value of each changed key, in no order
-	// Reset says that the store does not descend from the earlier position, as after a
-	// failover or a point-in-time recovery. Records then holds all records.
-	Reset bool
 }
 
-// The head row lists the ids of the latest commits, newest first.
 const (
-	commitLength  = 8
-	historyLength = 64 * commitLength
-)
-
-const (
-	selectHead = `SELECT format, revision, history FROM evctl_registry`
 	// One statement is one snapshot. The upper bound keeps PostgreSQL's generic plan on the index.
-	selectChanges = `SELECT '', history, revision, CAST(format AS TEXT) FROM evctl_registry UNION ALL
+	selectChanges = `SELECT '', history, revision, CAST(format AS TEXT) || ' ' || id FROM evctl_registry UNION ALL
 SELECT kind, name, number, value FROM evctl_registry_records
 WHERE revision > $1 AND revision <= (SELECT revision FROM evctl_registry)`
 	raiseRevision = `UPDATE evctl_registry SET revision = revision + 1, history = substr($1 || history, 1, $2)
-RETURNING format, revision, history`
+RETURNING id, format, revision, history`
 	insertRecords = `INSERT INTO evctl_registry_records (revision, kind, name, number, value) VALUES %s
 ON CONFLICT (kind, name, number) DO UPDATE SET revision = excluded.revision, value = excluded.value`
 	recordsPerInsert = 48
@@ -67,8 +50,9 @@ ON CONFLICT (kind, name, number) DO UPDATE SET revision = excluded.revision, val
 
 // A Store is an open database. It is safe for concurrent use.
 type Store struct {
-	db *sql.DB
-	id string
+	db      *sql.DB
+	id      string
+	created bool
 	backend
 }
 
@@ -109,51 +93,34 @@ func (s *Store) Close() error {
 // ID returns the random name that the store got when it was created.
 func (s *Store) ID() string { return s.id }
 
+// Created reports whether Open found no store, and made one.
+func (s *Store) Created() bool { return s.created }
+
 // Shared reports whether other processes may write to the store.
 func (s *Store) Shared() bool { return s.shared }
-
-type head struct {
-	format   int
-	revision int64
-	history  string
-}
-
-func (h head) position() Position {
-	return Position{h.revision, h.history[:min(commitLength, len(h.history))]}
-}
-
-// follows reports whether the head descends from a position, as far as its history tells.
-func (h head) follows(p Position) bool {
-	offset := (h.revision - p.Revision) * commitLength
-	return offset >= 0 && (offset >= int64(len(h.history)) || strings.HasPrefix(h.history[offset:], p.commit))
-}
 
 type querier interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
 }
 
-func readHead(ctx context.Context, q querier, query string, args ...any) (h head, err error) {
-	if err := q.QueryRowContext(ctx, query, args...).Scan(&h.format, &h.revision, &h.history); err != nil {
-		return h, err
+// Read returns what was committed after a position, or ErrDiverged. If nothing was, it costs one small query.
+func (s *Store) Read(ctx context.Context, since Position) (Changes, error) {
+	if err := s.present(); err != nil {
+		return Changes{}, err
 	}
-	return h, checkFormat(h.format, Format)
+	h, err := readHead(ctx, s.db, selectHead)
+	if err != nil {
+		return Changes{}, err
+	}
+	return h.changes(ctx, s.db, since)
 }
 
-// Read returns what was committed after a position. If nothing was, it costs one small query.
-func (s *Store) Read(ctx context.Context, since Position) (Changes, error) {
-	h, err := readHead(ctx, s.db, selectHead)
-	if err == nil {
-		err = s.present()
-	}
-	if err != nil || h.position() == since {
+// changes reads the records above a position. They may lead beyond the head.
+func (h head) changes(ctx context.Context, q querier, since Position) (c Changes, _ error) {
+	if err := h.follows(ctx, q, since); err != nil || h.position() == since {
 		return Changes{Position: since}, err
 	}
-	return readChanges(ctx, s.db, since)
-}
-
-func readChanges(ctx context.Context, q querier, since Position) (Changes, error) {
-	var c Changes
 	h, err := scan(ctx, q, since.Revision, func(r Record) error {
 		c.Records = append(c.Records, r)
 		return nil
@@ -161,13 +128,8 @@ func readChanges(ctx context.Context, q querier, since Position) (Changes, error
 	if err != nil {
 		return Changes{}, err
 	}
-	if !h.follows(since) {
-		c, err = readChanges(ctx, q, Position{})
-		c.Reset = true
-		return c, err
-	}
 	c.Position = h.position()
-	return c, nil
+	return c, h.follows(ctx, q, since) // the scan may have reached another database
 }
 
 // scan visits the records above a revision in one snapshot, and returns the snapshot's head.
@@ -187,7 +149,7 @@ func scan(ctx context.Context, q querier, revision int64, visit func(Record) err
 			err = visit(r)
 		} else {
 			h.revision, h.history = number, r.Name
-			h.format, err = strconv.Atoi(r.Value)
+			_, err = fmt.Sscan(r.Value, &h.format, &h.store)
 		}
 	}
 	if err = errors.Join(err, rows.Err()); err != nil {
@@ -199,32 +161,27 @@ func scan(ctx context.Context, q querier, revision int64, visit func(Record) err
 // Write locks the store against all other writers, passes plan what was committed after
 // a position, and commits the records that plan returns; of equal keys the last counts.
 // It returns once the commit is durable. After an error the commit may have happened.
+// A store that does not descend from the position is not written: the error is ErrDiverged.
 func (s *Store) Write(ctx context.Context, since Position, plan func(Changes) ([]Record, error)) (at Position, err error) {
 	err = s.transact(ctx, func(conn *sql.Conn) (bool, error) {
 		next, err := readHead(ctx, conn, raiseRevision, rand.Text()[:commitLength], historyLength)
 		if err != nil {
 			return false, err
 		}
-		current := head{revision: next.revision - 1, history: next.history[commitLength:]}
-		var missed Changes
-		if current.position() != since {
-			if !current.follows(since) {
-				since, missed.Reset = Position{}, true
-			}
-			_, err = scan(ctx, conn, since.Revision, func(r Record) error {
-				missed.Records = append(missed.Records, r)
-				return nil
-			})
-			if err != nil {
-				return false, err
-			}
+		current := head{store: next.store, revision: next.revision - 1, history: next.history[commitLength:]}
+		missed, err := current.changes(ctx, conn, since)
+		if err != nil {
+			return false, err
 		}
-		missed.Position = current.position()
+		missed.Position = current.position() // the scan sees this transaction's revision
 		records, err := plan(missed)
 		if at = missed.Position; err != nil || len(records) == 0 {
 			return false, err
 		}
 		at = next.position()
+		if err := next.keepHistory(ctx, conn); err != nil {
+			return false, err
+		}
 		return true, insert(ctx, conn, next.revision, records)
 	})
 	return at, err

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -84,16 +85,23 @@ func TestPostgreSQL(t *testing.T) {
 	s.run(t, pgtest.New(t, "synchronous_commit=off").Database)
 }
 
+func TestPgBouncer(t *testing.T) {
+	cluster := pgtest.Shared(t)
+	pooler := cluster.PgBouncer(t)
+	s := suite{"changes": testChanges, "backup": testBackup, "first start of many": testFirstStart}
+	s.run(t, func(t testing.TB) string { return pooler.URL(cluster.Database(t)) })
+}
+
 func testChanges(t *testing.T, fresh func(testing.TB) string) {
 	s := open(t, fresh(t))
 	first := must(put(t, s, record("a", "0"), record("b", "2"), record("a", "1")))
 	second := must(put(t, s, record("b", ""), record("c", "3")))
 	want := map[string]string{"b": "", "c": "3"}
-	if got := must(s.Read(t.Context(), first)); got.Position != second || got.Reset || !maps.Equal(values(got), want) {
+	if got := must(s.Read(t.Context(), first)); got.Position != second || !maps.Equal(values(got), want) {
 		t.Errorf("Read returned %+v", got)
 	}
 	_, err := s.Write(t.Context(), first, func(missed Changes) ([]Record, error) {
-		if missed.Position != second || missed.Reset || !maps.Equal(values(missed), want) {
+		if missed.Position != second || !maps.Equal(values(missed), want) {
 			t.Errorf("Write passed %+v", missed)
 		}
 		return []Record{record("d", "4")}, errors.New("refused")
@@ -107,27 +115,59 @@ func testChanges(t *testing.T, fresh func(testing.TB) string) {
 	for i := range historyLength/commitLength + 1 {
 		must(put(t, s, record("c", fmt.Sprint(i))))
 	}
-	if got := must(s.Read(t.Context(), second)); got.Reset || len(got.Records) != 1 {
+	if got := must(s.Read(t.Context(), second)); len(got.Records) != 1 {
 		t.Errorf("a reader behind the history got %+v", got)
 	}
 }
 
 func testSetBack(t *testing.T, fresh func(testing.TB) string) {
 	s := open(t, fresh(t))
+	diverged := func(what string, s *Store, from Position) {
+		t.Helper()
+		_, read := s.Read(t.Context(), from)
+		_, written := s.Write(t.Context(), from, func(Changes) ([]Record, error) { return []Record{record("x", "0")}, nil })
+		if !errors.Is(read, ErrDiverged) || !errors.Is(written, ErrDiverged) {
+			t.Fatalf("%s: Read returned %v, and Write %v", what, read, written)
+		}
+	}
 	kept := must(put(t, s, record("a", "1")))
 	lost := must(put(t, s, record("b", "2")))
 	must(s.db.Exec(`DELETE FROM evctl_registry_records WHERE name = 'b'`))
 	must(s.db.Exec(`UPDATE evctl_registry SET revision = $1, history = $2`, kept.Revision, kept.commit))
-	for range 3 { // below, at and above the lost revision
-		if got := must(s.Read(t.Context(), lost)); !got.Reset || values(got)["a"] != "1" {
-			t.Errorf("Read returned %+v", got)
+	positions := []Position{kept}
+	for i := range 2*historyDepth + 2 { // below, at and above the lost revision, then beyond the head's history
+		if i < 3 || i > historyDepth-3 && i < historyDepth+3 {
+			diverged(fmt.Sprint(i, " later writes"), s, lost)
 		}
-		must(s.Write(t.Context(), lost, func(missed Changes) ([]Record, error) {
-			if !missed.Reset || values(missed)["a"] != "1" {
-				t.Errorf("Write passed %+v", missed)
-			}
-			return []Record{record("c", "3")}, nil
-		}))
+		positions = append(positions, must(put(t, s, record("b", "3"))))
+	}
+	diverged("many later writes", s, lost)
+	for _, p := range positions {
+		must(s.Read(t.Context(), p))
+		must(s.Write(t.Context(), p, func(Changes) ([]Record, error) { return nil, nil }))
+	}
+	wantAll(t, s, map[string]string{"a": "1", "b": "3"})
+
+	other := open(t, fresh(t))
+	diverged("another store", s, must(other.Read(t.Context(), Position{})).Position)
+	diverged("a new store", other, kept)
+	must(s.db.Exec(`DELETE FROM evctl_registry`))
+	diverged("an emptied store", s, kept)
+}
+
+type endless struct{ read int }
+
+func (e *endless) Read(p []byte) (int, error) {
+	e.read += len(p)
+	return len(p), nil
+}
+
+func TestBackupWithoutLineEnds(t *testing.T) {
+	for start, limit := range map[string]int{"": maxHeader, `{"evctlRegistryBackup":1}` + "\n": maxRecord} {
+		rest := new(endless)
+		if _, err := ReadBackup(io.MultiReader(strings.NewReader(start), rest)); err == nil || rest.read > 3*limit {
+			t.Errorf("read %d bytes after %q: %v", rest.read, start, err)
+		}
 	}
 }
 
@@ -173,7 +213,13 @@ func testBackup(t *testing.T, fresh func(testing.TB) string) {
 		return nil, Backup(t.Context(), location, &out)
 	}))
 	backup, target := out.String(), fresh(t)
-	restore := func(location, text string) error { return Restore(t.Context(), location, strings.NewReader(text)) }
+	restore := func(location, text string) error {
+		records, err := ReadBackup(strings.NewReader(text))
+		if err != nil {
+			return err
+		}
+		return Restore(t.Context(), location, records)
+	}
 	for damaged, text := range map[string]string{
 		"":                     "not a backup",
 		backup[:len(backup)/2]: "truncated",

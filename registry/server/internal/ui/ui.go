@@ -109,11 +109,13 @@ func (s *site) page(name, title string, load func(*http.Request, *view) error) h
 	return func(w http.ResponseWriter, r *http.Request) {
 		v := &view{Page: name, Title: title, User: access.Name(r.Context()), Restricted: !access.Everywhere(r.Context(), access.Read)}
 		status := http.StatusOK
+		visit := &catalog.Visit{Context: r.Context()}
+		r = r.WithContext(visit)
 		err := s.readForm(w, r)
 		if err == nil {
 			err = load(r, v)
 		}
-		if err != nil {
+		if err = visit.End(err); err != nil {
 			status, v.Problem = s.explain(err)
 		}
 		var page bytes.Buffer
