@@ -48,6 +48,7 @@ type Catalog struct {
 	outage  atomic.Pointer[outage] // nil while the store answers
 
 	writes      chan *pendingWrite
+	budgets     budgets
 	comparisons chan struct{} // a semaphore
 	registering keyedLock
 	checking    keyedLock
@@ -70,7 +71,7 @@ func Open(ctx context.Context, s *store.Store, o Options) (*Catalog, error) {
 	o.CompareTimeout = cmp.Or(max(o.CompareTimeout, 0), 10*time.Second)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	c := &Catalog{
-		options: o, store: s, state: newState(), writes: make(chan *pendingWrite),
+		options: o, store: s, state: newState(), writes: make(chan *pendingWrite), budgets: newBudgets(),
 		comparisons: make(chan struct{}, cmp.Or(max(o.MaxComparisons, 0), 4*runtime.GOMAXPROCS(0))),
 	}
 	if err := c.catchUp(ctx); err != nil {

@@ -107,7 +107,7 @@ func (c *Catalog) decide(ctx context.Context, change evctl.Change) (evctl.Judgem
 	defer cancel()
 	var j evctl.Judgement
 	done := make(chan error, 1)
-	go func() {
+	spawn(ctx, func() {
 		var err error
 		defer func() {
 			if cause := recover(); cause != nil {
@@ -117,7 +117,7 @@ func (c *Catalog) decide(ctx context.Context, change evctl.Change) (evctl.Judgem
 			done <- err
 		}()
 		j, err = c.options.Decider.Decide(limited, change)
-	}()
+	})
 	select {
 	case err := <-done:
 		if err == nil || limited.Err() == nil {

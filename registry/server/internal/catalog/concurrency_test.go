@@ -122,7 +122,7 @@ func testLostDatabase(t *testing.T, server *pgtest.Server) {
 	n.want("a@1#1")(n.ByID(n.ctx, 1, "a", nil))
 	visit := &Visit{Context: n.ctx}
 	_, err := n.ByID(visit, 2, "", nil)
-	n.want("50001")(nil, visit.End(err))
+	n.want("50001")(nil, visit.Explain(err))
 	n.want("[a]")(n.Subjects(n.ctx, "", Live))
 	n.want("50001")(n.Register(n.ctx, "b", avro("long")))
 	if err := server.Restart(); err != nil {

@@ -51,6 +51,7 @@ const (
 	CodeTooLarge          = 42209
 	CodeInvalidRuleSet    = 42210
 	CodeContextNotEmpty   = 42211
+	CodeBusy              = 42901
 	CodeStore             = 50001
 	CodeTimeout           = 50002
 )

@@ -65,8 +65,8 @@ func (c *Catalog) current(ctx context.Context) error {
 		}
 		return c.ask(ctx, refreshTimeout)
 	}
-	v, ok := ctx.Value(visitKey{}).(*Visit)
-	if !ok {
+	v := visitOf(ctx)
+	if v == nil {
 		return ask()
 	}
 	v.refreshed.Do(func() { v.stale = ask() })

@@ -96,6 +96,9 @@ type proposal struct {
 // propose resolves the references, and validates and canonicalises the text. A request
 // without text stands for the latest version with other metadata or rules.
 func (c *Catalog) propose(ctx context.Context, b basis, r Request) (_ *proposal, err error) {
+	if err := c.reserveFor(ctx, b, r); err != nil {
+		return nil, err
+	}
 	p := &proposal{basis: b, request: r, content: r.Content}
 	content, latest := &p.content, b.latest()
 	if strings.TrimSpace(r.Text) == "" {

@@ -36,7 +36,12 @@ func (c *Catalog) Format(ctx context.Context, s *Schema, format string) (string,
 }
 
 // source joins content with the stored versions that it refers to, soft-deleted ones too.
+// All parsing starts here, so it waits for the budget.
 func (c *Catalog) source(ctx context.Context, home string, content Content) (*evctl.Schema, error) {
+	referred, _ := peek(c, func(s *state) (int, error) { return s.referredBytes(home, content.References, map[*Schema]bool{}), nil })
+	if err := c.Reserve(ctx, len(content.Text)+referred); err != nil {
+		return nil, err
+	}
 	source, err := schematext.Resolve(ctx, textSource(home, content), func(_ context.Context, ref schematext.Reference) (schematext.Source, error) {
 		return peek(c, func(s *state) (schematext.Source, error) {
 			v, err := s.find(Canonical(ref.Subject), ref.Version, WithDeleted)

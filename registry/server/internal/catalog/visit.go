@@ -1,18 +1,55 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 )
 
 // A Visit is the context of one request. Only its first read asks the store for changes.
-// The caller sets Context, and passes the request's result through End.
+// It holds the request's shares of the budgets.
+// The caller sets Context, passes the request's error through Explain, and calls Close once.
 type Visit struct {
 	context.Context
 
 	refreshed sync.Once
 	stale     error // why the reads may lack changes
+
+	body, schemas, answer share
+	proposing             bool         // schemas is final
+	comparisons           atomic.Int32 // in progress; Close takes one off, so the last to end sees -1
+}
+
+// Close gives back the shares, that of schemas only when the request's comparisons have ended.
+func (v *Visit) Close() {
+	v.body.release()
+	v.answer.release()
+	v.leave()
+}
+
+// leave ends the request or one of its comparisons.
+func (v *Visit) leave() {
+	if v.comparisons.Add(-1) < 0 {
+		v.schemas.release()
+	}
+}
+
+// visitOf returns nil outside a request.
+func visitOf(ctx context.Context) *Visit {
+	v, _ := ctx.Value(visitKey{}).(*Visit)
+	return v
+}
+
+// spawn runs a comparison in a goroutine, which keeps the request's share of schemas.
+func spawn(ctx context.Context, comparison func()) {
+	v := cmp.Or(visitOf(ctx), new(Visit))
+	v.comparisons.Add(1)
+	go func() {
+		defer v.leave()
+		comparison()
+	}()
 }
 
 type visitKey struct{}
@@ -25,9 +62,9 @@ func (v *Visit) Value(key any) any {
 	return v.Context.Value(key)
 }
 
-// End returns the error to answer with. Memory that may lack changes cannot show that a subject,
+// Explain returns the error to answer with. Memory that may lack changes cannot show that a subject,
 // a version, a schema or the target of a reference is absent, and clients would not retry that answer.
-func (v *Visit) End(err error) error {
+func (v *Visit) Explain(err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && v.stale != nil {
 		switch e.Code {
 		case CodeSubjectNotFound, CodeVersionNotFound, CodeSchemaNotFound, CodeInvalidSchema:

@@ -25,6 +25,7 @@ const (
 type request struct {
 	ctx     context.Context // the visit
 	visit   catalog.Visit
+	catalog *catalog.Catalog
 	http    *http.Request
 	writer  http.ResponseWriter
 	context string    // from the prefix /contexts/{name}, or empty
@@ -76,7 +77,7 @@ func qualify(context, name string) string {
 }
 
 // page applies offset and limit to a list. Most is the default and the largest limit, or -1.
-func page[T any](r *request, list []T, most int) (any, error) {
+func page[T any](r *request, list []T, most int) ([]T, error) {
 	var offset, limit int
 	for name, n := range map[string]*int{"offset": &offset, "limit": &limit} {
 		if text := r.param(name); text != "" {
@@ -139,9 +140,9 @@ func (r *request) decode(v any, nulCode int) error {
 
 func (r *request) body() ([]byte, error) {
 	if r.http.ContentLength <= MaxBody {
-		data, err := io.ReadAll(http.MaxBytesReader(r.writer, r.http.Body, MaxBody))
-		if err == nil {
-			return data, nil
+		data, err := io.ReadAll(r.catalog.Body(&r.visit, http.MaxBytesReader(r.writer, r.http.Body, MaxBody), r.http.ContentLength, MaxBody))
+		if err == nil || catalog.HasCode(err, catalog.CodeBusy) {
+			return data, err
 		}
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return nil, statusError(http.StatusRequestTimeout)

@@ -49,11 +49,11 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	best, acceptable := negotiate(req.Header["Accept"], h.types)
 	status := http.StatusOK
-	r := &request{http: req, writer: w, visit: catalog.Visit{Context: req.Context()}}
-	r.ctx = &r.visit
-	body, err := encode(h.dispatch(r, acceptable))
-	if err = r.visit.End(err); err != nil {
-		status, body = h.failure(req, err)
+	body, err := h.answer(w, req, acceptable)
+	if err != nil {
+		if status, body = h.failure(req, err); status == http.StatusTooManyRequests {
+			header.Set("Retry-After", "1")
+		}
 	} else if body == nil {
 		w.WriteHeader(http.StatusNoContent)
 		return
@@ -64,6 +64,15 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	w.WriteHeader(status)
 	_, _ = w.Write(body) // an error means that the client has left
+}
+
+// answer gives back the request's shares before the body is sent, so that a slow client holds up no other.
+func (h *handler) answer(w http.ResponseWriter, req *http.Request, acceptable bool) ([]byte, error) {
+	r := &request{http: req, writer: w, catalog: h.catalog, visit: catalog.Visit{Context: req.Context()}}
+	r.ctx = &r.visit
+	defer r.visit.Close()
+	body, err := encode(h.dispatch(r, acceptable))
+	return body, r.visit.Explain(err)
 }
 
 // dispatch refuses a request in the order 404, 405, 415, 406, or answers it.

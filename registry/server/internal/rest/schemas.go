@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"net/http"
 	"slices"
 	"strconv"
 
@@ -31,7 +32,11 @@ func (h *handler) text(r *request, e catalog.Entry) (string, error) {
 			return "", err
 		}
 	}
-	return h.catalog.Format(r.ctx, e.Schema, format)
+	text, err := h.catalog.Format(r.ctx, e.Schema, format)
+	if err != nil || r.http.Method == http.MethodPost { // a registration that is committed must not get 429
+		return text, err
+	}
+	return text, h.catalog.ReserveAnswer(r.ctx, len(text))
 }
 
 // content applies the parameters format and referenceFormat.
@@ -58,9 +63,17 @@ func (h *handler) listSchemas(r *request) (any, error) {
 		return nil, err
 	}
 	ruleType := r.param("ruleType")
-	return page(r, filter(entries, func(e catalog.Entry) bool {
+	listed, err := page(r, filter(entries, func(e catalog.Entry) bool {
 		return r.mayRead(e.Subject) && (ruleType == "" || hasRule(e.RuleSet, ruleType))
 	}), maxListed)
+	if err != nil {
+		return nil, err
+	}
+	bytes := 0
+	for _, e := range listed {
+		bytes += len(e.Text)
+	}
+	return listed, h.catalog.ReserveAnswer(r.ctx, bytes)
 }
 
 func hasRule(set *catalog.RuleSet, ruleType string) bool {

@@ -163,6 +163,9 @@ func scan(ctx context.Context, q querier, revision int64, visit func(Record) err
 // It returns once the commit is durable. After an error the commit may have happened.
 // A store that does not descend from the position is not written: the error is ErrDiverged.
 func (s *Store) Write(ctx context.Context, since Position, plan func(Changes) ([]Record, error)) (at Position, err error) {
+	if err := s.present(); err != nil {
+		return at, err
+	}
 	err = s.transact(ctx, func(conn *sql.Conn) (bool, error) {
 		next, err := readHead(ctx, conn, raiseRevision, rand.Text()[:commitLength], historyLength)
 		if err != nil {

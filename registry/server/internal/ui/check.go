@@ -63,6 +63,9 @@ func (s *site) prefill(r *http.Request, v *view, c *schemaCheck) error {
 		return err
 	}
 	e := versions[i]
+	if err := s.catalog.Reserve(r.Context(), len(e.Text)); err != nil {
+		return err
+	}
 	v.Subject, c.Type, c.Text = e.Subject, e.Type, pretty(e.Content)
 	refs := slices.DeleteFunc(slices.Clone(e.References), func(ref catalog.Reference) bool { return !readable(r.Context(), target(e.Subject, ref)) })
 	if len(refs) == 0 {
@@ -88,7 +91,7 @@ func (s *site) trial(ctx context.Context, subject string, request catalog.Reques
 	}
 	result.Level = config.Level
 	result.Existing, err = s.catalog.Try(ctx, subject, request)
-	if e, ok := errors.AsType[*catalog.Error](err); ok && e.Status < http.StatusInternalServerError {
+	if e, ok := errors.AsType[*catalog.Error](err); ok && e.Status < http.StatusTooManyRequests {
 		result.Refusal, err = e, nil
 	}
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -110,12 +111,14 @@ func (s *site) page(name, title string, load func(*http.Request, *view) error) h
 		v := &view{Page: name, Title: title, User: access.Name(r.Context()), Restricted: !access.Everywhere(r.Context(), access.Read)}
 		status := http.StatusOK
 		visit := &catalog.Visit{Context: r.Context()}
+		leave := sync.OnceFunc(visit.Close)
+		defer leave()
 		r = r.WithContext(visit)
-		err := s.readForm(w, r)
+		err := s.readForm(w, r, visit)
 		if err == nil {
 			err = load(r, v)
 		}
-		if err = visit.End(err); err != nil {
+		if err = visit.Explain(err); err != nil {
 			status, v.Problem = s.explain(err)
 		}
 		var page bytes.Buffer
@@ -124,6 +127,7 @@ func (s *site) page(name, title string, load func(*http.Request, *view) error) h
 			http.Error(w, message, status)
 			return
 		}
+		leave() // a slow client holds up no other
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.WriteHeader(status)
 		w.Write(page.Bytes())
@@ -131,14 +135,17 @@ func (s *site) page(name, title string, load func(*http.Request, *view) error) h
 }
 
 // readForm keeps the whole form in memory.
-func (s *site) readForm(w http.ResponseWriter, r *http.Request) error {
-	r.Body = http.MaxBytesReader(w, r.Body, s.MaxBody)
+func (s *site) readForm(w http.ResponseWriter, r *http.Request, visit *catalog.Visit) error {
+	r.Body = http.MaxBytesReader(w, s.catalog.Body(visit, r.Body, r.ContentLength, s.MaxBody), s.MaxBody)
 	err := r.ParseForm()
 	if err == nil && r.Method == http.MethodPost {
 		err = r.ParseMultipartForm(s.MaxBody)
 	}
 	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return catalog.Errorf(http.StatusRequestEntityTooLarge, "The input is over this server's limit of %d bytes.", tooLarge.Limit)
+	}
+	if catalog.HasCode(err, catalog.CodeBusy) {
+		return err
 	}
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
 		return catalog.Errorf(http.StatusBadRequest, "The form cannot be read: %v.", err)

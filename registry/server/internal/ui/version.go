@@ -34,6 +34,9 @@ func (s *site) version(r *http.Request, v *view) error {
 		return err
 	}
 	e := versions[i]
+	if err := s.catalog.Reserve(ctx, len(e.Text)); err != nil {
+		return err
+	}
 	d := &versionDetail{Entry: e, Latest: i == latest(versions) && !e.Deleted, Nearby: nearby(versions, i), Lines: lines(pretty(e.Content))}
 	if i > 0 {
 		d.Previous = versions[i-1].Version

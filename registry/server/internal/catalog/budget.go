@@ -1,0 +1,164 @@
+package catalog
+
+import (
+	"context"
+	"io"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+)
+
+// Limits of all requests together, in bytes of text. Parsing and comparing take 100 to 250 times
+// the text. Small requests have a budget of their own, so that they never wait behind large ones.
+const (
+	smallRequest = 64 << 10
+	smallSchemas = 2 << 20
+	largeSchemas = 4 << 20
+	largeBodies  = 32 << 20
+	largeAnswers = 32 << 20
+	maxWait      = 15 * time.Second // for each budget; a connection allows 30 s for the body
+)
+
+// A budget is a number of bytes that requests take in the order of their arrival.
+type budget struct {
+	size int
+	free *semaphore.Weighted
+}
+
+func newBudget(size int) *budget { return &budget{size, semaphore.NewWeighted(int64(size))} }
+
+// A request takes from these in their order, and from only one of the two for schemas,
+// so no two requests wait for each other.
+type budgets struct {
+	bodies, small, large, answers *budget
+}
+
+func newBudgets() budgets {
+	return budgets{newBudget(largeBodies), newBudget(smallSchemas), newBudget(largeSchemas), newBudget(largeAnswers)}
+}
+
+// A share is what a request holds of a budget.
+type share struct {
+	mu    sync.Mutex
+	of    *budget
+	bytes int
+}
+
+func (s *share) release() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.giveBack()
+}
+
+func (s *share) giveBack() {
+	if s.of != nil {
+		s.of.free.Release(int64(s.bytes))
+	}
+	s.of, s.bytes = nil, 0
+}
+
+// take replaces a smaller share. A request that needs more than the whole budget runs alone.
+func (s *share) take(ctx context.Context, of *budget, bytes int) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if bytes = min(bytes, of.size); bytes <= s.bytes {
+		return nil
+	}
+	s.giveBack()
+	if !of.free.TryAcquire(int64(bytes)) {
+		limited, cancel := context.WithTimeout(ctx, maxWait)
+		defer cancel()
+		if of.free.Acquire(limited, int64(bytes)) != nil {
+			return Errorf(CodeBusy, "The server is working on too many schemas. Retry later.")
+		}
+	}
+	s.of, s.bytes = of, bytes
+	return nil
+}
+
+// Reserve waits until the request may parse so many bytes of schemas, until its Visit is closed.
+func (c *Catalog) Reserve(ctx context.Context, bytes int) error {
+	v := visitOf(ctx)
+	if v == nil || v.proposing {
+		return nil
+	}
+	if bytes <= smallRequest {
+		return v.schemas.take(ctx, c.budgets.small, bytes)
+	}
+	return v.schemas.take(ctx, c.budgets.large, bytes)
+}
+
+// reserveFor reserves for all work on a proposal at once, because that work takes locks, and
+// must not wait for the budget while it holds them.
+func (c *Catalog) reserveFor(ctx context.Context, b basis, r Request) error {
+	v := visitOf(ctx)
+	if v == nil {
+		return nil
+	}
+	bytes, _ := peek(c, func(s *state) (int, error) {
+		largest, history, seen := len(r.Text), 0, map[*Schema]bool{}
+		referred := s.referredBytes(contextOf(b.subject), r.References, seen)
+		for _, e := range b.versions {
+			largest, history = max(largest, len(e.Text)), history+len(e.Text)
+			referred += s.referredBytes(e.Context, e.References, seen)
+		}
+		return largest + referred + history/8, nil // versions are parsed in turn, and only their compiled forms add up
+	})
+	err := c.Reserve(ctx, bytes)
+	v.proposing = err == nil
+	return err
+}
+
+// referredBytes returns the size of the schemas that references lead to, without those seen before.
+func (s *state) referredBytes(home string, refs []Reference, seen map[*Schema]bool) (bytes int) {
+	for _, ref := range refs {
+		if v, err := s.find(within(home, ref.Subject), ref.Version, WithDeleted); err == nil {
+			if target := s.schemas[v.idKey()]; !seen[target] {
+				seen[target] = true
+				bytes += len(target.Text) + s.referredBytes(target.Context, target.References, seen)
+			}
+		}
+	}
+	return bytes
+}
+
+// ReserveAnswer waits until the request may encode so many bytes of schemas. Only large answers
+// wait, and only for each other.
+func (c *Catalog) ReserveAnswer(ctx context.Context, bytes int) error {
+	if bytes <= smallRequest {
+		return nil
+	}
+	if v := visitOf(ctx); v != nil {
+		return v.answer.take(ctx, c.budgets.answers, bytes)
+	}
+	return nil
+}
+
+// Body returns a request body that, once it proves large, waits until the server can hold its
+// length, which is negative if unknown. A refusal is the error of Read.
+func (c *Catalog) Body(v *Visit, body io.ReadCloser, length, limit int64) io.ReadCloser {
+	if length < 0 || length > limit {
+		length = limit
+	}
+	return &admittedBody{ReadCloser: body, visit: v, of: c.budgets.bodies, length: int(length)}
+}
+
+type admittedBody struct {
+	io.ReadCloser
+	visit        *Visit
+	of           *budget
+	length, read int
+}
+
+func (b *admittedBody) Read(p []byte) (int, error) {
+	if b.read > smallRequest {
+		if err := b.visit.body.take(b.visit, b.of, b.length); err != nil {
+			_, _ = io.Copy(io.Discard, b.ReadCloser) // a client that is still sending would miss the answer
+			return 0, err
+		}
+	}
+	n, err := b.ReadCloser.Read(p)
+	b.read += n
+	return n, err
+}
