@@ -54,7 +54,7 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 			return nil, err
 		}
 	}
-	if s.past, err = r.pastMoves(ctx, s.git, r.scope.tip, s.protobufSubjects(ctx)); err != nil {
+	if s.past, err = r.pastMoves(ctx, s.git, s.current, r.scope.tip, s.protobufSubjects(ctx)); err != nil {
 		return nil, err
 	}
 	var mu sync.Mutex

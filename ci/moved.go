@@ -123,7 +123,7 @@ func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Questi
 		if has == m.gained {
 			moved = append(moved, m.message)
 		}
-		if has && m.gained && asked.Mode.All {
+		if has && m.gained && (asked.Mode.All || m.commit == "") {
 			if former[m.message], err = r.statesBefore(ctx, m, 0); err != nil {
 				return err
 			}

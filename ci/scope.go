@@ -21,15 +21,17 @@ import (
 
 // scope is what a run compares with what.
 type scope struct {
-	repo       *git.Repo
-	layout     dir.Layout
-	ref        string // what the change is compared with, as one would type it
-	tip        string // the commit whose versions are published; empty if nothing is
-	since      string // the commit from which something counts as changed
-	published  fs.FS  // the files at tip
-	ancestor   fs.FS  // the files at since
-	current    fs.FS  // the files as they would be after the merge
-	landed     bool   // the change is the last commit of the base branch, or its last push
+	repo      *git.Repo
+	layout    dir.Layout
+	ref       string // what the change is compared with, as one would type it
+	tip       string // the commit whose versions are published; empty if nothing is
+	since     string // the commit from which something counts as changed
+	published fs.FS  // the files at tip
+	ancestor  fs.FS  // the files at since
+	current   fs.FS  // the files as they would be after the merge
+	landed    bool   // the change is the last commit of the base branch, or its last push
+
+	protoLog   *protoLog
 	changes    []git.Change
 	changed    map[string]bool // old and new paths
 	submodules []string        // that the change adds, removes or moves
@@ -46,7 +48,7 @@ func openScope(ctx context.Context, cfg *config.Config, o Options) (*scope, erro
 	if err != nil {
 		return nil, err
 	}
-	s := &scope{repo: repo, layout: layoutOf(cfg)}
+	s := &scope{repo: repo, layout: layoutOf(cfg), protoLog: &protoLog{}}
 	if err := s.find(ctx, o); err != nil {
 		return nil, errors.Join(err, repo.Close())
 	}

@@ -2,6 +2,8 @@ package ci
 
 import (
 	"fmt"
+	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -47,6 +49,25 @@ func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
 		r.commit(second, enum("1, 2")).commit(second, "")
 		if out, err := r.branch("change").commit(second, enum("1, 2")).run(); code(out, err) != ExitFindings {
 			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+	t.Run("an entry that is renamed and rewritten", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1")).approve(direct, enum("1, 2"))
+		r.commit(direct, enum("1, 2")).commit(direct, enum("1"))
+		entries, _ := filepath.Glob(filepath.Join(r.root, "evctl.accepted", "*"))
+		entry := "evctl.accepted/" + filepath.Base(entries[0])
+		r.commit(entry, "", "evctl.accepted/cash.yaml", strings.Repeat("# another comment\n", 100)+r.read(entry))
+		if out, err := r.branch("change").commit(direct, enum("1, 2")).run(); code(out, err) != ExitFindings {
+			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+	t.Run("a push to the base branch", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1")).approve(direct, enum("1, 2"))
+		for _, want := range []int{ExitClean, ExitFindings} {
+			if out, err := r.commit(direct, enum("1, 2")).run(); code(out, err) != want {
+				t.Errorf("got %v, %v; want exit %d", names(out), err, want)
+			}
+			r.commit(direct, enum("1"))
 		}
 	})
 	t.Run("a revert", func(t *testing.T) {

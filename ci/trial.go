@@ -162,7 +162,7 @@ func (r *run) wouldStop(ctx context.Context, step git.Step, changes []git.Change
 		return false, err
 	}
 	old, now := git.Files{Tree: before}, git.Files{Tree: after}
-	s := &scope{repo: r.scope.repo, layout: r.scope.layout, tip: step.Parent, since: step.Parent, published: old, ancestor: old, current: now, unignored: now}
+	s := &scope{repo: r.scope.repo, layout: r.scope.layout, tip: step.Parent, since: step.Parent, published: old, ancestor: old, current: now, unignored: now, protoLog: &protoLog{}}
 	s.setChanges(changes)
 	selected := selection{only: []string{"parse", "schema", "compat", "registry"}}
 	past := &run{options: Options{Config: r.config, Offline: true, Now: r.options.Now}, config: r.config, written: r.config, base: r.config,

@@ -22,6 +22,9 @@ func (c *comparer) removedEvents(ctx context.Context) {
 			appeared = append(appeared, n)
 		}
 	}
+	if c.root != nil && c.new.Anywhere(c.newName(c.root.old.FullName())) == nil && !sameFields(c.root.old, c.root.new) {
+		c.eventGone(c.root.old) // another event has taken the subject's place
+	}
 	var used map[protoreflect.FullName]bool
 	for i := 1; i < c.old.Messages().Len() && ctx.Err() == nil; i++ { // the first is the subject's
 		o := c.old.Messages().Get(i)
@@ -42,16 +45,17 @@ func (c *comparer) removedEvents(ctx context.Context) {
 	}
 }
 
+// sameFields reports whether two messages have the same field numbers and names.
+func sameFields(o, n protoreflect.MessageDescriptor) bool {
+	return slices.EqualFunc(byNumber(o.Fields()), byNumber(n.Fields()), func(was, is protoreflect.FieldDescriptor) bool {
+		return was.Number() == is.Number() && was.Name() == is.Name()
+	})
+}
+
 // isRenamed reports whether n has exactly the fields of o, and can take its place.
 func (c *comparer) isRenamed(ctx context.Context, o, n protoreflect.MessageDescriptor) bool {
-	if o.Fields().Len() != n.Fields().Len() {
+	if !sameFields(o, n) {
 		return false
-	}
-	for i := range o.Fields().Len() {
-		was := o.Fields().Get(i)
-		if is := n.Fields().ByNumber(was.Number()); is == nil || is.Name() != was.Name() {
-			return false
-		}
 	}
 	trial := newComparer(c.old, c.new, nil, evctl.Semantics{}, false)
 	trial.asked, trial.deciding, trial.lenient = c.asked, c.deciding, c.lenient

@@ -8,9 +8,9 @@ import (
 )
 
 // Touching returns the commits on the first-parent history of tip, after the commit
-// stop, that changed one of the paths, oldest first.
+// stop, if any, that changed one of the paths, oldest first.
 func Touching(ctx context.Context, r *Repo, tip, stop string, paths []string) ([]string, error) {
-	cmd := r.command(ctx, "rev-list", "--first-parent", "--reverse", tip, "^"+stop, "--stdin")
+	cmd := r.command(ctx, append(lineArgs(tip, stop), "--stdin")...)
 	cmd.Stdin = strings.NewReader("--\n" + strings.Join(paths, "\n") + "\n")
 	out, err := cmd.Output()
 	if err != nil {
@@ -57,15 +57,19 @@ func (r *Repo) firstParents(ctx context.Context, tip, stop string) ([]string, er
 	if commits, ok := r.lines.Load([2]string{tip, stop}); ok {
 		return commits.([]string), nil
 	}
-	args := []string{"rev-list", "--first-parent", "--reverse", tip}
-	if stop != "" {
-		args = append(args, "^"+stop)
-	}
-	out, err := r.run(ctx, append(args, "--")...)
+	out, err := r.run(ctx, append(lineArgs(tip, stop), "--")...)
 	if err != nil {
 		return nil, failure("read the history of "+tip, err)
 	}
 	commits := strings.Fields(string(out))
 	r.lines.Store([2]string{tip, stop}, commits)
 	return commits, nil
+}
+
+func lineArgs(tip, stop string) []string {
+	args := []string{"rev-list", "--first-parent", "--reverse", tip}
+	if stop != "" {
+		args = append(args, "^"+stop)
+	}
+	return args
 }

@@ -61,11 +61,15 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 		if err != nil {
 			return nil, err
 		}
+		lacking, err := returned(ctx, published, current.subjects[name])
+		if err != nil {
+			return nil, err
+		}
 		started := newMajorVersion(name, base, current)
 		if started == nil {
 			started = numberedSibling(name, base, current, series)
 		}
-		findings = slices.Concat(findings, edited, started, movedAliases(ctx, name, base, current))
+		findings = slices.Concat(findings, edited, lacking, started, movedAliases(ctx, name, base, current))
 	}
 	evctl.SortFindings(findings)
 	return findings, nil

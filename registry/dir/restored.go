@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/registry/rules"
 )
 
 // deletedFiles returns the deleted files that stood for a version or an alias of a subject,
@@ -63,4 +64,28 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 		return []evctl.Finding{f}, nil
 	}
 	return nil, err
+}
+
+// returned reports the versions that a subject had when it was deleted, and lacks now that it is
+// back: without them, nothing is compared.
+func returned(ctx context.Context, published evctl.Source, s *subject) (findings []evctl.Finding, _ error) {
+	r, ok := published.(*Registry)
+	if !ok || r.byTag() || r.subjects[s.name] != nil {
+		return nil, nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	deleted, err := r.deletedFiles(ctx, s)
+	for _, gone := range deleted {
+		version, ok := discover.ParseVersion(gone.version)
+		if !ok || gone.Commit != deleted[0].Commit || s.number(version.String()) != 0 || r.at(snapshot{gone.Parent, true}).files[gone.file] != s.name {
+			continue
+		}
+		f := rules.VersionRemoved.At(evctl.Position{File: s.anyFile()}, "%s returns without its published version %s, which commit %.7s deleted, and is not compared with it",
+			s.name, version, gone.Commit)
+		f.Subject, f.Key = s.name, path.Base(gone.file)
+		f.Remedy = fmt.Sprintf("restore %s of commit %.7s%s", gone.file, gone.Parent, orAccept)
+		findings = append(findings, f)
+	}
+	return findings, err
 }

@@ -126,7 +126,6 @@ func (r Record) excess(b Break, run Run) string {
 
 // refusal says why an entry that records a break does not cover it, or returns "".
 func (e *Entry) refusal(b Break, run Run) (why string, waits bool) {
-	settled := (b.Inherited || run.Landed) && !run.New[e]
 	run.SameChange = run.SameChange || run.Landed && b.Inherited // the approval is on the base branch by now
 	switch {
 	case b.Objection != "" && (!b.Inherited || run.New[e]):
@@ -135,7 +134,7 @@ func (e *Entry) refusal(b Break, run Run) (why string, waits bool) {
 		return e.Approver + " denied it", false
 	case e.Decision == exceptions.Pending && len(run.Approvers) > 0:
 		return "it waits for an approver: " + e.DecideCommand(), true
-	case settled: // under the approvers and consumers of its time
+	case !run.New[e] && (b.Inherited || run.Landed && !run.Spent(e, *b.Finding)): // settled under the approvers and consumers of its time
 		return "", false
 	case !run.New[e] && (e.Decision != exceptions.Approved || run.Spent(e, *b.Finding)):
 		return "it belongs to an earlier change", false

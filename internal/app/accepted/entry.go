@@ -194,22 +194,45 @@ func (e *Entry) finding(rule evctl.Rule, key, message string, args ...any) evctl
 	return f
 }
 
+// decision is what an entry says, without its name and its reason.
+func (e *Entry) decision() string {
+	return fmt.Sprintf("%q", []any{e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
+}
+
+// Holders returns the files with the entry's decision, in any folder of accepted breaks,
+// since the configuration may have moved.
+func (e *Entry) Holders(fsys fs.FS) (files []string, err error) {
+	err = fs.WalkDir(fsys, ".", func(folder string, d fs.DirEntry, err error) error {
+		if err != nil || !d.IsDir() || d.Name() != discover.AcceptedFolder {
+			return err
+		}
+		set, err := Read(fsys, folder)
+		if err != nil {
+			return err
+		}
+		for _, other := range set.Entries {
+			if other.decision() == e.decision() {
+				files = append(files, other.File)
+			}
+		}
+		return nil
+	})
+	return files, err
+}
+
 // Without returns the entries for which the other set has none with the same decision about
 // the same findings. Names and reasons may differ.
 func (s *Set) Without(other *Set) []*Entry {
-	decision := func(e *Entry) string {
-		return fmt.Sprintf("%q", []any{e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
-	}
 	unmatched, inFile := map[string]int{}, map[string]string{}
 	for _, e := range other.Entries {
-		inFile[e.File] = decision(e)
+		inFile[e.File] = e.decision()
 		unmatched[inFile[e.File]]++
 	}
 	match := func(e *Entry) bool {
-		unmatched[decision(e)]--
-		return unmatched[decision(e)] >= 0
+		unmatched[e.decision()]--
+		return unmatched[e.decision()] >= 0
 	}
 	// A file that both sets have is matched first, so that its copy counts as another entry.
-	rest := slices.DeleteFunc(slices.Clone(s.Entries), func(e *Entry) bool { return inFile[e.File] == decision(e) && match(e) })
+	rest := slices.DeleteFunc(slices.Clone(s.Entries), func(e *Entry) bool { return inFile[e.File] == e.decision() && match(e) })
 	return slices.DeleteFunc(rest, match)
 }

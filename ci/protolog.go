@@ -1,0 +1,116 @@
+package ci
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// maxSearched is the number of edits of Protobuf files in the history above which a message is
+// looked for in its own folder only.
+const maxSearched = 5000
+
+// A protoLog holds the edits of Protobuf files on the first-parent history of the base branch,
+// as far as they were read.
+type protoLog struct {
+	mu        sync.Mutex
+	positions map[string]int
+	line      []string            // the commits, by position
+	read      map[string]bool     // by commit
+	edits     []protoEdit         // newest first
+	declared  map[string][]string // the top-level messages, by blob
+}
+
+type protoEdit struct {
+	git.Edit
+	position int
+}
+
+// moves finds the other file of each turn: the one that lost the message last, or the one that
+// gained it in the same commit. Commits that touch none of the folders count only if they are a turn's.
+func (l *protoLog) moves(ctx context.Context, s *scope, folders []string, turns []turn) (moves []pastMove, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := l.load(ctx, s, folders, turns); err != nil {
+		return nil, err
+	}
+	declares := func(blob, message string) bool {
+		if _, known := l.declared[blob]; !known {
+			text, _ := s.repo.Blob(blob) // without it, the message has not moved
+			l.declared[blob] = protobuf.Read(text).Messages
+		}
+		return slices.Contains(l.declared[blob], message)
+	}
+	for _, t := range turns {
+		position := l.positions[t.commit]
+		if t.commit == "" {
+			position = len(l.line)
+		}
+		at := slices.IndexFunc(l.edits, func(e protoEdit) bool {
+			if !t.gained {
+				e.Old, e.New = e.New, e.Old
+			}
+			return (e.position == position || t.gained && e.position < position) && e.Path != t.file &&
+				(len(l.edits) <= maxSearched || path.Dir(e.Path) == path.Dir(t.file)) && declares(e.Old, t.message) && !declares(e.New, t.message)
+		})
+		if at >= 0 {
+			moves = append(moves, pastMove{t, l.edits[at].Path, l.line[l.edits[at].position-1]})
+		}
+	}
+	return moves, ctx.Err()
+}
+
+func (l *protoLog) load(ctx context.Context, s *scope, folders []string, turns []turn) error {
+	var commits []string
+	if l.line == nil {
+		var err error
+		if l.positions, err = git.Positions(ctx, s.repo, s.tip); err != nil {
+			return err
+		}
+		if commits, err = git.Touching(ctx, s.repo, s.tip, "", folders); err != nil {
+			return err
+		}
+		l.line, l.read, l.declared = make([]string, len(l.positions)+1), map[string]bool{}, map[string][]string{"": nil}
+		for commit, at := range l.positions {
+			l.line[at] = commit
+		}
+	}
+	for _, t := range turns {
+		commits = append(commits, t.commit)
+	}
+	parents := map[string]string{}
+	for _, commit := range commits {
+		if at := l.positions[commit]; at > 1 && !l.read[commit] {
+			parents[commit], l.read[commit] = l.line[at-1], true
+		}
+	}
+	diffs, err := git.Diffs(ctx, s.repo, parents)
+	for commit, edits := range diffs {
+		for _, e := range edits {
+			if format, _ := schemafile.FormatOf(e.Path); format == evctl.Protobuf {
+				l.edits = append(l.edits, protoEdit{e, l.positions[commit]})
+			}
+		}
+	}
+	slices.SortStableFunc(l.edits, func(a, b protoEdit) int { return b.position - a.position })
+	return err
+}
+
+// protobufFolders returns the folders in which a layout may have Protobuf files.
+func protobufFolders(layout dir.Layout) (folders []string) {
+	for _, p := range layout.Patterns {
+		if format, known := schemafile.FormatOf(p.Path); !known || format == evctl.Protobuf {
+			fixed := p.Path[:strings.IndexAny(p.Path+"*", "{*?[")]
+			folders = append(folders, path.Dir(fixed))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(folders)))
+}
