@@ -25,7 +25,7 @@ func (c *closure) protobuf() {
 				continue
 			}
 			target, err := c.protoFile(from, name)
-			if err != nil && protobuf.Bundled(name) {
+			if err != nil && protobuf.Resolves(name) {
 				continue
 			}
 			if err != nil {

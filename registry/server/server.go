@@ -86,6 +86,10 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	if s.catalog, err = catalog.Open(ctx, s.store, settings); err != nil {
 		return nil, errors.Join(err, s.store.Close())
 	}
+	for _, e := range s.catalog.Miscounted() {
+		o.Logger.Warn("an earlier release reprinted this Protobuf schema, and Java consumers may decode a nested message after a map as another one; "+
+			"a producer that counts the map's entry gets a new id", "subject", e.Subject, "version", e.Version, "id", e.ID)
+	}
 	s.routes = s.route(o)
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	go s.guard.Watch(ctx)

@@ -3,7 +3,7 @@
 //
 // Call [Compile] with a schema whose Refs hold what it imports, or the method of
 // a [Compiler] where many schemas share imports; files that come with this
-// package (google/protobuf, google/type, confluent) need not be among the Refs.
+// package (see [Resolves]) need not be among the Refs.
 // [Imports] tells what a text imports before anything is fetched.
 //
 // It never opens a file or a connection, and it judges no schema.
@@ -46,7 +46,7 @@ func Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
 // fault; it lists all problems of the stage that failed in each file.
 //
 // A missing import is a problem only where a type cannot be resolved without it.
-// In a file that lacks an import, custom options that do not resolve are dropped.
+// Unknown options are dropped: see [File.UnknownOptions].
 func (c *Compiler) Compile(ctx context.Context, s *evctl.Schema) (*File, error) {
 	return c.compile(ctx, s, proposed)
 }
@@ -70,7 +70,7 @@ func (c *Compiler) compile(ctx context.Context, s *evctl.Schema, as role) (*File
 	if root.conflict != nil {
 		return nil, atFault(s, "%v", root.conflict)
 	}
-	f := &File{FileDescriptor: root.file, message: s.Message, units: l.units, names: l.files(), set: root.set}
+	f := &File{FileDescriptor: root.file, root: root, message: s.Message, units: l.units, names: l.files(), set: root.set}
 	if besides := l.besides(ctx); len(besides) > 0 {
 		f.set = new(protoregistry.Files)
 		for _, u := range append([]*unit{root}, besides...) {

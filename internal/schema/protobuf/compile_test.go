@@ -170,8 +170,12 @@ func TestCompilerShares(t *testing.T) {
 // What custom options say is looked at in a schema that is new only.
 func TestCustomOptions(t *testing.T) {
 	s := schema("syntax = \"proto3\"; message M { option (nobody.knows) = 1; int32 a = 1 [(nor.this) = 2, deprecated = true]; }", nil)
+	if f, err := Compile(context.Background(), s); err != nil || f.UnknownOptions() != ".M 1 (nobody.knows) = 1\n.M.a 1 (nor.this) = 2" {
+		t.Errorf("unknown options are refused or lost: %v", err)
+	}
+	s.Text = append(s.Text, "message N { option (confluent.message_meta).doc = 1; }"...)
 	if _, err := Compile(context.Background(), s); err == nil {
-		t.Error("an unknown option passes")
+		t.Error("a known option passes with a value of another type")
 	}
 	f, err := new(Compiler).CompilePublished(context.Background(), s)
 	if err != nil {

@@ -9,37 +9,42 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-// dropCustomOptions removes the options that name an extension for which keep is
-// false, and returns the names of those extensions.
-func dropCustomOptions(file *descriptorpb.FileDescriptorProto, keep func(extension string) bool) (dropped []string) {
-	unwanted := func(part *descriptorpb.UninterpretedOption_NamePart) bool {
-		if !part.GetIsExtension() || keep(part.GetNamePart()) {
+// dropUnknownOptions removes the options that name an extension which is not declared, or a
+// field that descriptor.proto lacks, and returns those names.
+func dropUnknownOptions(file *descriptorpb.FileDescriptorProto, declared func(extension string) bool) (dropped []string) {
+	drop := func(options proto.Message) {
+		dropOptions(options, func(o *descriptorpb.UninterpretedOption) bool {
+			for i, part := range o.GetName() {
+				name := part.GetNamePart()
+				standard := name == "default" || name == "json_name" || options.ProtoReflect().Descriptor().Fields().ByName(protoreflect.Name(name)) != nil
+				if part.GetIsExtension() && !declared(name) || !part.GetIsExtension() && i == 0 && !standard {
+					dropped = append(dropped, name)
+					return true
+				}
+			}
 			return false
-		}
-		dropped = append(dropped, part.GetNamePart())
-		return true
+		})
 	}
-	dropCustom := func(options proto.Message) { dropOptions(options, unwanted) }
-	dropCustom(file.GetOptions())
+	drop(file.GetOptions())
 	_ = walk.DescriptorProtos(file, func(_ protoreflect.FullName, m proto.Message) error {
 		switch d := m.(type) {
 		case *descriptorpb.DescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 			for _, r := range d.GetExtensionRange() {
-				dropCustom(r.GetOptions())
+				drop(r.GetOptions())
 			}
 		case *descriptorpb.FieldDescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 		case *descriptorpb.OneofDescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 		case *descriptorpb.EnumDescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 		case *descriptorpb.EnumValueDescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 		case *descriptorpb.ServiceDescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 		case *descriptorpb.MethodDescriptorProto:
-			dropCustom(d.GetOptions())
+			drop(d.GetOptions())
 		}
 		return nil
 	})
@@ -47,9 +52,8 @@ func dropCustomOptions(file *descriptorpb.FileDescriptorProto, keep func(extensi
 	return slices.Compact(dropped)
 }
 
-// dropOptions removes the options of one element that have an unwanted part in
-// their name; options may be nil.
-func dropOptions(options proto.Message, unwanted func(*descriptorpb.UninterpretedOption_NamePart) bool) {
+// dropOptions removes the unwanted options of one element; options may be nil.
+func dropOptions(options proto.Message, unwanted func(*descriptorpb.UninterpretedOption) bool) {
 	m := options.ProtoReflect()
 	if !m.IsValid() {
 		return
@@ -62,7 +66,7 @@ func dropOptions(options proto.Message, unwanted func(*descriptorpb.Uninterprete
 	kept := 0
 	for i := range list.Len() {
 		v := list.Get(i)
-		if o, ok := v.Message().Interface().(*descriptorpb.UninterpretedOption); !ok || !slices.ContainsFunc(o.GetName(), unwanted) {
+		if o, ok := v.Message().Interface().(*descriptorpb.UninterpretedOption); !ok || !unwanted(o) {
 			list.Set(kept, v)
 			kept++
 		}

@@ -18,6 +18,7 @@ import (
 type File struct {
 	protoreflect.FileDescriptor
 	message string
+	root    *unit
 	set     *protoregistry.Files // the file, its imports, and what the schema holds besides
 	units   map[string]*unit     // by path, for positions
 	names   map[string]string    // of the files behind the paths

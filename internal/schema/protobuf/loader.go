@@ -44,6 +44,9 @@ func (l *loader) load(ctx context.Context, name string, as role) (*unit, error) 
 	defer func() { l.path = l.path[:len(l.path)-1] }()
 	own, paths := l.compiler.scan(text)
 	job := job{name: name, role: as, compiler: l.compiler}
+	if as == proposed && needsConfluentOptions(l.schema, paths) {
+		job.implied, paths = confluentOptions, append(slices.Clip(paths), confluentOptions)
+	}
 	key := own.appendTo(appendText(make([]byte, 0, 1024), name))
 	for _, path := range paths {
 		dep, err := l.dependency(ctx, path)

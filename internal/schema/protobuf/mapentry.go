@@ -7,85 +7,168 @@ import (
 	"strings"
 
 	"github.com/bufbuild/protocompile/ast"
+	"github.com/bufbuild/protocompile/parser"
+	"github.com/bufbuild/protocompile/walk"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-// RestoreMaps rewrites repeated fields of nested messages with the option map_entry as
-// map fields. Confluent's Java serializer prints maps in that form, which the compiler
-// refuses. A text without them, or one that does not parse, is returned as it is.
-func RestoreMaps(text []byte) []byte {
-	if !bytes.Contains(text, []byte("map_entry")) || len(text) > MaxBytes {
-		return text
+// takeEntries returns the messages with the option map_entry, and removes the option, which the
+// compiler refuses. Confluent's Java client prints a map as a repeated field of such a message.
+func takeEntries(file *ast.FileNode) map[ast.Node]bool {
+	entries := map[ast.Node]bool{}
+	_ = ast.Walk(file, &ast.SimpleVisitor{DoVisitMessageNode: func(m *ast.MessageNode) error {
+		m.Decls = slices.DeleteFunc(m.Decls, func(decl ast.MessageElement) bool {
+			o, ok := decl.(*ast.OptionNode)
+			if !ok || o.Name.Parts[0].IsExtension() || o.Name.Parts[0].Value() != "map_entry" {
+				return false
+			}
+			entries[m] = o.Val.Value() == ast.Identifier("true")
+			return true
+		})
+		return nil
+	}})
+	return entries
+}
+
+// restoreMaps turns the declared entries of a linked file into those of maps, each at its index.
+// An entry that no map could have stays a message, which has the same encoding.
+func restoreMaps(file parser.Result, entries map[ast.Node]bool) {
+	if len(entries) == 0 {
+		return
 	}
+	users := map[string][]*descriptorpb.FieldDescriptorProto{} // by the full name of a type
+	_ = walk.DescriptorProtos(file.FileDescriptorProto(), func(_ protoreflect.FullName, m proto.Message) error {
+		if field, ok := m.(*descriptorpb.FieldDescriptorProto); ok {
+			users[field.GetTypeName()] = append(users[field.GetTypeName()], field)
+		}
+		return nil
+	})
+	_ = walk.DescriptorProtos(file.FileDescriptorProto(), func(name protoreflect.FullName, m proto.Message) error {
+		parent, _ := m.(*descriptorpb.DescriptorProto)
+		for _, entry := range parent.GetNestedType() {
+			fields := users[fmt.Sprintf(".%s.%s", name, entry.GetName())]
+			if !entries[file.Node(entry)] || len(fields) != 1 || !slices.Contains(parent.Field, fields[0]) || !isMap(fields[0], entry) {
+				continue
+			}
+			entry.Name = new(entryName(fields[0].GetName()))
+			entry.Options = &descriptorpb.MessageOptions{MapEntry: new(true)}
+			fields[0].TypeName = new(fmt.Sprintf(".%s.%s", name, entry.GetName()))
+		}
+		return nil
+	})
+}
+
+func isMap(field *descriptorpb.FieldDescriptorProto, entry *descriptorpb.DescriptorProto) bool {
+	is := func(i int, name string) bool {
+		f := entry.Field[i]
+		return f.GetName() == name && int(f.GetNumber()) == i+1 && f.GetLabel() == descriptorpb.FieldDescriptorProto_LABEL_OPTIONAL && f.OneofIndex == nil
+	}
+	noKeys := []protoreflect.Kind{protoreflect.FloatKind, protoreflect.DoubleKind, protoreflect.BytesKind, protoreflect.MessageKind, protoreflect.EnumKind}
+	return field.GetLabel() == descriptorpb.FieldDescriptorProto_LABEL_REPEATED && len(entry.Field) == 2 && is(0, "key") && is(1, "value") &&
+		len(entry.NestedType)+len(entry.EnumType) == 0 && !slices.Contains(noKeys, protoreflect.Kind(entry.Field[0].GetType()))
+}
+
+// entryName returns the name that protoc gives to the entry of a map field.
+func entryName(field string) (name string) {
+	for word := range strings.FieldsFuncSeq(field, func(r rune) bool { return r == '_' }) {
+		name += strings.ToUpper(word[:1]) + word[1:]
+	}
+	return name + "Entry"
+}
+
+// Indexes lists the index of each message of a text, which the header of a Confluent frame holds.
+// Clients count in two ways. The lists are for comparison, and omit the entries of maps.
+type Indexes struct {
+	Declared string // counting the declarations of messages, as the Java client does
+	Compiled string // also counting the message that a map or a group implies, as a descriptor does
+	Entries  bool   // the text declares the entry of a map
+}
+
+// ReadIndexes needs no imports. A text that does not parse has no indexes.
+func ReadIndexes(text []byte) Indexes {
 	var t tree
 	if t.parse("", text); len(t.problems) > 0 {
+		return Indexes{}
+	}
+	return t.indexes()
+}
+
+// Indexes returns those of the file's own text.
+func (f *File) Indexes() Indexes { return f.root.text.indexes() }
+
+func (t *tree) indexes() Indexes {
+	var declared, compiled []byte
+	counts := [][2]int{{}} // of the messages so far in each open scope
+	opens := func(n ast.Node) bool {
+		_, message := n.(*ast.MessageNode)
+		_, group := n.(*ast.GroupNode)
+		return message || group
+	}
+	_ = ast.Walk(t.file, ast.NoOpVisitor{}, ast.WithBefore(func(n ast.Node) error {
+		count := &counts[len(counts)-1]
+		switch n := n.(type) {
+		case *ast.MessageNode:
+			if !t.entries[n] {
+				declared = fmt.Appendf(declared, "%d %s %d\n", len(counts), n.Name.Val, count[0])
+				compiled = fmt.Appendf(compiled, "%d %s %d\n", len(counts), n.Name.Val, count[1])
+			}
+			count[0]++
+			count[1]++
+		case *ast.MapFieldNode, *ast.GroupNode:
+			count[1]++
+		}
+		if opens(n) {
+			counts = append(counts, [2]int{})
+		}
+		return nil
+	}), ast.WithAfter(func(n ast.Node) error {
+		if opens(n) {
+			counts = counts[:len(counts)-1]
+		}
+		return nil
+	}))
+	return Indexes{string(declared), string(compiled), len(t.entries) > 0}
+}
+
+// EntriesLast moves the declared entries of maps behind the other nested messages, which then
+// have the same indexes whether a client counts the entries or skips them.
+func EntriesLast(text []byte) []byte {
+	var t tree
+	if !bytes.Contains(text, []byte("map_entry")) {
 		return text
+	} else if t.parse("", text); len(t.problems) > 0 {
+		return text
+	}
+	offset := func(n ast.Node) int { return t.source.original(t.file.NodeInfo(n).Start().Offset) }
+	type edit struct {
+		from, to int
+		text     string
 	}
 	var edits []edit
 	_ = ast.Walk(t.file, &ast.SimpleVisitor{DoVisitMessageNode: func(m *ast.MessageNode) error {
-		edits = append(edits, mapEdits(m)...)
+		var before []*ast.MessageNode // entries that precede the next message
+		for _, decl := range m.Decls {
+			if nested, ok := decl.(*ast.MessageNode); ok && t.entries[nested] {
+				before = append(before, nested)
+			} else if ok {
+				for _, entry := range before {
+					from, to, end := offset(entry), offset(entry.CloseBrace)+1, offset(m.CloseBrace)
+					edits = append(edits, edit{from, to, ""}, edit{end, end, "  " + string(text[from:to]) + "\n"})
+				}
+				before = nil
+			}
+		}
 		return nil
 	}})
-	if len(edits) == 0 {
-		return text
-	}
-	slices.SortFunc(edits, func(a, b edit) int { return int(a.first.Start() - b.first.Start()) })
+	slices.SortStableFunc(edits, func(a, b edit) int { return a.from - b.from })
 	var out []byte
 	done := 0
 	for _, e := range edits {
-		out = append(append(out, t.source.bare[done:t.file.NodeInfo(e.first).Start().Offset]...), e.text...)
-		last := t.file.NodeInfo(e.last)
-		done = last.Start().Offset + len(last.RawText())
-	}
-	return append(out, t.source.bare[done:]...)
-}
-
-// An edit replaces a range of nodes.
-type edit struct {
-	first, last ast.Node
-	text        string
-}
-
-func mapEdits(m *ast.MessageNode) (edits []edit) {
-	entries := map[string]edit{} // by name; the text is the map type
-	for _, decl := range m.Decls {
-		if nested, ok := decl.(*ast.MessageNode); ok && mapType(nested) != "" {
-			entries[nested.Name.Val] = edit{nested, nested, mapType(nested)}
+		if e.from >= done { // else it is inside an entry that has moved
+			out, done = append(append(out, text[done:e.from]...), e.text...), e.to
 		}
 	}
-	for _, decl := range m.Decls {
-		field, ok := decl.(*ast.FieldNode)
-		if !ok || !field.Label.Repeated {
-			continue
-		}
-		name, own := string(field.FldType.AsIdentifier()), "."+m.Name.Val+"."
-		if at := strings.LastIndex("."+name, own); at >= 0 {
-			name = name[at+len(own)-1:]
-		}
-		if entry, ok := entries[name]; ok {
-			edits = append(edits, edit{field.Label.KeywordNode, field.FldType, entry.text}, edit{entry.first, entry.last, ""})
-			delete(entries, name)
-		}
-	}
-	return edits
-}
-
-// mapType returns the type that a message is the entry of, or "".
-func mapType(m *ast.MessageNode) string {
-	var entry bool
-	types := map[uint64]ast.Identifier{}
-	for _, decl := range m.Decls {
-		switch d := decl.(type) {
-		case *ast.OptionNode:
-			name := d.Name.Parts[0]
-			entry = !name.IsExtension() && name.Value() == "map_entry" && d.Val.Value() == ast.Identifier("true")
-		case *ast.FieldNode:
-			if d.Tag != nil && !d.Label.Repeated {
-				types[d.Tag.Val] = d.FldType.AsIdentifier()
-			}
-		}
-	}
-	if !entry || len(m.Decls) != 3 || types[1] == "" || types[2] == "" {
-		return ""
-	}
-	return fmt.Sprintf("map<%s, %s>", types[1], types[2])
+	return append(out, text[done:]...)
 }

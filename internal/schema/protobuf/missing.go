@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/bufbuild/protocompile/ast"
 	"github.com/bufbuild/protocompile/walk"
@@ -53,6 +54,11 @@ func (u *unit) removeMissingImports(file *descriptorpb.FileDescriptorProto, deps
 // visibleExtensions returns a test of whether a name, qualified or not, is that of
 // an extension in the file or in an import that was supplied.
 func (u *unit) visibleExtensions(file *descriptorpb.FileDescriptorProto) func(name string) bool {
+	names := sync.OnceValue(func() map[string]bool { return u.extensionNames(file) })
+	return func(name string) bool { return names()[name] }
+}
+
+func (u *unit) extensionNames(file *descriptorpb.FileDescriptorProto) map[string]bool {
 	names := map[string]bool{}
 	add := func(full protoreflect.FullName) {
 		names["."+string(full)] = true
@@ -88,7 +94,7 @@ func (u *unit) visibleExtensions(file *descriptorpb.FileDescriptorProto) func(na
 			}
 		}
 	}
-	return func(name string) bool { return names[name] }
+	return names
 }
 
 // blameImports replaces the problems of linking with one for each missing import

@@ -15,9 +15,10 @@ type tree struct {
 	key      digest    // of the text and the path
 	done     sync.Once // guards the fields below
 	source   *source
-	words    map[string]bool // names and keywords
-	file     *ast.FileNode   // nil if nothing could be read; then there are problems
-	problems []Problem       // their positions lack the file
+	words    map[string]bool   // names and keywords
+	file     *ast.FileNode     // nil if nothing could be read; then there are problems
+	entries  map[ast.Node]bool // see takeEntries
+	problems []Problem         // their positions lack the file
 }
 
 func (t *tree) parse(name string, text []byte) {
@@ -35,6 +36,9 @@ func (t *tree) parse(name string, text []byte) {
 	found := &problems{source: t.source}
 	file, err := parser.Parse(name, bytes.NewReader(t.source.bare), reporter.NewHandler(found.reporter()))
 	t.file, t.problems = file, found.list
+	if err == nil && t.words["map_entry"] {
+		t.entries = takeEntries(file)
+	}
 	if file == nil && len(t.problems) == 0 {
 		t.problems = []Problem{{Message: fmt.Sprint(err)}}
 	}

@@ -27,8 +27,10 @@ type unit struct {
 	done     sync.Once   // guards the fields below
 	name     string
 	source   *source
-	public   bool // it may pass on the names of its imports
-	shared   bool // linked and tree are another unit's
+	text     *tree
+	dropped  []string // names of the options that were not interpreted
+	public   bool     // it may pass on the names of its imports
+	shared   bool     // linked and tree are another unit's
 	imports  []*unit
 	missing  []missingImport // that the file could take names from
 	linked   linker.File
@@ -45,6 +47,7 @@ type job struct {
 	tree     *tree
 	role     role
 	imports  []dependency
+	implied  string // one of imports that the text does not name
 	compiler *Compiler
 }
 
@@ -56,7 +59,7 @@ func (u *unit) compile(j job) {
 			u.refuse("the Protobuf compiler failed on this file: %v", p)
 		}
 	}()
-	u.source, u.public = j.tree.source, j.tree.words["public"]
+	u.text, u.source, u.public = j.tree, j.tree.source, j.tree.words["public"]
 	if j.tree.file == nil {
 		u.problems = j.tree.problems
 		return
@@ -92,14 +95,15 @@ func (u *unit) link(j job, found *problems) error {
 		return err
 	}
 	file := parsed.FileDescriptorProto()
-	u.removeMissingImports(file, j.imports)
-	var droppedOptions []string
-	switch {
-	case j.role != proposed: // to interpret custom options is most of a compilation
-		droppedOptions = dropCustomOptions(file, func(string) bool { return false })
-	case len(u.missing) > 0:
-		droppedOptions = dropCustomOptions(file, u.visibleExtensions(file))
+	if j.implied != "" {
+		file.Dependency = append(file.Dependency, j.implied)
 	}
+	u.removeMissingImports(file, j.imports)
+	declared := func(string) bool { return false } // to interpret custom options is most of a compilation
+	if j.role == proposed {
+		declared = u.visibleExtensions(file)
+	}
+	u.dropped = dropUnknownOptions(file, declared)
 	var files linker.Files
 	for _, dep := range u.imports {
 		if j.role != proposed {
@@ -110,7 +114,7 @@ func (u *unit) link(j job, found *problems) error {
 	}
 	symbols := &linker.Symbols{}
 	if u.tree, err = linker.Link(parsed, files, symbols, handler); err != nil {
-		found.blameImports(j.tree.file, u.missing, droppedOptions)
+		found.blameImports(j.tree.file, u.missing, u.dropped)
 		return err
 	}
 	u.linked = u.tree
@@ -120,6 +124,7 @@ func (u *unit) link(j job, found *problems) error {
 	if err := u.tree.ValidateOptions(handler, symbols); err != nil {
 		return err
 	}
+	restoreMaps(u.tree, j.tree.entries)
 	if err := u.describe(); err != nil {
 		return err
 	}

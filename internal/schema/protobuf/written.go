@@ -2,6 +2,7 @@ package protobuf
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -20,7 +21,7 @@ func MayHaveRules(text []byte) bool { return bytes.Contains(text, []byte("valida
 // Read scans a text. It needs no imports, so it also sees options that a compilation drops.
 // Of a text that does not parse it returns what could be read.
 func Read(text []byte) Written {
-	s := scanner{rest: text[:min(len(text), MaxBytes)], rules: map[string][]string{}}
+	s := scanner{rest: text[:min(len(text), MaxBytes)], rules: map[string][]string{}, wanted: isRule}
 	s.block("", "", 0)
 	w := Written{Rules: map[string]string{}}
 	for _, name := range s.messages {
@@ -33,12 +34,60 @@ func Read(text []byte) Written {
 	return w
 }
 
+func isRule(path string) bool {
+	return strings.HasPrefix(path, "(buf.validate.") || strings.HasPrefix(path, "(validate.")
+}
+
+// UnknownOptions spells the options that the compilation dropped, one value on a line.
+// The ways to write one set of options give one text.
+func (f *File) UnknownOptions() string {
+	if len(f.root.dropped) == 0 {
+		return ""
+	}
+	unknown := map[string]bool{}
+	for _, name := range f.root.dropped {
+		unknown[strings.TrimPrefix(name, ".")] = true
+	}
+	s := scanner{rest: f.root.source.text, rules: map[string][]string{}, wanted: func(path string) bool {
+		first, _, _ := strings.Cut(path, ".")
+		parts := strings.FieldsFunc(path, func(r rune) bool { return r == '(' || r == ')' })
+		return unknown[first] || slices.ContainsFunc(parts, func(part string) bool { return unknown[part] })
+	}}
+	s.block("", "", 0)
+	var lines []string
+	for owner, leaves := range s.rules {
+		count := map[string]int{} // the values of a list keep their order
+		for _, leaf := range leaves {
+			path, _, _ := strings.Cut(leaf, " = ")
+			count[path]++
+			lines = append(lines, fmt.Sprint(owner, " ", count[path], " ", leaf))
+		}
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "\n")
+}
+
+// HasComments reports whether a text has a comment.
+func HasComments(text []byte) bool {
+	for ; len(text) > 0; text = text[skipped(text):] {
+		at := bytes.IndexAny(text, `/"'`)
+		if at < 0 {
+			break
+		}
+		if text = text[at:]; gap(text) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // A scanner records names with a leading dot and without the package, which may come last.
 type scanner struct {
 	rest     []byte
 	pkg      string
 	messages []string
-	rules    map[string][]string
+	rules    map[string][]string // the wanted options, by owner
+	wanted   func(path string) bool
 }
 
 func (s *scanner) qualify(name string) string { return strings.TrimPrefix(s.pkg+name, ".") }
@@ -104,7 +153,7 @@ func (s *scanner) option(owner string) (end string) {
 	}
 	path := strings.Replace(name.String(), "(.", "(", 1)
 	leaves, end := s.value(path, s.next(), 0)
-	if strings.HasPrefix(path, "(buf.validate.") || strings.HasPrefix(path, "(validate.") {
+	if s.wanted(path) {
 		s.rules[owner] = append(s.rules[owner], leaves...)
 	}
 	return end

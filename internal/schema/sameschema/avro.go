@@ -18,7 +18,7 @@ func avroParts(s *evctl.Schema) ([][]byte, error) {
 		return nil, err
 	}
 	types := avroTypes{}
-	root := types.hoist(AvroDocument(doc.Root))
+	root := types.hoist(AvroDocument(respell(doc.Root)))
 	if avro.IsProtocol(doc.Root) {
 		parsed, err := avro.Parse(s)
 		if err != nil {
@@ -30,7 +30,7 @@ func avroParts(s *evctl.Schema) ([][]byte, error) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Refs)) {
 		if ref, err := jsondoc.Parse(name, s.Refs[name].Text); err == nil {
-			types.hoist(AvroDocument(ref.Root))
+			types.hoist(AvroDocument(respell(ref.Root)))
 		}
 	}
 	return types.reach(root, [][]byte{root.Canonical()}), nil
@@ -45,19 +45,19 @@ func holdsTypes(member string) bool {
 }
 
 // hoist replaces the declarations in a form by their names, and drops the property
-// that Java's code generator adds to strings and maps.
+// that Java's code generator adds to strings and maps, and a null doc.
 func (t avroTypes) hoist(n *jsondoc.Node) *jsondoc.Node {
 	for i, item := range n.Items {
 		n.Items[i] = t.hoist(item)
 	}
 	n = &jsondoc.Node{Kind: n.Kind, Bool: n.Bool, Text: n.Text, Items: n.Items,
-		Members: slices.DeleteFunc(slices.Clone(n.Members), func(m jsondoc.Member) bool { return m.Name == "avro.java.string" })}
+		Members: slices.DeleteFunc(slices.Clone(n.Members), func(m jsondoc.Member) bool {
+			return m.Name == "avro.java.string" || m.Name == "doc" && m.Value.Kind == jsondoc.Null
+		})}
 	named := slices.Contains(avroNamed, n.TextOf("type"))
 	for i, m := range n.Members {
 		if holdsTypes(m.Name) {
 			n.Members[i].Value = t.hoist(m.Value)
-		} else if m.Name == "default" && m.Value.Kind == jsondoc.Number { // Java prints 1 as 1.0
-			n.Members[i].Value = &jsondoc.Node{Kind: jsondoc.Number, Text: strings.TrimSuffix(m.Value.Text, ".0")}
 		} else if m.Name == "aliases" {
 			slices.SortFunc(m.Value.Items, func(a, b *jsondoc.Node) int { return strings.Compare(a.Text, b.Text) })
 		}

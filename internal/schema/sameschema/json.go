@@ -47,7 +47,7 @@ func jsonParts(s *evctl.Schema) ([][]byte, error) {
 			}
 			node.Text = fmt.Sprintf("\x00%d#%s", numbers[target.File], fragment)
 		}
-		parts = append(parts, doc.Root.Canonical())
+		parts = append(parts, respell(doc.Root).Canonical())
 	}
 	return parts, nil
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
-// protobufParts returns the file without its place and its import paths, and each
-// imported type that its fields reach.
+// protobufParts returns the file without its place and its import paths, each imported type
+// that its fields reach, and the message indexes that survive a registry's reprint.
 func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	whole := *s
 	whole.Message = "" // a registry stores files, not messages
@@ -28,6 +28,7 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	d := protobuf.ToProto(file.FileDescriptor)
 	d.Name, d.Dependency, d.PublicDependency, d.WeakDependency = nil, nil, nil, nil
 	normalizeTypes(d.MessageType, d.EnumType)
+	sortBy(d.Extension, (*descriptorpb.FieldDescriptorProto).GetName)
 	all := []proto.Message{d}
 	used := usedTypes{}
 	used.addAll(file.Messages())
@@ -51,7 +52,7 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 			return nil, err
 		}
 	}
-	return append(parts, validationRules(s, used)), nil
+	return append(parts, validationRules(s, used), []byte(file.UnknownOptions()), []byte(file.Indexes().Declared)), nil
 }
 
 // validationRules spells the rules of the used types, which a compilation drops if it lacks their import.
@@ -118,6 +119,7 @@ func normalizeMessage(m *descriptorpb.DescriptorProto) {
 		}
 	}
 	sortBy(m.Field, (*descriptorpb.FieldDescriptorProto).GetNumber)
+	sortBy(m.Extension, (*descriptorpb.FieldDescriptorProto).GetName)
 	sortBy(m.ReservedRange, (*descriptorpb.DescriptorProto_ReservedRange).GetStart)
 	sortBy(m.ExtensionRange, (*descriptorpb.DescriptorProto_ExtensionRange).GetStart)
 	slices.Sort(m.ReservedName)

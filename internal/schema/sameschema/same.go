@@ -2,6 +2,7 @@
 //
 // Registries and serializers print a schema anew, and name its references in their own
 // way. [Key] ignores both, and covers the content of everything that the schema uses.
+// The order of members, the place of a oneof and the spelling of a number do not count.
 // Annotations that a registry stores, such as descriptions and options, count.
 package sameschema
 

@@ -1,6 +1,7 @@
 package sameschema
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
@@ -24,7 +25,10 @@ func TestSame(t *testing.T) {
 		fixed  = `{"type":"fixed","name":"n.M","size":4}`
 		header = `syntax = "proto3"; package shop; `
 		money  = header + `message Money { int64 minor = 1; }`
+		labels = `repeated .shop.Order.LabelsEntry labels = 1; `
+		entry  = `message LabelsEntry { option map_entry = true; string key = 1; string value = 2; } `
 	)
+	order := func(body string) string { return header + `message Order { ` + body + ` } ` }
 	posted := func(path, name string) string {
 		return header + `import "` + path + `"; message Posted { ` + name + ` total = 1; }`
 	}
@@ -43,6 +47,8 @@ func TestSame(t *testing.T) {
 		"logical type":      {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","logicalType":"uuid"}`)}, false},
 		"default":           {evctl.Avro, texts{record(`"int","default":1`)}, texts{record(`"int","default":2`)}, false},
 		"reprinted default": {evctl.Avro, texts{record(`"double","default":1`)}, texts{record(`"double","default":1.0`)}, true},
+		"respelled numbers": {evctl.Avro, texts{record(`{"type":"array","items":"double"},"default":[0.00,1e2,-0.50]`)}, texts{record(`{"type":"array","items":"double"},"default":[0.0,100.0,-5E-1]`)}, true},
+		"large numbers":     {evctl.Avro, texts{record(`"long","default":9007199254740993`)}, texts{record(`"long","default":9007199254740992`)}, false},
 		"inlined reference": {evctl.Avro, texts{record(`"M"`), "money", fixed}, texts{record(`{"type":"fixed","name":"M","size":4}`)}, true},
 		"changed reference": {evctl.Avro, texts{record(`"M"`), "n.M", fixed}, texts{record(`"M"`), "n.M", `{"type":"fixed","name":"n.M","size":8}`}, false},
 		"recursive":         {evctl.Avro, texts{record(`["null","A"]`)}, texts{record(`["null","n.A"]`)}, true},
@@ -54,11 +60,24 @@ func TestSame(t *testing.T) {
 		"normalized": {evctl.Protobuf,
 			texts{header + `message A { reserved 9, 7; oneof z { int32 c = 3; } message N {} map<string, N> m = 2; oneof y { int32 a = 1; } }`},
 			texts{header + `message A { reserved 7; reserved 9; map<string, .shop.A.N> m = 2; oneof y { int32 a = 1; } oneof z { int32 c = 3; } message N {} }`}, true},
+		"a declared entry moves an index": {evctl.Protobuf, texts{order(`map<string, string> labels = 1; message Paid {}`)}, texts{order(labels + entry + `message Paid {}`)}, false},
+		"a declared entry comes last":     {evctl.Protobuf, texts{order(`message Paid {} map<string, string> labels = 1;`)}, texts{order(labels + `message Paid {}` + entry)}, true},
+		"an entry in lower case":          {evctl.Protobuf, texts{order(`map<string, string> labels = 1;`)}, texts{order(strings.ReplaceAll(labels+entry, "Labels", "labels"))}, true},
+		"an unknown option":               {evctl.Protobuf, texts{order(`int32 n = 1 [(a.b) = 1];`)}, texts{order(`int32 n = 1 [(a.b) = 2];`)}, false},
+		"an unknown plain option":         {evctl.Protobuf, texts{order(`option team = "a";`)}, texts{order(`option team = "b";`)}, false},
+		"an unknown option respelled":     {evctl.Protobuf, texts{order(`option (a).x = 1; option (a).y = "z";`)}, texts{order(`option (a) = {y: 'z', x: 1};`)}, true},
+		"an unknown list":                 {evctl.Protobuf, texts{order(`option (a) = {p: [{k: 1, v: 1}, {k: 2, v: 2}]};`)}, texts{order(`option (a) = {p: [{k: 1, v: 2}, {k: 2, v: 1}]};`)}, false},
+		"Confluent's option": {evctl.Protobuf, texts{order(`int32 n = 1 [(confluent.field_meta).tags = "PII"];`)},
+			texts{order(`int32 n = 1 [(.confluent.field_meta) = {tags: ["PII"]}];`) + `import "confluent/meta.proto";`}, true},
+		"a team's own metadata.proto": {evctl.Protobuf, texts{posted("metadata/metadata.proto", "Money"), "metadata/metadata.proto", money},
+			texts{posted("metadata/metadata.proto", "Money"), "metadata/metadata.proto", header + `message Money {}`}, false},
 		"message order": {evctl.Protobuf, texts{header + `message A {} message B {}`}, texts{header + `message B {} message A {}`}, false},
 		"invalid":       {evctl.Protobuf, texts{"message A {"}, texts{"message B {"}, false},
 
-		"compact":     {evctl.JSON, texts{"{\n \"type\": \"object\",\r\n \"title\": \"a\"}"}, texts{`{"title":"a","type":"object"}`}, true},
-		"description": {evctl.JSON, texts{`{"description":"a"}`}, texts{`{"description":"b"}`}, false},
+		"compact":         {evctl.JSON, texts{"{\n \"type\": \"object\",\r\n \"title\": \"a\"}"}, texts{`{"title":"a","type":"object"}`}, true},
+		"respelled bound": {evctl.JSON, texts{`{"maximum":1.50e+3}`}, texts{`{"maximum":1500}`}, true},
+		"another bound":   {evctl.JSON, texts{`{"maximum":10}`}, texts{`{"maximum":1.0}`}, false},
+		"description":     {evctl.JSON, texts{`{"description":"a"}`}, texts{`{"description":"b"}`}, false},
 		"renamed references": {evctl.JSON,
 			texts{`{"properties":{"a":{"$ref":"a.json#/x"},"b":{"$ref":"events/b@1"}}}`, "evctl:///a.json", `{"x":{}}`, "events/b@1", `{"type":"string"}`},
 			texts{`{"properties":{"b":{"$ref":"two"},"a":{"$ref":"one#/x"}}}`, "one", `{ "x": {} }`, "two", `{"type":"string"}`}, true},

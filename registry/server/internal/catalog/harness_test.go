@@ -38,6 +38,7 @@ func runSuite(t *testing.T, fresh func(testing.TB) string) {
 	for name, test := range map[string]func(*testing.T, string){
 		"register": testRegister, "bad input": testBadInput, "deletes": testDeletes, "references": testReferences,
 		"configs": testConfigs, "metadata": testMetadata, "import": testImport, "contexts": testContexts,
+		"message indexes": testMessageIndexes, "structure": testStructure, "only new is validated": testOnlyNewIsValidated,
 		"one winner": testOneWinner, "changed basis": testChangedBasis, "verdicts": testVerdicts, "backup of format 1": testBackupOfFormat1,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, fresh(t)) })

@@ -3,8 +3,6 @@ package catalog
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"math"
@@ -89,11 +87,13 @@ type proposal struct {
 	basis
 	request    Request
 	content    Content       // as it would be stored, but for versionProperty
+	sent       *Schema       // the text before it is printed, without an id
 	source     *evctl.Schema // for the Decider
 	textDigest string
+	normalize  bool
 }
 
-// propose resolves the references, and validates and canonicalises the text. A request
+// propose resolves the references, and validates a schema that is new. A request
 // without text stands for the latest version with other metadata or rules.
 func (c *Catalog) propose(ctx context.Context, b basis, r Request) (_ *proposal, err error) {
 	if err := c.reserveFor(ctx, b, r); err != nil {
@@ -111,32 +111,14 @@ func (c *Catalog) propose(ctx context.Context, b basis, r Request) (_ *proposal,
 	}
 	content.Type = cmp.Or(content.Type, "AVRO")
 	importing := b.mode == Import && r.ID > 0
-	normalize := r.Normalize || !importing && b.config.Normalize != nil && *b.config.Normalize
-	if normalize {
+	p.normalize = r.Normalize || !importing && b.config.Normalize != nil && *b.config.Normalize
+	if p.normalize {
 		sorted := schematext.NormalizeReferences(textReferences(content.References))
 		content.References = nil
 		for _, ref := range sorted {
 			content.References = append(content.References, Reference(ref))
 		}
 	}
-	if p.source, err = c.source(ctx, contextOf(b.subject), *content); err != nil {
-		return nil, err
-	}
-	canonical, err := schematext.Canonical(ctx, p.source, normalize)
-	// An import keeps the text, and so the GUID, that the other registry has, even if evctl
-	// finds it invalid. Serialized Protobuf has no white space, and is stored as source.
-	verbatim := importing && !normalize && (json.Valid(p.source.Text) || content.Type == "PROTOBUF" && strings.Contains(content.Text, " "))
-	if verbatim && errors.Is(err, schematext.ErrInvalid) {
-		canonical, err = content.Text, nil
-	}
-	if err != nil {
-		return nil, textError(err)
-	}
-	if !verbatim {
-		content.Text = canonical
-	}
-	p.source.Subject, p.source.Version, p.source.Text = b.subject, b.nextVersion(), []byte(canonical)
-	p.textDigest = digest(content.Type, canonical, content.References)
 	content.Metadata, content.RuleSet = mergeMetadata(r.Metadata), mergeRuleSets(r.RuleSet)
 	if !importing {
 		var previous Content
@@ -146,7 +128,48 @@ func (c *Catalog) propose(ctx context.Context, b basis, r Request) (_ *proposal,
 		content.Metadata = mergeMetadata(b.config.DefaultMetadata, cmp.Or(r.Metadata, previous.Metadata.withoutVersion()), b.config.OverrideMetadata)
 		content.RuleSet = mergeRuleSets(b.config.DefaultRuleSet, cmp.Or(r.RuleSet, previous.RuleSet), b.config.OverrideRuleSet)
 	}
+	err = c.parse(ctx, p, importing)
+	if errors.Is(err, schematext.ErrInvalid) && p.sent != nil {
+		// Other registries accept what evctl finds invalid, and the producers of such a schema keep its id.
+		if importing && (content.Type == "PROTOBUF" || json.Valid(p.source.Text)) || c.known(ctx, p, *content) != nil {
+			return p, nil
+		}
+		for range c.twins(ctx, p, p.versions) {
+			return p, nil
+		}
+	}
+	if err != nil {
+		return nil, textError(err)
+	}
 	return p, nil
+}
+
+// parse sets the texts of a proposal. It sets them also for a schema that is readable but invalid.
+func (c *Catalog) parse(ctx context.Context, p *proposal, importing bool) error {
+	source, err := c.source(ctx, contextOf(p.subject), p.content)
+	if err == nil {
+		p.source, err = schematext.AsSent(ctx, source, p.request.Normalize)
+	}
+	if err != nil {
+		return err
+	}
+	p.source.Subject, p.source.Version = p.subject, p.nextVersion()
+	p.content.Text = string(p.source.Text)
+	p.sent = &Schema{Context: contextOf(p.subject), Content: p.content}
+	if i := slices.IndexFunc(p.versions, func(e Entry) bool { return e.hasText(p.content) }); i >= 0 && !p.normalize {
+		p.textDigest = p.versions[i].textDigest
+		return nil
+	}
+	canonical, err := schematext.Canonical(ctx, p.source, p.normalize)
+	if err != nil {
+		canonical = p.content.Text
+	}
+	p.textDigest = digest(p.content.Type, canonical, p.content.References)
+	// An import keeps the text, and so the GUID, that the other registry has.
+	if p.content.Type != "PROTOBUF" && (!importing || p.normalize) {
+		p.content.Text, p.source.Text = canonical, []byte(canonical)
+	}
+	return err
 }
 
 // pinReferences replaces Latest by a number, so that an id never changes its meaning.
@@ -161,12 +184,7 @@ func (p *proposal) pinReferences() (refs []Reference, _ error) {
 	return refs, nil
 }
 
-func digest(parts ...any) string {
-	sum := sha256.Sum256(marshal(parts))
-	return hex.EncodeToString(sum[:])
-}
-
-// match returns the newest of the versions that has the proposed content, with the
+// match returns the best of the versions that has the proposed schema, with the
 // metadata and rules that a registration would give it or, with asSent, those of the request.
 func (c *Catalog) match(ctx context.Context, p *proposal, versions []Entry, asSent bool) (Entry, bool) {
 	same := func(e Entry, metadata *Metadata, rules *RuleSet) bool {
@@ -176,27 +194,12 @@ func (c *Catalog) match(ctx context.Context, p *proposal, versions []Entry, asSe
 		}
 		return sameJSON(stored, metadata) && sameJSON(e.RuleSet, rules)
 	}
-	for _, deleted := range []bool{false, true} {
-		for _, e := range slices.Backward(versions) {
-			if e.Deleted != deleted || e.textDigest != p.textDigest && !c.inlines(ctx, p, e) {
-				continue
-			}
-			if same(e, p.content.Metadata, p.content.RuleSet) || asSent && same(e, mergeMetadata(p.request.Metadata), mergeRuleSets(p.request.RuleSet)) {
-				return e, true
-			}
+	for e := range c.twins(ctx, p, versions) {
+		if same(e, p.content.Metadata, p.content.RuleSet) || asSent && same(e, mergeMetadata(p.request.Metadata), mergeRuleSets(p.request.RuleSet)) {
+			return e, true
 		}
 	}
 	return Entry{}, false
-}
-
-// inlines reports whether the proposal is a stored Avro schema with its references
-// written out, which is what a serializer of generated classes sends.
-func (c *Catalog) inlines(ctx context.Context, p *proposal, e Entry) bool {
-	if p.content.Type != "AVRO" || e.Type != "AVRO" || len(p.content.References) > 0 || len(e.References) == 0 {
-		return false
-	}
-	text, err := c.Format(ctx, e.Schema, "resolved")
-	return err == nil && text == string(p.source.Text)
 }
 
 func filter(entries []Entry, keep func(Entry) bool) []Entry {

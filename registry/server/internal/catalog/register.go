@@ -102,10 +102,15 @@ func (c *Catalog) add(ctx context.Context, p *proposal) (Entry, error) {
 		}
 	}
 	schema := &Schema{
-		Context: contextOf(p.subject), ID: r.ID, Content: content,
-		GUID:       schematext.GUID(content.Text, textReferences(content.References), marshal(content.Metadata), marshal(content.RuleSet)),
+		Context: contextOf(p.subject), ID: r.ID, Content: content, asSent: content.Type == "PROTOBUF",
 		textDigest: p.textDigest, digest: digest(p.textDigest, content.Metadata, content.RuleSet),
 	}
+	if p.mode != Import {
+		if known := c.known(ctx, p, content); known != nil && slices.Equal(known.References, content.References) {
+			schema.Content, schema.textDigest, schema.digest = known.Content, known.textDigest, known.digest
+		}
+	}
+	schema.GUID = schematext.GUID(schema.Text, textReferences(schema.References), marshal(schema.Metadata), marshal(schema.RuleSet))
 	return write(ctx, c, func(t *transaction) (Entry, error) {
 		if !p.equal(c.basis(t.state, p.subject, r)) {
 			return Entry{}, errStale
@@ -160,7 +165,7 @@ func (t *transaction) insert(key versionKey, schema *Schema) (Entry, error) {
 		}
 	}
 	known := t.schemas[schema.key()]
-	if known != nil && known.digest != schema.digest {
+	if known != nil && known.digest != schema.digest && !sameJSON(&known.Content, &schema.Content) {
 		return Entry{}, Errorf(CodeNotPermitted, "Overwrite new schema with id %d in context %s is not permitted.", schema.ID, schema.Context)
 	}
 	if taken, _ := t.find(key.subject, key.number, WithDeleted); taken != nil && taken.ID != schema.ID {
@@ -186,7 +191,7 @@ func (t *transaction) insert(key versionKey, schema *Schema) (Entry, error) {
 // idOf returns the lowest id of equal content in the schema's context, or 0.
 func (s *state) idOf(schema *Schema) (id int) {
 	for _, other := range s.digests[schema.digest] {
-		if other.Context == schema.Context && (id == 0 || other.ID < id) {
+		if other.Context == schema.Context && other.Text == schema.Text && (id == 0 || other.ID < id) {
 			id = other.ID
 		}
 	}

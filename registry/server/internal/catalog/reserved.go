@@ -30,6 +30,9 @@ func (c *Catalog) verdict(ctx context.Context, p *proposal) (Verdict, error) {
 	}
 	history := p.history()
 	v, err := c.judge(ctx, history, p.source, p.config.Level)
+	if HasCode(err, CodeInvalidSchema) && c.changesNothing(ctx, p) {
+		v, err = Verdict{Compatible: true, Level: p.config.Level, Messages: []string{}}, nil
+	}
 	if err != nil || p.config.ValidateFields == nil || !*p.config.ValidateFields {
 		return v, err
 	}

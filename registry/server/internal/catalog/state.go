@@ -30,6 +30,7 @@ type schemaRecord struct {
 	Digest     string `json:"digest"`
 	TextDigest string `json:"textDigest,omitempty"`
 	GUID       string `json:"guid,omitempty"`
+	AsSent     bool   `json:"asSent,omitempty"`
 	Content
 }
 
@@ -94,7 +95,7 @@ type change struct {
 func (c change) encode() store.Record {
 	value := c.value
 	if s, ok := value.(*Schema); ok {
-		value = schemaRecord{s.digest, s.textDigest, s.GUID, s.Content}
+		value = schemaRecord{s.digest, s.textDigest, s.GUID, s.asSent, s.Content}
 	}
 	if value == nil {
 		return store.Record{Key: c.key}
@@ -136,7 +137,7 @@ func decode(records []store.Record) ([]change, error) {
 			return nil, fmt.Errorf("the store's record %s %q %d is damaged: %w", r.Kind, r.Name, r.Number, err)
 		}
 		if s, ok := value.(*schemaRecord); ok {
-			value = &Schema{Context: r.Name, ID: r.Number, GUID: s.GUID, Content: s.Content, digest: s.Digest, textDigest: s.TextDigest}
+			value = &Schema{Context: r.Name, ID: r.Number, GUID: s.GUID, Content: s.Content, digest: s.Digest, textDigest: s.TextDigest, asSent: s.AsSent}
 		}
 		changes[i] = change{r.Key, value}
 	}

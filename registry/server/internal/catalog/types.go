@@ -74,6 +74,8 @@ type Schema struct {
 
 	digest     string // of all content
 	textDigest string // of the type, the canonical text and the references
+	asSent     bool   // a Protobuf text that is not the reprint of an earlier release
+	identity   identity
 	mu         sync.RWMutex
 	memo       map[string][]byte
 }

@@ -9,13 +9,12 @@ import (
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// Canonical validates a schema and returns the text to store. Texts that differ in
-// white space have one result; with normalize, so have texts that differ in an order
-// without meaning. A result is its own result, also a normalized one without normalize.
-// Stores find schemas by this text, so it must not change between releases.
+// Canonical validates the result of [AsSent] and prints it. Texts that differ in white space
+// have one result; with normalize, so have texts that differ in an order without meaning.
+// Stores hold digests of the result, so it must not change between releases.
 //
-// A Protobuf schema may be a base64 FileDescriptorProto: give a Decider the result.
-// Its Message stays empty, so that the Decider compares every message of the file.
+// Avro and JSON Schema are stored in this form, as by Confluent. Protobuf is not: the print
+// has no comments, and Java counts other message indexes in it.
 func Canonical(ctx context.Context, s *evctl.Schema, normalize bool) (string, error) {
 	if s.Format == evctl.Protobuf {
 		return canonicalProtobuf(ctx, s, normalize)

@@ -19,17 +19,37 @@ import (
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
+// AsSent returns a Protobuf schema as a .proto text with the message indexes that its sender
+// writes, and any other schema as it is. A Java client that asks for normalization skips the
+// entries of maps when it counts.
+func AsSent(ctx context.Context, s *evctl.Schema, normalizes bool) (*evctl.Schema, error) {
+	if s.Format != evctl.Protobuf {
+		return s, nil
+	}
+	if IsDescriptor(string(s.Text)) {
+		return asText(ctx, new(protobuf.Compiler), s)
+	}
+	text := bytes.TrimPrefix(s.Text, []byte("\uFEFF"))
+	if normalizes {
+		text = protobuf.EntriesLast(text)
+	}
+	return withText(s, string(text)), nil
+}
+
+// IsDescriptor reports whether a Protobuf schema is in base64, as a FileDescriptorProto is sent.
+// A declaration of a .proto file has characters that base64 lacks.
+func IsDescriptor(text string) bool {
+	_, err := base64.StdEncoding.DecodeString(strings.TrimSpace(text))
+	return err == nil
+}
+
 // canonicalProtobuf prints the descriptor of a schema, so that a .proto file and the
-// descriptor that a serializer sends for it have one text. Comments are dropped.
+// descriptor that a serializer sends for it have one print.
 func canonicalProtobuf(ctx context.Context, s *evctl.Schema, normalize bool) (string, error) {
 	var compiler protobuf.Compiler
-	s, err := asText(ctx, &compiler, s)
-	if err != nil {
-		return "", err
-	}
 	file, err := compile(ctx, &compiler, s)
-	if err != nil {
-		return "", err
+	if err != nil || file.UnknownOptions() != "" { // a print would lack them
+		return string(s.Text), err
 	}
 	text, printed, err := reprint(ctx, &compiler, s, file, false)
 	if err == nil && !bytes.Equal(marshal(printed), marshal(file)) {
@@ -44,8 +64,8 @@ func canonicalProtobuf(ctx context.Context, s *evctl.Schema, normalize bool) (st
 }
 
 // reprint prints the compiled file of a schema, and compiles the print.
-func reprint(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema, file protoreflect.FileDescriptor, normalize bool) (string, protoreflect.FileDescriptor, error) {
-	d := protodesc.ToFileDescriptorProto(file)
+func reprint(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema, file *protobuf.File, normalize bool) (string, *protobuf.File, error) {
+	d := protodesc.ToFileDescriptorProto(file.FileDescriptor)
 	if normalize {
 		normalizeFile(d)
 	}
@@ -60,10 +80,6 @@ func reprint(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema, file pr
 // serialized returns a schema as a base64 FileDescriptorProto.
 func serialized(ctx context.Context, s *evctl.Schema) (string, error) {
 	var compiler protobuf.Compiler
-	s, err := asText(ctx, &compiler, s)
-	if err != nil {
-		return "", err
-	}
 	file, err := compile(ctx, &compiler, s)
 	if err != nil {
 		return "", err
@@ -72,8 +88,8 @@ func serialized(ctx context.Context, s *evctl.Schema) (string, error) {
 }
 
 // marshal returns the FileDescriptorProto of a file, under the name that clients expect.
-func marshal(file protoreflect.FileDescriptor) []byte {
-	d := protobuf.ToProto(file)
+func marshal(file *protobuf.File) []byte {
+	d := protobuf.ToProto(file.FileDescriptor)
 	d.Name = new("default")
 	data, _ := proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(d) // the compiler has checked its strings
 	return data
@@ -86,9 +102,9 @@ func withText(s *evctl.Schema, text string) *evctl.Schema {
 }
 
 // compile refuses a missing import, which the compiler would drop with the options that need it.
-func compile(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema) (protoreflect.FileDescriptor, error) {
+func compile(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema) (*protobuf.File, error) {
 	for _, path := range protobuf.Imports(s.Text) {
-		if s.Refs[path] == nil && !protobuf.Bundled(path) {
+		if s.Refs[path] == nil && !protobuf.Resolves(path) {
 			return nil, invalid("import %q is neither a reference nor a bundled file (google/protobuf, google/type, confluent)", path)
 		}
 	}
@@ -98,19 +114,14 @@ func compile(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema) (protor
 	} else if err != nil {
 		return nil, err
 	}
-	return file.FileDescriptor, nil
+	return file, nil
 }
 
-// asText prints a schema that is a base64 FileDescriptorProto, and returns any other as it is.
-// A declaration of a .proto file has characters that base64 lacks.
+// asText prints a base64 FileDescriptorProto.
 func asText(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema) (*evctl.Schema, error) {
-	encoded := strings.TrimSpace(string(s.Text))
-	if encoded == "" {
+	data, _ := base64.StdEncoding.DecodeString(strings.TrimSpace(string(s.Text)))
+	if len(data) == 0 {
 		return nil, invalid("the schema is empty")
-	}
-	data, err := base64.StdEncoding.DecodeString(encoded)
-	if err != nil {
-		return s, nil
 	}
 	d := new(descriptorpb.FileDescriptorProto)
 	options := proto.UnmarshalOptions{RecursionLimit: protobuf.MaxDepth, Resolver: new(protoregistry.Types)}
@@ -125,6 +136,7 @@ func asText(ctx context.Context, c *protobuf.Compiler, s *evctl.Schema) (*evctl.
 	if err != nil {
 		return nil, err
 	}
+	declareEntries(d.MessageType)
 	text, err := printFile(d, importer)
 	return withText(s, text), err
 }

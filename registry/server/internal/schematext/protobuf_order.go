@@ -52,6 +52,22 @@ func layoutMessage(info *descriptorpb.SourceCodeInfo, m *descriptorpb.Descriptor
 	}
 }
 
+// declareEntries makes the printer declare each entry of a map that precedes a nested message,
+// so that a client which counts declarations finds the indexes of the descriptor.
+func declareEntries(messages []*descriptorpb.DescriptorProto) {
+	followed := false
+	for _, m := range slices.Backward(messages) {
+		if !m.GetOptions().GetMapEntry() {
+			followed = true
+			declareEntries(m.NestedType)
+		} else if followed {
+			name := &descriptorpb.UninterpretedOption_NamePart{NamePart: new("map_entry"), IsExtension: new(false)}
+			option := &descriptorpb.UninterpretedOption{Name: []*descriptorpb.UninterpretedOption_NamePart{name}, IdentifierValue: new("true")}
+			m.Options = &descriptorpb.MessageOptions{UninterpretedOption: []*descriptorpb.UninterpretedOption{option}}
+		}
+	}
+}
+
 // normalizeFile sorts what has no order. Messages keep theirs, because the wire format
 // holds their indexes, and an enum keeps its first value, which is its default.
 func normalizeFile(d *descriptorpb.FileDescriptorProto) {

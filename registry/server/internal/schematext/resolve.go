@@ -1,8 +1,8 @@
 // Package schematext turns a submitted schema into what the registry stores and serves.
 //
 // [Resolve] joins a text with its references; the result is the input of a Decider
-// and of the other functions. [Canonical] validates it and returns the text to
-// store, [GUID] names that text, and [Render] prints it in another format.
+// and of the other functions. [AsSent] returns the text that its sender means, and
+// [Canonical] validates and prints it. [GUID] names a stored text, and [Render] prints it in another format.
 // The package never opens a file or a connection.
 package schematext
 
@@ -15,7 +15,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // Limits of one schema with all that it refers to. The parsers limit nesting.
@@ -49,11 +48,7 @@ type Source struct {
 }
 
 func (src Source) schema(file string) *evctl.Schema {
-	text := []byte(src.Text)
-	if src.Format == evctl.Protobuf {
-		text = protobuf.RestoreMaps(text)
-	}
-	return &evctl.Schema{Format: src.Format, File: file, Text: text}
+	return &evctl.Schema{Format: src.Format, File: file, Text: []byte(src.Text)}
 }
 
 // A Lookup returns the stored schema that a reference names.

@@ -52,9 +52,17 @@ func resolve(t testing.TB, src Source) *evctl.Schema {
 	return s
 }
 
+func printed(t testing.TB, s *evctl.Schema, normalize bool) (string, error) {
+	s, err := AsSent(t.Context(), s, normalize)
+	if err != nil {
+		return "", err
+	}
+	return Canonical(t.Context(), s, normalize)
+}
+
 func canonical(t testing.TB, s *evctl.Schema, normalize bool) string {
 	t.Helper()
-	text, err := Canonical(t.Context(), s, normalize)
+	text, err := printed(t, s, normalize)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, s.Text)
 	}
@@ -67,7 +75,7 @@ type example struct {
 	canonical, normalized string // the second is empty if they are equal
 }
 
-// Stores hold these texts: a change of one gives every such schema a second id.
+// Stores hold digests of these texts, so none may change.
 func examples() []example {
 	return []example{
 		{"Avro primitive", Source{evctl.Avro, ` {"type": "string"} `, nil}, `"string"`, ""},
@@ -216,7 +224,7 @@ func TestRefused(t *testing.T) {
 	} {
 		s, err := Resolve(t.Context(), src, stored)
 		if err == nil {
-			_, err = Canonical(t.Context(), s, false)
+			_, err = printed(t, s, false)
 		}
 		if !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an invalid schema with %q", err, want)
@@ -272,7 +280,7 @@ func FuzzCanonical(f *testing.F) {
 			var text string
 			s, err := Resolve(t.Context(), src, stored)
 			if err == nil {
-				text, err = Canonical(t.Context(), s, normalize)
+				text, err = printed(t, s, normalize)
 			}
 			if errors.Is(err, ErrInvalid) {
 				continue
