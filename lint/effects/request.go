@@ -79,17 +79,23 @@ func (w *walker) isHeaderBinding(e ast.Expr) bool {
 
 // hasKeyHeader reports whether an expression points to a struct with a field tagged `header:"Idempotency-Key"`.
 func (w *walker) hasKeyHeader(e ast.Expr) bool {
+	field, _ := w.keyHeader(e)
+	return field != ""
+}
+
+// keyHeader returns the name and the tag of that field.
+func (w *walker) keyHeader(e ast.Expr) (field, tag string) {
 	pointer, ok := underlying(w.info().TypeOf(e)).(*types.Pointer)
 	if !ok {
-		return false
+		return "", ""
 	}
 	fields, ok := pointer.Elem().Underlying().(*types.Struct)
 	for i := 0; ok && i < fields.NumFields(); i++ {
 		if tag := strings.ToLower(fields.Tag(i)); strings.Contains(tag, `header:"idempotency-key`) {
-			return true
+			return fields.Field(i).Name(), tag
 		}
 	}
-	return false
+	return "", ""
 }
 
 // isRequestHeader reports whether an expression may be the headers of a request. Those of

@@ -140,7 +140,7 @@ func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
 	for _, e := range list {
 		n := w.value(e)
 		if n.Op != wiring.Struct && n.Op != wiring.Call && isStruct(w.info().TypeOf(e)) {
-			n = wiring.Node{Op: wiring.Copy, Shape: n.Shape, Kids: []wiring.Node{n}}
+			n = wiring.Node{Op: wiring.Copy, Shape: n.Shape, Kind: n.Kind, Kids: []wiring.Node{n}}
 		}
 		nodes = append(nodes, n)
 	}
@@ -152,8 +152,30 @@ func (w *wirer) value(e ast.Expr) wiring.Node {
 	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
 		t = tuple.At(0).Type()
 	}
-	n.Shape = w.shape(t)
+	if n.Shape = w.shape(t); n.Op != wiring.ReadKey {
+		n.Kind = w.kind(t)
+	}
 	return n
+}
+
+func (w *wirer) kind(t types.Type) wiring.Kind {
+	if t == nil {
+		return 0
+	}
+	switch u := underlying(t).(type) {
+	case *types.Basic:
+		return wiring.Data
+	case *types.Slice:
+		return w.kind(u.Elem())
+	case *types.Array:
+		return w.kind(u.Elem())
+	}
+	if text(t) == "context.Context" {
+		return wiring.Context
+	} else if isError(t) || w.ownType(t) != "" && !isInterface(t) {
+		return wiring.Data
+	}
+	return 0
 }
 
 func (w *wirer) operation(e ast.Expr) wiring.Node {
@@ -163,7 +185,9 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 		return node(wiring.Text, text[:min(len(text), 64)])
 	case tv.IsNil():
 		return node(wiring.Nil, "")
-	case tv.Value != nil || tv.IsType():
+	case tv.Value != nil:
+		return node(wiring.Text, tv.Value.String())
+	case tv.IsType():
 		return wiring.Node{}
 	}
 	switch e := e.(type) {
@@ -320,7 +344,12 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	case builtin:
 		return node(wiring.Opaque, "", args...)
 	case (takesAllHeaders(name) || slices.ContainsFunc(call.Args, w.isHeaderBinding)) && slices.ContainsFunc(call.Args, w.hasKeyHeader):
-		return node(wiring.ReadKey, "")
+		i := slices.IndexFunc(call.Args, w.hasKeyHeader)
+		field, tag := w.keyHeader(call.Args[i])
+		if n = node(wiring.ReadKey, field, args[i]); strings.Contains(tag, `binding:"required`) {
+			n.Kind = wiring.Failure
+		}
+		return n
 	}
 	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
 	return n

@@ -12,7 +12,7 @@ import (
 
 // maybe is a branch that runs the nodes or nothing.
 func maybe(nodes ...wiring.Node) wiring.Node {
-	return node(wiring.Branch, "", node(wiring.Block, "", nodes...), node(wiring.Block, ""))
+	return node(wiring.Branch, "", wiring.Node{}, node(wiring.Block, "", nodes...), node(wiring.Block, ""))
 }
 
 func (w *wirer) statements(list ...ast.Stmt) wiring.Node {
@@ -47,11 +47,9 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 	case *ast.ReturnStmt:
 		return w.exit(s)
 	case *ast.IfStmt:
-		yes, no := w.statements(s.Body), w.statements(s.Else)
-		yes.Names, no.Names = w.methodsWith(s.Cond, false), w.methodsWith(s.Cond, true)
-		return node(wiring.Block, "", w.statements(s.Init), w.value(s.Cond), node(wiring.Branch, "", yes, no))
+		return node(wiring.Block, "", w.statements(s.Init), w.branch(s.Cond, w.value(s.Cond), w.statements(s.Body), w.statements(s.Else)))
 	case *ast.SwitchStmt:
-		return node(wiring.Block, "", w.statements(s.Init), w.optionalValue(s.Tag), w.cases(s.Tag, s.Body))
+		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Define, w.place(s.Body), w.optionalValue(s.Tag)), w.cases(s.Tag, s.Body))
 	case *ast.TypeSwitchStmt:
 		return node(wiring.Block, "", w.statements(s.Init), w.opaque(s.Assign), w.cases(nil, s.Body))
 	case *ast.SelectStmt:
@@ -77,11 +75,37 @@ func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
 	return w.value(e)
 }
 
-// assignment follows only the first result of a call.
+// branch returns the choice between two arms. The condition is nil if it says nothing about them.
+func (w *wirer) branch(condition ast.Expr, value, yes, no wiring.Node) wiring.Node {
+	yes.Names, no.Names = w.methodsWith(condition, false), w.methodsWith(condition, true)
+	if w.fails(condition, true) {
+		yes.Kind = wiring.Failure
+	} else if w.fails(condition, false) {
+		no.Kind = wiring.Failure
+	}
+	return node(wiring.Branch, "", value, yes, no)
+}
+
+// fails reports whether a condition has the outcome only if some error is not nil.
+func (w *wirer) fails(condition ast.Expr, outcome bool) bool {
+	e, ok := ast.Unparen(condition).(*ast.BinaryExpr)
+	if ok && (e.Op == token.LAND && outcome || e.Op == token.LOR && !outcome) {
+		return w.fails(e.X, outcome) || w.fails(e.Y, outcome)
+	}
+	return ok && (e.Op == token.NEQ) == outcome && w.info().Types[e.Y].IsNil() && isError(w.info().TypeOf(e.X))
+}
+
+// spread fills up the values of a call with several results. Only the first result is followed.
+func spread(values []wiring.Node, n int) []wiring.Node {
+	for len(values) < n {
+		values = append(values, node(wiring.Result, ""))
+	}
+	return values
+}
+
 func (w *wirer) assignment(targets []ast.Expr, values []wiring.Node) wiring.Node {
 	block, assign := node(wiring.Block, ""), node(wiring.Assign, "")
-	values = append(values, make([]wiring.Node, len(targets))...)
-	for i, target := range targets {
+	for _, target := range targets {
 		if id, ok := target.(*ast.Ident); ok && w.info().Defs[id] != nil {
 			block.Kids = append(block.Kids, node(wiring.Define, w.variable(w.info().Defs[id]), node(wiring.Nil, "")))
 		}
@@ -89,8 +113,9 @@ func (w *wirer) assignment(targets []ast.Expr, values []wiring.Node) wiring.Node
 		if _, ok := ast.Unparen(target).(*ast.StarExpr); ok {
 			to = node(wiring.Opaque, "", to)
 		}
-		assign.Kids = append(assign.Kids, to, values[i])
+		assign.Kids = append(assign.Kids, to)
 	}
+	assign.Kids = append(assign.Kids, spread(values, len(targets))...)
 	block.Kids = append(block.Kids, assign)
 	return block
 }
@@ -118,7 +143,7 @@ func (w *wirer) exit(s *ast.ReturnStmt) wiring.Node {
 	for i := 0; len(s.Results) == 0 && i < w.results.Len(); i++ {
 		values = append(values, node(wiring.Var, w.variable(w.results.At(i))))
 	}
-	n := node(wiring.Return, "", values...)
+	n := node(wiring.Return, "", spread(values, w.results.Len())...)
 	if last := len(values) - 1; last > 0 && last < w.results.Len() && isError(w.results.At(last).Type()) &&
 		values[0].Op == wiring.Nil && values[last].Op != wiring.Nil && w.isWired(w.results.At(0).Type(), 2) && !isRequest(w.results.At(0).Type()) {
 		n.Op = wiring.Stop
@@ -126,44 +151,52 @@ func (w *wirer) exit(s *ast.ReturnStmt) wiring.Node {
 	return n
 }
 
-// cases returns the arms of a switch or select, and an empty one unless there is a default.
+// cases returns a switch or a select as a chain of branches. The variable of a tag is named like the body.
 func (w *wirer) cases(tag ast.Expr, body *ast.BlockStmt) wiring.Node {
-	branch, rest := node(wiring.Branch, ""), node(wiring.Block, "")
-	var taken []string // the methods that some case certainly takes
+	arm := func(clause ast.Stmt, list ...ast.Stmt) wiring.Node {
+		n := w.statements(list...)
+		if jumps(clause) {
+			n.Op = wiring.Jumps
+		}
+		return n
+	}
+	chain, falls := node(wiring.Block, ""), false
 	for _, clause := range body.List {
-		c, ok := clause.(*ast.CaseClause)
-		if !ok {
-			comm := clause.(*ast.CommClause)
-			branch.Kids = append(branch.Kids, node(wiring.Jumps, "", w.statements(comm.Comm), w.statements(comm.Body...)))
-			continue
-		}
-		arm := node(wiring.Block, "", node(wiring.Block, "", w.values(c.List...)...), w.statements(c.Body...))
-		if jumps(c) {
-			arm.Op = wiring.Jumps
-		}
-		if c.List == nil {
-			rest = arm
-			continue
-		}
-		arm.Names = wiring.Methods()
-		for _, e := range c.List {
-			if tag != nil {
-				e = &ast.BinaryExpr{X: tag, Op: token.EQL, Y: e}
+		if c, ok := clause.(*ast.CaseClause); ok {
+			falls = falls || slices.ContainsFunc(c.Body, func(s ast.Stmt) bool { b, ok := s.(*ast.BranchStmt); return ok && b.Tok == token.FALLTHROUGH })
+			if c.List == nil {
+				chain = arm(c, c.Body...)
 			}
-			never := w.methodsWith(e, false)
-			arm.Names = slices.DeleteFunc(arm.Names, func(m string) bool { return !slices.Contains(never, m) })
-			taken = append(taken, w.methodsWith(e, true)...)
-		}
-		branch.Kids = append(branch.Kids, arm)
-	}
-	rest.Names = taken
-	branch.Kids = append(branch.Kids, rest)
-	if slices.ContainsFunc(branch.Kids, func(arm wiring.Node) bool { return arm.Op == wiring.Jumps }) { // one arm may fall into another
-		for i := range branch.Kids {
-			branch.Kids[i].Names = nil
 		}
 	}
-	return branch
+	for _, clause := range slices.Backward(body.List) {
+		switch c := clause.(type) {
+		case *ast.CommClause:
+			chain = w.branch(nil, wiring.Node{}, node(wiring.Jumps, "", w.statements(c.Comm), w.statements(c.Body...)), node(wiring.Block, "", chain))
+		case *ast.CaseClause:
+			if c.List == nil {
+				continue
+			}
+			condition, value := matches(tag, c.List), node(wiring.Block, "", append(w.values(c.List...), node(wiring.Var, w.place(body)))...)
+			if falls { // the conditions do not tell which arms run
+				condition, value = nil, node(wiring.Jumps, "", value)
+			}
+			chain = w.branch(condition, value, arm(c, c.Body...), node(wiring.Block, "", chain))
+		}
+	}
+	return chain
+}
+
+// matches returns the condition of a case. The tag may be nil.
+func matches(tag ast.Expr, list []ast.Expr) ast.Expr {
+	e := list[0]
+	if tag != nil {
+		e = &ast.BinaryExpr{X: tag, Op: token.EQL, Y: e}
+	}
+	if len(list) > 1 {
+		e = &ast.BinaryExpr{X: e, Op: token.LOR, Y: matches(tag, list[1:])}
+	}
+	return e
 }
 
 // jumps reports whether a statement has a break, a continue or a fallthrough, or changes a counter.
@@ -201,7 +234,7 @@ func (w *wirer) each(list, index, item ast.Expr, body *ast.BlockStmt) wiring.Nod
 		element := types.ExprString(&ast.IndexExpr{X: list, Index: index})
 		w.elements[element] = name
 		defer delete(w.elements, element)
-		turn.Kids = append(turn.Kids, w.assignment([]ast.Expr{index}, nil))
+		turn.Kids = append(turn.Kids, w.assignment([]ast.Expr{index}, []wiring.Node{{}}))
 	}
 	if item != nil {
 		turn.Kids = append(turn.Kids, w.assignment([]ast.Expr{item}, []wiring.Node{node(wiring.Var, name)}))

@@ -63,28 +63,37 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 		fn = m.eval(f, callee)
 	}
 	args, site := m.arguments(f, n.Kids[1:]), m.site(n, static)
+	v := &object{}
 	switch {
 	case m.dead:
+		return nil
 	case site.Site.Has(catalog.Route) || site.Site.Has(catalog.Group) || site.Site.Has(catalog.Middleware):
 		return m.register(site, recv, args)
 	case site.Site.Has(catalog.ReadKey) && len(site.Roles) == 0: // a library's middleware; a function among its options may make it skip requests
 		return &object{guard: behaviour(valuesOf(args)) == wiring.Other, shape: wiring.Handler}
 	case site.Site.Has(catalog.ReadKey):
-		m.read = m.read || len(args) > 0 && args[0].value != nil && note.IsKeyHeader(args[0].value.text)
+		if len(args) > 0 && args[0].value != nil && note.IsKeyHeader(args[0].value.text) {
+			m.read, m.results = true, nil
+			return m.key()
+		}
 	case static && isServe(callee) && len(recv) > 0:
 		m.pass(recv[0])
+		return &object{}
 	case callee.Shape == wiring.Handler && (!static || m.method != "" && fn == nil && callee.Op == wiring.Method):
 		m.pass(fn)
-	case m.method != "" && static && callee.Shape != wiring.Handler && callee.Shape != wiring.Reader && n.Shape == wiring.Other && !slices.ContainsFunc(args, argument.serves):
-		// Within a request, a call without the request or a handler leads to no handler.
+		return &object{}
+	case m.method != "" && static && callee.Shape != wiring.Handler && callee.Shape != wiring.Reader && n.Shape == wiring.Other &&
+		!slices.ContainsFunc(args, argument.leadsOn) && (fn == nil || strongest(valuesOf(args)) == independent):
+		// Within a request, a call without the request, a handler or a closure leads to no handler.
 		m.act(site)
 	case fn != nil && (fn.code != nil || fn.guard || len(fn.either) > 0):
 		return m.apply(fn, args, n.Shape)
 	default:
-		defer m.act(site)
-		return m.unknown(site, recv, args, n.Shape)
+		v = m.unknown(site, recv, args, n.Shape)
+		m.act(site)
 	}
-	return &object{}
+	v.dependence, m.results = m.answer(n, site, recv, args), nil
+	return v
 }
 
 // act notes a call that is not followed.
@@ -94,14 +103,18 @@ func (m *machine) act(site *link.Site) { m.acted = m.acted || !m.read && m.Chang
 type argument struct {
 	value *object
 	shape wiring.Shape
+	kind  wiring.Kind
 }
 
 func (a argument) serves() bool { return a.shape == wiring.Handler || a.shape == wiring.Router }
 
+// leadsOn reports whether a callee may reach a handler through an argument.
+func (a argument) leadsOn() bool { return a.serves() || a.value != nil && a.value.code != nil }
+
 func (m *machine) arguments(f *frame, nodes []wiring.Node) (args []argument) {
 	for i, n := range nodes {
 		for _, v := range m.evalAll(f, nodes[i:i+1]) {
-			args = append(args, argument{v, n.Shape})
+			args = append(args, argument{v, n.Shape, n.Kind})
 		}
 	}
 	return args
@@ -180,6 +193,9 @@ func (m *machine) foreign(args []argument, result wiring.Shape) *object {
 		if result == wiring.Handler && a.serves() {
 			v.wraps = append(v.wraps, a.value)
 		} else {
+			if a.serves() {
+				m.reach()
+			}
 			m.escape(a.value)
 		}
 	}

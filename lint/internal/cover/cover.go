@@ -61,12 +61,15 @@ type machine struct {
 	proofs  Proofs
 
 	steps, depth int
-	deciding     map[*wiring.Node]bool
 	running      map[*wiring.Node]int
 	region       *region
-	read         bool // the key was read on every path to here
-	decided      bool // the present handler may end the request, which one that only logs the key does not
-	dead         bool // no path leads here
+	read         bool        // the key was read on every path to here
+	decided      func() bool // the key decides whether the present handler passes the request on
+	dead         bool        // no path leads here
+
+	probe   *probe       // nil unless one runs
+	taken   arms         // of the probe, by some path to here
+	results []dependence // of the last call, if it was followed
 
 	globals *object
 	fields  map[string][]*cell // by name
@@ -92,7 +95,7 @@ type Facts struct {
 // Prove runs a program. The result is nil if the run reaches a limit.
 func Prove(p *link.Program, facts Facts) Proofs {
 	m := &machine{Facts: facts, funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{}, proofs: Proofs{},
-		code: map[string]*wiring.Node{}, deciding: map[*wiring.Node]bool{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
+		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
 	mentioned := map[string]bool{}
 	for _, f := range p.Funcs {
 		m.funcs[f.Key] = f

@@ -65,7 +65,7 @@ func (m *machine) register(site *link.Site, recv []*object, args []argument) *ob
 		switch {
 		case i == last:
 		case a.shape == wiring.Callback && site.Site.Has(catalog.Group):
-			m.apply(a.value, []argument{{on, wiring.Router}}, wiring.Other)
+			m.apply(a.value, []argument{{value: on, shape: wiring.Router}}, wiring.Other)
 		case a.shape != wiring.Handler && a.shape != wiring.Wrapper:
 			m.escape(a.value)
 		case site.Site.Has(catalog.Route):
@@ -107,16 +107,22 @@ type visit struct {
 func (m *machine) pass(h *object) {
 	if m.method == "" {
 		m.escape(h)
-		return
+	} else if m.probe != nil {
+		m.serve(h)
+	} else {
+		m.perhaps(func() { m.serve(h) })
 	}
-	m.perhaps(func() { m.serve(h) })
 }
 
 // serve follows the request into a handler.
 func (m *machine) serve(h *object) {
+	if m.reach() {
+		m.dead = true
+		return
+	}
 	m.trip.passed++
-	m.read = m.read && m.decided
-	defer func(decided bool) { m.decided = decided }(m.decided)
+	m.read = m.read && m.decided()
+	defer func(decided func() bool) { m.decided = decided }(m.decided)
 	if m.steps++; h == nil || m.steps > maxSteps || m.running[h.code] > maxNesting {
 		m.arrive(nil)
 		return
@@ -132,7 +138,8 @@ func (m *machine) serve(h *object) {
 		m.adapters = m.adapters[:len(m.adapters)-1]
 		return
 	}
-	m.read, m.decided = m.read || h.guard, m.read || h.guard
+	m.read = m.read || h.guard
+	m.begin(func() { m.invoke(h, nil) })
 	if h.root().routes != nil {
 		m.enter(h.root())
 	}
@@ -159,6 +166,13 @@ func (m *machine) serve(h *object) {
 	}
 }
 
+// begin makes a handler the present one. It has nothing to decide if the key is already read.
+func (m *machine) begin(handler func()) {
+	if m.decided = m.decision(handler); m.read {
+		m.decided = func() bool { return true }
+	}
+}
+
 // arrive notes that the request has reached its last handler, which is nil if it is not known.
 func (m *machine) arrive(handler *link.Func) {
 	if !m.read {
@@ -172,7 +186,7 @@ func (m *machine) follow(read bool, run func()) trip {
 	defer func() { m.trip, m.decided = outer, decided }()
 	m.trip = trip{seen: map[visit]bool{}}
 	m.perhaps(func() {
-		m.read, m.decided, m.dead = read, read, false
+		m.read, m.decided, m.dead = read, func() bool { return read }, false
 		run()
 	})
 	return m.trip
@@ -195,7 +209,7 @@ func (m *machine) enter(v *object) {
 	}
 }
 
-// guards reports whether a middleware reads the key before it passes any request on, and may end a request.
+// guards reports whether a middleware reads the key before it passes any request on, and decides by it.
 func (m *machine) guards(u use) bool {
 	if known, ok := m.guarding[u.value]; ok || u.value == nil {
 		return known
@@ -203,11 +217,13 @@ func (m *machine) guards(u use) bool {
 	read := false
 	t := m.follow(false, func() {
 		if u.shape == wiring.Wrapper {
-			m.serve(m.apply(u.value, []argument{{&object{}, wiring.Handler}}, wiring.Handler))
+			m.serve(m.apply(u.value, []argument{{value: &object{}, shape: wiring.Handler}}, wiring.Handler))
 			read = true
 		} else { // the router goes on when the middleware returns
-			m.apply(u.value, nil, wiring.Other)
-			read = u.value.guard || m.read && m.decided && !m.dead
+			run := func() { m.apply(u.value, nil, wiring.Other); m.reach() }
+			m.begin(run)
+			run()
+			read = u.value.guard || m.read && !m.dead && m.decided()
 		}
 	})
 	m.guarding[u.value] = read && !t.unguarded

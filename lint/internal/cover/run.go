@@ -13,6 +13,10 @@ type frame struct {
 	vars     map[string]*cell
 	returned []*object
 	unread   bool // some return left the key unread
+
+	exits   []exit
+	results []dependence
+	forked  bool // the present statement is in an arm that the key chooses
 }
 
 func (f *frame) variable(name string) *cell {
@@ -45,37 +49,45 @@ func (m *machine) invoke(fn *object, args []*object) *object {
 			f.vars[name] = &cell{value: args[i]}
 		}
 	}
-	m.decided = m.decided || m.method != "" && m.decides(fn.code)
 	m.running[fn.code]++
 	m.evalAll(f, fn.code.Kids)
 	m.running[fn.code]--
 	m.closeTo(outer)
-	m.depth--
+	if m.depth--; m.dead {
+		m.taken = 0
+	}
 	if len(f.returned) > 0 {
 		m.read, m.dead = (m.read || m.dead) && !f.unread, false
 	}
-	return join(f.returned...)
+	for _, e := range f.exits {
+		m.taken |= e.taken
+	}
+	return m.leave(f)
 }
 
 // perhaps runs code that may not run at all.
 func (m *machine) perhaps(run func()) {
-	outer, read, dead := m.region, m.read, m.dead
+	outer, read, dead, taken := m.region, m.read, m.dead, m.taken
 	m.open()
 	run()
-	m.closeTo(outer)
-	m.read, m.dead = read, dead
+	if m.closeTo(outer); !m.dead {
+		taken |= m.taken
+	}
+	m.read, m.dead, m.taken = read, dead, taken
 }
 
 // oneOf runs n alternatives. The key is read afterwards if each that goes on reads it.
 func (m *machine) oneOf(n int, run func(int)) {
-	read, dead := true, true
+	read, dead, before, taken := true, true, m.taken, arms(0)
 	for i := range n {
 		m.perhaps(func() {
-			run(i)
-			read, dead = read && (m.read || m.dead), dead && m.dead
+			m.taken = before
+			if run(i); !m.dead {
+				read, dead, taken = read && m.read, false, taken|m.taken
+			}
 		})
 	}
-	m.read, m.dead = read, dead
+	m.read, m.dead, m.taken = read, dead, taken
 }
 
 // evalAll evaluates expressions or statements in order. A list that is spread gives its elements,
@@ -111,6 +123,7 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 		c := m.place(f, &n.Kids[0])
 		c.lost = true
 		m.escape(c.value)
+		return &object{target: c}
 	case wiring.Copy:
 		return m.clone(m.eval(f, &n.Kids[0]))
 	case wiring.Struct:
@@ -140,7 +153,20 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 	case wiring.Opaque:
 		values := m.evalAll(f, n.Kids)
 		m.escape(values...)
-		return &object{shape: behaviour(values)}
+		return &object{shape: behaviour(values), dependence: strongest(values)}
+	case wiring.Block:
+		return &object{dependence: strongest(m.evalAll(f, n.Kids))}
+	case wiring.Branch:
+		returns := len(f.returned)
+		v := &object{dependence: m.branch(f, n)}
+		m.mayHaveLeft(f, returns)
+		return v
+	case wiring.ReadKey:
+		m.read = true
+		m.store(m.eval(f, &n.Kids[0]), n.Name, m.key())
+		if n.Kind == wiring.Failure {
+			return m.key()
+		}
 	default:
 		m.execute(f, n)
 	}
@@ -170,44 +196,68 @@ func (m *machine) place(f *frame, n *wiring.Node) *cell {
 
 func (m *machine) execute(f *frame, n *wiring.Node) {
 	switch returns := len(f.returned); n.Op {
-	case wiring.Block:
-		m.evalAll(f, n.Kids)
 	case wiring.Jumps:
 		m.perhaps(func() { m.evalAll(f, n.Kids) })
-	case wiring.Branch, wiring.Loop, wiring.Each:
-		if m.choose(f, n); len(f.returned) > returns {
-			m.open() // the rest of the function may not run
-		}
+	case wiring.Loop, wiring.Each:
+		m.loop(f, n)
+		m.mayHaveLeft(f, returns)
 	case wiring.Define:
 		f.vars[n.Name] = &cell{value: m.eval(f, &n.Kids[0])}
 	case wiring.Assign:
 		m.assign(f, n.Kids)
 	case wiring.Return:
-		values := append(m.evalAll(f, n.Kids), nil)
-		if m.escape(values[1:]...); !m.dead {
-			f.returned, f.unread, m.dead = append(f.returned, values[0]), f.unread || !m.read, true
-		}
+		m.exit(f, n.Kids)
 	case wiring.Stop:
 		m.evalAll(f, n.Kids)
 		m.dead = true
-	case wiring.ReadKey:
-		m.read = true
 	case wiring.Next:
 		m.serve(nil)
 	}
 }
 
-// choose runs a branch or a loop. A loop runs twice, so that a turn sees what another assigns.
-func (m *machine) choose(f *frame, n *wiring.Node) {
+// mayHaveLeft makes the rest of a function a region if the function has more returns than before.
+func (m *machine) mayHaveLeft(f *frame, before int) {
+	if len(f.returned) > before {
+		m.open()
+	}
+}
+
+// exit runs a return statement.
+func (m *machine) exit(f *frame, results []wiring.Node) {
+	values := append(m.evalResults(f, results), nil)
+	if m.escape(values[1:]...); m.dead {
+		return
+	}
+	f.returned, f.unread, m.dead = append(f.returned, values[0]), f.unread || !m.read, true
+	f.exits = append(f.exits, exit{m.taken, results})
+	for i := range results {
+		if i == len(f.results) {
+			f.results = append(f.results, independent)
+		}
+		f.results[i] = max(f.results[i], values[i].depends())
+	}
+}
+
+// evalResults evaluates the values of an assignment or of a return statement.
+func (m *machine) evalResults(f *frame, nodes []wiring.Node) (values []*object) {
+	for i := range nodes {
+		if nodes[i].Op == wiring.Result {
+			values = append(values, &object{dependence: m.result(&nodes[0], values[0], i)})
+		} else {
+			values = append(values, m.eval(f, &nodes[i]))
+		}
+	}
+	return values
+}
+
+// loop runs a loop twice, so that a turn sees what another assigns.
+func (m *machine) loop(f *frame, n *wiring.Node) {
 	repeat := func(body []wiring.Node) {
 		for range 2 {
 			m.perhaps(func() { m.evalAll(f, body) })
 		}
 	}
 	switch n.Op {
-	case wiring.Branch:
-		arms := slices.DeleteFunc(slices.Clone(n.Kids), func(arm wiring.Node) bool { return slices.Contains(arm.Names, m.method) })
-		m.oneOf(len(arms), func(i int) { m.execute(f, &arms[i]) })
 	case wiring.Loop:
 		repeat(n.Kids)
 	case wiring.Each:
@@ -226,13 +276,13 @@ func (m *machine) choose(f *frame, n *wiring.Node) {
 }
 
 // assign evaluates all values before it assigns any.
-func (m *machine) assign(f *frame, pairs []wiring.Node) {
-	var values []*object
-	for i := 1; i < len(pairs); i += 2 {
-		values = append(values, m.eval(f, &pairs[i]))
-	}
-	for i, v := range values {
-		switch target := &pairs[2*i]; target.Op {
+func (m *machine) assign(f *frame, kids []wiring.Node) {
+	targets, sources := kids[:len(kids)/2], kids[len(kids)/2:]
+	for i, v := range m.evalResults(f, sources) {
+		if f.forked && sources[i].Op != wiring.Nil && sources[i].Kind == wiring.Data && sources[i].Constant() != "" { // a flag
+			v = m.key()
+		}
+		switch target := &targets[i]; target.Op {
 		case wiring.Var:
 			m.set(f.variable(target.Name), v)
 		case wiring.Global:

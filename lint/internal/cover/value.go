@@ -26,6 +26,9 @@ type object struct {
 	wraps  []*object // the handlers that a library's handler passes requests to
 	guard  bool      // a library's middleware or handler that reads the key
 
+	dependence dependence
+	target     *cell // of a pointer
+
 	shape wiring.Shape
 	born  *region
 	router
@@ -33,8 +36,9 @@ type object struct {
 
 // A cell is a variable or a field.
 type cell struct {
-	value *object
-	lost  bool // its address is taken
+	value  *object
+	lost   bool       // its address is taken
+	filled dependence // of what a call wrote to that address
 }
 
 // A region is code that runs on some paths only. What it does holds until it is closed.
@@ -105,7 +109,7 @@ func (m *machine) set(c *cell, v *object) {
 
 func (c *cell) get() *object {
 	if c.lost {
-		return &object{}
+		return &object{dependence: c.filled}
 	}
 	return c.value
 }
@@ -123,6 +127,9 @@ func (m *machine) field(of *object, name string) *cell {
 		m.escape(of.either...)
 		if of.fields[name] = new(cell); !of.made || of.typ == "" {
 			of.fields[name].value = &object{}
+			if of.dependence == onAnswer || slices.ContainsFunc(of.either, func(v *object) bool { return v.depends() == onAnswer }) {
+				of.fields[name].value.dependence = onAnswer
+			}
 		}
 		m.fields[name] = append(m.fields[name], of.fields[name])
 	}
@@ -154,7 +161,7 @@ func (v *object) isKnown() bool {
 func (m *machine) clone(v *object) *object {
 	if v == nil || !v.made || v.typ == "" {
 		m.escape(v)
-		return &object{}
+		return &object{dependence: v.depends()}
 	}
 	copied := &object{typ: v.typ, made: true}
 	for name, c := range v.fields {

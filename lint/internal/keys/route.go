@@ -148,16 +148,15 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 		}
 	}
 	keyed := last && !x.forwards.any(handlers) && !slices.ContainsFunc(handlers, func(h *link.Func) bool { return !x.readsItself(h) })
-	switch proof, wraps := x.proofs.Of(s, methods), x.library.Wraps(s); {
-	case proof == cover.ByMiddleware && (wraps || x.library.PassesWrap(s)):
-		r.Key, r.Guarded = codefacts.ReadsKey, true
-	case !wraps && x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap):
-		if r.Key = codefacts.IgnoresKey; x.library.PassesWrap(s) {
-			r.Key = codefacts.MayReadKey
-		}
-	case proof != cover.None || keyed:
+	proof, wraps := x.proofs.Of(s, methods), x.library.Wraps(s)
+	// The transaction of pavedroad's middleware comes from no other reader of the key.
+	unwrapped := !wraps && x.library.Used(s) && slices.ContainsFunc(handlers, x.needsWrap)
+	switch {
+	case unwrapped && !x.library.PassesWrap(s):
+		r.Key = codefacts.IgnoresKey
+	case proof == cover.ByMiddleware || !unwrapped && (proof == cover.ByHandler || keyed):
 		r.Key, r.Guarded = codefacts.ReadsKey, proof == cover.ByMiddleware
-	case wraps || x.mayCover(s) || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.mayUse(all):
+	case wraps || unwrapped || x.mayCover(s) || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.mayUse(all):
 		r.Key, r.TooLarge = codefacts.MayReadKey, x.proofs == nil
 	default:
 		r.Key = codefacts.IgnoresKey

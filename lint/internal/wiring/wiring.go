@@ -15,7 +15,7 @@ type Op uint8
 const (
 	Opaque  Op = iota // any other construct: its Kids go to code that is not followed
 	Nil               // nil, or no value yet
-	Text              // the constant Name
+	Text              // the constant Name, written out if it is no string
 	Var               // the local variable Name
 	Global            // the package variable Name
 	Field             // the field Name of Kids[0]
@@ -29,7 +29,8 @@ const (
 	Method            // the method Name of the interface Kids[0]
 	Literal           // the function Name with the parameters Names and the body Kids
 	Call              // a call of Kids[0] with the other Kids
-	ReadKey           // binds the key of the request to a struct
+	ReadKey           // binds the key of the request to the field Name of Kids[0]
+	Result            // a further result of the first value of an Assign or a Return
 	Next              // passes the request to the router's next handler
 )
 
@@ -37,12 +38,12 @@ const (
 const (
 	Block  Op = iota + Next + 1 // Kids in order; as an arm, it is not taken for the HTTP methods Names
 	Jumps                       // an arm that may be left at any point
-	Branch                      // one of the arms Kids
+	Branch                      // Kids[1] if the condition Kids[0] holds, else Kids[2]
 	Loop                        // Kids, any number of times
 	Each                        // Kids[1] for each element of Kids[0], which is the variable Name
 	Define                      // the new variable Name with the value Kids[0]
-	Assign                      // each even one of Kids gets the value of the next
-	Return                      // leaves the function with the first result Kids[0]
+	Assign                      // the first half of Kids gets the values of the second half
+	Return                      // leaves the function with the results Kids
 	Stop                        // ends the program, its setup or the request
 )
 
@@ -59,14 +60,36 @@ const (
 	Callback       // any other function
 )
 
+// A Kind says what a node can do with an idempotency key.
+type Kind uint8
+
+// The kinds. Any other node has none.
+const (
+	Data    Kind = iota + 1 // text, bytes, a number, a truth value, an error or a struct of the repository
+	Context                 // a context.Context
+	Failure                 // an arm that an error leads to; a ReadKey that fails without the key
+)
+
 // A Node is an expression or a statement.
 type Node struct {
 	Op    Op             `json:",omitzero"`
 	Shape Shape          `json:",omitzero"`
+	Kind  Kind           `json:",omitzero"`
 	Name  string         `json:",omitzero"`
 	Names []string       `json:",omitempty"`
 	Pos   evctl.Position `json:",omitzero"` // of a call, as in its site
 	Kids  []Node         `json:",omitempty"`
+}
+
+// Constant names a node that has the same value for each request. It is empty for any other node.
+func (n Node) Constant() string {
+	switch n.Op {
+	case Nil:
+		return "nil"
+	case Text, Global:
+		return "=" + n.Name
+	}
+	return ""
 }
 
 // Encode returns a node as a summary holds it.
