@@ -57,7 +57,7 @@ func insertsEvent(e *link.Effect) bool {
 	mentions := func(text string, words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
 	}
-	if mentions(e.Table, "dead", "dlq", "archive", "history", "offset", "cursor", "checkpoint", "_lock", "_lease", "bucket", "heartbeat") {
+	if mentions(e.Table, "dead", "dlq", "_retr", "archive", "history", "offset", "cursor", "checkpoint", "_lock", "_lease", "bucket", "heartbeat") {
 		return false // the relay's own tables
 	}
 	if statement, ok := provenance.StatementOf(e.Site, "select"); ok && !strings.ContainsAny(statement.Text, "$?@") {

@@ -21,6 +21,7 @@ const (
 // An Index answers questions about the arguments of one program.
 type Index struct {
 	declarations map[string]*link.Func
+	instances    map[string][]*link.Func // by key: a generic function once for each list of type arguments
 	answers      map[question]bool
 	patterns     map[string]*regexp.Regexp
 }
@@ -33,10 +34,10 @@ type question struct {
 
 // New indexes a program.
 func New(p *link.Program) *Index {
-	x := &Index{declarations: map[string]*link.Func{}, answers: map[question]bool{}, patterns: map[string]*regexp.Regexp{}}
+	x := &Index{declarations: map[string]*link.Func{}, instances: map[string][]*link.Func{}, answers: map[question]bool{}, patterns: map[string]*regexp.Regexp{}}
 	for _, f := range p.Funcs {
 		if f.Outer == "" {
-			x.declarations[f.Key] = f
+			x.declarations[f.Key], x.instances[f.Key] = f, append(x.instances[f.Key], f)
 		}
 	}
 	return x
@@ -71,12 +72,17 @@ func (x *Index) Declaration(f *link.Func) *link.Func {
 	return f
 }
 
-// Callers returns the sites that call the declaration around f with their own arguments.
-func (x *Index) Callers(f *link.Func) []*link.Site {
-	f = x.Declaration(f)
-	return slices.DeleteFunc(slices.Clone(f.Callers), func(s *link.Site) bool {
-		return !slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Func == f && t.Arg < 0 })
-	})
+// Callers returns the sites that call the declaration around f with their own arguments, and
+// with any type arguments.
+func (x *Index) Callers(f *link.Func) (callers []*link.Site) {
+	for _, f := range x.instances[x.Declaration(f).Key] {
+		for _, s := range f.Callers {
+			if slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Func == f && t.Arg < 0 }) {
+				callers = append(callers, s)
+			}
+		}
+	}
+	return callers
 }
 
 // Holds reports whether an argument has a tag: in its function, from a callee, or from every caller.
