@@ -197,7 +197,7 @@ func withoutCovered(handlers []*keylessHandler, routes []codefacts.Route) []*key
 			if r.Path == "" {
 				u.route = ""
 			}
-			open[u] = open[u] || r.Key != codefacts.ReadsKey
+			open[u] = open[u] || r.Key != codefacts.ReadsKey && !r.Guarded
 			covered[u] = !open[u]
 		}
 	}

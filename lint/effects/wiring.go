@@ -172,7 +172,7 @@ func (w *wirer) kind(t types.Type) wiring.Kind {
 	}
 	if text(t) == "context.Context" {
 		return wiring.Context
-	} else if isError(t) || w.ownType(t) != "" && !isInterface(t) {
+	} else if isError(t) || w.ownType(t) != "" && isStruct(t) {
 		return wiring.Data
 	}
 	return 0

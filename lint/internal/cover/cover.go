@@ -27,6 +27,7 @@ type Proof int
 // The proofs.
 const (
 	None         Proof = iota
+	Doubtful           // a middleware reads the key and may end a request, but the key is not known to decide that
 	ByHandler          // each handler that a request reaches with its key unread has a read of its own
 	ByMiddleware       // the key is read before any handler runs
 )
@@ -67,6 +68,8 @@ type machine struct {
 	decided      func() bool // the key decides whether the present handler passes the request on
 	dead         bool        // no path leads here
 
+	doubts  bool         // some middleware is doubtful
+	lenient bool         // such a middleware counts
 	probe   *probe       // nil unless one runs
 	taken   arms         // of the probe, by some path to here
 	results []dependence // of the last call, if it was followed
@@ -94,7 +97,7 @@ type Facts struct {
 
 // Prove runs a program. The result is nil if the run reaches a limit.
 func Prove(p *link.Program, facts Facts) Proofs {
-	m := &machine{Facts: facts, funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{}, proofs: Proofs{},
+	m := &machine{Facts: facts, funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{},
 		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
 	mentioned := map[string]bool{}
 	for _, f := range p.Funcs {
@@ -119,6 +122,18 @@ func Prove(p *link.Program, facts Facts) Proofs {
 		m.globals, m.fields = &object{}, map[string][]*cell{}
 		m.perhaps(func() { m.escape(m.invoke(&object{code: m.entries[i]}, nil)) })
 	}
+	proofs := m.requests()
+	if m.lenient = m.doubts; m.lenient && proofs != nil {
+		for r, proof := range m.requests() {
+			proofs[r] = max(proofs[r], min(proof, Doubtful))
+		}
+	}
+	return proofs
+}
+
+// requests sends a request with each method. The result is nil if the run reaches a limit.
+func (m *machine) requests() Proofs {
+	m.proofs = Proofs{}
 	for _, m.method = range wiring.Methods() {
 		m.request()
 	}

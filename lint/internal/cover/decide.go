@@ -10,6 +10,7 @@ import (
 // A probe is a run of one middleware that ends each path where the path passes the request on.
 type probe struct {
 	forks   []fork
+	ends    bool // some path may not pass the request on
 	reached arms // that some path to the next handler takes
 }
 
@@ -30,16 +31,22 @@ type fork struct {
 
 // decision returns a test of whether the key decides that a middleware passes a request on: each
 // path to the next handler takes a fork, and some fork leads there by one arm only.
+// In a lenient run it is enough that the middleware may end a request.
 func (m *machine) decision(middleware func()) func() bool {
 	return sync.OnceValue(func() bool {
 		p, running := &probe{}, m.running
 		m.probe, m.running, m.taken = p, map[*wiring.Node]int{}, untested
-		m.follow(false, middleware)
+		m.follow(false, func() {
+			middleware()
+			p.ends = p.ends || !m.dead
+		})
 		m.probe, m.running = nil, running
-		return p.reached&untested == 0 && slices.ContainsFunc(p.forks, func(f fork) bool {
+		decides := p.reached&untested == 0 && slices.ContainsFunc(p.forks, func(f fork) bool {
 			refusing := (f.yes | f.no) &^ p.reached
 			return (refusing == f.yes || refusing == f.no) && refusing != f.failed
 		})
+		m.doubts = m.doubts || p.ends && !decides
+		return decides || p.ends && m.lenient
 	})
 }
 
@@ -83,21 +90,26 @@ func (m *machine) branch(f *frame, n *wiring.Node) (d dependence) {
 type exit struct {
 	taken   arms
 	results []wiring.Node
+	values  []*object
 }
 
-// chosen reports whether a fork chooses among the constants that a function returns as its result i.
+// chosen reports whether the two arms of a fork give a function's result i different constants.
+// Calls with the key are taken to succeed.
 func (p *probe) chosen(exits []exit, i int) bool {
 	constants := func(arm arms) (names []string) {
 		for _, e := range exits {
-			if e.taken&arm != 0 && i < len(e.results) {
+			switch {
+			case e.taken&arm == 0 || slices.ContainsFunc(p.forks, func(f fork) bool { return e.taken&f.failed != 0 }):
+			case e.values[i].depends() == onAnswer:
+				names = append(names, wiring.Node{Op: wiring.Nil}.Constant())
+			default:
 				names = append(names, e.results[i].Constant())
 			}
 		}
-		slices.Sort(names)
-		return slices.Compact(names)
+		return names
 	}
 	return slices.ContainsFunc(p.forks, func(f fork) bool {
 		yes, no := constants(f.yes), constants(f.no)
-		return yes != nil && no != nil && !slices.Equal(yes, no) && f.failed == 0
+		return yes != nil && no != nil && !slices.ContainsFunc(yes, func(name string) bool { return slices.Contains(no, name) })
 	})
 }

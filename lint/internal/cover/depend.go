@@ -49,11 +49,11 @@ func (m *machine) answer(n *wiring.Node, site *link.Site, recv []*object, args [
 	}
 	given, other := strongest(recv) != independent, false
 	for _, a := range args {
-		values := []*object{a.value}
+		values, data := []*object{a.value}, a.kind == wiring.Data
 		if a.value != nil && a.value.made {
-			values = a.value.parts()
+			values, data = a.value.parts(), true
 		}
-		given = given || a.kind == wiring.Data && strongest(values) != independent
+		given = given || data && strongest(values) != independent
 		other = other || a.kind != wiring.Context && slices.ContainsFunc(values, func(v *object) bool {
 			return v != nil && v.text == "" && v.depends() == independent
 		})

@@ -220,7 +220,10 @@ func (m *machine) guards(u use) bool {
 			m.serve(m.apply(u.value, []argument{{value: &object{}, shape: wiring.Handler}}, wiring.Handler))
 			read = true
 		} else { // the router goes on when the middleware returns
-			run := func() { m.apply(u.value, nil, wiring.Other); m.reach() }
+			run := func() {
+				m.apply(u.value, nil, wiring.Other)
+				m.dead = m.reach() || m.dead
+			}
 			m.begin(run)
 			run()
 			read = u.value.guard || m.read && !m.dead && m.decided()

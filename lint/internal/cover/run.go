@@ -209,7 +209,9 @@ func (m *machine) execute(f *frame, n *wiring.Node) {
 		m.exit(f, n.Kids)
 	case wiring.Stop:
 		m.evalAll(f, n.Kids)
-		m.dead = true
+		if m.dead = true; m.probe != nil {
+			m.probe.ends = true
+		}
 	case wiring.Next:
 		m.serve(nil)
 	}
@@ -229,7 +231,7 @@ func (m *machine) exit(f *frame, results []wiring.Node) {
 		return
 	}
 	f.returned, f.unread, m.dead = append(f.returned, values[0]), f.unread || !m.read, true
-	f.exits = append(f.exits, exit{m.taken, results})
+	f.exits = append(f.exits, exit{m.taken, results, values})
 	for i := range results {
 		if i == len(f.results) {
 			f.results = append(f.results, independent)

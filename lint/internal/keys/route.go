@@ -156,6 +156,8 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 		r.Key = codefacts.IgnoresKey
 	case proof == cover.ByMiddleware || !unwrapped && (proof == cover.ByHandler || keyed):
 		r.Key, r.Guarded = codefacts.ReadsKey, proof == cover.ByMiddleware
+	case proof == cover.Doubtful:
+		r.Key, r.Guarded = codefacts.MayReadKey, true
 	case wraps || unwrapped || x.mayCover(s) || x.loose || len(handlers) == 0 || x.escapes.any(handlers) || x.mayUse(all):
 		r.Key, r.TooLarge = codefacts.MayReadKey, x.proofs == nil
 	default:
