@@ -20,7 +20,19 @@ type Semantics struct {
 	// the only event of its file, as in a registry server. Other definitions and messages may
 	// then be removed or renamed.
 	RootOnly bool
+	// Profile says whether advisory rules refuse a change; empty means Handwritten.
+	Profile Profile
 }
+
+// Profile says who writes a subject's schemas.
+type Profile string
+
+// The profiles. Under Generated a change is an error only if a reader fails on the wire, or
+// if that is undecided: a connector cannot add a reservation or an alias. It implies the level Wire.
+const (
+	Handwritten Profile = "handwritten"
+	Generated   Profile = "generated"
+)
 
 // Policy says what happens to names that a schema does not know.
 type Policy string

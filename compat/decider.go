@@ -60,7 +60,8 @@ func New() *Decider {
 //
 // The verdict answers the question of reading alone. Findings of severity
 // Error may stand beside a compatible verdict: a probable rename, say, or a
-// timestamp whose unit changed, which a reader reads, but not as meant.
+// timestamp whose unit changed, which a reader reads, but not as meant. Under the
+// profile Generated these are warnings.
 func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgement, error) {
 	if change.Published {
 		checked, err := Check(ctx, d, change)
@@ -185,8 +186,12 @@ func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, c
 		} else {
 			found, err = e.Renames(ctx, old, new)
 		}
-		if slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Direction != "" && f.Severity == evctl.Error }) {
-			judgement.Verdict = evctl.Incompatible
+		for i, f := range found {
+			if f.Direction != "" && f.Severity == evctl.Error {
+				judgement.Verdict = evctl.Incompatible
+			} else if change.Semantics.Profile == evctl.Generated {
+				found[i].Severity = min(f.Severity, evctl.Warning)
+			}
 		}
 		judgement.Findings = slices.Concat(judgement.Findings, found)
 	}

@@ -48,7 +48,7 @@ func worse(a, b evctl.Verdict) evctl.Verdict {
 }
 
 // addFindings takes over the newest version's wording, place and witness for a
-// fact already known, and adds the version to those that it breaks.
+// fact already known, unless its severity is lower, and adds the version to those that it breaks.
 func (m *merger) addFindings(old *evctl.Schema, findings []evctl.Finding) {
 	m.findings = slices.Grow(m.findings, len(findings))
 	for _, f := range findings {
@@ -60,7 +60,11 @@ func (m *merger) addFindings(old *evctl.Schema, findings []evctl.Finding) {
 			m.findings = append(m.findings, f)
 			continue
 		}
-		f.Breaks, f.Repeated = union(m.findings[i].Breaks, f.Breaks), f.Repeated || m.findings[i].Repeated
+		earlier := m.findings[i]
+		if f.Severity < earlier.Severity {
+			f, earlier = earlier, f
+		}
+		f.Breaks, f.Repeated = union(earlier.Breaks, f.Breaks), f.Repeated || earlier.Repeated
 		m.findings[i] = f
 	}
 }

@@ -15,7 +15,8 @@ import (
 func newRegistryServe(a *app) *cobra.Command {
 	var o serve.Options
 	var store storeFlags
-	var mode, policy string
+	profiles := []string{string(evctl.Handwritten), string(evctl.Generated)}
+	var mode, policy, profile string
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Run a schema registry for Confluent-compatible clients",
@@ -35,6 +36,12 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 			}
 			if err := among("policy", policy, policies); err != nil {
 				return err
+			}
+			if err := among("profile", profile, profiles); err != nil {
+				return err
+			}
+			if profile != string(evctl.Handwritten) { // clients see no unknown setting by default
+				o.Server.Semantics.Profile = evctl.Profile(profile)
 			}
 			if o.Server.RateLimit < 0 {
 				return usage("use 0 for no limit", "--rate-limit must not be negative, got %d", o.Server.RateLimit)
@@ -61,6 +68,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.StringVar(&o.Listen, "listen", "127.0.0.1:8081", "listen at this `ADDRESS`; port 0 takes a free one")
 	flags.StringVar(&mode, "compatibility", "FULL_ALL", "compatibility `MODE` where clients set none: NONE, BACKWARD[_ALL], FORWARD[_ALL] or FULL[_ALL]")
 	flags.StringVar(&policy, "policy", "lenient", "`POLICY` for undeclared fields: lenient or strict")
+	flags.StringVar(&profile, "profile", profiles[0], "`PROFILE` where clients set none: handwritten, or generated to refuse only what fails on the wire")
 	flags.StringVar(&o.Server.Users, "users", "", "require credentials, with the users and rights in this `FILE`; see add-user")
 	flags.BoolVar(&o.NoAuth, "no-auth", false, "give every right to anyone, at any address and host name")
 	flags.StringVar(&o.TLS.Certificate, "tls-cert", "", "serve TLS with the certificate in this PEM `FILE`")
@@ -70,6 +78,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.IntVar(&o.Server.RateLimit, "rate-limit", 100_000, "allow each user, or else each address, `N` requests per second; 0 means no limit")
 	complete(c, "compatibility", fixed(modes...))
 	complete(c, "policy", fixed(policies...))
+	complete(c, "profile", fixed(profiles...))
 	return c
 }
 

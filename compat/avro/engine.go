@@ -30,6 +30,7 @@ func (*Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl
 	types := pairTypes(o, n)
 	for _, dir := range dirs {
 		r := newResolver(ctx, dir, types)
+		r.generated = sem.Profile == evctl.Generated
 		if err := r.run(); err != nil {
 			return evctl.Judgement{}, err
 		}

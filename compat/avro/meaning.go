@@ -30,12 +30,16 @@ func (r *resolver) meaning(rt, wt *model.Type, at *frame) {
 }
 
 // decimals reports another scale or precision. By the specification, such
-// decimals do not match.
+// decimals do not match. With the same scale, the bytes still decode to the same number.
 func (r *resolver) decimals(rt, wt *model.Type, at *frame) {
 	rl, wl, leaf := rt.Logical, wt.Logical, r.sample(wt)
 	rule, what := rules.DecimalScaleChanged, r.changed("decimal scale of "+r.element(at), rl.Scale, wl.Scale)
 	if rl.Scale == wl.Scale {
 		rule, what = rules.DecimalPrecisionChanged, r.changed("decimal precision of "+r.element(at), rl.Precision, wl.Precision)
+		if r.generated {
+			r.remark(rule, pair{rt, wt}, at, what)
+			return
+		}
 		if wl.Precision > rl.Precision {
 			leaf.bytes = digits(rl.Precision+1, leaf.bytes)
 		}

@@ -29,6 +29,8 @@ type resolver struct {
 	root    *model.Type   // the writer of the pair that is being compared
 	finite  map[*model.Type]int
 
+	generated bool // what breaks no reader is a warning at most
+
 	// For witnesses, which are built once all that breaks is known.
 	foreign choices             // the writer's, that the reader does not read
 	clean   map[*model.Type]int // finite without these

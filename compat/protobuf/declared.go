@@ -137,7 +137,7 @@ func (c *comparer) method(o, n protoreflect.MethodDescriptor) {
 	is.message = fmt.Sprintf("method %s changed from %s to %s", n.Name(), was, now)
 	is.value = now
 	is.remedy = "leave the method as it is, and add one with a new name"
-	is.effects = both(wire|json|source, &evctl.Witness{Error: "any call: client and server of different versions expect different messages"})
+	is.effects = both(wire|json|source|precaution, &evctl.Witness{Error: "any call: client and server of different versions expect different messages"})
 	c.report(is)
 }
 

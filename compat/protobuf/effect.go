@@ -25,6 +25,9 @@ const (
 
 	// tolerated is no answer. It marks a break that the policy permits: a warning at most.
 	tolerated
+	// precaution is no answer either. It marks a break with which every event still decodes.
+	// Among the deciding answers, it says that such breaks count.
+	precaution
 )
 
 // names lists the answers, for programs.
@@ -57,22 +60,25 @@ func (l levels) String() string {
 }
 
 // deciding returns the answers that the configured level makes errors.
-func deciding(level evctl.Level) levels {
-	switch level {
-	case evctl.Wire:
+func deciding(sem evctl.Semantics) levels {
+	switch {
+	case sem.Profile == evctl.Generated:
 		return wire
-	case evctl.SourceLevel:
-		return wire | json | source
+	case sem.Level == evctl.Wire:
+		return wire | precaution
+	case sem.Level == evctl.SourceLevel:
+		return wire | json | source | precaution
 	}
-	return wire | json
+	return wire | json | precaution
 }
 
 // severity weighs broken answers against those that decide.
 func (l levels) severity(deciding levels) evctl.Severity {
+	answers := deciding &^ precaution
 	switch {
-	case l&deciding != 0 && l&tolerated == 0:
+	case l&answers != 0 && l&(tolerated|precaution)&^deciding == 0:
 		return evctl.Error
-	case l&(deciding|value) != 0:
+	case l&(answers|value) != 0:
 		return evctl.Warning
 	}
 	return evctl.Info

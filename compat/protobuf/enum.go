@@ -94,6 +94,9 @@ func (c *comparer) removedValue(e enumPair, gone values) {
 		return
 	}
 	breaks := value | source
+	if !e.new.IsClosed() { // the reader keeps the number
+		breaks |= precaution
+	}
 	var free []string
 	if !e.new.ReservedRanges().Has(number) {
 		breaks |= wire

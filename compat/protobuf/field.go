@@ -71,6 +71,10 @@ func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
 	if o.IsExtension() || isEntry(p) || o.Name() == n.Name() && o.JSONName() == n.JSONName() {
 		return
 	}
+	// Where a rename passes, it must not hide that the values of one field are read as another's.
+	if moved := p.new.Fields().ByName(o.Name()); moved != nil && moved != n && c.deciding&precaution == 0 {
+		c.renumbered(p, o, moved)
+	}
 	is := fieldOf(rules.FieldRenamed, o, n)
 	is.key = fmt.Sprint(n.Number())
 	is.path, is.oldPath = jsonPath(p.new.FullName()), path(o)
@@ -207,10 +211,10 @@ func (c *comparer) defaults(p *place, o, n protoreflect.FieldDescriptor) {
 	newReading := fmt.Sprintf(" # %s: %s by default", n.Name(), newText)
 	f.effects = effects{}
 	if o.Cardinality() != protoreflect.Required {
-		f.effects[evctl.Backward] = effect{wire | json, c.absent(p, evctl.Backward, oldReading, newReading)}
+		f.effects[evctl.Backward] = effect{wire | json | precaution, c.absent(p, evctl.Backward, oldReading, newReading)}
 	}
 	if n.Cardinality() != protoreflect.Required {
-		f.effects[evctl.Forward] = effect{wire | json, c.absent(p, evctl.Forward, newReading, oldReading)}
+		f.effects[evctl.Forward] = effect{wire | json | precaution, c.absent(p, evctl.Forward, newReading, oldReading)}
 	}
 	c.report(f)
 }

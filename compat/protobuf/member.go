@@ -23,7 +23,7 @@ func (c *comparer) removedField(p *place, o protoreflect.FieldDescriptor) {
 	is := issue{rule: rules.FieldRemoved, in: p.new, was: o, path: path(o), key: fmt.Sprint(o.Number())}
 	number := p.new.ReservedRanges().Has(o.Number()) || p.new.ExtensionRanges().Has(o.Number())
 	name := p.new.ReservedNames().Has(o.Name())
-	breaks := source
+	breaks := source | precaution
 	switch {
 	case number && name:
 		is.message = fmt.Sprintf("field %q was removed", o.Name())
@@ -39,7 +39,7 @@ func (c *comparer) removedField(p *place, o protoreflect.FieldDescriptor) {
 	}
 	is.remedy = fmt.Sprintf("add `reserved %d; reserved \"%s\";` to %s, so that no later field reuses them", o.Number(), o.Name(), p.new.Name())
 	is.effects = both(breaks, c.droppedWitness(p, o, breaks))
-	if breaks != source { // the new writer cannot write the field
+	if breaks&(wire|json) != 0 { // the new writer cannot write the field
 		is.effects[evctl.Forward] = effect{breaks, &evctl.Witness{
 			Error: fmt.Sprintf("no event is affected yet: old readers would read a later field with the same number or name as %q", o.Name())}}
 	}

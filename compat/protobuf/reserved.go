@@ -96,6 +96,6 @@ func (c *comparer) liftReserved(old, new protoreflect.Descriptor, what, key stri
 	is := issue{rule: rules.ReservationRemoved, in: new, was: old, path: path(new), oldPath: path(old), key: key}
 	is.message = fmt.Sprintf("the reservation of %s was removed from %s", what, new.Name())
 	is.remedy = "keep the reservation: events that are older than it may still be read"
-	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("events and readers that are older than the reservation use %s with its former meaning", what)})
+	is.effects = both(breaks|precaution, &evctl.Witness{Error: fmt.Sprintf("events and readers that are older than the reservation use %s with its former meaning", what)})
 	c.report(is)
 }

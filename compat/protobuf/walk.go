@@ -33,7 +33,7 @@ type comparer struct {
 
 func newComparer(old, new *protobuf.File, dirs []evctl.Direction, sem evctl.Semantics, strict bool) *comparer {
 	c := &comparer{old: old, new: new, oldTypes: old.Types(), newTypes: new.Types(),
-		asked: map[evctl.Direction]bool{}, deciding: deciding(sem.Level), lenient: sem.Policy != evctl.Strict, strict: strict,
+		asked: map[evctl.Direction]bool{}, deciding: deciding(sem), lenient: sem.Policy != evctl.Strict, strict: strict,
 		worded: addedValues{}, seen: make(map[[2]protoreflect.FullName]bool, 32), requiredEnums: map[protoreflect.FullName]bool{}, found: map[bool]int{}}
 	for _, dir := range dirs {
 		c.asked[dir] = true

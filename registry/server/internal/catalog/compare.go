@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -13,7 +14,7 @@ import (
 // versions that a registration would be compared with.
 func (c *Catalog) Check(ctx context.Context, subject string, number int, r Request) (Verdict, error) {
 	subject = Canonical(subject)
-	if err := r.check(); err != nil {
+	if err := cmp.Or(r.check(), checkProfile(r.Profile)); err != nil {
 		return Verdict{}, err
 	}
 	// The checks of one subject take turns, so that slow ones cannot occupy every comparison.
@@ -30,7 +31,7 @@ func (c *Catalog) Check(ctx context.Context, subject string, number int, r Reque
 	if number > 0 && len(named) == 0 {
 		return Verdict{}, versionNotFound(number)
 	}
-	r.ID = 0
+	r.ID, b.config.Profile = 0, cmp.Or(r.Profile, b.config.Profile)
 	p, err := c.propose(ctx, b, r)
 	if err != nil {
 		return Verdict{}, err
@@ -51,8 +52,8 @@ func (p *proposal) history() []Entry {
 }
 
 // judge asks the Decider. Only a compatible verdict without an error finding passes.
-func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema, level string) (Verdict, error) {
-	mode, err := parseLevel(level)
+func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema, config Config) (Verdict, error) {
+	mode, err := parseLevel(config.Level)
 	if err != nil {
 		return Verdict{}, err
 	}
@@ -62,7 +63,7 @@ func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema
 	case !mode.All:
 		history = history[max(len(history)-1, 0):]
 	}
-	change := evctl.Change{New: next, Mode: mode, Semantics: c.options.Semantics, Published: true}
+	change := evctl.Change{New: next, Mode: mode, Semantics: c.semantics(config), Published: true}
 	change.Semantics.RootOnly = true
 	for _, e := range history {
 		old, err := c.Source(ctx, e)

@@ -29,7 +29,7 @@ func (c *Catalog) verdict(ctx context.Context, p *proposal) (Verdict, error) {
 		return Verdict{}, err
 	}
 	history := p.history()
-	v, err := c.judge(ctx, history, p.source, p.config.Level)
+	v, err := c.judge(ctx, history, p.source, p.config)
 	if HasCode(err, CodeInvalidSchema) && c.changesNothing(ctx, p) {
 		v, err = Verdict{Compatible: true, Level: p.config.Level, Messages: []string{}}, nil
 	}

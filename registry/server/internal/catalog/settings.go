@@ -59,6 +59,20 @@ func parseLevel(level string) (evctl.Mode, error) {
 	return mode, nil
 }
 
+func checkProfile(profile evctl.Profile) error {
+	if profile != "" && profile != evctl.Handwritten && profile != evctl.Generated {
+		return Errorf(CodeInvalidLevel, "Invalid profile. Valid values are %s and %s", evctl.Handwritten, evctl.Generated)
+	}
+	return nil
+}
+
+// semantics returns the server's semantics, with the profile of a configuration if it has one.
+func (c *Catalog) semantics(config Config) evctl.Semantics {
+	sem := c.options.Semantics
+	sem.Profile = cmp.Or(config.Profile, sem.Profile)
+	return sem
+}
+
 // config returns the settings in force. Metadata and rule sets come from the nearest
 // scope that has a configuration, and an alias is never inherited.
 func (s *state) config(scope, defaultLevel string) (c Config) {
@@ -80,6 +94,7 @@ func (s *state) config(scope, defaultLevel string) (c Config) {
 		c.ValidateRules = cmp.Or(c.ValidateRules, outer.ValidateRules)
 		c.CompatibilityGroup = cmp.Or(c.CompatibilityGroup, outer.CompatibilityGroup)
 		c.CompatibilityPolicy = cmp.Or(c.CompatibilityPolicy, outer.CompatibilityPolicy)
+		c.Profile = cmp.Or(c.Profile, outer.Profile)
 	}
 	c.Level = cmp.Or(c.Level, defaultLevel)
 	return c
@@ -102,7 +117,9 @@ func (c *Catalog) Config(ctx context.Context, scope string, inherit bool) (Confi
 	scope = Canonical(scope)
 	return read(ctx, c, func(s *state) (Config, error) {
 		if inherit {
-			return s.config(scope, c.options.Level), nil
+			config := s.config(scope, c.options.Level)
+			config.Profile = c.semantics(config).Profile
+			return config, nil
 		}
 		if config, ok := s.ownConfig(scope, c.options.Level); ok {
 			return config, nil
@@ -132,7 +149,7 @@ func (c *Config) merged(u ConfigUpdate) (next Config, err error) {
 	if err != nil {
 		return next, Errorf(400, "%v", err)
 	}
-	next.Level = strings.ToUpper(next.Level)
+	next.Level, next.Profile = strings.ToUpper(next.Level), evctl.Profile(strings.ToLower(string(next.Profile)))
 	return next, nil
 }
 
@@ -146,7 +163,7 @@ func (c *Catalog) SetConfig(ctx context.Context, scope string, u ConfigUpdate) (
 	if level, ok := u["compatibility"]; ok && string(level) != "null" {
 		_, err = parseLevel(given.Level)
 	}
-	if err = cmp.Or(err, checkScope(scope), checkScope(given.Alias), given.DefaultRuleSet.check(), given.OverrideRuleSet.check()); err != nil {
+	if err = cmp.Or(err, checkProfile(given.Profile), checkScope(scope), checkScope(given.Alias), given.DefaultRuleSet.check(), given.OverrideRuleSet.check()); err != nil {
 		return nil, err
 	}
 	if hasNUL(given) {

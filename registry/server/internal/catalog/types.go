@@ -63,6 +63,8 @@ type Request struct {
 	Version   int  `json:"version,omitempty"` // 0 and -1 mean the next
 	Normalize bool `json:"-"`
 	Force     bool `json:"-"` // register without the compatibility check
+
+	Profile evctl.Profile `json:"-"` // for a compatibility check, in place of the one in force
 }
 
 // A Schema is content with its id. It is shared, and must not be changed.
@@ -141,6 +143,8 @@ type Config struct {
 	OverrideMetadata    *Metadata `json:"overrideMetadata,omitempty"`
 	DefaultRuleSet      *RuleSet  `json:"defaultRuleSet,omitempty"`
 	OverrideRuleSet     *RuleSet  `json:"overrideRuleSet,omitempty"`
+
+	Profile evctl.Profile `json:"profile,omitempty"` // no setting of Confluent's
 }
 
 // A ConfigUpdate is the body of PUT /config: a null clears a setting, an absent key keeps it.

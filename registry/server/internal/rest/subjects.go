@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
@@ -177,6 +178,7 @@ func (h *handler) check(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	request.Profile = evctl.Profile(r.param("profile"))
 	verdict, err := h.catalog.Check(r.ctx, subject, number, request)
 	switch {
 	case !r.flag("verbose"):

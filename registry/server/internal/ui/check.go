@@ -89,7 +89,7 @@ func (s *site) trial(ctx context.Context, subject string, request catalog.Reques
 	if err != nil {
 		return nil, err
 	}
-	result.Level = config.Level
+	result.Level = levelText(config)
 	result.Existing, err = s.catalog.Try(ctx, subject, request)
 	if e, ok := errors.AsType[*catalog.Error](err); ok && e.Status < http.StatusTooManyRequests {
 		result.Refusal, err = e, nil

@@ -41,6 +41,12 @@ func (s *site) compare(r *http.Request, v *view) error {
 	}
 	old, next := versions[i], versions[j]
 	c.Old, c.New = strconv.Itoa(old.Version), strconv.Itoa(next.Version)
+	config, err := s.catalog.Config(ctx, next.Subject, true)
+	if err != nil {
+		return err
+	}
+	sem := s.Semantics
+	sem.Profile = config.Profile
 	return s.run(ctx, func(ctx context.Context) error {
 		c.Diff, c.ReferencesDiffer = diffLines(pretty(old.Content), pretty(next.Content)), !slices.Equal(old.References, next.References)
 		before, err := s.schema(ctx, old)
@@ -51,7 +57,7 @@ func (s *site) compare(r *http.Request, v *view) error {
 		if err != nil {
 			return err
 		}
-		result, err := s.Tools.Compare(ctx, before, after, s.Semantics)
+		result, err := s.Tools.Compare(ctx, before, after, sem)
 		if err != nil {
 			return catalog.Errorf(http.StatusUnprocessableEntity, "The changes cannot be listed: %v.", err)
 		}

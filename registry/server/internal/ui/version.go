@@ -45,7 +45,7 @@ func (s *site) version(r *http.Request, v *view) error {
 	if err != nil {
 		return err
 	}
-	d.Level = config.Level
+	d.Level = levelText(config)
 	if d.Mode, err = s.catalog.Mode(ctx, e.Subject, true); err != nil {
 		return err
 	}
@@ -63,6 +63,14 @@ func (s *site) version(r *http.Request, v *view) error {
 	d.ReferencedBy = onlyReadable(ctx, users)
 	v.Title, v.Subject, v.Data = fmt.Sprintf("%s, version %d", e.Subject, e.Version), e.Subject, d
 	return nil
+}
+
+// levelText names what a subject's next version must pass.
+func levelText(config catalog.Config) string {
+	if config.Profile == "" {
+		return config.Level
+	}
+	return fmt.Sprintf("%s with the profile %s", config.Level, config.Profile)
 }
 
 func nearby(versions []catalog.Entry, shown int) (list []catalog.Entry) {
