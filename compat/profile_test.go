@@ -30,7 +30,7 @@ func TestGeneratedProfile(t *testing.T) {
 		{evctl.Avro, []string{decimal(9, 2), decimal(12, 4)}, "decimal-scale-changed"},
 		{evctl.Avro, []string{`{"name":"a","type":{"type":"long","logicalType":"timestamp-millis"}}`, `{"name":"a","type":{"type":"long","logicalType":"timestamp-micros"}}`}, ""},
 		{evctl.JSON, []string{`"user_name":{"type":"string"}`, `"userName":{"type":"string"}`}, ""},
-		{evctl.JSON, []string{`"a":{"type":"string"}`, `"a":{"type":"integer"}`}, "type-narrowed"},
+		{evctl.JSON, []string{`"a":{"type":"string"}`, `"a":{"type":"integer"}`}, "field-type-changed"},
 		{evctl.JSON, []string{`"a":{"pattern":"^(a+)\\1$"}`, `"a":{"pattern":"^(aa*)\\1$"}`}, "undecided"},
 		{evctl.Protobuf, []string{`int32 a = 1; int32 b = 2;`, `int32 a = 1;`, `int32 a = 1; int32 c = 3;`}, ""},
 		{evctl.Protobuf, []string{`int32 a = 1;`, `int32 b = 1;`}, ""},

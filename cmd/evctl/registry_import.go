@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -23,7 +24,10 @@ func newRegistryImport(a *app) *cobra.Command {
 		Long: `Copy the registry at URL into the registry server's store, and verify the copy: ids, versions,
 references, metadata, deleted flags, configs, modes and contexts. The source is only read.
 Another run adds what is new. If an id or a version in the store differs from the source's,
-nothing is written.
+nothing is written. Until the copy is complete, the store gives out no id.
+
+Each live version is then looked up as its producer would. The output lists those whose id
+would change, with exit code 1, and the subjects that need the profile for generated schemas.
 
 Credentials come from EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, or EVCTL_REGISTRY_TOKEN.`,
 		Example: "  evctl registry import https://registry.example.com\n  evctl registry import http://localhost:8081 --store postgres://evctl@db/registry",
@@ -42,7 +46,11 @@ Credentials come from EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, or EVCTL_
 						fmt.Fprintln(a.stderr, text)
 					}
 				}
-				return migrate.Import(cmd.Context(), migrate.Options{URL: args[0], Getenv: os.Getenv, Store: location, Out: out, Progress: progress})
+				err := migrate.Import(cmd.Context(), migrate.Options{URL: args[0], Getenv: os.Getenv, Store: location, Out: out, Progress: progress})
+				if errors.Is(err, migrate.ErrChanged) {
+					return errFindings
+				}
+				return err
 			})
 		},
 	}

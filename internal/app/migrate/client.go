@@ -42,16 +42,29 @@ func isAbsent(err error) bool {
 	return ok && slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, e.status)
 }
 
+func unlessAbsent(err error) error {
+	if isAbsent(err) {
+		return nil
+	}
+	return err
+}
+
+// refusal returns a registry's reason if it rejects a request in a way that no repetition changes.
+func refusal(err error) (reason string, ok bool) {
+	e, ok := errors.AsType[*statusError](err)
+	if !ok || e.status >= http.StatusInternalServerError || e.status == http.StatusTooManyRequests {
+		return "", false
+	}
+	return e.Error(), true
+}
+
 func (c client) get(ctx context.Context, path string, out any) error {
 	return c.call(ctx, http.MethodGet, path, nil, out)
 }
 
 // getOptional leaves out as it is if the thing or the route is absent.
 func (c client) getOptional(ctx context.Context, path string, out any) error {
-	if err := c.get(ctx, path, out); !isAbsent(err) {
-		return err
-	}
-	return nil
+	return unlessAbsent(c.get(ctx, path, out))
 }
 
 // call sends in and decodes the response into out. Both may be nil.

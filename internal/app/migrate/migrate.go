@@ -32,14 +32,19 @@ type Options struct {
 	Progress Progress
 }
 
-// Import copies the source into the store and verifies the copy. It writes nothing if the
-// source cannot be read to the end, or if the store contradicts it.
+// ErrChanged says that the copy is done, and that the output lists versions whose clients would fail after the move.
+var ErrChanged = errors.New("not every live version keeps its id")
+
+// Import copies the source into the store, verifies the copy and looks every live version up. It
+// writes nothing if the source cannot be reached to the end, or if the store contradicts it.
+// From the first change until the copy is verified, the store gives out no id.
 func Import(ctx context.Context, o Options) (err error) {
 	remote, err := confluent.Open(confluent.Config{URLs: []string{o.URL}, Timeout: time.Minute}.Environment(o.Getenv))
 	if err != nil {
 		return usage.Wrap(err, "")
 	}
-	want, err := read(ctx, client{"source", remote.Transport()}, nil, o.Progress)
+	source := client{"source", remote.Transport()}
+	want, err := read(ctx, source, nil, o.Progress)
 	if err != nil {
 		return err
 	}
@@ -47,54 +52,93 @@ func Import(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, registry.Close()) }()
-	return copyTo(ctx, client{"target", inProcess{registry}}, want, o)
+	defer func() {
+		if failure := registry.Close(); failure != nil && errors.Is(err, ErrChanged) {
+			err = failure
+		} else {
+			err = errors.Join(err, failure)
+		}
+	}()
+	return move(ctx, source, client{"target", inProcess{registry}}, want, o)
 }
 
-func copyTo(ctx context.Context, target client, want *snapshot, o Options) error {
-	scopes := slices.Sorted(maps.Keys(want.settings))
-	have, err := read(ctx, target, scopes, o.Progress)
+func move(ctx context.Context, source, target client, want *snapshot, o Options) error {
+	if err := want.skipOdd(ctx, source); err != nil {
+		return err
+	}
+	copied, err := copyTo(ctx, target, want, o.Progress)
 	if err != nil {
 		return err
+	}
+	changed, err := prove(ctx, source, target, want, o.Progress)
+	if err == nil {
+		err = needProfile(ctx, target, want, o.Progress)
+	}
+	slices.Sort(want.notes)
+	slices.Sort(want.lost)
+	for _, line := range slices.Concat(want.notes, want.lost, changed) {
+		escape.Linef(o.Out, "%s", line)
+	}
+	counts := fmt.Sprintf("subjects: %d, versions: %d, copied now: %d", want.subjects, len(want.versions), copied)
+	switch failing := len(want.lost) + len(changed); {
+	case err != nil:
+		return err
+	case want.unread > 0:
+		return fmt.Errorf("%s; the copy is incomplete, so the store gives out no id\n"+
+			"run the command again once the source serves the listed versions; to do without them, send DELETE /mode/%s to the new server", counts, unfinished)
+	case failing > 0:
+		escape.Linef(o.Out, "%s; live versions that do not keep their id: %d", counts, failing)
+		return ErrChanged
+	}
+	escape.Linef(o.Out, "%s; the copy is verified, and every live version keeps its id", counts)
+	return nil
+}
+
+// copyTo writes a snapshot, reads it back, and returns the number of versions that it added.
+func copyTo(ctx context.Context, target client, want *snapshot, progress Progress) (int, error) {
+	scopes := slices.Sorted(maps.Keys(want.settings))
+	have, err := read(ctx, target, scopes, progress)
+	if err != nil {
+		return 0, err
 	}
 	if found := conflicts(want, have); len(found) > 0 {
-		return usage.Wrap(listError("nothing was copied, because of conflicts", found), "import into an empty store, or delete the conflicting versions permanently")
+		return 0, usage.Wrap(listError("nothing was copied, because of conflicts", found), "import into an empty store, or delete the conflicting versions permanently")
 	}
-	notes := want.adapt(have)
-	w := writer{client: target, want: want, have: have, importing: map[string]bool{}}
-	copied, err := w.write(ctx, o.Progress)
+	want.adapt(have)
+	w := writer{client: target, want: want, have: have}
+	if err = w.write(ctx, progress); err == nil {
+		have, err = read(ctx, target, scopes, progress)
+	}
 	if err != nil {
-		return fmt.Errorf("%w\nthe copy is incomplete: run the command again to continue", err)
-	}
-	if have, err = read(ctx, target, scopes, o.Progress); err != nil {
-		return err
+		return 0, fmt.Errorf("%w\nthe copy is incomplete, so the store gives out no id: run the command again to continue", err)
 	}
 	if found := differences(want, have); len(found) > 0 {
-		return listError("the copy differs from the source", found)
+		return 0, listError("the copy differs from the source", found)
 	}
 	for _, k := range want.keys() {
 		if theirs, ours := want.versions[k].guid, have.versions[k].guid; theirs != "" && theirs != ours {
-			notes = append(notes, fmt.Sprintf("%s: the GUID is %s, and was %s", k, ours, theirs))
+			want.notef("%s: the GUID is %s, and was %s", k, ours, theirs)
 		}
 	}
-	for _, note := range notes {
-		escape.Linef(o.Out, "%s", note)
+	if want.unread > 0 {
+		return w.copied, w.mark(ctx)
 	}
-	escape.Linef(o.Out, "subjects: %d, versions: %d, copied now: %d; the copy is verified", want.subjects, len(want.versions), copied)
-	return nil
+	return w.copied, w.finish(ctx)
 }
 
 // configKeys are the settings that the registry server keeps.
 const configKeys = "compatibility alias normalize validateFields validateNewSchemas validateRules compatibilityGroup " +
-	"compatibilityPolicy defaultMetadata overrideMetadata defaultRuleSet overrideRuleSet"
+	"compatibilityPolicy defaultMetadata overrideMetadata defaultRuleSet overrideRuleSet profile"
 
-// adapt turns the source's settings into the target's, and returns notes on those that are skipped or replaced.
-func (s *snapshot) adapt(have *snapshot) (notes []string) {
+// adapt turns the source's settings into the target's, and notes those that are skipped or replaced.
+// A profile stays unless the source has one, since other registries have no such setting.
+func (s *snapshot) adapt(have *snapshot) {
 	s.dropInheritedModes()
-	for _, scope := range slices.Sorted(maps.Keys(s.settings)) {
+	root := s.settings[""].config
+	for _, scope := range slices.Sorted(maps.Keys(s.settings)) { // a context comes before its subjects
 		want, had := s.settings[scope], have.settings[scope]
 		if scope == prefixOf(scope) { // a context always has a config
-			for _, config := range []map[string]any{s.settings[""].config, had.config} {
+			for _, config := range []map[string]any{root, had.config} {
 				if want.config == nil {
 					want.config = config
 				}
@@ -102,24 +146,32 @@ func (s *snapshot) adapt(have *snapshot) (notes []string) {
 			if scope == "" {
 				want.mode = cmp.Or(want.mode, "READWRITE")
 			}
-			s.settings[scope] = want
 		}
-		for _, name := range slices.Sorted(maps.Keys(want.config)) {
-			if !slices.Contains(strings.Fields(configKeys), name) {
-				notes = append(notes, fmt.Sprintf("%s: skipped the unknown setting %s", scopeName(scope), name))
-				delete(want.config, name)
+		config := map[string]any{}
+		if profile, ok := had.config["profile"]; ok {
+			config["profile"] = profile
+		}
+		for name, value := range want.config {
+			if slices.Contains(strings.Fields(configKeys), name) {
+				config[name] = value
+			} else {
+				s.notef("%s: skipped the unknown setting %s", scopeName(scope), name)
 			}
 		}
+		if want.config = nil; len(config) > 0 { // the target answers with a level for every config
+			config["compatibility"] = cmp.Or(config["compatibility"], s.settings[prefixOf(scope)].config["compatibility"], had.config["compatibility"])
+			want.config = config
+		}
+		s.settings[scope] = want
 		if !want.equal(had) && had.String() != "" && had.mode != "IMPORT" {
-			notes = append(notes, fmt.Sprintf("%s: settings changed from %s to %s", scopeName(scope), had, cmp.Or(want.String(), "none")))
+			s.notef("%s: settings changed from %s to %s", scopeName(scope), had, cmp.Or(want.String(), "none"))
 		}
 	}
-	return notes
 }
 
 func scopeName(scope string) string { return cmp.Or(scope, "the registry") }
 
-// conflicts lists what a copy would overwrite, and the ids that stand for two schemas.
+// conflicts lists what a copy would overwrite, and the ids that would stand for two schemas.
 func conflicts(want, have *snapshot) (found []string) {
 	type holder struct {
 		where string
@@ -140,8 +192,6 @@ func conflicts(want, have *snapshot) (found []string) {
 			found = append(found, fmt.Sprintf("%s has id %d, like %s, but differs in its %s", k, v.ID, other.where, v.difference(other.content)))
 		case had != nil && had.deleted && !v.deleted:
 			found = append(found, fmt.Sprintf("%s is deleted in the target but not in the source", k))
-		case !taken:
-			holders[schemaID{prefixOf(k.subject), v.ID}] = holder{k.String() + " in the source", v.content}
 		}
 	}
 	return found

@@ -73,7 +73,7 @@ func run(t *testing.T, source, target http.Handler) (string, error) {
 	o := Options{Out: &out, Progress: func(string, int, int) {}}
 	want, err := read(t.Context(), client{"source", inProcess{source}}, nil, o.Progress)
 	if err == nil {
-		err = copyTo(t.Context(), client{"target", inProcess{target}}, want, o)
+		err = move(t.Context(), client{"source", inProcess{source}}, client{"target", inProcess{target}}, want, o)
 	}
 	return out.String(), err
 }
@@ -114,13 +114,14 @@ func TestCopyAndCopyAgain(t *testing.T) {
 	}
 }
 
-// Wherever a run fails, the next completes it, and the id of the purged schema stays unused.
+// Wherever a run fails, the store gives out no id, the next run completes it, and the id of the purged schema stays unused.
 func TestInterruptedCopy(t *testing.T) {
 	source := open(t, t.TempDir(), filled()...)
-	for limit, done := 0, false; !done; limit += 3 {
+	for limit, done := 0, false; !done; limit++ {
 		target, writes := open(t, t.TempDir()), 0
 		_, err := run(t, source, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.Method != http.MethodGet {
+			if r.Method != http.MethodGet && !done {
+				done = r.Method == http.MethodDelete && strings.HasSuffix(r.URL.Path, unfinished) && writes < limit
 				if writes++; writes > limit {
 					w.WriteHeader(http.StatusInternalServerError)
 					return
@@ -128,7 +129,14 @@ func TestInterruptedCopy(t *testing.T) {
 			}
 			target.ServeHTTP(w, r)
 		}))
-		done = err == nil
+		for _, subject := range []string{"new", "twice", ":.other:new"} {
+			if limit == 0 || err == nil {
+				break
+			}
+			if _, answer := send(target, register(subject, `"double"`, "")); !strings.Contains(answer, "an import is incomplete") {
+				t.Fatalf("after %d writes %s gets %s", limit, subject, answer)
+			}
+		}
 		if _, err := run(t, source, target); err != nil || state(source) != state(target) {
 			t.Fatalf("after %d writes: %v\nsource: %s\ntarget: %s", limit, err, state(source), state(target))
 		}
@@ -176,9 +184,9 @@ func TestSourceWithoutContextsAndModes(t *testing.T) {
 		t.Errorf("without a password: %v", err)
 	}
 	env["EVCTL_REGISTRY_PASSWORD"] = "secret"
-	const want = `the registry: skipped the unknown setting vendor
-the registry: settings changed from {"compatibility":"FULL_TRANSITIVE"} READWRITE to {"compatibility":"BACKWARD"} READWRITE
-subjects: 3, versions: 3, copied now: 3; the copy is verified
+	const want = `the registry: settings changed from {"compatibility":"FULL_TRANSITIVE"} READWRITE to {"compatibility":"BACKWARD"} READWRITE
+the registry: skipped the unknown setting vendor
+subjects: 3, versions: 3, copied now: 3; the copy is verified, and every live version keeps its id
 `
 	if err := Import(t.Context(), o); err != nil || out.String() != want {
 		t.Errorf("%v\n%s", err, &out)

@@ -3,8 +3,10 @@ package migrate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -24,12 +26,17 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 	}
 	s := &snapshot{versions: map[key]*version{}, settings: map[string]settings{}, maxIDs: map[string]int{}, subjects: len(subjects)}
 	scopes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(scopes, prefixes, subjects))))
+	liveIDs := map[string]int{} // by prefix, to ask for the counter with: a dead version's id may get an error
 	var mu sync.Mutex
 	group, reading := errgroup.WithContext(ctx)
 	group.SetLimit(readers)
 	for _, scope := range scopes {
 		group.Go(func() error {
 			own, err := readSettings(reading, c, scope)
+			var skipped error
+			if _, refused := refusal(err); refused && answered(err) && scope != prefixOf(scope) {
+				skipped, err = err, nil
+			}
 			var versions []*version
 			if _, listed := slices.BinarySearch(subjects, scope); listed && err == nil {
 				versions, err = readVersions(reading, c, scope)
@@ -37,9 +44,15 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 			mu.Lock()
 			defer mu.Unlock()
 			s.settings[scope] = own
+			if skipped != nil {
+				s.notef("%s: skipped the settings: %v", scope, skipped)
+			}
 			for _, v := range versions {
 				s.versions[key{scope, v.Number}] = v
 				s.maxIDs[prefixOf(scope)] = max(s.maxIDs[prefixOf(scope)], v.ID)
+				if !v.deleted && v.fault == "" {
+					liveIDs[prefixOf(scope)] = max(liveIDs[prefixOf(scope)], v.ID)
+				}
 			}
 			progress("reading the "+c.role, len(s.settings), len(scopes))
 			return err
@@ -50,7 +63,7 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 	}
 	for prefix, id := range s.maxIDs {
 		var counter struct{ MaxID int }
-		if err := c.getOptional(ctx, idPath(prefix, id)+"&fetchMaxId=true", &counter); err != nil {
+		if err := c.getOptional(ctx, idPath(prefix, cmp.Or(liveIDs[prefix], id))+"&fetchMaxId=true", &counter); err != nil {
 			return nil, err
 		}
 		s.maxIDs[prefix] = max(id, counter.MaxID)
@@ -90,37 +103,82 @@ func list(ctx context.Context, c client) (prefixes, subjects []string, err error
 	return slices.Collect(maps.Keys(roots)), slices.Sorted(maps.Keys(found)), nil
 }
 
+// readVersions returns a version that the registry fails to serve with its fault, so that it stops no other.
 func readVersions(ctx context.Context, c client, subject string) ([]*version, error) {
 	var all, live []int
-	if err := c.get(ctx, subjectPath(subject)+"/versions?deleted=true", &all); err != nil {
-		return nil, err
-	}
-	if err := c.getOptional(ctx, subjectPath(subject)+"/versions", &live); err != nil {
+	err := cmp.Or(c.get(ctx, subjectPath(subject)+"/versions?deleted=true", &all), c.getOptional(ctx, subjectPath(subject)+"/versions", &live))
+	if answered(err) {
+		return []*version{{fault: err.Error()}}, nil
+	} else if err != nil {
 		return nil, err
 	}
 	slices.Sort(live)
 	var versions []*version
-	for _, number := range all {
+	for _, number := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(all, live)))) {
 		var answer struct {
 			version
 			Subject, GUID string
 		}
-		k := key{subject, number}
-		if err := c.get(ctx, k.path()+"?deleted=true", &answer); err != nil {
+		v := &answer.version
+		err := c.get(ctx, key{subject, number}.path()+"?deleted=true", &answer)
+		switch other := qualify(prefixOf(subject), answer.Subject); {
+		case answered(err):
+			v.fault = err.Error()
+		case err != nil:
 			return nil, err
-		}
-		if answer.ID < 1 || answer.Number != number || answer.Text == "" {
-			return nil, fmt.Errorf("%s: %s: the response lacks the id, the version or the schema", c.role, k)
-		}
-		if other := qualify(prefixOf(subject), answer.Subject); other != subject && answer.Subject != "" {
-			return nil, fmt.Errorf("%s: %s cannot be read, because the answer is about %s: remove the alias for the time of the import", c.role, k, other)
+		case other != subject && answer.Subject != "":
+			v.ID, v.fault = 0, fmt.Sprintf("the answer is about %s: remove the alias for the time of the import", other)
+		case v.ID < 1 || v.Number != number || strings.TrimSpace(v.Text) == "":
+			v.fault = "the response lacks the id, the version or the schema"
 		}
 		_, isLive := slices.BinarySearch(live, number)
-		v := &answer.version
-		v.Type, v.guid, v.deleted = cmp.Or(v.Type, "AVRO"), answer.GUID, !isLive
+		v.Number, v.Type, v.guid, v.deleted = number, cmp.Or(v.Type, "AVRO"), answer.GUID, !isLive
 		versions = append(versions, v)
 	}
 	return versions, nil
+}
+
+// answered reports whether an error is a registry's answer about one item, and not a failure of the connection or the login.
+func answered(err error) bool {
+	e, ok := errors.AsType[*statusError](err)
+	return ok && e.status <= http.StatusInternalServerError && e.status != http.StatusUnauthorized && e.status != http.StatusTooManyRequests
+}
+
+// skipOdd takes out the versions that cannot be read, and those whose id the source serves another schema for.
+func (s *snapshot) skipOdd(ctx context.Context, source client) error {
+	holders := map[schemaID][]key{}
+	for _, k := range s.keys() {
+		if v := s.versions[k]; v.fault != "" {
+			s.skip(k, v.fault)
+			delete(s.settings[k.subject].config, "alias") // which would lead a later run to another subject
+		} else {
+			id := schemaID{prefixOf(k.subject), v.ID}
+			holders[id] = append(holders[id], k)
+		}
+	}
+	for id, keys := range holders {
+		owner := keys[0]
+		differs := func(k key) bool { return s.versions[k].difference(s.versions[owner].content) != "" }
+		if !slices.ContainsFunc(keys, differs) {
+			continue
+		}
+		var served content
+		if err := source.getOptional(ctx, idPath(id.prefix, id.id), &served); err != nil {
+			return err
+		}
+		live := slices.IndexFunc(keys, func(k key) bool { return !s.versions[k].deleted })
+		if i := slices.IndexFunc(keys, func(k key) bool { return s.versions[k].Text == served.Text }); i >= 0 {
+			owner = keys[i]
+		} else if live >= 0 {
+			owner = keys[live]
+		}
+		for _, k := range keys {
+			if differs(k) {
+				s.skip(k, fmt.Sprintf("its id %d also stands for %s, which differs", id.id, owner))
+			}
+		}
+	}
+	return nil
 }
 
 // readSettings returns a scope's own settings, but for a context the config that is in force:

@@ -17,14 +17,41 @@ type snapshot struct {
 	settings map[string]settings // by scope; every scope that was read has an entry
 	maxIDs   map[string]int      // the highest id that was ever given out, by context prefix
 	subjects int
+
+	notes  []string
+	lost   []string // live versions that are not copied
+	unread int      // those of them whose id is unknown
+}
+
+func (s *snapshot) notef(format string, args ...any) {
+	s.notes = append(s.notes, fmt.Sprintf(format, args...))
+}
+
+// skip takes a version out. Its id stays reserved, as far as it is known.
+func (s *snapshot) skip(k key, reason string) {
+	v := s.versions[k]
+	delete(s.versions, k)
+	if v.deleted {
+		s.notef("%s, which is deleted, is skipped: %s", k, reason)
+		return
+	}
+	s.lost = append(s.lost, fmt.Sprintf("%s is live and is not copied: %s", k, reason))
+	if v.ID < 1 {
+		s.unread++
+	}
 }
 
 type key struct {
 	subject string
-	number  int
+	number  int // 0 stands for the versions of a subject that cannot be listed
 }
 
-func (k key) String() string { return fmt.Sprintf("%s version %d", k.subject, k.number) }
+func (k key) String() string {
+	if k.number == 0 {
+		return k.subject
+	}
+	return fmt.Sprintf("%s version %d", k.subject, k.number)
+}
 
 func (k key) path() string { return fmt.Sprintf("%s/versions/%d", subjectPath(k.subject), k.number) }
 
@@ -42,6 +69,7 @@ type version struct {
 
 	guid    string
 	deleted bool
+	fault   string // why it cannot be read
 }
 
 // content is what an id stands for.

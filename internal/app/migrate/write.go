@@ -11,15 +11,19 @@ import (
 // placeholder is the subject that advances a context's id counter. It is deleted at once.
 const placeholder = "evctl-import-placeholder"
 
-// A writer makes the target equal to a snapshot. It sets the mode IMPORT on each scope before the
-// first change, and the final modes last, so that another run finds and completes an interrupted one.
+// unfinished is the scope whose mode puts the whole target into the mode IMPORT, in which it gives out no id.
+const unfinished = ":.__IMPORT:"
+
+// A writer makes the target equal to a snapshot. It marks the target as unfinished before the
+// first change. What the target refuses is taken out of the snapshot, with a note.
 type writer struct {
 	client
 	want, have *snapshot
-	importing  map[string]bool // by scope
+	marked     bool
+	copied     int
 }
 
-func (w *writer) write(ctx context.Context, progress Progress) (copied int, err error) {
+func (w *writer) write(ctx context.Context, progress Progress) error {
 	order, contents := w.want.ordered(), map[schemaID]content{}
 	for k, v := range w.have.versions {
 		contents[schemaID{prefixOf(k.subject), v.ID}] = v.content
@@ -31,98 +35,127 @@ func (w *writer) write(ctx context.Context, progress Progress) (copied int, err 
 			if first, ok := contents[id]; ok { // see unnumbered
 				v.content = first
 			}
-			contents[id] = v.content
-			if err := w.change(ctx, k.subject, http.MethodPost, subjectPath(k.subject)+"/versions", v); err != nil {
-				return copied, fmt.Errorf("copy %s: %w", k, err)
+			if err := w.change(ctx, http.MethodPost, subjectPath(k.subject)+"/versions", v); err == nil {
+				contents[id] = v.content
+				w.copied++
+			} else if reason, ok := refusal(err); ok {
+				w.want.skip(k, reason)
+			} else {
+				return fmt.Errorf("copy %s: %w", k, err)
 			}
-			copied++
 		}
 		progress("copying", i+1, len(order))
 	}
 	for _, k := range slices.Backward(order) {
-		if had := w.have.versions[k]; w.want.versions[k].deleted && (had == nil || !had.deleted) {
-			if err := w.change(ctx, k.subject, http.MethodDelete, k.path(), nil); err != nil {
-				return copied, err
+		if v, had := w.want.versions[k], w.have.versions[k]; v != nil && v.deleted && (had == nil || !had.deleted) {
+			err := w.change(ctx, http.MethodDelete, k.path(), nil)
+			if reason, ok := refusal(err); ok {
+				v.deleted = false
+				w.want.notef("%s is deleted in the source and stays live: %s", k, reason)
+			} else if err != nil {
+				return err
 			}
 		}
 	}
 	for prefix, id := range w.want.maxIDs {
 		if err := w.reserve(ctx, prefix, id); err != nil {
-			return copied, err
+			return err
 		}
 	}
-	for _, scope := range slices.Backward(slices.Sorted(maps.Keys(w.want.settings))) { // the registry's own come last
+	for _, scope := range slices.Sorted(maps.Keys(w.want.settings)) {
 		if err := w.settle(ctx, scope); err != nil {
-			return copied, err
+			return err
 		}
-	}
-	return copied, nil
-}
-
-func (w *writer) change(ctx context.Context, scope, method, path string, body any) error {
-	for _, outer := range []string{"", prefixOf(scope), scope} {
-		if !w.importing[outer] && (outer == scope || w.have.settings[outer].mode == "READONLY_OVERRIDE") {
-			if err := w.setMode(ctx, outer, "IMPORT"); err != nil {
-				return err
-			}
-			w.importing[outer] = true
-		}
-	}
-	return w.call(ctx, method, path, body, nil)
-}
-
-// setMode removes the scope's mode if mode is "".
-func (w *writer) setMode(ctx context.Context, scope, mode string) error {
-	if mode != "" {
-		return w.call(ctx, http.MethodPut, scopePath("mode", scope)+"?force=true", map[string]string{"mode": mode}, nil)
-	}
-	if err := w.call(ctx, http.MethodDelete, scopePath("mode", scope), nil, nil); !isAbsent(err) {
-		return err
 	}
 	return nil
 }
 
+// mark makes the target give out no id until finish, also if this process is killed.
+func (w *writer) mark(ctx context.Context) error {
+	w.marked = true
+	return w.call(ctx, http.MethodPut, scopePath("mode", unfinished)+"?force=true", map[string]string{"mode": "IMPORT"}, nil)
+}
+
+// finish removes the mark, which may be that of an interrupted run.
+func (w *writer) finish(ctx context.Context) error {
+	return unlessAbsent(w.call(ctx, http.MethodDelete, scopePath("mode", unfinished), nil, nil))
+}
+
+func (w *writer) change(ctx context.Context, method, path string, body any) error {
+	if w.marked {
+		err := w.call(ctx, method, path, body, nil)
+		if _, refused := refusal(err); !refused {
+			return err
+		}
+	}
+	// A refusal counts only with a fresh mark: another import may have removed the earlier one.
+	if err := w.mark(ctx); err != nil {
+		return fmt.Errorf("mark the store as unfinished: %v", err) // not to be taken for a refusal of the change
+	}
+	return w.call(ctx, method, path, body, nil)
+}
+
 // reserve keeps the target from giving out the ids of schemas that the source has deleted
-// permanently: old events may still carry them.
+// permanently, or that were skipped: old events may still carry them.
 func (w *writer) reserve(ctx context.Context, prefix string, id int) error {
-	subject := prefix + placeholder
-	_, leftOver := w.have.settings[subject]
+	subject := subjectPath(prefix + placeholder)
+	_, leftOver := w.have.settings[prefix+placeholder]
 	if !leftOver && id <= w.have.maxIDs[prefix] {
 		return nil
 	}
 	if err := w.get(ctx, idPath(prefix, id), nil); isAbsent(err) {
 		text := fmt.Sprintf(`{"type":"fixed","name":"EvctlImportPlaceholder","size":%d}`, id)
-		if err := w.change(ctx, subject, http.MethodPost, subjectPath(subject)+"/versions", map[string]any{"id": id, "schema": text}); err != nil {
+		err := w.change(ctx, http.MethodPost, subject+"/versions", map[string]any{"id": id, "schema": text})
+		if _, spent := refusal(err); err != nil && !spent {
 			return err
 		}
 	} else if err != nil || !leftOver {
 		return err
 	}
 	for _, query := range []string{"", "?permanent=true"} {
-		if err := w.change(ctx, subject, http.MethodDelete, subjectPath(subject)+query, nil); err != nil && !isAbsent(err) {
+		if err := unlessAbsent(w.change(ctx, http.MethodDelete, subject+query, nil)); err != nil {
 			return err
 		}
 	}
-	return w.setMode(ctx, subject, "")
+	return nil
 }
 
-// settle gives a scope its final config and mode.
+// settle gives a scope its config and mode. A setting that the target refuses keeps its value.
 func (w *writer) settle(ctx context.Context, scope string) error {
 	want, have := w.want.settings[scope], w.have.settings[scope]
+	refused := false
+	set := func(kind string, remove bool, body any) error {
+		method := http.MethodPut
+		if remove {
+			method = http.MethodDelete
+		}
+		err := w.change(ctx, method, scopePath(kind, scope)+"?force=true", body)
+		var reason string
+		if reason, refused = refusal(err); refused {
+			w.want.notef("%s: skipped the %s: %s", scopeName(scope), kind, reason)
+			return nil
+		}
+		return err
+	}
 	if !equivalent(want.config, have.config) {
-		method, update := http.MethodPut, map[string]any{}
+		update := map[string]any{}
 		for name := range have.config {
 			update[name] = nil
 		}
-		if maps.Copy(update, want.config); len(want.config) == 0 {
-			method = http.MethodDelete
-		}
-		if err := w.change(ctx, scope, method, scopePath("config", scope), update); err != nil {
+		maps.Copy(update, want.config)
+		if err := set("config", len(want.config) == 0, update); err != nil {
 			return err
+		} else if refused {
+			want.config = have.config
 		}
 	}
-	if w.importing[scope] || want.mode != have.mode {
-		return w.setMode(ctx, scope, want.mode)
+	if want.mode != have.mode {
+		if err := set("mode", want.mode == "", map[string]string{"mode": want.mode}); err != nil {
+			return err
+		} else if refused {
+			want.mode = have.mode
+		}
 	}
+	w.want.settings[scope] = want
 	return nil
 }

@@ -25,10 +25,12 @@ type basis struct {
 	references []Entry // the target of each reference; zero if there is none
 	config     Config
 	mode       string
+	unfinished bool // see UnfinishedScope
 }
 
 func (c *Catalog) basis(s *state, subject string, r Request) basis {
 	b := basis{subject: subject, versions: s.entries(s.versions[subject], WithDeleted), config: s.config(subject, c.options.Level), mode: s.mode(subject)}
+	b.unfinished = s.unfinished()
 	for _, ref := range r.References {
 		var target Entry
 		if v, err := s.find(within(contextOf(subject), ref.Subject), ref.Version, WithDeleted); err == nil {

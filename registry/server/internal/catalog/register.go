@@ -78,6 +78,8 @@ func (b basis) checkMode(r Request) error {
 		return err
 	case r.ID > 0 && b.mode != Import:
 		return wrongMode(b.subject, "is not in import mode")
+	case r.ID == 0 && b.unfinished:
+		return wrongMode(b.subject, "is not in read-write mode, because an import is incomplete: run evctl registry import again")
 	case r.ID == 0 && b.mode == Import:
 		return wrongMode(b.subject, "is not in read-write mode")
 	}

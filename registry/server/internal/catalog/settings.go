@@ -13,6 +13,10 @@ import (
 
 const globalScope = ":" + globalContext + ":"
 
+// UnfinishedScope has a mode while a copy from another registry is incomplete. Every subject
+// is then in the mode Import, so no id is given out.
+const UnfinishedScope = ":.__IMPORT:"
+
 func configKey(scope string) store.Key { return store.Key{Kind: kindConfig, Name: scope} }
 func modeKey(scope string) store.Key   { return store.Key{Kind: kindMode, Name: scope} }
 
@@ -198,8 +202,18 @@ func (c *Catalog) DeleteConfig(ctx context.Context, scope string) (Config, error
 	})
 }
 
-// mode returns the mode in force: that of the nearest scope, unless one overrides.
-func (s *state) mode(scope string) (mode string) {
+func (s *state) unfinished() bool { return s.modes[UnfinishedScope] != nil }
+
+// mode returns the mode in force.
+func (s *state) mode(scope string) string {
+	if s.unfinished() {
+		return Import
+	}
+	return s.configuredMode(scope)
+}
+
+// configuredMode returns the mode of the nearest scope, unless one overrides.
+func (s *state) configuredMode(scope string) (mode string) {
 	for _, name := range append(enclosing(scope), "") {
 		switch own := s.modes[name]; {
 		case own == nil:
@@ -225,8 +239,10 @@ func (s *state) checkWritable(scope string) error { return checkWritable(scope, 
 func (c *Catalog) Mode(ctx context.Context, scope string, inherit bool) (string, error) {
 	scope = Canonical(scope)
 	return read(ctx, c, func(s *state) (string, error) {
-		if inherit || scope == "" {
+		if inherit {
 			return s.mode(scope), nil
+		} else if scope == "" {
+			return s.configuredMode(scope), nil
 		}
 		if own := s.modes[scope]; own != nil {
 			return *own, nil

@@ -13,7 +13,7 @@ import (
 func (r *request) scope(right access.Right) (string, error) {
 	scope := catalog.Canonical(r.qualify(r.args[0]))
 	guarded := scope
-	if context, _ := catalog.Split(scope); context == ".__GLOBAL" {
+	if context, _ := catalog.Split(scope); context == ".__GLOBAL" || catalog.Qualify(context, "") == catalog.UnfinishedScope {
 		guarded = ""
 	}
 	if guarded == "" && right == access.Read {
