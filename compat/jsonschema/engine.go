@@ -27,7 +27,7 @@ type Engine struct {
 const (
 	keptOfOthers = 128 << 10
 	minKept      = 2 << 20
-	maxKept      = 32 << 20
+	maxKept      = 16 << 20
 )
 
 // Keep tells how many bytes of schemas are about to be compared with each other,

@@ -22,10 +22,20 @@ const siftTime = time.Second
 // proved compatible with new in all of dirs, and so need [Engine.Compare]. It needs
 // their compiled forms, not their texts.
 func (e *Engine) Sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {
-	for pack := range slices.Chunk(versions, packed) {
-		left = append(left, e.sift(ctx, pack, new, dirs, sem)...)
+	for len(versions) > 0 {
+		n := packSize(versions)
+		left, versions = append(left, e.sift(ctx, versions[:n], new, dirs, sem)...), versions[n:]
 	}
 	return left
+}
+
+// packSize returns how many of the first versions form a pack. A pack is in memory whole,
+// so it ends with the version that takes it over minKept bytes.
+func packSize(versions []*evctl.Schema) (n int) {
+	for bytes := 0; n < min(len(versions), packed) && bytes <= minKept; n++ {
+		bytes += len(versions[n].Text)
+	}
+	return n
 }
 
 func (e *Engine) sift(ctx context.Context, versions []*evctl.Schema, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (left []*evctl.Schema) {

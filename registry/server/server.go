@@ -42,7 +42,7 @@ type Options struct {
 	RateLimit int
 
 	Audit  io.Writer    // gets a JSON line for each change and each denied request; may be nil
-	Logger *slog.Logger // gets failures; nil means slog.Default()
+	Logger *slog.Logger // gets failures and notices; nil means slog.Default() for failures only
 
 	// Page enables the web pages under /ui/. Package ci/registrypage makes one; nil means no pages.
 	Page *Page
@@ -66,6 +66,7 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	if o.Store == "" || o.Decider == nil {
 		return nil, errors.New("server: Options.Store and Options.Decider are required")
 	}
+	notices := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	o.Logger = cmp.Or(o.Logger, slog.Default())
 	s := &Server{}
 	var err error
@@ -77,7 +78,7 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 		return nil, err
 	}
 	if s.store.Created() {
-		o.Logger.Info("created an empty store", "id", s.store.ID())
+		notices.Info("created an empty store", "id", s.store.ID())
 	}
 	settings := catalog.Options{Decider: o.Decider, Semantics: o.Semantics, Logger: o.Logger}
 	if o.Mode != nil {

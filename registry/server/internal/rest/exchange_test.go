@@ -169,6 +169,7 @@ func TestBadBodiesStoreNothing(t *testing.T) {
 	nested := func(depth int) string { return strings.Repeat("[", depth) + strings.Repeat("]", depth) }
 	post(`{"schema":"`+strings.Repeat(" ", MaxBody)+`"}`, 422, "42209")
 	post(`{"schema":"\"int\"","x":`+nested(maxDepth)+`}`, 400, "400 ...limit of 32 levels")
+	post(`{"references":[`+strings.Repeat("{},", maxValues+1)+`{}]}`, 400, "400 ...members and items")
 	post(`{"schema":"`+nested(100_000)+`"}`, 422, "42201")
 	post("{\"schema\":\"\\\"int\\\"\x00\"}", 400, "400 Malformed JSON...")
 	post("{\"schema\":\"\xff\"}", 400, "400 ...not UTF-8")

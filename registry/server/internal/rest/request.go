@@ -18,8 +18,9 @@ import (
 
 // Limits of a request body. The schema inside is a string, and has limits of its own.
 const (
-	MaxBody  = 8 << 20
-	maxDepth = 32
+	MaxBody   = 8 << 20
+	maxDepth  = 32
+	maxValues = 20_000 // decoded, an empty object takes a hundred times its text
 )
 
 type request struct {
@@ -110,12 +111,14 @@ func (r *request) decode(v any, nulCode int) error {
 		return err
 	}
 	data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\uFEFF")))
-	depth, nul := scan(data)
+	depth, values, nul := scan(data)
 	switch {
 	case len(data) == 0 || string(data) == "null":
 		return catalog.Errorf(http.StatusUnprocessableEntity, "The request body must not be empty")
 	case depth > maxDepth:
 		return catalog.Errorf(http.StatusBadRequest, "The request body is nested over the limit of %d levels", maxDepth)
+	case values > maxValues:
+		return catalog.Errorf(http.StatusBadRequest, "The request body is over the limit of %d members and items", maxValues)
 	case !utf8.Valid(data):
 		return catalog.Errorf(http.StatusBadRequest, "The request body is not UTF-8")
 	}
@@ -154,8 +157,8 @@ func (r *request) body() ([]byte, error) {
 	return nil, catalog.Errorf(catalog.CodeTooLarge, "Register operation failed because schema is too large: the limit of a request is %d bytes", MaxBody)
 }
 
-// scan returns how deep a JSON text is nested, and whether a string has an escaped NUL.
-func scan(data []byte) (deepest int, nul bool) {
+// scan returns how deep a JSON text is nested, about how many values it has, and whether a string has an escaped NUL.
+func scan(data []byte) (deepest, values int, nul bool) {
 	depth, quoted := 0, false
 	for i := 0; i < len(data); i++ {
 		switch c := data[i]; {
@@ -168,9 +171,11 @@ func scan(data []byte) (deepest int, nul bool) {
 		case c == '{' || c == '[':
 			depth++
 			deepest = max(deepest, depth)
+		case c == ',':
+			values++
 		case c == '}' || c == ']':
 			depth--
 		}
 	}
-	return deepest, nul
+	return deepest, values, nul
 }

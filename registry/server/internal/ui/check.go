@@ -11,6 +11,9 @@ import (
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 
+// maxReferenceValues bounds the memory of decoding. The catalog allows fewer references.
+const maxReferenceValues = 20_000
+
 type schemaCheck struct {
 	Subject, Type, Text, References string // the form's fields
 	Result                          *checkResult
@@ -34,6 +37,9 @@ func (s *site) check(r *http.Request, v *view) error {
 	request := catalog.Request{Content: catalog.Content{Type: c.Type, Text: c.Text}}
 	if c.Subject == "" || strings.TrimSpace(c.Text) == "" {
 		return catalog.Errorf(http.StatusUnprocessableEntity, "Enter a subject and a schema.")
+	}
+	if strings.Count(c.References, ",") > maxReferenceValues {
+		return catalog.Errorf(http.StatusUnprocessableEntity, "The references are over the limit of %d members and items.", maxReferenceValues)
 	}
 	if strings.TrimSpace(c.References) != "" && json.Unmarshal([]byte(c.References), &request.References) != nil {
 		return catalog.Errorf(http.StatusUnprocessableEntity, "The references must be a JSON array of objects with name, subject and version.")
