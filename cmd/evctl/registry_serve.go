@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/serve"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -60,6 +61,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 					escape.Linef(a.stderr, "serving at %s", url)
 				}
 			}
+			memory.TuneForServer()
 			return serve.Run(cmd.Context(), o)
 		},
 	}

@@ -43,14 +43,29 @@ func TuneForCheck() {
 // quarters of it: the collector would then run nearly all the time. It checks
 // again after each collection.
 func limitWhileItFits(limit int64) {
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	if int64(live[0].Value.Uint64()) > limit*3/4 {
+	if liveHeap() > limit*3/4 {
 		debug.SetMemoryLimit(math.MaxInt64)
 		return
 	}
 	debug.SetMemoryLimit(limit)
 	runtime.AddCleanup(new(*byte), limitWhileItFits, limit)
+}
+
+// TuneForServer is TuneForShortRun while the heap is small. A larger one grows by 256 MiB, or by
+// a quarter, between collections. It checks again after each collection.
+func TuneForServer() {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return
+	}
+	const headroom = 256 << 20
+	debug.SetGCPercent(int(min(300, max(25, 100*headroom/(liveHeap()+1)))))
+	runtime.AddCleanup(new(*byte), func(struct{}) { TuneForServer() }, struct{}{})
+}
+
+func liveHeap() int64 {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	return int64(live[0].Value.Uint64())
 }
 
 // TuneForBatch collects more often when the heap is large, by a soft limit, and less

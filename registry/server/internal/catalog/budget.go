@@ -9,12 +9,12 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Limits of all requests together, in bytes of text. Parsing and comparing take 100 to 250 times
+// Limits of all requests together, in bytes of text. Parsing and comparing take 100 to 300 times
 // the text. Small requests have a budget of their own, so that they never wait behind large ones.
 const (
 	smallRequest = 64 << 10
-	smallSchemas = 2 << 20
-	largeSchemas = 4 << 20
+	smallSchemas = 1 << 20
+	largeSchemas = 2 << 20
 	largeBodies  = 32 << 20
 	largeAnswers = 32 << 20
 	maxWait      = 15 * time.Second // for each budget; a connection allows 30 s for the body

@@ -38,7 +38,7 @@ func TestLargeRequestsWaitAndSmallOnesGoOn(t *testing.T) {
 	ctx, leave := context.WithCancel(n.ctx)
 	go func() { <-started; leave() }()
 	slow := &Visit{Context: ctx}
-	n.want("50002")(n.Register(slow, "slow", documented(largeSchemas-100)))
+	n.want("50002")(n.Register(slow, "slow", documented(largeSchemas)))
 	slow.Close()
 
 	for _, request := range []func(*Visit) (any, error){
