@@ -2,6 +2,7 @@ package protobuf
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/bufbuild/protocompile/walk"
 	"google.golang.org/protobuf/proto"
@@ -11,13 +12,19 @@ import (
 
 // dropUnknownOptions removes the options that name an extension which is not declared, or a
 // field that descriptor.proto lacks, and returns those names.
-func dropUnknownOptions(file *descriptorpb.FileDescriptorProto, declared func(extension string) bool) (dropped []string) {
+func dropUnknownOptions(file *descriptorpb.FileDescriptorProto, extensions func() map[protoreflect.FullName]bool) (dropped []string) {
+	scope := protoreflect.FullName(file.GetPackage())
 	drop := func(options proto.Message) {
 		dropOptions(options, func(o *descriptorpb.UninterpretedOption) bool {
 			for i, part := range o.GetName() {
 				name := part.GetNamePart()
-				standard := name == "default" || name == "json_name" || options.ProtoReflect().Descriptor().Fields().ByName(protoreflect.Name(name)) != nil
-				if part.GetIsExtension() && !declared(name) || !part.GetIsExtension() && i == 0 && !standard {
+				known := i > 0 || name == "default" || name == "json_name" || options.ProtoReflect().Descriptor().Fields().ByName(protoreflect.Name(name)) != nil
+				if part.GetIsExtension() {
+					var full string
+					full, known = qualify(name, scope, extensions())
+					part.NamePart = &full
+				}
+				if !known {
 					dropped = append(dropped, name)
 					return true
 				}
@@ -26,7 +33,8 @@ func dropUnknownOptions(file *descriptorpb.FileDescriptorProto, declared func(ex
 		})
 	}
 	drop(file.GetOptions())
-	_ = walk.DescriptorProtos(file, func(_ protoreflect.FullName, m proto.Message) error {
+	_ = walk.DescriptorProtos(file, func(name protoreflect.FullName, m proto.Message) error {
+		scope = name
 		switch d := m.(type) {
 		case *descriptorpb.DescriptorProto:
 			drop(d.GetOptions())
@@ -50,6 +58,18 @@ func dropUnknownOptions(file *descriptorpb.FileDescriptorProto, declared func(ex
 	})
 	slices.Sort(dropped)
 	return slices.Compact(dropped)
+}
+
+// qualify returns the innermost extension that a name can mean. Unlike protoc, and like Confluent,
+// it looks past a scope that has only the first part of the name, as io.confluent has of confluent.field_meta.
+func qualify(name string, scope protoreflect.FullName, extensions map[protoreflect.FullName]bool) (string, bool) {
+	for ; scope != "" && len(extensions) > 0; scope = scope.Parent() {
+		if full := string(scope) + "." + name; extensions[protoreflect.FullName(full)] {
+			return "." + full, true
+		}
+	}
+	name = strings.TrimPrefix(name, ".")
+	return "." + name, extensions[protoreflect.FullName(name)]
 }
 
 // dropOptions removes the unwanted options of one element; options may be nil.

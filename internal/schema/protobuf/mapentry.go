@@ -81,9 +81,10 @@ func entryName(field string) (name string) {
 // Indexes lists the index of each message of a text, which the header of a Confluent frame holds.
 // Clients count in two ways. The lists are for comparison, and omit the entries of maps.
 type Indexes struct {
-	Declared string // counting the declarations of messages, as the Java client does
-	Compiled string // also counting the message that a map or a group implies, as a descriptor does
-	Entries  bool   // the text declares the entry of a map
+	Declared  string // counting the declarations of messages, as the Java client does
+	Compiled  string // also counting the message that a map or a group implies, as a descriptor does
+	MapsFirst bool   // no map follows a nested message of its parent
+	Entries   bool   // the text declares the entry of a map
 }
 
 // ReadIndexes needs no imports. A text that does not parse has no indexes.
@@ -100,6 +101,7 @@ func (f *File) Indexes() Indexes { return f.root.text.indexes() }
 
 func (t *tree) indexes() Indexes {
 	var declared, compiled []byte
+	mapsFirst := true
 	counts := [][2]int{{}} // of the messages so far in each open scope
 	opens := func(n ast.Node) bool {
 		_, message := n.(*ast.MessageNode)
@@ -116,7 +118,10 @@ func (t *tree) indexes() Indexes {
 			}
 			count[0]++
 			count[1]++
-		case *ast.MapFieldNode, *ast.GroupNode:
+		case *ast.MapFieldNode:
+			mapsFirst = mapsFirst && count[0] == 0
+			count[1]++
+		case *ast.GroupNode:
 			count[1]++
 		}
 		if opens(n) {
@@ -129,7 +134,7 @@ func (t *tree) indexes() Indexes {
 		}
 		return nil
 	}))
-	return Indexes{string(declared), string(compiled), len(t.entries) > 0}
+	return Indexes{string(declared), string(compiled), mapsFirst, len(t.entries) > 0}
 }
 
 // EntriesLast moves the declared entries of maps behind the other nested messages, which then

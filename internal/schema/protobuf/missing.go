@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/bufbuild/protocompile/ast"
 	"github.com/bufbuild/protocompile/walk"
@@ -51,24 +50,12 @@ func (u *unit) removeMissingImports(file *descriptorpb.FileDescriptorProto, deps
 	}
 }
 
-// visibleExtensions returns a test of whether a name, qualified or not, is that of
-// an extension in the file or in an import that was supplied.
-func (u *unit) visibleExtensions(file *descriptorpb.FileDescriptorProto) func(name string) bool {
-	names := sync.OnceValue(func() map[string]bool { return u.extensionNames(file) })
-	return func(name string) bool { return names()[name] }
-}
-
-func (u *unit) extensionNames(file *descriptorpb.FileDescriptorProto) map[string]bool {
-	names := map[string]bool{}
-	add := func(full protoreflect.FullName) {
-		names["."+string(full)] = true
-		for name, more := string(full), true; more; _, name, more = strings.Cut(name, ".") {
-			names[name] = true
-		}
-	}
+// visibleExtensions returns the full names of the extensions in the file and in the imports that were supplied.
+func (u *unit) visibleExtensions(file *descriptorpb.FileDescriptorProto) map[protoreflect.FullName]bool {
+	names := map[protoreflect.FullName]bool{}
 	_ = walk.DescriptorProtos(file, func(name protoreflect.FullName, m proto.Message) error {
 		if field, ok := m.(*descriptorpb.FieldDescriptorProto); ok && field.Extendee != nil {
-			add(name)
+			names[name] = true
 		}
 		return nil
 	})
@@ -84,7 +71,7 @@ func (u *unit) extensionNames(file *descriptorpb.FileDescriptorProto) map[string
 		seen[imported.Path()] = true
 		_ = walk.Descriptors(imported, func(d protoreflect.Descriptor) error {
 			if field, ok := d.(protoreflect.FieldDescriptor); ok && field.IsExtension() {
-				add(d.FullName())
+				names[d.FullName()] = true
 			}
 			return nil
 		})

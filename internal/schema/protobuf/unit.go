@@ -99,11 +99,12 @@ func (u *unit) link(j job, found *problems) error {
 		file.Dependency = append(file.Dependency, j.implied)
 	}
 	u.removeMissingImports(file, j.imports)
-	declared := func(string) bool { return false } // to interpret custom options is most of a compilation
-	if j.role == proposed {
-		declared = u.visibleExtensions(file)
-	}
-	u.dropped = dropUnknownOptions(file, declared)
+	u.dropped = dropUnknownOptions(file, sync.OnceValue(func() map[protoreflect.FullName]bool {
+		if j.role != proposed { // to interpret custom options is most of a compilation
+			return nil
+		}
+		return u.visibleExtensions(file)
+	}))
 	var files linker.Files
 	for _, dep := range u.imports {
 		if j.role != proposed {

@@ -3,6 +3,7 @@ package sameschema
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -97,14 +98,17 @@ func (u usedTypes) add(m protoreflect.MessageDescriptor) {
 }
 
 // normalizeTypes sorts what a registry may reorder. Messages keep their order, because
-// a wire header holds their indexes, and an enum its first value, which is its default.
+// a wire header holds their indexes, and an enum its first number, which is its default.
 func normalizeTypes(messages []*descriptorpb.DescriptorProto, enums []*descriptorpb.EnumDescriptorProto) {
 	for _, m := range messages {
 		normalizeMessage(m)
 	}
 	sortBy(enums, (*descriptorpb.EnumDescriptorProto).GetName)
 	for _, e := range enums {
-		sortBy(e.Value[min(1, len(e.Value)):], (*descriptorpb.EnumValueDescriptorProto).GetName)
+		first := e.Value[0].GetNumber()
+		sortBy(e.Value, func(v *descriptorpb.EnumValueDescriptorProto) string {
+			return fmt.Sprint(v.GetNumber() != first, v.GetName())
+		})
 		sortBy(e.ReservedRange, (*descriptorpb.EnumDescriptorProto_EnumReservedRange).GetStart)
 		slices.Sort(e.ReservedName)
 	}

@@ -107,13 +107,15 @@ func (c *Catalog) sameStructure(ctx context.Context, p *proposal, s *Schema) boo
 }
 
 // decodesWith reports whether a stored text has the message indexes that the sender of the
-// proposal writes. Only the Java client declares the entries of maps, and it counts declarations.
+// proposal writes. The Java client counts declarations only. It alone declares the entries of
+// maps, and it looks a served text up in its own print, which has all maps before nested messages.
 func (p *proposal) decodesWith(s *Schema) bool {
 	if s.Type != "PROTOBUF" {
 		return true
 	}
 	sent, stored := p.sent.messageIndexes(), s.messageIndexes()
-	return sent.Declared == stored.Declared && (sent.Compiled == stored.Compiled || sent.Entries && !schematext.IsDescriptor(p.request.Text))
+	java := sent.Entries && !schematext.IsDescriptor(p.request.Text) || p.lookup && sent.MapsFirst
+	return sent.Declared == stored.Declared && (java || sent.Compiled == stored.Compiled)
 }
 
 // known returns a stored schema whose id and text a new version with this content can share:

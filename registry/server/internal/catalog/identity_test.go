@@ -54,13 +54,16 @@ func testMessageIndexes(t *testing.T, location string) {
 	must(n.Register(n.ctx, "c", order(paid+mapField)))
 	n.want("c@1#3")(n.Lookup(n.ctx, "c", order(entryField+paid+entry), Live))
 	n.want("c@1#3")(n.Lookup(n.ctx, "c", normalized(order(entryField+paid+entry)), Live))
+	// With use.latest.version, Java looks up its own print. To register that text would move an index.
+	n.want("c@1#3")(n.Lookup(n.ctx, "c", order(mapField+paid), Live))
+	n.want("c@2#1")(n.Register(n.ctx, "c", order(mapField+paid)))
 
 	n = n.restart(location)
 	n.want("")(n.Miscounted(), nil)
 	for _, s := range n.state.schemas {
 		s.asSent = false
 	}
-	n.want("a@1#1")(n.Miscounted(), nil)
+	n.want("a@1#1 c@2#1")(n.Miscounted(), nil)
 }
 
 func testStructure(t *testing.T, location string) {

@@ -93,6 +93,7 @@ type proposal struct {
 	source     *evctl.Schema // for the Decider
 	textDigest string
 	normalize  bool
+	lookup     bool
 }
 
 // propose resolves the references, and validates a schema that is new. A request
@@ -236,6 +237,7 @@ func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Sh
 		versions := filter(b.versions, func(e Entry) bool { return show.includes(e.Deleted) })
 		p, invalid := c.propose(ctx, b, r)
 		if invalid == nil {
+			p.lookup = true
 			if e, ok := c.match(ctx, p, versions, true); ok {
 				return e, nil
 			}
@@ -244,7 +246,7 @@ func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Sh
 			if invalid != nil && strings.TrimSpace(r.Text) != "" {
 				return Entry{}, invalid
 			}
-			return Entry{}, noMatch()
+			return Entry{}, cmp.Or(failure(ctx.Err()), noMatch())
 		}
 	}
 	return Entry{}, subjectNotFound(subject)
