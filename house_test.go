@@ -139,6 +139,8 @@ var homes = map[string][]string{
 	"github.com/twmb/franz-go":              {"registry/confluent", "internal/kafka", "envelope/franz", "pavedroad/franz"},
 	"github.com/aws":                        {"registry/glue", "internal/kafka"},
 	"golang.org/x/oauth2":                   {"internal/oauth"},
+	"github.com/coreos/go-oidc":             {"registry/server/internal/access"},
+	"github.com/go-jose":                    {"registry/server/internal/access"},
 	"github.com/prometheus":                 {"envelope/prommetrics", "pavedroad/pavedroadprom", "pavedroad/idempotency/idempotencyprom"},
 	"go.opentelemetry.io":                   {"envelope/otelmetrics", "pavedroad/internal/traceparent", "pavedroad/internal/tracing"},
 	"github.com/klauspost/compress":         {"envelope/records"},

@@ -19,7 +19,7 @@ func newRegistry(a *app) *cobra.Command {
 	}
 	addGroup(c, "repository", "Schemas in this repository:", newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a))
 	addGroup(c, "remote", "A remote registry:", newRegistryPull(a), newRegistryPush(a))
-	addGroup(c, "server", "The registry server:", newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))
+	addGroup(c, "server", "The registry server:", a.withEnvironment(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))...)
 	return c
 }
 

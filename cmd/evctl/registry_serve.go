@@ -1,8 +1,6 @@
 package main
 
 import (
-	"cmp"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,6 +45,9 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 			if o.Server.RateLimit < 0 {
 				return usage("use 0 for no limit", "--rate-limit must not be negative, got %d", o.Server.RateLimit)
 			}
+			if oidc := o.Server.Issuer + o.Server.Audience; oidc != "" && (o.Server.Issuer == "" || o.Server.Audience == "" || o.Server.Users == "") {
+				return usage("evctl registry add-user --claim gives rights to tokens", "OIDC needs all of --oidc-issuer, --oidc-audience and --users")
+			}
 			if o.Server.Store, err = store.location(a, cmd); err != nil {
 				return err
 			}
@@ -72,10 +73,12 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.StringVar(&policy, "policy", "lenient", "`POLICY` for undeclared fields: lenient or strict")
 	flags.StringVar(&profile, "profile", profiles[0], "`PROFILE` where clients set none: handwritten, or generated to refuse only what fails on the wire")
 	flags.StringVar(&o.Server.Users, "users", "", "require credentials, with the users and rights in this `FILE`; see add-user")
+	flags.StringVar(&o.Server.Issuer, "oidc-issuer", "", "accept the bearer tokens of the OpenID Connect provider at this `URL`; see add-user --claim")
+	flags.StringVar(&o.Server.Audience, "oidc-audience", "", "the `AUDIENCE` that these tokens must have")
 	flags.BoolVar(&o.NoAuth, "no-auth", false, "give every right to anyone, at any address and host name")
 	flags.StringVar(&o.TLS.Certificate, "tls-cert", "", "serve TLS with the certificate in this PEM `FILE`")
 	flags.StringVar(&o.TLS.Key, "tls-key", "", "the PEM `FILE` with the private key of --tls-cert")
-	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`")
+	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`, except for /healthz and /readyz")
 	flags.StringVar(&o.Audit, "audit", "", "append changes and denied requests to this `FILE` as JSON lines; - is standard output")
 	flags.IntVar(&o.Server.RateLimit, "rate-limit", 100_000, "allow each user, or else each address, `N` requests per second; 0 means no limit")
 	complete(c, "compatibility", fixed(modes...))
@@ -89,16 +92,14 @@ type storeFlags struct{ data, url string }
 
 func (s *storeFlags) add(c *cobra.Command) {
 	c.Flags().StringVar(&s.data, "data", "evctl-registry", "the `DIR` of the server's SQLite database")
-	c.Flags().StringVar(&s.url, "store", "", "a postgres:// `URL`, in place of --data (default: $EVCTL_REGISTRY_STORE); the password may be in $PGPASSWORD")
+	c.Flags().StringVar(&s.url, "store", "", "a postgres:// `URL`, in place of --data; the password may be in $PGPASSWORD")
+	oneChoice(c, "data", "store")
 }
 
 // location never quotes the URL, which may hold a password.
 func (s *storeFlags) location(a *app, cmd *cobra.Command) (string, error) {
 	a.noCheck = true
 	url, hasData := s.url, cmd.Flags().Changed("data")
-	if !hasData {
-		url = cmp.Or(url, os.Getenv("EVCTL_REGISTRY_STORE"))
-	}
 	switch {
 	case hasData && url != "":
 		return "", usage("remove one of them", "--data and --store name two stores")

@@ -35,6 +35,12 @@ type Options struct {
 	// Users is the file with credentials and rights, which is reloaded when it changes.
 	// Without it every caller has every right.
 	Users string
+	// Issuer is the URL of an OpenID Connect provider whose bearer tokens are accepted if they have
+	// the Audience. Their rights are those of the Users with matching claims.
+	Issuer, Audience string
+	// RequireCertificate refuses a request without a verified client certificate. The handshake
+	// should then only verify one that is given, so that /healthz and /readyz need none.
+	RequireCertificate bool
 	// AnyHost admits unauthenticated requests whatever their Host header is. By default it must
 	// be localhost or an IP address, so that a web page cannot reach the server by DNS rebinding.
 	AnyHost bool
@@ -70,7 +76,10 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 	o.Logger = cmp.Or(o.Logger, slog.Default())
 	s := &Server{}
 	var err error
-	s.guard, err = access.New(access.Options{Users: o.Users, AnyHost: o.AnyHost, RateLimit: o.RateLimit, Audit: o.Audit, Logger: o.Logger})
+	s.guard, err = access.New(access.Options{
+		Users: o.Users, Issuer: o.Issuer, Audience: o.Audience, RequireCertificate: o.RequireCertificate,
+		AnyHost: o.AnyHost, RateLimit: o.RateLimit, Audit: o.Audit, Logger: o.Logger,
+	})
 	if err != nil {
 		return nil, err
 	}

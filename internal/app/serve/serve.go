@@ -35,7 +35,7 @@ const (
 
 // Options configure Run.
 type Options struct {
-	Server server.Options // Run sets Decider, Page, AnyHost, Audit and Logger
+	Server server.Options // Run sets Decider, Page, AnyHost, RequireCertificate, Audit and Logger
 	Listen string
 	TLS    tlsfiles.Files
 	NoAuth bool   // allow any address and host name without authentication
@@ -51,7 +51,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	tlsConfig, err := o.TLS.Config()
+	log := slog.NewTextHandler(o.Stderr, nil)
+	o.Server.Logger, o.Server.RequireCertificate = slog.New(log), o.TLS.ClientCA != ""
+	tlsConfig, err := o.TLS.Config(tls.VerifyClientCertIfGiven, func(err error) { o.Server.Logger.Error(err.Error()) })
 	if err != nil {
 		return usage.Wrap(err, "")
 	}
@@ -72,8 +74,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		defer file.Close()
 		o.Server.Audit = file
 	}
-	log := slog.NewTextHandler(o.Stderr, nil)
-	o.Server.Decider, o.Server.AnyHost, o.Server.Logger = compat.New(), o.NoAuth, slog.New(log)
+	o.Server.Decider, o.Server.AnyHost = compat.New(), o.NoAuth
 	o.Server.Page = registrypage.New(compat.New())
 	registry, err := server.Open(ctx, o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {

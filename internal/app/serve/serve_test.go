@@ -126,8 +126,57 @@ func TestMutualTLS(t *testing.T) {
 		return response.StatusCode
 	}
 	got := fmt.Sprint(register("billing.a", clientPair), register("order.a", clientPair), register("billing.a"), register("billing.a", strangerPair))
-	if got != "200 403 0 0" {
+	if got != "200 403 403 0" {
 		t.Errorf("own subject, other subject, no certificate, unknown CA: %s", got)
+	}
+}
+
+// status gets a URL on a new connection; 0 means that the handshake failed.
+func status(config *tls.Config, url, token string) int {
+	config.InsecureSkipVerify = true
+	request, _ := http.NewRequest("GET", url, nil)
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	response, err := (&http.Transport{TLSClientConfig: config, DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return 0
+	}
+	response.Body.Close()
+	return response.StatusCode
+}
+
+func TestOnlyProbesNeedNoCertificate(t *testing.T) {
+	file, _ := certificate(t, "registry")
+	users := filepath.Join(t.TempDir(), "users.yaml")
+	token, err := AddUser(users, NewUser{Name: "ops", Admin: []string{"*"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, users := range []string{"", users} {
+		url, _ := start(t, Options{Server: server.Options{Users: users}, TLS: tlsfiles.Files{Certificate: file, Key: file, ClientCA: file}})
+		for path, want := range map[string]int{"/healthz": 200, "/readyz": 200, "/": 403, "/subjects": 403, "/metrics": 403, "/ui/": 403, "/healthz/../subjects": 403} {
+			if got := status(&tls.Config{}, url+path, token); got != want {
+				t.Errorf("%s with the users %q: %d, want %d", path, users, got, want)
+			}
+		}
+	}
+}
+
+func TestNewClientCANeedsNoRestart(t *testing.T) {
+	file, _ := certificate(t, "registry")
+	ca, oldPair := certificate(t, "client")
+	renewed, newPair := certificate(t, "client")
+	url, _ := start(t, Options{TLS: tlsfiles.Files{Certificate: file, Key: file, ClientCA: ca}})
+	resuming := &tls.Config{Certificates: []tls.Certificate{oldPair}, ClientSessionCache: tls.NewLRUClientSessionCache(1)}
+	both := func() string {
+		return fmt.Sprint(status(resuming, url+"/subjects", ""), status(&tls.Config{Certificates: []tls.Certificate{newPair}}, url+"/subjects", ""))
+	}
+	if err := os.WriteFile(ca, nil, 0o600); err != nil || both() != "200 0" {
+		t.Errorf("during the renewal: %s, %v", both(), err)
+	}
+	if err := os.Rename(renewed, ca); err != nil || both() != "0 200" {
+		t.Errorf("after the renewal: %s, %v", both(), err)
 	}
 }
 

@@ -17,17 +17,25 @@ const (
 	maxPassword = 1024
 )
 
-// A NewUser is a user to add. With neither Password nor Certificate it gets a generated token.
+// A NewUser is a user to add. Without Password, Certificate and Claims it gets a generated token.
 type NewUser struct {
-	Name               string
-	Read, Write, Admin []string
-	Password           io.Reader // holds one line
-	Certificate        bool      // the user has only a client certificate
+	Name                         string
+	Read, Register, Write, Admin []string
+	Claims                       []string  // each is NAME=VALUE
+	Password                     io.Reader // holds one line
+	Certificate                  bool      // the user has only a client certificate
 }
 
 // AddUser appends a user to the users file, and returns the token if it generated one.
 func AddUser(file string, u NewUser) (token string, err error) {
-	entry := users.User{Read: u.Read, Write: u.Write, Admin: u.Admin}
+	entry := users.User{Read: u.Read, Register: u.Register, Write: u.Write, Admin: u.Admin, Claims: map[string]string{}}
+	for _, claim := range u.Claims {
+		name, value, ok := strings.Cut(claim, "=")
+		if _, repeated := entry.Claims[name]; !ok || repeated {
+			return "", usage.Errorf("write NAME=VALUE, such as groups=payments, and add a user for each value", "--claim %q has no value, or repeats a name", claim)
+		}
+		entry.Claims[name] = value
+	}
 	switch {
 	case u.Password != nil:
 		password, err := readPassword(u.Password)
@@ -37,7 +45,7 @@ func AddUser(file string, u NewUser) (token string, err error) {
 		if entry.Password, err = users.HashPassword(password, users.Iterations); err != nil {
 			return "", err
 		}
-	case !u.Certificate:
+	case !u.Certificate && len(u.Claims) == 0:
 		token = users.NewToken()
 		entry.Token = users.HashToken(token)
 	}

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"sync/atomic"
+	"sync"
 )
 
 // Files are the paths of PEM files; the zero value disables TLS.
@@ -16,40 +16,64 @@ type Files struct {
 	ClientCA         string // if set, clients need a certificate signed by one of these CAs
 }
 
-// Config returns nil without TLS. The certificate is read for each connection, so a renewal
-// needs no restart. While the two files do not form a pair, the last pair stays in use.
-func (f Files) Config() (*tls.Config, error) {
+// Config returns nil without TLS. With a ClientCA, clients is the policy for their certificates.
+// The files are read for each connection, so a renewal needs no restart. While they cannot be
+// used, their last good content stays in use, and failed, if set, is called once for each new error.
+func (f Files) Config(clients tls.ClientAuthType, failed func(error)) (*tls.Config, error) {
 	if f == (Files{}) {
 		return nil, nil
 	}
 	if f.Certificate == "" || f.Key == "" {
 		return nil, errors.New("TLS needs both a certificate and its key: set --tls-cert and --tls-key")
 	}
-	var last atomic.Pointer[tls.Certificate]
-	load := func() error {
-		pair, err := tls.LoadX509KeyPair(f.Certificate, f.Key)
-		if err == nil {
-			last.Store(&pair)
-		}
-		return err
+	pair, err := reloading("the TLS certificate and key", failed, func() (tls.Certificate, error) { return tls.LoadX509KeyPair(f.Certificate, f.Key) })
+	if err != nil {
+		return nil, err
 	}
-	if err := load(); err != nil {
-		return nil, fmt.Errorf("load the TLS certificate and key: %w", err)
-	}
-	c := &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-		_ = load() // a renewal writes the two files one after the other
-		return last.Load(), nil
-	}}
+	c := &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return new(pair()), nil }}
 	if f.ClientCA == "" {
 		return c, nil
 	}
-	text, err := os.ReadFile(f.ClientCA)
+	pool, err := reloading("the client CA", failed, f.readClientCA)
 	if err != nil {
-		return nil, fmt.Errorf("load the client CA: %w", err)
+		return nil, err
 	}
-	c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
-	if !c.ClientCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("load the client CA: %s contains no PEM certificate", f.ClientCA)
+	c.ClientAuth, c.ClientCAs = clients, pool()
+	c.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		current := c.Clone()
+		current.ClientCAs = pool()
+		return current, nil
 	}
 	return c, nil
+}
+
+func (f Files) readClientCA() (*x509.CertPool, error) {
+	text, err := os.ReadFile(f.ClientCA)
+	pool := x509.NewCertPool()
+	if err == nil && !pool.AppendCertsFromPEM(text) {
+		err = fmt.Errorf("%s contains no PEM certificate", f.ClientCA)
+	}
+	return pool, err
+}
+
+// reloading returns a function that loads a value again, or else returns the last one that loaded.
+func reloading[T any](what string, failed func(error), load func() (T, error)) (func() T, error) {
+	last, err := load()
+	if err != nil {
+		return nil, fmt.Errorf("load %s: %w", what, err)
+	}
+	var mu sync.Mutex
+	reported := ""
+	return func() T {
+		next, err := load()
+		mu.Lock()
+		defer mu.Unlock()
+		if err == nil {
+			last, reported = next, ""
+		} else if err.Error() != reported && failed != nil {
+			reported = err.Error()
+			failed(fmt.Errorf("reload %s: %w; the previous content stays in use", what, err))
+		}
+		return last
+	}, nil
 }

@@ -2,6 +2,7 @@ package validate
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"time"
 
@@ -46,7 +47,7 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 		return err
 	}
 	options := serve.Options{MaxBytes: v.MaxBytes(), Users: s.Users, Grace: s.Grace}
-	if options.TLS, err = s.TLS.Config(); err != nil {
+	if options.TLS, err = s.TLS.Config(tls.RequireAndVerifyClientCert, s.Failed); err != nil {
 		return usage.Wrap(err, "")
 	}
 	listener, err := serve.Listen(s.Address, options)

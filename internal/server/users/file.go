@@ -19,13 +19,15 @@ import (
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
-// A User is an entry of the file. A user without a password and a token needs a client certificate.
+// A User is an entry of the file. A user without a password, a token and claims needs a client certificate.
 type User struct {
-	Password string   `yaml:"password"` // see HashPassword
-	Token    string   `yaml:"token"`    // see HashToken
-	Read     []string `yaml:"read"`
-	Write    []string `yaml:"write"`
-	Admin    []string `yaml:"admin"`
+	Password string            `yaml:"password"` // see HashPassword
+	Token    string            `yaml:"token"`    // see HashToken
+	Claims   map[string]string `yaml:"claims"`   // the user is every OIDC token that has all of them
+	Read     []string          `yaml:"read"`
+	Register []string          `yaml:"register"`
+	Write    []string          `yaml:"write"`
+	Admin    []string          `yaml:"admin"`
 }
 
 // Parse returns the users by name. The error is a *yamldoc.Error that quotes no credential.
@@ -44,7 +46,10 @@ func Parse(file string, text []byte) (map[string]User, error) {
 	}
 	for _, entry := range users.Entries() {
 		if !entry.Value.IsMapping() {
-			return nil, fail("expected a mapping with password, token, read, write or admin", "users", entry.Key)
+			return nil, fail("expected a mapping with password, token, claims, read, register, write or admin", "users", entry.Key)
+		}
+		if claims := entry.Value.Get("claims"); claims.Exists() && len(claims.Entries()) == 0 {
+			return nil, fail("expected a mapping from claims to values, such as {groups: payments}", "users", entry.Key, "claims")
 		}
 	}
 	var content struct {
@@ -82,6 +87,14 @@ func (u User) check(name string) (key, problem string) {
 	if u.Token != "" && !isTokenHash(u.Token) {
 		return "token", "the token is not a hash: add the user with evctl registry add-user"
 	}
+	if len(u.Claims) > 0 && u.Password+u.Token != "" {
+		return "claims", "a user with claims has no password and no token: make two users"
+	}
+	for _, claim := range slices.Sorted(maps.Keys(u.Claims)) {
+		if !isClean(claim) || !isClean(u.Claims[claim]) {
+			return "claims", fmt.Sprintf("the claim %+q or its value is empty, starts or ends with a space, or contains an invisible character", claim)
+		}
+	}
 	for _, right := range u.rights() {
 		if i := slices.IndexFunc(right.patterns, func(p string) bool { return !isClean(p) }); i >= 0 {
 			return right.key, fmt.Sprintf("the pattern %+q is empty, starts or ends with a space, or contains an invisible character", right.patterns[i])
@@ -96,7 +109,7 @@ type right struct {
 }
 
 func (u User) rights() []right {
-	return []right{{"read", u.Read}, {"write", u.Write}, {"admin", u.Admin}}
+	return []right{{"read", u.Read}, {"register", u.Register}, {"write", u.Write}, {"admin", u.Admin}}
 }
 
 func isClean(text string) bool {
@@ -113,8 +126,8 @@ func Add(file, name string, user User) error {
 	if _, problem := user.check(name); problem != "" {
 		return EntryError{errors.New(problem)}
 	}
-	if len(user.Read)+len(user.Write)+len(user.Admin) == 0 {
-		return EntryError{errors.New("the user would have no rights: pass --read, --write or --admin")}
+	if len(user.Read)+len(user.Register)+len(user.Write)+len(user.Admin) == 0 {
+		return EntryError{errors.New("the user would have no rights: pass --read, --register, --write or --admin")}
 	}
 	unlock, err := filelock.Lock(file)
 	if err != nil {
@@ -162,6 +175,9 @@ func appendEntry(text []byte, name string, user User) []byte {
 		if hash[1] != "" {
 			fmt.Fprintf(&entry, "%s  %s: %s\n", indent, hash[0], hash[1])
 		}
+	}
+	if len(user.Claims) > 0 {
+		fmt.Fprintf(&entry, "%s  claims: %s\n", indent, quote(user.Claims))
 	}
 	for _, right := range user.rights() {
 		if len(right.patterns) > 0 {

@@ -11,16 +11,20 @@ import (
 func TestErrorsHaveAPlaceAndNoSecret(t *testing.T) {
 	token := "    token: " + HashToken("t") + "\n"
 	for text, want := range map[string]string{
-		"users:\n  a:\n    password: hunter22\n":    "u.yaml:3:5: the password is not a hash",
-		"users:\n  a:\n    token: hunter22\n":       "u.yaml:3:5: the token is not a hash",
-		"users:\n  a: hunter22\n":                   "u.yaml:2:3: expected a mapping",
-		"users: hunter22\n":                         "u.yaml:1:1: expected the key users",
-		"ops:hunter22\n":                            "u.yaml:1:1: expected the key users",
-		"users:\n  a:\n    Read: [x]\n":             "u.yaml:3:5: unknown key",
-		"users:\n  a:\n    read: [\"x \"]\n":        "u.yaml:3:5: the pattern",
-		"users:\n  a\u200b:\n    read: [x]\n":       "u.yaml:2:3: a user name",
-		"users:\n  a: {}\n  a: {}\n":                "u.yaml:3:3: ",
-		"users:\n  a:\n" + token + "  b:\n" + token: `u.yaml:5:5: "a" has the same token`,
+		"users:\n  a:\n    password: hunter22\n":       "u.yaml:3:5: the password is not a hash",
+		"users:\n  a:\n    token: hunter22\n":          "u.yaml:3:5: the token is not a hash",
+		"users:\n  a: hunter22\n":                      "u.yaml:2:3: expected a mapping",
+		"users: hunter22\n":                            "u.yaml:1:1: expected the key users",
+		"ops:hunter22\n":                               "u.yaml:1:1: expected the key users",
+		"users:\n  a:\n    Read: [x]\n":                "u.yaml:3:5: unknown key",
+		"users:\n  a:\n    read: [\"x \"]\n":           "u.yaml:3:5: the pattern",
+		"users:\n  a\u200b:\n    read: [x]\n":          "u.yaml:2:3: a user name",
+		"users:\n  a:\n    claims: {}\n":               "u.yaml:3:5: expected a mapping from claims",
+		"users:\n  a:\n    claims:\n":                  "u.yaml:3:5: expected a mapping from claims",
+		"users:\n  a:\n    claims: {sub: }\n":          "u.yaml:3:",
+		"users:\n  a:\n    claims: {sub: x}\n" + token: "u.yaml:3:5: a user with claims has no password",
+		"users:\n  a: {}\n  a: {}\n":                   "u.yaml:3:3: ",
+		"users:\n  a:\n" + token + "  b:\n" + token:    `u.yaml:5:5: "a" has the same token`,
 	} {
 		if _, err := Parse("u.yaml", []byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "hunter22") {
 			t.Errorf("%q: %v, want %s", text, err, want)

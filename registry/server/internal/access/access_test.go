@@ -16,6 +16,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -174,26 +175,58 @@ func TestLimiterForgetsIdleKeys(t *testing.T) {
 	}
 }
 
-func TestFailedLogins(t *testing.T) {
+func tryPassword(g *Guard, password string) int {
+	return send(g, request("GET", "a", "Authorization", basic("ops", password))).Code
+}
+
+func TestOldPasswordDelaysNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGuard(t, Options{Users: usersFile(t)})
-		for range failureBurst {
-			send(g, request("GET", "a", "Authorization", basic("ops", "wrong")))
+		start := time.Now()
+		for range 2 { // before the right password is known, and after
+			var clients sync.WaitGroup
+			for range 5 * failureBurst {
+				clients.Go(func() {
+					if got := tryPassword(g, "old"); got != 401 {
+						t.Errorf("the old password gets %d", got)
+					}
+				})
+			}
+			clients.Wait()
+			if got := tryPassword(g, secret); got != 200 || time.Since(start) > 0 {
+				t.Errorf("the right password gets %d after %v", got, time.Since(start))
+			}
 		}
-		right := request("GET", "a", "Authorization", basic("ops", secret))
-		if got := send(g, right).Code; got != 429 {
-			t.Errorf("after %d failures: %d", failureBurst, got)
+	})
+}
+
+func TestGuessingIsSlowAndLocksOutNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGuard(t, Options{Users: usersFile(t)})
+		const guesses = 100
+		start, statuses := time.Now(), map[int]int{}
+		for i := range guesses {
+			statuses[tryPassword(g, fmt.Sprint("guess ", i))]++
+			if got := tryPassword(g, secret); got != 200 {
+				t.Fatalf("after %d guesses the right password gets %d", i+1, got)
+			}
 		}
-		right.RemoteAddr = "192.0.2.2:1"
+		if elapsed := time.Since(start); statuses[429] == 0 || elapsed < (guesses-failureBurst-2)*failureInterval/2 {
+			t.Errorf("%d guesses took %v and got %v", guesses, elapsed, statuses)
+		}
+	})
+}
+
+func TestOneHashAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGuard(t, Options{Users: usersFile(t)})
 		g.hashing <- struct{}{}
-		if got := send(g, right).Code; got != 429 {
-			t.Errorf("while another hash is computed: %d", got)
-		}
+		busy := tryPassword(g, secret)
 		<-g.hashing
-		first := send(g, right).Code
+		free := tryPassword(g, secret)
 		g.hashing <- struct{}{}
-		if second := send(g, right).Code; first != 200 || second != 200 {
-			t.Errorf("from another address %d, then without a hash %d", first, second)
+		if known := tryPassword(g, secret); busy != 429 || free != 200 || known != 200 {
+			t.Errorf("while another hash is computed %d, then %d, then without a hash %d", busy, free, known)
 		}
 	})
 }

@@ -1,7 +1,9 @@
 package access
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -16,21 +18,25 @@ import (
 
 // Options configure a Guard.
 type Options struct {
-	Users     string    // the users file; without it every caller has every right
-	AnyHost   bool      // answer unauthenticated requests whatever their Host header is
-	RateLimit int       // requests per second of one user, or else of one address; 0 means no limit
-	Audit     io.Writer // may be nil
-	Logger    *slog.Logger
+	Users              string    // the users file; without it every caller has every right
+	Issuer             string    // the URL of an OpenID Connect provider; may be empty
+	Audience           string    // that the tokens of the issuer must have
+	RequireCertificate bool      // refuse a request without a verified client certificate
+	AnyHost            bool      // answer unauthenticated requests whatever their Host header is
+	RateLimit          int       // requests per second of one user, or else of one address; 0 means no limit
+	Audit              io.Writer // may be nil
+	Logger             *slog.Logger
 }
 
 // A Guard admits or refuses requests. It is safe for concurrent use.
 type Guard struct {
 	options  Options
 	users    atomic.Pointer[directory] // nil without a users file
+	issuer   *issuer                   // nil without one
 	origins  *http.CrossOriginProtection
 	requests *limiter[login] // nil without a limit
 	failures *limiter[login]
-	hashing  chan struct{}
+	hashing  slot
 	auditing sync.Mutex
 }
 
@@ -38,18 +44,26 @@ type Guard struct {
 func New(o Options) (*Guard, error) {
 	g := &Guard{
 		options: o, origins: http.NewCrossOriginProtection(),
-		failures: newLimiter[login](failureInterval, failureBurst), hashing: make(chan struct{}, 1),
+		failures: newLimiter[login](failureInterval, failureBurst), hashing: make(slot, 1),
 	}
 	if o.RateLimit > 0 {
 		g.requests = newLimiter[login](time.Second/time.Duration(o.RateLimit), o.RateLimit)
+	}
+	if o.Issuer != "" || o.Audience != "" {
+		var err error
+		if g.issuer, err = newIssuer(o); err != nil {
+			return nil, err
+		}
 	}
 	if o.Users != "" {
 		d, err := readDirectory(o.Users, nil)
 		if err != nil {
 			return nil, err
 		}
-		if len(d.byName) == 0 {
+		if len(d.byName)+len(d.byClaims) == 0 {
 			o.Logger.Warn("the users file has no users, so every request is denied", slog.String("file", o.Users))
+		} else if len(d.byClaims) > 0 && g.issuer == nil {
+			o.Logger.Warn("the users with claims have no effect without an OIDC issuer", slog.String("file", o.Users))
 		}
 		g.users.Store(d)
 	}
@@ -73,10 +87,12 @@ func (w *Response) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // Serve refuses a request, or passes it to next with its caller in the context.
 func (g *Guard) Serve(w *Response, r *http.Request, now time.Time, next http.Handler) {
-	c, admitted := g.admit(w, r, now)
-	if admitted && c != nil {
+	c, refused := g.admit(r, now)
+	if refused.code != 0 {
+		refused.write(w)
+	} else if c != nil {
 		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), callerKey{}, c)))
-	} else if admitted {
+	} else {
 		next.ServeHTTP(w, r)
 	}
 	if g.options.Audit != nil {
@@ -84,38 +100,45 @@ func (g *Guard) Serve(w *Response, r *http.Request, now time.Time, next http.Han
 	}
 }
 
-// admit answers a request that it refuses. The caller is nil where neither rights nor the audit log need one.
-func (g *Guard) admit(w http.ResponseWriter, r *http.Request, now time.Time) (c *caller, ok bool) {
-	d, key := g.users.Load(), login{address: address(r)}
-	var wait time.Duration
-	if d != nil {
-		var u *user
-		if u, wait = g.authenticate(r, d, now); u != nil {
-			c, key = &caller{name: u.name, grants: u.grants}, login{name: u.name}
-		}
+// admit returns a nil caller where neither rights nor the audit log need one.
+func (g *Guard) admit(r *http.Request, now time.Time) (c *caller, refused refusal) {
+	d := g.users.Load()
+	if g.options.RequireCertificate && (r.TLS == nil || len(r.TLS.VerifiedChains) == 0) {
+		refused = refusal{code: 40301, message: "A client certificate is required."}
+	} else if d != nil {
+		c, refused = g.authenticate(r, d, now)
 	} else if names := certificateNames(r); len(names) > 0 {
-		c, key = unrestricted(names[0]), login{name: names[0]}
+		c = unrestricted(names[0])
 	}
-	if wait == 0 && g.requests != nil {
-		wait = g.requests.take(key, now)
+	if refused.wait == 0 && g.requests != nil {
+		key := login{address: address(r)}
+		if c != nil {
+			key = login{name: c.name}
+		}
+		refused = cmp.Or(retryAfter(g.requests.take(key, now)), refused)
 	}
 	switch {
-	case wait > 0:
-		w.Header().Set("Retry-After", strconv.Itoa(int((wait+time.Second-1)/time.Second)))
-		Refuse(w, 42901, "Too many requests or failed logins. Retry later.")
+	case refused.code != 0:
 	case c == nil && d != nil:
-		w.Header().Set("WWW-Authenticate", `Basic realm="evctl registry", charset="UTF-8"`)
-		Refuse(w, 40101, "Unauthorized. Send a valid user and password, bearer token or client certificate.")
+		refused = refusal{code: 40101, message: "Unauthorized. Send a valid user and password, bearer token or client certificate."}
 	case c == nil && !g.options.AnyHost && !isLocalHost(r.Host):
-		Refuse(w, 40301, "Without authentication the Host header must be localhost or an IP address. Start the server with --users or --no-auth.")
+		refused = refusal{code: 40301, message: "Without authentication the Host header must be localhost or an IP address. Start the server with --users or --no-auth."}
 	case g.origins.Check(r) != nil:
-		Refuse(w, 40301, "Cross-origin requests from a browser are not allowed.")
+		refused = refusal{code: 40301, message: "Cross-origin requests from a browser are not allowed."}
 	case c == nil && g.options.Audit != nil && !isRead(r):
-		return unrestricted(""), true
-	default:
-		return c, true
+		c = unrestricted("")
 	}
-	return c, false
+	return c, refused
+}
+
+func (r refusal) write(w http.ResponseWriter) {
+	if r.wait > 0 {
+		w.Header().Set("Retry-After", strconv.Itoa(int((r.wait+time.Second-1)/time.Second)))
+	}
+	if r.code/100 == http.StatusUnauthorized {
+		w.Header().Set("WWW-Authenticate", `Basic realm="evctl registry", charset="UTF-8"`)
+	}
+	Refuse(w, r.code, r.message)
 }
 
 func unrestricted(name string) *caller { return &caller{name: name, grants: []Grant{{Admin, "*"}}} }
@@ -135,9 +158,9 @@ func isLocalHost(host string) bool {
 }
 
 // Refuse writes the error body that clients expect. The status is the first three digits of the code.
-// The message must be ASCII.
 func Refuse(w http.ResponseWriter, code int, message string) {
 	w.Header().Set("Content-Type", "application/vnd.schemaregistry.v1+json")
 	w.WriteHeader(code / 100)
-	fmt.Fprintf(w, `{"error_code":%d,"message":%q}`, code, message)
+	quoted, _ := json.Marshal(message)
+	fmt.Fprintf(w, `{"error_code":%d,"message":%s}`, code, quoted)
 }

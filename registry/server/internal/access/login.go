@@ -1,9 +1,7 @@
 package access
 
 import (
-	"context"
-	"crypto/sha256"
-	"crypto/subtle"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,82 +10,77 @@ import (
 	"github.com/evctl/evctl/internal/server/users"
 )
 
-// Limits of failed logins.
-const (
-	failureBurst    = 10 // for one address and user
-	failureInterval = time.Second
-	maxHashWait     = 5 * time.Second // for the one slot in which passwords are hashed
-)
-
 // A login is where a password came from. The name is empty for an unknown user.
 type login struct{ address, name string }
 
-// authenticate returns the user of a request, or nil. A positive wait means that the credentials
-// were not checked. An Authorization header takes precedence over a client certificate.
-func (g *Guard) authenticate(r *http.Request, d *directory, now time.Time) (u *user, wait time.Duration) {
+// A refusal is the answer to a request that is not admitted. The zero value admits.
+type refusal struct {
+	code    int // see Refuse
+	message string
+	wait    time.Duration // after which a retry may succeed
+}
+
+// retryAfter returns the zero refusal if there is nothing to wait for.
+func retryAfter(wait time.Duration) refusal {
+	if wait <= 0 {
+		return refusal{}
+	}
+	return refusal{42901, "Too many requests or failed logins. Retry later.", wait}
+}
+
+// authenticate returns the caller of a request, or nil. The refusal is zero if there is nothing more
+// to say than that. An Authorization header takes precedence over a client certificate.
+func (g *Guard) authenticate(r *http.Request, d *directory, now time.Time) (*caller, refusal) {
 	header := r.Header.Get("Authorization")
 	if header == "" {
 		for _, name := range certificateNames(r) {
 			if u := d.byName[name]; u != nil {
-				return u, 0
+				return u.caller(), refusal{}
 			}
 		}
-		return nil, 0
+		return nil, refusal{}
 	}
 	if scheme, token, _ := strings.Cut(header, " "); strings.EqualFold(scheme, "Bearer") {
-		return d.byToken[users.HashToken(strings.TrimSpace(token))], 0
+		return g.bearer(r, d, strings.TrimSpace(token))
 	}
 	name, secret, ok := r.BasicAuth()
 	if !ok {
-		return nil, 0
+		return nil, refusal{}
 	}
-	from := login{address: address(r)}
-	if u = d.byName[name]; u != nil {
+	u, from := d.byName[name], login{address: address(r)}
+	if u != nil {
 		if d.byToken[users.HashToken(secret)] == u { // for clients that know only basic authentication
-			return u, 0
+			return u.caller(), refusal{}
 		}
 		from.name = name
 	}
-	if wait := g.failures.wait(from, now); wait > 0 {
-		return nil, wait
+	if u == nil || u.password == nil {
+		return nil, retryAfter(g.failures.take(from, now))
 	}
-	if u != nil && u.password != nil {
-		if ok, wait = g.verify(r.Context(), u.password, secret, from); ok {
-			return u, 0
-		}
+	if ok, wait := g.checkPassword(r.Context(), u.password, secret, from, now); !ok {
+		return nil, retryAfter(wait)
 	}
-	if wait == 0 {
-		g.failures.take(from, now)
-	}
-	return nil, wait
+	return u.caller(), refusal{}
 }
 
-// verify computes one slow hash at a time, and pauses as long again after a wrong password.
-// So failed logins take at most half of one processor.
-func (g *Guard) verify(ctx context.Context, p *password, secret string, from login) (ok bool, wait time.Duration) {
-	digest := sha256.Sum256([]byte(p.hash + secret))
-	if known := p.verified.Load(); known != nil {
-		return subtle.ConstantTimeCompare(known[:], digest[:]) == 1, 0
+// bearer authenticates the token of a user, or else one of the issuer.
+func (g *Guard) bearer(r *http.Request, d *directory, token string) (*caller, refusal) {
+	if u := d.byToken[users.HashToken(token)]; u != nil {
+		return u.caller(), refusal{}
+	} else if g.issuer == nil {
+		return nil, refusal{}
 	}
-	ctx, cancel := context.WithTimeout(ctx, maxHashWait)
-	defer cancel()
-	select {
-	case g.hashing <- struct{}{}:
-	case <-ctx.Done():
-		return false, maxHashWait
+	claims, err := g.issuer.verify(r.Context(), token)
+	if errors.Is(err, errIssuerDown) {
+		return nil, refusal{50301, "The bearer token cannot be checked: " + err.Error() + ". Retry later.", minKeyAge}
+	} else if err != nil {
+		return nil, refusal{code: 40101, message: "Unauthorized. The bearer token is refused: " + err.Error()}
 	}
-	start := time.Now()
-	if wait = g.failures.wait(from, start); wait > 0 || p.verified.Load() != nil { // changed while this request waited
-		<-g.hashing
-		return wait == 0 && *p.verified.Load() == digest, wait
+	c := claims.caller(d)
+	if len(c.grants) == 0 {
+		return c, refusal{code: 40301, message: "The bearer token is valid, but the users file gives its claims no right."}
 	}
-	if !users.VerifyPassword(p.hash, secret) {
-		time.AfterFunc(time.Since(start), func() { <-g.hashing })
-		return false, 0
-	}
-	p.verified.Store(&digest)
-	<-g.hashing
-	return true, 0
+	return c, refusal{}
 }
 
 // certificateNames returns the common name, DNS names and URIs of a verified client certificate.

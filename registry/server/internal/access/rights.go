@@ -14,13 +14,14 @@ type Right uint8
 
 // The rights, in ascending order.
 const (
-	Read  Right = iota + 1 // get, list, look up, test compatibility
-	Write                  // register, soft delete
-	Admin                  // set a config or a mode, import, delete permanently
+	Read     Right = iota + 1 // get, list, look up, test compatibility
+	Register                  // add a version
+	Write                     // soft delete
+	Admin                     // set a config or a mode, import, delete permanently
 )
 
 // String returns the right's key in the users file.
-func (r Right) String() string { return [...]string{"none", "read", "write", "admin"}[r] }
+func (r Right) String() string { return [...]string{"none", "read", "register", "write", "admin"}[r] }
 
 // A Grant gives a right on the subjects that match a pattern, in which * stands for any text.
 type Grant struct {
@@ -35,6 +36,7 @@ type caller struct {
 	name   string
 	grants []Grant
 	asked  atomic.Pointer[question] // for the audit log
+	change Change
 }
 
 // A question is the latest call of Allowed that concerned a change, or else the latest that was denied.

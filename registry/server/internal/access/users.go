@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"sync/atomic"
 	"time"
 
 	"github.com/evctl/evctl/internal/server/users"
@@ -17,22 +16,20 @@ const reloadInterval = time.Second
 
 // A directory is one state of the users file.
 type directory struct {
-	text    []byte
-	byName  map[string]*user
-	byToken map[string]*user // by hash
+	text     []byte
+	byName   map[string]*user
+	byToken  map[string]*user // by hash
+	byClaims []*user          // these are in neither map
 }
 
 type user struct {
 	name     string
 	grants   []Grant
 	password *password // nil without one
+	claims   map[string]string
 }
 
-// A password is verified against its slow hash once. After that a fast digest in memory stands for it.
-type password struct {
-	hash     string
-	verified atomic.Pointer[[32]byte]
-}
+func (u *user) caller() *caller { return &caller{name: u.name, grants: u.grants} }
 
 // readDirectory returns previous, which may be nil, if the file has not changed.
 func readDirectory(file string, previous *directory) (*directory, error) {
@@ -49,11 +46,15 @@ func readDirectory(file string, previous *directory) (*directory, error) {
 	}
 	d := &directory{text: text, byName: map[string]*user{}, byToken: map[string]*user{}}
 	for name, entry := range entries {
-		u := &user{name: name}
-		for right, patterns := range [...][]string{Read: entry.Read, Write: entry.Write, Admin: entry.Admin} {
+		u := &user{name: name, claims: entry.Claims}
+		for right, patterns := range [...][]string{Read: entry.Read, Register: entry.Register, Write: entry.Write, Admin: entry.Admin} {
 			for _, pattern := range patterns {
 				u.grants = append(u.grants, Grant{Right(right), pattern})
 			}
+		}
+		if len(u.claims) > 0 {
+			d.byClaims = append(d.byClaims, u)
+			continue
 		}
 		if entry.Password != "" {
 			u.password = previous.password(name, entry.Password)
@@ -73,13 +74,17 @@ func (d *directory) password(name, hash string) *password {
 			return u.password
 		}
 	}
-	return &password{hash: hash}
+	return &password{hash: hash, turn: make(slot, 1)}
 }
 
-// Watch applies changes of the users file until ctx ends. A file that is invalid changes nothing.
+// Watch applies changes of the users file and of the issuer's keys until ctx ends.
+// A file that is invalid changes nothing.
 func (g *Guard) Watch(ctx context.Context) {
 	if g.options.Users == "" {
 		return
+	}
+	if g.issuer != nil {
+		go g.issuer.watch(ctx)
 	}
 	ticker := time.NewTicker(reloadInterval)
 	defer ticker.Stop()

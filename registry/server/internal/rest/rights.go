@@ -16,7 +16,10 @@ func (r *request) require(right access.Right, scope string) error {
 	switch {
 	case access.Allowed(r.ctx, right, scope):
 		return nil
-	case scope == "":
+	case right == access.Register: // released clients get this text, and write includes the right
+		right = access.Write
+	}
+	if scope == "" {
 		return catalog.Errorf(codeForbidden, "The %s right on all subjects is required", right)
 	}
 	return catalog.Errorf(codeForbidden, "The %s right on '%s' is required", right, scope)

@@ -131,7 +131,9 @@ func (h *handler) submission(r *request, right access.Right) (string, catalog.Re
 }
 
 func (h *handler) register(r *request) (any, error) {
-	subject, request, err := h.submission(r, access.Write)
+	subject, request, err := h.submission(r, access.Register)
+	change := access.Change{Version: request.Version, ID: request.ID, Imported: request.ID > 0}
+	defer func() { access.Record(r.ctx, change) }()
 	if request.Force = r.flag("force"); err == nil && (request.ID > 0 || request.Force) {
 		err = r.require(access.Admin, subject)
 	}
@@ -148,6 +150,7 @@ func (h *handler) register(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	change.Version, change.ID = e.Version, e.ID
 	content, err := h.content(r, e)
 	return schemaBody{ID: e.ID, Version: e.Version, GUID: e.GUID, Content: content}, err
 }
@@ -208,7 +211,11 @@ func (h *handler) deleteSubject(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.catalog.DeleteSubject(r.ctx, subject, permanent)
+	versions, err := h.catalog.DeleteSubject(r.ctx, subject, permanent)
+	if err == nil {
+		access.Record(r.ctx, access.Change{Versions: versions})
+	}
+	return versions, err
 }
 
 func (h *handler) deleteVersion(r *request) (any, error) {
@@ -220,5 +227,14 @@ func (h *handler) deleteVersion(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.catalog.DeleteVersion(r.ctx, subject, number, permanent)
+	e, _ := h.catalog.Version(r.ctx, subject, number, catalog.WithDeleted) // a permanent delete takes the id away
+	if number, err = h.catalog.DeleteVersion(r.ctx, subject, number, permanent); err != nil {
+		return nil, err
+	}
+	change := access.Change{Version: number}
+	if e.Subject == subject && e.Version == number {
+		change.ID = e.ID
+	}
+	access.Record(r.ctx, change)
+	return number, nil
 }
