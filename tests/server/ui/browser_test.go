@@ -171,8 +171,13 @@ func TestInBrowser(t *testing.T) {
 	b.keyboard()
 	b.hostileText()
 
+	b.visit("/ui/?q=amount")
+	b.want("td.names", "amount")
+	b.look("search")
+
 	b.login("team")
 	b.visit("/ui/version?subject=money")
+	b.want(".fields", "minor")
 	b.want(".facts", "order.refunded")
 	if page := b.eval("document.documentElement.outerHTML"); strings.Contains(page, secret) {
 		t.Errorf("an unreadable subject is shown: %s", page)

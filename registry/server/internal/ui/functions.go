@@ -17,7 +17,7 @@ import (
 // maxItems bounds each list of findings, changes or references on a page.
 const maxItems = 200
 
-// maxWitness bounds each part of a witness, in characters.
+// maxWitness bounds each part of a witness or of a field, in characters.
 const maxWitness = 4000
 
 func functions() template.FuncMap {
@@ -32,6 +32,8 @@ func functions() template.FuncMap {
 		"findings": first[evctl.Finding],
 		"changes":  first[inspect.Change],
 		"entries":  first[catalog.Entry],
+		"matches":  first[match],
+		"clip":     func(s string) string { return escape.Lines(text.Clip(s, maxWitness)) },
 		"omitted":  func(n int) int { return max(n-maxItems, 0) },
 	}
 }

@@ -18,6 +18,7 @@ type subjectList struct {
 	First, Last    int // positions of the rows among the matches, from 1
 	Matches, Total int
 	Previous, Next int // page numbers; 0 if there is none
+	ByID, ByField  []match
 }
 
 type subjectRow struct {
@@ -26,6 +27,7 @@ type subjectRow struct {
 }
 
 // subjects lists the subjects whose names contain every word of the query, in any letter case.
+// The first page also lists what the query finds in the schemas.
 func (s *site) subjects(r *http.Request, v *view) error {
 	ctx := r.Context()
 	list := &subjectList{Query: r.Form.Get("q"), Deleted: r.Form.Get("deleted") == "true"}
@@ -72,6 +74,8 @@ func (s *site) subjects(r *http.Request, v *view) error {
 		}
 		list.Rows = append(list.Rows, row)
 	}
-	v.Data = list
-	return nil
+	if v.Data = list; len(words) == 0 || page > 1 {
+		return nil
+	}
+	return s.search(ctx, list)
 }

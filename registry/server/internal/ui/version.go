@@ -17,6 +17,7 @@ type versionDetail struct {
 	Previous     int             // the version before it; 0 if there is none
 	Nearby       []catalog.Entry // with the first and the last version; a zero entry marks a gap
 	Level, Mode  string
+	Fields       fieldTables
 	Lines        []string
 	RefersTo     []catalog.Reference // readable ones, with qualified subjects
 	Unreadable   int                 // further references
@@ -38,6 +39,7 @@ func (s *site) version(r *http.Request, v *view) error {
 		return err
 	}
 	d := &versionDetail{Entry: e, Latest: i == latest(versions) && !e.Deleted, Nearby: nearby(versions, i), Lines: lines(pretty(e.Content))}
+	d.Fields = s.fieldTables(ctx, e.Content)
 	if i > 0 {
 		d.Previous = versions[i-1].Version
 	}
