@@ -12,7 +12,7 @@ install: ## put evctl into $(go env GOPATH)/bin
 build: ## bin/evctl
 	go build -o bin/evctl ./cmd/evctl
 
-dist: ## archives, Debian packages and checksums in dist/; VERSION and PLATFORMS may be set
+dist: ## archives, Debian packages, container images and checksums in dist/; VERSION and PLATFORMS may be set
 	GOFLAGS="$(GOFLAGS) -trimpath" sh packaging/dist.sh
 
 cross: ## compile for macOS and Windows; make test only type-checks them

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds the files of a release: an archive for each platform, with completions
-# and man pages, a .deb for each Linux platform, and checksums.txt.
+# and man pages, a .deb and a container image for each Linux platform, and checksums.txt.
 #
 #   packaging/dist.sh [FOLDER]      default: dist
 #
@@ -16,6 +16,8 @@ version=${tag#v}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export CGO_ENABLED=0
+SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
+export SOURCE_DATE_EPOCH
 umask 022
 
 build() { go build -ldflags "-s -w -X main.release=v$version" -o "$1/" ./cmd/evctl; }
@@ -29,9 +31,10 @@ build "$work/host"
 mkdir -p "$work/common/completions" "$work/release"
 cp LICENSE README.md CHANGELOG.md "$work/common"
 for shell in bash zsh fish; do "$work/host/evctl" completion "$shell" >"$work/common/completions/evctl.$shell"; done
-SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) "$work/host/evctl" man "$work/common/man"
+"$work/host/evctl" man "$work/common/man"
 gzip -9n "$work"/common/man/*.1
 
+go -C packaging/image build -o "$work/host/image" .
 config=$PWD/packaging/nfpm.yaml
 for platform in $PLATFORMS; do
 	os=${platform%/*} arch=${platform#*/}
@@ -46,6 +49,7 @@ for platform in $PLATFORMS; do
 	fi
 	if [ "$os" = linux ]; then
 		(cd "$work/$name" && export VERSION="$version" ARCH="$arch" && package --config "$config" --target "$work/release/$name.deb" >/dev/null)
+		"$work/host/image" -binary "$work/$name/evctl" -license LICENSE -arch "$arch" -version "$version" -time "$SOURCE_DATE_EPOCH" >"$work/release/$name.image.tar"
 	fi
 done
 

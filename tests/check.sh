@@ -9,7 +9,7 @@ unformatted=$(gofmt -l .)
 
 staticcheck=$(cd tests/tools && go tool -n staticcheck)
 tags=broker,clients,corpus,debezium,record,trials # these only add tests
-for module in . tests tests/frameworks tests/tools golangci $(dirname examples/*/go.mod); do
+for module in . tests tests/frameworks tests/tools golangci packaging/image $(dirname examples/*/go.mod); do
 	(cd "$module" && go vet -tags "$tags" ./...) || complain "go vet in $module"
 	(cd "$module" && "$staticcheck" -tags "$tags" ./...) || complain "staticcheck in $module"
 	(cd "$module" && go mod tidy -diff >/dev/null) || complain "run go mod tidy in $module"

@@ -43,12 +43,13 @@ func TestRelease(t *testing.T) {
 	}
 	releases := t.TempDir()
 	dist := filepath.Join(releases, tag)
-	run(t, 0, []string{"VERSION=" + tag, "PLATFORMS=" + runtime.GOOS + "/" + runtime.GOARCH}, "sh", "../../packaging/dist.sh", dist)
+	env := []string{"VERSION=" + tag, "PLATFORMS=" + runtime.GOOS + "/" + runtime.GOARCH}
+	run(t, 0, env, "sh", "../../packaging/dist.sh", dist)
 	path := func(file string) string { return filepath.Join(dist, file) }
 
 	t.Run("checksums", func(t *testing.T) {
 		list := read(t, path("checksums.txt"))
-		for _, file := range []string{name + ".tar.gz", name + ".deb"} {
+		for _, file := range []string{name + ".tar.gz", name + ".deb", name + ".image.tar"} {
 			if line := fmt.Sprintf("%x  %s\n", sha256.Sum256([]byte(read(t, path(file)))), file); !strings.Contains(list, line) {
 				t.Errorf("checksums.txt lacks %s", line)
 			}
@@ -68,6 +69,14 @@ func TestRelease(t *testing.T) {
 		run(t, 0, nil, "dpkg-deb", "--extract", path(name+".deb"), dir)
 		installed(t, filepath.Join(dir, "usr"), "bin/evctl", "share/doc/evctl/copyright", "share/man/man1/evctl-check.1.gz",
 			"share/bash-completion/completions/evctl", "share/zsh/vendor-completions/_evctl", "share/fish/vendor_completions.d/evctl.fish")
+	})
+	t.Run("image", func(t *testing.T) { checkImage(t, path(name+".image.tar")) })
+	t.Run("the image is reproducible", func(t *testing.T) {
+		again := t.TempDir()
+		run(t, 0, append(env, "TZ=Asia/Tokyo"), "sh", "../../packaging/dist.sh", again)
+		if read(t, filepath.Join(again, name+".image.tar")) != read(t, path(name+".image.tar")) {
+			t.Error("a second build gives other bytes")
+		}
 	})
 
 	server := httptest.NewServer(http.FileServer(http.Dir(releases)))
