@@ -45,9 +45,6 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 			if o.Server.RateLimit < 0 {
 				return usage("use 0 for no limit", "--rate-limit must not be negative, got %d", o.Server.RateLimit)
 			}
-			if oidc := o.Server.Issuer + o.Server.Audience; oidc != "" && (o.Server.Issuer == "" || o.Server.Audience == "" || o.Server.Users == "") {
-				return usage("evctl registry add-user --claim gives rights to tokens", "OIDC needs all of --oidc-issuer, --oidc-audience and --users")
-			}
 			if o.Server.Store, err = store.location(a, cmd); err != nil {
 				return err
 			}

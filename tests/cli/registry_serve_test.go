@@ -19,7 +19,7 @@ func server(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: server NAME FLAGS…")
 	}
 	cmd := exec.Command(filepath.Join(bin, "evctl"), append([]string{"registry", "serve", "--listen", "127.0.0.1:0"}, args[1:]...)...)
-	cmd.Dir, cmd.Env = ts.MkAbs("."), []string{}
+	cmd.Dir, cmd.Env = ts.MkAbs("."), []string{"EVCTL_REGISTRY_USERS=" + ts.Getenv("EVCTL_REGISTRY_USERS")}
 	stderr, err := cmd.StderrPipe()
 	ts.Check(err)
 	ts.Check(cmd.Start())
@@ -31,12 +31,14 @@ func server(ts *testscript.TestScript, neg bool, args []string) {
 			ts.Fatalf("the server ended with %s\n%s", cmd.ProcessState, rest)
 		}
 	})
-	line, _ := bufio.NewReader(stderr).ReadString('\n')
-	url, ok := strings.CutPrefix(strings.TrimSpace(line), "serving at ")
-	if !ok {
-		ts.Fatalf("the server printed %q", line)
+	for lines := bufio.NewScanner(stderr); lines.Scan(); {
+		if url, ok := strings.CutPrefix(lines.Text(), "serving at "); ok {
+			ts.Setenv(args[0], url)
+			return
+		}
+		ts.Logf("%s", lines.Text())
 	}
-	ts.Setenv(args[0], url)
+	ts.Fatalf("the server did not start")
 }
 
 // call STATUS METHOD URL [BODY] sends a request with the token in $TOKEN, and prints the response.

@@ -68,10 +68,13 @@ func checkImage(t *testing.T, archive string) {
 		t.Fatal(err)
 	}
 	defer server.Process.Kill()
-	line, _ := bufio.NewReader(stderr).ReadString('\n')
-	url, ok := strings.CutPrefix(strings.TrimSpace(line), "serving at ")
-	if !ok {
-		t.Fatal(line)
+	var url string
+	for lines, ready := bufio.NewScanner(stderr), false; !ready; {
+		if !lines.Scan() {
+			t.Fatal("the server did not start")
+		}
+		t.Log(lines.Text())
+		url, ready = strings.CutPrefix(lines.Text(), "serving at ")
 	}
 	request, _ := http.NewRequest("POST", url+"/subjects/a/versions", strings.NewReader(`{"schema": "\"int\""}`))
 	request.Header.Set("Content-Type", "application/json")

@@ -79,6 +79,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	registry, err := server.Open(ctx, o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
 		return usage.Wrap(err, "evctl registry add-user NAME --users "+o.Server.Users+" --read '*' creates it")
+	} else if errors.Is(err, fs.ErrInvalid) {
+		return usage.Wrap(err, "OIDC needs --oidc-issuer, --oidc-audience and --users")
 	} else if err != nil {
 		return err
 	}

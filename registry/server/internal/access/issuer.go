@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -28,7 +29,10 @@ const (
 	maxIssuerBody = 1 << 20
 )
 
-var errIssuerDown = errors.New("the keys of the issuer cannot be fetched")
+// issuerDown means that a token may have a key that is not known yet.
+type issuerDown struct{}
+
+func (issuerDown) Error() string { return "the keys of the issuer cannot be fetched" }
 
 // An issuer verifies the tokens of an OpenID Connect provider. It fetches the keys itself, because
 // oidc.RemoteKeySet keeps a withdrawn key, and sends a request for every forged token.
@@ -50,10 +54,10 @@ type keys struct {
 
 func newIssuer(o Options) (*issuer, error) {
 	if u, err := url.Parse(o.Issuer); err != nil || !isProtected(u) || u.User != nil {
-		return nil, errors.New("the OIDC issuer must be an https:// URL without credentials; http:// is allowed on loopback only")
+		return nil, fmt.Errorf("%w: the OIDC issuer must be an https:// URL without credentials, or http:// on loopback", fs.ErrInvalid)
 	}
 	if o.Audience == "" || o.Users == "" {
-		return nil, errors.New("an OIDC issuer needs an audience, and a users file that gives rights to claims")
+		return nil, fmt.Errorf("%w: an OIDC issuer needs an audience, and a users file that gives rights to claims", fs.ErrInvalid)
 	}
 	i := &issuer{url: o.Issuer, audience: o.Audience, client: &http.Client{Transport: issuerTransport{}}, logger: o.Logger}
 	i.keys.Store(&keys{set: &oidc.StaticKeySet{}})
@@ -80,8 +84,7 @@ func (issuerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, err
 }
 
-// verify checks a token's signature, issuer, audience and times. The error is errIssuerDown
-// if the token may have a key that is not known yet.
+// verify checks a token's signature, issuer, audience and times.
 func (i *issuer) verify(ctx context.Context, token string) (*claims, error) {
 	k, sum := i.keys.Load(), sha256.Sum256([]byte(token))
 	if c, ok := k.verified.get(sum); ok && time.Now().Before(c.expiry) {
@@ -94,7 +97,7 @@ func (i *issuer) verify(ctx context.Context, token string) (*claims, error) {
 	}
 	if _, err := k.set.VerifySignature(ctx, token); err != nil {
 		if k = i.refresh(); k.err != nil {
-			return nil, errIssuerDown
+			return nil, issuerDown{}
 		}
 	}
 	config := &oidc.Config{ClientID: i.audience, SupportedSigningAlgs: []string{signed.Signatures[0].Header.Algorithm}}

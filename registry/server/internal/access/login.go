@@ -71,7 +71,7 @@ func (g *Guard) bearer(r *http.Request, d *directory, token string) (*caller, re
 		return nil, refusal{}
 	}
 	claims, err := g.issuer.verify(r.Context(), token)
-	if errors.Is(err, errIssuerDown) {
+	if errors.Is(err, issuerDown{}) {
 		return nil, refusal{50301, "The bearer token cannot be checked: " + err.Error() + ". Retry later.", minKeyAge}
 	} else if err != nil {
 		return nil, refusal{code: 40101, message: "Unauthorized. The bearer token is refused: " + err.Error()}
