@@ -193,7 +193,9 @@ func (r *run) judgeMoved(ctx context.Context, s *sides, name string, former []*e
 		if err != nil {
 			return nil, err
 		}
-		found = append(found, answer.Findings...)
+		for _, f := range answer.Findings {
+			found = append(found, comparedWith(f, last.File+", which had the message"))
+		}
 	}
 	return found, nil
 }

@@ -5,7 +5,11 @@ import (
 	"context"
 	"slices"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
+
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -20,8 +24,9 @@ type turn struct {
 // A pastMove is a turn in which the message came from another file, or went to one.
 type pastMove struct {
 	turn
-	other  string
-	before string // the last commit at which the former file had the message
+	other    string
+	before   string // the last commit at which the former file had the message
+	returned bool   // the message was deleted in between
 }
 
 // protobufSubjects returns the subjects to look at that are Protobuf files edited in place.
@@ -113,7 +118,11 @@ func (r *run) formerStates(ctx context.Context, published *dir.Registry, tip, su
 
 // statesBefore is formerStates of the file that a message came from.
 func (r *run) statesBefore(ctx context.Context, m pastMove, depth int) ([]*evctl.Schema, error) {
-	then, err := dir.Published(ctx, r.scope.repo, m.before, r.publishedLayout())
+	layout := r.publishedLayout()
+	if m.returned { // the paths may have changed since
+		layout.Patterns = append(slices.Clip(layout.Patterns), dir.Pattern{Path: config.Literal(m.other), Subject: discover.LegalName(m.other)})
+	}
+	then, err := dir.Published(ctx, r.scope.repo, m.before, layout)
 	if err != nil {
 		return nil, err
 	}
@@ -121,5 +130,12 @@ func (r *run) statesBefore(ctx context.Context, m pastMove, depth int) ([]*evctl
 	if !then.InPlace(subject) || subject == m.subject {
 		return nil, nil
 	}
-	return r.formerStates(ctx, then, m.before, subject, m.message, depth)
+	former, err := r.formerStates(ctx, then, m.before, subject, m.message, depth)
+	if m.returned && len(former) > 0 {
+		// A message that its file used was no event of its own, so its name is free again.
+		if file, err := r.compiler.CompilePublished(ctx, former[len(former)-1]); err == nil && file.Used()[protoreflect.FullName(m.message)] {
+			return nil, nil
+		}
+	}
+	return former, err
 }

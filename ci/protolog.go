@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/dir"
@@ -24,6 +25,7 @@ type protoLog struct {
 	mu        sync.Mutex
 	positions map[string]int
 	line      []string            // the commits, by position
+	folders   []string            // whose commits are read
 	read      map[string]bool     // by commit
 	edits     []protoEdit         // newest first
 	declared  map[string][]string // the top-level messages, by blob
@@ -58,24 +60,22 @@ func (l *protoLog) moves(ctx context.Context, s *scope, folders []string, turns 
 			if !t.gained {
 				e.Old, e.New = e.New, e.Old
 			}
-			return (e.position == position || t.gained && e.position < position) && e.Path != t.file &&
-				(len(l.edits) <= maxSearched || path.Dir(e.Path) == path.Dir(t.file)) && declares(e.Old, t.message) && !declares(e.New, t.message)
+			sameFolder := path.Dir(e.Path) == path.Dir(t.file)
+			returns := t.gained && e.position < position && (sameFolder || strings.Contains(t.message, ".")) // a name without a package is local
+			return (e.position == position || returns) && e.Path != t.file && (sameFolder || len(l.edits) <= maxSearched) &&
+				declares(e.Old, t.message) && !declares(e.New, t.message)
 		})
 		if at >= 0 {
-			moves = append(moves, pastMove{t, l.edits[at].Path, l.line[l.edits[at].position-1]})
+			moves = append(moves, pastMove{t, l.edits[at].Path, l.line[l.edits[at].position-1], l.edits[at].position < position})
 		}
 	}
 	return moves, ctx.Err()
 }
 
-func (l *protoLog) load(ctx context.Context, s *scope, folders []string, turns []turn) error {
-	var commits []string
+// load reads the commits of the turns, and those that touch the folders or one that a file moved from.
+func (l *protoLog) load(ctx context.Context, s *scope, folders []string, turns []turn) (err error) {
 	if l.line == nil {
-		var err error
 		if l.positions, err = git.Positions(ctx, s.repo, s.tip); err != nil {
-			return err
-		}
-		if commits, err = git.Touching(ctx, s.repo, s.tip, "", folders); err != nil {
 			return err
 		}
 		l.line, l.read, l.declared = make([]string, len(l.positions)+1), map[string]bool{}, map[string][]string{"": nil}
@@ -83,25 +83,54 @@ func (l *protoLog) load(ctx context.Context, s *scope, folders []string, turns [
 			l.line[at] = commit
 		}
 	}
+	var commits []string
 	for _, t := range turns {
 		commits = append(commits, t.commit)
 	}
+	for {
+		if folders = slices.DeleteFunc(folders, l.covers); len(folders) > 0 {
+			touching, err := git.Touching(ctx, s.repo, s.tip, "", folders)
+			if err != nil {
+				return err
+			}
+			commits, l.folders = append(commits, touching...), append(l.folders, folders...)
+		}
+		if len(commits) == 0 {
+			return nil
+		}
+		if folders, err = l.add(ctx, s.repo, commits); err != nil {
+			return err
+		}
+		commits = nil
+	}
+}
+
+func (l *protoLog) covers(folder string) bool {
+	return slices.ContainsFunc(l.folders, func(above string) bool { return above == "." || strings.HasPrefix(folder+"/", above+"/") })
+}
+
+// add reads the edits of commits, and returns the folders in which they delete a file.
+func (l *protoLog) add(ctx context.Context, repo *git.Repo, commits []string) ([]string, error) {
 	parents := map[string]string{}
 	for _, commit := range commits {
 		if at := l.positions[commit]; at > 1 && !l.read[commit] {
 			parents[commit], l.read[commit] = l.line[at-1], true
 		}
 	}
-	diffs, err := git.Diffs(ctx, s.repo, parents)
+	diffs, err := git.Diffs(ctx, repo, parents)
+	var deleted []string
 	for commit, edits := range diffs {
 		for _, e := range edits {
-			if format, _ := schemafile.FormatOf(e.Path); format == evctl.Protobuf {
-				l.edits = append(l.edits, protoEdit{e, l.positions[commit]})
+			if format, _ := schemafile.FormatOf(e.Path); format != evctl.Protobuf {
+				continue
+			}
+			if l.edits = append(l.edits, protoEdit{e, l.positions[commit]}); e.New == "" {
+				deleted = append(deleted, e.Path)
 			}
 		}
 	}
 	slices.SortStableFunc(l.edits, func(a, b protoEdit) int { return b.position - a.position })
-	return err
+	return discover.Folders(deleted), err
 }
 
 // protobufFolders returns the folders in which a layout may have Protobuf files.

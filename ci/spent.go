@@ -8,60 +8,104 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
 
 // spent reports whether the base branch has had a break since it got the entry for it.
-// A removal, an edit or a deleted version file leaves no state behind, so there any change of the file counts.
-func (r *run) spent(ctx context.Context, s *sides, approval *accepted.Entry, f evctl.Finding) (bool, error) {
-	var states []dir.State
-	byState := familyOf(f) == "compat" && (s.current.InPlace(f.Subject) || exists(r.scope.published, f.Position.File))
-	if byState {
-		history, err := s.git.States(ctx, f.Subject)
-		states = slices.DeleteFunc(history, func(state dir.State) bool {
-			return state.Commit == "" || contentdigest.Of(ctx, r.compiler, state.Schema).At(placeOf(f)) != f.Digest
-		})
-		if len(states) == 0 {
-			return false, err
-		}
+func (r *run) spent(ctx context.Context, s *sides, e *accepted.Entry, f evctl.Finding) (bool, error) {
+	hasContent := func(v *evctl.Schema) bool { return contentdigest.Of(ctx, r.compiler, v).At(placeOf(f)) == f.Digest }
+	if familyOf(f) != "compat" || !s.current.InPlace(f.Subject) {
+		return r.spentInFiles(ctx, s, e, f, hasContent)
 	}
-	approved, err := r.mergeOf(ctx, approval)
+	states, err := s.git.States(ctx, f.Subject)
+	states = slices.DeleteFunc(states, func(state dir.State) bool { return state.Commit == "" || !hasContent(state.Schema) })
+	if len(states) == 0 {
+		return false, err
+	}
+	merged, err := r.mergeOf(ctx, e)
+	return slices.ContainsFunc(states, func(state dir.State) bool { return !git.Precedes(ctx, r.scope.repo, state.Commit, merged) }), err
+}
+
+// spentInFiles is spent for a break that leaves no state behind once it is undone: a removal, an
+// edit or a version file. It takes each commit since the entry's merge for a change of the base
+// branch. A commit at which the subject was elsewhere cannot be judged, and counts.
+func (r *run) spentInFiles(ctx context.Context, s *sides, e *accepted.Entry, f evctl.Finding, hasContent func(*evctl.Schema) bool) (bool, error) {
+	merged, err := r.mergeOf(ctx, e)
 	if err != nil {
 		return false, err
 	}
-	if byState {
-		return slices.ContainsFunc(states, func(state dir.State) bool { return !git.Precedes(ctx, r.scope.repo, state.Commit, approved) }), nil
+	published, err := s.git.Versions(ctx, f.Subject)
+	if err != nil {
+		return false, err
 	}
-	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, approved, []string{f.Position.File})
-	return len(commits) > 0, err
+	published = slices.Concat(published, s.git.Unnumbered(ctx, f.Subject))
+	files := []string{f.Position.File}
+	for _, v := range published {
+		files = append(files, v.File)
+	}
+	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, merged, []string{discover.CommonFolder(files)})
+	if err != nil {
+		return false, err
+	}
+	for _, commit := range append(commits, merged) {
+		tree, err := git.ReadFiles(r.scope.repo, commit)
+		if err != nil {
+			return false, err
+		}
+		then, err := dir.Open(tree, r.publishedLayout())
+		if err != nil {
+			return false, err
+		}
+		versions, err := then.Versions(ctx, f.Subject)
+		if err != nil {
+			return false, err
+		}
+		edits, err := dir.Compare(ctx, s.base, s.git, then, r.defaults, f.Subject)
+		if err != nil {
+			return false, err
+		}
+		isEdit := func(edit evctl.Finding) bool { return edit.ID() == f.ID() && slices.Equal(edit.Values, f.Values) }
+		isUndone := func(v *evctl.Schema) bool {
+			return familyOf(f) == "compat" && !slices.ContainsFunc(published, dir.State{Schema: v}.Same) && hasContent(v)
+		}
+		if len(versions) == 0 || slices.ContainsFunc(edits, isEdit) || slices.ContainsFunc(slices.Concat(versions, then.Unnumbered(ctx, f.Subject)), isUndone) {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
-// mergeOf returns the last commit that gave the base branch a further entry with the same
-// decision. Moving or rewriting a file gives none.
-func (r *run) mergeOf(ctx context.Context, e *accepted.Entry) (string, error) {
+// mergeOf returns the first commit at which the base branch had the entry's decision as often
+// as now. Moving, rewriting, copying or restoring a file makes no new decision.
+func (r *run) mergeOf(ctx context.Context, e *accepted.Entry) (merged string, _ error) {
 	if commit, known := r.accepted.merges[e]; known {
 		return commit, nil
 	}
-	holders := func(commit string) ([]string, error) {
-		if commit == "" {
-			return nil, nil
+	count := 0
+	for _, other := range r.accepted.Entries {
+		if !r.accepted.isNew[other] && other.DecidesAs(e) {
+			count++
 		}
-		files, err := git.ReadFiles(r.scope.repo, commit)
+	}
+	var files []string
+	for step := (git.Step{Parent: r.scope.tip}); step.Parent != ""; {
+		tree, err := git.ReadFiles(r.scope.repo, step.Parent)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
-		return e.Holders(files)
-	}
-	step := git.Step{Parent: r.scope.tip}
-	files, err := holders(step.Parent)
-	for count := len(files); err == nil && len(files) >= max(count, 1); {
-		count = len(files)
-		if step, err = git.LastStep(ctx, r.scope.repo, step.Parent, files); err == nil {
-			files, err = holders(step.Parent)
+		holders, err := e.Holders(tree)
+		if err != nil {
+			return "", err
+		}
+		files = union(files, holders)
+		if step, err = git.LastStep(ctx, r.scope.repo, step.Parent, files); err != nil {
+			return "", err
+		}
+		if len(holders) >= count {
+			merged = step.Commit
 		}
 	}
-	if err == nil {
-		r.accepted.merges[e] = step.Commit
-	}
-	return step.Commit, err
+	r.accepted.merges[e] = merged
+	return merged, nil
 }

@@ -61,6 +61,33 @@ func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
 			t.Errorf("got %v, %v", names(out), err)
 		}
 	})
+	t.Run("an entry that is copied or restored", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1")).approve(direct, enum("1, 2"))
+		entries, _ := filepath.Glob(filepath.Join(r.root, "evctl.accepted", "*"))
+		entry := "evctl.accepted/" + filepath.Base(entries[0])
+		text := r.read(entry)
+		r.commit(direct, enum("1, 2")).commit(direct, enum("1")).commit(entry, "").commit(entry, text).commit("copy/"+entry, text)
+		if out, err := r.branch("change").commit(direct, enum("1, 2")).run(); code(out, err) != ExitFindings {
+			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+	t.Run("a version file under another name", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}/{version}.json"}]`, "s/o/1.0.0.json", enum("1"))
+		r.approve("s/o/1.1.0.json", enum("1, 2")).commit("s/o/1.1.0.json", enum("1, 2")).commit("s/o/1.1.0.json", "")
+		if out, err := r.branch("change").commit("s/o/1.1.1.json", enum("1, 2")).run(); code(out, err) != ExitFindings {
+			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+	t.Run("a removal after another edit", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1"), "s/kept.json", enum("1"))
+		r.approve(direct, "").commit(direct, enum("1")+"\n")
+		for _, want := range []int{ExitClean, ExitFindings} {
+			if out, err := r.commit(direct, "").run(); code(out, err) != want {
+				t.Errorf("got %v, %v; want exit %d", names(out), err, want)
+			}
+			r.commit(direct, enum("1"))
+		}
+	})
 	t.Run("a push to the base branch", func(t *testing.T) {
 		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}.json"}]`, direct, enum("1")).approve(direct, enum("1, 2"))
 		for _, want := range []int{ExitClean, ExitFindings} {

@@ -78,19 +78,25 @@ func (r *run) bindingStates(ctx context.Context, s *sides, q decide.Question, su
 // addAgainst records the breaks of a published content that has no number, and names that content.
 func (j *judged) addAgainst(state dir.State, answer decide.Answer) {
 	j.versions++
-	name := fmt.Sprintf(" (compared with %s of commit %.7s)", state.File, state.Commit)
 	for _, f := range answer.Findings {
 		if f.Old == nil && len(f.Breaks) == 0 {
 			continue
 		}
-		f.Message, f.Sides = f.Message+name, slices.Clone(f.Sides)
-		for i := range f.Sides {
-			f.Sides[i].Message += name
-		}
+		f = comparedWith(f, fmt.Sprintf("%s of commit %.7s", state.File, state.Commit))
 		if j.introduced = append(j.introduced, f.ID()); !slices.ContainsFunc(j.findings, func(o evctl.Finding) bool { return o.ID() == f.ID() }) {
 			j.findings = append(j.findings, f)
 		}
 	}
+}
+
+// comparedWith names the old side of a finding that is no version of its subject.
+func comparedWith(f evctl.Finding, old string) evctl.Finding {
+	name := " (compared with " + old + ")"
+	f.Message, f.Sides = f.Message+name, slices.Clone(f.Sides)
+	for i := range f.Sides {
+		f.Sides[i].Message += name
+	}
+	return f
 }
 
 // addUnnumbered records an answer about a content that no registry is to get.

@@ -66,7 +66,7 @@ func (p *schemaPlan) shelves(documents []string) (shelves []*shelf) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		files := groups[key]
-		if s := (&shelf{files: files, folder: commonFolder(files), ending: endingOf(files[0])}); len(files) > 1 && s.folder != "." && p.ownsFolder(s) {
+		if s := (&shelf{files: files, folder: discover.CommonFolder(files), ending: endingOf(files[0])}); len(files) > 1 && s.folder != "." && p.ownsFolder(s) {
 			shelves = append(shelves, s)
 			continue
 		}

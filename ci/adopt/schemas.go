@@ -201,7 +201,7 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 			folders = folders[1:]
 		}
 		if len(folders) > 0 {
-			below(commonFolder(folders), "{subject...}/{version}", "", len(versions[k]))
+			below(discover.CommonFolder(folders), "{subject...}/{version}", "", len(versions[k]))
 		}
 	}
 	p.layout.Patterns = append(p.layout.Patterns, series...)
@@ -213,7 +213,7 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 		}
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(others), byKey) {
-		if folder := commonFolder(others[k]); folder != "." && k.ending != "" && p.mostlySchemas(folder, k.ending, len(others[k])) {
+		if folder := discover.CommonFolder(others[k]); folder != "." && k.ending != "" && p.mostlySchemas(folder, k.ending, len(others[k])) {
 			below(folder, "{subject...}", k.ending, len(others[k]))
 			continue
 		}
@@ -225,17 +225,6 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 			add(config.Literal(file), discover.LegalName(subject), 1)
 		}
 	}
-}
-
-// commonFolder returns the deepest folder above all the paths.
-func commonFolder(paths []string) string {
-	folder := path.Dir(paths[0])
-	for _, other := range paths {
-		for folder != "." && !strings.HasPrefix(other, folder+"/") {
-			folder = path.Dir(folder)
-		}
-	}
-	return folder
 }
 
 // mostlySchemas reports whether a glob for a folder's files with an ending would need

@@ -79,7 +79,7 @@ func (s *series) pattern(names naming) dir.Pattern {
 	for _, p := range s.places {
 		owners, tails = append(owners, strings.TrimSuffix(strings.TrimSuffix(p.Before, s.prefix), "/")), append(tails, p.After)
 	}
-	first, base := cmp.Or(owners[0], "."), commonFolder(owners)
+	first, base := cmp.Or(owners[0], "."), discover.CommonFolder(owners)
 	version := cmp.Or(s.prefix, "/") + "{version}"
 	if len(s.prefix) == 2 && !slices.ContainsFunc(s.places, func(p discover.Place) bool { return strings.Contains(p.Name, s.prefix[:1]) }) {
 		version = s.prefix[:1] + "{version}" // the placeholder takes the v, and so latest too

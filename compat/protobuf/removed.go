@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
-	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // removedEvents reports the top-level messages that the new schema has under no name, unless
@@ -32,7 +30,7 @@ func (c *comparer) removedEvents(ctx context.Context) {
 			continue
 		}
 		if used == nil {
-			used = usedMessages(c.old)
+			used = c.old.Used()
 		}
 		if at := slices.IndexFunc(appeared, func(n protoreflect.MessageDescriptor) bool { return c.isRenamed(ctx, o, n) }); at >= 0 {
 			if !used[o.FullName()] {
@@ -61,24 +59,6 @@ func (c *comparer) isRenamed(ctx context.Context, o, n protoreflect.MessageDescr
 	trial.asked, trial.deciding, trial.lenient = c.asked, c.deciding, c.lenient
 	trial.visit(&place{old: o, new: n})
 	return trial.drain(ctx) == nil && trial.verdict() == evctl.Compatible
-}
-
-// usedMessages returns the messages that another message, or a method, of the file uses.
-func usedMessages(file *protobuf.File) map[protoreflect.FullName]bool {
-	used := map[protoreflect.FullName]bool{}
-	for _, m := range protobuf.Ranked(file.Messages()) {
-		for _, fd := range byNumber(m.Fields()) {
-			if t := fd.Message(); t != nil && !strings.HasPrefix(string(fd.FullName()), string(t.FullName())+".") {
-				used[t.FullName()] = true
-			}
-		}
-	}
-	for i := range file.Services().Len() {
-		for j, methods := 0, file.Services().Get(i).Methods(); j < methods.Len(); j++ {
-			used[methods.Get(j).Input().FullName()], used[methods.Get(j).Output().FullName()] = true, true
-		}
-	}
-	return used
 }
 
 // eventRenamed warns, since another event with the same fields looks like a rename too.

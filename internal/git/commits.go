@@ -28,14 +28,16 @@ func LastSteps(ctx context.Context, r *Repo, limit int, pathspecs []string) ([]S
 }
 
 // LastStep returns the newest commit on the first-parent history of tip that changed one of
-// the files of tip. The parent of a root commit is empty.
+// the files. The step is empty if there is none, and so is the parent of a root commit.
 func LastStep(ctx context.Context, r *Repo, tip string, files []string) (Step, error) {
 	out, err := r.line(ctx, append([]string{"rev-list", "--first-parent", "-n", "1", tip, "--"}, files...)...)
-	if err != nil {
-		return Step{}, failure("read the history of "+files[0], err)
-	}
-	if r.cutAt(out) {
-		return Step{}, cutOff(files[0])
+	switch {
+	case err != nil:
+		return Step{}, failure("read the history of "+strings.Join(files, ", "), err)
+	case out == "":
+		return Step{}, nil
+	case r.cutAt(out):
+		return Step{}, cutOff(strings.Join(files, ", "))
 	}
 	parent, _, err := r.lookup(ctx, out+"^")
 	return Step{out, parent}, err

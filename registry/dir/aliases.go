@@ -156,7 +156,7 @@ func (r *Registry) UnnumberedStates(ctx context.Context, name string) []State {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.subjects[name]
-	if s == nil || len(s.files) == 0 || r.history == nil {
+	if s == nil || len(s.files) == 0 || s.inPlace() || r.history == nil {
 		return nil
 	}
 	var states []State

@@ -140,32 +140,51 @@ func (r *Registry) changedSending(before, after *subject) []evctl.Finding {
 	if slices.ContainsFunc(was.senders, hasOperations) && !slices.ContainsFunc(is.senders, hasOperations) {
 		return r.removedMessage(before)
 	}
-	findings := leftTopics(before, after)
-	if len(was.typed) == 0 {
-		return findings
+	return append(leftTopics(before, after), changedTypes(before, after)...)
+}
+
+// changedTypes reports each content type that is new on a topic which had one. It warns if such
+// a topic has none left, since a later change could then declare any type.
+func changedTypes(before, after *subject) (findings []evctl.Finding) {
+	topics := after.message.topics
+	if len(topics) == 0 {
+		topics = []eventdoc.Topic{{}}
 	}
-	changed := func(f evctl.Finding, old, now string) []evctl.Finding {
-		f.Subject, f.Key, f.Values = after.name, old, []string{now}
-		f.Remedy = "restore the content type, and send the new encoding as another message" + orAccept
-		return append(findings, f)
-	}
-	if old := was.typed[0].ContentType; len(is.typed) == 0 { // a later change could then declare any type
-		f := rules.ContentTypeChanged.At(is.Definition, "%s no longer declares the content type %q", after.name, old)
-		f.Severity = evctl.Warning
-		return changed(f, old, "")
-	}
-	for _, now := range is.typed {
-		earlier := slices.DeleteFunc(slices.Clone(was.typed), func(old *eventdoc.Message) bool {
-			return !slices.ContainsFunc(old.Topics, func(t eventdoc.Topic) bool { return slices.ContainsFunc(now.Topics, t.Same) })
-		})
-		if len(earlier) == 0 { // a new topic may have the type of any other
-			earlier = was.typed
+	for i, topic := range topics {
+		was, is := before.message.typedOn(topic), after.message.typedOn(topic)
+		if len(was) == 0 || slices.ContainsFunc(topics[:i], topic.Same) {
+			continue
 		}
-		if old := earlier[0].ContentType; !slices.ContainsFunc(earlier, func(m *eventdoc.Message) bool { return m.ContentType == now.ContentType }) {
-			return changed(rules.ContentTypeChanged.At(now.ContentTypeAt, "the content type of %s was changed from %q to %q", after.name, old, now.ContentType), old, now.ContentType)
+		old, name := was[0].ContentType, after.name
+		if len(topics) > 1 {
+			name += fmt.Sprintf(" on %q", topic.Name)
+		}
+		add := func(f evctl.Finding, now string) {
+			f.Subject, f.Key, f.Values = after.name, topic.Name+" "+now, []string{old, now}
+			f.Remedy = "restore the content type, and send the new encoding as another message" + orAccept
+			findings = append(findings, f)
+		}
+		if len(is) == 0 {
+			f := rules.ContentTypeChanged.At(after.message.Definition, "%s no longer declares the content type %q", name, old)
+			f.Severity = evctl.Warning
+			add(f, "")
+		}
+		for _, now := range is {
+			if !slices.ContainsFunc(was, func(m *eventdoc.Message) bool { return m.ContentType == now.ContentType }) {
+				add(rules.ContentTypeChanged.At(now.ContentTypeAt, "the content type of %s was changed from %q to %q", name, old, now.ContentType), now.ContentType)
+				was = append(was, now)
+			}
 		}
 	}
 	return findings
+}
+
+// typedOn returns the senders' messages with a content type on a topic. A message without a
+// topic may be on any.
+func (m *message) typedOn(topic eventdoc.Topic) []*eventdoc.Message {
+	return slices.DeleteFunc(slices.Clone(m.typed), func(sent *eventdoc.Message) bool {
+		return topic.Name != "" && len(sent.Topics) > 0 && !slices.ContainsFunc(sent.Topics, topic.Same)
+	})
 }
 
 // leftTopics reports the topics that a message is no longer sent to.

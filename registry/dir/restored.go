@@ -17,7 +17,7 @@ import (
 // deletedFiles returns the deleted files that stood for a version or an alias of a subject,
 // newest first, as far as the clone has them. The subject may belong to another registry.
 func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, error) {
-	if r.history == nil || r.history.commit == "" || s.inPlace() {
+	if r.history == nil || r.history.commit == "" {
 		return nil, nil
 	}
 	place := r.layout.root()
@@ -70,7 +70,7 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 // back: without them, nothing is compared.
 func returned(ctx context.Context, published evctl.Source, s *subject) (findings []evctl.Finding, _ error) {
 	r, ok := published.(*Registry)
-	if !ok || r.byTag() || r.subjects[s.name] != nil {
+	if !ok || r.byTag() || r.subjects[s.name] != nil && !r.subjects[s.name].absent {
 		return nil, nil
 	}
 	r.mu.Lock()

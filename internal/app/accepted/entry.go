@@ -199,6 +199,9 @@ func (e *Entry) decision() string {
 	return fmt.Sprintf("%q", []any{e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
 }
 
+// DecidesAs reports whether two entries hold the same decision about the same findings.
+func (e *Entry) DecidesAs(other *Entry) bool { return e.decision() == other.decision() }
+
 // Holders returns the files with the entry's decision, in any folder of accepted breaks,
 // since the configuration may have moved.
 func (e *Entry) Holders(fsys fs.FS) (files []string, err error) {
@@ -211,7 +214,7 @@ func (e *Entry) Holders(fsys fs.FS) (files []string, err error) {
 			return err
 		}
 		for _, other := range set.Entries {
-			if other.decision() == e.decision() {
+			if other.DecidesAs(e) {
 				files = append(files, other.File)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
@@ -146,6 +147,17 @@ func Folders(files []string) []string {
 	}
 	slices.Sort(folders)
 	return slices.Compact(folders)
+}
+
+// CommonFolder returns the deepest folder that holds all of the files.
+func CommonFolder(paths []string) string {
+	folder := path.Dir(paths[0])
+	for _, other := range paths {
+		for folder != "." && !strings.HasPrefix(other, folder+"/") {
+			folder = path.Dir(folder)
+		}
+	}
+	return folder
 }
 
 // FoldersAbove returns the folders of the files and all those above them, sorted.
