@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -22,12 +21,10 @@ import (
 // "traceparent" repeats the event's, if it has one.
 type Publisher struct {
 	options []kgo.Opt
-	idle    chan *producer
-	close   sync.Once
+	// Each holds its producer while that is idle. The spare lets a relay publish its outbox
+	// while a retry hangs, and connects only then.
+	main, spare chan *producer
 }
-
-// producers lets a relay publish its outbox while a retry hangs.
-const producers = 2
 
 // A producer serves one call at a time, so that a record can be sent alone.
 type producer struct {
@@ -48,36 +45,40 @@ func NewPublisher(options ...kgo.Opt) (*Publisher, error) {
 	if err != nil {
 		return nil, fmt.Errorf("franz: %w", err)
 	}
-	p := &Publisher{options: options, idle: make(chan *producer, producers)}
-	for range producers {
-		p.idle <- &producer{client: client}
-		client = nil
-	}
+	p := &Publisher{options: options, main: make(chan *producer, 1), spare: make(chan *producer, 1)}
+	p.main <- &producer{client: client}
+	p.spare <- &producer{}
 	return p, nil
 }
 
 // Close waits for the running calls of Publish, and closes the clients.
 func (p *Publisher) Close() {
-	p.close.Do(func() {
-		for range producers {
-			if idle := <-p.idle; idle.client != nil {
-				idle.client.Close()
-			}
-			defer func() { p.idle <- &producer{closed: true} }()
+	for _, place := range []chan *producer{p.main, p.spare} {
+		if idle := <-place; idle.client != nil {
+			idle.client.Close()
 		}
-	})
+		place <- &producer{closed: true}
+	}
 }
 
 // Publish implements [outbox.Publisher]. A result wraps [outbox.ErrRejected] if the record
 // is too large or invalid, or if its topic is missing or forbidden.
 func (p *Publisher) Publish(ctx context.Context, messages []outbox.Message) []error {
+	var idle *producer
+	place := p.main
 	select {
-	case idle := <-p.idle:
-		defer func() { p.idle <- idle }()
-		return idle.publish(ctx, p.options, messages)
-	case <-ctx.Done():
-		return slices.Repeat([]error{ctx.Err()}, len(messages))
+	case idle = <-p.main:
+	default:
+		select {
+		case idle = <-p.main:
+		case idle = <-p.spare:
+			place = p.spare
+		case <-ctx.Done():
+			return slices.Repeat([]error{ctx.Err()}, len(messages))
+		}
 	}
+	defer func() { place <- idle }()
+	return idle.publish(ctx, p.options, messages)
 }
 
 func (p *producer) publish(ctx context.Context, options []kgo.Opt, messages []outbox.Message) []error {

@@ -118,8 +118,9 @@ func (r *Relay) note(ctx context.Context, from source, p *pass, out outcome) {
 }
 
 // next takes a batch from the list.
-func (p *pass) next() (batch []entry) {
-	size, rounds := 0, map[int64]int{}
+func (p *pass) next() []entry {
+	most := min(len(p.rest), batchEvents)
+	batch, size, rounds := make([]entry, 0, most), 0, make(map[int64]int, most)
 	for ; len(p.rest) > 0 && len(batch) < batchEvents && size < batchBytes; p.rest = p.rest[1:] {
 		e := p.rest[0]
 		if p.lost[e.bucket()] || p.failed[e.hash] {

@@ -67,18 +67,18 @@ type failure struct {
 func (r *Relay) publish(caller context.Context, events []event, patience time.Duration, setAside func(failure) bool) (out outcome) {
 	ctx, cancel := context.WithTimeout(caller, r.options.PublishTimeout)
 	defer cancel()
-	var queues [][]event
-	index := map[aggregate]int{}
-	for _, e := range events {
+	queues, index := make([][]event, 0, len(events)), make(map[aggregate]int, len(events))
+	for i, e := range events {
 		if e.parked {
 			out.parked = append(out.parked, e.entry)
 			continue
 		}
 		a := aggregate{e.aggregateType, e.Key}
-		if _, ok := index[a]; !ok {
-			index[a], queues = len(queues), append(queues, nil)
+		if at, ok := index[a]; ok {
+			queues[at] = append(queues[at], e)
+		} else {
+			index[a], queues = len(queues), append(queues, events[i:i+1:i+1])
 		}
-		queues[index[a]] = append(queues[index[a]], e)
 	}
 	for first := true; len(queues) > 0; first = false {
 		c := r.publishHeads(ctx, queues, patience)

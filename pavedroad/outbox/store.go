@@ -77,7 +77,7 @@ const (
 	// All relays of a database must agree on the hash, so it must never change.
 	hashColumn   = `hashtextextended(aggregatetype || '/' || aggregateid, 0)`
 	entryColumns = `seq, ` + hashColumn + `, hashtextextended(topic, 0), octet_length(payload)`
-	eventColumns = entryColumns + `, id::text, topic, aggregatetype, aggregateid, payload`
+	eventColumns = `seq, id::text, topic, aggregatetype, aggregateid, payload`
 	rowColumns   = `seq, id, topic, aggregatetype, aggregateid, aggregate_version, writer_epoch, type, payload, created_at`
 	inBatch      = ` WHERE seq = ANY ($1::text::bigint[])`
 
@@ -103,8 +103,8 @@ func pending() source {
 	return source{
 		list: listPending, migratedList: listPending,
 		claim: `SELECT bucket FROM outbox_buckets WHERE bucket = ANY ($1::text::smallint[]) FOR UPDATE SKIP LOCKED`,
-		// EXISTS would let the planner hash all dead letters for each batch.
-		read: `SELECT ` + eventColumns + `, (SELECT true FROM outbox_dead_letters
+		// The first term runs once. EXISTS in the second would let the planner hash all dead letters for each batch.
+		read: `SELECT ` + eventColumns + `, EXISTS (SELECT FROM outbox_dead_letters) AND (SELECT true FROM outbox_dead_letters
 			WHERE (aggregatetype, aggregateid) = (o.aggregatetype, o.aggregateid) LIMIT 1) IS NOT NULL, false
 			FROM outbox o` + inBatch + ` ORDER BY seq`,
 		remove: `DELETE FROM outbox` + inBatch,
@@ -134,8 +134,9 @@ func (s source) entries(ctx context.Context, db database, args ...any) (entries 
 			return nil
 		}
 		var e entry
+		columns := []any{&e.seq, &e.hash, &e.topic, &e.size}
 		return in.Query(ctx, func(row driver.Row) error {
-			err := row.Scan(&e.seq, &e.hash, &e.topic, &e.size)
+			err := row.Scan(columns...)
 			entries = append(entries, e)
 			return err
 		}, list, args...)
@@ -165,11 +166,17 @@ func (s source) claimBuckets(ctx context.Context, q driver.Querier, batch []entr
 // events reads the rows of a batch that still exist. It must be a later statement than the
 // claim, to see what the previous holder of the claim removed.
 func (s source) events(ctx context.Context, q driver.Querier, batch []entry) ([]event, error) {
-	events := make([]event, 0, len(batch))
+	listed := make(map[int64]int, len(batch))
+	for i, e := range batch {
+		listed[e.seq] = i
+	}
+	var e event
+	events, columns := make([]event, 0, len(batch)), []any{&e.seq, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked, &e.dead}
 	err := q.Query(ctx, func(row driver.Row) error {
-		events = append(events, event{})
-		e := &events[len(events)-1]
-		return row.Scan(&e.seq, &e.hash, &e.topic, &e.size, &e.ID, &e.Topic, &e.aggregateType, &e.Key, &e.Value, &e.parked, &e.dead)
+		err := row.Scan(columns...)
+		e.entry = batch[listed[e.seq]]
+		events = append(events, e)
+		return err
 	}, s.read, driver.Array(seqsOf(batch)))
 	return events, err
 }
