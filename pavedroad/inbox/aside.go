@@ -2,10 +2,13 @@ package inbox
 
 import (
 	"context"
+	"database/sql"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // isAside holds while the record that failed is still queued. A retry may then hold the aggregate's lock for long.
@@ -76,34 +79,32 @@ func (c *Consumer[Tx]) listAside(ctx context.Context, q driver.Querier) (list []
 }
 
 // mustWait reports whether the head of a queue is left to a later step, or to another Consumer.
-func (s *step[Tx]) mustWait(ctx context.Context, r *record) (bool, error) {
+func (s *step[Tx]) mustWait(r *record) bool {
 	switch t := s.trouble; {
 	case !t.aside:
-		return false, nil
-	case t.of(r) && s.skips(r): // the record failed in a handler that reads its type
-		return true, nil
+		return false
+	case t.of(r) && s.skips(r): // the record waits for a handler that reads its type
+		return true
 	case s.by == operator:
-		return false, nil
+		return false
 	case t.of(r) && (s.by == delivery || !t.due):
-		return true, nil
-	case s.held.has(r.digest[:]):
-		return false, nil
-	case !t.abandoned:
-		return true, nil
-	case !s.skips(r) || s.by == delivery || s.held.has(t.digest):
-		return false, nil
+		return true
 	}
-	return s.isForeign(ctx) // only a Consumer that reads an event of the aggregate may skip another
+	return !s.held.has(r.digest[:]) && !s.trouble.abandoned
 }
 
-// isForeign reports whether the aggregate has a queue, of which the Consumer reads no event.
-func (s *step[Tx]) isForeign(ctx context.Context) (bool, error) {
-	queued, read := false, false
-	err := s.q.Query(ctx, func(row driver.Row) error {
-		var value []byte
-		err := row.Scan(&value)
-		queued, read = true, read || !s.skips(parse(value))
+// isForeign reports whether the Consumer would skip a record that another Consumer of its name must apply.
+func (c *Consumer[Tx]) isForeign(r *record) bool { return r.wanted && c.skips(r) }
+
+var errForeign = fmt.Errorf("%w: its type is not among this Consumer's Types", ErrNotApplied)
+
+// handOver sets the aggregate of a foreign record aside, where the other Consumers look for work.
+func (s *step[Tx]) handOver(ctx context.Context, r *record) error {
+	const reason = "it waits for a Consumer whose Types have its type"
+	s.waits = true
+	s.warn(r, "inbox: an aggregate steps aside", "error", reason)
+	if err := s.write(ctx, r, Parked, reason); err != nil {
 		return err
-	}, `SELECT record FROM inbox_dead_letters WHERE `+inQueue, s.options.Name, s.kind, s.id)
-	return queued && !read, err
+	}
+	return s.storeTrouble(ctx, r, retry.Verdict{Reason: reason}, sql.NullFloat64{Valid: true})
 }

@@ -115,7 +115,7 @@ func (c *Consumer[Tx]) Replay(ctx context.Context, id int64) error {
 			return nil
 		}
 		if s.skips(r) {
-			return fmt.Errorf("%w: its type is not among this Consumer's Types", ErrNotApplied)
+			return errForeign
 		}
 		return s.write(ctx, r, Parked, "a replay is in progress")
 	})
@@ -145,6 +145,8 @@ func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
 			return err
 		case r.status != Gap && r.status != Stale && (r.status != Dead || id.reused == nil):
 			return fmt.Errorf("%w: its status is %s, want gap or stale", ErrNotApplied, r.status)
+		case s.isForeign(r):
+			return errForeign
 		case s.hasFailed(r) && (s.failed.kind == permanent || s.failed.kind == early):
 			return fmt.Errorf("%w: %w", ErrNotApplied, s.failed.err)
 		case s.hasFailed(r):
@@ -162,12 +164,7 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 		if err := s.store(ctx, r, discarded, "discarded with status "+string(r.status)); err != nil || r.status != Dead && r.status != Retrying {
 			return err
 		}
-		if foreign, err := s.isForeign(ctx); err != nil {
-			return err
-		} else if foreign && s.skips(r) {
-			return fmt.Errorf("%w: this Consumer would skip the events behind it; use one that reads their types, or discard them first", ErrNotApplied)
-		}
-		_, err := load(ctx, s.q, inQueue+` AND (writer_epoch, aggregate_version) <= ($4, $5) LIMIT 1`, c.options.Name, r.kind, r.id, r.epoch, r.version)
+		_, err := s.load(ctx, inQueue+` AND (writer_epoch, aggregate_version) <= ($4, $5) LIMIT 1`, c.options.Name, r.kind, r.id, r.epoch, r.version)
 		if errors.Is(err, sql.ErrNoRows) {
 			return s.advance(ctx, r)
 		}
@@ -177,8 +174,8 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 
 // resolve changes a dead letter under the lock of its aggregate, and drains the aggregate.
 func (c *Consumer[Tx]) resolve(ctx context.Context, id int64, change func(context.Context, *step[Tx], *record) error) error {
-	find := func(q driver.Querier) (*record, error) {
-		r, err := load(ctx, q, `consumer = $1 AND dead_letter_id = $2 AND status <> 'discarded'`, c.options.Name, id)
+	find := func(s session[Tx]) (*record, error) {
+		r, err := s.load(ctx, `consumer = $1 AND dead_letter_id = $2 AND status <> 'discarded'`, c.options.Name, id)
 		if errors.Is(err, sql.ErrNoRows) {
 			err = ErrNotFound
 		}
@@ -186,12 +183,12 @@ func (c *Consumer[Tx]) resolve(ctx context.Context, id int64, change func(contex
 	}
 	var r *record
 	err := c.own(ctx, func(s session[Tx]) (err error) {
-		r, err = find(s.q)
+		r, err = find(s)
 		return err
 	})
 	if err == nil {
 		err = c.locked(ctx, r.aggregate, operator, func(ctx context.Context, s *step[Tx]) error {
-			current, err := find(s.q)
+			current, err := find(s.session)
 			if err == nil {
 				err = s.loadTrouble(ctx)
 			}

@@ -67,7 +67,7 @@ func (s *step[Tx]) classify(err error) *failure {
 	switch state := driver.State(err); {
 	case retry.IsOutage(err):
 		f.kind = outage
-	case driver.IsConflict(err), retry.DatabaseDown(err), retry.Disconnected(err) && !s.connected:
+	case driver.IsConflict(err), retry.DatabaseDown(err), retry.Disconnected(err) && !s.connected && !s.overran:
 		f.kind = ofDatabase
 	case errors.As(err, new(permanentError)), errors.As(err, new(*json.UnmarshalTypeError)):
 		f.kind = permanent
@@ -154,6 +154,11 @@ func (s *step[Tx]) fail(ctx context.Context, r *record) error {
 			s.startRetries(true)
 		})
 	}
+	return s.storeTrouble(ctx, r, v, wait)
+}
+
+// storeTrouble sets the aggregate aside, unless wait is null.
+func (s *step[Tx]) storeTrouble(ctx context.Context, r *record, v retry.Verdict, wait sql.NullFloat64) error {
 	_, err := s.q.Exec(ctx, `
 		INSERT INTO inbox_retries (consumer, aggregate_type, aggregate_id, digest, attempts, last_error, failing_since, next_attempt_at)
 		VALUES ($1, $2, $3, $4, $5, $6, clock_timestamp() - make_interval(secs => $7), clock_timestamp() + make_interval(secs => $8))

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
+	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/inbox"
 )
@@ -125,6 +127,48 @@ func testIdle(f *fixture) {
 	f.fixed.Store(true)
 	frozen.Wait()
 	f.want(c, "a1 a2 b1", "")
+}
+
+// A handler that always outlasts the deadline, and reports success, uses up its attempts.
+func testLateSuccess(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Retries: pavedroad.RetryPolicy{MaxAttempts: 2}})
+	f.eventually(func() bool {
+		ctx, cancel := context.WithTimeout(f.Context(), 300*time.Millisecond)
+		defer cancel()
+		return c.Handle(ctx, event("a1!late")) == nil
+	})
+	f.settled()
+	if letters := f.letters(c); len(letters) == 0 { // database/sql commits without a context
+		f.want(c, "a1", "")
+	} else {
+		f.want(c, "", "a1:dead")
+	}
+}
+
+// A transaction of the library alone has an idle limit too.
+func testOwnLimit(f *fixture, want string) {
+	f.exec(`CREATE FUNCTION note_limit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+			INSERT INTO public.effects (name) VALUES (current_setting('idle_in_transaction_session_timeout')); RETURN NULL; END $$;
+		CREATE TRIGGER note_limit AFTER INSERT ON inbox_dead_letters EXECUTE FUNCTION note_limit()`)
+	defer f.exec(`DROP FUNCTION note_limit CASCADE`)
+	c := f.connect(inbox.Options{IdleTimeout: 7 * time.Second})
+	f.must(c.Handle(f.Context(), nil))
+	f.want(c, want, "0:malformed")
+}
+
+// A shorter limit of the database holds. A handler that always exceeds it is not called for ever.
+func TestIdleLimitOfTheDatabase(t *testing.T) {
+	server := pgtest.New(t)
+	for _, usePGX := range []bool{false, true} {
+		f := newFixture(t, server, usePGX, "")
+		f.exec(`DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET idle_in_transaction_session_timeout = 300', current_database()); END $$`)
+		testOwnLimit(f, "300ms")
+		f.reset()
+		c := f.connect(inbox.Options{Retries: pavedroad.RetryPolicy{MaxAttempts: 2}})
+		f.insist(c, "a1!slow")
+		f.settled()
+		f.want(c, "", "a1:dead")
+	}
 }
 
 // as gives an event the id of another.

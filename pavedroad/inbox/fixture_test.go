@@ -127,6 +127,8 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 			case "hang":
 				<-ctx.Done()
 				err = ctx.Err()
+			case "late":
+				<-ctx.Done()
 			case "freeze":
 				for !f.fixed.Load() {
 					time.Sleep(10 * time.Millisecond)

@@ -91,10 +91,6 @@ func (c *Consumer[Tx]) sweepHeld(ctx context.Context, s session[Tx]) error {
 	if len(settled) == 0 {
 		return nil
 	}
-	statement := `SELECT digest FROM inbox_dead_letters WHERE consumer = $1 AND status IN ('gap', 'parked')`
-	if s.migrated {
-		statement += ` UNION ALL SELECT digest FROM inbox_retries WHERE consumer = $1`
-	}
 	err := s.q.Query(ctx, func(row driver.Row) error {
 		var queued []byte
 		err := row.Scan(&queued)
@@ -102,7 +98,7 @@ func (c *Consumer[Tx]) sweepHeld(ctx context.Context, s session[Tx]) error {
 			delete(settled, digest(queued))
 		}
 		return err
-	}, statement, c.options.Name)
+	}, `SELECT digest FROM inbox_dead_letters WHERE consumer = $1 AND status IN ('gap', 'parked')`, c.options.Name)
 	if err != nil {
 		return err
 	}
@@ -144,14 +140,9 @@ func (s *step[Tx]) holdDelivered(ctx context.Context, r *record) {
 	s.committed = append(s.committed, func() { s.held.hold(r.digest, values) })
 }
 
-// release ends the hold on a record after the commit. The record that set its aggregate aside is held
-// until a sweep, which tells mustWait that this Consumer reads the aggregate.
+// release ends the hold on a record after the commit.
 func (s *step[Tx]) release(r *record) {
-	s.committed = append(s.committed, func() {
-		if s.held.release(r.digest); s.trouble.aside && s.trouble.of(r) {
-			s.held.hold(r.digest, nil)
-		}
-	})
+	s.committed = append(s.committed, func() { s.held.release(r.digest) })
 }
 
 // handlerContext gives a stored record the values of its own delivery, and those of the call of

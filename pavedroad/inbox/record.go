@@ -34,6 +34,7 @@ type record struct {
 	defect  error  // why the record is not an event
 	stored  int64  // its dead letter, or 0
 	status  Status // of its dead letter
+	wanted  bool   // the Consumer that stored the record reads its type
 }
 
 func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id, r.position) }

@@ -50,7 +50,7 @@ func testSharedName(f *fixture) {
 }
 
 func testTakenOver(f *fixture) {
-	gone := f.connect(inbox.Options{Name: "taken over"})
+	gone := f.connect(inbox.Options{Name: "taken over", Types: []string{"order.paid"}})
 	stop := f.run(gone, "gone")
 	f.insist(gone, "a1!timeout")
 	f.deliver(gone, "a2 a3? a4 a5?")
@@ -81,7 +81,7 @@ func testTakenOver(f *fixture) {
 	stop = f.run(other, "other")
 	time.Sleep(300 * time.Millisecond)
 	stop()
-	f.want(other, "", "b2:parked")
+	f.want(other, "", "b2:retrying")
 }
 
 func testContextValues(f *fixture) {
@@ -127,16 +127,55 @@ func testSlowRetry(f *fixture) {
 }
 
 func testForeignLetter(f *fixture) {
-	c := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}, Retries: quickRetries})
+	c := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
 	other := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.noted"}})
-	f.deliver(c, "a1!panic a2")
-	id := f.letters(other)[0].ID
-	for _, err := range []error{other.Replay(f.Context(), id), other.Discard(f.Context(), id)} {
+	f.deliver(c, "a1!panic a2 b2")
+	list := f.letters(other)
+	for _, err := range []error{other.Replay(f.Context(), list[0].ID), other.Force(f.Context(), list[2].ID)} {
 		if !errors.Is(err, inbox.ErrNotApplied) {
 			f.Errorf("got %v", err)
 		}
 	}
-	f.want(c, "", "a1:dead a2:parked")
+	f.must(other.Discard(f.Context(), list[0].ID))
+	f.deliver(other, "b1?")
+	f.want(c, "b1?", "a2:retrying b2:retrying")
+	defer f.run(c, "paid")()
+	f.settled()
+	f.want(c, "b1? a2/paid b2/paid", "")
+}
+
+// A Consumer that has no sibling may give up events that it does not read.
+func testUnreadLetter(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
+	f.deliver(c, "a1")
+	f.must(c.Handle(f.Context(), as("a2?", "a1")))
+	f.deliver(c, "a3?")
+	f.must(c.Discard(f.Context(), f.letters(c)[0].ID))
+	f.want(c, "a1", "")
+}
+
+func testSharedNameAfterRestart(f *fixture) {
+	reader := func(eventType string) consumer {
+		return f.connect(inbox.Options{Name: f.Name(), Types: []string{eventType}})
+	}
+	paid, noted := reader("order.paid"), reader("order.noted")
+	stopPaid, stopNoted := f.run(paid, "gone"), f.run(noted, "gone")
+	f.insist(paid, "a1!timeout")
+	f.deliver(noted, "a2?")
+	f.deliver(paid, "a3")
+	stopPaid()
+	stopNoted()
+	f.fixed.Store(true)
+	for _, step := range [][2]string{{"paid", "a1/paid"}, {"noted", "a1/paid a2?/noted"}, {"paid", "a1/paid a2?/noted a3/paid"}} {
+		f.exec(`UPDATE inbox_retries SET next_attempt_at = now() - interval '1 min'`)
+		stop := f.run(reader("order."+step[0]), step[0])
+		defer stop()
+		f.eventually(func() bool {
+			return f.text(effects) == step[1] && f.text(`SELECT count(*) FROM inbox_retries WHERE next_attempt_at < now() - interval '50 s'`) == "0"
+		})
+		stop()
+	}
+	f.want(paid, "a1/paid a2?/noted a3/paid", "")
 }
 
 func testValuesOfRun(f *fixture) {

@@ -46,12 +46,14 @@ type step[Tx any] struct {
 
 	mark        position  // of the last event applied
 	firstSeen   time.Time // of the aggregate
+	idleSeconds float64   // idleLimit, or a shorter limit of the database
 	trouble     trouble
 	othersAside bool // some aggregate of the consumer has stepped aside
 
 	attempted *record       // the record that this step tried to apply
 	took      time.Duration // by the handler
 	connected bool          // the handler failed, and the database still answered
+	overran   bool          // the handler outlasted its deadline or an idle limit, which may have ended the connection
 	waits     bool          // a record waits for its next attempt
 	result    error         // for the caller, after the commit
 	committed []func()      // reports, true only after the commit
@@ -125,15 +127,15 @@ func (s *step[Tx]) next(ctx context.Context) (bool, error) {
 	if err := s.loadTrouble(ctx); err != nil {
 		return false, err
 	}
-	r, err := load(ctx, s.q, headOfQueue, s.options.Name, s.kind, s.id)
+	r, err := s.load(ctx, headOfQueue, s.options.Name, s.kind, s.id)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return false, nil
 	case err != nil || r.status == Dead:
 		return false, err
 	}
-	if s.waits, err = s.mustWait(ctx, r); s.waits || err != nil {
-		return false, err
+	if s.waits = s.mustWait(r); s.waits {
+		return false, nil
 	}
 	return s.settle(ctx, r)
 }
@@ -172,8 +174,11 @@ func (s *step[Tx]) settle(ctx context.Context, r *record) (bool, error) {
 		s.count(resultDuplicate)
 		return true, s.remove(ctx, r)
 	}
-	if s.hasFailed(r) {
+	switch {
+	case s.hasFailed(r):
 		return false, s.fail(ctx, r)
+	case s.isForeign(r):
+		return false, s.handOver(ctx, r)
 	}
 	return true, s.apply(ctx, r, false)
 }
@@ -251,9 +256,10 @@ func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
 		if s.took = time.Since(start); ctx.Err() == nil {
 			s.idle.observe(s.took)
 		}
+		s.overran = ctx.Err() != nil || s.took.Seconds() > min(s.idleSeconds, s.idle.least.Seconds())
 		if retry.Disconnected(err) { // from the database, or from a vendor?
 			_, probe := s.q.Exec(ctx, `SELECT 1`)
-			s.connected = probe == nil || ctx.Err() != nil || driver.State(probe) == "25P02"
+			s.connected = probe == nil || driver.State(probe) == "25P02"
 		}
 	}(time.Now())
 	event := handling.Event{Consumer: s.options.Name, ID: e.EventID, AggregateType: e.AggregateType, AggregateID: e.AggregateID, Version: e.AggregateVersion}
@@ -295,9 +301,13 @@ func (s *step[Tx]) write(ctx context.Context, r *record, status Status, reason s
 		_, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET status = $2, reason = $3, updated_at = now() WHERE dead_letter_id = $1`, r.stored, string(status), reason)
 		return err
 	}
+	column, value := "", ""
+	if s.migrated && !s.skips(r) {
+		column, value = `, wanted`, `, true`
+	}
 	_, err := s.q.Exec(ctx, `
-		INSERT INTO inbox_dead_letters (consumer, digest, event_id, aggregate_type, aggregate_id, writer_epoch, aggregate_version, status, reason, record)
-		VALUES ($1, $2, NULLIF($3, '')::uuid, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (consumer, digest) DO NOTHING`,
+		INSERT INTO inbox_dead_letters (consumer, digest, event_id, aggregate_type, aggregate_id, writer_epoch, aggregate_version, status, reason, record`+column+`)
+		VALUES ($1, $2, NULLIF($3, '')::uuid, $4, $5, $6, $7, $8, $9, $10`+value+`) ON CONFLICT (consumer, digest) DO NOTHING`,
 		s.options.Name, r.digest[:], r.eventID, r.kind, r.id, r.epoch, r.version, string(status), reason, r.value)
 	return err
 }
@@ -338,17 +348,22 @@ func (s *step[Tx]) warn(r *record, message string, args ...any) {
 }
 
 // load reads the dead letter that a condition selects. The error is sql.ErrNoRows if there is none.
-func load(ctx context.Context, q driver.Querier, condition string, args ...any) (*record, error) {
+func (s session[Tx]) load(ctx context.Context, condition string, args ...any) (*record, error) {
 	var (
 		id     int64
 		status string
 		value  []byte
+		wanted bool
 	)
-	if err := driver.QueryRow(ctx, q, []any{&id, &status, &value}, `SELECT dead_letter_id, status, record FROM inbox_dead_letters WHERE `+condition, args...); err != nil {
+	column := `false`
+	if s.migrated {
+		column = `wanted`
+	}
+	if err := driver.QueryRow(ctx, s.q, []any{&id, &status, &value, &wanted}, `SELECT dead_letter_id, status, record, `+column+` FROM inbox_dead_letters WHERE `+condition, args...); err != nil {
 		return nil, err
 	}
 	r := parse(value)
-	if r.stored, r.status = id, Status(status); r.status == Malformed && r.aggregate != (aggregate{}) {
+	if r.stored, r.status, r.wanted = id, Status(status), wanted; r.status == Malformed && r.aggregate != (aggregate{}) {
 		r.status = Forked
 	}
 	return r, nil

@@ -44,22 +44,25 @@ func (c *Consumer[Tx]) transact(ctx context.Context, db driver.DB[Tx], do func(s
 // own runs work of the library alone, which no handler shares. Its locks are freed like those of a step.
 func (c *Consumer[Tx]) own(ctx context.Context, do func(session[Tx]) error) error {
 	return c.transact(ctx, c.db.At(sql.LevelReadCommitted), func(s session[Tx]) error {
-		const limit = `SELECT set_config('idle_in_transaction_session_timeout', $1::int::text, true), set_config('tcp_user_timeout', $1::int::text, true)`
-		if _, err := s.q.Exec(ctx, limit, max(c.idle.limit(), recordTimeout).Milliseconds()); err != nil {
+		if _, err := s.q.Exec(ctx, `SELECT `+fmt.Sprintf(limitIdle, 1), max(c.idle.limit(), recordTimeout).Milliseconds()); err != nil {
 			return err
 		}
 		return do(s)
 	})
 }
 
+// limitIdle frees the locks of a consumer that is frozen or cut off. It takes the number of a parameter
+// in milliseconds. Its second column is the limit in force, in seconds: a shorter one of the database holds.
+const limitIdle = `set_config('tcp_user_timeout', $%[1]d::int::text, true),
+	extract(epoch FROM set_config('idle_in_transaction_session_timeout', least($%[1]d::int,
+		nullif(1000 * extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval), 0))::int::text, true)::interval)::float8`
+
 // Every step writes the aggregate's row, so at any isolation level a step sees all earlier ones
-// or has a conflict. The timeouts free the lock of a consumer that is frozen or cut off.
-// The statement takes a condition under which it locks nothing and has no row.
-const lockAggregate = `INSERT INTO inbox_aggregates AS a (consumer, aggregate_type, aggregate_id) SELECT $1::text, $2::text, $3::text WHERE NOT %s
+// or has a conflict. After the parameter of limitIdle, the statement takes a condition under which
+// it locks nothing and has no row.
+const lockAggregate = `INSERT INTO inbox_aggregates AS a (consumer, aggregate_type, aggregate_id) SELECT $1::text, $2::text, $3::text WHERE NOT %[2]s
 	ON CONFLICT (consumer, aggregate_type, aggregate_id) DO UPDATE SET writer_epoch = a.writer_epoch
-	RETURNING writer_epoch, aggregate_version, first_seen, set_config('tcp_user_timeout', $4::int::text, true) ||
-		set_config('idle_in_transaction_session_timeout', least($4::int,
-			nullif(1000 * extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval), 0))::int::text, true)`
+	RETURNING writer_epoch, aggregate_version, first_seen, ` + limitIdle
 
 // locked runs do in a step. If applying a record fails, be it at COMMIT, the step is rolled back
 // and runs again, and then stores the failure.
@@ -76,8 +79,8 @@ func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do f
 			if by == delivery && s.migrated && failed == nil {
 				unless = isAside
 			}
-			err := driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen, new(string)},
-				fmt.Sprintf(lockAggregate, unless), c.options.Name, a.kind, a.id, s.idleLimit.Milliseconds())
+			err := driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen, new(string), &s.idleSeconds},
+				fmt.Sprintf(lockAggregate, 4, unless), c.options.Name, a.kind, a.id, s.idleLimit.Milliseconds())
 			if errors.Is(err, sql.ErrNoRows) {
 				return errAside
 			} else if err != nil {

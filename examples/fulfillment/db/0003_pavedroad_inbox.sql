@@ -1,5 +1,12 @@
 
 -- pavedroad inbox/0002
+-- Apply this migration in one transaction. Consumers queue behind it while it waits for a lock, so it
+-- gives up soon. Repeat it after a lock timeout.
+SET LOCAL lock_timeout = '1500ms';
+
+-- The Consumer that stored the record reads its type, so no other Consumer of the name may skip it.
+ALTER TABLE inbox_dead_letters ADD COLUMN wanted BOOLEAN NOT NULL DEFAULT false;
+
 -- The aggregate and version at which each event id was applied.
 CREATE TABLE inbox_positions (
   consumer          TEXT NOT NULL,
