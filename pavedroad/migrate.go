@@ -8,8 +8,10 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // A Part is a package of the library that has tables.
@@ -31,6 +33,11 @@ const createHistory = "CREATE TABLE IF NOT EXISTS pavedroad_migrations (name TEX
 
 // migrationLock is the key of the advisory lock that serialises Migrate: "pavedroa" in ASCII.
 const migrationLock = 0x7061766564726f61
+
+const (
+	lockAttempts = 5
+	lockPause    = 3 * time.Second // in which the service has its tables to itself
+)
 
 // A migration's text records its own name, so that Migrate knows what another tool applied.
 type migration struct{ name, text string }
@@ -84,11 +91,28 @@ func Pending[Tx any](ctx context.Context, db DB[Tx], parts ...Part) (string, err
 // Migrate applies the migrations that the database lacks, of some parts or of all if none is
 // named, in one transaction. Any number of processes may call it at once. If the database is
 // up to date, it needs only the right to read pavedroad_migrations.
+//
+// Migrate waits 1.5 s for the lock of a table in use, and tries five times. It refuses to index
+// a large table, and its error then says how to build the indexes first.
 func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 	if _, err := migrationsOf(parts); err != nil {
 		return err
 	}
-	d := driver.DB[Tx](db)
+	for attempt := 1; ; attempt++ {
+		err := migrate(ctx, driver.DB[Tx](db), parts)
+		if driver.State(err) != "55P03" && !driver.IsConflict(err) {
+			return err
+		}
+		if attempt < lockAttempts {
+			retry.Sleep(ctx, lockPause, nil)
+		}
+		if attempt == lockAttempts || ctx.Err() != nil {
+			return fmt.Errorf("%w; a long transaction uses the library's tables (see pg_stat_activity), so nothing was changed; migrate again when it has ended", err)
+		}
+	}
+}
+
+func migrate[Tx any](ctx context.Context, d driver.DB[Tx], parts []Part) error {
 	return d.InSchema("").At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error {
 		if _, err := q.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrationLock)); err != nil {
 			return fmt.Errorf("pavedroad: waiting for other migrations: %w", err)

@@ -3,8 +3,11 @@ package pavedroad_test
 import (
 	"crypto/rand"
 	"database/sql"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -46,6 +49,67 @@ func TestMigrate(t *testing.T) {
 	}
 	if err := starts.Wait(); err != nil || tables() != "idempotency_keys outbox inbox" {
 		t.Errorf("concurrent starts made %q: %v", tables(), err)
+	}
+}
+
+// released returns a database with the first migration of a part, and the text of the second.
+func released(t *testing.T, part pavedroad.Part) (*pgxpool.Pool, string) {
+	pool := connect(t, pgtest.Shared(t).Database(t))
+	all, err := pavedroad.Migrations(part)
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, second, _ := strings.Cut(all, "-- pavedroad "+string(part)+"/0002")
+	run(t, pool, first)
+	return pool, second
+}
+
+func TestMigrateBesideALongTransaction(t *testing.T) {
+	for part, table := range map[pavedroad.Part]string{pavedroad.Idempotency: "idempotency_keys", pavedroad.Inbox: "inbox"} {
+		pool, _ := released(t, part)
+		long, err := pool.Begin(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer long.Rollback(t.Context())
+		if _, err := long.Exec(t.Context(), "DELETE FROM "+table); err != nil {
+			t.Fatal(err)
+		}
+		var migration errgroup.Group
+		migration.Go(func() error { return pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool), part) })
+		for waits := false; !waits; time.Sleep(10 * time.Millisecond) {
+			if err := pool.QueryRow(t.Context(), `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'relation')`).Scan(&waits); err != nil {
+				t.Fatal(err)
+			}
+		}
+		run(t, pool, "SET LOCAL lock_timeout = '5s'; DELETE FROM "+table) // a request
+		if err := errors.Join(long.Rollback(t.Context()), migration.Wait()); err != nil {
+			t.Errorf("%s: %v", part, err)
+		}
+	}
+}
+
+func TestMigrateALargeTable(t *testing.T) {
+	pool, text := released(t, pavedroad.Idempotency)
+	run(t, pool, `ALTER TABLE idempotency_keys SET (fillfactor = 10); INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at)
+		SELECT 'acme', 'pay', n, repeat('x', 500)::bytea, true, now() FROM generate_series(1, 8500) n`)
+	migrate := func() error { return pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool), pavedroad.Idempotency) }
+	for line := range strings.Lines(text) {
+		if statement, ok := strings.CutPrefix(line, "--   "); ok {
+			if err := migrate(); driver.State(err) != "55000" {
+				t.Fatalf("before %s: %v", statement, err)
+			}
+			run(t, pool, statement)
+		}
+	}
+	const valid = "UPDATE pg_index SET indisvalid = %t WHERE indexrelid = 'idempotency_keys_by_content'::regclass"
+	run(t, pool, fmt.Sprintf(valid, false))
+	if err := migrate(); driver.State(err) != "55000" {
+		t.Errorf("after a build that failed: %v", err)
+	}
+	run(t, pool, fmt.Sprintf(valid, true))
+	if err := migrate(); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"runtime/debug"
+	"slices"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 )
@@ -77,29 +79,32 @@ func (op *operation[Tx]) attempt() (answer *response, err error) {
 	r := op.request.WithContext(op.lease)
 	r.Body = io.NopCloser(bytes.NewReader(op.body))
 	w := &recorder{pending: http.Header{}, limit: op.m.options.MaxResponseBytes}
+	before := maps.Clone(op.outer.Header())
 	err = op.call(w, r)
 	if w.overflow {
 		return &response{}, errors.Join(errResponseTooLarge, err)
 	}
 	if w.status == 0 && err == nil {
-		err = op.interpretSilence(w)
+		err = op.interpretSilence(w, before)
 	}
 	return &w.response, err
 }
 
 // interpretSilence gives a status to a handler that has recorded none, or returns errSilent.
-func (op *operation[Tx]) interpretSilence(w *recorder) error {
+// The headers that the router's writer had before the handler belong to one request, and are not stored.
+func (op *operation[Tx]) interpretSilence(w *recorder, before http.Header) error {
 	status, sent, inFramework := frameworkStatus(op.outer)
+	for name, values := range op.outer.Header() {
+		if !slices.Equal(values, before[name]) && !accumulates(name) {
+			w.pending[name] = values
+		}
+	}
 	switch op.bypassed = sent; {
 	case sent:
-		w.pending = op.outer.Header()
 		op.m.bypassed.Do(func() {
 			op.log("a handler answers before the commit, and its body is not stored", errors.New("it writes to the framework's own writer; see the guide's recipe"))
 		})
 	case status != 0:
-		w.pending = op.outer.Header().Clone()
-		w.pending.Del("Set-Cookie") // the framework's writer keeps these two
-		w.pending.Del("Vary")
 	case op.name != "" || inFramework || op.lease.ended():
 		return errSilent
 	default:

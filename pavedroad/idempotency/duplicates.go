@@ -41,7 +41,7 @@ func (op *operation[Tx]) remember(answer *response) {
 	if answer.status >= 400 || op.content == nil { // the resolver knows no content
 		return
 	}
-	m, request := op.m, int64(binary.BigEndian.Uint64(digest([]byte(op.tenant), op.content)))
+	m, request := op.m, int64(binary.BigEndian.Uint64(digest([]byte(op.tenant), []byte(patternHost(op.request.Pattern)), op.content)))
 	m.recent.mu.Lock()
 	defer m.recent.mu.Unlock()
 	if m.recent.requests == nil {

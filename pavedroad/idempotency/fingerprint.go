@@ -17,43 +17,37 @@ import (
 type identity struct {
 	// fingerprint covers the method, path, query and body, and is what every release compares.
 	fingerprint []byte
-	// content is the same for all spellings of a form, and covers the host if the route names one.
-	content []byte
-	host    string // of the route, or else of the request
+	// content is the same for all spellings of a form.
+	content    []byte
+	isForm     bool
+	host       string // of the route, or else of the request
+	hostRouted bool   // the route names the host
 }
 
+// maxHost is the length of the longest name in the DNS.
+const maxHost = 253
+
 func identify(r *http.Request, body []byte, volatile []string) identity {
-	id := identity{fingerprint: fingerprint(r, body, volatile)}
-	id.content = id.fingerprint
+	id := identity{fingerprint: fingerprint(r, body, volatile), host: patternHost(r.Pattern)}
+	id.content, id.hostRouted = id.fingerprint, id.host != ""
 	if form, isForm := canonicalForm(r, body); isForm {
-		id.content = fingerprint(r, form, nil)
+		id.content, id.isForm = fingerprint(r, form, nil), true
 	}
-	if id.host = patternHost(r.Pattern); id.host != "" {
-		id.content = digest([]byte(id.host), id.content)
-	} else if requested := (&url.URL{Host: r.Host}).Hostname(); storable(requested) {
+	if requested := (&url.URL{Host: r.Host}).Hostname(); !id.hostRouted && len(requested) <= maxHost && storable(requested) {
 		id.host = requested
 	}
 	return id
 }
 
+// contentAtHost is the stored content of a request whose key and content another host's record has.
+func (id identity) contentAtHost() []byte { return digest([]byte(id.host), id.content) }
+
 func (id identity) same(other identity) bool {
 	return bytes.Equal(id.fingerprint, other.fingerprint) || bytes.Equal(id.content, other.content)
 }
 
-// patternHost returns the host of a pattern of the form [METHOD ][HOST]/[PATH].
-func patternHost(pattern string) string {
-	before, _, isPath := strings.Cut(pattern, "/")
-	if !isPath {
-		return ""
-	}
-	return before[strings.LastIndexAny(before, " \t")+1:]
-}
-
 func fingerprint(r *http.Request, body []byte, volatile []string) []byte {
-	target, err := url.ParseRequestURI(r.RequestURI) // has the prefix that http.StripPrefix removes from r.URL
-	if err != nil {
-		target = r.URL
-	}
+	target := targetOf(r)
 	query := target.RawQuery
 	if values, err := url.ParseQuery(query); err == nil {
 		query = values.Encode()
@@ -64,6 +58,14 @@ func fingerprint(r *http.Request, body []byte, volatile []string) []byte {
 	return digest([]byte(r.Method), []byte(target.EscapedPath()), []byte(query), body)
 }
 
+// targetOf has the prefix that http.StripPrefix removes from r.URL.
+func targetOf(r *http.Request) *url.URL {
+	if target, err := url.ParseRequestURI(r.RequestURI); err == nil {
+		return target
+	}
+	return r.URL
+}
+
 func mediaType(r *http.Request) string {
 	kind, _, _ := strings.Cut(strings.ToLower(r.Header.Get("Content-Type")), ";")
 	return strings.TrimSpace(kind)
@@ -72,7 +74,7 @@ func mediaType(r *http.Request) string {
 // canonicalForm sorts the fields of a valid form by name, and drops the boundary of a multipart
 // body. Fields of one name keep their order, since they form a list.
 func canonicalForm(r *http.Request, body []byte) (form []byte, isForm bool) {
-	kind, parameters, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	kind := mediaType(r)
 	if kind == "application/x-www-form-urlencoded" {
 		values, err := url.ParseQuery(string(body))
 		return []byte(values.Encode()), err == nil
@@ -80,6 +82,7 @@ func canonicalForm(r *http.Request, body []byte) (form []byte, isForm bool) {
 	if !strings.HasPrefix(kind, "multipart/") {
 		return nil, false
 	}
+	_, parameters, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	fields, parts := url.Values{}, multipart.NewReader(bytes.NewReader(body), parameters["boundary"])
 	for {
 		part, err := parts.NextRawPart()

@@ -112,7 +112,8 @@ func (w wrapper) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 func testFrameworks[Tx any](f *fixture[Tx]) {
 	s := f.service(Options{})
 	var direct func()
-	s.handle("/", func(_ http.ResponseWriter, r *http.Request) {
+	s.handle("/", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Etag", "1")
 		s.write(r.Context(), "order")
 		direct()
 	})
@@ -129,12 +130,13 @@ func testFrameworks[Tx any](f *fixture[Tx]) {
 
 	for _, status := range []int{http.StatusBadGateway, http.StatusCreated} {
 		w := httptest.NewRecorder()
+		w.Header().Set("X-Request-Id", "of outer middleware")
 		direct = func() { w.Header().Set("Location", "/7"); w.WriteHeader(status) }
 		s.mux.ServeHTTP(ginWriter{w}, request("/", NewKey(), ""))
 		reply{w}.want(f, strconv.Itoa(status))
 	}
 	f.wantEffects("order")
-	f.want("SELECT response_code || ' ' || response_headers FROM idempotency_keys", "201 Location=%2F7")
+	f.want("SELECT response_code || ' ' || response_headers FROM idempotency_keys", "201 Etag=1&Location=%2F7")
 
 	w := httptest.NewRecorder()
 	s.handle("/aborted", func(_ http.ResponseWriter, r *http.Request) {

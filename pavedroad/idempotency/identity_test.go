@@ -5,6 +5,7 @@ import (
 	"io"
 	"mime/multipart"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
@@ -58,6 +59,44 @@ func testRenamedRoute[Tx any](f *fixture[Tx]) {
 		f.exec("UPDATE idempotency_keys SET content = NULL")
 	}
 	f.service(Options{}).named("POST b.example/", "pay", nil).do(request("http://b.example/", key, "")).want(f, "200 replayed")
+}
+
+func testRouteHosts[Tx any](f *fixture[Tx]) {
+	// Each step is a route, the request's host and the answer.
+	for _, steps := range [][][3]string{
+		{{"/", "a.example", "201"}, {"a.example/", "a.example:8080", "201 replayed"}},
+		{{"a.example/", "a.example", "201"}, {"/", "a.example", "201 replayed"}},
+		{{"/", "a.example", "201"}, {"/{$}", "b.example", "201 replayed"}},
+		{{"/", "b.example", "201"}, {"a.example/", "a.example", "201"}, {"a.example/{$}", "a.example", "201 replayed"}},
+		{{"a.example/", "a.example", "201"}, {"b.example/", "b.example", "201"}, {"/", "b.example", "201 replayed"}, {"/", "c.example", "201"}},
+	} {
+		key := NewKey()
+		for _, step := range steps {
+			s := f.service(Options{}).handle("POST "+step[0], func(w http.ResponseWriter, _ *http.Request) { respond(w, 1, nil) })
+			s.do(request("http://"+step[1]+"/", key, "")).want(f, step[2])
+		}
+	}
+}
+
+// A record without content knows a form by its exact bytes, so other bytes on its route may be a retry.
+func testOlderForm[Tx any](f *fixture[Tx]) {
+	for route, want := range map[string]string{
+		"POST /orders/{order}": reused, "POST /orders/7": reused, "POST /orders/": reused, "POST /{all...}": reused, "POST /orders/*": reused,
+		"POST example.com/orders/{id}": reused, "an earlier name": reused,
+		"POST /orders": "201", "POST /orders/{id}/pay": "201", "POST /{id}": "201", "POST /orders/{$}": "201", "PUT /orders/{id}": "201", "POST b.example/": "201",
+	} {
+		s, key := f.paying("pay", func(string) error { return nil }), NewKey()
+		send := func(boundary string) reply {
+			r := request("/orders/7", key, "--"+boundary+"\r\nContent-Disposition: form-data; name=a\r\n\r\n1\r\n--"+boundary+"--\r\n")
+			r.Header.Set("Content-Type", "multipart/form-data; boundary="+boundary)
+			return s.do(r)
+		}
+		send("first").want(f, "201")
+		f.exec("UPDATE idempotency_keys SET content = NULL, endpoint = $1 WHERE idem_key = $2", route, key)
+		if got := send("second"); !strings.HasPrefix(want, strconv.Itoa(got.Code)) {
+			f.Errorf("after a record of %s: got %d, want %s", route, got.Code, want)
+		}
+	}
 }
 
 func testTwoNamesAtOnce[Tx any](f *fixture[Tx]) {

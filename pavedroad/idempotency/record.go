@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"time"
 
@@ -32,9 +31,6 @@ const (
 	hasContent = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('idempotency_keys') AND attname = 'content')
 		AND to_regclass('idempotency_recent') IS NOT NULL`
 
-	// endpointHost is the host of the route of a record that Wrap wrote, or ''.
-	endpointHost = `coalesce(substring(endpoint, '^[A-Z]+ ([^ /]+)/'), '')`
-
 	// The unique indexes decide who runs. The advisory locks only keep a copy from waiting for
 	// the first request's commit. The timeout frees the key if the process freezes or is cut off.
 	insertColumns = `INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at`
@@ -44,18 +40,20 @@ const (
 	insertByScope = insertColumns + insertValues + insertLock + insertEnd
 	// Records without content have an index of their own, to which this statement adds nothing.
 	// So under SERIALIZABLE its search conflicts with no other request.
-	insertByContent = insertColumns + `, content` + insertValues + `, $9::bytea` + insertLock + ` AND pg_try_advisory_xact_lock($10)
-		AND NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL AND fingerprint = $4
-			AND ` + endpointHost + ` IN ('', $11))` + insertEnd
+	// $13 skips the search.
+	insertByContent = insertColumns + `, content, host, host_routed` + insertValues + `, $9::bytea, $10::text, $11::boolean` + insertLock + `
+		AND pg_try_advisory_xact_lock($12)
+		AND ($13 OR NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL))` + insertEnd
 
 	currentStatus = `CASE WHEN expires_at < now() THEN 'expired' ELSE status END`
-	// The last column is whether the record is of another request.
+	// The last columns are whether the record is of another request, lacks content, and has the content for another host.
 	selectColumns = `SELECT endpoint, ` + currentStatus + `, coalesce(locked_until <= clock_timestamp(), false),
 		coalesce(response_code, 0), coalesce(response_headers, ''), response_body, fingerprint <> $4`
-	selectByScope   = selectColumns + ` FROM idempotency_keys` + byScope
-	selectByContent = selectColumns + ` AND content IS DISTINCT FROM $5 AS differs FROM ` + recordsOfKey + `
-		WHERE endpoint = $2 OR content = $5 OR content IS NULL AND fingerprint = $4 AND ` + endpointHost + ` IN ('', $6)
-		ORDER BY differs, endpoint <> $2, created_at LIMIT 1`
+	selectByScope   = selectColumns + `, true, false FROM idempotency_keys` + byScope
+	selectByContent = selectColumns + ` AND (content IN ($5, $6)) IS NOT TRUE AS differs, content IS NULL,
+		(content = $5 AND host <> $7 AND (host_routed OR $8)) IS TRUE FROM ` + recordsOfKey + `
+		WHERE endpoint = $2 OR content IN ($5, $6) OR content IS NULL AND (fingerprint = $4 OR $9)
+		ORDER BY differs, endpoint <> $2, created_at`
 	// recordsOfKey holds the records of the tenant $1 and the key $3. Each half has its index.
 	recordsOfKey = `(SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NOT NULL
 		UNION ALL SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL) AS records`
@@ -101,29 +99,69 @@ func (op *operation[Tx]) insert(ctx context.Context) (found *record, err error) 
 	if err != nil {
 		return nil, err
 	}
+	if inserted, err := op.tryInsert(ctx, q, byContent, op.content, false); inserted || err != nil {
+		return nil, err
+	}
+	found, content, err := op.find(ctx, q, byContent)
+	if found != nil || err != nil {
+		return found, err
+	}
+	if byContent { // the records of other operations may have been in the way
+		if inserted, err := op.tryInsert(ctx, q, true, content, true); inserted || err != nil {
+			return nil, err
+		}
+	}
+	return &record{status: statusInProgress}, nil
+}
+
+// tryInsert gives way to any record of the key that lacks content, unless these have been searched.
+func (op *operation[Tx]) tryInsert(ctx context.Context, q driver.Querier, byContent bool, content []byte, searched bool) (bool, error) {
 	_, dated := keyTime(op.key)
-	insert, find, key := insertByScope, selectByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint}
-	values := slices.Concat(key, []any{dated, op.m.ttl(op.tenant).Seconds(), op.lockID(), op.idleTimeout()})
+	insert, values := insertByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint, dated, op.m.ttl(op.tenant).Seconds(), op.lockID(), op.idleTimeout()}
 	if byContent {
-		insert, values = insertByContent, append(values, op.content, scope{op.tenant, string(op.content), op.key}.lockID(), op.host)
-		find, key = selectByContent, append(key, op.content, op.host)
+		insert, values = insertByContent, append(values, content, op.host, op.hostRouted, scope{op.tenant, string(op.content), op.key}.lockID(), searched)
 	}
-	if err = driver.QueryRow(ctx, q, op.session.columns(), insert, values...); err == nil {
-		op.version = 1
-		op.m.uncommitted.Store(op.scope, op)
+	switch err := driver.QueryRow(ctx, q, op.session.columns(), insert, values...); {
+	case errors.Is(err, sql.ErrNoRows):
+		return false, nil
+	case err != nil:
+		return false, err
 	}
-	if !errors.Is(err, sql.ErrNoRows) {
-		return nil, err
+	op.version = 1
+	op.m.uncommitted.Store(op.scope, op)
+	return true, nil
+}
+
+// find returns the operation's record, or else the content under which to insert one.
+//
+// A record without content knows a form by its exact bytes. Another form on its route may be a
+// retry, so the record counts as the operation's, and the request is refused.
+func (op *operation[Tx]) find(ctx context.Context, q driver.Querier, byContent bool) (found *record, content []byte, err error) {
+	statement, values := selectByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint}
+	if byContent {
+		statement, values = selectByContent, append(values, op.content, op.contentAtHost(), op.host, op.hostRouted, op.isForm)
 	}
-	r := &record{status: statusInProgress}
-	var header string
-	err = driver.QueryRow(ctx, q, []any{&r.endpoint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body, &r.differs}, find, key...)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
-		return nil, err
-	}
-	fields, err := url.ParseQuery(header)
-	r.response.header = http.Header(fields)
-	return r, err
+	content = op.content
+	err = q.Query(ctx, func(row driver.Row) error {
+		var r record
+		var header string
+		var lacksContent, otherHost bool
+		err := row.Scan(&r.endpoint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body, &r.differs, &lacksContent, &otherHost)
+		switch route := parseRoute(r.endpoint); {
+		case err != nil || found != nil:
+			return err
+		case r.endpoint == op.endpoint:
+		case otherHost:
+			content = op.contentAtHost()
+			return nil
+		case lacksContent && (!route.servesHost(op.host) || r.differs && !route.servesPath(op.request)):
+			return nil
+		}
+		fields, err := url.ParseQuery(header)
+		found, r.response.header = &r, http.Header(fields)
+		return err
+	}, statement, values...)
+	return found, content, err
 }
 
 // idleTimeout is in milliseconds. It exceeds the lease, so that a live handler ends first.

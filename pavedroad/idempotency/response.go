@@ -39,11 +39,14 @@ func final(status int, header http.Header) bool {
 	return status < 500
 }
 
+// accumulates reports whether send adds a header's values to those that the writer has.
+func accumulates(name string) bool { return name == "Set-Cookie" || name == "Vary" }
+
 // send keeps the headers that outer middleware has set, unless the response has its own.
 func (r *response) send(w http.ResponseWriter) {
 	header := w.Header()
 	for name, values := range r.header {
-		if name == "Set-Cookie" || name == "Vary" {
+		if accumulates(name) {
 			values = append(header[name], values...)
 		}
 		header[name] = values
