@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/rfc/contracttext"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
+	"github.com/evctl/evctl/pavedroad"
 )
 
 // A table is a table of one of the service's stores.
@@ -107,7 +108,8 @@ func (t table) isOutbox() bool {
 
 func (t table) isInbox() bool {
 	consumed := t.column("eventid messageid msgid") != "" && t.column("consumer consumergroup consumername handler") != ""
-	auxiliary := t.Name == "inbox_aggregates" || t.Name == "inbox_positions" || t.Name == "inbox_retries" // of pavedroad
+	library, _ := pavedroad.Migrations(pavedroad.Inbox) // the part is valid
+	auxiliary := t.Name != string(pavedroad.Inbox) && strings.Contains(library, "CREATE TABLE "+t.Name+" (")
 	return !t.isNamed("dead") && !auxiliary && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
 }
 
