@@ -76,6 +76,8 @@ func testLostCommit[Tx any](f *fixture[Tx]) {
 		atVendor()
 		return nil
 	})
+	// No comparison of recent requests is started, whose commit the proxy could cut instead.
+	local.recent.requests, phased.recent.requests = map[int64]sighting{}, map[int64]sighting{}
 	for _, c := range []struct {
 		service          *service[Tx]
 		before, atVendor func()
