@@ -61,7 +61,7 @@ func suite[Tx any](t *testing.T, server *pgtest.Server, open opener[Tx]) {
 		"resume": testResume[Tx], "takeover": testTakeover[Tx], "resolver": testResolver[Tx], "pruning": testPruning[Tx],
 		"locked record": testLockedRecord[Tx], "handle": testHandle[Tx], "deadline": testDeadline[Tx], "frameworks": testFrameworks[Tx],
 		"renamed route": testRenamedRoute[Tx], "two names at once": testTwoNamesAtOnce[Tx], "forms": testForms[Tx], "gzip": testGzip[Tx],
-		"route hosts": testRouteHosts[Tx], "older form": testOlderForm[Tx],
+		"route hosts": testRouteHosts[Tx], "older form": testOlderForm[Tx], "two schemas": testTwoSchemas[Tx],
 		"unmigrated": testUnmigrated[Tx], "serializable": testSerializable[Tx], "session": testSession[Tx], "own schema": testOwnSchema[Tx],
 		"observe": testObserve[Tx], "lookup": testLookup[Tx], "tenants": testTenants[Tx], "duplicates": testDuplicates[Tx], "model": testModel[Tx],
 	} {

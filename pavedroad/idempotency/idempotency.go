@@ -92,6 +92,7 @@ type Middleware[Tx any] struct {
 	upgrade    driver.Upgrade
 	otherRoles driver.Condition // a handler can switch to another role
 	bypassed   sync.Once        // the warning about a response that was sent before the commit
+	home       home
 	counts     counts
 	recent     recent
 }

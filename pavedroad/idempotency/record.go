@@ -36,14 +36,17 @@ const (
 	insertColumns = `INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at`
 	insertValues  = `) SELECT $1::text, $2::text, $3::text, $4::bytea, $5::boolean, now() + make_interval(secs => $6)`
 	insertLock    = ` WHERE pg_try_advisory_xact_lock($7) AND set_config('idle_in_transaction_session_timeout', $8, true) IS NOT NULL`
-	insertEnd     = ` ON CONFLICT DO NOTHING RETURNING ` + sessionColumns
-	insertByScope = insertColumns + insertValues + insertLock + insertEnd
+	insertByScope = insertColumns + insertValues + insertLock
 	// Records without content have an index of their own, to which this statement adds nothing.
 	// So under SERIALIZABLE its search conflicts with no other request.
 	// $13 skips the search.
 	insertByContent = insertColumns + `, content, host, host_routed` + insertValues + `, $9::bytea, $10::text, $11::boolean` + insertLock + `
 		AND pg_try_advisory_xact_lock($12)
-		AND ($13 OR NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL))` + insertEnd
+		AND ($13 OR NOT EXISTS (SELECT FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL))`
+	insertEnd = ` ON CONFLICT DO NOTHING RETURNING ` + sessionColumns
+	// insertAtHome returns no row, which is faster. It inserts only if the table is in the schema $14.
+	insertAtHome = insertByContent + ` AND CASE WHEN has_schema_privilege(to_regnamespace($14::text), 'USAGE')
+		THEN to_regclass('idempotency_keys') = to_regclass($14 || '.idempotency_keys') END ON CONFLICT DO NOTHING`
 
 	currentStatus = `CASE WHEN expires_at < now() THEN 'expired' ELSE status END`
 	// The last columns are whether the record is of another request, lacks content, and has the content for another host.
@@ -106,7 +109,7 @@ func (op *operation[Tx]) insert(ctx context.Context) (found *record, err error) 
 	if found != nil || err != nil {
 		return found, err
 	}
-	if byContent { // the records of other operations may have been in the way
+	if byContent { // the records of other operations may have been in the way, or the table is not at home
 		if inserted, err := op.tryInsert(ctx, q, true, content, true); inserted || err != nil {
 			return nil, err
 		}
@@ -117,17 +120,22 @@ func (op *operation[Tx]) insert(ctx context.Context) (found *record, err error) 
 // tryInsert gives way to any record of the key that lacks content, unless these have been searched.
 func (op *operation[Tx]) tryInsert(ctx context.Context, q driver.Querier, byContent bool, content []byte, searched bool) (bool, error) {
 	_, dated := keyTime(op.key)
-	insert, values := insertByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint, dated, op.m.ttl(op.tenant).Seconds(), op.lockID(), op.idleTimeout()}
+	insert, values := insertByScope+insertEnd, []any{op.tenant, op.endpoint, op.key, op.fingerprint, dated, op.m.ttl(op.tenant).Seconds(), op.lockID(), op.idleTimeout()}
 	if byContent {
-		insert, values = insertByContent, append(values, content, op.host, op.hostRouted, scope{op.tenant, string(op.content), op.key}.lockID(), searched)
+		insert, values = insertByContent+insertEnd, append(values, content, op.host, op.hostRouted, scope{op.tenant, string(op.content), op.key}.lockID(), searched)
 	}
-	switch err := driver.QueryRow(ctx, q, op.session.columns(), insert, values...); {
-	case errors.Is(err, sql.ErrNoRows):
+	if home := op.m.home.schema(); home != "" && byContent && !searched && !op.session.mayChangeRole {
+		if n, err := q.Exec(ctx, insertAtHome, append(values, home)...); n == 0 || err != nil {
+			return false, err
+		}
+		op.session.schema = home
+	} else if err := driver.QueryRow(ctx, q, op.session.columns(), insert, values...); errors.Is(err, sql.ErrNoRows) {
 		return false, nil
-	case err != nil:
+	} else if err != nil {
 		return false, err
 	}
 	op.version = 1
+	op.m.home.note(op.session.schema)
 	op.m.uncommitted.Store(op.scope, op)
 	return true, nil
 }

@@ -2,6 +2,7 @@ package idempotency
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 )
@@ -21,6 +22,23 @@ type session struct {
 }
 
 func (s *session) columns() []any { return []any{&s.schema, &s.role} }
+
+// A home is the schema of all records that a middleware has inserted.
+type home struct{ name atomic.Pointer[string] }
+
+// schema is "" before the first record, and once there are two schemas.
+func (h *home) schema() string {
+	if name := h.name.Load(); name != nil {
+		return *name
+	}
+	return ""
+}
+
+func (h *home) note(schema string) {
+	if h.schema() != schema && !h.name.CompareAndSwap(nil, new(schema)) && h.schema() != schema {
+		h.name.Store(new(""))
+	}
+}
 
 // execAsBegun runs a statement on the record, whatever the handler has set. The handler's role
 // stays in force for its deferred triggers.

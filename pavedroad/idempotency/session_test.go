@@ -82,6 +82,28 @@ func testSession[Tx any](f *fixture[Tx]) {
 	f.want("SELECT string_agg(who, ' ') FROM shop.audit", role+" "+role)
 }
 
+// The connection's search_path selects a set of tables, and the handler leaves both.
+func testTwoSchemas[Tx any](f *fixture[Tx]) {
+	f = f.at(createTables(f, f.server, f.open))
+	must(f, pavedroad.Migrate(f.Context(), f.open(f, f.url, 1).InSchema("Second"), pavedroad.Idempotency))
+	s := f.serviceAt(f.url, 1, Options{})
+	s.otherRoles.Probe = "SELECT false" // other tests create roles
+	s.named("/", "order", func(w http.ResponseWriter, r *http.Request) error {
+		tx, _ := s.Tx(r.Context())
+		_, err := s.db.In(tx).Exec(r.Context(), "SET LOCAL search_path = pg_catalog")
+		w.WriteHeader(http.StatusCreated)
+		return err
+	})
+	for _, schema := range []string{`"Second"`, `"Second"`, "public", `"Second"`} {
+		_, err := s.db.Pool().Exec(f.Context(), "SET search_path = "+schema)
+		must(f, err)
+		key := NewKey()
+		s.post(key).want(f, "201")
+		s.post(key).want(f, "201 replayed")
+		f.want("SELECT status FROM "+schema+".idempotency_keys WHERE idem_key = '"+key+"'", "completed")
+	}
+}
+
 // testOwnSchema fails on a statement that the driver does not qualify.
 func testOwnSchema[Tx any](f *fixture[Tx]) {
 	open := func(t testing.TB, url string, size int) pavedroad.DB[Tx] {
