@@ -33,6 +33,8 @@ func TestAuditLogSaysWhatChanged(t *testing.T) {
 		{"PUT", "/mode/b?force=true", `{"mode":"IMPORT"}`, `"force":true,"subject":"b","setting":{"mode":"IMPORT"},"status":200`},
 		{"POST", "/subjects/b/versions", `{"schema":"\"long\"","id":70,"version":7}`, `"subject":"b","version":7,"id":70,"imported":true,"status":200`},
 		{"DELETE", "/mode/b", "", `"subject":"b","setting":{"mode":"READWRITE"},"status":200`},
+		{"PUT", "/mode", `{"mode":"READONLY_OVERRIDE"}`, `"setting":{"mode":"READONLY_OVERRIDE"},"status":200`},
+		{"PUT", "/mode/d", `{"mode":"IMPORT"}`, `"subject":"d","setting":{"mode":"IMPORT"},"status":200`},
 	} {
 		log.Reset()
 		r := httptest.NewRequest(c[0], "http://localhost"+c[1], strings.NewReader(c[2]))

@@ -73,6 +73,9 @@ func (h *handler) setMode(r *request) (any, error) {
 		return nil, err
 	}
 	mode, err := h.catalog.SetMode(r.ctx, scope, body.Mode, r.flag("force"))
+	if err == nil { // the mode in force would hide this one under READONLY_OVERRIDE
+		access.Record(r.ctx, access.Change{Setting: modeBody{mode}})
+	}
 	return modeBody{mode}, err
 }
 

@@ -31,9 +31,9 @@ type fieldTables struct {
 	Note   string // why the tables are not complete
 }
 
-func (s *site) fieldTables(ctx context.Context, c catalog.Content) (t fieldTables) {
-	var groups []*fieldlist.Group
-	if err := s.run(ctx, func(context.Context) (err error) { groups, err = fieldsOf(c); return err }); err != nil {
+func tablesOf(c catalog.Content) (t fieldTables) {
+	groups, err := fieldsOf(c)
+	if err != nil {
 		return fieldTables{Note: "The fields cannot be listed: " + err.Error()}
 	}
 	room := maxFields
@@ -74,7 +74,9 @@ func (s *site) search(ctx context.Context, list *subjectList) error {
 			if found[e.Subject] || e.Deleted && !list.Deleted || ctx.Err() != nil {
 				continue
 			}
-			if names := matchingFields(e.Schema, query); names != nil {
+			if names, err := s.matchingFields(ctx, e.Schema, query); err != nil {
+				return err
+			} else if names != nil {
 				list.ByField, found[e.Subject] = append(list.ByField, match{e, names}), true
 			}
 		}
@@ -84,8 +86,12 @@ func (s *site) search(ctx context.Context, list *subjectList) error {
 	})
 }
 
-func matchingFields(schema *catalog.Schema, query string) (names []string) {
-	all, _ := schema.Memo("ui field names", func() (all []byte, _ error) {
+// matchingFields parses a schema for the first search only.
+func (s *site) matchingFields(ctx context.Context, schema *catalog.Schema, query string) (names []string, _ error) {
+	all, err := schema.Memo("ui field names", func() (all []byte, _ error) {
+		if err := s.catalog.Reserve(ctx, len(schema.Text)); err != nil {
+			return nil, err
+		}
 		groups, _ := fieldsOf(schema.Content) // a text that does not parse has no field to find
 		for _, g := range groups {
 			for _, f := range g.Fields {
@@ -99,5 +105,5 @@ func matchingFields(schema *catalog.Schema, query string) (names []string) {
 			names = append(names, string(name))
 		}
 	}
-	return names
+	return names, err
 }

@@ -39,7 +39,7 @@ func (s *site) version(r *http.Request, v *view) error {
 		return err
 	}
 	d := &versionDetail{Entry: e, Latest: i == latest(versions) && !e.Deleted, Nearby: nearby(versions, i), Lines: lines(pretty(e.Content))}
-	d.Fields = s.fieldTables(ctx, e.Content)
+	d.Fields = tablesOf(e.Content)
 	if i > 0 {
 		d.Previous = versions[i-1].Version
 	}
