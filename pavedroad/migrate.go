@@ -6,6 +6,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -38,6 +39,9 @@ const (
 	lockAttempts = 5
 	lockPause    = 3 * time.Second // in which the service has its tables to itself
 )
+
+// The migration indexing raises needsIndexes if it would keep requests waiting.
+const indexing, needsIndexes = "idempotency/0002", "55000"
 
 // A migration's text records its own name, so that Migrate knows what another tool applied.
 type migration struct{ name, text string }
@@ -84,22 +88,33 @@ func MigrationsIn(schema string, parts ...Part) (string, error) {
 // Pending returns the SQL of the migrations that the database lacks, of some parts or of all
 // if none is named. It is empty if the database is up to date.
 func Pending[Tx any](ctx context.Context, db DB[Tx], parts ...Part) (string, error) {
+	list, err := migrationsOf(parts)
+	if err != nil {
+		return "", err
+	}
 	d := driver.DB[Tx](db)
-	return pending(ctx, d.InSchema("").Pool(), d.Schema(), parts)
+	return pending(ctx, d.InSchema("").Pool(), d.Schema(), list)
 }
 
 // Migrate applies the migrations that the database lacks, of some parts or of all if none is
 // named, in one transaction. Any number of processes may call it at once. If the database is
 // up to date, it needs only the right to read pavedroad_migrations.
 //
-// Migrate waits 1.5 s for the lock of a table in use, and tries five times. It refuses to index
-// a large table, and its error then says how to build the indexes first.
+// Migrate waits 1.5 s for the lock of a table in use, and tries five times. It does not index
+// a large table: that migration stays [Pending], and slog's default logger is told how to build
+// the indexes first. The service works meanwhile.
 func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
-	if _, err := migrationsOf(parts); err != nil {
+	list, err := migrationsOf(parts)
+	if err != nil {
 		return err
 	}
 	for attempt := 1; ; attempt++ {
-		err := migrate(ctx, driver.DB[Tx](db), parts)
+		err := migrate(ctx, driver.DB[Tx](db), list)
+		if driver.State(err) == needsIndexes {
+			slog.WarnContext(ctx, "pavedroad: a migration stays pending", "error", err)
+			list = slices.DeleteFunc(list, func(m migration) bool { return m.name == indexing })
+			err = migrate(ctx, driver.DB[Tx](db), list)
+		}
 		if driver.State(err) != "55P03" && !driver.IsConflict(err) {
 			return err
 		}
@@ -112,12 +127,12 @@ func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 	}
 }
 
-func migrate[Tx any](ctx context.Context, d driver.DB[Tx], parts []Part) error {
+func migrate[Tx any](ctx context.Context, d driver.DB[Tx], list []migration) error {
 	return d.InSchema("").At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error {
 		if _, err := q.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrationLock)); err != nil {
 			return fmt.Errorf("pavedroad: waiting for other migrations: %w", err)
 		}
-		text, err := pending(ctx, q, d.Schema(), parts)
+		text, err := pending(ctx, q, d.Schema(), slices.Clone(list))
 		if err != nil || text == "" {
 			return err
 		}
@@ -140,13 +155,10 @@ const findHistory = `SELECT coalesce(to_regnamespace(nullif($1::text, ''))::text
 	WHEN has_schema_privilege(current_schema(), 'CREATE') THEN quote_ident(current_schema()) || '.'
 	ELSE '' END || 'pavedroad_migrations')::text, '')`
 
-func pending(ctx context.Context, q driver.Querier, schema string, parts []Part) (string, error) {
-	list, err := migrationsOf(parts)
-	if err != nil {
-		return "", err
-	}
+func pending(ctx context.Context, q driver.Querier, schema string, list []migration) (string, error) {
 	var namespace, history string
-	if err = driver.QueryRow(ctx, q, []any{&namespace, &history}, findHistory, schema); err == nil && history != "" {
+	err := driver.QueryRow(ctx, q, []any{&namespace, &history}, findHistory, schema)
+	if err == nil && history != "" {
 		err = q.Query(ctx, func(row driver.Row) error {
 			var name string
 			err := row.Scan(&name)

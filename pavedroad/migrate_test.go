@@ -93,24 +93,28 @@ func TestMigrateALargeTable(t *testing.T) {
 	pool, text := released(t, pavedroad.Idempotency)
 	run(t, pool, `ALTER TABLE idempotency_keys SET (fillfactor = 10); INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at)
 		SELECT 'acme', 'pay', n, repeat('x', 500)::bytea, true, now() FROM generate_series(1, 8500) n`)
-	migrate := func() error { return pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool), pavedroad.Idempotency) }
+	want := func(when string, waits bool) {
+		t.Helper()
+		db := pavedroad.FromPGX(pool)
+		if err := pavedroad.Migrate(t.Context(), db); err != nil {
+			t.Fatalf("%s: %v", when, err)
+		}
+		left, err := pavedroad.Pending(t.Context(), db)
+		if err != nil || strings.Contains(left, "idempotency/0002") != waits || strings.Contains(left, "outbox/") {
+			t.Fatalf("%s: %v; pending:\n%s", when, err, left)
+		}
+	}
 	for line := range strings.Lines(text) {
 		if statement, ok := strings.CutPrefix(line, "--   "); ok {
-			if err := migrate(); driver.State(err) != "55000" {
-				t.Fatalf("before %s: %v", statement, err)
-			}
+			want("before "+statement, true)
 			run(t, pool, statement)
 		}
 	}
 	const valid = "UPDATE pg_index SET indisvalid = %t WHERE indexrelid = 'idempotency_keys_by_content'::regclass"
 	run(t, pool, fmt.Sprintf(valid, false))
-	if err := migrate(); driver.State(err) != "55000" {
-		t.Errorf("after a build that failed: %v", err)
-	}
+	want("after a build that failed", true)
 	run(t, pool, fmt.Sprintf(valid, true))
-	if err := migrate(); err != nil {
-		t.Error(err)
-	}
+	want("with both indexes", false)
 }
 
 func TestUnknownPart(t *testing.T) {
