@@ -15,11 +15,11 @@ const (
 	storeTimeout   = 30 * time.Second // of one poll or one transaction
 )
 
-// An outage is the reason why memory may lack changes. The codes are those of a store's failure.
+// An outage is the reason why memory may lack changes.
 type outage struct {
 	err      error
 	diverged bool
-	hangs    bool // only the poll asks the store, so that no request waits
+	hangs    bool // the query was slow to fail: only the poll asks the store, so that no request waits
 }
 
 // Health is the state of the store, as of the latest query.
@@ -75,6 +75,7 @@ func (c *Catalog) current(ctx context.Context) error {
 
 // ask catches up with the store, and records and logs the start and the end of an outage.
 func (c *Catalog) ask(ctx context.Context, limit time.Duration) error {
+	start := time.Now()
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	err := c.catchUp(limited)
@@ -87,7 +88,7 @@ func (c *Catalog) ask(ctx context.Context, limit time.Duration) error {
 	if ctx.Err() != nil {
 		return failure(ctx.Err())
 	}
-	now := &outage{err: failure(err), diverged: errors.Is(err, store.ErrDiverged), hangs: limited.Err() != nil}
+	now := &outage{err: failure(err), diverged: errors.Is(err, store.ErrDiverged), hangs: time.Since(start) > refreshTimeout/2}
 	switch before := c.outage.Swap(now); {
 	case before != nil && before.diverged == now.diverged:
 	case now.diverged:

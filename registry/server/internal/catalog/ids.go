@@ -11,8 +11,8 @@ import (
 // spareIDs is where a context goes on once an import has taken the largest id.
 const spareIDs = 1 << 30
 
-// counter returns a context's highest id. The record of globalContext, which can hold no
-// subject, is the least counter of all contexts, also of those that do not exist yet.
+// counter returns a context's highest id. globalContext can hold no subject: its counter is
+// a lower bound for all contexts, also for those that do not exist yet.
 func (s *state) counter(context string) int {
 	if record := s.contexts[context]; record != nil {
 		return record.LastID
