@@ -69,7 +69,7 @@ var rooms = []room{
 	{"rfc", "internal/rfc", "codefacts schema syntax output files text"},
 	{"server", "internal/server", "syntax files"},
 	{"kafka", "internal/kafka", "oauth"},
-	{"oauth", "internal/oauth", ""},
+	{"oauth", "internal/oauth", "text"},
 	{"codefacts", "internal/codefacts", ""},
 	{"rulepage", "internal/rulepage", ""},
 	{"schema", "internal/schema", "syntax text third_party"},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/text/password"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -48,6 +49,9 @@ func (c *Config) check() error {
 
 func (c *Config) checkRegistry() error {
 	r := c.Registry
+	if password.In(r.URL) { // before the list is split: a password may contain a comma
+		return c.errorAt([]any{"registry", "url"}, hasCredentials)
+	}
 	for _, address := range r.URLs() {
 		if err := c.checkAddress(address, "registry", "url"); err != nil {
 			return err
@@ -68,12 +72,14 @@ func (c *Config) checkRegistry() error {
 	return nil
 }
 
+const hasCredentials = "the URL contains credentials: put them in the environment, and write any other @ as %%40"
+
 func (c *Config) checkAddress(address string, keys ...any) error {
 	switch u, err := url.Parse(address); {
+	case password.In(address) || err == nil && u.User != nil:
+		return c.errorAt(keys, hasCredentials)
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
 		return c.errorAt(keys, "%q is not a valid URL: want one like https://registry.example", address)
-	case u.User != nil:
-		return c.errorAt(keys, "the URL contains credentials: put them in the environment")
 	}
 	return nil
 }
@@ -141,7 +147,7 @@ func (c *Config) checkRest() error {
 		}
 	}
 	for i, place := range c.Consumers {
-		if isAddress(place) {
+		if isAddress(place) || password.InURL(place) {
 			if err := c.checkAddress(place, "consumers", i); err != nil {
 				return err
 			}

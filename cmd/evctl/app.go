@@ -11,6 +11,8 @@ type app struct {
 	stdin          io.Reader
 	stdout, stderr io.Writer
 
+	inputs []string // arguments and variables, whose passwords no error may print
+
 	dir     string // -C
 	config  string // -c
 	timeout time.Duration

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // exitInterrupted is the one exit code that package ci does not know.
@@ -130,10 +131,10 @@ func (a *app) complain(err error) {
 		text = strings.Replace(text, lacking.Error(), lacking.Message, 1)
 		hints = append(hints, lacking.Hint)
 	}
-	for line := range strings.SplitSeq(text, "\n") {
+	for line := range strings.SplitSeq(password.Hide(text, a.inputs), "\n") {
 		fmt.Fprintln(a.stderr, "evctl:", escape.Lines(line))
 	}
 	for _, hint := range slices.DeleteFunc(slices.Clone(hints), func(h string) bool { return h == "" }) {
-		fmt.Fprintln(a.stderr, "  hint:", escape.Lines(hint))
+		fmt.Fprintln(a.stderr, "  hint:", escape.Lines(password.Hide(hint, a.inputs)))
 	}
 }

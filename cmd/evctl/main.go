@@ -51,7 +51,7 @@ func main() {
 // run executes one command line and returns its exit code. A defect of ours
 // means that nothing was judged; Go's own exit code for it would blame the caller.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) (code int) {
-	a := &app{stdin: stdin, stdout: &checkedWriter{Writer: stdout}, stderr: stderr, release: func() {}}
+	a := &app{stdin: stdin, stdout: &checkedWriter{Writer: stdout}, stderr: stderr, release: func() {}, inputs: append(os.Environ(), args...)}
 	defer func() {
 		a.release()
 		if defect := recover(); defect != nil {

@@ -14,6 +14,8 @@ import (
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // timeout limits the request for one token.
@@ -41,7 +43,7 @@ func New(c Config, transport http.RoundTripper) (*Source, error) {
 	switch {
 	case c.URL == "" || c.ClientID == "" || c.ClientSecret == "":
 		return nil, errors.New("OAuth requires a token URL, a client id and a client secret")
-	case err != nil || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https":
+	case err != nil || u.Host == "" || u.User != nil || password.Misread(c.URL) || u.Scheme != "http" && u.Scheme != "https":
 		return nil, errors.New("the OAuth token URL must be an http:// or https:// URL without credentials")
 	}
 	return &Source{

@@ -24,6 +24,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"github.com/evctl/evctl/internal/text/password"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -131,8 +132,8 @@ func addresses(urls []string) ([]*url.URL, error) {
 		switch {
 		case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
 			return nil, errors.New("the registry URL is not a valid http:// or https:// URL") // it may hold a secret
-		case u.User != nil:
-			return nil, fmt.Errorf("the registry URL for %s contains credentials: move them to EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD", u.Host)
+		case u.User != nil || password.In(text):
+			return nil, errors.New("the registry URL contains credentials: move them to EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD")
 		case u.RawQuery != "" || u.Fragment != "":
 			return nil, fmt.Errorf("the registry URL for %s must not have a query or fragment", u.Host)
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // Bounds on one attempt at a call.
@@ -55,9 +56,13 @@ func newClient(region string) (*client, error) {
 	if cfg.HTTPClient == nil {
 		cfg.HTTPClient = http.DefaultClient
 	}
+	endpoint := cmp.Or(os.Getenv("AWS_ENDPOINT_URL_GLUE"), aws.ToString(cfg.BaseEndpoint), public)
+	if password.In(endpoint) {
+		return nil, errors.New("the AWS endpoint URL contains credentials: remove them from AWS_ENDPOINT_URL_GLUE, AWS_ENDPOINT_URL or the profile")
+	}
 	return &client{
 		Config:   cfg,
-		endpoint: cmp.Or(os.Getenv("AWS_ENDPOINT_URL_GLUE"), aws.ToString(cfg.BaseEndpoint), public),
+		endpoint: endpoint,
 		retryer:  retry.NewStandard(func(o *retry.StandardOptions) { o.MaxAttempts = cfg.RetryMaxAttempts }),
 	}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/text/password"
 	"github.com/evctl/evctl/pavedroad"
 )
 
@@ -40,7 +41,7 @@ func (d Database) SQL(ctx context.Context, names []string) (string, error) {
 
 func (d Database) open(ctx context.Context) (*pgxpool.Pool, error) {
 	config, err := pgxpool.ParseConfig(d.URL)
-	if err != nil { // its text may hold the password
+	if err != nil || password.Misread(d.URL) { // its text may hold the password
 		return nil, usage.Wrap(errors.New("--database is not the URL of a PostgreSQL database"), "--database postgres://USER@HOST:5432/DATABASE")
 	}
 	if config.ConnConfig.ConnectTimeout == 0 {

@@ -6,6 +6,8 @@ import (
 	"os"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // A database counts effects in PostgreSQL. Each count has its own connection, because a restart may include the database.
@@ -19,7 +21,7 @@ func (d *database) configure(optional bool) (err error) {
 	case address == "":
 		return errors.New("counting by SQL needs a connection string in " + DatabaseEnv)
 	}
-	if d.config, err = pgx.ParseConfig(address); err != nil {
+	if d.config, err = pgx.ParseConfig(address); err != nil || password.Misread(address) {
 		return errors.New(DatabaseEnv + " is not a PostgreSQL connection string") // the parser's error may quote the password
 	}
 	// The extended protocol takes a single statement, so a query cannot leave its read-only transaction.

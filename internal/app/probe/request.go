@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/internal/syntax/textenc"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // The environment variables. A contract may name others for the tokens.
@@ -127,6 +129,9 @@ func (j *Job) fromFlags(f Operation) error {
 	o := engine.Operation{ID: f.ID, Mutate: f.Mutate, TTL: f.TTL, Lease: j.request.Lease}
 	o.Method, o.URL = strings.ToUpper(cmp.Or(f.Method, "POST")), j.request.URL
 	origin, path := splitURL(o.URL)
+	if _, err := url.Parse(origin); err != nil && password.In(o.URL) { // the path may be the rest of the password
+		return errors.New("the URL holds a credential; pass it in an environment variable")
+	}
 	o.Name = o.Method + " " + path
 	read := func(name string) (string, error) {
 		return readBody(name, func() (fs.File, error) { return os.Open(j.path(name)) })

@@ -39,12 +39,12 @@ func ParseTopic(text string) (t Topic, isTopic bool, err error) {
 	if !isTopic {
 		return Topic{}, false, nil
 	}
+	if strings.Contains(rest, "@") { // no topic name has one
+		return Topic{}, true, usage.Wrap(errors.New("the address must not contain credentials"), "set "+kafka.EnvUser+" and "+kafka.EnvPassword)
+	}
 	brokers, name, ok := strings.Cut(rest, "/")
 	if name, err = url.PathUnescape(name); err != nil || !ok || brokers == "" || name == "" || strings.ContainsAny(name, "/?") {
 		return Topic{}, true, usage.Wrap(fmt.Errorf("%s is not a valid topic address", text), "want kafka://HOST:PORT,HOST:PORT/TOPIC")
-	}
-	if strings.Contains(brokers, "@") {
-		return Topic{}, true, usage.Wrap(errors.New("the address must not contain credentials"), "set "+kafka.EnvUser+" and "+kafka.EnvPassword)
 	}
 	return Topic{Brokers: strings.Split(brokers, ","), Name: name}, true, nil
 }

@@ -15,6 +15,7 @@ import (
 	_ "modernc.org/sqlite" // the driver "sqlite"
 
 	"github.com/evctl/evctl/internal/files/filelock"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // The files of a SQLite store.
@@ -61,7 +62,7 @@ SELECT set_config('idle_in_transaction_session_timeout', '10s', true), set_confi
 
 func connectPostgres(location string) (*Store, error) {
 	config, err := pgx.ParseConfig(location)
-	if err != nil { // its text may hold the password
+	if err != nil || password.Misread(location) { // its text may hold the password
 		return nil, errors.New("the store's URL, or a file that it names, cannot be read: write postgres://USER@HOST:PORT/DATABASE, and percent-encode special characters")
 	}
 	if config.ConnectTimeout == 0 {

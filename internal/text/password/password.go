@@ -1,0 +1,57 @@
+// Package password finds the password of a URL without parsing the URL. A password with
+// a character such as # or / makes a parser fail, or take a part of it for the port or
+// the path, and the resulting error would print it.
+package password
+
+import (
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// span returns the password with its delimiters: from the first colon after the scheme
+// to the last @. It is empty if there is none.
+func span(address string) string {
+	end := strings.LastIndexByte(address, '@')
+	if end < 0 {
+		return ""
+	}
+	scheme := regexp.MustCompile(`^[^:@]*:/+`).FindString(address[:end])
+	if start := strings.IndexByte(address[len(scheme):end], ':'); start >= 0 {
+		return address[len(scheme)+start : end+1]
+	}
+	return ""
+}
+
+// In reports whether an address, however malformed, may hold a password.
+func In(address string) bool { return span(address) != "" }
+
+// InURL is [In] for a text that may also be a path or a name, such as HEAD:order@2.json.
+func InURL(text string) bool {
+	return (strings.Contains(text, ":/") || strings.Contains(text, "//")) && In(text)
+}
+
+// Misread reports whether a URL parser would take a part of the password for the host,
+// the path or the fragment. An @ in the value of a query parameter is no sign of that.
+func Misread(address string) bool {
+	before, query, _ := strings.Cut(address, "?")
+	_, rest, _ := strings.Cut(before, "://")
+	end := strings.IndexAny(rest, "/#")
+	key, _, _ := strings.Cut(query, "=")
+	return In(address) && (end >= 0 && strings.Contains(rest[end:], "@") || strings.Contains(key, "@"))
+}
+
+// Hide masks in a message the passwords of those inputs that are URLs, also where the
+// message quotes an input or has cleaned it as a path.
+func Hide(message string, inputs []string) string {
+	for _, input := range inputs {
+		if InURL(input) {
+			secret := span(input)
+			for _, form := range []string{secret, strings.Trim(strconv.Quote(secret), `"`), path.Clean(secret)} {
+				message = strings.ReplaceAll(message, form, ":***@")
+			}
+		}
+	}
+	return message
+}
