@@ -88,12 +88,14 @@ func subjectDirections() map[string]subjectKey {
 	return map[string]subjectKey{
 		"owner": {"Owner", neutral}, "description": {"Description", neutral}, "deprecated": {"Deprecated", neutral},
 		"mode": {"Mode", bySubject}, "policy": {"Policy", bySubject}, "readers": {"Closed", bySubject},
-		"message":    {"Message", changed},
-		"encoding":   {"Encoding", changedOnceSet},
-		"topic":      {"Topic", changedOnceSet},
-		"sunset":     {"Sunset", typed(func(_ *scope, was, is string) []loosening { return loosenedIf(is != "" && is < was, was, is) })},
-		"retired":    {"Retired", bySubject}, // needs evidence or an exception: see retirements
-		"references": {"", bySubject},        // those of published versions are immutable
+		"message":     {"Message", changed},
+		"encoding":    {"Encoding", changedOnceSet},
+		"topic":       {"Topic", changedOnceSet},
+		"remote-name": {"RemoteName", changed},
+		"gaps":        {"Gaps", neutral}, // dir.Compare reports a removed version whatever the gaps
+		"sunset":      {"Sunset", typed(func(_ *scope, was, is string) []loosening { return loosenedIf(is != "" && is < was, was, is) })},
+		"retired":     {"Retired", bySubject}, // needs evidence or an exception: see retirements
+		"references":  {"", bySubject},        // those of published versions are immutable
 	}
 }
 

@@ -1,11 +1,9 @@
 package ci
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -14,9 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/publish"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/sameschema"
-	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -26,12 +22,21 @@ const parallelRequests = 8
 // askRemote compares the checked subjects with the remote registry, and asks whether
 // it would accept the new versions that passed the local check.
 func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evctl.Finding, error) {
+	known := map[string][]*evctl.Schema{}
+	for _, v := range verdicts {
+		known[v.subject] = v.remote
+	}
+	plan, err := publish.NewPlan(ctx, r.config, s.current, s.remote, known)
+	if err != nil {
+		return nil, err
+	}
+	found, notes := plan.Findings(ctx)
+	r.notes = append(r.notes, notes...)
 	var mu sync.Mutex
-	var found []evctl.Finding
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelRequests)
 	for _, v := range verdicts {
-		q := inquiry{sides: s, judged: v, ours: r.mode(s, v.subject), registry: r.config.Registry, breaks: r.accepted.Entries}
+		q := inquiry{sides: s, plan: plan, judged: v, ours: r.mode(s, v.subject), registry: r.config.Registry, breaks: r.accepted.Entries}
 		group.Go(func() error {
 			err := q.ask(ctx)
 			mu.Lock()
@@ -41,7 +46,7 @@ func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evc
 			return err
 		})
 	}
-	err := group.Wait()
+	err = group.Wait()
 	slices.Sort(r.notes)
 	return found, err
 }
@@ -49,6 +54,7 @@ func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evc
 // An inquiry holds the remote queries for one subject and their results.
 type inquiry struct {
 	sides    *sides
+	plan     *publish.Plan
 	judged   judged
 	ours     evctl.Mode
 	registry config.Registry
@@ -59,7 +65,7 @@ type inquiry struct {
 
 func (q *inquiry) ask(ctx context.Context) error {
 	if len(q.judged.remote) == 0 {
-		return nil // see unregistered
+		return q.askVersions(ctx) // see also unregistered
 	}
 	drift, err := registry.Join(loaded(q.judged.known), loaded(q.judged.remote)).Drift(ctx, q.judged.subject)
 	if err != nil {
@@ -79,16 +85,19 @@ func (q *inquiry) ask(ctx context.Context) error {
 	if obstacle != nil {
 		return q.noteObstacle(ctx, newest, obstacle)
 	}
+	return q.askVersions(ctx)
+}
+
+// askVersions asks whether the registry would take the versions that a push would send.
+func (q *inquiry) askVersions(ctx context.Context) error {
 	checker, ok := q.sides.remote.(sources.DryRunner)
 	if !ok {
 		return nil
 	}
 	for _, p := range q.judged.passed {
-		if findSame(ctx, q.judged.remote, p.schema) != nil {
-			continue
-		}
 		refused, reason, err := q.wouldRefuse(ctx, checker, p.schema)
 		switch {
+		case err != nil && len(q.judged.remote) == 0: // not every registry answers for a new subject, which has a note already
 		case sources.IsNotAsked(err):
 			q.notes = append(q.notes, err.Error())
 		case err != nil:
@@ -101,39 +110,11 @@ func (q *inquiry) ask(ctx context.Context) error {
 }
 
 func (q *inquiry) wouldRefuse(ctx context.Context, checker sources.DryRunner, s *evctl.Schema) (refused bool, reason string, err error) {
-	submitted, err := q.withRemoteRefs(ctx, s)
-	if err != nil {
-		return false, "", err
+	submitted := q.plan.Submission(q.judged.subject, s)
+	if submitted == nil {
+		return false, "", nil
 	}
 	return checker.WouldRefuse(ctx, q.judged.subject, submitted)
-}
-
-// withRemoteRefs returns a schema whose references have the remote registry's version
-// numbers, and the names that its text uses. A reference that the registry lacks has no subject.
-func (q *inquiry) withRemoteRefs(ctx context.Context, s *evctl.Schema) (*evctl.Schema, error) {
-	written := map[string]string{}
-	if doc, err := jsondoc.Parse(s.File, s.Text); s.Format == evctl.JSON && err == nil {
-		for _, ref := range jsonschema.Refs(doc, s.BaseURI()) {
-			written[ref.URI], _, _ = strings.Cut(ref.Raw, "#")
-		}
-	}
-	out := *s
-	out.Refs = map[string]*evctl.Schema{}
-	for name, ref := range s.Refs {
-		target := *ref
-		target.SchemaRef, target.Refs = evctl.SchemaRef{}, s.Refs
-		if subject, _ := q.sides.current.SubjectOf(ref.File); subject != "" {
-			versions, err := q.sides.remote.Versions(ctx, subject)
-			if err != nil {
-				return nil, err
-			}
-			if same := findSame(ctx, versions, &target); same != nil {
-				target.SchemaRef = same.SchemaRef
-			}
-		}
-		out.Refs[cmp.Or(written[name], name)] = &target
-	}
-	return &out, nil
 }
 
 // findSame returns the version with the content of s, or nil.

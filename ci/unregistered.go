@@ -42,7 +42,8 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 		r.notes = append(r.notes, "the registry lacks "+text.Count(more, "more subject", "more subjects"))
 	}
 	published := s.git.Subjects()
-	if len(published) == 0 || len(unknown) < len(verdicts) || names.Known(listed) > 0 {
+	corrected := sources.NamesOf(r.config.Registry.SubjectName, s.current) // the change may bring the right names
+	if len(published) == 0 || len(unknown) < len(verdicts) || names.Known(listed)+corrected.Known(listed) > 0 {
 		return nil, nil
 	}
 	f := registryrules.NotChecked.At(r.config.Position("registry"), "not checked: the registry %s knows no subject of this repository, such as %q",
@@ -50,7 +51,7 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 	f.Key = sources.NoSubjectKnown
 	f.Remedy = "run evctl registry push if nothing is registered yet, and use --offline until then; else check registry.subject-name, registry.context and the permissions of the credentials"
 	if template := sources.DetectNaming(s.git, listed); template != "" && sources.NamesOf(template, s.git).Known(listed) > 0 {
-		f.Key, f.Remedy = "subject-name", fmt.Sprintf("set registry.subject-name to %q in evctl.yaml", template)
+		f.Key, f.Remedy = sources.OtherStrategy, fmt.Sprintf("set registry.subject-name to %q in evctl.yaml", template)
 	}
 	r.coverage.pinned[f.ID()] = true
 	return []evctl.Finding{f}, nil

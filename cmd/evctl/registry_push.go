@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -12,7 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
-	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/publish"
 	"github.com/evctl/evctl/internal/app/sources"
 )
@@ -23,15 +21,17 @@ func newRegistryPush(a *app) *cobra.Command {
 		Use:   "push",
 		Short: "Register the default branch's schemas in the remote registry",
 		Long: `Register the versions that the default branch holds and the remote registry lacks,
-references first. Every subject is checked first, as by evctl check --all, and
-nothing is registered if that fails. A push may be repeated, or run beside
+references first. Every subject is checked first, as by evctl check --all. A subject
+that fails, or that the registry refuses, holds back only those that refer to it.
+What the registry has already is not gated. A push may be repeated, or run beside
 another; one that stops halfway is finished by the next. If evctl.yaml has
 published.tags, HEAD must be one of those tags instead.
 
 The registry knows nothing of evctl accept. If it refuses an accepted break, push
 registers the other subjects, and prints the commands for an administrator.
 
-The exit code is 1 if the check fails or the registry refuses a schema.`,
+The exit code is 1 if the check fails, the registry refuses a schema, or the latest
+version of a subject cannot become the registry's latest, as after a rollback.`,
 		Example: "  evctl registry push --dry-run\n  evctl registry push",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.registryPush(cmd.Context(), dryRun) },
@@ -48,32 +48,34 @@ func (a *app) registryPush(ctx context.Context, dryRun bool) error {
 	if err := publish.Ready(ctx, conf, dryRun); err != nil {
 		return err
 	}
-	if err := a.pushGate(ctx, conf); err != nil {
-		return err
-	}
-	err = a.withStatus(func(out io.Writer, progress publish.Progress) error {
-		return publish.Push(ctx, conf, dryRun, out, progress)
-	})
-	if errors.Is(err, publish.ErrRefused) {
-		a.complain(err)
-		return errFindings
-	}
-	return err
-}
-
-// pushGate checks every subject, and prints the report only if it fails.
-func (a *app) pushGate(ctx context.Context, conf *config.Config) error {
 	start, done := time.Now(), a.progress("checking")
 	r, err := ci.Run(ctx, ci.Options{Config: conf, All: true, Only: publish.GateFamilies(), Tool: tool(), Cache: cache(), Build: build()})
-	done()
+	if done(); err != nil {
+		return err
+	}
 	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool { return f.Key == sources.NoSubjectKnown })
-	if err != nil || ci.ExitCode(r, nil, conf.FailOn) == ci.ExitClean {
+	failing := slices.DeleteFunc(slices.Clone(r.Findings), func(f evctl.Finding) bool {
+		return ci.ExitCode(report.Report{FailOn: r.FailOn, Findings: []evctl.Finding{f}}, nil, conf.FailOn) == ci.ExitClean
+	})
+	var result publish.Result
+	err = a.withStatus(func(out io.Writer, progress publish.Progress) (err error) {
+		result, err = publish.Push(ctx, conf, failing, dryRun, out, progress)
 		return err
+	})
+	for _, refusal := range result.Refusals {
+		a.complain(refusal)
 	}
-	outputs, err := parseOutputs(nil)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
+	case result.Gated:
+		outputs, err := parseOutputs(nil)
+		if err != nil {
+			return err
+		}
+		return a.conclude(&r, outputs, conf, false, start)
+	case len(result.Refusals) > 0:
+		return errFindings
 	}
-	defer fmt.Fprintln(a.stderr, "evctl: the check failed; nothing was registered")
-	return a.conclude(&r, outputs, conf, false, start)
+	return nil
 }

@@ -20,9 +20,10 @@ import (
 var _ evctl.Source = (*Registry)(nil)
 
 const (
-	subjectPart = "{subject}"
-	parallel    = 4    // requests for the versions of one subject
-	maxRefs     = 1000 // documents that one schema refers to, also through others
+	subjectPart  = "{subject}"
+	parallel     = 4    // requests for the versions of one subject
+	maxPlainName = 255  // bytes of a subject that every registry takes
+	maxRefs      = 1000 // documents that one schema refers to, also through others
 )
 
 // answer is a version as the registry tells it.
@@ -97,6 +98,9 @@ func (r *Registry) Versions(ctx context.Context, subject string) ([]*evctl.Schem
 		return nil, err
 	}
 	numbers, err := r.client.SubjectVersions(ctx, theirs)
+	if said, ok := errors.AsType[*sr.ResponseError](err); ok && rejectsName(said, theirs) {
+		return nil, fmt.Errorf("subject %q is not valid in a registry URL (HTTP %d): %w", theirs, said.StatusCode, evctl.ErrNotFound)
+	}
 	if err = r.wrap(ctx, "list versions of "+theirs, err); errors.Is(err, evctl.ErrNotFound) {
 		return nil, nil
 	}
@@ -114,6 +118,36 @@ func (r *Registry) Versions(ctx context.Context, subject string) ([]*evctl.Schem
 		})
 	}
 	return versions, group.Wait()
+}
+
+// DeletedAfter returns the soft-deleted versions of a subject above a number, ascending.
+// Those that can no longer be read are left out.
+func (r *Registry) DeletedAfter(ctx context.Context, subject string, version int) (deleted []*evctl.Schema, err error) {
+	theirs, err := r.theirs(subject)
+	if err != nil {
+		return nil, err
+	}
+	withDeleted := sr.WithParams(ctx, sr.ShowDeleted)
+	numbers, err := r.client.SubjectVersions(withDeleted, theirs)
+	if err != nil && !isStatus(err, http.StatusNotFound) && !isStatus(err, http.StatusBadRequest) { // not offered by every registry
+		return nil, r.wrap(ctx, "list deleted versions of "+theirs, err)
+	}
+	slices.Sort(numbers)
+	for _, number := range slices.DeleteFunc(numbers, func(n int) bool { return n <= version }) {
+		a, err := r.fetch(ctx, theirs, number) // found if it was registered a moment ago
+		if errors.Is(err, evctl.ErrNotFound) {
+			if a, err = r.load(withDeleted, cacheKey{theirs, number, true}); err == nil {
+				var v *evctl.Schema
+				if v, err = r.resolve(ctx, subject, a); err == nil {
+					deleted = append(deleted, v)
+				}
+			}
+		}
+		if err != nil && !errors.Is(err, evctl.ErrNotFound) && !errors.Is(err, ErrUnknownFormat) {
+			return nil, err
+		}
+	}
+	return deleted, nil
 }
 
 // Get returns one version; see evctl.Source.
@@ -262,6 +296,13 @@ func checkSubject(subject string) error {
 		return fmt.Errorf("subject %q is not valid in a registry URL: %w", subject, evctl.ErrNotFound)
 	}
 	return nil
+}
+
+// rejectsName reports whether a server or a proxy failed on a name that is unusual in a path.
+func rejectsName(said *sr.ResponseError, subject string) bool {
+	unusual := url.PathEscape(subject) != subject || strings.Contains(subject, ":") || len(subject) > maxPlainName
+	statuses := []int{http.StatusBadRequest, http.StatusNotFound, http.StatusRequestURITooLong, http.StatusUnprocessableEntity}
+	return unusual && !isNotFound(said) && slices.Contains(statuses, said.StatusCode)
 }
 
 func (r *Registry) ours(theirs string) (string, bool) {

@@ -44,8 +44,8 @@ func (r *Registry) load(ctx context.Context, s *subject) error {
 	before := 0
 	for _, version := range numbers {
 		file := s.files[version]
-		if version != before+1 && s.family == "" {
-			s.report(gap(file, before, version))
+		if s.family == "" {
+			s.checkNumber(file, before, version)
 		}
 		before = version
 		d := r.document(file)
@@ -57,13 +57,6 @@ func (r *Registry) load(ctx context.Context, s *subject) error {
 	}
 	s.checkFormats()
 	return nil
-}
-
-func gap(file string, before, version int) evctl.Finding {
-	if before == 0 {
-		return rules.VersionGap.At(evctl.Position{File: file}, "the first version is %d, want 1", version)
-	}
-	return rules.VersionGap.At(evctl.Position{File: file}, "version %d follows version %d, want %d", version, before, before+1)
 }
 
 func (s *subject) checkFormats() {

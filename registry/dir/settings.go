@@ -24,6 +24,8 @@ type Settings struct {
 	Closed      bool         // readers reject unknown fields
 	Sunset      string       // the day from which nobody publishes it, YYYY-MM-DD
 	Retired     []Retirement
+	RemoteName  string // the subject's name in the remote registry; empty leaves it to the template
+	Gaps        []Gap  // numbers that no version file has
 }
 
 // A Retirement takes versions out of comparisons.
@@ -57,6 +59,8 @@ type settingsFile struct {
 	Deprecated  reasonText   `yaml:"deprecated"`
 	Sunset      dayText      `yaml:"sunset"`
 	Retired     []Retirement `yaml:"retired"`
+	RemoteName  string       `yaml:"remote-name"`
+	Gaps        []Gap        `yaml:"gaps"`
 	// References lists, by version, the versions of other subjects that its references mean.
 	References map[int][]pin `yaml:"references"`
 }
@@ -131,6 +135,7 @@ func readSettings(file string, text []byte, s *subject) (Settings, map[int][]pin
 	settings := Settings{
 		Owner: raw.Owner, Topic: raw.Topic, Message: raw.Message, Encoding: string(raw.Encoding), Description: raw.Description,
 		Deprecated: string(raw.Deprecated), Mode: raw.Mode.Mode, Policy: evctl.Policy(raw.Policy), Closed: raw.Readers == "closed", Sunset: string(raw.Sunset), Retired: raw.Retired,
+		RemoteName: raw.RemoteName, Gaps: raw.Gaps,
 	}
 	return settings, raw.References, checkRetired(doc, raw.Retired, s)
 }

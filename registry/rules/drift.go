@@ -12,5 +12,8 @@ Versions are matched by content, whatever their numbers. The registry has a vers
 that is newer than all that it shares with git, so producers may use a contract that
 nobody reviewed. That is a warning, and an error if git has other content under the same
 number. Add the version to git, or delete it from the registry. Older versions that one
-side lacks are not drift, nor are versions that wait to be registered.`,
+side lacks are not drift, nor are versions that wait to be registered.
+
+It is also a warning if no push can make git's latest version the registry's: after a
+rollback to earlier content, or after the registry has deleted that version.`,
 }

@@ -10,5 +10,9 @@ var WouldRefuse = evctl.Rule{
 
 Registering the version would fail after the merge. A registry usually checks as the
 strict policy does, and refuses some compatible changes. The finding quotes its reason
-and, where there is one, shows an event that breaks a reader that rejects unknown fields.`,
+and, where there is one, shows an event that breaks a reader that rejects unknown fields.
+
+Some versions fit no registry: files that refer to each other, references in AWS Glue, and
+a reference to a version that the registry has passed over. A version that follows or refers
+to such a version cannot be registered either.`,
 }

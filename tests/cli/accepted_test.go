@@ -68,7 +68,7 @@ func TestPushOfAnAcceptedBreak(t *testing.T) {
 
 	w.write("schemas/events/a/5.avsc", avroRecord("A", "x:int", "y:int", "z"))
 	w.commit()
-	w.run(1, "evctl registry push", `nothing was registered`)
+	w.run(1, "evctl registry push", `a/5.avsc, which fails the check`)
 }
 
 func TestPushOfALaterVersionBehindAnAcceptedBreak(t *testing.T) {

@@ -135,8 +135,9 @@ func TestGluePush(t *testing.T) {
 	w.write("schemas/events/a/3.avsc", avroRecord("A", "x:acme.Shared", "refused"))
 	w.commit()
 	w.run(1, "evctl registry push", `3.avsc in a-value.*FAILURE`)
-	w.write("schemas/events/b/1.json", `{"$ref":"events/c@1"}`)
-	w.write("schemas/events/c/1.json", `{"type":"object"}`)
+	w.write("schemas/events/b/1.json", `{"$ref":"../../../shared/c.json"}`)
+	w.write("shared/c.json", `{"type":"object"}`)
 	w.commit()
-	w.run(2, "evctl registry push", `Glue has no references`)
+	w.run(1, "evctl check", `Glue has no references`)
+	w.run(1, "evctl registry push", `Glue has no references`, `3.avsc in a-value`)
 }

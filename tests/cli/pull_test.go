@@ -25,7 +25,7 @@ func TestPullAgreesWithOddRegistries(t *testing.T) {
 
 	agrees := func() { w.run(0, "evctl check --all", `broken.*retirement-unproven`, `(?m)^1 warning`) }
 	w.run(0, "evctl registry pull", `broken: .*retired \[1\]`, `orders: 1 version, mode FULL_ALL`, `0_x004F_rders`, `skipped 1 subject .* orders-key`, `pulled 7 versions`)
-	w.run(0, "cat schemas/events/orders/subject.yaml", `acme.Money=money@2`)
+	w.run(0, "cat schemas/events/orders/subject.yaml", `acme.Money=money@3`)
 	agrees()
 	w.commit()
 	agrees()
@@ -36,7 +36,7 @@ func TestPullAgreesWithOddRegistries(t *testing.T) {
 	w.register("money-value", sr.TypeAvro, avroRecord("Money", "a", "b", "c"))
 	w.register("orders-value", sr.TypeAvro, avroRecord("Order", "total:acme.Money"), "acme.Money=money-value@4")
 	w.run(0, "evctl registry pull", `pulled 2 versions .* 2 of 5 subjects`)
-	w.run(0, "cat schemas/events/orders/subject.yaml", `(?s)^# ours.*money@2.*2: \["acme.Money=money@3"\]\nowner`)
+	w.run(0, "cat schemas/events/orders/subject.yaml", `(?s)^# ours.*money@3.*2: \["acme.Money=money@4"\]\nowner`)
 	agrees()
 }
 
@@ -52,7 +52,7 @@ func TestPullKeepsWhatExists(t *testing.T) {
 	w.commit()
 	w.run(3, "evctl registry pull", `schemas/events/c: not a folder`)
 	w.run(0, `test -z "$(git status --porcelain)" && rm schemas/events/c`)
-	w.run(0, "evctl registry pull", `skipped 1 version of a-value`, `pulled 2 versions`)
+	w.run(0, "evctl registry pull", `skipped 1 version of a-value`, `a/1.avsc is version 2 in the registry`, `pulled 2 versions`)
 	w.run(0, "git diff --exit-code schemas/events/a/1.avsc && ! test -e schemas/events/a/2.avsc")
 }
 

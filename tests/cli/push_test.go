@@ -51,14 +51,15 @@ func TestPushNeedsTheDefaultBranchAndTheGate(t *testing.T) {
 	w.write("schemas/events/b/1.avsc", avroRecord("B"))
 	w.commit()
 	w.run(0, "evctl check")
-	w.run(1, "evctl registry push", `a/2.avsc`, `nothing was registered`)
+	w.run(1, "evctl registry push", `skipped schemas/events/a/2.avsc, which fails the check`, `registered 1 of 2`)
+	w.registered("b-value", 1)
 	w.registered("a-value", 1)
 	w.run(0, "evctl check --baseline write")
 	w.run(2, "evctl registry push", `not committed`)
 	w.commit()
 	w.write("README.md", "later")
 	w.commit()
-	w.run(0, "evctl registry push", `registered 2 versions`)
+	w.run(0, "evctl registry push", `registered 1 version at`)
 }
 
 func TestPushOfAFileEditedInPlace(t *testing.T) {

@@ -53,8 +53,7 @@ func (p *puller) folderOf(ctx context.Context, s *pulled) (folder, error) {
 	settings := string(before)
 	var changes []string
 	for _, v := range s.added {
-		number := s.numbers[v.Version]
-		f.files = append(f.files, file{name: strconv.Itoa(number) + v.Format.Ext(), text: readable(v)})
+		f.files = append(f.files, file{name: strconv.Itoa(v.Version) + v.Format.Ext(), text: readable(v)})
 	}
 	if len(s.added) > 0 {
 		changes = append(changes, countVersions(len(s.added)))
@@ -64,13 +63,17 @@ func (p *puller) folderOf(ctx context.Context, s *pulled) (folder, error) {
 		mode, settings = *s.mode, setKey(settings, "mode", s.mode.String())
 		changes = append(changes, "mode "+mode.String())
 	}
+	if p.needsName(ctx, s) {
+		settings = setKey(settings, "remote-name", strconv.Quote(s.theirs))
+		changes = append(changes, "remote name "+s.theirs)
+	}
+	for _, gap := range s.gaps(p.local.Settings(s.name)) {
+		settings = addEntry(settings, "gaps", gap.String(), "- ")
+		changes = append(changes, "gap "+gap.String())
+	}
 	for _, v := range s.added {
-		pins, err := p.pins(v)
-		if err != nil {
-			return f, err
-		}
-		if len(pins) > 0 {
-			settings = addEntry(settings, "references", fmt.Sprintf("%d: [%s]", s.numbers[v.Version], strings.Join(pins, ", ")), "")
+		if pins, _ := p.pins(v); len(pins) > 0 {
+			settings = addEntry(settings, "references", fmt.Sprintf("%d: [%s]", v.Version, strings.Join(pins, ", ")), "")
 		}
 	}
 	broken, err := p.brokenVersions(ctx, s, mode)
@@ -79,7 +82,7 @@ func (p *puller) folderOf(ctx context.Context, s *pulled) (folder, error) {
 	}
 	if len(broken) > 0 {
 		list := strings.ReplaceAll(fmt.Sprint(broken), " ", ", ")
-		evidence := fmt.Sprintf("the registry had accepted version %d of %s before it was pulled", s.versions[len(s.versions)-1].Version, s.theirs)
+		evidence := fmt.Sprintf("the registry had accepted version %d of %s before it was pulled", lastNumber(s.added), s.theirs)
 		settings = addEntry(settings, "retired", fmt.Sprintf("{versions: %s, reason: %q, evidence: %q}", list, "a later version is incompatible", evidence), "- ")
 		changes = append(changes, "retired "+list+", which the latest version breaks")
 	}
@@ -93,16 +96,16 @@ func (p *puller) folderOf(ctx context.Context, s *pulled) (folder, error) {
 	return f, nil
 }
 
-// pins returns the entries of references in subject.yaml for a version.
-func (p *puller) pins(v *evctl.Schema) ([]string, error) {
-	var pins []string
+// pins returns the entries of references in subject.yaml for a version, or else a version
+// that it refers to and that the repository will not have.
+func (p *puller) pins(v *evctl.Schema) (pins []string, missing *evctl.Schema) {
 	for _, name := range slices.Sorted(maps.Keys(v.Refs)) {
-		theirs, version := origin(v.Refs[name])
-		target := p.subjects[theirs]
-		if target == nil || target.numbers[version] == 0 {
-			return nil, fmt.Errorf("version %d refers to version %d of %s, which is deleted or cannot be added to the repository", v.Version, version, theirs)
+		ref := v.Refs[name]
+		target := p.subjects[ref.Subject]
+		if target == nil || target.numbers[ref.Version] == 0 {
+			return nil, ref
 		}
-		pins = append(pins, strconv.Quote(fmt.Sprintf("%s=%s@%d", name, target.name, target.numbers[version])))
+		pins = append(pins, strconv.Quote(fmt.Sprintf("%s=%s@%d", name, target.name, target.numbers[ref.Version])))
 	}
 	return pins, nil
 }
@@ -119,9 +122,9 @@ func (p *puller) brokenVersions(ctx context.Context, s *pulled, mode evctl.Mode)
 	q := decide.NewQuestion(p.cfg, s.name, settings)
 	q.New = s.added[len(s.added)-1]
 	decider := compat.New()
-	for _, old := range slices.Backward(s.versions[:len(s.versions)-1]) {
+	for _, old := range slices.Backward(s.versions) {
 		number := s.numbers[old.Version]
-		if number == 0 || settings.IsRetired(number) {
+		if number == 0 || old.Version >= q.New.Version || settings.IsRetired(number) {
 			continue
 		}
 		q.Old = []*evctl.Schema{old}

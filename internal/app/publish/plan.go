@@ -8,8 +8,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/schema/subjectname"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -24,76 +24,113 @@ type step struct {
 	known   []*evctl.Schema // the subject's versions in the registry before the push
 	version int             // the registry's number, once it is known
 	planned bool            // false while its references are being planned
+	flaw    *flaw           // why no registry can take it, or a step that it needs
 }
+
+// A flaw is a reason why a document cannot be registered.
+type flaw struct{ file, reason, remedy string }
+
+const orRetire = "; if the version is published already, do so in a new version, and retire this one"
 
 // A subjectState is what both sides have of a subject.
 type subjectState struct {
 	name    string
+	local   []*evctl.Schema // none for a file that belongs to no subject
+	latest  *evctl.Schema   // the one that should be the registry's latest, if any
 	remote  []*evctl.Schema
+	deleted []*evctl.Schema // by the registry, after its latest version; read only if something is pending
 	pending []*evctl.Schema // local versions after the newest that the registry has, not planned yet
+	misname string          // the subject's name in the registry, if the template leads to another
 	steps   []*step
 }
 
-// A planner orders the steps of a push: references first, and each subject's versions ascending.
-type planner struct {
+// A Plan is what a push would register: references first, and each subject's versions ascending.
+type Plan struct {
 	matcher
 	cfg      *config.Config
 	local    *dir.Registry
 	remote   sources.Remote
-	subjects map[string]*subjectState
+	names    *sources.Names
+	known    map[string][]*evctl.Schema
+	chosen   []*subjectState
+	subjects map[string]*subjectState // also those that the chosen ones refer to
 	steps    []*step
 }
 
-func plan(ctx context.Context, cfg *config.Config, local *dir.Registry, remote sources.Remote, progress Progress) ([]*step, error) {
-	p := &planner{cfg: cfg, local: local, remote: remote, subjects: map[string]*subjectState{}}
-	names := local.Subjects()
-	states := make([]*subjectState, len(names))
-	err := readEach(ctx, names, progress, func(ctx context.Context, i int) (err error) {
-		states[i], err = p.read(ctx, names[i])
+// NewPlan plans the subjects in known, whose values are their versions in the registry.
+func NewPlan(ctx context.Context, cfg *config.Config, local *dir.Registry, remote sources.Remote, known map[string][]*evctl.Schema) (*Plan, error) {
+	names := slices.Sorted(maps.Keys(known))
+	p := &Plan{cfg: cfg, local: local, remote: remote, names: sources.NamesOf(cfg.Registry.SubjectName, local), known: known,
+		chosen: make([]*subjectState, len(names)), subjects: map[string]*subjectState{}}
+	err := readEach(ctx, names, func(string) {}, func(ctx context.Context, i int) (err error) {
+		p.chosen[i], err = p.read(ctx, names[i])
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	for _, s := range states {
+	for _, s := range p.chosen {
 		p.subjects[s.name] = s
 	}
-	for _, s := range states {
+	for _, s := range p.chosen {
 		if err := p.addPending(ctx, s, nil); err != nil {
 			return nil, err
 		}
 	}
-	return p.steps, nil
+	return p, nil
 }
 
 // read finds the pending versions. An older version that the registry lacks is not
-// among them, since it would become the registry's latest. Of a file edited in place
-// only the current content can be pending.
-func (p *planner) read(ctx context.Context, name string) (*subjectState, error) {
-	remote, err := p.remote.Versions(ctx, name)
-	if err != nil {
-		return nil, err
-	}
+// among them, since it would become the registry's latest; nor is one that somebody has
+// withdrawn there. Of a file edited in place only the current content can be pending.
+func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 	states, err := p.local.States(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	s := &subjectState{name: name, remote: remote}
-	for _, state := range slices.Backward(states) {
-		if p.find(ctx, remote, state.Schema) != nil {
-			break
-		}
-		if s.pending = append(s.pending, state.Schema); p.local.InPlace(name) {
-			break
+	remote, known := p.known[name]
+	if !known {
+		if remote, err = p.remote.Versions(ctx, name); err != nil {
+			return nil, err
 		}
 	}
-	slices.Reverse(s.pending)
+	s := &subjectState{name: name, local: decide.Schemas(states), remote: remote}
+	if s.pending = s.local; p.local.InPlace(name) {
+		s.pending = s.local[max(len(s.local)-1, 0):]
+	}
+	for _, v := range s.pending {
+		if !v.Retired {
+			s.latest = v
+		}
+		if p.find(ctx, remote, v) != nil {
+			s.pending = s.local[slices.Index(s.local, v)+1:]
+		}
+	}
+	if len(s.pending) == 0 {
+		return s, nil
+	}
+	if s.deleted, err = p.remote.DeletedAfter(ctx, name, lastNumber(remote)); err != nil {
+		return nil, err
+	}
+	s.pending = slices.DeleteFunc(slices.Clone(s.pending), func(v *evctl.Schema) bool { return p.find(ctx, s.deleted, v) != nil })
+	if plain := p.names.Plain(name); len(remote) == 0 && p.names.ByRecord() && plain != p.names.Theirs(name) && p.local.Settings(name).RemoteName == "" {
+		versions, err := p.remote.Versions(ctx, exactly(plain))
+		if err != nil && !sources.IsUnreadable(err) {
+			return nil, err
+		}
+		if p.lostName(ctx, s.local, versions) {
+			s.misname = plain
+		}
+	}
 	return s, nil
 }
 
+// exactly returns the subject that the registry knows by a name, whatever the template.
+func exactly(theirs string) string { return subjectname.Escape(theirs, false) + subjectname.Exact }
+
 // addPending plans a subject's pending versions up to last, or all if last is nil.
 // A retired version is planned only as last.
-func (p *planner) addPending(ctx context.Context, s *subjectState, last *evctl.Schema) error {
+func (p *Plan) addPending(ctx context.Context, s *subjectState, last *evctl.Schema) error {
 	for len(s.pending) > 0 {
 		v := s.pending[0]
 		s.pending = s.pending[1:]
@@ -107,56 +144,79 @@ func (p *planner) addPending(ctx context.Context, s *subjectState, last *evctl.S
 	return nil
 }
 
-func (p *planner) add(ctx context.Context, s *subjectState, d document) error {
+func (p *Plan) add(ctx context.Context, s *subjectState, d document) error {
 	isGlue := p.cfg.Registry.Glue != config.Glue{}
 	d.Schema = selfContained(d.Schema, isGlue)
 	next := &step{subject: s.name, schema: d.Schema, known: s.remote, refs: map[string]*step{}}
-	if len(s.remote)+len(s.steps) == 0 {
+	if len(s.steps) > 0 {
+		next.needs(s.steps[len(s.steps)-1])
+	} else if len(s.remote) == 0 {
 		next.mode = new(modeOf(p.cfg, p.local, s.name))
 	}
 	s.steps = append(s.steps, next)
+	if s.misname != "" {
+		next.fail("run evctl registry pull, which writes remote-name into subject.yaml", "the registry has its subject as %s, not as %s", s.misname, p.names.Theirs(s.name))
+	}
 	references := d.references()
 	if len(references) > 0 && isGlue {
-		return usage.Errorf("define the types in the schema itself", "%s refers to other files, and AWS Glue has no references", d.File)
+		next.fail("define the types in the schema itself"+orRetire, "it refers to other files, and AWS Glue has no references")
+		references = nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(references)) {
 		target, err := p.stepOf(ctx, name, references[name])
 		if err != nil {
 			return err
 		}
-		if !target.planned {
-			return usage.Errorf("move the types that refer to each other into one file", "%s and %s are part of a cycle of references, which a registry cannot hold", d.File, target.schema.File)
+		if target == nil {
+			next.fail("refer to a version that the registry has"+orRetire, "it refers to %s, which the registry has deleted or passed over", references[name].File)
+		} else if next.needs(target); target.planned {
+			next.refs[name] = target
 		}
-		next.refs[name] = target
 	}
 	next.planned = true
 	p.steps = append(p.steps, next)
 	return nil
 }
 
-// stepOf returns the step of a referenced document, and plans it if need be. A file that
-// belongs to no subject is registered as serializers do it: under the reference's name
-// for Protobuf and Avro. A $ref is relative, so a JSON Schema goes under its path.
-func (p *planner) stepOf(ctx context.Context, name string, d document) (*step, error) {
-	subject, ok := p.local.SubjectOf(d.File)
-	if !ok || p.subjects[subject] == nil {
+// needs records that another step must be registered first.
+func (s *step) needs(other *step) {
+	if !other.planned {
+		s.fail("move the types that refer to each other into one file"+orRetire, "it is in a cycle of references with %s, which a registry cannot hold", other.schema.File)
+	} else if s.flaw == nil {
+		s.flaw = other.flaw
+	}
+}
+
+func (s *step) fail(remedy, format string, args ...any) {
+	s.flaw = &flaw{s.schema.File, fmt.Sprintf(format, args...), remedy}
+}
+
+// stepOf returns the step of a referenced document, and plans it if need be; nil if it
+// cannot be planned. A file that belongs to no subject is registered as serializers do it:
+// under the reference's name for Protobuf and Avro. A $ref is relative, so a JSON Schema
+// goes under its path.
+func (p *Plan) stepOf(ctx context.Context, name string, d document) (*step, error) {
+	subject, _ := p.local.SubjectOf(d.File)
+	versions, err := p.local.Versions(ctx, subject)
+	if err != nil {
+		return nil, err
+	}
+	shared := !slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return v.File == d.File }) && d.Subject == ""
+	if shared {
 		if d.Format == evctl.JSON {
 			name = d.File
 		}
-		subject = subjectname.Escape(name, false) + subjectname.Exact
+		subject = exactly(name)
 	}
 	s := p.subjects[subject]
 	if s == nil {
-		remote, err := p.remote.Versions(ctx, subject)
-		if err != nil {
+		if s, err = p.read(ctx, subject); err != nil {
 			return nil, fmt.Errorf("%s: %w", d.File, err)
 		}
-		s = &subjectState{name: subject, remote: remote}
 		p.subjects[subject] = s
 	}
 	wanted := d.Schema
 	if d.Subject != "" { // with its own references, as it is registered
-		var err error
 		if wanted, err = p.local.Get(ctx, d.SchemaRef); err != nil {
 			return nil, err
 		}
@@ -166,20 +226,16 @@ func (p *planner) stepOf(ctx context.Context, name string, d document) (*step, e
 	}
 	isWanted := func(other *step) bool { return p.key(ctx, other.schema) == p.key(ctx, wanted) }
 	if !slices.ContainsFunc(s.steps, isWanted) {
-		var err error
 		if v := p.find(ctx, s.pending, wanted); v != nil {
 			err = p.addPending(ctx, s, v)
-		} else if !ok {
+		} else if shared {
 			err = p.add(ctx, s, document{wanted, d.base})
 		}
-		if err != nil {
-			return nil, err
-		}
 	}
-	if at := slices.IndexFunc(s.steps, isWanted); at >= 0 {
+	if at := slices.IndexFunc(s.steps, isWanted); at >= 0 && err == nil {
 		return s.steps[at], nil
 	}
-	return nil, usage.Errorf("refer to a version that the registry has", "%s is referred to, but the registry lacks it and has a later version of %s", d.File, subject)
+	return nil, err
 }
 
 func modeOf(cfg *config.Config, local *dir.Registry, subject string) evctl.Mode {

@@ -1,7 +1,7 @@
 // Package publish copies versions between the repository and a remote registry:
 // [Pull] writes the registry's into the embedded layout, and [Push] registers the
-// repository's. Both match versions by content, never by number, so either may be
-// repeated.
+// repository's. Both match versions by content, so either may be repeated. A [Plan] tells
+// the gate what a push would do.
 package publish
 
 import (
@@ -70,4 +70,12 @@ func (m *matcher) find(ctx context.Context, versions []*evctl.Schema, s *evctl.S
 		}
 	}
 	return nil
+}
+
+// lastNumber returns the number of the last version, or 0.
+func lastNumber(versions []*evctl.Schema) int {
+	if len(versions) == 0 {
+		return 0
+	}
+	return versions[len(versions)-1].Version
 }

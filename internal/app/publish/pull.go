@@ -24,6 +24,8 @@ type pulled struct {
 	name, theirs string
 	versions     []*evctl.Schema
 	mode         *evctl.Mode     // nil if evctl has no such mode
+	deleted      []*evctl.Schema // the deleted versions after them
+	held         []*evctl.Schema // the repository's versions
 	numbers      map[int]int     // local version by remote version
 	added        []*evctl.Schema // the versions that get a file
 }
@@ -33,15 +35,15 @@ type puller struct {
 	matcher
 	cfg      *config.Config
 	local    *dir.Registry
-	remote   sources.Remote
-	names    *names
+	remote   sources.Remote // by the registry's own names
+	names    *sources.Names
 	subjects map[string]*pulled // by the remote name
 	notes    []string
 }
 
 // Pull writes the remote registry's subjects into the embedded layout, and a line for
-// each that changed and a summary to out. It adds versions, and never changes or
-// removes one. If the registry cannot be read to the end, nothing is written.
+// each that changed and a summary to out. It adds versions under the registry's numbers,
+// and never changes or removes one. If the registry cannot be read to the end, nothing is written.
 func Pull(ctx context.Context, cfg *config.Config, out io.Writer, progress Progress) (err error) {
 	if _, err := openRemote(cfg); err != nil {
 		return err
@@ -59,12 +61,12 @@ func Pull(ctx context.Context, cfg *config.Config, out io.Writer, progress Progr
 		return err
 	}
 	defer func() { err = errors.Join(err, close()) }()
-	remote, err := openRemote(cfg, local)
+	remote, err := sources.OpenVerbatim(cfg.Registry)
 	if err != nil {
 		return err
 	}
 	p := &puller{cfg: cfg, local: local, remote: remote, subjects: map[string]*pulled{},
-		names: newNames(sources.NamesOf(cfg.Registry.SubjectName, local), local.Subjects())}
+		names: sources.NamesOf(cfg.Registry.SubjectName, local)}
 	if err := p.read(ctx, progress); err != nil {
 		return err
 	}
@@ -102,15 +104,15 @@ func (p *puller) read(ctx context.Context, progress Progress) error {
 	}
 	others := map[string]bool{}
 	var wanted []string
-	for _, theirs := range slices.Backward(all) { // of names that differ in case, the lower-case one comes first
-		if _, fits := p.names.naming.Ours(theirs); fits {
+	for _, theirs := range all {
+		if _, fits := p.names.Ours(theirs); fits {
 			wanted = append(wanted, theirs)
 		} else {
 			others[theirs] = true
 		}
 	}
 	if len(wanted) == 0 && len(all) > 0 {
-		return usage.Errorf("correct registry.subject-name in evctl.yaml", "none of the registry's subjects, such as %s, fits %s", all[0], p.names.naming)
+		return usage.Errorf("correct registry.subject-name in evctl.yaml", "none of the registry's subjects, such as %s, fits %s", all[0], p.cfg.Registry.SubjectName)
 	}
 	for len(wanted) > 0 {
 		batch, err := p.readSubjects(ctx, wanted, progress)
@@ -121,7 +123,7 @@ func (p *puller) read(ctx context.Context, progress Progress) error {
 		for _, s := range batch {
 			for _, v := range s.versions {
 				for _, name := range slices.Sorted(maps.Keys(v.Refs)) {
-					if theirs, _ := origin(v.Refs[name]); others[theirs] {
+					if theirs := v.Refs[name].Subject; others[theirs] {
 						delete(others, theirs)
 						wanted = append(wanted, theirs)
 					}
@@ -137,18 +139,12 @@ func (p *puller) read(ctx context.Context, progress Progress) error {
 
 func (p *puller) readSubjects(ctx context.Context, wanted []string, progress Progress) ([]*pulled, error) {
 	var batch []*pulled
-	var labels []string
 	for _, theirs := range wanted {
-		name, ok := p.names.assign(theirs)
-		if !ok {
-			p.notef("skipped %s: no folder can have this name", theirs)
-			continue
-		}
-		batch, labels = append(batch, &pulled{name: name, theirs: theirs, numbers: map[int]int{}}), append(labels, theirs)
+		batch = append(batch, &pulled{theirs: theirs, numbers: map[int]int{}})
 		p.subjects[theirs] = batch[len(batch)-1]
 	}
 	notes := make([]string, len(batch))
-	err := readEach(ctx, labels, progress, func(ctx context.Context, i int) (err error) {
+	err := readEach(ctx, wanted, progress, func(ctx context.Context, i int) (err error) {
 		notes[i], err = batch[i].read(ctx, p.remote)
 		return err
 	})
@@ -157,14 +153,20 @@ func (p *puller) readSubjects(ctx context.Context, wanted []string, progress Pro
 }
 
 func (s *pulled) read(ctx context.Context, remote sources.Remote) (note string, err error) {
-	versions, err := remote.Versions(ctx, s.name)
-	if sources.IsUnknownFormat(err) {
+	versions, err := remote.Versions(ctx, s.theirs)
+	switch {
+	case sources.IsUnreadable(err):
 		return fmt.Sprintf("skipped %s: %v", s.theirs, err), nil
+	case err != nil:
+		return "", err
+	case len(versions) == 0:
+		return fmt.Sprintf("skipped %s: the registry returns no version under this name", s.theirs), nil
 	}
-	if s.versions = versions; err != nil || len(versions) == 0 {
+	s.versions = versions
+	if s.deleted, err = remote.DeletedAfter(ctx, s.theirs, lastNumber(versions)); err != nil {
 		return "", err
 	}
-	mode, word, err := remote.Mode(ctx, s.name)
+	mode, word, err := remote.Mode(ctx, s.theirs)
 	switch {
 	case err == nil:
 		s.mode = &mode
@@ -180,15 +182,28 @@ func (s *pulled) read(ctx context.Context, remote sources.Remote) (note string, 
 func (p *puller) folders(ctx context.Context) ([]folder, error) {
 	var subjects []*pulled
 	for _, theirs := range slices.Sorted(maps.Keys(p.subjects)) {
-		s := p.subjects[theirs]
-		writable, err := p.number(ctx, s)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", theirs, err)
-		}
-		if writable {
+		if s := p.subjects[theirs]; len(s.versions) > 0 {
 			subjects = append(subjects, s)
 		}
 	}
+	if err := p.name(ctx, subjects); err != nil {
+		return nil, err
+	}
+	differs := false
+	for _, s := range subjects {
+		if err := p.number(ctx, s); err != nil {
+			return nil, fmt.Errorf("%s: %w", s.theirs, err)
+		}
+		if note := p.otherNumbers(ctx, s.held, s.versions); note != "" && p.isEmbedded(s) {
+			differs = true
+			p.notef("warning: %s", note)
+		}
+	}
+	if differs {
+		p.notef("%s", renumber)
+	}
+	p.skipUnpinned(subjects)
+	subjects = slices.DeleteFunc(subjects, func(s *pulled) bool { return !p.isEmbedded(s) || len(s.held)+len(s.added) == 0 })
 	var folders []folder
 	for _, s := range subjects {
 		f, err := p.folderOf(ctx, s)
@@ -200,40 +215,4 @@ func (p *puller) folders(ctx context.Context) ([]folder, error) {
 		}
 	}
 	return folders, nil
-}
-
-// number gives the remote versions their local numbers, which have no gaps. A version
-// is added only if it can come last: nothing later is local yet, and it has the
-// subject's format. It reports whether the subject belongs in the embedded layout.
-func (p *puller) number(ctx context.Context, s *pulled) (bool, error) {
-	local, err := p.local.Versions(ctx, s.name)
-	if err != nil || len(s.versions) == 0 {
-		return false, err
-	}
-	format, next, folder := s.versions[len(s.versions)-1].Format, 1, path.Join(p.root(), s.name)
-	embedded := !sources.Layout(p.cfg).Excludes(folder)
-	if len(local) > 0 {
-		last := local[len(local)-1]
-		format, next, embedded = last.Format, last.Version+1, path.Dir(last.File) == folder
-	}
-	first := 0
-	for i, v := range s.versions {
-		if have := p.find(ctx, local, v); have != nil {
-			s.numbers[v.Version], first = have.Version, i+1
-		} else if v.Format != format || !embedded {
-			first = i + 1
-		}
-	}
-	s.added = s.versions[first:]
-	for i, v := range s.added {
-		s.numbers[v.Version] = next + i
-	}
-	switch missing := countVersions(len(s.versions) - len(s.numbers)); {
-	case len(s.versions) == len(s.numbers):
-	case embedded:
-		p.notef("skipped %s of %s: older than a local version, or in another format", missing, s.theirs)
-	default:
-		p.notef("skipped %s of %s: the subject is excluded, or has another layout", missing, s.theirs)
-	}
-	return embedded, nil
 }

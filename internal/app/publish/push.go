@@ -12,125 +12,185 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// ErrRefused means that the registry rejects a schema.
-var ErrRefused = errors.New("the registry refuses it")
-
-// GateFamilies returns the rule families that must pass before a push.
-func GateFamilies() []string { return []string{"parse", "schema", "compat", "registry", "exception"} }
+// A Result says why a push left the registry behind the repository.
+type Result struct {
+	Gated    bool    // a failing finding is about something that the registry does not have
+	Refusals []error // versions that the registry refuses, or that cannot become its latest
+}
 
 // Push registers the work tree's versions that the registry lacks, and writes a line for
-// each and a summary to out, also if it stops halfway. A refused version holds up only the
-// versions that depend on it. The caller runs the gate first.
-func Push(ctx context.Context, cfg *config.Config, dryRun bool, out io.Writer, progress Progress) (err error) {
+// each and a summary to out, also if it stops halfway. failing are the findings that fail
+// the gate. A version that fails or is refused holds back only those that depend on it.
+func Push(ctx context.Context, cfg *config.Config, failing []evctl.Finding, dryRun bool, out io.Writer, progress Progress) (_ Result, err error) {
 	if _, err := openRemote(cfg); err != nil {
-		return err
+		return Result{}, err
 	}
 	local, close, err := sources.OpenLocal(ctx, cfg)
 	if err != nil {
-		return err
+		return Result{}, err
 	}
 	defer func() { err = errors.Join(err, close()) }()
 	remote, err := openRemote(cfg, local)
 	if err != nil {
-		return err
+		return Result{}, err
 	}
 	entries, err := accepted.Read(os.DirFS(cfg.Root), accepted.Folder(cfg))
 	if err != nil {
-		return err
+		return Result{}, err
 	}
-	p := &pusher{cfg: cfg, local: local, remote: remote, names: sources.NamesOf(cfg.Registry.SubjectName, local), breaks: entries.Entries, out: out}
-	if p.steps, err = plan(ctx, cfg, local, remote, progress); err != nil {
-		return err
+	plan, err := readPlan(ctx, cfg, local, remote, local.Subjects(), progress)
+	if err != nil {
+		return Result{}, err
 	}
+	p := &pusher{Plan: plan, breaks: entries.Entries, out: out}
 	for _, f := range local.Unchecked(nil, nil) {
 		if f.Severity == evctl.Error {
-			escape.Linef(out, "skipped %s: %s: %s", f.Key, f.Position, f.Message)
+			p.sayf("skipped %s: %s: %s", f.Key, f.Position, f.Message)
 		}
 	}
-	switch {
+	failing = slices.DeleteFunc(slices.Clone(failing), func(f evctl.Finding) bool { return p.isRegistered(ctx, f) })
+	p.Gated = len(failing) > 0
+	agrees := p.compareLatest(ctx, plan)
+	switch admitted := p.admit(failing); {
+	case len(p.steps) == 0 && agrees && !p.Gated:
+		p.sayf("nothing to register: %s is up to date with %s", sources.Host(cfg.Registry), text.Count(len(local.Subjects()), "subject", "subjects"))
 	case len(p.steps) == 0:
-		escape.Linef(out, "nothing to register: %s is up to date with %s", sources.Host(cfg.Registry), text.Count(len(local.Subjects()), "subject", "subjects"))
-		return nil
+		p.sayf("nothing to register at %s", sources.Host(cfg.Registry))
 	case dryRun:
-		return p.predict(ctx)
+		err = p.predict(ctx, admitted)
+	default:
+		err = p.register(ctx, admitted, progress)
 	}
-	return p.register(ctx, progress)
+	return p.Result, err
+}
+
+// readPlan reads subjects from the registry, and plans them.
+func readPlan(ctx context.Context, cfg *config.Config, local *dir.Registry, remote sources.Remote, subjects []string, progress Progress) (*Plan, error) {
+	versions := make([][]*evctl.Schema, len(subjects))
+	err := readEach(ctx, subjects, progress, func(ctx context.Context, i int) (err error) {
+		versions[i], err = remote.Versions(ctx, subjects[i])
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	known := map[string][]*evctl.Schema{}
+	for i, subject := range subjects {
+		known[subject] = versions[i]
+	}
+	return NewPlan(ctx, cfg, local, remote, known)
 }
 
 // A pusher carries out a plan.
 type pusher struct {
-	cfg    *config.Config
-	local  *dir.Registry
-	remote sources.Remote
-	names  *sources.Names
+	*Plan
+	Result
 	breaks Breaks
-	steps  []*step
 	out    io.Writer
 }
 
-func (p *pusher) register(ctx context.Context, progress Progress) error {
+func (p *pusher) sayf(format string, args ...any) { escape.Linef(p.out, format, args...) }
+
+func (p *pusher) refuse(f evctl.Finding) {
+	p.Refusals = append(p.Refusals, usage.Errorf(f.Remedy, "%s: %s", f.Position.File, f.Message))
+}
+
+// compareLatest reports whether the latest versions agree in the subjects of a plan that have
+// nothing to register, and says where they do not.
+func (p *pusher) compareLatest(ctx context.Context, plan *Plan) bool {
+	agrees := true
+	for _, s := range plan.chosen {
+		if len(s.steps) > 0 || plan.agrees(ctx, s) {
+			continue
+		}
+		agrees = false
+		if f, stuck := plan.stuck(ctx, s); stuck {
+			p.refuse(f)
+		} else {
+			p.sayf("warning: the repository lacks the latest version of %s, version %d; evctl registry pull adds it", p.names.Theirs(s.name), lastNumber(s.remote))
+		}
+	}
+	return agrees
+}
+
+// register goes on after an error for as long as the registry can be read: the error may
+// concern one subject, such as a missing permission.
+func (p *pusher) register(ctx context.Context, steps []*step, progress Progress) error {
 	var failures []error
 	var held []*step
-	done := 0
-	for i, s := range p.steps {
-		name := p.names.Theirs(s.subject)
-		if at := slices.IndexFunc(held, func(h *step) bool { return h.subject == s.subject || s.refersTo(h) }); at >= 0 {
-			escape.Linef(p.out, "skipped %s, which must follow %s", s.schema.File, held[at].schema.File)
+	var repeated []string // subjects in which the registry answered with an earlier version
+	newest, done := map[string]int{}, 0
+	for i, s := range steps {
+		if p.waits(s, held) {
 			held = append(held, s)
 			continue
 		}
-		progress(fmt.Sprintf("registering version %d of %d", i+1, len(p.steps)))
+		name := p.names.Theirs(s.subject)
+		progress(fmt.Sprintf("registering version %d of %d", i+1, len(steps)))
 		refusal, err := s.run(ctx, p.remote)
 		switch {
 		case err != nil:
-			p.summarize(done)
-			return fmt.Errorf("register %s in %s: %w", s.schema.File, name, err)
+			failures, held = append(failures, fmt.Errorf("register %s in %s: %w", s.schema.File, name, err)), append(held, s)
+			if _, err := p.remote.Versions(ctx, s.subject); err != nil {
+				p.summarize(done)
+				return errors.Join(failures...)
+			}
 		case refusal != "":
-			failures, held = append(failures, fmt.Errorf("register %s in %s: %w: %s", s.schema.File, name, ErrRefused, refusal)), append(held, s)
+			p.Refusals = append(p.Refusals, fmt.Errorf("register %s in %s: the registry refuses it: %s", s.schema.File, name, refusal))
+			held = append(held, s)
 		default:
 			done++
-			escape.Linef(p.out, "registered %s as version %d of %s%s", s.schema.File, s.version, name, s.creates())
+			p.sayf("registered %s as version %d of %s%s", s.schema.File, s.version, name, s.creates())
+			if newest[s.subject] = max(newest[s.subject], lastNumber(s.known), s.version); s.version < newest[s.subject] {
+				repeated = append(repeated, s.subject)
+			}
 		}
 	}
 	p.summarize(done)
+	after, err := readPlan(ctx, p.cfg, p.local, p.remote, repeated, progress)
+	if err = errors.Join(append(failures, err)...); err != nil {
+		return err
+	}
+	p.compareLatest(ctx, after)
 	blocked, err := p.blocked(ctx, held)
 	p.advise(blocked)
-	return errors.Join(append(failures, err)...)
+	return err
 }
 
 func (p *pusher) summarize(done int) {
 	if host := sources.Host(p.cfg.Registry); done < len(p.steps) {
-		escape.Linef(p.out, "registered %d of %s at %s; the next push continues", done, countVersions(len(p.steps)), host)
+		p.sayf("registered %d of %s at %s; the next push tries the rest again", done, countVersions(len(p.steps)), host)
 	} else {
-		escape.Linef(p.out, "registered %s at %s", countVersions(done), host)
+		p.sayf("registered %s at %s", countVersions(done), host)
 	}
 }
 
 // predict lists the plan. The gate has asked the registry about every version, except where
 // an accepted break is in the way.
-func (p *pusher) predict(ctx context.Context) error {
-	for _, s := range p.steps {
-		escape.Linef(p.out, "would register %s in %s%s", s.schema.File, p.names.Theirs(s.subject), s.creates())
+func (p *pusher) predict(ctx context.Context, steps []*step) error {
+	for _, s := range steps {
+		p.sayf("would register %s in %s%s", s.schema.File, p.names.Theirs(s.subject), s.creates())
 	}
-	escape.Linef(p.out, "would register %s at %s", countVersions(len(p.steps)), sources.Host(p.cfg.Registry))
-	blocked, err := p.blocked(ctx, p.steps)
+	p.sayf("would register %s at %s", countVersions(len(steps)), sources.Host(p.cfg.Registry))
+	blocked, err := p.blocked(ctx, steps)
 	if err != nil {
 		return err
 	}
 	var refused []blockage
 	for _, b := range blocked {
 		s := b.last
-		if checker, ok := p.remote.(sources.DryRunner); !ok || len(s.known) == 0 || slices.ContainsFunc(p.steps, s.refersTo) {
-			escape.Linef(p.out, "the registry may refuse %s, and cannot be asked in advance", s.schema.File)
+		if checker, ok := p.remote.(sources.DryRunner); !ok || len(s.known) == 0 || slices.ContainsFunc(steps, s.refersTo) {
+			p.sayf("the registry may refuse %s, and cannot be asked in advance", s.schema.File)
 		} else if refuses, reason, err := checker.WouldRefuse(ctx, s.subject, s.submission()); err != nil {
 			return err
 		} else if refuses {
-			escape.Linef(p.out, "the registry would refuse %s: %s", s.schema.File, reason)
+			p.sayf("the registry would refuse %s: %s", s.schema.File, reason)
 		} else {
 			continue
 		}
@@ -163,6 +223,9 @@ func (s *step) submission() *evctl.Schema {
 	schema.Subject, schema.Refs = s.subject, map[string]*evctl.Schema{}
 	for name, target := range s.refs {
 		schema.Refs[name] = &evctl.Schema{SchemaRef: evctl.SchemaRef{Subject: target.subject, Version: target.version}}
+		if target.version == 0 {
+			schema.Refs[name] = &evctl.Schema{File: target.schema.File}
+		}
 	}
 	return &schema
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/confluent"
 )
 
@@ -19,6 +20,12 @@ func IsNotAsked(err error) bool { return errors.Is(err, confluent.ErrNotAsked) }
 
 // IsUnknownFormat reports whether an error means that evctl cannot read a remote subject's format.
 func IsUnknownFormat(err error) bool { return errors.Is(err, confluent.ErrUnknownFormat) }
+
+// IsUnreadable reports whether an error concerns one remote subject alone: its name, its
+// format or a reference.
+func IsUnreadable(err error) bool {
+	return IsUnknownFormat(err) || errors.Is(err, evctl.ErrNotFound)
+}
 
 // confluentBackend is any registry with the API of Confluent Schema Registry.
 type confluentBackend struct{}
@@ -35,7 +42,7 @@ func (confluentBackend) host(c config.Registry) string {
 	return strings.Join(hosts, ", ")
 }
 
-func (confluentBackend) open(c config.Registry, names *Names) (Remote, error) {
+func (confluentBackend) open(c config.Registry, names registry.Namer) (Remote, error) {
 	client, err := confluent.Open(confluent.Config{
 		URLs: c.URLs(), Name: c.Name, Context: c.Context, Namer: names,
 	}.Environment(os.Getenv))

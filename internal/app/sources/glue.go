@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/glue"
 )
 
@@ -24,11 +25,16 @@ func (glueBackend) configured(c config.Registry) bool { return c.Glue != config.
 
 func (glueBackend) host(c config.Registry) string { return "glue:" + cmp.Or(c.Glue.Registry, c.Name) }
 
-func (glueBackend) open(c config.Registry, names *Names) (Remote, error) {
+func (glueBackend) open(c config.Registry, names registry.Namer) (Remote, error) {
 	return glueClient{glue.Open(glue.Config{Name: c.Name, Registry: c.Glue.Registry, Region: c.Glue.Region, Namer: names})}, nil
 }
 
 type glueClient struct{ *glue.Registry }
+
+// DeletedAfter returns nothing: Glue keeps no deleted version.
+func (glueClient) DeletedAfter(context.Context, string, int) ([]*evctl.Schema, error) {
+	return nil, nil
+}
 
 // CheckpointNote returns a note if a remote registry compares new versions of a subject
 // with fewer versions than its transitive mode suggests. Only Glue has checkpoints.

@@ -17,9 +17,11 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// NoSubjectKnown is the key of the finding that a remote registry knows no subject of
-// the repository under any strategy, which is expected before the first push.
-const NoSubjectKnown = "remote-registry"
+// The keys of the finding that a remote registry knows no subject of the repository.
+const (
+	NoSubjectKnown = "remote-registry" // under any strategy, which is expected before the first push
+	OtherStrategy  = "subject-name"    // under the configured strategy, but under another
+)
 
 // Names applies a subject name strategy: a template with {subject}, {topic} or {record}.
 type Names struct {
@@ -47,13 +49,19 @@ func NamesOf(template string, locals ...*dir.Registry) *Names {
 // Theirs returns the remote registry's name of a subject.
 func (n *Names) Theirs(subject string) string {
 	at := slices.IndexFunc(n.locals, func(r *dir.Registry) bool { return r.SettingsPosition(subject, "").File != "" })
+	if at >= 0 && n.locals[at].Settings(subject).RemoteName != "" {
+		return n.locals[at].Settings(subject).RemoteName
+	}
 	if at < 0 || !n.needsLocal() || strings.HasSuffix(subject, subjectname.Exact) {
-		return n.fallback().Theirs(subject)
+		return n.Plain(subject)
 	}
 	name := subjectname.Unescape(subject)
 	record, topic := name, name
-	if strings.Contains(n.template, "{record}") {
-		record = recordName(n.locals[at], subject)
+	if n.ByRecord() {
+		record = subject
+		if s, err := n.locals[at].Get(context.Background(), evctl.SchemaRef{Subject: subject}); err == nil { // reads local files only
+			record = cmp.Or(RecordName(context.Background(), s), subject)
+		}
 		topic = strings.TrimSuffix(name, "-"+record)
 	}
 	topic = cmp.Or(n.locals[at].Topic(subject), topic)
@@ -62,17 +70,20 @@ func (n *Names) Theirs(subject string) string {
 
 // Ours is the inverse of Theirs; false for a name that does not fit.
 func (n *Names) Ours(theirs string) (string, bool) {
-	if n.needsLocal() {
-		if subject, ok := n.inverse()[theirs]; ok {
-			return subject, true
-		}
+	if subject, ok := n.inverse()[theirs]; ok && (n.needsLocal() || n.Plain(subject) != theirs) {
+		return subject, true
 	}
 	return n.fallback().Ours(theirs)
 }
 
-func (n *Names) needsLocal() bool {
-	return strings.Contains(n.template, "{topic}") || strings.Contains(n.template, "{record}")
-}
+// Plain returns the remote name that follows from a subject's own name, without its
+// settings and content.
+func (n *Names) Plain(subject string) string { return n.fallback().Theirs(subject) }
+
+// ByRecord reports whether the content of a subject decides its remote name.
+func (n *Names) ByRecord() bool { return strings.Contains(n.template, "{record}") }
+
+func (n *Names) needsLocal() bool { return strings.Contains(n.template, "{topic}") || n.ByRecord() }
 
 // fallback is the naming of subjects that the repository does not have.
 func (n *Names) fallback() registry.Naming {
@@ -105,18 +116,13 @@ func (n *Names) Near(subject string, listed []string) []string {
 	return near[:min(len(near), 3)]
 }
 
-// recordName returns the name that serializers use for a subject's latest version: the
-// full name of the Avro type or Protobuf message, or the title of a JSON Schema.
-func recordName(local *dir.Registry, subject string) string {
-	ctx := context.Background() // reads local files only
-	s, err := local.Get(ctx, evctl.SchemaRef{Subject: subject})
-	if err != nil {
-		return subject
-	}
+// RecordName returns the name that serializers use for a schema: the full name of the
+// Avro type or Protobuf message, or the title of a JSON Schema. It is empty if there is none.
+func RecordName(ctx context.Context, s *evctl.Schema) string {
 	switch s.Format {
 	case evctl.Avro:
 		if parsed, err := avro.Parse(s); err == nil {
-			return cmp.Or(parsed.Root.Name, subject)
+			return parsed.Root.Name
 		}
 	case evctl.Protobuf:
 		if file, err := protobuf.Compile(ctx, s); err == nil {
@@ -126,11 +132,18 @@ func recordName(local *dir.Registry, subject string) string {
 		}
 	default:
 		if doc, err := jsondoc.Parse(s.File, s.Text); err == nil {
-			return cmp.Or(doc.Root.TextOf("title"), subject)
+			return doc.Root.TextOf("title")
 		}
 	}
-	return subject
+	return ""
 }
+
+// verbatim is the naming under which a subject has the registry's own name.
+type verbatim struct{}
+
+func (verbatim) Theirs(subject string) string { return subject }
+
+func (verbatim) Ours(theirs string) (string, bool) { return theirs, true }
 
 // DetectNaming returns the template under which a remote registry knows the most local
 // subjects. If it knows none, the endings of its names decide; "" means no answer.

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -24,7 +25,7 @@ func backends() []backend {
 type backend interface {
 	configured(config.Registry) bool
 	// open makes a client without sending a request. Credentials come from the environment.
-	open(config.Registry, *Names) (Remote, error)
+	open(config.Registry, registry.Namer) (Remote, error)
 	// host names the registry in reports, without credentials.
 	host(config.Registry) string
 	admin(c config.Registry, name string) Admin
@@ -39,6 +40,9 @@ type Remote interface {
 	// RemoteSubjects lists all subjects by the registry's own names, sorted, whether or
 	// not they fit the subject name template.
 	RemoteSubjects(ctx context.Context) ([]string, error)
+	// DeletedAfter returns the deleted versions above a number that the registry still
+	// knows, ascending.
+	DeletedAfter(ctx context.Context, subject string, version int) ([]*evctl.Schema, error)
 	// Register adds a version unless the subject has it, and returns its number or why the
 	// registry refuses it. A refused version has a number if the registry keeps it.
 	// mode is nil unless the subject is new.
@@ -72,6 +76,10 @@ func OpenRemote(c config.Registry, locals ...*dir.Registry) (Remote, error) {
 	return nil, nil
 }
 
+// OpenVerbatim returns a client that takes and returns the registry's own subject names.
+// A remote registry must be configured.
+func OpenVerbatim(c config.Registry) (Remote, error) { return backendOf(c).open(c, verbatim{}) }
+
 // Host names the configured remote registry in reports. It is empty if there is none.
 func Host(c config.Registry) string {
 	if b := backendOf(c); b != nil {
@@ -89,7 +97,7 @@ func ResolveRemote(ctx context.Context, cfg *config.Config, name string, ref evc
 		return nil, usage.Errorf("want "+cfg.Registry.Name+":"+ref.String(), "%s:%s: the configured registry is %s", name, ref, cfg.Registry.Name)
 	}
 	var locals []*dir.Registry
-	if NamesOf(cfg.Registry.SubjectName).needsLocal() {
+	if hasLocal(cfg) && cfg.Root != "" {
 		local, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
 		if err != nil {
 			return nil, usage.Wrap(err, "evctl config verify")
