@@ -19,6 +19,8 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"github.com/go-jose/go-jose/v4"
 	"golang.org/x/sync/singleflight"
+
+	urlpassword "github.com/evctl/evctl/internal/text/password"
 )
 
 // Limits of the requests to an issuer.
@@ -53,7 +55,7 @@ type keys struct {
 }
 
 func newIssuer(o Options) (*issuer, error) {
-	if u, err := url.Parse(o.Issuer); err != nil || !isProtected(u) || u.User != nil {
+	if u, err := url.Parse(o.Issuer); err != nil || !isProtected(u) || u.User != nil || urlpassword.Misread(o.Issuer) {
 		return nil, fmt.Errorf("%w: the OIDC issuer must be an https:// URL without credentials, or http:// on loopback", fs.ErrInvalid)
 	}
 	if o.Audience == "" || o.Users == "" {
