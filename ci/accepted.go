@@ -22,9 +22,8 @@ import (
 type acceptedBreaks struct {
 	accepted.Set
 	accepted.Outcome
-	isNew  map[*accepted.Entry]bool   // the base branch lacks the entry in this form
-	gone   accepted.Set               // the entries that the change deletes or edits
-	merges map[*accepted.Entry]string // see mergeOf
+	isNew map[*accepted.Entry]bool // the base branch lacks the entry in this form
+	gone  accepted.Set             // the entries that the change deletes or edits
 	// subjects are those of the new and the deleted entries. The run judges them, changed or not.
 	subjects []string
 }
@@ -39,7 +38,7 @@ func (r *run) readAccepted() error {
 	if err != nil {
 		return err
 	}
-	r.accepted = acceptedBreaks{Set: *set, isNew: map[*accepted.Entry]bool{}, merges: map[*accepted.Entry]string{}}
+	r.accepted = acceptedBreaks{Set: *set, isNew: map[*accepted.Entry]bool{}}
 	if r.base != nil {
 		folder = accepted.Folder(r.base)
 	}

@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -130,12 +128,5 @@ func (r *run) statesBefore(ctx context.Context, m pastMove, depth int) ([]*evctl
 	if !then.InPlace(subject) || subject == m.subject {
 		return nil, nil
 	}
-	former, err := r.formerStates(ctx, then, m.before, subject, m.message, depth)
-	if m.returned && len(former) > 0 {
-		// A message that its file used was no event of its own, so its name is free again.
-		if file, err := r.compiler.CompilePublished(ctx, former[len(former)-1]); err == nil && file.Used()[protoreflect.FullName(m.message)] {
-			return nil, nil
-		}
-	}
-	return former, err
+	return r.formerStates(ctx, then, m.before, subject, m.message, depth)
 }

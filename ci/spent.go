@@ -1,7 +1,9 @@
 package ci
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -12,43 +14,63 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// spent reports whether the base branch has had a break since it got the entry for it.
+// spent reports whether the base branch has had a break since the entry for it was made.
 func (r *run) spent(ctx context.Context, s *sides, e *accepted.Entry, f evctl.Finding) (bool, error) {
-	hasContent := func(v *evctl.Schema) bool { return contentdigest.Of(ctx, r.compiler, v).At(placeOf(f)) == f.Digest }
-	if familyOf(f) != "compat" || !s.current.InPlace(f.Subject) {
-		return r.spentInFiles(ctx, s, e, f, hasContent)
-	}
-	states, err := s.git.States(ctx, f.Subject)
-	states = slices.DeleteFunc(states, func(state dir.State) bool { return state.Commit == "" || !hasContent(state.Schema) })
-	if len(states) == 0 {
+	since, err := r.baseOf(ctx, e)
+	if since == "" || since == r.scope.tip {
 		return false, err
 	}
-	merged, err := r.mergeOf(ctx, e)
-	return slices.ContainsFunc(states, func(state dir.State) bool { return !git.Precedes(ctx, r.scope.repo, state.Commit, merged) }), err
+	hasContent := func(v *evctl.Schema) bool { return contentdigest.Of(ctx, r.compiler, v).At(placeOf(f)) == f.Digest }
+	if familyOf(f) != "compat" || !s.current.InPlace(f.Subject) {
+		return r.spentInFiles(ctx, s, since, f, hasContent)
+	}
+	states, err := s.git.States(ctx, f.Subject)
+	for i, state := range states {
+		end := states[min(i+1, len(states)-1)].Commit
+		if end != "" && end != since && hasContent(state.Schema) && !git.Precedes(ctx, r.scope.repo, end, since) {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// baseOf returns the commit of the base branch at which an entry was made. If the branch lacks
+// that commit, the merge of the entry's file stands for it. It is empty if neither is there.
+func (r *run) baseOf(ctx context.Context, e *accepted.Entry) (string, error) {
+	if e.Base == r.scope.tip || e.Base != "" && git.Precedes(ctx, r.scope.repo, e.Base, r.scope.tip) {
+		return e.Base, nil
+	}
+	if r.scope.tip == "" || r.accepted.isNew[e] {
+		return "", nil
+	}
+	revisions, err := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, e.File, "")
+	if len(revisions) == 0 { // the change renames the entry
+		return "", cmp.Or(err, fmt.Errorf("%s names a commit that the base branch lacks, so keep its file's name", e.ID))
+	}
+	return revisions[0].Commit, nil
 }
 
 // spentInFiles is spent for a break that leaves no state behind once it is undone: a removal, an
-// edit or a version file. It takes each commit since the entry's merge for a change of the base
-// branch. A commit at which the subject was elsewhere cannot be judged, and counts.
-func (r *run) spentInFiles(ctx context.Context, s *sides, e *accepted.Entry, f evctl.Finding, hasContent func(*evctl.Schema) bool) (bool, error) {
-	merged, err := r.mergeOf(ctx, e)
-	if err != nil {
-		return false, err
-	}
+// edit or a version file. It takes each commit since the entry's for a change of the base branch.
+// If the subject's files have moved, the earlier commits cannot be judged, and count.
+func (r *run) spentInFiles(ctx context.Context, s *sides, since string, f evctl.Finding, hasContent func(*evctl.Schema) bool) (bool, error) {
 	published, err := s.git.Versions(ctx, f.Subject)
 	if err != nil {
 		return false, err
 	}
 	published = slices.Concat(published, s.git.Unnumbered(ctx, f.Subject))
-	files := []string{f.Position.File}
+	files, referred := []string{f.Position.File}, []string{}
 	for _, v := range published {
 		files = append(files, v.File)
+		for _, ref := range v.Refs {
+			referred = append(referred, cmp.Or(ref.File, v.File))
+		}
 	}
-	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, merged, []string{discover.CommonFolder(files)})
+	commits, err := git.Touching(ctx, r.scope.repo, r.scope.tip, since, append(referred, discover.CommonFolder(files)))
 	if err != nil {
 		return false, err
 	}
-	for _, commit := range append(commits, merged) {
+	for _, commit := range append(commits, since) {
 		tree, err := git.ReadFiles(r.scope.repo, commit)
 		if err != nil {
 			return false, err
@@ -69,43 +91,10 @@ func (r *run) spentInFiles(ctx context.Context, s *sides, e *accepted.Entry, f e
 		isUndone := func(v *evctl.Schema) bool {
 			return familyOf(f) == "compat" && !slices.ContainsFunc(published, dir.State{Schema: v}.Same) && hasContent(v)
 		}
-		if len(versions) == 0 || slices.ContainsFunc(edits, isEdit) || slices.ContainsFunc(slices.Concat(versions, then.Unnumbered(ctx, f.Subject)), isUndone) {
+		moved, returned := commit == since && len(versions) == 0 && len(published) > 0, len(versions) > 0 && len(published) == 0
+		if moved || returned || slices.ContainsFunc(edits, isEdit) || slices.ContainsFunc(slices.Concat(versions, then.Unnumbered(ctx, f.Subject)), isUndone) {
 			return true, nil
 		}
 	}
 	return false, nil
-}
-
-// mergeOf returns the first commit at which the base branch had the entry's decision as often
-// as now. Moving, rewriting, copying or restoring a file makes no new decision.
-func (r *run) mergeOf(ctx context.Context, e *accepted.Entry) (merged string, _ error) {
-	if commit, known := r.accepted.merges[e]; known {
-		return commit, nil
-	}
-	count := 0
-	for _, other := range r.accepted.Entries {
-		if !r.accepted.isNew[other] && other.DecidesAs(e) {
-			count++
-		}
-	}
-	var files []string
-	for step := (git.Step{Parent: r.scope.tip}); step.Parent != ""; {
-		tree, err := git.ReadFiles(r.scope.repo, step.Parent)
-		if err != nil {
-			return "", err
-		}
-		holders, err := e.Holders(tree)
-		if err != nil {
-			return "", err
-		}
-		files = union(files, holders)
-		if step, err = git.LastStep(ctx, r.scope.repo, step.Parent, files); err != nil {
-			return "", err
-		}
-		if len(holders) >= count {
-			merged = step.Commit
-		}
-	}
-	r.accepted.merges[e] = merged
-	return merged, nil
 }

@@ -66,7 +66,7 @@ func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
 		entries, _ := filepath.Glob(filepath.Join(r.root, "evctl.accepted", "*"))
 		entry := "evctl.accepted/" + filepath.Base(entries[0])
 		text := r.read(entry)
-		r.commit(direct, enum("1, 2")).commit(direct, enum("1")).commit(entry, "").commit(entry, text).commit("copy/"+entry, text)
+		r.commit(direct, enum("1, 2")).commit(direct, enum("1")).commit(entry, "").commit("evctl.accepted/a.yaml", text).commit("evctl.accepted/b.yaml", text)
 		if out, err := r.branch("change").commit(direct, enum("1, 2")).run(); code(out, err) != ExitFindings {
 			t.Errorf("got %v, %v", names(out), err)
 		}
@@ -86,6 +86,21 @@ func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
 				t.Errorf("got %v, %v; want exit %d", names(out), err, want)
 			}
 			r.commit(direct, enum("1"))
+		}
+	})
+	t.Run("a subject that returns", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}/{version}.json"}]`, "s/o/1.0.0.json", enum("1"), "s/p/1.json", enum("1"))
+		r.commit("s/o/1.0.0.json", "").approve("s/o/1.1.0.json", enum("2"))
+		if out, err := r.branch("change").commit("s/o/1.1.0.json", enum("2")).run(); code(out, err) != ExitClean {
+			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+	t.Run("a file that latest refers to", func(t *testing.T) {
+		r := newRepo(t).commit("evctl.yaml", withApprover+`schemas: [{path: "s/{subject}/{version}.json"}]`, "s/o/1.json", enum("1"),
+			"s/o/latest.json", `{"$ref": "../../lib/kind.json"}`, shared, enum("1"))
+		r.approve(shared, enum("1, 2")).commit(shared, enum("1, 2")).commit(shared, enum("1"))
+		if out, err := r.branch("change").commit(shared, enum("1, 2")).run(); code(out, err) != ExitFindings {
+			t.Errorf("got %v, %v", names(out), err)
 		}
 	})
 	t.Run("a push to the base branch", func(t *testing.T) {

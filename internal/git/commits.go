@@ -27,22 +27,6 @@ func LastSteps(ctx context.Context, r *Repo, limit int, pathspecs []string) ([]S
 	return steps, nil
 }
 
-// LastStep returns the newest commit on the first-parent history of tip that changed one of
-// the files. The step is empty if there is none, and so is the parent of a root commit.
-func LastStep(ctx context.Context, r *Repo, tip string, files []string) (Step, error) {
-	out, err := r.line(ctx, append([]string{"rev-list", "--first-parent", "-n", "1", tip, "--"}, files...)...)
-	switch {
-	case err != nil:
-		return Step{}, failure("read the history of "+strings.Join(files, ", "), err)
-	case out == "":
-		return Step{}, nil
-	case r.cutAt(out):
-		return Step{}, cutOff(strings.Join(files, ", "))
-	}
-	parent, _, err := r.lookup(ctx, out+"^")
-	return Step{out, parent}, err
-}
-
 // Changes returns the files that the commit changed.
 func (s Step) Changes(ctx context.Context, r *Repo) ([]Change, error) {
 	out, err := r.run(ctx, "diff-tree", "-r", "--raw", "-z", "--no-abbrev", "-M", s.Parent, s.Commit, "--")

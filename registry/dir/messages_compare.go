@@ -152,6 +152,11 @@ func changedTypes(before, after *subject) (findings []evctl.Finding) {
 	}
 	for i, topic := range topics {
 		was, is := before.message.typedOn(topic), after.message.typedOn(topic)
+		for _, old := range before.message.topics { // a new topic takes the place of those that are left
+			if !slices.ContainsFunc(before.message.topics, topic.Same) && !slices.ContainsFunc(topics, old.Same) {
+				was = append(was, before.message.typedOn(old)...)
+			}
+		}
 		if len(was) == 0 || slices.ContainsFunc(topics[:i], topic.Same) {
 			continue
 		}

@@ -20,15 +20,24 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 	if r.history == nil || r.history.commit == "" {
 		return nil, nil
 	}
-	place := r.layout.root()
+	places := []string{r.layout.root()}
 	if s.pattern != nil {
-		place = s.pattern.base()
+		places = []string{s.pattern.base()}
 	}
-	removals, err := r.removalsIn(ctx, cmp.Or(place, "."), "")
-	if errors.As(err, new(*git.Error)) { // version files need no history
-		err = nil
+	for _, m := range r.matchers {
+		if s.inPlace() && !m.inPlace { // it may have had versions under another entry
+			places = append(places, m.base())
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(removals), func(gone removal) bool { return gone.subject != cmp.Or(s.family, s.name) }), err
+	var removals []removal
+	for _, place := range slices.Compact(slices.Sorted(slices.Values(places))) {
+		found, err := r.removalsIn(ctx, cmp.Or(place, "."), "")
+		if err != nil && !errors.As(err, new(*git.Error)) { // version files need no history
+			return nil, err
+		}
+		removals = append(removals, found...)
+	}
+	return slices.DeleteFunc(removals, func(gone removal) bool { return gone.subject != cmp.Or(s.family, s.name) }), nil
 }
 
 // restored reports a new version that differs from a deleted one of the same name. Where only

@@ -19,7 +19,7 @@ type Run struct {
 	SameChange bool            // the base branch lets a change approve its own entries
 	New        map[*Entry]bool // the entries that the base branch lacks in this form
 	Landed     bool            // the change is the last commit of the base branch
-	// Spent reports whether the base branch has had a break since it got the entry.
+	// Spent reports whether the base branch has had a break since the entry was made.
 	Spent func(*Entry, evctl.Finding) bool
 	// Complete reports whether the run would have found a recorded finding.
 	Complete func(Record) bool
@@ -136,7 +136,7 @@ func (e *Entry) refusal(b Break, run Run) (why string, waits bool) {
 		return "it waits for an approver: " + e.DecideCommand(), true
 	case !run.New[e] && (b.Inherited || run.Landed && !run.Spent(e, *b.Finding)): // settled under the approvers and consumers of its time
 		return "", false
-	case !run.New[e] && (e.Decision != exceptions.Approved || run.Spent(e, *b.Finding)):
+	case !run.New[e] && e.Decision != exceptions.Approved, !b.Inherited && e.Decision == exceptions.Approved && run.Spent(e, *b.Finding):
 		return "it belongs to an earlier change", false
 	}
 	if problems := e.problems(run); len(problems) > 0 {

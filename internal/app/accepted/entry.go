@@ -46,6 +46,7 @@ type Entry struct {
 	Version    int    `yaml:"version"`
 	Reason     string `yaml:"reason"`
 	AcceptedAt string `yaml:"accepted_at"`
+	Base       string `yaml:"base"` // the base branch's commit at that time
 	// The owner and the decision are empty if the base branch named no approvers.
 	Owner     string              `yaml:"owner"`
 	Decision  exceptions.Decision `yaml:"decision"`
@@ -145,6 +146,7 @@ func (e *Entry) faults() (faults []evctl.Finding) {
 	need(e.Version == 1, "unsupported version: want version: 1", "version")
 	need(strings.TrimSpace(e.Reason) != "", "reason is missing: say why the break is intended", "reason")
 	need(isDay(e.AcceptedAt), "accepted_at must be a date as YYYY-MM-DD", "accepted_at")
+	need(e.Base == "" || isHex(e.Base, 40) || isHex(e.Base, 64), "base must be the full id of a commit", "base")
 	switch e.Decision {
 	case "", exceptions.Pending:
 	case exceptions.Approved, exceptions.Denied:
@@ -196,31 +198,7 @@ func (e *Entry) finding(rule evctl.Rule, key, message string, args ...any) evctl
 
 // decision is what an entry says, without its name and its reason.
 func (e *Entry) decision() string {
-	return fmt.Sprintf("%q", []any{e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
-}
-
-// DecidesAs reports whether two entries hold the same decision about the same findings.
-func (e *Entry) DecidesAs(other *Entry) bool { return e.decision() == other.decision() }
-
-// Holders returns the files with the entry's decision, in any folder of accepted breaks,
-// since the configuration may have moved.
-func (e *Entry) Holders(fsys fs.FS) (files []string, err error) {
-	err = fs.WalkDir(fsys, ".", func(folder string, d fs.DirEntry, err error) error {
-		if err != nil || !d.IsDir() || d.Name() != discover.AcceptedFolder {
-			return err
-		}
-		set, err := Read(fsys, folder)
-		if err != nil {
-			return err
-		}
-		for _, other := range set.Entries {
-			if other.DecidesAs(e) {
-				files = append(files, other.File)
-			}
-		}
-		return nil
-	})
-	return files, err
+	return fmt.Sprintf("%q", []any{e.Base, e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
 }
 
 // Without returns the entries for which the other set has none with the same decision about

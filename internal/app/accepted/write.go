@@ -40,10 +40,13 @@ func (r Record) String() string {
 }
 
 // Write adds an entry to the repository, and sets its ID and File. The id is made of the
-// content and of the base commit, so that no other change chooses it.
+// content, which names the base commit, so that no other change chooses it.
 func Write(cfg *config.Config, e *Entry, base string, now time.Time) error {
 	text := fmt.Sprintf("# An intended break, recorded by evctl accept. It covers only these findings, and never expires.\n"+
 		"version: 1\nreason: %q\naccepted_at: %s\n", e.Reason, day(now))
+	if base != "" {
+		text += fmt.Sprintf("base: %q\n", base)
+	}
 	if e.Decision != "" {
 		text += fmt.Sprintf("owner: %q\ndecision: %s\n", e.Owner, e.Decision)
 	}
@@ -52,7 +55,7 @@ func Write(cfg *config.Config, e *Entry, base string, now time.Time) error {
 		fmt.Fprintf(&records, "  - %s\n", r)
 	}
 	text += "findings:\n" + records.String()
-	e.ID = "AB-" + contentdigest.Sum(base, text)[:8]
+	e.ID = "AB-" + contentdigest.Sum(text)[:8]
 	e.File = path.Join(Folder(cfg), e.ID+".yaml")
 	if _, faults := parse(e.File, []byte(text)); len(faults) > 0 {
 		return fmt.Errorf("the entry was not written, because it could not be read back: %s", faults[0].Message)
