@@ -96,7 +96,14 @@ func move(ctx context.Context, source, target client, want *snapshot, o Options)
 
 // copyTo writes a snapshot, reads it back, and returns the number of versions that it added.
 func copyTo(ctx context.Context, target client, want *snapshot, progress Progress) (int, error) {
-	scopes := slices.Sorted(maps.Keys(want.settings))
+	w, scopes := writer{client: target, want: want}, slices.Sorted(maps.Keys(want.settings))
+	_, subjects, err := list(ctx, target)
+	if err == nil && len(subjects) == 0 { // an empty store has no conflicts, so it is marked at once
+		err = w.mark(ctx)
+	}
+	if err != nil {
+		return 0, err
+	}
 	have, err := read(ctx, target, scopes, progress)
 	if err != nil {
 		return 0, err
@@ -105,7 +112,7 @@ func copyTo(ctx context.Context, target client, want *snapshot, progress Progres
 		return 0, usage.Wrap(listError("nothing was copied, because of conflicts", found), "import into an empty store, or delete the conflicting versions permanently")
 	}
 	want.adapt(have)
-	w := writer{client: target, want: want, have: have}
+	w.have = have
 	if err = w.write(ctx, progress); err == nil {
 		have, err = read(ctx, target, scopes, progress)
 	}
