@@ -18,7 +18,7 @@ func avroParts(s *evctl.Schema) ([][]byte, error) {
 		return nil, err
 	}
 	types := avroTypes{}
-	root := types.hoist(AvroDocument(respell(doc.Root)))
+	root := types.hoist(AvroDocument(respell(doc.Root)), false)
 	if avro.IsProtocol(doc.Root) {
 		parsed, err := avro.Parse(s)
 		if err != nil {
@@ -30,7 +30,7 @@ func avroParts(s *evctl.Schema) ([][]byte, error) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Refs)) {
 		if ref, err := jsondoc.Parse(name, s.Refs[name].Text); err == nil {
-			types.hoist(AvroDocument(respell(ref.Root)))
+			types.hoist(AvroDocument(respell(ref.Root)), false)
 		}
 	}
 	return types.reach(root, [][]byte{root.Canonical()}), nil
@@ -45,19 +45,20 @@ func holdsTypes(member string) bool {
 }
 
 // hoist replaces the declarations in a form by their names, and drops the property
-// that Java's code generator adds to strings and maps, and a null doc.
-func (t avroTypes) hoist(n *jsondoc.Node) *jsondoc.Node {
+// that Java's code generator adds to strings and maps, a null doc, and the name of a type
+// that has none in Avro. With field, n is a field or a list of fields.
+func (t avroTypes) hoist(n *jsondoc.Node, field bool) *jsondoc.Node {
 	for i, item := range n.Items {
-		n.Items[i] = t.hoist(item)
+		n.Items[i] = t.hoist(item, field)
 	}
+	named := slices.Contains(avroNamed, n.TextOf("type"))
 	n = &jsondoc.Node{Kind: n.Kind, Bool: n.Bool, Text: n.Text, Items: n.Items,
 		Members: slices.DeleteFunc(slices.Clone(n.Members), func(m jsondoc.Member) bool {
-			return m.Name == "avro.java.string" || m.Name == "doc" && m.Value.Kind == jsondoc.Null
+			return m.Name == "avro.java.string" || m.Name == "doc" && m.Value.Kind == jsondoc.Null || m.Name == "name" && !named && !field
 		})}
-	named := slices.Contains(avroNamed, n.TextOf("type"))
 	for i, m := range n.Members {
 		if holdsTypes(m.Name) {
-			n.Members[i].Value = t.hoist(m.Value)
+			n.Members[i].Value = t.hoist(m.Value, m.Name == "fields")
 		} else if m.Name == "aliases" {
 			slices.SortFunc(m.Value.Items, func(a, b *jsondoc.Node) int { return strings.Compare(a.Text, b.Text) })
 		}

@@ -43,6 +43,7 @@ func TestSame(t *testing.T) {
 		"a validation rule": {evctl.Protobuf, texts{ruled(".min_len = 2")}, texts{ruled(".min_len = 5")}, false},
 		"a rule respelled":  {evctl.Protobuf, texts{ruled(".min_len = 2")}, texts{ruled(" = {min_len: 2}")}, true},
 		"java string":       {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","avro.java.string":"String"}`)}, true},
+		"named primitive":   {evctl.Avro, texts{record(`"int"`)}, texts{record(`{"type":"int","name":"n"}`)}, true},
 		"java map":          {evctl.Avro, texts{record(`{"type":"map","values":"int"}`)}, texts{record(`{"avro.java.string":"String","type":"map","values":"int"}`)}, true},
 		"logical type":      {evctl.Avro, texts{record(`"string"`)}, texts{record(`{"type":"string","logicalType":"uuid"}`)}, false},
 		"default":           {evctl.Avro, texts{record(`"int","default":1`)}, texts{record(`"int","default":2`)}, false},
