@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/registry/server/internal/schematext"
 )
 
 // Check compares a request with one version, with Latest or, if number is 0, with the
@@ -51,6 +52,12 @@ func (p *proposal) history() []Entry {
 	})
 }
 
+// tolerates reports whether the profile admits an invalid schema. A wrong default counts
+// as none, so the comparison refuses it where a reader would need it.
+func (c *Catalog) tolerates(config Config, s *evctl.Schema) bool {
+	return c.semantics(config).Profile == evctl.Generated && schematext.HasOnlyWrongDefaults(s)
+}
+
 // judge asks the Decider. Only a compatible verdict without an error finding passes.
 func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema, config Config) (Verdict, error) {
 	mode, err := parseLevel(config.Level)
@@ -64,7 +71,7 @@ func (c *Catalog) judge(ctx context.Context, history []Entry, next *evctl.Schema
 		history = history[max(len(history)-1, 0):]
 	}
 	change := evctl.Change{New: next, Mode: mode, Semantics: c.semantics(config), Published: true}
-	change.Semantics.RootOnly = true
+	change.Semantics.RootOnly, change.Semantics.Tolerant = true, change.Semantics.Tolerant || c.tolerates(config, next)
 	for _, e := range history {
 		old, err := c.Source(ctx, e)
 		if err != nil {

@@ -134,7 +134,7 @@ func (c *Catalog) propose(ctx context.Context, b basis, r Request) (_ *proposal,
 	err = c.parse(ctx, p, importing)
 	if errors.Is(err, schematext.ErrInvalid) && p.sent != nil {
 		// Other registries accept what evctl finds invalid, and the producers of such a schema keep its id.
-		if importing && (content.Type == "PROTOBUF" || json.Valid(p.source.Text)) || c.known(ctx, p, *content) != nil {
+		if importing && (content.Type == "PROTOBUF" || json.Valid(p.source.Text)) || c.tolerates(b.config, p.source) || c.known(ctx, p, *content) != nil {
 			return p, nil
 		}
 		for range c.twins(ctx, p, p.versions) {

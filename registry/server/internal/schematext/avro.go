@@ -34,6 +34,16 @@ func canonicalAvro(s *evctl.Schema, root *jsondoc.Node, normalize bool) (string,
 	return string(guid.Print(evctl.Avro, sorted(doc.Root, true))), nil
 }
 
+// HasOnlyWrongDefaults reports whether an Avro schema is invalid by its defaults alone.
+func HasOnlyWrongDefaults(s *evctl.Schema) bool {
+	if s.Format != evctl.Avro {
+		return false
+	}
+	parsed, err := avro.Parse(s)
+	return err == nil && parsed.Protocol == nil && len(parsed.Faults) > 0 &&
+		!slices.ContainsFunc(parsed.Faults, func(fault *avro.Error) bool { return !strings.HasSuffix(fault.Path, "/default") })
+}
+
 // holdsTypes reports whether a member of a type or field holds types or fields.
 func holdsTypes(member string) bool {
 	return member == "type" || member == "items" || member == "values" || member == "fields"
