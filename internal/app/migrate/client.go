@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 )
 
 // A client calls the source or the target. Its transport supplies the address.
@@ -128,12 +129,15 @@ type recorder struct {
 func (w *recorder) Header() http.Header    { return w.header }
 func (w *recorder) WriteHeader(status int) { w.status = status }
 
-func subjectPath(subject string) string { return "/subjects/" + url.PathEscape(subject) }
+// segment escapes a name in a path. Karapace reads a plain + as a space.
+func segment(name string) string { return strings.ReplaceAll(url.PathEscape(name), "+", "%2B") }
+
+func subjectPath(subject string) string { return "/subjects/" + segment(subject) }
 
 // scopePath returns the path of a config or a mode. The scope "" is the whole registry.
 func scopePath(kind, scope string) string {
 	if scope == "" {
 		return "/" + kind
 	}
-	return "/" + kind + "/" + url.PathEscape(scope)
+	return "/" + kind + "/" + segment(scope)
 }

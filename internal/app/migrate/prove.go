@@ -43,6 +43,14 @@ func prove(ctx context.Context, source, target client, want *snapshot, progress 
 			changed = append(changed, fmt.Sprintf("%s has id %d, but %s would get: %s", k, v.ID, form.producer, reason))
 			break
 		}
+		// The source may have printed the text anew, so a producer's text may differ from it.
+		v.Text += " "
+		err := target.call(ctx, http.MethodPost, subjectPath(k.subject), v.content, nil)
+		if reason, refused := refusal(err); refused {
+			want.notef("%s keeps its id only for a producer that sends exactly the source's text: %s", k, reason)
+		} else if err != nil {
+			return nil, err
+		}
 		progress("looking versions up", i+1, len(keys))
 	}
 	return changed, nil

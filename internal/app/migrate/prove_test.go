@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"testing"
@@ -89,6 +90,31 @@ func TestSubjectsThatNeedTheProfile(t *testing.T) {
 		must(t, target, `PUT /config/dropped {"profile": null}`, "PUT /config"+scope+` {"profile": "generated"}`)
 		if out, err := run(t, source, target); err != nil || strings.Contains(out, "needs the profile") {
 			t.Errorf("with the profile at %q: %s%v", scope, out, err)
+		}
+	}
+}
+
+func TestWhatKarapaceMakesOfASchema(t *testing.T) {
+	const proto, entry = `, "schemaType": "PROTOBUF"`, `syntax = "proto3"; message M { repeated AEntry a = 1; message AEntry { string key = 1; string value = 2; } }`
+	source := open(t, t.TempDir(), register("a+b", `{"type": "integer"}`, `, "schemaType": "JSON"`), register("entry", entry, proto),
+		register("map", `syntax = "proto3"; message M { map<string, string> a = 1; }`, proto),
+		`PUT /mode/invalid {"mode": "IMPORT"}`, register("invalid", `syntax = "proto3"; message M { int32 a = 0; }`, proto+`, "id": 9`))
+	target := open(t, t.TempDir())
+	out, err := run(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		path, _ := url.QueryUnescape(r.URL.EscapedPath())
+		r.URL.Path, r.URL.RawPath = path, ""
+		source.ServeHTTP(w, r)
+	}), target)
+	if err != nil || strings.Count(out, "keeps its id only") != 1 || !strings.Contains(out, "invalid version 1 keeps its id only") {
+		t.Fatalf("%s%v", out, err)
+	}
+	_, descriptor := send(source, "GET /schemas/ids/3/schema?format=serialized")
+	for id, request := range map[string]string{
+		`"id":1,`: register("a+b", `{"type": "string", "type": "integer"}`, `, "schemaType": "JSON"`),
+		`"id":2,`: register("entry", descriptor, proto),
+	} {
+		if _, answer := send(target, request); !strings.Contains(answer, id) {
+			t.Errorf("%s: %s", request, answer)
 		}
 	}
 }

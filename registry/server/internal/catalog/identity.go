@@ -65,13 +65,15 @@ func (s *Schema) hasText(other Content) bool {
 }
 
 // twins yields the versions that hold the proposed schema, whatever their metadata: those with
-// its exact text, then those that print alike, then those with its structure. A subject may hold
-// one structure under several ids, and this order keeps each producer with its own.
+// its exact text, then those that print alike, then those with its structure, then those that Karapace
+// made of it. A subject may hold one structure under several ids, and this order keeps each producer with its own.
 func (c *Catalog) twins(ctx context.Context, p *proposal, versions []Entry) iter.Seq[Entry] {
+	reduced := sync.OnceValue(func() *Schema { return c.reduced(ctx, p) })
 	tests := []func(*Schema) bool{
 		func(s *Schema) bool { return s.hasText(p.sent.Content) },
 		func(s *Schema) bool { return s.textDigest == p.textDigest && p.decodesWith(s) },
-		func(s *Schema) bool { return c.sameStructure(ctx, p, s) && p.decodesWith(s) },
+		func(s *Schema) bool { return c.sameStructure(ctx, p.sent, s) && p.decodesWith(s) },
+		func(s *Schema) bool { return reduced() != nil && c.sameStructure(ctx, reduced(), s) },
 	}
 	if p.normalize { // the request stands for its normal form
 		tests[0], tests[1] = tests[1], tests[0]
@@ -89,16 +91,27 @@ func (c *Catalog) twins(ctx context.Context, p *proposal, versions []Entry) iter
 	}
 }
 
+// reduced returns the proposed schema as Karapace stores it, or nil if that loses nothing.
+func (c *Catalog) reduced(ctx context.Context, p *proposal) *Schema {
+	source := *p.source
+	source.Text = []byte(p.request.Text)
+	text, differs := schematext.AsKarapaceStores(ctx, &source)
+	if !differs {
+		return nil
+	}
+	return &Schema{Context: p.sent.Context, Content: Content{Type: p.sent.Type, Text: text, References: p.sent.References}}
+}
+
 // sameStructure also asks for the same references, so that a new version can move to others.
 // A proposal may have none: a serializer of generated classes writes them out.
-func (c *Catalog) sameStructure(ctx context.Context, p *proposal, s *Schema) bool {
+func (c *Catalog) sameStructure(ctx context.Context, sent, s *Schema) bool {
 	sorted := func(refs []Reference) []schematext.Reference {
 		return schematext.NormalizeReferences(textReferences(refs))
 	}
-	if s.Type != p.sent.Type || len(p.sent.References) > 0 && !slices.Equal(sorted(s.References), sorted(p.sent.References)) {
+	if s.Type != sent.Type || len(sent.References) > 0 && !slices.Equal(sorted(s.References), sorted(sent.References)) {
 		return false
 	}
-	proposed, err := c.structure(ctx, p.sent)
+	proposed, err := c.structure(ctx, sent)
 	if err != nil {
 		return false
 	}
