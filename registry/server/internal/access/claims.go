@@ -1,7 +1,9 @@
 package access
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +14,13 @@ import (
 type claims struct {
 	values map[string]any
 	expiry time.Time
+}
+
+// UnmarshalJSON keeps the text of numbers: as floats, two large ids could be equal.
+func (c *claims) UnmarshalJSON(data []byte) error {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	return decoder.Decode(&c.values)
 }
 
 // caller returns the token's bearer, with the rights of all users whose claims the token has.
@@ -30,7 +39,11 @@ func (c *claims) caller(d *directory) *caller {
 
 func (c *claims) hasAll(wanted map[string]string) bool {
 	for name, want := range wanted {
-		if !holds(claim(c.values, name), want) {
+		value := claim(c.values, name)
+		if list, ok := value.(string); ok && (name == "scope" || name == "scp") && slices.Contains(strings.Fields(list), want) {
+			continue // OAuth separates scopes by spaces; in other claims a space belongs to the value
+		}
+		if !holds(value, want) {
 			return false
 		}
 	}
@@ -57,6 +70,8 @@ func holds(value any, want string) bool {
 	switch value := value.(type) {
 	case string:
 		return value == want
+	case json.Number:
+		return value.String() == want
 	case bool:
 		return strconv.FormatBool(value) == want
 	case []any:

@@ -108,7 +108,7 @@ func (i *issuer) verify(ctx context.Context, token string) (*claims, error) {
 		return nil, err
 	}
 	c := &claims{expiry: verified.Expiry}
-	if err := verified.Claims(&c.values); err != nil {
+	if err := verified.Claims(c); err != nil {
 		return nil, err
 	}
 	k.verified.put(sum, c)

@@ -67,6 +67,8 @@ func withIssuer(t *testing.T, o Options) (*provider, *Guard) {
 	for name, user := range map[string]users.User{
 		"payments": {Claims: map[string]string{"groups": "payments"}, Write: []string{"payment.*"}},
 		"bot":      {Claims: map[string]string{"sub": "bot", "verified": "true"}, Write: []string{"bot.*"}},
+		"number":   {Claims: map[string]string{"team": "12345678"}, Write: []string{"number"}},
+		"scope":    {Claims: map[string]string{"scope": "sr.write"}, Write: []string{"scope"}},
 		"nested":   {Claims: map[string]string{"realm_access.roles": "a"}, Write: []string{"nested"}},
 		"dotted":   {Claims: map[string]string{"https://example.com/team": "a"}, Write: []string{"dotted"}},
 	} {
@@ -93,6 +95,8 @@ func TestClaims(t *testing.T) {
 		{"order.a", ``, 403}, // the user ops of the file is someone else
 		{"payment.a", `"groups":["Payments","payments2"]`, 403}, {"payment.a", `"groups":null,"sub":"payments"`, 403},
 		{"bot.a", `"sub":"bot","verified":true`, 200}, {"payment.a", `"sub":"bot","verified":true`, 200}, {"bot.a", `"sub":"bot"`, 403},
+		{"number", `"team":12345678`, 200}, {"number", `"team":[1,12345678]`, 200}, {"number", `"team":12345678.5`, 403},
+		{"scope", `"scope":"openid sr.write"`, 200}, {"scope", `"scope":"sr.writer"`, 403}, {"payment.a", `"groups":"former payments"`, 403},
 		{"nested", `"realm_access":{"roles":["a"]}`, 200}, {"dotted", `"https://example.com/team":"a"`, 200},
 		{"payment.a", `"aud":"other"`, 401}, {"payment.a", `"aud":null`, 401}, {"payment.a", `"iss":"https://example.com"`, 401},
 		{"payment.a", `"exp":1000`, 401}, {"payment.a", `"exp":null`, 401}, {"payment.a", `"nbf":9000000000`, 401},
