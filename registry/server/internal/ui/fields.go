@@ -2,10 +2,12 @@ package ui
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl/internal/schema/fieldlist"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -56,40 +58,43 @@ type match struct {
 // maxMatchingFields bounds the names that are shown for one match.
 const maxMatchingFields = 5
 
+// searchTimeout bounds the parsing for one search, with its waits for the budget. The next search goes on from there.
+const searchTimeout = 2 * time.Second
+
 // search finds readable versions: all that have the query as their id or GUID, and of each subject
 // the newest one with a field whose name contains the query. The id of a deleted version still resolves.
 func (s *site) search(ctx context.Context, list *subjectList) error {
 	query := strings.ToLower(strings.TrimSpace(list.Query))
 	id, _ := strconv.Atoi(query)
-	return s.run(ctx, func(ctx context.Context) error {
-		entries, err := s.catalog.Entries(ctx, ":*:", catalog.WithDeleted, false)
-		if err != nil {
-			return err
+	entries, err := s.catalog.Entries(ctx, ":*:", catalog.WithDeleted, false)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
+	defer cancel()
+	found := map[string]bool{}
+	for _, e := range slices.Backward(onlyReadable(ctx, entries)) {
+		if id > 0 && e.ID == id || e.GUID == query {
+			list.ByID = append(list.ByID, match{Entry: e})
 		}
-		found := map[string]bool{}
-		for _, e := range slices.Backward(onlyReadable(ctx, entries)) {
-			if id > 0 && e.ID == id || e.GUID == query {
-				list.ByID = append(list.ByID, match{Entry: e})
-			}
-			if found[e.Subject] || e.Deleted && !list.Deleted || ctx.Err() != nil {
-				continue
-			}
-			if names, err := s.matchingFields(ctx, e.Schema, query); err != nil {
-				return err
-			} else if names != nil {
-				list.ByField, found[e.Subject] = append(list.ByField, match{e, names}), true
-			}
+		if found[e.Subject] || e.Deleted && !list.Deleted {
+			continue
 		}
-		slices.Reverse(list.ByID)
-		slices.Reverse(list.ByField)
-		return nil
-	})
+		if names, err := s.matchingFields(ctx, e.Schema, query); err != nil {
+			list.Unsearched++
+		} else if names != nil {
+			list.ByField, found[e.Subject] = append(list.ByField, match{e, names}), true
+		}
+	}
+	slices.Reverse(list.ByID)
+	slices.Reverse(list.ByField)
+	return nil
 }
 
 // matchingFields parses a schema for the first search only.
 func (s *site) matchingFields(ctx context.Context, schema *catalog.Schema, query string) (names []string, _ error) {
 	all, err := schema.Memo("ui field names", func() (all []byte, _ error) {
-		if err := s.catalog.Reserve(ctx, len(schema.Text)); err != nil {
+		if err := cmp.Or(ctx.Err(), s.catalog.Reserve(ctx, len(schema.Text))); err != nil {
 			return nil, err
 		}
 		groups, _ := fieldsOf(schema.Content) // a text that does not parse has no field to find

@@ -19,6 +19,7 @@ type subjectList struct {
 	Matches, Total int
 	Previous, Next int // page numbers; 0 if there is none
 	ByID, ByField  []match
+	Unsearched     int // versions whose fields there was no time to read
 }
 
 type subjectRow struct {
