@@ -46,7 +46,7 @@ func (m *metrics) write(w http.ResponseWriter, c *catalog.Catalog) {
 	subjects, schemas := c.Counts()
 	fmt.Fprintln(&out, declare("subjects", "gauge", "Subjects in the registry."), subjects)
 	fmt.Fprintln(&out, declare("schemas", "gauge", "Schema ids in the registry."), schemas)
-	fmt.Fprintln(&out, declare("last_id", "gauge", "The highest id that any context has given out."), c.LastGiven())
+	fmt.Fprintln(&out, declare("last_id", "gauge", "The highest id counter of all contexts."), c.LastGiven())
 	health, bit := c.Health(), map[bool]int{true: 1}
 	fmt.Fprintln(&out, declare("store_away", "gauge", "1 while the store cannot be read."), bit[health.Away])
 	fmt.Fprintln(&out, declare("store_diverged", "gauge", "1 while the store lacks changes that this server knows."), bit[health.Diverged])

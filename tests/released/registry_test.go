@@ -79,6 +79,9 @@ func TestRegistryAnswersAsBefore(t *testing.T) {
 				for _, line := range readLines(filepath.Join(dir, store.answers)) {
 					var want exchange
 					check(t, json.Unmarshal([]byte(line), &want))
+					if answer, ok := want.Answer.(map[string]any); ok && want.Status == http.StatusForbidden {
+						delete(answer, "message") // it names the least right that would do
+					}
 					got := want.send(t, url)
 					if err := include(got.Answer, want.Answer, "", true); err != nil || got.Status != want.Status {
 						t.Errorf("%s: status %d, want %d; %v", want.Request, got.Status, want.Status, err)

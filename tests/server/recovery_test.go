@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -74,15 +75,23 @@ func TestStoreGoesBack(t *testing.T) {
 			n.must(h.register(n, "lost", 1))
 			n.must(h.register(n, "purged", 1))
 			n.must(h.purge(n, "purged"))
+			n.must(n.register(":.team:purged", avro("team")))
+			n.must(n.purge("/subjects/:.team:purged"))
 			sql(statements)
 			n.wantGauge("store_diverged", 1)
 			h.wantReadsOnly(n, "lost")
 			eventually(t, "the log names the last id", func() bool { return strings.Contains(n.printed(), "last_id=3") })
 
-			registry(t, "import", n.address(), "--store", url)
-			h.wantReadsOnly(n, "lost")
-			n.restart()
+			file, recovered := filepath.Join(t.TempDir(), "backup"), pgtest.Shared(t).Database(t)
+			if err := os.WriteFile(file, []byte(n.must(n.get("/backup")).body), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			registry(t, "restore", file, "--store", recovered)
+			n = serve(t, "--store", recovered)
 			n.must(h.register(n, "next", 1))
+			if r := n.register(":.team:next", avro("next")); r.version().ID != 2 {
+				t.Errorf("%v, want id 2", r)
+			}
 			h.verify(t, cluster{n})
 		})
 	}

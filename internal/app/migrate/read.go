@@ -100,6 +100,7 @@ func list(ctx context.Context, c client) (prefixes, subjects []string, err error
 			}
 		}
 	}
+	delete(roots, unfinished) // the target keeps that scope's settings for itself
 	return slices.Collect(maps.Keys(roots)), slices.Sorted(maps.Keys(found)), nil
 }
 

@@ -16,6 +16,7 @@ const (
 	smallSchemas = 1 << 20
 	largeSchemas = 2 << 20
 	largeBodies  = 32 << 20
+	spareBodies  = 16 << 20
 	largeAnswers = 32 << 20
 	maxWait      = 15 * time.Second // for each budget; a connection allows 30 s for the body
 )
@@ -31,11 +32,11 @@ func newBudget(size int) *budget { return &budget{size, semaphore.NewWeighted(in
 // A request takes from these in their order, and from only one of the two for schemas,
 // so no two requests wait for each other.
 type budgets struct {
-	bodies, small, large, answers *budget
+	bodies, spare, small, large, answers *budget
 }
 
 func newBudgets() budgets {
-	return budgets{newBudget(largeBodies), newBudget(smallSchemas), newBudget(largeSchemas), newBudget(largeAnswers)}
+	return budgets{newBudget(largeBodies), newBudget(spareBodies), newBudget(smallSchemas), newBudget(largeSchemas), newBudget(largeAnswers)}
 }
 
 // A share is what a request holds of a budget.
@@ -77,6 +78,17 @@ func (s *share) take(ctx context.Context, of *budget, bytes int) error {
 	return nil
 }
 
+// grow enlarges a share if that needs no wait.
+func (s *share) grow(of *budget, bytes int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !of.free.TryAcquire(int64(max(bytes-s.bytes, 0))) {
+		return false
+	}
+	s.of, s.bytes = of, max(bytes, s.bytes)
+	return true
+}
+
 // Reserve waits until the request may parse so many bytes of schemas, until its Visit is closed.
 func (c *Catalog) Reserve(ctx context.Context, bytes int) error {
 	v := visitOf(ctx)
@@ -93,21 +105,41 @@ func (c *Catalog) Reserve(ctx context.Context, bytes int) error {
 // must not wait for the budget while it holds them.
 func (c *Catalog) reserveFor(ctx context.Context, b basis, r Request) error {
 	v := visitOf(ctx)
-	if v == nil {
+	if v == nil || b.textOnly {
 		return nil
 	}
-	bytes, _ := peek(c, func(s *state) (int, error) {
-		largest, history, seen := len(r.Text), 0, map[*Schema]bool{}
-		referred := s.referredBytes(contextOf(b.subject), r.References, seen)
-		for _, e := range b.versions {
-			largest, history = max(largest, len(e.Text)), history+len(e.Text)
-			referred += s.referredBytes(e.Context, e.References, seen)
-		}
-		return largest + referred + history/8, nil // versions are parsed in turn, and only their compiled forms add up
-	})
-	err := c.Reserve(ctx, bytes)
+	_, all := c.cost(b, r)
+	err := c.Reserve(ctx, all)
 	v.proposing = err == nil
 	return err
+}
+
+// cost returns the bytes that the request's own schema counts for, and those with its subject's versions.
+func (c *Catalog) cost(b basis, r Request) (own, all int) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	largest, history, seen := len(r.Text), 0, map[*Schema]bool{}
+	referred := c.state.referredBytes(contextOf(b.subject), r.References, seen)
+	own = len(r.Text) + referred
+	for _, e := range b.versions {
+		largest, history = max(largest, len(e.Text)), history+len(e.Text)
+		referred += c.state.referredBytes(e.Context, e.References, seen)
+	}
+	return own, largest + referred + history/8 // versions are parsed in turn, and only their compiled forms add up
+}
+
+// find proposes a request and searches for it. A small request for a large subject first searches
+// by text only, which parses no stored version, so that it does not wait behind large requests.
+func (c *Catalog) find(ctx context.Context, b basis, r Request, search func(*proposal) (Entry, bool)) (p *proposal, e Entry, found bool, err error) {
+	own, all := c.cost(b, r)
+	for b.textOnly = own <= smallRequest && all > smallRequest; ; b.textOnly = false {
+		if p, err = c.propose(ctx, b, r); err == nil {
+			e, found = search(p)
+		}
+		if found || !b.textOnly || HasCode(err, CodeBusy) {
+			return p, e, found, err
+		}
+	}
 }
 
 // referredBytes returns the size of the schemas that references lead to, without those seen before.
@@ -135,30 +167,33 @@ func (c *Catalog) ReserveAnswer(ctx context.Context, bytes int) error {
 	return nil
 }
 
-// Body returns a request body that, once it proves large, waits until the server can hold its
-// length, which is negative if unknown. A refusal is the error of Read.
+// Body returns a request body that, once it proves large, is charged for the bytes that have arrived.
+// Bodies that waited for each other's bytes would never end. So one that finds the budget used up waits
+// until the spare budget can hold its whole length, which is negative if unknown. A refusal is the error of Read.
 func (c *Catalog) Body(v *Visit, body io.ReadCloser, length, limit int64) io.ReadCloser {
 	if length < 0 || length > limit {
 		length = limit
 	}
-	return &admittedBody{ReadCloser: body, visit: v, of: c.budgets.bodies, length: int(length)}
+	return &admittedBody{ReadCloser: body, visit: v, budgets: &c.budgets, length: int(length)}
 }
 
 type admittedBody struct {
 	io.ReadCloser
 	visit        *Visit
-	of           *budget
+	budgets      *budgets
 	length, read int
+	spare        bool
 }
 
 func (b *admittedBody) Read(p []byte) (int, error) {
-	if b.read > smallRequest {
-		if err := b.visit.body.take(b.visit, b.of, b.length); err != nil {
-			_, _ = io.Copy(io.Discard, b.ReadCloser) // a client that is still sending would miss the answer
-			return 0, err
-		}
-	}
 	n, err := b.ReadCloser.Read(p)
-	b.read += n
+	if b.read += n; b.read <= smallRequest || b.spare || b.visit.body.grow(b.budgets.bodies, b.read) {
+		return n, err
+	}
+	if err := b.visit.spareBody.take(b.visit, b.budgets.spare, b.length); err != nil {
+		_, _ = io.Copy(io.Discard, b.ReadCloser) // a client that is still sending would miss the answer
+		return 0, err
+	}
+	b.spare = true
 	return n, err
 }

@@ -33,6 +33,7 @@ func TestLargeRequestsWaitAndSmallOnesGoOn(t *testing.T) {
 	}
 	large := must(n.Register(n.ctx, "large", documented(2*smallRequest)))
 	must(n.Register(n.ctx, "small", enum()))
+	must(n.Register(n.ctx, "large", documented(1)))
 
 	// The client leaves, and its comparison goes on.
 	ctx, leave := context.WithCancel(n.ctx)
@@ -50,6 +51,9 @@ func TestLargeRequestsWaitAndSmallOnesGoOn(t *testing.T) {
 		n.want("42901")(n.visit(request))
 	}
 	n.want("small@1#2")(n.visit(func(v *Visit) (any, error) { return n.Lookup(v, "small", enum(), Live) }))
+	n.want("large@2#3")(n.visit(func(v *Visit) (any, error) { return n.Lookup(v, "large", documented(1), Live) }))
+	n.want("large@2#3")(n.visit(func(v *Visit) (any, error) { return n.Register(v, "large", documented(1)) }))
+	n.want("42901")(n.visit(func(v *Visit) (any, error) { return n.Register(v, "large", documented(2)) }))
 	n.want("large@1#1")(n.visit(func(v *Visit) (any, error) { return n.ByID(v, 1, "", nil) }))
 	close(release)
 	n.want("large@1#1")(n.Lookup(&Visit{Context: n.ctx}, "large", documented(2*smallRequest), Live))
@@ -63,8 +67,15 @@ func TestLargeBodiesWait(t *testing.T) {
 			return len(data) == size, err
 		}
 	}
-	first := &Visit{Context: n.ctx}
-	n.want("true")(read(4 * smallRequest)(first))
+	// A body of unknown length holds what has arrived.
+	first, second := &Visit{Context: n.ctx}, &Visit{Context: n.ctx}
+	n.want("true")(read(2 * smallRequest)(first))
+	n.want("true")(n.visit(read(4 * smallRequest)))
+	first.Close()
+
+	first = &Visit{Context: n.ctx}
+	n.want("true")(read(largeBodies)(first))
+	n.want("true")(read(4 * smallRequest)(second)) // from the spare budget
 	n.want("42901")(n.visit(read(4 * smallRequest)))
 	n.want("true")(n.visit(read(smallRequest)))
 	first.Close()

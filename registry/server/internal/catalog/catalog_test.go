@@ -191,13 +191,17 @@ func testImport(t *testing.T, location string) {
 	n.want("a@7#50")(n.Register(ctx, "a", avro("int", "x")))
 	n.want("c@1#51")(n.Register(ctx, "c", avro("long")))
 	must(n.SetMode(ctx, "d", Import, false))
-	must(n.Register(ctx, "d", imported(avro("float"), maxNumber, 1)))
+	must(n.Register(ctx, "d", imported(avro("float"), maxNumber-1, 1)))
 	must(n.Register(ctx, "d", imported(avro("bytes"), spareIDs+2, 2)))
+	n.want(fmt.Sprint("e@1#", maxNumber-1))(n.Register(ctx, "e", avro("float")))
+	n.want(fmt.Sprint(spareIDs))(n.LastGiven(), nil)
 	n.want(fmt.Sprint("f@1#", spareIDs+1))(n.Register(ctx, "f", avro("double")))
 	must(n.DeleteSubject(ctx, "f", false))
 	must(n.DeleteSubject(ctx, "f", true))
 	n.want(fmt.Sprint("g@1#", spareIDs+3))(n.Register(ctx, "g", avro("boolean")))
+	must(n.Register(ctx, "d", imported(avro("null"), maxNumber, 3)))
 	n.want(fmt.Sprint(spareIDs+3))(n.LastGiven(), nil)
+	n.want("42208")(n.Register(ctx, UnfinishedScope+"a", enum()))
 }
 
 func testContexts(t *testing.T, location string) {

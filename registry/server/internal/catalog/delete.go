@@ -105,7 +105,7 @@ func (c *Catalog) DeleteContext(ctx context.Context, name string) error {
 			return none, Errorf(CodeContextNotEmpty, "The specified context '%s' is not empty.", name)
 		}
 		if record := t.contexts[name]; record != nil && !record.Deleted {
-			t.set(contextKey(name), &contextRecord{LastID: record.LastID, Deleted: true})
+			t.set(contextKey(name), record.raised(0, true))
 		}
 		return none, nil
 	})

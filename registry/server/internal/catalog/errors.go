@@ -17,6 +17,8 @@ type Error struct {
 	Message  string          `json:"message"`
 	Findings []evctl.Finding `json:"-"` // of a refused registration
 	Cause    error           `json:"-"` // of a status 500; for the log, not for the client
+
+	deleted bool // what is not found is known to be deleted
 }
 
 func (e *Error) Error() string {
@@ -84,6 +86,14 @@ func failure(err error) error {
 func HasCode(err error, code int) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && e.Code == code
+}
+
+// deletedIf marks the Error for something that is not found, if memory has seen its deletion.
+func deletedIf(deleted bool, notFound error) error {
+	if e, ok := errors.AsType[*Error](notFound); ok {
+		e.deleted = deleted
+	}
+	return notFound
 }
 
 func subjectNotFound(subject string) error {

@@ -122,21 +122,49 @@ func (c *Catalog) catchUp(ctx context.Context) error {
 	if missed.Revision < c.state.at.Revision { // another reader was faster
 		return nil
 	}
-	return c.advance(missed.Position, changes)
+	return c.advance(missed.Position, changes, missed.Whole)
 }
 
 // advance applies the changes that lead to a position. The state may have taken some of them
-// since they were read. The caller holds c.mu.
-func (c *Catalog) advance(to store.Position, changes []change) error {
+// since they were read. For whole see store.Changes. The caller holds c.mu.
+func (c *Catalog) advance(to store.Position, changes []change, whole bool) error {
 	switch at := c.state.at; {
 	case at == to:
 		return nil
 	case at != store.Position{} && to.Revision <= at.Revision:
 		return fmt.Errorf("%w: it has two histories up to revision %d", store.ErrDiverged, at.Revision)
+	case whole:
+		if err := c.state.keptIn(changes); err != nil {
+			return err
+		}
 	}
 	for _, change := range changes {
 		c.state.apply(change)
 	}
 	c.state.at = to
+	return nil
+}
+
+// keptIn returns ErrDiverged unless the whole content of a store can have come from the state. A store
+// keeps the key of a removed record, the digest of an id never changes, and a counter never falls.
+func (s *state) keptIn(whole []change) error {
+	stored := make(map[store.Key]any, len(whole))
+	for _, c := range whole {
+		stored[c.key] = c.value
+	}
+	for _, c := range s.content() {
+		value, kept := stored[c.key]
+		switch known := c.value.(type) {
+		case *Schema:
+			schema, _ := value.(*Schema)
+			kept = schema != nil && schema.digest == known.digest
+		case *contextRecord:
+			record, _ := value.(*contextRecord)
+			kept = record != nil && record.counter() >= known.counter()
+		}
+		if !kept {
+			return fmt.Errorf("%w: it has lost the record %s %q %d", store.ErrDiverged, c.key.Kind, c.key.Name, c.key.Number)
+		}
+	}
 	return nil
 }

@@ -78,8 +78,12 @@ func (c *Catalog) twins(ctx context.Context, p *proposal, versions []Entry) iter
 	if p.normalize { // the request stands for its normal form
 		tests[0], tests[1] = tests[1], tests[0]
 	}
+	states := []bool{false, true}
+	if p.textOnly { // the start of the same order
+		tests, states = tests[:2], states[:1]
+	}
 	return func(yield func(Entry) bool) {
-		for _, deleted := range []bool{false, true} {
+		for _, deleted := range states {
 			for _, test := range tests {
 				for _, e := range slices.Backward(versions) {
 					if e.Deleted == deleted && test(e.Schema) && !yield(e) {

@@ -12,6 +12,7 @@ const DefaultContext = "."
 
 const (
 	globalContext = ".__GLOBAL"
+	importContext = ".__IMPORT"
 	anyContext    = ":*:"
 	// maxName keeps a key within the size of an index entry of PostgreSQL.
 	maxName = 1024
@@ -64,7 +65,8 @@ func matches(subject, prefix string) bool {
 func checkScope(scope string) error {
 	context, name := Split(scope)
 	if len(scope) > maxName || !utf8.ValidString(scope) || strings.ContainsFunc(scope, unicode.IsControl) ||
-		name == "__GLOBAL" || name == "__EMPTY" || strings.HasPrefix(scope, anyContext) || context == globalContext && name != "" {
+		name == "__GLOBAL" || name == "__EMPTY" || strings.HasPrefix(scope, anyContext) ||
+		(context == globalContext || context == importContext) && name != "" {
 		return invalidSubject(scope)
 	}
 	return nil

@@ -26,6 +26,7 @@ type basis struct {
 	config     Config
 	mode       string
 	unfinished bool // see UnfinishedScope
+	textOnly   bool // see find
 }
 
 func (c *Catalog) basis(s *state, subject string, r Request) basis {
@@ -222,25 +223,25 @@ func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Sh
 				bases = append(bases, c.basis(s, name, r))
 			}
 		}
+		if bases == nil {
+			return nil, deletedIf(s.versions[names[0]] != nil, subjectNotFound(subject))
+		}
 		return bases, nil
 	})
 	if err != nil {
 		return Entry{}, err
-	}
-	if bases == nil {
-		return Entry{}, subjectNotFound(subject)
 	}
 	if err := r.check(); err != nil {
 		return Entry{}, err
 	}
 	for _, b := range bases {
 		versions := filter(b.versions, func(e Entry) bool { return show.includes(e.Deleted) })
-		p, invalid := c.propose(ctx, b, r)
-		if invalid == nil {
+		_, e, found, invalid := c.find(ctx, b, r, func(p *proposal) (Entry, bool) {
 			p.lookup = true
-			if e, ok := c.match(ctx, p, versions, true); ok {
-				return e, nil
-			}
+			return c.match(ctx, p, versions, true)
+		})
+		if found || HasCode(invalid, CodeBusy) {
+			return e, invalid
 		}
 		if b.subject == Canonical(subject) {
 			if invalid != nil && strings.TrimSpace(r.Text) != "" {

@@ -63,7 +63,7 @@ func (c *Catalog) Versions(ctx context.Context, subject string, show Show) ([]En
 	return read(ctx, c, func(s *state) ([]Entry, error) {
 		list := s.versions[Canonical(subject)]
 		if len(list) == 0 || show == Live && newest(list, Live) == nil {
-			return nil, subjectNotFound(subject)
+			return nil, deletedIf(len(list) > 0, subjectNotFound(subject))
 		}
 		return s.entries(list, show), nil
 	})
@@ -146,7 +146,10 @@ func (c *Catalog) ByID(ctx context.Context, id int, subject string, visible func
 	if e, _ := c.holder(id, subject, visible); e.Schema != nil {
 		return e, nil
 	}
-	return Entry{}, schemaNotFound(id)
+	return peek(c, func(s *state) (Entry, error) {
+		key := idKey{contextOf(s.resolve(subject)), id}
+		return Entry{}, deletedIf(s.schemas[key] != nil && s.holders[key] == nil, schemaNotFound(id))
+	})
 }
 
 // holder also reports whether the answer is exact: no missed registration could give the id another meaning.

@@ -30,11 +30,9 @@ func (c *Catalog) Register(ctx context.Context, subject string, r Request) (Entr
 	}
 	for locked := false; ; {
 		b := current()
-		p, err := c.propose(ctx, b, r)
-		if err == nil {
-			if e, ok := c.registered(ctx, p); ok {
-				return e, nil
-			}
+		p, e, found, err := c.find(ctx, b, r, func(p *proposal) (Entry, bool) { return c.registered(ctx, p) })
+		if found {
+			return e, nil
 		}
 		if err = cmp.Or(b.checkMode(r), err); err == nil && !locked {
 			// The writers of one subject take turns, so that they do not void each other's comparisons.
@@ -47,7 +45,6 @@ func (c *Catalog) Register(ctx context.Context, subject string, r Request) (Entr
 				continue
 			}
 		}
-		var e Entry
 		if err == nil {
 			e, err = c.add(ctx, p)
 		}
@@ -154,16 +151,13 @@ func (c *Catalog) admit(ctx context.Context, p *proposal) error {
 
 // insert adds a version. The schema has an id only if it is imported.
 func (t *transaction) insert(key versionKey, schema *Schema) (Entry, error) {
-	imported := schema.ID > 0
-	var counter contextRecord
-	if record := t.contexts[schema.Context]; record != nil {
-		counter = *record
-	}
+	imported, counted := schema.ID > 0, min(schema.ID, spareIDs)
 	if !imported {
 		if schema.ID = t.idOf(schema); schema.ID == 0 {
 			if schema.ID = t.nextID(schema.Context); schema.ID > maxNumber {
 				return Entry{}, Errorf(CodeNotPermitted, "Context %s has no id left", schema.Context)
 			}
+			counted = schema.ID
 		}
 	}
 	known := t.schemas[schema.key()]
@@ -176,8 +170,9 @@ func (t *transaction) insert(key versionKey, schema *Schema) (Entry, error) {
 	if known == nil || known.GUID == "" {
 		t.set(schema.key().record(), schema)
 	}
-	if next := (contextRecord{LastID: max(counter.LastID, schema.ID)}); next != counter {
-		t.set(contextKey(schema.Context), &next)
+	record := t.contexts[schema.Context]
+	if next := record.raised(counted, false); record == nil || *next != *record {
+		t.set(contextKey(schema.Context), next)
 	}
 	v := &version{versionKey: key, ID: schema.ID, Time: time.Now().UnixMilli()}
 	t.set(key.record(), v)

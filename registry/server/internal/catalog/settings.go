@@ -15,7 +15,7 @@ const globalScope = ":" + globalContext + ":"
 
 // UnfinishedScope has a mode while a copy from another registry is incomplete. Every subject
 // is then in the mode Import, so no id is given out.
-const UnfinishedScope = ":.__IMPORT:"
+const UnfinishedScope = ":" + importContext + ":"
 
 func configKey(scope string) store.Key { return store.Key{Kind: kindConfig, Name: scope} }
 func modeKey(scope string) store.Key   { return store.Key{Kind: kindMode, Name: scope} }

@@ -22,6 +22,8 @@ const (
 type contextRecord struct {
 	LastID  int  `json:"lastId"`
 	Deleted bool `json:"deleted,omitempty"`
+	// Spare says that LastID counts although it is above spareIDs. In earlier releases an import could raise it that far.
+	Spare bool `json:"spare,omitempty"`
 }
 
 // A schemaRecord is never removed. When no version holds the id any more only the
@@ -142,6 +144,28 @@ func decode(records []store.Record) ([]change, error) {
 		changes[i] = change{r.Key, value}
 	}
 	return changes, nil
+}
+
+// content returns the changes that lead from an empty state to this one, in no order.
+func (s *state) content() (changes []change) {
+	for scope, config := range s.configs {
+		changes = append(changes, change{configKey(scope), config})
+	}
+	for name, record := range s.contexts {
+		changes = append(changes, change{contextKey(name), record})
+	}
+	for scope, mode := range s.modes {
+		changes = append(changes, change{modeKey(scope), mode})
+	}
+	for key, schema := range s.schemas {
+		changes = append(changes, change{key.record(), schema})
+	}
+	for _, list := range s.versions {
+		for _, v := range list {
+			changes = append(changes, change{v.record(), v})
+		}
+	}
+	return changes
 }
 
 // apply makes a change, and returns the change that undoes it.
@@ -265,17 +289,19 @@ func newest(list []*version, show Show) *version {
 // find returns a version of a subject. Latest never is a soft-deleted one.
 func (s *state) find(subject string, number int, show Show) (*version, error) {
 	list := s.versions[subject]
+	i, known := search(list, versionKey{subject, number})
 	if number == Latest {
 		if v := newest(list, Live); v != nil {
 			return v, nil
 		}
-	} else if i, ok := search(list, versionKey{subject, number}); ok && show.includes(list[i].Deleted) {
+		known = len(list) > 0
+	} else if known && show.includes(list[i].Deleted) {
 		return list[i], nil
 	}
 	if newest(list, show) == nil {
-		return nil, subjectNotFound(subject)
+		return nil, deletedIf(known, subjectNotFound(subject))
 	}
-	return nil, versionNotFound(number)
+	return nil, deletedIf(known, versionNotFound(number))
 }
 
 // referring returns the versions that refer to a version, by id.

@@ -17,14 +17,16 @@ type Visit struct {
 	refreshed sync.Once
 	stale     error // why the reads may lack changes
 
-	body, schemas, answer share
-	proposing             bool         // schemas is final
-	comparisons           atomic.Int32 // in progress; Close takes one off, so the last to end sees -1
+	body, spareBody, schemas, answer share
+
+	proposing   bool         // schemas is final
+	comparisons atomic.Int32 // in progress; Close takes one off, so the last to end sees -1
 }
 
 // Close gives back the shares, that of schemas only when the request's comparisons have ended.
 func (v *Visit) Close() {
 	v.body.release()
+	v.spareBody.release()
 	v.answer.release()
 	v.leave()
 }
@@ -64,8 +66,9 @@ func (v *Visit) Value(key any) any {
 
 // Explain returns the error to answer with. Memory that may lack changes cannot show that a subject,
 // a version, a schema or the target of a reference is absent, and clients would not retry that answer.
+// A deletion that memory has seen is answered like any other change.
 func (v *Visit) Explain(err error) error {
-	if e, ok := errors.AsType[*Error](err); ok && v.stale != nil {
+	if e, ok := errors.AsType[*Error](err); ok && v.stale != nil && !e.deleted {
 		switch e.Code {
 		case CodeSubjectNotFound, CodeVersionNotFound, CodeSchemaNotFound, CodeInvalidSchema:
 			return v.stale

@@ -126,7 +126,7 @@ func (c *Catalog) commit(ctx context.Context, plan func(*transaction)) error {
 			return nil, err
 		}
 		c.mu.Lock()
-		if err = c.advance(missed.Position, changes); err == nil {
+		if err = c.advance(missed.Position, changes, missed.Whole); err == nil {
 			t := transaction{state: c.state}
 			plan(&t)
 			planned = slices.Clone(t.changes)
@@ -147,7 +147,7 @@ func (c *Catalog) commit(ctx context.Context, plan func(*transaction)) error {
 	if at.Revision < c.state.at.Revision { // a reader has taken this commit and later ones
 		return nil
 	}
-	return c.advance(at, planned)
+	return c.advance(at, planned, false)
 }
 
 // A keyedLock has one lock for each key that is in use.

@@ -13,11 +13,8 @@ func (r *request) mayRead(subject string) bool { return access.Allowed(r.ctx, ac
 
 // require refuses a caller without the right on a subject, a context or, if empty, the registry.
 func (r *request) require(right access.Right, scope string) error {
-	switch {
-	case access.Allowed(r.ctx, right, scope):
+	if access.Allowed(r.ctx, right, scope) {
 		return nil
-	case right == access.Register: // released clients get this text, and write includes the right
-		right = access.Write
 	}
 	if scope == "" {
 		return catalog.Errorf(codeForbidden, "The %s right on all subjects is required", right)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 
@@ -61,6 +62,7 @@ func (h *handler) table() []route {
 		on("GET", "/contexts", h.listContexts),
 		on("DELETE", "/contexts/*", h.deleteContext),
 
+		on("GET", "/backup", h.backup),
 		on("GET", "/", constant(struct{}{})),
 		on("POST", "/", constant(struct{}{})),
 		on("GET", "/v1/metadata/id", h.clusterID),
@@ -73,6 +75,15 @@ func constant(result any) action { return func(*request) (any, error) { return r
 func (h *handler) clusterID(*request) (any, error) {
 	clusters := map[string]string{"kafka-cluster": h.catalog.ClusterID(), "schema-registry-cluster": "schema-registry"}
 	return map[string]any{"scope": map[string]any{"path": []string{}, "clusters": clusters}}, nil
+}
+
+// backup answers with the server's memory, in the format that a restore reads.
+func (h *handler) backup(r *request) (any, error) {
+	if err := r.require(access.Admin, ""); err != nil {
+		return nil, err
+	}
+	data, err := h.catalog.Backup(r.ctx)
+	return encoded(data), err
 }
 
 // route finds a request's action, and sets its context and arguments. The action of OPTIONS is nil.

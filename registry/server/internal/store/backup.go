@@ -40,13 +40,21 @@ func Backup(ctx context.Context, location string, w io.Writer) (err error) {
 	} else if err != nil {
 		return fmt.Errorf("read the store: %w", err)
 	}
+	return WriteBackup(w, h.format, func(write func(Record) error) error {
+		_, err := scan(ctx, s.db, 0, write)
+		return err
+	})
+}
+
+// WriteBackup writes a backup of the records that each passes to its argument.
+func WriteBackup(w io.Writer, format int, each func(write func(Record) error) error) error {
 	sum, out := sha256.New(), bufio.NewWriter(w)
 	lines := json.NewEncoder(io.MultiWriter(out, sum))
 	lines.SetEscapeHTML(false)
-	if err := lines.Encode(backupHeader{h.format}); err != nil {
+	if err := lines.Encode(backupHeader{format}); err != nil {
 		return err
 	}
-	_, err = scan(ctx, s.db, 0, func(r Record) error {
+	err := each(func(r Record) error {
 		if r.Value == "" {
 			return nil
 		}

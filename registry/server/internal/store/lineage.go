@@ -14,6 +14,10 @@ import (
 // as after a failover to a late replica or a point-in-time recovery.
 var ErrDiverged = errors.New("the store lacks changes")
 
+// errNoHistory says that a position is too old for the head's history, and that no copy has it.
+// Earlier releases keep no copies.
+var errNoHistory = errors.New("the store has no history of the revision")
+
 // A Position is a state of one store. The zero value is before every write of any store.
 type Position struct {
 	Revision int64
@@ -60,7 +64,7 @@ func (h head) position() Position {
 	return Position{h.revision, h.store, h.history[:min(commitLength, len(h.history))]}
 }
 
-// follows returns ErrDiverged unless the head is shown to descend from a position.
+// follows returns ErrDiverged or errNoHistory unless the head is shown to descend from a position.
 func (h head) follows(ctx context.Context, q querier, p Position) error {
 	switch {
 	case p.store != "" && p.store != h.store:
@@ -71,8 +75,10 @@ func (h head) follows(ctx context.Context, q querier, p Position) error {
 		return nil
 	}
 	if h.revision-p.Revision >= int64(len(h.history)/commitLength) {
-		h.revision, h.history = (p.Revision+historyDepth-1)/historyDepth*historyDepth, ""
-		if err := q.QueryRowContext(ctx, selectHistory, h.revision).Scan(&h.history); err != nil && !errors.Is(err, sql.ErrNoRows) {
+		h.revision = (p.Revision + historyDepth - 1) / historyDepth * historyDepth
+		if err := q.QueryRowContext(ctx, selectHistory, h.revision).Scan(&h.history); errors.Is(err, sql.ErrNoRows) {
+			return errNoHistory
+		} else if err != nil {
 			return err
 		}
 	}

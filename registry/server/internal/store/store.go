@@ -34,6 +34,9 @@ type Record struct {
 type Changes struct {
 	Position
 	Records []Record // the latest value of each changed key, in no order
+	// Whole says that the history cannot tell whether the store descends from the first position.
+	// Records then holds every key that was ever written, and the caller must compare the content.
+	Whole bool
 }
 
 const (
@@ -118,18 +121,24 @@ func (s *Store) Read(ctx context.Context, since Position) (Changes, error) {
 
 // changes reads the records above a position. They may lead beyond the head.
 func (h head) changes(ctx context.Context, q querier, since Position) (c Changes, _ error) {
-	if err := h.follows(ctx, q, since); err != nil || h.position() == since {
+	if err := h.follows(ctx, q, since); err != nil && !errors.Is(err, errNoHistory) || h.position() == since {
 		return Changes{Position: since}, err
 	}
-	h, err := scan(ctx, q, since.Revision, func(r Record) error {
-		c.Records = append(c.Records, r)
-		return nil
-	})
-	if err != nil {
-		return Changes{}, err
+	for from := since.Revision; ; from, c = 0, (Changes{Whole: true}) {
+		h, err := scan(ctx, q, from, func(r Record) error {
+			c.Records = append(c.Records, r)
+			return nil
+		})
+		if err != nil {
+			return Changes{}, err
+		}
+		c.Position = h.position()
+		if err := h.follows(ctx, q, since); !errors.Is(err, errNoHistory) { // the scan may have reached another database
+			return c, err
+		} else if c.Whole {
+			return c, nil
+		}
 	}
-	c.Position = h.position()
-	return c, h.follows(ctx, q, since) // the scan may have reached another database
 }
 
 // scan visits the records above a revision in one snapshot, and returns the snapshot's head.
