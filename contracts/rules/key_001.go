@@ -27,8 +27,9 @@ by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side 
 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
 handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. A middleware
-counts only if it reads the key on every path to the route, and the key decides whether it calls the next handler.
-An operation is inconclusive if that is not proved, if its request goes to
+counts only if it reads the key on every path to the route, and either refuses each request without a key or lets a look-up by the key
+decide whether it calls the next handler. An operation is inconclusive behind any other middleware that may read the key and may end a request.
+It is also inconclusive if its request goes to
 code that is not followed, or if a route that reads no key fits several operations: the prefixes of route groups are not known.
 The pass is only declared if no route fits, if the code that reads the key may serve another operation, or if the code was not analysed.
 

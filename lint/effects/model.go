@@ -46,6 +46,7 @@ type RequestUse struct {
 	Delegates  bool // it passes the request to a handler that is its parameter or receiver, or to the router's next one
 	Escapes    bool // it gives the request or its headers to code that is not followed
 	KeyLibrary bool // it uses a library that is named for idempotency keys
+	IndexesKey bool // it indexes the headers by a name that may be the key's
 	BindsKey   bool // it binds the headers to a struct with a field for the key
 }
 

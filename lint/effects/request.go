@@ -19,7 +19,9 @@ func (w *walker) noteRequestUse(body *ast.BlockStmt) {
 		case *ast.FuncLit:
 			return w.summarizer.literals[n] == ""
 		case *ast.IndexExpr:
-			use.Escapes = use.Escapes || w.isRequestHeader(n.X)
+			if name := w.info().Types[n.Index].Value; w.isRequestHeader(n.X) {
+				use.Escapes, use.IndexesKey = true, use.IndexesKey || name == nil || note.IsKeyHeader(constText(name))
+			}
 		case *ast.RangeStmt:
 			use.Escapes = use.Escapes || w.isRequestHeader(n.X)
 		case *ast.Ident:

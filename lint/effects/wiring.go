@@ -30,9 +30,9 @@ func (w *wirer) variable(obj types.Object) string {
 }
 
 // wire returns the encoded wiring of a declaration. It is nil if the declaration has nothing to do with
-// requests, has a goto, or is too large.
+// requests and is no predicate, has a goto, or is too large.
 func (w *walker) wire(decl *ast.FuncDecl) []byte {
-	relevant, followed := false, !slices.Contains(w.out.Skipped, w.fn.Key)
+	relevant, followed := isPredicate(w.sig), !slices.Contains(w.out.Skipped, w.fn.Key)
 	ast.Inspect(decl, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.BranchStmt:
@@ -155,6 +155,9 @@ func (w *wirer) value(e ast.Expr) wiring.Node {
 	if n.Shape = w.shape(t); n.Op != wiring.ReadKey {
 		n.Kind = w.kind(t)
 	}
+	if w.makesError(ast.Unparen(e)) {
+		return wiring.Node{Op: wiring.Error, Kind: n.Kind, Name: n.Name, Kids: []wiring.Node{n}}
+	}
 	return n
 }
 
@@ -189,6 +192,8 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 		return node(wiring.Text, tv.Value.String())
 	case tv.IsType():
 		return wiring.Node{}
+	case w.isMethod(e):
+		return node(wiring.Verb, "")
 	}
 	switch e := e.(type) {
 	case *ast.Ident:
@@ -214,17 +219,18 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 			return w.value(e.X)
 		} else if e.Op == token.AND {
 			return node(wiring.Address, "", w.value(e.X))
+		} else if e.Op == token.NOT {
+			return node(wiring.Operator, "!", w.value(e.X))
 		}
 	case *ast.BinaryExpr:
-		if e.Op == token.LAND || e.Op == token.LOR {
-			return node(wiring.Block, "", w.value(e.X), maybe(w.value(e.Y)))
-		}
-		return node(wiring.Block, "", w.value(e.X), w.value(e.Y))
+		return w.binary(w.value(e.X), e.X, e.Op, e.Y)
 	case *ast.IndexExpr:
 		if name, ok := w.elements[types.ExprString(e)]; ok {
 			return node(wiring.Var, name)
 		} else if w.info().Types[e.Index].IsType() {
 			return w.value(e.X)
+		} else if _, ok := underlying(w.info().TypeOf(e.X)).(*types.Map); ok {
+			return node(wiring.Lookup, "", w.value(e.X), w.value(e.Index))
 		}
 		return node(wiring.Opaque, "", w.value(e.X), w.value(e.Index))
 	}
@@ -340,7 +346,7 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	case builtin && name == "new" && len(args) == 1 && w.info().Types[call.Args[0]].IsType() && w.ownType(w.info().TypeOf(call)) != "":
 		return node(wiring.Struct, w.ownType(w.info().TypeOf(call)))
 	case builtin && name == "len":
-		return node(wiring.Block, "", args...)
+		return node(wiring.Operator, wiring.Length, args...)
 	case builtin:
 		return node(wiring.Opaque, "", args...)
 	case (takesAllHeaders(name) || slices.ContainsFunc(call.Args, w.isHeaderBinding)) && slices.ContainsFunc(call.Args, w.hasKeyHeader):

@@ -2,7 +2,6 @@ package effects
 
 import (
 	"go/ast"
-	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -42,12 +41,14 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 			return w.assignment(s.Lhs, []wiring.Node{w.opaque(s)})
 		}
 		return w.assignment(s.Lhs, w.values(s.Rhs...))
+	case *ast.IncDecStmt:
+		return w.assignment([]ast.Expr{s.X}, []wiring.Node{w.opaque(s)})
 	case *ast.DeclStmt:
 		return w.declaration(s.Decl.(*ast.GenDecl))
 	case *ast.ReturnStmt:
 		return w.exit(s)
 	case *ast.IfStmt:
-		return node(wiring.Block, "", w.statements(s.Init), w.branch(s.Cond, w.value(s.Cond), w.statements(s.Body), w.statements(s.Else)))
+		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Branch, "", w.value(s.Cond), w.statements(s.Body), w.statements(s.Else)))
 	case *ast.SwitchStmt:
 		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Define, w.place(s.Body), w.optionalValue(s.Tag)), w.cases(s.Tag, s.Body))
 	case *ast.TypeSwitchStmt:
@@ -73,26 +74,6 @@ func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
 		return wiring.Node{}
 	}
 	return w.value(e)
-}
-
-// branch returns the choice between two arms. The condition is nil if it says nothing about them.
-func (w *wirer) branch(condition ast.Expr, value, yes, no wiring.Node) wiring.Node {
-	yes.Names, no.Names = w.methodsWith(condition, false), w.methodsWith(condition, true)
-	if w.fails(condition, true) {
-		yes.Kind = wiring.Failure
-	} else if w.fails(condition, false) {
-		no.Kind = wiring.Failure
-	}
-	return node(wiring.Branch, "", value, yes, no)
-}
-
-// fails reports whether a condition has the outcome only if some error is not nil.
-func (w *wirer) fails(condition ast.Expr, outcome bool) bool {
-	e, ok := ast.Unparen(condition).(*ast.BinaryExpr)
-	if ok && (e.Op == token.LAND && outcome || e.Op == token.LOR && !outcome) {
-		return w.fails(e.X, outcome) || w.fails(e.Y, outcome)
-	}
-	return ok && (e.Op == token.NEQ) == outcome && w.info().Types[e.Y].IsNil() && isError(w.info().TypeOf(e.X))
 }
 
 // spread fills up the values of a call with several results. Only the first result is followed.
@@ -172,31 +153,19 @@ func (w *wirer) cases(tag ast.Expr, body *ast.BlockStmt) wiring.Node {
 	for _, clause := range slices.Backward(body.List) {
 		switch c := clause.(type) {
 		case *ast.CommClause:
-			chain = w.branch(nil, wiring.Node{}, node(wiring.Jumps, "", w.statements(c.Comm), w.statements(c.Body...)), node(wiring.Block, "", chain))
+			chain = node(wiring.Branch, "", wiring.Node{}, node(wiring.Jumps, "", w.statements(c.Comm), w.statements(c.Body...)), node(wiring.Block, "", chain))
 		case *ast.CaseClause:
 			if c.List == nil {
 				continue
 			}
-			condition, value := matches(tag, c.List), node(wiring.Block, "", append(w.values(c.List...), node(wiring.Var, w.place(body)))...)
+			condition := w.matches(tag, w.place(body), c.List)
 			if falls { // the conditions do not tell which arms run
-				condition, value = nil, node(wiring.Jumps, "", value)
+				condition = node(wiring.Jumps, "", condition)
 			}
-			chain = w.branch(condition, value, arm(c, c.Body...), node(wiring.Block, "", chain))
+			chain = node(wiring.Branch, "", condition, arm(c, c.Body...), chain)
 		}
 	}
 	return chain
-}
-
-// matches returns the condition of a case. The tag may be nil.
-func matches(tag ast.Expr, list []ast.Expr) ast.Expr {
-	e := list[0]
-	if tag != nil {
-		e = &ast.BinaryExpr{X: tag, Op: token.EQL, Y: e}
-	}
-	if len(list) > 1 {
-		e = &ast.BinaryExpr{X: e, Op: token.LOR, Y: matches(tag, list[1:])}
-	}
-	return e
 }
 
 // jumps reports whether a statement has a break, a continue or a fallthrough, or changes a counter.
@@ -243,35 +212,4 @@ func (w *wirer) each(list, index, item ast.Expr, body *ast.BlockStmt) wiring.Nod
 		turn = node(wiring.Loop, "", turn)
 	}
 	return node(wiring.Each, name, w.value(list), turn)
-}
-
-// methodsWith returns the HTTP methods for which a condition certainly has the outcome.
-func (w *wirer) methodsWith(condition ast.Expr, outcome bool) []string {
-	return slices.DeleteFunc(wiring.Methods(), func(method string) bool { return !w.decides(condition, method, outcome) })
-}
-
-func (w *wirer) decides(condition ast.Expr, method string, outcome bool) bool {
-	switch e := ast.Unparen(condition).(type) {
-	case *ast.UnaryExpr:
-		return e.Op == token.NOT && w.decides(e.X, method, !outcome)
-	case *ast.BinaryExpr:
-		switch name := w.info().Types[e.Y].Value; {
-		case e.Op == token.LOR && outcome, e.Op == token.LAND && !outcome:
-			return w.decides(e.X, method, outcome) || w.decides(e.Y, method, outcome)
-		case e.Op == token.LOR, e.Op == token.LAND:
-			return w.decides(e.X, method, outcome) && w.decides(e.Y, method, outcome)
-		case (e.Op == token.EQL || e.Op == token.NEQ) && name != nil && w.isMethod(e.X):
-			return name.Kind() == constant.String && (constant.StringVal(name) == method) == (e.Op == token.EQL) == outcome
-		}
-	}
-	return false
-}
-
-// isMethod reports whether an expression is the method of a request.
-func (w *wirer) isMethod(e ast.Expr) bool {
-	if call, ok := e.(*ast.CallExpr); ok {
-		e = call.Fun
-	}
-	selector, ok := e.(*ast.SelectorExpr)
-	return ok && selector.Sel.Name == "Method" && isRequest(w.info().TypeOf(selector.X))
 }

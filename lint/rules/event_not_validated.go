@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/internal/provenance"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -57,8 +58,8 @@ func insertsEvent(e *link.Effect) bool {
 	mentions := func(text string, words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
 	}
-	if mentions(e.Table, "dead", "dlq", "_retr", "archive", "history", "offset", "cursor", "checkpoint", "_lock", "_lease", "bucket", "heartbeat") {
-		return false // the relay's own tables
+	if relay.IsOwnTable(e.Table) {
+		return false
 	}
 	if statement, ok := provenance.StatementOf(e.Site, "select"); ok && !strings.ContainsAny(statement.Text, "$?@") {
 		return false // copies stored rows

@@ -17,7 +17,8 @@ aggregate. Consumers receive the two out of order.
 Hash each aggregate to a bucket, claim a row of a bucket table with ` + "`SKIP LOCKED`" + `, and read that bucket's events in order.
 The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) works this way.
 A query is not reported if it is limited to a bucket, runs under an advisory lock, or excludes rows that have an
-earlier event with ` + "`NOT EXISTS`" + `. If no consumer depends on the order, ignore the finding.`,
+earlier event with ` + "`NOT EXISTS`" + `. Neither is a statement that deletes or archives rows and returns no payload.
+If no consumer depends on the order, ignore the finding.`,
 }
 
 func checkOutboxSkipLocked(p *link.Program, report func(evctl.Finding, link.Confidence)) {

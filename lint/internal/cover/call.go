@@ -64,16 +64,18 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 	}
 	args, site := m.arguments(f, n.Kids[1:]), m.site(n, static)
 	v := &object{}
-	switch {
+	switch m.results = nil; {
 	case m.dead:
 		return nil
+	case static && tidiesKey(callee, args):
+		return args[0].value
 	case site.Site.Has(catalog.Route) || site.Site.Has(catalog.Group) || site.Site.Has(catalog.Middleware):
 		return m.register(site, recv, args)
 	case site.Site.Has(catalog.ReadKey) && len(site.Roles) == 0: // a library's middleware; a function among its options may make it skip requests
 		return &object{guard: behaviour(valuesOf(args)) == wiring.Other, shape: wiring.Handler}
 	case site.Site.Has(catalog.ReadKey):
 		if len(args) > 0 && args[0].value != nil && note.IsKeyHeader(args[0].value.text) {
-			m.read, m.results = true, nil
+			m.read = true
 			return m.key()
 		}
 	case static && isServe(callee) && len(recv) > 0:
@@ -83,7 +85,7 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 		m.pass(fn)
 		return &object{}
 	case m.method != "" && static && callee.Shape != wiring.Handler && callee.Shape != wiring.Reader && n.Shape == wiring.Other &&
-		!slices.ContainsFunc(args, argument.leadsOn) && (fn == nil || strongest(valuesOf(args)) == independent):
+		!slices.ContainsFunc(args, argument.leadsOn) && (fn == nil || !slices.ContainsFunc(args, m.tells)):
 		// Within a request, a call without the request, a handler or a closure leads to no handler.
 		m.act(site)
 	case fn != nil && (fn.code != nil || fn.guard || len(fn.either) > 0):
@@ -94,6 +96,11 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 	}
 	v.dependence, m.results = m.answer(n, site, recv, args), nil
 	return v
+}
+
+// tells reports whether an argument comes from the key, or is the method of the request.
+func (m *machine) tells(a argument) bool {
+	return a.value.depends() != independent || a.value.constant() == constant("="+m.method)
 }
 
 // act notes a call that is not followed.
@@ -149,6 +156,7 @@ func (m *machine) apply(fn *object, args []argument, result wiring.Shape) *objec
 		var results []*object
 		m.steps++
 		m.oneOf(len(fn.either), func(i int) { results = append(results, m.apply(fn.either[i], args, result)) })
+		m.results = nil
 		return join(results...)
 	case fn.code != nil:
 		return m.invoke(fn, valuesOf(args))

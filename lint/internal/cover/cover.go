@@ -6,6 +6,7 @@
 package cover
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +28,7 @@ type Proof int
 // The proofs.
 const (
 	None         Proof = iota
-	Doubtful           // a middleware reads the key and may end a request, but the key is not known to decide that
+	Doubtful           // a middleware may read the key and may end a request, without proof
 	ByHandler          // each handler that a request reaches with its key unread has a read of its own
 	ByMiddleware       // the key is read before any handler runs
 )
@@ -68,11 +69,10 @@ type machine struct {
 	decided      func() bool // the key decides whether the present handler passes the request on
 	dead         bool        // no path leads here
 
-	doubts  bool         // some middleware is doubtful
-	lenient bool         // such a middleware counts
-	probe   *probe       // nil unless one runs
-	taken   arms         // of the probe, by some path to here
-	results []dependence // of the last call, if it was followed
+	lenient bool      // a doubtful middleware counts
+	probe   *probe    // nil unless one runs
+	taken   arms      // of the probe, by some path to here
+	results []*object // of the last call, if it was followed
 
 	globals *object
 	fields  map[string][]*cell // by name
@@ -91,6 +91,7 @@ type machine struct {
 // Facts are what the run asks about a program.
 type Facts struct {
 	Reads   func(*link.Func) bool // a handler reads the key
+	MayRead func(*link.Func) bool // a middleware may read it on some path
 	Changes func(*link.Site) bool // a site changes state
 	Safe    func(*link.Site) bool // a route takes only methods that need no key
 }
@@ -123,7 +124,7 @@ func Prove(p *link.Program, facts Facts) Proofs {
 		m.perhaps(func() { m.escape(m.invoke(&object{code: m.entries[i]}, nil)) })
 	}
 	proofs := m.requests()
-	if m.lenient = m.doubts; m.lenient && proofs != nil {
+	if m.lenient = slices.Contains(slices.Collect(maps.Values(proofs)), None); m.lenient {
 		for r, proof := range m.requests() {
 			proofs[r] = max(proofs[r], min(proof, Doubtful))
 		}

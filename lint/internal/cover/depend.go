@@ -2,6 +2,7 @@ package cover
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/link"
@@ -12,8 +13,9 @@ type dependence uint8
 
 const (
 	independent dependence = iota
-	onAnswer               // of code that is given the key and is not followed, such as a store
-	onKey
+	onKey                  // alone
+	onAnswer               // of a store that is given the key
+	onChoice               // of a constant by a fork
 )
 
 // depends returns the strongest dependence that a value may have.
@@ -36,7 +38,7 @@ func (m *machine) key() *object {
 	if m.probe == nil {
 		return &object{}
 	}
-	return &object{dependence: onKey}
+	return &object{dependence: onKey, known: m.know(m.probe.key)}
 }
 
 // answer returns how the results of a call that is not followed depend on the key, and gives the
@@ -61,34 +63,56 @@ func (m *machine) answer(n *wiring.Node, site *link.Site, recv []*object, args [
 	if !given || other && len(site.Targets) > 0 && len(site.Effects) == 0 {
 		return independent
 	}
+	d := min(max(onKey, strongest(recv), strongest(valuesOf(args))), onAnswer)
+	if isStore(&n.Kids[0], site, recv) {
+		d = onAnswer
+	}
 	for _, a := range args {
 		if a.value != nil && a.value.target != nil {
-			a.value.target.filled = onAnswer
+			a.value.target.filled = d
 		}
 	}
-	return onAnswer
+	return d
 }
 
-// result returns the dependence of result i of a value that was just evaluated.
-func (m *machine) result(of *wiring.Node, first *object, i int) dependence {
+// isStore reports whether a callee may remember keys. A plain function without effects and a
+// regular expression only test the form of a key.
+func isStore(callee *wiring.Node, site *link.Site, recv []*object) bool {
+	return len(site.Effects) > 0 || callee.Op != wiring.Func ||
+		len(recv) > 0 && strongest(recv) == independent && !strings.HasPrefix(callee.Name, "(*regexp.")
+}
+
+// tidiesKey reports whether a call only trims the key or changes its case.
+func tidiesKey(callee *wiring.Node, args []argument) bool {
+	return (strings.HasPrefix(callee.Name, "strings.Trim") || strings.HasPrefix(callee.Name, "strings.To")) && args[0].value.depends() == onKey
+}
+
+// result returns what is known of result i of a value that was just evaluated.
+func (m *machine) result(of *wiring.Node, first *object, i int) *object {
 	if of.Op == wiring.Call && i < len(m.results) {
 		return m.results[i]
 	}
-	return first.depends()
+	return &object{dependence: first.depends()}
 }
 
-// leave returns the first result of a function, and keeps the dependence of each result.
+// leave returns the first result of a function, and keeps what is known of each result.
 func (m *machine) leave(f *frame) *object {
 	first := join(f.returned...)
-	if m.results = f.results; m.probe == nil {
+	if m.results = nil; m.method == "" || f.exits == nil {
 		return first
 	}
-	for i := range m.results {
-		if m.probe.chosen(f.exits, i) {
-			if m.results[i] = onKey; i == 0 {
-				first = join(first, m.key())
+	for i := range f.exits[0].results {
+		all := &object{}
+		for _, e := range f.exits {
+			all.either = append(all.either, e.values[i])
+		}
+		v := &object{dependence: all.depends(), known: all.constant(), moot: [2]bool{!all.shows(0), !all.shows(1)}}
+		if m.probe != nil && m.probe.chosen(f.exits, i) {
+			if v = (&object{dependence: onChoice}); i == 0 {
+				first = join(first, v)
 			}
 		}
+		m.results = append(m.results, v)
 	}
 	return first
 }

@@ -139,7 +139,7 @@ func (m *machine) serve(h *object) {
 		return
 	}
 	m.read = m.read || h.guard
-	m.begin(func() { m.invoke(h, nil) })
+	m.begin(h, func() { m.invoke(h, nil) })
 	if h.root().routes != nil {
 		m.enter(h.root())
 	}
@@ -167,9 +167,12 @@ func (m *machine) serve(h *object) {
 }
 
 // begin makes a handler the present one. It has nothing to decide if the key is already read.
-func (m *machine) begin(handler func()) {
-	if m.decided = m.decision(handler); m.read {
+// A lenient run takes the key for read if the handler may read it.
+func (m *machine) begin(h *object, run func()) {
+	if m.decided = m.decision(run); m.read {
 		m.decided = func() bool { return true }
+	} else if m.lenient && h.code != nil && m.MayRead(m.funcs[h.code.Name]) {
+		m.read = m.decided()
 	}
 }
 
@@ -224,7 +227,7 @@ func (m *machine) guards(u use) bool {
 				m.apply(u.value, nil, wiring.Other)
 				m.dead = m.reach() || m.dead
 			}
-			m.begin(run)
+			m.begin(u.value, run)
 			run()
 			read = u.value.guard || m.read && !m.dead && m.decided()
 		}

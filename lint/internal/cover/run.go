@@ -14,9 +14,8 @@ type frame struct {
 	returned []*object
 	unread   bool // some return left the key unread
 
-	exits   []exit
-	results []dependence
-	forked  bool // the present statement is in an arm that the key chooses
+	exits  []exit
+	forked bool // the present statement is in an arm that a look-up chooses
 }
 
 func (f *frame) variable(name string) *cell {
@@ -116,9 +115,21 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 	case wiring.Nil:
 		return nil
 	case wiring.Text:
-		return &object{text: n.Name}
-	case wiring.Var, wiring.Global, wiring.Field:
+		return &object{text: n.Name, known: m.know(constant(n.Constant()))}
+	case wiring.Verb:
+		return &object{known: m.know(constant("=" + m.method))}
+	case wiring.Error:
+		return &object{dependence: m.eval(f, &n.Kids[0]).depends(), known: m.know(notNil)}
+	case wiring.Operator:
+		return m.operate(f, n)
+	case wiring.Var:
 		return m.place(f, n).get()
+	case wiring.Global, wiring.Field:
+		v := m.place(f, n).get()
+		if n.Kind == wiring.Data && v.constant() != "" && !v.made && v.depends() == independent { // code that is not followed may have set it
+			return &object{text: v.text}
+		}
+		return v
 	case wiring.Address:
 		c := m.place(f, &n.Kids[0])
 		c.lost = true
@@ -127,7 +138,7 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 	case wiring.Copy:
 		return m.clone(m.eval(f, &n.Kids[0]))
 	case wiring.Struct:
-		v := &object{typ: n.Name, made: true}
+		v := &object{typ: n.Name, made: true, known: m.know(notNil)}
 		for _, field := range n.Kids {
 			m.field(v, field.Name).value = m.eval(f, &field.Kids[0])
 		}
@@ -150,22 +161,18 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 		return &object{code: n, vars: maps.Clone(f.vars), shape: n.Shape}
 	case wiring.Call:
 		return m.call(f, n)
-	case wiring.Opaque:
+	case wiring.Opaque, wiring.Lookup:
 		values := m.evalAll(f, n.Kids)
 		m.escape(values...)
+		if n.Op == wiring.Lookup && values[1].depends() != independent {
+			return &object{dependence: onAnswer}
+		}
 		return &object{shape: behaviour(values), dependence: strongest(values)}
-	case wiring.Block:
-		return &object{dependence: strongest(m.evalAll(f, n.Kids))}
-	case wiring.Branch:
-		returns := len(f.returned)
-		v := &object{dependence: m.branch(f, n)}
-		m.mayHaveLeft(f, returns)
-		return v
 	case wiring.ReadKey:
 		m.read = true
 		m.store(m.eval(f, &n.Kids[0]), n.Name, m.key())
-		if n.Kind == wiring.Failure {
-			return m.key()
+		if n.Kind == wiring.Failure && m.key().known == noKey {
+			return &object{known: notNil}
 		}
 	default:
 		m.execute(f, n)
@@ -196,6 +203,11 @@ func (m *machine) place(f *frame, n *wiring.Node) *cell {
 
 func (m *machine) execute(f *frame, n *wiring.Node) {
 	switch returns := len(f.returned); n.Op {
+	case wiring.Block:
+		m.evalAll(f, n.Kids)
+	case wiring.Branch:
+		m.branch(f, n)
+		m.mayHaveLeft(f, returns)
 	case wiring.Jumps:
 		m.perhaps(func() { m.evalAll(f, n.Kids) })
 	case wiring.Loop, wiring.Each:
@@ -232,19 +244,13 @@ func (m *machine) exit(f *frame, results []wiring.Node) {
 	}
 	f.returned, f.unread, m.dead = append(f.returned, values[0]), f.unread || !m.read, true
 	f.exits = append(f.exits, exit{m.taken, results, values})
-	for i := range results {
-		if i == len(f.results) {
-			f.results = append(f.results, independent)
-		}
-		f.results[i] = max(f.results[i], values[i].depends())
-	}
 }
 
 // evalResults evaluates the values of an assignment or of a return statement.
 func (m *machine) evalResults(f *frame, nodes []wiring.Node) (values []*object) {
 	for i := range nodes {
 		if nodes[i].Op == wiring.Result {
-			values = append(values, &object{dependence: m.result(&nodes[0], values[0], i)})
+			values = append(values, m.result(&nodes[0], values[0], i))
 		} else {
 			values = append(values, m.eval(f, &nodes[i]))
 		}
@@ -282,7 +288,7 @@ func (m *machine) assign(f *frame, kids []wiring.Node) {
 	targets, sources := kids[:len(kids)/2], kids[len(kids)/2:]
 	for i, v := range m.evalResults(f, sources) {
 		if f.forked && sources[i].Op != wiring.Nil && sources[i].Kind == wiring.Data && sources[i].Constant() != "" { // a flag
-			v = m.key()
+			v = &object{dependence: onChoice}
 		}
 		switch target := &targets[i]; target.Op {
 		case wiring.Var:

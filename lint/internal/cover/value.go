@@ -27,7 +27,9 @@ type object struct {
 	guard  bool      // a library's middleware or handler that reads the key
 
 	dependence dependence
-	target     *cell // of a pointer
+	known      constant
+	moot       [2]bool // by arm of a branch on the value: a look-up alone does not lead there
+	target     *cell   // of a pointer
 
 	shape wiring.Shape
 	born  *region
@@ -69,7 +71,7 @@ func join(values ...*object) *object {
 	switch {
 	case len(all) == 0:
 		return nil
-	case slices.Contains(values, nil) && slices.ContainsFunc(all, func(v *object) bool { return v.list || v.text != "" }):
+	case slices.Contains(values, nil) && slices.ContainsFunc(all, func(v *object) bool { return v.list || v.text != "" || v.constant() != "" }):
 		all = append(all, &object{})
 	case len(all) == 1:
 		return all[0]

@@ -90,7 +90,8 @@ func New(p *link.Program, safe func(*link.Site) bool) *Index {
 		s.spread(callers)
 	}
 	x.wrappers.spread(outers)
-	x.proofs = cover.Prove(p, cover.Facts{Reads: x.readsItself, Changes: func(s *link.Site) bool { return Lasting(s) != nil }, Safe: safe})
+	x.proofs = cover.Prove(p, cover.Facts{Reads: x.readsItself, MayRead: func(f *link.Func) bool { return x.reads[f] || x.mayRead[f] },
+		Changes: func(s *link.Site) bool { return Lasting(s) != nil }, Safe: safe})
 	placed := x.findMiddleware()
 	placed.spread(callees)
 	x.loose = slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
@@ -123,7 +124,7 @@ func (x *Index) classify(f *link.Func) {
 		}
 	}
 	add(x.reads, f.Request.BindsKey)
-	add(x.mayRead, f.Request.KeyLibrary)
+	add(x.mayRead, f.Request.KeyLibrary || f.Request.IndexesKey)
 	add(x.escapes, f.Request.Escapes || slices.Contains(x.program.Skipped, f.Key))
 	add(x.forwards, f.Request.Delegates || slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return strings.HasPrefix(s.Method, "ServeHTTP(") }))
 	add(x.routing, f.Has(catalog.Route))

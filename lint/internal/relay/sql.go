@@ -22,6 +22,9 @@ var (
 	position    = &pattern{expr: `^(?:id|\w+_id|\w*seq\w*|offset|position|ts|timestamp|(?:created|occurred|inserted)\w*)$`}
 	setClause   = &pattern{expr: `\b(?:set|key update) (.*?)(?: where | from | returning |$)`}
 	ownsKeys    = &pattern{expr: `\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`}
+	removal     = &pattern{expr: `\bdelete\b|\binsert into \S*(?:archive|history)`}
+	noPayload   = &pattern{expr: `\b(?:delete|insert)\b|\bselect count from\b`}
+	onlyID      = &pattern{expr: `^ ?(?:\w+\.)?(?:id|seq|1) ?;?$`}
 	lockedAlias = &pattern{expr: `\bfor (?:no key )?update of (\w+)`}
 )
 
@@ -65,6 +68,24 @@ func isCleanup(text string) bool {
 		return false
 	}
 	return byAge.regexp().MatchString(where) || doneFilter.regexp().MatchString(where) || containsAny(where, "attempts >", "retries >", "retry_count >")
+}
+
+// onlyRemoves reports whether a statement deletes or archives rows and returns no payload.
+func onlyRemoves(text string) bool {
+	var outer strings.Builder // the text outside of parentheses
+	depth := 0
+	for _, r := range text {
+		switch {
+		case r == '(':
+			depth++
+		case r == ')':
+			depth--
+		case depth == 0:
+			outer.WriteRune(r)
+		}
+	}
+	statement, returned, returns := strings.Cut(outer.String(), "returning")
+	return removal.regexp().MatchString(text) && noPayload.regexp().MatchString(statement) && (!returns || onlyID.regexp().MatchString(returned))
 }
 
 // cursorColumn returns the column that a query uses as its only record of

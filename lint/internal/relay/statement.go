@@ -96,8 +96,19 @@ func origin(e *link.Effect) *link.Effect {
 // isOutboxTable reports whether a table holds an outbox's events by its name.
 // The tables that coordinate its relays do not.
 func isOutboxTable(table string) bool {
-	return strings.Contains(table, "outbox") &&
-		!containsAny(table, "bucket", "shard", "partition", "lock", "lease", "offset", "cursor", "checkpoint", "position", "state", "dead", "dlq", "archive")
+	return strings.Contains(table, "outbox") && !IsOwnTable(table) && !hasWord(table, "shard partition position state")
+}
+
+// IsOwnTable reports whether a table's name says that a relay keeps its own records there.
+func IsOwnTable(table string) bool {
+	return hasWord(table, "dead deadletter dlq retry retries attempt archive archived history offset cursor checkpoint lock lease bucket heartbeat")
+}
+
+// hasWord reports whether a table's name has one of the words, or its plural. A name in camel case
+// arrives in lower case, so "outbox" also ends a word.
+func hasWord(table, words string) bool {
+	parts := strings.FieldsFunc(strings.ReplaceAll(table, "outbox", "_"), func(r rune) bool { return r < 'a' || r > 'z' })
+	return slices.ContainsFunc(strings.Fields(words), func(word string) bool { return slices.Contains(parts, word) || slices.Contains(parts, word+"s") })
 }
 
 // relayReads returns the reads of event tables that are followed by a publish, in

@@ -45,7 +45,7 @@ func SkipLocked(p *link.Program) []*link.Effect {
 		text := sqlOf(e)
 		query, table := skipLockedQuery(text), e.Table
 		switch {
-		case query == "", strings.HasPrefix(text, "delete") && !strings.Contains(text, "returning"): // takes no rows
+		case query == "", onlyRemoves(text):
 			continue
 		case sqltext.Read(text).Verb == sqltext.Unknown: // a query builder: the clauses come in any order
 			query = text

@@ -13,30 +13,41 @@ type Op uint8
 
 // The expressions.
 const (
-	Opaque  Op = iota // any other construct: its Kids go to code that is not followed
-	Nil               // nil, or no value yet
-	Text              // the constant Name, written out if it is no string
-	Var               // the local variable Name
-	Global            // the package variable Name
-	Field             // the field Name of Kids[0]
-	Address           // a pointer to Kids[0], through which it may change at any time
-	Copy              // a copy of the struct Kids[0]
-	Struct            // a literal of the repository's type Name; each of Kids is a Field with its value
-	Convert           // Kids[0] as the repository's type Name
-	List              // a slice of Kids
-	Spread            // the elements of Kids[0], among arguments or in a List
-	Func              // the declared function Name; Kids holds the receiver of a method
-	Method            // the method Name of the interface Kids[0]
-	Literal           // the function Name with the parameters Names and the body Kids
-	Call              // a call of Kids[0] with the other Kids
-	ReadKey           // binds the key of the request to the field Name of Kids[0]
-	Result            // a further result of the first value of an Assign or a Return
-	Next              // passes the request to the router's next handler
+	Opaque   Op = iota // any other construct: its Kids go to code that is not followed
+	Nil                // nil, or no value yet
+	Text               // the constant Name, written out if it is no string
+	Var                // the local variable Name
+	Global             // the package variable Name
+	Field              // the field Name of Kids[0]
+	Address            // a pointer to Kids[0], through which it may change at any time
+	Copy               // a copy of the struct Kids[0]
+	Struct             // a literal of the repository's type Name; each of Kids is a Field with its value
+	Convert            // Kids[0] as the repository's type Name
+	List               // a slice of Kids
+	Spread             // the elements of Kids[0], among arguments or in a List
+	Func               // the declared function Name; Kids holds the receiver of a method
+	Method             // the method Name of the interface Kids[0]
+	Literal            // the function Name with the parameters Names and the body Kids
+	Call               // a call of Kids[0] with the other Kids
+	ReadKey            // binds the key of the request to the field Name of Kids[0]
+	Result             // a further result of the first value of an Assign or a Return
+	Verb               // the HTTP method of the request
+	Error              // the error Name, which is not nil; Kids[0] is its expression
+	Lookup             // the element Kids[1] of the map Kids[0]
+	Operator           // the operator Name on Kids: one of Go's, Length, NotNil or Failed
+	Next               // passes the request to the router's next handler
+)
+
+// The operators that are no token of Go.
+const (
+	Length = "len"
+	NotNil = "!= nil"
+	Failed = "failed" // NotNil of an error
 )
 
 // The statements.
 const (
-	Block  Op = iota + Next + 1 // Kids in order; as an arm, it is not taken for the HTTP methods Names
+	Block  Op = iota + Next + 1 // Kids in order
 	Jumps                       // an arm that may be left at any point
 	Branch                      // Kids[1] if the condition Kids[0] holds, else Kids[2]
 	Loop                        // Kids, any number of times
@@ -67,7 +78,7 @@ type Kind uint8
 const (
 	Data    Kind = iota + 1 // text, bytes, a number, a truth value, an error or a struct of the repository
 	Context                 // a context.Context
-	Failure                 // an arm that an error leads to; a ReadKey that fails without the key
+	Failure                 // a ReadKey that fails without the key
 )
 
 // A Node is an expression or a statement.
@@ -86,7 +97,7 @@ func (n Node) Constant() string {
 	switch n.Op {
 	case Nil:
 		return "nil"
-	case Text, Global:
+	case Text, Global, Error:
 		return "=" + n.Name
 	}
 	return ""
