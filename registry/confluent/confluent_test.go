@@ -148,7 +148,7 @@ func TestVersionsAreAskedForOnce(t *testing.T) {
 func TestStrangeSubjects(t *testing.T) {
 	t.Parallel()
 	for subject, escaped := range map[string]string{
-		"a/b": "a%2Fb", "a b": "a%20b", "日本": "%E6%97%A5%E6%9C%AC", "x?y#z": "x%3Fy%23z", "a%2Fb": "a%252Fb", "a/../b": "a%2F..%2Fb", ":.ctx:s": ":.ctx:s",
+		"a/b": "a%2Fb", "a b": "a%20b", "a+b": "a%2Bb", "日本": "%E6%97%A5%E6%9C%AC", "x?y#z": "x%3Fy%23z", "a%2Fb": "a%252Fb", "a/../b": "a%2F..%2Fb", ":.ctx:s": ":.ctx:s",
 	} {
 		f := newFake(t, map[string]string{"GET /base/subjects/" + escaped + "/versions": "[]"})
 		versions, err := open(t, Config{URLs: []string{f.URL + "/base/"}}).Versions(t.Context(), subject)

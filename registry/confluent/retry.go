@@ -78,7 +78,8 @@ func (r *retrying) attempt(req *http.Request, base *url.URL) (*http.Response, er
 	ctx, cancel := context.WithTimeoutCause(req.Context(), r.timeout, fmt.Errorf("%s did not respond within %s", base.Host, r.timeout))
 	defer cancel()
 	out := req.Clone(ctx)
-	target, err := url.Parse(strings.TrimSuffix(base.String(), "/") + req.URL.EscapedPath())
+	path := strings.ReplaceAll(req.URL.EscapedPath(), "+", "%2B") // Karapace reads a plain + as a space
+	target, err := url.Parse(strings.TrimSuffix(base.String(), "/") + path)
 	if err != nil {
 		return nil, err
 	}

@@ -60,7 +60,7 @@ func (confluentBackend) admin(c config.Registry, name string) Admin {
 	if c.Context != "" {
 		base += "/contexts/" + url.PathEscape(c.Context)
 	}
-	return confluentAdmin{curl, base, url.PathEscape(name)}
+	return confluentAdmin{curl, base, strings.ReplaceAll(url.PathEscape(name), "+", "%2B")} // Karapace reads a plain + as a space
 }
 
 func (a confluentAdmin) SetMode(mode evctl.Mode) string {
