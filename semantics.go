@@ -27,8 +27,8 @@ type Semantics struct {
 // Profile says who writes a subject's schemas.
 type Profile string
 
-// The profiles. Under Generated a change is an error only if a reader fails on the wire, or
-// if that is undecided: a connector cannot add a reservation or an alias. It implies the level Wire.
+// The profiles. Under Generated a change is an error only if a reader fails on the wire or gets another
+// value, or if that is undecided: a connector cannot add a reservation or an alias. It implies the level Wire.
 const (
 	Handwritten Profile = "handwritten"
 	Generated   Profile = "generated"

@@ -61,7 +61,7 @@ func New() *Decider {
 // The verdict answers the question of reading alone. Findings of severity
 // Error may stand beside a compatible verdict: a probable rename, say, or a
 // timestamp whose unit changed, which a reader reads, but not as meant. Under the
-// profile Generated these are warnings.
+// profile Generated these are warnings, but for the time unit.
 func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgement, error) {
 	if change.Published {
 		checked, err := Check(ctx, d, change)

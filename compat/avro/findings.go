@@ -74,7 +74,7 @@ func (r *resolver) finding(rule evctl.Rule, reader, writer model.Place, format s
 
 // add adds a finding that breaks nothing. Its witness, if any, shows the leaf.
 func (r *resolver) add(f evctl.Finding, leaf func() *datum, at *frame) {
-	if r.generated {
+	if r.generated && f.Rule != rules.TimeUnitChanged.ID { // a reader would get another time
 		f.Severity = min(f.Severity, evctl.Warning)
 	}
 	if r.remarks++; r.remarks <= maxFindings {

@@ -36,7 +36,7 @@ func (r *resolver) decimals(rt, wt *model.Type, at *frame) {
 	rule, what := rules.DecimalScaleChanged, r.changed("decimal scale of "+r.element(at), rl.Scale, wl.Scale)
 	if rl.Scale == wl.Scale {
 		rule, what = rules.DecimalPrecisionChanged, r.changed("decimal precision of "+r.element(at), rl.Precision, wl.Precision)
-		if r.generated {
+		if narrowed := r.dir == evctl.Backward && rl.Precision < wl.Precision; r.generated && !narrowed {
 			r.remark(rule, pair{rt, wt}, at, what)
 			return
 		}
