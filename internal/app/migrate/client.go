@@ -37,6 +37,9 @@ func (e *statusError) Error() string {
 	return text
 }
 
+// errMalformed is a success whose body does not fit. The members that fit are decoded.
+var errMalformed = errors.New("the response is not that of a Confluent-compatible registry")
+
 // isAbsent reports whether a registry lacks the thing or the route that was asked for.
 func isAbsent(err error) bool {
 	e, ok := errors.AsType[*statusError](err)
@@ -103,7 +106,7 @@ func (c client) call(ctx context.Context, method, path string, in, out any) (err
 		_ = json.Unmarshal(text, failure) // a proxy's page has no message
 		return failure
 	case out != nil && json.Unmarshal(text, out) != nil:
-		return errors.New("the response is not that of a Confluent-compatible registry")
+		return errMalformed
 	}
 	return nil
 }

@@ -36,16 +36,15 @@ type Options struct {
 var ErrChanged = errors.New("not every live version keeps its id")
 
 // Import copies the source into the store, verifies the copy and looks every live version up. It
-// writes nothing if the source cannot be reached to the end, or if the store contradicts it.
-// From the first change until the copy is verified, the store gives out no id.
+// copies nothing if the source cannot be reached to the end, or if the store contradicts it. Until the copy
+// is verified, the store gives out no id: an empty one from its opening, another from the first change.
 func Import(ctx context.Context, o Options) (err error) {
 	remote, err := confluent.Open(confluent.Config{URLs: []string{o.URL}, Timeout: time.Minute}.Environment(o.Getenv))
 	if err != nil {
 		return usage.Wrap(err, "")
 	}
 	source := client{"source", remote.Transport()}
-	want, err := read(ctx, source, nil, o.Progress)
-	if err != nil {
+	if err := source.get(ctx, "/subjects?limit=1", new([]string)); err != nil { // a wrong address or password creates no store
 		return err
 	}
 	registry, err := server.Open(ctx, server.Options{Store: o.Store, Decider: compat.New()})
@@ -59,13 +58,25 @@ func Import(ctx context.Context, o Options) (err error) {
 			err = errors.Join(err, failure)
 		}
 	}()
-	return move(ctx, source, client{"target", inProcess{registry}}, want, o)
+	return move(ctx, source, client{"target", inProcess{registry}}, o)
 }
 
-func move(ctx context.Context, source, target client, want *snapshot, o Options) error {
-	if err := want.skipOdd(ctx, source); err != nil {
+func move(ctx context.Context, source, target client, o Options) error {
+	w := &writer{client: target}
+	if err := w.markEmpty(ctx); err != nil {
 		return err
 	}
+	want, err := read(ctx, source, nil, o.Progress)
+	if err == nil {
+		err = want.skipOdd(ctx, source)
+	}
+	if err != nil && w.marked && ctx.Err() == nil {
+		err = errors.Join(err, w.finish(ctx))
+	}
+	if err != nil {
+		return err
+	}
+	want.leaveMargins()
 	copied, err := copyTo(ctx, target, want, o.Progress)
 	if err != nil {
 		return err
@@ -96,15 +107,8 @@ func move(ctx context.Context, source, target client, want *snapshot, o Options)
 
 // copyTo writes a snapshot, reads it back, and returns the number of versions that it added.
 func copyTo(ctx context.Context, target client, want *snapshot, progress Progress) (int, error) {
-	w, scopes := writer{client: target, want: want}, slices.Sorted(maps.Keys(want.settings))
-	_, subjects, err := list(ctx, target)
-	if err == nil && len(subjects) == 0 { // an empty store has no conflicts, so it is marked at once
-		err = w.mark(ctx)
-	}
-	if err != nil {
-		return 0, err
-	}
-	have, err := read(ctx, target, scopes, progress)
+	w := writer{client: target, want: want}
+	have, err := readCopy(ctx, target, want, progress)
 	if err != nil {
 		return 0, err
 	}
@@ -114,7 +118,7 @@ func copyTo(ctx context.Context, target client, want *snapshot, progress Progres
 	want.adapt(have)
 	w.have = have
 	if err = w.write(ctx, progress); err == nil {
-		have, err = read(ctx, target, scopes, progress)
+		have, err = readCopy(ctx, target, want, progress)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("%w\nthe copy is incomplete, so the store gives out no id: run the command again to continue", err)
@@ -123,7 +127,11 @@ func copyTo(ctx context.Context, target client, want *snapshot, progress Progres
 		return 0, listError("the copy differs from the source", found)
 	}
 	for _, k := range want.keys() {
-		if theirs, ours := want.versions[k].guid, have.versions[k].guid; theirs != "" && theirs != ours {
+		v := want.versions[k]
+		if part := v.difference(v.asStored()); part != "" {
+			want.notef("%s is stored with a change in its %s", k, part)
+		}
+		if theirs, ours := v.guid, have.versions[k].guid; theirs != "" && theirs != ours {
 			want.notef("%s: the GUID is %s, and was %s", k, ours, theirs)
 		}
 	}
@@ -180,23 +188,15 @@ func scopeName(scope string) string { return cmp.Or(scope, "the registry") }
 
 // conflicts lists what a copy would overwrite, and the ids that would stand for two schemas.
 func conflicts(want, have *snapshot) (found []string) {
-	type holder struct {
-		where string
-		content
-	}
-	holders := map[schemaID]holder{}
-	for _, k := range have.keys() {
-		v := have.versions[k]
-		holders[schemaID{prefixOf(k.subject), v.ID}] = holder{k.String() + " in the target", v.content}
-	}
+	holders := have.holders()
 	for _, k := range want.keys() {
 		v, had := want.versions[k], have.versions[k]
 		other, taken := holders[schemaID{prefixOf(k.subject), v.ID}]
 		switch {
 		case had != nil && had.ID != v.ID:
 			found = append(found, fmt.Sprintf("%s has id %d in the source and id %d in the target", k, v.ID, had.ID))
-		case taken && v.difference(other.content) != "":
-			found = append(found, fmt.Sprintf("%s has id %d, like %s, but differs in its %s", k, v.ID, other.where, v.difference(other.content)))
+		case taken && v.asStored().difference(have.versions[other].content) != "":
+			found = append(found, fmt.Sprintf("%s has id %d, like %s in the target, but differs in its %s", k, v.ID, other, v.difference(have.versions[other].content)))
 		case had != nil && had.deleted && !v.deleted:
 			found = append(found, fmt.Sprintf("%s is deleted in the target but not in the source", k))
 		}

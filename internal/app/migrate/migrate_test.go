@@ -71,10 +71,7 @@ func filled() []string {
 func run(t *testing.T, source, target http.Handler) (string, error) {
 	var out strings.Builder
 	o := Options{Out: &out, Progress: func(string, int, int) {}}
-	want, err := read(t.Context(), client{"source", inProcess{source}}, nil, o.Progress)
-	if err == nil {
-		err = move(t.Context(), client{"source", inProcess{source}}, client{"target", inProcess{target}}, want, o)
-	}
+	err := move(t.Context(), client{"source", inProcess{source}}, client{"target", inProcess{target}}, o)
 	return out.String(), err
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -24,17 +25,18 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 	if err != nil {
 		return nil, err
 	}
-	s := &snapshot{versions: map[key]*version{}, settings: map[string]settings{}, maxIDs: map[string]int{}, subjects: len(subjects)}
+	s := &snapshot{versions: map[key]*version{}, settings: map[string]settings{}, maxIDs: map[string]int{}, doubts: map[string]string{}, subjects: len(subjects)}
 	scopes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(scopes, prefixes, subjects))))
 	liveIDs := map[string]int{} // by prefix, to ask for the counter with: a dead version's id may get an error
 	var mu sync.Mutex
+	done := 0
 	group, reading := errgroup.WithContext(ctx)
 	group.SetLimit(readers)
 	for _, scope := range scopes {
 		group.Go(func() error {
 			own, err := readSettings(reading, c, scope)
 			var skipped error
-			if _, refused := refusal(err); refused && answered(err) && scope != prefixOf(scope) {
+			if answered(err) && scope != prefixOf(scope) {
 				skipped, err = err, nil
 			}
 			var versions []*version
@@ -43,18 +45,21 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			s.settings[scope] = own
-			if skipped != nil {
+			if done++; skipped == nil {
+				s.settings[scope] = own
+			} else {
 				s.notef("%s: skipped the settings: %v", scope, skipped)
 			}
 			for _, v := range versions {
 				s.versions[key{scope, v.Number}] = v
 				s.maxIDs[prefixOf(scope)] = max(s.maxIDs[prefixOf(scope)], v.ID)
-				if !v.deleted && v.fault == "" {
+				if v.ID < 1 {
+					s.doubts[prefixOf(scope)] = "the id of a skipped version is unknown"
+				} else if !v.deleted && v.fault == "" {
 					liveIDs[prefixOf(scope)] = max(liveIDs[prefixOf(scope)], v.ID)
 				}
 			}
-			progress("reading the "+c.role, len(s.settings), len(scopes))
+			progress("reading the "+c.role, done, len(scopes))
 			return err
 		})
 	}
@@ -63,8 +68,13 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 	}
 	for prefix, id := range s.maxIDs {
 		var counter struct{ MaxID int }
-		if err := c.getOptional(ctx, idPath(prefix, cmp.Or(liveIDs[prefix], id))+"&fetchMaxId=true", &counter); err != nil {
+		switch err := c.getOptional(ctx, idPath(prefix, cmp.Or(liveIDs[prefix], id))+"&fetchMaxId=true", &counter); {
+		case answered(err):
+			s.doubts[prefix] = err.Error()
+		case err != nil:
 			return nil, err
+		case counter.MaxID > 0:
+			delete(s.doubts, prefix)
 		}
 		s.maxIDs[prefix] = max(id, counter.MaxID)
 	}
@@ -132,6 +142,9 @@ func readVersions(ctx context.Context, c client, subject string) ([]*version, er
 		case v.ID < 1 || v.Number != number || strings.TrimSpace(v.Text) == "":
 			v.fault = "the response lacks the id, the version or the schema"
 		}
+		if v.ID > math.MaxInt32 {
+			v.ID, v.fault = 0, "the id is over 32 bits"
+		}
 		_, isLive := slices.BinarySearch(live, number)
 		v.Number, v.Type, v.guid, v.deleted = number, cmp.Or(v.Type, "AVRO"), answer.GUID, !isLive
 		versions = append(versions, v)
@@ -142,7 +155,7 @@ func readVersions(ctx context.Context, c client, subject string) ([]*version, er
 // answered reports whether an error is a registry's answer about one item, and not a failure of the connection or the login.
 func answered(err error) bool {
 	e, ok := errors.AsType[*statusError](err)
-	return ok && e.status <= http.StatusInternalServerError && e.status != http.StatusUnauthorized && e.status != http.StatusTooManyRequests
+	return errors.Is(err, errMalformed) || ok && e.status <= http.StatusInternalServerError && e.status != http.StatusUnauthorized && e.status != http.StatusTooManyRequests
 }
 
 // skipOdd takes out the versions that cannot be read, and those whose id the source serves another schema for.
@@ -164,7 +177,7 @@ func (s *snapshot) skipOdd(ctx context.Context, source client) error {
 			continue
 		}
 		var served content
-		if err := source.getOptional(ctx, idPath(id.prefix, id.id), &served); err != nil {
+		if err := source.getOptional(ctx, idPath(id.prefix, id.id), &served); err != nil && !answered(err) {
 			return err
 		}
 		live := slices.IndexFunc(keys, func(k key) bool { return !s.versions[k].deleted })
@@ -180,6 +193,17 @@ func (s *snapshot) skipOdd(ctx context.Context, source client) error {
 		}
 	}
 	return nil
+}
+
+// idMargin is how many ids are reserved above the highest known one, where the source may have given out more.
+const idMargin = 10_000
+
+// leaveMargins reserves more ids in the contexts whose highest id is in doubt.
+func (s *snapshot) leaveMargins() {
+	for prefix, reason := range s.doubts {
+		s.maxIDs[prefix] += min(idMargin, math.MaxInt32-s.maxIDs[prefix])
+		s.notef("%s: the highest id is unknown, so the ids up to %d are reserved: %s", scopeName(prefix), s.maxIDs[prefix], reason)
+	}
 }
 
 // readSettings returns a scope's own settings, but for a context the config that is in force:

@@ -14,8 +14,9 @@ import (
 // A snapshot is the content of a registry. A scope is a subject, a context (":.name:") or the registry ("").
 type snapshot struct {
 	versions map[key]*version
-	settings map[string]settings // by scope; every scope that was read has an entry
+	settings map[string]settings // by scope; a scope that cannot be read has no entry
 	maxIDs   map[string]int      // the highest id that was ever given out, by context prefix
+	doubts   map[string]string   // why that id may be higher
 	subjects int
 
 	notes  []string
@@ -67,10 +68,13 @@ type version struct {
 	Number int `json:"version"`
 	content
 
+	stored  *content // the target's form of the content, if that differs
 	guid    string
 	deleted bool
 	fault   string // why it cannot be read
 }
+
+func (v *version) asStored() content { return *cmp.Or(v.stored, &v.content) }
 
 // content is what an id stands for.
 type content struct {

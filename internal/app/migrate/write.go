@@ -76,6 +76,18 @@ func (w *writer) mark(ctx context.Context) error {
 	return w.call(ctx, http.MethodPut, scopePath("mode", unfinished)+"?force=true", map[string]string{"mode": "IMPORT"}, nil)
 }
 
+// markEmpty marks a store that has neither a subject nor the mark. Such a store can have no conflict.
+func (w *writer) markEmpty(ctx context.Context) error {
+	_, subjects, err := list(ctx, w.client)
+	if err != nil || len(subjects) > 0 {
+		return err
+	}
+	if err := w.get(ctx, scopePath("mode", unfinished), nil); !isAbsent(err) {
+		return err
+	}
+	return w.mark(ctx)
+}
+
 // finish removes the mark, which may be that of an interrupted run.
 func (w *writer) finish(ctx context.Context) error {
 	return unlessAbsent(w.call(ctx, http.MethodDelete, scopePath("mode", unfinished), nil, nil))
