@@ -99,6 +99,8 @@ func (op *operation[Tx]) interpretSilence(w *recorder, before http.Header) error
 			w.pending[name] = values
 		}
 	}
+	w.pending.Del("Content-Length") // no body is recorded
+	w.pending.Del("Content-Encoding")
 	switch op.bypassed = sent; {
 	case sent:
 		op.m.bypassed.Do(func() {

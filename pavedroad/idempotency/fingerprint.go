@@ -39,6 +39,15 @@ func identify(r *http.Request, body []byte, volatile []string) identity {
 	return id
 }
 
+// patternHost returns the host of a pattern of the form [METHOD ][HOST]/[PATH].
+func patternHost(pattern string) string {
+	before, _, isPath := strings.Cut(pattern, "/")
+	if !isPath {
+		return ""
+	}
+	return before[strings.LastIndexAny(before, " \t")+1:]
+}
+
 // contentAtHost is the stored content of a request whose key and content another host's record has.
 func (id identity) contentAtHost() []byte { return digest([]byte(id.host), id.content) }
 

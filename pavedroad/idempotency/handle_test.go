@@ -131,7 +131,12 @@ func testFrameworks[Tx any](f *fixture[Tx]) {
 	for _, status := range []int{http.StatusBadGateway, http.StatusCreated} {
 		w := httptest.NewRecorder()
 		w.Header().Set("X-Request-Id", "of outer middleware")
-		direct = func() { w.Header().Set("Location", "/7"); w.WriteHeader(status) }
+		direct = func() {
+			w.Header().Set("Location", "/7")
+			w.Header().Set("Content-Length", "5")
+			w.Header().Set("Content-Encoding", "gzip")
+			w.WriteHeader(status)
+		}
 		s.mux.ServeHTTP(ginWriter{w}, request("/", NewKey(), ""))
 		reply{w}.want(f, strconv.Itoa(status))
 	}

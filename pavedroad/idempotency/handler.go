@@ -23,7 +23,8 @@ type handler struct {
 // GET, HEAD and OPTIONS. Put it inside authentication. The package comment says what commits.
 //
 // The operation's name and the tenant are the scope of a key, and part of each [DerivedKey], so
-// keep the name when the route changes. Handle panics if the name is empty.
+// keep the name when the route changes. Handle panics if the name is empty. It answers 503 while
+// the migration idempotency/0002 is pending.
 //
 // After an error the client gets 500, or the handler's own response if that is a failure which
 // is never stored. The response is buffered, and the handler's context does not end when the
@@ -166,6 +167,8 @@ func (op *operation[Tx]) acquire(ctx context.Context) *response {
 		var err error
 		if found, err = op.insert(ctx); unstorable(err) {
 			return invalidScope()
+		} else if errors.Is(err, errNotMigrated) {
+			return problem(http.StatusServiceUnavailable, codeUnavailable, "The service waits for migration "+contentMigration+". Retry with the same key.")
 		} else if err != nil {
 			return op.unavailable(err)
 		}

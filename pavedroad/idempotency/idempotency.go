@@ -113,8 +113,8 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	options.MaxResponseBytes = cmp.Or(options.MaxResponseBytes, 1<<20)
 	options.Logger = cmp.Or(options.Logger, slog.Default())
 	m := &Middleware[Tx]{db: driver.DB[Tx](db), options: options}
-	m.upgrade.Name, m.upgrade.Probe, m.upgrade.Log = "idempotency/0002", hasContent, options.Logger
-	m.upgrade.Missing = "a key is found only under the same route or name, a form only in the same bytes, and none by Lookup"
+	m.upgrade.Name, m.upgrade.Probe, m.upgrade.Log = contentMigration, hasContent, options.Logger
+	m.upgrade.Missing = "Handle and Lookup answer 503, and Wrap finds a key only under the same route, a form only in the same bytes"
 	m.otherRoles.Probe, m.counts.keyAges = hasOtherRoles, newKeyAges()
 	return m
 }

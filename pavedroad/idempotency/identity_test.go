@@ -78,12 +78,11 @@ func testRouteHosts[Tx any](f *fixture[Tx]) {
 	}
 }
 
-// A record without content knows a form by its exact bytes, so other bytes on its route may be a retry.
+// A record without content knows a form by its exact bytes, so other bytes may be a retry, whatever the route.
 func testOlderForm[Tx any](f *fixture[Tx]) {
 	for route, want := range map[string]string{
-		"POST /orders/{order}": reused, "POST /orders/7": reused, "POST /orders/": reused, "POST /{all...}": reused, "POST /orders/*": reused,
-		"POST example.com/orders/{id}": reused, "an earlier name": reused,
-		"POST /orders": "201", "POST /orders/{id}/pay": "201", "POST /{id}": "201", "POST /orders/{$}": "201", "PUT /orders/{id}": "201", "POST b.example/": "201",
+		"POST /orders/{order}": reused, "POST /orders": reused, "POST /überweisung": reused, "POST example.com/orders/{id}": reused,
+		"PUT /orders/{id}": "201", "POST b.example/": "201",
 	} {
 		s, key := f.paying("pay", func(string) error { return nil }), NewKey()
 		send := func(boundary string) reply {
@@ -155,17 +154,20 @@ func testUnmigrated[Tx any](f *fixture[Tx]) {
 	f = f.at(url)
 	f.exec(released + "CREATE TABLE effects (id SERIAL, name TEXT)")
 
-	s, key := f.paying("pay", func(string) error { return nil }), NewKey()
+	s, key := f.service(Options{}).phased(func(*http.Request, string) error { return nil }), NewKey()
 	s.mux.Handle("GET /operations/{key}", s.Lookup())
 	s.post(key).want(f, "201")
 	s.post(key).want(f, "201 replayed")
 	s.do(request("/orders/8", key, "{}")).want(f, reused)
 	s.lookUp(key).want(f, noStore)
+	if got := f.paying("pay", func(string) error { return nil }).post(key).want(f, noStore); !strings.Contains(got.Body.String(), "idempotency/0002") {
+		f.Errorf("the answer does not name the migration: %s", got.Body)
+	}
 	if !s.logs.contains("waiting for migration idempotency/0002") {
 		f.Errorf("the log does not name the migration: %s", &s.logs.text)
 	}
 	must(f, pavedroad.Migrate(f.Context(), db, pavedroad.Idempotency))
 	eventually(f, "the migration to be noticed", func() bool { return s.lookUp(key).Code == http.StatusOK })
 	f.paying("renamed", func(string) error { return nil }).post(key).want(f, "201 replayed")
-	f.wantEffects("paid")
+	f.wantEffects("order paid")
 }

@@ -28,7 +28,8 @@ const (
 	// byOwner is the fence: it matches nothing after a takeover.
 	byOwner = byScope + ` AND version = $4` + unfinished
 
-	hasContent = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('idempotency_keys') AND attname = 'content')
+	contentMigration = "idempotency/0002"
+	hasContent       = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('idempotency_keys') AND attname = 'content')
 		AND to_regclass('idempotency_recent') IS NOT NULL`
 
 	// The unique indexes decide who runs. The advisory locks only keep a copy from waiting for
@@ -55,7 +56,7 @@ const (
 	selectByScope   = selectColumns + `, true, false FROM idempotency_keys` + byScope
 	selectByContent = selectColumns + ` AND (content IN ($5, $6)) IS NOT TRUE AS differs, content IS NULL,
 		(content = $5 AND host <> $7 AND (host_routed OR $8)) IS TRUE FROM ` + recordsOfKey + `
-		WHERE endpoint = $2 OR content IN ($5, $6) OR content IS NULL AND (fingerprint = $4 OR $9)
+		WHERE endpoint = $2 OR content IN ($5, $6) OR content IS NULL AND (fingerprint = $4 OR $9 AND split_part(endpoint, ' ', 1) = $10)
 		ORDER BY differs, endpoint <> $2, created_at`
 	// recordsOfKey holds the records of the tenant $1 and the key $3. Each half has its index.
 	recordsOfKey = `(SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NOT NULL
@@ -74,6 +75,9 @@ const (
 		locked_until = NULL, recovery_state = NULL, request = NULL` + byOwner
 	endRecordLease = `UPDATE idempotency_keys SET locked_until = clock_timestamp()` + byOwner + ` AND locked_until IS NOT NULL`
 )
+
+// errNotMigrated refuses a named operation, which could not find the record that Wrap or another name left.
+var errNotMigrated = errors.New("idempotency: Handle needs migration " + contentMigration)
 
 // A record is what an earlier request left. One that has not committed is only in progress.
 type record struct {
@@ -101,6 +105,9 @@ func (op *operation[Tx]) insert(ctx context.Context) (found *record, err error) 
 	byContent, err := op.m.upgrade.Applied(ctx, q)
 	if err != nil {
 		return nil, err
+	}
+	if !byContent && op.name != "" {
+		return nil, errNotMigrated
 	}
 	if inserted, err := op.tryInsert(ctx, q, byContent, op.content, false); inserted || err != nil {
 		return nil, err
@@ -142,12 +149,12 @@ func (op *operation[Tx]) tryInsert(ctx context.Context, q driver.Querier, byCont
 
 // find returns the operation's record, or else the content under which to insert one.
 //
-// A record without content knows a form by its exact bytes. Another form on its route may be a
-// retry, so the record counts as the operation's, and the request is refused.
+// A record without content knows a form by its exact bytes. Only the router knows which paths the
+// record's route served, so any form with its method may be a retry, and is refused.
 func (op *operation[Tx]) find(ctx context.Context, q driver.Querier, byContent bool) (found *record, content []byte, err error) {
 	statement, values := selectByScope, []any{op.tenant, op.endpoint, op.key, op.fingerprint}
 	if byContent {
-		statement, values = selectByContent, append(values, op.content, op.contentAtHost(), op.host, op.hostRouted, op.isForm)
+		statement, values = selectByContent, append(values, op.content, op.contentAtHost(), op.host, op.hostRouted, op.isForm, op.request.Method)
 	}
 	content = op.content
 	err = q.Query(ctx, func(row driver.Row) error {
@@ -155,14 +162,14 @@ func (op *operation[Tx]) find(ctx context.Context, q driver.Querier, byContent b
 		var header string
 		var lacksContent, otherHost bool
 		err := row.Scan(&r.endpoint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body, &r.differs, &lacksContent, &otherHost)
-		switch route := parseRoute(r.endpoint); {
+		switch host := patternHost(r.endpoint); {
 		case err != nil || found != nil:
 			return err
 		case r.endpoint == op.endpoint:
 		case otherHost:
 			content = op.contentAtHost()
 			return nil
-		case lacksContent && (!route.servesHost(op.host) || r.differs && !route.servesPath(op.request)):
+		case lacksContent && host != "" && host != op.host:
 			return nil
 		}
 		fields, err := url.ParseQuery(header)

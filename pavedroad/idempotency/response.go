@@ -19,6 +19,8 @@ const (
 	codeExpired    = "idempotency_key_expired"
 )
 
+const codeUnavailable = "idempotency_store_unavailable"
+
 var errResponseTooLarge = errors.New("idempotency: the response exceeds Options.MaxResponseBytes")
 
 type response struct {
@@ -154,7 +156,7 @@ func failed() *response {
 }
 
 func storeUnavailable() *response {
-	return problem(http.StatusServiceUnavailable, "idempotency_store_unavailable", "The request could not be completed. Retry with the same key.")
+	return problem(http.StatusServiceUnavailable, codeUnavailable, "The request could not be completed. Retry with the same key.")
 }
 
 func malformed(err error) *response {
