@@ -9,10 +9,8 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // A Part is a package of the library that has tables.
@@ -25,6 +23,8 @@ const (
 	Inbox       Part = "inbox"
 )
 
+func allParts() []Part { return []Part{Idempotency, Outbox, Inbox} }
+
 // files holds PART/NNNN.sql. A released file never changes: a change is a further file.
 //
 //go:embed migrations
@@ -35,19 +35,17 @@ const createHistory = "CREATE TABLE IF NOT EXISTS pavedroad_migrations (name TEX
 // migrationLock is the key of the advisory lock that serialises Migrate: "pavedroa" in ASCII.
 const migrationLock = 0x7061766564726f61
 
-const (
-	lockAttempts = 5
-	lockPause    = 3 * time.Second // in which the service has its tables to itself
-)
-
-// The migration indexing raises needsIndexes if it would keep requests waiting.
-const indexing, needsIndexes = "idempotency/0002", "55000"
+// An upgrade that would keep requests waiting ends with one of these SQLSTATEs.
+const lockNotAvailable, needsPreparation = "55P03", "55000"
 
 // A migration's text records its own name, so that Migrate knows what another tool applied.
-type migration struct{ name, text string }
+type migration struct {
+	name, text string
+	upgrades   Part // empty for a part's first migration
+}
 
 func migrationsOf(parts []Part) ([]migration, error) {
-	all := []Part{Idempotency, Outbox, Inbox}
+	all := allParts()
 	for _, part := range parts {
 		if !slices.Contains(all, part) {
 			return nil, fmt.Errorf("pavedroad: unknown part %q, want idempotency, outbox or inbox", part)
@@ -59,13 +57,17 @@ func migrationsOf(parts []Part) ([]migration, error) {
 			continue
 		}
 		paths, _ := fs.Glob(files, "migrations/"+string(part)+"/*.sql") // the pattern is valid
-		for _, path := range paths {
+		for i, path := range paths {
 			text, err := files.ReadFile(path)
 			if err != nil {
 				return nil, err
 			}
 			name := strings.TrimSuffix(strings.TrimPrefix(path, "migrations/"), ".sql")
-			list = append(list, migration{name, fmt.Sprintf("\n-- pavedroad %s\n%sINSERT INTO pavedroad_migrations (name) VALUES ('%[1]s');\n", name, text)})
+			m := migration{name: name, text: fmt.Sprintf("\n-- pavedroad %s\n%sINSERT INTO pavedroad_migrations (name) VALUES ('%[1]s');\n", name, text)}
+			if i > 0 {
+				m.upgrades = part
+			}
+			list = append(list, m)
 		}
 	}
 	return list, nil
@@ -97,34 +99,33 @@ func Pending[Tx any](ctx context.Context, db DB[Tx], parts ...Part) (string, err
 }
 
 // Migrate applies the migrations that the database lacks, of some parts or of all if none is
-// named, in one transaction. Any number of processes may call it at once. If the database is
-// up to date, it needs only the right to read pavedroad_migrations.
+// named. Any number of processes may call it at once. If the database is up to date, it needs
+// only the right to read pavedroad_migrations.
 //
-// Migrate waits 1.5 s for the lock of a table in use, and tries five times. It does not index
-// a large table: that migration stays [Pending], and slog's default logger is told how to build
-// the indexes first. The service works meanwhile.
+// The first migrations of all parts share a transaction, and then each part's upgrades have one.
+// An upgrade that would keep requests waiting stays [Pending], with a warning to slog's default
+// logger: one that must index a large table, or gets no lock within the session's lock_timeout,
+// or else 1.5 s. A part works meanwhile as it did before the upgrade.
 func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 	list, err := migrationsOf(parts)
 	if err != nil {
 		return err
 	}
-	for attempt := 1; ; attempt++ {
-		err := migrate(ctx, driver.DB[Tx](db), list)
-		if driver.State(err) == needsIndexes {
-			slog.WarnContext(ctx, "pavedroad: a migration stays pending", "error", err)
-			list = slices.DeleteFunc(list, func(m migration) bool { return m.name == indexing })
-			err = migrate(ctx, driver.DB[Tx](db), list)
+	for _, upgraded := range append([]Part{""}, allParts()...) {
+		batch := slices.DeleteFunc(slices.Clone(list), func(m migration) bool { return m.upgrades != upgraded })
+		if len(batch) == 0 {
+			continue
 		}
-		if driver.State(err) != "55P03" && !driver.IsConflict(err) {
+		err := migrate(ctx, driver.DB[Tx](db), batch)
+		switch state := driver.State(err); {
+		case upgraded != "" && (state == lockNotAvailable || state == needsPreparation || driver.IsConflict(err)):
+			slog.WarnContext(ctx, "pavedroad: a migration stays pending", "part", string(upgraded), "error", err,
+				"fix", "migrate again; if the tables are always in use, set a longer lock_timeout in that session")
+		case err != nil:
 			return err
 		}
-		if attempt < lockAttempts {
-			retry.Sleep(ctx, lockPause, nil)
-		}
-		if attempt == lockAttempts || ctx.Err() != nil {
-			return fmt.Errorf("%w; a long transaction uses the library's tables (see pg_stat_activity), so nothing was changed; migrate again when it has ended", err)
-		}
 	}
+	return nil
 }
 
 func migrate[Tx any](ctx context.Context, d driver.DB[Tx], list []migration) error {
@@ -132,7 +133,7 @@ func migrate[Tx any](ctx context.Context, d driver.DB[Tx], list []migration) err
 		if _, err := q.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrationLock)); err != nil {
 			return fmt.Errorf("pavedroad: waiting for other migrations: %w", err)
 		}
-		text, err := pending(ctx, q, d.Schema(), slices.Clone(list))
+		text, err := pending(ctx, q, d.Schema(), list)
 		if err != nil || text == "" {
 			return err
 		}

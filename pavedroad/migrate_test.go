@@ -75,16 +75,22 @@ func TestMigrateBesideALongTransaction(t *testing.T) {
 		if _, err := long.Exec(t.Context(), "DELETE FROM "+table); err != nil {
 			t.Fatal(err)
 		}
-		var migration errgroup.Group
-		migration.Go(func() error { return pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool), part) })
-		for waits := false; !waits; time.Sleep(10 * time.Millisecond) {
-			if err := pool.QueryRow(t.Context(), `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'relation')`).Scan(&waits); err != nil {
-				t.Fatal(err)
-			}
+		start := time.Now()
+		if err := pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool)); err != nil || time.Since(start) > 10*time.Second {
+			t.Fatalf("%s: %v after %s", part, err, time.Since(start))
 		}
-		run(t, pool, "SET LOCAL lock_timeout = '5s'; DELETE FROM "+table) // a request
-		if err := errors.Join(long.Rollback(t.Context()), migration.Wait()); err != nil {
-			t.Errorf("%s: %v", part, err)
+		left, err := pavedroad.Pending(t.Context(), pavedroad.FromPGX(pool))
+		if err != nil || !strings.Contains(left, string(part)+"/0002") || strings.Count(left, "-- pavedroad ") != 1 {
+			t.Fatalf("%s: %v; pending:\n%s", part, err, left)
+		}
+
+		patient := pavedroad.FromPGX(connect(t, pool.Config().ConnString()+"&lock_timeout=1min"))
+		var migration errgroup.Group
+		migration.Go(func() error { return pavedroad.Migrate(t.Context(), patient) })
+		time.Sleep(2500 * time.Millisecond)
+		ended := errors.Join(long.Rollback(t.Context()), migration.Wait())
+		if left, err := pavedroad.Pending(t.Context(), patient); ended != nil || err != nil || left != "" {
+			t.Errorf("%s, with the session's lock_timeout: %v, %v; pending:\n%s", part, ended, err, left)
 		}
 	}
 }

@@ -1,13 +1,13 @@
 -- pavedroad idempotency/0002
 -- Apply this migration in one transaction. Requests queue behind it while it waits for a lock, so it
--- gives up soon. Repeat it after a lock timeout.
+-- gives up soon, unless the session has set a lock_timeout. Repeat it after a lock timeout.
 --
 -- Requests also wait while it builds an index. For a table above 64 MB, first run these lines one by one,
 -- outside a transaction. If a build fails, drop its index with DROP INDEX CONCURRENTLY, and repeat its line.
 --   BEGIN; SET LOCAL lock_timeout = '1500ms'; ALTER TABLE idempotency_keys ADD COLUMN IF NOT EXISTS content BYTEA; COMMIT;
 --   CREATE UNIQUE INDEX CONCURRENTLY idempotency_keys_by_content ON idempotency_keys (tenant_id, idem_key, content) WHERE content IS NOT NULL;
 --   CREATE INDEX CONCURRENTLY idempotency_keys_without_content ON idempotency_keys (tenant_id, idem_key) WHERE content IS NULL;
-SET LOCAL lock_timeout = '1500ms';
+SELECT set_config('lock_timeout', '1500ms', true) WHERE current_setting('lock_timeout') = '0';
 DO $check$ BEGIN
     IF (SELECT count(*) FILTER (WHERE indisvalid) < CASE WHEN pg_relation_size(to_regclass('idempotency_keys')) > 64 << 20 THEN 2 ELSE count(*) END
         FROM pg_index WHERE indexrelid IN (to_regclass('idempotency_keys_by_content'), to_regclass('idempotency_keys_without_content'))) THEN

@@ -1,9 +1,10 @@
 -- Apply this migration in one transaction. Consumers queue behind it while it waits for a lock, so it
--- gives up soon. Repeat it after a lock timeout.
-SET LOCAL lock_timeout = '1500ms';
+-- gives up soon, unless the session has set a lock_timeout. Repeat it after a lock timeout.
+SELECT set_config('lock_timeout', '1500ms', true) WHERE current_setting('lock_timeout') = '0';
 
--- The Consumer that stored the record reads its type, so no other Consumer of the name may skip it.
-ALTER TABLE inbox_dead_letters ADD COLUMN wanted BOOLEAN NOT NULL DEFAULT false;
+-- A Consumer that received the record reads its type, so no other Consumer of the name may skip it.
+-- NULL is unknown: earlier versions of the library do not set it.
+ALTER TABLE inbox_dead_letters ADD COLUMN wanted BOOLEAN;
 
 -- The aggregate and version at which each event id was applied.
 CREATE TABLE inbox_positions (
