@@ -2,13 +2,10 @@ package inbox
 
 import (
 	"context"
-	"database/sql"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // isAside holds while the record that failed is still queued. A retry may then hold the aggregate's lock for long.
@@ -91,20 +88,4 @@ func (s *step[Tx]) mustWait(r *record) bool {
 		return true
 	}
 	return !s.held.has(r.digest[:]) && !s.trouble.abandoned
-}
-
-// isForeign reports whether the Consumer would skip a record that another Consumer of its name must apply.
-func (c *Consumer[Tx]) isForeign(r *record) bool { return r.wanted && c.skips(r) }
-
-var errForeign = fmt.Errorf("%w: its type is not among this Consumer's Types", ErrNotApplied)
-
-// handOver sets the aggregate of a foreign record aside, where the other Consumers look for work.
-func (s *step[Tx]) handOver(ctx context.Context, r *record) error {
-	const reason = "it waits for a Consumer whose Types have its type"
-	s.waits = true
-	s.warn(r, "inbox: an aggregate steps aside", "error", reason)
-	if err := s.write(ctx, r, Parked, reason); err != nil {
-		return err
-	}
-	return s.storeTrouble(ctx, r, retry.Verdict{Reason: reason}, sql.NullFloat64{Valid: true})
 }

@@ -140,12 +140,16 @@ func (c *Consumer[Tx]) Replay(ctx context.Context, id int64) error {
 // dead letter, and if the handler fails permanently.
 func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
 	return exceptAside(c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
+		doubtful, err := s.mayBeForeign(ctx, r)
+		if err != nil {
+			return err
+		}
 		switch id, err := s.identify(ctx, r); {
 		case err != nil:
 			return err
 		case r.status != Gap && r.status != Stale && (r.status != Dead || id.reused == nil):
 			return fmt.Errorf("%w: its status is %s, want gap or stale", ErrNotApplied, r.status)
-		case s.isForeign(r):
+		case doubtful || s.isForeign(r):
 			return errForeign
 		case s.hasFailed(r) && (s.failed.kind == permanent || s.failed.kind == early):
 			return fmt.Errorf("%w: %w", ErrNotApplied, s.failed.err)
@@ -164,11 +168,20 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 		if err := s.store(ctx, r, discarded, "discarded with status "+string(r.status)); err != nil || r.status != Dead && r.status != Retrying {
 			return err
 		}
-		_, err := s.load(ctx, inQueue+` AND (writer_epoch, aggregate_version) <= ($4, $5) LIMIT 1`, c.options.Name, r.kind, r.id, r.epoch, r.version)
+		next, err := s.load(ctx, headOfQueue, c.options.Name, r.kind, r.id)
 		if errors.Is(err, sql.ErrNoRows) {
 			return s.advance(ctx, r)
+		} else if err != nil {
+			return err
 		}
-		return err
+		s.involved = s.wants(r)
+		switch doubtful, err := s.mayBeForeign(ctx, next); {
+		case doubtful && err == nil:
+			return fmt.Errorf("%w: this Consumer would skip the events behind it; use one that reads their types, or discard them first", ErrNotApplied)
+		case err != nil || !next.after(r.position):
+			return err
+		}
+		return s.advance(ctx, r)
 	}))
 }
 
@@ -202,7 +215,7 @@ func (c *Consumer[Tx]) resolve(ctx context.Context, id int64, change func(contex
 		})
 	}
 	if err == nil {
-		err = c.drain(ctx, r.aggregate, operator)
+		err = c.drain(ctx, r.aggregate, operator, c.wants(r))
 	}
 	if err != nil {
 		return fmt.Errorf("inbox: dead letter %d: %w", id, err)

@@ -50,7 +50,7 @@ const (
 	transient  failureKind = iota
 	permanent              // makes a dead letter
 	early                  // steps aside at once: what the event refers to may be behind it in the partition
-	ofDatabase             // a conflict or a lost connection: uses up no attempt
+	ofDatabase             // a conflict, or a database that is down: uses up no attempt
 	outage                 // uses up no attempt, and does not step aside
 )
 
@@ -60,15 +60,18 @@ type failure struct {
 	kind   failureKind
 	err    error
 	took   time.Duration
+	lost   bool // the connection to the database
 }
 
-func (s *step[Tx]) classify(err error) *failure {
-	f := &failure{record: s.attempted, err: err, took: s.took}
+func (s *step[Tx]) classify(ctx context.Context, err error) *failure {
+	f := &failure{record: s.attempted, err: err, took: s.took, lost: retry.Disconnected(err) && !s.connected}
 	switch state := driver.State(err); {
 	case retry.IsOutage(err):
 		f.kind = outage
-	case driver.IsConflict(err), retry.DatabaseDown(err), retry.Disconnected(err) && !s.connected && !s.overran:
+	case driver.IsConflict(err), retry.DatabaseDown(err), f.lost && !s.databaseAnswers(ctx):
 		f.kind = ofDatabase
+	case f.lost:
+		f.kind = transient
 	case errors.As(err, new(permanentError)), errors.As(err, new(*json.UnmarshalTypeError)):
 		f.kind = permanent
 	case state == "23503" && s.migrated:
@@ -77,6 +80,15 @@ func (s *step[Tx]) classify(err error) *failure {
 		f.kind = permanent
 	}
 	return f
+}
+
+// databaseAnswers tells an outage from the loss of one connection, which a handler can cause
+// at every attempt: by a context that ends during a statement, or by exceeding an idle limit.
+func (c *Consumer[Tx]) databaseAnswers(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
+	defer cancel()
+	_, err := c.db.Pool().Exec(ctx, `SELECT 1`)
+	return err == nil
 }
 
 func (s *step[Tx]) hasFailed(r *record) bool {
@@ -135,6 +147,7 @@ func (s *step[Tx]) fail(ctx context.Context, r *record) error {
 	history.Seconds = max(history.Seconds, f.took.Seconds())
 	v := retry.Policy(s.options.Retries).Judge(history, f.err, f.kind == transient || f.kind == early)
 	if f.kind == permanent || v.Dead {
+		s.result = nil
 		return s.store(ctx, r, Dead, v.Reason)
 	}
 	s.count(resultFailed)

@@ -145,6 +145,14 @@ func testLateSuccess(f *fixture) {
 	}
 }
 
+// A handler that always closes its connection uses up its attempts.
+func testClosedConnection(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Retries: pavedroad.RetryPolicy{MaxAttempts: 2}})
+	f.insist(c, "a1!impatient")
+	f.insist(c, "b1!careless")
+	f.want(c, "", "a1:dead b1:dead")
+}
+
 // A transaction of the library alone has an idle limit too.
 func testOwnLimit(f *fixture, want string) {
 	f.exec(`CREATE FUNCTION note_limit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN

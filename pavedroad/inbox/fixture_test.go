@@ -129,6 +129,12 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 				err = ctx.Err()
 			case "late":
 				<-ctx.Done()
+			case "impatient", "careless": // the end of a statement's context closes the connection
+				short, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
+				defer cancel()
+				if q.Exec(short, `SELECT pg_sleep(0.3)`); failure == "impatient" {
+					_, err = q.Exec(ctx, `SELECT 1`)
+				}
 			case "freeze":
 				for !f.fixed.Load() {
 					time.Sleep(10 * time.Millisecond)

@@ -137,7 +137,18 @@ func (c *Consumer[Tx]) renewHeld(ctx context.Context) {
 // holdDelivered holds the record of a call of Handle after the commit.
 func (s *step[Tx]) holdDelivered(ctx context.Context, r *record) {
 	values := tracing.Without(context.WithoutCancel(ctx))
-	s.committed = append(s.committed, func() { s.held.hold(r.digest, values) })
+	s.committed = append(s.committed, func() {
+		if s.held.hold(r.digest, values); s.awaitsHandOver(s.session) {
+			s.startRetries(false)
+		}
+	})
+}
+
+// awaitsHandOver reports whether a Consumer with other Types may set a held record aside for this one.
+func (c *Consumer[Tx]) awaitsHandOver(s session[Tx]) bool {
+	c.held.mu.Lock()
+	defer c.held.mu.Unlock()
+	return s.migrated && len(c.options.Types) > 0 && len(c.held.records) > 0
 }
 
 // release ends the hold on a record after the commit.

@@ -115,7 +115,7 @@ func (c *Consumer[Tx]) Handle(ctx context.Context, value []byte) error {
 	c.retrier.noteDeadline(ctx)
 	queued, err := c.deliver(ctx, r)
 	if err == nil && queued {
-		err = c.drain(ctx, r.aggregate, delivery)
+		err = c.drain(ctx, r.aggregate, delivery, true)
 	}
 	if exceptAside(err) != nil {
 		return fmt.Errorf("inbox: %s: %w", r, err)

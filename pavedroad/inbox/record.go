@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,11 +31,11 @@ type record struct {
 	digest [sha256.Size]byte
 	aggregate
 	position
-	eventID string // empty if it is no UUID
-	defect  error  // why the record is not an event
-	stored  int64  // its dead letter, or 0
-	status  Status // of its dead letter
-	wanted  bool   // the Consumer that stored the record reads its type
+	eventID string       // empty if it is no UUID
+	defect  error        // why the record is not an event
+	stored  int64        // its dead letter, or 0
+	status  Status       // of its dead letter
+	wanted  sql.NullBool // a Consumer that received the record reads its type; null if that is unknown
 }
 
 func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id, r.position) }

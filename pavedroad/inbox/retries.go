@@ -35,7 +35,8 @@ func (r *retrier) noteDeadline(ctx context.Context) {
 	}
 }
 
-// startRetries makes sure that a loop runs. Without Run, one does for as long as an aggregate waits aside.
+// startRetries makes sure that a loop runs. Without Run, one does for as long as an aggregate waits
+// aside, or may be handed over.
 func (c *Consumer[Tx]) startRetries(wake bool) {
 	r := &c.retrier
 	r.mu.Lock()
@@ -90,6 +91,7 @@ func (c *Consumer[Tx]) retryDue(ctx context.Context) (wait time.Duration, waitin
 		if err = c.sweepHeld(listing, s); err == nil && s.migrated {
 			list, err = c.listAside(listing, s.q)
 		}
+		waiting = len(list) > 0 || c.awaitsHandOver(s)
 		return err
 	})
 	var due []aggregate
@@ -109,9 +111,9 @@ func (c *Consumer[Tx]) retryDue(ctx context.Context) (wait time.Duration, waitin
 		go c.renewHeld(renewing)
 	}
 	for _, a := range due {
-		err = cmp.Or(err, exceptAside(c.drain(ctx, a, schedule)))
+		err = cmp.Or(err, exceptAside(c.drain(ctx, a, schedule, false)))
 	}
-	return wait, len(list) > 0, err
+	return wait, waiting, err
 }
 
 // retryTimeout keeps a handler that waits for its context from holding up all other retries.

@@ -138,10 +138,48 @@ func testForeignLetter(f *fixture) {
 	}
 	f.must(other.Discard(f.Context(), list[0].ID))
 	f.deliver(other, "b1?")
-	f.want(c, "b1?", "a2:retrying b2:retrying")
-	defer f.run(c, "paid")()
+	f.settled() // without Run
+	if got := f.text(`SELECT string_agg(name, ' ' ORDER BY name) FROM effects`); got != "a2 b1? b2" {
+		f.Errorf("applied %q", got)
+	}
+}
+
+// An earlier release did not note whether the Consumer that stored a record reads it.
+func testOlderLetter(f *fixture) {
+	for i, older := range []string{`UPDATE inbox_dead_letters SET wanted = DEFAULT`, `ALTER TABLE inbox_retries RENAME TO hidden`} {
+		f.reset()
+		reader := func(types ...string) consumer {
+			return f.connect(inbox.Options{Name: fmt.Sprint(f.Name(), i), Types: types})
+		}
+		f.deliver(reader(), "a1!panic a2 a3? b2 c2")
+		f.exec(older)
+		f.exec(`UPDATE inbox_aggregates SET writer_epoch = 1, aggregate_version = 1 WHERE aggregate_id = 'c'`) // a drain was interrupted
+		c, other := reader("order.paid"), reader("user.created")
+		list := f.letters(c)
+		for _, err := range []error{other.Discard(f.Context(), list[0].ID), other.Force(f.Context(), list[3].ID)} {
+			if !errors.Is(err, inbox.ErrNotApplied) {
+				f.Errorf("after %s: got %v", older, err)
+			}
+		}
+		stop := f.run(other, "other")
+		time.Sleep(300 * time.Millisecond)
+		stop()
+		f.want(c, "", "a1:dead a2:parked a3:parked b2:gap c2:gap")
+		f.must(errors.Join(c.Discard(f.Context(), list[0].ID), c.Force(f.Context(), list[3].ID), c.Replay(f.Context(), list[4].ID)))
+		f.want(c, "a2 b2 c2", "")
+		f.exec(`ALTER TABLE IF EXISTS hidden RENAME TO inbox_retries`)
+	}
+}
+
+// A release adds a type, and instances of both releases receive an event of it.
+func testAddedType(f *fixture) {
+	previous := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
+	next := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid", "order.noted"}})
+	f.deliver(previous, "a2?")
+	f.deliver(next, "a2?")
+	f.deliver(previous, "a1")
 	f.settled()
-	f.want(c, "b1? a2/paid b2/paid", "")
+	f.want(next, "a1 a2?", "")
 }
 
 // A Consumer that has no sibling may give up events that it does not read.

@@ -77,7 +77,7 @@ func (c *Consumer[Tx]) resume(ctx context.Context) error {
 	}
 	var first error
 	for _, a := range ready {
-		if err := exceptAside(c.drain(ctx, a, schedule)); first == nil {
+		if err := exceptAside(c.drain(ctx, a, schedule, false)); first == nil {
 			first = err
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -42,18 +41,17 @@ type step[Tx any] struct {
 	by        trigger
 	idleLimit time.Duration
 	failed    *failure // of the previous step
+	involved  bool     // the caller has received or read an event of the aggregate; see mayBeForeign
 	unlocked  bool     // the step only parks a record; see parkAside
 
 	mark        position  // of the last event applied
 	firstSeen   time.Time // of the aggregate
-	idleSeconds float64   // idleLimit, or a shorter limit of the database
 	trouble     trouble
 	othersAside bool // some aggregate of the consumer has stepped aside
 
 	attempted *record       // the record that this step tried to apply
 	took      time.Duration // by the handler
 	connected bool          // the handler failed, and the database still answered
-	overran   bool          // the handler outlasted its deadline or an idle limit, which may have ended the connection
 	waits     bool          // a record waits for its next attempt
 	result    error         // for the caller, after the commit
 	committed []func()      // reports, true only after the commit
@@ -84,6 +82,9 @@ func (s *step[Tx]) receive(ctx context.Context, r *record) (queued bool, err err
 			queued, err = s.clearTrouble(ctx)
 		}
 	}
+	if err == nil && queued {
+		err = s.markWanted(ctx, r)
+	}
 	var id identity
 	if err == nil && known && !stored {
 		id, err = s.identify(ctx, r)
@@ -102,16 +103,18 @@ func (s *step[Tx]) receive(ctx context.Context, r *record) (queued bool, err err
 }
 
 // drain settles an aggregate's queue in order, up to the first dead event, gap or failure.
-func (c *Consumer[Tx]) drain(ctx context.Context, a aggregate, by trigger) (err error) {
+func (c *Consumer[Tx]) drain(ctx context.Context, a aggregate, by trigger, involved bool) (err error) {
 	for more := true; more && err == nil; {
 		limited, cancel := ctx, func() {}
 		if by == schedule {
 			limited, cancel = context.WithTimeout(ctx, c.retryTimeout())
 		}
 		err = c.locked(limited, a, by, func(ctx context.Context, s *step[Tx]) (err error) {
+			s.involved = involved
 			if more, err = s.next(ctx); err == nil && !more && !s.waits {
 				more, err = s.clearTrouble(ctx)
 			}
+			involved = s.involved
 			return err
 		})
 		cancel()
@@ -136,6 +139,9 @@ func (s *step[Tx]) next(ctx context.Context) (bool, error) {
 	}
 	if s.waits = s.mustWait(r); s.waits {
 		return false, nil
+	}
+	if s.waits, err = s.mayBeForeign(ctx, r); s.waits || err != nil {
+		return false, err
 	}
 	return s.settle(ctx, r)
 }
@@ -236,16 +242,6 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 	return s.call(s.handlerContext(ctx, r), e)
 }
 
-// skips reports whether the record is an event of a type that the handler does not read.
-func (c *Consumer[Tx]) skips(r *record) bool {
-	e, err := r.event()
-	return err == nil && !c.reads(e)
-}
-
-func (c *Consumer[Tx]) reads(e *envelope.Envelope) bool {
-	return len(c.options.Types) == 0 || slices.Contains(c.options.Types, e.EventType)
-}
-
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
 	ctx, end := tracing.Process(ctx, s.options.Name, e)
 	defer func() { end(err) }()
@@ -256,7 +252,6 @@ func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
 		if s.took = time.Since(start); ctx.Err() == nil {
 			s.idle.observe(s.took)
 		}
-		s.overran = ctx.Err() != nil || s.took.Seconds() > min(s.idleSeconds, s.idle.least.Seconds())
 		if retry.Disconnected(err) { // from the database, or from a vendor?
 			_, probe := s.q.Exec(ctx, `SELECT 1`)
 			s.connected = probe == nil || driver.State(probe) == "25P02"
@@ -302,8 +297,8 @@ func (s *step[Tx]) write(ctx context.Context, r *record, status Status, reason s
 		return err
 	}
 	column, value := "", ""
-	if s.migrated && !s.skips(r) {
-		column, value = `, wanted`, `, true`
+	if s.migrated {
+		column, value = `, wanted`, fmt.Sprint(`, `, !s.skips(r))
 	}
 	_, err := s.q.Exec(ctx, `
 		INSERT INTO inbox_dead_letters (consumer, digest, event_id, aggregate_type, aggregate_id, writer_epoch, aggregate_version, status, reason, record`+column+`)
@@ -353,9 +348,9 @@ func (s session[Tx]) load(ctx context.Context, condition string, args ...any) (*
 		id     int64
 		status string
 		value  []byte
-		wanted bool
+		wanted sql.NullBool
 	)
-	column := `false`
+	column := `NULL::boolean`
 	if s.migrated {
 		column = `wanted`
 	}

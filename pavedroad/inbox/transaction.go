@@ -52,10 +52,9 @@ func (c *Consumer[Tx]) own(ctx context.Context, do func(session[Tx]) error) erro
 }
 
 // limitIdle frees the locks of a consumer that is frozen or cut off. It takes the number of a parameter
-// in milliseconds. Its second column is the limit in force, in seconds: a shorter one of the database holds.
-const limitIdle = `set_config('tcp_user_timeout', $%[1]d::int::text, true),
-	extract(epoch FROM set_config('idle_in_transaction_session_timeout', least($%[1]d::int,
-		nullif(1000 * extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval), 0))::int::text, true)::interval)::float8`
+// in milliseconds. A shorter limit of the database holds.
+const limitIdle = `set_config('tcp_user_timeout', $%[1]d::int::text, true) || set_config('idle_in_transaction_session_timeout', least($%[1]d::int,
+	nullif(1000 * extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval), 0))::int::text, true)`
 
 // Every step writes the aggregate's row, so at any isolation level a step sees all earlier ones
 // or has a conflict. After the parameter of limitIdle, the statement takes a condition under which
@@ -70,7 +69,7 @@ func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do f
 	var failed *failure
 	for conflicts := 0; ; {
 		s := &step[Tx]{Consumer: c, aggregate: a, by: by, failed: failed, idleLimit: c.idle.limit()}
-		if failed != nil && failed.kind == ofDatabase {
+		if failed != nil && (failed.kind == ofDatabase || failed.lost) {
 			s.result = failed.err // also if the commit took effect after all
 		}
 		err := c.transact(ctx, c.db, func(in session[Tx]) error {
@@ -79,7 +78,7 @@ func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do f
 			if by == delivery && s.migrated && failed == nil {
 				unless = isAside
 			}
-			err := driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen, new(string), &s.idleSeconds},
+			err := driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen, new(string)},
 				fmt.Sprintf(lockAggregate, 4, unless), c.options.Name, a.kind, a.id, s.idleLimit.Milliseconds())
 			if errors.Is(err, sql.ErrNoRows) {
 				return errAside
@@ -102,7 +101,7 @@ func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do f
 		case s.attempted == nil || errors.Is(ctx.Err(), context.Canceled):
 			return err
 		}
-		if failed = s.classify(err); failed.kind != permanent && (!s.migrated || failed.kind == outage && by == delivery) {
+		if failed = s.classify(ctx, err); failed.kind != permanent && (!s.migrated || failed.kind == outage && by == delivery) {
 			c.results.Add(1, c.options.Name, resultFailed)
 			return err
 		}
