@@ -20,7 +20,7 @@ func (s *snapshot) live() []key {
 func prove(ctx context.Context, source, target client, want *snapshot, progress Progress) (changed []string, _ error) {
 	keys := want.live()
 	for i, k := range keys {
-		v := *want.versions[k]
+		v, listed := *want.versions[k], len(changed)
 		v.Metadata = compact(unnumbered(v.Metadata))
 		for _, form := range []struct{ producer, query string }{{"a producer", ""}, {"a producer that normalizes", "?normalize=true"}} {
 			var ours, theirs struct{ ID int }
@@ -46,9 +46,9 @@ func prove(ctx context.Context, source, target client, want *snapshot, progress 
 		// The source may have printed the text anew, so a producer's text may differ from it.
 		v.Text += " "
 		err := target.call(ctx, http.MethodPost, subjectPath(k.subject), v.content, nil)
-		if reason, refused := refusal(err); refused {
-			want.notef("%s keeps its id only for a producer that sends exactly the source's text: %s", k, reason)
-		} else if err != nil {
+		if reason, refused := refusal(err); refused && len(changed) == listed {
+			changed = append(changed, fmt.Sprintf("%s keeps its id only for a producer that sends exactly the source's text: %s", k, reason))
+		} else if err != nil && !refused {
 			return nil, err
 		}
 		progress("looking versions up", i+1, len(keys))

@@ -44,6 +44,7 @@ func TestOddVersionsStopNoOther(t *testing.T) {
 		{dead, `200 {"id": 3, "version": 1, "schema": 1}`, "b version 1, which is deleted, is skipped", false, false},
 		{live, `200 {"id": 4, "version": 2, "schema": "\"float\"", "references": [{"version": "1"}]}`, "b version 2 is live", true, false},
 		{dead, `200 {"id": 2147483653, "version": 1, "schema": "\"long\""}`, "b version 1, which is deleted, is skipped", false, false},
+		{live, `200 {"id": 4, "version": 2, "schemaType": "PROTOBUF", "schema": "message {"}`, "b version 2 keeps its id only", true, false},
 		{"GET /config/b", `500`, "b: skipped the settings", false, false},
 		{"GET /mode/b", `200 []`, "b: skipped the settings", false, false},
 		{"GET /subjects/b/versions", `403`, "b is live", false, true},
@@ -110,12 +111,13 @@ func TestWhatKarapaceMakesOfASchema(t *testing.T) {
 		r.URL.Path, r.URL.RawPath = path, ""
 		source.ServeHTTP(w, r)
 	}), target)
-	if err != nil || strings.Count(out, "keeps its id only") != 1 || !strings.Contains(out, "invalid version 1 keeps its id only") {
+	if err != nil {
 		t.Fatalf("%s%v", out, err)
 	}
 	_, descriptor := send(source, "GET /schemas/ids/3/schema?format=serialized")
 	for id, request := range map[string]string{
 		`"id":1,`: register("a+b", `{"type": "string", "type": "integer"}`, `, "schemaType": "JSON"`),
+		`"id":9,`: register("invalid", "syntax = \"proto3\";\nmessage M {\n  int32 a = 0; // why\n}", proto),
 		`"id":2,`: register("entry", descriptor, proto),
 	} {
 		if _, answer := send(target, request); !strings.Contains(answer, id) {

@@ -8,6 +8,7 @@ import (
 	"github.com/bufbuild/protocompile/ast"
 	"github.com/bufbuild/protocompile/parser"
 	"github.com/bufbuild/protocompile/reporter"
+	"google.golang.org/protobuf/types/descriptorpb"
 )
 
 // A tree is a text parsed under a path.
@@ -42,4 +43,17 @@ func (t *tree) parse(name string, text []byte) {
 	if file == nil && len(t.problems) == 0 {
 		t.problems = []Problem{{Message: fmt.Sprint(err)}}
 	}
+}
+
+// Declarations returns what a text declares, whether or not that is valid. Names of types and
+// options stay as written. The result is nil if the text does not parse.
+func Declarations(text []byte) (file *descriptorpb.FileDescriptorProto) {
+	var t tree
+	if t.parse("", text); len(t.problems) > 0 {
+		return nil
+	}
+	defer func() { _ = recover() }() // as in parse
+	lenient := reporter.NewReporter(func(reporter.ErrorWithPos) error { return nil }, nil)
+	parsed, _ := parser.ResultFromAST(t.file, false, reporter.NewHandler(lenient))
+	return parsed.FileDescriptorProto()
 }

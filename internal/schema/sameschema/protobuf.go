@@ -24,7 +24,7 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	whole.Message = "" // a registry stores files, not messages
 	file, err := protobuf.Compile(ctx, &whole)
 	if err != nil {
-		return nil, err
+		return declaredParts(s.Text, err)
 	}
 	d := protobuf.ToProto(file.FileDescriptor)
 	d.Name, d.Dependency, d.PublicDependency, d.WeakDependency = nil, nil, nil, nil
@@ -54,6 +54,17 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 		}
 	}
 	return append(parts, validationRules(s, used), []byte(file.UnknownOptions()), []byte(file.Indexes().Declared)), nil
+}
+
+// declaredParts serves a text that parses and does not compile, which other registries accept and reprint.
+func declaredParts(text []byte, invalid error) ([][]byte, error) {
+	d := protobuf.Declarations(text)
+	if d == nil {
+		return nil, invalid
+	}
+	normalizeTypes(d.MessageType, d.EnumType)
+	part, err := proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(d)
+	return [][]byte{part, []byte(protobuf.ReadIndexes(text).Declared)}, err
 }
 
 // validationRules spells the rules of the used types, which a compilation drops if it lacks their import.
@@ -105,7 +116,10 @@ func normalizeTypes(messages []*descriptorpb.DescriptorProto, enums []*descripto
 	}
 	sortBy(enums, (*descriptorpb.EnumDescriptorProto).GetName)
 	for _, e := range enums {
-		first := e.Value[0].GetNumber()
+		var first int32
+		if len(e.Value) > 0 {
+			first = e.Value[0].GetNumber()
+		}
 		sortBy(e.Value, func(v *descriptorpb.EnumValueDescriptorProto) string {
 			return fmt.Sprint(v.GetNumber() != first, v.GetName())
 		})

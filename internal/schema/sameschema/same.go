@@ -26,8 +26,8 @@ func Same(ctx context.Context, a, b *evctl.Schema) bool {
 	return len(a.Refs)+len(b.Refs) == 0 && a.Message == b.Message && bytes.Equal(a.Text, b.Text) || Key(ctx, a) == Key(ctx, b)
 }
 
-// Key returns the digest of a schema and its references. A text that is not a valid
-// schema stands for itself, line ends aside.
+// Key returns the digest of a schema and its references. A text that does not
+// parse stands for itself, line ends aside.
 func Key(ctx context.Context, s *evctl.Schema) Digest {
 	var parts [][]byte
 	var err error
