@@ -132,7 +132,7 @@ var homes = map[string][]string{
 	"github.com/santhosh-tekuri/jsonschema": {"internal/schema/jsonschema"},
 	"github.com/dlclark/regexp2":            {"internal/schema/jsonschema"},
 	"github.com/hamba/avro":                 {"internal/schema/avro"},
-	"github.com/bufbuild/protocompile":      {"internal/schema/protobuf"},
+	"github.com/bufbuild/protocompile":      {"internal/schema/protobuf", "internal/schema/fieldlist"},
 	"github.com/go-json-experiment/json":    {"internal/syntax/jsondoc"},
 	"go.yaml.in/yaml":                       {"internal/syntax/yamltree", "internal/syntax/yamldoc", "internal/rfc/openapi", "internal/schema/eventdoc"},
 	"github.com/gofrs/flock":                {"internal/files/filelock"},

@@ -1,6 +1,6 @@
 // Package fieldlist lists the fields that a schema's own text declares, with their documentation,
 // for people to read. It follows no reference and validates nothing, so a list tells nothing of other
-// documents. Package protobuf makes the list of a .proto text.
+// documents.
 package fieldlist
 
 import (

@@ -9,10 +9,9 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl/internal/schema/fieldlist"
-	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
-var listers = map[string]func([]byte) ([]*fieldlist.Group, error){".avsc": fieldlist.Avro, ".json": fieldlist.JSONSchema, ".proto": protobuf.FieldList}
+var listers = map[string]func([]byte) ([]*fieldlist.Group, error){".avsc": fieldlist.Avro, ".json": fieldlist.JSONSchema, ".proto": fieldlist.Protobuf}
 
 // examples returns schemas, each followed by its list.
 func examples(t testing.TB) []txtar.File {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/schema/fieldlist"
-	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 
@@ -23,7 +22,7 @@ func fieldsOf(c catalog.Content) ([]*fieldlist.Group, error) {
 	case "JSON":
 		return fieldlist.JSONSchema([]byte(c.Text))
 	case "PROTOBUF":
-		return protobuf.FieldList([]byte(c.Text))
+		return fieldlist.Protobuf([]byte(c.Text))
 	}
 	return fieldlist.Avro([]byte(c.Text))
 }

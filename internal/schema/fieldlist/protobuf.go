@@ -1,40 +1,33 @@
-package protobuf
+package fieldlist
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/bufbuild/protocompile/ast"
-	"github.com/bufbuild/protocompile/parser"
-	"github.com/bufbuild/protocompile/reporter"
 
-	"github.com/evctl/evctl/internal/schema/fieldlist"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
-// FieldList returns a group for each message of a text, with types as they are written. It needs no imports.
-func FieldList(text []byte) ([]*fieldlist.Group, error) {
-	var bounded tree // applies the limits, but drops the comments
-	if bounded.parse("", text); len(bounded.problems) > 0 {
-		return nil, &SyntaxError{bounded.problems}
-	}
-	file, err := parser.Parse("", bytes.NewReader(text), reporter.NewHandler(nil))
+// Protobuf returns a group for each message of a text, with types as they are written. It needs no imports.
+func Protobuf(text []byte) ([]*Group, error) {
+	file, err := protobuf.ParseWithComments(text)
 	if err != nil {
 		return nil, err
 	}
-	l := &fieldLister{file: file}
-	l.walk(file, &fieldlist.Group{}, "")
+	l := &protoLister{file: file}
+	l.walk(file, &Group{}, "")
 	return l.groups, nil
 }
 
-type fieldLister struct {
+type protoLister struct {
 	file   *ast.FileNode
-	groups []*fieldlist.Group
+	groups []*Group
 }
 
 // walk lists the declarations directly below a node, which is in the message g and perhaps in a oneof.
-func (l *fieldLister) walk(parent ast.CompositeNode, g *fieldlist.Group, oneof string) {
+func (l *protoLister) walk(parent ast.CompositeNode, g *Group, oneof string) {
 	for _, node := range parent.Children() {
 		if f, ok := node.(ast.FieldDeclNode); ok {
 			g.Fields = append(g.Fields, l.field(f, oneof))
@@ -45,22 +38,22 @@ func (l *fieldLister) walk(parent ast.CompositeNode, g *fieldlist.Group, oneof s
 		case *ast.GroupNode:
 			l.message(n, n.Name.Val, g)
 		case *ast.OneofNode:
-			l.walk(n, g, "oneof "+fieldlist.Short(n.Name.Val))
+			l.walk(n, g, "oneof "+Short(n.Name.Val))
 		case *ast.OptionNode:
 			g.Doc = cmp.Or(g.Doc, metaDoc(n))
 		}
 	}
 }
 
-func (l *fieldLister) message(n ast.CompositeNode, name string, outer *fieldlist.Group) {
-	g := &fieldlist.Group{Name: strings.TrimPrefix(fieldlist.Short(outer.Name)+"."+name, "."), Doc: l.comment(n)}
+func (l *protoLister) message(n ast.CompositeNode, name string, outer *Group) {
+	g := &Group{Name: strings.TrimPrefix(Short(outer.Name)+"."+name, "."), Doc: l.comment(n)}
 	l.groups = append(l.groups, g)
 	l.walk(n, g, "")
 }
 
-func (l *fieldLister) field(n ast.FieldDeclNode, oneof string) fieldlist.Field {
+func (l *protoLister) field(n ast.FieldDeclNode, oneof string) Field {
 	written := func(n ast.Node) string { return l.file.NodeInfo(n).RawText() }
-	f := fieldlist.Field{Name: written(n.FieldName()), Type: written(n.FieldType()), Doc: l.comment(n)}
+	f := Field{Name: written(n.FieldName()), Type: written(n.FieldType()), Doc: l.comment(n)}
 	if label, ok := n.FieldLabel().(*ast.KeywordNode); ok && label != nil {
 		f.Type = label.Val + " " + f.Type
 	}
@@ -73,14 +66,14 @@ func (l *fieldLister) field(n ast.FieldDeclNode, oneof string) fieldlist.Field {
 	for _, option := range n.GetOptions().GetElements() {
 		f.Doc = cmp.Or(f.Doc, metaDoc(option))
 		if name := written(option.Name); name == "default" || name == "deprecated" {
-			f.Notes = append(f.Notes, name+" "+fieldlist.Short(written(option.Val)))
+			f.Notes = append(f.Notes, name+" "+Short(written(option.Val)))
 		}
 	}
 	return f
 }
 
 // comment returns the comments directly above a declaration, or else those after it.
-func (l *fieldLister) comment(n ast.Node) string {
+func (l *protoLister) comment(n ast.Node) string {
 	info := l.file.NodeInfo(n)
 	comments := info.LeadingComments()
 	from := comments.Len()
