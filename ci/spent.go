@@ -35,19 +35,22 @@ func (r *run) spent(ctx context.Context, s *sides, e *accepted.Entry, f evctl.Fi
 }
 
 // baseOf returns the commit of the base branch at which an entry was made. If the branch lacks
-// that commit, the merge of the entry's file stands for it. It is empty if neither is there.
+// that commit, the first merge of the entry's file stands for it. It is empty if neither is there.
 func (r *run) baseOf(ctx context.Context, e *accepted.Entry) (string, error) {
 	if e.Base == r.scope.tip || e.Base != "" && git.Precedes(ctx, r.scope.repo, e.Base, r.scope.tip) {
 		return e.Base, nil
 	}
-	if r.scope.tip == "" || r.accepted.isNew[e] {
+	if r.scope.tip == "" {
 		return "", nil
 	}
 	revisions, err := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, e.File, "")
-	if len(revisions) == 0 { // the change renames the entry
-		return "", cmp.Or(err, fmt.Errorf("%s names a commit that the base branch lacks, so keep its file's name", e.ID))
+	switch {
+	case len(revisions) > 0:
+		return revisions[0].Commit, nil
+	case err == nil && !r.accepted.isNew[e]:
+		err = fmt.Errorf("%s names a commit that the base branch lacks, so keep its file's name", e.ID)
 	}
-	return revisions[0].Commit, nil
+	return "", err
 }
 
 // spentInFiles is spent for a break that leaves no state behind once it is undone: a removal, an
@@ -91,8 +94,12 @@ func (r *run) spentInFiles(ctx context.Context, s *sides, since string, f evctl.
 		isUndone := func(v *evctl.Schema) bool {
 			return familyOf(f) == "compat" && !slices.ContainsFunc(published, dir.State{Schema: v}.Same) && hasContent(v)
 		}
-		moved, returned := commit == since && len(versions) == 0 && len(published) > 0, len(versions) > 0 && len(published) == 0
-		if moved || returned || slices.ContainsFunc(edits, isEdit) || slices.ContainsFunc(slices.Concat(versions, then.Unnumbered(ctx, f.Subject)), isUndone) {
+		if commit == since && len(versions) == 0 && len(published) > 0 { // the subject was elsewhere, or came later
+			revisions, err := r.scope.repo.FirstParentHistory(ctx, r.scope.tip, published[0].File, since)
+			return len(revisions) > 0 && revisions[0].Path != published[0].File, err
+		}
+		returned := len(versions) > 0 && len(published) == 0
+		if returned || slices.ContainsFunc(edits, isEdit) || slices.ContainsFunc(slices.Concat(versions, then.Unnumbered(ctx, f.Subject)), isUndone) {
 			return true, nil
 		}
 	}

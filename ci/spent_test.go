@@ -3,6 +3,7 @@ package ci
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -101,6 +102,27 @@ func TestAnApprovalIsSpentByItsBreakAlone(t *testing.T) {
 		r.approve(shared, enum("1, 2")).commit(shared, enum("1, 2")).commit(shared, enum("1"))
 		if out, err := r.branch("change").commit(shared, enum("1, 2")).run(); code(out, err) != ExitFindings {
 			t.Errorf("got %v, %v", names(out), err)
+		}
+	})
+	t.Run("an approval on a stacked branch", func(t *testing.T) {
+		const first, second = "schemas/events/order/1.json", "schemas/events/order/2.json"
+		for _, base := range []string{"main", "parent"} {
+			r := newRepo(t).commit("evctl.yaml", withApprover+"exceptions: {same-change: allow}\n")
+			r.branch("parent").commit(first, enum("1")).branch("child").write(second, enum("1, 2"))
+			entry := r.accept("--approve=@platform").File
+			if base == "parent" { // a commit that the squash leaves behind
+				r.write(entry, regexp.MustCompile(`base: .*`).ReplaceAllString(r.read(entry), `base: "`+strings.Repeat("a", 40)+`"`))
+			}
+			change := []string{second, enum("1, 2"), entry, r.read(entry)}
+			r.commit().git("switch", "-q", "main")
+			r.commit(first, enum("1"))
+			for i, want := range []int{ExitClean, ExitFindings} {
+				if out, err := r.branch(fmt.Sprint("change", i)).commit(change...).run(); code(out, err) != want {
+					t.Errorf("%s: got %v, %v; want exit %d", base, names(out), err, want)
+				}
+				r.git("switch", "-q", "main")
+				r.commit(change...).commit(second, "", entry, "")
+			}
 		}
 	})
 	t.Run("a push to the base branch", func(t *testing.T) {
