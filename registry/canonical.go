@@ -13,8 +13,12 @@ import (
 // spacing and the order of names, for Avro also the ways to write one name or
 // primitive type, for Protobuf spacing and comments. Descriptions and other
 // annotations stay. A text that does not parse stands for itself, line ends
-// aside.
+// aside. Lock files hold digests of the result, so it is the same in every release.
 func Canonical(format evctl.Format, text []byte) []byte {
+	return canonical(format, text, sameschema.LockedAvroDocument)
+}
+
+func canonical(format evctl.Format, text []byte, avroForm func(*jsondoc.Node) *jsondoc.Node) []byte {
 	if format == evctl.Protobuf {
 		return protobufTokens(text)
 	}
@@ -23,15 +27,16 @@ func Canonical(format evctl.Format, text []byte) []byte {
 		return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 	}
 	if format == evctl.Avro {
-		return sameschema.AvroDocument(doc.Root).Canonical()
+		return avroForm(doc.Root).Canonical()
 	}
 	return doc.Root.Canonical()
 }
 
-// Same reports whether two schemas have one canonical form.
+// Same reports whether two schemas differ only in what never matters. Unlike [Canonical],
+// it tells apart the namespaces of an Avro type with a name such as error or map.
 func Same(a, b *evctl.Schema) bool {
-	return a.Format == b.Format &&
-		(bytes.Equal(a.Text, b.Text) || bytes.Equal(Canonical(a.Format, a.Text), Canonical(b.Format, b.Text)))
+	form := func(s *evctl.Schema) []byte { return canonical(s.Format, s.Text, sameschema.AvroDocument) }
+	return a.Format == b.Format && (bytes.Equal(a.Text, b.Text) || bytes.Equal(form(a), form(b)))
 }
 
 // protobufTokens joins the tokens of a .proto text with single spaces.

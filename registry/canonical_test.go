@@ -32,6 +32,7 @@ func TestSame(t *testing.T) {
 			`{"protocol":"n.P","types":[{"type":"record","name":"n.A","fields":[{"name":"f","type":"n.A"}]}]}`, true},
 		{evctl.Avro, `{"protocol":"P","namespace":"n","types":[{"type":"fixed","name":"A","size":1}]}`,
 			`{"protocol":"P","namespace":"m","types":[{"type":"fixed","name":"A","size":1}]}`, false},
+		{evctl.Avro, `{"type":"record","name":"error","namespace":"n","fields":[]}`, `{"type":"record","name":"error","namespace":"m","fields":[]}`, false},
 		{evctl.Avro, `{"type":1}`, `{"type":2}`, false},
 		{evctl.Protobuf, "syntax=\"proto3\"; message A{int32 a=1;}", "// A\nsyntax = \"proto3\";\n/* b */ message A {\n  int32 a = 1; // one\n}\n", true},
 		{evctl.Protobuf, `option a = "x//y";`, `option a = "x";`, false},
@@ -45,6 +46,15 @@ func TestSame(t *testing.T) {
 			t.Errorf("%q and %q: same is %v, want %v\n%q\n%q", test.a, test.b, got, test.same,
 				Canonical(a.Format, a.Text), Canonical(b.Format, b.Text))
 		}
+	}
+}
+
+// Lock files of earlier releases hold the digest of this form.
+func TestCanonicalKeepsReleasedNames(t *testing.T) {
+	const text = `{"type":"record","name":"error","namespace":"n","fields":[{"name":"f","type":{"type":"record","name":".A","fields":[{"name":"g","type":["map","B"]}]}}]}`
+	const want = `{"fields":[{"name":"f","type":{"fields":[{"name":"g","type":["map","n.B"]}],"name":"A","type":"record"}}],"name":"error","type":"record"}`
+	if got := Canonical(evctl.Avro, []byte(text)); string(got) != want {
+		t.Errorf("got %s", got)
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 
 // protobufParts returns the file without its place and its import paths, each imported type
 // that its fields reach, and the message indexes that survive a registry's reprint.
+// Built-in types count too, because a reference can replace a built-in file.
 func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	whole := *s
 	whole.Message = "" // a registry stores files, not messages
@@ -34,7 +35,7 @@ func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	used := usedTypes{}
 	used.addAll(file.Messages())
 	for _, name := range slices.Sorted(maps.Keys(used)) {
-		if from := used[name].ParentFile().Path(); from == file.Path() || protobuf.Bundled(from) {
+		if used[name].ParentFile().Path() == file.Path() {
 			continue
 		}
 		holder := &descriptorpb.DescriptorProto{Name: new(string(name))}

@@ -21,6 +21,19 @@ func TestSame(t *testing.T) {
 	record := func(fieldType string) string {
 		return `{"type":"record","name":"A","namespace":"n","fields":[{"name":"f","type":` + fieldType + `}]}`
 	}
+	enum := func(symbols string) string { return `{"type":"enum","name":"n.E","symbols":[` + symbols + `]}` }
+	pair := func(f, g string) string { return record(f + `},{"name":"g","type":` + g) }
+	named := func(name, namespace string) string {
+		return `{"type":"record","name":"` + name + `","namespace":"` + namespace + `","fields":[]}`
+	}
+	decimal := func(numbers string) string { return record(`{"type":"bytes","logicalType":"decimal",` + numbers + `}`) }
+	builtIn := func(fields ...string) texts {
+		file := texts{`syntax = "proto3"; import "google/type/money.proto"; message A { google.type.Money m = 1; }`}
+		for _, f := range fields {
+			file = append(file, "google/type/money.proto", `syntax = "proto3"; package google.type; message Money {`+f+`}`)
+		}
+		return file
+	}
 	const (
 		fixed  = `{"type":"fixed","name":"n.M","size":4}`
 		header = `syntax = "proto3"; package shop; `
@@ -55,6 +68,23 @@ func TestSame(t *testing.T) {
 		"recursive":         {evctl.Avro, texts{record(`["null","A"]`)}, texts{record(`["null","n.A"]`)}, true},
 		"protocol":          {evctl.Avro, texts{`{"protocol":"P","types":[` + fixed + `,` + record(`"M"`) + `]}`}, texts{record(fixed)}, true},
 
+		"declared twice alike":        {evctl.Avro, texts{pair(enum(`"A"`), `"E"`)}, texts{pair(enum(`"A"`), enum(`"A"`))}, true},
+		"declared twice":              {evctl.Avro, texts{pair(enum(`"A"`), `"E"`)}, texts{pair(enum(`"A"`), enum(`"B"`))}, false},
+		"another second declaration":  {evctl.Avro, texts{pair(enum(`"A"`), enum(`"B"`))}, texts{pair(enum(`"A"`), enum(`"C"`))}, false},
+		"declared by two references":  {evctl.Avro, texts{record(`"E"`), "a", enum(`"A"`), "n.E", enum(`"B"`)}, texts{record(`"E"`), "a", enum(`"A"`), "n.E", enum(`"C"`)}, false},
+		"a scale that is ignored":     {evctl.Avro, texts{decimal(`"precision":9,"scale":2`)}, texts{decimal(`"precision":9,"scale":2.0`)}, false},
+		"a precision that is ignored": {evctl.Avro, texts{decimal(`"precision":10`)}, texts{decimal(`"precision":1e1`)}, false},
+		"a scale in a default":        {evctl.Avro, texts{record(`{"type":"map","values":"double"},"default":{"scale":2}`)}, texts{record(`{"type":"map","values":"double"},"default":{"scale":2.0}`)}, true},
+		"a record named error":        {evctl.Avro, texts{named("error", "a")}, texts{named("error", "b")}, false},
+		"a record named map":          {evctl.Avro, texts{named("map", "a")}, texts{named("map", "b")}, false},
+		"a use of such a record":      {evctl.Avro, texts{pair(named("error", "n"), `"error"`)}, texts{pair(named("n.error", ""), `"n.error"`)}, true},
+		"a map beside such a record":  {evctl.Avro, texts{pair(named("map", "n"), `{"type":"map","values":"map"}`)}, texts{pair(named("n.map", ""), `{"type":"map","values":"n.map"}`)}, true},
+		"a name with a leading dot":   {evctl.Avro, texts{strings.Replace(record(named("B", "n")), `"A"`, `".A"`, 1)}, texts{strings.Replace(record(`{"type":"record","name":"B","fields":[]}`), `"A"`, `".A"`, 1)}, false},
+
+		"a built-in file replaced": {evctl.Protobuf, builtIn(), builtIn(`double amount = 1;`), false},
+		"a built-in file supplied": {evctl.Protobuf, builtIn(), builtIn(`string currency_code = 1; int64 units = 2; int32 nanos = 3;`), true},
+		"a standard file supplied": {evctl.Protobuf, texts{posted("google/protobuf/timestamp.proto", "google.protobuf.Timestamp")}, texts{posted("google/protobuf/timestamp.proto", "google.protobuf.Timestamp"),
+			"google/protobuf/timestamp.proto", `syntax = "proto3"; package google.protobuf; message Timestamp { int64 seconds = 1; int32 nanos = 2; }`}, true},
 		"qualified name": {evctl.Protobuf, texts{posted("a/money.proto", "Money"), "a/money.proto", money}, texts{"// c\n" + posted("money", ".shop.Money"), "money", money}, true},
 		"changed import": {evctl.Protobuf, texts{posted("m", "Money"), "m", money}, texts{posted("m", "Money"), "m", header + `message Money { string minor = 1; }`}, false},
 		"unused type":    {evctl.Protobuf, texts{posted("m", "Money"), "m", money}, texts{posted("m", "Money"), "m", money + ` message Other {}`}, true},
