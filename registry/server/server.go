@@ -97,7 +97,7 @@ func Open(ctx context.Context, o Options) (*Server, error) {
 		return nil, errors.Join(err, s.store.Close())
 	}
 	for _, e := range s.catalog.Miscounted() {
-		o.Logger.Warn("an earlier release reprinted this Protobuf schema, and Java consumers may decode a nested message after a map as another one; "+
+		o.Logger.Warn("an earlier release or the source of an import may have reprinted this Protobuf schema, and Java consumers may decode a nested message after a map as another one; "+
 			"a producer that counts the map's entry gets a new id", "subject", e.Subject, "version", e.Version, "id", e.ID)
 	}
 	s.routes = s.route(o)

@@ -124,14 +124,16 @@ func (c *Catalog) sameStructure(ctx context.Context, sent, s *Schema) bool {
 }
 
 // decodesWith reports whether a stored text has the message indexes that the sender of the
-// proposal writes. The Java client counts declarations only. It alone declares the entries of
-// maps, and it looks a served text up in its own print, which has all maps before nested messages.
+// proposal writes. The Java client counts declarations only. It alone declares every entry of a
+// map. It also looks a served text up in its own print, which has all maps before nested messages;
+// other clients send such a text too and count the entries, so the sender must say that it is Java.
 func (p *proposal) decodesWith(s *Schema) bool {
 	if s.Type != "PROTOBUF" {
 		return true
 	}
 	sent, stored := p.sent.messageIndexes(), s.messageIndexes()
-	java := sent.Entries && !schematext.IsDescriptor(p.request.Text) || p.lookup && sent.MapsFirst
+	java := sent.Entries && sent.Declared == sent.Compiled && !schematext.IsDescriptor(p.request.Text) ||
+		p.request.Java && p.lookup && sent.MapsFirst
 	return sent.Declared == stored.Declared && (java || sent.Compiled == stored.Compiled)
 }
 
@@ -166,13 +168,13 @@ func (c *Catalog) changesNothing(ctx context.Context, p *proposal) bool {
 	return held || len(history) == 0 && c.known(ctx, p, p.content) != nil
 }
 
-// Miscounted lists the live Protobuf versions of earlier releases in which a map precedes a nested
-// message. Those releases stored a reprint, in which Java consumers may find another message
+// Miscounted lists the live Protobuf versions of earlier releases and of imports in which a map precedes
+// a nested message. Their text may be a reprint, in which Java consumers may find another message
 // than the producer wrote. Such a producer no longer gets this id.
 func (c *Catalog) Miscounted() []Entry {
 	entries, _ := peek(c, func(s *state) (entries []Entry, _ error) {
 		for key, holders := range s.holders {
-			if schema := s.schemas[key]; schema.Type == "PROTOBUF" && !schema.asSent && strings.Contains(schema.Text, "map<") {
+			if schema := s.schemas[key]; schema.Type == "PROTOBUF" && !schema.asSent && strings.Contains(schema.Text, "map") {
 				entries = append(entries, s.entries(holders, Live)...)
 			}
 		}

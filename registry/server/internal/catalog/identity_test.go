@@ -55,15 +55,26 @@ func testMessageIndexes(t *testing.T, location string) {
 	n.want("c@1#3")(n.Lookup(n.ctx, "c", order(entryField+paid+entry), Live))
 	n.want("c@1#3")(n.Lookup(n.ctx, "c", normalized(order(entryField+paid+entry)), Live))
 	// With use.latest.version, Java looks up its own print. To register that text would move an index.
-	n.want("c@1#3")(n.Lookup(n.ctx, "c", order(mapField+paid), Live))
-	n.want("c@2#1")(n.Register(n.ctx, "c", order(mapField+paid)))
+	reprint := order(mapField + paid)
+	n.want("40403")(n.Lookup(n.ctx, "c", reprint, Live))
+	reprint.Java = true
+	n.want("c@1#3")(n.Lookup(n.ctx, "c", reprint, Live))
+	n.want("c@2#1")(n.Register(n.ctx, "c", reprint))
+
+	// A text that declares only some entries does not show how its sender counts.
+	const other = "map<string, string> other = 2;\n"
+	must(n.Register(n.ctx, "d", order(entryField+entry+paid+other)))
+	n.want("40403")(n.Lookup(n.ctx, "d", order(entryField+entry+other+paid), Live))
+
+	must(n.SetMode(n.ctx, "e", Import, false))
+	must(n.Register(n.ctx, "e", imported(order("map <string, string> m = 1;"+paid), 20, 1)))
 
 	n = n.restart(location)
-	n.want("")(n.Miscounted(), nil)
+	n.want("e@1#20")(n.Miscounted(), nil)
 	for _, s := range n.state.schemas {
 		s.asSent = false
 	}
-	n.want("a@1#1 c@2#1")(n.Miscounted(), nil)
+	n.want("a@1#1 c@2#1 e@1#20")(n.Miscounted(), nil)
 }
 
 func testStructure(t *testing.T, location string) {

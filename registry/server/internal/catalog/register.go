@@ -101,7 +101,7 @@ func (c *Catalog) add(ctx context.Context, p *proposal) (Entry, error) {
 		}
 	}
 	schema := &Schema{
-		Context: contextOf(p.subject), ID: r.ID, Content: content, asSent: content.Type == "PROTOBUF",
+		Context: contextOf(p.subject), ID: r.ID, Content: content, asSent: content.Type == "PROTOBUF" && p.mode != Import,
 		textDigest: p.textDigest, digest: digest(p.textDigest, content.Metadata, content.RuleSet),
 	}
 	if p.mode != Import {

@@ -63,6 +63,7 @@ type Request struct {
 	Version   int  `json:"version,omitempty"` // 0 and -1 mean the next
 	Normalize bool `json:"-"`
 	Force     bool `json:"-"` // register without the compatibility check
+	Java      bool `json:"-"` // the sender says that it is the Java client
 
 	Profile evctl.Profile `json:"-"` // for a compatibility check, in place of the one in force
 }
@@ -76,7 +77,7 @@ type Schema struct {
 
 	digest     string // of all content
 	textDigest string // of the type, the canonical text and the references
-	asSent     bool   // a Protobuf text that is not the reprint of an earlier release
+	asSent     bool   // a Protobuf text that neither an earlier release nor another registry may have reprinted
 	identity   identity
 	mu         sync.RWMutex
 	memo       map[string][]byte

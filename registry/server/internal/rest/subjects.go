@@ -2,7 +2,9 @@ package rest
 
 import (
 	"encoding/json"
+	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/registry/server/internal/access"
@@ -126,8 +128,13 @@ func (h *handler) submission(r *request, right access.Right) (string, catalog.Re
 	if err == nil {
 		err = h.requireReferences(r, subject, body.References)
 	}
-	body.Normalize = r.flag("normalize")
+	body.Normalize, body.Java = r.flag("normalize"), isJava(r.http.Header)
 	return subject, body.Request, err
+}
+
+// isJava reports whether a request names Confluent's Java client, or the JDK's connection that it uses by default.
+func isJava(header http.Header) bool {
+	return strings.HasPrefix(header.Get("Confluent-Client-Version"), "java/") || strings.HasPrefix(header.Get("User-Agent"), "Java/")
 }
 
 func (h *handler) register(r *request) (any, error) {
