@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // live returns the keys of the versions that are not deleted, sorted.
@@ -22,10 +23,14 @@ func prove(ctx context.Context, source, target client, want *snapshot, progress 
 	for i, k := range keys {
 		v, listed := *want.versions[k], len(changed)
 		v.Metadata = compact(unnumbered(v.Metadata))
-		for _, form := range []struct{ producer, query string }{{"a producer", ""}, {"a producer that normalizes", "?normalize=true"}} {
+		forms, err := formsOf(ctx, target, want, k, v.content)
+		if err != nil {
+			return nil, err
+		}
+		for n, form := range forms {
 			var ours, theirs struct{ ID int }
 			path := subjectPath(k.subject) + form.query
-			err := target.call(ctx, http.MethodPost, path, v.content, &ours)
+			err := target.call(ctx, http.MethodPost, path, form.content, &ours)
 			reason, refused := refusal(err)
 			if err != nil && !refused {
 				return nil, err
@@ -33,8 +38,8 @@ func prove(ctx context.Context, source, target client, want *snapshot, progress 
 			if ours.ID == v.ID {
 				continue
 			}
-			err = source.call(ctx, http.MethodPost, path, v.content, &theirs)
-			if e, ok := errors.AsType[*statusError](err); ok && e.Code == codeNoSchema && form.query != "" || err == nil && theirs.ID > 0 && theirs == ours {
+			err = source.call(ctx, http.MethodPost, path, form.content, &theirs)
+			if e, ok := errors.AsType[*statusError](err); ok && e.Code == codeNoSchema && n > 0 || err == nil && theirs.ID > 0 && theirs == ours {
 				continue // the source has no such producer, or agrees
 			}
 			if !refused {
@@ -45,7 +50,7 @@ func prove(ctx context.Context, source, target client, want *snapshot, progress 
 		}
 		// The source may have printed the text anew, so a producer's text may differ from it.
 		v.Text += " "
-		err := target.call(ctx, http.MethodPost, subjectPath(k.subject), v.content, nil)
+		err = target.call(ctx, http.MethodPost, subjectPath(k.subject), v.content, nil)
 		if reason, refused := refusal(err); refused && len(changed) == listed {
 			changed = append(changed, fmt.Sprintf("%s keeps its id only for a producer that sends exactly the source's text: %s", k, reason))
 		} else if err != nil && !refused {
@@ -54,6 +59,32 @@ func prove(ctx context.Context, source, target client, want *snapshot, progress 
 		progress("looking versions up", i+1, len(keys))
 	}
 	return changed, nil
+}
+
+// A form is the look-up of one kind of producer.
+type form struct {
+	producer, query string
+	content         content
+}
+
+// formsOf returns the look-ups of a version, the plain one first. It notes a text whose message
+// indexes depend on the client: the source may have made it of texts that cannot be known.
+func formsOf(ctx context.Context, target client, want *snapshot, k key, c content) ([]form, error) {
+	forms := []form{{"a producer", "", c}, {"a producer that normalizes", "?normalize=true", c}}
+	if c.Type != "PROTOBUF" {
+		return forms, nil
+	}
+	if indexes := protobuf.ReadIndexes([]byte(c.Text)); indexes.Declared == indexes.Compiled {
+		return forms, nil
+	}
+	want.notef("%s has a nested message after a map, so a producer that sends another text or a descriptor may get another id", k)
+	var descriptor content
+	err := target.get(ctx, k.path()+"?format=serialized", &descriptor)
+	if _, invalid := refusal(err); invalid {
+		return forms, nil
+	}
+	c.Text = descriptor.Text
+	return append(forms, form{"a producer that counts the entries of maps", "", c}), err
 }
 
 // codeNoSchema is the error code of a look-up that the subject has no version for.

@@ -125,3 +125,19 @@ func TestWhatKarapaceMakesOfASchema(t *testing.T) {
 		}
 	}
 }
+
+func TestNestedMessageAfterMap(t *testing.T) {
+	proto := func(subject, body string) string {
+		return register(subject, `syntax = "proto3"; message M { `+body+` }`, `, "schemaType": "PROTOBUF"`)
+	}
+	source := open(t, t.TempDir(), proto("a", "map<string, string> m = 1; message N {}"), proto("b", "message N {} map<string, string> m = 1;"))
+	out, err := run(t, source, open(t, t.TempDir()))
+	if err != nil || strings.Count(out, "may get another id") != 1 || !strings.Contains(out, "a version 1 has a nested message after a map") {
+		t.Errorf("%s%v", out, err)
+	}
+	// Earlier releases gave the id of the text to its descriptor.
+	out, err = run(t, altered(source, map[string]string{"POST /subjects/a": `200 {"id": 1}`}), open(t, t.TempDir()))
+	if !errors.Is(err, ErrChanged) || !strings.Contains(out, "a version 1 has id 1, but a producer that counts the entries of maps would get") {
+		t.Errorf("%s%v", out, err)
+	}
+}
