@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"embed"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -36,7 +37,9 @@ const createHistory = "CREATE TABLE IF NOT EXISTS pavedroad_migrations (name TEX
 const migrationLock = 0x7061766564726f61
 
 // An upgrade that would keep requests waiting ends with one of these SQLSTATEs.
-const lockNotAvailable, needsPreparation = "55P03", "55000"
+const lockNotAvailable, needsPreparation, timedOut = "55P03", "55000", "57014"
+
+var errTried = errors.New("another process has just tried it")
 
 // A migration's text records its own name, so that Migrate knows what another tool applied.
 type migration struct {
@@ -118,7 +121,7 @@ func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 		}
 		err := migrate(ctx, driver.DB[Tx](db), batch)
 		switch state := driver.State(err); {
-		case upgraded != "" && (state == lockNotAvailable || state == needsPreparation || driver.IsConflict(err)):
+		case upgraded != "" && ctx.Err() == nil && (errors.Is(err, errTried) || state == lockNotAvailable || state == needsPreparation || state == timedOut || driver.IsConflict(err)):
 			slog.WarnContext(ctx, "pavedroad: a migration stays pending", "part", string(upgraded), "error", err,
 				"fix", "migrate again; if the tables are always in use, set a longer lock_timeout in that session")
 		case err != nil:
@@ -130,12 +133,18 @@ func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 
 func migrate[Tx any](ctx context.Context, d driver.DB[Tx], list []migration) error {
 	return d.InSchema("").At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error {
-		if _, err := q.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrationLock)); err != nil {
+		if text, err := pending(ctx, q, d.Schema(), list); err != nil || text == "" {
+			return err
+		}
+		tried, err := lock(ctx, q, d.Schema(), list[0].upgrades)
+		if err != nil {
 			return fmt.Errorf("pavedroad: waiting for other migrations: %w", err)
 		}
 		text, err := pending(ctx, q, d.Schema(), list)
 		if err != nil || text == "" {
 			return err
+		} else if tried {
+			return errTried
 		}
 		if _, err = q.Exec(ctx, text); driver.State(err) == "42P07" {
 			return fmt.Errorf("pavedroad: migrating: %w; DB.InSchema keeps the library's tables apart from others", err)
@@ -144,6 +153,22 @@ func migrate[Tx any](ctx context.Context, d driver.DB[Tx], list []migration) err
 		}
 		return nil
 	})
+}
+
+// lock serialises migrations. It reports whether it waited for another attempt at the same
+// upgrade: repeating one that failed would keep requests waiting once for each process.
+func lock(ctx context.Context, q driver.Querier, schema string, upgrades Part) (tried bool, _ error) {
+	if upgrades == "" {
+		_, err := q.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrationLock))
+		return false, err
+	}
+	const key = `(hashtextextended(coalesce(nullif($1::text, ''), current_schema(), '') || $2::text, $3))`
+	var free bool
+	err := driver.QueryRow(ctx, q, []any{&free}, "SELECT pg_try_advisory_xact_lock"+key, schema, string(upgrades), int64(migrationLock))
+	if err == nil && !free {
+		_, err = q.Exec(ctx, "SELECT pg_advisory_xact_lock"+key, schema, string(upgrades), int64(migrationLock))
+	}
+	return !free, err
 }
 
 // A state is what a database has of the library.
@@ -157,6 +182,7 @@ const findHistory = `SELECT coalesce(to_regnamespace(nullif($1::text, ''))::text
 	ELSE '' END || 'pavedroad_migrations')::text, '')`
 
 func pending(ctx context.Context, q driver.Querier, schema string, list []migration) (string, error) {
+	list = slices.Clone(list)
 	var namespace, history string
 	err := driver.QueryRow(ctx, q, []any{&namespace, &history}, findHistory, schema)
 	if err == nil && history != "" {

@@ -75,9 +75,13 @@ func TestMigrateBesideALongTransaction(t *testing.T) {
 		if _, err := long.Exec(t.Context(), "DELETE FROM "+table); err != nil {
 			t.Fatal(err)
 		}
-		start := time.Now()
-		if err := pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool)); err != nil || time.Since(start) > 10*time.Second {
-			t.Fatalf("%s: %v after %s", part, err, time.Since(start))
+		var replicas errgroup.Group // in turn, they would exceed their statement_timeout
+		for range 8 {
+			db := pavedroad.FromPGX(connect(t, pool.Config().ConnString()+"&statement_timeout=8s"))
+			replicas.Go(func() error { return pavedroad.Migrate(t.Context(), db) })
+		}
+		if err := replicas.Wait(); err != nil {
+			t.Fatalf("%s: %v", part, err)
 		}
 		left, err := pavedroad.Pending(t.Context(), pavedroad.FromPGX(pool))
 		if err != nil || !strings.Contains(left, string(part)+"/0002") || strings.Count(left, "-- pavedroad ") != 1 {

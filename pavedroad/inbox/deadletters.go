@@ -174,10 +174,10 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 		} else if err != nil {
 			return err
 		}
-		s.involved = s.wants(r)
+		s.involved = s.wants(r) || r.eventType == ""
 		switch doubtful, err := s.mayBeForeign(ctx, next); {
 		case doubtful && err == nil:
-			return fmt.Errorf("%w: this Consumer would skip the events behind it; use one that reads their types, or discard them first", ErrNotApplied)
+			return fmt.Errorf("%w: this Consumer would skip the events behind it; use one that reads this event's type, or theirs", ErrNotApplied)
 		case err != nil || !next.after(r.position):
 			return err
 		}

@@ -34,7 +34,7 @@ func TestConsumer(t *testing.T) {
 				{"derived key", testDerivedKey}, {"not migrated", testNotMigrated}, {"tenant", testTenant},
 				{"shared name", testSharedName}, {"taken over", testTakenOver}, {"context values", testContextValues}, {"slow retry", testSlowRetry},
 				{"another consumer's letter", testForeignLetter}, {"values of Run", testValuesOfRun}, {"older duplicate", testOlderDuplicate},
-				{"older letter", testOlderLetter}, {"added type", testAddedType}, {"closed connection", testClosedConnection},
+				{"older letter", testOlderLetter}, {"older defect", testOlderDefect}, {"added type", testAddedType}, {"closed connection", testClosedConnection},
 				{"unread letter", testUnreadLetter}, {"shared name after a restart", testSharedNameAfterRestart}, {"late success", testLateSuccess},
 				{"own limit", func(f *fixture) { testOwnLimit(f, "7s") }},
 				{"outage", func(f *fixture) { testOutage(f, server) }},

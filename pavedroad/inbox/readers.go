@@ -21,10 +21,9 @@ func (c *Consumer[Tx]) reads(e *envelope.Envelope) bool {
 	return len(c.options.Types) == 0 || slices.Contains(c.options.Types, e.EventType)
 }
 
-// wants reports whether the record is an event of a type that the handler reads.
+// wants reports whether the record names a type that the handler reads.
 func (c *Consumer[Tx]) wants(r *record) bool {
-	e, err := r.event()
-	return err == nil && c.reads(e)
+	return r.eventType != "" && c.reads(&envelope.Envelope{EventType: r.eventType})
 }
 
 // markWanted protects the queued copies of a delivered event, which another Consumer may have stored.

@@ -31,11 +31,12 @@ type record struct {
 	digest [sha256.Size]byte
 	aggregate
 	position
-	eventID string       // empty if it is no UUID
-	defect  error        // why the record is not an event
-	stored  int64        // its dead letter, or 0
-	status  Status       // of its dead letter
-	wanted  sql.NullBool // a Consumer that received the record reads its type; null if that is unknown
+	eventID   string       // empty if it is no UUID
+	eventType string       // empty if it is no string
+	defect    error        // why the record is not an event
+	stored    int64        // its dead letter, or 0
+	status    Status       // of its dead letter
+	wanted    sql.NullBool // a Consumer that received the record reads its type; null if that is unknown
 }
 
 func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id, r.position) }
@@ -48,13 +49,15 @@ func (r *record) text() []byte { return bytes.TrimPrefix(r.value, []byte("\ufeff
 func parse(value []byte) *record {
 	r := &record{value: append([]byte{}, value...), digest: sha256.Sum256(value)} // nil would be NULL
 	var head struct {
-		EventID any    `json:"event_id"`
-		Type    string `json:"aggregate_type"`
-		ID      string `json:"aggregate_id"`
-		Version int64  `json:"aggregate_version"`
-		Epoch   int64  `json:"writer_epoch"`
+		EventID   any    `json:"event_id"`
+		EventType any    `json:"event_type"`
+		Type      string `json:"aggregate_type"`
+		ID        string `json:"aggregate_id"`
+		Version   int64  `json:"aggregate_version"`
+		Epoch     int64  `json:"writer_epoch"`
 	}
 	err := json.Unmarshal(r.text(), &head)
+	r.eventType, _ = head.EventType.(string)
 	switch misplaced := handling.Placeable(head.Type, head.ID, head.Version, head.Epoch); {
 	case len(value) == 0:
 		r.defect = errors.New("the record has no value (a tombstone)")

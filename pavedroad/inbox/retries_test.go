@@ -171,6 +171,17 @@ func testOlderLetter(f *fixture) {
 	}
 }
 
+// A Consumer knows its own dead letter by the type, even if the envelope does not decode.
+func testOlderDefect(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
+	f.deliver(c, "a1!panic a2?")
+	f.exec(`UPDATE inbox_dead_letters SET wanted = DEFAULT`)
+	f.exec(`UPDATE inbox_dead_letters SET record = convert_to((convert_from(record, 'UTF8')::jsonb || '{"occurred_at": "never"}')::text, 'UTF8') WHERE status = 'dead'`)
+	f.must(c.Discard(f.Context(), f.letters(c)[0].ID))
+	f.deliver(c, "a3")
+	f.want(c, "a3", "")
+}
+
 // A release adds a type, and instances of both releases receive an event of it.
 func testAddedType(f *fixture) {
 	previous := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
