@@ -49,9 +49,6 @@ func (c *Config) check() error {
 
 func (c *Config) checkRegistry() error {
 	r := c.Registry
-	if password.In(r.URL) { // before the list is split: a password may contain a comma
-		return c.errorAt([]any{"registry", "url"}, hasCredentials)
-	}
 	for _, address := range r.URLs() {
 		if err := c.checkAddress(address, "registry", "url"); err != nil {
 			return err
@@ -72,14 +69,13 @@ func (c *Config) checkRegistry() error {
 	return nil
 }
 
-const hasCredentials = "the URL contains credentials: put them in the environment, and write any other @ as %%40"
-
+// checkAddress never prints the address: in a malformed one, any part may be a password.
 func (c *Config) checkAddress(address string, keys ...any) error {
 	switch u, err := url.Parse(address); {
-	case password.In(address) || err == nil && u.User != nil:
-		return c.errorAt(keys, hasCredentials)
+	case password.InHTTP(address):
+		return c.errorAt(keys, "the URL contains credentials: put them in the environment, and write any other @ as %%40")
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
-		return c.errorAt(keys, "%q is not a valid URL: want one like https://registry.example", address)
+		return c.errorAt(keys, "not a valid URL: want one like https://registry.example")
 	}
 	return nil
 }
@@ -147,7 +143,7 @@ func (c *Config) checkRest() error {
 		}
 	}
 	for i, place := range c.Consumers {
-		if isAddress(place) || password.InURL(place) {
+		if strings.Index(place, ":/") > 1 || password.InURL(place) { // a scheme, not a drive letter
 			if err := c.checkAddress(place, "consumers", i); err != nil {
 				return err
 			}

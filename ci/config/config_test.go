@@ -104,7 +104,7 @@ func TestParseNamesThePlaceOfAFault(t *testing.T) {
 		"version: 2":                         "evctl.yaml:1:1: unsupported version: want version: 1",
 		"version: 1\nregisty: {}\n":          `evctl.yaml:2:1: unknown key "registy": did you mean "registry"?`,
 		"version: 1\nregistry:\n  nmae: x\n": `evctl.yaml:3:3: unknown key "nmae": did you mean "name"?`,
-		"version: 1\nregistry: {name: x, url: 'ftp://x'}":                                  `evctl.yaml:2:21: "ftp://x" is not a valid URL: want one like https://registry.example`,
+		"version: 1\nregistry: {name: x, url: 'ftp://x'}":                                  `evctl.yaml:2:21: not a valid URL: want one like https://registry.example`,
 		"version: 1\nregistry: {url: 'https://me:secret@x'}":                               "evctl.yaml:2:12: the URL contains credentials: put them in the environment, and write any other @ as %40",
 		"version: 1\nregistry: {url: https://x, subject-name: x}":                          `evctl.yaml:2:28: "x" must contain {subject} exactly once, or {topic} or {record}, and no other placeholder`,
 		"version: 1\nregistry: {url: https://x, glue: {registry: y}}":                      "evctl.yaml:2:28: url and glue are both set: keep one",

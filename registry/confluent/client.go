@@ -132,7 +132,7 @@ func addresses(urls []string) ([]*url.URL, error) {
 		switch {
 		case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
 			return nil, errors.New("the registry URL is not a valid http:// or https:// URL") // it may hold a secret
-		case u.User != nil || password.In(text):
+		case password.InHTTP(text):
 			return nil, errors.New("the registry URL contains credentials: move them to EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD")
 		case u.RawQuery != "" || u.Fragment != "":
 			return nil, fmt.Errorf("the registry URL for %s must not have a query or fragment", u.Host)

@@ -1,9 +1,10 @@
-// Package password finds the password of a URL without parsing the URL. A password with
+// Package password finds the password of a URL without relying on a parser. A password with
 // a character such as # or / makes a parser fail, or take a part of it for the port or
 // the path, and the resulting error would print it.
 package password
 
 import (
+	"net/url"
 	"path"
 	"regexp"
 	"strconv"
@@ -26,6 +27,17 @@ func span(address string) string {
 
 // In reports whether an address, however malformed, may hold a password.
 func In(address string) bool { return span(address) != "" }
+
+// InHTTP reports whether an HTTP address has a user or may hold a password. After a
+// well-formed host and port, an @ may be in the path or in the value of a query parameter.
+func InHTTP(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" || strings.HasSuffix(u.Host, ":") {
+		return In(address)
+	}
+	key, _, _ := strings.Cut(u.RawQuery, "=")
+	return u.User != nil || In(address) && strings.Contains(key+u.Fragment, "@")
+}
 
 // InURL is [In] for a text that may also be a path or a name, such as HEAD:order@2.json.
 func InURL(text string) bool {
