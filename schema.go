@@ -128,4 +128,11 @@ func (s *Schema) Source(file string) (text []byte, ok bool) {
 
 // BaseURI is the address against which relative references in Text resolve
 // when the text does not name one itself ($id): evctl:/// and the file's path.
-func (s *Schema) BaseURI() string { return "evctl:///" + strings.TrimPrefix(s.File, "/") }
+// If Refs has another document at the file's address, the result has a query, which tells the two apart.
+func (s *Schema) BaseURI() string {
+	uri := "evctl:///" + strings.TrimPrefix(s.File, "/")
+	if other := s.Refs[uri]; other != nil && other.File != s.File {
+		return uri + "?self"
+	}
+	return uri
+}

@@ -22,8 +22,8 @@ func (c *closure) json() {
 		document *evctl.Schema
 		base     string
 	}
-	root := c.schema.BaseURI()
-	for queue := []visit{{c.schema, root}}; len(queue) > 0; queue = queue[1:] {
+	root := (&evctl.Schema{File: c.schema.File}).BaseURI()
+	for queue := []visit{{c.schema, c.base(root)}}; len(queue) > 0; queue = queue[1:] {
 		from := queue[0]
 		if !jsonschema.MayRefer(from.document.Text) {
 			continue
@@ -42,7 +42,7 @@ func (c *closure) json() {
 			if u, err := url.Parse(key); err == nil && u.IsAbs() {
 				base = key
 			}
-			if key == root {
+			if key == root && target.File == c.schema.File { // else a pin has the file's name
 				continue
 			}
 			if document, isNew := c.add(key, target); isNew {
@@ -50,6 +50,17 @@ func (c *closure) json() {
 			}
 		}
 	}
+}
+
+// base returns the address against which the schema's own references resolve: root, its
+// file's, unless a pin gives that address to another document.
+func (c *closure) base(root string) string {
+	for _, p := range c.subject.pinsOf(c.schema.Version) {
+		if p.name != "" && path.Join(path.Dir(c.schema.File), p.name) == c.schema.File {
+			return (&evctl.Schema{File: c.schema.File, Refs: map[string]*evctl.Schema{root: {}}}).BaseURI()
+		}
+	}
+	return root
 }
 
 // parsePublished reads a document in spite of duplicate names, since it is compared with
