@@ -67,12 +67,25 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 		if file == "" {
 			break
 		}
+		if renamed, err := r.hasContent(ctx, s.name, old); renamed || err != nil {
+			return nil, err
+		}
 		f := immutable(v, old, file, false, 0)
 		f.Message += fmt.Sprintf(": commit %.7s deleted %s, which then said or referred to something else", gone.Commit, path.Base(gone.file))
 		f.Remedy = fmt.Sprintf("restore the content of commit %.7s, and put the change in a new version file%s", gone.Parent, orAccept)
 		return []evctl.Finding{f}, nil
 	}
 	return nil, err
+}
+
+// hasContent reports whether a version of a subject has the content of a deleted file, which
+// was then renamed, not deleted.
+func (r *Registry) hasContent(ctx context.Context, name string, deleted *evctl.Schema) (bool, error) {
+	s, err := r.whole(ctx, name)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(s.versions, func(v *evctl.Schema) bool { return unchanged(deleted, v) == "" }), nil
 }
 
 // returned reports the versions that a subject had when it was deleted, and lacks now that it is
