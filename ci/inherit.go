@@ -100,6 +100,9 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 		}
 		base.base, base.git, base.current = current, s.git, current
 		base.published, base.remote = s.published, s.remote
+		if slices.ContainsFunc(base.chosen, s.isRenamed) { // else the answers so far are reused
+			base.remote = s.former
+		}
 		if s.git != nil {
 			current.Follow(s.current, r.scope.moves())
 			current.Continue(s.git)

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -32,6 +33,7 @@ type judged struct {
 	introduced []string
 	remote     []*evctl.Schema // the remote registry's versions
 	known      []*evctl.Schema // git's, and the new ones that the remote registry has
+	unreadable bool            // the remote registry cannot give the subject, which askRemote reports
 }
 
 // passed is a version that passes, and what a reader that rejects unknown
@@ -63,8 +65,12 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	group.SetLimit(max(runtime.GOMAXPROCS(0), parallelRequests)) // some wait for the remote registry
 	for _, subject := range s.looksAt() {
 		group.Go(func() error {
-			j := judged{subject: subject}
-			err := r.judgeSubject(ctx, s, declared, &j)
+			j, before := judged{subject: subject}, judged{subject: subject}
+			err := r.judgeSubject(ctx, s, s.remote, declared, &j)
+			if err == nil && s.isRenamed(subject) { // events exist under both names
+				err = r.judgeSubject(ctx, s, s.former, declared, &before)
+				j.findings = append(j.findings, before.findings...)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			out = append(out, j)
@@ -76,7 +82,7 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	return out, err
 }
 
-func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.Declared, j *judged) error {
+func (r *run) judgeSubject(ctx context.Context, s *sides, client remote, declared *consumers.Declared, j *judged) error {
 	history, err := s.git.States(ctx, j.subject)
 	if err != nil {
 		return err
@@ -89,8 +95,11 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	if history, err = r.withoutOwnReleases(ctx, s, j.subject, history, now); err != nil {
 		return err
 	}
-	if j.known = decide.Schemas(history); s.remote != nil {
-		if j.remote, err = s.remote.Versions(ctx, j.subject); err != nil {
+	if j.known = decide.Schemas(history); client != nil {
+		j.remote, err = client.Versions(ctx, j.subject)
+		if j.unreadable = sources.IsUnreadable(err) && r.selected.family("registry"); j.unreadable {
+			j.remote = nil
+		} else if err != nil {
 			return err
 		}
 	}
@@ -102,7 +111,7 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, declared *consumers.De
 	candidates := slices.DeleteFunc(unpublished(history, now, inPlace), func(v *evctl.Schema) bool { return !inPlace && settings.IsRetired(v.Version) })
 	candidates = retire(candidates, settings.IsRetired)
 	fresh := len(candidates) > 0
-	if last, before := newest(history, now, inPlace); !fresh && (s.all || slices.Contains(r.accepted.subjects, j.subject)) {
+	if last, before := newest(history, now, inPlace); !fresh && (s.all || s.isRenamed(j.subject) || slices.Contains(r.accepted.subjects, j.subject)) {
 		candidates, history = last, before
 	} else if r.accepting && fresh && !inPlace && len(last) > 0 && candidates[len(candidates)-1].Version < last[0].Version {
 		candidates = append(candidates, last[0]) // after the merge, the newest version is compared with the edited one

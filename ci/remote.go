@@ -23,14 +23,17 @@ const parallelRequests = 8
 // it would accept the new versions that passed the local check.
 func (r *run) askRemote(ctx context.Context, s *sides, verdicts []judged) ([]evctl.Finding, error) {
 	known := map[string][]*evctl.Schema{}
+	var subjects []string
 	for _, v := range verdicts {
-		known[v.subject] = v.remote
+		if subjects = append(subjects, v.subject); !v.unreadable {
+			known[v.subject] = v.remote
+		}
 	}
-	plan, err := publish.NewPlan(ctx, r.config, s.current, s.remote, known)
+	plan, err := publish.NewPlan(ctx, r.config, s.current, s.remote, subjects, known, func(string) {})
 	if err != nil {
 		return nil, err
 	}
-	found, notes := plan.Findings(ctx)
+	found, notes := plan.Findings(ctx, r.accepted.Entries)
 	r.notes = append(r.notes, notes...)
 	var mu sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)

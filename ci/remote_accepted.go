@@ -7,10 +7,8 @@ import (
 	"strconv"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/publish"
 	"github.com/evctl/evctl/internal/app/sources"
-	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // obstacle returns the subject's newest version if the remote registry lacks it and an
@@ -58,9 +56,7 @@ func (q *inquiry) noteObstacle(ctx context.Context, s *evctl.Schema, o *publish.
 func (q *inquiry) excuseDrift(drift []evctl.Finding) {
 	for i, f := range drift {
 		version, _ := strconv.Atoi(f.Key)
-		id := q.breaks.Entry(f.Subject, func(r accepted.Record) bool {
-			return (r.Rule == registryrules.VersionImmutable.ID || r.Rule == registryrules.VersionRemoved.ID) && slices.Contains(r.Breaks, version)
-		})
+		id := q.breaks.Edit(f.Subject, version)
 		if id == "" {
 			continue
 		}
@@ -75,6 +71,6 @@ func (q *inquiry) expectsMode(theirs evctl.Mode) bool {
 }
 
 func (q *inquiry) admin() sources.Admin {
-	names := sources.NamesOf(q.registry.SubjectName, q.sides.git, q.sides.current)
+	names := sources.NamesOf(q.registry.SubjectName, q.sides.current, q.sides.git)
 	return sources.AdminOf(q.registry, names.Theirs(q.judged.subject))
 }

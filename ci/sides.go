@@ -27,6 +27,8 @@ type sides struct {
 	git       *dir.Registry        // what the base branch publishes; nil if the change touches no schema
 	published evctl.Source         // that, joined with the remote registry if it is asked
 	remote    remote               // nil if it is not asked
+	former    remote               // the same under the base branch's names; see renames
+	renames   func(string) bool    // whether the change gives a subject another name there; nil on the old side
 	original  func() *dir.Registry // git under the base branch's layout alone; the function or its result may be nil
 	drafts    func() *dir.Registry // the base branch's files, if only releases are published; may be nil too
 	current   *dir.Registry
@@ -167,7 +169,7 @@ func (r *run) couldBeSchema(file string) bool {
 // join adds the remote registry to what is published, if there is one and it
 // may be asked.
 func (r *run) join(s *sides) error {
-	remote, err := openRemote(r.config.Registry, s.git, s.current)
+	remote, err := openRemote(r.config.Registry, s.current, s.git) // the names of a push
 	if remote == nil || err != nil {
 		return err
 	}
@@ -180,9 +182,22 @@ func (r *run) join(s *sides) error {
 		r.notes = append(r.notes, fmt.Sprintf("compared with git only: %s skips the registry %s", flag, hosts(r.config.Registry)))
 		return nil
 	}
-	s.remote, s.published = remote, registry.Join(s.git, remote)
+	if s.former, err = openRemote(r.config.Registry, s.git, s.current); err != nil {
+		return err
+	}
+	s.remote, s.published = remote, registry.Join(s.git, s.former)
+	before, now := sources.NamesOf(r.config.Registry.SubjectName, s.git, s.current), r.remoteNames(s)
+	s.renames = func(subject string) bool { return before.Theirs(subject) != now.Theirs(subject) }
 	return nil
 }
+
+// remoteNames returns the names under which the remote registry is asked.
+func (r *run) remoteNames(s *sides) *sources.Names {
+	return sources.NamesOf(r.config.Registry.SubjectName, s.current, s.git)
+}
+
+// isRenamed reports whether the change gives a subject another name in the remote registry.
+func (s *sides) isRenamed(subject string) bool { return s.renames != nil && s.renames(subject) }
 
 // has reports whether the current side has a subject.
 func (s *sides) has(subject string) bool { return hasSubject(s.current, subject) }

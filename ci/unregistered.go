@@ -19,7 +19,7 @@ const maxUnregistered = 10
 // knows no published subject at all, the names or permissions are probably wrong, and
 // that is a finding.
 func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]evctl.Finding, error) {
-	unknown := slices.DeleteFunc(slices.Clone(verdicts), func(v judged) bool { return len(v.remote) > 0 })
+	unknown := slices.DeleteFunc(slices.Clone(verdicts), func(v judged) bool { return len(v.remote) > 0 || v.unreadable })
 	if len(unknown) == 0 || s.old {
 		return nil, nil
 	}
@@ -27,7 +27,7 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 	if err != nil && len(unknown) == len(verdicts) { // else the list only supplies similar names
 		return nil, err
 	}
-	names := sources.NamesOf(r.config.Registry.SubjectName, s.git, s.current)
+	names := r.remoteNames(s)
 	for _, v := range unknown[:min(len(unknown), maxUnregistered)] {
 		note := fmt.Sprintf("%s is compared with git only: the registry has no subject %q", v.subject, names.Theirs(v.subject))
 		if !s.isPublished(v.subject) {
@@ -42,8 +42,7 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 		r.notes = append(r.notes, "the registry lacks "+text.Count(more, "more subject", "more subjects"))
 	}
 	published := s.git.Subjects()
-	corrected := sources.NamesOf(r.config.Registry.SubjectName, s.current) // the change may bring the right names
-	if len(published) == 0 || len(unknown) < len(verdicts) || names.Known(listed)+corrected.Known(listed) > 0 {
+	if len(published) == 0 || len(unknown) < len(verdicts) || names.Known(listed)+sources.NamesOf(r.config.Registry.SubjectName, s.git).Known(listed) > 0 {
 		return nil, nil
 	}
 	f := registryrules.NotChecked.At(r.config.Position("registry"), "not checked: the registry %s knows no subject of this repository, such as %q",

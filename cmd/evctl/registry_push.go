@@ -57,6 +57,7 @@ func (a *app) registryPush(ctx context.Context, dryRun bool) error {
 	failing := slices.DeleteFunc(slices.Clone(r.Findings), func(f evctl.Finding) bool {
 		return ci.ExitCode(report.Report{FailOn: r.FailOn, Findings: []evctl.Finding{f}}, nil, conf.FailOn) == ci.ExitClean
 	})
+	a.noCheck = true // the check has run
 	var result publish.Result
 	err = a.withStatus(func(out io.Writer, progress publish.Progress) (err error) {
 		result, err = publish.Push(ctx, conf, failing, dryRun, out, progress)

@@ -15,5 +15,9 @@ number. Add the version to git, or delete it from the registry. Older versions t
 side lacks are not drift, nor are versions that wait to be registered.
 
 It is also a warning if no push can make git's latest version the registry's: after a
-rollback to earlier content, or after the registry has deleted that version.`,
+rollback to earlier content, or after the registry has deleted that version.
+
+A version file that the registry would give another number is reported too, since events
+name a version by its number. That is an error if the numbers agreed until then. Give the
+file the name that the finding says, and list the numbers that it skips under gaps.`,
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/registry/rules"
 )
 
 // Breaks are the accepted breaks of a repository. A remote registry knows nothing of them.
@@ -30,6 +31,13 @@ func (b Breaks) Entry(subject string, fits func(accepted.Record) bool) string {
 func (b Breaks) Since(subject string, version int) string {
 	return b.Entry(subject, func(r accepted.Record) bool {
 		return strings.HasPrefix(r.Rule, "compat/") && slices.ContainsFunc(r.Breaks, func(v int) bool { return v >= version })
+	})
+}
+
+// Edit returns the id of an entry that accepts the edit or removal of a version, or "".
+func (b Breaks) Edit(subject string, version int) string {
+	return b.Entry(subject, func(r accepted.Record) bool {
+		return (r.Rule == rules.VersionImmutable.ID || r.Rule == rules.VersionRemoved.ID) && slices.Contains(r.Breaks, version)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/sources"
@@ -75,4 +76,20 @@ func (m *matcher) lostName(ctx context.Context, local, plain []*evctl.Schema) bo
 	return slices.ContainsFunc(local, func(v *evctl.Schema) bool {
 		return m.find(ctx, plain, v) != nil && sources.RecordName(ctx, v) == sources.RecordName(ctx, local[len(local)-1])
 	})
+}
+
+// checkName returns why a subject cannot have its remote name, or nil. unreadable is the
+// error of reading it under that name, if any.
+func (p *Plan) checkName(s *subjectState, unreadable error) *flaw {
+	const rename = "give the subject another remote-name in its subject.yaml"
+	theirs := p.names.Theirs(s.name)
+	switch others := p.names.Namesakes(s.name); {
+	case unreadable != nil:
+		return &flaw{reason: fmt.Sprintf("the registry's subject cannot be read: %v", unreadable), remedy: rename + ", or correct it in the registry"}
+	case len(s.remote) == 0 && (strings.ContainsFunc(theirs, unicode.IsControl) || theirs == "__GLOBAL" || theirs == "__EMPTY"):
+		return &flaw{reason: fmt.Sprintf("a registry takes no subject named %q", theirs), remedy: rename}
+	case len(s.local) > 0 && len(others) > 0:
+		return &flaw{reason: fmt.Sprintf("%s has the same name in the registry, %s", others[0], theirs), remedy: "give one of the two another remote-name in its subject.yaml"}
+	}
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -21,10 +22,6 @@ const renumber = "Events name a version by its number. To take the registry's nu
 func (p *puller) number(ctx context.Context, s *pulled) (err error) {
 	if s.held, err = p.local.Versions(ctx, s.name); err != nil {
 		return err
-	}
-	format, settings := s.versions[len(s.versions)-1].Format, p.local.Settings(s.name)
-	if len(s.held) > 0 {
-		format = s.held[len(s.held)-1].Format
 	}
 	var copies []*evctl.Schema // local versions that no remote version has claimed by number
 	for _, v := range s.held {
@@ -47,16 +44,9 @@ func (p *puller) number(ctx context.Context, s *pulled) (err error) {
 			s.added = nil
 			continue
 		}
-		switch {
-		case !p.isEmbedded(s):
-			skipped["the subject is excluded, or has another layout"]++
-		case v.Format != format:
-			skipped["in another format"]++
-		case v.Version <= lastNumber(s.held):
-			skipped["the repository has that number or a later one"]++
-		case settings.InGap(v.Version):
-			skipped["listed under gaps in subject.yaml"]++
-		default:
+		if why := s.skips(p.cfg, p.local, v); why != "" {
+			skipped[why]++
+		} else {
 			s.added, s.numbers[v.Version] = append(s.added, v), v.Version
 		}
 	}
@@ -66,13 +56,37 @@ func (p *puller) number(ctx context.Context, s *pulled) (err error) {
 	return nil
 }
 
-// isEmbedded reports whether a subject belongs in the embedded layout.
-func (p *puller) isEmbedded(s *pulled) bool {
-	folder := path.Join(p.root(), s.name)
+// skips returns why a remote version that the repository lacks gets no file, or "".
+func (s *pulled) skips(cfg *config.Config, local *dir.Registry, v *evctl.Schema) string {
+	format := s.versions[len(s.versions)-1].Format
 	if len(s.held) > 0 {
-		return path.Dir(s.held[len(s.held)-1].File) == folder
+		format = s.held[len(s.held)-1].Format
 	}
-	return !sources.Layout(p.cfg).Excludes(folder)
+	switch {
+	case !isEmbedded(cfg, s.name, s.held):
+		return "the subject is excluded, or has another layout"
+	case v.Format != format:
+		return "in another format"
+	case v.Version <= lastNumber(s.held):
+		return "the repository has that number or a later one"
+	case local.Settings(s.name).InGap(v.Version):
+		return "listed under gaps in subject.yaml"
+	}
+	return ""
+}
+
+// pullSkips returns why a pull would not add the registry's latest version, or "".
+func (p *Plan) pullSkips(s *subjectState) string {
+	return (&pulled{name: s.name, versions: s.remote, held: s.local}).skips(p.cfg, p.local, s.remote[len(s.remote)-1])
+}
+
+// isEmbedded reports whether a subject with these local versions belongs in the embedded layout.
+func isEmbedded(cfg *config.Config, name string, local []*evctl.Schema) bool {
+	folder := path.Join(cfg.Registry.Dir, cfg.Registry.Name, name)
+	if len(local) > 0 {
+		return path.Dir(local[len(local)-1].File) == folder
+	}
+	return !sources.Layout(cfg).Excludes(folder)
 }
 
 // skipUnpinned leaves out the versions that refer to one that the repository will not have.

@@ -30,7 +30,7 @@ type step struct {
 // A flaw is a reason why a document cannot be registered.
 type flaw struct{ file, reason, remedy string }
 
-const orRetire = "; if the version is published already, do so in a new version, and retire this one"
+const orAccept = "; if that changes a published version, run evctl accept"
 
 // A subjectState is what both sides have of a subject.
 type subjectState struct {
@@ -38,9 +38,10 @@ type subjectState struct {
 	local   []*evctl.Schema // none for a file that belongs to no subject
 	latest  *evctl.Schema   // the one that should be the registry's latest, if any
 	remote  []*evctl.Schema
-	deleted []*evctl.Schema // by the registry, after its latest version; read only if something is pending
+	shared  *evctl.Schema   // the newest of remote that the repository has, if any; set only if something is pending
+	deleted []*evctl.Schema // by the registry, after the shared version; read only if something is pending
 	pending []*evctl.Schema // local versions after the newest that the registry has, not planned yet
-	misname string          // the subject's name in the registry, if the template leads to another
+	misname *flaw           // why nothing can be registered under the subject's remote name
 	steps   []*step
 }
 
@@ -57,12 +58,12 @@ type Plan struct {
 	steps    []*step
 }
 
-// NewPlan plans the subjects in known, whose values are their versions in the registry.
-func NewPlan(ctx context.Context, cfg *config.Config, local *dir.Registry, remote sources.Remote, known map[string][]*evctl.Schema) (*Plan, error) {
-	names := slices.Sorted(maps.Keys(known))
+// NewPlan plans some subjects. known holds the registry's versions of those that were read before.
+func NewPlan(ctx context.Context, cfg *config.Config, local *dir.Registry, remote sources.Remote, subjects []string, known map[string][]*evctl.Schema, progress Progress) (*Plan, error) {
+	names := slices.Compact(slices.Sorted(slices.Values(subjects)))
 	p := &Plan{cfg: cfg, local: local, remote: remote, names: sources.NamesOf(cfg.Registry.SubjectName, local), known: known,
 		chosen: make([]*subjectState, len(names)), subjects: map[string]*subjectState{}}
-	err := readEach(ctx, names, func(string) {}, func(ctx context.Context, i int) (err error) {
+	err := readEach(ctx, names, progress, func(ctx context.Context, i int) (err error) {
 		p.chosen[i], err = p.read(ctx, names[i])
 		return err
 	})
@@ -90,11 +91,14 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 	}
 	remote, known := p.known[name]
 	if !known {
-		if remote, err = p.remote.Versions(ctx, name); err != nil {
+		if remote, err = p.remote.Versions(ctx, name); sources.IsUnreadable(err) {
+			remote = nil
+		} else if err != nil {
 			return nil, err
 		}
 	}
 	s := &subjectState{name: name, local: decide.Schemas(states), remote: remote}
+	s.misname = p.checkName(s, err)
 	if s.pending = s.local; p.local.InPlace(name) {
 		s.pending = s.local[max(len(s.local)-1, 0):]
 	}
@@ -106,10 +110,16 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 			s.pending = s.local[slices.Index(s.local, v)+1:]
 		}
 	}
-	if len(s.pending) == 0 {
+	if len(s.pending) == 0 || s.misname != nil {
 		return s, nil
 	}
-	if s.deleted, err = p.remote.DeletedAfter(ctx, name, lastNumber(remote)); err != nil {
+	after := 0 // content that was deleted before a shared version may return, as a rollback
+	for _, v := range remote {
+		if p.find(ctx, s.local, v) != nil {
+			s.shared, after = v, v.Version
+		}
+	}
+	if s.deleted, err = p.remote.DeletedAfter(ctx, name, after); err != nil {
 		return nil, err
 	}
 	s.pending = slices.DeleteFunc(slices.Clone(s.pending), func(v *evctl.Schema) bool { return p.find(ctx, s.deleted, v) != nil })
@@ -119,7 +129,8 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 			return nil, err
 		}
 		if p.lostName(ctx, s.local, versions) {
-			s.misname = plain
+			s.misname = &flaw{reason: fmt.Sprintf("the registry has its subject as %s, not as %s", plain, p.names.Theirs(name)),
+				remedy: "run evctl registry pull, which writes remote-name into subject.yaml"}
 		}
 	}
 	return s, nil
@@ -154,12 +165,12 @@ func (p *Plan) add(ctx context.Context, s *subjectState, d document) error {
 		next.mode = new(modeOf(p.cfg, p.local, s.name))
 	}
 	s.steps = append(s.steps, next)
-	if s.misname != "" {
-		next.fail("run evctl registry pull, which writes remote-name into subject.yaml", "the registry has its subject as %s, not as %s", s.misname, p.names.Theirs(s.name))
+	if s.misname != nil {
+		next.fail(s.misname.remedy, "%s", s.misname.reason)
 	}
 	references := d.references()
 	if len(references) > 0 && isGlue {
-		next.fail("define the types in the schema itself"+orRetire, "it refers to other files, and AWS Glue has no references")
+		next.fail("define the types in the schema itself"+orAccept, "it refers to other files, and AWS Glue has no references")
 		references = nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(references)) {
@@ -168,7 +179,7 @@ func (p *Plan) add(ctx context.Context, s *subjectState, d document) error {
 			return err
 		}
 		if target == nil {
-			next.fail("refer to a version that the registry has"+orRetire, "it refers to %s, which the registry has deleted or passed over", references[name].File)
+			next.fail("refer to a version that the registry has"+orAccept, "it refers to %s, which the registry has deleted or passed over", references[name].File)
 		} else if next.needs(target); target.planned {
 			next.refs[name] = target
 		}
@@ -181,7 +192,7 @@ func (p *Plan) add(ctx context.Context, s *subjectState, d document) error {
 // needs records that another step must be registered first.
 func (s *step) needs(other *step) {
 	if !other.planned {
-		s.fail("move the types that refer to each other into one file"+orRetire, "it is in a cycle of references with %s, which a registry cannot hold", other.schema.File)
+		s.fail("move the types that refer to each other into one file"+orAccept, "it is in a cycle of references with %s, which a registry cannot hold", other.schema.File)
 	} else if s.flaw == nil {
 		s.flaw = other.flaw
 	}

@@ -194,7 +194,7 @@ func (p *puller) folders(ctx context.Context) ([]folder, error) {
 		if err := p.number(ctx, s); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.theirs, err)
 		}
-		if note := p.otherNumbers(ctx, s.held, s.versions); note != "" && p.isEmbedded(s) {
+		if note := p.otherNumbers(ctx, s.held, s.versions); note != "" && isEmbedded(p.cfg, s.name, s.held) {
 			differs = true
 			p.notef("warning: %s", note)
 		}
@@ -203,7 +203,7 @@ func (p *puller) folders(ctx context.Context) ([]folder, error) {
 		p.notef("%s", renumber)
 	}
 	p.skipUnpinned(subjects)
-	subjects = slices.DeleteFunc(subjects, func(s *pulled) bool { return !p.isEmbedded(s) || len(s.held)+len(s.added) == 0 })
+	subjects = slices.DeleteFunc(subjects, func(s *pulled) bool { return !isEmbedded(p.cfg, s.name, s.held) || len(s.held)+len(s.added) == 0 })
 	var folders []folder
 	for _, s := range subjects {
 		f, err := p.folderOf(ctx, s)

@@ -15,7 +15,6 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/text"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // A Result says why a push left the registry behind the repository.
@@ -44,7 +43,7 @@ func Push(ctx context.Context, cfg *config.Config, failing []evctl.Finding, dryR
 	if err != nil {
 		return Result{}, err
 	}
-	plan, err := readPlan(ctx, cfg, local, remote, local.Subjects(), progress)
+	plan, err := NewPlan(ctx, cfg, local, remote, local.Subjects(), nil, progress)
 	if err != nil {
 		return Result{}, err
 	}
@@ -68,23 +67,6 @@ func Push(ctx context.Context, cfg *config.Config, failing []evctl.Finding, dryR
 		err = p.register(ctx, admitted, progress)
 	}
 	return p.Result, err
-}
-
-// readPlan reads subjects from the registry, and plans them.
-func readPlan(ctx context.Context, cfg *config.Config, local *dir.Registry, remote sources.Remote, subjects []string, progress Progress) (*Plan, error) {
-	versions := make([][]*evctl.Schema, len(subjects))
-	err := readEach(ctx, subjects, progress, func(ctx context.Context, i int) (err error) {
-		versions[i], err = remote.Versions(ctx, subjects[i])
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	known := map[string][]*evctl.Schema{}
-	for i, subject := range subjects {
-		known[subject] = versions[i]
-	}
-	return NewPlan(ctx, cfg, local, remote, known)
 }
 
 // A pusher carries out a plan.
@@ -112,9 +94,13 @@ func (p *pusher) compareLatest(ctx context.Context, plan *Plan) bool {
 		agrees = false
 		if f, stuck := plan.stuck(ctx, s); stuck {
 			p.refuse(f)
-		} else {
-			p.sayf("warning: the repository lacks the latest version of %s, version %d; evctl registry pull adds it", p.names.Theirs(s.name), lastNumber(s.remote))
+			continue
 		}
+		pull := "adds it"
+		if why := plan.pullSkips(s); why != "" {
+			pull = "skips it: " + why
+		}
+		p.sayf("warning: the repository lacks the latest version of %s, version %d; evctl registry pull %s", p.names.Theirs(s.name), lastNumber(s.remote), pull)
 	}
 	return agrees
 }
@@ -153,7 +139,7 @@ func (p *pusher) register(ctx context.Context, steps []*step, progress Progress)
 		}
 	}
 	p.summarize(done)
-	after, err := readPlan(ctx, p.cfg, p.local, p.remote, repeated, progress)
+	after, err := NewPlan(ctx, p.cfg, p.local, p.remote, repeated, nil, progress)
 	if err = errors.Join(append(failures, err)...); err != nil {
 		return err
 	}

@@ -27,18 +27,19 @@ const (
 type Names struct {
 	template string
 	locals   []*dir.Registry
-	inverse  func() map[string]string
+	inverse  func() map[string][]string // the subjects with a remote name
 }
 
 // NamesOf returns the names under a template. The first of locals that has a subject
 // supplies its topic and record name.
 func NamesOf(template string, locals ...*dir.Registry) *Names {
 	n := &Names{template: cmp.Or(template, "{subject}"), locals: locals}
-	n.inverse = sync.OnceValue(func() map[string]string {
-		ours := map[string]string{}
+	n.inverse = sync.OnceValue(func() map[string][]string {
+		ours := map[string][]string{}
 		for _, local := range slices.Backward(locals) {
 			for _, subject := range local.Subjects() {
-				ours[n.Theirs(subject)] = subject
+				theirs := n.Theirs(subject)
+				ours[theirs] = append(ours[theirs], subject)
 			}
 		}
 		return ours
@@ -70,10 +71,15 @@ func (n *Names) Theirs(subject string) string {
 
 // Ours is the inverse of Theirs; false for a name that does not fit.
 func (n *Names) Ours(theirs string) (string, bool) {
-	if subject, ok := n.inverse()[theirs]; ok && (n.needsLocal() || n.Plain(subject) != theirs) {
-		return subject, true
+	if all := n.inverse()[theirs]; len(all) > 0 && (n.needsLocal() || n.Plain(all[len(all)-1]) != theirs) {
+		return all[len(all)-1], true
 	}
 	return n.fallback().Ours(theirs)
+}
+
+// Namesakes returns the other subjects that have a subject's remote name.
+func (n *Names) Namesakes(subject string) []string {
+	return slices.DeleteFunc(slices.Clone(n.inverse()[n.Theirs(subject)]), func(other string) bool { return other == subject })
 }
 
 // Plain returns the remote name that follows from a subject's own name, without its
@@ -109,7 +115,7 @@ func (n *Names) Near(subject string, listed []string) []string {
 	fold := func(name string) string {
 		return strings.NewReplacer(".", "", "_", "", "-", "").Replace(strings.ToLower(name))
 	}
-	free := slices.DeleteFunc(slices.Clone(listed), func(name string) bool { return n.inverse()[name] != "" })
+	free := slices.DeleteFunc(slices.Clone(listed), func(name string) bool { return n.inverse()[name] != nil })
 	nearest, _ := suggest.Nearest(n.Theirs(subject), free)
 	near := slices.DeleteFunc(free, func(name string) bool { return name != nearest && !strings.Contains(fold(name), fold(subject)) })
 	slices.SortStableFunc(near, func(a, b string) int { return len(a) - len(b) })
@@ -155,7 +161,7 @@ func DetectNaming(local *dir.Registry, listed []string) (best string) {
 			values++
 		}
 		// One topic that no subject.yaml names.
-		if end := strings.LastIndexByte(name, '-') + 1; end > 0 && records[name[end:]] != "" && len(templates) < 10 && !slices.Contains(templates, name[:end]+"{record}") {
+		if end := strings.LastIndexByte(name, '-') + 1; end > 0 && records[name[end:]] != nil && len(templates) < 10 && !slices.Contains(templates, name[:end]+"{record}") {
 			templates = append(templates, name[:end]+"{record}")
 		}
 	}

@@ -1,0 +1,120 @@
+package cli
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/sr"
+)
+
+const merge = "git switch -q main && git merge -q topic"
+
+func TestARenamedSubjectIsComparedUnderBothNames(t *testing.T) {
+	w := pushed(t, "", "schemas/events/a/1.avsc", avroRecord("A", "x:int"))
+	w.register("orders", sr.TypeAvro, avroRecord("A", "x"))
+	w.must(w.client.SetCompatibility(t.Context(), sr.SetCompatibility{Level: sr.CompatNone}, "orders")[0].Err)
+	w.write("schemas/events/a/subject.yaml", "remote-name: orders\n")
+	w.commit()
+	w.run(1, "evctl check", `version 1 in the registry.*compat/`)
+	w.run(1, merge+" && evctl registry push", `skipped schemas/events/a/1.avsc`)
+	w.registered("orders", 1)
+
+	w.register("z-value", sr.TypeAvro, avroRecord("Z", "direct"))
+	w.write("schemas/events/z/subject.yaml", "remote-name: other\n")
+	w.write("schemas/events/z/2.avsc", avroRecord("Z", "direct:int"))
+	w.run(1, "evctl check", `z/2.avsc.*version 2 in the registry`)
+}
+
+func TestTwoSubjectsShareNoRemoteName(t *testing.T) {
+	w := pushed(t, "")
+	w.write("schemas/events/copy/subject.yaml", "remote-name: z-value\n")
+	w.write("schemas/events/copy/1.avsc", avroRecord("Z"))
+	w.run(1, "evctl check", `z has the same name in the registry`)
+	w.write("schemas/events/copy/1.avsc", avroRecord("Z", "copy"))
+	w.write("schemas/events/z/2.avsc", avroRecord("Z", "y"))
+	w.write("schemas/events/a/1.avsc", avroRecord("A"))
+	w.commit()
+	w.run(1, "evctl check", `z has the same name`, `copy has the same name`)
+	w.run(1, merge+" && evctl registry push", `registered 1 of 3`)
+	w.registered("z-value", 1)
+}
+
+func TestABadRemoteNameFailsItsPullRequestAlone(t *testing.T) {
+	for _, name := range []string{`".."`, `"x\ty"`} {
+		t.Run(name, func(t *testing.T) {
+			w := pushed(t, "")
+			w.write("schemas/events/a/subject.yaml", "remote-name: "+name+"\n")
+			w.write("schemas/events/a/1.avsc", avroRecord("A"))
+			w.write("schemas/events/z/2.avsc", avroRecord("Z", "y"))
+			w.commit()
+			w.run(1, "evctl check", `registry/would-refuse`)
+			w.run(1, merge+" && evctl registry push", `registered 1 of 2`)
+			w.registered("z-value", 2)
+		})
+	}
+}
+
+func TestAFailedWriteDoesNotDenyTheCheck(t *testing.T) {
+	w := pushed(t, "")
+	w.write("schemas/events/z/2.avsc", avroRecord("Z", "y"))
+	w.commit()
+	w.must(w.client.Do(t.Context(), http.MethodPut, "/mode/z-value", map[string]string{"mode": "READONLY"}, &struct{}{}))
+	if out := w.run(3, merge+" && evctl registry push"); strings.Contains(out, "did not run") {
+		t.Error(out)
+	}
+}
+
+func TestAWithdrawnVersionStaysOutAfterAHotfix(t *testing.T) {
+	w := pushed(t, "", "schemas/events/z/2.avsc", avroRecord("Z", "mistake"))
+	w.delete("z-value", 2)
+	w.register("z-value", sr.TypeAvro, avroRecord("Z", "mistake", "hotfix"))
+	w.run(0, "git switch -q main && evctl registry push", `version 3; evctl registry pull adds it`, `nothing to register`)
+	w.registered("z-value", 3)
+}
+
+func TestPushDoesNotPromiseWhatPullSkips(t *testing.T) {
+	w := pushed(t, "")
+	w.must(w.client.SetCompatibility(t.Context(), sr.SetCompatibility{Level: sr.CompatNone}, "z-value")[0].Err)
+	w.register("z-value", sr.TypeJSON, `{"type":"object"}`)
+	w.run(0, "git switch -q main && evctl registry push", `pull skips it: in another format`)
+}
+
+func TestAFileGetsItsOwnNumberInTheRegistry(t *testing.T) {
+	w := pushed(t, "")
+	w.register("z-value", sr.TypeAvro, avroRecord("Z", "mistake"))
+	w.delete("z-value", 2)
+	w.write("schemas/events/z/2.avsc", avroRecord("Z", "y"))
+	w.run(1, "evctl check -v", `would be version 3`, `rename the file to 3.avsc, and list 2 under gaps`)
+	w.run(1, "cd schemas/events/z && mv 2.avsc 4.avsc && echo 'gaps: [2-3]' >subject.yaml && evctl check -v", `to 3.avsc, and take 3 off gaps`)
+	w.run(0, "cd schemas/events/z && mv 4.avsc 3.avsc && echo 'gaps: [2]' >subject.yaml && evctl check")
+	w.commit()
+	w.run(0, merge+" && evctl registry push && git switch -q topic", `3.avsc as version 3`)
+
+	w.write("schemas/events/z/4.avsc", avroRecord("Z", "y"))
+	w.run(0, "evctl check", `version 4 of z gets no number`)
+	w.write("schemas/events/z/4.avsc", avroRecord("Z"))
+	w.commit()
+	w.run(1, merge+" && evctl registry push", `edit this file so that it differs`)
+	w.write("schemas/events/z/5.avsc", avroRecord("Z", "y", "back"))
+	w.commit()
+	w.run(1, "evctl registry push", `skipped schemas/events/z/5.avsc`, `would be version 4`)
+	w.run(0, "git switch -q topic && git merge -q main && git mv -f schemas/events/z/5.avsc schemas/events/z/4.avsc")
+	w.accept()
+	w.run(0, "evctl registry push && git switch -q topic", `4.avsc as version 4`)
+	w.write("schemas/events/z/5.avsc", avroRecord("Z", "y", "back", "next")) // the earlier 5.avsc was renamed, not deleted
+	w.run(0, "evctl check")
+}
+
+func TestAPulledReferenceMayHaveTheNameOfItsFile(t *testing.T) {
+	w := pushed(t, "")
+	w.register("n-value", sr.TypeJSON, `{"type":"object","properties":{"a":{"type":"string"}}}`)
+	w.register("r.r-value", sr.TypeJSON, `{"type":"object","properties":{"n":{"$ref":"1.json"}}}`, "1.json=n-value@1")
+	w.write("event.ndjson", `{"event_id":"0192a6f4-7c1e-7b3a-9d42-000000000001","event_type":"r.r","schema_version":1,"aggregate_type":"order","aggregate_id":"o",`+
+		`"aggregate_version":1,"occurred_at":"2026-09-27T12:00:00.000Z","producer":"orders","correlation_id":"c","payload":{"n":{"a":"x"}}}`)
+	w.run(0, "git switch -q main && evctl registry pull")
+	w.commit()
+	w.run(0, "evctl validate event.ndjson && evctl registry push", `is up to date`)
+	w.write("schemas/events/r.r/2.json", `{"type":"object","properties":{"n":{"type":"object","properties":{"a":{"type":"integer"}}}}}`)
+	w.run(1, "evctl check --offline", `compat/`)
+}
