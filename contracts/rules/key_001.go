@@ -27,8 +27,8 @@ by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side 
 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
 handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. A middleware
-counts only if it reads the key on every path to the route, and either refuses each request without a key or lets a look-up by the key
-decide whether it calls the next handler. An operation is inconclusive behind any other middleware that may read the key and may end a request.
+counts only if it reads the key on every path to the route, and refuses each request without a key. An operation is inconclusive behind any
+other middleware that may read the key and may end a request, such as one that looks up an optional key.
 It is also inconclusive if its request goes to
 code that is not followed, or if a route that reads no key fits several operations: the prefixes of route groups are not known.
 The pass is only declared if no route fits, if the code that reads the key may serve another operation, or if the code was not analysed.
@@ -145,7 +145,7 @@ func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keyl
 	case by.TooLarge:
 		v.Inconclusive(by.Position, "the module is too large to prove that a middleware covers %s %s; read the key in the handler, or file an exception", e.Method, e.Path).Key = unclearCode
 	case by.Key == codefacts.MayReadKey:
-		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s reads the key; read the Idempotency-Key header in the handler or its middleware", e.Method, e.Path).Key = unclearCode
+		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s requires the key; refuse a request without the Idempotency-Key header in the handler or its middleware", e.Method, e.Path).Key = unclearCode
 	case len(observing) > 0:
 		v.Inconclusive(observing[0].Position, "the middleware may serve %s %s without a key; remove Observe once all clients send one", e.Method, e.Path).Key = unclearCode
 	case by.Key == codefacts.ReadsKey && by.certain:

@@ -140,7 +140,7 @@ func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
 	for _, e := range list {
 		n := w.value(e)
 		if n.Op != wiring.Struct && n.Op != wiring.Call && isStruct(w.info().TypeOf(e)) {
-			n = wiring.Node{Op: wiring.Copy, Shape: n.Shape, Kind: n.Kind, Kids: []wiring.Node{n}}
+			n = wiring.Node{Op: wiring.Copy, Shape: n.Shape, Kids: []wiring.Node{n}}
 		}
 		nodes = append(nodes, n)
 	}
@@ -152,33 +152,10 @@ func (w *wirer) value(e ast.Expr) wiring.Node {
 	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
 		t = tuple.At(0).Type()
 	}
-	if n.Shape = w.shape(t); n.Op != wiring.ReadKey {
-		n.Kind = w.kind(t)
-	}
-	if w.makesError(ast.Unparen(e)) {
-		return wiring.Node{Op: wiring.Error, Kind: n.Kind, Name: n.Name, Kids: []wiring.Node{n}}
+	if n.Shape = w.shape(t); w.makesError(ast.Unparen(e)) {
+		return node(wiring.Error, "", n)
 	}
 	return n
-}
-
-func (w *wirer) kind(t types.Type) wiring.Kind {
-	if t == nil {
-		return 0
-	}
-	switch u := underlying(t).(type) {
-	case *types.Basic:
-		return wiring.Data
-	case *types.Slice:
-		return w.kind(u.Elem())
-	case *types.Array:
-		return w.kind(u.Elem())
-	}
-	if text(t) == "context.Context" {
-		return wiring.Context
-	} else if isError(t) || w.ownType(t) != "" && isStruct(t) {
-		return wiring.Data
-	}
-	return 0
 }
 
 func (w *wirer) operation(e ast.Expr) wiring.Node {
@@ -223,14 +200,12 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 			return node(wiring.Operator, "!", w.value(e.X))
 		}
 	case *ast.BinaryExpr:
-		return w.binary(w.value(e.X), e.X, e.Op, e.Y)
+		return w.binary(w.value(e.X), e.Op, e.Y)
 	case *ast.IndexExpr:
 		if name, ok := w.elements[types.ExprString(e)]; ok {
 			return node(wiring.Var, name)
 		} else if w.info().Types[e.Index].IsType() {
 			return w.value(e.X)
-		} else if _, ok := underlying(w.info().TypeOf(e.X)).(*types.Map); ok {
-			return node(wiring.Lookup, "", w.value(e.X), w.value(e.Index))
 		}
 		return node(wiring.Opaque, "", w.value(e.X), w.value(e.Index))
 	}
@@ -352,10 +327,7 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	case (takesAllHeaders(name) || slices.ContainsFunc(call.Args, w.isHeaderBinding)) && slices.ContainsFunc(call.Args, w.hasKeyHeader):
 		i := slices.IndexFunc(call.Args, w.hasKeyHeader)
 		field, tag := w.keyHeader(call.Args[i])
-		if n = node(wiring.ReadKey, field, args[i]); strings.Contains(tag, `binding:"required`) {
-			n.Kind = wiring.Failure
-		}
-		return n
+		return wiring.Node{Op: wiring.ReadKey, Name: field, Kids: args[i : i+1], Required: strings.Contains(tag, `binding:"required`)}
 	}
 	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
 	return n

@@ -11,14 +11,11 @@ import (
 )
 
 // binary returns an operation whose left operand has the given node.
-func (w *wirer) binary(left wiring.Node, x ast.Expr, op token.Token, y ast.Expr) wiring.Node {
+func (w *wirer) binary(left wiring.Node, op token.Token, y ast.Expr) wiring.Node {
 	if !w.isNil(y) {
 		return node(wiring.Operator, op.String(), left, w.value(y))
 	}
 	n := node(wiring.Operator, wiring.NotNil, left)
-	if isError(w.info().TypeOf(x)) {
-		n.Name = wiring.Failed
-	}
 	if op == token.EQL {
 		return node(wiring.Operator, "!", n)
 	}
@@ -30,7 +27,7 @@ func (w *wirer) matches(tag ast.Expr, variable string, list []ast.Expr) (n wirin
 	if tag == nil {
 		n = w.value(list[0])
 	} else {
-		n = w.binary(node(wiring.Var, variable), tag, token.EQL, list[0])
+		n = w.binary(node(wiring.Var, variable), token.EQL, list[0])
 	}
 	if len(list) > 1 {
 		return node(wiring.Operator, "||", n, w.matches(tag, variable, list[1:]))
@@ -60,7 +57,5 @@ func (w *wirer) makesError(e ast.Expr) bool {
 // isPredicate reports whether a function only tests text, such as a method or a key.
 func isPredicate(sig *types.Signature) bool {
 	return sig.Results().Len() == 1 && text(sig.Results().At(0).Type()) == "bool" && sig.Params().Len() > 0 &&
-		!slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(p *types.Var) bool {
-			return text(p.Type()) != "string" && text(p.Type()) != "context.Context"
-		})
+		!slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(p *types.Var) bool { return text(p.Type()) != "string" })
 }

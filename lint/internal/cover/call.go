@@ -67,8 +67,10 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 	switch m.results = nil; {
 	case m.dead:
 		return nil
-	case static && tidiesKey(callee, args):
+	case static && keepsEmpty(callee, args):
 		return args[0].value
+	case m.probe != nil && setsKey(callee, args):
+		m.probe.key = &object{}
 	case site.Site.Has(catalog.Route) || site.Site.Has(catalog.Group) || site.Site.Has(catalog.Middleware):
 		return m.register(site, recv, args)
 	case site.Site.Has(catalog.ReadKey) && len(site.Roles) == 0: // a library's middleware; a function among its options may make it skip requests
@@ -85,7 +87,7 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 		m.pass(fn)
 		return &object{}
 	case m.method != "" && static && callee.Shape != wiring.Handler && callee.Shape != wiring.Reader && n.Shape == wiring.Other &&
-		!slices.ContainsFunc(args, argument.leadsOn) && (fn == nil || !slices.ContainsFunc(args, m.tells)):
+		!slices.ContainsFunc(args, argument.leadsOn) && (fn == nil || m.probe == nil && !slices.ContainsFunc(args, m.isMethod)):
 		// Within a request, a call without the request, a handler or a closure leads to no handler.
 		m.act(site)
 	case fn != nil && (fn.code != nil || fn.guard || len(fn.either) > 0):
@@ -94,14 +96,24 @@ func (m *machine) call(f *frame, n *wiring.Node) *object {
 		v = m.unknown(site, recv, args, n.Shape)
 		m.act(site)
 	}
-	v.dependence, m.results = m.answer(n, site, recv, args), nil
+	if m.results = nil; m.probe != nil && slices.ContainsFunc(slices.Concat(recv, valuesOf(args)), (*object).hasFields) {
+		m.probe.shared = true
+	}
 	return v
 }
 
-// tells reports whether an argument comes from the key, or is the method of the request.
-func (m *machine) tells(a argument) bool {
-	return a.value.depends() != independent || a.value.constant() == constant("="+m.method)
+// keepsEmpty reports whether a call trims an empty text or changes its case.
+func keepsEmpty(callee *wiring.Node, args []argument) bool {
+	return (strings.HasPrefix(callee.Name, "strings.Trim") || strings.HasPrefix(callee.Name, "strings.To")) && args[0].value.constant() == noKey
 }
+
+// setsKey reports whether a call may give the request a key.
+func setsKey(callee *wiring.Node, args []argument) bool {
+	return (callee.Name == "(net/http.Header).Set" || callee.Name == "(net/http.Header).Add") && args[0].value != nil && note.IsKeyHeader(args[0].value.text)
+}
+
+// isMethod reports whether an argument is the method of the request.
+func (m *machine) isMethod(a argument) bool { return a.value.constant() == constant("="+m.method) }
 
 // act notes a call that is not followed.
 func (m *machine) act(site *link.Site) { m.acted = m.acted || !m.read && m.Changes(site) }
@@ -110,7 +122,6 @@ func (m *machine) act(site *link.Site) { m.acted = m.acted || !m.read && m.Chang
 type argument struct {
 	value *object
 	shape wiring.Shape
-	kind  wiring.Kind
 }
 
 func (a argument) serves() bool { return a.shape == wiring.Handler || a.shape == wiring.Router }
@@ -121,7 +132,7 @@ func (a argument) leadsOn() bool { return a.serves() || a.value != nil && a.valu
 func (m *machine) arguments(f *frame, nodes []wiring.Node) (args []argument) {
 	for i, n := range nodes {
 		for _, v := range m.evalAll(f, nodes[i:i+1]) {
-			args = append(args, argument{v, n.Shape, n.Kind})
+			args = append(args, argument{v, n.Shape})
 		}
 	}
 	return args

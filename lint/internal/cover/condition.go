@@ -44,9 +44,13 @@ func (v *object) constant() constant {
 
 func truth(holds bool) constant { return constant("=" + strconv.FormatBool(holds)) }
 
-// shows reports whether a look-up by the key can give a condition the outcome of arm i of a branch.
-func (v *object) shows(i int) bool {
-	return v != nil && (v.dependence >= onAnswer && !v.moot[i] || slices.ContainsFunc(v.either, func(one *object) bool { return one.shows(i) }))
+// branch runs the arms that the condition allows.
+func (m *machine) branch(f *frame, n *wiring.Node) {
+	if i := slices.Index([]constant{isTrue, isFalse}, m.eval(f, &n.Kids[0]).constant()); i >= 0 {
+		m.eval(f, &n.Kids[1+i])
+	} else {
+		m.oneOf(2, func(i int) { m.eval(f, &n.Kids[1+i]) })
+	}
 }
 
 // operate evaluates an operator.
@@ -55,14 +59,12 @@ func (m *machine) operate(f *frame, n *wiring.Node) *object {
 		return m.connect(f, n)
 	}
 	values := m.evalAll(f, n.Kids)
-	v, x := &object{dependence: strongest(values)}, values[0].constant()
+	v, x := &object{}, values[0].constant()
 	switch n.Name {
 	case "!":
-		v.moot = [2]bool{!values[0].shows(1), !values[0].shows(0)}
 		v.known = compare("==", x, isFalse)
-	case wiring.NotNil, wiring.Failed:
-		v.moot[0] = n.Name == wiring.Failed && v.dependence == onAnswer // writing a log may fail as well
-		if x == notNil || x == noKey {                                  // the values of an absent header are nil
+	case wiring.NotNil:
+		if x == notNil || x == noKey { // the values of an absent header are nil
 			v.known = truth(x == notNil)
 		}
 	case wiring.Length:
@@ -77,10 +79,7 @@ func (m *machine) operate(f *frame, n *wiring.Node) *object {
 
 // connect gives && and || the meaning of nested branches.
 func (m *machine) connect(f *frame, n *wiring.Node) *object {
-	short, both := isFalse, 0 // the outcome that one operand settles, and the arm that needs both
-	if n.Name == "||" {
-		short, both = isTrue, 1
-	}
+	short := truth(n.Name == "||") // the outcome that one operand settles
 	x := m.eval(f, &n.Kids[0])
 	if x.constant() == short {
 		return x
@@ -90,12 +89,8 @@ func (m *machine) connect(f *frame, n *wiring.Node) *object {
 	var y *object
 	if m.perhaps(func() { y = m.eval(f, &n.Kids[1]) }); y.constant() == short {
 		return y
-	} else if y.constant() != "" {
-		return x
 	}
-	v := &object{dependence: max(x.depends(), y.depends())}
-	v.moot[both], v.moot[1-both] = !x.shows(both) || !y.shows(both), !x.shows(1-both) && !y.shows(1-both)
-	return v
+	return &object{}
 }
 
 // compare returns the result of a comparison. Only integers have an order.

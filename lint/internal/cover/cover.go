@@ -66,12 +66,11 @@ type machine struct {
 	running      map[*wiring.Node]int
 	region       *region
 	read         bool        // the key was read on every path to here
-	decided      func() bool // the key decides whether the present handler passes the request on
+	decided      func() bool // the present handler passes no request on without a key
 	dead         bool        // no path leads here
 
 	lenient bool      // a doubtful middleware counts
 	probe   *probe    // nil unless one runs
-	taken   arms      // of the probe, by some path to here
 	results []*object // of the last call, if it was followed
 
 	globals *object

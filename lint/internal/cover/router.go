@@ -212,7 +212,7 @@ func (m *machine) enter(v *object) {
 	}
 }
 
-// guards reports whether a middleware reads the key before it passes any request on, and decides by it.
+// guards reports whether a middleware reads the key before it passes any request on, and refuses a request without the key.
 func (m *machine) guards(u use) bool {
 	if known, ok := m.guarding[u.value]; ok || u.value == nil {
 		return known

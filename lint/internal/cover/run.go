@@ -11,11 +11,8 @@ import (
 // A frame is one call of a function.
 type frame struct {
 	vars     map[string]*cell
-	returned []*object
-	unread   bool // some return left the key unread
-
-	exits  []exit
-	forked bool // the present statement is in an arm that a look-up chooses
+	returned [][]*object // the results of each return
+	unread   bool        // some return left the key unread
 }
 
 func (f *frame) variable(name string) *cell {
@@ -52,41 +49,50 @@ func (m *machine) invoke(fn *object, args []*object) *object {
 	m.evalAll(f, fn.code.Kids)
 	m.running[fn.code]--
 	m.closeTo(outer)
-	if m.depth--; m.dead {
-		m.taken = 0
-	}
+	m.depth--
 	if len(f.returned) > 0 {
 		m.read, m.dead = (m.read || m.dead) && !f.unread, false
-	}
-	for _, e := range f.exits {
-		m.taken |= e.taken
 	}
 	return m.leave(f)
 }
 
+// leave returns the first result of a function, and keeps what is known of each further result.
+func (m *machine) leave(f *frame) *object {
+	m.results = nil
+	var first []*object
+	for _, values := range f.returned {
+		first = append(first, values[0])
+		for i, v := range values {
+			if i == len(m.results) {
+				m.results = append(m.results, &object{known: v.constant()})
+			} else if m.results[i].known != v.constant() {
+				m.results[i].known = ""
+			}
+		}
+	}
+	return join(first...)
+}
+
 // perhaps runs code that may not run at all.
 func (m *machine) perhaps(run func()) {
-	outer, read, dead, taken := m.region, m.read, m.dead, m.taken
+	outer, read, dead := m.region, m.read, m.dead
 	m.open()
 	run()
-	if m.closeTo(outer); !m.dead {
-		taken |= m.taken
-	}
-	m.read, m.dead, m.taken = read, dead, taken
+	m.closeTo(outer)
+	m.read, m.dead = read, dead
 }
 
 // oneOf runs n alternatives. The key is read afterwards if each that goes on reads it.
 func (m *machine) oneOf(n int, run func(int)) {
-	read, dead, before, taken := true, true, m.taken, arms(0)
+	read, dead := true, true
 	for i := range n {
 		m.perhaps(func() {
-			m.taken = before
 			if run(i); !m.dead {
-				read, dead, taken = read && m.read, false, taken|m.taken
+				read, dead = read && m.read, false
 			}
 		})
 	}
-	m.read, m.dead, m.taken = read, dead, taken
+	m.read, m.dead = read, dead
 }
 
 // evalAll evaluates expressions or statements in order. A list that is spread gives its elements,
@@ -115,18 +121,19 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 	case wiring.Nil:
 		return nil
 	case wiring.Text:
-		return &object{text: n.Name, known: m.know(constant(n.Constant()))}
+		return &object{text: n.Name, known: m.know(constant("=" + n.Name))}
 	case wiring.Verb:
 		return &object{known: m.know(constant("=" + m.method))}
 	case wiring.Error:
-		return &object{dependence: m.eval(f, &n.Kids[0]).depends(), known: m.know(notNil)}
+		m.eval(f, &n.Kids[0])
+		return &object{known: m.know(notNil)}
 	case wiring.Operator:
 		return m.operate(f, n)
 	case wiring.Var:
 		return m.place(f, n).get()
 	case wiring.Global, wiring.Field:
 		v := m.place(f, n).get()
-		if n.Kind == wiring.Data && v.constant() != "" && !v.made && v.depends() == independent { // code that is not followed may have set it
+		if v.constant() != "" && !v.made && (v != m.key() || m.probe.shared) { // code that is not followed may have set it
 			return &object{text: v.text}
 		}
 		return v
@@ -134,7 +141,7 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 		c := m.place(f, &n.Kids[0])
 		c.lost = true
 		m.escape(c.value)
-		return &object{target: c}
+		return &object{}
 	case wiring.Copy:
 		return m.clone(m.eval(f, &n.Kids[0]))
 	case wiring.Struct:
@@ -161,17 +168,14 @@ func (m *machine) eval(f *frame, n *wiring.Node) *object {
 		return &object{code: n, vars: maps.Clone(f.vars), shape: n.Shape}
 	case wiring.Call:
 		return m.call(f, n)
-	case wiring.Opaque, wiring.Lookup:
+	case wiring.Opaque:
 		values := m.evalAll(f, n.Kids)
 		m.escape(values...)
-		if n.Op == wiring.Lookup && values[1].depends() != independent {
-			return &object{dependence: onAnswer}
-		}
-		return &object{shape: behaviour(values), dependence: strongest(values)}
+		return &object{shape: behaviour(values)}
 	case wiring.ReadKey:
 		m.read = true
 		m.store(m.eval(f, &n.Kids[0]), n.Name, m.key())
-		if n.Kind == wiring.Failure && m.key().known == noKey {
+		if n.Required && m.key().known == noKey {
 			return &object{known: notNil}
 		}
 	default:
@@ -242,15 +246,14 @@ func (m *machine) exit(f *frame, results []wiring.Node) {
 	if m.escape(values[1:]...); m.dead {
 		return
 	}
-	f.returned, f.unread, m.dead = append(f.returned, values[0]), f.unread || !m.read, true
-	f.exits = append(f.exits, exit{m.taken, results, values})
+	f.returned, f.unread, m.dead = append(f.returned, values), f.unread || !m.read, true
 }
 
 // evalResults evaluates the values of an assignment or of a return statement.
 func (m *machine) evalResults(f *frame, nodes []wiring.Node) (values []*object) {
 	for i := range nodes {
-		if nodes[i].Op == wiring.Result {
-			values = append(values, m.result(&nodes[0], values[0], i))
+		if nodes[i].Op == wiring.Result && nodes[0].Op == wiring.Call && i < len(m.results) {
+			values = append(values, m.results[i])
 		} else {
 			values = append(values, m.eval(f, &nodes[i]))
 		}
@@ -287,9 +290,6 @@ func (m *machine) loop(f *frame, n *wiring.Node) {
 func (m *machine) assign(f *frame, kids []wiring.Node) {
 	targets, sources := kids[:len(kids)/2], kids[len(kids)/2:]
 	for i, v := range m.evalResults(f, sources) {
-		if f.forked && sources[i].Op != wiring.Nil && sources[i].Kind == wiring.Data && sources[i].Constant() != "" { // a flag
-			v = &object{dependence: onChoice}
-		}
 		switch target := &targets[i]; target.Op {
 		case wiring.Var:
 			m.set(f.variable(target.Name), v)

@@ -26,11 +26,7 @@ type object struct {
 	wraps  []*object // the handlers that a library's handler passes requests to
 	guard  bool      // a library's middleware or handler that reads the key
 
-	dependence dependence
-	known      constant
-	moot       [2]bool // by arm of a branch on the value: a look-up alone does not lead there
-	target     *cell   // of a pointer
-
+	known constant
 	shape wiring.Shape
 	born  *region
 	router
@@ -38,9 +34,8 @@ type object struct {
 
 // A cell is a variable or a field.
 type cell struct {
-	value  *object
-	lost   bool       // its address is taken
-	filled dependence // of what a call wrote to that address
+	value *object
+	lost  bool // its address is taken
 }
 
 // A region is code that runs on some paths only. What it does holds until it is closed.
@@ -111,7 +106,7 @@ func (m *machine) set(c *cell, v *object) {
 
 func (c *cell) get() *object {
 	if c.lost {
-		return &object{dependence: c.filled}
+		return &object{}
 	}
 	return c.value
 }
@@ -129,9 +124,6 @@ func (m *machine) field(of *object, name string) *cell {
 		m.escape(of.either...)
 		if of.fields[name] = new(cell); !of.made || of.typ == "" {
 			of.fields[name].value = &object{}
-			if of.dependence == onAnswer || slices.ContainsFunc(of.either, func(v *object) bool { return v.depends() == onAnswer }) {
-				of.fields[name].value.dependence = onAnswer
-			}
 		}
 		m.fields[name] = append(m.fields[name], of.fields[name])
 	}
@@ -159,11 +151,16 @@ func (v *object) isKnown() bool {
 	return v != nil && (v.made || v.guard || v.list || v.code != nil || v.parent != nil || v.text != "" || len(v.uses)+len(v.either)+len(v.wraps)+len(v.fields) > 0)
 }
 
+// hasFields reports whether a value is or holds a struct that the run made.
+func (v *object) hasFields() bool {
+	return v != nil && (v.made || slices.ContainsFunc(slices.Concat(v.items, v.either), (*object).hasFields))
+}
+
 // clone copies a struct.
 func (m *machine) clone(v *object) *object {
 	if v == nil || !v.made || v.typ == "" {
 		m.escape(v)
-		return &object{dependence: v.depends()}
+		return &object{}
 	}
 	copied := &object{typ: v.typ, made: true}
 	for name, c := range v.fields {

@@ -32,9 +32,8 @@ const (
 	ReadKey            // binds the key of the request to the field Name of Kids[0]
 	Result             // a further result of the first value of an Assign or a Return
 	Verb               // the HTTP method of the request
-	Error              // the error Name, which is not nil; Kids[0] is its expression
-	Lookup             // the element Kids[1] of the map Kids[0]
-	Operator           // the operator Name on Kids: one of Go's, Length, NotNil or Failed
+	Error              // an error that is not nil; Kids[0] is its expression
+	Operator           // the operator Name on Kids: one of Go's, Length or NotNil
 	Next               // passes the request to the router's next handler
 )
 
@@ -42,7 +41,6 @@ const (
 const (
 	Length = "len"
 	NotNil = "!= nil"
-	Failed = "failed" // NotNil of an error
 )
 
 // The statements.
@@ -71,36 +69,16 @@ const (
 	Callback       // any other function
 )
 
-// A Kind says what a node can do with an idempotency key.
-type Kind uint8
-
-// The kinds. Any other node has none.
-const (
-	Data    Kind = iota + 1 // text, bytes, a number, a truth value, an error or a struct of the repository
-	Context                 // a context.Context
-	Failure                 // a ReadKey that fails without the key
-)
-
 // A Node is an expression or a statement.
 type Node struct {
 	Op    Op             `json:",omitzero"`
 	Shape Shape          `json:",omitzero"`
-	Kind  Kind           `json:",omitzero"`
 	Name  string         `json:",omitzero"`
 	Names []string       `json:",omitempty"`
 	Pos   evctl.Position `json:",omitzero"` // of a call, as in its site
 	Kids  []Node         `json:",omitempty"`
-}
 
-// Constant names a node that has the same value for each request. It is empty for any other node.
-func (n Node) Constant() string {
-	switch n.Op {
-	case Nil:
-		return "nil"
-	case Text, Global, Error:
-		return "=" + n.Name
-	}
-	return ""
+	Required bool `json:",omitzero"` // a ReadKey fails without the key
 }
 
 // Encode returns a node as a summary holds it.
