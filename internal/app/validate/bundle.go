@@ -20,6 +20,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -67,8 +68,41 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := keepsReferences(ctx, cfg, store.Local, files); err != nil {
+		return nil, nil, err
+	}
 	bundle, err = envelope.WriteBundle(files, options, withIDs...)
 	return bundle, leftOut, err
+}
+
+// keepsReferences returns an error if a producer would resolve a reference otherwise than the
+// repository does, as with a name that only subject.yaml explains.
+func keepsReferences(ctx context.Context, cfg *config.Config, local *dir.Registry, files fs.FS) error {
+	bundled, err := envelope.FromFS(files)
+	if err != nil {
+		return err
+	}
+	for _, subject := range bundled.Subjects() {
+		versions, _ := bundled.Versions(ctx, subject) // it reads nothing
+		for _, copied := range versions {
+			v, err := local.Get(ctx, copied.SchemaRef)
+			if err != nil || v.Format != evctl.JSON || !isBundled(cfg, v) {
+				continue
+			}
+			found := slices.Collect(maps.Values(copied.Refs))
+			for _, key := range slices.Sorted(maps.Keys(v.Refs)) {
+				ref := v.Refs[key]
+				if ref.Version > 0 && !slices.ContainsFunc(append(found, copied), func(s *evctl.Schema) bool { return bytes.Equal(s.Text, ref.Text) }) {
+					return lostReference(v, ref)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func lostReference(from, to *evctl.Schema) error {
+	return usage.Errorf("refer to a version, as in events/money@1, or to a .json file", "%s: a bundle cannot keep the reference to %s", from.File, to.File)
 }
 
 // namesMessages reports whether an entry is for documents whose messages are the subjects.
@@ -129,7 +163,12 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 				_, readable := evctl.FormatOf(ref.File)
 				renamed := ref.Version > 0 && prefix+name(ref) != ref.File
 				if key == ref.BaseURI() && (!readable || renamed) {
-					return nil, usage.Errorf("refer to a version, as in events/money@1, or to a .json file", "%s: a bundle cannot keep the reference to %s", v.File, ref.File)
+					return nil, lostReference(v, ref)
+				}
+				// A name that subject.yaml gives a version becomes a file, unless that would be a version too.
+				file, inside := strings.CutPrefix(key, (&evctl.Schema{File: prefix}).BaseURI())
+				if _, isVersion := discover.ParseVersion(discover.Stem(path.Base(file))); inside && !isVersion && v.Format == evctl.JSON && texts[file] == nil {
+					texts[file] = ref.Text
 				}
 			}
 		}

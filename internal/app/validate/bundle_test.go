@@ -1,8 +1,12 @@
 package validate
 
 import (
+	"os"
 	"testing"
+	"testing/fstest"
 
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 )
 
@@ -20,6 +24,34 @@ func TestBundleAcceptsCloudEventsOnlyIfConfigured(t *testing.T) {
 		}
 		if got, want := files.Options().CloudEvents.Accept, accept != nil && *accept; got != want {
 			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
+
+func TestBundleKeepsANamedReferenceOrRefuses(t *testing.T) {
+	for name, kept := range map[string]bool{"money.json": true, "1.json": false} {
+		cfg := config.Default()
+		cfg.Root, cfg.Registry.Dir, cfg.Registry.Name = t.TempDir(), "schemas", "events"
+		err := os.CopyFS(cfg.Path("schemas/events"), fstest.MapFS{
+			"money/1.json":       {Data: []byte(`{"type": "integer"}`)},
+			"order/1.json":       {Data: []byte(`{"properties": {"total": {"$ref": "` + name + `"}}}`)},
+			"order/subject.yaml": {Data: []byte(`references: {1: ["` + name + `=money@1"]}`)},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		data, _, err := Bundle(t.Context(), cfg)
+		if (err == nil) != kept {
+			t.Fatalf("%s: %v", name, err)
+		} else if !kept {
+			continue
+		}
+		files, err := envelope.FromBundle(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if order, err := files.Get(t.Context(), evctl.SchemaRef{Subject: "order"}); err != nil || len(order.Refs) != 1 {
+			t.Errorf("%s: %v, %v", name, order, err)
 		}
 	}
 }
