@@ -84,3 +84,16 @@ func TestMarkDuringTheFirstRead(t *testing.T) {
 		}
 	}
 }
+
+func TestAReservedIDTakesItsSchemaLater(t *testing.T) {
+	source, target := open(t, t.TempDir(), register("a", `"int"`, ""), register("b", `"long"`, "")), open(t, t.TempDir())
+	if _, err := run(t, altered(source, map[string]string{"GET /subjects/b/versions/1": "500"}), target); err == nil {
+		t.Fatal("the copy is incomplete")
+	}
+	if out, err := run(t, source, target); err != nil {
+		t.Fatal(out, err)
+	}
+	if _, answer := send(target, "GET /schemas/ids/2"); !strings.Contains(answer, "long") {
+		t.Errorf("id 2 is %s", answer)
+	}
+}

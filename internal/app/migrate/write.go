@@ -8,7 +8,8 @@ import (
 	"slices"
 )
 
-// placeholder is the subject that advances a context's id counter. It is deleted at once.
+// placeholder is the subject that advances a context's id counter. It is deleted at once,
+// and the server knows its name.
 const placeholder = "evctl-import-placeholder"
 
 // unfinished is the scope whose mode puts the whole target into the mode IMPORT, in which it gives out no id.

@@ -76,12 +76,20 @@ func (t *transaction) delete(subject string, list []*version, permanent bool) er
 	return nil
 }
 
+// placeholder is the subject by which an import reserves an id. Once it is deleted, the id is
+// given to no new schema, and a later import may still bring the id's own.
+const placeholder = "evctl-import-placeholder"
+
 // remove removes versions, and the content of the ids that no other version holds.
 func (t *transaction) remove(list []*version) error {
 	for _, v := range slices.Backward(list) {
 		t.set(v.record(), nil)
 		if key := v.idKey(); t.holders[key] == nil {
-			t.set(key.record(), &Schema{Context: key.context, ID: key.id, digest: t.schemas[key].digest})
+			spent := &Schema{Context: key.context, ID: key.id, digest: t.schemas[key].digest}
+			if _, name := Split(v.subject); name == placeholder {
+				spent.digest = ""
+			}
+			t.set(key.record(), spent)
 		}
 	}
 	return t.checkUnreferenced(list, WithDeleted)

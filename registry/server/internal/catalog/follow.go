@@ -157,7 +157,7 @@ func (s *state) keptIn(whole []change) error {
 		switch known := c.value.(type) {
 		case *Schema:
 			schema, _ := value.(*Schema)
-			kept = schema != nil && schema.digest == known.digest
+			kept = schema != nil && (schema.digest == known.digest || schema.digest == "" || known.digest == "") // see placeholder
 		case *contextRecord:
 			record, _ := value.(*contextRecord)
 			kept = record != nil && record.counter() >= known.counter()

@@ -161,7 +161,7 @@ func (t *transaction) insert(key versionKey, schema *Schema) (Entry, error) {
 		}
 	}
 	known := t.schemas[schema.key()]
-	if known != nil && known.digest != schema.digest && !sameJSON(&known.Content, &schema.Content) {
+	if known != nil && known.digest != "" && known.digest != schema.digest && !sameJSON(&known.Content, &schema.Content) {
 		return Entry{}, Errorf(CodeNotPermitted, "Overwrite new schema with id %d in context %s is not permitted.", schema.ID, schema.Context)
 	}
 	if taken, _ := t.find(key.subject, key.number, WithDeleted); taken != nil && taken.ID != schema.ID {
