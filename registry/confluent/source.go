@@ -134,8 +134,9 @@ func (r *Registry) DeletedAfter(ctx context.Context, subject string, version int
 	}
 	slices.Sort(numbers)
 	for _, number := range slices.DeleteFunc(numbers, func(n int) bool { return n <= version }) {
-		a, err := r.fetch(ctx, theirs, number) // found if it was registered a moment ago
+		_, err := r.fetch(ctx, theirs, number) // found if it was registered a moment ago
 		if errors.Is(err, evctl.ErrNotFound) {
+			var a *answer
 			if a, err = r.load(withDeleted, cacheKey{theirs, number, true}); err == nil {
 				var v *evctl.Schema
 				if v, err = r.resolve(ctx, subject, a); err == nil {
