@@ -48,6 +48,13 @@ func (r *run) affected(ctx context.Context, s *sides) ([]string, error) {
 			names[name] = true
 		}
 	}
+	if r.formerRegistry().SubjectName != r.config.Registry.SubjectName {
+		for _, name := range s.current.Subjects() {
+			if s.isRenamed(name) {
+				names[name] = true
+			}
+		}
+	}
 	subjects := slices.Sorted(maps.Keys(names))
 	s.git.ReadHistories(ctx, subjects)
 	return subjects, nil

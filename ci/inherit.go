@@ -93,6 +93,7 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 	slices.Sort(base.chosen)
 	base.chosen = slices.Compact(base.chosen)
 	base.subjects = base.chosen
+	old := *r
 	if s.current != nil {
 		current, err := dir.Open(files, r.publishedLayout())
 		if err != nil {
@@ -101,14 +102,14 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 		base.base, base.git, base.current = current, s.git, current
 		base.published, base.remote = s.published, s.remote
 		if slices.ContainsFunc(base.chosen, s.isRenamed) { // else the answers so far are reused
-			base.remote = s.former
+			base.remote, old.config = s.former, new(*r.config)
+			old.config.Registry = r.formerRegistry()
 		}
 		if s.git != nil {
 			current.Follow(s.current, r.scope.moves())
 			current.Continue(s.git)
 		}
 	}
-	old := *r
 	old.selected = selection{only: slices.Compact(slices.Sorted(slices.Values(families)))}
 	old.ledger, old.coverage, old.notes = newLedger(old.selected), newCoverage(), nil
 	return old.collect(ctx, base)

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/decide"
@@ -186,9 +187,25 @@ func (r *run) join(s *sides) error {
 		return err
 	}
 	s.remote, s.published = remote, registry.Join(s.git, s.former)
-	before, now := sources.NamesOf(r.config.Registry.SubjectName, s.git, s.current), r.remoteNames(s)
+	was := r.formerRegistry()
+	if was.SubjectName != r.config.Registry.SubjectName {
+		if s.former, err = openRemote(was, s.git, s.current); err != nil {
+			return err
+		}
+	}
+	before, now := sources.NamesOf(was.SubjectName, s.git, s.current), r.remoteNames(s)
 	s.renames = func(subject string) bool { return before.Theirs(subject) != now.Theirs(subject) }
 	return nil
+}
+
+// formerRegistry returns the change's remote registry under the base branch's subject-name,
+// if the base branch has a remote registry.
+func (r *run) formerRegistry() config.Registry {
+	was := r.config.Registry
+	if !r.underBase && r.base != nil && (r.base.Registry.URL != "" || r.base.Registry.Glue != config.Glue{}) {
+		was.SubjectName = r.base.Registry.SubjectName
+	}
+	return was
 }
 
 // remoteNames returns the names under which the remote registry is asked.

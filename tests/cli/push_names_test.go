@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -26,11 +27,11 @@ func TestARenamedSubjectIsComparedUnderBothNames(t *testing.T) {
 	w.run(1, "evctl check", `z/2.avsc.*version 2 in the registry`)
 }
 
-func TestTwoSubjectsShareNoRemoteName(t *testing.T) {
+func TestDifferentSubjectsShareNoRemoteName(t *testing.T) {
 	w := pushed(t, "")
 	w.write("schemas/events/copy/subject.yaml", "remote-name: z-value\n")
 	w.write("schemas/events/copy/1.avsc", avroRecord("Z"))
-	w.run(1, "evctl check", `z has the same name in the registry`)
+	w.run(0, "evctl check")
 	w.write("schemas/events/copy/1.avsc", avroRecord("Z", "copy"))
 	w.write("schemas/events/z/2.avsc", avroRecord("Z", "y"))
 	w.write("schemas/events/a/1.avsc", avroRecord("A"))
@@ -117,4 +118,60 @@ func TestAPulledReferenceMayHaveTheNameOfItsFile(t *testing.T) {
 	w.run(0, "evctl validate event.ndjson && evctl registry push", `is up to date`)
 	w.write("schemas/events/r.r/2.json", `{"type":"object","properties":{"n":{"type":"object","properties":{"a":{"type":"integer"}}}}}`)
 	w.run(1, "evctl check --offline", `compat/`)
+}
+
+func TestNamesakesWithTheSameVersionsAreRegisteredOnce(t *testing.T) {
+	w := pushed(t, "")
+	w.write("schemas/events/copy/subject.yaml", "remote-name: z-value\n")
+	w.write("schemas/events/copy/1.avsc", avroRecord("Z"))
+	w.write("schemas/events/copy/2.avsc", avroRecord("Z", "y"))
+	w.write("schemas/events/z/2.avsc", avroRecord("Z", "y"))
+	w.write("schemas/events/a/1.avsc", `{"type":"record","name":"A","fields":[{"name":"z","type":"acme.Z"}]}`)
+	w.write("schemas/events/a/subject.yaml", "references: {1: [acme.Z=z@2]}\n")
+	w.commit()
+	w.run(0, "evctl check --all")
+	w.run(0, merge+" && evctl registry push", `registered 2 versions`)
+	for i, fields := range [][]string{{"y", "x"}, {"y", "x", "w"}} {
+		w.write(fmt.Sprintf("schemas/events/z/%d.avsc", i+3), avroRecord("Z", fields...))
+		w.commit()
+		w.run(0, "evctl registry push", `registered 1 version`)
+	}
+	w.run(0, "evctl check --all && evctl registry push", `is up to date`)
+	w.registered("z-value", 4)
+}
+
+func TestAWithdrawnVersionStaysOutAfterEarlierContentReturns(t *testing.T) {
+	w := pushed(t, "", "schemas/events/z/2.avsc", avroRecord("Z", "mistake"))
+	w.delete("z-value", 1)
+	w.delete("z-value", 2)
+	w.register("z-value", sr.TypeAvro, avroRecord("Z"))
+	w.run(1, "git switch -q main && evctl registry push", `nothing to register`, `was deleted in the registry`)
+	w.write("schemas/events/z/3.avsc", avroRecord("Z"))
+	w.write("schemas/events/z/4.avsc", avroRecord("Z", "mistake"))
+	w.commit()
+	w.run(0, "evctl registry push", `4.avsc as version 4`)
+}
+
+func TestAFileAfterARepeatIsOnlyWarnedOf(t *testing.T) {
+	w := pushed(t, "", "schemas/events/z/2.avsc", avroRecord("Z")+"\n")
+	w.write("schemas/events/z/3.avsc", avroRecord("Z", "y"))
+	w.commit()
+	w.run(0, "evctl check", `warning: version 3 of z would be version 2`)
+	w.run(0, merge+" && evctl registry push", `3.avsc as version 2`)
+}
+
+func TestARevertOfAWithdrawnVersionIsNotInherited(t *testing.T) {
+	w := pushed(t, "", "schemas/events/z/2.avsc", avroRecord("Z", "mistake"))
+	w.delete("z-value", 2)
+	w.write("schemas/events/z/3.avsc", avroRecord("Z"))
+	w.run(0, "evctl check", `version 3 of z gets no number`)
+}
+
+func TestAChangedSubjectNameIsComparedUnderBothNames(t *testing.T) {
+	w := pushed(t, "", "schemas/events/a/1.avsc", avroRecord("A", "x:int"))
+	w.register("a", sr.TypeAvro, avroRecord("A", "x"))
+	w.must(w.client.SetCompatibility(t.Context(), sr.SetCompatibility{Level: sr.CompatNone}, "a")[0].Err)
+	w.write("evctl.yaml", strings.Replace(w.read("evctl.yaml"), "{subject}-value", "{subject}", 1))
+	w.commit()
+	w.run(1, "evctl check", `error: .*version 1 in the registry.*compat/`)
 }

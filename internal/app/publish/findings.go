@@ -81,11 +81,12 @@ func (p *Plan) stuck(ctx context.Context, s *subjectState) (f evctl.Finding, stu
 	latest, name := s.latest, p.names.Theirs(s.name)
 	at := evctl.Position{File: latest.File}
 	same, deleted := p.find(ctx, s.remote, latest), p.find(ctx, s.deleted, latest)
+	hasLatest := len(s.remote) > 0 && p.find(ctx, s.local, s.remote[len(s.remote)-1]) != nil
 	switch {
-	case deleted != nil && deleted.Version > lastNumber(s.remote):
+	case deleted != nil && (hasLatest || deleted.Version > lastNumber(s.remote)):
 		f = rules.Drift.At(at, "the latest version of %s was deleted in the registry, where it was version %d of %s", s.name, deleted.Version, name)
 		f.Remedy = "add a version with the content that producers should use; or have an administrator delete that version permanently, and the next push registers it again"
-	case same != nil && p.find(ctx, s.local, s.remote[len(s.remote)-1]) != nil:
+	case same != nil && hasLatest:
 		f = rules.Drift.At(at, "the latest version of %s repeats version %d of %s, so the registry's latest remains version %d", s.name, same.Version, name, lastNumber(s.remote))
 		f.Remedy = makeItDiffer
 		if p.cfg.Registry.URL != "" { // in AWS Glue, the records of a deleted version can no longer be read

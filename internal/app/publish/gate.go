@@ -39,8 +39,8 @@ func refersToFile(v *evctl.Schema, file string) bool {
 // about the configuration holds back all, unless it is a path that leads to no schema. An
 // exception that fails waives nothing, so it holds back only through the findings that return.
 func (p *Plan) holdsBack(f evctl.Finding, s *step) bool {
-	if p.subjects[f.Subject] != nil {
-		return f.Subject == s.subject || p.isShared(s) && f.Position.File == s.schema.File
+	if about := p.subjects[f.Subject]; about != nil {
+		return about.owner == s.subject || p.isShared(s) && f.Position.File == s.schema.File
 	}
 	if f.Rule == rules.NotChecked.ID && f.Key != sources.OtherStrategy {
 		return f.Position.File == s.schema.File

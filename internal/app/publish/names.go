@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/subjectname"
@@ -78,18 +79,69 @@ func (m *matcher) lostName(ctx context.Context, local, plain []*evctl.Schema) bo
 	})
 }
 
-// checkName returns why a subject cannot have its remote name, or nil. unreadable is the
-// error of reading it under that name, if any.
-func (p *Plan) checkName(s *subjectState, unreadable error) *flaw {
+// checkName returns why a subject cannot have its remote name, or nil. rival is a namesake
+// with other versions, and unreadable the error of reading the subject under that name, if any.
+func (p *Plan) checkName(s *subjectState, rival string, unreadable error) *flaw {
 	const rename = "give the subject another remote-name in its subject.yaml"
 	theirs := p.names.Theirs(s.name)
-	switch others := p.names.Namesakes(s.name); {
+	switch {
 	case unreadable != nil:
 		return &flaw{reason: fmt.Sprintf("the registry's subject cannot be read: %v", unreadable), remedy: rename + ", or correct it in the registry"}
 	case len(s.remote) == 0 && (strings.ContainsFunc(theirs, unicode.IsControl) || theirs == "__GLOBAL" || theirs == "__EMPTY"):
 		return &flaw{reason: fmt.Sprintf("a registry takes no subject named %q", theirs), remedy: rename}
-	case len(s.local) > 0 && len(others) > 0:
-		return &flaw{reason: fmt.Sprintf("%s has the same name in the registry, %s", others[0], theirs), remedy: "give one of the two another remote-name in its subject.yaml"}
+	case rival != "":
+		return &flaw{reason: fmt.Sprintf("%s has the same name in the registry, %s, but other versions", rival, theirs),
+			remedy: "give both the same versions, or one of the two another remote-name in its subject.yaml"}
 	}
 	return nil
+}
+
+// namesakes compares the subjects that share a subject's remote name. The versions of one may
+// be a prefix of another's; rival is a subject that differs otherwise. Without a rival, owner is
+// the subject that is registered for all: the first of those with the newest version in use.
+func (p *Plan) namesakes(ctx context.Context, name string) (owner, rival string, _ error) {
+	others := p.names.Namesakes(name)
+	if len(others) == 0 {
+		return name, "", nil
+	}
+	ours, err := p.registrable(ctx, name)
+	if err != nil || len(ours) == 0 {
+		return name, "", err
+	}
+	owner, most := name, lastInUse(ours)
+	for _, other := range others {
+		theirs, err := p.registrable(ctx, other)
+		if err != nil {
+			return "", "", err
+		}
+		numbered := !p.local.InPlace(name) && !p.local.InPlace(other)
+		for i := range min(len(ours), len(theirs)) {
+			if p.key(ctx, ours[i]) != p.key(ctx, theirs[i]) || numbered && ours[i].Version != theirs[i].Version {
+				return name, other, nil
+			}
+		}
+		if last := lastInUse(theirs); last > most || last == most && len(theirs) > 0 && other < owner {
+			owner, most = other, last
+		}
+	}
+	return owner, "", nil
+}
+
+// registrable returns a subject's versions; of a file edited in place, only the current content.
+func (p *Plan) registrable(ctx context.Context, name string) ([]*evctl.Schema, error) {
+	states, err := p.local.States(ctx, name)
+	if p.local.InPlace(name) {
+		states = states[max(len(states)-1, 0):]
+	}
+	return decide.Schemas(states), err
+}
+
+// lastInUse returns the index of the last version that is not retired, or -1.
+func lastInUse(versions []*evctl.Schema) int {
+	for i, v := range slices.Backward(versions) {
+		if !v.Retired {
+			return i
+		}
+	}
+	return -1
 }

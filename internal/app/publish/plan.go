@@ -35,6 +35,7 @@ const orAccept = "; if that changes a published version, run evctl accept"
 // A subjectState is what both sides have of a subject.
 type subjectState struct {
 	name    string
+	owner   string          // the subject whose versions are registered for this one: itself, or a namesake
 	local   []*evctl.Schema // none for a file that belongs to no subject
 	latest  *evctl.Schema   // the one that should be the registry's latest, if any
 	remote  []*evctl.Schema
@@ -89,6 +90,10 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 	if err != nil {
 		return nil, err
 	}
+	owner, rival, err := p.namesakes(ctx, name)
+	if err != nil {
+		return nil, err
+	}
 	remote, known := p.known[name]
 	if !known {
 		if remote, err = p.remote.Versions(ctx, name); sources.IsUnreadable(err) {
@@ -97,8 +102,10 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 			return nil, err
 		}
 	}
-	s := &subjectState{name: name, local: decide.Schemas(states), remote: remote}
-	s.misname = p.checkName(s, err)
+	s := &subjectState{name: name, owner: owner, local: decide.Schemas(states), remote: remote}
+	if s.misname = p.checkName(s, rival, err); owner != name {
+		return s, nil
+	}
 	if s.pending = s.local; p.local.InPlace(name) {
 		s.pending = s.local[max(len(s.local)-1, 0):]
 	}
@@ -113,15 +120,19 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 	if len(s.pending) == 0 || s.misname != nil {
 		return s, nil
 	}
-	after := 0 // content that was deleted before a shared version may return, as a rollback
+	after := 0
 	for _, v := range remote {
 		if p.find(ctx, s.local, v) != nil {
 			s.shared, after = v, v.Version
 		}
 	}
-	if s.deleted, err = p.remote.DeletedAfter(ctx, name, after); err != nil {
+	// Content that was deleted before a shared version may return, as a rollback. The files tell
+	// the order too, since a producer may have registered an early file's content under a later number.
+	earlier := s.local[:len(s.local)-len(s.pending)]
+	if s.deleted, err = p.remote.DeletedAfter(ctx, name, min(after, lastNumber(earlier))); err != nil {
 		return nil, err
 	}
+	s.deleted = slices.DeleteFunc(s.deleted, func(v *evctl.Schema) bool { return v.Version < after && p.find(ctx, earlier, v) != nil })
 	s.pending = slices.DeleteFunc(slices.Clone(s.pending), func(v *evctl.Schema) bool { return p.find(ctx, s.deleted, v) != nil })
 	if plain := p.names.Plain(name); len(remote) == 0 && p.names.ByRecord() && plain != p.names.Theirs(name) && p.local.Settings(name).RemoteName == "" {
 		versions, err := p.remote.Versions(ctx, exactly(plain))
@@ -218,6 +229,9 @@ func (p *Plan) stepOf(ctx context.Context, name string, d document) (*step, erro
 			name = d.File
 		}
 		subject = exactly(name)
+	}
+	if subject, _, err = p.namesakes(ctx, subject); err != nil {
+		return nil, err
 	}
 	s := p.subjects[subject]
 	if s == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/registry/dir"
@@ -30,12 +31,18 @@ func (p *Plan) shifted(ctx context.Context, s *subjectState, breaks Breaks) []ev
 		f := rules.Drift.At(evctl.Position{File: v.File}, "version %d of %s would be version %d in the registry, so events would be checked against another version", v.Version, s.name, next)
 		f.Subject, f.Key, f.Remedy = s.name, "number "+path.Base(v.File), p.renumbering(ctx, s, v, next)+orAccept
 		certain := p.cfg.Registry.URL != "" // AWS Glue does not list the numbers that it has used up
-		if !certain || s.shared == nil || !p.hasSame(ctx, s.local, s.shared) || breaks.Edit(s.name, v.Version) != "" {
+		if !certain || s.shared == nil || !p.hasSame(ctx, s.local, s.shared) || p.followsRepeat(ctx, s, v) || breaks.Edit(s.name, v.Version) != "" {
 			f.Severity = evctl.Warning
 		}
 		return []evctl.Finding{f}
 	}
 	return p.repeated(ctx, s, planned)
+}
+
+// followsRepeat reports whether the file before v repeats its own predecessor, so that the numbers differ already.
+func (p *Plan) followsRepeat(ctx context.Context, s *subjectState, v *evctl.Schema) bool {
+	at := slices.IndexFunc(s.local, func(other *evctl.Schema) bool { return other.File == v.File })
+	return at >= 2 && p.key(ctx, s.local[at-1]) == p.key(ctx, s.local[at-2])
 }
 
 // renumbering says how a version file gets the number that the registry will give it.
@@ -70,6 +77,6 @@ func (p *Plan) repeated(ctx context.Context, s *subjectState, planned []*evctl.S
 		return nil
 	}
 	f := rules.Drift.At(evctl.Position{File: s.latest.File}, "version %d of %s gets no number in the registry, which takes it for version %d", s.latest.Version, s.name, same.Version)
-	f.Severity, f.Subject, f.Key, f.Remedy = evctl.Warning, s.name, "latest", makeItDiffer
+	f.Severity, f.Subject, f.Key, f.Remedy = evctl.Warning, s.name, "repeat "+path.Base(s.latest.File), makeItDiffer
 	return []evctl.Finding{f}
 }
