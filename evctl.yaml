@@ -8,6 +8,7 @@ exclude: # schemas that are not in the example registry
   - envelope/schema
   - examples/pull-requests
   - internal/schema/metaschema
+  - internal/schema/protobuf/builtin
   - tests
   - third_party
 compatibility: FULL_ALL
