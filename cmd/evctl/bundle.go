@@ -39,7 +39,7 @@ fails to load.`,
 				return err
 			}
 			if len(leftOut) > 0 {
-				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not in the embedded layout or cannot be read: %s\n", escape.Line(strings.Join(leftOut, ", ")))
+				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not in the embedded layout or cannot be read, or a named reference is ambiguous: %s\n", escape.Line(strings.Join(leftOut, ", ")))
 			}
 			if out == "-" {
 				_, err = a.stdout.Write(bundle)

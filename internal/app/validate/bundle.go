@@ -27,7 +27,8 @@ import (
 
 // Bundle writes the schemas of the embedded layout, the messages of documents and the validation
 // settings into one archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
-// It also returns the versions that it leaves out because their files lie elsewhere.
+// It also returns the versions that it leaves out because their files lie elsewhere, or a reference
+// would mean another schema in the bundle.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []string, err error) {
 	if cfg == nil || cfg.Registry.Dir == "" && !slices.ContainsFunc(cfg.Schemas, namesMessages) {
 		return nil, nil, nothingToBundle()
@@ -47,7 +48,7 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 		}
 		for _, v := range versions {
 			if !isBundled(cfg, v) {
-				leftOut = append(leftOut, v.Subject+"@"+strconv.Itoa(v.Version))
+				leftOut = append(leftOut, versionName(v))
 			}
 		}
 	}
@@ -64,23 +65,28 @@ func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, leftOut []s
 	if err != nil {
 		return nil, nil, err
 	}
-	files, err := bundledFiles(ctx, cfg, store.Local)
+	files, err := bundledFiles(ctx, cfg, store.Local, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := keepsReferences(ctx, cfg, store.Local, files); err != nil {
+	misread, err := misresolved(ctx, cfg, store.Local, files)
+	if len(misread) > 0 {
+		leftOut = append(leftOut, misread...)
+		files, err = bundledFiles(ctx, cfg, store.Local, misread)
+	}
+	if err != nil {
 		return nil, nil, err
 	}
 	bundle, err = envelope.WriteBundle(files, options, withIDs...)
 	return bundle, leftOut, err
 }
 
-// keepsReferences returns an error if a producer would resolve a reference otherwise than the
-// repository does, as with a name that only subject.yaml explains.
-func keepsReferences(ctx context.Context, cfg *config.Config, local *dir.Registry, files fs.FS) error {
+// misresolved returns the versions in which a producer would resolve a reference otherwise than
+// the repository does, as where subject.yaml gives one name to two versions.
+func misresolved(ctx context.Context, cfg *config.Config, local *dir.Registry, files fs.FS) (names []string, _ error) {
 	bundled, err := envelope.FromFS(files)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, subject := range bundled.Subjects() {
 		versions, _ := bundled.Versions(ctx, subject) // it reads nothing
@@ -89,21 +95,19 @@ func keepsReferences(ctx context.Context, cfg *config.Config, local *dir.Registr
 			if err != nil || v.Format != evctl.JSON || !isBundled(cfg, v) {
 				continue
 			}
-			found := slices.Collect(maps.Values(copied.Refs))
-			for _, key := range slices.Sorted(maps.Keys(v.Refs)) {
-				ref := v.Refs[key]
-				if ref.Version > 0 && !slices.ContainsFunc(append(found, copied), func(s *evctl.Schema) bool { return bytes.Equal(s.Text, ref.Text) }) {
-					return lostReference(v, ref)
+			found := append(slices.Collect(maps.Values(copied.Refs)), copied)
+			for _, ref := range v.Refs {
+				if ref.Version > 0 && !slices.ContainsFunc(found, func(s *evctl.Schema) bool { return bytes.Equal(s.Text, ref.Text) }) {
+					names = append(names, versionName(v))
+					break
 				}
 			}
 		}
 	}
-	return nil
+	return names, nil
 }
 
-func lostReference(from, to *evctl.Schema) error {
-	return usage.Errorf("refer to a version, as in events/money@1, or to a .json file", "%s: a bundle cannot keep the reference to %s", from.File, to.File)
-}
+func versionName(v *evctl.Schema) string { return v.Subject + "@" + strconv.Itoa(v.Version) }
 
 // namesMessages reports whether an entry is for documents whose messages are the subjects.
 func namesMessages(l config.Layout) bool {
@@ -125,7 +129,7 @@ func isBundled(cfg *config.Config, v *evctl.Schema) bool {
 
 // bundledFiles returns the registry's folder in the only form that producers read:
 // UTF-8 files named REGISTRY/SUBJECT/N.json, .avsc or .proto.
-func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) (fs.FS, error) {
+func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry, without []string) (fs.FS, error) {
 	prefix := path.Clean(cfg.Registry.Dir) + "/"
 	texts := map[string][]byte{}
 	err := fs.WalkDir(os.DirFS(cfg.Root), path.Clean(prefix), func(file string, d fs.DirEntry, err error) error {
@@ -155,7 +159,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 			return nil, err
 		}
 		for _, v := range versions {
-			if !isBundled(cfg, v) {
+			if !isBundled(cfg, v) || slices.Contains(without, versionName(v)) {
 				continue
 			}
 			texts[name(v)] = v.Text
@@ -163,7 +167,7 @@ func bundledFiles(ctx context.Context, cfg *config.Config, local *dir.Registry) 
 				_, readable := evctl.FormatOf(ref.File)
 				renamed := ref.Version > 0 && prefix+name(ref) != ref.File
 				if key == ref.BaseURI() && (!readable || renamed) {
-					return nil, lostReference(v, ref)
+					return nil, usage.Errorf("refer to a version, as in events/money@1, or to a .json file", "%s: a bundle cannot keep the reference to %s", v.File, ref.File)
 				}
 				// A name that subject.yaml gives a version becomes a file, unless that would be a version too.
 				file, inside := strings.CutPrefix(key, (&evctl.Schema{File: prefix}).BaseURI())

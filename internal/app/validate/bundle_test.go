@@ -28,7 +28,7 @@ func TestBundleAcceptsCloudEventsOnlyIfConfigured(t *testing.T) {
 	}
 }
 
-func TestBundleKeepsANamedReferenceOrRefuses(t *testing.T) {
+func TestBundleKeepsANamedReferenceOrLeavesTheVersionOut(t *testing.T) {
 	for name, kept := range map[string]bool{"money.json": true, "1.json": false} {
 		cfg := config.Default()
 		cfg.Root, cfg.Registry.Dir, cfg.Registry.Name = t.TempDir(), "schemas", "events"
@@ -40,17 +40,15 @@ func TestBundleKeepsANamedReferenceOrRefuses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		data, _, err := Bundle(t.Context(), cfg)
-		if (err == nil) != kept {
-			t.Fatalf("%s: %v", name, err)
-		} else if !kept {
-			continue
+		data, leftOut, err := Bundle(t.Context(), cfg)
+		if err != nil || (len(leftOut) == 0) != kept {
+			t.Fatalf("%s: %v, %v", name, leftOut, err)
 		}
 		files, err := envelope.FromBundle(data)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if order, err := files.Get(t.Context(), evctl.SchemaRef{Subject: "order"}); err != nil || len(order.Refs) != 1 {
+		if order, err := files.Get(t.Context(), evctl.SchemaRef{Subject: "order"}); (err == nil) != kept || kept && len(order.Refs) != 1 {
 			t.Errorf("%s: %v, %v", name, order, err)
 		}
 	}
