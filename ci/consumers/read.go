@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // Sources say where contracts are.
@@ -39,7 +40,7 @@ func Read(ctx context.Context, s Sources) (*Declared, error) {
 	}
 	for i, place := range s.Config.Consumers {
 		if err := d.readPlace(ctx, s, place); err != nil {
-			return nil, fmt.Errorf("%s: %w", s.Config.Position("consumers", i), err)
+			return nil, fmt.Errorf("%s: %w", s.Config.Position("consumers", i), password.HideIn(err, place))
 		}
 	}
 	slices.SortFunc(d.Contracts, func(a, b *service.Contract) int { return strings.Compare(a.Metadata.Name, b.Metadata.Name) })

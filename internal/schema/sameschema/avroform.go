@@ -131,7 +131,7 @@ func avroFields(n *jsondoc.Node, in avroScope) *jsondoc.Node {
 var (
 	avroNamed      = []string{"record", "error", "enum", "fixed"}
 	avroPrimitives = []string{"null", "boolean", "int", "long", "float", "double", "bytes", "string"}
-	avroKeywords   = append([]string{"array", "map", "union"}, avroNamed...)
+	avroKeywords   = []string{"array", "map", "union", "record", "error", "enum", "fixed"}
 )
 
 // avroName returns a type's name in full.

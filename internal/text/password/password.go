@@ -67,3 +67,14 @@ func Hide(message string, inputs []string) string {
 	}
 	return message
 }
+
+// HideIn returns an error whose message is that of err, with the password of a URL masked.
+func HideIn(err error, address string) error { return hidden{err, address} }
+
+type hidden struct {
+	error
+	address string
+}
+
+func (h hidden) Error() string { return Hide(h.error.Error(), []string{h.address}) }
+func (h hidden) Unwrap() error { return h.error }
