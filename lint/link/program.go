@@ -21,6 +21,8 @@ type Program struct {
 	Missing map[string]evctl.Position
 	// Directives are those of all packages, as they stand in the code.
 	Directives []*Directive
+	// Answers are what linking and the rules have found safe or left undecided, in no order.
+	Answers []Answer
 
 	declared   map[string]*effects.Func
 	types      map[string]*effects.Type
@@ -30,9 +32,9 @@ type Program struct {
 	nodes      map[string]*Func
 	work       []*Func
 	resolved   map[string][]implementer
-	answers    map[string][]answer // by interface and method
-	decorators map[string][]string // by interface and method: the types that hand the call on
-	outboxes   map[string]bool     // tables that a relay empties
+	answers    map[string][]implementation // by interface and method
+	decorators map[string][]string         // by interface and method: the types that hand the call on
+	outboxes   map[string]bool             // tables that a relay empties
 	slots      slots
 	meets      []Meet
 	origins    *origins
@@ -110,7 +112,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p := &Program{
 		declared: map[string]*effects.Func{}, types: map[string]*effects.Type{}, interfaces: map[string]*effects.Interface{},
 		into: map[string][]effects.Flow{}, byMethod: map[string][]*effects.Type{}, nodes: map[string]*Func{},
-		resolved: map[string][]implementer{}, answers: map[string][]answer{}, decorators: map[string][]string{}, outboxes: outboxes,
+		resolved: map[string][]implementer{}, answers: map[string][]implementation{}, decorators: map[string][]string{}, outboxes: outboxes,
 	}
 	for _, pkg := range packages {
 		p.add(pkg)

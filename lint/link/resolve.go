@@ -147,23 +147,23 @@ func (p *Program) methods(r effects.Ref, sig string, from *Func) []*Func {
 	return out
 }
 
-// An answer is a function that implements an interface's method, for one type
+// An implementation is a function that implements an interface's method, for one type
 // that holds it.
-type answer struct {
+type implementation struct {
 	*Func
 	holder string
 }
 
 // search finds the answers. A type that embeds an interface answers with those
 // that implement it.
-func (p *Program) search(r effects.Ref, sig string, visited map[string]bool) []answer {
+func (p *Program) search(r effects.Ref, sig string, visited map[string]bool) []implementation {
 	if visited[r.String()] {
 		return nil
 	}
 	visited[r.String()] = true
 	name := methodName(sig)
 	sig = substitute(sig, r.Args)
-	var out []answer
+	var out []implementation
 	for _, impl := range p.implementers(r) {
 		for _, m := range impl.Methods {
 			if methodName(m.Sig) != name || !match(sig, m.Sig, pad(impl.args, impl.Generic)) {
@@ -173,10 +173,10 @@ func (p *Program) search(r effects.Ref, sig string, visited map[string]bool) []a
 				inner := *m.Iface
 				inner.Args = substituteAll(inner.Args, impl.args)
 				for _, a := range p.search(inner, substitute(m.Sig, impl.args), visited) {
-					out = append(out, answer{a.Func, impl.Name})
+					out = append(out, implementation{a.Func, impl.Name})
 				}
 			} else if f := p.node(m.Func, impl.args); f != nil {
-				out = append(out, answer{f, impl.Name})
+				out = append(out, implementation{f, impl.Name})
 			}
 		}
 	}
