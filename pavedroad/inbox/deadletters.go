@@ -149,7 +149,7 @@ func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
 			return err
 		case r.status != Gap && r.status != Stale && (r.status != Dead || id.reused == nil):
 			return fmt.Errorf("%w: its status is %s, want gap or stale", ErrNotApplied, r.status)
-		case doubtful || s.isForeign(r):
+		case doubtful || s.isForeign(r) || r.status != Gap && s.hasUnknownReader(r):
 			return errForeign
 		case s.hasFailed(r) && (s.failed.kind == permanent || s.failed.kind == early):
 			return fmt.Errorf("%w: %w", ErrNotApplied, s.failed.err)
@@ -157,6 +157,9 @@ func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
 			return s.failed.err
 		}
 		s.warn(r, "inbox: an event was forced", "status", string(r.status))
+		if s.hasUnknownReader(r) {
+			return s.passOver(ctx, r)
+		}
 		return s.apply(ctx, r, true)
 	}))
 }

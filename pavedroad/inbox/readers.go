@@ -67,3 +67,19 @@ func (s *step[Tx]) handOver(ctx context.Context, r *record) error {
 	}
 	return s.storeTrouble(ctx, r, retry.Verdict{Reason: reason}, sql.NullFloat64{Valid: true})
 }
+
+// hasUnknownReader reports whether the Consumer would skip a record that an earlier release stored.
+func (s *step[Tx]) hasUnknownReader(r *record) bool {
+	return s.migrated && r.stored != 0 && !r.wanted.Valid && s.skips(r)
+}
+
+// passOver lets the aggregate go on, and keeps the record for a Consumer that may read it.
+func (s *step[Tx]) passOver(ctx context.Context, r *record) error {
+	if _, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET wanted = true WHERE dead_letter_id = $1`, r.stored); err != nil {
+		return err
+	}
+	if err := s.advance(ctx, r); err != nil {
+		return err
+	}
+	return s.store(ctx, r, Stale, "an earlier release stored it, and a Consumer whose Types lack its type went past it: force it in one that reads the type, or discard it")
+}

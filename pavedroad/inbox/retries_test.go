@@ -166,7 +166,7 @@ func testOlderLetter(f *fixture) {
 		stop()
 		f.want(c, "", "a1:dead a2:parked a3:parked b2:gap c2:gap")
 		f.must(errors.Join(c.Discard(f.Context(), list[0].ID), c.Force(f.Context(), list[3].ID), c.Replay(f.Context(), list[4].ID)))
-		f.want(c, "a2 b2 c2", "")
+		f.want(c, "a2 b2 c2", []string{"a3:stale", ""}[i])
 		f.exec(`ALTER TABLE IF EXISTS hidden RENAME TO inbox_retries`)
 	}
 }
@@ -179,7 +179,27 @@ func testOlderDefect(f *fixture) {
 	f.exec(`UPDATE inbox_dead_letters SET record = convert_to((convert_from(record, 'UTF8')::jsonb || '{"occurred_at": "never"}')::text, 'UTF8') WHERE status = 'dead'`)
 	f.must(c.Discard(f.Context(), f.letters(c)[0].ID))
 	f.deliver(c, "a3")
-	f.want(c, "a3", "")
+	f.want(c, "a3", "a2:stale")
+}
+
+// Two Consumers of one name read the events of one queue, which an earlier release stored.
+func testOlderSharedQueue(f *fixture) {
+	paid := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
+	noted := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.noted"}})
+	f.deliver(noted, "a2? b2?")
+	f.deliver(paid, "a3 b3")
+	f.exec(`UPDATE inbox_dead_letters SET wanted = DEFAULT`)
+	f.deliver(paid, "a1")
+	f.must(paid.Force(f.Context(), f.letters(paid)[1].ID))
+	f.want(paid, "a1 a3 b3", "a2:stale b2:stale")
+	for _, letter := range f.letters(paid) {
+		if err := paid.Force(f.Context(), letter.ID); !errors.Is(err, inbox.ErrNotApplied) {
+			f.Errorf("got %v", err)
+		}
+		f.must(noted.Force(f.Context(), letter.ID))
+	}
+	f.deliver(paid, "a4")
+	f.want(paid, "a1 a3 b3 a2? b2? a4", "")
 }
 
 // A release adds a type, and instances of both releases receive an event of it.

@@ -185,6 +185,8 @@ func (s *step[Tx]) settle(ctx context.Context, r *record) (bool, error) {
 		return false, s.fail(ctx, r)
 	case s.isForeign(r):
 		return false, s.handOver(ctx, r)
+	case s.hasUnknownReader(r):
+		return true, s.passOver(ctx, r)
 	}
 	return true, s.apply(ctx, r, false)
 }
