@@ -124,7 +124,7 @@ func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Questi
 			moved = append(moved, m.message)
 		}
 		if has && m.gained && (asked.Mode.All || m.commit == "") {
-			if former[m.message], err = r.statesBefore(ctx, m, 0); err != nil {
+			if former[m.message], err = r.statesBefore(ctx, m); err != nil {
 				return err
 			}
 		}
@@ -132,7 +132,7 @@ func (r *run) judgeMovedTypes(ctx context.Context, s *sides, asked decide.Questi
 	var arrived []string
 	if s.moved != nil {
 		for _, m := range s.moved.into[j.subject] {
-			if former[m.name], err = r.formerStates(ctx, s.git, r.scope.tip, m.from, m.name, 0); err != nil {
+			if former[m.name], err = r.formerStates(ctx, s.git, r.scope.tip, m.from, m.name); err != nil {
 				return err
 			}
 			arrived = append(arrived, m.name)

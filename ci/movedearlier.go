@@ -90,18 +90,15 @@ func turnsOf(subject string, states []dir.State) (turns []turn) {
 	return turns
 }
 
-// maxMoves bounds the files through which one message is followed.
-const maxMoves = 8
-
 // formerStates returns the states that declare a message, oldest first: of a subject, and of
 // the files from which the message moved there.
-func (r *run) formerStates(ctx context.Context, published *dir.Registry, tip, subject, message string, depth int) (former []*evctl.Schema, _ error) {
+func (r *run) formerStates(ctx context.Context, published *dir.Registry, tip, subject, message string) (former []*evctl.Schema, _ error) {
 	moves, err := r.pastMoves(ctx, published, nil, tip, []string{subject})
 	if err != nil {
 		return nil, err
 	}
-	if at := slices.IndexFunc(moves, func(m pastMove) bool { return m.gained && m.message == message }); at >= 0 && depth < maxMoves {
-		if former, err = r.statesBefore(ctx, moves[at], depth+1); err != nil {
+	if at := slices.IndexFunc(moves, func(m pastMove) bool { return m.gained && m.message == message }); at >= 0 {
+		if former, err = r.statesBefore(ctx, moves[at]); err != nil {
 			return nil, err
 		}
 	}
@@ -115,7 +112,7 @@ func (r *run) formerStates(ctx context.Context, published *dir.Registry, tip, su
 }
 
 // statesBefore is formerStates of the file that a message came from.
-func (r *run) statesBefore(ctx context.Context, m pastMove, depth int) ([]*evctl.Schema, error) {
+func (r *run) statesBefore(ctx context.Context, m pastMove) ([]*evctl.Schema, error) {
 	layout := r.publishedLayout()
 	if m.returned { // the paths may have changed since
 		layout.Patterns = append(slices.Clip(layout.Patterns), dir.Pattern{Path: config.Literal(m.other), Subject: discover.LegalName(m.other)})
@@ -128,5 +125,5 @@ func (r *run) statesBefore(ctx context.Context, m pastMove, depth int) ([]*evctl
 	if !then.InPlace(subject) || subject == m.subject {
 		return nil, nil
 	}
-	return r.formerStates(ctx, then, m.before, subject, m.message, depth)
+	return r.formerStates(ctx, then, m.before, subject, m.message)
 }

@@ -15,10 +15,6 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// maxSearched is the number of edits of Protobuf files in the history above which a message is
-// looked for in its own folder only.
-const maxSearched = 5000
-
 // A protoLog holds the edits of Protobuf files on the first-parent history of the base branch,
 // as far as they were read.
 type protoLog struct {
@@ -60,10 +56,9 @@ func (l *protoLog) moves(ctx context.Context, s *scope, folders []string, turns 
 			if !t.gained {
 				e.Old, e.New = e.New, e.Old
 			}
-			sameFolder := path.Dir(e.Path) == path.Dir(t.file)
-			returns := t.gained && e.position < position && (sameFolder || strings.Contains(t.message, ".")) // a name without a package is local
-			return (e.position == position || returns) && e.Path != t.file && (sameFolder || len(l.edits) <= maxSearched) &&
-				declares(e.Old, t.message) && !declares(e.New, t.message)
+			// A name without a package is local to its folder.
+			returns := t.gained && e.position < position && (strings.Contains(t.message, ".") || path.Dir(e.Path) == path.Dir(t.file))
+			return (e.position == position || returns) && e.Path != t.file && declares(e.Old, t.message) && !declares(e.New, t.message)
 		})
 		if at >= 0 {
 			moves = append(moves, pastMove{t, l.edits[at].Path, l.line[l.edits[at].position-1], l.edits[at].position < position})

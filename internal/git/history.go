@@ -50,7 +50,7 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 		}
 		first := steps[len(steps)-1]
 		if r.cutAt(first.Commit) {
-			return nil, cutOff(path)
+			return nil, &Error{History, "the shallow clone does not hold the whole history of " + path, "git fetch --unshallow, or fetch-depth: 0 in actions/checkout"}
 		}
 		from, err := r.renamedFrom(ctx, first)
 		if err != nil {
@@ -72,10 +72,6 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 	}
 	slices.Reverse(newestFirst)
 	return newestFirst, nil
-}
-
-func cutOff(path string) *Error {
-	return &Error{History, "the shallow clone does not hold the whole history of " + path, "git fetch --unshallow, or fetch-depth: 0 in actions/checkout"}
 }
 
 type step struct {

@@ -19,6 +19,7 @@ type history struct {
 	listed  int                    // files in earlier
 
 	removals  map[[2]string][]removal // by place and since: see removalsIn
+	deleted   map[string][]removal    // by the place of a subject edited in place: see deletedVersions
 	positions map[string]int          // of the commits; made when needed
 
 	releases *git.Releases       // with Layout.Tags; nil if they are not known

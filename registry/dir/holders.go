@@ -15,10 +15,14 @@ import (
 // A removal is a deleted file that may have held a subject.
 type removal struct {
 	*git.Removal
+	in      *Registry // whose layout was used
 	file    string
 	subject string // that the layout gives the path today, without a major version
 	version string // what stands for the version in the path; empty for a file edited in place
 }
+
+// before returns the registry of the last commit that had the file.
+func (gone removal) before() *Registry { return gone.in.at(snapshot{gone.Parent, true}) }
 
 // held returns the revisions of every file that held a subject edited in place, oldest first:
 // its present file through renames, and the deleted files that it replaces.
@@ -29,7 +33,7 @@ func (r *Registry) held(ctx context.Context, s *subject) ([]git.Revision, error)
 		return nil, err
 	}
 	all, searched := slices.Clone(own), map[string]bool{}
-	for places := []string{""}; len(places) > 0; places = places[1:] {
+	for places := [][]string{r.editedPlaces()}; len(places) > 0; places = places[1:] {
 		removals, err := r.removalsIn(ctx, places[0], s.since())
 		if err != nil {
 			return nil, err
@@ -44,7 +48,7 @@ func (r *Registry) held(ctx context.Context, s *subject) ([]git.Revision, error)
 		for _, at := range all {
 			if _, claimed := r.claim(at.Path, false); !claimed && !searched[placeOf(at.Path)] {
 				searched[placeOf(at.Path)] = true
-				places = append(places, placeOf(at.Path))
+				places = append(places, []string{placeOf(at.Path)})
 			}
 		}
 	}
@@ -59,28 +63,27 @@ func placeOf(file string) string {
 	return file
 }
 
-// removalsIn returns the files deleted by the commits that add or delete a file at a place,
-// newest first. The empty place stands for all where files are edited in place.
-func (r *Registry) removalsIn(ctx context.Context, place, since string) ([]removal, error) {
-	h, key := r.history, [2]string{place, since}
-	if known, ok := h.removals[key]; ok {
-		return known, nil
-	}
-	var paths []string
+// editedPlaces returns what to search for the files that are edited in place.
+func (r *Registry) editedPlaces() (places []string) {
 	for _, m := range r.matchers {
 		if m.inPlace && m.captures == nil {
-			paths = append(paths, placeOf(m.Path))
+			places = append(places, placeOf(m.Path))
 		} else if m.inPlace {
-			paths = append(paths, m.base())
+			places = append(places, m.base())
 		}
 	}
-	if place != "" {
-		paths = []string{place}
+	return places
+}
+
+// removalsIn returns the files deleted by the commits that add or delete a file at one of the
+// places, newest first.
+func (r *Registry) removalsIn(ctx context.Context, places []string, since string) ([]removal, error) {
+	places = slices.Compact(slices.Sorted(slices.Values(places)))
+	h, key := r.history, [2]string{strings.Join(places, "\n"), since}
+	if known, ok := h.removals[key]; ok || len(places) == 0 {
+		return known, nil
 	}
-	if len(paths) == 0 {
-		return nil, nil
-	}
-	commits, err := git.Removals(ctx, h.repo, h.commit, since, slices.Compact(slices.Sorted(slices.Values(paths))))
+	commits, err := git.Removals(ctx, h.repo, h.commit, since, places)
 	if err != nil {
 		return nil, err
 	}
@@ -88,9 +91,9 @@ func (r *Registry) removalsIn(ctx context.Context, place, since string) ([]remov
 	for i, commit := range commits {
 		for _, file := range commit.Deleted {
 			if c, claimed := r.claim(file, false); claimed {
-				found = append(found, removal{&commits[i], file, c.legal(c.subject), c.name})
+				found = append(found, removal{&commits[i], r, file, c.legal(c.subject), c.name})
 			} else if _, known := schemafile.FormatOf(file); known && !r.layout.Excludes(file) {
-				found = append(found, removal{Removal: &commits[i], file: file})
+				found = append(found, removal{Removal: &commits[i], in: r, file: file})
 			}
 		}
 	}

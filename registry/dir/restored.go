@@ -1,44 +1,15 @@
 package dir
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/rules"
 )
-
-// deletedFiles returns the deleted files that stood for a version or an alias of a subject,
-// newest first, as far as the clone has them. The subject may belong to another registry.
-func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, error) {
-	if r.history == nil || r.history.commit == "" {
-		return nil, nil
-	}
-	places := []string{r.layout.root()}
-	if s.pattern != nil {
-		places = []string{s.pattern.base()}
-	}
-	for _, m := range r.matchers {
-		if s.inPlace() && !m.inPlace { // it may have had versions under another entry
-			places = append(places, m.base())
-		}
-	}
-	var removals []removal
-	for _, place := range slices.Compact(slices.Sorted(slices.Values(places))) {
-		found, err := r.removalsIn(ctx, cmp.Or(place, "."), "")
-		if err != nil && !errors.As(err, new(*git.Error)) { // version files need no history
-			return nil, err
-		}
-		removals = append(removals, found...)
-	}
-	return slices.DeleteFunc(removals, func(gone removal) bool { return gone.subject != cmp.Or(s.family, s.name) }), nil
-}
 
 // restored reports a new version that differs from a deleted one of the same name. Where only
 // releases are published, these still have the deleted version.
@@ -54,7 +25,7 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 		if version, ok := discover.ParseVersion(gone.version); !ok || version.String() != s.labels[v.Version] {
 			continue
 		}
-		then := r.at(snapshot{gone.Parent, true})
+		then := gone.before()
 		was, err := then.whole(ctx, then.files[gone.file])
 		if err != nil {
 			return nil, err
@@ -100,7 +71,7 @@ func returned(ctx context.Context, published evctl.Source, s *subject) (findings
 	deleted, err := r.deletedFiles(ctx, s)
 	for _, gone := range deleted {
 		version, ok := discover.ParseVersion(gone.version)
-		if !ok || gone.Commit != deleted[0].Commit || s.number(version.String()) != 0 || r.at(snapshot{gone.Parent, true}).files[gone.file] != s.name {
+		if !ok || gone.Commit != deleted[0].Commit || s.number(version.String()) != 0 || gone.before().files[gone.file] != s.name {
 			continue
 		}
 		f := rules.VersionRemoved.At(evctl.Position{File: s.anyFile()}, "%s returns without its published version %s, which commit %.7s deleted, and is not compared with it",
