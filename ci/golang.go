@@ -76,19 +76,22 @@ type analysis struct {
 	// otherSide means that the code or the patterns are the base branch's, so a pattern may match nothing.
 	otherSide bool
 
-	findings         []evctl.Finding
-	folders          []string
-	affected         []string // folders that hold or import what changed
-	directives       []*link.Directive
-	skipped          []string // functions
-	packages, broken int
-	writes           int // that could not be followed
-	sinks            map[string]string
-	places           []lint.Place
-	facts            codefacts.Facts
+	findings          []evctl.Finding
+	folders           []string
+	affected          []string // folders that hold or import what changed
+	directives        []*link.Directive
+	skipped           []string // functions
+	packages          int
+	broken            map[string]string // folders of the packages that do not type-check, by import path
+	publishes, writes int               // that could not be followed
+	safe              []link.Answer
+	sinks             map[string]string
+	places            []lint.Place
+	facts             codefacts.Facts
 }
 
 func (a *analysis) run(ctx context.Context, modules []string) error {
+	a.sinks, a.broken = map[string]string{}, map[string]string{}
 	patterns := a.config.Lint.Packages
 	unmatched := slices.Clone(patterns)
 	for _, module := range modules {
@@ -143,7 +146,12 @@ func (a *analysis) add(r lint.Result) {
 	a.findings = append(a.findings, r.Findings...)
 	a.folders = append(a.folders, r.Folders...)
 	a.affected = append(a.affected, r.Affected...)
-	a.broken += len(r.Broken)
+	for _, b := range r.Broken {
+		folder, _ := filepath.Rel(a.config.Root, b.Dir)
+		a.broken[b.Path] = filepath.ToSlash(folder)
+	}
+	a.safe = append(a.safe, r.Safe...)
+	a.publishes += r.UnresolvedPublishes
 	a.writes += r.UnresolvedWrites
 	a.directives = append(a.directives, r.Directives...)
 	a.skipped = append(a.skipped, r.Skipped...)
@@ -194,7 +202,7 @@ func (a *analysis) checkSinks() {
 // package that holds it, and whatever keeps the analysis from seeing all.
 func (a *analysis) narrowed() []evctl.Finding {
 	if a.changed == nil {
-		return a.findings
+		return slices.Clone(a.findings)
 	}
 	touched := map[string]bool{}
 	for _, file := range a.changed {
@@ -238,8 +246,8 @@ func (a *analysis) note() string {
 	if n := len(a.skipped); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d functions are too long to analyse completely, such as %s", n, a.skipped[0]))
 	}
-	if a.broken > 0 {
-		parts = append(parts, fmt.Sprintf("%d packages do not type-check and were analysed in part", a.broken))
+	if n := len(a.broken); n > 0 {
+		parts = append(parts, fmt.Sprintf("%d packages do not type-check and were analysed in part", n))
 	}
 	return strings.Join(parts, "; ")
 }

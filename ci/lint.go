@@ -17,9 +17,6 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/lint"
-	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // Lint judges the Go code of a repository alone. It needs git only for what is
@@ -94,13 +91,12 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	a.checkExceptions(r.waivers.file)
 	r.analysed = a.forServices()
 	r.ledger.saw("lint", "packages", a.reported())
-	// Also where there are none: a clean result must not be taken for proof.
-	r.ledger.saw("lint", string(lint.Unfollowed), 0)
+	r.ledger.saw("lint", "unresolved-publish-calls", a.publishes)
 	r.ledger.saw("lint", "unresolved-write-calls", a.writes)
 	a.uncovered(r.ledger["lint"])
 	r.ledger["lint"].Note = a.note()
-	found := a.narrowed()
-	r.coverCode(found)
+	found := r.coverCode(s, a)
+	a.answers(r.ledger["lint"], found)
 	return found, nil
 }
 
@@ -114,23 +110,8 @@ func (r *run) analyse(ctx context.Context, s *sides, modules, changed []string) 
 	if err != nil {
 		return nil, err
 	}
-	a := &analysis{config: r.config, overlay: overlay, changed: changed, otherSide: s.old || r.underBase, sinks: map[string]string{}}
+	a := &analysis{config: r.config, overlay: overlay, changed: changed, otherSide: s.old || r.underBase}
 	return a, a.run(ctx, modules)
-}
-
-// coverCode records the changed Go files that an incomplete analysis did not check.
-func (r *run) coverCode(found []evctl.Finding) {
-	for _, f := range found {
-		if f.Rule != lintrules.Incomplete.ID {
-			continue
-		}
-		touched := slices.ContainsFunc(r.scope.changes, func(c git.Change) bool {
-			return isGo(c.Path) && (blinds(f) || path.Dir(c.Path) == path.Dir(f.Position.File))
-		})
-		if touched {
-			r.coverage.pinned[f.ID()] = true
-		}
-	}
 }
 
 // analysedCode analyses the Go modules of the work tree for the RFC's rules; nil if there are none.
@@ -139,7 +120,7 @@ func analysedCode(ctx context.Context, cfg *config.Config, files fs.FS) (*servic
 	if err != nil || len(modules) == 0 {
 		return nil, err
 	}
-	a := analysis{config: cfg, sinks: map[string]string{}}
+	a := analysis{config: cfg}
 	if err := a.run(ctx, modules); err != nil || a.packages == 0 {
 		return nil, err
 	}

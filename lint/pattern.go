@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
 )
 
@@ -48,6 +49,7 @@ func (o Options) narrow(r *Result, sources []source) {
 	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
 		return outside(path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
 	})
+	r.Safe = slices.DeleteFunc(r.Safe, func(a link.Answer) bool { return outside(path.Dir(a.Position.File)) })
 	r.Uncovered = slices.DeleteFunc(r.Uncovered, func(p Place) bool { return p.Kind == HeldBack && outside(path.Dir(p.Position.File)) })
 }
 

@@ -14,8 +14,7 @@ type PlaceKind string
 
 // The kinds of places.
 const (
-	Unfollowed  PlaceKind = "unresolved-publish-calls" // a call that may publish and was not followed
-	HeldBack    PlaceKind = "low-confidence-findings"  // a finding below the minimum confidence
+	HeldBack    PlaceKind = "low-confidence-findings" // a warning or note below the minimum confidence
 	Generated   PlaceKind = "skipped-generated-files"
 	Mock        PlaceKind = "skipped-mocks"
 	TestPackage PlaceKind = "skipped-test-packages"

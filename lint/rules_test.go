@@ -57,7 +57,7 @@ func TestArchivesShowBothSides(t *testing.T) {
 	for _, rule := range rules.All() {
 		name := strings.TrimPrefix(rule.ID, "lint/")
 		switch name {
-		case "incomplete", "unused-ignore", "bad-directive": // not about what functions do
+		case "incomplete", "undecided", "unused-ignore", "bad-directive": // not about what functions do
 			continue
 		}
 		files, err := filepath.Glob("rules/testdata/" + name + "*.txtar")

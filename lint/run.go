@@ -52,8 +52,9 @@ type Result struct {
 	Sinks                                 map[string]string // functions of Options.Sinks that are there, and what is wrong with each
 	Skipped                               []string          // functions too large to be looked at whole
 
-	Uncovered []Place  // sorted
-	Unmatched []string // patterns of Options.Packages that match no package
+	Safe      []link.Answer // the undecided answers are findings
+	Uncovered []Place       // sorted
+	Unmatched []string      // patterns of Options.Packages that match no package
 	// Facts are what the code shows the RFC's rules. They are opaque: pass them on in service.Lint.
 	Facts codefacts.Sealed
 
@@ -156,8 +157,13 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	}
 	r.facts = lintfacts.Collect(program, library)
 	r.Findings, r.Uncovered = judge(program, o.Confidence)
+	for _, a := range program.Settled() {
+		if a.Safe {
+			r.Safe = append(r.Safe, a.Answer)
+		}
+	}
 	r.Findings = withoutEmptied(r.Findings, o.Root)
-	r.Uncovered = slices.Concat(r.Uncovered, testCode, unfollowed(program), truncated(program))
+	r.Uncovered = slices.Concat(r.Uncovered, testCode, truncated(program))
 	for i, f := range r.Findings {
 		if f.Rule == rules.Incomplete.ID && f.Path != "" {
 			o.nameFetchCommand(&r.Findings[i], f.Path)
@@ -211,25 +217,36 @@ func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
 	return found
 }
 
-// judge is Judge, and also returns the places of the findings that it holds back.
+// judge is Judge, and also returns the places of the warnings that it holds back.
+// An error that it holds back is undecided.
 func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
 	report := func(f evctl.Finding, sure link.Confidence) {
 		f.Exempt = p.Exception(f) // also of what is not sure enough
-		if sure >= least {
+		switch {
+		case sure >= least:
 			f.Confidence = sure.String()
 			out = append(out, f)
-		} else if !f.Waived() {
+		case f.Severity == evctl.Error:
+			p.Answers = append(p.Answers, link.Answer{
+				Question: link.Question(f.Rule), Position: f.Position, Subject: f.Subject,
+				Reason: fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, sure), Remedy: f.Remedy,
+			})
+		default:
 			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, sure, f.Message)})
 		}
 	}
 	all, checks := rules.All(), rules.Checks()
-	unused := slices.IndexFunc(all, func(r evctl.Rule) bool { return r.ID == rules.UnusedIgnore.ID })
+	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil} // they report what the others leave
 	for i, check := range checks {
-		if i != unused {
+		if _, waits := last[all[i].ID]; waits {
+			last[all[i].ID] = check
+		} else {
 			check(p, report)
 		}
 	}
-	checks[unused](p, report) // of what the others left
+	p.Answers = append(p.Answers, unfollowed(p)...)
+	last[rules.Undecided.ID](p, report)
+	last[rules.UnusedIgnore.ID](p, report)
 	evctl.SortFindings(out)
 	return slices.CompactFunc(out, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }), held
 }

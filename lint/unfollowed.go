@@ -4,18 +4,27 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// unfollowed returns the calls and sends that may publish and were not resolved.
-func unfollowed(p *link.Program) []Place {
-	var out []Place
+// unfollowed returns an undecided answer for each call or send that may publish,
+// was not resolved and has no answer.
+func unfollowed(p *link.Program) (out []link.Answer) {
+	answered := map[evctl.Position]bool{}
+	for _, a := range p.Answers {
+		answered[a.Position] = true
+	}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if name := s.Notes[note.Unfollowed]; name != "" && !slices.ContainsFunc(s.Effects, isDeclared) {
-				out = append(out, Place{Unfollowed, s.Pos, fmt.Sprintf("%s in %s may publish and was not followed", name, f.Name)})
+			if name := s.Notes[note.Unfollowed]; name != "" && !answered[s.Pos] && !slices.ContainsFunc(s.Effects, isDeclared) {
+				out = append(out, link.Answer{
+					Question: link.PublishQuestion, Position: s.Pos, Subject: f.Subject(),
+					Reason: fmt.Sprintf("%s in %s may publish and was not followed", name, f.Name),
+					Remedy: "declare what the call does with a sink or a directive (docs/guides/sinks.md)",
+				})
 			}
 		}
 	}

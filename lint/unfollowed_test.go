@@ -58,8 +58,8 @@ func (b *EventBus) Close() { b.cancel() }
 		t.Fatal(err)
 	}
 	var lines []int
-	for _, p := range r.Uncovered {
-		if p.Kind == Unfollowed {
+	for _, p := range r.Findings {
+		if p.Rule == "lint/undecided" {
 			lines = append(lines, p.Position.Line)
 		}
 	}

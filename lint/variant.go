@@ -179,6 +179,7 @@ func (r *Result) merge(other Result) {
 	r.Directives = appendNew(r.Directives, other.Directives, func(d *link.Directive) evctl.Position { return d.Pos })
 	r.Broken = appendNew(r.Broken, other.Broken, func(b load.Broken) string { return b.Path })
 	r.Missing = appendNew(r.Missing, other.Missing, func(m load.Missing) string { return m.Path })
+	r.Safe = appendNew(r.Safe, other.Safe, func(a link.Answer) link.Answer { return a })
 	r.Uncovered = append(r.Uncovered, other.Uncovered...)
 	r.facts.Add(other.facts)
 	maps.Copy(r.Sinks, other.Sinks)

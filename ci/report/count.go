@@ -36,6 +36,9 @@ func against(a Against) string {
 func counted(counts map[string]int) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		if name == "unresolved-publish-calls" || name == "unresolved-write-calls" { // JSON keeps them; those that matter are undecided
+			continue
+		}
 		words := strings.ReplaceAll(name, "-", " ")
 		parts = append(parts, textfmt.Count(counts[name], strings.TrimSuffix(words, "s"), words))
 	}

@@ -52,9 +52,19 @@ type Family struct {
 	Counts map[string]int `json:"counts"`         // what was looked at, by its plural: schemas, versions, events, …
 	// Hidden counts the findings that --new left out.
 	Hidden int `json:"hidden,omitempty"`
+	// Safe lists the calls that the family proved safe. Verbose text and JSON show them.
+	Safe []Proof `json:"safe,omitempty"`
 	// Uncovered lists the places that the family says nothing about. Verbose text shows
 	// them; the other formats have only their counts.
 	Uncovered []evctl.Related `json:"-"`
+}
+
+// A Proof says why a call is safe.
+type Proof struct {
+	Question string         `json:"question"` // publish, outbox, handler, payment
+	Subject  string         `json:"subject"`
+	Position evctl.Position `json:"location"`
+	Reason   string         `json:"reason"`
 }
 
 // New returns the report of a run: findings sorted and counted.

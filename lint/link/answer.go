@@ -1,6 +1,11 @@
 package link
 
-import "github.com/evctl/evctl"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/evctl/evctl"
+)
 
 // A Question is a kind of code that must have an answer.
 type Question string
@@ -22,4 +27,42 @@ type Answer struct {
 	Safe     bool
 	Reason   string // the proof, or what could not be followed
 	Remedy   string // what would decide an undecided answer
+}
+
+// A Settled answer is the one that counts for a call.
+type Settled struct {
+	Answer
+	Site *Site // nil if no call stands at the position
+}
+
+// Settled returns one answer for each position and question, sorted. A call is safe
+// only if all its answers are. Generated code has no answers.
+func (p *Program) Settled() (out []Settled) {
+	sites := map[evctl.Position]*Site{}
+	for _, a := range p.Answers {
+		sites[a.Position] = nil
+	}
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			if first, asked := sites[s.Pos]; asked && first == nil {
+				sites[s.Pos] = s
+			}
+		}
+	}
+	for _, a := range p.Answers {
+		if s := sites[a.Position]; s == nil || !s.In.Generated {
+			out = append(out, Settled{a, s})
+		}
+	}
+	slices.SortFunc(out, func(a, b Settled) int {
+		order := cmp.Or(a.Position.Compare(b.Position), cmp.Compare(a.Question, b.Question))
+		switch {
+		case order != 0 || a.Safe == b.Safe:
+			return cmp.Or(order, cmp.Compare(a.Reason, b.Reason))
+		case a.Safe:
+			return 1
+		}
+		return -1
+	})
+	return slices.CompactFunc(out, func(a, b Settled) bool { return a.Position == b.Position && a.Question == b.Question })
 }

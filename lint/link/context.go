@@ -106,6 +106,7 @@ func (p *Program) countUnresolved() {
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			switch holder, name := s.named(); {
+			case f.Generated:
 			case s.unfollowed() != "":
 				s.markUnfollowed(s.unfollowed())
 				p.UnresolvedPublishes++

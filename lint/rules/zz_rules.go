@@ -57,6 +57,8 @@ var (
 	exampleRetryWithoutKey string
 	//go:embed testdata/short-lock-key.txtar
 	exampleshortLockKey string
+	//go:embed testdata/undecided.txtar
+	exampleUndecided string
 	//go:embed testdata/unordered-row-locks.txtar
 	exampleunorderedRowLocks string
 	//go:embed testdata/unused-ignore.txtar
@@ -90,6 +92,7 @@ func All() []evctl.Rule {
 		with(requestContextDropped, examplerequestContextDropped),
 		with(RetryWithoutKey, exampleRetryWithoutKey),
 		with(shortLockKey, exampleshortLockKey),
+		with(Undecided, exampleUndecided),
 		with(unorderedRowLocks, exampleunorderedRowLocks),
 		with(UnusedIgnore, exampleUnusedIgnore),
 	}
@@ -122,6 +125,7 @@ func checks() []check {
 		checkRequestContextDropped,
 		checkRetryWithoutKey,
 		checkShortLockKey,
+		checkUndecided,
 		checkUnorderedRowLocks,
 		checkUnusedIgnore,
 	}
