@@ -104,7 +104,7 @@ corpus: ## measure against the corpus; EVCTL_CORPUS is the absolute path of its 
 	go test -tags corpus -count 1 -timeout 60m -v -run Corpus ./...
 	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run Corpus ./...
 
-lint-corpus: ## measure evctl lint against labelled repositories, which tests/lint/fetch.sh gets; EVCTL_LINT_PEERS=1 adds go vet and staticcheck
+lint-corpus: ## check the recall of evctl lint on labelled repositories, which tests/lint/fetch.sh gets; EVCTL_LINT_PEERS=1 adds go vet and staticcheck
 	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run CorpusLint ./lint
 	cd tests && go test -tags corpus -count 1 -v -run Corpus ./sqltext
 

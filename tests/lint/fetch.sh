@@ -1,13 +1,18 @@
 #!/bin/sh
 # Gets the repositories that the lint labels speak of, each at its commit, and
-# the modules that they need: fetch.sh [LABELS [FOLDER]]. Needs git, Go and the
-# network; takes minutes and a few gigabytes. What is there already is kept.
+# the modules that they need: fetch.sh [LABELS [FOLDER]]. Without LABELS, it
+# reads every lint-labels*.jsonl in EVCTL_CORPUS. Needs git, Go and the network;
+# takes minutes and about ten gigabytes. What is there already is kept.
 set -eu
-labels=${1:-${EVCTL_CORPUS:?name the folder of the corpus, or give the labels}/lint-labels.jsonl}
 folder=${2:-${EVCTL_LINT_CORPUS:-/tmp/lintcorpus}}
+if [ -n "${1:-}" ]; then
+	labels=$(cat "$1")
+else
+	labels=$(awk 1 "${EVCTL_CORPUS:?name the folder of the corpus, or give the labels}"/lint-labels*.jsonl)
+fi
 
 field() { # NAME: its values, one a line of labels
-	sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" "$labels"
+	printf '%s\n' "$labels" | sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p"
 }
 
 mkdir -p "$folder"

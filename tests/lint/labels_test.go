@@ -26,8 +26,9 @@ type label struct {
 	Kind, Verdict    string // must-report, must-not-report, debatable
 	Why              string
 
-	module     string // its folder, relative to the repository
-	start, end int    // lines of the function
+	module     string    // its folder, relative to the repository
+	start, end int       // lines of the function
+	found      []finding // in the function, at any confidence
 }
 
 // ruleOf maps the kinds of labels that a rule has to report to the rule.
@@ -50,24 +51,26 @@ var ruleOf = map[string]string{
 	"retry-inner-nonidempotent":        "lint/retry-without-key",
 }
 
-// readLabels reads the labels whose repository is checked out, and says of the
-// others that they are not. It skips the test where there are none.
+// readLabels reads the labels whose repository is checked out. It skips the test
+// where there are none, and fails it where only some are.
 func readLabels(t *testing.T, checkouts string) []*label {
 	var labels []*label
-	absent := map[string]bool{}
-	for _, l := range corpus.Values[*label](t, "lint-labels.jsonl") {
+	var absent []string
+	for _, l := range slices.Concat(corpus.Values[*label](t, "lint-labels.jsonl"), corpus.Values[*label](t, "lint-labels-2.jsonl")) {
 		if !strings.Contains(l.Repo, os.Getenv("EVCTL_LINT_ONLY")) {
 			continue
 		}
 		if l.locate(filepath.Join(checkouts, l.folder())) {
 			labels = append(labels, l)
-		} else if !absent[l.Repo] {
-			absent[l.Repo] = true
-			t.Logf("%s is not in %s: tests/lint/fetch.sh gets it", l.Repo, checkouts)
+		} else if !slices.Contains(absent, l.Repo) {
+			absent = append(absent, l.Repo)
 		}
 	}
 	if len(labels) == 0 {
 		t.Skipf("no labelled repository in %s: tests/lint/fetch.sh gets them, EVCTL_LINT_CORPUS says where they are", checkouts)
+	}
+	if len(absent) > 0 {
+		t.Errorf("not in %s: %s; tests/lint/fetch.sh gets them", checkouts, strings.Join(absent, ", "))
 	}
 	return labels
 }

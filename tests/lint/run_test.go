@@ -18,15 +18,15 @@ import (
 
 // A finding is what the report's JSON says of one.
 type finding struct {
-	Rule, Subject, Message, Confidence string
-	Location                           struct {
+	Rule, Subject, Message, Severity, Confidence string
+	Location                                     struct {
 		File string
 		Line int
 	}
 }
 
 func (f finding) String() string {
-	return fmt.Sprintf("%s:%d %s (%s) %s", f.Location.File, f.Location.Line, f.Rule, f.Confidence, f.Message)
+	return fmt.Sprintf("%s:%d %s (%s, %s) %s", f.Location.File, f.Location.Line, f.Rule, f.Severity, f.Confidence, f.Message)
 }
 
 // A lintRun is one run of evctl lint on a module.
