@@ -34,7 +34,7 @@ func (p *basePass) addBaseContracts(ctx context.Context, r *run, own []evctl.Fin
 	third := *p.run
 	third.selected, third.ledger, third.coverage = r.selected, newLedger(r.selected), newCoverage()
 	if third.analysed == nil {
-		third.analysed = r.analysed
+		third.analysed, third.unread = r.analysed, r.unread
 	}
 	held, err := third.heldContracts(ctx)
 	if err != nil || len(held) == 0 {

@@ -39,8 +39,9 @@ func (r *run) services(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		}
 	}
 	result, err := services.Check(ctx, r.config, s.files, registry, o)
-	if err == nil && len(result.Services) > 0 && r.analysesForServices(s) {
-		if err = r.analyseForServices(ctx, s); r.analysed != nil {
+	if err == nil {
+		var again bool
+		if again, err = r.analyseForServices(ctx, s, result.Services); again {
 			o.Lint = r.analysed
 			result, err = services.Check(ctx, r.config, s.files, registry, o)
 		}
@@ -79,13 +80,7 @@ func (r *run) changesCodeOf(s *sides, contract string) bool {
 	if r.analysed == nil && !r.analysesForServices(s) {
 		return false
 	}
-	root := path.Dir(contract)
-	for root != "." && !exists(s.files, path.Join(root, "go.mod")) {
-		root = path.Dir(root)
-	}
-	if !exists(s.files, path.Join(root, "go.mod")) {
-		root = path.Dir(contract)
-	}
+	root := codeRoot(s.files, contract)
 	return r.scope.touches(func(file string) bool {
 		return isGo(file) && !strings.HasSuffix(file, "_test.go") && (root == "." || strings.HasPrefix(file, root+"/"))
 	})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"path"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
@@ -23,56 +23,14 @@ import (
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// goModules returns the folders that hold a Go module, sorted. Copies of other
-// people's code and data of tests are left out.
-func goModules(files fs.FS) ([]string, error) {
-	var out []string
-	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if d.IsDir() && name != "." && isOutside(d.Name()) {
-			return fs.SkipDir
-		}
-		if !d.IsDir() && d.Name() == "go.mod" {
-			out = append(out, path.Dir(name))
-		}
-		return nil
-	})
-	return out, err
-}
-
-// withWorkingModule adds the module that holds the working directory, so that a run
-// from a module in a skipped folder such as _examples analyses that module.
-func withWorkingModule(modules []string, files fs.FS, root, dir string) []string {
-	dir, err := filepath.Abs(dir)
-	if err != nil {
-		return modules
-	}
-	if dir, err = filepath.Rel(root, dir); err != nil || !filepath.IsLocal(dir) {
-		return modules
-	}
-	for dir = filepath.ToSlash(dir); dir != "." && !slices.Contains(modules, dir); dir = path.Dir(dir) {
-		if _, err := fs.Stat(files, path.Join(dir, "go.mod")); err == nil {
-			return append(modules, dir)
-		}
-	}
-	return modules
-}
-
-func isOutside(dir string) bool {
-	switch dir {
-	case "vendor", "third_party", "testdata", "node_modules":
-		return true
-	}
-	return strings.HasPrefix(dir, ".") || strings.HasPrefix(dir, "_")
-}
-
 // An analysis is what became of the Go code of a repository.
 type analysis struct {
 	config  *config.Config
 	overlay map[string][]byte
 	changed []string // Go files; nil if everything is to be judged
+	// edited are the files that must type-check, also if everything is judged.
+	edited []string
+	unread []string // modules that are left out
 	// otherSide means that the code or the patterns are the base branch's, so a pattern may match nothing.
 	otherSide bool
 
@@ -82,8 +40,8 @@ type analysis struct {
 	directives        []*link.Directive
 	skipped           []string // functions
 	packages          int
-	broken            map[string]string // folders of the packages that do not type-check, by import path
-	publishes, writes int               // that could not be followed
+	broken            int
+	publishes, writes int // that could not be followed
 	safe              []link.Answer
 	sinks             map[string]string
 	places            []lint.Place
@@ -91,10 +49,13 @@ type analysis struct {
 }
 
 func (a *analysis) run(ctx context.Context, modules []string) error {
-	a.sinks, a.broken = map[string]string{}, map[string]string{}
+	a.sinks = map[string]string{}
 	patterns := a.config.Lint.Packages
 	unmatched := slices.Clone(patterns)
 	for _, module := range modules {
+		if slices.Contains(a.unread, module) {
+			continue
+		}
 		result, err := lint.Run(ctx, a.options(module))
 		switch {
 		case errors.Is(err, golang.ErrNoModule):
@@ -109,7 +70,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		maps.Copy(a.sinks, result.Sinks)
 		unmatched = slices.DeleteFunc(unmatched, func(pattern string) bool { return !slices.Contains(result.Unmatched, pattern) })
 	}
-	if len(unmatched) > 0 && !a.otherSide {
+	if len(unmatched) > 0 && !a.otherSide && len(a.unread) == 0 {
 		return &UsageError{fmt.Errorf("%w %s", golang.ErrNoPackage, strings.Join(unmatched, ", ")),
 			"patterns are those of go list, relative to the repository's root or to a module"}
 	}
@@ -117,7 +78,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 	a.folders, a.affected = union(a.folders, nil), union(a.affected, nil)
 	a.packages, a.places = len(a.folders), lint.SortPlaces(a.places)
 	if a.packages > 0 {
-		a.checkSinks()
+		a.checkSinks(modules)
 	}
 	a.sort()
 	return nil
@@ -132,7 +93,7 @@ func (a *analysis) sort() {
 func (a *analysis) options(module string) lint.Options {
 	o := lint.Options{
 		Root: a.config.Root, Dir: filepath.Join(a.config.Root, filepath.FromSlash(module)),
-		Packages: a.config.Lint.Packages, Sinks: a.config.Lint.Sinks, Overlay: a.overlay, Confidence: link.Medium, Changed: a.changed,
+		Packages: a.config.Lint.Packages, Sinks: a.config.Lint.Sinks, Overlay: a.overlay, Confidence: link.Medium, Changed: a.edited,
 	}
 	for _, c := range []link.Confidence{link.Low, link.Medium, link.High} {
 		if c.String() == a.config.Lint.MinConfidence {
@@ -146,10 +107,7 @@ func (a *analysis) add(r lint.Result) {
 	a.findings = append(a.findings, r.Findings...)
 	a.folders = append(a.folders, r.Folders...)
 	a.affected = append(a.affected, r.Affected...)
-	for _, b := range r.Broken {
-		folder, _ := filepath.Rel(a.config.Root, b.Dir)
-		a.broken[b.Path] = filepath.ToSlash(folder)
-	}
+	a.broken += len(r.Broken)
 	a.safe = append(a.safe, r.Safe...)
 	a.publishes += r.UnresolvedPublishes
 	a.writes += r.UnresolvedWrites
@@ -182,10 +140,10 @@ func (a *analysis) checkExceptions(file *exceptions.File) {
 
 // checkSinks reports configured functions that no module holds, and those that
 // cannot mean what the configuration says.
-func (a *analysis) checkSinks() {
+func (a *analysis) checkSinks(modules []string) {
 	for i, sink := range a.config.Lint.Sinks {
 		fault, there := a.sinks[sink.Match]
-		if there && fault == "" {
+		if there && fault == "" || !there && a.options(".").MayDeclare(sink.Match, a.unread, modules) {
 			continue
 		}
 		if !there {
@@ -206,7 +164,7 @@ func (a *analysis) narrowed() []evctl.Finding {
 	}
 	touched := map[string]bool{}
 	for _, file := range a.changed {
-		touched[path.Dir(file)] = true
+		touched[path.Dir(file)] = touched[path.Dir(file)] || !isModule(file)
 	}
 	return slices.DeleteFunc(slices.Clone(a.findings), func(f evctl.Finding) bool {
 		through := slices.ContainsFunc(f.Related, func(r evctl.Related) bool { return r.Depth > 0 && touched[path.Dir(r.File)] })
@@ -243,11 +201,14 @@ func (a *analysis) note() string {
 	if n := a.packages - a.reported(); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d other packages are not affected by the change", n))
 	}
+	if n := len(a.unread); n > 0 {
+		parts = append(parts, text.Count(n, "other module is", "other modules are")+" not affected by the change")
+	}
 	if n := len(a.skipped); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d functions are too long to analyse completely, such as %s", n, a.skipped[0]))
 	}
-	if n := len(a.broken); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d packages do not type-check and were analysed in part", n))
+	if a.broken > 0 {
+		parts = append(parts, text.Count(a.broken, "package does", "packages do")+" not type-check")
 	}
 	return strings.Join(parts, "; ")
 }

@@ -72,9 +72,13 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	changed, err := r.changedCode(ctx, s)
+	edited, err := r.changedCode(ctx, s)
 	if err != nil {
 		return nil, err
+	}
+	changed := edited
+	if s.all || !r.underBase && r.base != nil && !reflect.DeepEqual(r.base.Lint, r.config.Lint) {
+		changed = nil
 	}
 	switch {
 	case len(modules) == 0:
@@ -84,8 +88,15 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		r.ledger.skipped("lint", report.NotLookedAt, "no Go code changed")
 		return nil, nil
 	}
-	a, err := r.analyse(ctx, s, modules, changed)
-	if err != nil {
+	if r.unread, err = r.unaffected(ctx, s, modules, changed); err != nil {
+		return nil, err
+	}
+	if !s.old && len(r.unread) == len(modules) {
+		r.ledger.skipped("lint", report.NotLookedAt, "no analysed Go module holds the changed code")
+		return nil, nil
+	}
+	a := &analysis{changed: changed, edited: edited}
+	if err := r.analyse(ctx, s, modules, a); err != nil {
 		return nil, err
 	}
 	a.checkExceptions(r.waivers.file)
@@ -105,13 +116,13 @@ func (r *run) modules(s *sides) ([]string, error) {
 	return withWorkingModule(modules, s.files, r.config.Root, r.options.Dir), err
 }
 
-func (r *run) analyse(ctx context.Context, s *sides, modules, changed []string) (*analysis, error) {
-	overlay, err := r.overlay(ctx, s)
-	if err != nil {
-		return nil, err
+// analyse runs an analysis on the modules of a side that are not in r.unread.
+func (r *run) analyse(ctx context.Context, s *sides, modules []string, a *analysis) (err error) {
+	a.config, a.unread, a.otherSide = r.config, r.unread, s.old || r.underBase
+	if a.overlay, err = r.overlay(ctx, s); err != nil {
+		return err
 	}
-	a := &analysis{config: r.config, overlay: overlay, changed: changed, otherSide: s.old || r.underBase}
-	return a, a.run(ctx, modules)
+	return a.run(ctx, modules)
 }
 
 // analysedCode analyses the Go modules of the work tree for the RFC's rules; nil if there are none.
@@ -131,12 +142,10 @@ func (a *analysis) forServices() *service.Lint {
 	return &service.Lint{Findings: a.findings, Folders: a.folders, Facts: codefacts.Seal(a.facts)}
 }
 
-// changedCode returns the Go files that the change touches, tests apart, sorted:
-// those of the commit if it is staged. It opens none. Nil means that everything
-// is to be judged, because that was asked for, or because the change touches
-// what all code depends on.
+// changedCode returns the Go and module files that the change touches, tests apart, sorted:
+// those of the commit if it is staged. It opens none. Nil means that there is no change to tell.
 func (r *run) changedCode(ctx context.Context, s *sides) ([]string, error) {
-	if s.all || !r.underBase && r.base != nil && !reflect.DeepEqual(r.base.Lint, r.config.Lint) {
+	if s.old {
 		return nil, nil
 	}
 	changed := r.scope.changed
@@ -153,10 +162,7 @@ func (r *run) changedCode(ctx context.Context, s *sides) ([]string, error) {
 	}
 	files := []string{}
 	for file := range changed {
-		switch {
-		case isModule(file):
-			return nil, nil
-		case path.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go"):
+		if isGo(file) && !strings.HasSuffix(file, "_test.go") {
 			files = append(files, file)
 		}
 	}

@@ -99,6 +99,7 @@ type run struct {
 	accepting bool               // the run is that of Accept
 	compiler  *protobuf.Compiler // for digests and moved messages
 	analysed  *service.Lint      // nil if no Go code was analysed
+	unread    []string           // modules that the analysis leaves out
 	notes     []string
 	strict    int // changes that would break a reader that rejects unknown fields
 }

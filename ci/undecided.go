@@ -24,7 +24,6 @@ func (r *run) coverCode(s *sides, a *analysis) []evctl.Finding {
 		return f.Rule == lintrules.Undecided.ID && r.config.Severity(f.Path, f.Severity) == evctl.Off
 	})
 	for i, f := range found {
-		folder, isBroken := a.broken[f.Subject]
 		switch {
 		case s.old:
 		case f.Rule == lintrules.Undecided.ID && r.scope.changed[f.Position.File]:
@@ -32,8 +31,6 @@ func (r *run) coverCode(s *sides, a *analysis) []evctl.Finding {
 		case f.Rule == lintrules.Undecided.ID && s.all && !r.options.New:
 			found[i].Severity = evctl.Info
 		case f.Rule != lintrules.Incomplete.ID:
-		case isBroken && touched[folder]:
-			found[i].Severity, r.coverage.pinned[f.ID()] = evctl.Error, true
 		case blinds(f) && len(touched) > 0, touched[path.Dir(f.Position.File)]:
 			r.coverage.pinned[f.ID()] = true
 		}

@@ -17,18 +17,36 @@ func (r *run) analysesForServices(s *sides) bool {
 	return r.analysed == nil && !leftToLint && r.selected.family("rfc") && !slices.Contains(r.selected.skip, "lint")
 }
 
-// analyseForServices analyses all Go code without reporting lint's findings. If lint is selected,
-// the change touches no code, and so does not answer for an analysis that fails.
-func (r *run) analyseForServices(ctx context.Context, s *sides) error {
+// analyseForServices analyses the code of the services that lint has not analysed, and reports whether
+// there is a new result. Lint's findings are not reported. If lint is selected, the change does not touch
+// that code, and so does not answer for an analysis that fails.
+func (r *run) analyseForServices(ctx context.Context, s *sides, judged []contracts.Service) (bool, error) {
+	extends := r.analysed != nil && len(r.unread) > 0 && !s.old
+	if len(judged) == 0 || !extends && !r.analysesForServices(s) {
+		return false, nil
+	}
 	modules, err := r.modules(s)
 	if err != nil || len(modules) == 0 {
-		return err
+		return false, err
 	}
-	a, err := r.analyse(ctx, s, modules, nil)
-	if err == nil && (a.packages > 0 || !r.selected.family("lint")) {
-		r.analysed = a.forServices()
+	var unread []string
+	if !s.all {
+		if unread, err = r.unaffected(ctx, s, modules, modulesOf(judged, s.files, modules)); err != nil {
+			return false, err
+		}
 	}
-	return err
+	if extends {
+		if unread = slices.DeleteFunc(unread, func(module string) bool { return !slices.Contains(r.unread, module) }); len(unread) == len(r.unread) {
+			return false, nil
+		}
+	}
+	r.unread = unread
+	a := &analysis{}
+	if err := r.analyse(ctx, s, modules, a); err != nil || a.packages == 0 && r.selected.family("lint") {
+		return false, err
+	}
+	r.analysed = a.forServices()
+	return true, nil
 }
 
 // unreportedBreaks returns the comparison of the change's schemas for REG-001, if --only

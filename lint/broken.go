@@ -13,10 +13,14 @@ import (
 )
 
 // addBroken adds a finding for each package that does not type-check, unless it
-// is for want of a library that is reported there already.
-func (o Options) addBroken(found []evctl.Finding, packages []load.Broken) []evctl.Finding {
-	for _, b := range packages {
-		f := o.broken(b)
+// is for want of a library that is reported there already. The finding is an error
+// if a changed file is in the package or imports it.
+func (o Options) addBroken(found []evctl.Finding, loaded load.Result) []evctl.Finding {
+	for _, b := range loaded.Broken {
+		f, importers := o.broken(b), loaded.Importers(map[string]bool{b.Dir: true})
+		if slices.ContainsFunc(o.Changed, func(file string) bool { return path.Ext(file) == ".go" && importers[o.absolute(path.Dir(file))] }) {
+			f.Severity = evctl.Error
+		}
 		if !slices.ContainsFunc(found, func(g evctl.Finding) bool { return g.Rule == f.Rule && g.Position == f.Position }) {
 			found = append(found, f)
 		}
@@ -25,9 +29,7 @@ func (o Options) addBroken(found []evctl.Finding, packages []load.Broken) []evct
 	return found
 }
 
-// broken reports a package that does not type-check, at its first error. It is a
-// warning, since the compiler refuses it anyway; but that nothing was found in
-// what was left out says nothing.
+// broken reports a package that does not type-check, at its first error.
 func (o Options) broken(b load.Broken) evctl.Finding {
 	at, message := b.At()
 	p := evctl.Position{File: o.relative(at.Filename), Line: at.Line, Column: at.Column}
@@ -57,7 +59,7 @@ func (o Options) nameFetchCommand(f *evctl.Finding, importPath string) {
 }
 
 func (o Options) fetchCommand(importPath string) string {
-	words := strings.Fields(string(o.read(filepath.Join(o.Dir, "go.mod"))))
+	words := o.words(o.Dir)
 	command := "mod download"
 	if !slices.ContainsFunc(words, func(module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }) {
 		command = "mod tidy" // go.mod does not require it

@@ -33,7 +33,7 @@ type Options struct {
 	Confidence link.Confidence   // least that is reported
 	Sinks      []catalog.Sink    // what functions do that the catalogue does not know
 	NoCache    bool              // neither read nor write the user's cache
-	Changed    []string          // files, relative to Root, for Result.Affected
+	Changed    []string          // files, relative to Root, for Result.Affected; their packages must type-check
 }
 
 // A Result is what was found, and what the analysis did not cover.
@@ -149,7 +149,7 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 		r.Folders = append(r.Folders, o.relative(p.Dir))
 	}
 	slices.Sort(r.Folders)
-	r.Affected = o.affected(loaded)
+	r.Affected = o.affected(loaded, r.paths)
 	r.Sinks = mergeSinkStatus(packages)
 	var library fs.FS
 	if loaded.LibraryDir != "" {
@@ -169,16 +169,21 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 			o.nameFetchCommand(&r.Findings[i], f.Path)
 		}
 	}
-	r.Findings = o.addBroken(r.Findings, loaded.Broken)
+	r.Findings = o.addBroken(r.Findings, loaded)
 	return r, nil
 }
 
 // affected returns the folders that the changed files are in, and those of the
-// packages that import them.
-func (o Options) affected(loaded load.Result) []string {
+// packages that import them. A module file changes all packages below it.
+func (o Options) affected(loaded load.Result, paths map[string]string) []string {
 	changed := map[string]bool{}
 	for _, file := range o.Changed {
-		changed[filepath.Join(o.Root, filepath.FromSlash(path.Dir(file)))] = true
+		dir := o.absolute(path.Dir(file))
+		if changed[dir] = true; path.Ext(file) != ".go" {
+			for folder := range paths {
+				changed[folder] = changed[folder] || isBelow(folder, dir)
+			}
+		}
 	}
 	var out []string
 	for folder := range loaded.Importers(changed) {

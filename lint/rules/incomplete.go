@@ -19,8 +19,9 @@ evctl reads the module cache or the vendor directory and downloads nothing.
 Run ` + "`go mod download`" + ` before ` + "`evctl lint`" + ` (in CI, restore the module cache), or vendor the dependencies. No C compiler
 is needed: cgo files are read but not compiled.
 
-This rule also reports each package that does not type-check, as a warning at its first error. Such a package is
-analysed as far as possible, and findings in the rest of it can be missed.
+This rule also reports each package that does not type-check, at its first error: as an error if changed code is in
+the package or imports it, otherwise as a warning. Such a package is analysed as far as possible, and findings in the
+rest of it can be missed.
 
 A function that exceeds a limit of the analysis is a warning too: more than 2,000 calls, more than 200 levels of
 nesting, or a cycle of calls that is too long to follow.`,
