@@ -15,6 +15,7 @@ import (
 
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/load"
 )
 
 // A cache keeps what packages do, one file a package and state of it. It may be
@@ -23,8 +24,14 @@ type cache struct {
 	dir string // empty: nothing is kept
 
 	mu   sync.Mutex
-	held []*effects.Package          // of the build that is being loaded
-	seen map[string]*effects.Package // by key, for the other builds of the run
+	held []*effects.Package // of the build that is being loaded
+	seen map[string]entry   // by key, for the other builds of the run
+}
+
+// An entry is what a package does, and what is wrong with it.
+type entry struct {
+	Package *effects.Package
+	Faults  load.Faults
 }
 
 // openCache returns the cache of this user, or one that keeps nothing.
@@ -40,8 +47,8 @@ func (c *cache) file(key string) string { return filepath.Join(c.dir, key[:2], k
 
 // get holds what is known of a package. It reports whether there is anything.
 func (c *cache) get(_, key string) bool {
-	if p := c.seen[key]; p != nil { // the loader asks before it visits any package
-		c.hold(key, p)
+	if e, ok := c.seen[key]; ok { // the loader asks before it visits any package
+		c.hold(key, e)
 		return true
 	}
 	if c.dir == "" {
@@ -51,34 +58,38 @@ func (c *cache) get(_, key string) bool {
 	if err != nil {
 		return false
 	}
-	p := &effects.Package{}
-	if err := gob.NewDecoder(bytes.NewReader(text)).Decode(p); err != nil {
+	var e entry
+	if err := gob.NewDecoder(bytes.NewReader(text)).Decode(&e); err != nil || e.Package == nil {
 		return false
 	}
 	now := time.Now()
 	_ = os.Chtimes(c.file(key), now, now) // so that it is not swept
-	c.hold(key, p)
+	c.hold(key, e)
 	return true
 }
 
-func (c *cache) hold(key string, p *effects.Package) {
+// faultsOf returns the faults of a package that is held.
+func (c *cache) faultsOf(key string) load.Faults { return c.seen[key].Faults }
+
+func (c *cache) hold(key string, e entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.seen == nil {
-		c.seen = map[string]*effects.Package{}
+		c.seen = map[string]entry{}
 	}
-	c.held, c.seen[key] = append(c.held, p), p
+	c.held, c.seen[key] = append(c.held, e.Package), e
 }
 
 // put keeps what a package does. That it cannot is no error: a run without a
 // cache is only slower.
-func (c *cache) put(key string, clean bool, p *effects.Package) {
-	c.hold(key, p)
-	if c.dir == "" || !clean { // each run must report the type errors
+func (c *cache) put(key string, faults load.Faults, p *effects.Package) {
+	e := entry{p, faults}
+	c.hold(key, e)
+	if c.dir == "" {
 		return
 	}
 	var text bytes.Buffer
-	if err := gob.NewEncoder(&text).Encode(p); err != nil {
+	if err := gob.NewEncoder(&text).Encode(e); err != nil {
 		return
 	}
 	if err := os.MkdirAll(filepath.Dir(c.file(key)), 0o755); err == nil {

@@ -86,7 +86,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	m := module{o, known, sinks, facts, o.sources()}
 	config := load.Config{
 		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
-		Cached: facts.get, Salt: o.salt(),
+		Cached: facts.get, Faults: facts.faultsOf, Salt: o.salt(),
 	}
 	r, err := m.analyse(ctx, config)
 	if err != nil {
@@ -128,7 +128,7 @@ type module struct {
 func (m module) analyse(ctx context.Context, config load.Config) (Result, error) {
 	o, known := m.options, m.known
 	loaded, err := load.Load(ctx, config, func(p *load.Package) {
-		m.cache.put(p.Key, p.Clean, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
+		m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
 	})
 	packages, testCode := o.withoutTestCode(m.cache.take(), m.sources)
 	if err != nil {

@@ -3,9 +3,12 @@ package load
 import (
 	"errors"
 	"fmt"
+	"go/ast"
 	"go/scanner"
 	"go/token"
 	"go/types"
+	"slices"
+	"strings"
 )
 
 // A Broken package did not type-check whole.
@@ -39,4 +42,45 @@ func (b Broken) String() string {
 		return fmt.Sprintf("%s: only partly analysed: %s (and %d more)", b.Path, b.First, b.More)
 	}
 	return fmt.Sprintf("%s: only partly analysed: %s", b.Path, b.First)
+}
+
+// Faults are what is wrong with an own package, as data that a cache can keep.
+type Faults struct {
+	First   scanner.Error
+	Errors  int
+	Missing []Missing
+}
+
+// faults returns the errors of a checked package, and where it imports what is missing.
+func (k *checker) faults(u *unit, fset *token.FileSet, files []*ast.File, errs []error) (f Faults) {
+	if !u.own || len(errs) == 0 {
+		return f
+	}
+	if errs = slices.DeleteFunc(slices.Clone(errs), follows); len(errs) > 0 {
+		f.First.Pos, f.First.Msg = Broken{First: errs[0]}.At()
+		f.Errors = len(errs)
+	}
+	for _, file := range files {
+		for _, spec := range file.Imports {
+			path := strings.Trim(spec.Path.Value, "\"`")
+			if i := k.byPath[path]; i != nil && i.Error != nil && i.DepOnly && len(i.files()) == 0 {
+				f.Missing = append(f.Missing, Missing{path, fset.PositionFor(spec.Path.Pos(), false)})
+			}
+		}
+	}
+	return f
+}
+
+// record adds the faults of a package to the result.
+func (k *checker) record(u *unit, f Faults) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if f.Errors > 0 {
+		k.broken = append(k.broken, Broken{Path: u.ImportPath, Dir: u.Dir, First: scanner.ErrorList{&f.First}, More: f.Errors - 1})
+	}
+	for _, m := range f.Missing {
+		if old, ok := k.missing[m.Path]; !ok || m.At.Filename < old.Filename {
+			k.missing[m.Path] = m.At
+		}
+	}
 }

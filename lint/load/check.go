@@ -83,14 +83,16 @@ func (k *checker) check(u *unit) {
 		u.types = types.Unsafe
 		return
 	case len(u.GoFiles)+len(u.CgoFiles) == 0:
-		k.absent(u)
+		if u.Error != nil && !u.DepOnly { // else a missing import, or a folder of test files alone
+			k.note(u, []error{errors.New(u.Error.Err)})
+		}
 		return
 	}
 	fset := token.NewFileSet()
 	var errs []error
 	files := k.parse(fset, u, &errs)
 	if len(files) == 0 {
-		k.note(u, errs, true)
+		k.note(u, errs)
 		return
 	}
 	whole := u.own && !u.cached
@@ -113,12 +115,10 @@ func (k *checker) check(u *unit) {
 	if !whole {
 		return
 	}
-	k.note(u, slices.DeleteFunc(slices.Clone(errs), follows), false)
-	if len(errs) > 0 {
-		k.locate(fset, files)
-	}
+	faults := k.faults(u, fset, files, errs)
+	k.record(u, faults)
 	k.visit(&Package{Path: u.ImportPath, Dir: u.Dir, Fset: fset, Files: files, Types: u.types, Info: info, Matched: !u.DepOnly, Own: k.isOwn,
-		Key: u.key, Clean: len(errs) == 0})
+		Key: u.key, Clean: len(errs) == 0, Faults: faults})
 }
 
 func (k *checker) isOwn(path string) bool {
@@ -198,43 +198,14 @@ func (c Config) read(name string) ([]byte, error) {
 	return os.ReadFile(name)
 }
 
-// absent notes a package without files: an import that is not there, or a
-// folder of test files alone.
-func (k *checker) absent(u *unit) {
-	if u.Error == nil {
-		return
-	}
-	if !u.DepOnly {
-		k.note(u, []error{errors.New(u.Error.Err)}, true)
-		return
-	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.missing[u.ImportPath] = token.Position{}
-}
-
-// locate notes where an own package imports what is missing.
-func (k *checker) locate(fset *token.FileSet, files []*ast.File) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	for _, f := range files {
-		for _, spec := range f.Imports {
-			path := strings.Trim(spec.Path.Value, "\"`")
-			at := fset.PositionFor(spec.Path.Pos(), false)
-			if old, ok := k.missing[path]; ok && (old.Filename == "" || at.Filename < old.Filename) {
-				k.missing[path] = at
-			}
-		}
-	}
-}
-
-func (k *checker) note(u *unit, errs []error, whole bool) {
+// note records a package of which nothing could be analysed.
+func (k *checker) note(u *unit, errs []error) {
 	if len(errs) == 0 || !u.own {
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.broken = append(k.broken, Broken{Path: u.ImportPath, Dir: u.Dir, First: errs[0], More: len(errs) - 1, Whole: whole})
+	k.broken = append(k.broken, Broken{Path: u.ImportPath, Dir: u.Dir, First: errs[0], More: len(errs) - 1, Whole: true})
 }
 
 func (k *checker) result() Result {
@@ -245,9 +216,7 @@ func (k *checker) result() Result {
 		}
 	}
 	for path, at := range k.missing {
-		if at.Filename != "" {
-			r.Missing = append(r.Missing, Missing{path, at})
-		}
+		r.Missing = append(r.Missing, Missing{path, at})
 	}
 	slices.Sort(r.Packages)
 	slices.SortFunc(r.Missing, func(a, b Missing) int { return cmp.Compare(a.Path, b.Path) })

@@ -29,7 +29,7 @@ func (k *checker) addKeys() {
 			fmt.Fprintln(both, u.Module.Path, u.Module.Version)
 		}
 		for _, i := range k.imports(u) {
-			fmt.Fprintln(both, i.shown)
+			fmt.Fprintln(both, i.shown, i.Error != nil)
 		}
 		u.key, u.shown = hex.EncodeToString(whole.Sum(nil)), hex.EncodeToString(shown.Sum(nil))
 	}
@@ -84,6 +84,9 @@ func (k *checker) findNeeded() {
 	for _, u := range k.units {
 		if u.own && k.config.Cached != nil {
 			u.cached = k.config.Cached(u.ImportPath, u.key)
+		}
+		if u.cached && k.config.Faults != nil {
+			k.record(u, k.config.Faults(u.key))
 		}
 	}
 	for _, u := range slices.Backward(k.units) { // those that import come after

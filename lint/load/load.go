@@ -28,6 +28,8 @@ type Config struct {
 	// on, and for Salt.
 	Cached func(path, key string) bool
 	Salt   string
+	// Faults returns [Package.Faults] of a package that is cached. It may be nil.
+	Faults func(key string) Faults
 }
 
 // A Package is one package of the repository, type-checked as far as possible.
@@ -41,6 +43,7 @@ type Package struct {
 	Matched bool   // it matches a pattern; else the matching ones import it
 	Key     string // see [Config.Cached]
 	Clean   bool   // it type-checks
+	Faults  Faults
 	// Own reports whether a package that it imports, directly or not, is the
 	// repository's own.
 	Own func(path string) bool

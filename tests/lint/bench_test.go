@@ -17,8 +17,8 @@ import (
 const benched = "sklinkert+go-ddd,thangchung+go-coffeeshop,absmach+supermq,openmeterio+openmeter"
 
 // TestCorpusBench sets evctl lint against go vet and staticcheck in one run: cold
-// with the build cache warm, warm, and with one file touched. It asserts nothing:
-// the machine decides.
+// with the build cache warm, warm, with one file touched, and warm with a package that
+// does not type-check. It asserts nothing: the machine decides.
 func TestCorpusBench(t *testing.T) {
 	checkouts := os.Getenv("EVCTL_LINT_CORPUS")
 	if checkouts == "" {

@@ -53,7 +53,8 @@ func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 	compareWarm(t, bin, module, compare)
 }
 
-// compareWarm runs evctl lint again, unchanged and with one file touched.
+// compareWarm runs evctl lint again: unchanged, with one file touched, and beside go vet
+// while that file does not type-check.
 func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 	env := []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}
 	if _, err := lint(bin, module, ".", env); err != nil {
@@ -76,6 +77,18 @@ func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 	}
 	if r, err := lint(bin, module, ".", env); err == nil {
 		compare("evctl lint, one touched", r.cost)
+	}
+	if err := os.WriteFile(file, append(text, "\nvar _ int = `broken`\n"...), 0o644); err != nil {
+		t.Error(err)
+		return
+	}
+	for _, warm := range []bool{false, true} {
+		if c, _, _, err := run(module, nil, "go", "vet", "./..."); err == nil && warm {
+			compare("go vet, warm, broken", c)
+		}
+		if r, err := lint(bin, module, ".", env); err == nil && warm {
+			compare("evctl lint, warm, broken", r.cost)
+		}
 	}
 }
 
