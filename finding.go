@@ -61,6 +61,11 @@ type Finding struct {
 	// FormerIDs are other fingerprints that the same fact had, in an earlier release or version.
 	// Exceptions and baseline entries with one of them match too.
 	FormerIDs []string `json:"-"`
+	// FormerPaths are other paths that the same fact had. Exceptions with one of them match too.
+	FormerPaths []string `json:"-"`
+	// Site is the fingerprint of one call, where ID or FormerIDs may stand for all calls of a
+	// function. The baseline stores it, and the base branch's findings are matched by it.
+	Site string `json:"-"`
 
 	Exempt    string          `json:"-"` // id of the exception that the code itself names for it
 	Exception *ExceptionState `json:"exception,omitempty"`

@@ -2,6 +2,8 @@ package ci
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -103,4 +105,26 @@ func brokenBy(f evctl.Finding) []int {
 		return append(slices.Clip(f.Breaks), f.Old.Version)
 	}
 	return f.Breaks
+}
+
+// traceCalls takes the earlier forms from each call that the change adds to a function: what was
+// recorded for the whole function covers only the calls that the base branch has.
+func (r *run) traceCalls(ctx context.Context, s *sides, found []evctl.Finding) error {
+	calls := slices.DeleteFunc(slices.Clone(found), func(f evctl.Finding) bool { return f.Site == "" })
+	recorded := r.waivers.file != nil || exists(r.scope.current, r.config.BaselineFile())
+	changed := slices.ContainsFunc(slices.Collect(maps.Keys(r.scope.changed)), isGo)
+	if len(calls) == 0 || !recorded || !changed || r.scope.tip == "" {
+		return nil
+	}
+	old, err := r.baseFindings(ctx, s, r.scope.published, calls)
+	if err != nil {
+		return fmt.Errorf("check the base branch for the calls that are known: %w", err)
+	}
+	index := newFindingIndex(old)
+	for i, f := range found {
+		if f.Site != "" && len(index.byKey[f.Site]) == 0 {
+			found[i].FormerIDs, found[i].FormerPaths = nil, nil
+		}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -39,7 +40,7 @@ func newFindingIndex(findings []evctl.Finding) findingIndex {
 // identities returns the fingerprint and, for a break, its place in the published
 // version, which stays when the change moves the element.
 func identities(f evctl.Finding) []string {
-	keys := []string{f.ID()}
+	keys := []string{cmp.Or(f.Site, f.ID())}
 	if f.Old != nil && f.Old.Path != "" {
 		f.Path = fmt.Sprint("@", f.Old.Version, f.Old.Path)
 		keys = append(keys, f.ID())

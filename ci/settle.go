@@ -21,6 +21,9 @@ func (r *run) waive(ctx context.Context, s *sides, found []evctl.Finding) ([]evc
 	if err := r.traceBreaks(ctx, s, found); err != nil {
 		return nil, err
 	}
+	if err := r.traceCalls(ctx, s, found); err != nil {
+		return nil, err
+	}
 	found = r.except(found)
 	r.recallExpired(found)
 	if err := r.dropReused(ctx, s, found); err != nil {

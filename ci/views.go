@@ -90,7 +90,7 @@ func (r *run) unreportedViews(result contracts.Result) (found []evctl.Finding) {
 			}
 			v.Views = ""
 			if f, ok := v.Finding(); ok {
-				f.Remedy, f.Related, f.FormerIDs = viewed.Remedy, viewed.Related, []string{v.Repeats}
+				f.Remedy, f.Related, f.FormerIDs = viewed.Remedy, viewed.Related, append([]string{v.Repeats, viewed.Site}, viewed.FormerIDs...)
 				if found = append(found, f); blinds(viewed) { // one finding stands for all clauses
 					found[len(found)-1].Message += "; --skip lint leaves the Go code out"
 					r.coverage.pinned[f.ID()] = true

@@ -10,6 +10,7 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -135,7 +136,7 @@ func (f *File) Mark(findings []evctl.Finding) {
 	}
 }
 
-func fingerprints(f evctl.Finding) []string { return append([]string{f.ID()}, f.FormerIDs...) }
+func fingerprints(f evctl.Finding) []string { return append([]string{f.ID(), f.Site}, f.FormerIDs...) }
 
 // First returns the first baseline of a repository: every finding that is not
 // waived, but for those of the families parse/ and exception/, without which
@@ -147,7 +148,7 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 		if f.Waived() || family == "parse" || family == "exception" {
 			continue
 		}
-		entries = append(entries, Entry{f.ID(), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly)})
+		entries = append(entries, Entry{cmp.Or(f.Site, f.ID()), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly)})
 	}
 	return newFile(entries)
 }

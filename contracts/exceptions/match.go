@@ -41,6 +41,12 @@ func targetsOf(f *evctl.Finding) []target {
 	for _, id := range f.FormerIDs {
 		targets = append(targets, target{rule: f.Rule, fingerprint: id})
 	}
+	if f.Site != "" {
+		targets = append(targets, target{rule: f.Rule, fingerprint: f.Site})
+	}
+	for _, path := range f.FormerPaths {
+		targets = append(targets, target{f.Rule, "", f.Subject, path}, target{f.Rule, "", "", path})
+	}
 	return targets
 }
 

@@ -81,13 +81,16 @@ func precedes(a, b *Effect) bool {
 	return Together(a, b) && (a.Site == b.Site || b.Site.Turn.Has(a.Site.Index))
 }
 
-// isEager reports whether a publish follows a committed transaction that stored
-// an event in an outbox. The relay then delivers what the publish loses.
-func (f *Func) isEager(publish *Effect) bool {
-	return !publish.InTx && !publish.Site.InTx && slices.ContainsFunc(f.siteEffects(catalog.Outbox), func(e *Effect) bool {
+// eagerRow returns the outbox row that a transaction committed before a publish, or
+// nil. A relay then delivers what the publish loses.
+func (f *Func) eagerRow(publish *Effect) *Effect {
+	for _, e := range f.siteEffects(catalog.Outbox) {
 		stores := e.Verb != sqltext.Update && e.Verb != sqltext.Delete
-		return stores && e.InTx && Together(e, publish) && (e.Site == publish.Site || publish.Site.Before.Has(e.Site.Index))
-	})
+		if stores && e.InTx && !publish.InTx && !publish.Site.InTx && Together(e, publish) && (e.Site == publish.Site || publish.Site.Before.Has(e.Site.Index)) {
+			return e
+		}
+	}
+	return nil
 }
 
 // inOtherWorker reports whether two effects of a function are separated by a
@@ -101,43 +104,3 @@ func inOtherWorker(a, b *Effect) bool {
 
 // inWorker reports whether a worker loop of the function or a callee has the effect.
 func (e *Effect) inWorker() bool { return e.worker || e.Site.Notes[note.Worker] != "" }
-
-// actsAsRelay reports whether a function that is named like a relay behaves like
-// one: it handles stored rows, and does not insert them before it publishes.
-func (f *Func) actsAsRelay() bool {
-	rows := false
-	publishes := f.siteEffects(catalog.Publish)
-	for _, s := range f.Sites {
-		rows = rows || s.isUnresolved() && isStoreName(s.Iface.Name)
-		for _, e := range s.Effects {
-			writes := e.IsWrite() || e.Kind == catalog.Outbox
-			if writes && e.Verb == sqltext.Insert && !e.Ignore && !isGuard(e.Table) && slices.ContainsFunc(publishes, func(p *Effect) bool { return !p.Told && precedes(e, p) }) {
-				return false
-			}
-			rows = rows || writes || e.Kind == catalog.Read || e.Kind == catalog.Publish && e.inWorker()
-		}
-	}
-	return rows
-}
-
-// drainsOutbox reports whether a function publishes after it reads or claims the
-// rows of an outbox, and writes no state before.
-func (f *Func) drainsOutbox() bool {
-	return every(f.siteEffects(catalog.Publish), func(publish *Effect) bool {
-		reads := false
-		for _, s := range f.Sites {
-			for _, e := range s.Effects {
-				switch {
-				case !precedes(e, publish):
-				case e.IsWrite() || e.Kind == catalog.Outbox && e.Verb == sqltext.Insert:
-					return false
-				case e.Kind == catalog.Read:
-					reads = reads || isOutbox(e.Table) || e.Table == "" && isOutbox(lastName(e.At().In.Key))
-				case e.Kind == catalog.Outbox:
-					reads = reads || e.Verb == sqltext.Update || e.Verb == sqltext.Delete
-				}
-			}
-		}
-		return reads
-	})
-}

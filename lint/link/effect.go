@@ -55,6 +55,7 @@ type Effect struct {
 	Told       bool    // already reported: this publish is part of a Meet, here or in the callee
 
 	dispatch dispatch
+	named    bool        // only a name makes this write one of an outbox or a cache
 	perUse   bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
 	worker   bool        // it happens in a worker loop of a callee
 	handler  *handlerKey // set while the key of a handler map is a parameter
@@ -171,7 +172,7 @@ type class struct {
 	arg, callee, sql                   int  // indexes of arguments and parameters
 	calleeOf, handler                  string
 	method                             *Func // of its dispatch
-	worker                             bool
+	worker, named                      bool
 }
 
 func (e *Effect) class() class {
@@ -179,7 +180,7 @@ func (e *Effect) class() class {
 		kind: e.Kind, verb: e.Verb, how: e.How, confidence: e.Confidence,
 		told: e.Told, apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
 		guard: isGuard(e.Table), onTx: e.Tx.Tx, arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of,
-		method: e.dispatch.method, worker: e.worker,
+		method: e.dispatch.method, worker: e.worker, named: e.named,
 	}
 	if e.handler != nil {
 		c.handler = strings.Join(e.handler.keys, " ")

@@ -173,7 +173,7 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			e.Sink = "a send on a channel"
 		}
 		if kind == catalog.Query {
-			e.classify(p.text(s), s.Notes["read"] != "")
+			e.classify(statement(s), s.Notes["read"] != "")
 		}
 		if e.Table == "" {
 			e.Table = cmp.Or(s.Notes[note.Rows], p.table(s))
@@ -185,10 +185,10 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			e.Kind = sms
 		}
 		if e.IsWrite() && p.outboxByName(s, e) {
-			e.Kind = catalog.Outbox
+			e.Kind, e.named = catalog.Outbox, true
 		}
 		if e.IsWrite() && p.isCache(s, e) {
-			e.Kind = catalog.CacheWrite
+			e.Kind, e.named = catalog.CacheWrite, true
 		}
 		if s.Shape {
 			e.Confidence = Medium
@@ -251,7 +251,7 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 			e.Kind = catalog.Query
 			e.classify(p.translate(inner.SQL, s, t), inner.Kind == catalog.Read)
 			if e.IsWrite() && isOutbox(e.Table) {
-				e.Kind = catalog.Outbox
+				e.Kind, e.named = catalog.Outbox, true
 			}
 		}
 		if e.IsWrite() && p.standsForPublish(s, t) {

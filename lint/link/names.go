@@ -24,9 +24,9 @@ func sinkName(function string) string {
 	return last
 }
 
-// text returns the SQL text of a query at a site: the argument, what a builder
+// statement returns the SQL text of a query at a site: the argument, what a builder
 // makes of it, or what the statement was prepared with.
-func (p *Program) text(s *Site) effects.Value {
+func statement(s *Site) effects.Value {
 	v, ok := s.Roles[catalog.SQL]
 	if !ok {
 		v = s.Recv
@@ -93,11 +93,11 @@ func isOutbox(name string) bool {
 	return strings.Contains(name, "outbox") || strings.Contains(name, "transactionalmessage")
 }
 
-// isCache reports whether a write only refreshes what can be computed again, by
+// isCache reports whether a write may only refresh what can be computed again, by
 // the name of its table or of the type that does it.
 func (p *Program) isCache(s *Site, e *Effect) bool {
 	recv := s.In.Recv[strings.LastIndexByte(s.In.Recv, '.')+1:]
-	return strings.Contains(strings.ToLower(e.Table), "cache") || strings.HasSuffix(recv, "Cache")
+	return isNamed(e.Table, "cache", "cached") || strings.HasSuffix(recv, "Cache")
 }
 
 // outboxByName reports whether a write is one of an outbox: by its table, or
@@ -241,13 +241,24 @@ func (f *Func) does(kind catalog.Effect) bool {
 	return slices.ContainsFunc(f.Effects, func(e *Effect) bool { return e.Kind == kind })
 }
 
-// isGuard reports whether a table remembers what was dealt with, or how much:
-// a write of it is no state that an event tells of.
+// isGuard reports whether a table is named for remembering what was dealt with, or how much.
 func isGuard(table string) bool {
-	table = strings.ReplaceAll(table, "_", "")
-	for _, word := range []string{"inbox", "idempoten", "dedup", "processedmessage", "processedevent", "ratelimit", "throttl", "quota"} {
-		if strings.Contains(table, word) {
-			return true
+	return isNamed(table, "inbox", "idempotency", "idempotent", "dedup", "dedupe", "deduplication", "processedmessage", "processedevent",
+		"ratelimit", "ratelimiter", "throttle", "quota")
+}
+
+// isNamed reports whether a table's name has one of the terms as whole words, or its plural.
+// The name of a model has no separators, so a noun for its rows may follow the term.
+func isNamed(table string, terms ...string) bool {
+	words := strings.FieldsFunc(table, func(r rune) bool { return r < 'a' || r > 'z' })
+	for i := range words {
+		for _, name := range []string{words[i], strings.Join(words[i:min(i+2, len(words))], "")} {
+			for _, term := range terms {
+				rest, ok := strings.CutPrefix(name, term)
+				if ok && slices.Contains([]string{"", "key", "record", "entry", "message", "event", "model"}, strings.TrimSuffix(rest, "s")) {
+					return true
+				}
+			}
 		}
 	}
 	return false

@@ -37,6 +37,8 @@ type Program struct {
 	outboxes   map[string]bool             // tables that a relay empties
 	slots      slots
 	meets      []Meet
+	verdicts   []verdict       // of the publishes that are no meets
+	drained    map[string]bool // tables that a relay takes rows from
 	origins    *origins
 	sealed     bool // all nodes are known
 }
@@ -81,6 +83,7 @@ type Site struct {
 	// began, or will commit.
 	InTx bool
 
+	failed     Set                // the sites whose failure leads to its Arms
 	candidates []Target           // the targets before narrowing
 	given      map[*Func]presence // the methods that the receiver is given; nil if unknown
 	indirect   indirect
@@ -113,6 +116,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 		declared: map[string]*effects.Func{}, types: map[string]*effects.Type{}, interfaces: map[string]*effects.Interface{},
 		into: map[string][]effects.Flow{}, byMethod: map[string][]*effects.Type{}, nodes: map[string]*Func{},
 		resolved: map[string][]implementer{}, answers: map[string][]implementation{}, decorators: map[string][]string{}, outboxes: outboxes,
+		drained: map[string]bool{},
 	}
 	for _, pkg := range packages {
 		p.add(pkg)

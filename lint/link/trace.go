@@ -43,6 +43,7 @@ func (s *state) join(t state) {
 type tracer struct {
 	f      *Func
 	arms   []int // error paths, by number
+	failed []int // the sites whose failure leads to them
 	number int
 	exits  *state
 	leaves *state
@@ -109,7 +110,9 @@ func (t *tracer) branch(arms []effects.Arm, s state) state {
 			t.number++
 			t.arms = append(t.arms, t.number)
 		}
+		t.failed = append(t.failed, arm.Failed...)
 		out.join(t.run(arm.Steps, in))
+		t.failed = t.failed[:len(t.failed)-len(arm.Failed)]
 		if arm.Error {
 			t.arms = t.arms[:len(t.arms)-1]
 		}
@@ -141,6 +144,9 @@ func (t *tracer) visit(s *Site, now *state) {
 	s.Turn.union(now.turn)
 	if s.Arms == nil {
 		s.Arms = slices.Clone(t.arms)
+	}
+	for _, site := range t.failed {
+		s.failed.add(site)
 	}
 	begins, commits, rolls := s.transaction()
 	checkpoint := s.sharedStep(catalog.Commit)

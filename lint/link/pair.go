@@ -1,0 +1,197 @@
+package link
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// A grade ranks verdicts. The highest among the writes of a function is that of the publish.
+type grade int
+
+const (
+	unrelated grade = iota // no write stands beside the publish
+	separate               // safe, because the two do not happen together
+	safe
+	relayed // safe if a relay drains the table of the write
+	undecided
+	unsafe
+)
+
+// A verdict is what holds for a publish and one write.
+type verdict struct {
+	grade
+	write, publish *Effect
+	reason, remedy string
+}
+
+const (
+	useOutbox     = "insert the event into an outbox in the transaction of the write; if the two may disagree, file an exception"
+	declareOutbox = "if a relay elsewhere drains the table, declare the function that writes it with //evctl:outbox (docs/guides/sinks.md)"
+)
+
+// answer completes a verdict that is not unsafe.
+func (v verdict) answer(drained map[string]bool) Answer {
+	if v.grade == relayed && !drained[v.write.Table] && v.write.named {
+		v.grade, v.reason, v.remedy = undecided, "only a name says that "+v.write.describe()+" goes to an outbox, and no relay drains it", declareOutbox
+	}
+	f := v.publish.Site.In
+	return Answer{Question: PublishQuestion, Position: v.publish.Site.Pos, Subject: f.Subject(), Safe: v.grade != undecided,
+		Reason: fmt.Sprintf("%s publishes (%s); %s", f.Name, v.publish.Path(), v.reason), Remedy: v.remedy}
+}
+
+func (e *Effect) describe() string { return fmt.Sprintf("the write of %s (%s)", e.Object(), e.Path()) }
+
+// writes returns the effects at the sites of a function that change a store.
+func (f *Func) writes() (out []*Effect) {
+	for _, s := range f.Sites {
+		for _, e := range s.Effects {
+			if e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.CacheWrite || e.Kind == Queue {
+				out = append(out, e)
+			}
+		}
+	}
+	return out
+}
+
+// A pairing judges one publish of a function.
+type pairing struct {
+	*Func
+	publish *Effect
+	eager   *Effect // the outbox row that was committed before
+	relay   bool    // the function seems to be a relay
+}
+
+// judge returns the worst verdict, with the surest write.
+func (p pairing) judge() (worst verdict) {
+	for _, e := range p.writes() {
+		if v := p.beside(e); v.grade > worst.grade || v.grade == unsafe && e.Confidence > worst.write.Confidence {
+			worst = v
+		}
+	}
+	publish := p.publish
+	inTx := publish.Site.InTx || publish.InTx && (publish.Next == nil || !publish.Next.InTx)
+	if inTx && publish.How != effects.Later && !publish.Apart && !p.relay && worst.grade != unsafe { // a hook runs after the commit
+		if v := p.inTransaction(); v.grade > worst.grade {
+			worst = v
+		}
+	}
+	worst.publish = publish
+	return worst
+}
+
+// inTransaction judges a publish in a transaction without a write that is unsafe beside it.
+func (p pairing) inTransaction() verdict {
+	begins := slices.Concat(p.siteEffects(catalog.Begin), p.siteEffects(catalog.RunTx))
+	switch {
+	case every(begins, (*Effect).isReadOnly):
+		return verdict{grade: safe, reason: "the transaction is read-only"}
+	case len(begins) > 0 && !p.givenTx && !slices.ContainsFunc(begins, (*Effect).isShared) && p.does(catalog.Read) &&
+		!slices.ContainsFunc(p.writes(), func(e *Effect) bool { return e.InTx && (e.Kind != catalog.CacheWrite || e.named) }):
+		return verdict{grade: undecided, reason: "the open transaction reads, and no write was found in it", remedy: "begin the transaction as read-only"}
+	}
+	return verdict{grade: unsafe}
+}
+
+// isReadOnly reports whether the options of a transaction forbid writes. ReadOnly is
+// the only flag of the options of database/sql, and pgx has a constant.
+func (e *Effect) isReadOnly() bool {
+	return slices.ContainsFunc(e.At().Args, func(options effects.Value) bool {
+		return options.Kind == effects.Local && slices.ContainsFunc(options.Parts, func(v effects.Value) bool {
+			return v.Kind == effects.Const && len(v.Parts) == 0 && (v.Text == "true" || v.Text == "read only")
+		})
+	})
+}
+
+// beside judges the publish and one write: by where they stand, then by what is written.
+func (p pairing) beside(e *Effect) verdict {
+	say := func(g grade, format string) verdict {
+		v := verdict{grade: g, write: e, reason: fmt.Sprintf(format, e.describe())}
+		if g == undecided {
+			v.remedy = useOutbox
+		}
+		return v
+	}
+	path := pathOf(e, p.publish)
+	switch {
+	case e.Site == p.publish.Site && e.Arg == p.publish.Arg:
+		return verdict{} // the callee has both
+	case path == exclusive:
+		return say(separate, "no run has both the publish and a success of %s")
+	case p.apart(e, p.publish):
+		return say(separate, "%s and the publish are in different consumers or loops that run until shutdown")
+	case e.Kind == Queue:
+		return say(separate, "%s is the message, in another implementation of a publisher")
+	case e.Kind == catalog.CacheWrite && !e.named:
+		return say(separate, "%s goes to a store that the catalogue lists as a cache")
+	case e.Kind == catalog.Outbox:
+		return say(relayed, "%s goes to an outbox, from which a relay delivers the event")
+	case p.eager != nil && e.InTx:
+		v := say(relayed, "%s is committed with an outbox row, from which a relay delivers the event")
+		v.write = p.eager
+		return v
+	case p.relay && p.progress(e, p.publish) != "":
+		return verdict{grade: safe, write: e, reason: p.progress(e, p.publish)}
+	case p.relay:
+		return say(undecided, "the function looks like a relay, but nothing shows that %s only records its progress")
+	case p.eager != nil && e.Verb != sqltext.Insert && precedes(p.publish, e) && (e.Table == "" || isNamed(e.Table, "event", "message")):
+		return say(undecided, "%s may mark the outbox row, or change other state")
+	case e.Kind == catalog.CacheWrite:
+		return say(undecided, "only a name says that %s goes to a cache")
+	case isGuard(e.Table):
+		return say(undecided, "only a name says that %s records a duplicate or a limit, and no state")
+	case path == onFailure:
+		return say(undecided, "%s and the publish both happen if another call fails")
+	}
+	return verdict{grade: unsafe, write: e}
+}
+
+// A path says how two effects of a function can happen in one run.
+type path int
+
+const (
+	exclusive path = iota
+	onFailure      // one of them handles a failure
+	common
+)
+
+// pathOf returns the path of two effects. A branch on an error that goes on to the other
+// effect, as in find-or-create, is common unless it follows a failed write or publish.
+func pathOf(a, b *Effect) path {
+	if Together(a, b) {
+		return common
+	}
+	first, second := a.Site, b.Site
+	if !second.Turn.Has(first.Index) {
+		first, second = second, first
+	}
+	switch {
+	case !second.Turn.Has(first.Index) || second.rollsBack(first):
+		return exclusive
+	case len(second.Arms) >= len(first.Arms) || !slices.Equal(second.Arms, first.Arms[:len(second.Arms)]):
+		return onFailure
+	case slices.ContainsFunc(first.failures(), func(e *Effect) bool { return e.IsWrite() || e.Kind == catalog.Publish }):
+		return onFailure
+	}
+	return common
+}
+
+// failures returns the effects of the calls whose failure leads to the site.
+func (s *Site) failures() (out []*Effect) {
+	for _, other := range s.In.Sites {
+		if s.failed.Has(other.Index) {
+			out = append(out, other.Effects...)
+		}
+	}
+	return out
+}
+
+// rollsBack reports whether the site follows the end of an earlier site's transaction,
+// and no commit that succeeded.
+func (s *Site) rollsBack(earlier *Site) bool {
+	return earlier.InTx && !s.InTx && !slices.ContainsFunc(earlier.Effects, func(e *Effect) bool { return e.Kind == catalog.Publish }) &&
+		!slices.ContainsFunc(s.In.siteEffects(catalog.Commit), func(e *Effect) bool { return s.Turn.Has(e.Site.Index) })
+}
