@@ -118,6 +118,7 @@ func (p *Program) flowSite(s *Site) {
 	if s.isUnresolved() && isPublishName(methodName(s.Method)) && isBrokerName(s.Iface.Name, "") {
 		add(&Effect{Kind: catalog.Publish, Sink: s.called(), Func: s.called(), Arg: -1, Confidence: Low})
 	}
+	p.fromUnfollowed(s, add)
 	p.fromIndirect(s, add)
 	if s.Called.Kind == effects.Param {
 		add(&Effect{Kind: Call, Callee: s.Called, Arg: -1, Retried: p.retriesAt(s), Confidence: High})

@@ -35,7 +35,7 @@ func (p *Program) Meets() []Meet { return p.meets }
 
 // meet judges the publishes of a function whose callees were looked at.
 func (p *Program) meet(f *Func) {
-	publishes := f.siteEffects(catalog.Publish)
+	publishes := slices.Concat(f.siteEffects(catalog.Publish), f.siteEffects(mayPublish))
 	if f.Library || len(publishes) == 0 {
 		return
 	}
@@ -55,7 +55,7 @@ func (p *Program) meet(f *Func) {
 		} else if v.grade != unrelated {
 			p.verdicts = append(p.verdicts, v)
 		}
-		publish.Told = v.grade == unsafe || pair.relay || pair.eager != nil
+		publish.Told = v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.relay || pair.eager != nil
 	}
 }
 

@@ -30,6 +30,7 @@ type verdict struct {
 
 const (
 	useOutbox     = "insert the event into an outbox in the transaction of the write; if the two may disagree, file an exception"
+	declareCall   = "declare what the call does with a sink or a directive (docs/guides/sinks.md)"
 	declareOutbox = "if a relay elsewhere drains the table, declare the function that writes it with //evctl:outbox (docs/guides/sinks.md)"
 )
 
@@ -38,18 +39,27 @@ func (v verdict) answer(drained map[string]bool) Answer {
 	if v.grade == relayed && !drained[v.write.Table] && v.write.named {
 		v.grade, v.reason, v.remedy = undecided, "only a name says that "+v.write.describe()+" goes to an outbox, and no relay drains it", declareOutbox
 	}
-	f := v.publish.Site.In
+	f, does := v.publish.Site.In, "publishes"
+	if v.publish.Kind == mayPublish {
+		does = "may publish"
+	}
 	return Answer{Question: PublishQuestion, Position: v.publish.Site.Pos, Subject: f.Subject(), Safe: v.grade != undecided,
-		Reason: fmt.Sprintf("%s publishes (%s); %s", f.Name, v.publish.Path(), v.reason), Remedy: v.remedy}
+		Reason: fmt.Sprintf("%s %s (%s); %s", f.Name, does, v.publish.Path(), v.reason), Remedy: v.remedy}
 }
 
-func (e *Effect) describe() string { return fmt.Sprintf("the write of %s (%s)", e.Object(), e.Path()) }
+// describe names a write in a reason.
+func (e *Effect) describe() string {
+	if e.Kind == mayWrite {
+		return fmt.Sprintf("a call that may write (%s)", e.Path())
+	}
+	return fmt.Sprintf("the write of %s (%s)", e.Object(), e.Path())
+}
 
-// writes returns the effects at the sites of a function that change a store.
+// writes returns the effects at the sites of a function that change a store, or may.
 func (f *Func) writes() (out []*Effect) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
-			if e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.CacheWrite || e.Kind == Queue {
+			if e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.CacheWrite || e.Kind == Queue || e.Kind == mayWrite {
 				out = append(out, e)
 			}
 		}
@@ -79,6 +89,13 @@ func (p pairing) judge() (worst verdict) {
 			worst = v
 		}
 	}
+	switch {
+	case publish.Kind != mayPublish:
+	case worst.grade >= undecided && worst.write != nil:
+		worst.grade, worst.reason, worst.remedy = undecided, publish.Func+", and stands beside "+worst.write.describe(), declareCall
+	default:
+		return verdict{}
+	}
 	worst.publish = publish
 	return worst
 }
@@ -89,11 +106,11 @@ func (p pairing) inTransaction() verdict {
 	switch {
 	case every(begins, (*Effect).isReadOnly):
 		return verdict{grade: safe, reason: "the transaction is read-only"}
-	case len(begins) > 0 && !p.givenTx && !slices.ContainsFunc(begins, (*Effect).isShared) && p.does(catalog.Read) &&
-		!slices.ContainsFunc(p.writes(), func(e *Effect) bool { return e.InTx && (e.Kind != catalog.CacheWrite || e.named) }):
-		return verdict{grade: undecided, reason: "the open transaction reads, and no write was found in it", remedy: "begin the transaction as read-only"}
+	case len(begins) == 0 || p.givenTx || slices.ContainsFunc(begins, (*Effect).isShared), // others write in it
+		slices.ContainsFunc(p.Effects, func(e *Effect) bool { return e.InTx && (e.IsWrite() || e.Kind == catalog.Outbox || e.named) }):
+		return verdict{grade: unsafe}
 	}
-	return verdict{grade: unsafe}
+	return verdict{grade: undecided, reason: "a transaction is open, in which no write was found", remedy: "begin the transaction as read-only, or publish through an outbox"}
 }
 
 // isReadOnly reports whether the options of a transaction forbid writes. ReadOnly is
@@ -119,6 +136,8 @@ func (p pairing) beside(e *Effect) verdict {
 	switch {
 	case e.Site == p.publish.Site && e.Arg == p.publish.Arg:
 		return verdict{} // the callee has both
+	case e.Kind == mayWrite && p.publish.Kind == mayPublish && e.Sink == p.publish.Sink:
+		return verdict{} // one unknown function, called twice
 	case path == exclusive:
 		return say(separate, "no run has both the publish and a success of %s")
 	case p.apart(e, p.publish):
@@ -133,6 +152,8 @@ func (p pairing) beside(e *Effect) verdict {
 		v := say(relayed, "%s is committed with an outbox row, from which a relay delivers the event")
 		v.write = p.eager
 		return v
+	case e.Kind == mayWrite:
+		return verdict{grade: undecided, write: e, reason: fmt.Sprintf("%s may write beside it: %s", e.Path(), e.Func), remedy: declareCall}
 	case p.relay && p.progress(e, p.publish) != "":
 		return verdict{grade: safe, write: e, reason: p.progress(e, p.publish)}
 	case p.relay:

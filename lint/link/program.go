@@ -24,23 +24,24 @@ type Program struct {
 	// Answers are what linking and the rules have found safe or left undecided, in no order.
 	Answers []Answer
 
-	declared   map[string]*effects.Func
-	types      map[string]*effects.Type
-	interfaces map[string]*effects.Interface
-	into       map[string][]effects.Flow // by what it is put into
-	byMethod   map[string][]*effects.Type
-	nodes      map[string]*Func
-	work       []*Func
-	resolved   map[string][]implementer
-	answers    map[string][]implementation // by interface and method
-	decorators map[string][]string         // by interface and method: the types that hand the call on
-	outboxes   map[string]bool             // tables that a relay empties
-	slots      slots
-	meets      []Meet
-	verdicts   []verdict       // of the publishes that are no meets
-	drained    map[string]bool // tables that a relay takes rows from
-	origins    *origins
-	sealed     bool // all nodes are known
+	declared      map[string]*effects.Func
+	types         map[string]*effects.Type
+	interfaces    map[string]*effects.Interface
+	into          map[string][]effects.Flow // by what it is put into
+	byMethod      map[string][]*effects.Type
+	nodes         map[string]*Func
+	work          []*Func
+	resolved      map[string][]implementer
+	answers       map[string][]implementation // by interface and method
+	decorators    map[string][]string         // by interface and method: the types that hand the call on
+	outboxes      map[string]bool             // tables that a relay empties
+	ownInterfaces map[string]bool             // those that the repository declares
+	slots         slots
+	meets         []Meet
+	verdicts      []verdict       // of the publishes that are no meets
+	drained       map[string]bool // tables that a relay takes rows from
+	origins       *origins
+	sealed        bool // all nodes are known
 }
 
 // A Func is one function of the program.
@@ -116,7 +117,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 		declared: map[string]*effects.Func{}, types: map[string]*effects.Type{}, interfaces: map[string]*effects.Interface{},
 		into: map[string][]effects.Flow{}, byMethod: map[string][]*effects.Type{}, nodes: map[string]*Func{},
 		resolved: map[string][]implementer{}, answers: map[string][]implementation{}, decorators: map[string][]string{}, outboxes: outboxes,
-		drained: map[string]bool{},
+		drained: map[string]bool{}, ownInterfaces: map[string]bool{},
 	}
 	for _, pkg := range packages {
 		p.add(pkg)
@@ -148,6 +149,9 @@ func (p *Program) add(pkg *effects.Package) {
 		p.types[t.Name] = t
 	}
 	for _, i := range pkg.Interfaces {
+		if i.Name[:max(strings.LastIndexByte(i.Name, '.'), 0)] == pkg.Path {
+			p.ownInterfaces[i.Name] = true
+		}
 		if p.interfaces[i.Name] == nil || len(i.Directives) > 0 {
 			p.interfaces[i.Name] = i
 		}

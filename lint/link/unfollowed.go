@@ -4,10 +4,39 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
+
+// The effects of calls whose outcome is not known. Func holds the reason. Beside a
+// write or a publish, they make a pair undecided.
+const (
+	mayPublish catalog.Effect = "may-publish"
+	mayWrite   catalog.Effect = "may-write"
+)
+
+// fromUnfollowed adds what a call may do that leads nowhere: what its name says or, for
+// a command to an interface of the repository that nothing implements, both.
+func (p *Program) fromUnfollowed(s *Site, add func(*Effect)) {
+	may := func(kind catalog.Effect, name string) {
+		add(&Effect{Kind: kind, Sink: name, Func: "it was not followed", Arg: -1})
+	}
+	holder, name := s.named()
+	open := s.isUnresolved() && len(p.into[holder]) == 0 && p.ownInterfaces[holder]
+	switch {
+	case s.unfollowed() != "":
+		may(mayPublish, s.unfollowed())
+	case isWriteName(name) && (open || isStoreName(holder)):
+		may(mayWrite, sinkName(holder+"."+name))
+	case open && strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0:
+		may(mayWrite, s.called())
+		if !isStoreName(holder) {
+			may(mayPublish, s.called())
+		}
+	}
+}
 
 // unfollowed returns the name of what a site calls or sends on, if the name says
 // that it may publish and the site was not resolved.

@@ -21,10 +21,11 @@ For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/ma
 provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.
 
-The finding is reported in the innermost function that reaches both steps, with the call chain to each, through
-interfaces and closures. These cases are not reported: a publish that happens only when the write failed, or the
-reverse; a relay that publishes rows and then marks them; a publish after the commit of an outbox row; unrelated
-worker loops; an SMS; caches and search indexes.
+Each call that publishes has a finding, in the innermost function that reaches both steps, with the call chain to each,
+through interfaces and closures. These cases are safe: a publish that happens only when the write failed, or the
+reverse; a relay that publishes rows and then marks them or saves its position; a publish after the commit of an outbox
+row; unrelated worker loops; an SMS; caches and search indexes. Where only a name suggests such a case, the call is
+` + "`lint/undecided`" + `.
 
 Confidence is *high* if every call is to a concrete function, *medium* if all implementations of an interface have the
 same effect, and *low* if they differ. ` + "`lint.min-confidence`" + ` sets the lowest level reported.`,

@@ -23,7 +23,9 @@ provides the table, the insert and the relay.
 The analysis follows the transaction through parameters, through helpers that run a closure in a transaction, and
 through functions that begin or commit it elsewhere. The finding is reported in the innermost function that has both the
 transaction and the publish. This rule applies if that function begins the transaction, receives it, or is only called
-inside one. If only some callers have a transaction, the finding is ` + "`lint/dual-write`" + `.`,
+inside one. If only some callers have a transaction, the finding is ` + "`lint/dual-write`" + `.
+
+A transaction that is begun as read-only is safe. One in which no write is found is ` + "`lint/undecided`" + `.`,
 }
 
 func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidence)) {
