@@ -98,11 +98,17 @@ func (c *cache) put(key string, faults load.Faults, p *effects.Package) {
 }
 
 // take returns the packages that were got and put since the last call, sorted.
-func (c *cache) take() []*effects.Package {
+func (c *cache) take() (own, dependencies []*effects.Package) {
 	slices.SortFunc(c.held, func(a, b *effects.Package) int { return strings.Compare(a.Path, b.Path) })
-	held := c.held
+	for _, p := range c.held {
+		if p.Dependency {
+			dependencies = append(dependencies, p)
+		} else {
+			own = append(own, p)
+		}
+	}
 	c.held = nil
-	return held
+	return own, dependencies
 }
 
 // maxAge is how long a file stays that nobody asks for.

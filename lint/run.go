@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/cover"
 	lintfacts "github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
@@ -87,6 +88,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	config := load.Config{
 		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
 		Cached: facts.get, Faults: facts.faultsOf, Salt: o.salt(),
+		Acts: known.Changing(), Known: func(path string) bool { _, ok := known.Module(path); return ok },
 	}
 	r, err := m.analyse(ctx, config)
 	if err != nil {
@@ -130,11 +132,12 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	loaded, err := load.Load(ctx, config, func(p *load.Package) {
 		m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
 	})
-	packages, testCode := o.withoutTestCode(m.cache.take(), m.sources)
+	packages, dependencies := m.cache.take()
+	packages, testCode := o.withoutTestCode(packages, m.sources)
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	program := link.Join(packages)
+	program := link.Join(slices.Concat(packages, dependencies))
 	program.Missing = o.unknown(known, loaded.Missing)
 	r := Result{
 		Packages: len(packages), Funcs: len(program.Funcs), Directives: program.Directives, Broken: loaded.Broken, Missing: loaded.Missing,
@@ -240,6 +243,7 @@ func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []
 			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, sure, f.Message)})
 		}
 	}
+	cover.Pair(p)
 	all, checks := rules.All(), rules.Checks()
 	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil} // they report what the others leave
 	for i, check := range checks {

@@ -105,6 +105,24 @@ func (c *Catalog) Acting() map[string]bool {
 	return out
 }
 
+// Changing returns a test for the packages, in any major version, with functions
+// that write, publish or pay.
+func (c *Catalog) Changing() func(path string) bool {
+	packages := map[family]bool{}
+	c.Entries(func(e Entry) bool {
+		if e.Notes["payment"] != "" || slices.ContainsFunc([]Effect{Write, Query, Begin, RunTx, Publish, Outbox}, e.Has) {
+			public, _, _ := strings.Cut(e.Package(), "/internal/")
+			f, _ := split(public + "/")
+			packages[f] = true
+		}
+		return true
+	})
+	return func(path string) bool {
+		f, _ := split(path + "/")
+		return packages[f]
+	}
+}
+
 // acts reports whether what an effect does outlasts the process.
 func (f Effect) acts() bool {
 	switch f {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/load"
 )
 
 // foreign walks a call of a library's function that is not known: it may run
@@ -14,7 +16,11 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 	if f.Name() == "Wait" { // of sync.WaitGroup, errgroup.Group and their like
 		w.site(Site{Pos: w.position(call.Pos()), Effects: []catalog.Effect{catalog.Await}})
 	}
-	w.uncatalogued(f, call)
+	if w.reading(pkgPath(f)) == load.TooLarge {
+		w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{note.Unread: f.Origin().FullName()}})
+	} else {
+		w.uncatalogued(f, call)
+	}
 	w.foreignKey(f, recv, args, call)
 	how, runs := runsArguments(f)
 	for _, v := range args {

@@ -12,6 +12,7 @@ import (
 type Package struct {
 	Path       string
 	Dir        string
+	Dependency bool         `json:",omitempty"` // not of the repository
 	Funcs      []*Func      // declared here, with their literals; and what is known of libraries' methods
 	Types      []*Type      // named types that are no interfaces: of this package, and of libraries where an interface holds them
 	Interfaces []*Interface // that this package declares or calls
@@ -23,19 +24,20 @@ type Package struct {
 
 // A Func is one function or function literal.
 type Func struct {
-	Key       string // as go/types names it, of its generic origin; a literal has the key of the function around it and $1, $2 …
-	Name      string // for people: Task.Create
-	Outer     string // of a literal: the key of the function around it
-	Pos       evctl.Position
-	Generic   int  // type parameters, with those of its receiver
-	Library   bool // stands for a library's function that the catalogue knows
-	Generated bool
-	Params    []Parameter // without the receiver
-	Recv      string      // the receiver's type, without pointer and arguments
-	Body      []Step
-	Sites     []Site
-	Directive []string // //evctl: directives of the declaration, such as publish
-	Returns   []Value  `json:",omitempty"` // what its first result comes from
+	Key        string // as go/types names it, of its generic origin; a literal has the key of the function around it and $1, $2 …
+	Name       string // for people: Task.Create
+	Outer      string // of a literal: the key of the function around it
+	Pos        evctl.Position
+	Generic    int         // type parameters, with those of its receiver
+	Library    bool        // stands for a library's function that the catalogue knows
+	Generated  bool        // by a tool, or in a dependency: its callers answer for it
+	Dependency bool        `json:",omitempty"` // read from the source of a dependency
+	Params     []Parameter // without the receiver
+	Recv       string      // the receiver's type, without pointer and arguments
+	Body       []Step
+	Sites      []Site
+	Directive  []string // //evctl: directives of the declaration, such as publish
+	Returns    []Value  `json:",omitempty"` // what its first result comes from
 
 	Request RequestUse `json:",omitzero"`
 	Wiring  []byte     `json:",omitempty"` // encoded: how a declaration builds routers and handlers
@@ -43,11 +45,14 @@ type Func struct {
 
 // A RequestUse is what a function does with an HTTP request that its sites do not show.
 type RequestUse struct {
+	Takes      bool // a parameter is a request
 	Delegates  bool // it passes the request to a handler that is its parameter or receiver, or to the router's next one
 	Escapes    bool // it gives the request or its headers to code that is not followed
 	KeyLibrary bool // it uses a library that is named for idempotency keys
 	IndexesKey bool // it indexes the headers by a name that may be the key's
 	BindsKey   bool // it binds the headers to a struct with a field for the key
+
+	Gets, Sets []string `json:",omitempty"` // names of the values that it reads from or leaves in the router's context
 }
 
 // A Parameter is one parameter.

@@ -2,6 +2,7 @@ package effects
 
 import (
 	"go/ast"
+	"go/constant"
 	"go/types"
 	"maps"
 	"slices"
@@ -14,6 +15,7 @@ import (
 // noteRequestUse fills the function's Request. Literals that are functions of their own do not count.
 func (w *walker) noteRequestUse(body *ast.BlockStmt) {
 	use := &w.fn.Request
+	use.Takes = slices.ContainsFunc(slices.Collect(w.sig.Params().Variables()), func(p *types.Var) bool { return isRequest(p.Type()) })
 	ast.Inspect(body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncLit:
@@ -26,7 +28,7 @@ func (w *walker) noteRequestUse(body *ast.BlockStmt) {
 			use.Escapes = use.Escapes || w.isRequestHeader(n.X)
 		case *ast.Ident:
 			if f, ok := w.info().Uses[n].(*types.Func); ok && catalog.IsKeyName(pkgPath(f)) {
-				use.KeyLibrary = use.KeyLibrary || !w.Own(pkgPath(f)) && !strings.HasPrefix(pkgPath(f), note.LibraryPackage)
+				use.KeyLibrary = use.KeyLibrary || !w.inRepository(f) && !strings.HasPrefix(pkgPath(f), note.LibraryPackage)
 			}
 		case *ast.CallExpr:
 			w.noteRequestCall(n)
@@ -45,6 +47,9 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 	called := ast.Unparen(call.Fun)
 	f, _ := w.callee(call).(*types.Func)
 	selector, _ := called.(*ast.SelectorExpr)
+	if f != nil && selector != nil && len(call.Args) > 0 && isRequest(w.info().TypeOf(selector.X)) {
+		use.noteValue(f.Name(), w.info().Types[call.Args[0]].Value, len(call.Args))
+	}
 	if f != nil && selector != nil && f.Name() == "ServeHTTP" {
 		f, called = nil, selector.X
 	}
@@ -55,7 +60,7 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 		use.Delegates, use.Escapes = use.Delegates || takes && delegates, use.Escapes || takes && !delegates
 	case f.Name() == "Next" && selector != nil && isRequest(w.info().TypeOf(selector.X)):
 		use.Delegates = true
-	case w.Own(pkgPath(f)):
+	case w.inRepository(f):
 		use.Escapes = use.Escapes || takes && f.Signature().Recv() != nil && isInterface(f.Signature().Recv().Type())
 	case takesAllHeaders(f.Name()), slices.ContainsFunc(call.Args, w.isHeaderBinding):
 		use.Escapes, use.BindsKey = true, use.BindsKey || slices.ContainsFunc(call.Args, w.hasKeyHeader)
@@ -65,6 +70,17 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 	case takes && !isStandard(pkgPath(f)):
 		_, catalogued := w.Catalog.Module(pkgPath(f))
 		use.Escapes = use.Escapes || !catalogued
+	}
+}
+
+// noteValue notes a call of a router's context that reads or sets a value by a constant name.
+func (use *RequestUse) noteValue(method string, name constant.Value, args int) {
+	switch {
+	case name == nil:
+	case args == 2 && (method == "Set" || method == "Locals"):
+		use.Sets = append(use.Sets, name.ExactString())
+	case args == 1 && (strings.HasPrefix(method, "Get") || method == "MustGet" || method == "Locals"):
+		use.Gets = append(use.Gets, name.ExactString())
 	}
 }
 

@@ -45,7 +45,7 @@ func (s sinks) lookup(w *summarizer, f *types.Func, holder types.Type) (catalog.
 	if e, ok := s.catalog.Lookup(f.FullName()); ok {
 		return e, true
 	}
-	if holder == nil || w.Own(pkgPath(f)) {
+	if holder == nil || w.inRepository(f) {
 		return catalog.Entry{}, false
 	}
 	for _, e := range s.interfaces[f.Name()] {

@@ -27,6 +27,8 @@ func Summarize(p *load.Package, c Config) *Package {
 		sinks: index(c.Catalog), imported: map[string]*types.Package{},
 		seen: map[string]bool{}, literals: map[*ast.FuncLit]string{}, results: map[string][]Flow{},
 	}
+	s.Own = func(path string) bool { return c.Own(path) || s.isDependency(path) }
+	s.out.Dependency = s.isDependency(p.Path)
 	s.addImports(p.Types)
 	for _, file := range p.Files {
 		s.file(file)
@@ -34,6 +36,7 @@ func Summarize(p *load.Package, c Config) *Package {
 	s.types()
 	s.named()
 	s.out.Flows = compact(s.out.Flows)
+	s.markDependency()
 	return s.out
 }
 
@@ -103,7 +106,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 	}
 	f := &Func{Key: obj.FullName(), Name: decl.Name.Name, Pos: s.position(decl.Name.Pos()), Generated: generated, Directive: directives(decl.Doc)}
 	sig := obj.Signature()
-	if takesTest(sig) {
+	if takesTest(sig) || s.isDescribed(obj) {
 		return
 	}
 	f.Generic = sig.TypeParams().Len() + sig.RecvTypeParams().Len()
@@ -153,7 +156,7 @@ func (s *summarizer) variables(decl *ast.GenDecl, generated bool) {
 			}
 		}
 		f.Body = *w.steps
-		if len(f.Sites) > 0 {
+		if f.Wiring = w.wireInitial(spec); len(f.Sites)+len(f.Wiring) > 0 {
 			s.out.Funcs = append(s.out.Funcs, f)
 		}
 	}

@@ -82,7 +82,7 @@ func (w *walker) shape(t types.Type) wiring.Shape {
 	case isFunc:
 		return wiring.Callback
 	case n == nil:
-	case !w.Own(pkgPath(n.Obj())) && (isRouter(t) || slices.Contains([]string{"RouterGroup", "IRouter", "IRoutes"}, n.Obj().Name())):
+	case !w.inRepository(n.Obj()) && (isRouter(t) || slices.Contains([]string{"RouterGroup", "IRouter", "IRoutes"}, n.Obj().Name())):
 		return wiring.Router
 	case qualified(n.Obj()) == "net/http.Handler":
 		return wiring.Handler

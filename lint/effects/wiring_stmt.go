@@ -9,6 +9,16 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// wireInitial returns the encoded initial value of a package variable that holds
+// handlers or middleware, as a function without parameters.
+func (w *walker) wireInitial(spec *ast.ValueSpec) []byte {
+	t := w.info().TypeOf(spec.Values[0])
+	if len(spec.Names) > 1 || !carries(t) || !w.isWired(t, 2) && !w.isWired(elem(t), 2) {
+		return nil
+	}
+	return node(wiring.Literal, w.fn.Key, node(wiring.Return, "", (&wirer{walker: w, elements: map[string]string{}}).value(spec.Values[0]))).Encode()
+}
+
 // maybe is a branch that runs the nodes or nothing.
 func maybe(nodes ...wiring.Node) wiring.Node {
 	return node(wiring.Branch, "", wiring.Node{}, node(wiring.Block, "", nodes...), node(wiring.Block, ""))

@@ -56,6 +56,7 @@ type Effect struct {
 
 	dispatch dispatch
 	named    bool        // only a name makes this write one of an outbox or a cache
+	mixed    bool        // a publish that meets a write inside a dependency
 	perUse   bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
 	worker   bool        // it happens in a worker loop of a callee
 	handler  *handlerKey // set while the key of a handler map is a parameter
@@ -72,10 +73,13 @@ func (e *Effect) last() *Effect {
 // At returns the site where the effect happens in the end.
 func (e *Effect) At() *Site { return e.last().Site }
 
-// Chain returns how the function comes to the effect, one place a call.
+// Chain returns how the function comes to the effect, one place for each call in the repository.
 func (e *Effect) Chain() []evctl.Related {
 	var out []evctl.Related
 	for ; e != nil && len(out) < maxChain; e = e.Next {
+		if e.Site.In.Dependency {
+			continue
+		}
 		what := e.Sink
 		if e.Next != nil {
 			what = "calls " + display(e.Next.Site.In)
@@ -120,10 +124,7 @@ func (e *Effect) Through() []*Func {
 
 // display names a function for people, with its package: orders.Repo.Create.
 func display(f *Func) string {
-	pkg := outermost(f.Key)
-	pkg = strings.TrimLeft(pkg, "(*")
-	slash := strings.LastIndexByte(pkg, '/')
-	pkg, _, _ = strings.Cut(pkg[slash+1:], ".")
+	pkg, _, _ := strings.Cut(sinkName(outermost(f.Key)), ".")
 	name := pkg + "." + f.Name
 	if f.Outer != "" {
 		name += " (closure)"

@@ -27,7 +27,7 @@ func (p *Program) flowEffects(groups [][]*Func) {
 			for _, f := range group {
 				changed = p.flowInto(f) || changed
 			}
-			if !changed || len(group) == 1 && !p.callsItself(group[0]) && !group[0].wraps() {
+			if !changed || len(group) == 1 && !p.callsItself(group[0]) && !group[0].Wraps() {
 				break
 			}
 			if round == maxRounds {
@@ -142,6 +142,18 @@ func (p *Program) fromLibrary(s *Site, t Target, add func(*Effect)) {
 	if len(s.Site.Effects) > 0 && !s.Shape {
 		return // the catalogue knows the interface itself
 	}
+	p.own(s.asCallOf(t), func(e *Effect) {
+		most := Medium
+		if t.Concrete {
+			most = High
+		}
+		e.Confidence = min(e.Confidence, most)
+		add(e)
+	})
+}
+
+// asCallOf returns the site as a direct call of a library's method.
+func (s *Site) asCallOf(t Target) *Site {
 	direct := t.Func.Func.Sites[0]
 	direct.Recv, direct.Args = s.Recv, s.Args
 	roles := map[catalog.Role]effects.Value{}
@@ -157,21 +169,21 @@ func (p *Program) fromLibrary(s *Site, t Target, add func(*Effect)) {
 		roles[role] = v
 	}
 	direct.Roles = roles
-	p.own(&Site{Site: &direct, In: s.In, Index: s.Index}, func(e *Effect) {
-		e.Confidence = Medium
-		if t.Concrete {
-			e.Confidence = High
-		}
-		add(e)
-	})
+	return &Site{Site: &direct, In: s.In, Index: s.Index}
 }
 
 // own adds what the catalogue says of the site's callee.
 func (p *Program) own(s *Site, add func(*Effect)) {
 	for _, kind := range s.Site.Effects {
+		if staysInDependency(s, kind) {
+			continue
+		}
 		e := &Effect{Kind: kind, Sink: sinkName(s.Func), Func: s.Func, Arg: -1, Confidence: High, Tx: p.handle(s, s.Roles[catalog.Tx])}
 		if kind == catalog.HandOff {
 			e.Sink = "a send on a channel"
+		}
+		if kind == catalog.CacheWrite {
+			p.classifyCommand(s, e)
 		}
 		if kind == catalog.Query {
 			e.classify(statement(s), s.Notes["read"] != "")

@@ -139,7 +139,7 @@ func (w worker) publishes() []*Effect {
 	})
 }
 
-// wraps reports whether the function is a middleware with known handlers.
-func (f *Func) wraps() bool {
+// Wraps reports whether the function is a middleware that the program itself gives its handlers.
+func (f *Func) Wraps() bool {
 	return slices.ContainsFunc(f.Sites, func(s *Site) bool { return len(s.indirect.wrapped) > 0 })
 }

@@ -17,8 +17,10 @@ type Meet struct {
 	Others  []*Effect // further publishes of the same call
 	InTx    bool      // the publish happens before the transaction commits
 
-	call  string // tells the call from the others of its function
-	group *group
+	call       string // tells the call from the others of its function
+	group      *group
+	middleware *Func          // that publishes, around the function
+	route      evctl.Position // where both are registered, if known
 }
 
 // Confidence says how sure both effects are.
@@ -49,6 +51,11 @@ func (p *Program) meet(f *Func) {
 		}
 		pair := pairing{Func: f, publish: publish, eager: f.eagerRow(publish), relay: relay || f.savesCursor(publish)}
 		v := pair.judge()
+		if f.Dependency { // the publish stays open for the writes of the callers, unless a relay does it
+			publish.mixed = v.grade >= undecided && v.write != nil
+			publish.Told = pair.relay && !publish.mixed
+			continue
+		}
 		if v.grade == unsafe {
 			inTx := (publish.Site.InTx || publish.InTx) && publish.How != effects.Later
 			p.meets = append(p.meets, Meet{Func: f, Write: v.write, Publish: publish, InTx: inTx})
@@ -56,6 +63,7 @@ func (p *Program) meet(f *Func) {
 			p.verdicts = append(p.verdicts, v)
 		}
 		publish.Told = v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.relay || pair.eager != nil
+		publish.mixed = false
 	}
 }
 

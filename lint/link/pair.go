@@ -90,6 +90,8 @@ func (p pairing) judge() (worst verdict) {
 		}
 	}
 	switch {
+	case publish.mixed && worst.grade < undecided && !publish.Apart && !publish.worker:
+		worst = verdict{grade: undecided, reason: "a dependency also writes in this call", remedy: declareCall}
 	case publish.Kind != mayPublish:
 	case worst.grade >= undecided && worst.write != nil:
 		worst.grade, worst.reason, worst.remedy = undecided, publish.Func+", and stands beside "+worst.write.describe(), declareCall

@@ -12,6 +12,8 @@ import (
 // A Program is all packages of a repository, joined.
 type Program struct {
 	Funcs []*Func // sorted by key, then type arguments; a generic function once for each list of them
+	// Dependencies are the functions of dependencies that Funcs reach. Nothing is reported in them.
+	Dependencies []*Func
 	// Publishes and Writes count the sites whose name says so and that lead
 	// nowhere: nobody knows what they do.
 	UnresolvedPublishes, UnresolvedWrites int
@@ -36,6 +38,7 @@ type Program struct {
 	decorators    map[string][]string         // by interface and method: the types that hand the call on
 	outboxes      map[string]bool             // tables that a relay empties
 	ownInterfaces map[string]bool             // those that the repository declares
+	lists         map[listUse][]string        // the keys of Redis lists
 	slots         slots
 	meets         []Meet
 	verdicts      []verdict       // of the publishes that are no meets
@@ -127,13 +130,16 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p.indexSlots()
 	p.roots()
 	p.narrow()
+	p.indexLists()
 	p.markHandlers()
 	groups := p.order()
 	p.sealed = true
 	p.flowEffects(groups)
 	p.contexts()
+	p.separateDependencies()
 	p.countUnresolved()
 	p.settleMeets()
+	p.wrapHandlers()
 	slices.Sort(p.Skipped)
 	p.Skipped = slices.Compact(p.Skipped)
 	return p
@@ -175,12 +181,12 @@ func (p *Program) addMethods() {
 	}
 }
 
-// roots makes a node of each function, and of each list of type arguments that
+// roots makes a node of each function that the repository has or reaches, and of each list of type arguments that
 // some call gives a generic one.
 func (p *Program) roots() {
 	keys := sortedKeys(p.declared)
 	for _, key := range keys {
-		if f := p.declared[key]; f.Generic == 0 && !f.Library {
+		if f := p.declared[key]; f.Generic == 0 && !f.Library && !f.Dependency {
 			p.node(key, nil)
 		}
 	}
@@ -190,7 +196,7 @@ func (p *Program) roots() {
 		seen[n.Key] = true
 	}
 	for _, key := range keys { // generic functions that nobody calls
-		if !seen[key] && !p.declared[key].Library {
+		if !seen[key] && !p.declared[key].Library && !p.declared[key].Dependency {
 			p.node(key, nil)
 		}
 	}

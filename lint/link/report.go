@@ -51,6 +51,13 @@ func (f *Func) About(finding evctl.Finding, about ...*Effect) evctl.Finding {
 func (m Meet) About(finding evctl.Finding) evctl.Finding {
 	finding = m.Func.About(finding, m.Write, m.Publish)
 	finding.Path = m.Publish.Sink
+	if m.route.File != "" {
+		finding.Related = append(finding.Related, evctl.Related{Position: m.route, Message: "the route"})
+	}
+	if m.middleware != nil {
+		finding.Key = "behind " + m.middleware.Subject()
+		return finding
+	}
 	own := finding
 	own.Key = m.call
 	finding.Site = own.ID()

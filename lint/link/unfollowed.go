@@ -2,6 +2,7 @@ package link
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
@@ -17,25 +18,53 @@ const (
 	mayWrite   catalog.Effect = "may-write"
 )
 
-// fromUnfollowed adds what a call may do that leads nowhere: what its name says or, for
-// a command to an interface of the repository that nothing implements, both.
+// fromUnfollowed adds what a call may do that leads nowhere: what its name says or, for code
+// that was not read and a command to an interface of the repository that nothing implements, both.
 func (p *Program) fromUnfollowed(s *Site, add func(*Effect)) {
-	may := func(kind catalog.Effect, name string) {
-		add(&Effect{Kind: kind, Sink: name, Func: "it was not followed", Arg: -1})
+	may := func(name, reason string, kinds ...catalog.Effect) {
+		for _, kind := range kinds {
+			add(&Effect{Kind: kind, Sink: name, Func: reason, Arg: -1})
+		}
 	}
+	const lost = "it was not followed"
 	holder, name := s.named()
 	open := s.isUnresolved() && len(p.into[holder]) == 0 && p.ownInterfaces[holder]
 	switch {
+	case s.Notes[note.Unread] != "":
+		may(sinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
 	case s.unfollowed() != "":
-		may(mayPublish, s.unfollowed())
+		may(s.unfollowed(), lost, mayPublish)
 	case isWriteName(name) && (open || isStoreName(holder)):
-		may(mayWrite, sinkName(holder+"."+name))
+		may(sinkName(holder+"."+name), lost, mayWrite)
 	case open && strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0:
-		may(mayWrite, s.called())
+		may(s.called(), lost, mayWrite)
 		if !isStoreName(holder) {
-			may(mayPublish, s.called())
+			may(s.called(), lost, mayPublish)
 		}
 	}
+	callees := slices.DeleteFunc(slices.Clone(s.Targets), func(t Target) bool { return t.Arg >= 0 })
+	for _, t := range callees {
+		if t.Dependency && slices.Contains(p.Skipped, t.Key) {
+			may(t.Display(), "it exceeds a limit of the analysis", mayPublish, mayWrite)
+		}
+	}
+	if len(s.Site.Effects) == 0 && every(callees, func(t Target) bool { return t.order != s.In.order && t.publishesOnlyByName() }) {
+		may(callees[0].Display(), "it ends in no known broker or store", mayPublish)
+	}
+}
+
+// publishesOnlyByName reports whether a function is named for publishing, and
+// nothing that it leads to explains the name.
+func (f *Func) publishesOnlyByName() bool {
+	name := f.Name[strings.LastIndexByte(f.Name, '.')+1:]
+	if f.Library || f.Outer != "" || !valueflow.Queues(name) && !(f.Dependency && valueflow.Publishes(strings.TrimSuffix(f.Display(), name), name)) {
+		return false
+	}
+	explains := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, Queue, Call, sms, mayPublish}
+	return !slices.ContainsFunc(explains, f.does) && !slices.ContainsFunc(f.Sites, func(s *Site) bool {
+		inProcess := len(s.indirect.funcs()) > 0 || s.Func == "" && s.Iface == nil && len(s.Targets) > 0
+		return inProcess || s.unfollowed() != ""
+	})
 }
 
 // unfollowed returns the name of what a site calls or sends on, if the name says

@@ -36,6 +36,7 @@ type unit struct {
 	*listed
 	order   int // in the list
 	own     bool
+	reading Reading
 	key     string            // of all that its summary depends on
 	shown   string            // of all that those that import it can see
 	sources map[string][]byte // own files
@@ -52,6 +53,7 @@ func newChecker(c Config, packages []*listed, visit func(*Package)) *checker {
 		k.units = append(k.units, u)
 		k.byPath[p.ImportPath] = u
 	}
+	k.findDependencies()
 	k.addKeys()
 	k.findNeeded()
 	return k
@@ -95,7 +97,7 @@ func (k *checker) check(u *unit) {
 		k.note(u, errs)
 		return
 	}
-	whole := u.own && !u.cached
+	whole := u.visited() && !u.cached
 	conf := types.Config{
 		Importer:         importer{k, u},
 		FakeImportC:      true,
@@ -118,7 +120,7 @@ func (k *checker) check(u *unit) {
 	faults := k.faults(u, fset, files, errs)
 	k.record(u, faults)
 	k.visit(&Package{Path: u.ImportPath, Dir: u.Dir, Fset: fset, Files: files, Types: u.types, Info: info, Matched: !u.DepOnly, Own: k.isOwn,
-		Key: u.key, Clean: len(errs) == 0, Faults: faults})
+		Reading: k.reading, Key: u.key, Clean: len(errs) == 0, Faults: faults})
 }
 
 func (k *checker) isOwn(path string) bool {
@@ -137,10 +139,10 @@ func newInfo() *types.Info {
 	}
 }
 
-// parse reads the package's files: own ones whole, others as an outline.
+// parse reads the package's files: those of a visited one whole, others as an outline.
 func (k *checker) parse(fset *token.FileSet, u *unit, errs *[]error) []*ast.File {
 	mode := parser.SkipObjectResolution
-	if u.own {
+	if u.visited() {
 		mode |= parser.ParseComments
 	}
 	var files []*ast.File
@@ -150,7 +152,7 @@ func (k *checker) parse(fset *token.FileSet, u *unit, errs *[]error) []*ast.File
 		if !ok {
 			src, err = k.config.read(name)
 		}
-		if err == nil && (!u.own || u.cached) {
+		if err == nil && (!u.visited() || u.cached) {
 			src = outline(src, "{}")
 		} else if err == nil && isOpaque(src) {
 			src = outline(src, emptyBody)

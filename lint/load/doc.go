@@ -1,6 +1,7 @@
 // Package load type-checks the Go code of a repository from source, without
-// compiling anything: packages of the repository whole, all others without
-// their function bodies. Call [Load].
+// compiling anything: packages of the repository, and dependencies that lead
+// to a library with effects, whole; all others without their function bodies.
+// Call [Load].
 //
 // It asks `go list` which files belong to which package, reads the files
 // itself, and hands each package of the repository to a visitor, dependencies

@@ -19,11 +19,11 @@ func (k *checker) addKeys() {
 	for _, u := range k.units {
 		whole, shown := sha256.New(), sha256.New()
 		both := io.MultiWriter(whole, shown)
-		fmt.Fprintln(both, k.config.Salt, u.ImportPath)
+		fmt.Fprintln(both, k.config.Salt, u.ImportPath, u.reading, len(u.GoFiles))
 		switch {
 		case u.Standard:
 			fmt.Fprintln(both, u.Dir)
-		case u.own || u.Module == nil || u.Module.Version == "" || u.Module.Replace != nil:
+		case u.own || u.Module == nil || u.Module.Version == "" || u.Module.Replace != nil || u.visited() && u.Module.Dir == "": // vendor can be edited
 			k.addFiles(u, whole, shown)
 		default:
 			fmt.Fprintln(both, u.Module.Path, u.Module.Version)
@@ -78,11 +78,11 @@ func (u *unit) files() []string {
 	return out
 }
 
-// findNeeded marks the packages that must be type-checked: own ones that nobody
+// findNeeded marks the packages that must be type-checked: visited ones that nobody
 // knows yet, and all that these import.
 func (k *checker) findNeeded() {
 	for _, u := range k.units {
-		if u.own && k.config.Cached != nil {
+		if u.visited() && k.config.Cached != nil {
 			u.cached = k.config.Cached(u.ImportPath, u.key)
 		}
 		if u.cached && k.config.Faults != nil {
@@ -90,7 +90,7 @@ func (k *checker) findNeeded() {
 		}
 	}
 	for _, u := range slices.Backward(k.units) { // those that import come after
-		u.needed = u.needed || u.own && !u.cached
+		u.needed = u.needed || u.visited() && !u.cached
 		if !u.needed {
 			continue
 		}

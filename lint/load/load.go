@@ -23,7 +23,12 @@ type Config struct {
 	Network    bool              // modules may be downloaded
 	Env        []string          // more of the environment of the go command
 
-	// Cached reports whether somebody knows what an own package does already,
+	// Acts reports whether a package writes, publishes or pays, and Known whether it
+	// belongs to a described library. If both are set, a dependency that is not known
+	// and leads to a package that acts is visited too.
+	Acts, Known func(path string) bool
+
+	// Cached reports whether somebody knows what a package does already,
 	// so that it need not be visited. Its key stands for all that it depends
 	// on, and for Salt.
 	Cached func(path, key string) bool
@@ -32,7 +37,7 @@ type Config struct {
 	Faults func(key string) Faults
 }
 
-// A Package is one package of the repository, type-checked as far as possible.
+// A Package is one package of the repository or a dependency, type-checked as far as possible.
 type Package struct {
 	Path    string
 	Dir     string
@@ -47,6 +52,8 @@ type Package struct {
 	// Own reports whether a package that it imports, directly or not, is the
 	// repository's own.
 	Own func(path string) bool
+	// Reading says how a dependency is read. It may be nil.
+	Reading func(path string) Reading
 }
 
 // A Result says what was loaded, and what was not.

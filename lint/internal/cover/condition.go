@@ -21,7 +21,7 @@ const (
 
 // know returns a constant if the present run uses constants.
 func (m *machine) know(c constant) constant {
-	if m.method == "" || m.lenient && m.probe != nil {
+	if m.method == "" || m.pairs || m.lenient && m.probe != nil {
 		return ""
 	}
 	return c

@@ -3,6 +3,7 @@
 // It runs the wiring of a program on symbolic values: first the setup, from each function that
 // no other calls, then one request for each HTTP method. A middleware counts if the same router
 // object has it on every path, or if it wraps the handler. What is not followed proves nothing.
+// The same run pairs each middleware that publishes with the handlers that it may stand around.
 package cover
 
 import (
@@ -58,6 +59,7 @@ type machine struct {
 	Facts
 	funcs   map[string]*link.Func   // by key
 	code    map[string]*wiring.Node // by key
+	initial map[string]*wiring.Node // the initial values of package variables
 	entries []*wiring.Node
 	sites   map[evctl.Position][]*link.Site
 	proofs  Proofs
@@ -68,6 +70,9 @@ type machine struct {
 	read         bool        // the key was read on every path to here
 	decided      func() bool // the present handler passes no request on without a key
 	dead         bool        // no path leads here
+
+	pairs  bool      // a middleware counts if some path has it, and handlers are collected, not run
+	passed []*object // the collected handlers
 
 	lenient bool      // a doubtful middleware counts
 	probe   *probe    // nil unless one runs
@@ -95,16 +100,15 @@ type Facts struct {
 	Safe    func(*link.Site) bool // a route takes only methods that need no key
 }
 
-// Prove runs a program. The result is nil if the run reaches a limit.
-func Prove(p *link.Program, facts Facts) Proofs {
+func newMachine(funcs []*link.Func, facts Facts) *machine {
 	m := &machine{Facts: facts, funcs: map[string]*link.Func{}, sites: map[evctl.Position][]*link.Site{},
-		code: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
-	mentioned := map[string]bool{}
-	for _, f := range p.Funcs {
+		code: map[string]*wiring.Node{}, initial: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
+	for _, f := range funcs {
 		m.funcs[f.Key] = f
-		if code := wiring.Decode(f.Wiring); code != nil {
+		if code := wiring.Decode(f.Wiring); code != nil && strings.Contains(f.Key, ".var ") {
+			m.initial[f.Key] = code
+		} else if code != nil {
 			m.code[f.Key] = code
-			mention(code, mentioned)
 		}
 		for _, s := range f.Sites {
 			if s.How != effects.Later && (s.Func != "" || s.Iface != nil || s.Called.Kind != effects.Unknown) {
@@ -112,8 +116,17 @@ func Prove(p *link.Program, facts Facts) Proofs {
 			}
 		}
 	}
+	return m
+}
+
+// setUp runs each of the functions that no other calls.
+func (m *machine) setUp(funcs []*link.Func) {
+	mentioned := map[string]bool{}
+	for _, code := range m.code {
+		mention(code, mentioned)
+	}
 	m.open()
-	for _, f := range p.Funcs {
+	for _, f := range funcs {
 		if code := m.code[f.Key]; code != nil && (len(f.Callers) == 0 && !mentioned[f.Key] || slices.ContainsFunc(f.Callers, m.unseen)) {
 			m.start(code)
 		}
@@ -122,6 +135,12 @@ func Prove(p *link.Program, facts Facts) Proofs {
 		m.globals, m.fields = &object{}, map[string][]*cell{}
 		m.perhaps(func() { m.escape(m.invoke(&object{code: m.entries[i]}, nil)) })
 	}
+}
+
+// Prove runs a program. The result is nil if the run reaches a limit.
+func Prove(p *link.Program, facts Facts) Proofs {
+	m := newMachine(p.Funcs, facts)
+	m.setUp(p.Funcs)
 	proofs := m.requests()
 	if m.lenient = slices.Contains(slices.Collect(maps.Values(proofs)), None); m.lenient {
 		for r, proof := range m.requests() {

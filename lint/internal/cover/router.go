@@ -71,7 +71,7 @@ func (m *machine) register(site *link.Site, recv []*object, args []argument) *ob
 		case site.Site.Has(catalog.Route):
 			r.middleware = append(r.middleware, u)
 		case prefixed || !slices.ContainsFunc(args, func(a argument) bool { return a.shape == wiring.Other }): // not Use("/prefix", middleware)
-			if on.born != m.region {
+			if on.born != m.region && !m.pairs {
 				u.in = m.region
 			}
 			on.uses = append(on.uses, u)
@@ -116,6 +116,10 @@ func (m *machine) pass(h *object) {
 
 // serve follows the request into a handler.
 func (m *machine) serve(h *object) {
+	if m.pairs {
+		m.passed = append(m.passed, h)
+		return
+	}
 	if m.reach() {
 		m.dead = true
 		return
@@ -178,7 +182,7 @@ func (m *machine) begin(h *object, run func()) {
 
 // arrive notes that the request has reached its last handler, which is nil if it is not known.
 func (m *machine) arrive(handler *link.Func) {
-	if !m.read {
+	if !m.read && !m.pairs {
 		m.trip.unguarded, m.trip.unread = true, m.trip.unread || handler == nil || !m.Reads(handler)
 	}
 }

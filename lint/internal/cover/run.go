@@ -103,6 +103,8 @@ func (m *machine) evalAll(f *frame, nodes []wiring.Node) []*object {
 		switch v := m.eval(f, &nodes[i]); {
 		case nodes[i].Op != wiring.Spread:
 			values = append(values, v)
+		case m.pairs:
+			values = append(values, alternatives(v)...)
 		case v != nil && v.list:
 			values = append(values, v.items...)
 		case v != nil:
@@ -198,7 +200,7 @@ func (m *machine) place(f *frame, n *wiring.Node) *cell {
 	case wiring.Var:
 		return f.variable(n.Name)
 	case wiring.Global:
-		return m.field(m.globals, n.Name)
+		return m.global(n.Name)
 	case wiring.Field:
 		return m.field(m.eval(f, &n.Kids[0]), n.Name)
 	}

@@ -41,6 +41,9 @@ func Publishes(owner, name string) bool {
 	return startsWith(name, "Send", "Push", "Put", "Post", "Submit", "Fire") && IsMessaging(owner+" "+name)
 }
 
+// Queues reports whether a function's name alone says that it hands a message on.
+func Queues(name string) bool { return startsWith(name, "Publish", "Produce", "Enqueue") }
+
 // IsMessaging reports whether a name is that of a broker, a queue or their messages.
 func IsMessaging(name string) bool {
 	name = strings.ToLower(name)

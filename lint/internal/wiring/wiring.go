@@ -4,6 +4,7 @@ package wiring
 
 import (
 	"encoding/json"
+	"strings"
 
 	"github.com/evctl/evctl"
 )
@@ -93,6 +94,12 @@ func Decode(data []byte) (n *Node) {
 		return nil
 	}
 	return n
+}
+
+// Initial returns the key of the function that yields the initial value of a package variable.
+func Initial(global string) string {
+	dot := strings.LastIndexByte(global, '.')
+	return global[:dot+1] + "var " + global[dot+1:]
 }
 
 // Methods returns the HTTP methods that may need an idempotency key.

@@ -1,0 +1,72 @@
+package load
+
+import (
+	"os"
+	"slices"
+)
+
+// Limits of the source of dependencies that is checked with its function bodies.
+const (
+	maxDependencyBytes   = 1 << 20 // of one package
+	maxDependenciesBytes = 8 << 20 // of all; those nearest to the repository come first
+)
+
+// A Reading says what becomes of the function bodies of a dependency.
+type Reading int
+
+// The readings.
+const (
+	Declarations Reading = iota // the bodies do not matter
+	Bodies                      // the package is visited like an own one
+	TooLarge                    // the bodies matter, and exceed a limit
+)
+
+// findDependencies marks the dependencies whose bodies matter: those that lead to a
+// library with effects, or to a missing package, and that own code reaches through
+// no other kind of package.
+func (k *checker) findDependencies() {
+	if k.config.Acts == nil || k.config.Known == nil {
+		return
+	}
+	leads := map[*unit]bool{}
+	var queue []*unit
+	for _, u := range k.units { // imports come first
+		if u.own {
+			queue = append(queue, u)
+		}
+		leads[u] = !u.own && !u.Standard && slices.ContainsFunc(k.imports(u), func(i *unit) bool {
+			return leads[i] || k.config.Acts(i.ImportPath) || i.Error != nil && len(i.GoFiles) == 0
+		}) && !k.config.Known(u.ImportPath)
+	}
+	left := int64(maxDependenciesBytes)
+	for ; len(queue) > 0; queue = queue[1:] {
+		for _, u := range k.imports(queue[0]) {
+			if !leads[u] || u.reading != Declarations {
+				continue
+			}
+			u.reading = TooLarge
+			if size := u.size(); size <= min(maxDependencyBytes, left) {
+				u.reading, left, queue = Bodies, left-size, append(queue, u)
+			}
+		}
+	}
+}
+
+func (u *unit) size() (bytes int64) {
+	for _, name := range u.files() {
+		if info, err := os.Stat(name); err == nil {
+			bytes += info.Size()
+		}
+	}
+	return bytes
+}
+
+// visited reports whether the package goes to the visitor, unless it is cached.
+func (u *unit) visited() bool { return u.own || u.reading == Bodies }
+
+func (k *checker) reading(path string) Reading {
+	if u := k.byPath[path]; u != nil {
+		return u.reading
+	}
+	return Declarations
+}
