@@ -85,12 +85,16 @@ func precedes(a, b *Effect) bool {
 // nil. A relay then delivers what the publish loses.
 func (f *Func) eagerRow(publish *Effect) *Effect {
 	for _, e := range f.siteEffects(catalog.Outbox) {
-		stores := e.Verb != sqltext.Update && e.Verb != sqltext.Delete
-		if stores && e.InTx && !publish.InTx && !publish.Site.InTx && Together(e, publish) && (e.Site == publish.Site || publish.Site.Before.Has(e.Site.Index)) {
+		if e.commitsRow() && !publish.InTx && !publish.Site.InTx && Together(e, publish) && (e.Site == publish.Site || publish.Site.Before.Has(e.Site.Index)) {
 			return e
 		}
 	}
 	return nil
+}
+
+// commitsRow reports whether an effect adds an outbox row in a transaction.
+func (e *Effect) commitsRow() bool {
+	return e.Kind == catalog.Outbox && e.InTx && e.Verb != sqltext.Update && e.Verb != sqltext.Delete
 }
 
 // inOtherWorker reports whether two effects of a function are separated by a

@@ -54,12 +54,13 @@ type Effect struct {
 	Apart      bool    // it happens in a goroutine that fetches messages, and not in what starts that
 	Told       bool    // already reported: this publish is part of a Meet, here or in the callee
 
-	dispatch dispatch
-	named    bool        // only a name makes this write one of an outbox or a cache
-	mixed    bool        // a publish that meets a write inside a dependency
-	perUse   bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
-	worker   bool        // it happens in a worker loop of a callee
-	handler  *handlerKey // set while the key of a handler map is a parameter
+	dispatch  dispatch
+	named     bool        // only a name makes this write one of an outbox or a cache
+	mixed     bool        // a publish that meets a write inside a dependency
+	relayLike bool        // a publish of a function that seems to be a relay, without a proof
+	perUse    bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
+	worker    bool        // it happens in a worker loop of a callee
+	handler   *handlerKey // set while the key of a handler map is a parameter
 }
 
 // Sink site and function of an effect: where it happens in the end.

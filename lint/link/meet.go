@@ -37,11 +37,12 @@ func (p *Program) Meets() []Meet { return p.meets }
 
 // meet judges the publishes of a function whose callees were looked at.
 func (p *Program) meet(f *Func) {
-	publishes := slices.Concat(f.siteEffects(catalog.Publish), f.siteEffects(mayPublish))
+	publishes := f.publishes()
 	if f.Library || len(publishes) == 0 {
 		return
 	}
-	for _, table := range f.drains(publishes) {
+	drains := f.drains(publishes)
+	for _, table := range drains {
 		p.drained[table] = true
 	}
 	relay := f.isRelay()
@@ -49,11 +50,12 @@ func (p *Program) meet(f *Func) {
 		if publish.Told {
 			continue
 		}
-		pair := pairing{Func: f, publish: publish, eager: f.eagerRow(publish), relay: relay || f.savesCursor(publish)}
+		pair := pairing{Func: f, publish: publish, eager: f.eagerRow(publish), relay: relay || publish.relayLike || f.savesCursor(publish)}
 		v := pair.judge()
+		publish.relayLike = pair.relay
 		if f.Dependency { // the publish stays open for the writes of the callers, unless a relay does it
 			publish.mixed = v.grade >= undecided && v.write != nil
-			publish.Told = pair.relay && !publish.mixed
+			publish.Told = pair.relay && len(drains) > 0
 			continue
 		}
 		if v.grade == unsafe {
@@ -62,8 +64,9 @@ func (p *Program) meet(f *Func) {
 		} else if v.grade != unrelated {
 			p.verdicts = append(p.verdicts, v)
 		}
-		publish.Told = v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.relay || pair.eager != nil
 		publish.mixed = false
+		publish.Told = v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.eager != nil ||
+			pair.relay && (v.grade >= safe || len(drains) > 0)
 	}
 }
 

@@ -4,42 +4,63 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 )
 
-// Announces returns what a function publishes that could tell of another function's
+// Announces returns what a function publishes, or may, that could tell of another function's
 // write: not on an error path, and not as a callee's answer to a write of its own.
 func (f *Func) Announces() []*Effect {
-	return slices.DeleteFunc(f.siteEffects(catalog.Publish), func(e *Effect) bool {
-		return e.Apart || len(e.Site.Arms) > 0 || e.Next != nil && e.Next.Told
+	return slices.DeleteFunc(f.publishes(), func(e *Effect) bool {
+		return e.Apart || e.Site.path() == onFailure || e.Next != nil && e.Next.Told
 	})
 }
 
-// Changes returns the surest write of state that a handler does when nothing fails, or nil.
-func (f *Func) Changes() (write *Effect) {
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			if e.IsWrite() && !isGuard(e.Table) && !e.Apart && len(s.Arms) == 0 && (write == nil || e.Confidence > write.Confidence) {
-				write = e
-			}
-		}
+// path says whether a site handles a failure, or the function goes on from it.
+func (s *Site) path() path {
+	goesOn := func(next *Site) bool {
+		return len(next.Arms) == 0 && next.How != effects.Deferred && next.Turn.Has(s.Index)
 	}
-	return write
+	if len(s.Arms) == 0 || slices.ContainsFunc(s.In.Sites, goesOn) && !s.followsFailedEffect() {
+		return common
+	}
+	return onFailure
 }
 
-// Wrap records that a middleware stands around the handler of a route. What the one
-// publishes meets what the other writes, in the handler, so that each has its own meet.
-func (p *Program) Wrap(middleware, handler *Func, route evctl.Position) {
-	write, publishes := handler.Changes(), middleware.Announces()
-	if write == nil || len(publishes) == 0 || handler.Dependency || slices.ContainsFunc(p.meets, func(m Meet) bool {
+// Wrap records that a middleware stands around the handler of a route. What the one publishes
+// meets what the other writes, in the handler, so that each has its own answer. With a doubt,
+// which says why the middleware may publish nothing here, the pair is undecided at worst.
+func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt string) {
+	publishes := middleware.Announces()
+	if len(publishes) == 0 || handler.Dependency || slices.ContainsFunc(p.meets, func(m Meet) bool {
 		return m.Func == handler && m.middleware == middleware || m.Func == middleware && m.Write != nil && m.Write.Next != nil && m.Write.Next.Site.In == handler
 	}) {
 		return
 	}
 	inner := slices.MaxFunc(publishes, func(a, b *Effect) int { return int(a.Confidence - b.Confidence) })
 	publish := *inner
-	publish.Site, publish.Next, publish.Confidence = write.Site, inner, min(inner.Confidence, Medium)
-	p.meets = append(p.meets, Meet{Func: handler, Write: write, Publish: &publish, middleware: middleware, route: route})
+	publish.Next, publish.Confidence = inner, min(inner.Confidence, Medium)
+	pair := pairing{Func: handler, publish: &publish}
+	writes := slices.DeleteFunc(handler.writes(), func(e *Effect) bool { return e.Apart })
+	if i := slices.IndexFunc(writes, (*Effect).commitsRow); i >= 0 {
+		pair.eager = writes[i]
+	}
+	var v verdict
+	for _, e := range writes {
+		publish.Site = e.Site
+		v = v.or(pair.written(e, e.Site.path()))
+	}
+	if v.write == nil {
+		return
+	}
+	publish.Site = v.write.Site
+	if v.grade == unsafe && doubt != "" {
+		v = v.write.say(undecided, "the middleware may not announce %s: "+doubt)
+	}
+	if v = pair.complete(v); v.grade == unsafe {
+		p.meets = append(p.meets, Meet{Func: handler, Write: v.write, Publish: &publish, middleware: middleware, route: route})
+	} else if v.grade != unrelated {
+		p.Answers = append(p.Answers, v.answer(p.drained))
+	}
 }
 
 // wrapHandlers pairs the middleware that the repository's own code applies.
@@ -48,7 +69,7 @@ func (p *Program) wrapHandlers() {
 		for _, s := range f.Sites {
 			for _, handler := range s.indirect.wrapped {
 				if handler != f && !handler.Wraps() {
-					p.Wrap(f, handler, evctl.Position{})
+					p.Wrap(f, handler, evctl.Position{}, "")
 				}
 			}
 		}

@@ -34,6 +34,23 @@ const (
 	declareOutbox = "if a relay elsewhere drains the table, declare the function that writes it with //evctl:outbox (docs/guides/sinks.md)"
 )
 
+// or returns the worse of two verdicts or, if both are unsafe, the one with the surer write.
+func (v verdict) or(other verdict) verdict {
+	if other.grade > v.grade || other.grade == unsafe && other.write.Confidence > v.write.Confidence {
+		return other
+	}
+	return v
+}
+
+// say returns a verdict on a write. The format has a verb for the write.
+func (e *Effect) say(g grade, format string) verdict {
+	v := verdict{grade: g, write: e, reason: fmt.Sprintf(format, e.describe())}
+	if g == undecided {
+		v.remedy = useOutbox
+	}
+	return v
+}
+
 // answer completes a verdict that is not unsafe.
 func (v verdict) answer(drained map[string]bool) Answer {
 	if v.grade == relayed && !drained[v.write.Table] && v.write.named {
@@ -55,6 +72,11 @@ func (e *Effect) describe() string {
 	return fmt.Sprintf("the write of %s (%s)", e.Object(), e.Path())
 }
 
+// publishes returns the effects at the sites of a function that publish, or may.
+func (f *Func) publishes() []*Effect {
+	return slices.Concat(f.siteEffects(catalog.Publish), f.siteEffects(mayPublish))
+}
+
 // writes returns the effects at the sites of a function that change a store, or may.
 func (f *Func) writes() (out []*Effect) {
 	for _, s := range f.Sites {
@@ -72,15 +94,13 @@ type pairing struct {
 	*Func
 	publish *Effect
 	eager   *Effect // the outbox row that was committed before
-	relay   bool    // the function seems to be a relay
+	relay   bool    // the function or a callee seems to be a relay
 }
 
 // judge returns the worst verdict, with the surest write.
 func (p pairing) judge() (worst verdict) {
 	for _, e := range p.writes() {
-		if v := p.beside(e); v.grade > worst.grade || v.grade == unsafe && e.Confidence > worst.write.Confidence {
-			worst = v
-		}
+		worst = worst.or(p.beside(e))
 	}
 	publish := p.publish
 	inTx := publish.Site.InTx || publish.InTx && (publish.Next == nil || !publish.Next.InTx)
@@ -89,6 +109,12 @@ func (p pairing) judge() (worst verdict) {
 			worst = v
 		}
 	}
+	return p.complete(worst)
+}
+
+// complete adds to the worst verdict what is known of the publish itself.
+func (p pairing) complete(worst verdict) verdict {
+	publish := p.publish
 	switch {
 	case publish.mixed && worst.grade < undecided && !publish.Apart && !publish.worker:
 		worst = verdict{grade: undecided, reason: "a dependency also writes in this call", remedy: declareCall}
@@ -125,15 +151,8 @@ func (e *Effect) isReadOnly() bool {
 	})
 }
 
-// beside judges the publish and one write: by where they stand, then by what is written.
+// beside judges the publish and one write, first by where they stand.
 func (p pairing) beside(e *Effect) verdict {
-	say := func(g grade, format string) verdict {
-		v := verdict{grade: g, write: e, reason: fmt.Sprintf(format, e.describe())}
-		if g == undecided {
-			v.remedy = useOutbox
-		}
-		return v
-	}
 	path := pathOf(e, p.publish)
 	switch {
 	case e.Site == p.publish.Site && e.Arg == p.publish.Arg:
@@ -141,17 +160,24 @@ func (p pairing) beside(e *Effect) verdict {
 	case e.Kind == mayWrite && p.publish.Kind == mayPublish && e.Sink == p.publish.Sink:
 		return verdict{} // one unknown function, called twice
 	case path == exclusive:
-		return say(separate, "no run has both the publish and a success of %s")
+		return e.say(separate, "no run has both the publish and a success of %s")
 	case p.apart(e, p.publish):
-		return say(separate, "%s and the publish are in different consumers or loops that run until shutdown")
+		return e.say(separate, "%s and the publish are in different consumers or loops that run until shutdown")
+	}
+	return p.written(e, path)
+}
+
+// written judges a write that happens with the publish.
+func (p pairing) written(e *Effect, path path) verdict {
+	switch {
 	case e.Kind == Queue:
-		return say(separate, "%s is the message, in another implementation of a publisher")
+		return e.say(separate, "%s is the message, in another implementation of a publisher")
 	case e.Kind == catalog.CacheWrite && !e.named:
-		return say(separate, "%s goes to a store that the catalogue lists as a cache")
+		return e.say(separate, "%s goes to a store that the catalogue lists as a cache")
 	case e.Kind == catalog.Outbox:
-		return say(relayed, "%s goes to an outbox, from which a relay delivers the event")
+		return e.say(relayed, "%s goes to an outbox, from which a relay delivers the event")
 	case p.eager != nil && e.InTx:
-		v := say(relayed, "%s is committed with an outbox row, from which a relay delivers the event")
+		v := e.say(relayed, "%s is committed with an outbox row, from which a relay delivers the event")
 		v.write = p.eager
 		return v
 	case e.Kind == mayWrite:
@@ -159,15 +185,15 @@ func (p pairing) beside(e *Effect) verdict {
 	case p.relay && p.progress(e, p.publish) != "":
 		return verdict{grade: safe, write: e, reason: p.progress(e, p.publish)}
 	case p.relay:
-		return say(undecided, "the function looks like a relay, but nothing shows that %s only records its progress")
+		return e.say(undecided, "the code looks like a relay, but nothing shows that %s only records its progress")
 	case p.eager != nil && e.Verb != sqltext.Insert && precedes(p.publish, e) && (e.Table == "" || isNamed(e.Table, "event", "message")):
-		return say(undecided, "%s may mark the outbox row, or change other state")
+		return e.say(undecided, "%s may mark the outbox row, or change other state")
 	case e.Kind == catalog.CacheWrite:
-		return say(undecided, "only a name says that %s goes to a cache")
+		return e.say(undecided, "only a name says that %s goes to a cache")
 	case isGuard(e.Table):
-		return say(undecided, "only a name says that %s records a duplicate or a limit, and no state")
+		return e.say(undecided, "only a name says that %s records a duplicate or a limit, and no state")
 	case path == onFailure:
-		return say(undecided, "%s and the publish both happen if another call fails")
+		return e.say(undecided, "%s and the publish both happen if another call fails")
 	}
 	return verdict{grade: unsafe, write: e}
 }
@@ -196,20 +222,17 @@ func pathOf(a, b *Effect) path {
 		return exclusive
 	case len(second.Arms) >= len(first.Arms) || !slices.Equal(second.Arms, first.Arms[:len(second.Arms)]):
 		return onFailure
-	case slices.ContainsFunc(first.failures(), func(e *Effect) bool { return e.IsWrite() || e.Kind == catalog.Publish }):
+	case first.followsFailedEffect():
 		return onFailure
 	}
 	return common
 }
 
-// failures returns the effects of the calls whose failure leads to the site.
-func (s *Site) failures() (out []*Effect) {
-	for _, other := range s.In.Sites {
-		if s.failed.Has(other.Index) {
-			out = append(out, other.Effects...)
-		}
-	}
-	return out
+// followsFailedEffect reports whether the failure of a write or a publish leads to the site.
+func (s *Site) followsFailedEffect() bool {
+	return slices.ContainsFunc(s.In.Sites, func(other *Site) bool {
+		return s.failed.Has(other.Index) && slices.ContainsFunc(other.Effects, func(e *Effect) bool { return e.IsWrite() || e.Kind == catalog.Publish })
+	})
 }
 
 // rollsBack reports whether the site follows the end of an earlier site's transaction,

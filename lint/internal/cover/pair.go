@@ -45,9 +45,9 @@ func Pair(p *link.Program) {
 // settle gives the pairs to the program. If some handlers leave values for a middleware,
 // the middleware may publish nothing for the others.
 func settle(p *link.Program, pairs []pair, complete bool) {
-	undecided := func(at evctl.Position, in, middleware *link.Func, reason string) {
-		p.Answers = append(p.Answers, link.Answer{Question: link.PublishQuestion, Position: at, Subject: in.Subject(),
-			Reason: fmt.Sprintf("the middleware %s publishes, and %s", middleware.Display(), reason),
+	undecided := func(at evctl.Position, middleware *link.Func, reason string) {
+		p.Answers = append(p.Answers, link.Answer{Question: link.PublishQuestion, Position: at, Subject: middleware.Subject(),
+			Reason: fmt.Sprintf("the middleware %s may publish, and %s", middleware.Display(), reason),
 			Remedy: "insert the event into an outbox in the handler's transaction, or register the middleware only where it publishes"})
 	}
 	placed, informed, informs := map[*link.Func]bool{}, map[*link.Func]bool{}, map[pair]bool{}
@@ -58,16 +58,16 @@ func settle(p *link.Program, pairs []pair, complete bool) {
 	for _, x := range pairs {
 		switch {
 		case x.handler == nil:
-			undecided(x.route, x.middleware, x.middleware, "the handler of this route is not known")
+			undecided(x.route, x.middleware, "the handler of this route is not known")
 		case informs[x] || !informed[x.middleware]:
-			p.Wrap(x.middleware, x.handler, x.route)
-		case x.handler.Changes() != nil && !x.handler.Dependency:
-			undecided(x.handler.Changes().Site.Pos, x.handler, x.middleware, x.handler.Name+" writes, but sets none of the values that the middleware reads")
+			p.Wrap(x.middleware, x.handler, x.route, "")
+		default:
+			p.Wrap(x.middleware, x.handler, x.route, "the handler sets none of the values that the middleware reads")
 		}
 	}
 	for _, f := range p.Funcs {
 		if announces(f) && f.Request.Delegates && !placed[f] && !f.Wraps() {
-			undecided(f.Announces()[0].Site.Pos, f, f, "its routes are not known")
+			undecided(f.Announces()[0].Site.Pos, f, "its routes are not known")
 		}
 	}
 }
