@@ -91,6 +91,9 @@ func move(ctx context.Context, source, target client, o Options) error {
 		escape.Linef(o.Out, "%s", line)
 	}
 	counts := fmt.Sprintf("subjects: %d, versions: %d, copied now: %d", want.subjects, len(want.versions), copied)
+	if want.unsure {
+		counts += "; not every id counter is known"
+	}
 	switch failing := len(want.lost) + len(changed); {
 	case err != nil:
 		return err
@@ -206,7 +209,7 @@ func conflicts(want, have *snapshot) (found []string) {
 
 // differences lists what the target lacks. It may have more than the source.
 func differences(want, have *snapshot) []string {
-	found := conflicts(want, have)
+	found := append(conflicts(want, have), lowCounters(want, have)...)
 	for _, k := range want.keys() {
 		if had := have.versions[k]; had == nil {
 			found = append(found, fmt.Sprintf("%s is missing", k))

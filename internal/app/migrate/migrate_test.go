@@ -35,7 +35,7 @@ func send(h http.Handler, request string) (int, string) {
 func must(t *testing.T, h http.Handler, requests ...string) {
 	t.Helper()
 	for _, request := range requests {
-		if status, body := send(h, request); status != http.StatusOK {
+		if status, body := send(h, request); status >= http.StatusMultipleChoices {
 			t.Fatalf("%s: %d %s", request, status, body)
 		}
 	}

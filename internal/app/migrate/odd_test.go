@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -15,12 +16,13 @@ func TestUnknownHighestIDLeavesAMargin(t *testing.T) {
 		next    int
 	}{
 		{map[string]string{"GET /subjects/c/versions/1": "500"}, 4},
-		{map[string]string{"GET /schemas/ids/1": "200 {}"}, 4},
+		{map[string]string{"GET /schemas/ids/1": "200 {}"}, 4 + idMargin},
 		{map[string]string{"GET /schemas/ids/1": "200 {}", "GET /subjects/c/versions/1": "500"}, 3 + idMargin},
 		{map[string]string{"GET /schemas/ids/1": "422"}, 4 + idMargin},
 		{map[string]string{"GET /schemas/ids/2": "500", "GET /subjects/c/versions/1": `200 {"id": 2, "version": 1, "schema": "\"float\""}`}, 4},
 	} {
 		target := open(t, t.TempDir())
+		test.answers["GET /counters"] = "404"
 		for range 2 {
 			if out, err := run(t, altered(source, test.answers), target); err != nil || strings.Contains(out, "highest id is unknown") != (test.next > idMargin) {
 				t.Errorf("%v: %s%v", test.answers, out, err)
@@ -95,5 +97,43 @@ func TestAReservedIDTakesItsSchemaLater(t *testing.T) {
 	}
 	if _, answer := send(target, "GET /schemas/ids/2"); !strings.Contains(answer, "long") {
 		t.Errorf("id 2 is %s", answer)
+	}
+}
+
+// purged leaves a context without versions, whose counter is 1.
+func purged(context string) []string {
+	subject := ":." + context + ":a"
+	return []string{register(subject, `"int"`, ""), "DELETE /subjects/" + subject, "DELETE /subjects/" + subject + "?permanent=true"}
+}
+
+func TestCountersWithoutVersions(t *testing.T) {
+	requests := slices.Concat([]string{register("a", `"int"`, "")}, purged("empty"), purged("gone"), []string{"DELETE /contexts/.gone"})
+	for _, test := range []struct {
+		request, answer string
+		next            map[string]int // by prefix
+		note            string
+	}{
+		{"GET /", "", map[string]int{"": 2, ":.empty:": 2, ":.gone:": 2, ":.new:": 1}, ""},
+		{`PUT /counters {".__GLOBAL": 5000}`, "", map[string]int{"": 5001, ":.empty:": 5001, ":.new:": 5001}, ""},
+		{`PUT /counters {".__GLOBAL": 2000000000}`, "", map[string]int{"": 2000000001, ":.new:": 2000000001}, ""},
+		{"GET /", "404", map[string]int{"": 2, ":.empty:": 1 + idMargin}, ":.empty:: the highest id is unknown"},
+		{"GET /", "403", map[string]int{"": 2, ":.empty:": 1 + idMargin}, "the id counters are not copied"},
+	} {
+		var source http.Handler = open(t, t.TempDir(), append(slices.Clone(requests), test.request)...)
+		if test.answer != "" {
+			source = altered(source, map[string]string{"GET /counters": test.answer})
+		}
+		target := open(t, t.TempDir())
+		for range 2 {
+			out, err := run(t, source, target)
+			if err != nil || !strings.Contains(out, test.note) || strings.Contains(out, "not every id counter") != (test.note != "") {
+				t.Errorf("%v: %s%v", test, out, err)
+			}
+		}
+		for prefix, id := range test.next {
+			if _, answer := send(target, register(prefix+"new", `"double"`, "")); !strings.Contains(answer, fmt.Sprintf(`"id":%d,`, id)) {
+				t.Errorf("%v: a new schema in %q gets %s", test, prefix, answer)
+			}
+		}
 	}
 }

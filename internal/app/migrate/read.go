@@ -53,9 +53,7 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 			for _, v := range versions {
 				s.versions[key{scope, v.Number}] = v
 				s.maxIDs[prefixOf(scope)] = max(s.maxIDs[prefixOf(scope)], v.ID)
-				if v.ID < 1 {
-					s.doubts[prefixOf(scope)] = "the id of a skipped version is unknown"
-				} else if !v.deleted && v.fault == "" {
+				if !v.deleted && v.fault == "" {
 					liveIDs[prefixOf(scope)] = max(liveIDs[prefixOf(scope)], v.ID)
 				}
 			}
@@ -66,19 +64,7 @@ func read(ctx context.Context, c client, scopes []string, progress Progress) (*s
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	for prefix, id := range s.maxIDs {
-		var counter struct{ MaxID int }
-		switch err := c.getOptional(ctx, idPath(prefix, cmp.Or(liveIDs[prefix], id))+"&fetchMaxId=true", &counter); {
-		case answered(err):
-			s.doubts[prefix] = err.Error()
-		case err != nil:
-			return nil, err
-		case counter.MaxID > 0:
-			delete(s.doubts, prefix)
-		}
-		s.maxIDs[prefix] = max(id, counter.MaxID)
-	}
-	return s, nil
+	return s, s.readCounters(ctx, c, prefixes, liveIDs)
 }
 
 // list returns the prefixes of the contexts, and the sorted subjects with the soft-deleted ones.
@@ -193,17 +179,6 @@ func (s *snapshot) skipOdd(ctx context.Context, source client) error {
 		}
 	}
 	return nil
-}
-
-// idMargin is how many ids are reserved above the highest known one, where the source may have given out more.
-const idMargin = 10_000
-
-// leaveMargins reserves more ids in the contexts whose highest id is in doubt.
-func (s *snapshot) leaveMargins() {
-	for prefix, reason := range s.doubts {
-		s.maxIDs[prefix] += min(idMargin, math.MaxInt32-s.maxIDs[prefix])
-		s.notef("%s: the highest id is unknown, so the ids up to %d are reserved: %s", scopeName(prefix), s.maxIDs[prefix], reason)
-	}
 }
 
 // readSettings returns a scope's own settings, but for a context the config that is in force:

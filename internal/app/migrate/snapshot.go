@@ -15,13 +15,15 @@ import (
 type snapshot struct {
 	versions map[key]*version
 	settings map[string]settings // by scope; a scope that cannot be read has no entry
-	maxIDs   map[string]int      // the highest id that was ever given out, by context prefix
+	maxIDs   map[string]int      // the highest id that is known to be taken, by context prefix
 	doubts   map[string]string   // why that id may be higher
+	counters map[string]int      // the answer to GET /counters; nil if the registry lacks that route
 	subjects int
 
 	notes  []string
 	lost   []string // live versions that are not copied
 	unread int      // those of them whose id is unknown
+	unsure bool     // a note says that a counter is unknown
 }
 
 func (s *snapshot) notef(format string, args ...any) {

@@ -58,6 +58,9 @@ func (w *writer) write(ctx context.Context, progress Progress) error {
 			}
 		}
 	}
+	if err := w.raiseCounters(ctx); err != nil {
+		return err
+	}
 	for prefix, id := range w.want.maxIDs {
 		if err := w.reserve(ctx, prefix, id); err != nil {
 			return err

@@ -18,7 +18,7 @@ type Change struct {
 	Versions []int `json:"versions,omitempty"` // of a deleted subject
 	ID       int   `json:"id,omitempty"`
 	Imported bool  `json:"imported,omitempty"` // the caller chose the id, so compatibility is not checked
-	Setting  any   `json:"setting,omitempty"`  // a struct: the new config or mode
+	Setting  any   `json:"setting,omitempty"`  // the new config, mode or id counters
 }
 
 // Record sets the change of the request's line in the audit log. The last call counts.

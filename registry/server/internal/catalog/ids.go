@@ -1,6 +1,9 @@
 package catalog
 
-import "context"
+import (
+	"context"
+	"strings"
+)
 
 // spareIDs is the most that an import raises a counter to, so that it cannot use up the ids.
 // A higher imported id is only taken.
@@ -28,16 +31,46 @@ func (r *contextRecord) raised(id int, deleted bool) *contextRecord {
 
 // nextID returns an id that the context has never used, or one above maxNumber if none is left.
 func (s *state) nextID(context string) int {
-	id := max(s.counter(context), s.counter(globalContext)) + 1
+	id := s.lastID(context) + 1
 	for s.schemas[idKey{context, id}] != nil {
 		id++
 	}
 	return id
 }
 
+// lastID returns the highest id that a context may have given out.
+func (s *state) lastID(context string) int { return max(s.counter(context), s.counter(globalContext)) }
+
 // LastID returns the highest id that a context may have given out, even if its schema is deleted permanently.
 func (c *Catalog) LastID(ctx context.Context, name string) (int, error) {
-	return read(ctx, c, func(s *state) (int, error) { return max(s.counter(name), s.counter(globalContext)), nil })
+	return read(ctx, c, func(s *state) (int, error) { return s.lastID(name), nil })
+}
+
+// Counters returns LastID of every context, also of those that are empty or deleted, and of globalContext.
+func (c *Catalog) Counters(ctx context.Context) (map[string]int, error) {
+	return read(ctx, c, func(s *state) (map[string]int, error) {
+		counters := map[string]int{DefaultContext: s.lastID(DefaultContext)}
+		for name := range s.contexts {
+			counters[name] = s.lastID(name)
+		}
+		return counters, nil
+	})
+}
+
+// RaiseCounters makes each named context give out only higher ids. It adds no context to the list.
+func (c *Catalog) RaiseCounters(ctx context.Context, counters map[string]int) error {
+	_, err := write(ctx, c, func(t *transaction) (none struct{}, _ error) {
+		for name, id := range counters {
+			if !strings.HasPrefix(name, ".") || strings.Contains(name, ":") || checkScope(Qualify(name, "")) != nil || id > maxNumber {
+				return none, Errorf(CodeNotPermitted, "Invalid counter %q: want a context such as \".team\", and an id up to %d", name, maxNumber)
+			}
+			if record := t.contexts[name]; id > record.counter() {
+				t.set(contextKey(name), record.raised(id, record == nil || record.Deleted))
+			}
+		}
+		return none, nil
+	})
+	return err
 }
 
 // LastGiven returns, without a query, the id above which a restore must start the counters. It never falls.

@@ -63,6 +63,8 @@ func (h *handler) table() []route {
 		on("DELETE", "/contexts/*", h.deleteContext),
 
 		on("GET", "/backup", h.backup),
+		on("GET", "/counters", h.getCounters),
+		on("PUT", "/counters", h.raiseCounters),
 		on("GET", "/", constant(struct{}{})),
 		on("POST", "/", constant(struct{}{})),
 		on("GET", "/v1/metadata/id", h.clusterID),
@@ -84,6 +86,29 @@ func (h *handler) backup(r *request) (any, error) {
 	}
 	data, err := h.catalog.Backup(r.ctx)
 	return encoded(data), err
+}
+
+func (h *handler) getCounters(r *request) (any, error) {
+	if err := r.require(access.Read, ""); err != nil {
+		return nil, err
+	}
+	return h.catalog.Counters(r.ctx)
+}
+
+func (h *handler) raiseCounters(r *request) (any, error) {
+	var counters map[string]int
+	err := r.require(access.Admin, "")
+	if err == nil {
+		err = r.decode(&counters, catalog.CodeNotPermitted)
+	}
+	if err == nil {
+		err = h.catalog.RaiseCounters(r.ctx, counters)
+	}
+	if err != nil {
+		return nil, err
+	}
+	access.Record(r.ctx, access.Change{Setting: counters})
+	return h.catalog.Counters(r.ctx)
 }
 
 // route finds a request's action, and sets its context and arguments. The action of OPTIONS is nil.
