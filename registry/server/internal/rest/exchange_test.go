@@ -172,8 +172,10 @@ func TestBadBodiesStoreNothing(t *testing.T) {
 	post(`{"references":[`+strings.Repeat("{},", maxValues+1)+`{}]}`, 400, "400 ...members and items")
 	post(`{"schema":"`+nested(100_000)+`"}`, 422, "42201")
 	post("{\"schema\":\"\\\"int\\\"\x00\"}", 400, "400 Malformed JSON...")
-	post("{\"schema\":\"\xff\"}", 400, "400 ...not UTF-8")
+	post("{\"schema\":\"\xff\"}", 400, "400 ...not UTF-8 or UTF-16")
+	post("\xff\xfe{\x00\x00\xd8}\x00", 400, "400 ...not UTF-8 or UTF-16")
 	exchange{method: "GET", target: "/subjects?deleted=true", status: 200, contentType: typeV1, want: "[]"}.verify(t, h)
+	post("\xff\xfe"+strings.Join(strings.Split(`{"schema":"\"int\""}`, ""), "\x00")+"\x00", 200, `{..."id":1,...}`)
 	post("\uFEFF{\r\n\"schema\":\"\\\"int\\\"\",\"x\":"+nested(maxDepth-1)+"}\r\n", 200, `{..."id":1,...}`)
 }
 

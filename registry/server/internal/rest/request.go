@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/evctl/evctl/internal/syntax/textenc"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 
@@ -110,7 +111,10 @@ func (r *request) decode(v any, nulCode int) error {
 	if err != nil {
 		return err
 	}
-	data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\uFEFF")))
+	if data, err = textenc.ToUTF8(data); err != nil || !utf8.Valid(data) {
+		return catalog.Errorf(http.StatusBadRequest, "The request body is not UTF-8 or UTF-16")
+	}
+	data = bytes.TrimSpace(data)
 	depth, values, nul := scan(data)
 	switch {
 	case len(data) == 0 || string(data) == "null":
@@ -119,8 +123,6 @@ func (r *request) decode(v any, nulCode int) error {
 		return catalog.Errorf(http.StatusBadRequest, "The request body is nested over the limit of %d levels", maxDepth)
 	case values > maxValues:
 		return catalog.Errorf(http.StatusBadRequest, "The request body is over the limit of %d members and items", maxValues)
-	case !utf8.Valid(data):
-		return catalog.Errorf(http.StatusBadRequest, "The request body is not UTF-8")
 	}
 	err = json.Unmarshal(data, v)
 	if e, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
