@@ -138,7 +138,7 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 	if err != nil {
 		return nil, err
 	}
-	index := newFindingIndex(old).beside(found)
+	index, namesakes := newFindingIndex(old).beside(found), r.namesakes(s)
 	for i, b := range breaks {
 		was, has := index.take(*b.Finding)
 		if has && r.byTag() && r.accepted.Records(was) && !r.accepted.Records(*b.Finding) {
@@ -152,7 +152,7 @@ func (r *run) breaks(ctx context.Context, s *sides, found []evctl.Finding) ([]ac
 				f.Consumers = append(slices.Clip(f.Consumers), c.Service)
 			}
 		}
-		breaks[i].Objection = objection(f, declared, breaks[i].Inherited || r.scope.landed)
+		breaks[i].Objection = objection(f, namesakes(f.Subject), declared, breaks[i].Inherited || r.scope.landed)
 	}
 	return breaks, ctx.Err()
 }
@@ -199,13 +199,16 @@ func (r *run) addOtherHits(ctx context.Context, q decide.Question, found []evctl
 
 // objection says why declared consumers have a say in a break, or returns "". Once a break is
 // merged, a consumer that has moved on to later versions has none.
-func objection(f evctl.Finding, declared *consumers.Declared, merged bool) string {
+func objection(f evctl.Finding, namesakes []string, declared *consumers.Declared, merged bool) string {
 	if len(declared.Unread) > 0 && !merged {
 		return declared.Unread[0].Position.File + " cannot be read on the base branch, and may declare a consumer"
 	}
 	broken := exceptionfile.ScopeOf(f).Breaks
 	var names []string
-	for _, c := range declared.Of(f.Subject) {
+	for _, c := range declared.Consumers {
+		if c.Subject != f.Subject && (familyOf(f) != "compat" || !slices.Contains(namesakes, c.Subject)) {
+			continue
+		}
 		readsBroken := c.Replays || slices.ContainsFunc(c.Versions, func(v int) bool {
 			return slices.Contains(broken, v) || familyOf(f) == "compat" && len(broken) > 0 && v < slices.Max(broken)
 		})
@@ -216,7 +219,7 @@ func objection(f evctl.Finding, declared *consumers.Declared, merged bool) strin
 			names = append(names, c.Service)
 		}
 	}
-	if names = slices.Compact(names); len(names) == 0 {
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("the break hits the declared %s %s", text.Plural(len(names), "consumer", "consumers"), strings.Join(names, ", "))

@@ -48,9 +48,9 @@ func (r *run) affected(ctx context.Context, s *sides) ([]string, error) {
 			names[name] = true
 		}
 	}
-	if r.formerRegistry().SubjectName != r.config.Registry.SubjectName {
+	if r.formerRegistry() != r.config.Registry {
 		for _, name := range s.current.Subjects() {
-			if s.isRenamed(name) {
+			if s.meetsOthers(name) {
 				names[name] = true
 			}
 		}

@@ -101,7 +101,7 @@ func (r *run) baseFindings(ctx context.Context, s *sides, files fs.FS, open []ev
 		}
 		base.base, base.git, base.current = current, s.git, current
 		base.published, base.remote = s.published, s.remote
-		if slices.ContainsFunc(base.chosen, s.isRenamed) { // else the answers so far are reused
+		if slices.ContainsFunc(base.chosen, s.meetsOthers) { // else the answers so far are reused
 			base.remote, old.config = s.former, new(*r.config)
 			old.config.Registry = r.formerRegistry()
 		}

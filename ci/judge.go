@@ -1,7 +1,9 @@
 package ci
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"runtime"
 	"slices"
 	"strings"
@@ -10,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
@@ -33,6 +35,7 @@ type judged struct {
 	introduced []string
 	remote     []*evctl.Schema // the remote registry's versions
 	known      []*evctl.Schema // git's, and the new ones that the remote registry has
+	fresh      bool            // the change brings a version
 	unreadable bool            // the remote registry cannot give the subject, which askRemote reports
 }
 
@@ -61,19 +64,32 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	}
 	var mu sync.Mutex
 	var out []judged
+	namesakes := r.namesakes(s)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(max(runtime.GOMAXPROCS(0), parallelRequests)) // some wait for the remote registry
 	for _, subject := range s.looksAt() {
 		group.Go(func() error {
+			others := namesakes(subject)
+			readers := declared.Readers(subject)
+			for _, other := range others {
+				readers = append(readers, declared.Readers(other)...)
+			}
 			j, before := judged{subject: subject}, judged{subject: subject}
-			err := r.judgeSubject(ctx, s, s.remote, declared, &j)
+			err := r.judgeSubject(ctx, s, s.remote, subject, readers, &j)
 			if err == nil && s.isRenamed(subject) { // events exist under both names
-				err = r.judgeSubject(ctx, s, s.former, declared, &before)
+				err = r.judgeSubject(ctx, s, s.former, subject, readers, &before)
 				j.findings = append(j.findings, before.findings...)
+			}
+			var notes []string
+			for _, other := range others { // a version of one is a version of all in the registry
+				theirs := judged{subject: subject}
+				if err = cmp.Or(err, r.judgeSubject(ctx, s, s.remote, other, readers, &theirs)); j.join(theirs) {
+					notes = append(notes, fmt.Sprintf("%s is also checked under the settings of %s, which has the same name in the registry", subject, other))
+				}
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			out = append(out, j)
+			out, r.notes = append(out, j), append(r.notes, notes...)
 			return err
 		})
 	}
@@ -82,7 +98,22 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 	return out, err
 }
 
-func (r *run) judgeSubject(ctx context.Context, s *sides, client remote, declared *consumers.Declared, j *judged) error {
+// join adds the results of the same subject under other settings, and reports whether a finding is new or graver.
+func (j *judged) join(other judged) (more bool) {
+	for _, f := range other.findings {
+		switch at := slices.IndexFunc(j.findings, func(own evctl.Finding) bool { return own.ID() == f.ID() }); {
+		case at < 0:
+			j.findings, more = append(j.findings, f), true
+		case f.Severity > j.findings[at].Severity:
+			j.findings[at], more = f, true
+		}
+	}
+	j.introduced = append(j.introduced, other.introduced...)
+	return more
+}
+
+// judgeSubject compares the versions of j's subject under the settings of ruler, which is that subject or a namesake.
+func (r *run) judgeSubject(ctx context.Context, s *sides, client remote, ruler string, readers []impact.Consumer, j *judged) error {
 	history, err := s.git.States(ctx, j.subject)
 	if err != nil {
 		return err
@@ -104,14 +135,17 @@ func (r *run) judgeSubject(ctx context.Context, s *sides, client remote, declare
 		}
 	}
 	settings := r.settings(s, j)
+	if ruler != j.subject {
+		settings = r.settings(s, &judged{subject: ruler, remote: j.remote})
+	}
 	remote := retireRemote(ctx, j.remote, now, settings)
-	q := decide.NewQuestion(r.config, j.subject, settings)
-	q.Consumers, q.History = declared.Readers(j.subject), true
+	q := decide.NewQuestion(r.config, ruler, settings)
+	q.Consumers, q.History = readers, true
 	inPlace := s.current.InPlace(j.subject)
 	candidates := slices.DeleteFunc(unpublished(history, now, inPlace), func(v *evctl.Schema) bool { return !inPlace && settings.IsRetired(v.Version) })
 	candidates = retire(candidates, settings.IsRetired)
 	fresh := len(candidates) > 0
-	if last, before := newest(history, now, inPlace); !fresh && (s.all || s.isRenamed(j.subject) || slices.Contains(r.accepted.subjects, j.subject)) {
+	if last, before := newest(history, now, inPlace); !fresh && (s.all || s.meetsOthers(j.subject) || slices.Contains(r.accepted.subjects, j.subject)) {
 		candidates, history = last, before
 	} else if r.accepting && fresh && !inPlace && len(last) > 0 && candidates[len(candidates)-1].Version < last[0].Version {
 		candidates = append(candidates, last[0]) // after the merge, the newest version is compared with the edited one
@@ -198,6 +232,7 @@ func (r *run) markIntroduced(ctx context.Context, s *sides, q decide.Question, c
 // add records the answer about one version.
 func (j *judged) add(q decide.Question, answer decide.Answer, fresh bool) {
 	j.schemas++
+	j.fresh = j.fresh || fresh
 	j.skipped = append(j.skipped, answer.Skipped...)
 	if answer.Unchecked != "" && fresh {
 		j.gaps = append(j.gaps, gap{file: q.New.File, family: "compat", subject: j.subject, cause: answer.Unchecked})

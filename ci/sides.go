@@ -28,7 +28,8 @@ type sides struct {
 	git       *dir.Registry        // what the base branch publishes; nil if the change touches no schema
 	published evctl.Source         // that, joined with the remote registry if it is asked
 	remote    remote               // nil if it is not asked
-	former    remote               // the same under the base branch's names; see renames
+	former    remote               // the base branch's, under its names; nil if it has none
+	switched  bool                 // the change names another remote registry or context, or the first
 	renames   func(string) bool    // whether the change gives a subject another name there; nil on the old side
 	original  func() *dir.Registry // git under the base branch's layout alone; the function or its result may be nil
 	drafts    func() *dir.Registry // the base branch's files, if only releases are published; may be nil too
@@ -187,25 +188,44 @@ func (r *run) join(s *sides) error {
 		return err
 	}
 	s.remote, s.published = remote, registry.Join(s.git, s.former)
-	was := r.formerRegistry()
-	if was.SubjectName != r.config.Registry.SubjectName {
+	was, now := r.formerRegistry(), r.config.Registry
+	if was != now {
 		if s.former, err = openRemote(was, s.git, s.current); err != nil {
 			return err
 		}
 	}
-	before, now := sources.NamesOf(was.SubjectName, s.git, s.current), r.remoteNames(s)
-	s.renames = func(subject string) bool { return before.Theirs(subject) != now.Theirs(subject) }
+	s.switched = was.URL != now.URL || was.Context != now.Context || was.Glue != now.Glue
+	before, after := sources.NamesOf(was.SubjectName, s.git, s.current), r.remoteNames(s)
+	s.renames = func(subject string) bool { return s.former != nil && before.Theirs(subject) != after.Theirs(subject) }
 	return nil
 }
 
-// formerRegistry returns the change's remote registry under the base branch's subject-name,
-// if the base branch has a remote registry.
+// formerRegistry returns the base branch's remote registry, which may be none, at the change's local place.
 func (r *run) formerRegistry() config.Registry {
 	was := r.config.Registry
-	if !r.underBase && r.base != nil && (r.base.Registry.URL != "" || r.base.Registry.Glue != config.Glue{}) {
-		was.SubjectName = r.base.Registry.SubjectName
+	if r.underBase || !r.changesConfig() {
+		return was
+	}
+	if was.LeaveRemote(); r.base != nil {
+		was = r.overrides.on(r.base).Registry
+		was.Name, was.Dir = r.config.Registry.Name, r.config.Registry.Dir
 	}
 	return was
+}
+
+// namesakes returns the other subjects whose events carry the ids of a subject's remote name. Under the
+// base branch's policy, a published subject has its published name.
+func (r *run) namesakes(s *sides) func(subject string) []string {
+	if c := r.config.Registry; s.git == nil || c.URL == "" && c.Glue == (config.Glue{}) {
+		return func(string) []string { return nil }
+	}
+	names := r.remoteNames(s)
+	if r.underBase {
+		names = sources.NamesOf(r.config.Registry.SubjectName, s.git, s.current)
+	}
+	return func(subject string) []string {
+		return slices.Compact(slices.Sorted(slices.Values(names.Namesakes(subject))))
+	}
 }
 
 // remoteNames returns the names under which the remote registry is asked.
@@ -215,6 +235,9 @@ func (r *run) remoteNames(s *sides) *sources.Names {
 
 // isRenamed reports whether the change gives a subject another name in the remote registry.
 func (s *sides) isRenamed(subject string) bool { return s.renames != nil && s.renames(subject) }
+
+// meetsOthers reports whether the change puts a subject beside other versions of a remote registry.
+func (s *sides) meetsOthers(subject string) bool { return s.switched || s.isRenamed(subject) }
 
 // has reports whether the current side has a subject.
 func (s *sides) has(subject string) bool { return hasSubject(s.current, subject) }

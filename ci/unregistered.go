@@ -52,6 +52,9 @@ func (r *run) unregistered(ctx context.Context, s *sides, verdicts []judged) ([]
 	if template := sources.DetectNaming(s.git, listed); template != "" && sources.NamesOf(template, s.git).Known(listed) > 0 {
 		f.Key, f.Remedy = sources.OtherStrategy, fmt.Sprintf("set registry.subject-name to %q in evctl.yaml", template)
 	}
+	if f.Key == sources.NoSubjectKnown && s.switched && !slices.ContainsFunc(verdicts, func(v judged) bool { return v.fresh }) {
+		return nil, nil // the first push to this registry can only follow the merge
+	}
 	r.coverage.pinned[f.ID()] = true
 	return []evctl.Finding{f}, nil
 }

@@ -175,3 +175,58 @@ func TestAChangedSubjectNameIsComparedUnderBothNames(t *testing.T) {
 	w.commit()
 	w.run(1, "evctl check", `error: .*version 1 in the registry.*compat/`)
 }
+
+func TestAnotherRegistryIsComparedInItsPullRequest(t *testing.T) {
+	for _, key := range []string{"url", "context", "first url"} {
+		t.Run(key, func(t *testing.T) {
+			w := pushed(t, "")
+			other, subject := w, ":.team:z-value"
+			setting := "url: '" + w.url + "', context: team"
+			if key != "context" {
+				other, subject = newWorkspace(t, serveRegistry(t)), "z-value"
+				setting = "url: '" + other.url + "'"
+				w.fault.Store(new(func(out http.ResponseWriter, _ *http.Request) bool { // the former registry is gone
+					out.WriteHeader(http.StatusGone)
+					return true
+				}))
+			}
+			if key == "first url" {
+				w.run(0, "git switch -q main")
+				w.configure("")
+				w.run(0, "git switch -qC topic")
+			}
+			w.configure(setting)
+			w.run(0, "evctl check --only compat,registry", `the registry has no subject "z-value"`)
+			other.register(subject, sr.TypeAvro, `{"type":"record","name":"Z","namespace":"acme","fields":[{"name":"needed","type":"int"}]}`)
+			w.run(1, "evctl check --only compat", `error: .*version 1 in the registry.*compat/`)
+		})
+	}
+}
+
+func TestANewVersionIsCheckedUnderTheSettingsOfItsNamesakes(t *testing.T) {
+	first, broken := avroRecord("A", "x"), avroRecord("A", "x:int")
+	w := pushed(t, "", "schemas/events/a/1.avsc", first, "schemas/events/a/subject.yaml", "remote-name: shared\nmode: NONE\n",
+		"schemas/events/b/1.avsc", first, "schemas/events/b/subject.yaml", "remote-name: shared\n")
+	w.write("schemas/events/a/2.avsc", broken)
+	w.commit()
+	w.run(1, "evctl check --offline", `a/2.avsc.*compat/`)
+	w.run(1, "evctl check", `a/2.avsc.*compat/`, `a is also checked under the settings of b`)
+	w.run(1, merge+" && evctl registry push", `skipped schemas/events/a/2.avsc`)
+	w.registered("shared", 1)
+}
+
+func TestANamesakeKeepsItsSayInAChangeThatRenamesIt(t *testing.T) {
+	first := avroRecord("A", "x")
+	w := pushed(t, "", "schemas/events/a/1.avsc", first, "schemas/events/a/subject.yaml", "remote-name: b-value\nmode: NONE\n", "schemas/events/b/1.avsc", first)
+	w.write("schemas/events/a/2.avsc", avroRecord("A", "x:int"))
+	w.write("schemas/events/b/subject.yaml", "remote-name: other\n")
+	w.run(1, "evctl check", `a/2.avsc.*compat/`)
+}
+
+func TestTheConsumersOfANamesakeHaveASayInABreak(t *testing.T) {
+	first := avroRecord("A", "x")
+	w := pushed(t, "", "schemas/events/a/1.avsc", first, "schemas/events/a/subject.yaml", "remote-name: b-value\n", "schemas/events/b/1.avsc", first,
+		"billing/contract.yaml", "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: billing, owner: '@billing'}\nspec: {consumes: [{topic: b, events: {b: [1]}}]}\n")
+	w.write("schemas/events/a/2.avsc", avroRecord("A", "x:int"))
+	w.run(1, "evctl accept --reason intended; evctl check --only compat", `consumer billing`)
+}
