@@ -32,6 +32,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
+	"github.com/evctl/evctl/compat/rules/schema"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -42,19 +43,26 @@ type Engine struct{ compiler protobuf.Compiler }
 // New returns an Engine.
 func New() *Engine { return &Engine{} }
 
-// Compare answers the questions in dirs. Without a question it only says what
-// keeps new from being a schema. The error means that ctx ended.
+// Compare answers the questions in dirs. Without a question it only looks
+// at new by itself. The error means that ctx ended.
 func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
 	return e.Series(new, sem).Compare(ctx, old, dirs)
 }
 
 // invalid is the answer where a schema does not compile.
 func invalid(problems []evctl.Finding) evctl.Judgement {
-	if len(problems) == 0 {
-		return evctl.Judgement{Verdict: evctl.Compatible}
-	}
 	evctl.SortFindings(problems)
 	return evctl.Judgement{Verdict: evctl.Invalid, Findings: problems}
+}
+
+// notes reports what is odd about a schema by itself.
+func notes(file *protobuf.File) (findings []evctl.Finding) {
+	for _, m := range file.BesideMaps() {
+		f := schema.AmbiguousMessageIndex.At(file.Position(m), "message %s is nested beside a map: a consumer with another client may decode it as another message", m.FullName())
+		f.Path, f.Remedy = path(m), "if it is sent as an event in the schema registry wire format, declare it at the top level of the file"
+		findings = append(findings, f)
+	}
+	return findings
 }
 
 // compiling is how a schema that is new, or one that is published, becomes a file.

@@ -36,7 +36,10 @@ func (s *Series) Compare(ctx context.Context, old *evctl.Schema, dirs []evctl.Di
 		return evctl.Judgement{}, err
 	}
 	if len(dirs) == 0 {
-		return invalid(append(problems, unnamed(n, s.new)...)), nil
+		if problems = append(problems, unnamed(n, s.new)...); len(problems) > 0 {
+			return invalid(problems), nil
+		}
+		return evctl.Judgement{Verdict: evctl.Compatible, Findings: notes(n)}, nil
 	}
 	o, more, err := compile(ctx, old, s.engine.compiler.CompilePublished)
 	if err != nil {
@@ -61,7 +64,7 @@ func (s *Series) Compare(ctx context.Context, old *evctl.Schema, dirs []evctl.Di
 	for _, f := range c.repeated {
 		findings = append(findings, *f)
 	}
-	return evctl.Judgement{Verdict: c.verdict(), Findings: findings}, nil
+	return evctl.Judgement{Verdict: c.verdict(), Findings: append(findings, notes(n)...)}, nil
 }
 
 // compileNew compiles the new version as one that is not published yet, unless the semantics

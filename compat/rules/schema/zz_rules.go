@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	//go:embed testdata/ambiguous-message-index.txtar
+	exampleAmbiguousMessageIndex string
 	//go:embed testdata/keyword-ignored.txtar
 	exampleKeywordIgnored string
 	//go:embed testdata/logical-type-ignored.txtar
@@ -26,6 +28,7 @@ var (
 // All returns the rules of the family schema/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(AmbiguousMessageIndex, exampleAmbiguousMessageIndex),
 		with(KeywordIgnored, exampleKeywordIgnored),
 		with(LogicalTypeIgnored, exampleLogicalTypeIgnored),
 		with(MisspeltKeyword, exampleMisspeltKeyword),

@@ -137,6 +137,32 @@ func (t *tree) indexes() Indexes {
 	return Indexes{string(declared), string(compiled), mapsFirst, len(t.entries) > 0}
 }
 
+// BesideMaps returns the messages that are sent as events and whose index depends on the client,
+// because a message around them has a map. That holds in any order, since clients print the maps first.
+// The events are the named subject, or else the nested messages that no field of the file uses.
+func (f *File) BesideMaps() []protoreflect.MessageDescriptor {
+	events := Ranked(f.Messages())
+	used, hasMap := map[protoreflect.FullName]bool{}, map[protoreflect.FullName]bool{}
+	if subject, ok := f.Subject(); ok && f.Named() {
+		events = slices.DeleteFunc(events, func(m protoreflect.MessageDescriptor) bool { return m.FullName() != subject.FullName() })
+	}
+	_ = walk.Descriptors(f, func(d protoreflect.Descriptor) error {
+		if field, ok := d.(protoreflect.FieldDescriptor); ok && field.Message() != nil {
+			used[field.Message().FullName()] = !f.Named()
+			hasMap[d.Parent().FullName()] = hasMap[d.Parent().FullName()] || field.IsMap()
+		}
+		return nil
+	})
+	return slices.DeleteFunc(events, func(m protoreflect.MessageDescriptor) bool {
+		for parent := m.Parent(); parent != nil; parent = parent.Parent() {
+			if hasMap[parent.FullName()] {
+				return used[m.FullName()]
+			}
+		}
+		return true
+	})
+}
+
 // EntriesLast moves the declared entries of maps behind the other nested messages, which then
 // have the same indexes whether a client counts the entries or skips them.
 func EntriesLast(text []byte) []byte {

@@ -137,6 +137,36 @@ func (p *proposal) decodesWith(s *Schema) bool {
 	return sent.Declared == stored.Declared && (java || sent.Compiled == stored.Compiled)
 }
 
+// countedTwoWays reports whether clients find different messages at one index of the text.
+func (s *Schema) countedTwoWays() bool {
+	return s.Type == "PROTOBUF" && s.messageIndexes().Declared != s.messageIndexes().Compiled
+}
+
+// indexAdvice is for the sender of a text that is counted two ways.
+const indexAdvice = "clients give a nested message after a map different indexes. Declare the messages that are sent as events at the top level of the file; " +
+	"or register a file that has them before the maps, and let confluent-kafka-go use the latest version"
+
+// checkOrder refuses the print of confluent-kafka-go if the subject has the file in another order. That print has
+// the maps first, whatever the order by which its sender counts, so either id may make consumers decode another message.
+func (c *Catalog) checkOrder(ctx context.Context, p *proposal) error {
+	if !p.request.Go || !p.sent.countedTwoWays() {
+		return nil
+	}
+	i := slices.IndexFunc(p.versions, func(e Entry) bool {
+		return !e.Deleted && c.sameStructure(ctx, p.sent, e.Schema) && !e.messageIndexes().Entries && !p.decodesWith(e.Schema)
+	})
+	if i < 0 {
+		return nil
+	}
+	message, err := schematext.BesideMap(ctx, p.source)
+	if err != nil {
+		return textError(err)
+	} else if message == "" {
+		return nil
+	}
+	return invalidSchema("version %d has this schema in another order, and the text does not tell which index the producer writes for %s: %s", p.versions[i].Version, message, indexAdvice)
+}
+
 // known returns a stored schema whose id and text a new version with this content can share:
 // one of its subject, or one of its context that prints alike and would lose no comment.
 func (c *Catalog) known(ctx context.Context, p *proposal, content Content) *Schema {
@@ -181,5 +211,5 @@ func (c *Catalog) Miscounted() []Entry {
 		return entries, nil
 	})
 	slices.SortFunc(entries, compareEntries)
-	return filter(entries, func(e Entry) bool { return e.messageIndexes().Declared != e.messageIndexes().Compiled })
+	return filter(entries, Entry.countedTwoWays)
 }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"log/slog"
 	"strings"
 	"testing"
 
@@ -132,4 +133,34 @@ func testOnlyNewIsValidated(t *testing.T, location string) {
 		}
 		must(n.Format(n.ctx, e.Schema, "serialized"))
 	}
+}
+
+// confluent-kafka-go sends the maps first, and counts in the order of its file.
+func TestPrintThatHidesItsOrder(t *testing.T) {
+	var log strings.Builder
+	n := start(t, t.TempDir(), Options{Level: "NONE", Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	fromGo := func(body string) Request {
+		r := order(body)
+		r.Go = true
+		return r
+	}
+	must(n.Register(n.ctx, "a", order(paid+mapField)))
+	_, refused := n.Register(n.ctx, "a", fromGo(mapField+paid))
+	_, missed := n.Lookup(n.ctx, "a", fromGo(mapField+paid), Live)
+	for code, err := range map[int]error{CodeInvalidSchema: refused, CodeSchemaNotFound: missed} {
+		if !HasCode(err, code) || !strings.Contains(err.Error(), indexAdvice) || log.Len() > 0 {
+			t.Errorf("want %d with advice, got %v; log: %s", code, err, &log)
+		}
+	}
+
+	// Without a file to contradict it, the print may be right for every consumer that there is.
+	n.want("b@1#2")(n.Register(n.ctx, "b", fromGo(mapField+paid)))
+	if !strings.Contains(log.String(), "subject=b version=1 id=2") {
+		t.Errorf("the log lacks a warning: %s", &log)
+	}
+
+	// The type of a field is not taken for an event.
+	const field = "Paid paid = 2;\n"
+	must(n.Register(n.ctx, "c", order(paid+mapField+field)))
+	n.want("c@2#4")(n.Register(n.ctx, "c", fromGo(mapField+field+paid)))
 }

@@ -236,7 +236,7 @@ func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Sh
 	}
 	for _, b := range bases {
 		versions := filter(b.versions, func(e Entry) bool { return show.includes(e.Deleted) })
-		_, e, found, invalid := c.find(ctx, b, r, func(p *proposal) (Entry, bool) {
+		p, e, found, invalid := c.find(ctx, b, r, func(p *proposal) (Entry, bool) {
 			p.lookup = true
 			return c.match(ctx, p, versions, true)
 		})
@@ -246,6 +246,9 @@ func (c *Catalog) Lookup(ctx context.Context, subject string, r Request, show Sh
 		if b.subject == Canonical(subject) {
 			if invalid != nil && strings.TrimSpace(r.Text) != "" {
 				return Entry{}, invalid
+			}
+			if p != nil && ctx.Err() == nil && (p.sent.countedTwoWays() || b.latest() != nil && b.latest().countedTwoWays()) {
+				return Entry{}, Errorf(CodeSchemaNotFound, "Schema not found. Texts whose message indexes differ share no id: %s", indexAdvice)
 			}
 			return Entry{}, cmp.Or(failure(ctx.Err()), noMatch())
 		}

@@ -46,7 +46,9 @@ func (c *Catalog) Register(ctx context.Context, subject string, r Request) (Entr
 			}
 		}
 		if err == nil {
-			e, err = c.add(ctx, p)
+			if e, err = c.add(ctx, p); err == nil && p.mode != Import && e.countedTwoWays() {
+				c.options.Logger.Warn("consumers may decode a nested message of this schema as another one: "+indexAdvice, "subject", e.Subject, "version", e.Version, "id", e.ID)
+			}
 		}
 		// A reference that is deleted while it is being resolved makes a schema look invalid.
 		if stale := errors.Is(err, errStale) || HasCode(err, CodeInvalidSchema) && !b.equal(current()); !stale {
@@ -138,6 +140,9 @@ func (c *Catalog) admit(ctx context.Context, p *proposal) error {
 	}
 	if p.request.Force {
 		return nil
+	}
+	if err := c.checkOrder(ctx, p); err != nil {
+		return err
 	}
 	verdict, err := c.verdict(ctx, p)
 	if err != nil || verdict.Compatible {

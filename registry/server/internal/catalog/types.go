@@ -64,6 +64,7 @@ type Request struct {
 	Normalize bool `json:"-"`
 	Force     bool `json:"-"` // register without the compatibility check
 	Java      bool `json:"-"` // the sender says that it is the Java client
+	Go        bool `json:"-"` // the sender is confluent-kafka-go: see checkOrder
 
 	Profile evctl.Profile `json:"-"` // for a compatibility check, in place of the one in force
 }

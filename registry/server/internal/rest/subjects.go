@@ -129,6 +129,7 @@ func (h *handler) submission(r *request, right access.Right) (string, catalog.Re
 		err = h.requireReferences(r, subject, body.References)
 	}
 	body.Normalize, body.Java = r.flag("normalize"), isJava(r.http.Header)
+	body.Go = strings.HasPrefix(r.http.Header.Get("Confluent-Client-Version"), "go/")
 	return subject, body.Request, err
 }
 

@@ -43,6 +43,18 @@ func IsDescriptor(text string) bool {
 	return err == nil
 }
 
+// BesideMap returns the first of [protobuf.File.BesideMaps], or "".
+func BesideMap(ctx context.Context, s *evctl.Schema) (string, error) {
+	file, err := compile(ctx, new(protobuf.Compiler), s)
+	if err != nil {
+		return "", err
+	}
+	for _, m := range file.BesideMaps() {
+		return string(m.FullName()), nil
+	}
+	return "", nil
+}
+
 // canonicalProtobuf prints the descriptor of a schema, so that a .proto file and the
 // descriptor that a serializer sends for it have one print.
 func canonicalProtobuf(ctx context.Context, s *evctl.Schema, normalize bool) (string, error) {
