@@ -8,6 +8,7 @@ import (
 	"math"
 	"net/http"
 	"slices"
+	"strings"
 )
 
 // readCounters finds the highest id that each context has given out, which may be that of a
@@ -42,6 +43,11 @@ func (s *snapshot) readCounters(ctx context.Context, c client, prefixes []string
 		s.maxIDs[prefix] = max(s.maxIDs[prefix], counter.MaxID)
 	}
 	return nil
+}
+
+// lastID returns the highest id that is known to be taken in the context of a prefix.
+func (s *snapshot) lastID(prefix string) int {
+	return max(s.maxIDs[prefix], s.counters[cmp.Or(strings.Trim(prefix, ":"), ".")])
 }
 
 // idMargin is how many ids are reserved above the highest known one, where the source may have given out more.

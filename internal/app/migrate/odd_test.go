@@ -23,7 +23,8 @@ func TestUnknownHighestIDLeavesAMargin(t *testing.T) {
 	} {
 		target := open(t, t.TempDir())
 		test.answers["GET /counters"] = "404"
-		for range 2 {
+		// The second run has nothing to change, so it must not stop registrations with its mark.
+		for _, target := range []http.Handler{target, altered(target, map[string]string{"PUT /mode/" + unfinished: "500"})} {
 			if out, err := run(t, altered(source, test.answers), target); err != nil || strings.Contains(out, "highest id is unknown") != (test.next > idMargin) {
 				t.Errorf("%v: %s%v", test.answers, out, err)
 			}

@@ -116,7 +116,7 @@ func (w *writer) change(ctx context.Context, method, path string, body any) erro
 func (w *writer) reserve(ctx context.Context, prefix string, id int) error {
 	subject := subjectPath(prefix + placeholder)
 	_, leftOver := w.have.settings[prefix+placeholder]
-	if !leftOver && id <= w.have.maxIDs[prefix] {
+	if !leftOver && id <= w.have.lastID(prefix) {
 		return nil
 	}
 	if err := w.get(ctx, idPath(prefix, id), nil); isAbsent(err) {
