@@ -42,11 +42,13 @@
 //	safe=true       changes nothing
 //	retry=true      sends again by itself when sending fails
 //	minted=sdk      the library makes up a key if it gets none
-//	key-name=…      the header or field that the function sets
+//	key-name=…      the header or field that the function sets, or takes for its key
 //	pairs=true      names and values alternate, from argument key on
 //	context=true    the key travels in a context
 //	keyed=true      the call takes its key in argument value or in the context, and nowhere else
-//	payment=true    moves money
+//	payment=true    moves money; maybe: its parameters decide
+//	no-key=true     the SDK has no place for a key in this call
+//	instead=…       the method that does the same with a key
 //	idempotent=true a second call changes nothing more
 //	fields=…        argument value is a struct, or a slice of them, with method, path and handler in these fields
 //	table-field=…   the field of argument value that names the table

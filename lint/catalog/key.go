@@ -25,6 +25,15 @@ func IsKeyName(name string) bool {
 	return false
 }
 
+// IsKeyField reports whether an SDK's field or setter of that name takes an idempotency key.
+func IsKeyField(name string) bool {
+	switch name {
+	case "IdempotencyKey", "XIdempotencyKey", "IdempotencyToken", "ClientToken", "ClientRequestToken":
+		return true
+	}
+	return false
+}
+
 // IsEventID reports whether a header, or a field with its struct's name in
 // front, holds the id of an event: ce-id, EventID, OrderPlacedEvent.ID.
 func IsEventID(name string) bool {

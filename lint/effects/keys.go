@@ -3,9 +3,11 @@ package effects
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
@@ -44,12 +46,9 @@ func (w *walker) foreignKey(f *types.Func, recv Value, args []Value, call *ast.C
 	site := Site{Pos: w.position(call.Pos()), Func: f.Origin().FullName(), Recv: recv, Args: args}
 	params := f.Signature().Params()
 	name := strings.TrimPrefix(strings.TrimPrefix(f.Name(), "With"), "Set")
-	if isKeyField(name) && len(args) > 0 {
+	if catalog.IsKeyField(name) && len(args) > 0 {
 		site.Effects = []catalog.Effect{catalog.SetKey}
 		site.Roles = map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: args[len(args)-1]}
-		if text(params.At(0).Type()) == "context.Context" {
-			site.Notes = map[string]string{note.Context: "true"}
-		}
 		w.site(site)
 		return
 	}
@@ -60,6 +59,9 @@ func (w *walker) foreignKey(f *types.Func, recv Value, args []Value, call *ast.C
 		if takesToken(params.At(i).Type(), strings.TrimSuffix(f.Name(), "WithContext")) {
 			site.Effects, site.Notes = []catalog.Effect{catalog.Mutate}, map[string]string{note.Keyed: "true"}
 			site.Roles = map[catalog.Role]Value{catalog.Value: args[i]}
+			if selector, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
+				site.Pos = w.position(selector.Sel.Pos())
+			}
 			w.site(site)
 		}
 	}
@@ -75,7 +77,7 @@ func takesToken(t types.Type, operation string) bool {
 	}
 	if s, ok := n.Underlying().(*types.Struct); ok {
 		for field := range s.Fields() {
-			if isKeyField(field.Name()) {
+			if catalog.IsKeyField(field.Name()) {
 				return true
 			}
 		}
@@ -83,10 +85,25 @@ func takesToken(t types.Type, operation string) bool {
 	return false
 }
 
-func isKeyField(name string) bool {
-	switch name {
-	case "IdempotencyKey", "XIdempotencyKey", "IdempotencyToken", "ClientToken", "ClientRequestToken":
-		return true
+// lineage returns the encoded graph of a declaration's values.
+func (w *walker) lineage(decl *ast.FuncDecl) []byte {
+	if w.source == nil {
+		w.source = &lineage.Source{Fset: w.pkg.Fset, Info: w.info(), Own: w.Own, Literals: w.summarizer.literals,
+			Lookup: func(call *ast.CallExpr) (e catalog.Entry) {
+				if f, ok := w.callee(call).(*types.Func); ok {
+					e, _ = w.Catalog.Lookup(f.Origin().FullName())
+				} else if selector, ok := call.Fun.(*ast.SelectorExpr); ok {
+					e, _ = w.guess(selector, len(call.Args))
+				}
+				return e
+			},
+			Counts: func(loop ast.Stmt) bool {
+				body, _ := w.countingLoop(loop)
+				return body != nil
+			}}
 	}
-	return false
+	if slices.Contains(w.out.Skipped, w.fn.Key) {
+		return nil
+	}
+	return w.source.Build(w.fn.Key, w.sig, decl.Body).Encode()
 }

@@ -41,6 +41,7 @@ type Func struct {
 
 	Request RequestUse `json:",omitzero"`
 	Wiring  []byte     `json:",omitempty"` // encoded: how a declaration builds routers and handlers
+	Lineage []byte     `json:",omitempty"` // encoded: what the values of a declaration are made of
 }
 
 // A RequestUse is what a function does with an HTTP request that its sites do not show.

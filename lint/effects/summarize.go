@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/load"
 )
 
@@ -45,6 +46,7 @@ type summarizer struct {
 	pkg      *load.Package
 	out      *Package
 	sinks    sinks
+	source   *lineage.Source
 	imported map[string]*types.Package  // all that the package imports, directly or not
 	seen     map[string]bool            // interfaces and library functions that are noted
 	literals map[*ast.FuncLit]string    // keys of those that are summarised
@@ -121,6 +123,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 	w.body(decl.Type, decl.Body)
 	w.tag(decl)
 	f.Wiring = w.wire(decl)
+	f.Lineage = w.lineage(decl)
 	s.out.Funcs = append(s.out.Funcs, f)
 }
 

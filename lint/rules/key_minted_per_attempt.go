@@ -21,14 +21,15 @@ var KeyMintedPerAttempt = evctl.Rule{
 
 Each attempt then sends a different key, so the receiver treats each one as a new operation. The code looks idempotent
 but is not. A retry is a library's retry function, a loop that success ends, or a function of yours with such a loop; the
-key may be generated in a function that the attempt calls. A key for each item of a batch is not reported.
+key may be generated in a function that the attempt calls. A key for each item of a batch is not reported,
+nor is a key that is generated after a lookup and then stored.
 
 Derive the key from something that identifies the operation, such as the message id, the order id or the caller's key.
 Alternatively, generate the key once, store it with the operation, and reuse it on every attempt.`,
 }
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	attempts := attemptFuncs(p)
+	attempts, tracer := attemptFuncs(p), keys.NewTracer(p)
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			for _, e := range s.Effects {
@@ -41,7 +42,7 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 					continue
 				}
 				why := runsAgain(s, made, attempts[f])
-				if why == "" {
+				if why == "" || looksUpFirst(made) && tracer.Stores(made) {
 					continue
 				}
 				finding := KeyMintedPerAttempt.At(s.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, why)
@@ -52,6 +53,12 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 			}
 		}
 	}
+}
+
+// looksUpFirst reports whether a database read may precede a site in its attempt, as in code that
+// generates a key only if none is stored.
+func looksUpFirst(made *link.Site) bool {
+	return anyEffect(made.In.Sites[:made.Index], func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Site.InLoop == made.InLoop })
 }
 
 // attemptFuncs returns the functions that run once in each attempt of a retry. It

@@ -3,12 +3,16 @@ package rules
 import (
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keys"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -17,7 +21,7 @@ import (
 var MissingIdempotencyKey = evctl.Rule{
 	ID:       "lint/missing-idempotency-key",
 	Severity: evctl.Warning,
-	Doc: `A request changes state in another system and carries no idempotency key.
+	Doc: `A request changes state in another system and carries no idempotency key, or a payment carries a key that a repeat does not share.
 
 After a timeout, the caller does not know whether the request succeeded. A retry by the caller, its own caller, a proxy
 or a queue then charges, pays or ships twice.
@@ -25,37 +29,87 @@ or a queue then charges, pays or ships twice.
 Send a key that identifies the operation: generate it once, store it with the operation, and send the same key on every
 attempt. In HTTP, use the ` + "`Idempotency-Key`" + ` header; many APIs have their own field.
 
-The rule checks POST and PATCH requests, the SDKs of Stripe, Adyen, PayPal and Square, AWS operations that take a client
+The rule checks POST and PATCH requests, the SDKs of Stripe, Adyen, PayPal, Razorpay and Square, AWS operations that take a client
 token, and RPCs whose names say that they move money. The key that a Stripe or AWS SDK generates covers only the SDK's own
 retries, so it does not count. A gRPC key is any metadata pair, or a request field such as ` + "`request_id`" + `.
 
 A payment is an error: an SDK call that moves money, an RPC such as ` + "`CreatePayment`" + `, or a POST to a path such as
 ` + "`/refunds`" + `. Other requests are warnings. A severity in ` + "`evctl.yaml`" + ` applies to both.
 
+The key must reach the call itself, through its parameters, options or headers. A payment's key must come from a parameter or
+from stored state. A key that is random, read from the clock or constant is an error, also if it is mixed with an id or
+passed by every caller. A random key that spans the retries of one run is a warning; one that is stored before the call is safe.
+
 The rule skips read and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `) and services that take no key: chat, SMS and mail.
 For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.`,
 }
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	keys := newKeyScope(p)
+	origins := newKeyOrigins(p)
+	perAttempt := sync.OnceValue(func() (made []evctl.Position) {
+		checkKeyMintedPerAttempt(p, func(f evctl.Finding, _ link.Confidence) { made = append(made, f.Related[0].Position) })
+		return made
+	})
 	for _, f := range p.Funcs {
 		if f.Generated || f.Library {
 			continue
 		}
-		for _, request := range unkeyed(keys, f) {
-			e := request
+		var reported []*link.Effect
+		count := map[string]int{} // by Finding.Key
+		for _, request := range requests(p, f) {
+			payment := isPayment(p, request)
+			if !payment && slices.ContainsFunc(reported, func(o *link.Effect) bool { return o.Sink == request.Sink || !takesKey(o) && !takesKey(request) }) {
+				continue
+			}
+			e, v := request, judgeRequest(origins, f, request)
 			if e.Kind == catalog.Request {
 				e = sendOf(f, e)
 			}
-			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) without an idempotency key", f.Name, e.Path()), e)
-			if isPayment(p, request) {
-				finding.Severity = evctl.Error
+			if v.severity == evctl.Off {
+				if payment {
+					p.Answers = append(p.Answers, link.Answer{Question: link.PaymentQuestion, Position: e.Site.Pos, Subject: f.Subject(), Safe: v.safe, Reason: v.reason, Remedy: v.remedy})
+				}
+				continue
 			}
-			finding.Path = e.Sink
-			finding.Remedy = "send a key that identifies the operation and is the same on every attempt"
+			if len(v.fresh) > 0 && !slices.ContainsFunc(v.fresh, func(o keys.Origin) bool { return !slices.ContainsFunc(perAttempt(), o.MadeAt) }) {
+				continue // lint/key-minted-per-attempt reports the fault
+			}
+			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) %s", f.Name, e.Path(), v.reason), e)
+			if count[finding.Key]++; count[finding.Key] > 1 {
+				finding.Key += strconv.Itoa(count[finding.Key])
+			}
+			for _, o := range v.fresh {
+				finding.Related = append(finding.Related, evctl.Related{Position: o.Position, Message: "generated here"})
+			}
+			finding.Severity, finding.Path, finding.Remedy = v.severity, e.Sink, v.remedy
+			reported = append(reported, request)
 			report(finding, e.Confidence)
 		}
 	}
+}
+
+// judgeRequest returns the verdict on a request. Any key will do for one that moves no money.
+func judgeRequest(k keyOrigins, f *link.Func, e *link.Effect) keyVerdict {
+	if e.At().Notes[note.Idempotent] != "" {
+		return keyVerdict{safe: true, reason: "the vendor refuses a second call with the same id"}
+	}
+	origins := k.of(e)
+	if !isPayment(k.Program, e) {
+		if lacksKey(origins) {
+			return missingKey(e, evctl.Warning)
+		}
+		return keyVerdict{}
+	}
+	v := judgePayment(e, origins)
+	if v.severity != evctl.Off && (e.At().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
+		return keyVerdict{reason: "the call may move money, and is made " + v.reason, remedy: v.remedy}
+	}
+	return v
+}
+
+// seemsToRead reports whether an HTTP request is made by a function with a name such as Search.
+func seemsToRead(f *link.Func, e *link.Effect) bool {
+	return !takesKey(e) && e.Kind != catalog.RPC && (readsByName(f.Name) || e.Kind == catalog.Request && readsByName(e.At().In.Name))
 }
 
 // readsByName reports whether a function is called as if it only read.
@@ -73,16 +127,12 @@ func readsByName(name string) bool {
 	return catalog.IsSafePath(words.String())
 }
 
-// unkeyed returns the requests of a function that lack a key: the first call of
-// each SDK function, and the first other request.
-func unkeyed(keys keyScope, f *link.Func) []*link.Effect {
-	var out []*link.Effect
+// requests returns the requests that a function has to give a key.
+func requests(p *link.Program, f *link.Func) (out []*link.Effect) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
-			if !needsKey(keys.Program, f, e) || takesNoKey(keys.Program, e) || keys.keyed(f, e) {
-				continue
-			}
-			if !slices.ContainsFunc(out, func(o *link.Effect) bool { return o.Sink == e.Sink || !takesKey(o) && !takesKey(e) }) {
+			if needsKey(p, f, e) && (isPayment(p, e) || !takesNoKey(p, e) && !seemsToRead(f, e)) &&
+				!slices.ContainsFunc(out, func(o *link.Effect) bool { return o.Site == s && o.At() == e.At() }) {
 				out = append(out, e)
 			}
 		}
@@ -95,13 +145,13 @@ func unkeyed(keys keyScope, f *link.Func) []*link.Effect {
 func needsKey(p *link.Program, f *link.Func, e *link.Effect) bool {
 	switch e.Kind {
 	case catalog.Request:
-		return changes(p, e) && !readsByName(f.Name) && !readsByName(e.At().In.Name) && !decidedBelow(p, e) &&
+		return changes(p, e) && !decidedBelow(p, e) &&
 			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
 	case catalog.Mutate:
 		if takesKey(e) {
-			return changesAsVendor(p, e) && !isGivenParams(p, e) && (!toldBelow(e) || isGivenParams(p, e.Next))
+			return changesAsVendor(p, e) && (!isGivenParams(p, e) || len(f.Callers) == 0) && (!toldBelow(e) || isGivenParams(p, e.Next))
 		}
-		return changesAsVendor(p, e) && !readsByName(f.Name) && !toldBelow(e)
+		return changesAsVendor(p, e) && !toldBelow(e)
 	case catalog.RPC:
 		return movesMoney(procedure(p, e)) && !toldBelow(e)
 	}

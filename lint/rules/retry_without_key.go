@@ -31,7 +31,7 @@ The automatic retries of net/http are also reported, with low confidence. It res
 
 func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	once := slices.ContainsFunc(p.Funcs, keepsNoConnection)
-	keys := newKeyScope(p)
+	keys := newKeyOrigins(p)
 	for _, f := range p.Funcs {
 		if f.Library {
 			continue
@@ -60,16 +60,16 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 
 // doneTwice returns what a site runs again and must not: a request, or a row
 // that is added before what may fail, which is then returned as well.
-func doneTwice(keys keyScope, s *link.Site) (e, then *link.Effect) {
+func doneTwice(keys keyOrigins, s *link.Site) (e, then *link.Effect) {
 	p := keys.Program
 	for _, e := range s.Effects {
-		if !repeats(s, e) || remembers(p, s, e) {
+		if !repeats(s, e) || slices.ContainsFunc(e.Through(), guarded) {
 			continue
 		}
-		if changesUnkeyed(p, s, e) && !takesNoKey(p, e) && !keys.keyed(s.In, e) {
+		if changesUnkeyed(p, s, e) && !takesNoKey(p, e) && lacksKey(keys.of(e)) {
 			return e, nil
 		}
-		if then := cutOff(e); then != nil {
+		if then := cutOff(e); then != nil && !carriesKey(p, s, e) {
 			return e, then
 		}
 	}
@@ -115,12 +115,9 @@ func endsOnSuccess(arms []effects.Arm, site int) bool {
 	return leaves && stays
 }
 
-// remembers reports whether what is retried carries a key, or looks at what an
-// attempt before it has done.
-func remembers(p *link.Program, s *link.Site, e *link.Effect) bool {
-	return slices.ContainsFunc(append(e.Through(), s.In), func(f *link.Func) bool {
-		return !takesKey(e) && (setsKey(p, f) || p.CarriesKey(f)) || f != s.In && guarded(f)
-	})
+// carriesKey reports whether a retried insert has a key at hand.
+func carriesKey(p *link.Program, s *link.Site, e *link.Effect) bool {
+	return slices.ContainsFunc(append(e.Through(), s.In), func(f *link.Func) bool { return setsKey(p, f) || p.CarriesKey(f) })
 }
 
 // changesUnkeyed reports whether a retried effect is a request that changes

@@ -7,11 +7,16 @@ const (
 	KeyName    = "key-name"   // the header or field that a function sets without taking its name
 	Pairs      = "pairs"      // flag: names and values alternate, from argument key on
 	Context    = "context"    // flag: the key travels in a context.Context
-	Payment    = "payment"    // flag: the call moves money
+	Payment    = "payment"    // the call moves money: "true", or Maybe
+	NoKey      = "no-key"     // flag: the SDK has no place for a key in this call
+	Instead    = "instead"    // the method that does the same with a key
 	Idempotent = "idempotent" // flag: a second call changes nothing more
 	Keyed      = "keyed"      // flag: an SDK call that takes its key in argument value or in the context
 	RetryLoop  = "retry-loop" // flag: a loop runs the site again after a failure
 )
+
+// Maybe is the Payment note of a call whose parameters decide whether it moves money.
+const Maybe = "maybe"
 
 // RequestID is the field by which a Protocol Buffers request is deduplicated
 // (AIP-155). Outside of an RPC, a field of this name is not a key.

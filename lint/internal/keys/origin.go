@@ -1,0 +1,105 @@
+package keys
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl"
+)
+
+// A Kind says where a key comes from. A mixture of two values has the greater kind.
+type Kind int
+
+// The kinds.
+const (
+	Absent   Kind = iota // there is no key
+	unseen               // none was seen, in a value whose contents are not visible
+	Empty                // the key is set to an empty value
+	Constant             // the same for every operation
+	setting              // a package variable: harmless in a mixture, unknown alone
+	Stable               // a parameter or stored state
+	Unknown              // not followed
+	Fresh                // a random source or the clock
+)
+
+// An Origin is where a key comes from on one path.
+type Origin struct {
+	Kind     Kind
+	Text     string           // the parameter, constant or call
+	Position evctl.Position   // of a fresh key: where it is generated
+	Calls    []evctl.Position // of a fresh key: the calls that return it
+	Passed   bool             // a caller supplies the value
+	Spans    bool             // a fresh key stays the same during the retries of one run
+
+	source source
+}
+
+// MadeAt reports whether the call at a position generates or returns a fresh key.
+func (o Origin) MadeAt(call evctl.Position) bool {
+	return o.Position == call || slices.Contains(o.Calls, call)
+}
+
+// A source identifies one generation of a fresh value.
+type source struct {
+	frame *frame
+	node  int
+}
+
+// origins are the alternatives for one value. None means that a cycle is being evaluated.
+type origins []Origin
+
+func one(kind Kind, text string) origins { return origins{{Kind: kind, Text: text}} }
+
+// or returns the union, with one origin for each kind and each fresh source.
+func (a origins) or(b origins) origins {
+	a = slices.Clip(a)
+	for _, o := range b {
+		if !slices.ContainsFunc(a, func(old Origin) bool { return old.Kind == o.Kind && old.source == o.source && old.Spans == o.Spans }) {
+			a = append(a, o)
+		}
+	}
+	return a
+}
+
+// and returns the alternatives for a mixture of two values.
+func (a origins) and(b origins) origins {
+	least := max(a.least(), b.least())
+	return a.or(b).without(func(o Origin) bool { return o.Kind < least })
+}
+
+func (a origins) least() Kind {
+	if len(a) == 0 {
+		return Absent
+	}
+	return slices.MinFunc(a, func(x, y Origin) int { return int(x.Kind - y.Kind) }).Kind
+}
+
+// below reports whether all alternatives are less than a kind.
+func (a origins) below(kind Kind) bool {
+	return !slices.ContainsFunc(a, func(o Origin) bool { return o.Kind >= kind })
+}
+
+func (a origins) without(drop func(Origin) bool) origins {
+	return slices.DeleteFunc(slices.Clone(a), drop)
+}
+
+func (a origins) each(change func(*Origin)) (out origins) {
+	for _, o := range a {
+		change(&o)
+		out = out.or(origins{o})
+	}
+	return out
+}
+
+// replace puts other alternatives in the place of a kind.
+func (a origins) replace(kind Kind, by func() origins) origins {
+	rest := a.without(func(o Origin) bool { return o.Kind == kind })
+	if len(rest) == len(a) {
+		return a
+	}
+	return rest.or(by())
+}
+
+// seen takes a value for what is visible of it.
+func (a origins) seen() origins {
+	return a.replace(unseen, func() origins { return one(Absent, "") })
+}

@@ -1,0 +1,304 @@
+package keys
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Limits of one query. What lies beyond them is Unknown.
+const (
+	maxCalls  = 10     // callers or callees in a row
+	maxSearch = 4      // callers in a row that may have put a key into a value
+	maxPath   = 200    // bytes of nested field names
+	maxSteps  = 50_000 // values
+)
+
+// A path selects a part of a value: field names, each followed by a separator. If anyKey ends the
+// path, it selects the idempotency key anywhere in that part.
+const (
+	separator = "\x00"
+	anyKey    = "\x01"
+)
+
+func searches(path string) bool { return strings.HasSuffix(path, anyKey) }
+
+// A Tracer follows the keys of requests to their origins.
+type Tracer struct {
+	funcs        map[string][]*link.Func // by the key of their declaration
+	declarations map[string]*declaration
+}
+
+// NewTracer indexes a program.
+func NewTracer(p *link.Program) *Tracer {
+	t := &Tracer{funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}}
+	for _, f := range p.Funcs {
+		key, _, _ := strings.Cut(f.Key, "$")
+		t.funcs[key] = append(t.funcs[key], f)
+	}
+	return t
+}
+
+type query struct {
+	*Tracer
+	isKey   func(name string) bool
+	context bool // a context can carry the key
+	frames  map[frame]*frame
+	known   map[selection]origins
+}
+
+type selection struct {
+	source
+	path string
+}
+
+// Key returns the origins of the key that reaches the call at the end of an effect, one for each
+// kind of path. isKey reports whether the receiver takes a field or header for its key.
+func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
+	q := &query{Tracer: t, isKey: isKey, frames: map[frame]*frame{}, known: map[selection]origins{}}
+	q.context = e.Kind == catalog.RPC || e.At().Notes[note.Context] != ""
+	return q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen().each(func(o *Origin) {
+		if o.Kind == setting {
+			o.Kind = Unknown
+		}
+	})
+}
+
+func (q *query) follow(f *frame, e *link.Effect) (out origins) {
+	call, ok := f.calls[e.Site]
+	if e.Next != nil {
+		callee := e.Next.Site.In
+		switch d := q.declaration(callee); {
+		case len(d.Graph) == 0 && ok: // the method of a library or a generated client
+		case d == f.declaration && (e.Arg >= 0 || !ok):
+			return q.follow(f, e.Next)
+		case e.Arg >= 0 || !ok:
+			return q.follow(q.frame(frame{declaration: d}), e.Next)
+		default:
+			return q.settle(f, call, q.follow(q.enter(f, call, callee), e.Next))
+		}
+	}
+	if !ok {
+		return one(Unknown, "the arguments of "+e.Sink)
+	}
+	_, takesRequest := e.Site.Roles[catalog.Req]
+	builds := !takesRequest && e.Kind != catalog.RPC && e.At().Notes[note.Keyed] == "" // the receiver is the request
+	for i, operand := range f.Graph[call].In {
+		if i > 0 || builds {
+			out = out.and(q.value(f, operand, anyKey).seen())
+		}
+	}
+	return q.settle(f, call, out.and(one(Absent, "")))
+}
+
+// external is a part of a value that comes from outside the program's code.
+func external(path, text string) origins {
+	if searches(path) {
+		return one(unseen, "")
+	}
+	return one(Stable, text)
+}
+
+// opaque is a part of a value that is not followed.
+func opaque(path, text string) origins {
+	if searches(path) {
+		return one(unseen, "")
+	}
+	return one(Unknown, text)
+}
+
+// value returns the origins of a part of a node.
+func (q *query) value(f *frame, node int, path string) origins {
+	n, key := f.Graph[node], selection{source{f, node}, path}
+	if out, ok := q.known[key]; ok {
+		return out
+	}
+	switch {
+	case len(q.known) > maxSteps || len(path) > maxPath:
+		return one(Unknown, "a value with too many sources")
+	case searches(path) && (n.Holds == lineage.Context && !q.context || n.Holds == lineage.Scalar && n.Op == lineage.Field):
+		return one(Absent, "")
+	}
+	q.known[key] = nil // ends recursion
+	out := q.evaluate(f, node, path)
+	if path == anyKey && n.Op != lineage.Part { // the type may show a key that the code does not
+		switch n.Holds {
+		case "", lineage.Scalar, lineage.Context:
+		case lineage.Carrier:
+			out = out.replace(unseen, func() origins { return one(Unknown, "parameters or headers that are built elsewhere") })
+		default:
+			out = out.replace(unseen, func() origins { return q.value(f, node, n.Holds+separator) })
+		}
+	}
+	q.known[key] = out
+	return out
+}
+
+func (q *query) evaluate(f *frame, node int, path string) (out origins) {
+	switch n := f.Graph[node]; n.Op {
+	case lineage.Unknown:
+		return opaque(path, n.Text)
+	case lineage.Const:
+		if path == "" {
+			return one(Constant, n.Text)
+		} else if path == anyKey && catalog.IsKeyName(n.Text) && strings.ContainsAny(n.Text, `="`) {
+			return one(Unknown, "a key inside a text")
+		}
+	case lineage.Global:
+		if searches(path) {
+			return one(unseen, "")
+		}
+		return one(setting, "the package variable "+n.Text)
+	case lineage.Param:
+		return q.param(f, n, path)
+	case lineage.Mix:
+		for _, in := range n.In {
+			out = out.and(q.value(f, in, path))
+		}
+	case lineage.Either, lineage.Default, lineage.Return, lineage.Exit:
+		for _, in := range n.In {
+			out = out.or(q.value(f, in, path))
+		}
+		if n.Op == lineage.Default && !out.below(Empty) {
+			out = out.without(func(o Origin) bool { return o.Kind < Empty })
+		}
+		if len(n.In) > 0 {
+			return out
+		}
+	case lineage.Field:
+		return q.value(f, n.In[0], n.Text+separator+path)
+	case lineage.Element:
+		return q.value(f, n.In[0], path).replace(Absent, func() origins {
+			if searches(path) && n.Holds != "" && n.Holds != lineage.Scalar || !searches(path) {
+				return opaque(path, "a collection that is filled elsewhere")
+			}
+			return one(Absent, "")
+		})
+	case lineage.Part:
+		out, _ = q.part(f, n, path)
+	case lineage.Update:
+		replaces := false
+		if part := f.Graph[n.In[1]]; part.Op == lineage.Part {
+			out, replaces = q.part(f, part, path)
+		} else {
+			out = q.value(f, n.In[1], path)
+		}
+		if !replaces {
+			out = out.and(q.value(f, n.In[0], path))
+		}
+	case lineage.Result:
+		return q.result(f, n.In[0], n.Index, path)
+	case lineage.After:
+		return q.after(f, n, path)
+	}
+	return out.and(one(Absent, ""))
+}
+
+// part returns what a field, entry or header adds to a path, and whether the path selects it.
+func (q *query) part(f *frame, n lineage.Node, path string) (origins, bool) {
+	name := n.Text
+	if len(n.In) > 1 { // an element, or a header whose name is computed
+		if path != anyKey {
+			return q.value(f, n.In[0], path), false
+		}
+		if names := q.value(f, n.In[1], ""); len(names) == 1 && names[0].Kind == Constant {
+			name = names[0].Text
+		} else if in := f.Graph[n.In[1]]; in.Op == lineage.Field || in.Op == lineage.Global {
+			name = in.Text
+		}
+	}
+	rest, selected := strings.CutPrefix(path, name+separator)
+	switch {
+	case selected || path == "":
+		return q.value(f, n.In[0], rest), selected
+	case path != anyKey || strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a vendor only stores these
+		return nil, false
+	case q.isKey(name) || q.isKey(n.Holds):
+		return q.value(f, n.In[0], "").each(func(o *Origin) { o.Kind = max(o.Kind, Empty) }), catalog.IsKeyField(name) || note.IsKeyHeader(name)
+	}
+	return q.value(f, n.In[0], path).seen(), false
+}
+
+func (q *query) result(f *frame, call, index int, path string) (out origins) {
+	n, s := f.Graph[call], f.sites[call]
+	has := func(effects ...catalog.Effect) bool { return s != nil && slices.ContainsFunc(effects, s.Site.Has) }
+	class := lineage.Class(n.Index)
+	if class == lineage.Random || class == lineage.Clock || has(catalog.NewID, catalog.NewOrderedID) {
+		if searches(path) {
+			return one(Absent, "")
+		}
+		return origins{{Kind: Fresh, Text: n.Text, Position: f.position(call), source: source{f, call}}}
+	}
+	for _, callee := range q.callees(f, call) {
+		returned := q.value(callee, callee.find(lineage.Return, callee.key, index), path)
+		out = out.or(q.settle(callee, len(callee.Graph)-1, returned).each(func(o *Origin) {
+			o.Calls = append(slices.Clip(o.Calls), f.position(call))
+		}))
+	}
+	switch {
+	case len(q.callees(f, call)) > 0:
+		return out
+	case has(catalog.ReadKey):
+		return external(path, "the request")
+	case has(catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.Fetch, catalog.Mutate, catalog.RPC, catalog.Send):
+		return external(path, "the result of "+n.Text)
+	case searches(path):
+		if out = q.operands(f, call, path); path == anyKey && (class == lineage.Pure || s != nil && len(s.Site.Effects) > 0) {
+			return out.seen()
+		}
+		return out.and(one(unseen, ""))
+	case has(catalog.DeriveID) && class == lineage.Opaque: // from the operation in the context
+		return q.operands(f, call, "").and(one(Stable, n.Text))
+	case class == lineage.Opaque:
+		return opaque(path, "the result of "+n.Text)
+	}
+	// Only a pure function is known to pass on a fresh or constant operand.
+	return q.operands(f, call, path).each(func(o *Origin) {
+		exact := class == lineage.Pure || has(catalog.DeriveID)
+		if o.Kind != Stable && o.Kind != Unknown && !exact || o.Kind == Absent && path != "" {
+			*o = Origin{Kind: Unknown, Text: "the result of " + n.Text}
+		}
+	})
+}
+
+// operands returns the mixture of a call's receiver and arguments. A context counts only in a search.
+func (q *query) operands(f *frame, call int, path string) origins {
+	out := one(Absent, "")
+	for _, in := range f.Graph[call].In {
+		if searches(path) || f.Graph[in].Holds != lineage.Context {
+			out = out.and(q.value(f, in, path))
+		}
+	}
+	return out
+}
+
+// after returns a part of a value that a call may have changed.
+func (q *query) after(f *frame, n lineage.Node, path string) (out origins) {
+	before, call := q.value(f, n.In[0], path), n.In[1]
+	callees := q.callees(f, call)
+	for _, callee := range callees {
+		if exit := callee.find(lineage.Exit, callee.key, n.Index); exit > 0 {
+			out = out.or(q.settle(callee, len(callee.Graph)-1, q.value(callee, exit, path)))
+		} else {
+			out = out.or(before)
+		}
+	}
+	if path == anyKey && n.Index > 0 && !strings.Contains(f.Graph[call].Text, ".") { // an option that is applied to the value
+		if option := q.value(f, f.Graph[call].In[0], path); f.sites[call] != nil && f.sites[call].Called.Kind != "" && !option.below(Empty) {
+			return option
+		}
+	}
+	switch {
+	case len(callees) > 0:
+		return out
+	case searches(path) && f.Graph[n.In[0]].Op == lineage.Zero:
+		return one(unseen, "")
+	case searches(path) || !before.below(Empty):
+		return before
+	}
+	return q.result(f, call, 0, "") // the call fills what was empty: Scan, Unmarshal, rand.Read
+}

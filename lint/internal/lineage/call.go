@@ -1,0 +1,166 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+)
+
+// call adds a call and what it may do to its operands. It returns the first result.
+func (b *builder) call(e *ast.CallExpr) int {
+	fun := ast.Unparen(e.Fun)
+	if index, ok := fun.(*ast.IndexListExpr); ok {
+		fun = index.X
+	} else if index, ok := fun.(*ast.IndexExpr); ok && b.Info.Types[index.Index].IsType() {
+		fun = index.X
+	}
+	callee := b.object(fun)
+	if _, builtin := callee.(*types.Builtin); builtin || b.Info.Types[e.Fun].IsType() {
+		return b.builtin(lastName(fun), e)
+	}
+	f, _ := callee.(*types.Func)
+	operands, pos := append([]ast.Expr{fun}, e.Args...), e.Pos()
+	if selector, ok := fun.(*ast.SelectorExpr); ok && (f != nil || callee == nil) {
+		operands[0], pos = selector.X, selector.Sel.Pos()
+	}
+	at := b.Fset.PositionFor(pos, false)
+	n := Node{Op: Call, Text: lastName(fun), In: b.values(operands, 0), Line: at.Line, Column: at.Column, Depth: b.depth}
+	if lit, ok := fun.(*ast.FuncLit); ok && b.Literals[lit] == "" {
+		return b.typed(e, Node{Op: Unknown, Text: "a function literal"})
+	}
+	library := f != nil && f.Pkg() != nil && !b.Own(f.Pkg().Path())
+	if library {
+		n.Text, n.Index = f.Pkg().Name()+"."+f.Name(), int(b.class(f, operands))
+	}
+	if name, ok := strings.CutPrefix(lastName(fun), "Get"); ok && f != nil && len(e.Args) == 0 && isMessage(f) {
+		return b.typed(e, Node{Op: Field, Text: name, In: n.In})
+	}
+	sets := (library || callee == nil) && b.setKey(e, operands, n.In)
+	if sig, ok := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature); ok && sig.Variadic() && len(n.In) >= sig.Params().Len() {
+		last := sig.Params().Len()
+		n.In = append(n.In[:last:last], b.add(Node{Op: Mix, In: n.In[last:]}))
+	}
+	if sets {
+		n.Index = int(Pure)
+	}
+	call := b.add(n)
+	for i, operand := range operands {
+		target := b.referent(operand)
+		if target == nil || sets || library && i == 0 && !isWriter(b.Info.TypeOf(operand)) {
+			continue
+		}
+		t := b.Info.TypeOf(operand)
+		if i == 0 && f != nil && f.Signature().Recv() != nil {
+			t = f.Signature().Recv().Type()
+		}
+		switch {
+		case library && (i == 0 || isWriter(paramType(f.Type(), i-1))):
+			b.assign(target, b.add(Node{Op: Mix, In: n.In}))
+		case isReference(t):
+			b.assign(target, b.typed(operand, Node{Op: After, Index: i, In: []int{b.value(target), call}}))
+		}
+	}
+	t := b.Info.TypeOf(e)
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		t = tuple.At(0).Type()
+	}
+	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(t)})
+}
+
+// builtin returns the result of a conversion or a built-in function.
+func (b *builder) builtin(name string, e *ast.CallExpr) int {
+	if name == "make" || name == "new" && len(e.Args) == 1 && b.Info.Types[e.Args[0]].IsType() {
+		return 0
+	}
+	mixed := b.add(Node{Op: Mix, In: b.values(e.Args, 0)})
+	if name == "copy" && len(e.Args) > 0 {
+		b.assign(b.referent(e.Args[0]), mixed)
+	}
+	return mixed
+}
+
+// isMessage reports whether a method belongs to a Protocol Buffers message, whose getters have no summary.
+func isMessage(f *types.Func) bool {
+	recv := f.Signature().Recv()
+	if recv == nil {
+		return false
+	}
+	method, _, _ := types.LookupFieldOrMethod(recv.Type(), true, nil, "ProtoMessage")
+	return method != nil
+}
+
+// setKey turns the arguments of a library's setter into parts, and adds them to its receiver.
+func (b *builder) setKey(e *ast.CallExpr, operands []ast.Expr, in []int) bool {
+	entry, name := b.Lookup(e), lastName(e.Fun)
+	key, hasKey := entry.Args[catalog.Key]
+	value, hasValue := entry.Args[catalog.Value]
+	var parts []int
+	switch {
+	case !entry.Has(catalog.SetKey):
+		if len(e.Args) == 0 || !catalog.IsKeyField(strings.TrimPrefix(strings.TrimPrefix(name, "With"), "Set")) {
+			return false
+		}
+		in[len(in)-1] = b.add(Node{Op: Part, Text: "IdempotencyKey", In: []int{in[len(in)-1]}})
+		parts = in[len(in)-1:]
+	case hasKey && (hasValue || entry.Notes[note.Pairs] != ""):
+		for i := key + 1; i+1 < len(in); i += 2 {
+			in[i], in[i+1] = 0, b.part(operands[i], in[i+1])
+			parts = append(parts, in[i+1])
+		}
+	case hasValue && value >= 0 && value+1 < len(in):
+		in[value+1] = b.add(Node{Op: Part, Text: entry.Notes[note.KeyName], In: []int{in[value+1]}})
+		parts = in[value+1 : value+2]
+	default: // a map of headers
+		parts = in[1:]
+	}
+	if entry.Has(catalog.Mutate) {
+		return false
+	}
+	holder := operands[0]
+	for { // r.SetHeader(…).SetHeader(…) changes r
+		call, ok := ast.Unparen(holder).(*ast.CallExpr)
+		if !ok {
+			break
+		}
+		selector, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok || b.Info.TypeOf(call) == nil || !types.Identical(b.Info.TypeOf(selector.X), b.Info.TypeOf(call)) {
+			return true
+		}
+		holder = selector.X
+	}
+	if _, isFunc := b.object(e.Fun).(*types.Func); isFunc && !isReference(b.Info.TypeOf(holder)) && b.Info.Types[e].IsValue() {
+		return true // the setter returns a copy
+	}
+	for _, part := range parts {
+		b.update(b.referent(holder), part)
+	}
+	return true
+}
+
+// class says what a library's function returns.
+func (b *builder) class(f *types.Func, operands []ast.Expr) Class {
+	pkg, name := f.Pkg().Path(), f.Name()
+	first, _, _ := strings.Cut(pkg, "/")
+	switch {
+	case f.Pkg().Name() == "rand", pkg == "os" && name == "Getpid":
+		return Random
+	case pkg == "time" && (name == "Now" || name == "Since" || name == "Until"), f.Pkg().Name() == "timestamppb" && name == "Now":
+		return Clock
+	case slices.ContainsFunc(operands, func(e ast.Expr) bool { return b.holdsOf(b.Info.TypeOf(e)) == Context }), first == "sync", first == "os":
+		return Opaque
+	case !strings.Contains(first, "."), name == "String", name == "Hex", name == "Bytes", name == "Must":
+		return Pure
+	}
+	root := operands[0]
+	for selector, ok := root.(*ast.SelectorExpr); ok; selector, ok = root.(*ast.SelectorExpr) {
+		root = selector.X
+	}
+	if v := b.object(root); f.Signature().Recv() != nil && v != nil && (v == b.receiver || isGlobal(v)) {
+		return Opaque // a method of a dependency, such as a generator
+	}
+	return Computed
+}

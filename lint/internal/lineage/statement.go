@@ -1,0 +1,335 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// A Source is what the builder needs to know of a package.
+type Source struct {
+	Fset     *token.FileSet
+	Info     *types.Info
+	Own      func(importPath string) bool
+	Literals map[*ast.FuncLit]string // keys of the function literals
+	Lookup   func(*ast.CallExpr) catalog.Entry
+	Counts   func(loop ast.Stmt) bool // whether a loop counts turns instead of taking items
+
+	holds map[types.Type]string
+}
+
+// variables maps each variable to its current node. It is nil in unreachable code.
+type variables map[types.Object]int
+
+type builder struct {
+	*Source
+	graph    Graph
+	vars     variables
+	aliases  map[types.Object]ast.Expr // what a pointer, map or encoder refers to
+	receiver types.Object
+	fn       *function
+	jumps    []variables // at the break and continue statements of the innermost loop or switch
+	depth    int
+}
+
+type function struct {
+	sig      *types.Signature
+	operands []*types.Var
+	results  [][]int
+	exits    [][]int
+	ends     []variables
+	excused  bool // the current branch handles an error or an empty value
+}
+
+// Build returns the graph of a declaration with the given key.
+func (s *Source) Build(key string, sig *types.Signature, body *ast.BlockStmt) Graph {
+	if s.holds == nil {
+		s.holds = map[types.Type]string{}
+	}
+	b := &builder{Source: s, graph: make(Graph, 1, 64), vars: variables{}, aliases: map[types.Object]ast.Expr{}, receiver: sig.Recv()}
+	b.function(key, sig, body)
+	return b.graph
+}
+
+func (b *builder) add(n Node) int {
+	b.graph = append(b.graph, n)
+	return len(b.graph) - 1
+}
+
+// function adds the parameters, the body and the results of a function. It returns the
+// operands that the function changes.
+func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt) (changed []int) {
+	outer, jumps, before := b.fn, b.jumps, maps.Clone(b.vars)
+	f := &function{sig: sig, operands: slices.AppendSeq([]*types.Var{sig.Recv()}, sig.Params().Variables())}
+	f.results, f.exits = make([][]int, sig.Results().Len()), make([][]int, len(f.operands))
+	for i, v := range f.operands {
+		if v == nil {
+			continue
+		}
+		n := Node{Op: Param, Text: key, Index: i, Holds: b.holdsOf(v.Type())}
+		if outer != nil && types.Identical(v.Type(), types.Typ[types.Int]) {
+			n = Node{Op: Unknown, Text: "the counter " + v.Name()}
+		}
+		b.vars[v] = b.add(n)
+	}
+	b.fn, b.jumps = f, nil
+	b.statements(body.List)
+	b.leave()
+	for i, values := range f.results {
+		b.add(Node{Op: Return, Text: key, Index: i, In: values})
+	}
+	for i, values := range f.exits {
+		if slices.ContainsFunc(values, func(v int) bool { return b.graph[v].Op != Param }) && isReference(f.operands[i].Type()) {
+			changed = append(changed, b.add(Node{Op: Exit, Text: key, Index: i, In: values}))
+		}
+	}
+	if b.vars = b.join(Default, f.ends...); b.vars == nil {
+		b.vars = before
+	}
+	b.fn, b.jumps = outer, jumps
+	return changed
+}
+
+// leave records the variables at a return.
+func (b *builder) leave() {
+	if b.vars != nil && !b.fn.excused {
+		for i, v := range b.fn.operands {
+			if v != nil {
+				b.fn.exits[i] = append(b.fn.exits[i], b.vars[v])
+			}
+		}
+		b.fn.ends = append(b.fn.ends, b.vars)
+	}
+	b.vars = nil
+}
+
+func (b *builder) statements(list []ast.Stmt) {
+	start := b.vars
+	for _, s := range list {
+		if _, labeled := s.(*ast.LabeledStmt); labeled && b.vars == nil {
+			b.vars = maps.Clone(start)
+		}
+		b.statement(s)
+	}
+}
+
+func (b *builder) statement(s ast.Stmt) {
+	if b.vars == nil {
+		return
+	}
+	switch s := s.(type) {
+	case *ast.BlockStmt:
+		b.statements(s.List)
+	case *ast.LabeledStmt:
+		b.statement(s.Stmt)
+	case *ast.ExprStmt:
+		b.value(s.X)
+	case *ast.GoStmt:
+		b.value(s.Call)
+	case *ast.DeferStmt:
+		b.value(s.Call)
+	case *ast.SendStmt:
+		b.value(s.Value)
+	case *ast.IncDecStmt:
+		b.assign(s.X, b.add(Node{Op: Unknown, Text: "the counter " + types.ExprString(s.X)}))
+	case *ast.AssignStmt:
+		b.assignAll(s.Lhs, s.Rhs, s.Tok != token.ASSIGN && s.Tok != token.DEFINE)
+	case *ast.DeclStmt:
+		for _, spec := range s.Decl.(*ast.GenDecl).Specs {
+			if spec, ok := spec.(*ast.ValueSpec); ok {
+				var names []ast.Expr
+				for _, name := range spec.Names {
+					names = append(names, name)
+				}
+				b.assignAll(names, spec.Values, false)
+			}
+		}
+	case *ast.ReturnStmt:
+		b.returns(s)
+	case *ast.BranchStmt:
+		if s.Tok != token.FALLTHROUGH {
+			b.jumps, b.vars = append(b.jumps, b.vars), nil
+		}
+	case *ast.IfStmt:
+		b.branch(s)
+	case *ast.ForStmt:
+		b.statement(s.Init)
+		b.loop(s.Body, func() { b.value(s.Cond) }, s.Post, b.Counts(s))
+	case *ast.RangeStmt:
+		item := b.add(Node{Op: Element, In: []int{b.value(s.X)}})
+		if b.Counts(s) {
+			item = b.add(Node{Op: Unknown, Text: "the counter of a loop"})
+		}
+		b.loop(s.Body, func() { b.assign(s.Key, item); b.assign(s.Value, item) }, nil, false)
+	case *ast.SwitchStmt:
+		b.statement(s.Init)
+		b.cases(s.Body, b.value(s.Tag))
+	case *ast.TypeSwitchStmt:
+		b.statement(s.Init)
+		switch guard := s.Assign.(type) {
+		case *ast.AssignStmt:
+			b.cases(s.Body, b.value(guard.Rhs[0]))
+		case *ast.ExprStmt:
+			b.cases(s.Body, b.value(guard.X))
+		}
+	case *ast.SelectStmt:
+		b.cases(s.Body, 0)
+	}
+}
+
+func (b *builder) returns(s *ast.ReturnStmt) {
+	values := b.values(s.Results, len(b.fn.results))
+	for i := range b.fn.results {
+		if len(s.Results) == 0 {
+			values[i] = b.vars[b.fn.sig.Results().At(i)]
+		}
+		if values[i] != 0 || len(values) == 1 && !b.fn.excused { // a zero beside an error is not used
+			b.fn.results[i] = append(b.fn.results[i], values[i])
+		}
+	}
+	if last := len(s.Results) - 1; last >= 0 && b.isNewError(s.Results[last]) {
+		b.vars = nil
+	}
+	b.leave()
+}
+
+// isNewError reports whether an expression is a package's error variable, or makes an error.
+func (b *builder) isNewError(e ast.Expr) bool {
+	if call, ok := e.(*ast.CallExpr); ok {
+		e = call.Fun
+	}
+	obj := b.object(e)
+	if obj == nil || obj.Pkg() == nil {
+		return false
+	}
+	return obj.Pkg().Name() == "errors" || obj.Name() == "Errorf" || isGlobal(obj) && isError(obj.Type())
+}
+
+func (b *builder) branch(s *ast.IfStmt) {
+	b.statement(s.Init)
+	b.value(s.Cond)
+	tested, empty := b.emptiness(s.Cond)
+	op, excused, other := Either, b.fn.excused, maps.Clone(b.vars)
+	if tested != nil && mentions(s.Body, tested) {
+		op = Default
+	}
+	b.fn.excused = excused || tested != nil && empty != isError(b.Info.TypeOf(tested))
+	b.statements(s.Body.List)
+	b.fn.excused = excused
+	b.vars, other = other, b.vars
+	b.statement(s.Else)
+	b.vars = b.join(op, other, b.vars)
+}
+
+// emptiness returns x of a condition such as x == "", x != nil or len(x) > 0, and whether
+// the condition holds for an empty x.
+func (b *builder) emptiness(cond ast.Expr) (x ast.Expr, empty bool) {
+	e, ok := ast.Unparen(cond).(*ast.BinaryExpr)
+	if !ok {
+		return nil, false
+	}
+	if e.Op == token.LAND || e.Op == token.LOR {
+		return b.emptiness(e.Y)
+	}
+	y := b.Info.Types[e.Y]
+	if call, ok := e.X.(*ast.CallExpr); ok && b.object(call.Fun) == types.Universe.Lookup("len") && len(call.Args) == 1 && y.Value != nil && y.Value.String() == "0" {
+		return call.Args[0], e.Op == token.EQL
+	}
+	if y.IsNil() || y.Value != nil && y.Value.String() == `""` {
+		return e.X, e.Op == token.EQL
+	}
+	return nil, false
+}
+
+func mentions(body ast.Node, x ast.Expr) bool {
+	if star, ok := x.(*ast.StarExpr); ok {
+		x = star.X
+	}
+	name := lastName(x)
+	for n := range ast.Preorder(body) {
+		if id, ok := n.(*ast.Ident); ok && id.Name == name {
+			return true
+		}
+	}
+	return false
+}
+
+// loop walks a body once. A variable that the body assigns starts with either its
+// earlier value or that of the previous turn.
+func (b *builder) loop(body *ast.BlockStmt, start func(), post ast.Stmt, counts bool) {
+	if counts {
+		b.statement(post)
+	}
+	carried := map[int]types.Object{}
+	for n := range ast.Preorder(body) {
+		if s, ok := n.(*ast.AssignStmt); ok && s.Tok != token.DEFINE {
+			for _, lhs := range s.Lhs {
+				if old, ok := b.vars[b.object(lhs)]; ok {
+					next := b.add(Node{Op: Default, In: []int{old}})
+					b.vars[b.object(lhs)], carried[next] = next, b.object(lhs)
+				}
+			}
+		}
+	}
+	jumps, before := b.jumps, maps.Clone(b.vars)
+	b.jumps = nil
+	b.depth++
+	start()
+	b.statements(body.List)
+	b.depth--
+	b.vars, b.jumps = b.join(Default, append(b.jumps, before, b.vars)...), jumps
+	for first, v := range carried {
+		b.graph[first].In = append(b.graph[first].In, b.vars[v])
+	}
+}
+
+func (b *builder) cases(body *ast.BlockStmt, subject int) {
+	jumps, before, complete := b.jumps, b.vars, false
+	b.jumps = nil
+	for _, clause := range body.List {
+		b.vars = maps.Clone(before)
+		switch c := clause.(type) {
+		case *ast.CaseClause:
+			if v := b.Info.Implicits[c]; v != nil {
+				b.vars[v] = subject
+			}
+			b.values(c.List, len(c.List))
+			b.statements(c.Body)
+			complete = complete || c.List == nil
+		case *ast.CommClause:
+			b.statement(c.Comm)
+			b.statements(c.Body)
+			complete = true
+		}
+		b.jumps = append(b.jumps, b.vars)
+	}
+	if !complete {
+		b.jumps = append(b.jumps, before)
+	}
+	b.vars, b.jumps = b.join(Either, b.jumps...), jumps
+}
+
+// join returns the variables after several branches.
+func (b *builder) join(op Op, ends ...variables) (out variables) {
+	for _, end := range ends {
+		if out == nil {
+			out = end
+			continue
+		}
+		var differing []types.Object
+		for v, value := range end {
+			if old, ok := out[v]; ok && old != value {
+				differing = append(differing, v)
+			}
+		}
+		slices.SortFunc(differing, func(x, y types.Object) int { return int(x.Pos() - y.Pos()) })
+		for _, v := range differing {
+			out[v] = b.add(Node{Op: op, In: []int{out[v], end[v]}})
+		}
+	}
+	return out
+}

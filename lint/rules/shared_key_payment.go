@@ -1,0 +1,71 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/keys"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+const (
+	withoutKey = "without an idempotency key"
+	deriveKey  = "derive the key from the order or message id, or store the key with the operation before the call and reuse the stored key"
+)
+
+// A keyVerdict is the answer for one request. It is unsafe if it has a severity.
+type keyVerdict struct {
+	safe           bool
+	severity       evctl.Severity
+	reason, remedy string
+	fresh          []keys.Origin
+}
+
+// missingKey is the verdict on a request that no key reaches.
+func missingKey(e *link.Effect, severity evctl.Severity) keyVerdict {
+	v := keyVerdict{severity: severity, reason: withoutKey, remedy: "send a key that identifies the operation and is the same on every attempt"}
+	switch notes := e.At().Notes; {
+	case notes[note.Instead] != "":
+		v.remedy = "call " + notes[note.Instead] + " with a key that identifies the operation and is the same on every attempt"
+	case notes[note.NoKey] != "":
+		v.remedy = "the SDK takes no key for this call: store the attempt under a unique id first, ask the vendor for the outcome before any repeat, and then file an exception (docs/guides/exceptions.md)"
+	case notes[note.KeyName] != "":
+		v.remedy = "send a key that identifies the operation and is the same on every attempt, as " + notes[note.KeyName]
+	}
+	return v
+}
+
+// judgePayment returns the verdict on the key of a payment. An error needs the fault on every path.
+func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
+	of := func(kind keys.Kind) []keys.Origin {
+		return slices.DeleteFunc(slices.Clone(origins), func(o keys.Origin) bool { return o.Kind != kind })
+	}
+	v := keyVerdict{severity: evctl.Warning, remedy: deriveKey, fresh: of(keys.Fresh)}
+	constant := of(keys.Constant)
+	switch {
+	case lacksKey(origins):
+		return missingKey(e, evctl.Error)
+	case only(origins, keys.Stable):
+		return keyVerdict{safe: true, reason: "the key comes from " + origins[0].Text}
+	case len(v.fresh) > 0 && !only(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent):
+		v.reason = fmt.Sprintf("with an idempotency key that is new on every call on some paths (%s)", v.fresh[0].Text)
+	case slices.ContainsFunc(v.fresh, func(o keys.Origin) bool { return o.Spans }):
+		v.reason = fmt.Sprintf("with an idempotency key that covers the retries of one run, but is new after a restart or a redelivery (%s)", v.fresh[0].Text)
+	case len(v.fresh) > 0:
+		v.severity, v.reason = evctl.Error, fmt.Sprintf("with an idempotency key that is new on every call (%s)", v.fresh[0].Text)
+	case only(origins, keys.Empty, keys.Absent):
+		v.reason = "with an idempotency key that its callers leave empty"
+	case only(origins, keys.Constant, keys.Empty, keys.Absent):
+		if v.reason = "with a constant idempotency key, so the receiver takes different operations for one"; !constant[0].Passed {
+			v.severity = evctl.Error
+		}
+	case len(of(keys.Unknown)) > 0:
+		return keyVerdict{reason: "the key cannot be followed to its origin: it depends on " + of(keys.Unknown)[0].Text,
+			remedy: "set the key on this request from a parameter or a stored record"}
+	default:
+		return keyVerdict{reason: "the key is missing or constant on some paths to the call", remedy: "set the key on every path, and in every caller"}
+	}
+	return v
+}
