@@ -247,7 +247,7 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 	case has(catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.Fetch, catalog.Mutate, catalog.RPC, catalog.Send):
 		return external(path, "the result of "+n.Text)
 	case searches(path):
-		if out = q.operands(f, call, path); path == anyKey && (class == lineage.Pure || s != nil && len(s.Site.Effects) > 0) {
+		if out = q.operands(f, call, path); class == lineage.Pure || s != nil && len(s.Site.Effects) > 0 {
 			return out.seen()
 		}
 		return out.and(one(unseen, ""))
