@@ -44,7 +44,7 @@
 //	minted=sdk      the library makes up a key if it gets none
 //	key-name=…      the header or field that the function sets, or takes for its key
 //	pairs=true      names and values alternate, from argument key on
-//	context=true    the key travels in a context
+//	context=true    the call also takes its key from the context
 //	keyed=true      the call takes its key in argument value or in the context, and nowhere else
 //	payment=true    moves money; maybe: its parameters decide
 //	no-key=true     the SDK has no place for a key in this call

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
@@ -72,7 +71,7 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 			w.key(lhs.Sel.Pos(), lhs.Sel.Name, "", v)
 		}
 		if field.Base != nil {
-			w.holdKeys(first, *field.Base)
+			w.holdOptions(first, *field.Base)
 		}
 		if field.Kind == Field {
 			w.fill(field.Text, w.info().TypeOf(lhs), v)
@@ -141,7 +140,7 @@ func whole(owner *types.Named, field string) string {
 // key or an event's id by its name is given a value.
 func (w *walker) key(at token.Pos, name, tag string, v Value) {
 	for _, name := range []string{name, wireName(tag)} {
-		if catalog.IsKeyName(name) || catalog.IsEventID(name) || name == note.RequestID {
+		if catalog.IsKeyName(name) || catalog.IsEventID(name) {
 			w.site(Site{Pos: w.position(at), Effects: []catalog.Effect{catalog.SetKey},
 				Roles: map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: v}})
 			return
@@ -185,7 +184,7 @@ func (w *walker) composite(e *ast.CompositeLit) Value {
 	}
 	out := Value{Kind: Local, Text: w.place(e), Type: w.ownType(t)}
 	w.pavedLiteral(e, t, out)
-	defer w.holdKeys(len(w.fn.Sites), out)
+	defer w.holdOptions(len(w.fn.Sites), out)
 	for i, element := range e.Elts {
 		switch under := under.(type) {
 		case *types.Struct:

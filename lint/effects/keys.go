@@ -31,10 +31,10 @@ func nameKey(site *Site, e catalog.Entry) {
 	}
 }
 
-// holdKeys records which value holds the keys and options that were set since site first.
-func (w *walker) holdKeys(first int, holder Value) {
+// holdOptions records which value holds the options of pavedroad that were set since site first.
+func (w *walker) holdOptions(first int, holder Value) {
 	for i := first; i < len(w.fn.Sites); i++ {
-		if s := &w.fn.Sites[i]; s.Has(catalog.SetKey) && len(s.Args) == 0 || s.Notes[note.Role] == note.RoleField && s.Recv.Kind == Unknown {
+		if s := &w.fn.Sites[i]; s.Notes[note.Role] == note.RoleField && s.Recv.Kind == Unknown {
 			s.Recv = Value{Kind: holder.Kind, Index: holder.Index, Text: holder.Text, Of: holder.Of}
 		}
 	}

@@ -6,7 +6,7 @@ import "strings"
 const (
 	KeyName    = "key-name"   // the header or field that a function sets without taking its name
 	Pairs      = "pairs"      // flag: names and values alternate, from argument key on
-	Context    = "context"    // flag: the key travels in a context.Context
+	Context    = "context"    // flag: the call also takes its key from a context.Context
 	Payment    = "payment"    // the call moves money: "true", or Maybe
 	NoKey      = "no-key"     // flag: the SDK has no place for a key in this call
 	Instead    = "instead"    // the method that does the same with a key
