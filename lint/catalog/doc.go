@@ -47,6 +47,8 @@
 //	context=true    the call also takes its key from the context
 //	keyed=true      the call takes its key in argument value or in the context, and nowhere else
 //	payment=true    moves money; maybe: its parameters decide
+//	pays-if=F:V,…   with payment=maybe: moves money at once if field F is V, and none without these fields
+//	minor=true      a second call is usually refused, or only leaves an unused object behind
 //	no-key=true     the SDK has no place for a key in this call
 //	instead=…       the method that does the same with a key
 //	idempotent=true a second call changes nothing more

@@ -58,6 +58,9 @@ func (w *walker) foreignKey(f *types.Func, recv Value, args []Value, call *ast.C
 	for i := range min(params.Len(), len(args)) {
 		if takesToken(params.At(i).Type(), strings.TrimSuffix(f.Name(), "WithContext")) {
 			site.Effects, site.Notes = []catalog.Effect{catalog.Mutate}, map[string]string{note.Keyed: "true"}
+			if !slices.ContainsFunc([]string{"Run", "Start", "Purchase", "Request"}, func(verb string) bool { return strings.HasPrefix(f.Name(), verb) }) {
+				site.Notes[note.Minor] = "true" // most operations create or update a resource by its name
+			}
 			site.Roles = map[catalog.Role]Value{catalog.Value: args[i]}
 			if selector, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
 				site.Pos = w.position(selector.Sel.Pos())

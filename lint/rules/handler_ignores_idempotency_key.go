@@ -29,8 +29,12 @@ a retry with the stored response. A middleware that does this for a group of rou
 For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
 
+The finding is a warning if the route, the handler or the table names an order, a booking, a payment or the like. Otherwise
+it is a note, which ` + "`-v`" + ` lists: a unique name often stops a second user or group. Set the rule's severity in
+` + "`evctl.yaml`" + ` to get a warning for every endpoint.
+
 A handler under that middleware's Handle or Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
-is not wrapped is reported for any write, and for any use of the middleware's transaction.`,
+is not wrapped is a warning for any write, and for any use of the middleware's transaction.`,
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -61,12 +65,17 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 				if e == nil {
 					continue
 				}
+				severity := evctl.Info
+				if used || namesTransaction(r.Path.Text[strings.LastIndexByte(strings.TrimSuffix(r.Path.Text, "/"), '/')+1:]+" "+e.Table+" "+h.Name) {
+					severity = evctl.Warning
+				}
 				if first := byHandler[h]; first != nil {
+					first.finding.Severity = max(first.finding.Severity, severity)
 					first.finding.Routes = append(first.finding.Routes, r.Patterns()...)
 					continue
 				}
 				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Path()), e)
-				finding.Path, finding.Routes = e.Sink, r.Patterns()
+				finding.Severity, finding.Path, finding.Routes = severity, e.Sink, r.Patterns()
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
 				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 				if used {

@@ -29,30 +29,42 @@ Alternatively, generate the key once, store it with the operation, and reuse it 
 }
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	attempts, tracer := attemptFuncs(p), keys.NewTracer(p)
+	for _, m := range mintedPerAttempt(p, keys.NewTracer(p)) {
+		f, key := m.made.In, keyName(p, m.set)
+		finding := KeyMintedPerAttempt.At(m.set.Site.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, m.attempt)
+		finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
+		finding.Related = []evctl.Related{{Position: m.made.Pos, Message: "generated here"}}
+		finding.Remedy = "derive the key from the message or order id, or generate it once and store it"
+		report(finding, m.set.Confidence)
+	}
+}
+
+// A mintedKey is a key that one function generates and sets in each attempt.
+type mintedKey struct {
+	made    *link.Site
+	set     *link.Effect
+	attempt string // what runs again
+}
+
+func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
+	attempts := attemptFuncs(p)
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			for _, e := range s.Effects {
-				key := keyName(p, e)
-				if !catalog.IsKeyName(key) {
+				if !catalog.IsKeyName(keyName(p, e)) {
 					continue
 				}
 				made := keys.Minted(f, p.Role(e, catalog.Value), 0)
 				if made == nil {
 					continue
 				}
-				why := runsAgain(s, made, attempts[f])
-				if why == "" || looksUpFirst(made) && tracer.Stores(made) {
-					continue
+				if attempt := runsAgain(s, made, attempts[f]); attempt != "" && (!looksUpFirst(made) || !tracer.Stores(made)) {
+					out = append(out, mintedKey{made, e, attempt})
 				}
-				finding := KeyMintedPerAttempt.At(s.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, why)
-				finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
-				finding.Related = []evctl.Related{{Position: made.Pos, Message: "generated here"}}
-				finding.Remedy = "derive the key from the message or order id, or generate it once and store it"
-				report(finding, e.Confidence)
 			}
 		}
 	}
+	return out
 }
 
 // looksUpFirst reports whether a database read may precede a site in its attempt, as in code that

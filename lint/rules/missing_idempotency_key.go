@@ -34,7 +34,9 @@ token, and RPCs whose names say that they move money. The key that a Stripe or A
 retries, so it does not count. A gRPC key is any metadata pair, or a request field such as ` + "`request_id`" + `.
 
 A payment is an error: an SDK call that moves money, an RPC such as ` + "`CreatePayment`" + `, or a POST to a path such as
-` + "`/refunds`" + `. Other requests are warnings. A severity in ` + "`evctl.yaml`" + ` applies to both.
+` + "`/refunds`" + `. A warning is an SDK call that creates a customer, an invoice or a job, or a path that names an order or the like.
+The rest are notes, which ` + "`-v`" + ` lists: many POST requests only read, or are safe to repeat. A severity in ` + "`evctl.yaml`" + `
+applies to all three.
 
 The key must reach the call itself, through its parameters, options or headers. A payment's key must come from a parameter or
 from stored state. A key that is random, read from the clock or constant is an error, also if it is mixed with an id or
@@ -46,10 +48,10 @@ For generated clients, and for wrappers that are given an SDK's parameters, it c
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	origins := newKeyOrigins(p)
-	perAttempt := sync.OnceValue(func() (made []evctl.Position) {
-		checkKeyMintedPerAttempt(p, func(f evctl.Finding, _ link.Confidence) { made = append(made, f.Related[0].Position) })
-		return made
-	})
+	perAttempt := sync.OnceValue(func() []mintedKey { return mintedPerAttempt(p, origins.tracer) })
+	unreported := func(o keys.Origin) bool {
+		return !slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return o.MadeAt(m.made.Pos) })
+	}
 	for _, f := range p.Funcs {
 		if f.Generated || f.Library {
 			continue
@@ -58,7 +60,9 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 		count := map[string]int{} // by Finding.Key
 		for _, request := range requests(p, f) {
 			payment := isPayment(p, request)
-			if !payment && slices.ContainsFunc(reported, func(o *link.Effect) bool { return o.Sink == request.Sink || !takesKey(o) && !takesKey(request) }) {
+			if !payment && slices.ContainsFunc(reported, func(o *link.Effect) bool {
+				return (o.Sink == request.Sink || !takesKey(o) && !takesKey(request)) && (repeatCosts(o) || !repeatCosts(request))
+			}) {
 				continue
 			}
 			e, v := request, judgeRequest(origins, f, request)
@@ -71,7 +75,7 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 				}
 				continue
 			}
-			if len(v.fresh) > 0 && !slices.ContainsFunc(v.fresh, func(o keys.Origin) bool { return !slices.ContainsFunc(perAttempt(), o.MadeAt) }) {
+			if len(v.fresh) > 0 && !slices.ContainsFunc(v.fresh, unreported) {
 				continue // lint/key-minted-per-attempt reports the fault
 			}
 			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) %s", f.Name, e.Path(), v.reason), e)
@@ -95,14 +99,17 @@ func judgeRequest(k keyOrigins, f *link.Func, e *link.Effect) keyVerdict {
 	}
 	origins := k.of(e)
 	if !isPayment(k.Program, e) {
-		if lacksKey(origins) {
+		switch {
+		case !lacksKey(origins):
+			return keyVerdict{}
+		case repeatCosts(e):
 			return missingKey(e, evctl.Warning)
 		}
-		return keyVerdict{}
+		return missingKey(e, evctl.Info)
 	}
 	v := judgePayment(e, origins)
-	if v.severity != evctl.Off && (e.At().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
-		return keyVerdict{reason: "the call may move money, and is made " + v.reason, remedy: v.remedy}
+	if !v.safe && (e.At().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
+		return k.judgePossiblePayment(e, v)
 	}
 	return v
 }

@@ -67,10 +67,24 @@ func consumerGuard(f *link.Func) *link.Effect {
 	if slices.ContainsFunc(guard.Through(), func(g *link.Func) bool { return keys.About(g) || consumes(g) }) {
 		return nil // reported there
 	}
-	if !slices.ContainsFunc(f.Sites[guard.Site.Index:], func(s *link.Site) bool { return keys.Lasting(s) != nil }) {
+	if !slices.ContainsFunc(f.Sites[guard.Site.Index:], func(s *link.Site) bool { return keys.Lasting(s) != nil }) || followsWork(guard) {
 		return nil
 	}
 	return guard
+}
+
+// followsWork reports whether a set-if-absent comes after lasting effects and before none. Such a
+// call fills a cache and guards nothing.
+func followsWork(guard *link.Effect) (follows bool) {
+	lasting := func(s *link.Site) bool { return keys.Lasting(s) != nil }
+	for e := guard; e != nil; e = e.Next {
+		sites := e.Site.In.Sites
+		if slices.ContainsFunc(sites[e.Site.Index+1:], lasting) {
+			return false
+		}
+		follows = follows || slices.ContainsFunc(sites[:e.Site.Index], lasting)
+	}
+	return follows
 }
 
 // perMessage reports whether a site runs for each message: in a handler, after a

@@ -61,7 +61,7 @@ func keyOf(e *link.Effect) func(name string) bool {
 		case notes[note.NoKey] != "":
 			return false
 		case notes[note.KeyName] != "":
-			return strings.EqualFold(name, notes[note.KeyName])
+			return strings.EqualFold(name, notes[note.KeyName]) || catalog.IsKeyField(name)
 		case takesKey(e):
 			return catalog.IsKeyField(name) || strings.EqualFold(name, "Idempotency-Key")
 		}

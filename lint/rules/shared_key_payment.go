@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/keys"
@@ -68,4 +69,30 @@ func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
 		return keyVerdict{reason: "the key is missing or constant on some paths to the call", remedy: "set the key on every path, and in every caller"}
 	}
 	return v
+}
+
+// judgePossiblePayment returns the verdict on a call that may move money and whose key is not safe.
+// Such a call is never an error.
+func (k keyOrigins) judgePossiblePayment(e *link.Effect, v keyVerdict) keyVerdict {
+	conditions := e.At().Notes[note.PaysIf]
+	possible := conditions == ""
+	for condition := range strings.SplitSeq(conditions, ",") {
+		field, value, ok := strings.Cut(condition, ":")
+		if !ok {
+			continue
+		}
+		origins := k.tracer.Key(e, func(name string) bool { return name == field })
+		if slices.ContainsFunc(origins, func(o keys.Origin) bool { return o.Kind == keys.Constant && o.Text == value }) {
+			v.severity = min(v.severity, evctl.Warning)
+			return v
+		}
+		possible = possible || !only(origins, keys.Absent, keys.Empty)
+	}
+	switch {
+	case !possible:
+		return keyVerdict{safe: true, reason: "a second call with these parameters bills nothing more"}
+	case v.severity == evctl.Off:
+		return v
+	}
+	return keyVerdict{reason: "the call may move money, and is made " + v.reason, remedy: v.remedy}
 }

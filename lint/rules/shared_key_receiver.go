@@ -11,19 +11,48 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// isPayment reports whether a request moves money: by the catalogue, by the name
-// of its procedure, or by the last segment of its path.
+// isPayment reports whether a request moves money: by the catalogue, by the name of its procedure,
+// by the last segment of its path, or by its path together with the name of its function.
 func isPayment(p *link.Program, e *link.Effect) bool {
 	if e.Kind == catalog.RPC {
 		all := nameWords(p.Role(e, catalog.Path).Text + " " + e.Sink)
 		return movesMoney(procedure(p, e)) && hasAny(all, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "money", "funds", "bank", "billing", "wallet", "ledger")
 	}
-	return e.At().Notes[note.Payment] != "" || slices.ContainsFunc(addresses(e), func(v effects.Value) bool {
+	return e.At().Notes[note.Payment] != "" || slices.ContainsFunc(paths(e), func(path string) bool {
+		segments, name := strings.Split(path, "/"), e.Site.In.Name
+		if !movesMoney(name[strings.LastIndexByte(name, '.')+1:]) {
+			segments = segments[len(segments)-1:]
+		}
+		return hasAny(segments, "charge", "charges", "refund", "refunds", "payout", "payouts", "pay", "payment", "payments", "payment_intents")
+	})
+}
+
+// paths returns the constant paths in the URL of a request, without those that take notifications.
+func paths(e *link.Effect) (out []string) {
+	for _, v := range addresses(e) {
 		path, _, _ := strings.Cut(v.Text, "?")
 		path = strings.TrimSuffix(path, "/")
-		slash := strings.LastIndexByte(path, '/')
-		return v.Kind == effects.Const && slash >= 0 && !hasAny(nameWords(path), "webhook", "webhooks", "hooks", "callback", "events") &&
-			hasAny([]string{path[slash+1:]}, "charge", "charges", "refund", "refunds", "payout", "payouts", "pay", "payment", "payments", "payment_intents")
+		if v.Kind == effects.Const && strings.Contains(path, "/") && !hasAny(nameWords(path), "webhook", "webhooks", "hooks", "callback", "events") {
+			out = append(out, path)
+		}
+	}
+	return out
+}
+
+// repeatCosts reports whether a request is known to do harm when it is repeated.
+func repeatCosts(e *link.Effect) bool {
+	if e.Kind == catalog.RPC || takesKey(e) || e.At().Notes[note.NoKey] != "" {
+		return e.At().Notes[note.Minor] == ""
+	}
+	return slices.ContainsFunc(paths(e), func(path string) bool { return namesTransaction(path[strings.LastIndexByte(path, '/')+1:]) })
+}
+
+// namesTransaction reports whether a path or a table names a business transaction. A second one with the
+// same content is valid, so no unique constraint stops a repeat, as one does for a user or a group.
+func namesTransaction(name string) bool {
+	return slices.ContainsFunc(nameWords(name), func(word string) bool {
+		return hasAny([]string{strings.TrimSuffix(word, "s")}, "order", "purchase", "checkout", "booking", "reservation", "shipment",
+			"invoice", "pay", "payment", "charge", "refund", "payout", "transfer", "withdraw", "withdrawal", "deposit", "topup", "transaction", "donation")
 	})
 }
 

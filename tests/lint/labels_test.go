@@ -111,7 +111,9 @@ func (l *label) about(findings []finding) []finding {
 	name := "." + strings.TrimSuffix(l.Function, "#closure")
 	var out []finding
 	for _, f := range findings {
-		if f.Location.File == l.File && (strings.HasSuffix(f.Subject, name) || l.start <= f.Location.Line && f.Location.Line <= l.end) {
+		if f.Location.File == l.File && (strings.HasSuffix(f.Subject, name) || l.start <= f.Location.Line && f.Location.Line <= l.end) ||
+			// A wrapper that is given an SDK's parameters is reported in its callers.
+			l.Kind == "missing-idem-key" && l.Verdict == "must-report" && slices.Contains(f.Related, location{l.File, l.Line}) {
 			out = append(out, f)
 		}
 	}

@@ -19,10 +19,13 @@ import (
 // A finding is what the report's JSON says of one.
 type finding struct {
 	Rule, Subject, Message, Severity, Confidence string
-	Location                                     struct {
-		File string
-		Line int
-	}
+	Location                                     location
+	Related                                      []location
+}
+
+type location struct {
+	File string
+	Line int
 }
 
 func (f finding) String() string {

@@ -47,6 +47,7 @@ type query struct {
 	*Tracer
 	isKey   func(name string) bool
 	context bool // a context can carry the key
+	flat    bool // the receiver ignores a key in a nested field
 	frames  map[frame]*frame
 	known   map[selection]origins
 }
@@ -61,6 +62,7 @@ type selection struct {
 func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 	q := &query{Tracer: t, isKey: isKey, frames: map[frame]*frame{}, known: map[selection]origins{}}
 	q.context = e.Kind == catalog.RPC || e.At().Notes[note.Context] != ""
+	q.flat = e.At().Notes[note.Keyed] != ""
 	return q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen().each(func(o *Origin) {
 		if o.Kind == setting {
 			o.Kind = Unknown
@@ -86,7 +88,7 @@ func (q *query) follow(f *frame, e *link.Effect) (out origins) {
 		return one(Unknown, "the arguments of "+e.Sink)
 	}
 	_, takesRequest := e.Site.Roles[catalog.Req]
-	builds := !takesRequest && e.Kind != catalog.RPC && e.At().Notes[note.Keyed] == "" // the receiver is the request
+	builds := !takesRequest && e.Kind != catalog.RPC && !q.flat // the receiver is the request
 	for i, operand := range f.Graph[call].In {
 		if i > 0 || builds {
 			out = out.and(q.value(f, operand, anyKey).seen())
@@ -219,6 +221,8 @@ func (q *query) part(f *frame, n lineage.Node, path string) (origins, bool) {
 		return nil, false
 	case q.isKey(name) || q.isKey(n.Holds):
 		return q.value(f, n.In[0], "").each(func(o *Origin) { o.Kind = max(o.Kind, Empty) }), catalog.IsKeyField(name) || note.IsKeyHeader(name)
+	case q.flat && name != "Headers":
+		return nil, false
 	}
 	return q.value(f, n.In[0], path).seen(), false
 }

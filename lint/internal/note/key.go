@@ -8,6 +8,8 @@ const (
 	Pairs      = "pairs"      // flag: names and values alternate, from argument key on
 	Context    = "context"    // flag: the call also takes its key from a context.Context
 	Payment    = "payment"    // the call moves money: "true", or Maybe
+	PaysIf     = "pays-if"    // of a Maybe: the fields and values that make the call move money, as F:V,F:V
+	Minor      = "minor"      // flag: a second call is usually refused, or only leaves an unused object behind
 	NoKey      = "no-key"     // flag: the SDK has no place for a key in this call
 	Instead    = "instead"    // the method that does the same with a key
 	Idempotent = "idempotent" // flag: a second call changes nothing more
