@@ -16,6 +16,7 @@ A redelivery then repeats the effect, or a crash loses it. Insert the event id i
 and commit the offset afterwards. A consumer has effects unless it declares sideEffecting: false.
 
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) does this.
+The clause is inconclusive while a write of its handler cannot be followed to the inbox's transaction.
 
 - Clause: CON-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
 - Inputs: contract, Go code, SARIF
@@ -53,5 +54,6 @@ func checkCon002(s *target, v *verdict.Sheet) {
 		only: func(f evctl.Finding) bool {
 			return !aboutRequest(f) && (f.Rule != "lint/redis-only-idempotency-store" || cacheInConsumer(f))
 		},
-		rules: []string{"lint/consumer-without-dedup", "lint/dedup-not-atomic", "lint/commit-before-effect", "lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "consumes"))
+		proofs: []string{codefacts.InboxQuestion},
+		rules:  []string{"lint/consumer-without-dedup", "lint/dedup-not-atomic", "lint/commit-before-effect", "lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "consumes"))
 }

@@ -22,7 +22,7 @@ capture.
 For Go, this rule reports the results of ` + "`evctl lint`" + `. For other languages, list the SARIF output of another analyzer in
 ` + "`spec.evidence`" + `; its rules must be named ` + "`OBX-001`" + `, ` + "`lint/dual-write`" + ` or ` + "`lint/publish-in-tx`" + `. The clause passes if the
 analyzer declares one of these rules and reports no result for it. With neither Go code nor SARIF, the verdict is
-inconclusive.
+inconclusive. It is also inconclusive while lint leaves a publish or an outbox insert undecided.
 
 For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
 provides the table, the insert and the relay.
@@ -34,5 +34,6 @@ provides the table, the insert and the relay.
 
 func checkObx001(s *target, v *verdict.Sheet) {
 	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true, undeclared: codefacts.Publishes,
-		rules: []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
+		proofs: []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},
+		rules:  []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
 }

@@ -21,7 +21,8 @@ Only best-effort operations that move no money may use a separate store.
 
 For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
-The clause fails if a wrapped handler writes outside the middleware's transaction.
+The clause fails if a wrapped handler writes outside the middleware's transaction, and is inconclusive while a write
+cannot be followed to that transaction.
 
 - Clause: REC-005, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: contract, Go code, SARIF
@@ -56,6 +57,7 @@ func checkRec005(s *target, v *verdict.Sheet) {
 		only: func(f evctl.Finding) bool {
 			return durable && (aboutRequest(f) || f.Rule != "lint/dedup-not-atomic" && !cacheInConsumer(f))
 		},
-		own:   []string{"lint/dedup-not-atomic"},
-		rules: []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
+		own:    []string{"lint/dedup-not-atomic"},
+		proofs: []string{codefacts.HandlerQuestion},
+		rules:  []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ type codeView struct {
 	clause, defect string
 	rules          []string
 	own            []string                  // further rules, whose findings count only from lint
+	proofs         []string                  // questions of lint that must all be decided for a pass
 	applies        bool                      // the contract declares what the clause is about
 	required       bool                      // without an analysis the verdict is inconclusive, and so a finding
 	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
@@ -53,6 +55,9 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	found, looked := w.fail(s, v)
 	code := s.read.Code
 	gap := slices.IndexFunc(code.Findings, isGap)
+	open := slices.DeleteFunc(slices.Clone(code.Findings), func(f evctl.Finding) bool {
+		return f.Rule != "lint/undecided" || !slices.Contains(w.proofs, f.Path)
+	})
 	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })
 	switch {
 	case len(found) > 0 || slices.ContainsFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Fail || x.Outcome == verdict.Waived }):
@@ -62,6 +67,10 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		v.NotApplicable(at, "the contract declares nothing that the clause applies to")
 	case gap >= 0:
 		restateGap(v, code.Findings[gap])
+	case len(open) > 0:
+		for _, f := range open {
+			restateUndecided(v, f)
+		}
 	case w.missing != "" && (code.Analysed || looked):
 		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
@@ -89,6 +98,12 @@ func isGap(f evctl.Finding) bool { return f.Rule == "lint/incomplete" }
 // restateGap leaves the clause open, because lint did not see all of the code.
 func restateGap(v *verdict.Sheet, f evctl.Finding) {
 	one := v.Inconclusive(f.Position, "%s", f.Message).View(f.Rule)
+	one.Repeats, one.Waiver = f.ID(), f.Exception
+}
+
+// restateUndecided leaves the clause open, because lint could not prove a call safe.
+func restateUndecided(v *verdict.Sheet, f evctl.Finding) {
+	one := v.Inconclusive(f.Position, "%s; %s", strings.TrimPrefix(f.Message, "undecided: "), cmp.Or(f.Remedy, "review the call and file an exception")).View(f.Rule)
 	one.Repeats, one.Waiver = f.ID(), f.Exception
 }
 

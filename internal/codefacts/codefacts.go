@@ -28,6 +28,14 @@ const ConsumerKey = "consumer|"
 // rule also reports consumers.
 const RequestKey = "request|"
 
+// The questions that lint can leave undecided. The finding has the question as its path.
+const (
+	PublishQuestion = "publish"
+	OutboxQuestion  = "outbox"
+	HandlerQuestion = "handler"
+	InboxQuestion   = "inbox"
+)
+
 // A Prune is a statement that deletes rows by age.
 type Prune struct {
 	Position evctl.Position

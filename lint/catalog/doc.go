@@ -59,7 +59,7 @@
 //	atomic=true     all writes of the call happen or none
 //	statement=…     kind of the SQL text
 //	version=…       UUID version
-//	paved=…         the role of a function of pavedroad, with part, option, default and rows; the effect may be none
+//	paved=…         the role of a function of pavedroad, with part, option, default, rows and deprecated; the effect may be none
 //	ordered=true    the middleware applies only to the routes that are added later
 //	command=…       the Redis command, where no argument names it
 //	kind=…          what sort of thing, where one effect covers several

@@ -40,7 +40,8 @@ type Func struct {
 	Returns    []Value  `json:",omitempty"` // what its first result comes from
 
 	Request RequestUse `json:",omitzero"`
-	Wiring  []byte     `json:",omitempty"` // encoded: how a declaration builds routers and handlers
+	Wiring  []byte     `json:",omitempty"` // encoded: what a declaration does with its values
+	Routes  bool       `json:",omitempty"` // the wiring deals with routers, handlers or requests, or is a predicate
 	Lineage []byte     `json:",omitempty"` // encoded: what the values of a declaration are made of
 }
 

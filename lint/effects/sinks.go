@@ -7,17 +7,22 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // sinks is the catalogue, ordered for the questions that a summary asks.
 type sinks struct {
 	catalog    *catalog.Catalog
 	interfaces map[string][]catalog.Entry // entries that count for implementers, by method name
+	drivers    map[string]bool            // packages with a function that writes to a database or begins a transaction
 }
 
 func index(c *catalog.Catalog) sinks {
-	s := sinks{catalog: c, interfaces: map[string][]catalog.Entry{}}
+	s := sinks{catalog: c, interfaces: map[string][]catalog.Entry{}, drivers: map[string]bool{}}
 	c.Entries(func(e catalog.Entry) bool {
+		if e.Has(catalog.Write) || e.Has(catalog.Query) || e.Has(catalog.Begin) && e.Notes[note.Role] == "" {
+			s.drivers[e.Package()] = true
+		}
 		if _, method, ok := receiver(e.Func); ok && e.Interface {
 			s.interfaces[method] = append(s.interfaces[method], e)
 		}

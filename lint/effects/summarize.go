@@ -122,7 +122,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 	}
 	w.body(decl.Type, decl.Body)
 	w.tag(decl)
-	f.Wiring = w.wire(decl)
+	w.wire(decl)
 	f.Lineage = w.lineage(decl)
 	s.out.Funcs = append(s.out.Funcs, f)
 }

@@ -18,6 +18,7 @@ type wirer struct {
 	*walker
 	results  *types.Tuple      // of the innermost function
 	elements map[string]string // by the text x[i]: the variable of a loop over all of x
+	failed   bool              // the statement runs only after an error
 }
 
 func node(op wiring.Op, name string, kids ...wiring.Node) wiring.Node {
@@ -29,23 +30,22 @@ func (w *wirer) variable(obj types.Object) string {
 	return strconv.Itoa(w.pkg.Fset.PositionFor(obj.Pos(), false).Offset)
 }
 
-// wire returns the encoded wiring of a declaration. It is nil if the declaration has nothing to do with
-// requests and is no predicate, has a goto, or is too large.
-func (w *walker) wire(decl *ast.FuncDecl) []byte {
-	relevant, followed := isPredicate(w.sig), !slices.Contains(w.out.Skipped, w.fn.Key)
+// wire records the wiring of a declaration, unless it has a goto or is too large.
+func (w *walker) wire(decl *ast.FuncDecl) {
+	routes, followed := isPredicate(w.sig), !slices.Contains(w.out.Skipped, w.fn.Key)
 	ast.Inspect(decl, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.BranchStmt:
 			followed = followed && n.Tok != token.GOTO
 		case *ast.Ident:
-			relevant = relevant || w.isWired(w.info().TypeOf(n), 2)
+			routes = routes || w.isWired(w.info().TypeOf(n), 2)
 		}
 		return true
 	})
-	if !relevant || !followed {
-		return nil
+	if followed {
+		w.fn.Routes = routes
+		w.fn.Wiring = (&wirer{walker: w, elements: map[string]string{}}).function(w.fn.Key, w.sig, decl.Body).Encode()
 	}
-	return (&wirer{walker: w, elements: map[string]string{}}).function(w.fn.Key, w.sig, decl.Body).Encode()
 }
 
 // isWired reports whether a type is, takes, returns or holds a request, a handler or a router.
@@ -100,8 +100,8 @@ func (w *walker) shape(t types.Type) wiring.Shape {
 
 // function puts the receiver first among the parameters. The name of a variadic one ends with dots.
 func (w *wirer) function(key string, sig *types.Signature, body *ast.BlockStmt) wiring.Node {
-	defer func(outer *types.Tuple) { w.results = outer }(w.results)
-	w.results = sig.Results()
+	defer func(outer *types.Tuple, failed bool) { w.results, w.failed = outer, failed }(w.results, w.failed)
+	w.results, w.failed = sig.Results(), false
 	f, params := node(wiring.Literal, key), slices.Collect(sig.Params().Variables())
 	if sig.Recv() != nil {
 		params = slices.Insert(params, 0, sig.Recv())
@@ -152,6 +152,9 @@ func (w *wirer) value(e ast.Expr) wiring.Node {
 	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
 		t = tuple.At(0).Type()
 	}
+	if n.Sort != wiring.Driver {
+		n.Sort = w.sort(t)
+	}
 	if n.Shape = w.shape(t); w.makesError(ast.Unparen(e)) {
 		return node(wiring.Error, "", n)
 	}
@@ -162,11 +165,11 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 	switch tv := w.info().Types[e]; {
 	case tv.Value != nil && tv.Value.Kind() == constant.String:
 		text := constant.StringVal(tv.Value)
-		return node(wiring.Text, text[:min(len(text), 64)])
+		return w.constant(text[:min(len(text), 64)], tv.Type)
 	case tv.IsNil():
 		return node(wiring.Nil, "")
 	case tv.Value != nil:
-		return node(wiring.Text, tv.Value.String())
+		return w.constant(tv.Value.String(), tv.Type)
 	case tv.IsType():
 		return wiring.Node{}
 	case w.isMethod(e):
@@ -181,6 +184,8 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 		return w.invocation(e)
 	case *ast.CompositeLit:
 		return w.construction(e)
+	case *ast.KeyValueExpr:
+		return node(wiring.Opaque, wiring.Foreign, w.value(e.Key), w.value(e.Value))
 	case *ast.FuncLit:
 		if sig, ok := w.info().TypeOf(e).(*types.Signature); ok {
 			return w.function(w.summarizer.literals[e], sig, e.Body)
@@ -227,7 +232,7 @@ func (w *wirer) opaque(of ast.Node) (n wiring.Node) {
 func (w *wirer) name(id *ast.Ident) wiring.Node {
 	switch obj := w.object(id).(type) {
 	case *types.Func:
-		return node(wiring.Func, obj.Origin().FullName())
+		return w.driver(obj, node(wiring.Func, obj.Origin().FullName()))
 	case *types.Var:
 		if w.isGlobal(obj) {
 			return node(wiring.Global, qualified(obj))
@@ -252,6 +257,7 @@ func (w *wirer) selection(e *ast.SelectorExpr) wiring.Node {
 	for _, i := range sel.Index()[:len(sel.Index())-1] {
 		if n := named(t); n != nil && isStruct(n) && w.ownType(t) != "" {
 			base = node(wiring.Field, n.Underlying().(*types.Struct).Field(i).Name(), base)
+			base.Sort = w.sort(structField(t, i))
 		}
 		t = structField(t, i)
 	}
@@ -259,9 +265,9 @@ func (w *wirer) selection(e *ast.SelectorExpr) wiring.Node {
 	case !ok:
 		return node(wiring.Field, e.Sel.Name, base)
 	case isInterface(t):
-		return node(wiring.Method, e.Sel.Name, base)
+		return w.driver(f, node(wiring.Method, e.Sel.Name, base))
 	default:
-		return node(wiring.Func, f.Origin().FullName(), base)
+		return w.driver(f, node(wiring.Func, f.Origin().FullName(), base))
 	}
 }
 
@@ -273,6 +279,9 @@ func (w *wirer) construction(e *ast.CompositeLit) wiring.Node {
 	fields, ok := underlying(t).(*types.Struct)
 	if !ok || w.ownType(t) == "" {
 		n := w.opaque(e)
+		if ok {
+			n.Name = wiring.Foreign
+		}
 		if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) { // pavedroad sends a router only requests whose key it has read
 			n.Kids = slices.DeleteFunc(n.Kids, func(kid wiring.Node) bool {
 				return slices.ContainsFunc(kid.Kids, func(v wiring.Node) bool { return v.Shape == wiring.Router })

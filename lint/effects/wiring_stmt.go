@@ -19,9 +19,9 @@ func (w *walker) wireInitial(spec *ast.ValueSpec) []byte {
 	return node(wiring.Literal, w.fn.Key, node(wiring.Return, "", (&wirer{walker: w, elements: map[string]string{}}).value(spec.Values[0]))).Encode()
 }
 
-// maybe is a branch that runs the nodes or nothing.
-func maybe(nodes ...wiring.Node) wiring.Node {
-	return node(wiring.Branch, "", wiring.Node{}, node(wiring.Block, "", nodes...), node(wiring.Block, ""))
+// maybe is a branch that runs the nodes or nothing; how says when.
+func maybe(how string, nodes ...wiring.Node) wiring.Node {
+	return node(wiring.Branch, how, wiring.Node{}, node(wiring.Block, "", nodes...), node(wiring.Block, ""))
 }
 
 func (w *wirer) statements(list ...ast.Stmt) wiring.Node {
@@ -43,9 +43,9 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 	case *ast.ExprStmt:
 		return w.value(s.X)
 	case *ast.GoStmt:
-		return maybe(w.value(s.Call))
+		return maybe(wiring.Go, w.value(s.Call))
 	case *ast.DeferStmt:
-		return maybe(w.value(s.Call))
+		return maybe(wiring.Deferred, w.value(s.Call))
 	case *ast.AssignStmt:
 		if s.Tok != token.ASSIGN && s.Tok != token.DEFINE {
 			return w.assignment(s.Lhs, []wiring.Node{w.opaque(s)})
@@ -58,7 +58,9 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 	case *ast.ReturnStmt:
 		return w.exit(s)
 	case *ast.IfStmt:
-		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Branch, "", w.value(s.Cond), w.statements(s.Body), w.statements(s.Else)))
+		yes, no := w.condition(s.Cond)
+		return node(wiring.Block, "", w.statements(s.Init),
+			node(wiring.Branch, "", w.value(s.Cond), w.arm(yes.failed || w.testsError(s.Cond), s.Body), w.arm(no.failed, s.Else)))
 	case *ast.SwitchStmt:
 		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Define, w.place(s.Body), w.optionalValue(s.Tag)), w.cases(s.Tag, s.Body))
 	case *ast.TypeSwitchStmt:
@@ -77,6 +79,19 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 		return w.each(s.X, s.Key, s.Value, s.Body)
 	}
 	return w.opaque(s)
+}
+
+// arm returns the statements of an arm, which may be taken only after an error.
+func (w *wirer) arm(failed bool, list ...ast.Stmt) wiring.Node {
+	defer func(outer bool) { w.failed = outer }(w.failed)
+	w.failed = failed
+	return w.statements(list...)
+}
+
+// testsError reports whether a condition is `x != nil` for an error x.
+func (w *wirer) testsError(condition ast.Expr) bool {
+	e, ok := condition.(*ast.BinaryExpr)
+	return ok && e.Op == token.NEQ && w.isNil(e.Y) && isError(w.info().TypeOf(e.X))
 }
 
 func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
@@ -135,6 +150,10 @@ func (w *wirer) exit(s *ast.ReturnStmt) wiring.Node {
 		values = append(values, node(wiring.Var, w.variable(w.results.At(i))))
 	}
 	n := node(wiring.Return, "", spread(values, w.results.Len())...)
+	if last := w.results.Len() - 1; last >= 0 && isError(w.results.At(last).Type()) &&
+		(n.Kids[last].Op == wiring.Error || w.failed && n.Kids[last].Op != wiring.Nil && (last == 0 || n.Kids[0].Op != wiring.Call)) {
+		n.Name = wiring.Failed
+	}
 	if last := len(values) - 1; last > 0 && last < w.results.Len() && isError(w.results.At(last).Type()) &&
 		values[0].Op == wiring.Nil && values[last].Op != wiring.Nil && w.isWired(w.results.At(0).Type(), 2) && !isRequest(w.results.At(0).Type()) {
 		n.Op = wiring.Stop

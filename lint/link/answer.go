@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // A Question is a kind of code that must have an answer.
@@ -12,10 +13,11 @@ type Question string
 
 // The questions.
 const (
-	PublishQuestion Question = "publish" // is the publish atomic with the writes beside it?
-	OutboxQuestion  Question = "outbox"  // is the row inserted in the transaction of the write?
-	HandlerQuestion Question = "handler" // does a handler of pavedroad write in the transaction that it is given?
-	PaymentQuestion Question = "payment" // does a stable key reach the call?
+	PublishQuestion Question = codefacts.PublishQuestion // is the publish atomic with the writes beside it?
+	OutboxQuestion  Question = codefacts.OutboxQuestion  // is the row inserted in the transaction of the write?
+	HandlerQuestion Question = codefacts.HandlerQuestion // does a request's handler write in the transaction that pavedroad gives it?
+	InboxQuestion   Question = codefacts.InboxQuestion   // the same, for the handler of an inbox
+	PaymentQuestion Question = "payment"                 // does a stable key reach the call?
 )
 
 // An Answer says that a call is safe, or that it could not be decided. The third

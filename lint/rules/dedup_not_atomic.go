@@ -2,15 +2,14 @@ package rules
 
 import (
 	"net/http"
-	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/facts"
-	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/transaction"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -29,7 +28,8 @@ duplicate.
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) does this.
 
 The rule also reports a handler of pavedroad/inbox or pavedroad/idempotency that writes through the connection pool or
-in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.`,
+in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.
+A write whose transaction cannot be followed is undecided.`,
 }
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -50,49 +50,37 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 
 // checkLibraryHandlers reports the handlers of pavedroad that write outside its transaction.
 func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	library := paved.New(p)
-	check := func(handlers []*link.Func, record, key string) {
-		for _, h := range handlers {
-			i := slices.IndexFunc(h.Effects, func(e *link.Effect) bool { return writesApart(h, e) })
-			if i < 0 {
-				continue
-			}
-			e := h.Effects[i]
+	x := transaction.New(p)
+	for _, h := range paved.New(p).Handlers(isKeyedRoute(p)) {
+		question, record, key := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
+		if h.Inbox {
+			question, record, key = link.InboxQuestion, "its inbox record", ""
+		}
+		if h.Func == nil {
+			p.Answers = append(p.Answers, link.Answer{Question: question, Position: h.Given.Pos, Subject: h.Given.In.Subject(),
+				Reason: "the handler that pavedroad is given could not be found, so its writes were not checked", Remedy: "give pavedroad a function or a method by its name"})
+			continue
+		}
+		found := x.Handler(h.Func, h.Inbox)
+		switch e := found.Effect; {
+		case e == nil:
+		case found.State != transaction.Unsafe:
+			p.Answers = append(p.Answers, answerOn(question, e, found.State, found.Reason))
+		default:
 			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Path(), record), e)
 			finding.Path, finding.Key = e.Sink, key+finding.Key
 			finding.Remedy = "write through the transaction that the library provides"
 			report(finding, e.Confidence)
 		}
 	}
-	for _, s := range library.Sites(note.RoleNew) {
-		check(p.Registered(s), "its inbox record", "")
-	}
-	for _, s := range library.Sites(note.RoleWrap) {
-		check(p.Registered(s), "its idempotency record", codefacts.RequestKey)
-	}
-	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Route) && library.Wraps(s) && mutates(facts.RouteOf(p, s), http.MethodPost) {
-				check(p.Registered(s), "its idempotency record", codefacts.RequestKey)
-			}
-		}
-	}
 }
 
-// writesApart reports whether an effect of a handler is a write on the pool, or the commit of
-// a transaction of its own. What only runs after a failure or in a goroutine is not the work.
-func writesApart(h *link.Func, e *link.Effect) bool {
-	if len(e.Site.Arms) > 0 || e.How == effects.Go {
-		return false
+// isKeyedRoute returns a test for the routes whose requests need a key.
+func isKeyedRoute(p *link.Program) func(*link.Site) bool {
+	return func(s *link.Site) bool {
+		r := facts.RouteOf(p, s)
+		return mutates(r, http.MethodPost) || mutates(r, http.MethodPatch)
 	}
-	if e.Kind == catalog.Begin || e.Kind == catalog.RunTx {
-		at := e.At()
-		own := at.Notes[note.Role] == "" && at.Notes["nested"] == "" && !slices.ContainsFunc(at.Args, func(v effects.Value) bool { return v.Tx })
-		return own && slices.ContainsFunc(h.Effects, func(w *link.Effect) bool {
-			return w.IsWrite() && (w.Site == e.Site || w.Site.InTx && w.Site.Before.Has(e.Site.Index))
-		})
-	}
-	return e.IsWrite() && onPool(e)
 }
 
 // lookWorkMark returns a look into a cache, a write behind it, and a write to a

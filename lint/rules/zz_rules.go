@@ -47,6 +47,8 @@ var (
 	examplePublishInTx string
 	//go:embed testdata/redis-only-idempotency-store.txtar
 	exampleRedisOnlyIdempotencyStore string
+	//go:embed testdata/refusal-commits-writes.txtar
+	examplerefusalCommitsWrites string
 	//go:embed testdata/relay-high-water-mark.txtar
 	examplerelayHighWaterMark string
 	//go:embed testdata/relay-marks-unsent.txtar
@@ -87,6 +89,7 @@ func All() []evctl.Rule {
 		with(OutboxWrongHandle, exampleOutboxWrongHandle),
 		with(PublishInTx, examplePublishInTx),
 		with(RedisOnlyIdempotencyStore, exampleRedisOnlyIdempotencyStore),
+		with(refusalCommitsWrites, examplerefusalCommitsWrites),
 		with(relayHighWaterMark, examplerelayHighWaterMark),
 		with(RelayMarksUnsent, exampleRelayMarksUnsent),
 		with(requestContextDropped, examplerequestContextDropped),
@@ -120,6 +123,7 @@ func checks() []check {
 		checkOutboxWrongHandle,
 		checkPublishInTx,
 		checkRedisOnlyIdempotencyStore,
+		checkRefusalCommitsWrites,
 		checkRelayHighWaterMark,
 		checkRelayMarksUnsent,
 		checkRequestContextDropped,

@@ -105,10 +105,10 @@ func newMachine(funcs []*link.Func, facts Facts) *machine {
 		code: map[string]*wiring.Node{}, initial: map[string]*wiring.Node{}, running: map[*wiring.Node]int{}, escaped: map[*object]bool{}}
 	for _, f := range funcs {
 		m.funcs[f.Key] = f
-		if code := wiring.Decode(f.Wiring); code != nil && strings.Contains(f.Key, ".var ") {
-			m.initial[f.Key] = code
-		} else if code != nil {
-			m.code[f.Key] = code
+		if f.Wiring != nil && strings.Contains(f.Key, ".var ") {
+			m.initial[f.Key] = wiring.Decode(f.Wiring)
+		} else if f.Routes {
+			m.code[f.Key] = wiring.Decode(f.Wiring)
 		}
 		for _, s := range f.Sites {
 			if s.How != effects.Later && (s.Func != "" || s.Iface != nil || s.Called.Kind != effects.Unknown) {

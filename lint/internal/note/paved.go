@@ -16,6 +16,8 @@ const (
 	Option  = "option"  // of a constructor and a field: the option that the RFC rules read
 	Default = "default" // of a constructor: the zero value of that option, as a duration
 	Rows    = "rows"    // the table that the part keeps
+
+	Deprecated = "deprecated" // flag: the method is Wrap
 )
 
 // The roles.

@@ -52,8 +52,7 @@ func (x *Index) PassesWrap(route *link.Site) bool {
 // type of the repository, which leaves a router.
 func (x *Index) wrapsRouter(wrap, route *link.Site) bool {
 	h, ok := wrap.Roles[catalog.Func]
-	own := x.funcs["(*"+h.Type+").ServeHTTP"] != nil || x.funcs["("+h.Type+").ServeHTTP"] != nil
-	return ok && h.Kind != effects.Param && !own && len(x.program.Registered(wrap)) == 0 && !x.inOtherCommand(wrap, route)
+	return ok && h.Kind != effects.Param && x.server(h) == nil && len(x.program.Registered(wrap)) == 0 && !x.inOtherCommand(wrap, route)
 }
 
 func (x *Index) inArguments(s *link.Site, depth int) bool {

@@ -1,9 +1,8 @@
-// Package wiring describes how a function builds routers and handlers. Unlike the values of
+// Package wiring describes what a function does with its values, such as routers and transactions. Unlike the values of
 // sites, which say where a value may come from, the description is exact or says Opaque.
 package wiring
 
 import (
-	"encoding/json"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -16,7 +15,7 @@ type Op uint8
 const (
 	Opaque   Op = iota // any other construct: its Kids go to code that is not followed
 	Nil                // nil, or no value yet
-	Text               // the constant Name, written out if it is no string
+	Text               // the constant Name, written out if it is no string; Names holds its type if that has a name
 	Var                // the local variable Name
 	Global             // the package variable Name
 	Field              // the field Name of Kids[0]
@@ -70,30 +69,38 @@ const (
 	Callback       // any other function
 )
 
+// A Sort is what the type of an expression says about transactions.
+type Sort uint8
+
+// The sorts.
+const (
+	Any     Sort = iota
+	Data         // a number, a text, a truth value or an error
+	Context      // context.Context
+	Tx           // a library's transaction
+	Pool         // a library's connection pool, where transactions have another type
+	Driver       // a function or method of a database library
+)
+
+// The names of nodes.
+const (
+	Foreign  = "foreign" // an Opaque that is a literal of a library's struct, or an element with a key
+	Go       = "go"      // a Branch whose first arm runs in a goroutine
+	Deferred = "defer"   // a Branch whose first arm runs when the function returns
+	Failed   = "failed"  // a Return or a Stop that gives an error
+)
+
 // A Node is an expression or a statement.
 type Node struct {
-	Op    Op             `json:",omitzero"`
-	Shape Shape          `json:",omitzero"`
-	Name  string         `json:",omitzero"`
-	Names []string       `json:",omitempty"`
-	Pos   evctl.Position `json:",omitzero"` // of a call, as in its site
-	Kids  []Node         `json:",omitempty"`
+	Op    Op
+	Shape Shape
+	Sort  Sort
+	Name  string
+	Names []string
+	Pos   evctl.Position // of a call, as in its site
+	Kids  []Node
 
-	Required bool `json:",omitzero"` // a ReadKey fails without the key
-}
-
-// Encode returns a node as a summary holds it.
-func (n Node) Encode() []byte {
-	data, _ := json.Marshal(n) // a node is plain data
-	return data
-}
-
-// Decode returns the node that Encode wrote, or nil.
-func Decode(data []byte) (n *Node) {
-	if len(data) == 0 || json.Unmarshal(data, &n) != nil {
-		return nil
-	}
-	return n
+	Required bool // a ReadKey fails without the key
 }
 
 // Initial returns the key of the function that yields the initial value of a package variable.

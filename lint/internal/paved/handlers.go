@@ -1,0 +1,98 @@
+package paved
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Handler is a function that the library calls with a request or an event.
+type Handler struct {
+	*link.Func            // nil if it is not found
+	Given      *link.Site // where the library or a router gets it; nil for a method that only asks for the transaction
+	Inbox      bool
+	Deprecated bool // it runs under Wrap
+}
+
+// Handlers returns the handlers that are given to the library, those of the keyed routes that it wraps, and
+// the functions without a caller that ask for its transaction, such as the methods of an RPC service.
+func (x *Index) Handlers(keyed func(route *link.Site) bool) (handlers []Handler) {
+	seen, deprecated := map[*link.Func]bool{}, false
+	add := func(h Handler, funcs ...*link.Func) {
+		if len(funcs) == 0 {
+			handlers = append(handlers, h)
+		}
+		for _, h.Func = range funcs {
+			if !seen[h.Func] {
+				seen[h.Func], handlers = true, append(handlers, h)
+			}
+		}
+	}
+	for _, s := range x.sites[note.RoleNew] {
+		if v, ok := s.Roles[catalog.Func]; ok {
+			add(Handler{Given: s, Inbox: true}, x.functions(s.In, v, 0)...)
+		}
+	}
+	inboxes := len(handlers)
+	for _, s := range x.sites[note.RoleWrap] {
+		h := Handler{Given: s, Deprecated: Note(s, note.Deprecated) != ""}
+		deprecated = deprecated || h.Deprecated
+		if funcs := x.functions(s.In, s.Roles[catalog.Func], 0); len(funcs) > 0 { // or else a router
+			add(h, funcs...)
+		}
+	}
+	for _, f := range x.program.Funcs {
+		for _, s := range f.Sites {
+			if v, ok := s.Roles[catalog.Func]; ok && s.Site.Has(catalog.Route) && x.Wraps(s) && keyed(s) {
+				add(Handler{Given: s, Deprecated: deprecated}, x.functions(f, v, 0)...)
+			}
+		}
+	}
+	for _, f := range x.program.Funcs {
+		if len(f.Callers) == 0 && !f.Library && slices.ContainsFunc(f.Effects, func(e *link.Effect) bool {
+			return e.Kind == catalog.Begin && e.At().Notes[note.Role] == note.RoleTx && !slices.ContainsFunc(e.Through(), func(g *link.Func) bool { return seen[g] })
+		}) {
+			add(Handler{Deprecated: deprecated}, f)
+		}
+	}
+	if wraps := x.sites[note.RoleWrap]; len(handlers) == inboxes && len(wraps) > 0 {
+		add(Handler{Given: wraps[0]})
+	}
+	return handlers
+}
+
+// functions returns what a handler of f may be: through parameters, the library's wrappers and ServeHTTP.
+func (x *Index) functions(f *link.Func, v effects.Value, depth int) []*link.Func {
+	found := x.program.Registered(&link.Site{Site: &effects.Site{Roles: map[catalog.Role]effects.Value{catalog.Func: v}}, In: f})
+	switch made := x.producer(f, v); {
+	case len(found) > 0 || depth > maxDepth:
+	case made != nil && Note(made, note.Role) == note.RoleWrap:
+		return x.functions(made.In, made.Roles[catalog.Func], depth+1)
+	case made != nil: // another wrapper
+		for _, arg := range made.Args {
+			found = append(found, x.functions(made.In, arg, depth+1)...)
+		}
+	case v.Kind == effects.Param && v.Of == "":
+		for _, c := range f.Callers {
+			if v.Index < len(c.Args) {
+				found = append(found, x.functions(c.In, c.Args[v.Index], depth+1)...)
+			}
+		}
+	case x.server(v) != nil:
+		return []*link.Func{x.server(v)}
+	default:
+		for _, part := range v.Parts {
+			found = append(found, x.functions(f, part, depth+1)...)
+		}
+	}
+	return found
+}
+
+// server returns the method ServeHTTP of a value of the repository's type, or nil.
+func (x *Index) server(v effects.Value) *link.Func {
+	return cmp.Or(x.funcs["(*"+v.Type+").ServeHTTP"], x.funcs["("+v.Type+").ServeHTTP"])
+}

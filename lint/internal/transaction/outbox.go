@@ -1,0 +1,228 @@
+package transaction
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// maxCallers bounds the callers that are run to decide one pair.
+const maxCallers = 64
+
+// A Pair is an outbox insert and a write beside it, in the lowest function that reaches both through different calls.
+type Pair struct {
+	Write, Row *link.Effect
+	State      State
+	Reason     string         // unless it is unsafe
+	OnPool     *link.Effect   // of an unsafe pair: Write or Row; nil if they are in two transactions
+	Late       bool           // of an unsafe pair: the transaction of the row has ended
+	Caller     evctl.Position // of an unsafe pair: the call that gives no transaction, if others may
+
+	assumed  bool // a caller's transaction could make it safe
+	guessed  bool
+	separate bool // the write happens while the transaction of the row is not open
+}
+
+// Pairs returns one pair for each call that inserts into an outbox beside a write.
+func (x *Index) Pairs() (pairs []Pair) {
+	for _, f := range x.program.Funcs {
+		for _, s := range f.Sites {
+			if p, ok := linked(s); ok {
+				if p, ok = x.settle(p, f, map[*link.Func]bool{}); ok {
+					pairs = append(pairs, p)
+				}
+			}
+		}
+	}
+	return pairs
+}
+
+// linked returns the pair that linking shows at a site, undecided.
+func linked(s *link.Site) (Pair, bool) {
+	for _, row := range s.Effects {
+		if !inserts(row) {
+			continue
+		}
+		for _, other := range s.In.Sites {
+			for _, w := range other.Effects {
+				if changesState(w) && beside(w, row) {
+					return Pair{Write: w, Row: row, State: Undecided, Reason: "the function is too large to follow, or has a goto"}, true
+				}
+			}
+		}
+	}
+	return Pair{}, false
+}
+
+func inserts(e *link.Effect) bool {
+	changes := strings.Contains(e.Sink, "Update") || strings.Contains(e.Sink, "Delete")
+	return e.Kind == catalog.Outbox && (e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown && !changes)
+}
+
+// beside reports whether two effects of a function may happen in one successful turn.
+func beside(a, b *link.Effect) bool {
+	return a.Site == b.Site && a.Arg != b.Arg || a.Site != b.Site && (leads(a.Site, b.Site) || leads(b.Site, a.Site))
+}
+
+// leads reports whether a turn goes on from one site to another without a further error.
+// The first may stand on an error path, as the insert of a find-or-create does.
+func leads(first, second *link.Site) bool {
+	return second.Turn.Has(first.Index) && len(second.Arms) <= len(first.Arms) && slices.Equal(second.Arms, first.Arms[:len(second.Arms)])
+}
+
+// settle decides a pair by a run of f, and by runs of f's callers where the answer depends on them.
+// It reports false if the insert has a write beside it in a lower function, or cannot be reached.
+func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair, bool) {
+	visited[f] = true
+	site, root := p.Row.Site, x.declaration(f)
+	if x.run(root).verdicts[site] == nil { // a closure that is called later
+		root = f
+	}
+	r := x.run(root)
+	switch {
+	case !r.complete():
+		return p, !slices.ContainsFunc(p.Row.Through(), hasPair)
+	case r.verdicts[site] == nil:
+		return p, false
+	}
+	p = worst(r.verdicts[site])
+	assumed := r.assumed
+	if p.assumed {
+		assumed = append(slices.Clip(assumed), inField)
+	}
+	if p.State == Safe || p.State == Unsafe && assumed == nil {
+		return p, true
+	}
+	var found []Pair
+	for _, call := range root.Callers {
+		above := p
+		switch {
+		case visited[call.In]:
+			continue
+		case p.State == Unsafe && !mayHold(call, map[*link.Func]bool{}):
+			above = x.unlessLeaked(p, assumed)
+		case len(visited) > maxCallers:
+			above = p.undecided("the function has too many callers to follow")
+		default:
+			var reached bool
+			if above, reached = x.settle(p.undecided("a caller is too large to follow"), call.In, visited); !reached {
+				above = p.undecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
+			}
+		}
+		if above.Caller.Line == 0 && len(root.Callers) > 1 {
+			above.Caller = call.Pos
+		}
+		above.guessed = above.guessed || len(call.Targets) > 1
+		found = append(found, above)
+	}
+	if found == nil {
+		return x.unlessLeaked(p, assumed), true
+	}
+	return worst(found), true
+}
+
+func hasPair(f *link.Func) bool {
+	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool { _, ok := linked(s); return ok })
+}
+
+// undecided keeps the reason of a pair that is undecided already.
+func (p Pair) undecided(reason string) Pair {
+	if p.State != Undecided {
+		p.State, p.Reason = Undecided, reason
+	}
+	return p
+}
+
+func (x *Index) unlessLeaked(p Pair, assumed []carrier) Pair {
+	if p.State == Unsafe && x.leak(assumed) != "" {
+		return p.undecided(x.leak(assumed))
+	}
+	return p
+}
+
+// worst returns the worst of the pairs of one site. A fault that only some implementations of an interface have is undecided.
+func worst(pairs []Pair) Pair {
+	for _, p := range pairs {
+		if p.State == Unsafe && !p.guessed {
+			return p
+		}
+	}
+	p := slices.MaxFunc(pairs, func(a, b Pair) int { return cmp.Compare(a.State, b.State) })
+	if p.State == Unsafe && slices.ContainsFunc(pairs, func(q Pair) bool { return q.State != Unsafe }) {
+		return p.undecided("the answer depends on the implementation of an interface")
+	}
+	return p
+}
+
+// mayHold reports whether a transaction may be open at a call, begun by the function or by its callers.
+func mayHold(call *link.Site, visited map[*link.Func]bool) bool {
+	f := call.In
+	if call.InTx || f.InTx || slices.ContainsFunc(call.Targets, func(t link.Target) bool { return t.Arg >= 0 }) {
+		return true
+	}
+	if slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
+		return call.Before.Has(s.Index) && has(s.Effects, catalog.Begin) && !has(s.Effects, catalog.Commit)
+	}) {
+		return true
+	}
+	if visited[f] {
+		return false
+	}
+	visited[f] = true
+	return slices.ContainsFunc(f.Callers, func(s *link.Site) bool { return mayHold(s, visited) })
+}
+
+// pair judges the outbox inserts of the function that is returning, unless a callee has.
+func (r *run) pair(uses []*use) {
+	f := r.top
+	for _, row := range uses {
+		if row.paired || row.seen[f] == nil || !inserts(row.seen[f]) {
+			continue
+		}
+		var found []Pair
+		together := false
+		for _, w := range uses {
+			if e := w.seen[f]; e != nil && changesState(e) && beside(e, row.seen[f]) {
+				p := judge(w.joined(uses, f), row.joined(uses, f), f)
+				together = together || p.State == Safe
+				p.separate = p.State != Safe && row.handle[0].isOwn() && !w.open.has(row.handle[0])
+				found = append(found, p)
+			}
+		}
+		// Beside a write in the row's transaction, a write before or after that transaction is another step.
+		if found = slices.DeleteFunc(found, func(p Pair) bool { return together && p.separate }); len(found) == 0 {
+			continue
+		}
+		p := worst(found)
+		if open := slices.IndexFunc(found, func(p Pair) bool { return p.State == Undecided }); !together && open >= 0 {
+			p = found[open]
+		}
+		row.paired = true
+		r.verdicts[p.Row.Site] = append(r.verdicts[p.Row.Site], p)
+	}
+}
+
+func judge(write, row *use, f *frame) Pair {
+	p := Pair{Write: write.seen[f], Row: row.seen[f], State: Unsafe, guessed: write.guessed || row.guessed}
+	switch {
+	case row.late:
+		p.Late = true
+	case row.handle.all(tx) && row.handle.equal(write.handle):
+		p.State, p.Reason = Safe, fmt.Sprintf("the outbox row and the write of %s are in %s", p.Write.Object(), row.transaction())
+	case row.handle.every((*thing).isPool):
+		p.OnPool, p.assumed = p.Row, !row.handle.all(pool) && !write.handle.every((*thing).isOwn)
+	case !row.handle.all(tx):
+		p.State, p.Reason = Undecided, fmt.Sprintf("the transaction of the outbox insert (%s) could not be followed", p.Row.Path())
+	case write.handle.every((*thing).isPool):
+		p.OnPool, p.assumed = p.Write, !write.handle.all(pool) && !row.handle.every((*thing).isOwn)
+	case !write.handle.apart(row.handle):
+		p.State, p.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of the outbox insert", p.Write.Object(), p.Write.Path())
+	}
+	return p
+}

@@ -1,0 +1,116 @@
+package transaction
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A use is one execution of a statement, or of a begin.
+type use struct {
+	leaf, effect *link.Effect            // as recorded, and as the whole run sees it
+	seen         map[*frame]*link.Effect // as each function in progress sees it
+	handle       value
+	open         value // the transactions that are surely open
+	late         bool  // the handle is a transaction that has surely ended
+	guessed      bool  // see frame
+	paired       bool
+}
+
+// record adds a use, with its effect in the words of each function in progress. The effect is that of
+// the frame in, or of a callee that has no frame.
+func (r *run) record(u *use, in *frame) {
+	u.leaf, u.seen, u.guessed = u.effect, map[*frame]*link.Effect{}, r.top.guessed
+	for f, own := r.top, in != nil; f != nil; f, own = f.caller, f.inline {
+		if own {
+			u.seen[f] = u.effect
+		} else if e := lift(u.effect, f); e != nil {
+			u.effect, u.seen[f] = e, e
+		}
+	}
+	for _, t := range r.begun {
+		if r.cells[cell{t, openCell}].equal(text("true")) && !u.open.has(t) {
+			u.open = append(u.open, t)
+		}
+	}
+	u.late = u.handle.all(tx) && u.handle.every(func(t *thing) bool { return r.cells[cell{t, openCell}].equal(text("false")) })
+	r.uses = append(r.uses, u)
+	if writes(u.effect) && u.isLent() && r.written() == r.unwritten {
+		r.set(cell{r.world, wroteCell}, value{{kind: failure, wrote: u}})
+	}
+}
+
+// lift returns the effect of a function's call in progress that stands for the effect of a callee.
+// It returns nil if the function only runs a callback: the effect is that of the caller who passed it.
+func lift(inner *link.Effect, f *frame) *link.Effect {
+	if f.site == nil {
+		return nil
+	}
+	for _, e := range f.site.Effects {
+		if e.Next == inner {
+			return e
+		}
+	}
+	for g := f.caller; g != nil; g = g.caller {
+		if g.site != nil && slices.ContainsFunc(g.site.Effects, func(e *link.Effect) bool { return e.Next == inner && e.Arg >= 0 }) {
+			return nil
+		}
+	}
+	for _, e := range f.site.Effects {
+		if e.Next != nil && e.At() == inner.At() && inner.SQL.Kind == effects.Param {
+			return e
+		}
+	}
+	e := *inner // linking has merged it with an equal effect, or has not resolved the call
+	e.Site, e.Next, e.Arg = f.site, inner, -1
+	if e.How == effects.Now {
+		e.How = f.site.How
+	}
+	return &e
+}
+
+func (u *use) isLent() bool {
+	return len(u.handle) > 0 && u.handle.every(func(t *thing) bool { return t.lent })
+}
+
+// isPool reports whether a thing is a pool, or is taken for one because it is kept from before the run.
+func (t *thing) isPool() bool { return t.kind == pool || t.kind == outside && !t.given }
+
+// isOwn reports whether a thing is a transaction that the run began.
+func (t *thing) isOwn() bool { return t.begin != nil || t.lent }
+
+func (v value) every(is func(*thing) bool) bool {
+	return !slices.ContainsFunc(v, func(t *thing) bool { return !is(t) })
+}
+
+// apart reports whether a handle surely is none of the transactions of another.
+func (v value) apart(other value) bool {
+	return v.every(func(t *thing) bool { return t.isPool() || t.isOwn() && other.every((*thing).isOwn) && !other.has(t) })
+}
+
+// joined returns a use with the handles of all that one call of a function has on its table. They may be alternatives,
+// such as a statement on the context's transaction and its fall-back to the pool.
+func (u *use) joined(uses []*use, f *frame) *use {
+	all, e := *u, u.seen[f]
+	for _, other := range uses {
+		if o := other.seen[f]; o != nil && o.Site == e.Site && o.Arg == e.Arg && o.Table == e.Table && o.Kind == e.Kind && inserts(o) == inserts(e) {
+			all.handle, all.late = union(all.handle, other.handle), all.late && other.late
+		}
+	}
+	return &all
+}
+
+// transaction names the transaction of a use.
+func (u *use) transaction() string {
+	switch t := u.handle[0]; {
+	case t.lent:
+		return "the transaction of pavedroad"
+	case t.begin != nil:
+		at := t.begin.leaf.Site.Pos
+		return fmt.Sprintf("the transaction that begins at %s:%d", path.Base(at.File), at.Line)
+	}
+	return "the transaction that the function is given"
+}
