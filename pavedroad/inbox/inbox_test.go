@@ -35,7 +35,7 @@ func TestConsumer(t *testing.T) {
 				{"shared name", testSharedName}, {"taken over", testTakenOver}, {"context values", testContextValues}, {"slow retry", testSlowRetry},
 				{"another consumer's letter", testForeignLetter}, {"values of Run", testValuesOfRun}, {"older duplicate", testOlderDuplicate},
 				{"older letter", testOlderLetter}, {"older defect", testOlderDefect}, {"added type", testAddedType}, {"closed connection", testClosedConnection},
-				{"older shared queue", testOlderSharedQueue},
+				{"older shared queue", testOlderSharedQueue}, {"older fork", testOlderFork},
 				{"unread letter", testUnreadLetter}, {"shared name after a restart", testSharedNameAfterRestart}, {"late success", testLateSuccess},
 				{"own limit", func(f *fixture) { testOwnLimit(f, "7s") }},
 				{"outage", func(f *fixture) { testOutage(f, server) }},

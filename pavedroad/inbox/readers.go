@@ -78,8 +78,12 @@ func (s *step[Tx]) passOver(ctx context.Context, r *record) error {
 	if _, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET wanted = true WHERE dead_letter_id = $1`, r.stored); err != nil {
 		return err
 	}
+	reason := "an earlier release stored it, and a Consumer whose Types lack its type went past it: force it in one that reads the type, or discard it"
+	if s.forks(r) {
+		reason += "; " + s.forkReason()
+	}
 	if err := s.advance(ctx, r); err != nil {
 		return err
 	}
-	return s.store(ctx, r, Stale, "an earlier release stored it, and a Consumer whose Types lack its type went past it: force it in one that reads the type, or discard it")
+	return s.store(ctx, r, Stale, reason)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -180,6 +181,18 @@ func testOlderDefect(f *fixture) {
 	f.must(c.Discard(f.Context(), f.letters(c)[0].ID))
 	f.deliver(c, "a3")
 	f.want(c, "a3", "a2:stale")
+}
+
+// The record that a Consumer goes past is the first of a new epoch.
+func testOlderFork(f *fixture) {
+	c := f.connect(inbox.Options{Name: f.Name(), Types: []string{"order.paid"}})
+	f.deliver(c, "a1 a2 a3 a4!panic a2@2? a3@2")
+	f.exec(`UPDATE inbox_dead_letters SET wanted = DEFAULT`)
+	f.fixed.Store(true)
+	f.must(c.Replay(f.Context(), f.letters(c)[0].ID))
+	if left := f.letters(c); len(left) != 1 || !strings.Contains(left[0].Reason, "reconcile the effects up to version 4 of epoch 1") {
+		f.Errorf("got %+v", left)
+	}
 }
 
 // Two Consumers of one name read the events of one queue, which an earlier release stored.

@@ -197,6 +197,15 @@ func (s *step[Tx]) forgotten(r *record) bool {
 	return err == nil && time.Since(s.firstSeen) > s.options.Retention && time.Since(e.OccurredAt.Time()) > s.options.Retention
 }
 
+// forks reports whether a new epoch reuses a version that the aggregate has reached.
+func (s *step[Tx]) forks(r *record) bool {
+	return r.epoch > s.mark.epoch && r.version <= s.mark.version
+}
+
+func (s *step[Tx]) forkReason() string {
+	return fmt.Sprintf("its epoch reuses a version: reconcile the effects up to %s", s.mark)
+}
+
 // apply records the event's id and position, and runs the handler unless the event was applied
 // before. Only force applies an event with the id of another.
 func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
@@ -223,8 +232,8 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 		err = errors.Join(s.advance(ctx, r), s.write(ctx, r, discarded, "forced with the id of another event"))
 	case !claimed:
 		return errors.New("the event id was pruned during the step")
-	case r.epoch > s.mark.epoch && r.version <= s.mark.version:
-		err = s.store(ctx, r, Forked, fmt.Sprintf("the event is applied, but its epoch reuses a version: reconcile the effects up to %s", s.mark))
+	case s.forks(r):
+		err = s.store(ctx, r, Forked, "the event is applied, but "+s.forkReason())
 	default:
 		err = s.remove(ctx, r)
 	}
