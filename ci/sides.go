@@ -69,6 +69,7 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 		return nil, err
 	}
 	moves := r.scope.moves()
+	published.Recall(r.formerLayouts)
 	published.Follow(current, moves)
 	base.Follow(current, moves)
 	current.Continue(published)

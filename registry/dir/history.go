@@ -19,8 +19,10 @@ type history struct {
 	listed  int                    // files in earlier
 
 	removals  map[[2]string][]removal // by place and since: see removalsIn
-	deleted   map[string][]removal    // by the place of a subject edited in place: see deletedVersions
 	positions map[string]int          // of the commits; made when needed
+
+	former func(context.Context) []Layout // see Recall; nil once it has been called
+	ever   *Registry                      // see withFormerPlaces; nil if they add nothing
 
 	releases *git.Releases       // with Layout.Tags; nil if they are not known
 	unknown  error               // why not
