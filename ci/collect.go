@@ -50,7 +50,7 @@ func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	found = append(found, code...)
+	found = slices.Concat(found, code, r.otherLanguages(s))
 	services, err := r.services(ctx, s)
 	return withoutRepeats(append(found, services...)), err
 }

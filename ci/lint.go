@@ -53,14 +53,15 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 func (r *run) checkCode(ctx context.Context) (*sides, []evctl.Finding, error) {
 	s := &sides{files: r.scope.current, all: r.options.All}
 	found, err := r.lintCode(ctx, s)
+	other := r.otherLanguages(s)
 	switch {
 	case err != nil:
 	case r.ledger["lint"].State == report.NotConfigured:
-		err = &UsageError{errors.New("no Go module below " + r.config.Root), "create one with go mod init"}
+		err = r.noModule()
 	case r.analysed != nil && r.analysed.Folders == nil && len(found) > 0: // nothing could be analysed
 		err = errors.New(found[0].Position.File + ": " + found[0].Message)
 	}
-	return s, found, err
+	return s, append(found, other...), err
 }
 
 // lintCode analyses the Go modules of one side and notes what was looked at.

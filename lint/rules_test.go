@@ -44,6 +44,12 @@ func TestRules(t *testing.T) {
 		if len(r.Broken) > 0 && len(r.Missing) == 0 {
 			t.Errorf("the archive does not type-check: %v %v", r.Broken, r.Missing)
 		}
+		for name, text := range files {
+			if f, ok := rules.OtherLanguage(name, func() []byte { return text }); ok {
+				r.Findings = append(r.Findings, f)
+			}
+		}
+		evctl.SortFindings(r.Findings)
 		// The outboxes in the archives of other rules are minimal and validate nothing.
 		return slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
 			return f.Rule == "lint/event-not-validated" && !strings.Contains(t.Name(), "event-not-validated")
@@ -57,7 +63,7 @@ func TestArchivesShowBothSides(t *testing.T) {
 	for _, rule := range rules.All() {
 		name := strings.TrimPrefix(rule.ID, "lint/")
 		switch name {
-		case "incomplete", "undecided", "unused-ignore", "bad-directive": // not about what functions do
+		case "incomplete", "undecided", "not-analysed", "unused-ignore", "bad-directive": // not about what functions do
 			continue
 		}
 		files, err := filepath.Glob("rules/testdata/" + name + "*.txtar")

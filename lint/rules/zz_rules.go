@@ -37,6 +37,8 @@ var (
 	exampleMissingIdempotencyKey string
 	//go:embed testdata/network-in-tx.txtar
 	exampleNetworkInTx string
+	//go:embed testdata/not-analysed.txtar
+	exampleNotAnalysed string
 	//go:embed testdata/outbox-never-emptied.txtar
 	exampleOutboxNeverEmptied string
 	//go:embed testdata/outbox-skip-locked.txtar
@@ -84,6 +86,7 @@ func All() []evctl.Rule {
 		with(KeyMintedPerAttempt, exampleKeyMintedPerAttempt),
 		with(MissingIdempotencyKey, exampleMissingIdempotencyKey),
 		with(NetworkInTx, exampleNetworkInTx),
+		with(NotAnalysed, exampleNotAnalysed),
 		with(OutboxNeverEmptied, exampleOutboxNeverEmptied),
 		with(outboxSkipLocked, exampleoutboxSkipLocked),
 		with(OutboxWrongHandle, exampleOutboxWrongHandle),
@@ -118,6 +121,7 @@ func checks() []check {
 		checkKeyMintedPerAttempt,
 		checkMissingIdempotencyKey,
 		checkNetworkInTx,
+		checkNotAnalysed,
 		checkOutboxNeverEmptied,
 		checkOutboxSkipLocked,
 		checkOutboxWrongHandle,

@@ -1,0 +1,112 @@
+package rules
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// NotAnalysed is a file of another language that uses a broker's client.
+var NotAnalysed = evctl.Rule{
+	ID:       "lint/not-analysed",
+	Severity: evctl.Info,
+	Doc: `A Java, Kotlin, Python, TypeScript or JavaScript file uses a broker's client, and lint reads only Go.
+
+A dual write in such a file is not found. The summary names the changed files, or all of them in a run over the whole
+repository, and lint shows no tick. Tests are left out. A file is recognized by its imports, so a file that publishes
+only through your own wrapper is not named.
+
+Review the file manually, or give the SARIF report of another analyzer in the contract's ` + "`spec.evidence`" + `.`,
+}
+
+// checkNotAnalysed reports nothing: a program holds only Go. See [OtherLanguage].
+func checkNotAnalysed(*link.Program, func(evctl.Finding, link.Confidence)) {}
+
+// The packages and modules of clients, each with all below it.
+const (
+	jvmClients = `org.apache.kafka io.confluent.kafka reactor.kafka io.vertx.kafka io.micronaut.configuration.kafka
+		com.rabbitmq reactor.rabbitmq io.micronaut.rabbitmq org.apache.qpid io.nats org.apache.pulsar org.apache.rocketmq
+		org.apache.activemq javax.jms jakarta.jms org.eclipse.paho org.eclipse.microprofile.reactive.messaging io.smallrye.reactive.messaging
+		org.springframework.kafka org.springframework.amqp org.springframework.jms org.springframework.pulsar org.springframework.cloud.stream
+		io.awspring.cloud.sqs io.awspring.cloud.sns io.awspring.cloud.messaging software.amazon.kinesis
+		com.google.cloud.pubsub com.google.cloud.spring.pubsub com.azure.messaging com.azure.spring.messaging com.microsoft.azure.servicebus`
+	pythonClients = `kafka confluent_kafka aiokafka pykafka faust faststream quixstreams pika aio_pika aiormq amqp kombu nats pulsar stomp
+		paho.mqtt celery dramatiq rq arq huey taskiq google.cloud.pubsub google.cloud.pubsub_v1 pubsub_v1
+		azure.servicebus azure.eventhub azure.eventgrid azure.storage.queue`
+	nodeClients = `kafkajs kafka-node node-rdkafka @confluentinc/kafka-javascript @platformatic/kafka amqplib amqp-connection-manager
+		rabbitmq-client rascal rhea nats @nats-io node-nats-streaming pulsar-client mqtt bullmq bull bee-queue sqs-consumer sqs-producer
+		@nestjs/microservices @nestjs/bull @nestjs/bullmq @golevelup/nestjs-rabbitmq @google-cloud/pubsub
+		@azure/service-bus @azure/event-hubs @azure/eventgrid @azure/storage-queue`
+	// An AWS SDK is a client if the file names one of its brokers.
+	awsSDKs    = "software.amazon.awssdk com.amazonaws aws.sdk.kotlin boto3 aioboto3 botocore aiobotocore aws-sdk @aws-sdk"
+	awsBrokers = "sqs sns kinesis eventbridge put_events"
+)
+
+// OtherLanguage returns the finding about a file that uses a broker's client and is not
+// Go. It calls read only for a source file of a known language.
+func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
+	language, clients := languageOf(file)
+	if language == "" {
+		return evctl.Finding{}, false
+	}
+	text := strings.TrimPrefix(string(read()), "\ufeff")
+	names, number := strings.Fields(clients+" "+awsSDKs), 0
+	for line := range strings.Lines(text) {
+		number++
+		for _, word := range imported(line) {
+			i := slices.IndexFunc(names, func(name string) bool {
+				rest, ok := strings.CutPrefix(word, name)
+				return ok && (rest == "" || rest[0] == '.' || rest[0] == '/')
+			})
+			if i < 0 || slices.Contains(strings.Fields(awsSDKs), names[i]) && !namesAWSBroker(text) {
+				continue
+			}
+			f := NotAnalysed.At(evctl.Position{File: file, Line: number}, "this %s file uses %s and was not analysed: lint reads only Go", language, names[i])
+			f.Subject, f.Remedy = file, "review its writes and publishes manually"
+			return f, true
+		}
+	}
+	return evctl.Finding{}, false
+}
+
+// languageOf returns nothing for a test, and for a language whose clients are not known.
+func languageOf(file string) (language, clients string) {
+	file = "/" + strings.ToLower(file)
+	if slices.ContainsFunc([]string{"/test/", "/tests/", "/__tests__/", "/test_", "_test.", ".test.", ".spec."}, func(part string) bool { return strings.Contains(file, part) }) {
+		return "", ""
+	}
+	switch path.Ext(file) {
+	case ".java":
+		return "Java", jvmClients
+	case ".kt":
+		return "Kotlin", jvmClients
+	case ".py":
+		return "Python", pythonClients
+	case ".ts", ".tsx", ".mts", ".cts":
+		return "TypeScript", nodeClients
+	case ".js", ".jsx", ".mjs", ".cjs":
+		return "JavaScript", nodeClients
+	}
+	return "", ""
+}
+
+// imported returns the names on a line that imports something.
+func imported(line string) []string {
+	line = strings.TrimSpace(line)
+	if !strings.HasPrefix(line, "import") && !strings.HasPrefix(line, "from ") && !strings.Contains(line, "} from ") &&
+		!strings.Contains(line, "require(") && !strings.Contains(line, "import(") {
+		return nil
+	}
+	return strings.FieldsFunc(line, func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("_.@/-", c)
+	})
+}
+
+func namesAWSBroker(text string) bool {
+	text = strings.ToLower(text)
+	return slices.ContainsFunc(strings.Fields(awsBrokers), func(broker string) bool { return strings.Contains(text, broker) })
+}
