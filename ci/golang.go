@@ -35,6 +35,7 @@ type analysis struct {
 	otherSide bool
 
 	findings          []evctl.Finding
+	payloads          []evctl.Finding // about Go types against schemas, in the affected packages
 	folders           []string
 	affected          []string // folders that hold or import what changed
 	directives        []*link.Directive

@@ -100,6 +100,9 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err := r.analyse(ctx, s, modules, a); err != nil {
 		return nil, err
 	}
+	if err := r.checkPayloads(ctx, s, a); err != nil {
+		return nil, err
+	}
 	a.checkExceptions(r.waivers.file)
 	r.analysed = a.forServices()
 	r.ledger.saw("lint", "packages", a.reported())
@@ -167,8 +170,10 @@ func (r *run) changedCode(ctx context.Context, s *sides) ([]string, error) {
 			files = append(files, file)
 		}
 	}
+	users, err := r.eventUsers(ctx, s, changed)
+	files = append(files, users...)
 	slices.Sort(files)
-	return files, nil
+	return slices.Compact(files), err
 }
 
 func isModule(file string) bool {

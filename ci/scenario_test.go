@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
+	lintrules "github.com/evctl/evctl/lint/rules"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
@@ -82,6 +83,14 @@ func TestContractGateRules(t *testing.T) {
 	ruletest.Run(t, "../contracts/rules/contract/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
 		r, _ := play(t, files)
 		return r.must(only("contract")).Findings
+	})
+}
+
+func TestLintGateRules(t *testing.T) {
+	_, played := ruletest.Split(lintrules.All())
+	ruletest.Run(t, "../lint/rules/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		r, _ := play(t, files)
+		return r.must(only("lint")).Findings
 	})
 }
 

@@ -20,7 +20,7 @@ func (r *run) coverCode(s *sides, a *analysis) []evctl.Finding {
 			touched[path.Dir(file)] = true
 		}
 	}
-	found := slices.DeleteFunc(a.narrowed(), func(f evctl.Finding) bool { // the path of a held-back error is its rule
+	found := slices.DeleteFunc(append(a.narrowed(), a.payloads...), func(f evctl.Finding) bool { // the path of a held-back error is its rule
 		return f.Rule == lintrules.Undecided.ID && r.config.Severity(f.Path, f.Severity) == evctl.Off
 	})
 	for i, f := range found {

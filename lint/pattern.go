@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
 )
@@ -46,6 +47,7 @@ func (o Options) narrow(r *Result, sources []source) {
 	outside := func(folder string) bool { return !matched[folder] }
 	r.Folders, r.Affected = slices.DeleteFunc(r.Folders, outside), slices.DeleteFunc(r.Affected, outside)
 	r.Packages = len(r.Folders)
+	r.facts.Payloads = slices.DeleteFunc(r.facts.Payloads, func(p codefacts.Payload) bool { return outside(path.Dir(p.Position.File)) })
 	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
 		return outside(path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
 	})

@@ -26,7 +26,8 @@ import (
 func TestRules(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
-	ruletest.Run(t, "rules/testdata", rules.All(), func(t *testing.T, files map[string][]byte) []evctl.Finding {
+	alone, _ := ruletest.Split(rules.All())
+	ruletest.Run(t, "rules/testdata", alone, func(t *testing.T, files map[string][]byte) []evctl.Finding {
 		dir := t.TempDir()
 		for name, text := range files {
 			name = filepath.Join(dir, name)
@@ -60,7 +61,8 @@ func TestRules(t *testing.T) {
 // Each rule about code is shown by three cases of what it reports, and by three
 // of what it does not.
 func TestArchivesShowBothSides(t *testing.T) {
-	for _, rule := range rules.All() {
+	alone, _ := ruletest.Split(rules.All())
+	for _, rule := range alone {
 		name := strings.TrimPrefix(rule.ID, "lint/")
 		switch name {
 		case "incomplete", "undecided", "not-analysed", "unused-ignore", "bad-directive": // not about what functions do

@@ -159,6 +159,7 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 		library = os.DirFS(loaded.LibraryDir)
 	}
 	r.facts = lintfacts.Collect(program, library)
+	r.facts.Payloads = lintfacts.Payloads(packages)
 	r.Findings, r.Uncovered = judge(program, o.Confidence)
 	for _, a := range program.Settled() {
 		if a.Safe {

@@ -18,7 +18,7 @@ func (o Options) withoutTestCode(packages []*effects.Package, sources []source) 
 	for _, original := range packages {
 		p := *original
 		if support[p.Dir] {
-			p.Flows, p.Skipped = nil, nil
+			p.Flows, p.Skipped, p.Payloads = nil, nil, nil
 			p.Funcs = slices.DeleteFunc(slices.Clone(p.Funcs), func(f *effects.Func) bool { return !f.Library })
 			if len(p.Funcs) < len(original.Funcs) {
 				skipped = append(skipped, o.place(TestPackage, p.Dir, "named like test code, and no other code imports it"))

@@ -18,6 +18,7 @@ type Facts struct {
 	Interactions []Interaction
 	Library      []Use
 	Routes       []Route
+	Payloads     []Payload // in no order, and several for one position
 }
 
 // ConsumerKey begins the key of a lint finding about a consumer, where the same rule
@@ -68,6 +69,7 @@ func (f *Facts) Add(other Facts) {
 	f.Interactions = merge(f.Interactions, other.Interactions, func(i Interaction) evctl.Position { return i.Position })
 	f.Library = merge(f.Library, other.Library, func(u Use) evctl.Position { return u.Position })
 	f.Routes = merge(f.Routes, other.Routes, func(r Route) evctl.Position { return r.Position })
+	f.Payloads = slices.Concat(f.Payloads, other.Payloads)
 	f.Retries = merge(f.Retries, other.Retries, func(r Retry) evctl.Position { return r.Position })
 }
 

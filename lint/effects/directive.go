@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/payload"
 )
 
 // A Directive is a comment by which code tells lint something, //evctl:VERB and
@@ -16,7 +17,8 @@ type Directive struct {
 	// Declares means that it stands in the comment of a function, or of a
 	// method of an interface.
 	Declares bool
-	Last     int // the last line that it speaks of: the next one, or the end of the function whose comment holds it
+	OnType   bool // it stands in the comment of a type
+	Last     int  // the last line that it speaks of: the next one, or the end of the function whose comment holds it
 }
 
 // Verb returns the word behind evctl:, and those that follow.
@@ -48,9 +50,13 @@ func (d Directive) Ignores() (rule, exception string) {
 // directives notes the directives of a file.
 func (s *summarizer) directives(file *ast.File) {
 	// Written with a space, it could be prose: only known verbs count there.
-	meant := regexp.MustCompile(`^(//evctl:|(//|/\*)\s*evctl:(ignore|publish|outbox|store)\b)`)
+	meant := regexp.MustCompile(`^(//evctl:|(//|/\*)\s*evctl:(ignore|publish|outbox|store|event)\b)`)
 	declares, ends := map[*ast.CommentGroup]bool{}, map[*ast.CommentGroup]int{}
+	onType := map[*ast.CommentGroup]bool{}
 	ast.Inspect(file, func(n ast.Node) bool {
+		for doc := range payload.TypeDocs(n) {
+			onType[doc] = true
+		}
 		switch n := n.(type) {
 		case *ast.FuncDecl:
 			declares[n.Doc] = true
@@ -67,7 +73,7 @@ func (s *summarizer) directives(file *ast.File) {
 			if !meant.MatchString(c.Text) {
 				continue
 			}
-			d := Directive{Pos: s.position(c.Pos()), Text: c.Text, Declares: declares[group], Last: s.position(c.Pos()).Line + 1}
+			d := Directive{Pos: s.position(c.Pos()), Text: c.Text, Declares: declares[group], OnType: onType[group], Last: s.position(c.Pos()).Line + 1}
 			if end, ofFunc := ends[group]; ofFunc {
 				d.Last = end
 			}

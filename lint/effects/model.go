@@ -20,6 +20,9 @@ type Package struct {
 	Named      []Named      // of the functions that the configuration names, those that are there
 	Skipped    []string     // functions too large to be summarised whole
 	Directives []Directive  `json:",omitempty"`
+	// Payloads and Fields are encoded: which types become events, and where their fields stand.
+	// A vet tool has no schemas, so its facts leave them out.
+	Payloads, Fields []byte `json:"-"`
 }
 
 // A Func is one function or function literal.

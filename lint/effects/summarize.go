@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/payload"
 	"github.com/evctl/evctl/lint/load"
 )
 
@@ -36,6 +37,7 @@ func Summarize(p *load.Package, c Config) *Package {
 	}
 	s.types()
 	s.named()
+	s.out.Payloads, s.out.Fields = payload.Summarize(p, s.position)
 	s.out.Flows = compact(s.out.Flows)
 	s.markDependency()
 	return s.out

@@ -18,6 +18,7 @@ const (
 	HandlerQuestion Question = codefacts.HandlerQuestion // does a request's handler write in the transaction that pavedroad gives it?
 	InboxQuestion   Question = codefacts.InboxQuestion   // the same, for the handler of an inbox
 	PaymentQuestion Question = "payment"                 // does a stable key reach the call?
+	PayloadQuestion Question = "payload"                 // does the Go type of a payload agree with the event's schema?
 )
 
 // An Answer says that a call is safe, or that it could not be decided. The third

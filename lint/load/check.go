@@ -120,7 +120,7 @@ func (k *checker) check(u *unit) {
 	faults := k.faults(u, fset, files, errs)
 	k.record(u, faults)
 	k.visit(&Package{Path: u.ImportPath, Dir: u.Dir, Fset: fset, Files: files, Types: u.types, Info: info, Matched: !u.DepOnly, Own: k.isOwn,
-		Reading: k.reading, Key: u.key, Clean: len(errs) == 0, Faults: faults})
+		Reading: k.reading, Key: u.key, Events: k.events(), Clean: len(errs) == 0, Faults: faults})
 }
 
 func (k *checker) isOwn(path string) bool {

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // addKeys gives each package a key that changes when anything changes that its
@@ -20,6 +22,7 @@ func (k *checker) addKeys() {
 		whole, shown := sha256.New(), sha256.New()
 		both := io.MultiWriter(whole, shown)
 		fmt.Fprintln(both, k.config.Salt, u.ImportPath, u.reading, len(u.GoFiles))
+		fmt.Fprintln(whole, k.events())
 		switch {
 		case u.Standard:
 			fmt.Fprintln(both, u.Dir)
@@ -34,6 +37,8 @@ func (k *checker) addKeys() {
 		u.key, u.shown = hex.EncodeToString(whole.Sum(nil)), hex.EncodeToString(shown.Sum(nil))
 	}
 }
+
+func (k *checker) events() bool { return k.byPath[note.EnvelopePackage] != nil }
 
 // imports returns the listed packages that one imports directly.
 func (k *checker) imports(u *unit) []*unit {

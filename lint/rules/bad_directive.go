@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/text/suggest"
+	"github.com/evctl/evctl/lint/internal/payload"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -17,7 +18,8 @@ var BadDirective = evctl.Rule{
 	Doc: `An evctl directive is misspelled, incomplete or misplaced, and has no effect.
 
 ` + "`//evctl:ignore RULE EX-…`" + ` names the exception for a finding. ` + "`//evctl:publish`" + `, ` + "`//evctl:outbox`" + ` and ` + "`//evctl:store`" + ` go
-in the doc comment of a function or an interface method and declare what a call to it does. An invalid directive looks
+in the doc comment of a function or an interface method and declare what a call to it does. ` + "`" + payload.Usage + "`" + `
+goes in the doc comment of a type, and must name a schema of the repository. An invalid directive looks
 as if it works: an unrecognized publisher hides every dual write that uses it.
 
 Correct the directive as the message says. Like all Go directives, it has no space after the slashes.`,
@@ -36,7 +38,7 @@ func checkBadDirective(p *link.Program, report func(evctl.Finding, link.Confiden
 }
 
 // verbs are the words behind evctl: that mean something.
-var verbs = [...]string{"ignore", "publish", "outbox", "store"}
+var verbs = [...]string{"ignore", "publish", "outbox", "store", "event"}
 
 // fault says what is wrong with a directive, and how to mend it; or nothing.
 func fault(d *link.Directive) (message, remedy string) {
@@ -49,6 +51,12 @@ func fault(d *link.Directive) (message, remedy string) {
 		return "//evctl: has no directive name: want one of " + strings.Join(verbs[:], ", "), "write the directive name directly after the colon"
 	case verb == "ignore":
 		return ignoreFault(d.Ignores())
+	case verb == "event":
+		if _, err := payload.ParseDirective(strings.Join(words, " ")); err != nil {
+			return "//evctl:event " + err.Error(), "write " + payload.Usage
+		} else if !d.OnType {
+			return "//evctl:event is not in the doc comment of a type", "move the directive into the doc comment of the payload's type"
+		}
 	case verb != "publish" && verb != "outbox" && verb != "store":
 		return fmt.Sprintf("unknown directive %q%s", "//evctl:"+verb, suggest.Hint(verb, verbs[:])), "want one of " + strings.Join(verbs[:], ", ")
 	case !d.Declares:

@@ -19,6 +19,8 @@ var (
 	exampleCommitErrorIgnored string
 	//go:embed testdata/consumer-without-dedup.txtar
 	exampleConsumerWithoutDedup string
+	//go:embed testdata/decoded-field-mismatch.txtar
+	exampleDecodedFieldMismatch string
 	//go:embed testdata/dedup-not-atomic.txtar
 	exampleDedupNotAtomic string
 	//go:embed testdata/dual-write.txtar
@@ -45,8 +47,12 @@ var (
 	exampleoutboxSkipLocked string
 	//go:embed testdata/outbox-wrong-handle.txtar
 	exampleOutboxWrongHandle string
+	//go:embed testdata/payload-mismatch.txtar
+	examplePayloadMismatch string
 	//go:embed testdata/publish-in-tx.txtar
 	examplePublishInTx string
+	//go:embed testdata/read-not-declared.txtar
+	exampleReadNotDeclared string
 	//go:embed testdata/redis-only-idempotency-store.txtar
 	exampleRedisOnlyIdempotencyStore string
 	//go:embed testdata/refusal-commits-writes.txtar
@@ -77,6 +83,7 @@ func All() []evctl.Rule {
 		with(CommitBeforeEffect, exampleCommitBeforeEffect),
 		with(CommitErrorIgnored, exampleCommitErrorIgnored),
 		with(ConsumerWithoutDedup, exampleConsumerWithoutDedup),
+		with(DecodedFieldMismatch, exampleDecodedFieldMismatch),
 		with(DedupNotAtomic, exampleDedupNotAtomic),
 		with(DualWrite, exampleDualWrite),
 		with(EventIDNotUUIDv7, exampleEventIDNotUUIDv7),
@@ -90,7 +97,9 @@ func All() []evctl.Rule {
 		with(OutboxNeverEmptied, exampleOutboxNeverEmptied),
 		with(outboxSkipLocked, exampleoutboxSkipLocked),
 		with(OutboxWrongHandle, exampleOutboxWrongHandle),
+		with(PayloadMismatch, examplePayloadMismatch),
 		with(PublishInTx, examplePublishInTx),
+		with(ReadNotDeclared, exampleReadNotDeclared),
 		with(RedisOnlyIdempotencyStore, exampleRedisOnlyIdempotencyStore),
 		with(refusalCommitsWrites, examplerefusalCommitsWrites),
 		with(relayHighWaterMark, examplerelayHighWaterMark),
@@ -112,6 +121,7 @@ func checks() []check {
 		checkCommitBeforeEffect,
 		checkCommitErrorIgnored,
 		checkConsumerWithoutDedup,
+		checkDecodedFieldMismatch,
 		checkDedupNotAtomic,
 		checkDualWrite,
 		checkEventIDNotUUIDv7,
@@ -125,7 +135,9 @@ func checks() []check {
 		checkOutboxNeverEmptied,
 		checkOutboxSkipLocked,
 		checkOutboxWrongHandle,
+		checkPayloadMismatch,
 		checkPublishInTx,
+		checkReadNotDeclared,
 		checkRedisOnlyIdempotencyStore,
 		checkRefusalCommitsWrites,
 		checkRelayHighWaterMark,

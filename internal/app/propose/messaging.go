@@ -30,6 +30,7 @@ func (d *draft) addCode(code []codefacts.Interaction) {
 		dedupe = ", dedupe: {mode: inbox, %s, retention: " + retention + "}"
 	}
 	d.Consumes = d.topicEntries(code, codefacts.Consumes, d.tablesThat(table.isInbox), dedupe)
+	d.addReads()
 }
 
 // topicEntries returns an entry for each topic of one kind. Format adds a table to an entry.

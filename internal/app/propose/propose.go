@@ -81,7 +81,7 @@ func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	d.addAPI()
 	facts := p.facts(ctx, root)
 	code := facts.Interactions
-	d.library = facts.Library
+	d.library, d.decoded = facts.Library, p.decoded(ctx, facts.Payloads)
 	d.addStores()
 	if d.API == nil && len(d.Stores) == 0 && len(code) == 0 {
 		return
@@ -151,6 +151,7 @@ func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 	}
 	return codefacts.Facts{
 		Interactions: slices.DeleteFunc(slices.Clone(p.code[module].Interactions), func(i codefacts.Interaction) bool { return foreign(i.Position.File) }),
+		Payloads:     slices.DeleteFunc(slices.Clone(p.code[module].Payloads), func(u codefacts.Payload) bool { return !u.Consumer || foreign(u.Position.File) }),
 		Library:      slices.DeleteFunc(slices.Clone(p.code[module].Library), func(u codefacts.Use) bool { return foreign(u.Position.File) }),
 	}
 }
@@ -162,6 +163,7 @@ type draft struct {
 	root    string
 	tables  []table
 	library []codefacts.Use
+	decoded []decoded
 }
 
 // own returns those of the files that belong to the service.

@@ -310,6 +310,11 @@ func (w *walker) expr(e expr, negated bool) *location {
 
 // admits reports whether a value of the kind can stand at the location.
 func (s *space) admits(l *location, kind jsondoc.Kind) bool {
+	return s.holds(l, kind, s.admitting(kind))
+}
+
+// holds is admits with another judge of the keywords.
+func (s *space) holds(l *location, kind jsondoc.Kind, keyword leafJudge) bool {
 	if l == nil {
 		return true
 	}
@@ -319,11 +324,11 @@ func (s *space) admits(l *location, kind jsondoc.Kind) bool {
 	case leaf:
 		return l.constant.Kind == kind
 	case sub, negate:
-		return s.check(s.admitting(kind), true).schema(l.place, l.op == negate)
+		return s.check(keyword, true).schema(l.place, l.op == negate)
 	case all:
-		return !slices.ContainsFunc(l.parts, func(part *location) bool { return !s.admits(part, kind) })
+		return !slices.ContainsFunc(l.parts, func(part *location) bool { return !s.holds(part, kind, keyword) })
 	}
-	return slices.ContainsFunc(l.parts, func(part *location) bool { return s.admits(part, kind) })
+	return slices.ContainsFunc(l.parts, func(part *location) bool { return s.holds(part, kind, keyword) })
 }
 
 func (w *walker) admitsExpr(e expr, negated bool) bool {

@@ -147,6 +147,23 @@ func (p *Projection) Facts(l *Location) Facts {
 	}
 }
 
+// Admits reports whether a value of the kind may stand at the location; an object, without
+// the absent names. False is certain.
+func (p *Projection) Admits(l *Location, kind jsondoc.Kind, absent ...string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	isAbsent := func(name *jsondoc.Node) bool { return slices.Contains(absent, name.Text) }
+	return p.space.holds(l, kind, func(m jsondoc.Member, at *place, negated bool) bool {
+		switch {
+		case m.Name == "type" && kind == jsondoc.Number && !negated && admitsType(m.Value, "integer"):
+			return true
+		case m.Name == "required" && !negated && slices.ContainsFunc(m.Value.Items, isAbsent):
+			return false
+		}
+		return p.space.bundle.admits(kind, m, at, negated)
+	})
+}
+
 // Member is the location of a member's value.
 func (p *Projection) Member(l *Location, name string) *Location {
 	p.mu.Lock()

@@ -8,6 +8,9 @@ const (
 	LibraryPackage = LibraryModule + "/pavedroad"
 )
 
+// EnvelopePackage declares the envelope of an event.
+const EnvelopePackage = LibraryModule + "/envelope"
+
 // Notes by which the catalogue describes the functions and options of pavedroad, whose
 // bodies lint does not analyse.
 const (

@@ -1,0 +1,202 @@
+package ci
+
+import (
+	"bytes"
+	"context"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/lint/link"
+	lintrules "github.com/evctl/evctl/lint/rules"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// eventUsers returns the Go files that name an event type whose schema, or whose
+// consumer's contract, is among the changed files. It searches text, and loads no module.
+func (r *run) eventUsers(ctx context.Context, s *sides, changed map[string]bool) (users []string, err error) {
+	events, err := r.changedEvents(ctx, s, changed)
+	if err != nil || len(events) == 0 {
+		return nil, err
+	}
+	modules, err := r.modules(s)
+	if err != nil || len(modules) == 0 {
+		return nil, err
+	}
+	var spellings []string
+	for _, event := range events {
+		spellings = append(spellings, event)
+		for i, c := range event {
+			if c == '.' { // a name that is put together
+				spellings = append(spellings, `"`+event[:i+1]+`"`, `"`+event[i:]+`"`)
+			}
+		}
+	}
+	imported := slices.ContainsFunc(modules, func(module string) bool {
+		return bytes.Contains(discover.Read(s.files, path.Join(module, "go.mod")), []byte("github.com/evctl/evctl"))
+	})
+	err = fs.WalkDir(s.files, ".", func(file string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && file != "." && isOutside(d.Name()):
+			return fs.SkipDir
+		case !d.IsDir() && isCode(file):
+			text := string(discover.Read(s.files, file))
+			has := func(part string) bool { return strings.Contains(text, part) }
+			if (imported || has("//evctl:event")) && slices.ContainsFunc(spellings, has) {
+				users = append(users, file)
+			}
+		}
+		return nil
+	})
+	return users, err
+}
+
+func (r *run) changedEvents(ctx context.Context, s *sides, changed map[string]bool) (events []string, err error) {
+	var schemas []string
+	for file := range changed {
+		if ending := strings.ToLower(path.Ext(file)); ending == ".yaml" || ending == ".yml" {
+			if c, err := service.Parse(file, discover.Read(s.files, file)); err == nil {
+				for _, consumed := range c.Spec.Consumes {
+					events = slices.AppendSeq(events, maps.Keys(consumed.Events))
+				}
+				continue
+			}
+		}
+		if file != "" && r.couldBeSchema(file) {
+			schemas = append(schemas, file)
+		}
+	}
+	if len(schemas) == 0 {
+		return events, nil
+	} else if !r.codeOnly {
+		return append(events, s.subjects...), nil
+	}
+	for _, files := range []fs.FS{r.scope.ancestor, r.scope.unignored} {
+		side, err := dir.Open(files, layoutOf(r.config))
+		if err != nil {
+			return nil, &UsageError{err, "evctl config verify"}
+		}
+		dependents, err := side.Dependents(ctx, schemas...)
+		if events = append(events, dependents...); err != nil {
+			return nil, err
+		}
+		for _, file := range schemas {
+			if name, _ := side.SubjectOf(file); name != "" {
+				events = append(events, name)
+			}
+		}
+	}
+	return events, nil
+}
+
+// checkPayloads compares the Go types of the analysed code with the schemas and contracts
+// of a side. It keeps the findings about the packages that the change affects.
+func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
+	if len(a.facts.Payloads) == 0 {
+		return nil
+	}
+	registry, err := r.numbered(ctx, s)
+	if err != nil {
+		return err
+	}
+	owners, err := r.contractsByCode(s)
+	if err != nil {
+		return err
+	}
+	checker, ignores := payloads.New(registry, r.config.Semantics.Evctl()), link.Program{Directives: a.directives}
+	affected := func(at evctl.Position) bool {
+		return a.changed == nil || slices.Contains(a.affected, path.Dir(at.File))
+	}
+	type fact struct {
+		id    string
+		field evctl.Position
+	}
+	seen := map[fact]bool{}
+	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
+	for _, p := range a.facts.Payloads {
+		result := checker.Check(ctx, p)
+		result.CheckReads(owners(p.Position.File))
+		reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
+		for _, f := range result.Findings {
+			key := fact{f.ID(), f.Position}
+			if f.Related == nil && f.Rule != lintrules.Undecided.ID { // about the whole type, whichever call shows it
+				key.field = evctl.Position{}
+			}
+			if f.Exempt = ignores.Exception(f); reported && !seen[key] {
+				seen[key], a.payloads = true, append(a.payloads, f)
+			}
+		}
+		if result.Proof != "" {
+			a.safe = append(a.safe, link.Answer{Question: link.PayloadQuestion, Position: p.Position, Subject: p.Function, Safe: true, Reason: result.Proof})
+		}
+	}
+	a.findings = slices.DeleteFunc(a.findings, func(f evctl.Finding) bool {
+		return f.Rule == lintrules.UnusedIgnore.ID && slices.ContainsFunc(a.directives, func(d *link.Directive) bool { return d.Used && d.Pos == f.Position })
+	})
+	return nil
+}
+
+// numbered returns the schemas of a side, with the versions that files edited in place have in git.
+func (r *run) numbered(ctx context.Context, s *sides) (*dir.Registry, error) {
+	if s.git != nil {
+		return s.current, nil
+	}
+	files, layout := r.scope.unignored, layoutOf(r.config)
+	if s.old {
+		files, layout = s.files, r.publishedLayout()
+	}
+	registry, err := dir.Open(files, layout)
+	if err != nil {
+		return nil, &UsageError{err, "evctl config verify"}
+	}
+	if r.scope.repo == nil || !slices.ContainsFunc(registry.Subjects(), registry.InPlace) {
+		return registry, nil
+	}
+	published, err := dir.Published(ctx, r.scope.repo, r.scope.tip, r.publishedLayout())
+	if err == nil {
+		published.Follow(registry, r.scope.moves())
+		registry.Continue(published)
+	}
+	return registry, err
+}
+
+// contractsByCode returns a function that finds the contracts which may describe a Go file: those of
+// the nearest folder above it, or else those of its module that stand apart from all code.
+func (r *run) contractsByCode(s *sides) (func(file string) []*service.Contract, error) {
+	names, err := services.Files(r.config, s.files)
+	byFolder := map[string][]*service.Contract{}
+	var apart []*service.Contract
+	for _, name := range names {
+		if c, err := service.Parse(name, discover.Read(s.files, name)); err == nil { // contract/invalid reports the others
+			if byFolder[path.Dir(name)] = append(byFolder[path.Dir(name)], c); !hasCode(s.files, path.Dir(name)) {
+				apart = append(apart, c)
+			}
+		}
+	}
+	return func(file string) []*service.Contract {
+		if folder := nearest(file, func(folder string) bool { return byFolder[folder] != nil }); byFolder[folder] != nil {
+			return byFolder[folder]
+		}
+		isModule := func(folder string) bool { return exists(s.files, path.Join(folder, "go.mod")) }
+		return slices.DeleteFunc(slices.Clone(apart), func(c *service.Contract) bool { return nearest(c.File, isModule) != nearest(file, isModule) })
+	}, err
+}
+
+// nearest returns the innermost folder above a file that passes a test, or else the outermost.
+func nearest(file string, passes func(folder string) bool) string {
+	folder := path.Dir(file)
+	for folder != path.Dir(folder) && !passes(folder) {
+		folder = path.Dir(folder)
+	}
+	return folder
+}

@@ -1,0 +1,173 @@
+// Package payloads compares the Go types that lint finds as the payloads of events with
+// the events' schemas, and the fields that consumers decode with their contracts.
+package payloads
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/text/suggest"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/rules"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// A Checker compares payloads with the schemas of one registry.
+type Checker struct {
+	registry  *dir.Registry
+	semantics evctl.Semantics
+	views     map[*evctl.Schema]view
+}
+
+// New returns a checker.
+func New(registry *dir.Registry, semantics evctl.Semantics) *Checker {
+	return &Checker{registry, semantics, map[*evctl.Schema]view{}}
+}
+
+// A Result is what one payload shows.
+type Result struct {
+	Findings []evctl.Finding // lint/undecided among them
+	Proof    string          // set if there is no finding
+	Reads    []Read          // of a consumer, sorted
+
+	payload codefacts.Payload
+}
+
+// Check compares a producer's type with the version that its event names, and a consumer's with all versions.
+func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
+	r := Result{payload: p}
+	if p.Unknown != "" {
+		r.undecided(place{}, p.Unknown, "name the event on the Go type: "+directive(p))
+		return r
+	}
+	var views []view
+	for _, event := range p.Events {
+		views = append(views, c.versions(ctx, &r, event)...)
+	}
+	if len(r.Findings) > 0 {
+		return r
+	}
+	w := compare(p, views)
+	if !p.Consumer && p.Version == 0 && !p.Declared {
+		failures := 0
+		for i := range views {
+			if compare(p, views[:i+1]).failed() {
+				failures++
+			}
+		}
+		if 0 < failures && failures < len(views) {
+			r.undecided(place{}, "the schema version is not a constant, and the payload's type fits only some versions of "+p.Events[0],
+				"set SchemaVersion to a constant")
+			return r
+		}
+	}
+	for _, m := range w.remarks {
+		switch {
+		case m.kind == undecided:
+			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or validate the encoded event in a test and file an exception")
+		case p.Consumer:
+			r.add(rules.DecodedFieldMismatch, m.place, m.kind, m.message, `correct the field, or tag it json:"-" if no event fills it`)
+		default:
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "correct the Go type, or add a schema version that fits it and name that version")
+		}
+	}
+	slices.SortStableFunc(w.reads, func(a, b Read) int { return cmp.Or(cmp.Compare(a.Event, b.Event), cmp.Compare(a.Path, b.Path)) })
+	if r.Reads = slices.Compact(w.reads); !p.Consumer {
+		r.Reads = nil
+	}
+	if root, _ := p.Resolve(p.Shape); len(r.Findings) == 0 {
+		r.Proof = fmt.Sprintf("the names and JSON types that %s %s are those of %s", root.Name, w.verb(), w.against)
+	}
+	return r
+}
+
+// compare walks a consumer's type with all views, and a producer's with the last.
+func compare(p codefacts.Payload, views []view) *walk {
+	w := &walk{Payload: p, against: strings.Join(p.Events, " or ")}
+	if !p.Consumer || p.Version > 0 {
+		views = views[len(views)-1:]
+		w.against = fmt.Sprintf("%s@%d", w.against, views[0].schema.Version)
+	}
+	root, _ := p.Resolve(p.Shape)
+	w.value(p.Shape, views, place{name: root.Name})
+	return w
+}
+
+// versions returns the versions of an event that a payload may have, or adds a finding.
+func (c *Checker) versions(ctx context.Context, r *Result, event string) (views []view) {
+	p := r.payload
+	all, err := c.registry.Versions(ctx, event)
+	if err != nil {
+		r.undecided(place{}, fmt.Sprintf("the schemas of %s cannot be read: %v", event, err), "evctl check --all shows what is wrong with them")
+		return nil
+	}
+	named := slices.DeleteFunc(slices.Clone(all), func(s *evctl.Schema) bool { return p.Version > 0 && s.Version != p.Version })
+	if len(named) == 0 {
+		message := fmt.Sprintf("the repository has no schema of %s%s", event, suggest.Hint(event, c.registry.Subjects()))
+		if len(all) > 0 {
+			message = fmt.Sprintf("%s has no version %d: its newest is %d", event, p.Version, all[len(all)-1].Version)
+		}
+		const remedy = "correct the name or the version, or add the schema; evctl registry pull copies those of a remote registry"
+		switch {
+		case len(all) > 0 && c.registry.InPlace(event): // its numbers depend on the history of this clone
+			r.undecided(place{}, message, remedy)
+		case p.Declared:
+			r.add(rules.BadDirective, place{}, "schema", message, remedy)
+		case len(all) > 0:
+			r.add(rules.PayloadMismatch, place{}, "version", message, remedy)
+		default:
+			r.undecided(place{}, message, remedy)
+		}
+	}
+	for _, s := range named {
+		v, known := c.views[s]
+		if !known && s.Format == evctl.JSON && len(jsonschema.BrokenRefs(s, c.semantics)) == 0 {
+			if projection, err := jsonschema.NewProjection(s, c.semantics); err == nil {
+				v = view{Projection: projection, schema: s, at: projection.Root()}
+			}
+		}
+		switch c.views[s] = v; {
+		case s.Format != evctl.JSON:
+			r.undecided(place{}, fmt.Sprintf("the schema of %s is %s, and Go types are compared with JSON Schema only", event, s.Format),
+				"generate the Go type from the schema, and file an exception")
+			return nil
+		case v.schema == nil:
+			r.undecided(place{}, fmt.Sprintf("the schema %s@%d does not compile", event, s.Version), "evctl check --all shows what is wrong with it")
+			return nil
+		}
+		views = append(views, v)
+	}
+	return views
+}
+
+func directive(p codefacts.Payload) string {
+	if p.Consumer {
+		return "//evctl:event NAME consumer"
+	}
+	return "//evctl:event NAME@VERSION"
+}
+
+func (r *Result) add(rule evctl.Rule, at place, kind, message, remedy string) *evctl.Finding {
+	p := r.payload
+	f := rule.At(cmp.Or(at.position, p.Position), "%s", message)
+	f.Subject, f.Path, f.Remedy, f.Confidence = p.Function, at.path, remedy, link.High.String()
+	if f.Key = kind; p.Unknown == "" {
+		root, _ := p.Resolve(p.Shape)
+		f.Subject, f.Key = cmp.Or(root.Type, p.Function), kind+" "+strings.Join(p.Events, " ")
+	}
+	if f.Position != p.Position {
+		f.Related = []evctl.Related{{Position: p.Position, Message: "the payload of " + strings.Join(p.Events, " or ")}}
+	}
+	r.Findings, r.Proof = append(r.Findings, f), ""
+	return &r.Findings[len(r.Findings)-1]
+}
+
+func (r *Result) undecided(at place, reason, remedy string) {
+	r.add(rules.Undecided, at, at.path, "undecided: "+reason, remedy).Path = string(link.PayloadQuestion)
+}

@@ -1,0 +1,70 @@
+package codefacts
+
+import "github.com/evctl/evctl"
+
+// A Payload is a Go value that becomes the payload of an event, or that one is decoded into.
+type Payload struct {
+	Position evctl.Position   // of the call or the directive
+	Via      []evctl.Position // the other calls that it depends on
+	Function string           // that holds the position
+	Consumer bool
+	Declared bool     // by //evctl:event
+	Events   []string // one; for a consumer, all that can reach the call
+	Version  int      // 0 if it is not known
+	Shapes   []Shape  // the table that Shape, Shape.Elem and Field.Shape index
+	Shape    int
+	Unknown  string // what could not be followed; if set, events and shapes are not valid
+}
+
+// A Shape is how encoding/json treats a Go type.
+type Shape struct {
+	Type          string // with import paths; empty if the type has no name
+	Name          string // for people
+	Writes, Reads JSONKind
+	Nullable      bool
+	Elem          int     // of a pointer, an array or a map
+	Fields        []Field // of a struct
+}
+
+// A Field is a member of the object that a struct is encoded as.
+type Field struct {
+	Name     string // in JSON
+	Go       string
+	Shape    int
+	Position evctl.Position // zero outside the repository
+	Key      string         // import path, a space, and the name under which that package lists the position
+}
+
+// A JSONKind is what stands for a Go type in JSON.
+type JSONKind string
+
+// The kinds.
+const (
+	Opaque  JSONKind = "" // an interface, raw JSON, or a type with methods of its own
+	Pointer JSONKind = "pointer"
+	Boolean JSONKind = "boolean"
+	Number  JSONKind = "number"
+	String  JSONKind = "string"
+	Array   JSONKind = "array"
+	Struct  JSONKind = "struct"
+	Map     JSONKind = "map"
+	Several JSONKind = "several" // decoded from more than one JSON type, and without fields
+)
+
+// Resolve follows pointers from a shape, and returns the shape behind them and its kind in the
+// payload's direction.
+func (p Payload) Resolve(shape int) (Shape, JSONKind) {
+	nullable := false
+	for range p.Shapes { // type P *P never ends
+		s := p.Shapes[shape]
+		kind := s.Writes
+		if p.Consumer {
+			kind = s.Reads
+		}
+		if s.Nullable = s.Nullable || nullable; kind != Pointer {
+			return s, kind
+		}
+		shape, nullable = s.Elem, true
+	}
+	return p.Shapes[shape], Opaque
+}

@@ -1,0 +1,258 @@
+package payload
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+)
+
+// A Package holds the results of [Summarize].
+type Package struct {
+	Path          string
+	Terms, Fields []byte
+}
+
+type program struct {
+	summaries []*summary
+	returns   map[string][]*term
+	callers   map[string][]chain // by function
+	decoded   map[*term]bool     // selections of a payload that reach a decoder
+	restamps  bool
+	steps     int
+	found     []codefacts.Payload
+}
+
+// Collect returns the payloads of a program.
+func Collect(packages []Package) []codefacts.Payload {
+	p := &program{returns: map[string][]*term{}, callers: map[string][]chain{}, decoded: map[*term]bool{}}
+	fields := map[string][]byte{}
+	for _, pkg := range packages {
+		fields[pkg.Path] = pkg.Fields
+		p.add(pkg.Terms)
+	}
+	p.findCallers()
+	for _, s := range p.summaries {
+		for _, at := range s.Envelopes {
+			p.search(func(c chain) value { return p.produced(s, at, c) })
+		}
+		for _, at := range s.Decodes {
+			p.search(func(c chain) value { return p.consumed(s, at, c) })
+		}
+	}
+	for _, s := range p.summaries {
+		for _, at := range s.Reads {
+			if !p.decoded[&s.Terms[at.Term]] {
+				p.found = append(p.found, codefacts.Payload{Position: at.Position, Function: at.Function, Consumer: true, Unknown: "the payload is passed on, and no call that decodes it was found"})
+			}
+		}
+	}
+	for _, found := range p.found {
+		locate(found.Shapes, fields)
+	}
+	return p.found
+}
+
+func (p *program) add(terms []byte) {
+	s := &summary{}
+	if terms == nil || gob.NewDecoder(bytes.NewReader(terms)).Decode(s) != nil {
+		return
+	}
+	p.summaries, p.restamps = append(p.summaries, s), p.restamps || s.Restamps
+	for i := range s.Terms {
+		s.Terms[i].in = s
+	}
+	for key, results := range s.Returns {
+		for _, i := range results {
+			p.returns[key] = append(p.returns[key], &s.Terms[i])
+		}
+	}
+	for _, declared := range s.Declared {
+		declared.Shapes = s.Shapes
+		p.found = append(p.found, declared)
+	}
+}
+
+// locate gives the fields of imported types their positions.
+func locate(shapes []codefacts.Shape, fields map[string][]byte) {
+	for _, shape := range shapes {
+		for i := range shape.Fields {
+			f := &shape.Fields[i]
+			if path, key, imported := strings.Cut(f.Key, " "); imported {
+				_, line, _ := bytes.Cut(fields[path], []byte("\n"+key+" "))
+				_, _ = fmt.Fscanf(bytes.NewReader(line), "%q %d %d", &f.Position.File, &f.Position.Line, &f.Position.Column) // zero if not listed
+				f.Key = ""
+			}
+		}
+	}
+}
+
+// findCallers lists the calls of each function. A call through an interface counts for every method of its name and
+// signature, and a function value that reaches no known call has an unknown caller.
+func (p *program) findCallers() {
+	methods, called := map[string][]string{}, map[*term]bool{}
+	var inboxes []frame
+	for _, s := range p.summaries {
+		for key, method := range s.Methods {
+			methods[method] = append(methods[method], key)
+		}
+	}
+	add := func(c chain) { p.callers[c[0].key], called[c[0].fun] = append(p.callers[c[0].key], c), true }
+	for _, s := range p.summaries {
+		for _, at := range s.Calls {
+			p.steps = 0
+			call := frame{call: &s.Terms[at.Term], site: at}
+			switch f := p.eval(call.call.arg(0), nil); {
+			case f.is(opFunc) && f.Text == newInbox:
+				inboxes = append(inboxes, call)
+			case f.is(opFunc):
+				add(f.calledIn(nil, call))
+			case call.call.arg(0).Op == opMethod:
+				for _, key := range methods[call.call.arg(0).Text] {
+					call.key, call.fun = key, call.call.arg(0)
+					add(chain{call})
+				}
+			}
+		}
+	}
+	var handlers []chain
+	for _, inbox := range inboxes {
+		p.search(func(c chain) value {
+			events, waits := p.constants(p.field(p.eval(inbox.call.arg(2), c), "Types"))
+			handler := p.eval(inbox.call.arg(3), c)
+			if waits = firstOpen(handler, waits); !waits.open && handler.is(opFunc) {
+				handlers = append(handlers, handler.calledIn(c, frame{site: inbox.site, events: events}))
+			}
+			return waits
+		})
+	}
+	for _, c := range handlers {
+		add(c)
+	}
+	for _, s := range p.summaries {
+		for _, at := range s.Funcs {
+			if f := &s.Terms[at.Term]; !called[f] {
+				keys := methods[f.Text]
+				for _, key := range append(slices.Clip(keys), f.Text) {
+					add(chain{{key: key, fun: f, site: at}})
+				}
+			}
+		}
+	}
+}
+
+// constants returns the items of a list if all are constant.
+func (p *program) constants(list value) (texts []string, waits value) {
+	if !list.is(opList) {
+		return nil, list
+	}
+	for i := range list.Args {
+		item := p.unboxed(list.arg(i), list.chain)
+		if !item.is(opConst) {
+			return nil, item
+		}
+		texts = append(texts, item.Text)
+	}
+	return texts, value{}
+}
+
+// produced notes what an envelope holds, unless a further caller must tell.
+func (p *program) produced(s *summary, at site, c chain) (waits value) {
+	envelope := p.eval(&s.Terms[at.Term], c)
+	event, version, body := p.field(envelope, typeField), p.field(envelope, versionField), p.field(envelope, payloadField)
+	encoded := body.is(opJSON)
+	if body.is(opZero) {
+		return value{}
+	} else if encoded {
+		body = p.eval(body.arg(0), body.chain)
+	}
+	if waits = firstOpen(body, event, version); waits.open {
+		return waits
+	}
+	found := codefacts.Payload{Events: []string{event.Text}}
+	if version.is(opConst) && !p.restamps {
+		found.Version, _ = strconv.Atoi(version.Text)
+	}
+	switch {
+	case !encoded:
+		found.Unknown = "the payload does not come from one call of json.Marshal"
+	case !event.is(opConst):
+		found.Unknown = "the event type is not a constant"
+	}
+	p.note(found, body, at, c)
+	return value{}
+}
+
+// consumed notes what a decoder fills from a payload, unless a further caller must tell.
+func (p *program) consumed(s *summary, at site, c chain) (waits value) {
+	data, target := p.unboxed(&s.Terms[at.Term], c), p.eval(&s.Terms[at.Target], c)
+	envelope, isPayload := strings.CutSuffix(data.path, " "+payloadField)
+	if !isPayload {
+		return data
+	}
+	p.decoded[data.read] = true
+	found := codefacts.Payload{Consumer: true}
+	narrow := func(events []string) {
+		if found.Events != nil {
+			events = slices.DeleteFunc(slices.Clone(events), func(e string) bool { return !slices.Contains(found.Events, e) })
+		}
+		found.Events = events
+	}
+	guarded := func(in *summary, guards []guard, c chain) {
+		for _, g := range guards {
+			if v := p.unboxed(&in.Terms[g.Term], c); v.term == data.term && v.path == envelope+" "+typeField {
+				narrow(g.Values)
+			}
+		}
+	}
+	guarded(s, at.Guards, c)
+	for i, f := range c {
+		if f.call != nil {
+			guarded(f.call.in, f.site.Guards, c[i+1:])
+		} else if f.events != nil && data.Op == opParam && data.Text == f.key {
+			narrow(f.events)
+		}
+	}
+	switch {
+	case target.open:
+		return target
+	case found.Events == nil && data.open:
+		return data
+	case at.Foreign:
+		found.Unknown = "the payload is not decoded by encoding/json"
+	case found.Events == nil:
+		found.Unknown = "no comparison, switch or list of types tells which event is decoded"
+	case len(found.Events) == 0: // no event reaches the call
+		return value{}
+	}
+	p.note(found, target, at, c)
+	return value{}
+}
+
+// note completes a payload with the type in an interface. It stands at the outermost call that is
+// known. A type with a directive needs no more.
+func (p *program) note(found codefacts.Payload, body value, at site, c chain) {
+	found.Via = append([]evctl.Position{at.Position}, c.positions()...)
+	for _, f := range c {
+		if f.call != nil && (!found.Consumer || len(body.chain) < len(c)) {
+			at = f.site
+		}
+	}
+	found.Position, found.Function = at.Position, at.Function
+	if body.is(opBox) {
+		found.Shapes, found.Shape = body.in.Shapes, body.Index
+		if found.Unknown != "" && slices.ContainsFunc(p.found, func(d codefacts.Payload) bool {
+			return d.Declared && d.Consumer == found.Consumer && body.Text != "" && d.Shapes[d.Shape].Type == body.Text
+		}) {
+			return
+		}
+	} else if found.Unknown == "" {
+		found.Unknown = "the payload's Go type is behind an interface"
+	}
+	p.found = append(p.found, found)
+}

@@ -1,0 +1,22 @@
+package rules
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// DecodedFieldMismatch is a consumer's field that no version of the event can fill.
+var DecodedFieldMismatch = evctl.Rule{
+	ID:       "lint/decoded-field-mismatch",
+	Severity: evctl.Error,
+	Doc: `A consumer decodes a field that no version of the event has, or that has another JSON type in every version.
+
+A misspelled tag is no error for ` + "`encoding/json`" + `: the field keeps its zero value in every event. A field of another
+type fails every event that has it. Names match in any letter case, as they do in ` + "`encoding/json`" + `.
+
+Correct the field. If the payload is not meant to fill it, tag it ` + "`json:\"-\"`" + `. If the producer has added it, update the
+schemas first. See [Go types](https://github.com/evctl/evctl/blob/main/docs/guides/go-types.md).`,
+}
+
+// checkDecodedFieldMismatch reports nothing: lint has no schemas, so the gate compares its facts.
+func checkDecodedFieldMismatch(*link.Program, func(evctl.Finding, link.Confidence)) {}

@@ -1,0 +1,21 @@
+package rules
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// ReadNotDeclared is a field that a consumer decodes and that its contract leaves out.
+var ReadNotDeclared = evctl.Rule{
+	ID:       "lint/read-not-declared",
+	Severity: evctl.Error,
+	Doc: `A consumer decodes a field that the ` + "`reads`" + ` of its contract omit.
+
+Producers rely on that list to see whom a change breaks. A change to a field that is not listed seems to harm nobody.
+
+Add the field to ` + "`reads`" + `, or remove it from the struct. A contract without ` + "`reads`" + ` reads all fields.
+See [Go types](https://github.com/evctl/evctl/blob/main/docs/guides/go-types.md).`,
+}
+
+// checkReadNotDeclared reports nothing: lint has no contracts, so the gate compares its facts.
+func checkReadNotDeclared(*link.Program, func(evctl.Finding, link.Confidence)) {}
