@@ -30,6 +30,7 @@ type analysis struct {
 	changed []string // Go files; nil if everything is to be judged
 	// edited are the files that must type-check, also if everything is judged.
 	edited []string
+	events []string // whose schema or consumer's contract changed
 	unread []string // modules that are left out
 	// otherSide means that the code or the patterns are the base branch's, so a pattern may match nothing.
 	otherSide bool

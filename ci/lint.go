@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -73,30 +74,29 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	edited, err := r.changedCode(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	changed := edited
-	if s.all || !r.underBase && r.base != nil && !reflect.DeepEqual(r.base.Lint, r.config.Lint) {
-		changed = nil
-	}
-	switch {
-	case len(modules) == 0:
+	if len(modules) == 0 {
 		r.ledger.skipped("lint", report.NotConfigured, "")
 		return nil, nil
-	case changed != nil && len(changed) == 0:
-		r.ledger.skipped("lint", report.NotLookedAt, "no Go code changed")
-		return nil, nil
 	}
-	if r.unread, err = r.unaffected(ctx, s, modules, changed); err != nil {
+	files := r.changedFiles(ctx, s)
+	a := &analysis{edited: changedCode(files)}
+	var loaded []string // the files whose modules are loaded; nil for all
+	if files != nil && !s.all && (r.underBase || r.base == nil || reflect.DeepEqual(r.base.Lint, r.config.Lint)) {
+		if a.events, loaded, err = r.eventUsers(ctx, s, files); err != nil {
+			return nil, err
+		}
+		if a.changed, loaded = a.edited, append(loaded, a.edited...); len(loaded) == 0 {
+			r.ledger.skipped("lint", report.NotLookedAt, "no Go code changed")
+			return nil, nil
+		}
+	}
+	if r.unread, err = r.unaffected(ctx, s, modules, loaded); err != nil {
 		return nil, err
 	}
 	if !s.old && len(r.unread) == len(modules) {
 		r.ledger.skipped("lint", report.NotLookedAt, "no analysed Go module holds the changed code")
 		return nil, nil
 	}
-	a := &analysis{changed: changed, edited: edited}
 	if err := r.analyse(ctx, s, modules, a); err != nil {
 		return nil, err
 	}
@@ -146,34 +146,38 @@ func (a *analysis) forServices() *service.Lint {
 	return &service.Lint{Findings: a.findings, Folders: a.folders, Facts: codefacts.Seal(a.facts)}
 }
 
-// changedCode returns the Go and module files that the change touches, tests apart, sorted:
-// those of the commit if it is staged. It opens none. Nil means that there is no change to tell.
-func (r *run) changedCode(ctx context.Context, s *sides) ([]string, error) {
-	if s.old {
-		return nil, nil
+// changedFiles returns the files that the change touches: those of the commit if it is staged.
+// Nil means that there is no change to tell.
+func (r *run) changedFiles(ctx context.Context, s *sides) map[string]bool {
+	changed := map[string]bool{}
+	switch {
+	case s.old:
+		return nil
+	case !r.options.Staged:
+		maps.Copy(changed, r.scope.changed)
+		return changed
 	}
-	changed := r.scope.changed
-	if r.options.Staged {
-		changes, err := r.scope.repo.Changed(ctx, "HEAD", true)
-		if err != nil {
-			return nil, nil // before the first commit
-		}
-		changed = map[string]bool{}
-		for _, c := range changes {
-			changed[c.Path] = true
-			changed[c.Old] = c.Old != ""
-		}
+	changes, err := r.scope.repo.Changed(ctx, "HEAD", true)
+	if err != nil {
+		return nil // before the first commit
 	}
+	for _, c := range changes {
+		changed[c.Path] = true
+		changed[c.Old] = c.Old != ""
+	}
+	return changed
+}
+
+// changedCode returns the Go and module files among the changed ones, tests apart, sorted.
+func changedCode(changed map[string]bool) []string {
 	files := []string{}
 	for file := range changed {
 		if isGo(file) && !strings.HasSuffix(file, "_test.go") {
 			files = append(files, file)
 		}
 	}
-	users, err := r.eventUsers(ctx, s, changed)
-	files = append(files, users...)
 	slices.Sort(files)
-	return slices.Compact(files), err
+	return files
 }
 
 func isModule(file string) bool {

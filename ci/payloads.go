@@ -1,13 +1,9 @@
 package ci
 
 import (
-	"bytes"
 	"context"
-	"io/fs"
-	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
@@ -20,87 +16,9 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// eventUsers returns the Go files that name an event type whose schema, or whose
-// consumer's contract, is among the changed files. It searches text, and loads no module.
-func (r *run) eventUsers(ctx context.Context, s *sides, changed map[string]bool) (users []string, err error) {
-	events, err := r.changedEvents(ctx, s, changed)
-	if err != nil || len(events) == 0 {
-		return nil, err
-	}
-	modules, err := r.modules(s)
-	if err != nil || len(modules) == 0 {
-		return nil, err
-	}
-	var spellings []string
-	for _, event := range events {
-		spellings = append(spellings, event)
-		for i, c := range event {
-			if c == '.' { // a name that is put together
-				spellings = append(spellings, `"`+event[:i+1]+`"`, `"`+event[i:]+`"`)
-			}
-		}
-	}
-	imported := slices.ContainsFunc(modules, func(module string) bool {
-		return bytes.Contains(discover.Read(s.files, path.Join(module, "go.mod")), []byte("github.com/evctl/evctl"))
-	})
-	err = fs.WalkDir(s.files, ".", func(file string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case d.IsDir() && file != "." && isOutside(d.Name()):
-			return fs.SkipDir
-		case !d.IsDir() && isCode(file):
-			text := string(discover.Read(s.files, file))
-			has := func(part string) bool { return strings.Contains(text, part) }
-			if (imported || has("//evctl:event")) && slices.ContainsFunc(spellings, has) {
-				users = append(users, file)
-			}
-		}
-		return nil
-	})
-	return users, err
-}
-
-func (r *run) changedEvents(ctx context.Context, s *sides, changed map[string]bool) (events []string, err error) {
-	var schemas []string
-	for file := range changed {
-		if ending := strings.ToLower(path.Ext(file)); ending == ".yaml" || ending == ".yml" {
-			if c, err := service.Parse(file, discover.Read(s.files, file)); err == nil {
-				for _, consumed := range c.Spec.Consumes {
-					events = slices.AppendSeq(events, maps.Keys(consumed.Events))
-				}
-				continue
-			}
-		}
-		if file != "" && r.couldBeSchema(file) {
-			schemas = append(schemas, file)
-		}
-	}
-	if len(schemas) == 0 {
-		return events, nil
-	} else if !r.codeOnly {
-		return append(events, s.subjects...), nil
-	}
-	for _, files := range []fs.FS{r.scope.ancestor, r.scope.unignored} {
-		side, err := dir.Open(files, layoutOf(r.config))
-		if err != nil {
-			return nil, &UsageError{err, "evctl config verify"}
-		}
-		dependents, err := side.Dependents(ctx, schemas...)
-		if events = append(events, dependents...); err != nil {
-			return nil, err
-		}
-		for _, file := range schemas {
-			if name, _ := side.SubjectOf(file); name != "" {
-				events = append(events, name)
-			}
-		}
-	}
-	return events, nil
-}
-
 // checkPayloads compares the Go types of the analysed code with the schemas and contracts
-// of a side. It keeps the findings about the packages that the change affects.
+// of a side. It keeps the findings about the packages that the change affects, and adds to those
+// the packages with a payload of a changed or an unknown event type.
 func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 	if len(a.facts.Payloads) == 0 {
 		return nil
@@ -123,6 +41,11 @@ func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 	}
 	seen := map[fact]bool{}
 	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
+	for _, p := range a.facts.Payloads {
+		if len(a.events) > 0 && (p.Events == nil || slices.ContainsFunc(p.Events, func(e string) bool { return slices.Contains(a.events, e) })) {
+			a.affected = union(a.affected, []string{path.Dir(p.Position.File)})
+		}
+	}
 	for _, p := range a.facts.Payloads {
 		result := checker.Check(ctx, p)
 		result.CheckReads(owners(p.Position.File))

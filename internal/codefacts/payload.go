@@ -9,11 +9,11 @@ type Payload struct {
 	Function string           // that holds the position
 	Consumer bool
 	Declared bool     // by //evctl:event
-	Events   []string // one; for a consumer, all that can reach the call
+	Events   []string // one; for a consumer, all that can reach the call; nil if not known
 	Version  int      // 0 if it is not known
 	Shapes   []Shape  // the table that Shape, Shape.Elem and Field.Shape index
 	Shape    int
-	Unknown  string // what could not be followed; if set, events and shapes are not valid
+	Unknown  string // what could not be followed; if set, the shapes are not valid
 }
 
 // A Shape is how encoding/json treats a Go type.

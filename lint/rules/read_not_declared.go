@@ -14,6 +14,7 @@ var ReadNotDeclared = evctl.Rule{
 Producers rely on that list to see whom a change breaks. A change to a field that is not listed seems to harm nobody.
 
 Add the field to ` + "`reads`" + `, or remove it from the struct. A contract without ` + "`reads`" + ` reads all fields.
+A contract that lists ` + "`events`" + ` for each of its topics must also list each decoded event type.
 See [Go types](https://github.com/evctl/evctl/blob/main/docs/guides/go-types.md).`,
 }
 

@@ -15,34 +15,43 @@ import (
 func (r *Result) CheckReads(owners []*service.Contract) {
 	for _, read := range r.Reads {
 		for _, c := range owners {
-			at := omission(c, read)
-			field := place{path: read.Path, position: read.position}
+			at, listed := omission(c, read)
+			field, what, key := place{path: read.Path, position: read.position}, read.Path+" of "+read.Event, "reads"
+			if !listed {
+				field, what, key = place{path: read.Event}, read.Event, "events"
+			}
 			switch {
 			case at == evctl.Position{}:
 			case len(owners) > 1:
-				r.undecided(field, fmt.Sprintf("the code decodes %s of %s, which %s omits, and several contracts may be this service's", read.Path, read.Event, c.File),
+				r.undecided(field, fmt.Sprintf("the code decodes %s, which %s omits, and several contracts may be this service's", what, c.File),
 					"move each contract into the folder of its service's code")
 			default:
-				f := r.add(rules.ReadNotDeclared, field, "read", fmt.Sprintf("%s decodes %s of %s, which the reads of its contract omit", c.Metadata.Name, read.Path, read.Event),
-					fmt.Sprintf("add %s to reads in %s", read.Path, c.File))
-				f.Related = append(f.Related, evctl.Related{Position: at, Message: "the declared reads"})
+				f := r.add(rules.ReadNotDeclared, field, "read", fmt.Sprintf("%s decodes %s, which the %s of its contract omit", c.Metadata.Name, what, key),
+					fmt.Sprintf("add %s to %s in %s", field.path, key, c.File))
+				f.Related = append(f.Related, evctl.Related{Position: at, Message: "the declared " + key})
 			}
 		}
 	}
 }
 
-// omission returns where a contract lists the reads of an event without a field, or nothing.
-func omission(c *service.Contract, read Read) (at evctl.Position) {
+// omission returns where a contract lists the reads of an event without a field, or else where it lists
+// the events of all its topics without the event, or else nothing.
+func omission(c *service.Contract, read Read) (at evctl.Position, listed bool) {
+	complete := len(c.Spec.Consumes) > 0
 	for i, s := range c.Spec.Consumes {
+		complete = complete && len(s.Events) > 0
 		if _, consumes := s.Events[read.Event]; !consumes {
 			continue
 		}
 		if len(s.Reads) == 0 || slices.ContainsFunc(s.Reads, func(declared string) bool { return overlap(declared, read.Path) }) {
-			return evctl.Position{}
+			return evctl.Position{}, true
 		}
-		at = c.Position("spec", "consumes", i, "reads")
+		at, listed = c.Position("spec", "consumes", i, "reads"), true
 	}
-	return at
+	if complete && !listed {
+		at = c.Position("spec", "consumes")
+	}
+	return at, listed
 }
 
 // overlap reports whether one field is at or below the other.

@@ -174,7 +174,10 @@ func (p *program) produced(s *summary, at site, c chain) (waits value) {
 	if waits = firstOpen(body, event, version); waits.open {
 		return waits
 	}
-	found := codefacts.Payload{Events: []string{event.Text}}
+	var found codefacts.Payload
+	if event.is(opConst) {
+		found.Events = []string{event.Text}
+	}
 	if version.is(opConst) && !p.restamps {
 		found.Version, _ = strconv.Atoi(version.Text)
 	}
