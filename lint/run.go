@@ -159,7 +159,9 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 		library = os.DirFS(loaded.LibraryDir)
 	}
 	r.facts = lintfacts.Collect(program, library)
-	r.facts.Payloads = lintfacts.Payloads(packages)
+	r.facts.Payloads = slices.DeleteFunc(lintfacts.Payloads(slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
+		return !slices.Contains(r.Folders, path.Dir(p.Position.File)) // a dependency answers for its own events
+	})
 	r.Findings, r.Uncovered = judge(program, o.Confidence)
 	for _, a := range program.Settled() {
 		if a.Safe {

@@ -55,7 +55,13 @@ func unpack(t *testing.T, archive *txtar.Archive) string {
 
 // A comment "want WORD …" lists what its line must get: safe, undecided, or the kind of each error.
 func TestForms(t *testing.T) {
-	archive, err := txtar.ParseFile("testdata/forms.txtar")
+	for _, name := range []string{"forms", "dependency"} {
+		t.Run(name, func(t *testing.T) { testForms(t, "testdata/"+name+".txtar") })
+	}
+}
+
+func testForms(t *testing.T, file string) {
+	archive, err := txtar.ParseFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -105,6 +105,11 @@ func (c chain) has(call frame) bool {
 	return slices.ContainsFunc(c, func(f frame) bool { return f.call == call.call && f.key == call.key })
 }
 
+// excludes reports whether the chain runs through another call of the function that made a closure.
+func (c chain) excludes(maker frame) bool {
+	return !c.has(maker) && slices.ContainsFunc(c, func(f frame) bool { return f.key == maker.key })
+}
+
 // opaque returns the result of a call that is not followed. A further caller may tell the callee.
 func (p *program) opaque(call *term, callee value) value {
 	if callee.open {
@@ -174,7 +179,8 @@ func (p *program) search(ask func(chain) (waits value)) {
 			callers = []chain{{{key: waits.Text}}}
 		}
 		for _, caller := range callers {
-			if caller[0].call == nil || !c.has(caller[0]) { // recursion adds nothing
+			recurs := caller[0].call != nil && c.has(caller[0])
+			if !recurs && !slices.ContainsFunc(caller[1:], c.excludes) {
 				work = append(work, slices.Concat(c, caller))
 			}
 		}
