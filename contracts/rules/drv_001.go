@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 var drv001 = evctl.Rule{
@@ -16,6 +17,7 @@ var drv001 = evctl.Rule{
 	Doc: `A call with a side effect has no idempotency key, or a new key in each attempt.
 
 A retry then repeats the effect. Derive the key from the key of the request and the name of the step.
+The clause is inconclusive while lint cannot follow the key of a payment to its origin.
 
 - Clause: DRV-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#calls-to-other-systems))
 - Inputs: contract, Go code, SARIF
@@ -32,5 +34,6 @@ func checkDrv001(s *target, v *verdict.Sheet) {
 		}
 	})
 	codeView{clause: "DRV-001", defect: "call without a stable key", applies: n > 0 || takesRequests(s),
-		rules: []string{"lint/missing-idempotency-key", "lint/key-minted-per-attempt", "lint/retry-without-key"}}.judge(s, v, s.Position("spec", "operations"))
+		proofs: []string{codefacts.PaymentQuestion},
+		rules:  []string{"lint/missing-idempotency-key", "lint/key-minted-per-attempt", "lint/retry-without-key"}}.judge(s, v, s.Position("spec", "operations"))
 }

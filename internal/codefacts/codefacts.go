@@ -35,6 +35,7 @@ const (
 	OutboxQuestion  = "outbox"
 	HandlerQuestion = "handler"
 	InboxQuestion   = "inbox"
+	PaymentQuestion = "payment"
 )
 
 // A Prune is a statement that deletes rows by age.

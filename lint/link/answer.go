@@ -17,7 +17,7 @@ const (
 	OutboxQuestion  Question = codefacts.OutboxQuestion  // is the row inserted in the transaction of the write?
 	HandlerQuestion Question = codefacts.HandlerQuestion // does a request's handler write in the transaction that pavedroad gives it?
 	InboxQuestion   Question = codefacts.InboxQuestion   // the same, for the handler of an inbox
-	PaymentQuestion Question = "payment"                 // does a stable key reach the call?
+	PaymentQuestion Question = codefacts.PaymentQuestion // does a stable key reach the call?
 	PayloadQuestion Question = "payload"                 // does the Go type of a payload agree with the event's schema?
 )
 
