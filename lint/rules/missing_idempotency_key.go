@@ -108,6 +108,9 @@ func judgeRequest(k keyOrigins, f *link.Func, e *link.Effect) keyVerdict {
 		return missingKey(e, evctl.Info)
 	}
 	v := judgePayment(e, origins)
+	if !isCertainPayment(k.Program, e) {
+		v.severity = min(v.severity, evctl.Warning)
+	}
 	if !v.safe && (e.At().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
 		return k.judgePossiblePayment(e, v)
 	}
@@ -138,7 +141,7 @@ func readsByName(name string) bool {
 func requests(p *link.Program, f *link.Func) (out []*link.Effect) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
-			if needsKey(p, f, e) && (isPayment(p, e) || !takesNoKey(p, e) && !seemsToRead(f, e)) &&
+			if needsKey(p, f, e) && (isCertainPayment(p, e) || !takesNoKey(p, e) && !seemsToRead(f, e)) &&
 				!slices.ContainsFunc(out, func(o *link.Effect) bool { return o.Site == s && o.At() == e.At() }) {
 				out = append(out, e)
 			}

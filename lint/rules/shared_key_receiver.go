@@ -11,16 +11,28 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// isPayment reports whether a request moves money: by the catalogue, by the name of its procedure,
-// by the last segment of its path, or by its path together with the name of its function.
+// isPayment reports whether a request is judged as a payment. The name of its function is enough for that.
 func isPayment(p *link.Program, e *link.Effect) bool {
+	return isCertainPayment(p, e) || e.Kind != catalog.RPC && !takesKey(e) && movesMoney(sender(e)) &&
+		(hasAny(nameWords(sender(e)), "payment", "payout", "refund", "charge") || repeatCosts(e))
+}
+
+// sender returns the name of the function that makes a request, without its receiver.
+func sender(e *link.Effect) string {
+	name := e.Site.In.Name
+	return name[strings.LastIndexByte(name, '.')+1:]
+}
+
+// isCertainPayment reports whether a request moves money: by the catalogue, by the name of its procedure,
+// by the last segment of its path, or by its path together with the name of its function.
+func isCertainPayment(p *link.Program, e *link.Effect) bool {
 	if e.Kind == catalog.RPC {
 		all := nameWords(p.Role(e, catalog.Path).Text + " " + e.Sink)
 		return movesMoney(procedure(p, e)) && hasAny(all, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "money", "funds", "bank", "billing", "wallet", "ledger")
 	}
 	return e.At().Notes[note.Payment] != "" || slices.ContainsFunc(paths(e), func(path string) bool {
-		segments, name := strings.Split(path, "/"), e.Site.In.Name
-		if !movesMoney(name[strings.LastIndexByte(name, '.')+1:]) {
+		segments := strings.Split(path, "/")
+		if !movesMoney(sender(e)) {
 			segments = segments[len(segments)-1:]
 		}
 		return hasAny(segments, "charge", "charges", "refund", "refunds", "payout", "payouts", "pay", "payment", "payments", "payment_intents")
@@ -84,7 +96,7 @@ func movesMoney(name string) bool {
 		return !hasAny(last, "statu", "history", "detail", "info", "score", "limit", "list")
 	}
 	return hasAny(last, "payment", "charge", "refund", "payout", "transfer", "withdrawal", "deposit", "money", "fund") &&
-		(len(words) == 1 || hasAny(first, "create", "make", "process", "initiate", "execute", "submit", "send", "issue", "authorize", "start", "request", "do", "add")) ||
+		(len(words) == 1 || hasAny(first, "create", "make", "process", "initiate", "execute", "submit", "send", "issue", "authorize", "start", "request", "do", "add", "reverse")) ||
 		strings.EqualFold(name, "CreatePaymentIntent")
 }
 
@@ -95,7 +107,7 @@ func takesNoKey(p *link.Program, e *link.Effect) bool {
 	if notes := e.At().Notes; notes["kind"] != "" || notes[note.Idempotent] != "" {
 		return true
 	}
-	if e.Kind == catalog.RPC || takesKey(e) || isPayment(p, e) {
+	if e.Kind == catalog.RPC || takesKey(e) || isCertainPayment(p, e) {
 		return false
 	}
 	names := []string{e.At().In.Display(), e.Site.In.Display()}
