@@ -14,6 +14,7 @@ const (
 	Absent   Kind = iota // there is no key
 	unseen               // none was seen, in a value whose contents are not visible
 	Empty                // the key is set to an empty value
+	hidden               // a type has a place for a key that is not visible: yields to a visible key, unknown alone
 	Constant             // the same for every operation
 	setting              // a package variable: harmless in a mixture, unknown alone
 	Stable               // a parameter or stored state

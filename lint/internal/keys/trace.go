@@ -64,7 +64,7 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 	q.context = e.Kind == catalog.RPC || e.At().Notes[note.Context] != ""
 	q.flat = e.At().Notes[note.Keyed] != ""
 	return q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen().each(func(o *Origin) {
-		if o.Kind == setting {
+		if o.Kind == setting || o.Kind == hidden {
 			o.Kind = Unknown
 		}
 	})
@@ -131,7 +131,7 @@ func (q *query) value(f *frame, node int, path string) origins {
 		switch n.Holds {
 		case "", lineage.Scalar, lineage.Context:
 		case lineage.Carrier:
-			out = out.replace(unseen, func() origins { return one(Unknown, "parameters or headers that are built elsewhere") })
+			out = out.replace(unseen, func() origins { return one(hidden, "parameters or headers that are built elsewhere") })
 		default:
 			out = out.replace(unseen, func() origins { return q.value(f, node, n.Holds+separator) })
 		}
