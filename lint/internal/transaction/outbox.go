@@ -52,7 +52,7 @@ func linked(s *link.Site) (Pair, bool) {
 		for _, other := range s.In.Sites {
 			for _, w := range other.Effects {
 				if changesState(w) && beside(w, row) {
-					return Pair{Write: w, Row: row, State: Undecided, Reason: "the function is too large to follow, or has a goto"}, true
+					return Pair{Write: w, Row: row, State: Undecided, Reason: "the function is too large to follow, has a goto, or reaches the outbox insert or the write by a way that is not followed"}, true
 				}
 			}
 		}
@@ -77,7 +77,7 @@ func leads(first, second *link.Site) bool {
 }
 
 // settle decides a pair by a run of f, and by runs of f's callers where the answer depends on them.
-// It reports false if the insert has a write beside it in a lower function, or cannot be reached.
+// It reports false if the insert has a write beside it in a lower function.
 func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair, bool) {
 	visited[f] = true
 	site, root := p.Row.Site, x.declaration(f)
@@ -85,11 +85,8 @@ func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair,
 		root = f
 	}
 	r := x.run(root)
-	switch {
-	case !r.complete():
+	if !r.complete() || r.verdicts[site] == nil {
 		return p, !slices.ContainsFunc(p.Row.Through(), hasPair)
-	case r.verdicts[site] == nil:
-		return p, false
 	}
 	p = worst(r.verdicts[site])
 	assumed := r.assumed
@@ -110,10 +107,7 @@ func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair,
 		case len(visited) > maxCallers:
 			above = p.undecided("the function has too many callers to follow")
 		default:
-			var reached bool
-			if above, reached = x.settle(p.undecided("a caller is too large to follow"), call.In, visited); !reached {
-				above = p.undecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
-			}
+			above, _ = x.settle(p.undecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display())), call.In, visited)
 		}
 		if above.Caller.Line == 0 && len(root.Callers) > 1 {
 			above.Caller = call.Pos
