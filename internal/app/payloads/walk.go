@@ -26,10 +26,14 @@ func (v view) step(to *jsonschema.Location, token string) view {
 	return v
 }
 
+func (v view) admits(kind jsondoc.Kind, absent ...string) bool {
+	return jsonschema.Admits(v.Projection, v.at, kind, absent...)
+}
+
 // kinds returns the JSON types that may stand at the place.
 func (v view) kinds() []jsondoc.Kind {
 	all := []jsondoc.Kind{jsondoc.Object, jsondoc.Array, jsondoc.String, jsondoc.Number, jsondoc.Bool, jsondoc.Null}
-	return slices.DeleteFunc(all, func(k jsondoc.Kind) bool { return !v.Admits(v.at, k) })
+	return slices.DeleteFunc(all, func(k jsondoc.Kind) bool { return !v.admits(k) })
 }
 
 // A place is a field of the payload's type, or the type itself.
@@ -115,13 +119,13 @@ func (w *walk) descend(shape int, views []view, at place) bool {
 	case codefacts.Several:
 		return false
 	case codefacts.Opaque:
-		if slices.ContainsFunc(views, func(v view) bool { return !v.Facts(v.at).Free || !v.Admits(v.at, jsondoc.Object) }) {
+		if slices.ContainsFunc(views, func(v view) bool { return !v.Facts(v.at).Free || !v.admits(jsondoc.Object) }) {
 			w.remark(at, undecided, "has the type %s, whose JSON is not known", s.Name)
 		}
 		return false
 	}
 	has := jsonKind(kind)
-	fitting := slices.DeleteFunc(slices.Clone(views), func(v view) bool { return !v.Admits(v.at, has) })
+	fitting := slices.DeleteFunc(slices.Clone(views), func(v view) bool { return !v.admits(has) })
 	if len(fitting) == 0 {
 		if want := views[len(views)-1].kinds(); !s.Nullable || !slices.Equal(want, []jsondoc.Kind{jsondoc.Null}) {
 			w.remark(at, "type", "%s a JSON %s, but %s has %s%s", w.verb(), has, w.against, either(want), where(at.path))
@@ -179,8 +183,8 @@ func (w *walk) fields(s codefacts.Shape, views []view, at place) {
 		}
 		w.value(f.Shape, next, field)
 	}
-	if v := views[0]; !w.Consumer && !v.Admits(v.at, jsondoc.Object, unwritten...) {
-		required := slices.DeleteFunc(slices.Clone(unwritten), func(name string) bool { return v.Admits(v.at, jsondoc.Object, name) })
+	if v := views[0]; !w.Consumer && !v.admits(jsondoc.Object, unwritten...) {
+		required := slices.DeleteFunc(slices.Clone(unwritten), func(name string) bool { return v.admits(jsondoc.Object, name) })
 		for _, name := range required {
 			w.remark(place{s.Name, at.path + "/" + jsondoc.EscapePointer(name), at.position}, "required", "never writes %q, which %s requires%s", name, w.against, where(at.path))
 		}

@@ -149,7 +149,7 @@ func (p *Projection) Facts(l *Location) Facts {
 
 // Admits reports whether a value of the kind may stand at the location; an object, without
 // the absent names. False is certain.
-func (p *Projection) Admits(l *Location, kind jsondoc.Kind, absent ...string) bool {
+func Admits(p *Projection, l *Location, kind jsondoc.Kind, absent ...string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	isAbsent := func(name *jsondoc.Node) bool { return slices.Contains(absent, name.Text) }
