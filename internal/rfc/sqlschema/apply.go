@@ -20,7 +20,7 @@ type applier struct {
 }
 
 func (a *applier) unknown(text string, all bool, why string) {
-	a.gaps = append(a.gaps, gap{Problem{a.at, why}, strings.ToLower(text), all})
+	a.gaps = append(a.gaps, gap{Problem: Problem{a.at, why}, text: strings.ToLower(text), all: all})
 }
 
 func (a *applier) statement(stmt node, text string) {

@@ -1,7 +1,6 @@
 package sqlschema
 
 import (
-	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -15,45 +14,8 @@ import (
 	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
-// maxBytes bounds one file: its syntax tree takes about a hundred times as much memory.
-const maxBytes = 2 << 20
-
-// List returns the up migrations below a folder, or a single file, in the order in which
-// they are applied: by version, then those without a version by name.
-func List(fsys fs.FS, root string) ([]string, error) {
-	flyway := regexp.MustCompile(`^[vb](\d+(?:[._]\d+)*)__`)
-	numbered := regexp.MustCompile(`(?:^|/)v?(\d+(?:[.-]\d+)*)`)
-	digits := regexp.MustCompile(`0*(\d+)`)
-	skipped := regexp.MustCompile(`(^|[._-])down\.sql$|^u\d[\d._]*__|_test\.go$`)
-	var files []string
-	versions := map[string][]string{}
-	err := fs.WalkDir(fsys, root, func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		name := strings.ToLower(entry.Name())
-		isCode := path.Ext(name) == ".go" && numbered.MatchString(name)
-		if path.Ext(name) != ".sql" && !isCode || skipped.MatchString(name) {
-			return nil
-		}
-		found := flyway.FindAllStringSubmatch(name, 1)
-		if found == nil && !strings.HasPrefix(name, "r__") {
-			found = numbered.FindAllStringSubmatch(strings.ToLower(strings.TrimPrefix(file, root+"/")), -1)
-		}
-		for _, version := range found {
-			for _, number := range digits.FindAllStringSubmatch(version[1], -1) {
-				versions[file] = append(versions[file], fmt.Sprintf("%30s", number[1]))
-			}
-		}
-		if found == nil {
-			versions[file] = []string{"last"}
-		}
-		files = append(files, file)
-		return nil
-	})
-	slices.SortFunc(files, func(a, b string) int { return cmp.Or(slices.Compare(versions[a], versions[b]), cmp.Compare(a, b)) })
-	return files, err
-}
+// maxBytes bounds one file.
+const maxBytes = 64 << 20
 
 // A Script is SQL that code applies, such as a migration of a library.
 type Script struct {
@@ -69,15 +31,21 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 		a := applier{Schema: s, cache: cache, at: script.Position, pinned: true}
 		a.file(script.Text)
 	}
+	isRun := runs(files)
 	for _, file := range files {
 		a := applier{Schema: s, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
 		text, err := read(fsys, file)
 		switch {
 		case err != nil:
-			s.Errors = append(s.Errors, Problem{a.at, err.Error()})
+			if isSQL(file) {
+				s.Errors = append(s.Errors, Problem{a.at, err.Error()})
+			}
 			a.unknown("", true, err.Error())
-		case path.Ext(file) == ".go":
-			a.unknown(text, false, "a migration written in Go is not read")
+		case path.Base(file) == sqitchPlan: // List has followed it
+		case !isSQL(file):
+			a.unread(text, path.Base(file)+" is not SQL, and is not read; name a schema dump instead of the migrations")
+		case !isRun(file):
+			a.unknown(text, false, "Flyway does not run a file of this name; rename it to V<version>__<description>.sql, or remove it")
 		default:
 			a.file(upSection(text))
 		}
@@ -85,9 +53,16 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 	return s
 }
 
+// unread records a migration in another language. A changelog of Liquibase that includes single
+// files decides which of them run, and in which order.
+func (a *applier) unread(text, why string) {
+	selects := strings.Contains(text, "databaseChangeLog") && regexp.MustCompile(`\b(include|sqlFile)\b`).MatchString(text)
+	a.gaps = append(a.gaps, gap{Problem: Problem{a.at, why}, text: strings.ToLower(text), all: selects, creates: true})
+}
+
 func read(fsys fs.FS, file string) (string, error) {
 	if info, err := fs.Stat(fsys, file); err == nil && info.Size() > maxBytes {
-		return "", fmt.Errorf("%d bytes are over the limit of %d for one migration; move data out of the folder or split the file", info.Size(), maxBytes)
+		return "", fmt.Errorf("%d bytes are over the limit of %d for one migration; name a schema dump instead of the migrations", info.Size(), maxBytes)
 	}
 	raw, err := fs.ReadFile(fsys, file)
 	if err == nil {
@@ -99,34 +74,6 @@ func read(fsys fs.FS, file string) (string, error) {
 	return string(raw), err
 }
 
-// upSection empties the lines of down sections, and the guards that pg_dump writes for psql.
-func upSection(text string) string {
-	var out strings.Builder
-	up, archive := true, false
-	for line := range strings.Lines(text) {
-		if comment, ok := strings.CutPrefix(strings.TrimSpace(line), "--"); ok {
-			words := append(strings.Fields(strings.ToLower(comment)), "", "")
-			switch tool, next := words[0], words[1]; {
-			case (tool == "+goose" || tool == "+migrate") && (next == "up" || next == "down"):
-				up = next == "up"
-			case tool == "migrate:up" || tool == "migrate:down":
-				up = tool == "migrate:up"
-			case strings.Contains(comment, "create above / drop below"): // tern
-				up = false
-			case tool == "atlas:txtar":
-				archive = true
-			case archive && next == "--":
-				up = tool == "migration.sql"
-			}
-		}
-		if !up || strings.HasPrefix(line, `\restrict `) || strings.HasPrefix(line, `\unrestrict `) {
-			line = "\n"
-		}
-		out.WriteString(line)
-	}
-	return out.String()
-}
-
 // placeholder starts the identifier that replaces a template action.
 const placeholder = "_t__"
 
@@ -136,6 +83,7 @@ func isTemplate(name string) bool {
 
 // file applies the text of one file. Template actions are accepted where a name can stand.
 func (a *applier) file(text string) {
+	text = a.definitions(text)
 	p := parseSQL(a.cache, text)
 	advice := "migrations are read as PostgreSQL"
 	if p.Error != "" && isTemplate(text) {

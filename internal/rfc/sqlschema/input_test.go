@@ -27,7 +27,7 @@ func TestBadInput(t *testing.T) {
 		"MySQL":      {"CREATE TABLE t (\n  a int AUTO_INCREMENT\n) ENGINE=InnoDB;", `1.sql:2:9: syntax error at or near "AUTO_INCREMENT"; migrations are read as PostgreSQL`},
 		"template":   {"{{ if .On }}\nCREATE TABLE t (a int);\n{{ end }}", "name a folder of rendered migrations"},
 		"binary":     {"CREATE TABLE t (a int);\x00\xff", "1.sql:1:1: "},
-		"50 MB":      {strings.Repeat(" ", 50<<20), "1.sql:1:1: 52428800 bytes are over the limit"},
+		"70 MB":      {strings.Repeat(" ", 70<<20), "1.sql:1:1: 73400320 bytes are over the limit"},
 	} {
 		fsys := statOnly{fstest.MapFS{"1.sql": {Data: []byte(test.text)}, "2.sql": {Data: []byte("CREATE TABLE other (a int)")}}}
 		schema, got := Apply(fsys, []string{"1.sql", "2.sql"}, nil), ""
@@ -50,6 +50,7 @@ func FuzzApply(f *testing.F) {
 	f.Add("1.sql", "-- +goose Up\n/* a */ CREATE TABLE ${s}.t (a int PRIMARY KEY);\n-- +goose Down\nDROP TABLE t;")
 	f.Add("V1_2__a.sql", "DO $$ BEGIN IF to_regclass('t') IS NULL THEN EXECUTE 'CREATE TABLE t (a int)'; END IF; END $$")
 	f.Add("1_a.up.sql", "CREATE TABLE t (a int) PARTITION BY LIST (a); CREATE TABLE u PARTITION OF t DEFAULT; ALTER TABLE u ATTACH PARTITION t DEFAULT; CREATE PUBLICATION p FOR TABLE t")
+	f.Add("1.sql", "\\set a\nCOPY t FROM stdin;\n1\n\\.\nINSERT INTO t VALUES ('é'); /* /* */ */ SELECT 1\\gexec")
 	parseSQL(nil, "SELECT 1") // loading the grammar can take longer than the fuzzer allows one input
 	f.Fuzz(func(t *testing.T, name, text string) {
 		if !fs.ValidPath(name) || name == "." {

@@ -5,14 +5,22 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/wasilibs/go-pgquery/parser"
 
 	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
 // grammar is part of each cache key. Change it with the version of the parser.
 const grammar = "go-pgquery 155ebad2880e"
+
+// maxDepth bounds a syntax tree. The parser overruns its stack at about 600, and may then never return.
+const (
+	maxDepth = 250
+	tooDeep  = "the statement is too deeply nested for the parser"
+)
 
 // A node is an object of the parser's JSON tree. Whatever is absent reads as zero.
 type node map[string]any
@@ -76,6 +84,11 @@ func parseBlock(cache *diskcache.Cache, text string) parsed {
 func parse(cache *diskcache.Cache, language, text string, run func(string) (string, error)) (out parsed) {
 	if strings.TrimSpace(text) == "" {
 		return out
+	}
+	for part := range sqltext.Split(text) {
+		if part.Depth > maxDepth {
+			return parsed{Error: tooDeep, Cursor: utf8.RuneCountInString(text[:part.Start]) + 1}
+		}
 	}
 	key := diskcache.KeyOf([]byte(grammar), []byte(language), []byte(text))
 	if stored, ok := cache.Get(key); ok && json.Unmarshal(stored, &out) == nil {

@@ -30,8 +30,9 @@ type Problem struct {
 // A gap is SQL whose effect is unknown. It may have changed whatever it names.
 type gap struct {
 	Problem
-	text string // lower case
-	all  bool   // it may also have changed what it does not name
+	text    string // lower case
+	all     bool   // it may also have changed what it does not name
+	creates bool   // it may have created a table whose name it does not spell out
 }
 
 // A Table is a table with the properties that the rules ask for.
@@ -43,6 +44,11 @@ type Table struct {
 	Bounds       []*Bound
 	Partitioned  bool
 	PartitionBy  []string // "" stands for an expression
+	Unlogged     bool
+
+	// identity is the replica identity as PostgreSQL's catalogue has it: "d" (the primary key),
+	// "f" (all columns), "i" (an index) or "n" (none).
+	identity string
 
 	parent *Table
 }
@@ -63,7 +69,8 @@ type Key struct {
 	Partial    bool // it has a predicate other than "a column of the key is not null"
 	Position   evctl.Position
 
-	label string // the columns as first named; the names of copies ignore later renames
+	identity bool   // REPLICA IDENTITY USING INDEX names it
+	label    string // the columns as first named; the names of copies ignore later renames
 }
 
 // A Publication is a publication for logical replication.
@@ -89,6 +96,13 @@ func (t *Table) Root() *Table {
 		t = t.parent
 	}
 	return t
+}
+
+// HasIdentity reports whether PostgreSQL can publish an update or a deletion of a row.
+func (t *Table) HasIdentity() bool {
+	return t.identity == "f" || slices.ContainsFunc(t.Keys, func(k *Key) bool {
+		return t.identity == "d" && k.Primary && !k.Deferrable || t.identity == "i" && k.identity
+	})
 }
 
 // Column returns the column with a name, or nil.
@@ -124,7 +138,7 @@ func (s *Schema) Publication(name string) (*Publication, *Problem) {
 
 func (s *Schema) problem(exists bool, names ...string) *Problem {
 	for i, g := range s.gaps {
-		if g.all || slices.ContainsFunc(names, func(name string) bool { return mentions(g.text, name) }) {
+		if g.all || g.creates && !exists || slices.ContainsFunc(names, func(name string) bool { return mentions(g.text, name) }) {
 			return &s.gaps[i].Problem
 		}
 	}

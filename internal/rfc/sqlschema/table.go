@@ -12,7 +12,8 @@ const likeIndexes = 1 << 6
 
 func (a *applier) createTable(n node) {
 	relation := n.get("relation")
-	t := &Table{Schema: cmp.Or(schemaOf(relation), a.searchPath, "public"), Name: relation.text("relname"), Position: a.at}
+	t := &Table{Schema: cmp.Or(schemaOf(relation), a.searchPath, "public"), Name: relation.text("relname"), Position: a.at, identity: "d"}
+	t.Unlogged = relation.text("relpersistence") == "u"
 	switch {
 	case relation.text("relpersistence") == "t":
 		return
@@ -206,6 +207,14 @@ func (a *applier) alterTable(t *Table, commands []node) {
 		case "AT_DropConstraint":
 			t.dropKey(name)
 			t.Bounds = slices.DeleteFunc(t.Bounds, func(b *Bound) bool { return b.Name == name })
+		case "AT_SetLogged", "AT_SetUnLogged":
+			t.Unlogged = kind == "AT_SetUnLogged"
+		case "AT_ReplicaIdentity":
+			identity := n.get("def", "ReplicaIdentityStmt")
+			t.identity = identity.text("identity_type")
+			for _, k := range t.Keys {
+				k.identity = k.Name == identity.text("name")
+			}
 		case "AT_AttachPartition", "AT_DetachPartition":
 			child := a.lookup(n.get("def", "PartitionCmd", "name"))
 			if child != nil && kind == "AT_DetachPartition" {

@@ -1,0 +1,83 @@
+package sqlschema
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+)
+
+// upSection empties the lines of down sections.
+func upSection(text string) string {
+	marker := regexp.MustCompile(`(?i)^(?:--|# ---)\s*(?:(?:\+goose\s+|\+migrate\s+|migrate:|!)(up|down)s?\b|(up|down) migration$|//\s*@(undo)|-*\s*create above / drop (below))`)
+	var out strings.Builder
+	up, archive := true, false
+	for line := range strings.Lines(text) {
+		if comment := strings.TrimSpace(line); strings.HasPrefix(comment, "--") || strings.HasPrefix(comment, "#") {
+			switch words, m := append(strings.Fields(comment), "", ""), marker.FindStringSubmatch(comment); {
+			case m != nil:
+				up, line = strings.EqualFold(m[1]+m[2], "up"), "\n"
+			case words[1] == "atlas:txtar":
+				archive = true
+			case archive && words[2] == "--":
+				up = words[1] == "migration.sql"
+			}
+		}
+		if !up {
+			line = "\n"
+		}
+		out.WriteString(line)
+	}
+	return out.String()
+}
+
+// maxParsed bounds the statements of one file that are parsed: their tree takes several hundred
+// times as much memory.
+const maxParsed = 2 << 20
+
+// definitions returns a script without the parts that the parser need not or cannot read.
+// The other parts keep their lines and columns.
+func (a *applier) definitions(text string) string {
+	session := strings.Fields(`\set \unset \c \connect \echo \qecho \warn \encoding \timing \pset \restrict \unrestrict \copy \g \gset \x \t \a \o \d \dt \l`)
+	var out strings.Builder
+	file, done, size, previous := *a, 0, 0, ""
+	for part := range sqltext.Split(text) {
+		statement, blank := text[part.Start:part.End], text[done:part.Start]
+		file.advance(blank)
+		out.WriteString(spaces(blank))
+		kept := false
+		switch {
+		case part.Verb == `\gexec`:
+			if changesSchema(previous) {
+				file.unknown(previous, false, `\gexec builds a statement at run time`)
+			}
+		case part.Data, slices.Contains(session, part.Verb):
+		case statement[0] == '\\':
+			file.unknown("", true, fmt.Sprintf("the psql command %.40s is not followed; name a schema dump instead of the migrations", strings.TrimSpace(statement)))
+		case part.Depth > maxDepth:
+			file.unknown(statement, false, tooDeep)
+		default:
+			kept, size = true, size+len(statement)
+		}
+		if size > maxParsed {
+			a.unknown(text, false, fmt.Sprintf("the definitions of one migration are over the limit of %d bytes; name a schema dump instead of the migrations", maxParsed))
+			return ""
+		}
+		file.advance(statement)
+		if done, previous = part.End, statement; !kept {
+			statement = spaces(statement)
+		}
+		out.WriteString(statement)
+	}
+	return out.String()
+}
+
+// spaces returns white space that ends where a text ends, up to a column that nobody looks for.
+func spaces(text string) string {
+	const maxColumn = 1000
+	last := text[strings.LastIndexByte(text, '\n')+1:]
+	return strings.Repeat("\n", strings.Count(text, "\n")) + strings.Repeat(" ", min(utf8.RuneCountInString(last), maxColumn))
+}
