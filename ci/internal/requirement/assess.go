@@ -49,24 +49,45 @@ func Assess(verdicts []verdict.Verdict) Assessment {
 			a.Operations = append(a.Operations, Operation{Name: v.Item, Money: v.Money})
 		}
 	}
-	a.Status, a.Requirements = assess(byClause, func(*verdict.Verdict) bool { return true })
+	a.Status, a.Requirements = assess(byClause, func(id string) []*verdict.Verdict { return byClause[id] })
+	type place struct{ clause, operation string }
+	worst := map[place]int{} // the first verdict of the lowest rank; those about the service have no operation
+	for i := range verdicts {
+		at := place{clause: verdicts[i].Clause}
+		if isOperation[verdicts[i].Item] {
+			at.operation = verdicts[i].Item
+		}
+		if other, seen := worst[at]; !seen || statusOf(&verdicts[i]).Rank() < statusOf(&verdicts[other]).Rank() {
+			worst[at] = i
+		}
+	}
 	for i := range a.Operations {
 		o := &a.Operations[i]
-		o.Status, o.Requirements = assess(byClause, func(v *verdict.Verdict) bool { return v.Item == o.Name || !isOperation[v.Item] })
+		o.Status, o.Requirements = assess(byClause, func(id string) (counted []*verdict.Verdict) {
+			var found []int
+			for _, at := range []place{{id, ""}, {id, o.Name}} {
+				if i, ok := worst[at]; ok {
+					found = append(found, i)
+				}
+			}
+			for _, i := range slices.Sorted(slices.Values(found)) {
+				counted = append(counted, &verdicts[i])
+			}
+			return counted
+		})
 	}
 	return a
 }
 
-func assess(byClause map[string][]*verdict.Verdict, counts func(*verdict.Verdict) bool) (overall Status, each []Status) {
+// assess judges each clause by those of its verdicts that count.
+func assess(byClause map[string][]*verdict.Verdict, counted func(clause string) []*verdict.Verdict) (overall Status, each []Status) {
 	clause := func(id string) Status {
 		if len(byClause[id]) == 0 {
 			return Status{State: standard.NotKnown, Clause: id, Next: "no verdict on " + id}
 		}
 		status := Status{State: standard.NotApplicable}
-		for _, v := range byClause[id] {
-			if counts(v) {
-				status = worse(status, statusOf(v))
-			}
+		for _, v := range counted(id) {
+			status = worse(status, statusOf(v))
 		}
 		return status
 	}
