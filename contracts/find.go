@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -67,8 +68,7 @@ func hasConfiguration(fsys fs.FS, folder string) bool {
 }
 
 // Files lists the contracts that the globs find, except below folders that hold
-// those of others. Where nobody chose the globs, files that do not say
-// apiVersion: evctl/… are none.
+// those of others. Where nobody chose the globs, the files of other tools are none.
 func Files(fsys fs.FS, globs []string, guess bool, others ...string) ([]string, error) {
 	files, err := find(fsys, globs, guess, others...)
 	if err != nil || !guess {
@@ -92,7 +92,8 @@ func claimed(fsys fs.FS, files []string) ([]string, error) {
 	return kept, nil
 }
 
-// claims reports whether a file says near its beginning that it is a contract.
+// claims reports whether a file says near its beginning that it is a contract, or may be what is
+// left of one: it is empty, or describes a service without any apiVersion.
 func claims(fsys fs.FS, file string) (bool, error) {
 	f, err := fsys.Open(file)
 	if err != nil {
@@ -102,6 +103,9 @@ func claims(fsys fs.FS, file string) (bool, error) {
 	text, err := io.ReadAll(io.LimitReader(f, service.MaxBytes))
 	if err != nil {
 		return false, fmt.Errorf("read %s: %w", file, err)
+	}
+	if !regexp.MustCompile(`(?m)^apiVersion:`).Match(text) && regexp.MustCompile(`\A[\s\x00\x{feff}]*\z|(?m)^kind:\s*"?Service\b`).Match(text) {
+		return true, nil
 	}
 	return service.Claims(text), nil
 }

@@ -1,11 +1,11 @@
 package service
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,15 +21,10 @@ const (
 	Kind       = "Service"
 )
 
-// Claims reports whether a text says that it is a contract, of whatever version.
+// Claims reports whether a text says that it is a contract, of whatever version and however damaged.
 func Claims(text []byte) bool {
 	text, _ = textenc.ToUTF8(text) // a wrong encoding is for Parse to report
-	for line := range bytes.Lines(text) {
-		if rest, ok := bytes.CutPrefix(line, []byte("apiVersion:")); ok && bytes.HasPrefix(bytes.Trim(rest, " \t\"'"), []byte("evctl/")) {
-			return true
-		}
-	}
-	return false
+	return regexp.MustCompile(`(?i)(^|[\r\n{,])[^\pL#\r\n]*api_?version[^\pL]*evctl/`).Match(text)
 }
 
 // MaxBytes bounds a contract. People write it, and the YAML decoder looks at all
