@@ -25,7 +25,8 @@ Retries multiply: three layers with four attempts each turn one request into 64 
 layer that sends no key also repeats requests that the service cannot deduplicate.
 
 Let only the client that created the key retry, and explicitly set every other layer to zero retries. An Istio route
-without ` + "`retries`" + ` retries twice by default, and an Envoy ` + "`retry_policy`" + ` without a count retries once. Hedging
+without ` + "`retries`" + ` retries twice by default, unless a listed mesh configuration sets ` + "`defaultHttpRetryPolicy`" + `. So does a
+Gateway API route that Istio runs; list its Gateway, since a route of an unknown class is inconclusive. An Envoy ` + "`retry_policy`" + ` without a count retries once. Hedging
 counts as retrying, and a mirror as one retry. Routes that match only GET, HEAD, OPTIONS or TRACE may retry.
 
 A retry loop in the service's Go code that repeats a mutating request is a layer too. If such loops belong to a worker with

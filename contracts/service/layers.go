@@ -55,7 +55,7 @@ func (s *Service) loadLayers() error {
 }
 
 // addLayers records the routes of a file, and what keeps them from being complete.
-// A file may hold budgets alone if the service is routed in another.
+// A file may hold budgets or defaults alone if the service is routed in another.
 func (s *Service) addLayers(name string, file mesh.File, routed bool) {
 	if file.Err != nil {
 		s.unreadable(file.Err)
@@ -69,7 +69,7 @@ func (s *Service) addLayers(name string, file mesh.File, routed bool) {
 			hosts = append(hosts, hostOf(call.To))
 		}
 	}
-	unknown, matched := file.Unknown, routed && len(file.Routes) == 0 && len(file.Budgets) > 0
+	unknown, matched := file.Unknown, routed && len(file.Routes) == 0 && (len(file.Budgets) > 0 || file.Defaults)
 	for _, route := range file.Routes {
 		layer := Layer{route.Layer, route.Host, route.Retries, route.Default, route.Position}
 		s.Layers.Value = append(s.Layers.Value, layer)

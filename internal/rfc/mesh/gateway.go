@@ -2,6 +2,7 @@ package mesh
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
@@ -54,6 +55,8 @@ func (r *reader) gatewayRoute(layer string, object yamldoc.Node) {
 		route := Route{Layer: layer, Position: rule.Position()}
 		if retry := rule.Get("retry"); isSet(retry) {
 			route = r.policy(layer, retry, "attempts", leastRetries, "codes backoff")
+		} else if slices.ContainsFunc(backends, func(b backend) bool { return !b.readsOnly }) {
+			route = r.parentDefault(layer, object, rule)
 		}
 		r.add(route, backends)
 		r.otherRetries(rule, "retry")

@@ -26,6 +26,7 @@ type File struct {
 	Routes   []Route
 	Budgets  []Budget
 	Timeouts []Timeout
+	Defaults bool // it says which product runs the routes of other files, or with which defaults
 	// Unknown are the settings that may cause retries and are not understood.
 	Unknown []evctl.Related
 	Err     error // a *yamldoc.Error; the other fields are empty then
@@ -45,7 +46,7 @@ const MaxRetries = 1000
 func Read(self string, sources []Source) []File {
 	files := make([]File, len(sources))
 	objects := make([][]yamldoc.Node, len(sources))
-	targets := map[target][]backend{}
+	targets, site := map[target][]backend{}, newPlatform()
 	for i, source := range sources {
 		var docs []*yamldoc.Document
 		if docs, files[i].Err = yamldoc.ParseRendered(source.Name, source.Text); files[i].Err != nil {
@@ -54,10 +55,11 @@ func Read(self string, sources []Source) []File {
 		objects[i] = Objects(docs)
 		for _, object := range objects[i] {
 			indexTargets(targets, object)
+			files[i].Defaults = site.index(object) || files[i].Defaults
 		}
 	}
 	for i := range files {
-		r := reader{File: files[i], self: self, targets: targets}
+		r := reader{File: files[i], self: self, targets: targets, platform: site}
 		for _, object := range objects[i] {
 			r.object(object)
 		}
@@ -95,8 +97,9 @@ func Host(host string) string {
 
 type reader struct {
 	File
-	self    string
-	targets map[target][]backend
+	self     string
+	targets  map[target][]backend
+	platform *platform
 }
 
 func (r *reader) object(object yamldoc.Node) {
@@ -135,6 +138,10 @@ func (r *reader) search(node yamldoc.Node) {
 			for _, method := range entry.Value.Items() {
 				r.grpcMethod(method)
 			}
+		case key == meshRetryKey:
+			r.meshDefault(entry.Value)
+		case key == "mesh" && embedded(entry.Value).Exists():
+			r.search(embedded(entry.Value))
 		case key == "circuitbreakers":
 			r.envoyCluster(node)
 		case key == "retrythrottling":

@@ -10,6 +10,10 @@ import (
 )
 
 func TestRead(t *testing.T) {
+	const (
+		route   = "kind: HTTPRoute\nspec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: shop}]}]}\n---\n"
+		gateway = "kind: Gateway\nmetadata: {name: edge}\nspec: {gatewayClassName: "
+	)
 	for _, test := range []struct {
 		name, text string
 		want       []string
@@ -33,7 +37,17 @@ func TestRead(t *testing.T) {
 		{"a mirror", "kind: VirtualService\nspec: {http: [{retries: {}, mirror: {host: copy}, route: [{destination: {host: shop}}]}]}", []string{"shop 0", "shop 1"}},
 		{"weighted clusters in JSON names", "virtualHosts: [{routes: [{route: {retryPolicy: {numRetries: 3}, weightedClusters: {clusters: [{name: shop}, {name: bank}]}}}]}]", []string{"shop 3", "bank 3"}},
 		{"Envoy reads", "virtual_hosts: [{retry_policy: {}, routes: [{match: {headers: [{name: ':method', string_match: {exact: GET}}]}, route: {cluster: shop}}]}]", []string{"shop 0"}},
-		{"a policy on a Gateway", "kind: BackendTrafficPolicy\nspec: {retry: {numRetries: 5}, targetRefs: [{kind: Gateway, name: edge}]}\n---\nkind: HTTPRoute\nspec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: shop}]}]}", []string{"shop 5", "shop 0"}},
+		{"a policy on a Gateway", "kind: BackendTrafficPolicy\nspec: {retry: {numRetries: 5}, targetRefs: [{kind: Gateway, name: edge}]}\n---\nkind: HTTPRoute\nspec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: shop}]}]}", []string{"shop 5", "shop 0", "unknown"}},
+		{"a Gateway of Istio", route + gateway + "istio}", []string{"shop 2 default"}},
+		{"a Gateway of Envoy", route + gateway + "eg}", []string{"shop 0"}},
+		{"a Gateway of another product", route + gateway + "kong}", []string{"shop 0", "unknown"}},
+		{"a class of Istio", route + gateway + "envoy}\n---\nkind: GatewayClass\nmetadata: {name: envoy}\nspec: {controllerName: istio.io/gateway-controller}", []string{"shop 2 default"}},
+		{"a mesh without retries", route + gateway + "istio}\n---\nkind: IstioOperator\nspec: {meshConfig: {defaultHttpRetryPolicy: {attempts: 0}}}", []string{"shop 0"}},
+		{"a mesh with more retries", "kind: VirtualService\nspec: {http: [{route: [{destination: {host: shop}}]}]}\n---\nkind: ConfigMap\ndata: {mesh: 'defaultHttpRetryPolicy: {attempts: 5}'}", []string{"shop 5 default"}},
+		{"a route in an unknown mesh", "kind: HTTPRoute\nspec: {parentRefs: [{kind: Service, name: shop}], rules: [{}]}", []string{"shop 0", "unknown"}},
+		{"a route in Istio's mesh", "kind: HTTPRoute\nspec: {parentRefs: [{kind: Service, name: shop}], rules: [{}]}\n---\nmeshConfig: {}", []string{"shop 2 default"}},
+		{"bound to a gateway only", "kind: VirtualService\nspec: {gateways: [edge], http: [{retries: {}, route: [{destination: {host: shop}}]}]}", []string{"shop 0", "unknown"}},
+		{"bound to the mesh too", "kind: VirtualService\nspec: {gateways: [edge, mesh], http: [{retries: {}, route: [{destination: {host: shop}}]}]}", []string{"shop 0"}},
 		{"Linkerd annotations", "kind: Service\nmetadata: {name: shop, annotations: {retry.linkerd.io/http: 5xx, retry.linkerd.io/limit: '3'}}", []string{"shop 3"}},
 		{"a Linkerd profile", "kind: ServiceProfile\nmetadata: {name: shop.ns.svc}\nspec: {routes: [{isRetryable: TRUE, condition: {method: POST}}, {isRetryable: true, condition: {method: GET}}]}", []string{"shop 1 default", "shop 0"}},
 		{"hedging", "methodConfig: [{hedgingPolicy: {MaxAttempts: 4}}]", []string{"shop 3"}},

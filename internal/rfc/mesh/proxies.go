@@ -15,6 +15,8 @@ const (
 	leastRetries        = 1 // Linkerd's limit, and the least that a Gateway API retry means
 )
 
+const istioRetryKeys = "pertrytimeout retryon retryremotelocalities retryignoreprevioushosts backoff"
+
 func (r *reader) istio(layer string, object yamldoc.Node) {
 	for _, rule := range object.Get("spec", "http").Items() {
 		reads := onlyReads(rule.Get("match").Items(), func(m yamldoc.Node) string {
@@ -24,11 +26,14 @@ func (r *reader) istio(layer string, object yamldoc.Node) {
 		for _, to := range rule.Get("route").Items() {
 			backends = append(backends, backend{to.Get("destination", "host").Text(), reads})
 		}
-		route := Route{Layer: layer, Retries: istioRetries, Default: true, Position: rule.Position()}
+		route := r.platform.istioDefault(layer, rule)
 		if retries := rule.Get("retries"); isSet(retries) {
-			route = r.policy(layer, retries, "attempts", 0, "pertrytimeout retryon retryremotelocalities retryignoreprevioushosts backoff")
+			route = r.policy(layer, retries, "attempts", 0, istioRetryKeys)
 		}
 		r.add(route, backends)
+		if i := slices.IndexFunc(backends, func(b backend) bool { return !b.readsOnly && !r.platform.meshed[Host(b.host)] }); i >= 0 && r.platform.retries > 0 {
+			r.unknown(object.Get("spec", "gateways"), "%s is bound to gateways only, so the sidecars of callers keep Istio's default retries to %s; add mesh to gateways", layer, backends[i].host)
+		}
 		r.otherRetries(rule, "retries")
 		r.timeout("Istio", rule.Get("timeout"), backends)
 		if get(rule, "mirrorPercentage", "value").Text() != "0" {
