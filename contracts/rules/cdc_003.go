@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,7 +26,8 @@ its root. Capture the same tables. Give the outbox the columns that the outbox r
 topic; ` + "`route`" + ` in the contract is the value of the routing column. Use pgoutput, a named slot that outlives the connector,
 and no snapshot. Let a bad record stop the connector.
 
-An absent setting has Debezium's default. A check that needs the value of a placeholder is inconclusive. The types of
+An absent setting has Debezium's default. A check that needs the value of a placeholder is inconclusive, and so is a
+setting or transform that evctl neither evaluates nor knows to be harmless. Keys are those of Debezium 2 and later. The types of
 columns and the worker's own configuration are not checked.
 
 - Clause: CDC-003, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
@@ -42,7 +44,8 @@ func checkCdc003(s *target, v *verdict.Sheet) {
 		requireSetting("slot.drop.on.stop", "so rows written while the connector is stopped are lost", "false", ""),
 		requireSetting("errors.tolerance", "so a record that cannot be converted is lost", "none"),
 		requireSetting("event.processing.failure.handling.mode", "so a change that cannot be read is lost", "fail"),
-		(*capture).checkSlot, (*capture).checkAcks,
+		requireSetting("flush.lsn.source", "so the slot keeps the write-ahead log until the disk is full", "true"),
+		(*capture).checkSlot, (*capture).checkAcks, (*capture).checkStart, (*capture).checkKeys,
 	}, []func(*capture){
 		(*capture).checkPublication, (*capture).checkOtherTables, (*capture).checkColumns, (*capture).checkTopic, (*capture).checkRouterOptions,
 	})
@@ -60,6 +63,29 @@ func requireSetting(key, consequence string, values ...string) func(*capture) {
 func (c *capture) checkSlot() {
 	if s := c.Get("slot.name"); s.Is("debezium") {
 		c.fail(s, "slot.name is debezium, the default, which another connector may use too; name the slot")
+	} else if !regexp.MustCompile(`^[a-z0-9_]{1,63}$`).MatchString(s.Value) {
+		c.fail(s, "PostgreSQL refuses the slot name %.100q; use at most 63 lower-case letters, digits and underscores", s.Value)
+	}
+}
+
+// checkStart fails a connector that does not run.
+func (c *capture) checkStart() {
+	if c.State.Key != "" {
+		c.fail(c.State, "%s is %s, so the connector publishes nothing; let it run", c.State.Key, c.State.Value)
+	}
+	if s := c.Raw("topic.prefix"); s.Value == "" {
+		c.fail(s, "topic.prefix is not set, and Debezium 2 and later do not start without it")
+	}
+	for _, level := range []string{"schema", "table", "column"} {
+		if s := c.Raw(level + ".exclude.list"); s.Value != "" && c.Raw(level+".include.list").Value != "" {
+			c.fail(s, "Debezium refuses %s beside %s.include.list; keep one", s.Key, level)
+		}
+	}
+}
+
+func (c *capture) checkKeys() {
+	for _, s := range c.Unread() {
+		c.unsettled(s, "evctl does not know whether %.100s can lose or change events; remove it, or review it and file an exception", s.Key)
 	}
 }
 

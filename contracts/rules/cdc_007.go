@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/evctl/evctl"
@@ -61,6 +62,11 @@ func (c *capture) checkHeartbeatTable() {
 			c.unsettled(name, "no migration creates publication %s, so it is not known whether the heartbeat is published", name.Value)
 		}
 		c.reaches(p, t, h.Action)
+		for _, action := range h.Also {
+			if p != nil && action != h.Action && p.Covers(t) && slices.Contains(p.Actions, action) && !t.HasIdentity() {
+				c.fail(h.Setting, "PostgreSQL refuses the heartbeat's %s: table %s is published and has no replica identity; give it a primary key", action, t.Name)
+			}
+		}
 	}
 }
 

@@ -140,10 +140,14 @@ func (c *capture) reaches(p *sqlschema.Publication, t *sqlschema.Table, action s
 		return
 	}
 	switch at := (debezium.Setting{Key: p.Name + " " + t.Name, Position: p.Position}); {
+	case t.Unlogged:
+		c.fail(debezium.Setting{Key: t.Name, Position: t.Position}, "table %s is unlogged, and PostgreSQL publishes no change of it; make it logged", t.Name)
 	case !p.Covers(t):
 		c.fail(at, "publication %s does not include table %s; add it", p.Name, t.Name)
 	case !slices.Contains(p.Actions, action):
 		c.fail(at, "publication %s does not publish an %s on %s, so the connector never sees it", p.Name, action, t.Name)
+	case action == "update" && !t.HasIdentity():
+		c.fail(at, "PostgreSQL refuses an update of table %s, which publication %s publishes, since it has no replica identity; give it a primary key", t.Name, p.Name)
 	case t.Partitioned && !p.ViaRoot:
 		c.fail(at, "publication %s publishes the rows of %s under the names of its partitions; set publish_via_partition_root = true", p.Name, t.Name)
 	case slices.Contains(p.Filtered, t):

@@ -54,7 +54,6 @@ func TestQuery(t *testing.T) {
 		routed + `, "database.password": "${file:/a:b}"`:                                                        "outbox.event.order",
 		routed + `, "table.include.list": "a.b, PUBLIC\\.out.{1\\,3}"`:                                          "outbox.event.order",
 		routed + `, "table.include.list": "outbox"`:                                                             "excluded",
-		routed + `, "table.whitelist": "public.out"`:                                                            "excluded",
 		routed + `, "schema.exclude.list": "pub.*"`:                                                             "excluded",
 		routed + `, "table.include.list": "(?!a).*"`:                                                            "unknown",
 		routed + `, "table.include.list": "${TABLES}"`:                                                          "unknown",

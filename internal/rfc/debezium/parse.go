@@ -23,6 +23,8 @@ const postgresClass = "io.debezium.connector.postgresql.PostgresConnector"
 // A Connector is one configuration.
 type Connector struct {
 	Position evctl.Position
+	// State is Strimzi's or Kafka Connect's demand that the connector does not run; zero without one.
+	State    Setting
 	settings map[string]Setting
 }
 
@@ -115,7 +117,10 @@ func fromJSON(file string, text []byte) ([]*Connector, error) {
 	if len(config.Members) == 0 {
 		return nil, nil
 	}
-	c := &Connector{doc.Position(config.Start, config.Start), map[string]Setting{}}
+	c := &Connector{Position: doc.Position(config.Start, config.Start), settings: map[string]Setting{}}
+	if state := doc.Root.Get("initial_state"); state != nil && !strings.EqualFold(state.Text, "running") {
+		c.State = Setting{Key: "initial_state", Value: state.Text, Position: doc.Position(state.Start, state.End)}
+	}
 	for _, m := range config.Members {
 		key, value := doc.Key(m), m.Value.Text
 		if m.Value.Kind == jsondoc.Bool {
@@ -138,7 +143,12 @@ func fromYAML(file string, text []byte) ([]*Connector, error) {
 			if !config.IsMapping() {
 				return nil, errorAt(resource.Get("kind").Position(), "the KafkaConnector has no spec.config")
 			}
-			c := &Connector{config.Position(), map[string]Setting{}}
+			c := &Connector{Position: config.Position(), settings: map[string]Setting{}}
+			for _, key := range []string{"pause", "state"} {
+				if n := resource.Get("spec", key); !(Setting{Value: n.Text()}).Is("", "false", "running") {
+					c.State = Setting{Key: "spec." + key, Value: n.Text(), Position: n.Position()}
+				}
+			}
 			for _, e := range config.Entries() {
 				c.set(e.Key, e.Value.Text(), e.Value.Position(), e.Value.IsMapping() || len(e.Value.Items()) > 0)
 			}

@@ -23,9 +23,6 @@ func (q *Query) unknown(s Setting, why string) {
 func (q *Query) Get(key string) Setting {
 	s, set := q.settings[key]
 	if !set {
-		s, set = q.settings[formerKey(key)]
-	}
-	if !set {
 		return Setting{Key: key, Value: defaultOf(key), Position: q.Position}
 	}
 	value := s.Value
@@ -41,11 +38,6 @@ func (q *Query) Get(key string) Setting {
 		q.unknown(s, "has a placeholder; write its value in the file")
 	}
 	return s
-}
-
-// formerKey returns the name that a key had in Debezium 1.
-func formerKey(key string) string {
-	return strings.NewReplacer("topic.prefix", "database.server.name", ".include.list", ".whitelist", ".exclude.list", ".blacklist").Replace(key)
 }
 
 const anyRoute = "(?<routedByValue>.*)"
@@ -65,6 +57,7 @@ func defaultOf(key string) string {
 		"errors.tolerance":                       "none",
 		"event.processing.failure.handling.mode": "fail",
 		"topic.delimiter":                        ".",
+		"flush.lsn.source":                       "true",
 		"producer.override.acks":                 "all",
 
 		"table.field.event.id":      "id",
@@ -145,7 +138,7 @@ func (q *Query) follow(schema, table, route string) (p Path) {
 			continue
 		}
 		switch kind := q.Get(prefix + "type"); {
-		case kind.Value == "io.debezium.transforms.outbox.EventRouter":
+		case kind.Value == routerClass:
 			if p.Router != "" {
 				continue // a routed record is no change event, and passes through
 			}
@@ -166,7 +159,7 @@ func (q *Query) follow(schema, table, route string) (p Path) {
 		case kind.Value == kafka+"Filter":
 			p.Dropped = true
 			return p
-		case !strings.HasPrefix(kind.Value, kafka) || kind.Value == kafka+"TimestampRouter":
+		case kind.Value != kafka+"InsertHeader":
 			q.unknown(kind, "names a transform that evctl does not evaluate")
 		}
 	}
@@ -230,6 +223,7 @@ type Heartbeat struct {
 	// Action is the change that each run after the first makes: insert, update, message (written
 	// to the log without a table), or "" for none.
 	Action string
+	Also   []string // update and delete, if any part of the statement does them
 }
 
 // Heartbeat returns the statement that the connector runs with each heartbeat.
@@ -237,6 +231,11 @@ func (q *Query) Heartbeat() Heartbeat {
 	h := Heartbeat{Setting: q.Get("heartbeat.action.query")}
 	has := func(pattern string) bool { return regexp.MustCompile(`(?is)` + pattern).MatchString(h.Value) }
 	write := regexp.MustCompile(`(?i)\b(insert)\s+into\s+([\w."]+)|\b(update)\s+(?:only\s+)?([\w."]+)`).FindStringSubmatch(h.Value)
+	for _, action := range []string{"update", "delete"} {
+		if has(`\b` + action + `\b`) {
+			h.Also = append(h.Also, action)
+		}
+	}
 	switch {
 	case write != nil:
 		h.Action, h.Table = strings.ToLower(write[1]+write[3]), write[2]+write[4]
