@@ -36,8 +36,8 @@ the other hosts that may be tested and names the evidence file for evctl rfc.
 Bearer tokens of two tenants come from ` + probe.TokenEnv + ` and
 ` + probe.OtherTokenEnv + `, the database for counting from ` + probe.DatabaseEnv + `.
 
-The exit code is 1 if a test failed, and 3 if the run ended early or proved nothing
-about an operation.`,
+The exit code is 1 if a test failed, and 3 if the run ended early, or if the repeat
+or the race of an operation is inconclusive.`,
 		Example: `  evctl probe http://localhost:8080/orders --body order.json --id /order_id
   evctl probe http://localhost:8080 --plan      # with a contract; sends nothing
   evctl probe http://localhost:8080 --stub 127.0.0.1:9090 --restart ./restart.sh`,
@@ -62,7 +62,8 @@ about an operation.`,
 	flags.StringVar(&o.ID, "id", "", "one operation: the JSON `POINTER` to the new resource's id in the response")
 	flags.StringVar(&o.CountGet, "count-get", "", "one operation: count effects with a GET of `URL[#POINTER]` that gives a number or an array")
 	flags.StringVar(&o.CountSQL, "count-sql", "", "one operation: count effects with this read-only PostgreSQL `QUERY`")
-	flags.StringVar(&o.Mutate, "mutate", "", "one operation: the JSON `POINTER` to the value to change for a different request")
+	flags.StringVar(&o.Mutate, "mutate", "", "one operation: the JSON `POINTER` to a value that stays valid when changed, to be changed first")
+	flags.StringArrayVar(&o.Volatile, "volatile", nil, "one operation: a `VALUE` that may differ between retries, such as /sent_at or ?trace; may be repeated")
 	flags.StringVar(&o.BusinessError, "business-error", "", "one operation: the template `FILE` of a body that is always refused")
 	flags.StringArrayVar(&o.StallHeaders, "stall-header", nil, "one operation: a `HEADER` that makes the handler slow")
 	flags.DurationVar(&o.TTL, "ttl", engine.DefaultTTL, "one operation: how long the service keeps keys")
@@ -81,7 +82,7 @@ about an operation.`,
 
 // chooseMode refuses flags of the mode that is not in use.
 func (f *probeFlags) chooseMode(changed func(flag string) bool) error {
-	foreign := []string{"header", "id", "count-get", "count-sql", "mutate", "business-error", "stall-header", "ttl"}
+	foreign := []string{"header", "id", "count-get", "count-sql", "mutate", "volatile", "business-error", "stall-header", "ttl"}
 	message := "--%s describes one operation, and needs --body or --method"
 	if changed("body") || changed("method") {
 		f.Single = &f.operation
@@ -139,5 +140,5 @@ func (a *app) probe(ctx context.Context, f probeFlags) error {
 	if result.Findings.Summary.Error > 0 {
 		return errFindings
 	}
-	return probe.Unsettled(result.Report)
+	return job.Unsettled(result.Report)
 }

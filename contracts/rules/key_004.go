@@ -1,11 +1,13 @@
 package rules
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
 // Key004 asks for answers that a client can tell apart.
@@ -20,15 +22,13 @@ key reused for another request (stop). The status alone is not enough, because 4
 a reused key needs its own code.
 
 Document the responses 400, 409 and 422. Give 422 the code ` + "`idempotency_key_reused`" + `, as an enum, const or example of the
-body's ` + "`code`" + `, ` + "`type`" + ` or ` + "`error`" + ` property, and use that code under no other status. The codes of 400 and 409 are
+body's ` + "`code`" + `, ` + "`type`" + ` or ` + "`error`" + ` property, and use that code under no other status. A URI that ends in the code counts. The codes of 400 and 409 are
 the service's choice. KEY-005 covers Retry-After, and KEY-006 expired keys.
 
 - Clause: KEY-004, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI
 - Confidence: exact`,
 }
-
-const reusedCode = "idempotency_key_reused"
 
 func checkKey004(s *target, v *verdict.Sheet) {
 	for e := range verdict.Keyed(v, s.Service) {
@@ -45,20 +45,20 @@ const maxComplaints = 8
 
 // answersOf returns what is wrong with an operation's answers.
 func answersOf(e service.Endpoint) (wrong []string) {
-	for _, status := range []string{"400", "409"} {
-		if _, ok := e.Response(status); !ok {
+	for _, want := range []refusal.Answer{refusal.Malformed(), refusal.InProgress(), refusal.Reused()} {
+		status := strconv.Itoa(want.Statuses[0])
+		switch response, ok := e.Response(status); {
+		case !ok && want.Code == "":
 			wrong = append(wrong, "no response "+status)
+		case !ok:
+			wrong = append(wrong, "no response "+status+", want one with error code "+want.Code)
+		case want.Code != "" && !response.Has(want.Code):
+			wrong = append(wrong, status+" lacks the error code "+want.Code)
 		}
-	}
-	switch response, ok := e.Response("422"); {
-	case !ok:
-		wrong = append(wrong, "no response 422, want one with error code "+reusedCode)
-	case !response.Has(reusedCode):
-		wrong = append(wrong, "422 lacks the error code "+reusedCode)
-	}
-	for _, other := range e.Responses {
-		if other.Status != "422" && other.Has(reusedCode) && len(wrong) < maxComplaints {
-			wrong = append(wrong, other.Status+" has the error code "+reusedCode+", which belongs under 422")
+		for _, other := range e.Responses {
+			if want.Code != "" && other.Status != status && other.Has(want.Code) && len(wrong) < maxComplaints {
+				wrong = append(wrong, other.Status+" has the error code "+want.Code+", which belongs under "+status)
+			}
 		}
 	}
 	return wrong

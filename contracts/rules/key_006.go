@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
 // Key006 asks for one answer to an expired key.
@@ -26,8 +27,6 @@ Document the code ` + "`idempotency_key_expired`" + ` under exactly one of 422 a
 - Confidence: exact`,
 }
 
-const expiredCode = "idempotency_key_expired"
-
 func checkKey006(s *target, v *verdict.Sheet) {
 	others := map[int]string{} // by status
 	for _, status := range []int{410, 422} {
@@ -38,22 +37,22 @@ func checkKey006(s *target, v *verdict.Sheet) {
 		var on []string
 		at := e.Position
 		for _, r := range e.Responses {
-			if r.Has(expiredCode) {
+			if r.Has(refusal.ExpiredCode) {
 				on, at = append(on, r.Status), r.Position
 			}
 		}
 		promise := s.Position("spec", "idempotency", "expiredStatus")
 		switch other := others[e.Idempotency.ExpiredStatus]; {
 		case len(on) == 0:
-			v.Missing(e, e.Position, "%s %s does not document the error code %s; add it to response %s", e.Method, e.Path, expiredCode, want)
+			v.Missing(e, e.Position, "%s %s does not document the error code %s; add it to response %s", e.Method, e.Path, refusal.ExpiredCode, want)
 		case len(on) > 1:
-			v.Fail(at, "%s is documented under %s, want it only under %s", expiredCode, strings.Join(on, " and "), want)
+			v.Fail(at, "%s is documented under %s, want it only under %s", refusal.ExpiredCode, strings.Join(on, " and "), want)
 		case on[0] != want:
-			v.Fail(at, "%s is documented under %s, but the contract declares %s", expiredCode, on[0], want).Because(promise, "the contract's status for expired keys")
+			v.Fail(at, "%s is documented under %s, but the contract declares %s", refusal.ExpiredCode, on[0], want).Because(promise, "the contract's status for expired keys")
 		case other != "":
 			v.Warn(at, "expired keys get status %s here but a different status in %s; use the same status in all services", want, other)
 		default:
-			v.PassRead(at, "%s is documented under %s", expiredCode, want)
+			v.PassRead(at, "%s is documented under %s", refusal.ExpiredCode, want)
 		}
 	}
 }

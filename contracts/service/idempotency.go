@@ -35,7 +35,7 @@ type Scope struct {
 type Fingerprint struct {
 	Algorithm   string           `yaml:"algorithm"`
 	Covers      []string         `yaml:"covers"`
-	Volatile    []string         `yaml:"volatile"` // JSON pointers into the body
+	Volatile    []string         `yaml:"volatile"` // JSON pointers into the body, or ?NAME for the query
 	DisabledFor []FingerprintGap `yaml:"disabledFor"`
 }
 

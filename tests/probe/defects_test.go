@@ -6,6 +6,12 @@ type defect string
 const (
 	noFingerprint        defect = "no fingerprint"
 	noPathInFingerprint  defect = "no path in the fingerprint"
+	noQueryInFingerprint defect = "no query in the fingerprint"
+	noPayeeInFingerprint defect = "no nested value in the fingerprint"
+	recordsInMemory      defect = "records in memory"
+	shortRetention       defect = "only the latest records kept"
+	cutKey               defect = "key cut at 36 characters"
+	replayRunsHandler    defect = "a replay runs the handler"
 	conflictForMismatch  defect = "409 for a mismatch"
 	noEndpointInScope    defect = "no endpoint in the scope"
 	noTenantInScope      defect = "no tenant in the scope"
@@ -40,6 +46,13 @@ func mutants() []mutant {
 	return []mutant{
 		{config{defect: noFingerprint}, "P-03 P-07b"},
 		{config{defect: noPathInFingerprint}, "P-07b"},
+		{config{defect: noQueryInFingerprint}, "P-03"},
+		{config{defect: noPayeeInFingerprint}, "P-03"},
+		{config{defect: recordsInMemory}, "P-17 P-20"},
+		{config{defect: shortRetention}, "P-21"},
+		{config{defect: cutKey}, "P-22"},
+		{config{defect: replayRunsHandler}, "P-01"},
+		{config{defect: replayRunsHandler, lag: lag}, "P-01"},
 		{config{defect: conflictForMismatch}, "P-03 P-07b"},
 		{config{defect: noEndpointInScope}, "P-07"},
 		{config{defect: noTenantInScope}, "P-08"},

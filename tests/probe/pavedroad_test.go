@@ -57,7 +57,7 @@ func testLibraryMisuses(t *testing.T) {
 			})
 			expect(t, report.Results, probe.Fail, fails)
 			if fails == "" {
-				expect(t, report.Results, probe.Pass, strings.Replace(allTests, " P-17", "", 1))
+				expect(t, report.Results, probe.Pass, strings.NewReplacer(" P-17", "", " P-20", "").Replace(allTests))
 			}
 		})
 	}

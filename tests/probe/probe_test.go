@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	validBody    = `{"reference":"{{ref}}","amount":100,"card":"valid"}`
+	validBody    = `{"reference":"{{ref}}","amount":100,"card":"valid","currency":"EUR","payee":{"account":"A-1"}}`
 	declinedBody = `{"reference":"{{ref}}","amount":100,"card":"declined"}`
 )
 
@@ -60,7 +60,7 @@ func newConfig(url, stub string, counter probe.Counter) probe.Config {
 		return probe.Identity{Header: "Authorization", Prefix: "Bearer ", Secret: tokenPrefix + tenant, Env: "TOKEN_" + tenant}
 	}
 	orders := probe.Operation{
-		Name: "createOrder", Request: probe.Request{URL: url + "/orders", Body: validBody},
+		Name: "createOrder", Request: probe.Request{URL: url + "/orders?region=eu", Body: validBody},
 		ID: "/id", Counter: counter, Mutate: "/amount", BusinessError: declinedBody, Lease: lease,
 	}
 	payments := orders
@@ -74,7 +74,7 @@ func newConfig(url, stub string, counter probe.Counter) probe.Config {
 		Operations: []probe.Operation{orders, payments},
 		Identity:   identity("A"), OtherIdentity: identity("B"),
 		Stub:  stub,
-		Waits: probe.Waits{Replay: 50 * time.Millisecond, Grace: 300 * time.Millisecond},
+		Waits: probe.Waits{Replay: 50 * time.Millisecond, Grace: 300 * time.Millisecond, Earlier: time.Second},
 	}
 }
 
@@ -96,6 +96,9 @@ func probeServer(t *testing.T, c config) probe.Report {
 	report := runProbe(t, func(stub string) probe.Config {
 		s = newServer(t, c, "http://"+stub)
 		config := newConfig(s.URL, stub, probe.Counter{Get: s.URL + "/count?reference={{ref}}"})
+		if c.lag > 0 { // each count takes as long as the work
+			config.Operations, config.Rounds = config.Operations[:1], 2
+		}
 		config.Restart = func(context.Context) error { s.restart(); return nil }
 		return config
 	})
@@ -137,14 +140,15 @@ func expect(t *testing.T, results []probe.Result, outcome probe.Outcome, want st
 	}
 }
 
-const allTests = "P-00 P-01 P-02 P-03 P-05 P-06 P-07 P-07b P-08 P-09 P-10 P-13 P-16 P-17 P-18 P-19"
+const allTests = "P-00 P-01 P-02 P-03 P-05 P-06 P-07 P-07b P-08 P-09 P-10 P-13 P-16 P-17 P-18 P-19 P-20 P-21 P-22"
 
 func testCompliantServers(t *testing.T) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	for name, c := range map[string]config{
-		"one replica":  {},
-		"two replicas": {replicas: 2, jitterBefore: 5 * time.Millisecond},
+		"one replica":     {},
+		"two replicas":    {replicas: 2, jitterBefore: 5 * time.Millisecond},
+		"unusual answers": {unusual: true},
 	} {
 		repeat(t, &group, name, func(t *testing.T) {
 			report := probeServer(t, c)
@@ -152,6 +156,11 @@ func testCompliantServers(t *testing.T) {
 			expect(t, report.Results, probe.Pass, allTests)
 		})
 	}
+	repeat(t, &group, "accepted work", func(t *testing.T) {
+		report := probeServer(t, config{lag: lag})
+		expect(t, report.Results, probe.Fail, "")
+		expect(t, report.Results, probe.Pass, "P-00 P-01 P-02 P-03 P-06 P-08 P-09 P-10 P-13 P-16 P-20 P-21 P-22")
+	})
 }
 
 func testMutants(t *testing.T) {

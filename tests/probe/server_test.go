@@ -1,7 +1,7 @@
 package probe
 
 import (
-	"bytes"
+	"compress/gzip"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -23,7 +23,8 @@ import (
 const (
 	ttl   = 72 * time.Hour
 	lease = 500 * time.Millisecond
-	work  = 20 * time.Millisecond // of a handler, after its write
+	work  = 20 * time.Millisecond  // of a handler, after its write
+	lag   = 400 * time.Millisecond // of accepted work
 
 	// A bearer token is the tenant's name after this prefix.
 	tokenPrefix = "s3cr3t-t0ken-"
@@ -34,6 +35,8 @@ type config struct {
 	defect   defect
 	replicas int
 	gap      time.Duration // between a look-up and a separate insert
+	lag      time.Duration // if set, the server answers 202 and writes its row this much later
+	unusual  bool          // it answers 303, 410, gzip and problem types, as the standard allows
 
 	// The upper limits of a random delay of each request, before and after its body is read.
 	jitterBefore, jitterAfter time.Duration
@@ -61,6 +64,7 @@ type record struct {
 	running     bool      // a live handler renews the lease
 	leaseEnd    time.Time // of a handler that was killed
 	response    *response
+	number      int // the number of records when this one was made
 }
 
 type response struct {
@@ -116,6 +120,9 @@ func (s *server) restart() {
 	s.mu.Lock()
 	s.kill()
 	s.process, s.kill = context.WithCancel(context.Background())
+	if s.defect == recordsInMemory {
+		clear(s.records)
+	}
 	for _, rec := range s.records {
 		if rec.running && s.defect != noLease {
 			rec.running, rec.leaseEnd = false, time.Now().Add(lease)
@@ -144,15 +151,35 @@ func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 	if resp.replayed && s.defect != noMarker && (s.defect != noMarkerOnErrors || resp.status < 400) {
 		w.Header().Set("Idempotent-Replayed", "true")
 	}
+	if s.unusual {
+		writeUnusually(w, resp)
+		return
+	}
 	w.WriteHeader(resp.status)
 	io.WriteString(w, resp.body)
 }
 
+func writeUnusually(w http.ResponseWriter, resp *response) {
+	status := resp.status
+	if status == http.StatusCreated {
+		status = http.StatusSeeOther
+	} else if strings.Contains(resp.body, "key_expired") {
+		status = http.StatusGone
+	}
+	w.Header().Set("Content-Encoding", "gzip")
+	w.WriteHeader(status)
+	packed := gzip.NewWriter(w)
+	defer packed.Close()
+	strings.NewReplacer(`"code":"`, `"type":"https://example.com/problems/`, "idempotency_key_in_progress", "busy").WriteString(packed, resp.body)
+}
+
 // input is the body of an order or a payment.
 type input struct {
-	Reference string `json:"reference"`
-	Amount    int    `json:"amount"`
-	Card      string `json:"card"`
+	Reference string                   `json:"reference"`
+	Amount    int                      `json:"amount"`
+	Card      string                   `json:"card"`
+	Currency  string                   `json:"currency"`
+	Payee     struct{ Account string } `json:"payee"`
 }
 
 // handle makes the standard's checks in the standard's order.
@@ -173,10 +200,10 @@ func (s *server) handle(r *http.Request, body []byte) *response {
 		return problem(http.StatusBadRequest, "idempotency_key_malformed")
 	case expired(key) && s.defect != noExpiry:
 		return problem(http.StatusUnprocessableEntity, "idempotency_key_expired")
-	case json.Unmarshal(body, &in) != nil:
+	case json.Unmarshal(body, &in) != nil || in.Currency != "" && in.Currency != "EUR":
 		return problem(http.StatusBadRequest, "invalid_body")
 	}
-	id := scope{tenant, r.Pattern, key}
+	id, path, query, compared := scope{tenant, r.Pattern, key}, r.URL.Path, r.URL.RawQuery, in
 	switch s.defect {
 	case noTenantInScope:
 		id.tenant = ""
@@ -184,13 +211,20 @@ func (s *server) handle(r *http.Request, body []byte) *response {
 		id.endpoint = ""
 	case rawPathInScope:
 		id.endpoint = r.URL.Path
+	case cutKey:
+		id.key = key[:min(len(key), 36)]
+	case noPathInFingerprint:
+		path = ""
+	case noQueryInFingerprint:
+		query = ""
+	case noPayeeInFingerprint:
+		compared.Payee.Account = ""
 	}
-	fingerprint := sha256.Sum256(fmt.Appendf(nil, "%s %#v", r.URL.Path, in))
-	if s.defect == noPathInFingerprint {
-		fingerprint = sha256.Sum256(fmt.Appendf(nil, "%#v", in))
-	}
-	rec, process, resp := s.claim(r, id, fingerprint)
+	rec, process, resp := s.claim(r, id, sha256.Sum256(fmt.Appendf(nil, "%s %s %#v", path, query, compared)))
 	if resp != nil {
+		if resp.replayed && resp.status < 300 && s.defect == replayRunsHandler {
+			s.write(in)
+		}
 		return resp
 	}
 	resp = s.execute(process, r, id, rec, in)
@@ -221,13 +255,13 @@ func (s *server) claim(r *http.Request, id scope, fingerprint [sha256.Size]byte)
 	defer s.mu.Unlock()
 	rec := s.records[id]
 	switch {
-	case rec == nil:
+	case rec == nil || s.defect == shortRetention && len(s.records)-rec.number > 10:
 		if s.gap > 0 {
 			s.mu.Unlock()
 			time.Sleep(s.gap)
 			s.mu.Lock()
 		}
-		rec = &record{fingerprint: fingerprint}
+		rec = &record{fingerprint: fingerprint, number: len(s.records)}
 		s.records[id] = rec
 	case rec.fingerprint != fingerprint && s.defect == conflictForMismatch:
 		return nil, nil, problem(http.StatusConflict, "idempotency_key_reused")
@@ -257,12 +291,15 @@ func (s *server) execute(process context.Context, r *http.Request, id scope, rec
 	if in.Card == "declined" {
 		return problem(http.StatusPaymentRequired, "card_declined")
 	}
+	var isNew bool
 	s.commit(process, func() {
-		if rec.resource == "" {
+		if isNew = rec.resource == ""; isNew {
 			rec.resource = rand.Text()
-			s.rows[in.Reference]++
 		}
 	})
+	if isNew {
+		s.write(in)
+	}
 	time.Sleep(work)
 	if s.defect == releaseOnDisconnect && r.Context().Err() != nil {
 		return problem(http.StatusServiceUnavailable, "cancelled")
@@ -272,47 +309,24 @@ func (s *server) execute(process context.Context, r *http.Request, id scope, rec
 			return failure
 		}
 	}
-	return &response{status: http.StatusCreated, body: fmt.Sprintf(`{"id":%q,"reference":%q,"amount":%d}`, rec.resource, in.Reference, in.Amount)}
+	resp := &response{status: http.StatusCreated, body: fmt.Sprintf(`{"id":%q,"reference":%q,"amount":%d}`, rec.resource, in.Reference, in.Amount)}
+	if s.lag > 0 {
+		resp.status = http.StatusAccepted
+	}
+	return resp
 }
 
-func (s *server) vendorKey(id scope, rec *record) string {
-	switch s.defect {
-	case noVendorKey:
-		return ""
-	case randomVendorKey:
-		return rand.Text()
-	case constantVendorKey:
-		return "payment-service-charge"
-	case releaseAfterEffect:
-		return rec.resource // lost with the record
+func (s *server) write(in input) {
+	insert := func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.rows[in.Reference]++
 	}
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, id, "charge")))[:32]
-}
-
-// charge calls the vendor once. It returns nil if the vendor confirmed the charge, and else the answer for the client.
-func charge(ctx context.Context, vendor, key string, in input) *response {
-	unknown := problem(http.StatusServiceUnavailable, "idempotency_outcome_unknown")
-	body, _ := json.Marshal(in)
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, vendor+"/charges", bytes.NewReader(body))
-	if err != nil {
-		return unknown
+	if s.lag > 0 {
+		time.AfterFunc(s.lag, insert)
+	} else {
+		insert()
 	}
-	req.Header.Set("Content-Type", "application/json")
-	if key != "" {
-		req.Header.Set("Idempotency-Key", key)
-	}
-	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
-	if err != nil {
-		return unknown
-	}
-	resp.Body.Close()
-	switch {
-	case resp.StatusCode/100 == 2:
-		return nil
-	case resp.StatusCode == http.StatusPaymentRequired:
-		return problem(http.StatusPaymentRequired, "card_declined")
-	}
-	return unknown
 }
 
 // finish stores a final response. After a server error, the record waits for a retry to resume it.

@@ -168,6 +168,7 @@ func (j *Job) operation(c contract, e service.Endpoint) (o engine.Operation, err
 		Name: e.Name(), ID: one.ResourceID, Mutate: one.Mutate, StallHeader: one.Stall.Header,
 		TTL: e.Idempotency.TTL.Duration, Lease: cmp.Or(j.request.Lease, e.Declared.Idempotency.Lease.Duration, e.Idempotency.Lease.Duration),
 		OpaqueKeys: e.Idempotency.Key.Format == "opaque", ExpiredStatus: e.Idempotency.ExpiredStatus,
+		Volatile: slices.Concat(c.Spec.Idempotency.Fingerprint.Volatile, e.Declared.Idempotency.Fingerprint.Volatile), BestEffort: e.Declared.Tier == "best_effort",
 	}
 	if o.Request, err = c.request(e.Operation, one.Path, one.Body); err != nil {
 		return o, c.errorAt(err, "cases", e.Name())

@@ -77,8 +77,8 @@ func (j *Job) clause(operation, clause string, results []engine.Result) (evidenc
 			open = append(open, r.Test+": "+r.Reason)
 		case r.Outcome == engine.Skipped:
 			skipped = append(skipped, r.Test+": "+r.Reason)
-		case r.Counted == engine.ByResponses && r.Test != "P-09": // a refusal has no effect to count
-			open = append(open, r.Test+": equal responses do not prove one effect; set resourceId, oracle or countSql")
+		case r.Uncounted || r.Counted == engine.ByResponses && r.Test != "P-09": // a refusal has no effect to count
+			open = append(open, r.Test+": "+uncounted+"; set oracle or countSql")
 		case r.Rounds > 0 && j.config.Rounds < engine.DefaultRounds:
 			open = append(open, fmt.Sprintf("%s: a proof needs at least %d rounds", r.Test, engine.DefaultRounds))
 		default:

@@ -10,7 +10,7 @@ import (
 )
 
 func TestClause(t *testing.T) {
-	pass := engine.Result{Outcome: engine.Pass, Counted: engine.ByIDs, Rounds: 10}
+	pass := engine.Result{Outcome: engine.Pass, Counted: engine.ByGet, Rounds: 10}
 	skipped := engine.Result{Outcome: engine.Skipped}
 	for name, c := range map[string]struct {
 		inFlight, race engine.Result
@@ -24,6 +24,7 @@ func TestClause(t *testing.T) {
 		"one is inconclusive": {engine.Result{Outcome: engine.Inconclusive}, pass, engine.Config{Rounds: 10}, evidence.Inconclusive},
 		"too few rounds":      {pass, pass, engine.Config{Rounds: 9}, evidence.Inconclusive},
 		"responses alone":     {engine.Result{Outcome: engine.Pass, Counted: engine.ByResponses}, pass, engine.Config{Rounds: 10}, evidence.Inconclusive},
+		"ids alone":           {engine.Result{Outcome: engine.Pass, Counted: engine.ByIDs, Uncounted: true}, pass, engine.Config{Rounds: 10}, evidence.Inconclusive},
 		"a failure decides":   {engine.Result{Outcome: engine.Inconclusive}, engine.Result{Outcome: engine.Fail}, engine.Config{Rounds: 1}, evidence.Fail},
 	} {
 		c.inFlight.Test, c.race.Test = "P-05", "P-06"
@@ -55,5 +56,31 @@ func TestConnectionStringStaysSecret(t *testing.T) {
 	t.Setenv(DatabaseEnv, "postgres://user:hunter2@127.0.0.1:port/db")
 	if err := new(database).configure(false); err == nil || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("got %v, want an error without the password", err)
+	}
+}
+
+func TestUnsettled(t *testing.T) {
+	const pass, open, skip = engine.Pass, engine.Inconclusive, engine.Skipped
+	for _, c := range []struct {
+		only                  string
+		missing, repeat, race engine.Outcome
+		settled               bool
+	}{
+		{"", open, pass, pass, true},
+		{"", pass, open, pass, false},
+		{"", pass, pass, open, false},
+		{"P-10", pass, skip, skip, true},
+		{"P-10", open, skip, skip, false},
+		{"P-10", skip, skip, skip, false},
+		{"P-10 P-06", pass, skip, open, false},
+		{"P-00", skip, skip, skip, true},
+	} {
+		job := Job{config: engine.Config{Only: strings.Fields(c.only)}}
+		err := job.Unsettled(engine.Report{Results: []engine.Result{
+			{Test: "P-00", Outcome: pass}, {Test: "P-10", Outcome: c.missing}, {Test: "P-01", Outcome: c.repeat}, {Test: "P-06", Outcome: c.race},
+		}})
+		if (err == nil) != c.settled {
+			t.Errorf("%+v: got %v", c, err)
+		}
 	}
 }

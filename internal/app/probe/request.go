@@ -51,6 +51,7 @@ type Operation struct {
 	Body, BusinessError   string // files
 	CountGet, CountSQL    string
 	Headers, StallHeaders []string // "Name: value"
+	Volatile              []string
 	TTL                   time.Duration
 }
 
@@ -126,7 +127,7 @@ func TestIDs() []string {
 }
 
 func (j *Job) fromFlags(f Operation) error {
-	o := engine.Operation{ID: f.ID, Mutate: f.Mutate, TTL: f.TTL, Lease: j.request.Lease}
+	o := engine.Operation{ID: f.ID, Mutate: f.Mutate, Volatile: f.Volatile, TTL: f.TTL, Lease: j.request.Lease}
 	o.Method, o.URL = strings.ToUpper(cmp.Or(f.Method, "POST")), j.request.URL
 	origin, path := splitURL(o.URL)
 	if _, err := url.Parse(origin); err != nil && password.In(o.URL) { // the path may be the rest of the password

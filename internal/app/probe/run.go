@@ -3,6 +3,7 @@ package probe
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +16,10 @@ import (
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
-const baseline = "P-00"
+const (
+	baseline  = "P-00"
+	uncounted = "responses, even with ids, do not prove one effect"
+)
 
 // clauseOf gives the baseline, the missing key and the lost response to the clause about repeated requests.
 func clauseOf(test engine.Test) string { return cmp.Or(test.Clause, "REC-004") }
@@ -41,11 +45,14 @@ func (j *Job) result(tool string, ran engine.Report) *formats.ProbeResult {
 		for _, test := range engine.Tests() {
 			r := j.resultOf(s, test, ran.Results)
 			out.Results = append(out.Results, r)
-			if r.Outcome == engine.Fail || r.Outcome == engine.Inconclusive && started && !told[r.Reason] { // one cause is one finding
-				findings, told[r.Reason] = append(findings, j.finding(s, test, r)), true
-			}
 			if r.Outcome == engine.Pass || r.Outcome == engine.Fail {
 				counts["tests"]++
+			}
+			if r.Uncounted {
+				r.Outcome, r.Reason = engine.Inconclusive, uncounted+"; count effects by GET or SQL"
+			}
+			if r.Outcome == engine.Fail || r.Outcome == engine.Inconclusive && started && !told[r.Reason] { // one cause is one finding
+				findings, told[r.Reason] = append(findings, j.finding(s, test, r)), true
 			}
 			started = started && (test.ID != baseline || r.Outcome == engine.Pass)
 		}
@@ -120,20 +127,27 @@ func (j *Job) finding(s subject, test engine.Test, r engine.Result) evctl.Findin
 	return f
 }
 
-// Unsettled returns an error if a run without failures is no pass either: it ended early, or
-// proved nothing about an operation to which a test applies.
-func Unsettled(ran engine.Report) error {
+// Unsettled returns an error if a run without failures is no pass either. Of each operation, the
+// repeat and the race must have passed if they were selected, and one selected test in any case.
+func (j *Job) Unsettled(ran engine.Report) error {
 	if ran.Incomplete {
 		return fmt.Errorf("the run ended early: the budget of %d effects is spent; raise it with --max-effects", ran.Budget)
 	}
-	proved, applies := map[string]bool{}, map[string]bool{}
-	for _, r := range ran.Results {
-		proved[r.Operation] = proved[r.Operation] || r.Outcome == engine.Pass && r.Test != baseline
-		applies[r.Operation] = applies[r.Operation] || r.Outcome != engine.Skipped
+	own := slices.DeleteFunc(slices.Clone(ran.Results), func(r engine.Result) bool {
+		return r.Outcome == engine.Skipped || r.Test == baseline && !slices.Equal(j.config.Only, []string{baseline})
+	})
+	if len(own) == 0 {
+		return errors.New("none of the selected tests applies")
 	}
-	for _, r := range ran.Results {
-		if applies[r.Operation] && !proved[r.Operation] {
+	proved := map[string]bool{}
+	for _, r := range own {
+		proved[r.Operation] = proved[r.Operation] || r.Outcome == engine.Pass
+	}
+	for _, r := range own {
+		if !proved[r.Operation] {
 			return fmt.Errorf("no test proved anything about %s", r.Operation)
+		} else if (r.Test == "P-01" || r.Test == "P-06") && r.Outcome != engine.Pass {
+			return fmt.Errorf("%s is not shown to be idempotent: %s is inconclusive: %s", r.Operation, r.Test, r.Reason)
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package openapi
 import (
 	"go.yaml.in/yaml/v4"
 
+	"github.com/evctl/evctl/internal/rfc/refusal"
 	"github.com/evctl/evctl/internal/syntax/yamltree"
 )
 
@@ -10,15 +11,12 @@ import (
 // strings that its schemas and examples give the members code, type and error.
 type codes struct {
 	*reader
-	seen   map[*yaml.Node]bool // schemas
-	values map[string]bool
-	found  []Text
-	open   []Open
+	seen    map[*yaml.Node]bool // schemas
+	values  map[string]bool
+	carried map[string]bool // the codes in the values
+	found   []Text
+	open    []Open
 }
-
-// carriers are the members that carry a code: problem+json's type and code, and
-// the error of many an older API, which may be an object with a code.
-var carriers = []string{"code", "type", "error"}
 
 func (c *codes) content(node *yaml.Node) (err error) {
 	yamltree.Entries(node, func(_, media *yaml.Node) {
@@ -72,7 +70,7 @@ func (c *codes) schema(node *yaml.Node, depth int) error {
 			}
 		}
 	}
-	for _, name := range carriers {
+	for _, name := range refusal.Carriers() {
 		if err := c.carrier(member(node, "properties", name), depth+1); err != nil {
 			return err
 		}
@@ -109,7 +107,7 @@ func (c *codes) example(node *yaml.Node, depth int) {
 	if depth > 2 {
 		return
 	}
-	for _, name := range carriers {
+	for _, name := range refusal.Carriers() {
 		value := member(node, name)
 		c.add(value)
 		c.example(value, depth+1)
@@ -123,4 +121,5 @@ func (c *codes) add(node *yaml.Node) {
 	}
 	c.values[value] = true
 	c.found = append(c.found, Text{value, c.position(node)})
+	c.carried[refusal.CodeOf(value)] = true
 }

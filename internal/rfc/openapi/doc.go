@@ -91,7 +91,7 @@ type Response struct {
 	Codes    []Text // values that the schema or an example gives a member code, type or error of the body
 	Position evctl.Position
 
-	codes      map[string]bool // the values of Codes
+	codes      map[string]bool // those that Codes carry
 	definition evctl.Position
 }
 

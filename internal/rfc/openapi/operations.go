@@ -180,14 +180,14 @@ func (r *reader) addResponse(status, node *yaml.Node, o *Operation, shared map[*
 	if known == nil {
 		known = &Response{}
 		yamltree.Entries(member(target, "headers"), func(name, _ *yaml.Node) { known.Headers = append(known.Headers, name.Value) })
-		body := codes{reader: r, seen: map[*yaml.Node]bool{}, values: map[string]bool{}}
+		body := codes{reader: r, seen: map[*yaml.Node]bool{}, values: map[string]bool{}, carried: map[string]bool{}}
 		if err := body.content(member(target, "content")); err != nil {
 			return err
 		}
 		if err := body.swagger(target); err != nil {
 			return err
 		}
-		known.Codes, known.codes = body.found, body.values
+		known.Codes, known.codes = body.found, body.carried
 		if target != nil {
 			shared[target] = known
 		}

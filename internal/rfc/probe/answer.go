@@ -11,30 +11,44 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
-const (
-	markerHeader   = "Idempotent-Replayed"
-	codeReused     = "idempotency_key_reused"
-	codeInProgress = "idempotency_key_in_progress"
-	codeExpired    = "idempotency_key_expired"
-)
+const markerHeader = "Idempotent-Replayed"
 
-func (e *exchange) ok() bool      { return e.err == nil && e.status/100 == 2 }
+// ok also takes a 303, with which a service points to the resource that it created.
+func (e *exchange) ok() bool {
+	return e.err == nil && (e.status/100 == 2 || e.status == http.StatusSeeOther)
+}
+
 func (e *exchange) refused() bool { return e.err == nil && e.status/100 == 4 }
 
 func (e *exchange) throttled() bool {
 	return e.err == nil && (e.status == http.StatusTooManyRequests || e.status == http.StatusServiceUnavailable)
 }
 
-// code returns the error code of the body.
-func (e *exchange) code() string {
-	document := decode(e.body)
-	code := cmp.Or(scalar(document, "/code"), scalar(document, "/error/code"), scalar(document, "/error"))
-	if len(code) > 80 {
-		return "" // a message
+// codes returns the error codes that a body carries.
+func codes(document any) (found []string) {
+	object, _ := document.(map[string]any)
+	for _, name := range refusal.Carriers() {
+		if code := refusal.CodeOf(scalar(object, "/"+name)); code != "" && len(code) <= 80 { // a longer one is a message
+			found = append(found, code)
+		} else if object[name] != nil {
+			found = append(found, codes(object[name])...)
+		}
 	}
-	return code
+	return found
+}
+
+func (e *exchange) has(code string) bool { return slices.Contains(codes(decode(e.body)), code) }
+
+// code returns the first error code of a failure, or "".
+func (e *exchange) code() string {
+	if e.ok() {
+		return ""
+	}
+	return cmp.Or(codes(decode(e.body))...)
 }
 
 func (e *exchange) String() string {
@@ -69,6 +83,8 @@ func (e *exchange) unreadable() string {
 	switch {
 	case e.err != nil:
 		return e.err.Error()
+	case e.status == http.StatusSeeOther:
+		return ""
 	case e.status/100 == 3:
 		return fmt.Sprintf("the target redirects with %d, and the probe follows no redirect", e.status)
 	case e.status == http.StatusConflict || e.status == http.StatusExpectationFailed || e.status == http.StatusUnprocessableEntity:

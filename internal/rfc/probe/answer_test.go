@@ -11,7 +11,7 @@ import (
 // Frameworks such as Express render a middleware's refusal as an HTML page.
 func TestAnHTMLRefusalIsJudgedUnlessAProxyCouldSendIt(t *testing.T) {
 	for status, want := range map[int]string{
-		409: "got 409, not 422", 417: "got 417, not 422", 422: "got 422 without the error code " + codeReused,
+		409: "got 409, not 422", 417: "got 417, not 422", 422: "got 422 without the error code idempotency_key_reused",
 		400: "with HTML", 403: "with HTML", 500: "with HTML",
 	} {
 		next, lengths := replaying(), map[string]int64{}

@@ -9,6 +9,8 @@ type test struct {
 	Test
 	calls    int  // logical operations, each with its setup requests
 	requests int  // the most requests of one run, without setup and throttling
+	perValue int  // further requests for each further value of the request
+	counts   bool // a pass says that there was one effect
 	replays  bool // presumes that the service replays a completed request
 	run      func(*trial)
 	needs    func(*runner, *target) (Outcome, string) // why the test cannot run; may be nil
@@ -30,19 +32,19 @@ func catalog(rounds int) []test {
 		},
 		{
 			Test:  Test{ID: "P-01", Name: "replay", Clause: "REC-004", Sends: "a request, then the same again at once and after a pause"},
-			calls: 1, requests: 5, run: replay,
+			calls: 1, requests: 5, counts: true, run: replay,
 		},
 		{
 			Test:  Test{ID: "P-02", Name: "replay marker", Clause: "REC-004", Sends: "a request twice"},
 			calls: 1, requests: 3, replays: true, run: replayMarker,
 		},
 		{
-			Test:  Test{ID: "P-03", Name: "same key, other body", Clause: "KEY-010", Sends: "a request, its key with a changed body, and the request again"},
-			calls: 2, requests: 6, replays: true, run: otherBody, needs: needsBody,
+			Test:  Test{ID: "P-03", Name: "same key, other value", Clause: "KEY-010", Sends: "a request, its key with each value changed in turn, and the request again"},
+			calls: 2, requests: 6, perValue: 3, replays: true, run: otherValues, needs: needsValue,
 		},
 		{
 			Test:  Test{ID: "P-07", Name: "endpoint scope", Clause: "KEY-008", Sends: "one key to two operations"},
-			calls: 3, requests: 3, replays: true, run: endpointScope, needs: needsOtherOperation,
+			calls: 3, requests: 3, run: endpointScope, needs: needsOtherOperation,
 		},
 		{
 			Test:  Test{ID: "P-07b", Name: "same key, other path", Clause: "KEY-010", Sends: "one key and body to two resources"},
@@ -50,7 +52,7 @@ func catalog(rounds int) []test {
 		},
 		{
 			Test:  Test{ID: "P-08", Name: "tenant scope", Clause: "KEY-008", Sends: "one tenant's key as another tenant, with the same request and with its own"},
-			calls: 4, requests: 5, replays: true, run: tenantScope, needs: needsOtherTenant,
+			calls: 4, requests: 5, run: tenantScope, needs: needsOtherTenant,
 		},
 		{
 			Test:  Test{ID: "P-09", Name: "stored refusal", Clause: "REC-004", Sends: "a request that is declined, twice"},
@@ -58,15 +60,15 @@ func catalog(rounds int) []test {
 		},
 		{
 			Test:  Test{ID: "P-05", Name: "duplicate in flight", Clause: "REC-010", Sends: "a duplicate while the original is stalled, and one afterwards"},
-			calls: 1, requests: 4, replays: true, run: inFlight, needs: needsStall,
+			calls: 1, requests: 4, counts: true, replays: true, run: inFlight, needs: needsStall,
 		},
 		{
 			Test:  Test{ID: "P-06", Name: "race", Clause: "REC-010", Sends: "two copies at the same instant, with a new key in each round"},
-			calls: rounds, requests: 2 * rounds, replays: true, run: race,
+			calls: rounds, requests: 2 * rounds, counts: true, run: race,
 		},
 		{
 			Test:  Test{ID: "P-16", Name: "lost response", Sends: "a request whose connection is closed at once, then retries"},
-			calls: 1, requests: 1 + maxRetries, replays: true, run: lostResponse,
+			calls: 1, requests: 1 + maxRetries, counts: true, replays: true, run: lostResponse,
 		},
 		{
 			Test:  Test{ID: "P-18", Name: "unknown outcome", Clause: "DRV-003", Sends: "a request for which the vendor acts and then fails, then retries"},
@@ -77,8 +79,20 @@ func catalog(rounds int) []test {
 			calls: 2, requests: 2 + maxRetries, run: derivedKey, needs: needsVendor,
 		},
 		{
+			Test:  Test{ID: "P-22", Name: "long keys", Sends: "two operations whose keys of 64 characters differ in the last one"},
+			calls: 3, requests: 3, run: longKeys,
+		},
+		{
+			Test:  Test{ID: "P-21", Name: "earlier key", Sends: "another operation, and after a pause the first request of the run again"},
+			calls: 2, requests: 4, counts: true, replays: true, run: earlierKey,
+		},
+		{
+			Test:  Test{ID: "P-20", Name: "replay after a restart", Sends: "a request twice, and again after the service is restarted"},
+			calls: 1, requests: 5, counts: true, replays: true, run: afterRestart, needs: needsDurableRecords,
+		},
+		{
 			Test:  Test{ID: "P-17", Name: "takeover after a crash", Clause: "DRV-003", Sends: "a request during which the service is restarted, then retries"},
-			calls: 2, requests: 3 + maxRetries, replays: true, run: takeover, needs: needsRestart,
+			calls: 2, requests: 3 + maxRetries, replays: true, run: takeover, needs: needsVendorAndRestart,
 		},
 	}
 }
@@ -103,9 +117,8 @@ func needsTimedKeys(_ *runner, o *target) (Outcome, string) {
 	return when(o.OpaqueKeys, Inconclusive, "an opaque key does not show its age, so the probe cannot make an expired one")
 }
 
-func needsBody(_ *runner, o *target) (Outcome, string) {
-	body := strings.TrimSpace(o.Body)
-	return when(body == "" || body == "{}", Skipped, "the operation has no body to change")
+func needsValue(_ *runner, o *target) (Outcome, string) {
+	return when(o.values == 0, Skipped, "the operation has no value to change in its body or query")
 }
 
 func needsOtherOperation(r *runner, o *target) (Outcome, string) {
@@ -152,9 +165,20 @@ func needsVendor(r *runner, o *target) (Outcome, string) {
 	return Inconclusive, "no operation called the vendor stub; point the service's vendor URL at it"
 }
 
-func needsRestart(r *runner, o *target) (Outcome, string) {
+func needsVendorAndRestart(r *runner, o *target) (Outcome, string) {
 	if outcome, reason := needsVendor(r, o); outcome != "" {
 		return outcome, reason
 	}
+	return r.needsRestart()
+}
+
+func needsDurableRecords(r *runner, o *target) (Outcome, string) {
+	if o.BestEffort {
+		return Skipped, "the operation is declared best-effort"
+	}
+	return r.needsRestart()
+}
+
+func (r *runner) needsRestart() (Outcome, string) {
 	return when(r.Restart == nil, Inconclusive, "needs a restart command")
 }

@@ -3,6 +3,7 @@ package probe
 import (
 	"bufio"
 	"bytes"
+	"compress/gzip"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -177,7 +178,25 @@ func (e *exchange) read(conn net.Conn) error {
 	if limited.N == 0 {
 		return errTooLarge
 	}
+	if err == nil && len(e.body) > 0 && containsAny(e.header.Get("Content-Encoding"), "gzip") {
+		return e.gunzip()
+	}
 	return err
+}
+
+// gunzip keeps a body that is not gzip: a replay with that defect then differs from the first response.
+func (e *exchange) gunzip() error {
+	reader, err := gzip.NewReader(bytes.NewReader(e.body))
+	if err != nil {
+		return nil
+	}
+	body, err := io.ReadAll(io.LimitReader(reader, maxResponseBytes))
+	if len(body) == maxResponseBytes {
+		return errTooLarge
+	} else if err == nil {
+		e.body = body
+	}
+	return nil
 }
 
 func transportError(ctx context.Context, err error) error {

@@ -1,9 +1,10 @@
 package probe
 
 import (
-	"net/http"
 	"slices"
 	"time"
+
+	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
 // copies judges the answers to concurrent copies of one request: one effect, and a replay or 409 for the other copy.
@@ -17,17 +18,12 @@ func (t *trial) copies(c call, what string, spelling bool, answers ...*exchange)
 	}
 	t.once(c, what, answers...)
 	for _, e := range answers {
-		switch wait, ok := e.retryAfter(); {
+		switch {
 		case t.decided():
 		case e.ok() && e.marker() == "" && answers[i].marker() == "" && !t.target.same(answers[i], e):
 			t.fail("%s had one effect, but different successful responses", what)
-		case e.ok() || !spelling:
-		case e.status != http.StatusConflict || e.code() != codeInProgress:
-			t.expect(e, "a duplicate in flight", http.StatusConflict, codeInProgress)
-		case !ok:
-			t.deviates("the 409 for a duplicate in flight lacks Retry-After")
-		case wait > 2*time.Minute:
-			t.deviates("the 409 for a duplicate in flight asks for a wait of over 120 seconds")
+		case !e.ok() && spelling:
+			t.expect(e, "a duplicate in flight", refusal.InProgress())
 		}
 	}
 }

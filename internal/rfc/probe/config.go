@@ -40,7 +40,7 @@ type Config struct {
 	Waits         Waits
 	TLS           *tls.Config // nil trusts the system's roots
 
-	// Restart kills the service and starts it again, for P-17. It may return before the service listens.
+	// Restart kills the service and starts it again, for P-17 and P-20. It may return before the service listens.
 	Restart func(context.Context) error
 	// Progress is called before each test.
 	Progress func(operation, test string, done, total int)
@@ -59,6 +59,8 @@ type Waits struct {
 	RetryAfter time.Duration // the longest wait for a 429 or 503 (2 s)
 	Startup    time.Duration // for the service to listen after Restart (30 s)
 	Grace      time.Duration // after the lease, before a key counts as stuck (5 s)
+	Accepted   time.Duration // for the effect of a request that got 202 (30 s)
+	Earlier    time.Duration // the least age of the key that P-21 repeats (15 s)
 }
 
 // Identity is a credential, sent as the header "Header: Prefix+Secret". Without a secret, nothing is sent.
@@ -90,13 +92,15 @@ type Operation struct {
 	Setup         []Setup
 	ID            string // JSON pointer to the created resource's id; if empty, Location or an id member is used
 	Counter       Counter
-	Mutate        string            // JSON pointer to the value that P-03 changes; if empty, one is chosen
+	Mutate        string            // JSON pointer to a value that stays valid when changed; P-03 starts with it
+	Volatile      []string          // values that may differ between retries: JSON pointers, or ?NAME for the query
 	BusinessError string            // a body that gets a deterministic 4xx, for P-09
 	StallHeader   map[string]string // makes the handler slow, for P-05
 	TTL           time.Duration
 	Lease         time.Duration
 	OpaqueKeys    bool // the service reads no time from a key, so P-13 cannot be decided
-	ExpiredStatus int  // 422 if zero
+	BestEffort    bool // records may be lost, so P-20 does not apply
+	ExpiredStatus int  // zero allows 422 and 410
 }
 
 // Counter counts effects by Get or by Query. The count is read before and after, so it may include earlier effects.

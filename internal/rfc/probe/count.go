@@ -37,7 +37,7 @@ func (t *trial) count(c call) int {
 		return e
 	})
 	document := decode(e.body)
-	value, _ := locate(document, counter.Pointer)
+	value := locate(document, counter.Pointer)
 	items, isArray := value.([]any)
 	n, err := strconv.Atoi(scalar(document, counter.Pointer))
 	switch {
@@ -60,10 +60,23 @@ func (o *Operation) counterRequest() Request {
 	return Request{Method: http.MethodGet, URL: o.Counter.Get, Header: o.Header}
 }
 
-// added returns the effects since the call was prepared. It waits a little for a counter that is below the expected number.
+// added returns the effects since the call was prepared; it is 0 without a counter. It waits for a counter
+// that is below the expected number, and for a further effect that is as late as those of P-00.
 func (t *trial) added(c call, expected int) int {
+	o := c.target
+	if !o.Counter.set() {
+		return 0
+	}
+	if o.lag > 0 && t.waited != t.report.Spent {
+		t.waited = t.report.Spent
+		t.sleep(o.lag*5/4 + t.Waits.Stall)
+	}
+	patience := 3 * t.Waits.Poll
+	if o.accepts {
+		patience = t.Waits.Accepted
+	}
 	n := t.count(c) - c.before
-	for retries := 0; n < expected && retries < 3 && c.target.Counter.set(); retries++ {
+	for ; n < expected && patience > 0 && !t.decided(); patience -= t.Waits.Poll {
 		t.sleep(t.Waits.Poll)
 		n = t.count(c) - c.before
 	}

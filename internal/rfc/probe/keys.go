@@ -3,6 +3,8 @@ package probe
 import (
 	"net/http"
 	"time"
+
+	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
 const maxSkew = time.Minute
@@ -11,6 +13,7 @@ const maxSkew = time.Minute
 func baseline(t *trial) {
 	o := t.target
 	var answers [2]*exchange
+	var lag time.Duration
 	for i := range answers {
 		c := t.prepare()
 		e := t.send(c.request())
@@ -27,8 +30,15 @@ func baseline(t *trial) {
 		case o.ID != "" && e.id(o.ID) == "":
 			t.inconclusive("the response has no id at %s", o.ID)
 		}
+		answered := time.Now()
+		if o.accepts = e.status == http.StatusAccepted; i == 0 {
+			o.earliest = completedCall{c, e, answered}
+		}
+		late := t.count(c) == c.before
 		if n := t.added(c, 1); o.Counter.set() && n != 1 {
 			t.inconclusive("one operation changed the count of effects by %d, not 1; check the counter", n)
+		} else if o.Counter.set() && (late || o.accepts) {
+			lag = max(lag, time.Since(answered))
 		}
 		answers[i], o.vendorEffects = e, max(o.vendorEffects, vendorEffects(t.stub.take()))
 	}
@@ -49,7 +59,7 @@ func baseline(t *trial) {
 		t.inconclusive("two operations with their own keys got the same id; put {{ref}} in the body, or count effects by GET or SQL")
 		return
 	}
-	o.works, t.result.Counted = true, o.counting
+	o.works, o.lag, t.result.Counted = true, lag, o.counting
 	t.pass("two operations with their own keys succeeded")
 }
 
@@ -70,10 +80,10 @@ func (t *trial) refuses(c call, m message, what string) *exchange {
 // missingKey (P-10).
 func missingKey(t *trial) {
 	c := t.prepare()
-	t.expect(t.refuses(c, c.signed(), "a request without a key"), "a request without a key", http.StatusBadRequest, "")
+	t.expect(t.refuses(c, c.signed(), "a request without a key"), "a request without a key", refusal.Malformed())
 	c = t.prepare()
 	c.key = ""
-	t.expect(t.refuses(c, c.request(), "a request with an empty key"), "a request with an empty key", http.StatusBadRequest, "")
+	t.expect(t.refuses(c, c.request(), "a request with an empty key"), "a request with an empty key", refusal.Malformed())
 	t.pass("a missing key and an empty key got 400")
 }
 
@@ -86,11 +96,11 @@ func expiredKey(t *trial) {
 	margin := max(time.Hour, o.TTL/20)
 	c := t.prepareAs(o, t.Identity, t.newKey(time.Now().Add(-o.TTL-margin)))
 	what := "a UUIDv7 key older than the TTL of " + o.TTL.String()
-	t.expect(t.refuses(c, c.request(), what), what, o.ExpiredStatus, codeExpired)
+	t.expect(t.refuses(c, c.request(), what), what, refusal.Expired(o.ExpiredStatus))
 
 	age := max(o.TTL-margin, o.TTL/2)
 	switch e := t.send(t.prepareAs(o, t.Identity, t.newKey(time.Now().Add(-age))).request()); {
-	case e.code() == codeExpired && o.TTL > 2*maxSkew:
+	case e.has(refusal.ExpiredCode) && o.TTL > 2*maxSkew:
 		t.fail("a key aged %s was refused as expired, although the TTL is %s", age, o.TTL)
 	case !e.ok():
 		t.inconclusive("a key inside the TTL got %s", e)

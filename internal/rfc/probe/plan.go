@@ -38,6 +38,9 @@ func (r *runner) plan() Plan {
 					}
 				}
 				step.Requests, step.Body, step.MaxEffects = requests, r.secrets.body(o.Body), t.requests+t.calls*setups
+				if t.perValue > 0 {
+					step.MaxEffects += (o.values - 1) * (t.perValue + setups)
+				}
 			}
 			plan.Budget += 2 * step.MaxEffects
 			plan.Steps = append(plan.Steps, step)
@@ -60,6 +63,7 @@ func (w Waits) withDefaults() Waits {
 		Request: cmp.Or(w.Request, DefaultTimeout), Replay: cmp.Or(w.Replay, 500*ms), Sync: cmp.Or(w.Sync, 30*ms),
 		Stall: cmp.Or(w.Stall, 200*ms), InFlight: cmp.Or(w.InFlight, 2500*ms), Poll: cmp.Or(w.Poll, 100*ms),
 		RetryAfter: cmp.Or(w.RetryAfter, 2*time.Second), Startup: cmp.Or(w.Startup, 30*time.Second), Grace: cmp.Or(w.Grace, 5*time.Second),
+		Accepted: cmp.Or(w.Accepted, 30*time.Second), Earlier: cmp.Or(w.Earlier, 15*time.Second),
 	}
 }
 
@@ -100,11 +104,11 @@ func newRunner(config Config) (*runner, error) {
 	}
 	for _, o := range config.Operations {
 		o.TTL, o.Lease = cmp.Or(o.TTL, DefaultTTL), cmp.Or(o.Lease, DefaultLease)
-		o.ExpiredStatus = cmp.Or(o.ExpiredStatus, http.StatusUnprocessableEntity)
-		if err := r.check(&o); err != nil {
+		t := &target{Operation: o, outcomes: map[string]Result{}}
+		if err := r.check(t); err != nil {
 			return nil, fmt.Errorf("%s: %w", r.secrets.text(cmp.Or(o.Name, "the operation")), err)
 		}
-		r.targets = append(r.targets, &target{Operation: o, outcomes: map[string]Result{}})
+		r.targets = append(r.targets, t)
 	}
 	r.sequence = 0
 	return r, nil
@@ -121,10 +125,15 @@ func (r *runner) newScope(key string) scope {
 }
 
 // check renders every template of the operation and passes every URL through the guard.
-func (r *runner) check(o *Operation) error {
+func (r *runner) check(o *target) error {
 	for _, pointer := range []string{o.ID, o.Mutate, o.Counter.Pointer} {
 		if pointer != "" && pointer[0] != '/' {
 			return fmt.Errorf("%q is not a JSON pointer; start it with /", pointer)
+		}
+	}
+	for _, name := range o.Volatile {
+		if !strings.HasPrefix(name, "/") && !strings.HasPrefix(name, "?") {
+			return fmt.Errorf("the volatile value %q is neither a JSON pointer, such as /sent_at, nor a query parameter, such as ?trace", name)
 		}
 	}
 	switch {
@@ -152,8 +161,9 @@ func (r *runner) check(o *Operation) error {
 			for name := range o.Setup[i].Capture {
 				s.values["fixture."+name] = "1234567890"
 			}
-		} else if i == len(o.Setup) && o.Mutate != "" {
-			if changed, _ := mutate(m.body, o.Mutate, ""); changed == "" {
+		} else if i == len(o.Setup) {
+			changes := o.changes(m)
+			if o.values = len(changes); o.Mutate != "" && (o.values == 0 || changes[0].name != o.Mutate) {
 				return fmt.Errorf("the body has no string, number or boolean to change at %s", o.Mutate)
 			}
 		}

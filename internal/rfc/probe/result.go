@@ -42,6 +42,8 @@ type Result struct {
 	Reason    string   `json:"reason"`
 	Counted   Counting `json:"counted,omitempty"`
 	Rounds    int      `json:"rounds,omitempty"`
+	// Uncounted marks a pass that rests on responses alone, so that it does not prove one effect.
+	Uncounted bool `json:"uncounted,omitempty"`
 	// Spelling marks a failure in which the guarantee held, but a status, code or header differs from the standard.
 	Spelling  bool       `json:"spelling,omitempty"`
 	Exchanges []Exchange `json:"exchanges,omitempty"` // of a failure, and of runs that disagreed

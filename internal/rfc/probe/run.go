@@ -23,6 +23,7 @@ type runner struct {
 // A target is an operation and what earlier tests have shown about it.
 type target struct {
 	Operation
+	values   int // that P-03 changes
 	outcomes map[string]Result
 
 	works         bool // P-00 passed
@@ -30,8 +31,11 @@ type target struct {
 	counting      Counting
 	vendorEffects int           // of one execution
 	skew          time.Duration // the service's clock minus the probe's
-	noReplay      bool          // P-01's duplicate ran again or was refused
-	marks         bool          // a replay had a marker header
+	accepts       bool          // the service answers 202, and does the work later
+	lag           time.Duration // from a response to its effect in the counter
+	earliest      completedCall
+	noReplay      bool // P-01's duplicate ran again or was refused
+	marks         bool // a replay had a marker header
 }
 
 // Run probes the operations. An error means a bad configuration, a refused target or a stub that cannot listen; nothing was sent.
@@ -96,6 +100,10 @@ func (r *runner) judge(ctx context.Context, t test, o *target) Result {
 		return Result{Outcome: outcome, Reason: reason}
 	}
 	first := r.try(ctx, t, o)
+	if first.result.Outcome == Pass && t.counts && !o.Counter.set() {
+		first.result.Uncounted = true
+		first.result.Reason += "; without a counter, an effect behind a stored response would not show"
+	}
 	if first.result.Outcome != Fail {
 		return first.result
 	}

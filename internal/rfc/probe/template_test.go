@@ -38,19 +38,6 @@ func TestSQLValuesAreParameters(t *testing.T) {
 	}
 }
 
-func TestMutate(t *testing.T) {
-	for body, want := range map[string]string{
-		`{"a_id":1,"n":9007199254740993}`: `{"a_id":1,"n":9007199254740994}`,
-		`{"a":"REF","b":["x"]}`:           `{"a":"REF","b":["x1"]}`,
-		"a=1\n":                           "a=11",
-		`[]`:                              "",
-	} {
-		if got, _ := mutate(body, "", "REF"); got != want {
-			t.Errorf("%s: got %s, want %s", body, got, want)
-		}
-	}
-}
-
 func TestCurlPassesBodiesThroughTheShell(t *testing.T) {
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("needs sh")
@@ -75,7 +62,6 @@ func FuzzCapturedValuesKeepTheStructure(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string) {
 		s := scopeWith(value)
 		_, _ = s.render(Request{URL: value, Body: value}) // must not panic
-		mutate(value, "", "ref")
 		m, err := s.render(Request{URL: "http://127.0.0.1:1/a/{{fixture.v}}/b?q={{fixture.v}}", Body: `{"v":"{{fixture.v}}"}`})
 		if err != nil {
 			return

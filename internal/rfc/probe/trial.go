@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
 // A trial is one run of one test. The first verdict stands, and nothing is sent after it,
@@ -22,6 +24,7 @@ type trial struct {
 	spelling  string // the first deviation that leaves the guarantee intact
 	proof     bool   // the failure is a counted double effect, which need not repeat
 	exchanges []*exchange
+	waited    int // the effects that were spent when the trial last waited for accepted work
 	pending   sync.WaitGroup
 }
 
@@ -59,12 +62,17 @@ func (t *trial) pass(format string, args ...any) {
 	t.decide(Pass, format, args...)
 }
 
-// expect notes a refusal that has another status or code than the standard's.
-func (t *trial) expect(e *exchange, what string, status int, code string) {
-	if e.status == status && code != "" && e.code() == "" {
-		t.deviates("%s got %s without the error code %s", what, e, code)
-	} else if e.status != status || code != "" && e.code() != code {
-		t.deviates("%s got %s, not %s", what, e, strings.TrimSpace(fmt.Sprint(status, " ", code)))
+// expect notes a refusal that is not the standard's.
+func (t *trial) expect(e *exchange, what string, want refusal.Answer) {
+	_, waits := e.retryAfter()
+	switch {
+	case !slices.Contains(want.Statuses, e.status):
+		statuses := strings.ReplaceAll(strings.Trim(fmt.Sprint(want.Statuses), "[]"), " ", " or ")
+		t.deviates("%s got %s, not %s", what, e, strings.TrimSpace(statuses+" "+want.Code))
+	case want.Code != "" && !e.has(want.Code):
+		t.deviates("%s got %s without the error code %s", what, e, want.Code)
+	case want.RetryAfter && !waits:
+		t.deviates("the %d for %s lacks Retry-After", e.status, what)
 	}
 }
 
@@ -223,8 +231,10 @@ func (i Identity) sign(m message) message {
 	return m.with(cmp.Or(i.Header, "Authorization") + ": " + i.Prefix + i.Secret)
 }
 
-func (t *trial) newKey(at time.Time) string {
-	key := uuid7(at)
+func (t *trial) newKey(at time.Time) string { return t.record(uuid7(at)) }
+
+// record lists a key in the report, for clean-up.
+func (t *trial) record(key string) string {
 	if !t.decided() {
 		t.report.Keys = append(t.report.Keys, key)
 	}

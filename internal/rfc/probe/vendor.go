@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"time"
@@ -98,10 +97,7 @@ func takeover(t *trial) {
 		return
 	}
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(t.ctx, t.Waits.Startup)
-	defer cancel()
-	if err := t.Restart(ctx); err != nil {
-		t.inconclusive("the restart failed: %s", err)
+	if t.restart(); t.decided() {
 		return
 	}
 	<-done
@@ -112,18 +108,4 @@ func takeover(t *trial) {
 	t.awaitService(c.unsigned)
 	t.recovers(c, start, t.stub.take(), "after a crash behind the vendor's effect")
 	t.pass("after a crash behind the vendor's effect, the retry completed and the vendor acted once")
-}
-
-// awaitService waits until the service accepts a connection.
-func (t *trial) awaitService(m message) {
-	ctx, cancel := context.WithTimeout(t.ctx, t.Waits.Startup)
-	defer cancel()
-	for !t.decided() {
-		if _, err := t.client.connect(ctx, m.url, 0); err == nil {
-			return
-		}
-		if sleep(ctx, t.Waits.Poll); ctx.Err() != nil {
-			t.inconclusive("the service did not listen within %s of the restart", t.Waits.Startup)
-		}
-	}
 }

@@ -1,0 +1,128 @@
+package probe
+
+import (
+	"encoding/json"
+	"math/big"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// A change replaces one value of a request, and keeps all other bytes.
+type change struct {
+	name       string // a JSON pointer into the body, or ?NAME for the query
+	start, end int    // in the query or the body
+	text       string
+}
+
+func (c change) apply(m message) message {
+	if strings.HasPrefix(c.name, "?") {
+		u := *m.url
+		u.RawQuery = u.RawQuery[:c.start] + c.text + u.RawQuery[c.end:]
+		m.url = &u
+	} else {
+		m.body = m.body[:c.start] + c.text + m.body[c.end:]
+	}
+	return m
+}
+
+// changes lists a change of each value that is not volatile, starting with the one that Mutate names.
+func (o *Operation) changes(m message) []change {
+	all := slices.Concat(bodyChanges(m), formChanges(m.url.RawQuery, "?"))
+	all = slices.DeleteFunc(all, func(c change) bool {
+		return slices.ContainsFunc(o.Volatile, func(v string) bool { return c.name == v || strings.HasPrefix(c.name, v+"/") })
+	})
+	if i := slices.IndexFunc(all, func(c change) bool { return c.name == o.Mutate }); i > 0 {
+		all[0], all[i] = all[i], all[0]
+	}
+	return all
+}
+
+func bodyChanges(m message) []change {
+	isForm := func(line string) bool {
+		return strings.HasPrefix(line, "Content-Type:") && containsAny(line, "urlencoded")
+	}
+	text := strings.TrimRight(m.body, "\r\n")
+	switch {
+	case json.Valid([]byte(text)):
+		decoder := json.NewDecoder(strings.NewReader(text))
+		decoder.UseNumber()
+		return jsonChanges(nil, decoder, text, "")
+	case slices.ContainsFunc(m.header, isForm):
+		return formChanges(text, "/")
+	case text != "":
+		return []change{{"its end", len(text), len(text), "1"}}
+	}
+	return nil
+}
+
+// jsonChanges appends the changes of the decoder's next value. The text is valid JSON.
+func jsonChanges(all []change, decoder *json.Decoder, text, pointer string) []change {
+	start := len(text) - len(strings.TrimLeft(text[decoder.InputOffset():], " \t\r\n,:"))
+	token, _ := decoder.Token()
+	var other []byte
+	switch value := token.(type) {
+	case json.Delim:
+		for i := 0; decoder.More(); i++ {
+			name := strconv.Itoa(i)
+			if value == '{' {
+				key, _ := decoder.Token()
+				name = escapeToken(key.(string))
+			}
+			all = jsonChanges(all, decoder, text, pointer+"/"+name)
+		}
+		_, _ = decoder.Token()
+	case json.Number:
+		other = []byte(otherNumber(value))
+	case string:
+		other, _ = json.Marshal(otherText(value))
+	case bool:
+		other = strconv.AppendBool(nil, !value)
+	}
+	if other == nil {
+		return all
+	}
+	return append(all, change{pointer, start, int(decoder.InputOffset()), string(other)})
+}
+
+// formChanges reads a query or a form.
+func formChanges(text, prefix string) (all []change) {
+	end := -1
+	for pair := range strings.SplitSeq(text, "&") {
+		end += len(pair) + 1
+		if name, raw, ok := strings.Cut(pair, "="); ok {
+			name, _ = url.QueryUnescape(name)
+			value, _ := url.QueryUnescape(raw)
+			all = append(all, change{prefix + name, end - len(raw), end, url.QueryEscape(otherText(value))})
+		}
+	}
+	return all
+}
+
+func otherNumber(n json.Number) string {
+	if i, ok := new(big.Int).SetString(n.String(), 10); ok {
+		return i.Add(i, big.NewInt(1)).String()
+	}
+	mantissa := strings.IndexAny(n.String()+"e", "eE")
+	return otherText(n.String()[:mantissa]) + n.String()[mantissa:]
+}
+
+// otherText steps the last digit, or else the last letter, so that an id, a date or an amount keeps its form.
+func otherText(s string) string {
+	if s == "true" || s == "false" {
+		return strconv.FormatBool(s == "false")
+	}
+	i := strings.LastIndexAny(s, "0123456789")
+	if i < 0 {
+		i = strings.LastIndexFunc(s, func(r rune) bool { return r < unicode.MaxASCII && unicode.IsLetter(r) })
+	}
+	switch {
+	case i < 0:
+		return s + "1"
+	case strings.ContainsRune("9zZ", rune(s[i])):
+		return s[:i] + string(s[i]-1) + s[i+1:]
+	}
+	return s[:i] + string(s[i]+1) + s[i+1:]
+}

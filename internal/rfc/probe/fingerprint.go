@@ -1,0 +1,102 @@
+package probe
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/rfc/refusal"
+)
+
+// reused sends a changed request under the key of first, which must be refused. control returns a request
+// like it with a new key. If that is refused too, the change itself is invalid, and reused returns false.
+func (t *trial) reused(first *exchange, changed call, what string, control func() message) (valid bool) {
+	changed.before = t.count(changed)
+	e := t.sendChanged(changed.request())
+	if e.status == http.StatusConflict { // not stored yet
+		t.sleep(t.Waits.Stall)
+		e = t.sendChanged(changed.request())
+	}
+	t.result.Counted = t.target.counting
+	switch {
+	case t.replayOf(first, e, changed):
+		t.fail("false replay: %s got the first request's response, so the client believes in an effect that never happened", what)
+	case e.ok() || t.added(changed, 0) > 0:
+		t.fail("%s was accepted (%s), so one key stands for two requests", what, e)
+	case e.has(refusal.ReusedCode):
+	case !t.sendChanged(control()).ok():
+		return false
+	default:
+		if t.screen(e); !e.refused() {
+			t.inconclusive("%s got %s, which does not show whether it was refused", what, e)
+		}
+	}
+	t.expect(e, what, refusal.Reused())
+	return true
+}
+
+// sendChanged is send for a request whose changed value may be invalid, or a credential.
+func (t *trial) sendChanged(m message) *exchange {
+	e := t.patiently(func() *exchange { return t.attempt(m) })
+	if !e.refused() || e.throttled() {
+		t.screen(e)
+	}
+	return e
+}
+
+// otherValues (P-03).
+func otherValues(t *trial) {
+	o, c := t.target, t.prepare()
+	first := t.execute(c.request())
+	if t.added(c, 1); t.decided() {
+		return
+	}
+	changes := o.changes(c.unsigned)
+	var invalid []string
+	for i, one := range changes {
+		changed, shown, deviation := c, len(t.exchanges), t.spelling
+		changed.unsigned = one.apply(c.unsigned)
+		valid := t.reused(first, changed, "the same key with a request changed at "+one.name, func() message {
+			control := t.prepare()
+			if !t.decided() {
+				others := o.changes(control.unsigned)
+				control.unsigned = others[min(i, len(others)-1)].apply(control.unsigned)
+			}
+			return control.request()
+		})
+		if t.decided() {
+			return
+		} else if !valid {
+			invalid = append(invalid, one.name)
+		}
+		if t.spelling == deviation { // a finding shows only the exchanges that matter
+			t.exchanges = t.exchanges[:shown]
+		}
+	}
+	if len(invalid) == len(changes) || slices.Contains(invalid, o.Mutate) {
+		t.inconclusive("a change at %s is refused with a new key too; give the request a value that stays valid when changed", strings.Join(invalid, ", "))
+	}
+	if again := t.send(c.request()); !t.decided() && (!again.ok() || again.marker() == "" && !o.same(first, again)) {
+		t.fail("after the refused change, the original request got %s instead of its replay", again)
+	}
+	if len(invalid) > 0 {
+		t.pass("the same key got 422 for %d of %d changed values, and the original is still replayed; invalid when changed: %s",
+			len(changes)-len(invalid), len(changes), strings.Join(invalid, ", "))
+	}
+	t.pass("the same key got 422 for each of %d changed values, and the original is still replayed", len(changes))
+}
+
+// otherPath (P-07b).
+func otherPath(t *trial) {
+	x, y := t.prepare(), t.prepare()
+	if !t.decided() && x.unsigned.url.Path == y.unsigned.url.Path {
+		t.inconclusive("two operations have the same path; let the setup create a new resource for each")
+	}
+	first := t.execute(x.request())
+	changed := y
+	changed.key, changed.unsigned.body = x.key, x.unsigned.body
+	if !t.reused(first, changed, "the same key and body on another resource", y.request) {
+		t.inconclusive("a request for the other resource is refused with a new key too")
+	}
+	t.pass("the same key on another resource got 422")
+}
