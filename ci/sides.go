@@ -69,7 +69,10 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 		return nil, err
 	}
 	moves := r.scope.moves()
-	published.Recall(r.formerLayouts)
+	known := published.Subjects()
+	published.Recall(func() []dir.FormerLayout { // a search is slow, so only a new subject pays for it
+		return r.formerLayouts(ctx, len(union(known, current.Subjects())) > len(known))
+	})
 	published.Follow(current, moves)
 	base.Follow(current, moves)
 	current.Continue(published)

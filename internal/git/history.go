@@ -74,6 +74,20 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 	return newestFirst, nil
 }
 
+// KnownRevisions is FirstParentHistory as far as the clone has it. In a shallow clone it follows no rename.
+func KnownRevisions(ctx context.Context, r *Repo, tip, path string) []Revision {
+	revisions, err := r.FirstParentHistory(ctx, tip, path, "")
+	if err != nil {
+		steps, _ := r.log(ctx, tip, path, "")
+		for _, s := range slices.Backward(steps) {
+			if s.status != 'D' {
+				revisions = append(revisions, s.Revision)
+			}
+		}
+	}
+	return revisions
+}
+
 type step struct {
 	Revision
 	parent string // first parent; empty for a root

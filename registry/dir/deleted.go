@@ -4,75 +4,109 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"path"
+	"maps"
 	"slices"
-	"strings"
+	"sync"
 
 	"github.com/evctl/evctl/internal/git"
 )
 
-// Recall names the layouts that the branch had earlier, so that the deleted versions of a subject
-// are found after a move of its folder. former is called once, if a change adds a version.
-func (r *Registry) Recall(former func(context.Context) []Layout) { r.history.former = former }
+// A FormerLayout is a layout that a branch had up to a commit.
+type FormerLayout struct {
+	Layout
+	Last, ReplacedBy string // the commit, and its successor
+}
+
+// Recall names the layouts that the branch had earlier, newest first, so that a subject's deleted
+// versions are found after a move of its folder. former is called at most once, if a change adds a version.
+func (r *Registry) Recall(former func() []FormerLayout) {
+	r.history.dropped = sync.OnceValue(func() (dropped []*droppedPlaces) {
+		next := r.layout
+		for _, then := range former() {
+			layout := then.Layout
+			if d := then.without(next); d.Dir != "" || len(d.Patterns) > 0 {
+				then.Layout = d
+				dropped = append(dropped, &droppedPlaces{FormerLayout: then})
+			}
+			next = layout
+		}
+		return dropped
+	})
+}
+
+// without returns the layout without the places that another has too.
+func (l Layout) without(other Layout) Layout {
+	if other.Dir != "" && other.root() == l.root() {
+		l.Dir = ""
+	}
+	kept := map[[2]string]bool{}
+	for _, p := range other.Patterns {
+		kept[[2]string{p.Path, p.Subject}] = true
+	}
+	l.Patterns, l.Tags = slices.DeleteFunc(slices.Clone(l.Patterns), func(p Pattern) bool { return kept[[2]string{p.Path, p.Subject}] }), ""
+	return l
+}
+
+// droppedPlaces are the places that one commit took out of the layout.
+type droppedPlaces struct {
+	FormerLayout
+	registry *Registry // at the last commit that had them; opened when needed
+}
 
 // deletedFiles returns the deleted files that stood for a version or an alias of a subject,
 // newest first, as far as the clone has them. The subject may belong to another registry.
+// A file at a place that left the layout counts as deleted.
 func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, error) {
 	if r.history == nil || r.history.commit == "" {
 		return nil, nil
 	}
-	ever, err := r.withFormerPlaces(ctx)
-	if err != nil {
-		return nil, err
-	}
+	name := cmp.Or(s.family, s.name)
 	var places []string
 	if s.inPlace() && s.pattern != nil {
 		places = append(places, s.pattern.base())
 	}
-	if ever.layout.Dir != "" {
-		places = append(places, ever.layout.root())
+	removals, err := r.removalsOf(ctx, name, places)
+	if err != nil || r.history.dropped == nil {
+		return removals, err
 	}
-	for _, m := range ever.matchers {
+	for _, d := range r.history.dropped() {
+		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0 }) {
+			continue
+		}
+		if d.registry == nil {
+			if d.registry, err = Published(ctx, r.history.repo, d.Last, d.Layout); err != nil {
+				continue // it was never in force
+			}
+		}
+		then, end := d.registry, &git.Removal{Commit: d.ReplacedBy, Parent: d.Last}
+		if last := then.subjects[s.name]; last != nil {
+			for _, version := range slices.Sorted(maps.Keys(last.files)) {
+				c, _ := then.claim(last.files[version], false)
+				removals = append(removals, removal{end, then, c.file, name, c.name})
+			}
+		}
+		earlier, err := then.removalsOf(ctx, name, then.editedPlaces())
+		if err != nil {
+			return nil, err
+		}
+		removals = append(removals, earlier...)
+	}
+	return removals, nil
+}
+
+// removalsOf searches the places of version files, and some more.
+func (r *Registry) removalsOf(ctx context.Context, subject string, places []string) ([]removal, error) {
+	if r.layout.Dir != "" {
+		places = append(places, r.layout.root())
+	}
+	for _, m := range r.matchers {
 		if !m.inPlace {
 			places = append(places, m.base())
 		}
 	}
-	removals, err := ever.removalsIn(ctx, places, "")
+	removals, err := r.removalsIn(ctx, places, "")
 	if err != nil && !errors.As(err, new(*git.Error)) { // version files need no history
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(removals), func(gone removal) bool { return gone.subject != cmp.Or(s.family, s.name) }), nil
+	return slices.DeleteFunc(slices.Clone(removals), func(gone removal) bool { return gone.subject != subject }), nil
 }
-
-// withFormerPlaces returns the registry with every place at which the branch has had version files.
-func (r *Registry) withFormerPlaces(ctx context.Context) (_ *Registry, err error) {
-	h := r.history
-	if h.former == nil {
-		return cmp.Or(h.ever, r), nil
-	}
-	layout, known := r.layout, map[string]bool{path.Join(r.layout.root(), embeddedFiles): r.layout.Dir != ""}
-	for _, p := range layout.Patterns {
-		known[p.Path] = true
-	}
-	layout.Patterns = slices.Clip(layout.Patterns)
-	for _, then := range h.former(ctx) {
-		if then.Dir != "" {
-			then.Patterns = append(then.Patterns, Pattern{Path: path.Join(then.root(), embeddedFiles)})
-		}
-		for _, p := range then.Patterns {
-			if _, err := compile(p); err == nil && !known[p.Path] && strings.Contains(p.Path, "{version}") {
-				layout.Patterns, known[p.Path] = append(layout.Patterns, p), true
-			}
-		}
-	}
-	if len(layout.Patterns) > len(r.layout.Patterns) {
-		if h.ever, err = Published(ctx, h.repo, h.commit, layout); err != nil {
-			return nil, err
-		}
-	}
-	h.former = nil
-	return cmp.Or(h.ever, r), nil
-}
-
-// embeddedFiles is the embedded layout as a pattern.
-const embeddedFiles = "{subject}/{version}"

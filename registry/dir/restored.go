@@ -69,6 +69,14 @@ func returned(ctx context.Context, published evctl.Source, s *subject) (findings
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	deleted, err := r.deletedFiles(ctx, s)
+	if len(deleted) > 0 && deleted[0].version == "" && deleted[0].in != r && deleted[0].before().files[deleted[0].file] == s.name {
+		gone := deleted[0] // edited in place, where the layout no longer looks for the subject's history
+		f := rules.VersionRemoved.At(evctl.Position{File: s.anyFile()}, "%s returns without the versions that %s had up to commit %.7s, and is not compared with them",
+			s.name, gone.file, gone.Parent)
+		f.Subject, f.Key = s.name, path.Base(gone.file)
+		f.Remedy = fmt.Sprintf("restore the subject as %s, with its entry in evctl.yaml, and move it in a later change%s", gone.file, orAccept)
+		return []evctl.Finding{f}, err
+	}
 	for _, gone := range deleted {
 		version, ok := discover.ParseVersion(gone.version)
 		if !ok || gone.Commit != deleted[0].Commit || s.number(version.String()) != 0 || gone.before().files[gone.file] != s.name {
