@@ -39,3 +39,7 @@ func (p *Program) CarriesKey(f *Func) bool {
 
 // MayWrite reports whether the effect is a call that was not followed, and may write.
 func (e *Effect) MayWrite() bool { return e.Kind == mayWrite }
+
+// Handle returns where the receiver of a site comes from: what q.WithTx(tx)
+// returned is tx.
+func (p *Program) Handle(s *Site) effects.Value { return p.handle(s, s.Recv) }
