@@ -220,7 +220,7 @@ func (r *run) formerRegistry() config.Registry {
 // namesakes returns the other subjects whose events carry the ids of a subject's remote name. Under the
 // base branch's policy, a published subject has its published name.
 func (r *run) namesakes(s *sides) func(subject string) []string {
-	if c := r.config.Registry; s.git == nil || c.URL == "" && c.Glue == (config.Glue{}) {
+	if s.git == nil || !r.config.Registry.Remote() {
 		return func(string) []string { return nil }
 	}
 	names := r.remoteNames(s)

@@ -13,7 +13,7 @@ import (
 
 // A FormerLayout is a layout that a branch had up to a commit.
 type FormerLayout struct {
-	Layout
+	Layout           Layout
 	Last, ReplacedBy string // the commit, and its successor
 }
 
@@ -23,12 +23,10 @@ func (r *Registry) Recall(former func() []FormerLayout) {
 	r.history.dropped = sync.OnceValue(func() (dropped []*droppedPlaces) {
 		next := r.layout
 		for _, then := range former() {
-			layout := then.Layout
-			if d := then.without(next); d.Dir != "" || len(d.Patterns) > 0 {
-				then.Layout = d
-				dropped = append(dropped, &droppedPlaces{FormerLayout: then})
+			if d := then.Layout.without(next); d.Dir != "" || len(d.Patterns) > 0 {
+				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}})
 			}
-			next = layout
+			next = then.Layout
 		}
 		return dropped
 	})
@@ -49,8 +47,9 @@ func (l Layout) without(other Layout) Layout {
 
 // droppedPlaces are the places that one commit took out of the layout.
 type droppedPlaces struct {
-	FormerLayout
-	registry *Registry // at the last commit that had them; opened when needed
+	Layout
+	end      git.Removal // that commit
+	registry *Registry   // at the last commit that had them; opened when needed
 }
 
 // deletedFiles returns the deleted files that stood for a version or an alias of a subject,
@@ -74,15 +73,15 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 			continue
 		}
 		if d.registry == nil {
-			if d.registry, err = Published(ctx, r.history.repo, d.Last, d.Layout); err != nil {
+			if d.registry, err = Published(ctx, r.history.repo, d.end.Parent, d.Layout); err != nil {
 				continue // it was never in force
 			}
 		}
-		then, end := d.registry, &git.Removal{Commit: d.ReplacedBy, Parent: d.Last}
+		then := d.registry
 		if last := then.subjects[s.name]; last != nil {
 			for _, version := range slices.Sorted(maps.Keys(last.files)) {
 				c, _ := then.claim(last.files[version], false)
-				removals = append(removals, removal{end, then, c.file, name, c.name})
+				removals = append(removals, removal{&d.end, then, c.file, name, c.name})
 			}
 		}
 		earlier, err := then.removalsOf(ctx, name, then.editedPlaces())

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A change replaces one value of a request, and keeps all other bytes.
@@ -69,7 +71,7 @@ func jsonChanges(all []change, decoder *json.Decoder, text, pointer string) []ch
 			name := strconv.Itoa(i)
 			if value == '{' {
 				key, _ := decoder.Token()
-				name = escapeToken(key.(string))
+				name = jsondoc.EscapePointer(key.(string))
 			}
 			all = jsonChanges(all, decoder, text, pointer+"/"+name)
 		}

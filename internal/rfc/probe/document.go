@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // decode returns nil for text that is not JSON. Numbers keep their digits.
@@ -39,8 +41,6 @@ func locate(value any, pointer string) any {
 	return value
 }
 
-func escapeToken(name string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(name) }
-
 // scalar returns the string or number at a pointer, or "".
 func scalar(document any, pointer string) string {
 	switch value := locate(document, pointer).(type) {
@@ -58,7 +58,7 @@ func leaves(value any, pointer string) (pointers []string) {
 	case nil:
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
-			pointers = append(pointers, leaves(value[name], pointer+"/"+escapeToken(name))...)
+			pointers = append(pointers, leaves(value[name], pointer+"/"+jsondoc.EscapePointer(name))...)
 		}
 	case []any:
 		for i, item := range value {
