@@ -196,14 +196,26 @@ func (w *walker) publishingMethod(f *types.Func, holder types.Type) {
 	}
 }
 
-// uncatalogued adds a site for a library call that publishes by its name.
+// uncatalogued adds a site for a library call that publishes or writes by its name.
 func (w *walker) uncatalogued(f *types.Func, call *ast.CallExpr) {
 	name := f.Origin().FullName()
 	owner := strings.TrimSuffix(name[strings.LastIndexByte(name, '/')+1:], f.Name())
 	local := slices.ContainsFunc([]string{"go.opentelemetry.io/", "github.com/prometheus/"}, func(prefix string) bool {
 		return strings.HasPrefix(pkgPath(f), prefix) // telemetry is no event
 	})
-	if !isStandard(pkgPath(f)) && !local && valueflow.Publishes(owner, f.Name()) {
-		w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{note.Library: name}})
+	key := ""
+	switch {
+	case local || isStandard(pkgPath(f)):
+		return
+	case valueflow.Publishes(owner, f.Name()):
+		key = note.Library
+	case valueflow.Stores(strings.TrimSuffix(name, f.Name()), f.Name()):
+		if _, described := w.Catalog.Module(pkgPath(f)); described {
+			return // its writes are in the catalogue
+		}
+		key = note.MayStore
+	default:
+		return
 	}
+	w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{key: name}})
 }

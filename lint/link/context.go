@@ -110,7 +110,7 @@ func (p *Program) countUnresolved() {
 			case s.unfollowed() != "":
 				s.markUnfollowed(s.unfollowed())
 				p.UnresolvedPublishes++
-			case isWriteName(name) && isStoreName(holder):
+			case isWriteName(name) && isStoreName(holder) || s.Notes[note.MayStore] != "":
 				p.UnresolvedWrites++
 			}
 		}

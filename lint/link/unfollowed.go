@@ -34,6 +34,8 @@ func (p *Program) fromUnfollowed(s *Site, add func(*Effect)) {
 		may(sinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
 	case s.unfollowed() != "":
 		may(s.unfollowed(), lost, mayPublish)
+	case s.Notes[note.MayStore] != "":
+		may(sinkName(s.Notes[note.MayStore]), "its library is not in the catalogue", mayWrite)
 	case isWriteName(name) && (open || isStoreName(holder)):
 		may(sinkName(holder+"."+name), lost, mayWrite)
 	case open && strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0:

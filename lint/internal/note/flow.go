@@ -16,6 +16,7 @@ const (
 	Sends      = "sends"      // the slots of the channel that the site sends on, one per line
 	Receives   = "receives"   // the slots of the channel whose value the site binds, one per line
 	Library    = "library"    // the uncatalogued library function that the site calls
+	MayStore   = "may-store"  // the same, if its name says that it writes to a database
 	Unread     = "unread"     // the function that the site calls, of a dependency that is too large
 	Unfollowed = "unfollowed" // the name of a callee that may publish and was not resolved
 )

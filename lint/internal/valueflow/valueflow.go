@@ -7,6 +7,7 @@
 package valueflow
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -39,6 +40,20 @@ func Publishes(owner, name string) bool {
 		return true
 	}
 	return startsWith(name, "Send", "Push", "Put", "Post", "Submit", "Fire") && IsMessaging(owner+" "+name)
+}
+
+// Stores reports whether a library function's name says that it changes data, and its
+// owner, the import path and type, is named for a database.
+func Stores(owner, name string) bool {
+	if !startsWith(name, "Insert", "Upsert", "Create", "Update", "Replace", "Delete", "Remove", "Save", "Put", "Set", "Exec", "Execute", "Mutate", "Commit") {
+		return false
+	}
+	words := strings.FieldsFunc(strings.ToLower(owner), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return slices.ContainsFunc(words, func(word string) bool {
+		return strings.HasSuffix(word, "db") || strings.Contains(word, "sql") || strings.Contains(word, "cql") || strings.Contains(word, "mongo") ||
+			slices.Contains([]string{"orm", "database", "datastore", "store", "collection", "tx", "txn", "transaction",
+				"aerospike", "bigtable", "couchbase", "etcd", "neo4j", "postgrest"}, word)
+	})
 }
 
 // Queues reports whether a function's name alone says that it hands a message on.
