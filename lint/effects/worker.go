@@ -30,7 +30,7 @@ func (w *walker) markWorker(s ast.Stmt, first int) {
 func (w *walker) isWorkerLoop(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ForStmt:
-		return (s.Cond == nil || w.asksContext(s.Cond)) && !w.finishes(s.Body, true)
+		return (s.Cond == nil || w.asksContext(s.Cond) || w.asksFlag(s.Cond)) && !w.finishes(s.Body, true)
 	case *ast.RangeStmt:
 		t := w.info().TypeOf(s.X)
 		if t == nil {
@@ -98,6 +98,24 @@ func (w *walker) asksContext(cond ast.Expr) bool {
 	}
 	f, ok := w.callee(call).(*types.Func)
 	return ok && f.FullName() == "(context.Context).Err"
+}
+
+// asksFlag reports whether a condition is an atomic flag in a field, which another goroutine sets.
+func (w *walker) asksFlag(cond ast.Expr) bool {
+	if not, ok := cond.(*ast.UnaryExpr); ok {
+		cond = not.X
+	}
+	call, ok := cond.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	f, _ := w.callee(call).(*types.Func)
+	method, ok := call.Fun.(*ast.SelectorExpr)
+	if f == nil || !ok {
+		return false
+	}
+	_, field := method.X.(*ast.SelectorExpr)
+	return field && f.FullName() == "(*sync/atomic.Bool).Load"
 }
 
 // isShutdown reports whether a case of a select receives a signal that is no
