@@ -244,7 +244,7 @@ func (f *Func) does(kind catalog.Effect) bool {
 // isGuard reports whether a table is named for remembering what was dealt with, or how much.
 func isGuard(table string) bool {
 	return isNamed(table, "inbox", "idempotency", "idempotent", "dedup", "dedupe", "deduplication", "processedmessage", "processedevent",
-		"ratelimit", "ratelimiter", "throttle", "quota")
+		"ratelimit", "ratelimiter", "throttle", "quota", "counter")
 }
 
 // isNamed reports whether a table's name has one of the terms as whole words, or its plural.

@@ -155,7 +155,7 @@ func (p *Program) add(pkg *effects.Package) {
 		p.types[t.Name] = t
 	}
 	for _, i := range pkg.Interfaces {
-		if i.Name[:max(strings.LastIndexByte(i.Name, '.'), 0)] == pkg.Path {
+		if i.Name[:max(strings.LastIndexByte(i.Name, '.'), 0)] == pkg.Path && !pkg.Dependency {
 			p.ownInterfaces[i.Name] = true
 		}
 		if p.interfaces[i.Name] == nil || len(i.Directives) > 0 {

@@ -39,9 +39,12 @@ func (l *label) missed() bool {
 	return l.Verdict == "must-report" && !slices.ContainsFunc(l.found, func(f finding) bool { return f.shown() && l.asksFor(f) })
 }
 
-// undecided ignores the severity: the finding is a warning only in a changed file.
+// undecided ignores the severity: the finding is a warning only in a changed file. A run
+// with the default settings also reports an error of low confidence as undecided.
 func (l *label) undecided() bool {
-	return slices.ContainsFunc(l.found, func(f finding) bool { return f.Rule == "lint/undecided" })
+	return slices.ContainsFunc(l.found, func(f finding) bool {
+		return f.Rule == "lint/undecided" || f.Confidence == "low" && f.Severity == "error"
+	})
 }
 
 // wrong returns the findings on a function that must not be reported, without
