@@ -36,7 +36,7 @@ type Tracer struct {
 // NewTracer indexes a program.
 func NewTracer(p *link.Program) *Tracer {
 	t := &Tracer{funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}}
-	for _, f := range p.Funcs {
+	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		key, _, _ := strings.Cut(f.Key, "$")
 		t.funcs[key] = append(t.funcs[key], f)
 	}
