@@ -103,6 +103,9 @@ func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 		return Result{}, err
 	}
 	r := k.result()
+	for _, u := range k.units { // the result keeps the import graph alone
+		u.types, u.sources = nil, nil
+	}
 	if u := k.byPath[note.LibraryPackage]; u != nil {
 		r.LibraryDir = u.Dir
 	}
