@@ -33,6 +33,7 @@ type judged struct {
 	// introduced holds the fingerprints that the change causes although their version
 	// numbers may be those of an older finding: see markIntroduced.
 	introduced []string
+	notes      []string
 	remote     []*evctl.Schema // the remote registry's versions
 	known      []*evctl.Schema // git's, and the new ones that the remote registry has
 	fresh      bool            // the change brings a version
@@ -80,21 +81,23 @@ func (r *run) judge(ctx context.Context, s *sides) ([]judged, error) {
 				err = r.judgeSubject(ctx, s, s.former, subject, readers, &before)
 				j.findings = append(j.findings, before.findings...)
 			}
-			var notes []string
 			for _, other := range others { // a version of one is a version of all in the registry
 				theirs := judged{subject: subject}
 				if err = cmp.Or(err, r.judgeSubject(ctx, s, s.remote, other, readers, &theirs)); j.join(theirs) {
-					notes = append(notes, fmt.Sprintf("%s is also checked under the settings of %s, which has the same name in the registry", subject, other))
+					j.notes = append(j.notes, fmt.Sprintf("%s is also checked under the settings of %s, which has the same name in the registry", subject, other))
 				}
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			out, r.notes = append(out, j), append(r.notes, notes...)
+			out = append(out, j)
 			return err
 		})
 	}
 	err = group.Wait()
 	slices.SortFunc(out, func(a, b judged) int { return strings.Compare(a.subject, b.subject) })
+	for _, j := range out {
+		r.notes = append(r.notes, j.notes...)
+	}
 	return out, err
 }
 
@@ -108,7 +111,7 @@ func (j *judged) join(other judged) (more bool) {
 			j.findings[at], more = f, true
 		}
 	}
-	j.introduced = append(j.introduced, other.introduced...)
+	j.introduced, j.gaps = append(j.introduced, other.introduced...), append(j.gaps, other.gaps...)
 	return more
 }
 
