@@ -70,7 +70,7 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	}
 	moves := r.scope.moves()
 	known := published.Subjects()
-	published.Recall(func() []dir.FormerLayout { // a search is slow, so only a new subject pays for it
+	published.Recall(func() ([]dir.FormerLayout, error) { // a search is slow, so only a new subject pays for it
 		return r.formerLayouts(ctx, len(union(known, current.Subjects())) > len(known))
 	})
 	published.Follow(current, moves)

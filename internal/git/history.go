@@ -3,6 +3,7 @@ package git
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -75,17 +76,18 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 }
 
 // KnownRevisions is FirstParentHistory as far as the clone has it. In a shallow clone it follows no rename.
-func KnownRevisions(ctx context.Context, r *Repo, tip, path string) []Revision {
+func KnownRevisions(ctx context.Context, r *Repo, tip, path string) ([]Revision, error) {
 	revisions, err := r.FirstParentHistory(ctx, tip, path, "")
-	if err != nil {
-		steps, _ := r.log(ctx, tip, path, "")
-		for _, s := range slices.Backward(steps) {
-			if s.status != 'D' {
-				revisions = append(revisions, s.Revision)
-			}
+	if !errors.As(err, new(*Error)) {
+		return revisions, err
+	}
+	steps, err := r.log(ctx, tip, path, "")
+	for _, s := range slices.Backward(steps) {
+		if s.status != 'D' {
+			revisions = append(revisions, s.Revision)
 		}
 	}
-	return revisions
+	return revisions, err
 }
 
 type step struct {

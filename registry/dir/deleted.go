@@ -19,16 +19,20 @@ type FormerLayout struct {
 
 // Recall names the layouts that the branch had earlier, newest first, so that a subject's deleted
 // versions are found after a move of its folder. former is called at most once, if a change adds a version.
-func (r *Registry) Recall(former func() []FormerLayout) {
-	r.history.dropped = sync.OnceValue(func() (dropped []*droppedPlaces) {
+func (r *Registry) Recall(former func() ([]FormerLayout, error)) {
+	r.history.dropped = sync.OnceValues(func() (dropped []*droppedPlaces, _ error) {
+		layouts, err := former()
 		next := r.layout
-		for _, then := range former() {
+		for _, then := range layouts {
+			if (&Registry{layout: then.Layout}).compileLayout() != nil {
+				continue // it was never in force
+			}
 			if d := then.Layout.without(next); d.Dir != "" || len(d.Patterns) > 0 {
 				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}})
 			}
 			next = then.Layout
 		}
-		return dropped
+		return dropped, err
 	})
 }
 
@@ -42,6 +46,7 @@ func (l Layout) without(other Layout) Layout {
 		kept[[2]string{p.Path, p.Subject}] = true
 	}
 	l.Patterns, l.Tags = slices.DeleteFunc(slices.Clone(l.Patterns), func(p Pattern) bool { return kept[[2]string{p.Path, p.Subject}] }), ""
+	l.ignoresLock = true
 	return l
 }
 
@@ -68,13 +73,17 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 	if err != nil || r.history.dropped == nil {
 		return removals, err
 	}
-	for _, d := range r.history.dropped() {
+	dropped, err := r.history.dropped()
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range dropped {
 		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0 }) {
 			continue
 		}
 		if d.registry == nil {
 			if d.registry, err = Published(ctx, r.history.repo, d.end.Parent, d.Layout); err != nil {
-				continue // it was never in force
+				return nil, err
 			}
 		}
 		then := d.registry

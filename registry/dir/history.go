@@ -21,7 +21,7 @@ type history struct {
 	removals  map[[2]string][]removal // by place and since: see removalsIn
 	positions map[string]int          // of the commits; made when needed
 
-	dropped func() []*droppedPlaces // see Recall; may be nil
+	dropped func() ([]*droppedPlaces, error) // see Recall; may be nil
 
 	releases *git.Releases       // with Layout.Tags; nil if they are not known
 	unknown  error               // why not

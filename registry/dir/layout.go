@@ -29,6 +29,8 @@ type Layout struct {
 	Settings string
 	// Tags is a glob of git tags. If it is set, only the commits that they name are published.
 	Tags string
+
+	ignoresLock bool // of a former layout, whose files count and whose numbers do not
 }
 
 // A Pattern says which files stand for which subjects. Path is a glob in which
