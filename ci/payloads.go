@@ -2,10 +2,13 @@ package ci
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/payloads"
 	"github.com/evctl/evctl/internal/app/services"
@@ -13,25 +16,13 @@ import (
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // checkPayloads compares the Go types of the analysed code with the schemas and contracts
-// of a side. It keeps the findings about the packages that the change affects, and adds to those
+// of its project. It keeps the findings about the packages that the change affects, and adds to those
 // the packages with a payload of a changed or an unknown event type.
 func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
-	if len(a.facts.Payloads) == 0 {
-		return nil
-	}
-	registry, err := r.numbered(ctx, s)
-	if err != nil {
-		return err
-	}
-	owners, err := r.contractsByCode(s)
-	if err != nil {
-		return err
-	}
-	checker, ignores := payloads.New(registry, r.config.Semantics.Evctl()), link.Program{Directives: a.directives}
+	projectOf, ignores := r.projects(ctx, s), link.Program{Directives: a.directives}
 	affected := func(at evctl.Position) bool {
 		return a.changed == nil || slices.Contains(a.affected, path.Dir(at.File))
 	}
@@ -47,8 +38,15 @@ func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 		}
 	}
 	for _, p := range a.facts.Payloads {
-		result := checker.Check(ctx, p)
-		result.CheckReads(owners(p.Position.File))
+		var result payloads.Result
+		if project, err := projectOf(p.Position.File); errors.Is(err, errNestedConfig) {
+			result = payloads.Unchecked(p, err.Error(), "run evctl config verify in that folder")
+		} else if err != nil {
+			return err
+		} else {
+			result = project.checker.Check(ctx, p)
+			result.CheckReads(project.owners(p.Position.File))
+		}
 		reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
 		for _, f := range result.Findings {
 			key := fact{f.ID(), f.Position}
@@ -69,39 +67,15 @@ func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 	return nil
 }
 
-// numbered returns the schemas of a side, with the versions that files edited in place have in git.
-func (r *run) numbered(ctx context.Context, s *sides) (*dir.Registry, error) {
-	if s.git != nil {
-		return s.current, nil
-	}
-	files, layout := r.scope.unignored, layoutOf(r.config)
-	if s.old {
-		files, layout = s.files, r.publishedLayout()
-	}
-	registry, err := dir.Open(files, layout)
-	if err != nil {
-		return nil, &UsageError{err, "evctl config verify"}
-	}
-	if r.scope.repo == nil || !slices.ContainsFunc(registry.Subjects(), registry.InPlace) {
-		return registry, nil
-	}
-	published, err := dir.Published(ctx, r.scope.repo, r.scope.tip, r.publishedLayout())
-	if err == nil {
-		published.Follow(registry, r.scope.moves())
-		registry.Continue(published)
-	}
-	return registry, err
-}
-
 // contractsByCode returns a function that finds the contracts which may describe a Go file: those of
 // the nearest folder above it, or else those of its module that stand apart from all code.
-func (r *run) contractsByCode(s *sides) (func(file string) []*service.Contract, error) {
-	names, err := services.Files(r.config, s.files)
+func contractsByCode(cfg *config.Config, files fs.FS) (func(file string) []*service.Contract, error) {
+	names, err := services.Files(cfg, files)
 	byFolder := map[string][]*service.Contract{}
 	var apart []*service.Contract
 	for _, name := range names {
-		if c, err := service.Parse(name, discover.Read(s.files, name)); err == nil { // contract/invalid reports the others
-			if byFolder[path.Dir(name)] = append(byFolder[path.Dir(name)], c); !hasCode(s.files, path.Dir(name)) {
+		if c, err := service.Parse(name, discover.Read(files, name)); err == nil { // contract/invalid reports the others
+			if byFolder[path.Dir(name)] = append(byFolder[path.Dir(name)], c); !hasCode(files, path.Dir(name)) {
 				apart = append(apart, c)
 			}
 		}
@@ -110,7 +84,7 @@ func (r *run) contractsByCode(s *sides) (func(file string) []*service.Contract, 
 		if folder := nearest(file, func(folder string) bool { return byFolder[folder] != nil }); byFolder[folder] != nil {
 			return byFolder[folder]
 		}
-		isModule := func(folder string) bool { return exists(s.files, path.Join(folder, "go.mod")) }
+		isModule := func(folder string) bool { return exists(files, path.Join(folder, "go.mod")) }
 		return slices.DeleteFunc(slices.Clone(apart), func(c *service.Contract) bool { return nearest(c.File, isModule) != nearest(file, isModule) })
 	}, err
 }

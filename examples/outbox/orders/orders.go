@@ -58,11 +58,16 @@ func Follow(ctx context.Context, v *envelope.Validator, folder string, failed fu
 
 // paid is the payload of order.paid, version 2.
 type paid struct {
-	OrderID     string          `json:"order_id"`
-	CustomerID  string          `json:"customer_id"`
-	AmountMinor int64           `json:"amount_minor"`
-	Currency    string          `json:"currency"`
-	Items       json.RawMessage `json:"items"`
+	OrderID     string `json:"order_id"`
+	CustomerID  string `json:"customer_id"`
+	AmountMinor int64  `json:"amount_minor"`
+	Currency    string `json:"currency"`
+	Items       []item `json:"items"`
+}
+
+type item struct {
+	SKU string `json:"sku"`
+	Qty int64  `json:"qty"`
 }
 
 // pay locks the row first: a second change of the same order waits here, so that
@@ -79,8 +84,12 @@ func (o *Orders) Pay(ctx context.Context, order, correlation string) error {
 	defer tx.Rollback() // does nothing after Commit
 	var version int64
 	var p paid
+	var items []byte
 	row := tx.QueryRowContext(ctx, pay, order)
-	if err := row.Scan(&version, &p.OrderID, &p.CustomerID, &p.AmountMinor, &p.Currency, &p.Items); err != nil {
+	if err := row.Scan(&version, &p.OrderID, &p.CustomerID, &p.AmountMinor, &p.Currency, &items); err != nil {
+		return fmt.Errorf("pay order %s: %w", order, err)
+	}
+	if err := json.Unmarshal(items, &p.Items); err != nil {
 		return fmt.Errorf("pay order %s: %w", order, err)
 	}
 	e, err := o.event(order, version, correlation, p)

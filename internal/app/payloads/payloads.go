@@ -39,13 +39,19 @@ type Result struct {
 	payload codefacts.Payload
 }
 
+// Unchecked returns the result for a payload that cannot be compared.
+func Unchecked(p codefacts.Payload, reason, remedy string) Result {
+	r := Result{payload: p}
+	r.undecided(place{}, reason, remedy)
+	return r
+}
+
 // Check compares a producer's type with the version that its event names, and a consumer's with all versions.
 func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
-	r := Result{payload: p}
 	if p.Unknown != "" {
-		r.undecided(place{}, p.Unknown, "name the event on the Go type: "+directive(p))
-		return r
+		return Unchecked(p, p.Unknown, "name the event on the Go type: "+directive(p))
 	}
+	r := Result{payload: p}
 	var views []view
 	for _, event := range p.Events {
 		views = append(views, c.versions(ctx, &r, event)...)
