@@ -8,6 +8,7 @@
 package lint_test
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,30 +24,24 @@ func TestCorpusLint(t *testing.T) {
 	}
 	labels := readLabels(t, checkouts)
 	bin := evctltest.Path(t)
-	modules := map[string][]*label{}
-	var order []string
+	runs := map[string][]*label{}
 	for _, l := range labels {
-		at := filepath.Join(l.folder(), l.module)
-		if modules[at] == nil {
-			order = append(order, at)
-		}
-		modules[at] = append(modules[at], l)
+		at := filepath.Join(l.folder(), l.workDir())
+		runs[at] = append(runs[at], l)
 	}
-	slices.Sort(order)
-	for _, at := range order {
-		group := modules[at]
-		root, module := filepath.Join(checkouts, group[0].folder()), group[0].module
-		r, err := lint(bin, root, module, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)})
+	for _, at := range slices.Sorted(maps.Keys(runs)) {
+		dir := filepath.Join(checkouts, at)
+		r, err := lint(bin, dir, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)})
 		if err != nil {
 			t.Errorf("%s: %v", at, err)
 			continue
 		}
 		t.Logf("%-90s %s %v %s", at, r.cost, r.Counts, r.Note)
-		for _, l := range group {
+		for _, l := range runs[at] {
 			l.found = l.about(r.Findings)
 		}
-		if os.Getenv("EVCTL_LINT_PEERS") != "" {
-			comparePeers(t, bin, filepath.Join(root, module), r)
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil && os.Getenv("EVCTL_LINT_PEERS") != "" {
+			comparePeers(t, bin, dir, r)
 		}
 	}
 	t.Log("\n" + reportTable(labels) + reportMisses(labels))

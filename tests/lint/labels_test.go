@@ -80,6 +80,15 @@ func (l *label) folder() string {
 	return strings.ReplaceAll(strings.TrimPrefix(l.Repo, "github.com/"), "/", "+")
 }
 
+// workDir returns the folder of the checkout to run lint in. A run at the root covers
+// every module except those below a folder such as _examples.
+func (l *label) workDir() string {
+	if strings.Contains("/"+filepath.ToSlash(l.module), "/_") {
+		return l.module
+	}
+	return "."
+}
+
 // locate finds the label's function and module in a checkout.
 func (l *label) locate(root string) bool {
 	fset := token.NewFileSet()

@@ -57,11 +57,11 @@ func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 // while that file does not type-check.
 func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 	env := []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}
-	if _, err := lint(bin, module, ".", env); err != nil {
+	if _, err := lint(bin, module, env); err != nil {
 		t.Error(err)
 		return
 	}
-	if r, err := lint(bin, module, ".", env); err == nil {
+	if r, err := lint(bin, module, env); err == nil {
 		compare("evctl lint, warm", r.cost)
 	}
 	file := firstGoFile(module)
@@ -75,7 +75,7 @@ func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 		t.Error(err)
 		return
 	}
-	if r, err := lint(bin, module, ".", env); err == nil {
+	if r, err := lint(bin, module, env); err == nil {
 		compare("evctl lint, one touched", r.cost)
 	}
 	if err := os.WriteFile(file, append(text, "\nvar _ int = `broken`\n"...), 0o644); err != nil {
@@ -86,7 +86,7 @@ func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 		if c, _, _, err := run(module, nil, "go", "vet", "./..."); err == nil && warm {
 			compare("go vet, warm, broken", c)
 		}
-		if r, err := lint(bin, module, ".", env); err == nil && warm {
+		if r, err := lint(bin, module, env); err == nil && warm {
 			compare("evctl lint, warm, broken", r.cost)
 		}
 	}

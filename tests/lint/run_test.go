@@ -32,7 +32,7 @@ func (f finding) String() string {
 	return fmt.Sprintf("%s:%d %s (%s, %s) %s", f.Location.File, f.Location.Line, f.Rule, f.Severity, f.Confidence, f.Message)
 }
 
-// A lintRun is one run of evctl lint on a module.
+// A lintRun is one run of evctl lint.
 type lintRun struct {
 	cost
 	Findings []finding
@@ -79,10 +79,8 @@ func run(dir string, env []string, name string, args ...string) (cost, []byte, [
 	return c, stdout.Bytes(), stderr.Bytes(), nil
 }
 
-// lint runs evctl lint on a module of a checkout; the findings' files are then
-// relative to the checkout.
-func lint(bin, root, module string, env []string) (lintRun, error) {
-	dir := filepath.Join(root, module)
+// lint runs evctl lint in a folder. The findings' files are relative to the root of the repository.
+func lint(bin, dir string, env []string) (lintRun, error) {
 	c, stdout, stderr, err := run(dir, env, bin, "lint", "--format", "json", "--fail-on", "never", "--min-confidence", "low", "./...")
 	if err != nil {
 		return lintRun{}, err
@@ -104,9 +102,6 @@ func lint(bin, root, module string, env []string) (lintRun, error) {
 		}
 	}
 	for _, f := range report.Findings {
-		if _, err := os.Stat(filepath.Join(dir, f.Location.File)); err == nil {
-			f.Location.File = filepath.ToSlash(filepath.Join(module, f.Location.File))
-		}
 		if strings.HasPrefix(f.Rule, "lint/") {
 			r.Findings = append(r.Findings, f)
 		}
