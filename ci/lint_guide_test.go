@@ -39,7 +39,9 @@ func InTx(ctx context.Context, db *sql.DB, f func(*sql.Tx) error) error { return
 import ("context"; "database/sql"; "example.com/platform/bus"; "example.com/platform/db")
 func Method(d *sql.DB, c *bus.Client) { d.Exec("DELETE FROM orders"); c.Emit("orders", nil) }
 func Function(d *sql.DB) { d.Exec("DELETE FROM orders"); bus.Emit(nil) }
-func Inside(ctx context.Context, d *sql.DB) error { return db.InTx(ctx, d, func(*sql.Tx) error { return bus.Emit(nil) }) }
+func Inside(ctx context.Context, d *sql.DB) error {
+	return db.InTx(ctx, d, func(tx *sql.Tx) error { tx.Exec("DELETE FROM orders"); return bus.Emit(nil) })
+}
 func Correct(ctx context.Context, d *sql.DB, o bus.Outbox) error {
 	return db.InTx(ctx, d, func(tx *sql.Tx) error { tx.Exec("DELETE FROM orders"); return o.Add(ctx, tx, nil) })
 }
