@@ -185,14 +185,18 @@ func (w *walker) index(e *ast.IndexExpr) Value {
 	return Value{Kind: Local, Text: w.place(e), Parts: []Value{base.plain()}}
 }
 
-// publishingMethod declares a catalogued library method that publishes and is
-// used as a value, such as nc.Publish, so that a call of the value resolves.
-func (w *walker) publishingMethod(f *types.Func, holder types.Type) {
+// libraryValue declares a catalogued function that sends something and is used as a value,
+// such as nc.Publish or refund.New, so that a call of the value resolves.
+func (w *walker) libraryValue(f *types.Func, holder types.Type, at *ast.Ident) {
 	if w.Own(pkgPath(f)) {
 		return
 	}
-	if e, ok := w.sinks.lookup(w.summarizer, f, holder); ok && e.Has(catalog.Publish) {
-		w.libraryFunc(f, e)
+	e, ok := w.sinks.lookup(w.summarizer, f, holder)
+	if !ok || !slices.ContainsFunc([]catalog.Effect{catalog.Publish, catalog.Mutate, catalog.Send}, e.Has) {
+		return
+	}
+	if key := w.libraryFunc(f, e); e.Notes[note.Payment] != "" {
+		w.site(Site{Pos: w.position(at.Pos()), Notes: map[string]string{note.PaymentValue: key}})
 	}
 }
 

@@ -53,6 +53,7 @@ func (w *walker) ident(id *ast.Ident) Value {
 	obj := w.object(id)
 	switch obj := obj.(type) {
 	case *types.Func:
+		w.libraryValue(obj.Origin(), nil, id)
 		return Value{Kind: FuncRef, Text: obj.Origin().FullName()}
 	case *types.Var:
 		if v, ok := w.env[obj]; ok {
@@ -293,7 +294,7 @@ func (w *walker) selector(e *ast.SelectorExpr) Value {
 			return Value{Kind: FuncRef, Text: signature(sel.Obj().(*types.Func)), Iface: &r}
 		}
 		if sel.Kind() == types.MethodVal {
-			w.publishingMethod(f, holder)
+			w.libraryValue(f, holder, e.Sel)
 			w.pavedMethod(e, f, base)
 		}
 		return Value{Kind: FuncRef, Text: f.FullName()}

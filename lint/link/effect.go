@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -54,6 +55,7 @@ type Effect struct {
 	Apart      bool    // it happens in a goroutine that fetches messages, and not in what starts that
 	Told       bool    // already reported: this publish is part of a Meet, here or in the callee
 
+	described *effects.Site
 	dispatch  dispatch
 	named     bool        // only a name makes this write one of an outbox or a cache
 	mixed     bool        // a publish that meets a write inside a dependency
@@ -73,6 +75,10 @@ func (e *Effect) last() *Effect {
 
 // At returns the site where the effect happens in the end.
 func (e *Effect) At() *Site { return e.last().Site }
+
+// Described returns the site of At with the catalogue's notes and roles, also if it calls the
+// library through an interface or a function value.
+func (e *Effect) Described() *effects.Site { return cmp.Or(e.described, e.At().Site) }
 
 // Chain returns how the function comes to the effect, one place for each call in the repository.
 func (e *Effect) Chain() []evctl.Related {

@@ -178,7 +178,7 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 		if staysInDependency(s, kind) {
 			continue
 		}
-		e := &Effect{Kind: kind, Sink: sinkName(s.Func), Func: s.Func, Arg: -1, Confidence: High, Tx: p.handle(s, s.Roles[catalog.Tx])}
+		e := &Effect{Kind: kind, Sink: sinkName(s.Func), Func: s.Func, Arg: -1, Confidence: High, Tx: p.handle(s, s.Roles[catalog.Tx]), described: s.Site}
 		if kind == catalog.HandOff {
 			e.Sink = "a send on a channel"
 		}

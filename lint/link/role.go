@@ -15,7 +15,7 @@ func (p *Program) Role(e *Effect, role catalog.Role) effects.Value {
 		chain = append(chain, e)
 	}
 	last := len(chain) - 1
-	v := p.handle(chain[last].Site, chain[last].Site.Roles[role])
+	v := p.handle(chain[last].Site, chain[last].Described().Roles[role])
 	for i := last - 1; i >= 0; i-- {
 		v = p.translate(v, chain[i].Site, Target{Func: chain[i+1].Site.In, Arg: chain[i].Arg})
 	}

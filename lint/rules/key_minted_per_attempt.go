@@ -22,7 +22,7 @@ var KeyMintedPerAttempt = evctl.Rule{
 Each attempt then sends a different key, so the receiver treats each one as a new operation. The code looks idempotent
 but is not. A retry is a library's retry function, a loop that success ends, or a function of yours with such a loop; the
 key may be generated in a function that the attempt calls. A key for each item of a batch is not reported,
-nor is a key that is generated after a lookup and then stored.
+nor is a key that a handler stores before it sends it, or that a retry generates after a lookup and then stores.
 
 Derive the key from something that identifies the operation, such as the message id, the order id or the caller's key.
 Alternatively, generate the key once, store it with the operation, and reuse it on every attempt.`,
@@ -30,6 +30,9 @@ Alternatively, generate the key once, store it with the operation, and reuse it 
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, m := range mintedPerAttempt(p, keys.NewTracer(p)) {
+		if m.stored {
+			continue // a unique constraint may stop the second attempt: a payment is undecided
+		}
 		f, key := m.made.In, keyName(p, m.set)
 		finding := KeyMintedPerAttempt.At(m.set.Site.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, m.attempt)
 		finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
@@ -44,6 +47,7 @@ type mintedKey struct {
 	made    *link.Site
 	set     *link.Effect
 	attempt string // what runs again
+	stored  bool   // a handler stores the key before it sends it
 }
 
 func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
@@ -58,8 +62,12 @@ func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
 				if made == nil {
 					continue
 				}
-				if attempt := runsAgain(s, made, attempts[f]); attempt != "" && (!looksUpFirst(made) || !tracer.Stores(made)) {
-					out = append(out, mintedKey{made, e, attempt})
+				attempt := runsAgain(s, made, attempts[f])
+				if attempt == "" {
+					continue
+				}
+				if stored := tracer.Stores(made); !stored || !looksUpFirst(made) {
+					out = append(out, mintedKey{made, e, attempt, stored && !attempts[f] && !inRetryLoop(made)})
 				}
 			}
 		}

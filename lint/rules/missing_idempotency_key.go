@@ -40,7 +40,8 @@ applies to all three.
 
 The key must reach the call itself, through its parameters, options or headers. A payment's key must come from a parameter or
 from stored state. A key that is random, read from the clock or constant is an error, also if it is mixed with an id or
-passed by every caller. A random key that spans the retries of one run is a warning; one that is stored before the call is safe.
+passed by every caller. A random key that spans the retries of one run is a warning; so is a key from the current day or month.
+A random key is safe if it is stored and committed on every path to the call, in a store that the code reads.
 
 The rule skips read and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `) and services that take no key: chat, SMS and mail.
 For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.`,
@@ -50,8 +51,9 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 	origins := newKeyOrigins(p)
 	perAttempt := sync.OnceValue(func() []mintedKey { return mintedPerAttempt(p, origins.tracer) })
 	unreported := func(o keys.Origin) bool {
-		return !slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return o.MadeAt(m.made.Pos) })
+		return !slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return !m.stored && o.MadeAt(m.made.Pos) })
 	}
+	p.Answers = append(p.Answers, unfollowedPayments(p)...)
 	for _, f := range p.Funcs {
 		if f.Generated || f.Library {
 			continue
@@ -66,6 +68,11 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 				continue
 			}
 			e, v := request, judgeRequest(origins, f, request)
+			if v.safe && slices.ContainsFunc(v.written, func(o keys.Origin) bool {
+				return slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return o.MadeAt(m.made.Pos) })
+			}) {
+				v = keyVerdict{reason: "each attempt generates and stores a key, without looking for an earlier one", remedy: reuseKey}
+			}
 			if e.Kind == catalog.Request {
 				e = sendOf(f, e)
 			}
@@ -94,7 +101,7 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 
 // judgeRequest returns the verdict on a request. Any key will do for one that moves no money.
 func judgeRequest(k keyOrigins, f *link.Func, e *link.Effect) keyVerdict {
-	if e.At().Notes[note.Idempotent] != "" {
+	if e.Described().Notes[note.Idempotent] != "" {
 		return keyVerdict{safe: true, reason: "the vendor refuses a second call with the same id"}
 	}
 	origins := k.of(e)
@@ -111,7 +118,7 @@ func judgeRequest(k keyOrigins, f *link.Func, e *link.Effect) keyVerdict {
 	if !isCertainPayment(k.Program, e) {
 		v.severity = min(v.severity, evctl.Warning)
 	}
-	if !v.safe && (e.At().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
+	if !v.safe && (e.Described().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
 		return k.judgePossiblePayment(e, v)
 	}
 	return v
@@ -142,7 +149,9 @@ func requests(p *link.Program, f *link.Func) (out []*link.Effect) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
 			if needsKey(p, f, e) && (isCertainPayment(p, e) || !takesNoKey(p, e) && !seemsToRead(f, e)) &&
-				!slices.ContainsFunc(out, func(o *link.Effect) bool { return o.Site == s && o.At() == e.At() }) {
+				!slices.ContainsFunc(out, func(o *link.Effect) bool {
+					return o.Site == s && o.At() == e.At() && (!takesKey(e) || o.Func == e.Func)
+				}) {
 				out = append(out, e)
 			}
 		}
@@ -193,7 +202,7 @@ func changesAsVendor(p *link.Program, e *link.Effect) bool {
 	if method := p.Role(e, catalog.Method); method.Kind == effects.Const {
 		return changes(p, e)
 	}
-	if method := e.At().Notes["method"]; method != "" && method != http.MethodPost && method != http.MethodPatch {
+	if method := e.Described().Notes["method"]; method != "" && method != http.MethodPost && method != http.MethodPatch {
 		return false
 	}
 	path := p.Role(e, catalog.Path)

@@ -55,7 +55,7 @@ func (k keyOrigins) of(e *link.Effect) []keys.Origin {
 
 // keyOf returns the test for the fields and headers that the receiver of a request takes for its key.
 func keyOf(e *link.Effect) func(name string) bool {
-	notes := e.At().Notes
+	notes := e.Described().Notes
 	return func(name string) bool {
 		switch {
 		case notes[note.NoKey] != "":
@@ -110,7 +110,7 @@ func lacksKey(origins []keys.Origin) bool {
 
 // takesKey reports whether an effect is a call of an SDK that has one place for
 // its key. A reference or an event id among its parameters is not a key.
-func takesKey(e *link.Effect) bool { return e.At().Notes[note.Keyed] != "" }
+func takesKey(e *link.Effect) bool { return e.Described().Notes[note.Keyed] != "" }
 
 // setsKey reports whether a function sets a key, or the id of an event.
 func setsKey(p *link.Program, f *link.Func) bool {

@@ -14,6 +14,7 @@ import (
 const (
 	withoutKey = "without an idempotency key"
 	deriveKey  = "derive the key from the order or message id, or store the key with the operation before the call and reuse the stored key"
+	reuseKey   = "use one key for each payment: derive it from the payment's id, or commit it before the call and look it up on a repeat"
 )
 
 // A keyVerdict is the answer for one request. It is unsafe if it has a severity.
@@ -21,13 +22,13 @@ type keyVerdict struct {
 	safe           bool
 	severity       evctl.Severity
 	reason, remedy string
-	fresh          []keys.Origin
+	fresh, written []keys.Origin
 }
 
 // missingKey is the verdict on a request that no key reaches.
 func missingKey(e *link.Effect, severity evctl.Severity) keyVerdict {
 	v := keyVerdict{severity: severity, reason: withoutKey, remedy: "send a key that identifies the operation and is the same on every attempt"}
-	switch notes := e.At().Notes; {
+	switch notes := e.Described().Notes; {
 	case notes[note.Instead] != "":
 		v.remedy = "call " + notes[note.Instead] + " with a key that identifies the operation and is the same on every attempt"
 	case notes[note.NoKey] != "":
@@ -49,7 +50,8 @@ func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
 	case lacksKey(origins):
 		return missingKey(e, evctl.Error)
 	case only(origins, keys.Stable):
-		return keyVerdict{safe: true, reason: "the key comes from " + origins[0].Text}
+		return keyVerdict{safe: true, reason: "the key comes from " + origins[0].Text,
+			written: slices.DeleteFunc(of(keys.Stable), func(o keys.Origin) bool { return !o.Written })}
 	case len(v.fresh) > 0 && !only(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent):
 		v.reason = fmt.Sprintf("with an idempotency key that is new on every call on some paths (%s)", v.fresh[0].Text)
 	case slices.ContainsFunc(v.fresh, func(o keys.Origin) bool { return o.Spans }):
@@ -62,6 +64,11 @@ func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
 		if v.reason = "with a constant idempotency key, so the receiver takes different operations for one"; !constant[0].Passed {
 			v.severity = evctl.Error
 		}
+	case len(of(keys.Periodic)) > 0:
+		v.reason = fmt.Sprintf("with an idempotency key from the current date, which a retry after the end of the period does not share (%s)", of(keys.Periodic)[0].Text)
+		v.remedy = "take the period from the invoice or the job, not from the clock"
+	case len(of(keys.Doubtful)) > 0:
+		return keyVerdict{reason: "the key comes from " + of(keys.Doubtful)[0].Text, remedy: reuseKey}
 	case len(of(keys.Unknown)) > 0:
 		return keyVerdict{reason: "the key cannot be followed to its origin: it depends on " + of(keys.Unknown)[0].Text,
 			remedy: "set the key on this request from a parameter or a stored record"}
@@ -71,10 +78,36 @@ func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
 	return v
 }
 
+// unfollowedPayments returns the answers for payment functions that are used as values, and
+// that no call is known to reach.
+func unfollowedPayments(p *link.Program) (out []link.Answer) {
+	var values []*link.Site
+	called := map[string]bool{}
+	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
+		for _, s := range f.Sites {
+			if s.Notes[note.PaymentValue] != "" && !f.Generated {
+				values = append(values, s)
+			}
+			for _, t := range s.Targets {
+				if t.Library {
+					called[t.Key] = true
+				}
+			}
+		}
+	}
+	for _, s := range values {
+		if !called[s.Notes[note.PaymentValue]] {
+			out = append(out, link.Answer{Question: link.PaymentQuestion, Position: s.Pos, Subject: s.In.Subject(),
+				Reason: "a payment function is used as a value whose calls were not followed", Remedy: "call the function directly"})
+		}
+	}
+	return out
+}
+
 // judgePossiblePayment returns the verdict on a call that may move money and whose key is not safe.
 // Such a call is never an error.
 func (k keyOrigins) judgePossiblePayment(e *link.Effect, v keyVerdict) keyVerdict {
-	conditions := e.At().Notes[note.PaysIf]
+	conditions := e.Described().Notes[note.PaysIf]
 	possible := conditions == ""
 	for condition := range strings.SplitSeq(conditions, ",") {
 		field, value, ok := strings.Cut(condition, ":")

@@ -30,7 +30,7 @@ func isCertainPayment(p *link.Program, e *link.Effect) bool {
 		all := nameWords(p.Role(e, catalog.Path).Text + " " + e.Sink)
 		return movesMoney(procedure(p, e)) && hasAny(all, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "money", "funds", "bank", "billing", "wallet", "ledger")
 	}
-	return e.At().Notes[note.Payment] != "" || slices.ContainsFunc(paths(e), func(path string) bool {
+	return e.Described().Notes[note.Payment] != "" || slices.ContainsFunc(paths(e), func(path string) bool {
 		segments := strings.Split(path, "/")
 		if !movesMoney(sender(e)) {
 			segments = segments[len(segments)-1:]
@@ -53,8 +53,8 @@ func paths(e *link.Effect) (out []string) {
 
 // repeatCosts reports whether a request is known to do harm when it is repeated.
 func repeatCosts(e *link.Effect) bool {
-	if e.Kind == catalog.RPC || takesKey(e) || e.At().Notes[note.NoKey] != "" {
-		return e.At().Notes[note.Minor] == ""
+	if e.Kind == catalog.RPC || takesKey(e) || e.Described().Notes[note.NoKey] != "" {
+		return e.Described().Notes[note.Minor] == ""
 	}
 	return slices.ContainsFunc(paths(e), func(path string) bool { return namesTransaction(path[strings.LastIndexByte(path, '/')+1:]) })
 }
@@ -104,7 +104,7 @@ func movesMoney(name string) bool {
 // changes nothing more when it is repeated. For plain HTTP, the URL decides, or
 // the names of what holds the URL and of the function that sends to it.
 func takesNoKey(p *link.Program, e *link.Effect) bool {
-	if notes := e.At().Notes; notes["kind"] != "" || notes[note.Idempotent] != "" {
+	if notes := e.Described().Notes; notes["kind"] != "" || notes[note.Idempotent] != "" {
 		return true
 	}
 	if e.Kind == catalog.RPC || takesKey(e) || isCertainPayment(p, e) {
@@ -146,7 +146,7 @@ func addresses(e *link.Effect) []effects.Value {
 	for ; e.Next != nil; e = e.Next {
 		callers = append(callers, e.Site)
 	}
-	add(e.Site.Roles[catalog.Path], callers[max(len(callers)-maxKeyDepth, 0):])
+	add(e.Described().Roles[catalog.Path], callers[max(len(callers)-maxKeyDepth, 0):])
 	return out
 }
 

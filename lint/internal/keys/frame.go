@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
@@ -98,13 +97,14 @@ func (q *query) param(f *frame, n lineage.Node, path string) (out origins) {
 			return q.operand(g.caller, g.call, n.Index, path)
 		}
 	}
-	name := "the receiver"
+	name, own := "the receiver", ""
 	for _, callee := range f.funcs {
 		if callee.Key != n.Text {
 			continue
 		}
 		if 0 < n.Index && n.Index <= len(callee.Params) {
-			name = "parameter " + callee.Params[n.Index-1].Name
+			own = callee.Params[n.Index-1].Name
+			name = "parameter " + own
 		}
 		name += " of " + callee.Name
 		for _, s := range callee.Callers {
@@ -117,14 +117,23 @@ func (q *query) param(f *frame, n lineage.Node, path string) (out origins) {
 				return opaque(path, "a long chain of callers")
 			}
 			caller := q.frame(frame{declaration: d, above: f.above + 1})
+			if !searches(path) {
+				q.route = append(q.route, source{caller, call})
+			}
 			passed := q.settle(caller, call, q.operand(caller, call, n.Index, path))
 			out = out.or(passed.each(func(o *Origin) { o.Passed = true }))
 		}
 	}
-	if len(out) == 0 {
-		return external(path, name)
+	switch {
+	case len(out) > 0:
+		return out
+	case searches(path):
+	case n.Index == 0 && path != "": // a field of a service, as likely as one of an order
+		return one(setting, "a field of "+name)
+	case ofAttempt(own) != nil:
+		return ofAttempt(own)
 	}
-	return out
+	return external(path, name)
 }
 
 func (q *query) operand(f *frame, call, index int, path string) origins {
@@ -132,65 +141,4 @@ func (q *query) operand(f *frame, call, index int, path string) origins {
 		return q.value(f, in[index], path)
 	}
 	return opaque(path, "an argument of "+f.Graph[call].Text)
-}
-
-// settle says what has become of fresh values when a frame reaches a call: an earlier call
-// has stored them, or they outlast the retries of the call.
-func (q *query) settle(f *frame, call int, values origins) origins {
-	if values.below(Fresh) {
-		return values
-	}
-	stored, s := q.stored(f, call), f.sites[call]
-	retried := s != nil && (s.Notes[note.RetryLoop] != "" || s.Notes["retry"] != "" || s.In.Retried)
-	return values.each(func(o *Origin) {
-		if o.Kind != Fresh {
-			return
-		}
-		if i := slices.IndexFunc(stored, func(s Origin) bool { return s.source == o.source }); i >= 0 {
-			*o = Origin{Kind: stored[i].Kind, Text: o.Text + stored[i].Text}
-			return
-		}
-		made := o.source
-		for made.frame != f && made.frame.caller != nil {
-			made = source{made.frame.caller, made.frame.call}
-		}
-		o.Spans = o.Spans || retried && (made.frame != f || f.Graph[made.node].Depth < f.Graph[call].Depth)
-	})
-}
-
-// stored returns the fresh values that a frame writes before a node, as Stable, and those that it
-// gives to an interface without a known implementation, as Unknown.
-func (q *query) stored(f *frame, before int) (out origins) {
-	for call := range before {
-		s := f.sites[call]
-		if s == nil || s.InTx && f.sites[before] != nil && f.sites[before].InTx { // a rollback would lose the value
-			continue
-		}
-		kind, text := Stable, ", stored before the call"
-		if s.Iface != nil && len(s.Targets)+len(s.Effects) == 0 {
-			kind, text = Unknown, ", which "+f.Graph[call].Text+" may store"
-		} else if !slices.ContainsFunc(s.Effects, stores) {
-			continue
-		}
-		callees := q.callees(f, call)
-		for _, callee := range callees {
-			out = out.or(q.stored(callee, len(callee.Graph)))
-		}
-		if len(callees) == 0 {
-			written := q.operands(f, call, "").without(func(o Origin) bool { return o.Kind != Fresh })
-			out = out.or(written.each(func(o *Origin) { o.Kind, o.Text = kind, text }))
-		}
-	}
-	return out
-}
-
-func stores(e *link.Effect) bool {
-	return e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == link.Queue || e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard
-}
-
-// Stores reports whether the function of a site writes the random value that the site generates.
-func (t *Tracer) Stores(made *link.Site) bool {
-	q := &query{Tracer: t, frames: map[frame]*frame{}, known: map[selection]origins{}}
-	f := q.frame(frame{declaration: t.declaration(made.In)})
-	return len(f.Graph) > 0 && slices.ContainsFunc(q.stored(f, len(f.Graph)-1), func(o Origin) bool { return o.Kind == Stable && o.MadeAt(made.Pos) })
 }

@@ -16,8 +16,10 @@ const (
 	Empty                // the key is set to an empty value
 	hidden               // a type has a place for a key that is not visible: yields to a visible key, unknown alone
 	Constant             // the same for every operation
-	setting              // a package variable: harmless in a mixture, unknown alone
+	setting              // shared by many operations: harmless in a mixture, unknown alone
 	Stable               // a parameter or stored state
+	Doubtful             // followed, but it may not identify the operation
+	Periodic             // the clock, reduced to a day or a longer period
 	Unknown              // not followed
 	Fresh                // a random source or the clock
 )
@@ -30,6 +32,7 @@ type Origin struct {
 	Calls    []evctl.Position // of a fresh key: the calls that return it
 	Passed   bool             // a caller supplies the value
 	Spans    bool             // a fresh key stays the same during the retries of one run
+	Written  bool             // the key was fresh, and a call stores it
 
 	source source
 }
@@ -43,6 +46,14 @@ func (o Origin) MadeAt(call evctl.Position) bool {
 type source struct {
 	frame *frame
 	node  int
+}
+
+// in returns the node of a frame that is or leads to the source, or 0 if the source lies outside.
+func (s source) in(f *frame) int {
+	for s.frame != nil && s.frame != f {
+		s = source{s.frame.caller, s.frame.call}
+	}
+	return s.node
 }
 
 // origins are the alternatives for one value. None means that a cycle is being evaluated.
@@ -65,6 +76,10 @@ func (a origins) or(b origins) origins {
 func (a origins) and(b origins) origins {
 	least := max(a.least(), b.least())
 	return a.or(b).without(func(o Origin) bool { return o.Kind < least })
+}
+
+func (a origins) index(kind Kind, s source) int {
+	return slices.IndexFunc(a, func(o Origin) bool { return o.Kind == kind && o.source == s })
 }
 
 func (a origins) least() Kind {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -31,14 +32,24 @@ func searches(path string) bool { return strings.HasSuffix(path, anyKey) }
 type Tracer struct {
 	funcs        map[string][]*link.Func // by the key of their declaration
 	declarations map[string]*declaration
+	reads        map[store]bool
 }
 
 // NewTracer indexes a program.
 func NewTracer(p *link.Program) *Tracer {
-	t := &Tracer{funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}}
+	t := &Tracer{funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}, reads: map[store]bool{}}
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		key, _, _ := strings.Cut(f.Key, "$")
 		t.funcs[key] = append(t.funcs[key], f)
+		for _, s := range f.Sites {
+			for _, e := range s.Effects {
+				if e.Kind == catalog.CacheRead {
+					t.reads[store{kind: e.Kind}] = true
+				} else if e.Kind == catalog.Read && e.SQL.Kind == "" {
+					t.reads[store{e.Kind, e.Table}] = true
+				}
+			}
+		}
 	}
 	return t
 }
@@ -50,6 +61,21 @@ type query struct {
 	flat    bool // the receiver ignores a key in a nested field
 	frames  map[frame]*frame
 	known   map[selection]origins
+	route   []source // the calls that lead to the request
+	stores  *query
+}
+
+func (t *Tracer) query() *query {
+	return &query{Tracer: t, frames: map[frame]*frame{}, known: map[selection]origins{}}
+}
+
+// aside returns the query for the values that calls store, which are no parts of the key.
+func (q *query) aside() *query {
+	if q.stores == nil {
+		q.stores = q.query()
+		q.stores.frames, q.stores.stores = q.frames, q.stores
+	}
+	return q.stores
 }
 
 type selection struct {
@@ -60,18 +86,26 @@ type selection struct {
 // Key returns the origins of the key that reaches the call at the end of an effect, one for each
 // kind of path. isKey reports whether the receiver takes a field or header for its key.
 func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
-	q := &query{Tracer: t, isKey: isKey, frames: map[frame]*frame{}, known: map[selection]origins{}}
-	q.context = e.Kind == catalog.RPC || e.At().Notes[note.Context] != ""
-	q.flat = e.At().Notes[note.Keyed] != ""
-	return q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen().each(func(o *Origin) {
-		if o.Kind == setting || o.Kind == hidden {
+	q := t.query()
+	q.isKey = isKey
+	q.context = e.Kind == catalog.RPC || e.Described().Notes[note.Context] != ""
+	q.flat = e.Described().Notes[note.Keyed] != ""
+	found := q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen()
+	return found.each(func(o *Origin) {
+		switch {
+		case o.Kind == setting || o.Kind == hidden:
 			o.Kind = Unknown
+		case o.Kind == Stable && q.sharedInLoop():
+			o.Kind, o.Text = Doubtful, o.Text+", and is the same for the different payments of a loop"
 		}
 	})
 }
 
 func (q *query) follow(f *frame, e *link.Effect) (out origins) {
 	call, ok := f.calls[e.Site]
+	if ok {
+		q.route = append(q.route, source{f, call})
+	}
 	if e.Next != nil {
 		callee := e.Next.Site.In
 		switch d := q.declaration(callee); {
@@ -84,10 +118,10 @@ func (q *query) follow(f *frame, e *link.Effect) (out origins) {
 			return q.settle(f, call, q.follow(q.enter(f, call, callee), e.Next))
 		}
 	}
-	if !ok {
+	if !ok || slices.ContainsFunc(e.Site.Targets, func(t link.Target) bool { return t.Library && t.Arg >= 0 }) {
 		return one(Unknown, "the arguments of "+e.Sink)
 	}
-	_, takesRequest := e.Site.Roles[catalog.Req]
+	_, takesRequest := e.Described().Roles[catalog.Req]
 	builds := !takesRequest && e.Kind != catalog.RPC && !q.flat // the receiver is the request
 	for i, operand := range f.Graph[call].In {
 		if i > 0 || builds {
@@ -154,7 +188,7 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 		if searches(path) {
 			return one(unseen, "")
 		}
-		return one(setting, "the package variable "+n.Text)
+		return one(setting, n.Text)
 	case lineage.Param:
 		return q.param(f, n, path)
 	case lineage.Mix:
@@ -172,6 +206,9 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 			return out
 		}
 	case lineage.Field:
+		if out = ofAttempt(n.Text); out != nil && !searches(path) {
+			return out
+		}
 		return q.value(f, n.In[0], n.Text+separator+path)
 	case lineage.Element:
 		return q.value(f, n.In[0], path).replace(Absent, func() origins {
@@ -210,7 +247,7 @@ func (q *query) part(f *frame, n lineage.Node, path string) (origins, bool) {
 		if names := q.value(f, n.In[1], ""); len(names) == 1 && names[0].Kind == Constant {
 			name = names[0].Text
 		} else if in := f.Graph[n.In[1]]; in.Op == lineage.Field || in.Op == lineage.Global {
-			name = in.Text
+			name = in.Text[strings.LastIndexByte(in.Text, ' ')+1:]
 		}
 	}
 	rest, selected := strings.CutPrefix(path, name+separator)
@@ -239,16 +276,20 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 	}
 	for _, callee := range q.callees(f, call) {
 		returned := q.value(callee, callee.find(lineage.Return, callee.key, index), path)
-		out = out.or(q.settle(callee, len(callee.Graph)-1, returned).each(func(o *Origin) {
+		out = out.or(q.settle(callee, end, returned).each(func(o *Origin) {
 			o.Calls = append(slices.Clip(o.Calls), f.position(call))
 		}))
 	}
 	switch {
 	case len(q.callees(f, call)) > 0:
 		return out
-	case has(catalog.ReadKey):
-		return external(path, "the request")
-	case has(catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.Fetch, catalog.Mutate, catalog.RPC, catalog.Send):
+	case !searches(path) && ofAttempt(n.Text) != nil:
+		return ofAttempt(n.Text)
+	case has(catalog.ReadKey) && !searches(path):
+		return fromRequest(s)
+	case has(catalog.Query, catalog.Read) && slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Verb == sqltext.Select && e.Table == "" }):
+		return opaque(path, "a query that reads no table")
+	case has(append(inputs(), catalog.ReadKey)...):
 		return external(path, "the result of "+n.Text)
 	case searches(path):
 		if out = q.operands(f, call, path); class == lineage.Pure || s != nil && len(s.Site.Effects) > 0 {
@@ -263,7 +304,10 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 	// Only a pure function is known to pass on a fresh or constant operand.
 	return q.operands(f, call, path).each(func(o *Origin) {
 		exact := class == lineage.Pure || has(catalog.DeriveID)
-		if o.Kind != Stable && o.Kind != Unknown && !exact || o.Kind == Absent && path != "" {
+		switch {
+		case o.Kind == Fresh && lineage.Class(o.source.frame.Graph[o.source.node].Index) == lineage.Clock && coarsens(f.Graph, n):
+			*o = Origin{Kind: Periodic, Text: o.Text}
+		case (o.Kind < Stable || o.Kind == Fresh) && !exact || o.Kind == Absent && path != "":
 			*o = Origin{Kind: Unknown, Text: "the result of " + n.Text}
 		}
 	})
@@ -286,7 +330,7 @@ func (q *query) after(f *frame, n lineage.Node, path string) (out origins) {
 	callees := q.callees(f, call)
 	for _, callee := range callees {
 		if exit := callee.find(lineage.Exit, callee.key, n.Index); exit > 0 {
-			out = out.or(q.settle(callee, len(callee.Graph)-1, q.value(callee, exit, path)))
+			out = out.or(q.settle(callee, end, q.value(callee, exit, path)))
 		} else {
 			out = out.or(before)
 		}

@@ -2,7 +2,7 @@
 // stores the graph in a function's summary, and package keys follows it across calls.
 package lineage
 
-import "encoding/binary"
+import "github.com/evctl/evctl/lint/internal/varint"
 
 // An Op says how a node's value follows from its inputs.
 type Op int
@@ -12,7 +12,7 @@ const (
 	Zero    Op = iota // a zero value
 	Unknown           // Text says what is not followed
 	Const             // Text
-	Global            // the package variable Text
+	Global            // a value that many operations share, such as a package variable; Text describes it
 	Param             // operand Index of the function with the key Text; operand 0 is the receiver
 	Mix               // all inputs together
 	Either            // one of the inputs
@@ -26,6 +26,8 @@ const (
 	After             // In[0] after it was operand Index of the Call In[1]
 	Return            // result Index of the function with the key Text
 	Exit              // operand Index of the function with the key Text, when the function returns
+	Block             // no value: the nodes from here to Index may be skipped
+	Loop              // no value: the nodes from here to Index may be skipped or repeated
 )
 
 // A Class says what a call returns if the repository and the catalogue do not.
@@ -63,57 +65,26 @@ type Graph []Node
 
 // Encode returns the compact form that a summary holds.
 func (g Graph) Encode() []byte {
-	out := make([]byte, 0, 12*len(g))
-	texts := map[string]int{"": 0}
+	w := varint.Writer{Data: make([]byte, 0, 12*len(g))}
 	for _, n := range g {
-		for _, v := range [...]int{int(n.Op), n.Index, n.Line, n.Column, n.Depth, len(n.In)} {
-			out = binary.AppendUvarint(out, uint64(v))
-		}
-		for _, v := range n.In {
-			out = binary.AppendUvarint(out, uint64(v))
-		}
-		for _, text := range [...]string{n.Text, n.Holds} {
-			i, seen := texts[text]
-			if seen {
-				out = binary.AppendUvarint(out, uint64(i))
-				continue
-			}
-			out = binary.AppendUvarint(binary.AppendUvarint(out, uint64(len(texts))), uint64(len(text)))
-			out, texts[text] = append(out, text...), len(texts)
-		}
+		w.Number(int(n.Op), n.Index, n.Line, n.Column, n.Depth, len(n.In))
+		w.Number(n.In...)
+		w.Text(n.Text)
+		w.Text(n.Holds)
 	}
-	return out
+	return w.Data
 }
 
 // Decode is the inverse of [Graph.Encode]. It returns nil for truncated data.
-func Decode(data []byte) Graph {
-	texts, ok := []string{""}, true
-	number := func() int {
-		v, size := binary.Uvarint(data)
-		if ok = ok && size > 0 && v < 1<<31; !ok {
-			return 0
-		}
-		data = data[size:]
-		return int(v)
-	}
-	text := func() string {
-		if i := number(); i < len(texts) {
-			return texts[i]
-		}
-		size := number()
-		if ok = ok && size <= len(data); !ok {
-			return ""
-		}
-		texts, data = append(texts, string(data[:size])), data[size:]
-		return texts[len(texts)-1]
-	}
-	var g Graph
-	for len(data) > 0 {
+func Decode(data []byte) (g Graph) {
+	r := varint.Reader{Data: data}
+	number := func() int { return r.Number(varint.Max) }
+	for len(r.Data) > 0 {
 		n := Node{Op: Op(number()), Index: number(), Line: number(), Column: number(), Depth: number()}
-		for i := number(); i > 0 && ok; i-- {
+		for range r.Length() {
 			n.In = append(n.In, number())
 		}
-		if n.Text, n.Holds = text(), text(); !ok {
+		if n.Text, n.Holds = r.Text(), r.Text(); r.Broken {
 			return nil
 		}
 		g = append(g, n)

@@ -34,6 +34,8 @@ type builder struct {
 	fn       *function
 	jumps    []variables // at the break and continue statements of the innermost loop or switch
 	depth    int
+	blocks   []int  // the Block and Loop nodes that have not ended
+	escape   escape // of the innermost block so far
 }
 
 type function struct {
@@ -43,6 +45,7 @@ type function struct {
 	exits    [][]int
 	ends     []variables
 	excused  bool // the current branch handles an error or an empty value
+	failed   bool // the current branch handles an error
 }
 
 // Build returns the graph of a declaration with the given key.
@@ -77,8 +80,11 @@ func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt
 		b.vars[v] = b.add(n)
 	}
 	b.fn, b.jumps = f, nil
+	escape, open := b.escape, len(b.blocks)
 	b.statements(body.List)
 	b.leave()
+	b.endBlocks(open)
+	b.escape = escape
 	for i, values := range f.results {
 		b.add(Node{Op: Return, Text: key, Index: i, In: values})
 	}
@@ -152,19 +158,32 @@ func (b *builder) statement(s ast.Stmt) {
 		b.returns(s)
 	case *ast.BranchStmt:
 		if s.Tok != token.FALLTHROUGH {
-			b.jumps, b.vars = append(b.jumps, b.vars), nil
+			b.jumps, b.vars, b.escape = append(b.jumps, b.vars), nil, max(b.escape, leavesTurn)
+		}
+		if s.Label != nil {
+			b.escape = leavesFunction
 		}
 	case *ast.IfStmt:
 		b.branch(s)
 	case *ast.ForStmt:
 		b.statement(s.Init)
-		b.loop(s.Body, func() { b.value(s.Cond) }, s.Post, b.Counts(s))
+		b.within(Loop, func() {
+			if step, ok := s.Post.(*ast.IncDecStmt); ok && !b.Counts(s) { // an index stands for its item
+				b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
+			} else if b.Counts(s) {
+				b.statement(s.Post)
+			}
+			b.loop(s.Body, func() { b.value(s.Cond) })
+		})
 	case *ast.RangeStmt:
-		item := b.add(Node{Op: Element, In: []int{b.value(s.X)}})
+		n := Node{Op: Element, In: []int{b.value(s.X)}}
 		if b.Counts(s) {
-			item = b.add(Node{Op: Unknown, Text: "the counter of a loop"})
+			n = Node{Op: Unknown, Text: "the counter of a loop"}
 		}
-		b.loop(s.Body, func() { b.assign(s.Key, item); b.assign(s.Value, item) }, nil, false)
+		b.within(Loop, func() {
+			item := b.add(n)
+			b.loop(s.Body, func() { b.assign(s.Key, item); b.assign(s.Value, item) })
+		})
 	case *ast.SwitchStmt:
 		b.statement(s.Init)
 		b.cases(s.Body, b.value(s.Tag))
@@ -191,6 +210,9 @@ func (b *builder) returns(s *ast.ReturnStmt) {
 			b.fn.results[i] = append(b.fn.results[i], values[i])
 		}
 	}
+	if !b.fails(s) {
+		b.escape = leavesFunction
+	}
 	if last := len(s.Results) - 1; last >= 0 && b.isNewError(s.Results[last]) {
 		b.vars = nil
 	}
@@ -213,15 +235,18 @@ func (b *builder) branch(s *ast.IfStmt) {
 	b.statement(s.Init)
 	b.value(s.Cond)
 	tested, empty := b.emptiness(s.Cond)
-	op, excused, other := Either, b.fn.excused, maps.Clone(b.vars)
+	op, excused, failed, other := Either, b.fn.excused, b.fn.failed, maps.Clone(b.vars)
 	if tested != nil && mentions(s.Body, tested) {
 		op = Default
 	}
 	b.fn.excused = excused || tested != nil && empty != isError(b.Info.TypeOf(tested))
-	b.statements(s.Body.List)
-	b.fn.excused = excused
+	b.fn.failed = failed || tested != nil && !empty && isError(b.Info.TypeOf(tested))
+	b.within(Block, func() { b.statements(s.Body.List) })
+	b.fn.excused, b.fn.failed = excused, failed
 	b.vars, other = other, b.vars
-	b.statement(s.Else)
+	if s.Else != nil {
+		b.within(Block, func() { b.statement(s.Else) })
+	}
 	b.vars = b.join(op, other, b.vars)
 }
 
@@ -260,10 +285,7 @@ func mentions(body ast.Node, x ast.Expr) bool {
 
 // loop walks a body once. A variable that the body assigns starts with either its
 // earlier value or that of the previous turn.
-func (b *builder) loop(body *ast.BlockStmt, start func(), post ast.Stmt, counts bool) {
-	if counts {
-		b.statement(post)
-	}
+func (b *builder) loop(body *ast.BlockStmt, start func()) {
 	carried := map[int]types.Object{}
 	for n := range ast.Preorder(body) {
 		if s, ok := n.(*ast.AssignStmt); ok && s.Tok != token.DEFINE {
@@ -298,11 +320,11 @@ func (b *builder) cases(body *ast.BlockStmt, subject int) {
 				b.vars[v] = subject
 			}
 			b.values(c.List, len(c.List))
-			b.statements(c.Body)
+			b.within(Block, func() { b.statements(c.Body) })
 			complete = complete || c.List == nil
 		case *ast.CommClause:
 			b.statement(c.Comm)
-			b.statements(c.Body)
+			b.within(Block, func() { b.statements(c.Body) })
 			complete = true
 		}
 		b.jumps = append(b.jumps, b.vars)

@@ -64,7 +64,13 @@ func (b *builder) value(e ast.Expr) int {
 		}
 		return b.value(e.X)
 	case *ast.BinaryExpr:
-		return b.add(Node{Op: Mix, In: []int{b.value(e.X), b.value(e.Y)}})
+		in := []int{b.value(e.X), 0}
+		if e.Op == token.LAND || e.Op == token.LOR {
+			b.within(Block, func() { in[1] = b.value(e.Y) })
+		} else {
+			in[1] = b.value(e.Y)
+		}
+		return b.add(Node{Op: Mix, In: in})
 	case *ast.IndexExpr:
 		if name, ok := b.entry(e); ok {
 			return b.typed(e, Node{Op: Field, Text: name, In: []int{b.value(e.X)}})
@@ -85,6 +91,9 @@ func (b *builder) value(e ast.Expr) int {
 		if sel := b.Info.Selections[e]; sel != nil && sel.Kind() != types.FieldVal {
 			return b.value(e.X)
 		} else if sel != nil || b.object(e) == nil {
+			if name := e.Sel.Name; isNamed(b.Info.TypeOf(e.X), "net/http", "Request") && (name == "Method" || name == "Host" || name == "Proto") {
+				return b.add(Node{Op: Global, Text: "the request's " + name, Holds: Scalar})
+			}
 			return b.typed(e, Node{Op: Field, Text: e.Sel.Name, In: []int{b.value(e.X)}})
 		}
 	}
@@ -93,7 +102,7 @@ func (b *builder) value(e ast.Expr) int {
 	case !ok:
 		return 0
 	case isGlobal(v):
-		return b.typed(e, Node{Op: Global, Text: v.Name()})
+		return b.typed(e, Node{Op: Global, Text: "the package variable " + v.Name()})
 	case b.aliases[v] != nil:
 		return b.value(b.aliases[v])
 	}

@@ -15,6 +15,8 @@ const (
 	Idempotent = "idempotent" // flag: a second call changes nothing more
 	Keyed      = "keyed"      // flag: an SDK call that takes its key in argument value or in the context
 	RetryLoop  = "retry-loop" // flag: a loop runs the site again after a failure
+
+	PaymentValue = "payment-value" // the payment function that the site uses as a value
 )
 
 // Maybe is the Payment note of a call whose parameters decide whether it moves money.

@@ -1,0 +1,73 @@
+// Package varint is the compact encoding of the graphs and trees in a summary: a number is a
+// varint, and a repeated text is its number.
+package varint
+
+import "encoding/binary"
+
+// Max is the largest number.
+const Max = 1<<31 - 1
+
+// A Writer appends to Data. The zero value is ready for use.
+type Writer struct {
+	Data  []byte
+	texts map[string]int // numbered from 2; 1 is the empty text, and 0 precedes a new text
+}
+
+// Number writes numbers from 0 to Max.
+func (w *Writer) Number(numbers ...int) {
+	for _, n := range numbers {
+		w.Data = binary.AppendUvarint(w.Data, uint64(n))
+	}
+}
+
+// Text writes a text.
+func (w *Writer) Text(s string) {
+	if s == "" {
+		w.Number(1)
+		return
+	}
+	known := w.texts[s]
+	if w.Number(known); known > 0 {
+		return
+	}
+	if w.texts == nil {
+		w.texts = map[string]int{}
+	}
+	w.texts[s] = len(w.texts) + 2
+	w.Number(len(s))
+	w.Data = append(w.Data, s...)
+}
+
+// A Reader takes from Data what a Writer wrote. After a fault it is Broken, and returns zero values.
+type Reader struct {
+	Data   []byte
+	Broken bool
+	texts  []string
+}
+
+// Number reads a number up to a limit.
+func (r *Reader) Number(limit int) int {
+	n, size := binary.Uvarint(r.Data)
+	if size <= 0 || n > uint64(max(limit, 0)) {
+		r.Data, r.Broken = nil, true
+		return 0
+	}
+	r.Data = r.Data[size:]
+	return int(n)
+}
+
+// Length reads the length of a list, which cannot exceed the bytes that are left.
+func (r *Reader) Length() int { return min(r.Number(len(r.Data)-1), len(r.Data)) }
+
+// Text reads a text.
+func (r *Reader) Text() string {
+	switch i := r.Number(len(r.texts) + 1); {
+	case i > 1:
+		return r.texts[i-2]
+	case i == 1:
+		return ""
+	}
+	size := r.Length()
+	r.texts, r.Data = append(r.texts, string(r.Data[:size])), r.Data[size:]
+	return r.texts[len(r.texts)-1]
+}
