@@ -30,9 +30,6 @@ Alternatively, generate the key once, store it with the operation, and reuse it 
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, m := range mintedPerAttempt(p, keys.NewTracer(p)) {
-		if m.stored {
-			continue // a unique constraint may stop the second attempt: a payment is undecided
-		}
 		f, key := m.made.In, keyName(p, m.set)
 		finding := KeyMintedPerAttempt.At(m.set.Site.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, m.attempt)
 		finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
@@ -47,7 +44,6 @@ type mintedKey struct {
 	made    *link.Site
 	set     *link.Effect
 	attempt string // what runs again
-	stored  bool   // a handler stores the key before it sends it
 }
 
 func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
@@ -63,16 +59,23 @@ func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
 					continue
 				}
 				attempt := runsAgain(s, made, attempts[f])
-				if attempt == "" {
-					continue
-				}
-				if stored := tracer.Stores(made); !stored || !looksUpFirst(made) {
-					out = append(out, mintedKey{made, e, attempt, stored && !attempts[f] && !inRetryLoop(made)})
+				if attempt != "" && ((attempts[f] || inRetryLoop(made)) && !looksUpFirst(made) || !tracer.Stores(made)) {
+					out = append(out, mintedKey{made, e, attempt})
 				}
 			}
 		}
 	}
 	return out
+}
+
+// storedPerAttempt reports whether a handler generates a stored key without a lookup. That is
+// no certain fault: a unique constraint may stop the second attempt.
+func storedPerAttempt(p *link.Program, key keys.Origin) bool {
+	return slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
+		return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
+			return key.MadeAt(s.Pos) && runsAgain(s, s, f.Retried) != "" && !looksUpFirst(s) && !has(s, catalog.Read)
+		})
+	})
 }
 
 // looksUpFirst reports whether a database read may precede a site in its attempt, as in code that

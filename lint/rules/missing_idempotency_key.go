@@ -51,7 +51,7 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 	origins := newKeyOrigins(p)
 	perAttempt := sync.OnceValue(func() []mintedKey { return mintedPerAttempt(p, origins.tracer) })
 	unreported := func(o keys.Origin) bool {
-		return !slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return !m.stored && o.MadeAt(m.made.Pos) })
+		return !slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return o.MadeAt(m.made.Pos) })
 	}
 	p.Answers = append(p.Answers, unfollowedPayments(p)...)
 	for _, f := range p.Funcs {
@@ -68,9 +68,7 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 				continue
 			}
 			e, v := request, judgeRequest(origins, f, request)
-			if v.safe && slices.ContainsFunc(v.written, func(o keys.Origin) bool {
-				return slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return o.MadeAt(m.made.Pos) })
-			}) {
+			if v.safe && slices.ContainsFunc(v.written, func(o keys.Origin) bool { return storedPerAttempt(p, o) }) {
 				v = keyVerdict{reason: "each attempt generates and stores a key, without looking for an earlier one", remedy: reuseKey}
 			}
 			if e.Kind == catalog.Request {
