@@ -5,105 +5,120 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// formerLayouts returns the layouts that the base branch had before each change of its configuration,
+// formerLayouts returns the layouts that the base branch had before each change of the project's configurations,
 // newest first, as far as the clone has them. With search, a layout that only a search of the files gives counts too.
 func (r *run) formerLayouts(ctx context.Context, search bool) (layouts []dir.FormerLayout, _ error) {
-	file := cmp.Or(r.base, r.config).File
-	if file == "" {
-		return nil, nil
+	edits, links, err := r.configEdits(ctx)
+	if err != nil || len(edits) == 0 {
+		return nil, err
 	}
-	target, replacedBy := linkTarget(r.scope.published, file), ""
-	add := func(blob string) error {
-		if replacedBy == "" {
-			return nil
-		}
-		layout, err := r.layoutBefore(ctx, replacedBy, file, blob, search)
-		if layout != nil {
-			layouts = append(layouts, *layout)
-		}
-		return err
-	}
-	for tip, name := r.scope.tip, target; name != ""; {
-		revisions, err := git.KnownRevisions(ctx, r.scope.repo, tip, name)
-		if err != nil {
+	oldest := edits[len(edits)-1]
+	successors := map[string]dir.FormerLayout{} // by path: what is known before its next older edit is read
+	for _, e := range append(edits, git.FileEdit{Path: oldest.Path}) {
+		former := successors[e.Path]
+		if former.Layout, err = r.layoutAfter(e, cmp.Or(links[e.Path], e.Path), former.Last, search); err != nil {
 			return nil, err
 		}
-		if len(revisions) == 0 {
-			break
+		if former.Last != "" {
+			layouts = append(layouts, former)
 		}
-		for _, at := range slices.Backward(revisions) {
-			if at.Path != target {
-				file = at.Path
-			}
-			if err := add(at.Blob); err != nil {
-				return nil, err
-			}
-			replacedBy = at.Commit
-		}
-		if tip, name, err = r.replacedConfig(ctx, revisions[0]); err != nil {
-			return nil, err
-		}
+		successors[e.Path] = dir.FormerLayout{Next: former.Layout, Last: e.Parent, ReplacedBy: e.Commit}
 	}
-	err := add("")
-	return layouts, err
+	return layouts, nil
 }
 
-// layoutBefore returns the layout of a commit's parent, whose configuration is the blob, if any.
-// The layout is nil if the clone has no parent, or if only a search would give it.
-func (r *run) layoutBefore(ctx context.Context, commit, file, blob string, search bool) (_ *dir.FormerLayout, err error) {
-	var text []byte
-	if blob != "" {
-		if text, err = r.scope.repo.Blob(blob); err != nil {
-			return nil, err
+// configEdits returns the edits of the project's configurations, newest first. Where a
+// configuration was a symbolic link, links gives its path by the path of the edited file.
+func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[string]string, err error) {
+	if r.scope.tip == "" {
+		return nil, nil, nil
+	}
+	file := cmp.Or(cmp.Or(r.base, r.config).File, discover.ConfigNames()[0])
+	links = map[string]string{}
+	for known := -1; known < len(links); {
+		known = len(links)
+		paths := append(slices.Sorted(maps.Keys(links)), file)
+		if edits, err = git.FileEdits(ctx, r.scope.repo, r.scope.tip, discover.ConfigNames(), paths); err != nil {
+			return nil, nil, err
 		}
+		edits = ofProject(edits, path.Dir(file), paths)
+		for _, e := range edits {
+			if !e.Link {
+				continue
+			}
+			text, err := r.scope.repo.Blob(e.Blob)
+			if err != nil {
+				return nil, nil, err
+			}
+			if target := path.Join(path.Dir(e.Path), string(text)); fs.ValidPath(target) {
+				links[target] = cmp.Or(links[e.Path], e.Path)
+			}
+		}
+	}
+	return edits, links, nil
+}
+
+// ofProject keeps the edits of the paths, of the configurations in a folder or above it, of the deleted
+// ones below it, and of those that a commit deleted as it added one of these. All others belong to other projects.
+func ofProject(edits []git.FileEdit, folder string, paths []string) []git.FileEdit {
+	holds := func(outer, inner string) bool { return outer == "." || strings.HasPrefix(inner+"/", outer+"/") }
+	belongs, adds := map[string]bool{}, map[string]bool{}
+	for _, e := range edits {
+		if slices.Contains(paths, e.Path) || holds(path.Dir(e.Path), folder) {
+			belongs[e.Path] = true
+		}
+	}
+	for start, end := 0, 0; start < len(edits); start = end {
+		for end = start; end < len(edits) && edits[end].Commit == edits[start].Commit; end++ {
+			adds[edits[end].Commit] = adds[edits[end].Commit] || edits[end].Added && belongs[edits[end].Path]
+		}
+		for _, e := range edits[start:end] {
+			if _, decided := belongs[e.Path]; !decided { // by its newest edit
+				belongs[e.Path] = e.Blob == "" && (holds(folder, e.Path) || adds[e.Commit])
+			}
+		}
+	}
+	return slices.DeleteFunc(edits, func(e git.FileEdit) bool { return !belongs[e.Path] })
+}
+
+// layoutAfter returns the layout that an edit of a configuration gave, up to the commit last; "" if it still holds.
+func (r *run) layoutAfter(e git.FileEdit, file, last string, search bool) (_ dir.Layout, err error) {
+	var text []byte
+	var files git.Files
+	if e.Link && last != "" {
+		if files, err = git.ReadFiles(r.scope.repo, last); err == nil {
+			text, err = fs.ReadFile(files, linkTarget(files, e.Path))
+		}
+	} else if e.Blob != "" {
+		text, err = r.scope.repo.Blob(e.Blob)
+	}
+	if errors.As(err, new(*git.Error)) {
+		return dir.Layout{}, err
 	}
 	c, err := config.Parse(file, text)
 	if err != nil { // the defaults were in force
-		c, err = config.Parse(file, []byte("version: 1\n"))
+		if c, err = config.Parse(file, []byte("version: 1\n")); err != nil {
+			return dir.Layout{}, err
+		}
 	}
-	if err != nil || !c.HasPlaces() && !search {
-		return nil, err
-	}
-	last, err := r.scope.repo.Resolve(ctx, commit+"^")
-	if err != nil {
-		return nil, unlessAbsent(err)
-	}
-	if !c.HasPlaces() {
-		files, err := git.ReadFiles(r.scope.repo, last)
-		if err != nil {
-			return nil, err
+	if !c.HasPlaces() && search && last != "" {
+		if files, err = git.ReadFiles(r.scope.repo, last); err != nil {
+			return dir.Layout{}, err
 		}
 		if err := c.Fill(files); errors.As(err, new(*fs.PathError)) { // after an ambiguous search, nothing was published
-			return nil, err
+			return dir.Layout{}, err
 		}
 	}
-	return &dir.FormerLayout{Layout: layoutOf(c), Last: last, ReplacedBy: commit}, nil
-}
-
-// replacedConfig returns the configuration that the first commit of another deleted, and its last commit.
-// Git does not take a short file that changes as it moves for renamed.
-func (r *run) replacedConfig(ctx context.Context, first git.Revision) (commit, file string, _ error) {
-	removals, err := git.Removals(ctx, r.scope.repo, first.Commit, first.Commit+"^", []string{first.Path})
-	for _, removal := range removals {
-		if i := slices.IndexFunc(removal.Deleted, func(name string) bool { return path.Base(name) == path.Base(first.Path) }); i >= 0 {
-			return removal.Parent, removal.Deleted[i], err
-		}
-	}
-	return "", "", unlessAbsent(err)
-}
-
-// unlessAbsent drops the error that a commit has no parent in the clone.
-func unlessAbsent(err error) error {
-	if missing, ok := errors.AsType[*git.Error](err); ok && missing.Missing == git.Ref {
-		return nil
-	}
-	return err
+	return layoutOf(c), nil
 }

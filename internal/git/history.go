@@ -3,7 +3,6 @@ package git
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -75,25 +74,11 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 	return newestFirst, nil
 }
 
-// KnownRevisions is FirstParentHistory as far as the clone has it. In a shallow clone it follows no rename.
-func KnownRevisions(ctx context.Context, r *Repo, tip, path string) ([]Revision, error) {
-	revisions, err := r.FirstParentHistory(ctx, tip, path, "")
-	if !errors.As(err, new(*Error)) {
-		return revisions, err
-	}
-	steps, err := r.log(ctx, tip, path, "")
-	for _, s := range slices.Backward(steps) {
-		if s.status != 'D' {
-			revisions = append(revisions, s.Revision)
-		}
-	}
-	return revisions, err
-}
-
 type step struct {
 	Revision
 	parent string // first parent; empty for a root
 	status byte   // A, M, T or D
+	mode   string
 }
 
 // logged names what one call of log is about.
@@ -147,7 +132,7 @@ func parseLog(out []byte) ([]step, error) {
 			if !ok || len(columns) < 5 {
 				continue
 			}
-			s.Path, s.Blob, s.status = path, columns[3], columns[4][0]
+			s.Path, s.mode, s.Blob, s.status = path, columns[1], columns[3], columns[4][0]
 			steps = append(steps, s)
 		}
 	}

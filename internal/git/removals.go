@@ -29,10 +29,7 @@ func Removals(ctx context.Context, r *Repo, tip, since string, paths []string) (
 	steps, err := parseLog(out)
 	var next Removal
 	for i, s := range steps {
-		if plain, err := strconv.Unquote(s.Path); err == nil && s.Path[0] == '"' {
-			s.Path = plain
-		}
-		if s.status == 'D' {
+		if s.Path = unquoted(s.Path); s.status == 'D' {
 			next.Deleted = append(next.Deleted, s.Path)
 		} else {
 			next.Added = append(next.Added, s.Path)
@@ -45,6 +42,14 @@ func Removals(ctx context.Context, r *Repo, tip, since string, paths []string) (
 		}
 	}
 	return removals, err
+}
+
+// unquoted returns a path that git printed.
+func unquoted(path string) string {
+	if plain, err := strconv.Unquote(path); err == nil && path[0] == '"' {
+		return plain
+	}
+	return path
 }
 
 // Positions numbers the commits on the first-parent history of tip from 1, oldest first.

@@ -72,7 +72,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 		findings = slices.Concat(findings, edited, lacking, started, movedAliases(ctx, name, base, current))
 	}
 	evctl.SortFindings(findings)
-	return findings, nil
+	return slices.CompactFunc(findings, func(a, b evctl.Finding) bool { return a.Rule == rules.NotChecked.ID && a.ID() == b.ID() }), nil
 }
 
 func (r *Registry) removed(name string) evctl.Finding {

@@ -13,7 +13,7 @@ import (
 
 // A FormerLayout is a layout that a branch had up to a commit.
 type FormerLayout struct {
-	Layout           Layout
+	Layout, Next     Layout // Next replaced it
 	Last, ReplacedBy string // the commit, and its successor
 }
 
@@ -22,15 +22,13 @@ type FormerLayout struct {
 func (r *Registry) Recall(former func() ([]FormerLayout, error)) {
 	r.history.dropped = sync.OnceValues(func() (dropped []*droppedPlaces, _ error) {
 		layouts, err := former()
-		next := r.layout
 		for _, then := range layouts {
 			if (&Registry{layout: then.Layout}).compileLayout() != nil {
 				continue // it was never in force
 			}
-			if d := then.Layout.without(next); d.Dir != "" || len(d.Patterns) > 0 {
+			if d := then.Layout.without(then.Next).without(r.layout); d.Dir != "" || len(d.Patterns) > 0 {
 				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}})
 			}
-			next = then.Layout
 		}
 		return dropped, err
 	})

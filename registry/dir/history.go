@@ -199,7 +199,11 @@ func (r *Registry) at(key snapshot) *Registry {
 		if !key.subjects {
 			layout.Patterns = nil
 		}
-		if then, err = Open(files, layout); err == nil {
+		if then, err = Open(files, layout); err != nil { // a lock that was damaged then hides no file
+			layout.ignoresLock = true
+			then, err = Open(files, layout)
+		}
+		if err == nil {
 			then.blobs = r.blobs
 		}
 		h.earlier[key] = then

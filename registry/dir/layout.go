@@ -30,7 +30,7 @@ type Layout struct {
 	// Tags is a glob of git tags. If it is set, only the commits that they name are published.
 	Tags string
 
-	ignoresLock bool // of a former layout, whose files count and whose numbers do not
+	ignoresLock bool // at an earlier commit, whose files count and whose numbers do not
 }
 
 // A Pattern says which files stand for which subjects. Path is a glob in which

@@ -2,18 +2,22 @@ package dir
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/rules"
 )
 
 // restored reports a new version that differs from a deleted one of the same name. Where only
 // releases are published, these still have the deleted version.
-func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.Schema) ([]evctl.Finding, error) {
+func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.Schema) (findings []evctl.Finding, err error) {
+	defer warnOfPartialClone(s, &findings, &err)
 	r, ok := published.(*Registry)
 	if !ok || r.byTag() {
 		return nil, nil
@@ -26,6 +30,9 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 			continue
 		}
 		then := gone.before()
+		if _, err := fs.ReadFile(then.fsys, gone.file); errors.As(err, new(*git.Error)) {
+			return nil, err
+		}
 		was, err := then.whole(ctx, then.files[gone.file])
 		if err != nil {
 			return nil, err
@@ -49,6 +56,15 @@ func restored(ctx context.Context, published evctl.Source, s *subject, v *evctl.
 	return nil, err
 }
 
+// warnOfPartialClone replaces the error that an earlier file is not in the clone: version files need no history.
+func warnOfPartialClone(s *subject, findings *[]evctl.Finding, err *error) {
+	if missing, ok := errors.AsType[*git.Error](*err); ok && missing.Missing == git.Object {
+		f := rules.NotChecked.At(evctl.Position{File: s.anyFile()}, "not checked whether a deleted version of %s returns: the clone lacks an earlier evctl.yaml or schema", s.name)
+		f.Subject, f.Key, f.Severity, f.Remedy = s.name, "deleted versions", evctl.Warning, "let git fetch missing objects, or run "+missing.Hint
+		*findings, *err = append(*findings, f), nil
+	}
+}
+
 // hasContent reports whether a version of a subject has the content of a deleted file, which
 // was then renamed, not deleted.
 func (r *Registry) hasContent(ctx context.Context, name string, deleted *evctl.Schema) (bool, error) {
@@ -61,7 +77,8 @@ func (r *Registry) hasContent(ctx context.Context, name string, deleted *evctl.S
 
 // returned reports the versions that a subject had when it was deleted, and lacks now that it is
 // back: without them, nothing is compared.
-func returned(ctx context.Context, published evctl.Source, s *subject) (findings []evctl.Finding, _ error) {
+func returned(ctx context.Context, published evctl.Source, s *subject) (findings []evctl.Finding, err error) {
+	defer warnOfPartialClone(s, &findings, &err)
 	r, ok := published.(*Registry)
 	if !ok || r.byTag() || r.subjects[s.name] != nil && !r.subjects[s.name].absent {
 		return nil, nil
