@@ -2,6 +2,7 @@ package lint_test
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,9 +14,18 @@ import (
 )
 
 func TestPublishesHaveAnswers(t *testing.T) {
+	checkAnswers(t, "testdata/pairs.txtar", []link.Question{link.PublishQuestion}, "lint/dual-write", "lint/publish-in-tx")
+}
+
+func TestWritesInTransactionsHaveAnswers(t *testing.T) {
+	checkAnswers(t, "testdata/transactions.txtar", []link.Question{link.OutboxQuestion, link.HandlerQuestion}, "lint/outbox-wrong-handle", "lint/dedup-not-atomic")
+}
+
+// checkAnswers compares the answers to some questions with the comments of an archive. A finding of the rules is the answer "unsafe".
+func checkAnswers(t *testing.T, file string, questions []link.Question, rules ...string) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
-	archive, err := txtar.ParseFile("testdata/pairs.txtar")
+	archive, err := txtar.ParseFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,15 +47,15 @@ func TestPublishesHaveAnswers(t *testing.T) {
 		got[at], why[at] = got[at]+answer, reason
 	}
 	for _, a := range r.Safe {
-		if a.Question == link.PublishQuestion {
+		if slices.Contains(questions, a.Question) {
 			note(a.Position, "safe", a.Reason)
 		}
 	}
 	for _, f := range r.Findings {
 		switch {
-		case f.Rule == "lint/dual-write" || f.Rule == "lint/publish-in-tx":
+		case slices.Contains(rules, f.Rule):
 			note(f.Position, "unsafe", f.Message)
-		case f.Rule == "lint/undecided" && f.Path == string(link.PublishQuestion):
+		case f.Rule == "lint/undecided" && slices.Contains(questions, link.Question(f.Path)):
 			note(f.Position, "undecided", f.Message)
 		}
 	}

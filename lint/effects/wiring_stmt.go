@@ -64,7 +64,7 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 	case *ast.SwitchStmt:
 		return node(wiring.Block, "", w.statements(s.Init), node(wiring.Define, w.place(s.Body), w.optionalValue(s.Tag)), w.cases(s.Tag, s.Body))
 	case *ast.TypeSwitchStmt:
-		return node(wiring.Block, "", w.statements(s.Init), w.opaque(s.Assign), w.cases(nil, s.Body))
+		return node(wiring.Block, "", w.statements(s.Init), w.guard(s), w.cases(nil, s.Body))
 	case *ast.SelectStmt:
 		return w.cases(nil, s.Body)
 	case *ast.ForStmt:
@@ -79,6 +79,14 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 		return w.each(s.X, s.Key, s.Value, s.Body)
 	}
 	return w.opaque(s)
+}
+
+// guard defines the variable of a type switch. Each clause has an object of its own for it, at the same position.
+func (w *wirer) guard(s *ast.TypeSwitchStmt) wiring.Node {
+	if assign, ok := s.Assign.(*ast.AssignStmt); ok {
+		return node(wiring.Define, w.variable(types.NewVar(assign.Lhs[0].Pos(), nil, "", nil)), w.value(assign.Rhs[0]))
+	}
+	return w.opaque(s.Assign)
 }
 
 // arm returns the statements of an arm, which may be taken only after an error.

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
@@ -26,6 +27,7 @@ type Program struct {
 	// Answers are what linking and the rules have found safe or left undecided, in no order.
 	Answers []Answer
 
+	shared        map[reflect.Type]any // see Shared
 	declared      map[string]*effects.Func
 	types         map[string]*effects.Type
 	interfaces    map[string]*effects.Interface

@@ -1,14 +1,10 @@
 package rules
 
 import (
-	"net/http"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/facts"
-	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/internal/transaction"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -50,8 +46,7 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 
 // checkLibraryHandlers reports the handlers of pavedroad that write outside its transaction.
 func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	x := transaction.New(p)
-	for _, h := range paved.New(p).Handlers(isKeyedRoute(p)) {
+	for _, h := range proofsOf(p).handlers {
 		question, record, key := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
 		if h.Inbox {
 			question, record, key = link.InboxQuestion, "its inbox record", ""
@@ -61,25 +56,17 @@ func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confi
 				Reason: "the handler that pavedroad is given could not be found, so its writes were not checked", Remedy: "give pavedroad a function or a method by its name"})
 			continue
 		}
-		found := x.Handler(h.Func, h.Inbox)
+		found := h.found
 		switch e := found.Effect; {
 		case e == nil:
 		case found.State != transaction.Unsafe:
-			p.Answers = append(p.Answers, answerOn(question, e, found.State, found.Reason))
+			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict))
 		default:
 			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Path(), record), e)
 			finding.Path, finding.Key = e.Sink, key+finding.Key
 			finding.Remedy = "write through the transaction that the library provides"
 			report(finding, e.Confidence)
 		}
-	}
-}
-
-// isKeyedRoute returns a test for the routes whose requests need a key.
-func isKeyedRoute(p *link.Program) func(*link.Site) bool {
-	return func(s *link.Site) bool {
-		r := facts.RouteOf(p, s)
-		return mutates(r, http.MethodPost) || mutates(r, http.MethodPatch)
 	}
 }
 

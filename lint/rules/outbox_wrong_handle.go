@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/evctl/evctl"
@@ -23,7 +24,7 @@ Write both through the transaction: pass ` + "`tx`" + `, or the context that hol
 row before the commit.
 
 The transaction is followed through parameters, fields, closures and contexts. An insert whose transaction cannot be
-followed is undecided.`,
+followed is undecided. So is one in a goroutine, and a write outside the transaction that only looks like an outbox insert.`,
 }
 
 // passTransaction is what decides a write whose handle could not be followed.
@@ -31,10 +32,10 @@ const passTransaction = "pass the transaction to the function that writes: as a 
 
 func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	reported, first := map[*link.Site]bool{}, map[*link.Func]evctl.Finding{}
-	for _, pair := range transaction.New(p).Pairs() {
+	for _, pair := range proofsOf(p).pairs {
 		write, row, f := pair.Write, pair.Row, pair.Row.Site.In
 		if pair.State != transaction.Unsafe {
-			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.State, pair.Reason))
+			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.Verdict))
 			continue
 		}
 		astray, what, other, how := row, "the outbox", write.Object(), "through the connection pool (%s), not in the same transaction as"
@@ -67,10 +68,10 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 }
 
 // answerOn returns the answer about an effect that is safe or undecided.
-func answerOn(q link.Question, e *link.Effect, state transaction.State, reason string) link.Answer {
-	a := link.Answer{Question: q, Position: e.Site.Pos, Subject: e.Site.In.Subject(), Safe: state == transaction.Safe, Reason: reason}
+func answerOn(q link.Question, e *link.Effect, v transaction.Verdict) link.Answer {
+	a := link.Answer{Question: q, Position: e.Site.Pos, Subject: e.Site.In.Subject(), Safe: v.State == transaction.Safe, Reason: v.Reason}
 	if !a.Safe {
-		a.Remedy = passTransaction
+		a.Remedy = cmp.Or(v.Remedy, passTransaction)
 	}
 	return a
 }

@@ -2,8 +2,6 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/internal/paved"
-	"github.com/evctl/evctl/lint/internal/transaction"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -23,12 +21,8 @@ A refusal is not reported if it tests the result of the only write, such as a fa
 }
 
 func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	x := transaction.New(p)
-	for _, h := range paved.New(p).Handlers(isKeyedRoute(p)) {
-		if !h.Deprecated || h.Func == nil {
-			continue
-		}
-		if r := x.Handler(h.Func, false).Refusal; r != nil {
+	for _, h := range proofsOf(p).handlers {
+		if r := h.found.Refusal; r != nil && h.Deprecated {
 			finding := h.About(refusalCommitsWrites.At(r.Position, "%s writes %s (%s) and can then refuse with %d; under Wrap, the write commits",
 				h.Name, r.Write.Object(), r.Write.Path(), r.Status), r.Write)
 			finding.Path = r.Write.Sink

@@ -16,11 +16,12 @@ type Handler struct {
 	Given      *link.Site // where the library or a router gets it; nil for a method that only asks for the transaction
 	Inbox      bool
 	Deprecated bool // it runs under Wrap
+	Doubtful   bool // its router or its methods are not known, so the middleware may not handle its requests
 }
 
 // Handlers returns the handlers that are given to the library, those of the keyed routes that it wraps, and
 // the functions without a caller that ask for its transaction, such as the methods of an RPC service.
-func (x *Index) Handlers(keyed func(route *link.Site) bool) (handlers []Handler) {
+func (x *Index) Handlers(keyed func(route *link.Site) Cover) (handlers []Handler) {
 	seen, deprecated := map[*link.Func]bool{}, false
 	add := func(h Handler, funcs ...*link.Func) {
 		if len(funcs) == 0 {
@@ -41,15 +42,32 @@ func (x *Index) Handlers(keyed func(route *link.Site) bool) (handlers []Handler)
 	for _, s := range x.sites[note.RoleWrap] {
 		h := Handler{Given: s, Deprecated: Note(s, note.Deprecated) != ""}
 		deprecated = deprecated || h.Deprecated
-		if funcs := x.functions(s.In, s.Roles[catalog.Func], 0); len(funcs) > 0 { // or else a router
+		v, given := s.Roles[catalog.Func]
+		if funcs := x.functions(s.In, v, 0); len(funcs) > 0 || given && !h.Deprecated { // or else a router
 			add(h, funcs...)
 		}
 	}
+	var doubtful []*link.Site
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
-			if v, ok := s.Roles[catalog.Func]; ok && s.Site.Has(catalog.Route) && x.Wraps(s) && keyed(s) {
-				add(Handler{Given: s, Deprecated: deprecated}, x.functions(f, v, 0)...)
+			v, ok := s.Roles[catalog.Func]
+			if !ok || f.Library || !s.Site.Has(catalog.Route) || !x.Wraps(s) {
+				continue
 			}
+			if made := x.producer(f, v); made != nil && Note(made, note.Role) == note.RoleWrap && Note(made, note.Deprecated) == "" {
+				continue // the call of Handle has the answer
+			}
+			switch min(x.cover(s), keyed(s)) {
+			case Surely:
+				add(Handler{Given: s, Deprecated: deprecated}, x.functions(f, v, 0)...)
+			case Maybe:
+				doubtful = append(doubtful, s)
+			}
+		}
+	}
+	for _, s := range doubtful {
+		for _, f := range x.functions(s.In, s.Roles[catalog.Func], 0) {
+			add(Handler{Given: s, Deprecated: deprecated, Doubtful: x.Reaches(f, note.RoleTx) == nil}, f)
 		}
 	}
 	for _, f := range x.program.Funcs {

@@ -22,11 +22,18 @@ type Index struct {
 	program *link.Program
 	sites   map[string][]*link.Site // by role
 	funcs   map[string]*link.Func   // by key
+
+	scopes   []scope
+	groups   map[string][]*link.Site // by the key of a function: the sites that give it a group
+	lineages map[*link.Site]*routers
 }
 
-// New indexes a program.
-func New(p *link.Program) *Index {
-	x := &Index{program: p, sites: map[string][]*link.Site{}, funcs: map[string]*link.Func{}}
+// New returns the index of a program, which is built once.
+func New(p *link.Program) *Index { return link.Shared(p, build) }
+
+func build(p *link.Program) *Index {
+	x := &Index{program: p, sites: map[string][]*link.Site{}, funcs: map[string]*link.Func{},
+		groups: map[string][]*link.Site{}, lineages: map[*link.Site]*routers{}}
 	for _, f := range p.Funcs {
 		if f.Library {
 			continue
@@ -37,6 +44,9 @@ func New(p *link.Program) *Index {
 				x.sites[role] = append(x.sites[role], s)
 			}
 		}
+	}
+	if len(x.sites[note.RoleWrap]) > 0 {
+		x.findScopes()
 	}
 	return x
 }

@@ -2,7 +2,6 @@ package paved
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -12,25 +11,18 @@ import (
 
 // Wraps reports whether the middleware may stand before a route: around its handler, among
 // the middleware of its router, or around a whole router.
-func (x *Index) Wraps(route *link.Site) bool {
-	if len(x.sites[note.RoleWrap]) == 0 {
-		return false
+func (x *Index) Wraps(route *link.Site) bool { return x.cover(route) != Never }
+
+func (x *Index) cover(route *link.Site) (cover Cover) {
+	if x.Takes(route) {
+		return Surely
 	}
-	if x.Takes(route) || slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return x.wrapsRouter(wrap, route) }) {
-		return true
-	}
-	for s, i := x.producer(route.In, route.Recv), 0; s != nil && i < maxDepth; s, i = x.producer(s.In, s.Recv), i+1 {
-		if x.inArguments(s, 0) { // r.With(m.Wrap).Post(…)
-			return true
+	for _, s := range x.scopes {
+		if !x.inOtherCommand(s.site, route) {
+			cover = max(cover, s.covers(route, x.lineage(route)))
 		}
 	}
-	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool {
-		return slices.ContainsFunc(wrap.In.Sites, func(use *link.Site) bool {
-			// Middleware that a closure adds belongs to the closure's group.
-			outside := use.In.Outer != "" && strings.HasPrefix(use.In.Key, route.In.Key+"$")
-			return use.Site.Has(catalog.Middleware) && !use.Site.Has(catalog.Group) && !outside && x.inArguments(use, 0)
-		})
-	})
+	return cover
 }
 
 // Takes reports whether an argument of a site may be Wrap, or a handler that went through Wrap.
@@ -46,13 +38,6 @@ func (x *Index) Used(route *link.Site) bool {
 // PassesWrap reports whether the command of a route uses Wrap as a value, which may reach any route.
 func (x *Index) PassesWrap(route *link.Site) bool {
 	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return wrap.How == effects.Later && !x.inOtherCommand(wrap, route) })
-}
-
-// wrapsRouter reports whether Wrap is given a handler that is no function, parameter or
-// type of the repository, which leaves a router.
-func (x *Index) wrapsRouter(wrap, route *link.Site) bool {
-	h, ok := wrap.Roles[catalog.Func]
-	return ok && h.Kind != effects.Param && x.server(h) == nil && len(x.program.Registered(wrap)) == 0 && !x.inOtherCommand(wrap, route)
 }
 
 func (x *Index) inArguments(s *link.Site, depth int) bool {

@@ -62,7 +62,7 @@ func (r *run) invoke(c call) []value {
 		return r.dispatch(c)
 	case t.frame != nil && t.text == "":
 		return r.enter(&frame{fn: r.top.fn, outer: t.frame, inline: true}, t.code, nil, c.args)
-	case c.site != nil && (c.site.Configured || !c.site.Shape && len(c.site.Site.Effects) == 0 && leaf(c.site) != nil && !leaf(c.site).MayWrite() && !callsLibrary(c.site)):
+	case c.site != nil && (c.site.Configured || c.site.Site.Has(catalog.Outbox) && !c.site.Shape || !c.site.Shape && len(c.site.Site.Effects) == 0 && leaf(c.site) != nil && !leaf(c.site).MayWrite() && !callsLibrary(c.site)):
 		return r.library(c) // a sink or a directive says what the call does
 	case t.code.Op == wiring.Method:
 		receivers := slices.DeleteFunc(slices.Clone(c.recv), func(t *thing) bool { return t.kind == null })
@@ -73,6 +73,9 @@ func (r *run) invoke(c call) []value {
 	}
 	if fn := r.function(t.text, c.site); fn != nil {
 		return r.follow(c, fn)
+	}
+	if c.site != nil && slices.ContainsFunc(c.site.Targets, func(g link.Target) bool { return g.Arg < 0 && !g.Library && lastName(g.Name) == lastName(t.text) }) {
+		return r.dispatch(c) // a method of a type parameter
 	}
 	return r.library(c)
 }

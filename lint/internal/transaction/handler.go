@@ -5,39 +5,43 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
 )
 
 // A Handling says where a handler of pavedroad writes.
 type Handling struct {
-	State   State
+	Verdict
 	Effect  *link.Effect // that decides the state: a write, or the begin of another transaction; nil if nothing is written
-	Reason  string       // unless it is unsafe
 	Refusal *Refusal     // the first that follows a write, or nil
 }
 
 // Handler runs a handler of the idempotency middleware or of an inbox. What only runs after a
-// failure or in a goroutine is not its work.
-func (x *Index) Handler(h *link.Func, inbox bool) Handling {
+// failure is not its work.
+func (x *Index) Handler(h paved.Handler) Handling {
 	if !slices.ContainsFunc(h.Effects, writes) {
 		return Handling{}
 	}
-	r := x.start(h, inbox)
+	r := x.start(h.Func, h.Inbox)
 	out := Handling{Refusal: r.refusal}
 	for _, u := range r.uses {
 		e := u.seen[r.root]
-		if e == nil || !writes(e) || givesUp(e.Site) && !u.isLent() && !followsRead(e.Site) || e.How == effects.Go {
+		if e == nil || !writes(e) || givesUp(e.Site) && !u.isLent() && !followsRead(e.Site) {
 			continue
 		}
-		next, handle := Handling{Unsafe, e, "", r.refusal}, u.joined(r.uses, r.root).handle
-		switch {
-		case handle.every(func(t *thing) bool { return t.lent }):
+		next, all := Handling{Verdict{State: Unsafe}, e, r.refusal}, u.joined(r.uses, r.root)
+		switch handle := all.handle; {
+		case all.isLent() && all.doubt != "":
+			next.Verdict = all.doubted(e)
+		case all.isLent():
 			next.State, next.Reason = Safe, "every write is in the transaction of pavedroad"
 		case !handle.every(func(t *thing) bool { return t.isPool() || t.begin != nil }):
 			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of pavedroad", e.Object(), e.Path())
 		case givesUp(e.Site):
 			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, and may record a failure or create a missing row", e.Object(), e.Path())
+		case u.goroutine != 0 && !has(h.Effects, catalog.Await):
+			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, in a goroutine that may not be the handler's work", e.Object(), e.Path()),
+				"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request"}
 		case handle[0].begin != nil:
 			next.Effect = handle[0].begin.effect
 		}
@@ -48,10 +52,23 @@ func (x *Index) Handler(h *link.Func, inbox bool) Handling {
 			out = next
 		}
 	}
-	if i := slices.IndexFunc(h.Effects, writes); !r.complete() && out.State == Safe && i >= 0 {
-		return Handling{Undecided, h.Effects[i], "the handler is too large to follow, or has a goto", r.refusal}
+	if i := slices.IndexFunc(h.Effects, r.missed); out.State == Safe && i >= 0 {
+		e := h.Effects[i]
+		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Path())}, e, r.refusal}
+	}
+	if h.Doubtful && out.State != Safe {
+		out.Verdict = Verdict{Undecided, fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Path()),
+			"name the method of the route, and pass a handler that needs a key through the middleware's Handle"}
 	}
 	return out
+}
+
+// missed reports whether an effect of the root is a write that the run says nothing about.
+func (r *run) missed(e *link.Effect) bool {
+	return writes(e) && (!r.complete() || !givesUp(e.Site) && !slices.ContainsFunc(r.uses, func(u *use) bool {
+		seen := u.seen[r.root]
+		return seen != nil && seen.Site == e.Site && seen.Table == e.Table
+	}))
 }
 
 // givesUp reports whether a site stands on an error path that does not return to the work.

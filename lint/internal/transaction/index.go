@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -23,19 +24,27 @@ const (
 	Unsafe
 )
 
+// A Verdict is a state with its explanation.
+type Verdict struct {
+	State  State
+	Reason string // unless it is unsafe
+	Remedy string // of an undecided one, unless passing the transaction decides it
+}
+
 // An Index holds the functions of a program, and the runs made so far.
 type Index struct {
-	program *link.Program
-	funcs   map[string]*link.Func // by key; methods also by receiver and name
-	code    map[string]*wiring.Node
-	sites   map[*link.Func]map[evctl.Position]*link.Site
-	runs    map[*link.Func]*run
-	leaking []*run // see leak
+	program    *link.Program
+	funcs      map[string]*link.Func // by key; methods also by receiver and name
+	code       map[string]*wiring.Node
+	sites      map[*link.Func]map[evctl.Position]*link.Site
+	runs       map[*link.Func]*run
+	leaking    []*run // see leak
+	lookalikes *relay.Lookalikes
 }
 
 // New indexes a program.
 func New(p *link.Program) *Index {
-	return &Index{program: p, code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}, runs: map[*link.Func]*run{}}
+	return &Index{program: p, lookalikes: relay.NewLookalikes(p), code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}, runs: map[*link.Func]*run{}}
 }
 
 // function returns the function with a key, with the type arguments of a site's target if there is one.

@@ -18,6 +18,7 @@ const (
 	lentCell  = "lent transaction" // that pavedroad's middleware gives next
 	wroteCell = "first write"      // in that transaction
 	openCell  = "open"
+	doneCell  = "committed"
 )
 
 // library returns the results of a call whose body is not followed, and records its effect.
@@ -103,7 +104,7 @@ func (r *run) effect(c call, result value) value {
 	case paved.Note(c.site, note.Role) == note.RoleTx && e.Kind == catalog.Begin:
 		return r.lend()
 	case paved.Note(c.site, note.Role) == note.RoleTx: // a checkpoint
-		r.end(r.field(r.world, lentCell))
+		r.commit(r.field(r.world, lentCell))
 		r.set(cell{r.world, lentCell}, r.make(thing{kind: tx, lent: true}))
 		r.set(cell{r.world, wroteCell}, nothing())
 	case e.Kind == catalog.Begin:
@@ -117,12 +118,13 @@ func (r *run) effect(c call, result value) value {
 		t := r.begin(c, e)
 		r.callbacks(c, t)
 		if t[0].begin != nil && t[0].begin.leaf == e {
-			r.end(t)
+			r.commit(t)
 		}
-	case e.Kind == catalog.Commit || e.Kind == catalog.Rollback:
-		if !inSavepoint(c.recv) {
-			r.end(r.handle(c.recv))
-		}
+	case (e.Kind == catalog.Commit || e.Kind == catalog.Rollback) && inSavepoint(c.recv):
+	case e.Kind == catalog.Commit:
+		r.commit(r.handle(c.recv))
+	case e.Kind == catalog.Rollback:
+		r.end(r.handle(c.recv))
 	case e.Kind == catalog.BindTx && c.Sort == wiring.Context:
 		return r.make(thing{kind: context, from: c.context(), fields: map[string]value{bound: c.role()}})
 	case e.Kind == catalog.BindTx:
@@ -152,7 +154,7 @@ func (r *run) write(c call, e *link.Effect, result value) value {
 	hooks := slices.DeleteFunc(slices.Clone(c.site.Targets), func(t link.Target) bool { return !t.Tx || c.site.Notes["hooks"] == "" })
 	if len(hooks) > 0 && !h.all(tx) && !h.has(&thing{}) {
 		h = r.begin(c, e)
-		defer r.end(h)
+		defer r.commit(h)
 	}
 	before := r.written()
 	r.record(&use{effect: e, handle: h}, r.top)
@@ -187,6 +189,16 @@ func (r *run) begin(c call, e *link.Effect) value {
 
 func inSavepoint(v value) bool {
 	return slices.ContainsFunc(v, func(t *thing) bool { return t.savepoint || t.kind == derived && inSavepoint(t.from) })
+}
+
+// commit ends the transaction of a handle, and notes that its writes last.
+func (r *run) commit(handle value) {
+	r.end(handle)
+	for _, t := range handle {
+		if t.kind == tx {
+			r.set(cell{t, doneCell}, text("true"))
+		}
+	}
 }
 
 // end ends the transaction of a handle: perhaps any, if it is unknown.
@@ -227,7 +239,12 @@ func (r *run) callbacks(c call, in value) {
 				}
 			}
 			r.top.site = s
+			join := func() {}
+			if s.How == effects.Go {
+				join = r.fork()
+			}
 			r.follow(call{c.Node, s, t, t.from, args}, fn)
+			join()
 			r.top.site = c.site
 			break
 		}

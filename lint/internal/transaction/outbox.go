@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,13 +17,13 @@ const maxCallers = 64
 // A Pair is an outbox insert and a write beside it, in the lowest function that reaches both through different calls.
 type Pair struct {
 	Write, Row *link.Effect
-	State      State
-	Reason     string         // unless it is unsafe
-	OnPool     *link.Effect   // of an unsafe pair: Write or Row; nil if they are in two transactions
-	Late       bool           // of an unsafe pair: the transaction of the row has ended
-	Caller     evctl.Position // of an unsafe pair: the call that gives no transaction, if others may
+	Verdict
+	OnPool *link.Effect   // of an unsafe pair: Write or Row; nil if they are in two transactions
+	Late   bool           // of an unsafe pair: the transaction of the row has ended
+	Caller evctl.Position // of an unsafe pair: the call that gives no transaction, if others may
 
 	assumed  bool // a caller's transaction could make it safe
+	given    bool // it is safe in a transaction of the caller
 	guessed  bool
 	separate bool // the write happens while the transaction of the row is not open
 }
@@ -33,26 +32,27 @@ type Pair struct {
 func (x *Index) Pairs() (pairs []Pair) {
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
-			if p, ok := linked(s); ok {
+			if p, ok := x.linked(s); ok {
 				if p, ok = x.settle(p, f, map[*link.Func]bool{}); ok {
-					pairs = append(pairs, p)
+					pairs = append(pairs, x.ifOutbox(p))
 				}
 			}
 		}
+		pairs = append(pairs, x.postponed(f)...)
 	}
 	return pairs
 }
 
 // linked returns the pair that linking shows at a site, undecided.
-func linked(s *link.Site) (Pair, bool) {
+func (x *Index) linked(s *link.Site) (Pair, bool) {
 	for _, row := range s.Effects {
-		if !inserts(row) {
+		if !x.mayInsert(row) {
 			continue
 		}
 		for _, other := range s.In.Sites {
 			for _, w := range other.Effects {
-				if changesState(w) && beside(w, row) {
-					return Pair{Write: w, Row: row, State: Undecided, Reason: "the function is too large to follow, has a goto, or reaches the outbox insert or the write by a way that is not followed"}, true
+				if goesWith(w, row) {
+					return Pair{Write: w, Row: row, Verdict: Verdict{State: Undecided, Reason: "the function is too large to follow, has a goto, or reaches the outbox insert or the write by a way that is not followed"}}, true
 				}
 			}
 		}
@@ -60,9 +60,9 @@ func linked(s *link.Site) (Pair, bool) {
 	return Pair{}, false
 }
 
-func inserts(e *link.Effect) bool {
-	changes := strings.Contains(e.Sink, "Update") || strings.Contains(e.Sink, "Delete")
-	return e.Kind == catalog.Outbox && (e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown && !changes)
+// goesWith reports whether an effect is a write that a row may tell of. One in the row's own table is the work of a relay.
+func goesWith(write, row *link.Effect) bool {
+	return changesState(write) && (write.Table == "" || write.Table != row.Table) && beside(write, row)
 }
 
 // beside reports whether two effects of a function may happen in one successful turn.
@@ -86,14 +86,14 @@ func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair,
 	}
 	r := x.run(root)
 	if !r.complete() || r.verdicts[site] == nil {
-		return p, !slices.ContainsFunc(p.Row.Through(), hasPair)
+		return p, !slices.ContainsFunc(p.Row.Through(), x.hasPair)
 	}
 	p = worst(r.verdicts[site])
 	assumed := r.assumed
 	if p.assumed {
 		assumed = append(slices.Clip(assumed), inField)
 	}
-	if p.State == Safe || p.State == Unsafe && assumed == nil {
+	if p.State == Safe && !(p.given && outlasts(root, map[*link.Func]bool{})) || p.State == Unsafe && assumed == nil {
 		return p, true
 	}
 	var found []Pair
@@ -121,8 +121,8 @@ func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair,
 	return worst(found), true
 }
 
-func hasPair(f *link.Func) bool {
-	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool { _, ok := linked(s); return ok })
+func (x *Index) hasPair(f *link.Func) bool {
+	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool { _, ok := x.linked(s); return ok })
 }
 
 // undecided keeps the reason of a pair that is undecided already.
@@ -172,17 +172,25 @@ func mayHold(call *link.Site, visited map[*link.Func]bool) bool {
 	return slices.ContainsFunc(f.Callers, func(s *link.Site) bool { return mayHold(s, visited) })
 }
 
+// outlasts reports whether a function may run in a goroutine that a caller starts while its transaction is open.
+func outlasts(f *link.Func, visited map[*link.Func]bool) bool {
+	visited[f] = true
+	return slices.ContainsFunc(f.Callers, func(s *link.Site) bool {
+		return s.How == effects.Go && mayHold(s, map[*link.Func]bool{}) || !visited[s.In] && outlasts(s.In, visited)
+	})
+}
+
 // pair judges the outbox inserts of the function that is returning, unless a callee has.
 func (r *run) pair(uses []*use) {
 	f := r.top
 	for _, row := range uses {
-		if row.paired || row.seen[f] == nil || !inserts(row.seen[f]) {
+		if row.paired || row.seen[f] == nil || !r.mayInsert(row.seen[f]) {
 			continue
 		}
 		var found []Pair
 		together := false
 		for _, w := range uses {
-			if e := w.seen[f]; e != nil && changesState(e) && beside(e, row.seen[f]) {
+			if e := w.seen[f]; e != nil && goesWith(e, row.seen[f]) {
 				p := judge(w.joined(uses, f), row.joined(uses, f), f)
 				together = together || p.State == Safe
 				p.separate = p.State != Safe && row.handle[0].isOwn() && !w.open.has(row.handle[0])
@@ -203,11 +211,16 @@ func (r *run) pair(uses []*use) {
 }
 
 func judge(write, row *use, f *frame) Pair {
-	p := Pair{Write: write.seen[f], Row: row.seen[f], State: Unsafe, guessed: write.guessed || row.guessed}
-	switch {
+	p := Pair{Write: write.seen[f], Row: row.seen[f], Verdict: Verdict{State: Unsafe}, guessed: write.guessed || row.guessed}
+	switch same := row.handle.all(tx) && row.handle.equal(write.handle); {
 	case row.late:
 		p.Late = true
-	case row.handle.all(tx) && row.handle.equal(write.handle):
+	case same && row.doubt != "":
+		p.Verdict = row.doubted(p.Row)
+	case same && write.doubt != "":
+		p.Verdict = write.doubted(p.Write)
+	case same:
+		p.given = !row.handle.every((*thing).isOwn)
 		p.State, p.Reason = Safe, fmt.Sprintf("the outbox row and the write of %s are in %s", p.Write.Object(), row.transaction())
 	case row.handle.every((*thing).isPool):
 		p.OnPool, p.assumed = p.Row, !row.handle.all(pool) && !write.handle.every((*thing).isOwn)

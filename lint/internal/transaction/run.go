@@ -24,6 +24,7 @@ type run struct {
 	steps     int
 	begun     []*thing
 	unwritten *use // stands for no write
+	goroutine int  // tells the present one from others; 0 for that of the root
 
 	uses     []*use
 	verdicts map[*link.Site][]Pair // by the call that leads to the outbox
@@ -144,6 +145,14 @@ func (r *run) enter(f *frame, code *wiring.Node, recv value, args []value) (resu
 	return results
 }
 
+// fork begins a goroutine, and returns what ends it.
+func (r *run) fork() func() {
+	outer := r.goroutine
+	r.clock++
+	r.goroutine = r.clock
+	return func() { r.goroutine = outer }
+}
+
 func (r *run) block(list []wiring.Node) bool {
 	for i := range list {
 		if !r.statement(&list[i]) {
@@ -163,6 +172,9 @@ func (r *run) statement(n *wiring.Node) bool {
 		if n.Name == wiring.Deferred {
 			f.deferred = append(f.deferred, &n.Kids[1])
 			return true
+		}
+		if n.Name == wiring.Go {
+			defer r.fork()()
 		}
 		return r.branch(n)
 	case wiring.Loop, wiring.Each:

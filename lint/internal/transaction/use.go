@@ -1,6 +1,7 @@
 package transaction
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -18,6 +19,8 @@ type use struct {
 	late         bool  // the handle is a transaction that has surely ended
 	guessed      bool  // see frame
 	paired       bool
+	goroutine    int
+	doubt        string // why the statement may miss the commit of its transaction
 }
 
 // record adds a use, with its effect in the words of each function in progress. The effect is that of
@@ -37,6 +40,16 @@ func (r *run) record(u *use, in *frame) {
 		}
 	}
 	u.late = u.handle.all(tx) && u.handle.every(func(t *thing) bool { return r.cells[cell{t, openCell}].equal(text("false")) })
+	u.goroutine = r.goroutine
+	for _, t := range u.handle {
+		switch {
+		case t.kind != tx:
+		case t.begin == nil && u.goroutine != 0 || t.begin != nil && t.begin.goroutine != u.goroutine:
+			u.doubt = "runs in a goroutine, which may outlast its transaction"
+		case r.cells[cell{t, doneCell}].has(text("true")[0]):
+			u.doubt = "may follow the commit of its transaction"
+		}
+	}
 	r.uses = append(r.uses, u)
 	if writes(u.effect) && u.isLent() && r.written() == r.unwritten {
 		r.set(cell{r.world, wroteCell}, value{{kind: failure, wrote: u}})
@@ -98,9 +111,15 @@ func (u *use) joined(uses []*use, f *frame) *use {
 	for _, other := range uses {
 		if o := other.seen[f]; o != nil && o.Site == e.Site && o.Arg == e.Arg && o.Table == e.Table && o.Kind == e.Kind && inserts(o) == inserts(e) {
 			all.handle, all.late = union(all.handle, other.handle), all.late && other.late
+			all.doubt, all.goroutine = cmp.Or(all.doubt, other.doubt), max(all.goroutine, other.goroutine)
 		}
 	}
 	return &all
+}
+
+// doubted returns the verdict on a use that has a doubt.
+func (u *use) doubted(e *link.Effect) Verdict {
+	return Verdict{Undecided, fmt.Sprintf("the write of %s (%s) %s", e.Object(), e.Path(), u.doubt), "write before the commit, in the goroutine that holds the transaction"}
 }
 
 // transaction names the transaction of a use.

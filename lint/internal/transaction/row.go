@@ -1,0 +1,63 @@
+package transaction
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+func inserts(e *link.Effect) bool {
+	changes := strings.Contains(e.Sink, "Update") || strings.Contains(e.Sink, "Delete")
+	return e.Kind == catalog.Outbox && (e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown && !changes)
+}
+
+// mayInsert reports whether an effect is an outbox insert, or looks like one. Beside a known insert,
+// a statement that cannot be read is taken for the write.
+func (x *Index) mayInsert(e *link.Effect) bool {
+	return inserts(e) || x.lookalikes.Named(e) != "" || x.lookalikes.Unread(e) && !slices.ContainsFunc(e.Site.In.Effects, inserts)
+}
+
+// ifOutbox limits the verdict on a row that only looks like that of an outbox: it is never unsafe.
+func (x *Index) ifOutbox(p Pair) Pair {
+	if inserts(p.Row) {
+		return p
+	}
+	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Path(), cmp.Or(x.lookalikes.Named(p.Row), "its table is not known"))
+	if p.State == Safe {
+		p.Reason = why + "; " + p.Reason
+		return p
+	}
+	p.Verdict = Verdict{Undecided, fmt.Sprintf("%s; it is not known to share a transaction with the write of %s", why, p.Write.Object()),
+		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store (docs/guides/sinks.md)"}
+	return p
+}
+
+// postponed returns the outbox inserts of a closure that a function stores beside its write, such as an after-commit hook.
+func (x *Index) postponed(f *link.Func) (pairs []Pair) {
+	if f.Outer == "" || !slices.ContainsFunc(f.Effects, inserts) || slices.ContainsFunc(f.Effects, changesState) ||
+		slices.ContainsFunc(f.Params, func(p effects.Parameter) bool { return p.Type != "context.Context" }) {
+		return nil
+	}
+	around := slices.Clone(x.declaration(f).Effects)
+	if outer := x.function(f.Outer, nil); outer != nil {
+		around = append(around, outer.Effects...)
+	}
+	write := slices.IndexFunc(around, changesState)
+	if write < 0 || slices.ContainsFunc(around, func(e *link.Effect) bool { return inserts(e) && slices.Contains(e.Through(), f) }) {
+		return nil
+	}
+	for _, row := range f.Effects {
+		if inserts(row) {
+			pairs = append(pairs, Pair{Write: around[write], Row: row, Verdict: Verdict{Undecided,
+				fmt.Sprintf("the outbox insert (%s) is in a closure that may run after the write of %s has been committed", row.Path(), around[write].Object()),
+				"insert the row in the transaction of the write, before its commit"}})
+		}
+	}
+	return pairs
+}

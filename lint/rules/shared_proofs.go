@@ -1,0 +1,47 @@
+package rules
+
+import (
+	"net/http"
+
+	"github.com/evctl/evctl/lint/internal/facts"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/transaction"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// proofs say in which transactions a program writes. The runs behind them are not kept.
+type proofs struct {
+	pairs    []transaction.Pair
+	handlers []provedHandler
+}
+
+type provedHandler struct {
+	paved.Handler
+	found transaction.Handling
+}
+
+func proofsOf(p *link.Program) proofs {
+	return link.Shared(p, func(p *link.Program) proofs {
+		x := transaction.New(p)
+		out := proofs{pairs: x.Pairs()}
+		for _, h := range paved.New(p).Handlers(func(s *link.Site) paved.Cover { return isRecorded(facts.RouteOf(p, s)) }) {
+			proved := provedHandler{Handler: h}
+			if h.Func != nil {
+				proved.found = x.Handler(h)
+			}
+			out.handlers = append(out.handlers, proved)
+		}
+		return out
+	})
+}
+
+// isRecorded tells whether the middleware keeps a record of a route's requests.
+func isRecorded(r facts.Route) paved.Cover {
+	switch {
+	case len(r.Methods) == 0:
+		return paved.Maybe
+	case mutates(r, http.MethodPost) || mutates(r, http.MethodPatch):
+		return paved.Surely
+	}
+	return paved.Never
+}
