@@ -2,6 +2,9 @@ package ci
 
 import (
 	"context"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"io/fs"
 	"maps"
 	"path"
@@ -12,12 +15,13 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/registry/dir"
 )
 
 // eventUsers returns the event types whose schema or consumer's contract is among the changed files, and
 // the Go files that may use them. It searches text, and loads no module. The name of an event may come
-// from a dependency, so each file that imports the envelope counts.
+// from a dependency, so each file that imports the envelope or a broker's client counts.
 func (r *run) eventUsers(ctx context.Context, s *sides, changed map[string]bool) (events, users []string, err error) {
 	var schemas, roots []string
 	for file := range changed {
@@ -40,17 +44,28 @@ func (r *run) eventUsers(ctx context.Context, s *sides, changed map[string]bool)
 	if err != nil || len(events) == 0 {
 		return nil, nil, err
 	}
+	known, err := catalog.Default()
+	if err != nil {
+		return nil, nil, err
+	}
+	isClient := known.Messaging()
 	for _, file := range ownFiles(s.files) {
 		if !isCode(file) || !slices.ContainsFunc(roots, func(root string) bool { return root == "." || strings.HasPrefix(file, root+"/") }) {
 			continue
 		}
 		text := string(discover.Read(s.files, file))
 		has := func(part string) bool { return strings.Contains(text, part) }
-		if has(`"github.com/evctl/evctl/envelope"`) || has("//evctl:event") && slices.ContainsFunc(events, has) {
+		if has(`"github.com/evctl/evctl/envelope"`) || has("//evctl:event") && slices.ContainsFunc(events, has) || imports(text, isClient) {
 			users = append(users, file)
 		}
 	}
 	return events, users, nil
+}
+
+// imports reports whether Go source imports a package that passes a test.
+func imports(source string, passes func(path string) bool) bool {
+	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.ImportsOnly) // the analysis reports syntax errors
+	return file != nil && slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool { return passes(strings.Trim(i.Path.Value, "\"`")) })
 }
 
 // consumedEvents returns the event types that a contract lists on any side, and whether the file is a contract.

@@ -34,6 +34,7 @@ type analysis struct {
 	unread []string // modules that are left out
 	// otherSide means that the code or the patterns are the base branch's, so a pattern may match nothing.
 	otherSide bool
+	projectOf func(file string) (project, error) // nil if payloads are not compared
 
 	findings          []evctl.Finding
 	payloads          []evctl.Finding // about Go types against schemas, in the affected packages
@@ -58,7 +59,9 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		if slices.Contains(a.unread, module) {
 			continue
 		}
-		result, err := lint.Run(ctx, a.options(module))
+		o := a.options(module)
+		o.Messages = a.followsMessages(ctx, module)
+		result, err := lint.Run(ctx, o)
 		switch {
 		case errors.Is(err, golang.ErrNoModule):
 			continue

@@ -79,7 +79,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, nil
 	}
 	files := r.changedFiles(ctx, s)
-	a := &analysis{edited: changedCode(files)}
+	a := &analysis{edited: changedCode(files), projectOf: r.projects(ctx, s)}
 	var loaded []string // the files whose modules are loaded; nil for all
 	if files != nil && !s.all && (r.underBase || r.base == nil || reflect.DeepEqual(r.base.Lint, r.config.Lint)) {
 		if a.events, loaded, err = r.eventUsers(ctx, s, files); err != nil {

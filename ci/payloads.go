@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -22,7 +23,11 @@ import (
 // of its project. It keeps the findings about the packages that the change affects, and adds to those
 // the packages with a payload of a changed or an unknown event type.
 func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
-	projectOf, ignores := r.projects(ctx, s), link.Program{Directives: a.directives}
+	results, err := a.comparePayloads(ctx)
+	if err != nil {
+		return err
+	}
+	ignores, retagged := link.Program{Directives: a.directives}, sync.OnceValue(func() string { return r.retagged(s) })
 	affected := func(at evctl.Position) bool {
 		return a.changed == nil || slices.Contains(a.affected, path.Dir(at.File))
 	}
@@ -31,27 +36,16 @@ func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 		field evctl.Position
 	}
 	seen := map[fact]bool{}
-	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
-	for _, p := range a.facts.Payloads {
-		if len(a.events) > 0 && (p.Events == nil || slices.ContainsFunc(p.Events, func(e string) bool { return slices.Contains(a.events, e) })) {
-			a.affected = union(a.affected, []string{path.Dir(p.Position.File)})
-		}
-	}
-	for _, p := range a.facts.Payloads {
-		var result payloads.Result
-		if project, err := projectOf(p.Position.File); errors.Is(err, errNestedConfig) {
-			result = payloads.Unchecked(p, err.Error(), "run evctl config verify in that folder")
-		} else if err != nil {
-			return err
-		} else {
-			result = project.checker.Check(ctx, p)
-			result.CheckReads(project.owners(p.Position.File))
-		}
-		reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
+	for _, result := range results {
+		p := result.Payload
 		for _, f := range result.Findings {
-			key := fact{f.ID(), f.Position}
-			if f.Related == nil && f.Rule != lintrules.Undecided.ID { // about the whole type, whichever call shows it
-				key.field = evctl.Position{}
+			key, reported := fact{f.ID(), f.Position}, affected(p.Position) || slices.ContainsFunc(p.Via, affected)
+			if f.Rule != lintrules.Undecided.ID {
+				if f.Related == nil { // about the whole type, whichever call shows it
+					key.field = evctl.Position{}
+				}
+			} else if at, changed := r.changedType(p, retagged); changed && !s.old {
+				f.Related, reported, r.coverage.pinned[f.ID()] = append(f.Related, at), true, true
 			}
 			if f.Exempt = ignores.Exception(f); reported && !seen[key] {
 				seen[key], a.payloads = true, append(a.payloads, f)
@@ -65,6 +59,40 @@ func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 		return f.Rule == lintrules.UnusedIgnore.ID && slices.ContainsFunc(a.directives, func(d *link.Directive) bool { return d.Used && d.Pos == f.Position })
 	})
 	return nil
+}
+
+// comparePayloads returns the results in the order of the code, and adds to the affected packages.
+func (a *analysis) comparePayloads(ctx context.Context) (results []payloads.Result, err error) {
+	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
+	for _, p := range a.facts.Payloads {
+		var result payloads.Result
+		project, err := a.projectOf(p.Position.File)
+		if errors.Is(err, errNestedConfig) {
+			result, err = payloads.Unchecked(p, err.Error(), "run evctl config verify in that folder"), nil
+		} else if err == nil {
+			result, err = project.check(ctx, p)
+		}
+		if err != nil {
+			return nil, err
+		} else if result.Proof == "" && result.Findings == nil {
+			continue
+		}
+		events := result.Payload.Events
+		if len(a.events) > 0 && (events == nil || slices.ContainsFunc(events, func(e string) bool { return slices.Contains(a.events, e) })) {
+			a.affected = union(a.affected, []string{path.Dir(p.Position.File)})
+		}
+		results = append(results, result)
+	}
+	return results, nil
+}
+
+// followsMessages reports whether the messages of a module may have schemas to be compared with.
+func (a *analysis) followsMessages(ctx context.Context, module string) bool {
+	if a.projectOf == nil {
+		return false
+	}
+	project, err := a.projectOf(path.Join(module, "go.mod"))
+	return err != nil || project.checker.HasJSON(ctx)
 }
 
 // contractsByCode returns a function that finds the contracts which may describe a Go file: those of

@@ -8,10 +8,12 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -21,7 +23,18 @@ var errNestedConfig = errors.New("the nearest configuration is invalid")
 // A project holds the schemas and contracts of one configuration.
 type project struct {
 	checker *payloads.Checker
-	owners  func(file string) []*service.Contract
+	owners  func() (func(file string) []*service.Contract, error)
+}
+
+// check compares a payload with the project's schemas and contracts.
+func (p project) check(ctx context.Context, payload codefacts.Payload) (payloads.Result, error) {
+	result := p.checker.Check(ctx, payload)
+	if len(result.Reads) == 0 {
+		return result, nil
+	}
+	owners, err := p.owners()
+	result.CheckReads(owners(payload.Position.File))
+	return result, err
 }
 
 // projects returns a function that opens the project of a Go file, each project once.
@@ -42,9 +55,9 @@ func (r *run) projects(ctx context.Context, s *sides) func(file string) (project
 			return p, err
 		}
 		p.checker = payloads.New(registry, cfg.Semantics.Evctl())
-		p.owners, err = contractsByCode(cfg, s.files)
+		p.owners = sync.OnceValues(func() (func(string) []*service.Contract, error) { return contractsByCode(cfg, s.files) })
 		opened[name] = p
-		return p, err
+		return p, nil
 	}
 }
 

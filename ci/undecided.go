@@ -26,7 +26,7 @@ func (r *run) coverCode(s *sides, a *analysis) []evctl.Finding {
 	for i, f := range found {
 		switch {
 		case s.old:
-		case f.Rule == lintrules.Undecided.ID && r.scope.changed[f.Position.File]:
+		case f.Rule == lintrules.Undecided.ID && (r.scope.changed[f.Position.File] || r.coverage.pinned[f.ID()]):
 			r.coverage.pinned[f.ID()] = true
 		case f.Rule == lintrules.Undecided.ID && s.all && !r.options.New:
 			found[i].Severity = evctl.Info

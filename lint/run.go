@@ -35,6 +35,7 @@ type Options struct {
 	Sinks      []catalog.Sink    // what functions do that the catalogue does not know
 	NoCache    bool              // neither read nor write the user's cache
 	Changed    []string          // files, relative to Root, for Result.Affected; their packages must type-check
+	Messages   bool              // follow Go types to the messages of brokers, also in code without evctl's envelope
 }
 
 // A Result is what was found, and what the analysis did not cover.
@@ -89,6 +90,9 @@ func Run(ctx context.Context, o Options) (Result, error) {
 		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
 		Cached: facts.get, Faults: facts.faultsOf, Salt: o.salt(),
 		Acts: known.Changing(), Known: func(path string) bool { _, ok := known.Module(path); return ok },
+	}
+	if o.Messages {
+		config.Messaging = known.Messaging()
 	}
 	r, err := m.analyse(ctx, config)
 	if err != nil {

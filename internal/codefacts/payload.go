@@ -13,7 +13,14 @@ type Payload struct {
 	Version  int      // 0 if it is not known
 	Shapes   []Shape  // the table that Shape, Shape.Elem and Field.Shape index
 	Shape    int
-	Unknown  string // what could not be followed; if set, the shapes are not valid
+	Unknown  string // what could not be followed; Shapes is nil if that is the type
+
+	// Message is set for the body of a broker's message. Only the schemas tell its event, and
+	// whether they describe the body or the member of it that holds Inner.
+	Message bool
+	Names   [][]string // event types or topics that may name the event, the most specific first
+	Member  string
+	Inner   *Payload
 }
 
 // A Shape is how encoding/json treats a Go type.
@@ -67,4 +74,35 @@ func (p Payload) Resolve(shape int) (Shape, JSONKind) {
 		shape, nullable = s.Elem, true
 	}
 	return p.Shapes[shape], Opaque
+}
+
+// Fields returns the fields of the payload's types, nested ones included, and whether all those types are known.
+func (p Payload) Fields() (fields []Field, complete bool) {
+	complete = p.Shapes != nil
+	if p.Inner != nil {
+		fields, complete = p.Inner.Fields()
+	}
+	seen := map[int]bool{}
+	var visit func(shape int)
+	visit = func(shape int) {
+		if seen[shape] {
+			return
+		}
+		seen[shape] = true
+		switch s, kind := p.Resolve(shape); kind {
+		case Opaque:
+			complete = complete && p.Inner != nil
+		case Array, Map:
+			visit(s.Elem)
+		case Struct:
+			fields = append(fields, s.Fields...)
+			for _, f := range s.Fields {
+				visit(f.Shape)
+			}
+		}
+	}
+	if p.Shapes != nil {
+		visit(p.Shape)
+	}
+	return fields, complete
 }

@@ -108,9 +108,21 @@ func (c *Catalog) Acting() map[string]bool {
 // Changing returns a test for the packages, in any major version, with functions
 // that write, publish or pay.
 func (c *Catalog) Changing() func(path string) bool {
+	return c.declaring(func(e Entry) bool {
+		return e.Notes["payment"] != "" || slices.ContainsFunc([]Effect{Write, Query, Begin, RunTx, Publish, Outbox}, e.Has)
+	})
+}
+
+// Messaging returns a test for the packages, in any major version, with functions
+// that publish or receive messages.
+func (c *Catalog) Messaging() func(path string) bool {
+	return c.declaring(func(e Entry) bool { return slices.ContainsFunc([]Effect{Publish, Fetch, Consume}, e.Has) })
+}
+
+func (c *Catalog) declaring(wanted func(Entry) bool) func(path string) bool {
 	packages := map[family]bool{}
 	c.Entries(func(e Entry) bool {
-		if e.Notes["payment"] != "" || slices.ContainsFunc([]Effect{Write, Query, Begin, RunTx, Publish, Outbox}, e.Has) {
+		if wanted(e) {
 			public, _, _ := strings.Cut(e.Package(), "/internal/")
 			f, _ := split(public + "/")
 			packages[f] = true

@@ -35,6 +35,7 @@
 //	channel=true    a channel is returned: the effect is a send on it, or a receive
 //	durable=no      the broker forgets the message
 //	reply=true      an answer to one request
+//	job=true        a job for a worker: it has no event schema
 //	group=true      only for a reader of a consumer group
 //	auto-ack=true   messages count as acknowledged when they are delivered
 //	publishes=…     the function's results are published

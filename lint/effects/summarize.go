@@ -37,7 +37,7 @@ func Summarize(p *load.Package, c Config) *Package {
 	}
 	s.types()
 	s.named()
-	s.out.Payloads, s.out.Fields = payload.Summarize(p, s.position)
+	s.out.Payloads, s.out.Fields = payload.Summarize(p, c.Catalog, s.position)
 	s.out.Flows = compact(s.out.Flows)
 	s.markDependency()
 	return s.out

@@ -21,6 +21,7 @@ import (
 
 // A checker type-checks packages, each after those it imports.
 type checker struct {
+	events bool // see [Package.Events]
 	config Config
 	units  []*unit
 	byPath map[string]*unit
@@ -120,7 +121,7 @@ func (k *checker) check(u *unit) {
 	faults := k.faults(u, fset, files, errs)
 	k.record(u, faults)
 	k.visit(&Package{Path: u.ImportPath, Dir: u.Dir, Fset: fset, Files: files, Types: u.types, Info: info, Matched: !u.DepOnly, Own: k.isOwn,
-		Reading: k.reading, Key: u.key, Events: k.events(), Clean: len(errs) == 0, Faults: faults})
+		Reading: k.reading, Key: u.key, Events: k.events, Clean: len(errs) == 0, Faults: faults})
 }
 
 func (k *checker) isOwn(path string) bool {

@@ -18,11 +18,12 @@ import (
 // types depend on: the text of own files, versions of modules, what the packages
 // show that it imports. Own files are read here, once.
 func (k *checker) addKeys() {
+	k.events = k.hasEvents()
 	for _, u := range k.units {
 		whole, shown := sha256.New(), sha256.New()
 		both := io.MultiWriter(whole, shown)
 		fmt.Fprintln(both, k.config.Salt, u.ImportPath, u.reading, len(u.GoFiles))
-		fmt.Fprintln(whole, k.events())
+		fmt.Fprintln(whole, k.events)
 		switch {
 		case u.Standard:
 			fmt.Fprintln(both, u.Dir)
@@ -38,7 +39,10 @@ func (k *checker) addKeys() {
 	}
 }
 
-func (k *checker) events() bool { return k.byPath[note.EnvelopePackage] != nil }
+func (k *checker) hasEvents() bool {
+	return k.byPath[note.EnvelopePackage] != nil ||
+		k.config.Messaging != nil && slices.ContainsFunc(k.units, func(u *unit) bool { return !u.Standard && k.config.Messaging(u.ImportPath) })
+}
 
 // imports returns the listed packages that one imports directly.
 func (k *checker) imports(u *unit) []*unit {

@@ -27,6 +27,8 @@ type Config struct {
 	// belongs to a described library. If both are set, a dependency that is not known
 	// and leads to a package that acts is visited too.
 	Acts, Known func(path string) bool
+	// Messaging reports whether a package is a broker's client. It may be nil. See [Package.Events].
+	Messaging func(path string) bool
 
 	// Cached reports whether somebody knows what a package does already,
 	// so that it need not be visited. Its key stands for all that it depends
@@ -48,7 +50,7 @@ type Package struct {
 	Matched bool   // it matches a pattern; else the matching ones import it
 	Key     string // see [Config.Cached]
 	Clean   bool   // it type-checks
-	Events  bool   // some package of the build imports evctl's envelope
+	Events  bool   // some package of the build imports evctl's envelope, or a client by [Config.Messaging]
 	Faults  Faults
 	// Own reports whether a package that it imports, directly or not, is the
 	// repository's own.

@@ -23,35 +23,51 @@ type Checker struct {
 	registry  *dir.Registry
 	semantics evctl.Semantics
 	views     map[*evctl.Schema]view
+	hasJSON   *bool
+	subjects  map[string][]string // by their names and by their topics
 }
 
 // New returns a checker.
 func New(registry *dir.Registry, semantics evctl.Semantics) *Checker {
-	return &Checker{registry, semantics, map[*evctl.Schema]view{}}
+	return &Checker{registry: registry, semantics: semantics, views: map[*evctl.Schema]view{}}
 }
 
 // A Result is what one payload shows.
 type Result struct {
-	Findings []evctl.Finding // lint/undecided among them
-	Proof    string          // set if there is no finding
-	Reads    []Read          // of a consumer, sorted
-
-	payload codefacts.Payload
+	Findings []evctl.Finding   // lint/undecided among them
+	Proof    string            // set if there is no finding
+	Reads    []Read            // of a consumer, sorted
+	Payload  codefacts.Payload // with the event and the type of a message as the schemas tell them
 }
 
 // Unchecked returns the result for a payload that cannot be compared.
 func Unchecked(p codefacts.Payload, reason, remedy string) Result {
-	r := Result{payload: p}
+	r := Result{Payload: p}
 	r.undecided(place{}, reason, remedy)
 	return r
 }
 
+func unknown(p codefacts.Payload) Result {
+	remedy := "name the event on the Go type: " + directive(p)
+	if typed := cmp.Or(p.Inner, &p); typed.Shapes == nil {
+		remedy += "; lint does not see the type here, so then file an exception"
+	}
+	return Unchecked(p, p.Unknown, remedy)
+}
+
 // Check compares a producer's type with the version that its event names, and a consumer's with all versions.
 func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
-	if p.Unknown != "" {
-		return Unchecked(p, p.Unknown, "name the event on the Go type: "+directive(p))
+	if p.Message && !c.HasJSON(ctx) {
+		return Result{Payload: p}
+	} else if p.Message {
+		if p.Events = c.eventsOf(p.Names); p.Events == nil && p.Unknown == "" {
+			p.Unknown = "no constant event type or topic names one schema for the message"
+		}
 	}
-	r := Result{payload: p}
+	if p.Unknown != "" {
+		return unknown(p)
+	}
+	r := Result{Payload: p}
 	var views []view
 	for _, event := range p.Events {
 		views = append(views, c.versions(ctx, &r, event)...)
@@ -59,8 +75,14 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 	if len(r.Findings) > 0 {
 		return r
 	}
+	if p.Message {
+		if p = described(p, views); p.Unknown != "" {
+			return unknown(p)
+		}
+		r.Payload = p
+	}
 	w := compare(p, views)
-	if !p.Consumer && p.Version == 0 && !p.Declared {
+	if !p.Consumer && p.Version == 0 && !p.Declared && (!p.Message || w.failed()) {
 		failures := 0
 		for i := range views {
 			if compare(p, views[:i+1]).failed() {
@@ -69,7 +91,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		}
 		if 0 < failures && failures < len(views) {
 			r.undecided(place{}, "the schema version is not a constant, and the payload's type fits only some versions of "+p.Events[0],
-				"set SchemaVersion to a constant")
+				"make the version a constant, or name it on the Go type of a message: "+directive(p))
 			return r
 		}
 	}
@@ -107,7 +129,7 @@ func compare(p codefacts.Payload, views []view) *walk {
 
 // versions returns the versions of an event that a payload may have, or adds a finding.
 func (c *Checker) versions(ctx context.Context, r *Result, event string) (views []view) {
-	p := r.payload
+	p := r.Payload
 	all, err := c.registry.Versions(ctx, event)
 	if err != nil {
 		r.undecided(place{}, fmt.Sprintf("the schemas of %s cannot be read: %v", event, err), "evctl check --all shows what is wrong with them")
@@ -160,7 +182,7 @@ func directive(p codefacts.Payload) string {
 }
 
 func (r *Result) add(rule evctl.Rule, at place, kind, message, remedy string) *evctl.Finding {
-	p := r.payload
+	p := r.Payload
 	f := rule.At(cmp.Or(at.position, p.Position), "%s", message)
 	f.Subject, f.Path, f.Remedy, f.Confidence = p.Function, at.path, remedy, link.High.String()
 	if f.Key = kind; p.Unknown == "" {

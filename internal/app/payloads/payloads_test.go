@@ -21,7 +21,7 @@ import (
 // check returns the results for the module in a folder, with the schemas below it.
 func check(t *testing.T, o lint.Options) (found []codefacts.Payload, results []payloads.Result) {
 	t.Helper()
-	o.Env = []string{"GOWORK=off"}
+	o.Env, o.Messages = []string{"GOWORK=off"}, true
 	r, err := lint.Run(t.Context(), o)
 	if err != nil || len(r.Broken)+len(r.Missing) > 0 {
 		t.Fatalf("analyse %s: %v %v %v", o.Root, err, r.Broken, r.Missing)
@@ -55,7 +55,7 @@ func unpack(t *testing.T, archive *txtar.Archive) string {
 
 // A comment "want WORD …" lists what its line must get: safe, undecided, or the kind of each error.
 func TestForms(t *testing.T) {
-	for _, name := range []string{"forms", "dependency"} {
+	for _, name := range []string{"forms", "dependency", "messages"} {
 		t.Run(name, func(t *testing.T) { testForms(t, "testdata/"+name+".txtar") })
 	}
 }

@@ -40,7 +40,7 @@ func (p *proposer) decoded(ctx context.Context, consumers []codefacts.Payload) (
 	reads, followed := map[string][]string{}, true
 	for _, c := range consumers {
 		result := checker.Check(ctx, c)
-		followed = followed && c.Unknown == ""
+		followed = followed && result.Payload.Unknown == ""
 		for _, read := range result.Reads {
 			reads[read.Event] = append(reads[read.Event], strconv.Quote(read.Path))
 		}

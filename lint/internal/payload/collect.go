@@ -21,8 +21,11 @@ type Package struct {
 type program struct {
 	summaries []*summary
 	returns   map[string][]*term
-	callers   map[string][]chain // by function
-	decoded   map[*term]bool     // selections of a payload that reach a decoder
+	callers   map[string][]chain            // by function
+	decoded   map[*term]bool                // selections of a payload, and messages, that reach a decoder
+	opened    map[*term]bool                // own envelopes whose payload reaches one
+	wrappers  map[*term][]codefacts.Payload // own envelopes that are decoded with a raw payload
+	filled    map[filling]bool
 	restamps  bool
 	steps     int
 	found     []codefacts.Payload
@@ -30,7 +33,10 @@ type program struct {
 
 // Collect returns the payloads of a program.
 func Collect(packages []Package) []codefacts.Payload {
-	p := &program{returns: map[string][]*term{}, callers: map[string][]chain{}, decoded: map[*term]bool{}}
+	p := &program{
+		returns: map[string][]*term{}, callers: map[string][]chain{}, decoded: map[*term]bool{},
+		opened: map[*term]bool{}, wrappers: map[*term][]codefacts.Payload{}, filled: map[filling]bool{},
+	}
 	fields := map[string][]byte{}
 	for _, pkg := range packages {
 		fields[pkg.Path] = pkg.Fields
@@ -41,19 +47,34 @@ func Collect(packages []Package) []codefacts.Payload {
 		for _, at := range s.Envelopes {
 			p.search(func(c chain) value { return p.produced(s, at, c) })
 		}
+		for _, at := range s.Published {
+			p.search(func(c chain) value { return p.published(s, at, c, false) })
+		}
 		for _, at := range s.Decodes {
 			p.search(func(c chain) value { return p.consumed(s, at, c) })
 		}
 	}
 	for _, s := range p.summaries {
+		for _, at := range s.Built {
+			p.search(func(c chain) value { return p.published(s, at, c, true) })
+		}
 		for _, at := range s.Reads {
-			if !p.decoded[&s.Terms[at.Term]] {
-				p.found = append(p.found, codefacts.Payload{Position: at.Position, Function: at.Function, Consumer: true, Unknown: "the payload is passed on, and no call that decodes it was found"})
+			read := &s.Terms[at.Term]
+			if message := read.Text == bodyField; !p.decoded[read] && (!message || !p.decoded[read.arg(0)]) {
+				p.found = append(p.found, codefacts.Payload{Position: at.Position, Function: at.Function, Consumer: true, Message: message,
+					Unknown: "the payload is passed on, and no call that decodes it was found"})
 			}
 		}
 	}
+	for envelope, found := range p.wrappers {
+		if !p.opened[envelope] {
+			p.found = append(p.found, found...)
+		}
+	}
 	for _, found := range p.found {
-		locate(found.Shapes, fields)
+		if locate(found.Shapes, fields); found.Inner != nil {
+			locate(found.Inner.Shapes, fields)
+		}
 	}
 	return p.found
 }
@@ -196,7 +217,7 @@ func (p *program) consumed(s *summary, at site, c chain) (waits value) {
 	data, target := p.unboxed(&s.Terms[at.Term], c), p.eval(&s.Terms[at.Target], c)
 	envelope, isPayload := strings.CutSuffix(data.path, " "+payloadField)
 	if !isPayload {
-		return data
+		return p.received(at, data, target, c)
 	}
 	p.decoded[data.read] = true
 	found := codefacts.Payload{Consumer: true}
@@ -237,9 +258,15 @@ func (p *program) consumed(s *summary, at site, c chain) (waits value) {
 	return value{}
 }
 
-// note completes a payload with the type in an interface. It stands at the outermost call that is
-// known. A type with a directive needs no more.
+const behindInterface = "the payload's Go type is behind an interface"
+
 func (p *program) note(found codefacts.Payload, body value, at site, c chain) {
+	p.found = append(p.found, p.placed(found, body, at, c)...)
+}
+
+// placed completes a payload with the type in an interface. It stands at the outermost call that is
+// known. It is left out if a directive on the type tells more.
+func (p *program) placed(found codefacts.Payload, body value, at site, c chain) []codefacts.Payload {
 	found.Via = append([]evctl.Position{at.Position}, c.positions()...)
 	for _, f := range c {
 		if f.call != nil && (!found.Consumer || len(body.chain) < len(c)) {
@@ -247,15 +274,25 @@ func (p *program) note(found codefacts.Payload, body value, at site, c chain) {
 		}
 	}
 	found.Position, found.Function = at.Position, at.Function
-	if body.is(opBox) {
+	switch {
+	case found.Message:
+	case body.is(opBox):
 		found.Shapes, found.Shape = body.in.Shapes, body.Index
-		if found.Unknown != "" && slices.ContainsFunc(p.found, func(d codefacts.Payload) bool {
-			return d.Declared && d.Consumer == found.Consumer && body.Text != "" && d.Shapes[d.Shape].Type == body.Text
-		}) {
-			return
-		}
-	} else if found.Unknown == "" {
-		found.Unknown = "the payload's Go type is behind an interface"
+	case found.Unknown == "":
+		found.Unknown = behindInterface
 	}
-	p.found = append(p.found, found)
+	if (found.Message || found.Unknown != "") && (p.hasDirective(&found) || p.hasDirective(found.Inner)) {
+		return nil
+	}
+	return []codefacts.Payload{found}
+}
+
+func (p *program) hasDirective(found *codefacts.Payload) bool {
+	if found == nil || found.Shapes == nil {
+		return false
+	}
+	shape, _ := found.Resolve(found.Shape)
+	return shape.Type != "" && slices.ContainsFunc(p.found, func(d codefacts.Payload) bool {
+		return d.Declared && d.Consumer == found.Consumer && d.Shapes[d.Shape].Type == shape.Type
+	})
 }

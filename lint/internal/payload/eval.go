@@ -66,7 +66,9 @@ func (p *program) eval(t *term, c chain) value {
 		}
 	case opField:
 		v := p.field(p.eval(t.arg(0), c), t.Text)
-		v.read = t
+		if v.read == nil || strings.HasSuffix(v.path, " "+t.Text) { // else the field holds what was read elsewhere
+			v.read = t
+		}
 		return v
 	case opConcat:
 		x, y := p.unboxed(t.arg(0), c), p.unboxed(t.arg(1), c)

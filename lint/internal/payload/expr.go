@@ -7,8 +7,6 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
-	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/internal/note"
 )
@@ -51,6 +49,7 @@ func (w *walker) expr(e ast.Expr) int {
 	}
 	switch e := e.(type) {
 	case *ast.Ident:
+		w.uses[w.Info.Uses[e]]++
 		return w.variable(w.Info.Uses[e])
 	case *ast.ParenExpr:
 		return w.expr(e.X)
@@ -61,11 +60,10 @@ func (w *walker) expr(e ast.Expr) int {
 		if s == nil {
 			return w.variable(w.Info.Uses[e.Sel])
 		}
-		field := w.add(opField, fieldName(s.Obj()), 0, w.expr(e.X))
-		if fieldName(s.Obj()) == payloadField {
-			w.out.Reads = append(w.out.Reads, w.site(e, field))
+		if name, ok := e.X.(*ast.Ident); ok {
+			w.uses[w.Info.Uses[name]]-- // only one field is used
 		}
-		return field
+		return w.read(e, w.fieldName(s.Obj()), w.expr(e.X))
 	case *ast.UnaryExpr:
 		if value := w.expr(e.X); e.Op == token.AND {
 			if _, literal := e.X.(*ast.CompositeLit); !literal {
@@ -95,6 +93,18 @@ func (w *walker) expr(e ast.Expr) int {
 	return unknown
 }
 
+// read returns the term of a field, and notes it if it holds an event's bytes.
+func (w *walker) read(at ast.Node, name string, holder int) int {
+	if holder == unknown {
+		holder = w.add(opUnknown, "", 0)
+	}
+	field := w.add(opField, name, 0, holder)
+	if name == payloadField || name == bodyField {
+		w.out.Reads = append(w.out.Reads, w.site(at, field))
+	}
+	return field
+}
+
 // escape notes a function that is used as a value.
 func (w *walker) escape(at ast.Node, f int) int {
 	w.out.Funcs = append(w.out.Funcs, w.site(at, f))
@@ -121,7 +131,10 @@ func globalKey(v types.Object) string {
 	return v.Pkg().Path() + "." + v.Name()
 }
 
-func fieldName(f types.Object) string {
+func (w *walker) fieldName(f types.Object) string {
+	if w.isBody(f) {
+		return bodyField
+	}
 	if f.Pkg() != nil && f.Pkg().Path() == note.EnvelopePackage {
 		if t := f.Pkg().Scope().Lookup("Envelope"); t != nil {
 			if own, _, _ := types.LookupFieldOrMethod(t.Type(), true, f.Pkg(), f.Name()); own == f {
@@ -152,11 +165,16 @@ func (w *walker) literal(e *ast.CompositeLit) int {
 			field = fields.Field(i)
 		}
 		if field != nil {
-			value = w.add(opWith, fieldName(field), 0, value, w.to(field.Type(), item))
+			name, held := w.fieldName(field), w.to(field.Type(), item)
+			if value = w.add(opWith, name, 0, value, held); name == bodyField {
+				w.handedOver([]int{held})
+			}
 		}
 	}
 	if typeKey(t) == envelopeType && value != zero {
 		w.fill(e, nil, value)
+	} else if w.sets(value, bodyField) {
+		w.built(e, value)
 	}
 	return value
 }
@@ -210,92 +228,4 @@ func (w *walker) funcTerm(e ast.Expr, f *types.Func) int {
 		bound = append(bound, w.box(t, unknown))
 	}
 	return w.add(opFunc, funcKey(f), 0, bound...)
-}
-
-func (w *walker) call(e *ast.CallExpr) int {
-	t := w.Info.TypeOf(e.Fun)
-	if w.Info.Types[e.Fun].IsType() && len(e.Args) == 1 {
-		return w.to(t, e.Args[0])
-	}
-	f := w.callee(e.Fun)
-	sig, _ := cmp.Or[types.Type](t, types.Typ[types.Invalid]).Underlying().(*types.Signature)
-	switch {
-	case sig == nil || w.Info.Types[e.Fun].IsBuiltin():
-		w.stmt(e.Fun)
-		w.passed(e.Args)
-		return unknown
-	case f != nil && f.Pkg() != nil && !w.Own(f.Pkg().Path()) && !strings.Contains(f.Pkg().Path(), "."):
-		return w.library(e, f)
-	}
-	var args []int
-	if f != nil {
-		args = []int{w.funcTerm(e.Fun, f)}
-	} else {
-		args = []int{w.expr(e.Fun)}
-	}
-	for i, arg := range e.Args {
-		if sig.Variadic() && i == sig.Params().Len()-1 && !e.Ellipsis.IsValid() {
-			args = append(args, w.add(opList, "", 0, w.passed(e.Args[i:])...))
-			break
-		}
-		if i < sig.Params().Len() {
-			args = append(args, w.to(sig.Params().At(i).Type(), arg))
-		}
-	}
-	if n := len(args); f != nil && f.Pkg() != nil && !w.Own(f.Pkg().Path()) && n > 2 && decodes(sig) {
-		w.decode(e, args[n-2], args[n-1], true)
-	}
-	call := w.add(opCall, "", 0, args...)
-	w.out.Calls = append(w.out.Calls, w.site(e, call))
-	return call
-}
-
-// decodes reports whether a function ends like Unmarshal: with bytes and an interface, and an error as its result.
-func decodes(sig *types.Signature) bool {
-	n := sig.Params().Len()
-	if n < 2 || sig.Results().Len() != 1 {
-		return false
-	}
-	data, ok := sig.Params().At(n - 2).Type().Underlying().(*types.Slice)
-	return ok && isByte(data.Elem()) && types.IsInterface(sig.Params().At(n-1).Type())
-}
-
-// library returns the term of a call of the standard library.
-func (w *walker) library(e *ast.CallExpr, f *types.Func) int {
-	recv, n := w.receiver(e.Fun, f), len(e.Args)
-	if n == 0 {
-		return unknown
-	}
-	param := func(i int) int { return w.to(types.Universe.Lookup("any").Type(), e.Args[i]) }
-	switch key := funcKey(f); {
-	case key == "encoding/json.Marshal", key == "encoding/json.MarshalIndent":
-		return w.add(opJSON, "", 0, param(0))
-	case key == "encoding/json.NewDecoder", key == "bytes.NewReader", key == "bytes.NewBuffer", key == "bytes.Clone", key == "strings.NewReader":
-		return w.expr(e.Args[0])
-	case key == "encoding/json.Decoder.Decode":
-		w.decode(e, recv, param(0), false)
-	case n == 2 && decodes(f.Signature()):
-		w.decode(e, w.expr(e.Args[0]), param(1), key != "encoding/json.Unmarshal")
-	default:
-		w.passed(e.Args)
-	}
-	return unknown
-}
-
-// passed returns the terms of arguments that are only measured, logged or stored: those of
-// the standard library, and variadic ones. A payload among them is not decoded.
-func (w *walker) passed(args []ast.Expr) (terms []int) {
-	for _, arg := range args {
-		before, term := len(w.out.Reads), w.expr(arg)
-		if terms = append(terms, term); len(w.out.Reads) == before+1 && w.out.Reads[before].Term == term {
-			w.out.Reads = slices.Delete(w.out.Reads, before, before+1)
-		}
-	}
-	return terms
-}
-
-func (w *walker) decode(at ast.Node, data, target int, foreign bool) {
-	s := w.site(at, data)
-	s.Target, s.Foreign = target, foreign
-	w.out.Decodes = append(w.out.Decodes, s)
 }

@@ -18,8 +18,12 @@ type walker struct {
 	results *types.Tuple
 	values  map[types.Object]int // of variables and type parameters
 	guards  []guard
-	filling map[types.Object]int // index in Envelopes, for the variables that this block fills
+	filling map[types.Object]draft // the envelopes that this block fills
+	uses    map[types.Object]int   // how often a variable was used as a whole
 }
+
+// A draft is an index in Envelopes, and the uses of its variable at that time.
+type draft struct{ index, uses int }
 
 func (w *walker) site(n ast.Node, term int) site {
 	return site{Position: w.position(n.Pos()), Function: w.name, Term: term, Guards: slices.Clip(w.guards)}
@@ -37,7 +41,7 @@ func (w *walker) function(key string, sig *types.Signature, body *ast.BlockStmt)
 // branch returns the walker of code that runs under further guards.
 func (w *walker) branch(guards []guard) *walker {
 	inner := *w
-	inner.values, inner.guards, inner.filling = maps.Clone(w.values), slices.Concat(w.guards, guards), map[types.Object]int{}
+	inner.values, inner.guards, inner.filling = maps.Clone(w.values), slices.Concat(w.guards, guards), map[types.Object]draft{}
 	return &inner
 }
 
@@ -199,8 +203,10 @@ func (w *walker) assign(left, right []ast.Expr) {
 		case "":
 			delete(w.filling, variable)
 			if last := len(w.out.Envelopes) - 1; last >= 0 && w.filling != nil && variable != nil && w.out.Envelopes[last].Term == holder {
-				w.filling[variable] = last
+				w.filling[variable] = draft{last, w.uses[variable]}
 			}
+		case bodyField:
+			w.built(target, holder)
 		case typeField, versionField, payloadField:
 			w.fill(target, variable, holder)
 			w.out.Restamps = w.out.Restamps || field == versionField && !w.isLiteral(holder)
@@ -208,16 +214,23 @@ func (w *walker) assign(left, right []ast.Expr) {
 	}
 }
 
-// fill notes an assignment to a field of an envelope. It replaces the earlier state that the same block made.
+// fill notes an assignment to a field of an envelope. It replaces the earlier state that the same
+// block made, unless that state has a payload and was used.
 func (w *walker) fill(at ast.Node, variable types.Object, envelope int) {
-	if i, ok := w.filling[variable]; ok {
-		w.out.Envelopes[i].Term = envelope
+	if d, ok := w.filling[variable]; ok && (d.uses == w.uses[variable] || !w.sets(w.out.Envelopes[d.index].Term, payloadField)) {
+		w.out.Envelopes[d.index].Term, w.filling[variable] = envelope, draft{d.index, w.uses[variable]}
 		return
 	}
 	if variable != nil && w.filling != nil {
-		w.filling[variable] = len(w.out.Envelopes)
+		w.filling[variable] = draft{len(w.out.Envelopes), w.uses[variable]}
 	}
 	w.out.Envelopes = append(w.out.Envelopes, w.site(at, envelope))
+}
+
+// sets reports whether a term gives a field a value.
+func (w *walker) sets(i int, field string) bool {
+	t := w.out.Terms[i]
+	return t.Op == opWith && (t.Text == field || w.sets(t.Args[0], field))
 }
 
 func (w *walker) isLiteral(i int) bool {
@@ -241,7 +254,7 @@ func (w *walker) place(target ast.Expr) (variable types.Object, field string) {
 		if holder, outer := w.place(t.X); outer == "" {
 			variable = holder
 		}
-		return variable, fieldName(s.Obj())
+		return variable, w.fieldName(s.Obj())
 	}
 	return nil, ""
 }

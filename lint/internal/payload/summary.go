@@ -1,6 +1,6 @@
 // Package payload finds the Go types that become the payloads of events, and those that payloads
 // are decoded into. [Summarize] turns the functions of one package into terms; [Collect] evaluates
-// the terms of all packages at each place that fills an envelope or decodes, once for each caller.
+// the terms of all packages at each place that fills an envelope or a message or decodes, once for each caller.
 package payload
 
 import (
@@ -13,6 +13,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/load"
 )
@@ -45,6 +46,7 @@ const (
 	opJSON              // the encoding of Args[0]
 	opField             // the field Text of Args[0]
 	opWith              // Args[0] with the field Text set to Args[1]
+	opDecoded           // what the decoder of Args[0] left in Args[1]
 )
 
 // A term says where a value comes from. Args index the terms of its package.
@@ -68,7 +70,7 @@ type site struct {
 	Position evctl.Position
 	Function string
 	Term     int
-	Target   int     // of a decoder
+	Target   int     // of a decoder; the topic of a message
 	Foreign  bool    // the decoder is not that of encoding/json
 	Guards   []guard // that hold there
 }
@@ -88,13 +90,15 @@ type summary struct {
 
 	Calls, Funcs       []site // Funcs are those used as values
 	Envelopes, Decodes []site
-	Reads              []site // of an envelope's payload
+	Published, Built   []site // messages that a call publishes, and those that are made
+	Reads              []site // of an envelope's payload or a message's body
 	Restamps           bool   // a function sets the version of an envelope that it did not make
 }
 
 type summarizer struct {
 	*load.Package
 	shaper
+	brokers
 	position func(token.Pos) evctl.Position
 	out      summary
 	keys     map[*types.Package]map[*types.Var]string
@@ -102,12 +106,15 @@ type summarizer struct {
 
 // Summarize returns the encoded terms of a package, which are nil if it can have nothing to do
 // with events, and the positions of the fields of its types.
-func Summarize(p *load.Package, position func(token.Pos) evctl.Position) (terms, fields []byte) {
+func Summarize(p *load.Package, known *catalog.Catalog, position func(token.Pos) evctl.Position) (terms, fields []byte) {
 	if p.Types == nil {
 		return nil, nil
 	}
 	s := &summarizer{Package: p, position: position, keys: map[*types.Package]map[*types.Var]string{}}
 	s.locate = s.locateField
+	if p.Events {
+		s.brokers = brokers{known, known.Messaging(), map[*types.Package]map[types.Object]bool{}}
+	}
 	s.out = summary{Terms: []term{unknown: {}, zero: {Op: opZero}}, Returns: map[string][]int{}, Methods: map[string]string{}}
 	for f, key := range fieldKeys(p.Types) {
 		at := position(f.Pos())
@@ -147,7 +154,7 @@ func (s *summarizer) add(o op, text string, index int, args ...int) int {
 
 func (s *summarizer) file(file *ast.File) {
 	for _, decl := range file.Decls {
-		w := &walker{summarizer: s, name: s.Path, values: map[types.Object]int{}}
+		w := &walker{summarizer: s, name: s.Path, values: map[types.Object]int{}, uses: map[types.Object]int{}}
 		switch decl := decl.(type) {
 		case *ast.GenDecl:
 			w.stmt(&ast.DeclStmt{Decl: decl})
