@@ -16,7 +16,7 @@ import (
 
 const repo = "../.."
 
-// copied returns a module that holds the example and what it imports.
+// copied returns a module that holds the example, what it imports, and its schemas.
 func copied(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -34,6 +34,12 @@ func copied(t *testing.T) string {
 	for _, file := range append(strings.Fields(string(out)), "go.mod", "go.sum") {
 		file = strings.TrimPrefix(file, "github.com/evctl/evctl/")
 		put(t, filepath.Join(repo, file), filepath.Join(dir, file))
+	}
+	if err := os.CopyFS(filepath.Join(dir, "schemas"), os.DirFS(filepath.Join(repo, "examples/schemas"))); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "evctl.yaml"), []byte("version: 1\nregistry: {name: events, dir: schemas}\n"), 0o644); err != nil {
+		t.Fatal(err)
 	}
 	return dir
 }
