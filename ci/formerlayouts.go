@@ -8,7 +8,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/git"
@@ -16,7 +15,7 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// formerLayouts returns the layouts that the base branch had before each change of the project's configurations,
+// formerLayouts returns the layouts that the base branch had before each change of the project's configuration,
 // newest first, as far as the clone has them. With search, a layout that only a search of the files gives counts too.
 func (r *run) formerLayouts(ctx context.Context, search bool) (layouts []dir.FormerLayout, _ error) {
 	edits, links, err := r.configEdits(ctx)
@@ -38,7 +37,7 @@ func (r *run) formerLayouts(ctx context.Context, search bool) (layouts []dir.For
 	return layouts, nil
 }
 
-// configEdits returns the edits of the project's configurations, newest first. Where a
+// configEdits returns the edits of the project's configuration, newest first. Where a
 // configuration was a symbolic link, links gives its path by the path of the edited file.
 func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[string]string, err error) {
 	if r.scope.tip == "" {
@@ -48,11 +47,11 @@ func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[
 	links = map[string]string{}
 	for known := -1; known < len(links); {
 		known = len(links)
-		paths := append(slices.Sorted(maps.Keys(links)), file)
-		if edits, err = git.FileEdits(ctx, r.scope.repo, r.scope.tip, discover.ConfigNames(), paths); err != nil {
+		targets := slices.Sorted(maps.Keys(links))
+		if edits, err = git.FileEdits(ctx, r.scope.repo, r.scope.tip, append(discover.ConfigNames(), path.Base(file)), targets); err != nil {
 			return nil, nil, err
 		}
-		edits = ofProject(edits, path.Dir(file), paths)
+		edits = ofProject(edits, path.Dir(file), targets)
 		for _, e := range edits {
 			if !e.Link {
 				continue
@@ -69,27 +68,58 @@ func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[
 	return edits, links, nil
 }
 
-// ofProject keeps the edits of the paths, of the configurations in a folder or above it, of the deleted
-// ones below it, and of those that a commit deleted as it added one of these. All others belong to other projects.
-func ofProject(edits []git.FileEdit, folder string, paths []string) []git.FileEdit {
-	holds := func(outer, inner string) bool { return outer == "." || strings.HasPrefix(inner+"/", outer+"/") }
-	belongs, adds := map[string]bool{}, map[string]bool{}
-	for _, e := range edits {
-		if slices.Contains(paths, e.Path) || holds(path.Dir(e.Path), folder) {
-			belongs[e.Path] = true
+// ofProject keeps the edits of the paths and of the configurations in a project's folder, which it follows through moves.
+func ofProject(edits []git.FileEdit, folder string, paths []string) (kept []git.FileEdit) {
+	for len(edits) > 0 {
+		n := slices.IndexFunc(edits, func(e git.FileEdit) bool { return e.Commit != edits[0].Commit })
+		if n < 0 {
+			n = len(edits)
 		}
-	}
-	for start, end := 0, 0; start < len(edits); start = end {
-		for end = start; end < len(edits) && edits[end].Commit == edits[start].Commit; end++ {
-			adds[edits[end].Commit] = adds[edits[end].Commit] || edits[end].Added && belongs[edits[end].Path]
-		}
-		for _, e := range edits[start:end] {
-			if _, decided := belongs[e.Path]; !decided { // by its newest edit
-				belongs[e.Path] = e.Blob == "" && (holds(folder, e.Path) || adds[e.Commit])
+		var added, deleted []string
+		for _, e := range edits[:n] {
+			switch {
+			case slices.Contains(paths, e.Path):
+			case e.Added:
+				added = append(added, path.Dir(e.Path))
+			case e.Blob == "":
+				deleted = append(deleted, path.Dir(e.Path))
 			}
 		}
+		if !slices.Contains(added, folder) && partner(folder, deleted, added) != "" {
+			return kept // another project left this folder
+		}
+		former := cmp.Or(partner(folder, added, deleted), folder)
+		for _, e := range edits[:n] {
+			if at := path.Dir(e.Path); at == folder || at == former || slices.Contains(paths, e.Path) {
+				kept = append(kept, e)
+			}
+		}
+		edits, folder = edits[n:], former
 	}
-	return slices.DeleteFunc(edits, func(e git.FileEdit) bool { return !belongs[e.Path] })
+	return kept
+}
+
+// partner returns the folder among others that a folder among own is the same project as: each is the
+// other's nearest. It is empty if there is none.
+func partner(folder string, own, others []string) string {
+	nearest := func(to string, folders []string) string {
+		return slices.MaxFunc(folders, func(a, b string) int { return cmp.Compare(likeness(to, a), likeness(to, b)) })
+	}
+	if slices.Contains(own, folder) && len(others) > 0 {
+		if other := nearest(folder, others); nearest(other, own) == folder {
+			return other
+		}
+	}
+	return ""
+}
+
+// likeness counts the bytes in which two paths end alike. A folder is most like itself.
+func likeness(a, b string) (n int) {
+	a, b = "\x00/"+a, "\x00/"+b
+	for n < min(len(a), len(b)) && a[len(a)-1-n] == b[len(b)-1-n] {
+		n++
+	}
+	return n
 }
 
 // layoutAfter returns the layout that an edit of a configuration gave, up to the commit last; "" if it still holds.
