@@ -8,7 +8,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
@@ -67,7 +66,8 @@ type S struct {
 		b.WriteString("package shop\n\nfunc (s *S) Place(id string) error {\n\tif _, err := s.db.Exec(`INSERT INTO orders (id) VALUES ($1)`, id); err != nil {\n\t\treturn err\n\t}\n" +
 			"\tif err := s.F0(id); err != nil {\n\t\treturn err\n\t}\n\treturn s.bus.Publish(id)\n}\n")
 	})
-	start := time.Now()
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
 	r, err := lint.Run(context.Background(), lint.Options{Root: dir, Confidence: link.Low, NoCache: true})
 	if err != nil {
 		t.Fatal(err)
@@ -82,10 +82,10 @@ type S struct {
 	if want := []string{"(*shop.example.S).Deep", "(*shop.example.S).Long"}; fmt.Sprint(r.Skipped) != fmt.Sprint(want) {
 		t.Errorf("left out %v, want %v", r.Skipped, want)
 	}
-	var mem runtime.MemStats
-	runtime.ReadMemStats(&mem)
-	t.Logf("%s, %d MB from the system", time.Since(start).Round(time.Millisecond), mem.Sys>>20)
-	if took := time.Since(start); took > time.Minute || mem.Sys > 1<<30 {
-		t.Errorf("took %s and %d MB, want a minute and 1024 MB at most", took, mem.Sys>>20)
+	// Allocations count the work, whatever else the machine does.
+	runtime.ReadMemStats(&after)
+	const most = 12_000_000 // twice the count of a run
+	if n := after.Mallocs - before.Mallocs; n > most {
+		t.Errorf("%d allocations, want at most %d", n, most)
 	}
 }

@@ -28,7 +28,7 @@ type label struct {
 
 	module     string    // its folder, relative to the repository
 	start, end int       // lines of the function
-	found      []finding // in the function, at any confidence
+	found      []finding // in the function
 }
 
 // ruleOf maps the kinds of labels that a rule has to report to the rule.

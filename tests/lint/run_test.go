@@ -79,9 +79,9 @@ func run(dir string, env []string, name string, args ...string) (cost, []byte, [
 	return c, stdout.Bytes(), stderr.Bytes(), nil
 }
 
-// lint runs evctl lint in a folder. The findings' files are relative to the root of the repository.
+// lint runs evctl lint in a folder, at the default confidence. The findings' files are relative to the root of the repository.
 func lint(bin, dir string, env []string) (lintRun, error) {
-	c, stdout, stderr, err := run(dir, env, bin, "lint", "--format", "json", "--fail-on", "never", "--min-confidence", "low", "./...")
+	c, stdout, stderr, err := run(dir, env, bin, "lint", "--format", "json", "--fail-on", "never", "./...")
 	if err != nil {
 		return lintRun{}, err
 	}

@@ -28,8 +28,8 @@ var pools = []pool{
 // without a transaction around the publish.
 var otherRuleOf = map[string]string{"dual-write": "lint/publish-in-tx", "publish-in-tx": "lint/dual-write"}
 
-// shown reports whether a run with the default settings prints the finding.
-func (f finding) shown() bool { return f.Confidence != "low" && f.Severity != "info" }
+// shown reports whether a run prints the finding without -v.
+func (f finding) shown() bool { return f.Severity != "info" }
 
 func (l *label) asksFor(f finding) bool {
 	return f.Rule == ruleOf[l.Kind] || f.Rule == otherRuleOf[l.Kind]
@@ -39,12 +39,9 @@ func (l *label) missed() bool {
 	return l.Verdict == "must-report" && !slices.ContainsFunc(l.found, func(f finding) bool { return f.shown() && l.asksFor(f) })
 }
 
-// undecided ignores the severity: the finding is a warning only in a changed file. A run
-// with the default settings also reports an error of low confidence as undecided.
+// undecided ignores the severity: the finding is a warning only in a changed file.
 func (l *label) undecided() bool {
-	return slices.ContainsFunc(l.found, func(f finding) bool {
-		return f.Rule == "lint/undecided" || f.Confidence == "low" && f.Severity == "error"
-	})
+	return slices.ContainsFunc(l.found, func(f finding) bool { return f.Rule == "lint/undecided" })
 }
 
 // wrong returns the findings on a function that must not be reported, without
