@@ -43,8 +43,8 @@ type analysis struct {
 	directives        []*link.Directive
 	skipped           []string // functions
 	packages          int
-	broken            int
-	publishes, writes int // that could not be followed
+	broken            []string // packages that do not type-check
+	publishes, writes int      // that could not be followed
 	safe              []link.Answer
 	sinks             map[string]string
 	places            []lint.Place
@@ -112,7 +112,9 @@ func (a *analysis) add(r lint.Result) {
 	a.findings = append(a.findings, r.Findings...)
 	a.folders = append(a.folders, r.Folders...)
 	a.affected = append(a.affected, r.Affected...)
-	a.broken += len(r.Broken)
+	for _, b := range r.Broken {
+		a.broken = append(a.broken, b.Path)
+	}
 	a.safe = append(a.safe, r.Safe...)
 	a.publishes += r.UnresolvedPublishes
 	a.writes += r.UnresolvedWrites
@@ -212,8 +214,8 @@ func (a *analysis) note() string {
 	if n := len(a.skipped); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d functions are too long to analyse completely, such as %s", n, a.skipped[0]))
 	}
-	if a.broken > 0 {
-		parts = append(parts, text.Count(a.broken, "package does", "packages do")+" not type-check")
+	if len(a.broken) > 0 {
+		parts = append(parts, text.Count(len(a.broken), "package does", "packages do")+" not type-check")
 	}
 	return strings.Join(parts, "; ")
 }

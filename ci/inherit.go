@@ -25,7 +25,7 @@ func (r *run) inherit(ctx context.Context, s *sides, found []evctl.Finding) (kep
 		return found, nil, nil
 	}
 	evctl.SortFindings(found)
-	open := slices.DeleteFunc(slices.Clone(found), func(f evctl.Finding) bool { return !r.inheritable(f) })
+	open := slices.DeleteFunc(slices.Clone(found), func(f evctl.Finding) bool { return !r.inheritable(f) && !r.mayBeBroken(f) })
 	if len(open) == 0 {
 		return found, nil, nil
 	}
@@ -42,8 +42,11 @@ func (r *run) inherit(ctx context.Context, s *sides, found []evctl.Finding) (kep
 	kept = make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
 	for _, f := range found {
 		was, has := evctl.Finding{}, false
-		if r.inheritable(f) {
+		if r.inheritable(f) || r.mayBeBroken(f) {
 			was, has = index.take(f)
+		}
+		if has = has && r.inheritable(f); was.Rule == "" && r.mayBeBroken(f) {
+			f.Severity = r.config.Severity(f.Rule, evctl.Error)
 		}
 		if has && r.options.New {
 			hidden = append(hidden, f)

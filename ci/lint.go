@@ -104,7 +104,7 @@ func (r *run) lintCode(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	a.checkExceptions(r.waivers.file)
-	r.analysed = a.forServices()
+	r.analysed, r.broken = a.forServices(), a.broken
 	r.ledger.saw("lint", "packages", a.reported())
 	r.ledger.saw("lint", "unresolved-publish-calls", a.publishes)
 	r.ledger.saw("lint", "unresolved-write-calls", a.writes)

@@ -100,6 +100,7 @@ type run struct {
 	compiler  *protobuf.Compiler // for digests and moved messages
 	analysed  *service.Lint      // nil if no Go code was analysed
 	unread    []string           // modules that the analysis leaves out
+	broken    []string           // packages that do not type-check
 	notes     []string
 	strict    int // changes that would break a reader that rejects unknown fields
 }

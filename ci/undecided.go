@@ -38,6 +38,12 @@ func (r *run) coverCode(s *sides, a *analysis) []evctl.Finding {
 	return found
 }
 
+// mayBeBroken reports whether a finding warns of a package that does not type-check. If the
+// base branch has no such finding, the change broke the package, which is an error.
+func (r *run) mayBeBroken(f evctl.Finding) bool {
+	return f.Rule == lintrules.Incomplete.ID && f.Severity == evctl.Warning && slices.Contains(r.broken, f.Subject)
+}
+
 // answers counts the undecided calls among the findings, and lists the safe calls of
 // the reported packages. A call that one build or module leaves undecided is not safe.
 func (a *analysis) answers(family *report.Family, found []evctl.Finding) {

@@ -184,11 +184,17 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 }
 
 // affected returns the folders that the changed files are in, and those of the
-// packages that import them. A module file changes all packages below it.
+// packages that import them. A module file changes all packages below it. A package that
+// does not type-check may have lost an import with a module file or a removed file.
 func (o Options) affected(loaded load.Result, paths map[string]string) []string {
 	changed := map[string]bool{}
 	for _, file := range o.Changed {
 		dir := o.absolute(path.Dir(file))
+		if len(loaded.Broken) > 0 && (path.Ext(file) != ".go" || o.read(o.absolute(file)) == nil) {
+			for _, b := range loaded.Broken {
+				changed[b.Dir] = true
+			}
+		}
 		if changed[dir] = true; path.Ext(file) != ".go" {
 			for folder := range paths {
 				changed[folder] = changed[folder] || isBelow(folder, dir)

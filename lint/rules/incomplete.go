@@ -20,8 +20,8 @@ Run ` + "`go mod download`" + ` before ` + "`evctl lint`" + ` (in CI, restore th
 is needed: cgo files are read but not compiled.
 
 This rule also reports each package that does not type-check, at its first error: as an error if changed code is in
-the package or imports it, otherwise as a warning. Such a package is analysed as far as possible, and findings in the
-rest of it can be missed.
+the package or imports it, or if the base branch's package type-checks; otherwise as a warning. Such a package is
+analysed as far as possible, and findings in the rest of it can be missed.
 
 A function that exceeds a limit of the analysis is a warning too: more than 2,000 calls, more than 200 levels of
 nesting, or a cycle of calls that is too long to follow.`,
