@@ -87,6 +87,22 @@ func (w *walker) errorOf(e ast.Expr) (sites []int, ok bool) {
 	return w.errs[obj], true
 }
 
+// causes returns the sites whose error an expression is or wraps. The expression has the value v.
+func (w *walker) causes(e ast.Expr, v Value) (sites []int) {
+	for n := range ast.Preorder(e) {
+		if id, ok := n.(*ast.Ident); ok {
+			sites = union(sites, w.errs[w.object(id)])
+		}
+	}
+	if v.Kind == Field && v.Base != nil { // as in GORM
+		v = *v.Base
+	}
+	if len(sites) == 0 && v.Kind == Result && v.Of == "" {
+		return []int{v.Index}
+	}
+	return sites
+}
+
 func isError(t types.Type) bool {
 	n, ok := types.Unalias(t).(*types.Named)
 	return ok && n.Obj().Name() == "error" && n.Obj().Pkg() == nil

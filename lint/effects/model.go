@@ -88,6 +88,9 @@ type Step struct {
 	Site  int    `json:",omitempty"`
 	Steps []Step `json:",omitempty"`
 	Arms  []Arm  `json:",omitempty"`
+
+	Error  bool  `json:",omitempty"` // an Exit may return an error
+	Failed []int `json:",omitempty"` // the sites that this error comes from, as far as known
 }
 
 // An Arm is one way through a branch.

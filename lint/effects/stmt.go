@@ -272,8 +272,15 @@ func (w *walker) deferStmt(s *ast.DeferStmt) {
 
 func (w *walker) returns(s *ast.ReturnStmt) {
 	results := w.sig.Results()
+	exit := Step{Op: Exit, Error: results.Len() > 0 && returnsError(results)}
+	if exit.Error && len(s.Results) == 0 {
+		exit.Failed = w.errs[results.At(results.Len()-1)]
+	}
 	for i, e := range s.Results {
 		v := w.expr(e)
+		if exit.Error && i == len(s.Results)-1 {
+			exit.Error, exit.Failed = !w.isNil(e), w.causes(e, v)
+		}
 		if i == 0 && v.Kind != Const && len(w.fn.Returns) < maxParts && w.sig == w.outerSig {
 			w.fn.Returns = append(w.fn.Returns, w.returned(e, v))
 		}
@@ -288,7 +295,7 @@ func (w *walker) returns(s *ast.ReturnStmt) {
 			}
 		}
 	}
-	w.add(Step{Op: Exit})
+	w.add(exit)
 }
 
 // ends reports whether a call never returns.

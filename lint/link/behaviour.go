@@ -96,15 +96,3 @@ func (f *Func) eagerRow(publish *Effect) *Effect {
 func (e *Effect) commitsRow() bool {
 	return e.Kind == catalog.Outbox && e.InTx && e.Verb != sqltext.Update && e.Verb != sqltext.Delete
 }
-
-// inOtherWorker reports whether two effects of a function are separated by a
-// loop that runs until shutdown: such a loop reports no single write outside it.
-func inOtherWorker(a, b *Effect) bool {
-	if a.Site == b.Site {
-		return a.Next != nil && a.Next.inWorker() || b.Next != nil && b.Next.inWorker()
-	}
-	return a.worker || b.worker || a.Site.Notes[note.Worker] != b.Site.Notes[note.Worker]
-}
-
-// inWorker reports whether a worker loop of the function or a callee has the effect.
-func (e *Effect) inWorker() bool { return e.worker || e.Site.Notes[note.Worker] != "" }

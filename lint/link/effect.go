@@ -61,7 +61,7 @@ type Effect struct {
 	mixed     bool        // a publish that meets a write inside a dependency
 	relayLike bool        // a publish of a function that seems to be a relay, without a proof
 	perUse    bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
-	worker    bool        // it happens in a worker loop of a callee
+	worker    lifetime    // of the loops around it in the callees
 	handler   *handlerKey // set while the key of a handler map is a parameter
 }
 
@@ -144,7 +144,8 @@ func (f *Func) Display() string { return display(f) }
 
 // An effectKey tells the effects of one function apart.
 type effectKey struct {
-	worker, low, told, inTx, retried  bool
+	worker                            lifetime
+	low, told, inTx, retried          bool
 	kind                              catalog.Effect
 	verb                              sqltext.Verb
 	txKind                            effects.Kind
@@ -180,7 +181,8 @@ type class struct {
 	arg, callee, sql                   int  // indexes of arguments and parameters
 	calleeOf, handler                  string
 	method                             *Func // of its dispatch
-	worker, named                      bool
+	worker                             lifetime
+	named                              bool
 }
 
 func (e *Effect) class() class {

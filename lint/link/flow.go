@@ -186,7 +186,7 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			p.classifyCommand(s, e)
 		}
 		if kind == catalog.Query {
-			e.classify(statement(s), s.Notes["read"] != "")
+			e.classify(statement(s), s.Notes["read"] != "", add)
 		}
 		if e.Table == "" {
 			e.Table = cmp.Or(s.Notes[note.Rows], p.table(s))
@@ -210,8 +210,9 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 	}
 }
 
-// classify turns a query into what its text says it is.
-func (e *Effect) classify(text effects.Value, read bool) {
+// classify turns a query into what its text says it is. It adds a possible write for
+// stored code, unless the query's purpose is to return the rows of a table.
+func (e *Effect) classify(text effects.Value, read bool, add func(*Effect)) {
 	switch text.Kind {
 	case effects.Param:
 		e.SQL = text
@@ -229,6 +230,11 @@ func (e *Effect) classify(text effects.Value, read bool) {
 			break
 		default:
 			e.Kind = catalog.Read
+			if (!read || s.Table == "") && sqltext.RunsCode(text.Text) {
+				may := *e
+				may.Kind, may.Func, may.Table = mayWrite, "the statement runs code in the database", ""
+				add(&may)
+			}
 			return
 		}
 	}
@@ -256,13 +262,15 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 			continue
 		}
 		e.Next, e.Arg = inner, t.Arg
-		e.worker = (t.worker || inner.inWorker()) && !s.Site.Has(catalog.HandOff)
+		if e.worker = max(t.worker, inner.lifetime()); s.Site.Has(catalog.HandOff) {
+			e.worker = finite
+		}
 		e.InTx, e.Retried, e.Apart = inner.InTx || t.Tx, inner.Retried || t.Retry, apart
 		e.Tx = p.translate(inner.Tx, s, t)
 		if inner.SQL.Kind == effects.Param {
 			e.SQL = effects.Value{}
 			e.Kind = catalog.Query
-			e.classify(p.translate(inner.SQL, s, t), inner.Kind == catalog.Read)
+			e.classify(p.translate(inner.SQL, s, t), inner.Kind == catalog.Read, add)
 			if e.IsWrite() && isOutbox(e.Table) {
 				e.Kind, e.named = catalog.Outbox, true
 			}
@@ -302,7 +310,7 @@ func (p *Program) fromCall(s *Site, t Target, call *Effect, apart bool, add func
 	}
 	arg := s.Args[v.Index]
 	if arg.Kind == effects.Param && (arg.Of == "" || arg.Of != t.Key) {
-		add(&Effect{Kind: Call, Callee: arg, Arg: v.Index, InTx: call.InTx, Retried: call.Retried, Apart: apart, Next: call, Confidence: call.Confidence, How: call.How, worker: call.inWorker()})
+		add(&Effect{Kind: Call, Callee: arg, Arg: v.Index, InTx: call.InTx, Retried: call.Retried, Apart: apart, Next: call, Confidence: call.Confidence, How: call.How, worker: call.lifetime()})
 	}
 	for _, f := range p.functions(arg, s.In) {
 		i := slices.IndexFunc(s.Targets, func(o Target) bool { return o.Func == f && o.Arg == v.Index })
@@ -312,7 +320,7 @@ func (p *Program) fromCall(s *Site, t Target, call *Effect, apart bool, add func
 		}
 		s.Targets[i].Tx = s.Targets[i].Tx || call.InTx
 		s.Targets[i].Retry = s.Targets[i].Retry || call.Retried
-		s.Targets[i].worker = s.Targets[i].worker || call.inWorker()
+		s.Targets[i].worker = max(s.Targets[i].worker, call.lifetime())
 		s.Targets[i].Apart = s.Targets[i].Apart || apart
 	}
 }

@@ -121,7 +121,8 @@ func mayEqual(a, b string) bool {
 }
 
 // pushOnto returns the effect of a push. A list is a queue if the program pops it, or
-// leaves it to other programs, and a cache if the program only reads and trims it.
+// leaves it to other programs, and a cache if the program reads and trims it. A list that
+// is only read may be a queue that another program pops.
 func (p *Program) pushOnto(key string) catalog.Effect {
 	surely := func(use listUse) bool { return slices.Contains(p.lists[use], key) }
 	perhaps := func(use listUse) bool { // a key that another push has is that other list
@@ -132,7 +133,7 @@ func (p *Program) pushOnto(key string) catalog.Effect {
 	switch {
 	case surely(pops) || !perhaps(reads) && !perhaps(trims):
 		return catalog.Publish
-	case perhaps(reads) && (surely(reads) || surely(trims)) && !perhaps(pops) && !perhaps(drains):
+	case perhaps(reads) && perhaps(trims) && (surely(reads) || surely(trims)) && !perhaps(pops) && !perhaps(drains):
 		return catalog.CacheWrite
 	}
 	return mayPublish
@@ -140,6 +141,14 @@ func (p *Program) pushOnto(key string) catalog.Effect {
 
 // classifyCommand turns the write of a cache into a publish if it sends or queues a message.
 func (p *Program) classifyCommand(s *Site, e *Effect) {
+	if name, ok := s.Roles[catalog.Command]; ok && (name.Kind != effects.Const || strings.Contains(name.Text, sqltext.Hole)) {
+		if slices.ContainsFunc(p.listKeys(name, s.In, 0), func(command string) bool {
+			return strings.Contains(command, sqltext.Hole) || useOf(command) == sends || useOf(command) == pushes
+		}) {
+			e.Kind, e.Func = mayPublish, "the command may send a message"
+		}
+		return
+	}
 	switch use, key := s.command(); use {
 	case sends:
 		e.Kind = catalog.Publish

@@ -127,7 +127,7 @@ func (f *Func) siteEffects(kind catalog.Effect) []*Effect {
 // apart reports whether one of two effects belongs to a consumer or worker that
 // the function only starts.
 func (f *Func) apart(a, b *Effect) bool {
-	return a.Apart || b.Apart || inOtherWorker(a, b) || (a.Site.How == effects.Go) != (b.Site.How == effects.Go) && f.fetchesApart()
+	return a.Apart || b.Apart || between(a, b) == endless || (a.Site.How == effects.Go) != (b.Site.How == effects.Go) && f.fetchesApart()
 }
 
 // fetchesApart reports whether a goroutine of the function fetches messages.

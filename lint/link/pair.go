@@ -116,7 +116,7 @@ func (p pairing) judge() (worst verdict) {
 func (p pairing) complete(worst verdict) verdict {
 	publish := p.publish
 	switch {
-	case publish.mixed && worst.grade < undecided && !publish.Apart && !publish.worker:
+	case publish.mixed && worst.grade < undecided && !publish.Apart && publish.worker < endless:
 		worst = verdict{grade: undecided, reason: "a dependency also writes in this call", remedy: declareCall}
 	case publish.Kind != mayPublish:
 	case worst.grade >= undecided && worst.write != nil:
@@ -164,7 +164,11 @@ func (p pairing) beside(e *Effect) verdict {
 	case p.apart(e, p.publish):
 		return e.say(separate, "%s and the publish are in different consumers or loops that run until shutdown")
 	}
-	return p.written(e, path)
+	v := p.written(e, path)
+	if v.grade == unsafe && between(e, p.publish) == openEnded {
+		return e.say(undecided, "a loop separates it from %s, and may run until shutdown or end with its work")
+	}
+	return v
 }
 
 // written judges a write that happens with the publish.
@@ -213,19 +217,47 @@ func pathOf(a, b *Effect) path {
 	if Together(a, b) {
 		return common
 	}
-	first, second := a.Site, b.Site
-	if !second.Turn.Has(first.Index) {
-		first, second = second, first
+	if !b.Site.follows(a) {
+		a, b = b, a
 	}
+	first, second := a.Site, b.Site
 	switch {
-	case !second.Turn.Has(first.Index) || second.rollsBack(first):
+	case !second.follows(a) || second.rollsBack(first):
 		return exclusive
-	case len(second.Arms) >= len(first.Arms) || !slices.Equal(second.Arms, first.Arms[:len(second.Arms)]):
+	case !second.Turn.Has(first.Index), len(second.Arms) >= len(first.Arms) || !slices.Equal(second.Arms, first.Arms[:len(second.Arms)]):
 		return onFailure
 	case first.followsFailedEffect():
 		return onFailure
 	}
 	return common
+}
+
+// follows reports whether an effect may have succeeded before the site in the same turn. An
+// error that leads to the site may come from a later call, in the function or in a callee.
+func (s *Site) follows(e *Effect) bool {
+	if !s.failed.Has(e.Site.Index) || s.Turn.Has(e.Site.Index) {
+		return s.Turn.Has(e.Site.Index)
+	}
+	return e.outlivesFailure() || slices.ContainsFunc(s.In.Sites, func(later *Site) bool {
+		return s.failed.Has(later.Index) && later.Turn.Has(e.Site.Index)
+	})
+}
+
+// outlivesFailure reports whether a callee may return an error after the effect has become final.
+func (e *Effect) outlivesFailure() bool {
+	undone := e.Kind != catalog.Publish && e.Kind != mayPublish // by a rollback
+	for ; e.Next != nil; e = e.Next {
+		inner, f := e.Next.Site, e.Next.Site.In
+		switch {
+		case undone && e.InTx && !e.Site.InTx && !e.Next.InTx: // the error of a closure ends its transaction
+			return false
+		case undone && inner.InTx:
+			return slices.ContainsFunc(f.siteEffects(catalog.Commit), func(commit *Effect) bool { return f.beforeError.Has(commit.Site.Index) })
+		case f.beforeError.Has(inner.Index) || inner.InLoop:
+			return true
+		}
+	}
+	return false
 }
 
 // followsFailedEffect reports whether the failure of a write or a publish leads to the site.
@@ -239,5 +271,5 @@ func (s *Site) followsFailedEffect() bool {
 // and no commit that succeeded.
 func (s *Site) rollsBack(earlier *Site) bool {
 	return earlier.InTx && !s.InTx && !slices.ContainsFunc(earlier.Effects, func(e *Effect) bool { return e.Kind == catalog.Publish }) &&
-		!slices.ContainsFunc(s.In.siteEffects(catalog.Commit), func(e *Effect) bool { return s.Turn.Has(e.Site.Index) })
+		!slices.ContainsFunc(s.In.siteEffects(catalog.Commit), s.follows)
 }

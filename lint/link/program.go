@@ -66,8 +66,9 @@ type Func struct {
 	Consumer bool // a library calls it with each message
 	Retried  bool // somebody runs it again until it succeeds
 
-	order   int
-	givenTx bool // pavedroad calls it in a transaction that it commits afterwards
+	order       int
+	beforeError Set  // the sites that may have succeeded when it returns an error
+	givenTx     bool // pavedroad calls it in a transaction that it commits afterwards
 }
 
 // A Site is one call of a function of the program.
@@ -104,7 +105,7 @@ type Target struct {
 	Retry    bool // and until it succeeds
 	Apart    bool // the callee runs it in a goroutine that fetches messages
 
-	worker bool // the callee runs it in a worker loop
+	worker lifetime // of the loops in which the callee runs it
 }
 
 // Join links packages. A second time, if it finds tables that a relay empties:

@@ -76,7 +76,7 @@ func (f *Func) actsAsRelay() bool {
 				return false
 			}
 			marks := writes && slices.ContainsFunc(publishes, func(p *Effect) bool { return e.Site.Before.Has(p.Site.Index) || e.Site == p.Site })
-			rows = rows || marks || e.Kind == catalog.Outbox || e.Kind == catalog.Read || e.Kind == catalog.Publish && e.inWorker()
+			rows = rows || marks || e.Kind == catalog.Outbox || e.Kind == catalog.Read || e.Kind == catalog.Publish && e.lifetime() > finite
 		}
 	}
 	return rows

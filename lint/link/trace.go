@@ -88,6 +88,9 @@ func (t *tracer) run(steps []effects.Step, s state) state {
 		case effects.Defer:
 			*t.defers = append(*t.defers, step.Steps)
 		case effects.Exit:
+			if step.Error {
+				t.fail(step.Failed, s.done.clone())
+			}
 			t.exits.join(s)
 			return state{dead: true}
 		case effects.Leave:
@@ -96,6 +99,16 @@ func (t *tracer) run(steps []effects.Step, s state) state {
 		}
 	}
 	return s
+}
+
+// fail notes what is done when the function returns the error of one of some sites.
+func (t *tracer) fail(sites []int, done Set) {
+	for _, site := range sites {
+		if !slices.ContainsFunc(sites, func(later int) bool { return t.f.Sites[later].Turn.Has(site) }) {
+			done.remove(site)
+		}
+	}
+	t.f.beforeError.union(done)
 }
 
 func (t *tracer) branch(arms []effects.Arm, s state) state {

@@ -18,7 +18,8 @@ var NotAnalysed = evctl.Rule{
 
 A dual write in such a file is not found. The summary names the changed files, or all of them in a run over the whole
 repository, and lint shows no tick. Tests are left out. A file is recognized by its imports, so a file that publishes
-only through your own wrapper is not named.
+only through your own wrapper is not named. An AWS SDK or a Redis client counts if the file also names a broker or a
+command such as ` + "`xadd`" + `.
 
 Review the file manually, or give the SARIF report of another analyzer in the contract's ` + "`spec.evidence`" + `.`,
 }
@@ -44,6 +45,9 @@ const (
 	// An AWS SDK is a client if the file names one of its brokers.
 	awsSDKs    = "software.amazon.awssdk com.amazonaws aws.sdk.kotlin boto3 aioboto3 botocore aiobotocore aws-sdk @aws-sdk"
 	awsBrokers = "sqs sns kinesis eventbridge put_events"
+	// A client of Redis or Valkey is one if the file names a command of streams, channels or queues.
+	redisClients  = "redis aioredis valkey ioredis iovalkey @redis @valkey io.lettuce io.valkey org.redisson org.springframework.data.redis"
+	redisCommands = "xadd xread publish lpush rpush blpop brpop opsforstream convertandsend leftpush rightpush"
 )
 
 // OtherLanguage returns the finding about a file that uses a broker's client and is not
@@ -54,7 +58,12 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 		return evctl.Finding{}, false
 	}
 	text := strings.TrimPrefix(string(read()), "\ufeff")
-	names, number := strings.Fields(clients+" "+awsSDKs), 0
+	for _, library := range [][2]string{{awsSDKs, awsBrokers}, {redisClients, redisCommands}} {
+		if containsAny(text, library[1]) {
+			clients += " " + library[0]
+		}
+	}
+	names, number := strings.Fields(clients), 0
 	for line := range strings.Lines(text) {
 		number++
 		for _, word := range imported(line) {
@@ -62,7 +71,7 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 				rest, ok := strings.CutPrefix(word, name)
 				return ok && (rest == "" || rest[0] == '.' || rest[0] == '/')
 			})
-			if i < 0 || slices.Contains(strings.Fields(awsSDKs), names[i]) && !namesAWSBroker(text) {
+			if i < 0 {
 				continue
 			}
 			f := NotAnalysed.At(evctl.Position{File: file, Line: number}, "this %s file uses %s and was not analysed: lint reads only Go", language, names[i])
@@ -106,7 +115,7 @@ func imported(line string) []string {
 	})
 }
 
-func namesAWSBroker(text string) bool {
+func containsAny(text, words string) bool {
 	text = strings.ToLower(text)
-	return slices.ContainsFunc(strings.Fields(awsBrokers), func(broker string) bool { return strings.Contains(text, broker) })
+	return slices.ContainsFunc(strings.Fields(words), func(word string) bool { return strings.Contains(text, word) })
 }

@@ -8,9 +8,13 @@ const (
 	// Literal marks a Store that is part of a struct literal. The value is the
 	// text of that literal's value.
 	Literal = "literal"
-	// Worker marks a site in a loop that runs until shutdown. The value
+	// Worker marks a site in a loop that may run until shutdown. The value
 	// identifies the loop.
 	Worker = "worker"
+	// Ends is Perhaps or WithInput if that loop may end before shutdown.
+	Ends      = "ends"
+	Perhaps   = "perhaps"
+	WithInput = "with its input"
 )
 
 // Notes of routes and middleware.
