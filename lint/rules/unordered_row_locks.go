@@ -17,7 +17,7 @@ import (
 // unorderedRowLocks is a transaction that locks rows of one table in the order of its input.
 var unorderedRowLocks = evctl.Rule{
 	ID:       "lint/unordered-row-locks",
-	Severity: evctl.Warning,
+	Severity: evctl.Info,
 	Doc: `A transaction locks several rows of one table, by UPDATE or SELECT FOR UPDATE, without sorting their keys.
 
 A transfer from A to B and a concurrent one from B to A each lock their first row and wait for the other. The database
@@ -25,7 +25,10 @@ aborts one of them after its deadlock timeout.
 
 Sort or compare the keys and lock the rows in ascending order. Alternatively, lock all rows first in one statement:
 ` + "`SELECT … WHERE id = ANY($1) ORDER BY id FOR UPDATE`" + `. An advisory lock that covers all rows, such as one for the tenant,
-also prevents the deadlock.`,
+also prevents the deadlock.
+
+The rule does not see that an earlier lock on a parent row orders the transactions, so it is opt-in: set
+` + "`rules: {lint/unordered-row-locks: warning}`" + ` in ` + "`evctl.yaml`" + `. LCK-001 fails on the finding at any severity.`,
 }
 
 const (
