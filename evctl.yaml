@@ -18,3 +18,5 @@ lint:
   sinks:
     - match: (*github.com/evctl/evctl/registry/glue.client).query # AWS reads by POST, too
       effect: read
+    - match: (*github.com/evctl/evctl/envelope.Checker).validate # its schemas are loaded, so it fetches nothing
+      effect: cache-read
