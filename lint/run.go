@@ -3,8 +3,7 @@ package lint
 import (
 	"context"
 	"fmt"
-	"io/fs"
-	"os"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -15,7 +14,6 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/cover"
-	lintfacts "github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
 	"github.com/evctl/evctl/lint/rules"
@@ -136,44 +134,26 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	loaded, err := load.Load(ctx, config, func(p *load.Package) {
 		m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
 	})
-	packages, dependencies := m.cache.take()
-	packages, testCode := o.withoutTestCode(packages, m.sources)
+	keys := m.cache.take()
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	program := link.Join(slices.Concat(packages, dependencies))
-	program.Missing = o.unknown(known, loaded.Missing)
-	r := Result{
-		Packages: len(packages), Funcs: len(program.Funcs), Directives: program.Directives, Broken: loaded.Broken, Missing: loaded.Missing,
-		Skipped: program.Skipped, UnresolvedPublishes: program.UnresolvedPublishes, UnresolvedWrites: program.UnresolvedWrites,
+	j, err := m.judgement(keys, loaded, config.Salt)
+	if err != nil {
+		return Result{}, err
 	}
-	r.paths = map[string]string{}
+	r := Result{
+		Findings: j.Findings, Packages: len(j.Folders), Funcs: j.Funcs, Folders: j.Folders, Directives: j.Directives, Skipped: j.Skipped,
+		UnresolvedPublishes: j.Publishes, UnresolvedWrites: j.Writes, Safe: j.Safe, Uncovered: j.Uncovered, Sinks: map[string]string{},
+		Broken: loaded.Broken, Missing: loaded.Missing, facts: j.Facts, paths: map[string]string{},
+	}
+	maps.Copy(r.Sinks, j.Sinks)
 	for _, b := range loaded.Broken {
 		r.paths[b.Dir] = b.Path
 	}
-	for _, p := range packages {
-		r.paths[p.Dir] = p.Path
-		r.Folders = append(r.Folders, o.relative(p.Dir))
-	}
-	slices.Sort(r.Folders)
+	maps.Copy(r.paths, j.Paths)
 	r.Affected = o.affected(loaded, r.paths)
-	r.Sinks = mergeSinkStatus(packages)
-	var library fs.FS
-	if loaded.LibraryDir != "" {
-		library = os.DirFS(loaded.LibraryDir)
-	}
-	r.facts = lintfacts.Collect(program, library)
-	r.facts.Payloads = slices.DeleteFunc(lintfacts.Payloads(slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
-		return !slices.Contains(r.Folders, path.Dir(p.Position.File)) // a dependency answers for its own events
-	})
-	r.Findings, r.Uncovered = judge(program, o.Confidence)
-	for _, a := range program.Settled() {
-		if a.Safe {
-			r.Safe = append(r.Safe, a.Answer)
-		}
-	}
 	r.Findings = withoutEmptied(r.Findings, o.Root)
-	r.Uncovered = slices.Concat(r.Uncovered, testCode, truncated(program))
 	for i, f := range r.Findings {
 		if f.Rule == rules.Incomplete.ID && f.Path != "" {
 			o.nameFetchCommand(&r.Findings[i], f.Path)

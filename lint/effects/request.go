@@ -130,7 +130,7 @@ func isRequest(t types.Type) bool {
 	if n == nil {
 		return false
 	}
-	return qualified(n.Obj()) == "net/http.Request" ||
+	return n.Obj().Name() == "Request" && pkgPath(n.Obj()) == "net/http" ||
 		!isStandard(pkgPath(n.Obj())) && slices.Contains([]string{"Context", "Ctx", "RequestContext"}, n.Obj().Name())
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/payload"
+	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/load"
 )
 
@@ -28,6 +29,7 @@ func Summarize(p *load.Package, c Config) *Package {
 		Config: c, pkg: p, out: &Package{Path: p.Path, Dir: p.Dir},
 		sinks: index(c.Catalog), imported: map[string]*types.Package{},
 		seen: map[string]bool{}, literals: map[*ast.FuncLit]string{}, results: map[string][]Flow{},
+		shapes: map[types.Type]wiring.Shape{}, wired: map[nested]bool{},
 	}
 	s.Own = func(path string) bool { return c.Own(path) || s.isDependency(path) }
 	s.out.Dependency = s.isDependency(p.Path)
@@ -54,6 +56,8 @@ type summarizer struct {
 	literals map[*ast.FuncLit]string    // keys of those that are summarised
 	results  map[string][]Flow          // what calls may return, by function and site
 	methods  map[string][]catalog.Entry // of libraries that are not there, by name, once asked for
+	shapes   map[types.Type]wiring.Shape
+	wired    map[nested]bool
 }
 
 func (s *summarizer) addImports(p *types.Package) {

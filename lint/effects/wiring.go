@@ -48,56 +48,6 @@ func (w *walker) wire(decl *ast.FuncDecl) {
 	}
 }
 
-// isWired reports whether a type is, takes, returns or holds a request, a handler or a router.
-func (w *walker) isWired(t types.Type, depth int) bool {
-	if t == nil || depth < 0 {
-		return false
-	}
-	if s := w.shape(t); isRequest(t) || s == wiring.Router || s == wiring.Handler || s == wiring.Reader {
-		return true
-	}
-	var parts []*types.Var
-	if sig, ok := t.Underlying().(*types.Signature); ok {
-		parts = slices.AppendSeq(slices.Collect(sig.Params().Variables()), sig.Results().Variables())
-	} else if s, ok := underlying(t).(*types.Struct); ok && w.ownType(t) != "" {
-		parts = slices.Collect(s.Fields())
-	} else if p, ok := t.Underlying().(*types.Pointer); ok && isStruct(p.Elem()) {
-		return w.isWired(p.Elem(), depth)
-	}
-	return slices.ContainsFunc(parts, func(v *types.Var) bool { return w.isWired(v.Type(), depth-1) })
-}
-
-func (w *walker) shape(t types.Type) wiring.Shape {
-	sig, isFunc := underlying(t).(*types.Signature)
-	switch n := named(t); {
-	case isFunc && slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(p *types.Var) bool { return isRequest(p.Type()) }):
-		answers := sig.Results().Len() == 0 || sig.Results().Len() == 1 && isError(sig.Results().At(0).Type())
-		first, last := text(sig.Params().At(0).Type()), sig.Params().At(sig.Params().Len()-1).Type()
-		if answers && !isError(last) && (first == "net/http.ResponseWriter" || first != "*net/http.Request" && isRequest(last)) {
-			return wiring.Handler
-		}
-		return wiring.Reader
-	case isFunc && sig.Results().Len() > 0:
-		return wiring.Wrapper
-	case isFunc:
-		return wiring.Callback
-	case n == nil:
-	case !w.inRepository(n.Obj()) && (isRouter(t) || slices.Contains([]string{"RouterGroup", "IRouter", "IRoutes"}, n.Obj().Name())):
-		return wiring.Router
-	case qualified(n.Obj()) == "net/http.Handler":
-		return wiring.Handler
-	case n.Obj().Name() == "Group" && strings.Contains(pkgPath(n.Obj()), "/echo"):
-		return wiring.Router
-	default:
-		for m := range n.Methods() {
-			if m.Name() == "ServeHTTP" {
-				return wiring.Handler
-			}
-		}
-	}
-	return wiring.Other
-}
-
 // function puts the receiver first among the parameters. The name of a variadic one ends with dots.
 func (w *wirer) function(key string, sig *types.Signature, body *ast.BlockStmt) wiring.Node {
 	defer func(outer *types.Tuple, failed bool) { w.results, w.failed = outer, failed }(w.results, w.failed)

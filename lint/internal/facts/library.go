@@ -18,6 +18,9 @@ import (
 // transportAttempts is the default of Transport.MaxAttempts.
 const transportAttempts = 3
 
+// Migrations matches the files of pavedroad that the facts depend on.
+const Migrations = "migrations/*/*.sql"
+
 // libraryFacts returns what a program does by means of pavedroad, whose files are given.
 func libraryFacts(p *link.Program, files fs.FS) (found codefacts.Facts) {
 	x := paved.New(p)
@@ -87,7 +90,7 @@ func migrationsOf(files fs.FS, parts []effects.Value) (out []codefacts.Migration
 		return nil
 	}
 	all := len(parts) == 0 || slices.ContainsFunc(parts, func(v effects.Value) bool { return wholeConstant(v) == "" })
-	names, _ := fs.Glob(files, "migrations/*/*.sql") // the pattern is valid
+	names, _ := fs.Glob(files, Migrations) // the pattern is valid
 	for _, file := range names {
 		name := strings.TrimSuffix(strings.TrimPrefix(file, "migrations/"), ".sql")
 		if !all && !slices.ContainsFunc(parts, func(v effects.Value) bool { return v.Text == path.Dir(name) }) {
