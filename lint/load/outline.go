@@ -122,21 +122,20 @@ func (o *outliner) literal(last string) bool {
 // group moves over brackets and all that is between them.
 func (o *outliner) group() bool {
 	depth := 0
-	for o.at < len(o.src) {
-		switch o.src[o.at] {
+	for src, at := o.src, o.at; at < len(src); at++ {
+		switch src[at] {
 		case '(', '{', '[':
 			depth++
-			o.at++
 		case ')', '}', ']':
-			depth--
-			o.at++
-			if depth == 0 {
+			if depth--; depth == 0 {
+				o.at = at + 1
 				return true
 			}
-		default:
-			if !o.token() {
+		case '"', '\'', '`', '/':
+			if o.at = at; !o.token() {
 				return false
 			}
+			at = o.at - 1
 		}
 	}
 	return false
@@ -181,9 +180,8 @@ func (o *outliner) comment() bool {
 	rest := o.src[o.at:]
 	switch {
 	case len(rest) > 1 && rest[1] == '/':
-		for o.at < len(o.src) && o.src[o.at] != '\n' {
-			o.at++
-		}
+		line, _, _ := bytes.Cut(rest, []byte("\n"))
+		o.at += len(line)
 	case len(rest) > 1 && rest[1] == '*':
 		for o.at += 2; o.at+1 < len(o.src); o.at++ {
 			if o.src[o.at] == '*' && o.src[o.at+1] == '/' {
