@@ -62,6 +62,16 @@ type S struct {
 		b.WriteString("package shop\n\nfunc (s *S) Deep(id string) {\n" + strings.Repeat("{\n", n) + "_ = s.bus.Publish(id)\n" + strings.Repeat("}\n", n) + "}\n\n" +
 			"var deep = " + strings.Repeat("(", n) + "1" + strings.Repeat(")", n) + "\n")
 	})
+	write("fan.go", func(b *strings.Builder) { // 2,048 paths to a write, beside as many to an outbox insert
+		b.WriteString("package shop\n\nfunc (s *S) Fan() {\n\ts.items0()\n\ts.outbox0()\n}\n")
+		for _, table := range []string{"items", "outbox"} {
+			const n = 11
+			for i := range n {
+				fmt.Fprintf(b, "\nfunc (s *S) %[1]s%[2]d() {\n\ts.%[1]s%[3]d()\n\ts.%[1]s%[3]d()\n}\n", table, i, i+1)
+			}
+			fmt.Fprintf(b, "\nfunc (s *S) %[1]s%[2]d() { s.db.Exec(`INSERT INTO %[1]s (id) VALUES (1)`) }\n", table, n)
+		}
+	})
 	write("place.go", func(b *strings.Builder) {
 		b.WriteString("package shop\n\nfunc (s *S) Place(id string) error {\n\tif _, err := s.db.Exec(`INSERT INTO orders (id) VALUES ($1)`, id); err != nil {\n\t\treturn err\n\t}\n" +
 			"\tif err := s.F0(id); err != nil {\n\t\treturn err\n\t}\n\treturn s.bus.Publish(id)\n}\n")
@@ -76,7 +86,7 @@ type S struct {
 	for _, f := range r.Findings {
 		got = append(got, f.Position.File+" "+f.Rule)
 	}
-	if want := "deep.go lint/incomplete, long.go lint/incomplete, place.go lint/dual-write"; strings.Join(got, ", ") != want {
+	if want := "deep.go lint/incomplete, fan.go lint/undecided, fan.go lint/event-not-validated, long.go lint/incomplete, place.go lint/dual-write"; strings.Join(got, ", ") != want {
 		t.Errorf("got %q, want %s", got, want)
 	}
 	if want := []string{"(*shop.example.S).Deep", "(*shop.example.S).Long"}; fmt.Sprint(r.Skipped) != fmt.Sprint(want) {

@@ -22,14 +22,15 @@ func (x *Index) Handler(h paved.Handler) Handling {
 	if !slices.ContainsFunc(h.Effects, writes) {
 		return Handling{}
 	}
-	r := x.start(h.Func, h.Inbox)
+	r := x.start(h.Func, h.Inbox, maxSteps)
 	out := Handling{Refusal: r.refusal}
+	joined := joiner(r.uses, r.root)
 	for _, u := range r.uses {
 		e := u.seen[r.root]
 		if e == nil || !writes(e) || givesUp(e.Site) && !u.isLent() && !followsRead(e.Site) {
 			continue
 		}
-		next, all := Handling{Verdict{State: Unsafe}, e, r.refusal}, u.joined(r.uses, r.root)
+		next, all := Handling{Verdict{State: Unsafe}, e, r.refusal}, joined(u)
 		switch handle := all.handle; {
 		case all.isLent() && all.doubt != "":
 			next.Verdict = all.doubted(e)

@@ -81,10 +81,14 @@ func leads(first, second *link.Site) bool {
 func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair, bool) {
 	visited[f] = true
 	site, root := p.Row.Site, x.declaration(f)
-	if x.run(root).verdicts[site] == nil { // a closure that is called later
+	limit := fewSteps
+	if inserts(p.Row) {
+		limit = maxSteps
+	}
+	if x.run(root, limit).verdicts[site] == nil { // a closure that is called later
 		root = f
 	}
-	r := x.run(root)
+	r := x.run(root, limit)
 	if !r.complete() || r.verdicts[site] == nil {
 		return p, !slices.ContainsFunc(p.Row.Through(), x.hasPair)
 	}
@@ -183,15 +187,22 @@ func outlasts(f *link.Func, visited map[*link.Func]bool) bool {
 // pair judges the outbox inserts of the function that is returning, unless a callee has.
 func (r *run) pair(uses []*use) {
 	f := r.top
+	var joined func(*use) *use
 	for _, row := range uses {
 		if row.paired || row.seen[f] == nil || !r.mayInsert(row.seen[f]) {
 			continue
+		}
+		if r.steps += len(uses); !r.complete() {
+			return
+		}
+		if joined == nil {
+			joined = joiner(uses, f)
 		}
 		var found []Pair
 		together := false
 		for _, w := range uses {
 			if e := w.seen[f]; e != nil && goesWith(e, row.seen[f]) {
-				p := judge(w.joined(uses, f), row.joined(uses, f), f)
+				p := judge(joined(w), joined(row), f)
 				together = together || p.State == Safe
 				p.separate = p.State != Safe && row.handle[0].isOwn() && !w.open.has(row.handle[0])
 				found = append(found, p)

@@ -8,11 +8,12 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Limits of one run. A run that exceeds maxSteps proves nothing.
+// Limits of one run. A run that exceeds its steps proves nothing.
 const (
 	maxSteps = 400_000
-	maxDepth = 40 // of calls
-	maxIdle  = 4  // nested calls of functions that lead to no write
+	fewSteps = 10_000 // for a write that only looks like an outbox insert, of which a program may have hundreds
+	maxDepth = 40     // of calls
+	maxIdle  = 4      // nested calls of functions that lead to no write
 )
 
 // A run is one symbolic execution of a function.
@@ -22,6 +23,7 @@ type run struct {
 	root, top *frame
 	world     *thing // holds the package variables, and the cells of the run itself
 	steps     int
+	limit     int // of steps
 	begun     []*thing
 	unwritten *use // stands for no write
 	goroutine int  // tells the present one from others; 0 for that of the root
@@ -59,16 +61,16 @@ type exit struct {
 }
 
 // run returns the run of a function whose parameters and receiver come from outside.
-func (x *Index) run(f *link.Func) *run {
-	if x.runs[f] == nil {
-		x.runs[f] = x.start(f, false)
+func (x *Index) run(f *link.Func, limit int) *run {
+	if r := x.runs[f]; r == nil || !r.complete() && r.limit < limit {
+		x.runs[f] = x.start(f, false, limit)
 	}
 	return x.runs[f]
 }
 
 // start runs a function. The second parameter of an inbox's handler is pavedroad's transaction.
-func (x *Index) start(f *link.Func, inbox bool) *run {
-	r := &run{Index: x, memory: memory{cells: map[cell]value{}}, verdicts: map[*link.Site][]Pair{}, unwritten: &use{}, leaked: map[carrier]evctl.Position{}}
+func (x *Index) start(f *link.Func, inbox bool, limit int) *run {
+	r := &run{Index: x, limit: limit, memory: memory{cells: map[cell]value{}}, verdicts: map[*link.Site][]Pair{}, unwritten: &use{}, leaked: map[carrier]evctl.Position{}}
 	r.root, r.world = &frame{fn: f}, r.outside(false)[0]
 	r.set(cell{r.world, lentCell}, r.make(thing{kind: tx, lent: true}))
 	r.set(cell{r.world, wroteCell}, nothing())
@@ -80,14 +82,14 @@ func (x *Index) start(f *link.Func, inbox bool) *run {
 		args[1] = r.lend()
 	}
 	if x.body(f) == nil {
-		r.steps = maxSteps
+		r.steps = limit
 	} else if results := r.enter(r.root, x.body(f), r.outside(false), args); f.Outer != "" {
 		r.handOn(f.Pos, results...)
 	}
 	return r
 }
 
-func (r *run) complete() bool { return r.steps < maxSteps }
+func (r *run) complete() bool { return r.steps < r.limit }
 
 // enter runs the body of a function and returns its results. Paths that return an error add only
 // that error: the other results and the state are those of the paths that succeed.

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -104,17 +105,31 @@ func (v value) apart(other value) bool {
 	return v.every(func(t *thing) bool { return t.isPool() || t.isOwn() && other.every((*thing).isOwn) && !other.has(t) })
 }
 
-// joined returns a use with the handles of all that one call of a function has on its table. They may be alternatives,
-// such as a statement on the context's transaction and its fall-back to the pool.
-func (u *use) joined(uses []*use, f *frame) *use {
-	all, e := *u, u.seen[f]
-	for _, other := range uses {
-		if o := other.seen[f]; o != nil && o.Site == e.Site && o.Arg == e.Arg && o.Table == e.Table && o.Kind == e.Kind && inserts(o) == inserts(e) {
-			all.handle, all.late = union(all.handle, other.handle), all.late && other.late
-			all.doubt, all.goroutine = cmp.Or(all.doubt, other.doubt), max(all.goroutine, other.goroutine)
+// joiner returns a function that gives a use the handles of all that one call of f has on its table. They may be
+// alternatives, such as a statement on the context's transaction and its fall-back to the pool.
+func joiner(uses []*use, f *frame) func(*use) *use {
+	type statement struct {
+		site    *link.Site
+		arg     int
+		table   string
+		kind    catalog.Effect
+		inserts bool
+	}
+	of := func(e *link.Effect) statement { return statement{e.Site, e.Arg, e.Table, e.Kind, inserts(e)} }
+	groups := map[statement]*use{}
+	for _, u := range uses {
+		if e := u.seen[f]; e != nil {
+			groups[of(e)] = u.with(cmp.Or(groups[of(e)], u))
 		}
 	}
-	return &all
+	return func(u *use) *use { return u.with(groups[of(u.seen[f])]) }
+}
+
+// with returns a use that also has the handles and doubts of another.
+func (u use) with(other *use) *use {
+	u.handle, u.late = union(u.handle, other.handle), u.late && other.late
+	u.doubt, u.goroutine = cmp.Or(u.doubt, other.doubt), max(u.goroutine, other.goroutine)
+	return &u
 }
 
 // doubted returns the verdict on a use that has a doubt.
