@@ -49,8 +49,8 @@ func (x *Index) leak(carriers []carrier) string {
 	if x.leaking == nil {
 		x.leaking = []*run{}
 		for _, f := range x.program.Funcs {
-			if !f.Library && has(f.Effects, catalog.Begin, catalog.RunTx) && x.calledUnseen(f) && len(x.run(f).leaked) > 0 {
-				x.leaking = append(x.leaking, x.run(f))
+			if !f.Library && has(f.Effects, catalog.Begin, catalog.RunTx) && x.calledUnseen(f) && len(x.run(f, maxSteps).leaked) > 0 {
+				x.leaking = append(x.leaking, x.run(f, maxSteps))
 			}
 		}
 	}
