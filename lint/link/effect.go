@@ -59,6 +59,7 @@ type Effect struct {
 	dispatch  dispatch
 	named     bool        // only a name makes this write one of an outbox or a cache
 	mixed     bool        // a publish that meets a write inside a dependency
+	carried   bool        // a publish that meets a write in generated code, whose callers answer for it
 	relayLike bool        // a publish of a function that seems to be a relay, without a proof
 	perUse    bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
 	worker    lifetime    // of the loops around it in the callees
@@ -158,6 +159,9 @@ func (e *Effect) key() effectKey {
 	names := "" // of headers and fields: a helper that sets several has an effect for each
 	if e.Kind == catalog.SetKey || e.Kind == catalog.ReadKey {
 		names = e.At().Roles[catalog.Key].Text
+	}
+	if e.carried {
+		names = "carried"
 	}
 	if e.handler != nil {
 		names += fmt.Sprint(e.handler.keys)

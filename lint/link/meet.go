@@ -18,6 +18,7 @@ type Meet struct {
 	InTx    bool      // the publish happens before the transaction commits
 
 	call       string // tells the call from the others of its function
+	carried    bool   // both effects are in the generated code that it calls
 	group      *group
 	middleware *Func          // that publishes, around the function
 	route      evctl.Position // where both are registered, if known
@@ -58,14 +59,14 @@ func (p *Program) meet(f *Func) {
 			publish.Told = pair.relay && len(drains) > 0
 			continue
 		}
-		if v.grade == unsafe {
+		if v.grade == unsafe && !(f.Generated && publish.carried) {
 			inTx := (publish.Site.InTx || publish.InTx) && publish.How != effects.Later
-			p.meets = append(p.meets, Meet{Func: f, Write: v.write, Publish: publish, InTx: inTx})
-		} else if v.grade != unrelated {
+			p.meets = append(p.meets, Meet{Func: f, Write: v.write, Publish: publish, InTx: inTx, carried: publish.carried})
+		} else if v.grade != unrelated && v.grade != unsafe {
 			p.verdicts = append(p.verdicts, v)
 		}
-		publish.mixed = false
-		publish.Told = v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.eager != nil ||
+		publish.mixed, publish.carried = false, f.Generated && v.grade == unsafe && v.write != nil
+		publish.Told = !publish.carried && v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.eager != nil ||
 			pair.relay && (v.grade >= safe || len(drains) > 0)
 	}
 }
@@ -76,7 +77,7 @@ func (p *Program) settleMeets() {
 	slices.SortStableFunc(p.meets, func(a, b Meet) int { return compareFuncs(a.Func, b.Func) })
 	at := map[evctl.Position]int{}
 	var out []Meet
-	for _, m := range p.meets {
+	for _, m := range withoutCarried(p.meets) {
 		m.InTx = m.InTx || m.HeldTx && m.Publish.How != effects.Later
 		if i, seen := at[m.Publish.Site.Pos]; seen {
 			out[i].join(m)
@@ -92,6 +93,28 @@ func (p *Program) settleMeets() {
 			p.Answers = append(p.Answers, v.answer(p.drained))
 		}
 	}
+}
+
+// withoutCarried drops the meets in generated code whose publish is reported at a call that was
+// written by hand. The others stay, so that the header of a generated file hides nothing.
+func withoutCarried(meets []Meet) []Meet {
+	reported := map[*Site]bool{}
+	for _, m := range meets {
+		if m.carried {
+			reported[m.Publish.lastGenerated()] = true
+		}
+	}
+	return slices.DeleteFunc(meets, func(m Meet) bool { return m.Generated && reported[m.Publish.lastGenerated()] })
+}
+
+// lastGenerated returns the last call on the way to an effect that stands in a generated file of the repository.
+func (e *Effect) lastGenerated() (last *Site) {
+	for ; e != nil; e = e.Next {
+		if e.Site.In.Generated && !e.Site.In.Dependency {
+			last = e.Site
+		}
+	}
+	return last
 }
 
 // join makes one of two meets of a call: the surer one, with what else is published.

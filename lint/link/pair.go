@@ -155,6 +155,8 @@ func (e *Effect) isReadOnly() bool {
 func (p pairing) beside(e *Effect) verdict {
 	path := pathOf(e, p.publish)
 	switch {
+	case e.Site == p.publish.Site && e.Arg == p.publish.Arg && p.publish.carried && e.IsWrite():
+		return verdict{grade: unsafe, write: e}
 	case e.Site == p.publish.Site && e.Arg == p.publish.Arg:
 		return verdict{} // the callee has both
 	case e.Kind == mayWrite && p.publish.Kind == mayPublish && e.Sink == p.publish.Sink:
@@ -198,8 +200,15 @@ func (p pairing) written(e *Effect, path path) verdict {
 		return e.say(undecided, "only a name says that %s records a duplicate or a limit, and no state")
 	case path == onFailure:
 		return e.say(undecided, "%s and the publish both happen if another call fails")
+	case e.Site == p.publish.Site && p.publish.Arg < 0 && p.publish.handlesFailure():
+		return e.say(undecided, "the callee runs %s, and publishes after a failure, as for a dead letter or a retry")
 	}
 	return verdict{grade: unsafe, write: e}
+}
+
+// handlesFailure reports whether a callee has the effect on an error path.
+func (e *Effect) handlesFailure() bool {
+	return e.Next != nil && (len(e.Next.Site.Arms) > 0 || e.Next.handlesFailure())
 }
 
 // A path says how two effects of a function can happen in one run.

@@ -25,7 +25,8 @@ For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
 
 If the insert is in the same transaction as the work, a unique constraint makes the code correct. The code does not show
-whether that constraint exists, so such cases are reported with low confidence.`,
+whether that constraint exists, so such cases are reported with low confidence. Code that looks the key up again when the
+insert fails expects the constraint, and is not reported.`,
 }
 
 func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -34,7 +35,7 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 			continue
 		}
 		look, insert := looksThenInserts(f)
-		if look == nil {
+		if look == nil || looksAgain(insert) {
 			continue
 		}
 		finding := f.About(CheckThenAct.At(look.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
@@ -64,6 +65,15 @@ func looksThenInserts(f *link.Func) (look, insert *link.Effect) {
 		}
 	}
 	return nil, nil
+}
+
+// looksAgain reports whether the key is read when its insert has failed: the request that came second takes the result of the first.
+func looksAgain(insert *link.Effect) bool {
+	at := insert.Site
+	return slices.ContainsFunc(at.In.Sites[at.Index+1:], func(s *link.Site) bool {
+		return len(s.Arms) > len(at.Arms) && !s.Turn.Has(at.Index) &&
+			slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Read && ofKeys(e) })
+	})
 }
 
 // ofKeys reports whether an effect is about idempotency keys or handled

@@ -22,6 +22,7 @@ If the process stops in between, or processing fails, the broker does not redeli
 Some clients commit automatically when they return a message; kafka-go's ` + "`ReadMessage`" + ` does so in a consumer group.
 
 The rule also applies when the work is passed to a goroutine or a channel and the consumer does not wait for it to finish.
+A broadcast over Redis Pub/Sub that follows the work and the acknowledgement is not reported.
 
 Process the message first and acknowledge it afterwards, so that a failure causes a redelivery. Make the processing
 idempotent.`,
@@ -58,6 +59,12 @@ func ackFirst(f *link.Func) (ack, effect *link.Effect) {
 		idle := !slices.ContainsFunc(f.Sites[:s.Index], func(before *link.Site) bool { return keys.Lasting(before) != nil || has(before, catalog.Read) })
 		for _, later := range f.Sites[s.Index+1:] {
 			e := keys.Lasting(later)
+			if !idle && e != nil && isBroadcast(e) { // tells listeners of work that is done
+				e = nil
+				if i := slices.IndexFunc(later.Effects, func(o *link.Effect) bool { return keys.Lasts(o) && !isBroadcast(o) }); i >= 0 {
+					e = later.Effects[i]
+				}
+			}
 			if e == nil && idle && ack.Next == nil {
 				e = readEffect(later)
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -16,14 +17,15 @@ import (
 var ConsumerWithoutDedup = evctl.Rule{
 	ID:       "lint/consumer-without-dedup",
 	Severity: evctl.Warning,
-	Doc: `A consumer inserts a row, sends mail or calls another system for each message, and does not deduplicate messages.
+	Doc: `A consumer inserts a row, adds to a column, sends mail or calls another system for each message, and does not deduplicate messages.
 
 Brokers deliver at least once. After a crash, a rebalance or a slow acknowledgement, the same message arrives again and
 the side effect is repeated.
 
 Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
 already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
-state to the values in the message are already idempotent.
+state to the values in the message are already idempotent. An insert that is given the row's id has low confidence,
+unless the consumer generates ids: the primary key probably refuses the duplicate.
 
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) provides the inbox.
 The consumer of pavedroad/franz does not deduplicate by itself: give it the Handle method of an inbox.`,
@@ -36,9 +38,10 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 			plain[h] = true
 		}
 	}
+	wrapped := wrappedHandlers(p)
 	for _, f := range p.Funcs {
 		effect, ack := addsPerMessage(f)
-		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return adds(e) || e.Kind == catalog.Outbox }); effect == nil && plain[f] && i >= 0 {
+		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return happensAgain(e) || e.Kind == catalog.Outbox }); effect == nil && (plain[f] || wrapped[f]) && i >= 0 {
 			effect = f.Effects[i]
 		}
 		if effect == nil || guarded(f) {
@@ -48,8 +51,22 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 			f.Name, effect.Path()), effect, ack)
 		finding.Path = effect.Sink
 		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
-		report(finding, effect.Confidence)
+		sure := effect.Confidence
+		if !plain[f] && relay.NamesKey(effect) && !slices.ContainsFunc(f.Effects, makesID) {
+			sure = link.Low
+		}
+		report(finding, sure)
 	}
+}
+
+func makesID(e *link.Effect) bool { return e.Kind == catalog.NewID || e.Kind == catalog.NewOrderedID }
+
+// happensAgain reports whether a second delivery has an effect a second time.
+func happensAgain(e *link.Effect) bool { return adds(e) || relay.Accumulates(e) }
+
+// takesLock reports whether an effect on a cache is in a function that is named for a lock.
+func takesLock(e *link.Effect) bool {
+	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return hasAny(nameWords(f.Name), "lock", "locker", "mutex") })
 }
 
 // guarded reports whether a function, or what it calls, remembers messages: in
@@ -57,7 +74,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 func guarded(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
 		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
-			return e.Kind == catalog.CacheGuard || e.Kind == catalog.CacheRead || e.Ignore || isInbox(e.Table)
+			return (e.Kind == catalog.CacheGuard || e.Kind == catalog.CacheRead) && !takesLock(e) || e.Ignore || isInbox(e.Table)
 		})
 	})
 }
@@ -80,7 +97,7 @@ func addsPerMessage(f *link.Func) (effect, ack *link.Effect) {
 			continue
 		}
 		for _, before := range f.Sites[:s.Index] {
-			if i := slices.IndexFunc(before.Effects, adds); i >= 0 && s.Before.Has(before.Index) {
+			if i := slices.IndexFunc(before.Effects, happensAgain); i >= 0 && s.Before.Has(before.Index) {
 				return before.Effects[i], s.Effects[acks]
 			}
 		}

@@ -1,10 +1,13 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/transaction"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -30,8 +33,9 @@ A write whose transaction cannot be followed is undecided.`,
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	checkLibraryHandlers(p, report)
+	wrapped := wrappedHandlers(p)
 	for _, f := range p.Funcs {
-		if !consumes(f) {
+		if !consumes(f) && !wrapped[f] {
 			continue
 		}
 		if look, work, mark := lookWorkMark(f); mark != nil {
@@ -81,12 +85,18 @@ func lookWorkMark(f *link.Func) (look, work, mark *link.Effect) {
 				look = e
 			case look != nil && work == nil && e.IsWrite() && s.Index > look.Site.Index:
 				work = e
-			case work != nil && e.Kind == catalog.CacheWrite && link.Together(work, e) && s.Index > work.Site.Index && ofOneStore(look, e):
+			case work != nil && marksHandled(e) && link.Together(work, e) && s.Index > work.Site.Index && ofOneStore(look, e):
 				return look, work, e
 			}
 		}
 	}
 	return nil, nil, nil
+}
+
+// marksHandled reports whether an effect on a cache may be the mark. A set-if-absent
+// may also take a lock, so it counts only in code that is about idempotency keys.
+func marksHandled(e *link.Effect) bool {
+	return e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard && slices.ContainsFunc(e.Through(), keys.About)
 }
 
 // ofOneStore reports whether two effects on caches are of one: a method of the

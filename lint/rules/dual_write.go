@@ -1,7 +1,12 @@
 package rules
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -27,6 +32,9 @@ reverse; a relay that publishes rows and then marks them or saves its position; 
 row; unrelated worker loops; an SMS; caches and search indexes. Where only a name suggests such a case, the call is
 ` + "`lint/undecided`" + `.
 
+A broadcast over Redis Pub/Sub is a warning: Redis stores no such message, so its loss is often accepted.
+A pair in generated code, such as an ent mutation with a hook, is reported at the calls of that code.
+
 Confidence is *high* if every call is to a concrete function, *medium* if all implementations of an interface have the
 same effect, and *low* if they differ. ` + "`lint.min-confidence`" + ` sets the lowest level reported.`,
 }
@@ -39,6 +47,15 @@ func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)
 		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			m.Name, m.Write.Object(), m.Write.Path(), m.Publish.Path())
 		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
+		if isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, func(e *link.Effect) bool { return !isBroadcast(e) }) {
+			f.Severity = evctl.Warning
+		}
 		report(m.About(f), m.Confidence())
 	}
+}
+
+// isBroadcast reports whether a publish reaches only those who listen at that moment.
+func isBroadcast(e *link.Effect) bool {
+	at := e.Described()
+	return e.Kind == catalog.Publish && (at.Notes[note.Durable] == "no" || strings.HasSuffix(strings.ToUpper(at.Roles[catalog.Command].Text), "PUBLISH"))
 }

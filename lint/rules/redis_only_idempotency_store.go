@@ -46,7 +46,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 			continue
 		}
 		guard, sure := cacheGuard(f)
-		if guard == nil || slices.ContainsFunc(guard.Through(), keys.About) {
+		if guard == nil || slices.ContainsFunc(guard.Through(), guardsKeys) {
 			continue // told where it is done
 		}
 		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Path()), guard)
@@ -54,6 +54,12 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 		finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 		report(finding, sure)
 	}
+}
+
+// guardsKeys reports whether a function takes a key by itself, unlike the Get or the Set of a store.
+func guardsKeys(f *link.Func) bool {
+	guard, _ := cacheGuard(f)
+	return keys.About(f) && (guard != nil || keepsKeys(f))
 }
 
 // consumerGuard returns the set-if-absent in a cache that is a consumer's only

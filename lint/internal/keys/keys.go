@@ -70,10 +70,13 @@ func returnsMinted(s *link.Site, depth int) bool {
 
 // Lasting returns what a site changes for good, here or elsewhere.
 func Lasting(s *link.Site) *link.Effect {
-	for _, e := range s.Effects {
-		if e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.Publish || e.Kind == catalog.Mutate {
-			return e
-		}
+	if i := slices.IndexFunc(s.Effects, Lasts); i >= 0 {
+		return s.Effects[i]
 	}
 	return nil
+}
+
+// Lasts reports whether an effect changes something for good.
+func Lasts(e *link.Effect) bool {
+	return e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.Publish || e.Kind == catalog.Mutate
 }

@@ -23,6 +23,9 @@ const (
 	Ordered = "ordered" // flag: the middleware stands only before the routes that are added later
 )
 
+// Durable is "no" if the broker forgets a message that nobody listens for.
+const Durable = "durable"
+
 // Phone is the text of the part that marks a message as addressed to a phone.
 const Phone = "phone number"
 

@@ -81,12 +81,14 @@ func markOf(f *link.Func, e *link.Effect) (mark, bool) {
 }
 
 // readFilter returns the columns by which a function selects pending rows of the
-// table of a write before that write, and whether it reads the table.
+// table of a write before that write, and whether it takes such rows. The lookup of one row does not.
 func readFilter(f *link.Func, write *link.Effect) (columns []string, read bool) {
 	for _, s := range f.Sites[:write.Site.Index] {
 		for _, e := range s.Effects {
 			if e.Kind == catalog.Read && e.Table == write.Table {
-				columns, read = append(columns, stateColumns(sqlOf(e))...), true
+				text := sqlOf(e)
+				columns = append(columns, stateColumns(text)...)
+				read = read || len(columns) > 0 || readsMany(e) || !byKey.regexp().MatchString(conditions(text))
 			}
 		}
 	}

@@ -21,6 +21,8 @@ var (
 	greater     = &pattern{expr: `\b(\w+) ?\)? ?>=? ?(?:\(? ?` + placeholder + `|(?:coalesce ?\( ?)?\( ?select\b)`}
 	position    = &pattern{expr: `^(?:id|\w+_id|\w*seq\w*|offset|position|ts|timestamp|(?:created|occurred|inserted)\w*)$`}
 	setClause   = &pattern{expr: `\b(?:set|key update) (.*?)(?: where | from | returning |$)`}
+	sum         = &pattern{expr: `^(?:\w+\.)?(\w+) ?[+-] ?` + placeholder}
+	inserted    = &pattern{expr: `\binto [^(]+\(([^)]*)\)(.*)`}
 	ownsKeys    = &pattern{expr: `\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`}
 	removal     = &pattern{expr: `\bdelete\b|\binsert into \S*(?:archive|history)`}
 	noPayload   = &pattern{expr: `\b(?:delete|insert)\b|\bselect count from\b`}

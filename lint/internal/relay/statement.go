@@ -144,3 +144,33 @@ func publishesAfter(read *link.Site) bool {
 }
 
 func isPublish(e *link.Effect) bool { return e.Kind == catalog.Publish }
+
+// Accumulates reports whether an update adds a value that it is given to a column, or subtracts
+// one, whatever the state of the row. A repeat then changes the column again.
+func Accumulates(e *link.Effect) bool {
+	if !e.IsWrite() || e.Verb != sqltext.Update {
+		return false
+	}
+	text := sqlOf(e)
+	if len(stateColumns(text)) > 0 || containsAny(conditions(text), "version", "seq", "offset", "last_", "event", "exists") {
+		return false
+	}
+	return slices.ContainsFunc(assignments(text), func(a assignment) bool {
+		m := sum.regexp().FindStringSubmatch(a.value)
+		return m != nil && m[1] == a.column
+	})
+}
+
+// NamesKey reports whether an insert is given the value of the column that is the table's
+// primary key by convention: id, or order_id in orders.
+func NamesKey(e *link.Effect) bool {
+	m := inserted.regexp().FindStringSubmatch(sqlOf(e))
+	if m == nil || containsAny(m[2], "uuid_generate", "random", "uuidv", "uuid(", "nextval", "default") {
+		return false
+	}
+	table := e.Table[strings.LastIndexByte(e.Table, '.')+1:]
+	return slices.ContainsFunc(strings.Split(m[1], ","), func(column string) bool {
+		column = strings.Trim(column, " \"`")
+		return column == "id" || column == strings.TrimSuffix(table, "s")+"_id"
+	})
+}
