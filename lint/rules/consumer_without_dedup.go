@@ -44,7 +44,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return happensAgain(e) || e.Kind == catalog.Outbox }); effect == nil && (plain[f] || wrapped[f]) && i >= 0 {
 			effect = f.Effects[i]
 		}
-		if effect == nil || guarded(f) {
+		if effect == nil || guarded(f) || slices.ContainsFunc(effect.Through(), func(g *link.Func) bool { return wrapped[g] }) {
 			continue
 		}
 		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)",
@@ -52,14 +52,23 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		finding.Path = effect.Sink
 		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 		sure := effect.Confidence
-		if !plain[f] && relay.NamesKey(effect) && !slices.ContainsFunc(f.Effects, makesID) {
+		if !plain[f] && keyRefuses(f, effect) {
 			sure = link.Low
 		}
 		report(finding, sure)
 	}
 }
 
-func makesID(e *link.Effect) bool { return e.Kind == catalog.NewID || e.Kind == catalog.NewOrderedID }
+// keyRefuses reports whether an effect is, or shares a transaction with, an insert
+// that is given the row's id, and no id is generated on the way there.
+func keyRefuses(f *link.Func, effect *link.Effect) bool {
+	return slices.ContainsFunc(f.Effects, func(insert *link.Effect) bool {
+		return (insert.At() == effect.At() || insert.InTx && effect.InTx) && insert.IsWrite() && relay.NamesKey(insert) &&
+			!slices.ContainsFunc(f.Effects, func(e *link.Effect) bool {
+				return (e.Kind == catalog.NewID || e.Kind == catalog.NewOrderedID) && e.Site.Index <= insert.Site.Index
+			})
+	})
+}
 
 // happensAgain reports whether a second delivery has an effect a second time.
 func happensAgain(e *link.Effect) bool { return adds(e) || relay.Accumulates(e) }
