@@ -27,7 +27,7 @@ func (r *run) checkPayloads(ctx context.Context, s *sides, a *analysis) error {
 	if err != nil {
 		return err
 	}
-	ignores, retagged := link.Program{Directives: a.directives}, sync.OnceValue(func() string { return r.retagged(s) })
+	ignores, retagged := link.Program{Directives: a.directives}, sync.OnceValue(func() map[jsonPart]string { return r.retagged(s) })
 	affected := func(at evctl.Position) bool {
 		return a.changed == nil || slices.Contains(a.affected, path.Dir(at.File))
 	}

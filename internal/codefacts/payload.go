@@ -1,6 +1,10 @@
 package codefacts
 
-import "github.com/evctl/evctl"
+import (
+	"strings"
+
+	"github.com/evctl/evctl"
+)
 
 // A Payload is a Go value that becomes the payload of an event, or that one is decoded into.
 type Payload struct {
@@ -19,6 +23,7 @@ type Payload struct {
 	// whether they describe the body or the member of it that holds Inner.
 	Message bool
 	Names   [][]string // event types or topics that may name the event, the most specific first
+	NamedBy string     // the member of a producer's body that holds the first of Names, if one does
 	Member  string
 	Inner   *Payload
 }
@@ -76,11 +81,12 @@ func (p Payload) Resolve(shape int) (Shape, JSONKind) {
 	return p.Shapes[shape], Opaque
 }
 
-// Fields returns the fields of the payload's types, nested ones included, and whether all those types are known.
-func (p Payload) Fields() (fields []Field, complete bool) {
+// Parts returns the fields and the names of the payload's types, nested ones included, and whether
+// all those types are known. The names have no type arguments.
+func (p Payload) Parts() (fields []Field, names []string, complete bool) {
 	complete = p.Shapes != nil
 	if p.Inner != nil {
-		fields, complete = p.Inner.Fields()
+		fields, names, complete = p.Inner.Parts()
 	}
 	seen := map[int]bool{}
 	var visit func(shape int)
@@ -89,7 +95,10 @@ func (p Payload) Fields() (fields []Field, complete bool) {
 			return
 		}
 		seen[shape] = true
-		switch s, kind := p.Resolve(shape); kind {
+		s, kind := p.Resolve(shape)
+		name, _, _ := strings.Cut(s.Name, "[")
+		names = append(names, name)
+		switch kind {
 		case Opaque:
 			complete = complete && p.Inner != nil
 		case Array, Map:
@@ -104,5 +113,5 @@ func (p Payload) Fields() (fields []Field, complete bool) {
 	if p.Shapes != nil {
 		visit(p.Shape)
 	}
-	return fields, complete
+	return fields, names, complete
 }

@@ -3,6 +3,7 @@ package payloads
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -50,16 +51,51 @@ func (c *Checker) eventsOf(lists [][]string) []string {
 
 // described returns the part of a message that its schemas describe: the payload in
 // a team's own envelope, unless they list the envelope's member too.
-func described(p codefacts.Payload, views []view) codefacts.Payload {
+func (c *Checker) described(p codefacts.Payload, views []view) codefacts.Payload {
 	if p.Inner != nil && !lists(views, p.Member) {
 		p.Shapes, p.Shape, p.Unknown, p.Inner = p.Inner.Shapes, p.Inner.Shape, p.Inner.Unknown, nil
 		return p
 	}
 	root, _ := p.Resolve(p.Shape)
-	if len(root.Fields) > 1 && compare(p, views).failed() && !slices.ContainsFunc(root.Fields, func(f codefacts.Field) bool { return lists(views, f.Name) }) {
-		p.Unknown = root.Name + " has no name of the schema of " + p.Events[0] + ", and may be an envelope or another event"
+	if !compare(p, views).failed() {
+		return p
+	}
+	wrapped := slices.IndexFunc(root.Fields, func(f codefacts.Field) bool { return !lists(views, f.Name) && mayHold(p, f, views) })
+	switch event := p.Events[0]; {
+	case len(root.Fields) > 1 && !sharesName(root, views):
+		p.Unknown = root.Name + " has no name of the schema of " + event + ", and may be an envelope or another event"
+	case wrapped >= 0:
+		p.Unknown = root.Name + " does not fit " + event + ", and may be an envelope with the event in " + strconv.Quote(root.Fields[wrapped].Name)
+	case p.NamedBy != "" && !c.confirmed(p, views):
+		p.Unknown = root.Name + " does not fit " + event + ", and may be a record about that event: no topic confirms its " + strconv.Quote(p.NamedBy)
 	}
 	return p
+}
+
+// confirmed reports whether more than a member of a message says that it is the event: its topic or,
+// if that is not known, a schema that lists the member.
+func (c *Checker) confirmed(p codefacts.Payload, views []view) bool {
+	topics := slices.Concat(p.Names[1:]...)
+	if len(topics) == 0 {
+		return lists(views, p.NamedBy)
+	}
+	return slices.ContainsFunc(topics, func(topic string) bool {
+		return slices.Contains(c.subjects[topic], p.Events[0]) || topic+"-value" == p.Events[0]
+	})
+}
+
+// mayHold reports whether a field takes any JSON, or has a struct that fits the schemas.
+func mayHold(p codefacts.Payload, f codefacts.Field, views []view) bool {
+	p.Shape = f.Shape
+	s, kind := p.Resolve(f.Shape)
+	if kind == codefacts.Opaque {
+		return s.Type == "" || s.Type == "encoding/json.RawMessage" || s.Type == "encoding/json/jsontext.Value"
+	}
+	return sharesName(s, views) && !compare(p, views).failed()
+}
+
+func sharesName(s codefacts.Shape, views []view) bool {
+	return slices.ContainsFunc(s.Fields, func(f codefacts.Field) bool { return lists(views, f.Name) })
 }
 
 func lists(views []view, name string) bool {

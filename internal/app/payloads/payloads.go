@@ -76,7 +76,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		return r
 	}
 	if p.Message {
-		if p = described(p, views); p.Unknown != "" {
+		if p = c.described(p, views); p.Unknown != "" {
 			return unknown(p)
 		}
 		r.Payload = p

@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // bodyField stands for the field or method that holds the bytes of any broker's message.
@@ -125,15 +126,45 @@ func (w *walker) publish(e *ast.CallExpr, entry catalog.Entry, terms []int) {
 	for i := first; i < end; i++ {
 		t, message := cmp.Or[types.Type](w.Info.TypeOf(e.Args[i]), types.Typ[types.Invalid]), args[i]
 		if !w.hasBody(t, 3) {
-			if w.out.Terms[message].Op != opBox {
-				message = w.box(t, message)
-			}
-			message = w.add(opWith, bodyField, 0, zero, message)
+			message = w.asMessage(t, message)
 		}
 		at := w.site(e, message)
 		at.Target = topic
 		w.out.Published = append(w.out.Published, at)
 	}
+}
+
+// offer notes the message of a call of a team's own interface, if that is named like a publisher.
+// The message is the last argument that is bytes, or else the last that is a struct or of any type.
+func (w *walker) offer(e *ast.CallExpr, f *types.Func, args []int, call int) bool {
+	if _, owner, _ := strings.Cut(path.Base(typeKey(deref(f.Signature().Recv().Type()))), "."); !valueflow.Publishes(owner, f.Name()) {
+		return false
+	}
+	last := -1
+	for i := range args {
+		t := cmp.Or[types.Type](w.Info.TypeOf(e.Args[i]), types.Typ[types.Invalid])
+		_, isStruct := deref(t).Underlying().(*types.Struct)
+		abstract, _ := t.Underlying().(*types.Interface)
+		if w.hasBody(t, 3) { // noted where it is built
+			return true
+		} else if isBytes(t) || (isStruct || abstract != nil && abstract.Empty()) && (last < 0 || !isBytes(w.Info.TypeOf(e.Args[last]))) {
+			last = i
+		}
+	}
+	if last >= 0 {
+		at := w.site(e, w.asMessage(w.Info.TypeOf(e.Args[last]), args[last]))
+		at.Call = call
+		w.out.Offered = append(w.out.Offered, at)
+	}
+	return last >= 0
+}
+
+// asMessage returns the term of a message with a body.
+func (w *walker) asMessage(t types.Type, body int) int {
+	if w.out.Terms[body].Op != opBox {
+		body = w.box(t, body)
+	}
+	return w.add(opWith, bodyField, 0, zero, body)
 }
 
 // clientCall returns the term of a client's function that makes a message from bytes or returns a message's bytes.
@@ -147,6 +178,7 @@ func (w *walker) clientCall(e *ast.CallExpr, f *types.Func, terms []int) (term i
 		return terms[1], true
 	case w.bodiesOf(f.Pkg()) != nil && w.hasBody(sig.Results().At(0).Type(), 0):
 		if _, isSlice := sig.Params().At(n - 1).Type().Underlying().(*types.Slice); isSlice && holdsBytes(sig.Params().At(n-1).Type()) {
+			w.meets(e.Args[len(e.Args)-1], use{Term: terms[n], Fate: spent})
 			return w.built(e, w.add(opWith, bodyField, 0, zero, terms[n])), true
 		}
 	}

@@ -21,9 +21,11 @@ func (w *walker) call(e *ast.CallExpr) int {
 	f := w.callee(e.Fun)
 	sig, _ := cmp.Or[types.Type](t, types.Typ[types.Invalid]).Underlying().(*types.Signature)
 	switch {
-	case sig == nil || w.Info.Types[e.Fun].IsBuiltin():
+	case w.Info.Types[e.Fun].IsBuiltin():
+		return w.builtin(e)
+	case sig == nil:
 		w.stmt(e.Fun)
-		w.passed(e.Args)
+		w.useAll(e.Args, lost)
 		return unknown
 	case f != nil && f.Pkg() != nil && !w.Own(f.Pkg().Path()) && !strings.Contains(f.Pkg().Path(), "."):
 		return w.library(e, f)
@@ -36,35 +38,76 @@ func (w *walker) call(e *ast.CallExpr) int {
 	} else {
 		args = []int{w.expr(e.Fun)}
 	}
-	guards := w.guards
+	guards, given := w.guards, []int(nil) // given has one term for each argument
 	w.guards = slices.Concat(guards, w.subscription(e, entry))
 	for i, arg := range e.Args {
-		if sig.Variadic() && i == sig.Params().Len()-1 && !e.Ellipsis.IsValid() {
-			args = append(args, w.add(opList, "", 0, w.passed(e.Args[i:])...))
-			break
-		}
-		if i < sig.Params().Len() {
-			args = append(args, w.to(sig.Params().At(i).Type(), arg))
+		if sig.Variadic() && i >= sig.Params().Len()-1 && !e.Ellipsis.IsValid() {
+			given = append(given, w.expr(arg))
+		} else if i < sig.Params().Len() {
+			given = append(given, w.to(sig.Params().At(i).Type(), arg))
 		}
 	}
 	w.guards = guards
+	fixed := len(given)
+	if sig.Variadic() && !e.Ellipsis.IsValid() {
+		fixed = min(fixed, sig.Params().Len()-1)
+	}
+	if args = append(args, given[:fixed]...); fixed < len(given) {
+		args = append(args, w.add(opList, "", 0, given[fixed:]...))
+	}
 	foreign := f != nil && f.Pkg() != nil && !w.Own(f.Pkg().Path())
-	if foreign || f != nil && w.out.Terms[args[0]].Op == opMethod { // the body of an own function shows more
+	abstract := f != nil && w.out.Terms[args[0]].Op == opMethod
+	if foreign || abstract { // the body of an own function shows more
 		w.publish(e, entry, args)
 	}
+	fate := w.fateIn(e, f)
 	if n := len(args); foreign {
 		if term, ok := w.clientCall(e, f, args); ok {
 			return term
 		} else if n > 2 && decodes(sig) && !entry.Has(catalog.Publish) {
 			w.decode(e, args[n-2], args[n-1], true)
+			fate = spent
 		}
-	}
-	if f != nil && f.Pkg() != nil && (f.Pkg().Path() == note.EnvelopePackage || f.Pkg().Path() == note.LibraryPackage+"/inbox" || entry.Has(catalog.Publish)) {
-		w.handedOver(args[1:])
 	}
 	call := w.add(opCall, "", 0, args...)
 	w.out.Calls = append(w.out.Calls, w.site(e, call))
+	handed := entry.Has(catalog.Publish) || f != nil && f.Pkg() != nil && (f.Pkg().Path() == note.EnvelopePackage || f.Pkg().Path() == note.LibraryPackage+"/inbox")
+	if handed || abstract && !foreign && w.offer(e, f, given, call) {
+		fate = spent
+	}
+	for i, term := range given {
+		u := use{Term: term, Fate: fate}
+		if i < fixed && !handed && (fate == lost || !foreign) { // the items of a list are not followed
+			u.Call = call
+		}
+		w.meets(e.Args[i], u)
+	}
 	return call
+}
+
+// builtin returns the term of a call of a built-in function. A copy of bytes stands for them.
+func (w *walker) builtin(e *ast.CallExpr) int {
+	name, _ := w.nameOf(e.Fun)
+	switch {
+	case name == nil:
+	case name.Name == "copy" && len(e.Args) == 2 && isBytes(w.Info.TypeOf(e.Args[0])):
+		if _, whole := e.Args[0].(*ast.Ident); whole {
+			w.overwrite(e.Args[0], w.expr(e.Args[1]))
+			return unknown
+		}
+	case name.Name == "append" && e.Ellipsis.IsValid() && len(e.Args) == 2 && isBytes(w.Info.TypeOf(e)):
+		head, tail := w.use(e.Args[0], lost), w.expr(e.Args[1])
+		if t := w.out.Terms[head]; head == zero || t.Op == opList && len(t.Args) == 0 {
+			return tail
+		}
+		w.meets(e.Args[1], use{Term: tail, Fate: lost})
+		return unknown
+	case name.Name != "append" && name.Name != "new":
+		w.useAll(e.Args, spent)
+		return unknown
+	}
+	w.useAll(e.Args, lost)
+	return unknown
 }
 
 // decodes reports whether a function ends like Unmarshal: with bytes and an interface, and an error as its result.
@@ -80,7 +123,7 @@ func decodes(sig *types.Signature) bool {
 // library returns the term of a call of the standard library.
 func (w *walker) library(e *ast.CallExpr, f *types.Func) int {
 	recv, n := w.receiver(e.Fun, f), len(e.Args)
-	if key := funcKey(f); key == "bytes.Buffer.Bytes" || key == "bytes.Buffer.String" {
+	if key := funcKey(f); (key == "bytes.Buffer.Bytes" || key == "bytes.Buffer.String") && recv != zero { // other methods may have filled it
 		return recv
 	} else if n == 0 {
 		return unknown
@@ -88,29 +131,46 @@ func (w *walker) library(e *ast.CallExpr, f *types.Func) int {
 	param := func(i int) int { return w.to(types.Universe.Lookup("any").Type(), e.Args[i]) }
 	switch key := funcKey(f); {
 	case key == "encoding/json.Marshal", key == "encoding/json.MarshalIndent":
-		return w.encode(e, param(0))
+		return w.encode(e, param(0), true)
+	case key == "encoding/json.NewEncoder":
+		encoder := w.add(opUnknown, "", 0)
+		w.expr(e.Args[0])
+		w.writers[encoder] = e.Args[0]
+		return encoder
 	case key == "encoding/json.Encoder.Encode":
-		_, selector := w.nameOf(e.Fun)
-		encoded := w.encode(e, param(0))
-		if made, ok := selector.X.(*ast.CallExpr); ok && len(made.Args) == 1 && w.callee(made.Fun) != nil && funcKey(w.callee(made.Fun)) == "encoding/json.NewEncoder" {
-			w.overwrite(made.Args[0], encoded)
+		writer := w.writers[recv]
+		if encoded := w.encode(e, param(0), writer != nil && w.carries(w.Info.TypeOf(writer))); writer != nil {
+			w.overwrite(writer, encoded)
 		}
-	case key == "encoding/json.NewDecoder", key == "bytes.NewReader", key == "bytes.NewBuffer", key == "bytes.Clone", key == "strings.NewReader":
+	case keepsContent(key):
+		w.useAll(e.Args[1:], spent)
 		return w.expr(e.Args[0])
 	case key == "encoding/json.Decoder.Decode":
 		w.decode(e, recv, param(0), false)
 	case n == 2 && decodes(f.Signature()):
 		w.decode(e, w.expr(e.Args[0]), param(1), key != "encoding/json.Unmarshal")
 	default:
-		w.passed(e.Args)
+		w.useAll(e.Args, w.fateIn(e, f))
 	}
 	return unknown
 }
 
-// encode returns the term of a value's JSON. A team's own envelope is a message, wherever it goes.
-func (w *walker) encode(at ast.Node, value int) int {
+// keepsContent reports whether the result of a function of the standard library holds the JSON of its first argument.
+func keepsContent(key string) bool {
+	switch key {
+	case "encoding/json.NewDecoder", "bytes.NewReader", "bytes.NewBuffer", "bytes.NewBufferString", "strings.NewReader", "bufio.NewReader",
+		"bytes.Clone", "slices.Clone", "bytes.TrimSpace", "bytes.Trim", "bytes.TrimLeft", "bytes.TrimRight", "bytes.TrimPrefix", "bytes.TrimSuffix",
+		"io.ReadAll", "io/ioutil.ReadAll", "io.NopCloser", "io.LimitReader", "compress/gzip.NewReader", "compress/zlib.NewReader", "compress/flate.NewReader",
+		"encoding/base64.Encoding.DecodeString", "encoding/base64.Encoding.EncodeToString":
+		return true
+	}
+	return false
+}
+
+// encode returns the term of a value's JSON. A team's own envelope is a message if the bytes are kept.
+func (w *walker) encode(at ast.Node, value int, kept bool) int {
 	encoded := w.add(opJSON, "", 0, value)
-	if box := w.out.Terms[value]; box.Op == opBox && isOwnEnvelope(codefacts.Payload{Shapes: w.shapes, Shape: box.Index}) {
+	if box := w.out.Terms[value]; kept && box.Op == opBox && isOwnEnvelope(codefacts.Payload{Shapes: w.shapes, Shape: box.Index}) {
 		w.built(at, w.add(opWith, bodyField, 0, zero, encoded))
 	}
 	return encoded
@@ -126,25 +186,6 @@ func (w *walker) overwrite(pointer ast.Expr, value int) {
 	if variable, field := w.place(pointer); variable != nil && field == "" && globalKey(variable) == "" {
 		w.values[variable] = value
 	}
-}
-
-// handedOver drops the reads of messages' bodies that are only validated, given to an inbox or published again.
-func (w *walker) handedOver(terms []int) {
-	w.out.Reads = slices.DeleteFunc(w.out.Reads, func(at site) bool {
-		return w.out.Terms[at.Term].Text == bodyField && slices.Contains(terms, at.Term)
-	})
-}
-
-// passed returns the terms of arguments that are only measured, logged or stored: those of
-// the standard library, and variadic ones. A payload among them is not decoded.
-func (w *walker) passed(args []ast.Expr) (terms []int) {
-	for _, arg := range args {
-		before, term := len(w.out.Reads), w.expr(arg)
-		if terms = append(terms, term); len(w.out.Reads) == before+1 && w.out.Reads[before].Term == term {
-			w.out.Reads = slices.Delete(w.out.Reads, before, before+1)
-		}
-	}
-	return terms
 }
 
 func (w *walker) decode(at *ast.CallExpr, data, target int, foreign bool) {

@@ -22,8 +22,9 @@ type program struct {
 	summaries []*summary
 	returns   map[string][]*term
 	callers   map[string][]chain            // by function
-	decoded   map[*term]bool                // selections of a payload, and messages, that reach a decoder
-	opened    map[*term]bool                // own envelopes whose payload reaches one
+	followed  map[*term]bool                // calls of a function whose body is known
+	fates     map[*term]fate                // of the selections of a body, of encodings, and of own envelopes that are decoded
+	overrides map[*term][]chain             // by envelope, the calls whose caller replaces one of its fields
 	wrappers  map[*term][]codefacts.Payload // own envelopes that are decoded with a raw payload
 	filled    map[filling]bool
 	restamps  bool
@@ -34,8 +35,8 @@ type program struct {
 // Collect returns the payloads of a program.
 func Collect(packages []Package) []codefacts.Payload {
 	p := &program{
-		returns: map[string][]*term{}, callers: map[string][]chain{}, decoded: map[*term]bool{},
-		opened: map[*term]bool{}, wrappers: map[*term][]codefacts.Payload{}, filled: map[filling]bool{},
+		returns: map[string][]*term{}, callers: map[string][]chain{}, followed: map[*term]bool{}, overrides: map[*term][]chain{},
+		fates: map[*term]fate{}, wrappers: map[*term][]codefacts.Payload{}, filled: map[filling]bool{},
 	}
 	fields := map[string][]byte{}
 	for _, pkg := range packages {
@@ -44,11 +45,22 @@ func Collect(packages []Package) []codefacts.Payload {
 	}
 	p.findCallers()
 	for _, s := range p.summaries {
+		p.followUses(s)
+		for _, i := range s.Overrides {
+			p.override(&s.Terms[i])
+		}
+	}
+	for _, s := range p.summaries {
 		for _, at := range s.Envelopes {
 			p.search(func(c chain) value { return p.produced(s, at, c) })
 		}
 		for _, at := range s.Published {
 			p.search(func(c chain) value { return p.published(s, at, c, false) })
+		}
+		for _, at := range s.Offered {
+			if !p.followed[&s.Terms[at.Call]] {
+				p.search(func(c chain) value { return p.published(s, at, c, false) })
+			}
 		}
 		for _, at := range s.Decodes {
 			p.search(func(c chain) value { return p.consumed(s, at, c) })
@@ -60,14 +72,14 @@ func Collect(packages []Package) []codefacts.Payload {
 		}
 		for _, at := range s.Reads {
 			read := &s.Terms[at.Term]
-			if message := read.Text == bodyField; !p.decoded[read] && (!message || !p.decoded[read.arg(0)]) {
-				p.found = append(p.found, codefacts.Payload{Position: at.Position, Function: at.Function, Consumer: true, Message: message,
-					Unknown: "the payload is passed on, and no call that decodes it was found"})
+			if f := p.fates[read]; f == 0 || f&lost != 0 {
+				p.found = append(p.found, codefacts.Payload{Position: at.Position, Function: at.Function, Consumer: true, Message: read.Text == bodyField,
+					Unknown: "the payload is passed on, and lint cannot follow it to a decoder"})
 			}
 		}
 	}
 	for envelope, found := range p.wrappers {
-		if !p.opened[envelope] {
+		if p.fates[envelope]&(decoded|lost) != decoded {
 			p.found = append(p.found, found...)
 		}
 	}
@@ -116,14 +128,22 @@ func locate(shapes []codefacts.Shape, fields map[string][]byte) {
 // findCallers lists the calls of each function. A call through an interface counts for every method of its name and
 // signature, and a function value that reaches no known call has an unknown caller.
 func (p *program) findCallers() {
-	methods, called := map[string][]string{}, map[*term]bool{}
+	methods, called, known := map[string][]string{}, map[*term]bool{}, map[string]bool{}
 	var inboxes []frame
 	for _, s := range p.summaries {
 		for key, method := range s.Methods {
 			methods[method] = append(methods[method], key)
 		}
+		for _, t := range s.Terms {
+			if t.Op == opParam {
+				known[t.Text] = true
+			}
+		}
 	}
-	add := func(c chain) { p.callers[c[0].key], called[c[0].fun] = append(p.callers[c[0].key], c), true }
+	add := func(c chain) {
+		p.callers[c[0].key], called[c[0].fun] = append(p.callers[c[0].key], c), true
+		p.followed[c[0].call] = p.followed[c[0].call] || known[c[0].key]
+	}
 	for _, s := range p.summaries {
 		for _, at := range s.Calls {
 			p.steps = 0
@@ -182,9 +202,34 @@ func (p *program) constants(list value) (texts []string, waits value) {
 	return texts, value{}
 }
 
+// override notes the calls that return an envelope which their caller changes at once.
+func (p *program) override(changed *term) {
+	for p.steps = 0; changed.Op == opWith; {
+		changed = changed.arg(0)
+	}
+	if made := p.eval(changed, nil); made.is(opWith) && len(made.chain) > 0 {
+		p.overrides[made.term] = append(p.overrides[made.term], made.chain)
+	}
+}
+
+// overridden reports whether a caller changes an envelope, or returns the function whose caller must tell.
+func (p *program) overridden(envelope *term, c chain) (yes bool, waits value) {
+	for _, calls := range p.overrides[envelope] {
+		if next := slices.IndexFunc(calls, func(f frame) bool { return !c.has(f) }); next < 0 {
+			return true, value{}
+		} else if !c.excludes(calls[next]) {
+			waits = value{term: &term{Op: opParam, Text: calls[next].key}, open: true}
+		}
+	}
+	return false, waits
+}
+
 // produced notes what an envelope holds, unless a further caller must tell.
 func (p *program) produced(s *summary, at site, c chain) (waits value) {
 	envelope := p.eval(&s.Terms[at.Term], c)
+	if yes, waits := p.overridden(envelope.term, c); yes || waits.open {
+		return waits
+	}
 	event, version, body := p.field(envelope, typeField), p.field(envelope, versionField), p.field(envelope, payloadField)
 	encoded := body.is(opJSON)
 	if body.is(opZero) {
@@ -219,7 +264,7 @@ func (p *program) consumed(s *summary, at site, c chain) (waits value) {
 	if !isPayload {
 		return p.received(at, data, target, c)
 	}
-	p.decoded[data.read] = true
+	p.fates[data.read] |= decoded
 	found := codefacts.Payload{Consumer: true}
 	narrow := func(events []string) {
 		if found.Events != nil {

@@ -72,10 +72,20 @@ func (w *walker) expr(e ast.Expr) int {
 			return value
 		}
 	case *ast.BinaryExpr:
-		x, y := w.expr(e.X), w.expr(e.Y)
+		x, y := w.use(e.X, spent), w.use(e.Y, spent)
 		if t := w.Info.TypeOf(e); e.Op == token.ADD && t != nil && t.Underlying() == types.Typ[types.String] {
 			return w.add(opConcat, "", 0, x, y)
 		}
+	case *ast.IndexExpr:
+		w.use(e.X, spent)
+		w.expr(e.Index)
+	case *ast.SliceExpr:
+		if !isBytes(w.Info.TypeOf(e.X)) || e.High != nil {
+			w.children(e)
+			break
+		}
+		w.stmt(e.Low)
+		return w.expr(e.X) // without a prefix, such as a schema's id
 	case *ast.CompositeLit:
 		return w.literal(e)
 	case *ast.FuncLit:
@@ -149,11 +159,7 @@ func (w *walker) literal(e *ast.CompositeLit) int {
 	t := deref(cmp.Or[types.Type](w.Info.TypeOf(e), types.Typ[types.Invalid]))
 	fields, ok := t.Underlying().(*types.Struct)
 	if !ok {
-		var items []int
-		for _, item := range e.Elts {
-			items = append(items, w.expr(item))
-		}
-		return w.add(opList, "", 0, items...)
+		return w.add(opList, "", 0, w.useAll(e.Elts, lost)...)
 	}
 	value := zero
 	for i, item := range e.Elts {
@@ -167,7 +173,7 @@ func (w *walker) literal(e *ast.CompositeLit) int {
 		if field != nil {
 			name, held := w.fieldName(field), w.to(field.Type(), item)
 			if value = w.add(opWith, name, 0, value, held); name == bodyField {
-				w.handedOver([]int{held})
+				w.meets(item, use{Term: held, Fate: spent})
 			}
 		}
 	}

@@ -77,7 +77,7 @@ func inner(outer codefacts.Payload, f codefacts.Field) *codefacts.Payload {
 type filling struct{ in, body *term }
 
 // published notes what a message holds, unless a further caller must tell. A message that is
-// built is left out if a call that publishes it has shown the same.
+// built is left out if a call that publishes it has shown the same, or if it is only an HTTP response.
 func (p *program) published(s *summary, at site, c chain, built bool) (waits value) {
 	message := p.unboxed(&s.Terms[at.Term], c)
 	set := message
@@ -104,7 +104,7 @@ func (p *program) published(s *summary, at site, c chain, built bool) (waits val
 	} else if body.in != nil {
 		key.body = body.term
 	}
-	if built && p.filled[key] || body.is(opBox) && body.Text == envelopeType {
+	if built && (p.filled[key] || p.fates[key.in] == answered) || body.is(opBox) && body.Text == envelopeType {
 		return value{}
 	}
 	found := typed(body, false)
@@ -116,6 +116,9 @@ func (p *program) published(s *summary, at site, c chain, built bool) (waits val
 		if names, waits = p.unwrap(&found, body, names); waits.open {
 			return waits
 		}
+	}
+	if at.Call != unknown {
+		found.Unknown = "the message goes to an interface whose implementation was not found"
 	}
 	for _, name := range names {
 		if name.open && name.is(opParam) {
@@ -166,6 +169,9 @@ func (p *program) unwrap(found *codefacts.Payload, body value, topics []value) (
 	} else if found.Inner != nil {
 		topics = nil
 	}
+	if name.is(opConst) {
+		found.NamedBy = f.Name
+	}
 	return append([]value{name}, topics...), value{}
 }
 
@@ -179,7 +185,7 @@ func (p *program) received(at site, data, target value, c chain) (waits value) {
 	found := typed(outer, true)
 	fromMessage := strings.HasSuffix(source.path, " "+bodyField)
 	if fromMessage {
-		p.decoded[source.read], p.decoded[source.read.arg(0)] = true, true
+		p.fates[source.read] |= decoded
 	} else if source.open || !isOwnEnvelope(found) && !delivered(source, c) {
 		return source
 	}
@@ -207,7 +213,8 @@ func (p *program) received(at site, data, target value, c chain) (waits value) {
 			return value{}
 		} else if nested {
 			in := typed(target, true)
-			found.Inner, p.opened[outer.term] = &in, true
+			found.Inner = &in
+			p.fates[outer.term] |= decoded
 		} else if wraps && found.Inner.Unknown != "" && !at.Foreign {
 			p.wrappers[outer.term] = append(p.wrappers[outer.term], p.placed(found, target, at, c)...)
 			return value{}

@@ -22,7 +22,8 @@ type walker struct {
 	uses    map[types.Object]int   // how often a variable was used as a whole
 }
 
-// A draft is an index in Envelopes, and the uses of its variable at that time.
+// A draft is an index in Envelopes, and the uses of its variable at that time. The index
+// is negative for the result of a call.
 type draft struct{ index, uses int }
 
 func (w *walker) site(n ast.Node, term int) site {
@@ -49,7 +50,7 @@ func (w *walker) stmt(n ast.Node) {
 	switch n := n.(type) {
 	case nil:
 	case ast.Expr:
-		w.expr(n)
+		w.use(n, lost)
 	case *ast.AssignStmt:
 		if w.assign(n.Lhs, n.Rhs); n.Tok != token.ASSIGN && n.Tok != token.DEFINE {
 			w.forget(n)
@@ -163,7 +164,7 @@ func (w *walker) implied(condition ast.Expr, outcome bool) []guard {
 		case c.Op == token.EQL && outcome, c.Op == token.NEQ && !outcome:
 			for _, pair := range [][2]ast.Expr{{c.X, c.Y}, {c.Y, c.X}} {
 				if v := w.Info.Types[pair[1]].Value; v != nil && v.Kind() == constant.String {
-					return []guard{{w.expr(pair[0]), []string{constant.StringVal(v)}}}
+					return []guard{{w.use(pair[0], spent), []string{constant.StringVal(v)}}}
 				}
 			}
 		}
@@ -199,11 +200,18 @@ func (w *walker) assign(left, right []ast.Expr) {
 			values[i] = w.add(opUnknown, "", 0)
 		}
 		holder := w.set(variable, field, values[i])
+		if field == bodyField {
+			w.meets(target, use{Term: values[i], Fate: spent})
+		} else if variable == nil || globalKey(variable) != "" || field != "" && !w.isLiteral(holder) {
+			w.meets(target, use{Term: values[i], Fate: lost})
+		}
 		switch field {
 		case "":
 			delete(w.filling, variable)
 			if last := len(w.out.Envelopes) - 1; last >= 0 && w.filling != nil && variable != nil && w.out.Envelopes[last].Term == holder {
 				w.filling[variable] = draft{last, w.uses[variable]}
+			} else if w.filling != nil && variable != nil && w.out.Terms[holder].Op == opCall {
+				w.filling[variable] = draft{-1, w.uses[variable]}
 			}
 		case bodyField:
 			w.built(target, holder)
@@ -217,7 +225,11 @@ func (w *walker) assign(left, right []ast.Expr) {
 // fill notes an assignment to a field of an envelope. It replaces the earlier state that the same
 // block made, unless that state has a payload and was used.
 func (w *walker) fill(at ast.Node, variable types.Object, envelope int) {
-	if d, ok := w.filling[variable]; ok && (d.uses == w.uses[variable] || !w.sets(w.out.Envelopes[d.index].Term, payloadField)) {
+	if d, ok := w.filling[variable]; ok && d.index < 0 {
+		if d.uses == w.uses[variable] {
+			w.out.Overrides = append(w.out.Overrides, envelope)
+		}
+	} else if ok && (d.uses == w.uses[variable] || !w.sets(w.out.Envelopes[d.index].Term, payloadField)) {
 		w.out.Envelopes[d.index].Term, w.filling[variable] = envelope, draft{d.index, w.uses[variable]}
 		return
 	}
@@ -293,6 +305,9 @@ func (w *walker) forget(statement ast.Node) {
 		}
 		for _, target := range targets {
 			if variable, field := w.place(target); variable != nil && globalKey(variable) == "" {
+				if field == "" && isBytes(variable.Type()) {
+					w.meets(target, use{Term: w.values[variable], Fate: lost})
+				}
 				w.set(variable, field, w.add(opUnknown, "", 0))
 			}
 		}

@@ -71,6 +71,7 @@ type site struct {
 	Function string
 	Term     int
 	Target   int     // of a decoder; the topic of a message
+	Call     int     // that a message is offered to
 	Foreign  bool    // the decoder is not that of encoding/json
 	Guards   []guard // that hold there
 }
@@ -91,6 +92,9 @@ type summary struct {
 	Calls, Funcs       []site // Funcs are those used as values
 	Envelopes, Decodes []site
 	Published, Built   []site // messages that a call publishes, and those that are made
+	Offered            []site // messages for an interface that is named like a publisher
+	Uses               []use
+	Overrides          []int  // envelopes that a call returns, with a field that is replaced before any use
 	Reads              []site // of an envelope's payload or a message's body
 	Restamps           bool   // a function sets the version of an envelope that it did not make
 }
@@ -101,6 +105,7 @@ type summarizer struct {
 	brokers
 	position func(token.Pos) evctl.Position
 	out      summary
+	writers  map[int]ast.Expr // by the term of a json.Encoder
 	keys     map[*types.Package]map[*types.Var]string
 }
 
@@ -110,7 +115,7 @@ func Summarize(p *load.Package, known *catalog.Catalog, position func(token.Pos)
 	if p.Types == nil {
 		return nil, nil
 	}
-	s := &summarizer{Package: p, position: position, keys: map[*types.Package]map[*types.Var]string{}}
+	s := &summarizer{Package: p, position: position, writers: map[int]ast.Expr{}, keys: map[*types.Package]map[*types.Var]string{}}
 	s.locate = s.locateField
 	if p.Events {
 		s.brokers = brokers{known, known.Messaging(), map[*types.Package]map[types.Object]bool{}}
