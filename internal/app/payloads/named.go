@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -84,14 +85,16 @@ func (c *Checker) confirmed(p codefacts.Payload, views []view) bool {
 	})
 }
 
-// mayHold reports whether a field takes any JSON, or has a struct that fits the schemas.
+// mayHold reports whether a field takes any JSON, or has a struct with names of the schemas
+// that fits them or is named like an envelope's content.
 func mayHold(p codefacts.Payload, f codefacts.Field, views []view) bool {
 	p.Shape = f.Shape
 	s, kind := p.Resolve(f.Shape)
 	if kind == codefacts.Opaque {
 		return s.Type == "" || s.Type == "encoding/json.RawMessage" || s.Type == "encoding/json/jsontext.Value"
 	}
-	return sharesName(s, views) && !compare(p, views).failed()
+	named := slices.Contains([]string{"message", "msg", "record", "value", "content", "after"}, strings.ToLower(f.Name))
+	return sharesName(s, views) && (named || !compare(p, views).failed())
 }
 
 func sharesName(s codefacts.Shape, views []view) bool {
