@@ -44,8 +44,8 @@ func Collect(packages []Package) []codefacts.Payload {
 		p.add(pkg.Terms)
 	}
 	p.findCallers()
+	p.followUses()
 	for _, s := range p.summaries {
-		p.followUses(s)
 		for _, i := range s.Overrides {
 			p.override(&s.Terms[i])
 		}

@@ -104,20 +104,30 @@ func (w *walker) fateIn(e *ast.CallExpr, f *types.Func) fate {
 	return lost
 }
 
+// An inflow is a parameter, or a field of one, that meets a fate.
+type inflow struct {
+	parameter *term
+	path      string
+	fate      fate
+}
+
+// maxInflowFields ends the path of a recursive function's parameter.
+const maxInflowFields = 4
+
 // meet gives a fate to what a value is or holds: the selection of a body, an encoding, or the
-// target of a decoder. It returns a part that a further caller must tell.
-func (p *program) meet(v value, f fate) (waits value) {
+// target of a decoder. It returns the parts that the callers must tell.
+func (p *program) meet(v value, f fate) []inflow {
 	switch {
 	case v.is(opBox):
 		return p.meet(p.eval(v.arg(0), v.chain), f)
 	case v.is(opWith):
+		var open []inflow
 		if v.Text != bodyField && v.Text != payloadField {
-			waits = p.meet(p.eval(v.arg(1), v.chain), f)
+			open = p.meet(p.eval(v.arg(1), v.chain), f)
 		}
-		return firstOpen(waits, p.meet(p.eval(v.arg(0), v.chain), f))
+		return append(open, p.meet(p.eval(v.arg(0), v.chain), f)...)
 	case forwards(v):
 		p.fates[v.read] |= f
-		return value{}
 	case v.is(opJSON):
 		p.fates[v.term] |= f
 	case v.Op == opDecoded:
@@ -127,19 +137,38 @@ func (p *program) meet(v value, f fate) (waits value) {
 				p.fates[target.term] |= f
 			}
 		}
-		return target
+	case v.open && !strings.Contains(v.path, "?") && strings.Count(v.path, " ") <= maxInflowFields:
+		return []inflow{{v.term, v.path, f}}
 	}
-	return v
+	return nil
 }
 
-// followUses gives each value the fates of its uses.
-func (p *program) followUses(s *summary) {
-	for _, u := range s.Uses {
-		if t := &s.Terms[u.Term]; !p.followed[&s.Terms[u.Call]] {
-			if t.Op == opField {
-				p.fates[t] |= u.Fate
+// followUses gives each value the fates of its uses. Fates add up, so each inflow is followed once.
+func (p *program) followUses() {
+	var work []inflow
+	for _, s := range p.summaries {
+		for _, u := range s.Uses {
+			if t := &s.Terms[u.Term]; !p.followed[&s.Terms[u.Call]] {
+				if p.steps = 0; t.Op == opField {
+					p.fates[t] |= u.Fate
+				}
+				work = append(work, p.meet(p.eval(t, nil), u.Fate)...)
 			}
-			p.search(func(c chain) value { return p.meet(p.eval(t, c), u.Fate) })
+		}
+	}
+	for seen := map[inflow]bool{}; len(work) > 0; work = work[1:] {
+		in := work[0]
+		if seen[in] {
+			continue
+		}
+		seen[in] = true
+		for _, caller := range p.callers[in.parameter.Text] {
+			p.steps = 0
+			v := p.eval(in.parameter, caller)
+			for name := range strings.FieldsSeq(in.path) {
+				v = p.field(v, name)
+			}
+			work = append(work, p.meet(v, in.fate)...)
 		}
 	}
 }
