@@ -68,16 +68,6 @@ func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
 	return out
 }
 
-// storedPerAttempt reports whether a handler generates a stored key without a lookup. That is
-// no certain fault: a unique constraint may stop the second attempt.
-func storedPerAttempt(p *link.Program, key keys.Origin) bool {
-	return slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
-		return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-			return key.MadeAt(s.Pos) && runsAgain(s, s, f.Retried) != "" && !looksUpFirst(s) && !has(s, catalog.Read)
-		})
-	})
-}
-
 // looksUpFirst reports whether a database read may precede a site in its attempt, as in code that
 // generates a key only if none is stored.
 func looksUpFirst(made *link.Site) bool {

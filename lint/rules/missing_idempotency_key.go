@@ -41,7 +41,7 @@ applies to all three.
 The key must reach the call itself, through its parameters, options or headers. A payment's key must come from a parameter or
 from stored state. A key that is random, read from the clock or constant is an error, also if it is mixed with an id or
 passed by every caller. A random key that spans the retries of one run is a warning; so is a key from the current day or month.
-A random key is safe if it is stored and committed on every path to the call, in a store that the code reads.
+A random key or the id of a new row is safe if the code first looks for a stored key, and commits the new one on every path to the call.
 
 The rule skips read and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `) and services that take no key: chat, SMS and mail.
 For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.`,
@@ -68,9 +68,6 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 				continue
 			}
 			e, v := request, judgeRequest(origins, f, request)
-			if v.safe && slices.ContainsFunc(v.written, func(o keys.Origin) bool { return storedPerAttempt(p, o) }) {
-				v = keyVerdict{reason: "each attempt generates and stores a key, without looking for an earlier one", remedy: reuseKey}
-			}
 			if e.Kind == catalog.Request {
 				e = sendOf(f, e)
 			}
@@ -162,15 +159,15 @@ func requests(p *link.Program, f *link.Func) (out []*link.Effect) {
 func needsKey(p *link.Program, f *link.Func, e *link.Effect) bool {
 	switch e.Kind {
 	case catalog.Request:
-		return changes(p, e) && !decidedBelow(p, e) &&
+		return changes(p, e) && (!decidedBelow(p, e) || becomesPayment(p, e)) &&
 			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
 	case catalog.Mutate:
 		if takesKey(e) {
 			return changesAsVendor(p, e) && (!isGivenParams(p, e) || len(f.Callers) == 0) && (!toldBelow(e) || isGivenParams(p, e.Next))
 		}
-		return changesAsVendor(p, e) && !toldBelow(e)
+		return changesAsVendor(p, e) && (!toldBelow(e) || becomesPayment(p, e))
 	case catalog.RPC:
-		return movesMoney(procedure(p, e)) && !toldBelow(e)
+		return movesMoney(procedure(p, e)) && (!toldBelow(e) || !movesMoney(procedure(p, e.Next)))
 	}
 	return false
 }
@@ -216,6 +213,12 @@ func decidedBelow(p *link.Program, e *link.Effect) bool {
 	below := e.Next.Site.In
 	return !below.Generated && p.Role(e.Next, catalog.Method).Kind == effects.Const &&
 		slices.ContainsFunc(below.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
+}
+
+// becomesPayment reports whether a function makes a payment of a helper's request, by the address that it passes.
+func becomesPayment(p *link.Program, e *link.Effect) bool {
+	return isPayment(p, e) && !isPayment(p, e.Next) && len(addresses(e)) > len(addresses(e.Next)) &&
+		(isCertainPayment(p, e) || len(paths(e)) > len(paths(e.Next)) || len(paths(e)) == 0)
 }
 
 // toldBelow reports whether a function between is written by hand.

@@ -22,7 +22,7 @@ type keyVerdict struct {
 	safe           bool
 	severity       evctl.Severity
 	reason, remedy string
-	fresh, written []keys.Origin
+	fresh          []keys.Origin
 }
 
 // missingKey is the verdict on a request that no key reaches.
@@ -50,8 +50,7 @@ func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
 	case lacksKey(origins):
 		return missingKey(e, evctl.Error)
 	case only(origins, keys.Stable):
-		return keyVerdict{safe: true, reason: "the key comes from " + origins[0].Text,
-			written: slices.DeleteFunc(of(keys.Stable), func(o keys.Origin) bool { return !o.Written })}
+		return keyVerdict{safe: true, reason: "the key comes from " + origins[0].Text}
 	case len(v.fresh) > 0 && !only(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent):
 		v.reason = fmt.Sprintf("with an idempotency key that is new on every call on some paths (%s)", v.fresh[0].Text)
 	case slices.ContainsFunc(v.fresh, func(o keys.Origin) bool { return o.Spans }):
@@ -79,7 +78,7 @@ func judgePayment(e *link.Effect, origins []keys.Origin) keyVerdict {
 }
 
 // unfollowedPayments returns the answers for payment functions that are used as values, and
-// that no call is known to reach.
+// that no call is known to reach, and for calls that are named like payments and lead nowhere.
 func unfollowedPayments(p *link.Program) (out []link.Answer) {
 	var values []*link.Site
 	called := map[string]bool{}
@@ -87,6 +86,11 @@ func unfollowedPayments(p *link.Program) (out []link.Answer) {
 		for _, s := range f.Sites {
 			if s.Notes[note.PaymentValue] != "" && !f.Generated {
 				values = append(values, s)
+			}
+			if name := unresolvedPayment(s); name != "" && !f.Generated {
+				out = append(out, link.Answer{Question: link.PaymentQuestion, Position: s.Pos, Subject: f.Subject(),
+					Reason: name + " is named like a payment, and no implementation of it was found",
+					Remedy: "lint the module that implements it together with this one, or review its key and file an exception"})
 			}
 			for _, t := range s.Targets {
 				if t.Library {

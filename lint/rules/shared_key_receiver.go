@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -100,6 +101,37 @@ func movesMoney(name string) bool {
 		strings.EqualFold(name, "CreatePaymentIntent")
 }
 
+// unresolvedPayment returns the name of the interface method or function variable that a site
+// calls, if the name says that it moves money and nothing is known to implement it.
+func unresolvedPayment(s *link.Site) string {
+	var full string
+	switch method, _, _ := strings.Cut(s.Method, "("); {
+	case len(s.Targets)+len(s.Site.Effects) > 0 || len(s.Args) == 0:
+		return ""
+	case s.Iface != nil && strings.HasSuffix(s.Method, "error)"):
+		full = s.Iface.Name + "." + method
+	case s.Called.Kind == effects.Field || s.Called.Kind == effects.Global:
+		full = s.Called.Text
+	default:
+		return ""
+	}
+	parts := strings.Split(full[strings.LastIndexByte(full, '/')+1:], ".")
+	parts = parts[max(len(parts)-2, 0):]
+	holder, name := nameWords(parts[0]), parts[len(parts)-1]
+	words := nameWords(name)
+	ofMoney := func(words []string) bool {
+		return hasAny(words, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "withdraw", "money", "funds", "bank", "billing", "wallet")
+	}
+	switch {
+	case hasAny(holder, "repo", "repository", "store", "storage", "dao", "querier", "queries", "db", "database", "metrics"):
+		return ""
+	case movesMoney(name) && (len(words) == 1 || ofMoney(words) || ofMoney(holder) || !hasAny(words[:1], "capture", "transfer", "credit")), // not CaptureException
+		len(words) == 1 && ofMoney(holder) && hasAny(holder, "gateway", "provider", "processor", "client", "api") && movesMoney(name+"Payment"):
+		return strings.Join(parts, ".")
+	}
+	return ""
+}
+
 // takesNoKey reports whether a request goes to a chat, SMS or mail service, or
 // changes nothing more when it is repeated. For plain HTTP, the URL decides, or
 // the names of what holds the URL and of the function that sends to it.
@@ -138,8 +170,13 @@ func addresses(e *link.Effect) []effects.Value {
 		case v.Kind == effects.Param && v.Of == "" && last >= 0 && v.Index < len(callers[last].Args):
 			add(callers[last].Args[v.Index], callers[:last])
 		}
+		first := len(out)
 		for _, part := range v.Parts {
+			first = len(out)
 			add(part, callers)
+		}
+		if len(out) == first+1 && out[first].Kind == effects.Const && strings.HasSuffix(v.Text, "/"+sqltext.Hole) && !strings.Contains(v.Text, "?") {
+			out[first].Text = "/" + out[first].Text // the last segment of a path
 		}
 	}
 	var callers []*link.Site

@@ -18,6 +18,7 @@ const (
 	Constant             // the same for every operation
 	setting              // shared by many operations: harmless in a mixture, unknown alone
 	Stable               // a parameter or stored state
+	made                 // generated and stored in this attempt: stable only in the place of a stored key that was looked up
 	Doubtful             // followed, but it may not identify the operation
 	Periodic             // the clock, reduced to a day or a longer period
 	Unknown              // not followed
@@ -32,9 +33,16 @@ type Origin struct {
 	Calls    []evctl.Position // of a fresh key: the calls that return it
 	Passed   bool             // a caller supplies the value
 	Spans    bool             // a fresh key stays the same during the retries of one run
-	Written  bool             // the key was fresh, and a call stores it
 
 	source source
+	marks
+}
+
+// marks tell origins of one kind apart.
+type marks struct {
+	read     bool   // a stable key is read from a store
+	fallback bool   // the key is an alternative to one that is read from a store
+	under    string // the outermost field in which a search found the key
 }
 
 // MadeAt reports whether the call at a position generates or returns a fresh key.
@@ -65,11 +73,21 @@ func one(kind Kind, text string) origins { return origins{{Kind: kind, Text: tex
 func (a origins) or(b origins) origins {
 	a = slices.Clip(a)
 	for _, o := range b {
-		if !slices.ContainsFunc(a, func(old Origin) bool { return old.Kind == o.Kind && old.source == o.source && old.Spans == o.Spans }) {
+		if !slices.ContainsFunc(a, func(old Origin) bool {
+			return old.Kind == o.Kind && old.source == o.source && old.Spans == o.Spans && old.marks == o.marks
+		}) {
 			a = append(a, o)
 		}
 	}
 	return a
+}
+
+// chosen marks the new keys among the alternatives of one choice, if another is read from a store.
+func (a origins) chosen() origins {
+	if !slices.ContainsFunc(a, func(o Origin) bool { return o.Kind == Stable && o.read }) {
+		return a
+	}
+	return a.each(func(o *Origin) { o.fallback = o.Kind == Fresh || o.Kind == made })
 }
 
 // and returns the alternatives for a mixture of two values.

@@ -27,12 +27,12 @@ func (q *query) settle(f *frame, call int, values origins) origins {
 		}
 		for _, kind := range []Kind{Stable, Doubtful, Unknown} {
 			if i := stored.index(kind, o.source); i >= 0 {
-				o.Kind, o.Text, o.Written = kind, o.Text+stored[i].Text, kind != Unknown
+				o.Kind, o.Text = max(kind, made), o.Text+stored[i].Text
 				return
 			}
 		}
-		made := o.source.in(f)
-		o.Spans = o.Spans || retried && (made == 0 || f.Graph[made].Depth < f.Graph[call].Depth)
+		at := o.source.in(f)
+		o.Spans = o.Spans || retried && (at == 0 || f.Graph[at].Depth < f.Graph[call].Depth)
 	})
 }
 
@@ -94,6 +94,8 @@ func (q *query) written(f *frame, call int) (out origins) {
 		})
 	case !q.readBack(s.Effects[i]):
 		kind, text = Doubtful, ", stored where no code is seen to read it back"
+	case s.Effects[i].Ignore:
+		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
 	}
 	out = q.operands(f, call, "").without(func(o Origin) bool { return o.Kind != Fresh })
 	return out.each(func(o *Origin) { o.Kind, o.Text = kind, text })

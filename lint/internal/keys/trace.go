@@ -30,6 +30,7 @@ func searches(path string) bool { return strings.HasSuffix(path, anyKey) }
 
 // A Tracer follows the keys of requests to their origins.
 type Tracer struct {
+	program      *link.Program
 	funcs        map[string][]*link.Func // by the key of their declaration
 	declarations map[string]*declaration
 	reads        map[store]bool
@@ -37,7 +38,7 @@ type Tracer struct {
 
 // NewTracer indexes a program.
 func NewTracer(p *link.Program) *Tracer {
-	t := &Tracer{funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}, reads: map[store]bool{}}
+	t := &Tracer{program: p, funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}, reads: map[store]bool{}}
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		key, _, _ := strings.Cut(f.Key, "$")
 		t.funcs[key] = append(t.funcs[key], f)
@@ -92,7 +93,12 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 	q.flat = e.Described().Notes[note.Keyed] != ""
 	found := q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen()
 	return found.each(func(o *Origin) {
-		switch {
+		if o.Kind == made && o.fallback {
+			o.Kind = Stable
+		}
+		switch o.marks = (marks{}); {
+		case o.Kind == made:
+			o.Kind, o.Text = Doubtful, o.Text+", but a repeat does not look it up and gets a new one"
 		case o.Kind == setting || o.Kind == hidden:
 			o.Kind = Unknown
 		case o.Kind == Stable && q.sharedInLoop():
@@ -203,7 +209,7 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 			out = out.without(func(o Origin) bool { return o.Kind < Empty })
 		}
 		if len(n.In) > 0 {
-			return out
+			return out.chosen()
 		}
 	case lineage.Field:
 		if out = ofAttempt(n.Text); out != nil && !searches(path) {
@@ -220,14 +226,18 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 	case lineage.Part:
 		out, _ = q.part(f, n, path)
 	case lineage.Update:
-		replaces := false
-		if part := f.Graph[n.In[1]]; part.Op == lineage.Part {
+		part, replaces := f.Graph[n.In[1]], false
+		if part.Op == lineage.Part {
 			out, replaces = q.part(f, part, path)
 		} else {
 			out = q.value(f, n.In[1], path)
 		}
 		if !replaces {
-			out = out.and(q.value(f, n.In[0], path))
+			out = out.and(q.value(f, n.In[0], path).each(func(o *Origin) {
+				if path == anyKey && o.under != "" && o.under == part.Text { // the field that held the key is overwritten
+					*o = Origin{}
+				}
+			}))
 		}
 	case lineage.Result:
 		return q.result(f, n.In[0], n.Index, path)
@@ -261,7 +271,11 @@ func (q *query) part(f *frame, n lineage.Node, path string) (origins, bool) {
 	case q.flat && name != "Headers":
 		return nil, false
 	}
-	return q.value(f, n.In[0], path).seen(), false
+	return q.value(f, n.In[0], path).seen().each(func(o *Origin) {
+		if o.Kind > Absent {
+			o.under = n.Text
+		}
+	}), false
 }
 
 func (q *query) result(f *frame, call, index int, path string) (out origins) {
@@ -289,6 +303,8 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 		return fromRequest(s)
 	case has(catalog.Query, catalog.Read) && slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Verb == sqltext.Select && e.Table == "" }):
 		return opaque(path, "a query that reads no table")
+	case has(catalog.Query, catalog.Read, catalog.Write, catalog.CacheRead) && !searches(path):
+		return q.row(f, call, anyColumn)
 	case has(append(inputs(), catalog.ReadKey)...):
 		return external(path, "the result of "+n.Text)
 	case searches(path):
@@ -322,31 +338,4 @@ func (q *query) operands(f *frame, call int, path string) origins {
 		}
 	}
 	return out
-}
-
-// after returns a part of a value that a call may have changed.
-func (q *query) after(f *frame, n lineage.Node, path string) (out origins) {
-	before, call := q.value(f, n.In[0], path), n.In[1]
-	callees := q.callees(f, call)
-	for _, callee := range callees {
-		if exit := callee.find(lineage.Exit, callee.key, n.Index); exit > 0 {
-			out = out.or(q.settle(callee, end, q.value(callee, exit, path)))
-		} else {
-			out = out.or(before)
-		}
-	}
-	if path == anyKey && n.Index > 0 && !strings.Contains(f.Graph[call].Text, ".") { // an option that is applied to the value
-		if option := q.value(f, f.Graph[call].In[0], path); f.sites[call] != nil && f.sites[call].Called.Kind != "" && !option.below(Empty) {
-			return option
-		}
-	}
-	switch {
-	case len(callees) > 0:
-		return out
-	case searches(path) && f.Graph[n.In[0]].Op == lineage.Zero:
-		return one(unseen, "")
-	case searches(path) || !before.below(Empty):
-		return before
-	}
-	return q.result(f, call, 0, "") // the call fills what was empty: Scan, Unmarshal, rand.Read
 }

@@ -25,6 +25,9 @@ func (b *builder) call(e *ast.CallExpr) int {
 	f, _ := callee.(*types.Func)
 	operands, pos := append([]ast.Expr{fun}, e.Args...), e.Pos()
 	if selector, ok := fun.(*ast.SelectorExpr); ok && (f != nil || callee == nil) {
+		if len(e.Args) == 0 && b.isRoute(selector) {
+			return b.route()
+		}
 		operands[0], pos = selector.X, selector.Sel.Pos()
 	}
 	at := b.Fset.PositionFor(pos, false)
@@ -39,7 +42,7 @@ func (b *builder) call(e *ast.CallExpr) int {
 	if name, ok := strings.CutPrefix(lastName(fun), "Get"); ok && f != nil && len(e.Args) == 0 && isMessage(f) {
 		return b.typed(e, Node{Op: Field, Text: name, In: n.In})
 	}
-	sets := (library || callee == nil) && b.setKey(e, operands, n.In)
+	sets := (library || callee == nil || isAbstract(f) && f.Signature().Results().Len() == 0) && b.setKey(e, operands, n.In)
 	if sig, ok := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature); ok && sig.Variadic() && len(n.In) >= sig.Params().Len() {
 		last := sig.Params().Len()
 		n.In = append(n.In[:last:last], b.add(Node{Op: Mix, In: n.In[last:]}))
@@ -104,7 +107,7 @@ func (b *builder) setKey(e *ast.CallExpr, operands []ast.Expr, in []int) bool {
 		if len(e.Args) == 0 || !catalog.IsKeyField(strings.TrimPrefix(strings.TrimPrefix(name, "With"), "Set")) {
 			return false
 		}
-		in[len(in)-1] = b.add(Node{Op: Part, Text: "IdempotencyKey", In: []int{in[len(in)-1]}})
+		in[len(in)-1] = b.add(Node{Op: Part, Text: keyField, In: []int{in[len(in)-1]}})
 		parts = in[len(in)-1:]
 	case hasKey && (hasValue || entry.Notes[note.Pairs] != ""):
 		for i := key + 1; i+1 < len(in); i += 2 {
@@ -121,7 +124,7 @@ func (b *builder) setKey(e *ast.CallExpr, operands []ast.Expr, in []int) bool {
 		return false
 	}
 	holder := operands[0]
-	for { // r.SetHeader(…).SetHeader(…) changes r
+	for b.referent(holder) == nil && b.Info.Types[e].IsValue() { // r.SetHeader(…).SetHeader(…) changes r
 		call, ok := ast.Unparen(holder).(*ast.CallExpr)
 		if !ok {
 			break
@@ -136,7 +139,11 @@ func (b *builder) setKey(e *ast.CallExpr, operands []ast.Expr, in []int) bool {
 		return true // the setter returns a copy
 	}
 	for _, part := range parts {
-		b.update(b.referent(holder), part)
+		if target := b.referent(holder); target != nil {
+			b.update(target, part)
+		} else if b.Info.Types[e].IsVoid() {
+			b.mayUpdate(holder, part)
+		}
 	}
 	return true
 }

@@ -30,6 +30,7 @@ type builder struct {
 	graph    Graph
 	vars     variables
 	aliases  map[types.Object]ast.Expr // what a pointer, map or encoder refers to
+	elements map[types.Object]ast.Expr // the collection that a pointer or map is an element of
 	receiver types.Object
 	fn       *function
 	jumps    []variables // at the break and continue statements of the innermost loop or switch
@@ -53,7 +54,7 @@ func (s *Source) Build(key string, sig *types.Signature, body *ast.BlockStmt) Gr
 	if s.holds == nil {
 		s.holds = map[types.Type]string{}
 	}
-	b := &builder{Source: s, graph: make(Graph, 1, 64), vars: variables{}, aliases: map[types.Object]ast.Expr{}, receiver: sig.Recv()}
+	b := &builder{Source: s, graph: make(Graph, 1, 64), vars: variables{}, aliases: map[types.Object]ast.Expr{}, elements: map[types.Object]ast.Expr{}, receiver: sig.Recv()}
 	b.function(key, sig, body)
 	return b.graph
 }
@@ -78,6 +79,9 @@ func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt
 			n = Node{Op: Unknown, Text: "the counter " + v.Name()}
 		}
 		b.vars[v] = b.add(n)
+	}
+	for v := range sig.Results().Variables() {
+		b.vars[v] = 0
 	}
 	b.fn, b.jumps = f, nil
 	escape, open := b.escape, len(b.blocks)
@@ -182,21 +186,27 @@ func (b *builder) statement(s ast.Stmt) {
 		}
 		b.within(Loop, func() {
 			item := b.add(n)
-			b.loop(s.Body, func() { b.assign(s.Key, item); b.assign(s.Value, item) })
+			b.loop(s.Body, func() {
+				b.assign(s.Key, item)
+				b.assign(s.Value, item)
+				if v := b.newReference(s.Value); v != nil {
+					b.elements[v] = b.referent(s.X)
+				}
+			})
 		})
 	case *ast.SwitchStmt:
 		b.statement(s.Init)
-		b.cases(s.Body, b.value(s.Tag))
+		b.cases(s.Body, s.Tag)
 	case *ast.TypeSwitchStmt:
 		b.statement(s.Init)
 		switch guard := s.Assign.(type) {
 		case *ast.AssignStmt:
-			b.cases(s.Body, b.value(guard.Rhs[0]))
+			b.cases(s.Body, guard.Rhs[0])
 		case *ast.ExprStmt:
-			b.cases(s.Body, b.value(guard.X))
+			b.cases(s.Body, guard.X)
 		}
 	case *ast.SelectStmt:
-		b.cases(s.Body, 0)
+		b.cases(s.Body, nil)
 	}
 }
 
@@ -309,7 +319,8 @@ func (b *builder) loop(body *ast.BlockStmt, start func()) {
 	}
 }
 
-func (b *builder) cases(body *ast.BlockStmt, subject int) {
+func (b *builder) cases(body *ast.BlockStmt, subject ast.Expr) {
+	value := b.value(subject)
 	jumps, before, complete := b.jumps, b.vars, false
 	b.jumps = nil
 	for _, clause := range body.List {
@@ -317,7 +328,9 @@ func (b *builder) cases(body *ast.BlockStmt, subject int) {
 		switch c := clause.(type) {
 		case *ast.CaseClause:
 			if v := b.Info.Implicits[c]; v != nil {
-				b.vars[v] = subject
+				if b.vars[v] = value; isReference(v.Type()) {
+					b.aliases[v] = b.referent(subject)
+				}
 			}
 			b.values(c.List, len(c.List))
 			b.within(Block, func() { b.statements(c.Body) })

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
@@ -91,8 +92,8 @@ func (b *builder) value(e ast.Expr) int {
 		if sel := b.Info.Selections[e]; sel != nil && sel.Kind() != types.FieldVal {
 			return b.value(e.X)
 		} else if sel != nil || b.object(e) == nil {
-			if name := e.Sel.Name; isNamed(b.Info.TypeOf(e.X), "net/http", "Request") && (name == "Method" || name == "Host" || name == "Proto") {
-				return b.add(Node{Op: Global, Text: "the request's " + name, Holds: Scalar})
+			if b.isRoute(e) {
+				return b.route()
 			}
 			return b.typed(e, Node{Op: Field, Text: e.Sel.Name, In: []int{b.value(e.X)}})
 		}
@@ -101,12 +102,32 @@ func (b *builder) value(e ast.Expr) int {
 	switch {
 	case !ok:
 		return 0
+	case isGlobal(v) && v.Pkg().Name() == "rand":
+		at := b.Fset.PositionFor(e.End()-token.Pos(len(v.Name())), false)
+		return b.add(Node{Op: Result, In: []int{b.add(Node{Op: Call, Text: "rand." + v.Name(), Index: int(Random), In: []int{0}, Line: at.Line, Column: at.Column, Depth: b.depth})}})
 	case isGlobal(v):
 		return b.typed(e, Node{Op: Global, Text: "the package variable " + v.Name()})
 	case b.aliases[v] != nil:
 		return b.value(b.aliases[v])
 	}
 	return b.vars[v]
+}
+
+// isRoute reports whether a field or method gives a part of a request that different operations may share.
+func (b *builder) isRoute(e *ast.SelectorExpr) bool {
+	if url, ok := e.X.(*ast.SelectorExpr); ok && url.Sel.Name == "URL" && isNamed(b.Info.TypeOf(url.X), "net/http", "Request") {
+		return e.Sel.Name != "Query" && e.Sel.Name != "RawQuery"
+	}
+	switch e.Sel.Name {
+	case "Method", "Host", "Proto", "RequestURI", "Pattern", "Path", "FullPath", "OriginalURL":
+		t := named(b.Info.TypeOf(e.X))
+		return t != nil && t.Obj().Pkg() != nil && !b.Own(t.Obj().Pkg().Path()) && slices.Contains([]string{"Request", "Context", "Ctx"}, t.Obj().Name())
+	}
+	return false
+}
+
+func (b *builder) route() int {
+	return b.add(Node{Op: Global, Text: "the request's method or address", Holds: Scalar})
 }
 
 func (b *builder) typed(e ast.Expr, n Node) int {
@@ -178,71 +199,6 @@ func (b *builder) part(name ast.Expr, value int) int {
 		return b.add(Node{Op: Part, Text: text, In: []int{value}})
 	}
 	return b.add(Node{Op: Part, In: []int{value, b.value(name)}})
-}
-
-func (b *builder) assignAll(lhs, rhs []ast.Expr, adds bool) {
-	values := b.values(rhs, len(lhs))
-	for i, e := range lhs {
-		if adds {
-			values[i] = b.add(Node{Op: Mix, In: []int{b.value(e), values[i]}})
-		}
-		if id, ok := e.(*ast.Ident); ok {
-			delete(b.aliases, b.object(id))
-		}
-		b.assign(e, values[i])
-		if id, _ := e.(*ast.Ident); len(lhs) == len(rhs) && b.Info.Defs[id] != nil && isReference(b.Info.Defs[id].Type()) {
-			b.aliases[b.Info.Defs[id]] = b.referent(rhs[i])
-		}
-	}
-}
-
-// referent returns the variable or field that an expression refers to, or nil.
-func (b *builder) referent(e ast.Expr) ast.Expr {
-	switch e := ast.Unparen(e).(type) {
-	case *ast.Ident:
-		if _, ok := b.vars[b.object(e)]; ok {
-			return e
-		}
-	case *ast.SelectorExpr:
-		if x := b.referent(e.X); x != nil && x == e.X {
-			return e
-		}
-	case *ast.UnaryExpr:
-		if e.Op == token.AND {
-			return b.referent(e.X)
-		}
-	case *ast.SliceExpr:
-		return b.referent(e.X)
-	case *ast.CallExpr:
-		if len(e.Args) == 1 && isWriter(paramType(b.Info.TypeOf(e.Fun), 0)) { // json.NewEncoder(&body)
-			return b.referent(e.Args[0])
-		}
-	}
-	return nil
-}
-
-// assign gives a variable, or a part of one, a new value.
-func (b *builder) assign(lhs ast.Expr, value int) {
-	switch e := ast.Unparen(lhs).(type) {
-	case *ast.Ident:
-		if v := b.object(e); b.aliases[v] != nil {
-			b.assign(b.aliases[v], value)
-		} else if v != nil {
-			b.vars[v] = value
-		}
-	case *ast.StarExpr:
-		b.assign(e.X, value)
-	case *ast.SelectorExpr:
-		b.update(e.X, b.field(b.Info.TypeOf(e.X), e.Sel.Name, value))
-	case *ast.IndexExpr:
-		b.update(e.X, b.part(e.Index, value))
-	}
-}
-
-func (b *builder) update(holder ast.Expr, part int) {
-	if _, isCall := ast.Unparen(holder).(*ast.CallExpr); !isCall {
-		b.assign(holder, b.add(Node{Op: Update, In: []int{b.value(holder), part}}))
-	}
 }
 
 // holdsOf returns Node.Holds for a type.

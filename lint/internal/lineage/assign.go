@@ -1,0 +1,135 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+)
+
+// keyField is the name under which a library's setter puts a key.
+const keyField = "IdempotencyKey"
+
+func (b *builder) assignAll(lhs, rhs []ast.Expr, adds bool) {
+	values := b.values(rhs, len(lhs))
+	for i, e := range lhs {
+		if adds {
+			values[i] = b.add(Node{Op: Mix, In: []int{b.value(e), values[i]}})
+		}
+		switch e := e.(type) {
+		case *ast.Ident:
+			delete(b.aliases, b.object(e))
+			delete(b.elements, b.object(e))
+		case *ast.SelectorExpr:
+			if v, ok := b.object(e).(*types.Var); ok && v.Embedded() && b.holdsOf(v.Type()) == Carrier { // the old key is lost
+				b.update(e.X, b.add(Node{Op: Part, Text: keyField, In: []int{0}}))
+			}
+		}
+		b.assign(e, values[i])
+		if v := b.newReference(e); v != nil && i < len(rhs) {
+			b.aliases[v] = b.referent(rhs[i])
+			from := rhs[i]
+			if address, ok := from.(*ast.UnaryExpr); ok {
+				from = address.X
+			}
+			if index, ok := from.(*ast.IndexExpr); ok {
+				b.elements[v] = b.referent(index.X)
+			}
+		}
+	}
+}
+
+// newReference returns the variable that an expression declares, if it refers to another value.
+func (b *builder) newReference(e ast.Expr) types.Object {
+	id, _ := e.(*ast.Ident)
+	if v := b.Info.Defs[id]; v != nil && isReference(v.Type()) {
+		return v
+	}
+	return nil
+}
+
+// referent returns the variable or field that an expression refers to, or nil.
+func (b *builder) referent(e ast.Expr) ast.Expr {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.Ident:
+		if _, ok := b.vars[b.object(e)]; ok {
+			return e
+		}
+	case *ast.SelectorExpr:
+		if x := b.referent(e.X); x != nil && x == e.X {
+			return e
+		}
+	case *ast.UnaryExpr:
+		if e.Op == token.AND {
+			return b.referent(e.X)
+		}
+	case *ast.SliceExpr:
+		return b.referent(e.X)
+	case *ast.TypeAssertExpr:
+		return b.referent(e.X)
+	case *ast.CallExpr:
+		if len(e.Args) == 1 && isWriter(paramType(b.Info.TypeOf(e.Fun), 0)) { // json.NewEncoder(&body)
+			return b.referent(e.Args[0])
+		}
+		if method, ok := e.Fun.(*ast.SelectorExpr); ok && b.exposes(e) {
+			return b.referent(method.X)
+		}
+	}
+	return nil
+}
+
+// exposes reports whether a call returns the part of its receiver that takes a key: p.GetParams(), r.Header().
+func (b *builder) exposes(e *ast.CallExpr) bool {
+	f, ok := b.object(e.Fun).(*types.Func)
+	if !ok || f.Pkg() == nil || b.Own(f.Pkg().Path()) && !isAbstract(f) || len(e.Args) > 0 || isMessage(f) {
+		return false
+	}
+	t := b.Info.TypeOf(e)
+	return (strings.HasPrefix(f.Name(), "Get") && strings.HasSuffix(f.Name(), "Params") || f.Name() == "Header") && isReference(t) && b.holdsOf(t) == Carrier
+}
+
+// isAbstract reports whether a function is the method of an interface.
+func isAbstract(f *types.Func) bool {
+	return f != nil && f.Signature().Recv() != nil && types.IsInterface(f.Signature().Recv().Type())
+}
+
+// assign gives a variable, or a part of one, a new value.
+func (b *builder) assign(lhs ast.Expr, value int) {
+	switch e := ast.Unparen(lhs).(type) {
+	case *ast.Ident:
+		if v := b.object(e); b.aliases[v] != nil {
+			b.assign(b.aliases[v], value)
+		} else if v != nil {
+			if b.vars[v] = value; b.elements[v] != nil {
+				b.update(b.elements[v], b.add(Node{Op: Part, In: []int{value, 0}}))
+			}
+		}
+	case *ast.StarExpr:
+		b.assign(e.X, value)
+	case *ast.SelectorExpr:
+		b.update(e.X, b.field(b.Info.TypeOf(e.X), e.Sel.Name, value))
+	case *ast.IndexExpr:
+		b.update(e.X, b.part(e.Index, value))
+	}
+}
+
+func (b *builder) update(holder ast.Expr, part int) {
+	switch ast.Unparen(holder).(type) {
+	case *ast.CallExpr, *ast.TypeAssertExpr:
+		holder = b.referent(holder)
+	}
+	if holder != nil {
+		b.assign(holder, b.add(Node{Op: Update, In: []int{b.value(holder), part}}))
+	}
+}
+
+// mayUpdate records that a part is set in a value that is not followed, and that may
+// belong to any variable of an expression.
+func (b *builder) mayUpdate(holder ast.Expr, part int) {
+	unknown := b.add(Node{Op: Unknown, Text: "a change of " + types.ExprString(holder)})
+	for n := range ast.Preorder(holder) {
+		if id, ok := n.(*ast.Ident); ok && b.referent(id) != nil && b.holdsOf(b.Info.TypeOf(id)) != Scalar {
+			b.update(id, b.add(Node{Op: Part, Text: b.graph[part].Text, In: []int{unknown}}))
+		}
+	}
+}
