@@ -132,6 +132,8 @@ func (q *query) param(f *frame, n lineage.Node, path string) (out origins) {
 		return one(setting, "a field of "+name)
 	case ofAttempt(own) != nil:
 		return ofAttempt(own)
+	case path == "" && changing(own) != nil:
+		return changing(own)
 	}
 	return external(path, name)
 }

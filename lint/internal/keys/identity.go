@@ -22,6 +22,16 @@ func ofAttempt(name string) origins {
 	return nil
 }
 
+// changing returns the origin of a field or parameter that is named for what changes between attempts.
+func changing(name string) origins {
+	switch strings.ToLower(name) {
+	case "attempt", "attempts", "attemptcount", "attemptno", "attemptnumber", "retry", "retries", "retrycount", "tries",
+		"deliverycount", "receivecount", "numdelivered", "updatedat", "now":
+		return one(Doubtful, name+", which may change between attempts")
+	}
+	return nil
+}
+
 // fromRequest returns the origin of a header, form value or path parameter that a site reads.
 // A header identifies an operation only if its name says so.
 func fromRequest(s *link.Site) origins {

@@ -19,6 +19,8 @@ func (q *query) row(f *frame, call, column int) origins {
 	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{read: true}}}
 	e := q.write(f, call)
 	switch {
+	case e == nil && computes(f.sites[call].Roles[catalog.SQL].Text):
+		return one(Doubtful, "a query that counts rows or generates a value")
 	case e == nil || strings.HasSuffix(name, ".FirstOrCreate"):
 		return read
 	case q.inserts(f, call) && (f.sites[call].InTx || f.sites[call].In.InTx):
@@ -56,6 +58,13 @@ func (q *query) write(f *frame, call int) *link.Effect {
 func (q *query) inserts(f *frame, call int) bool {
 	e := q.write(f, call)
 	return e != nil && !e.Ignore && (e.Verb == sqltext.Insert || strings.HasSuffix(e.Sink, ".Create"))
+}
+
+// computes reports whether a query returns a value that the next attempt may not get again.
+func computes(query string) bool {
+	columns, _, _ := strings.Cut(sqltext.Normalize(query), " from ")
+	return slices.ContainsFunc([]string{"count(", "max(", "nextval(", "now(", "current_timestamp", "random(", "uuid(", "uuid_generate", "uuidv"},
+		func(function string) bool { return strings.Contains(columns, function) })
 }
 
 // keeps reports whether a statement returns a column that it does not change in an existing row.

@@ -215,7 +215,11 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 		if out = ofAttempt(n.Text); out != nil && !searches(path) {
 			return out
 		}
-		return q.value(f, n.In[0], n.Text+separator+path)
+		out = q.value(f, n.In[0], n.Text+separator+path)
+		if path == "" && changing(n.Text) != nil {
+			out = out.replace(Stable, func() origins { return changing(n.Text) })
+		}
+		return out
 	case lineage.Element:
 		return q.value(f, n.In[0], path).replace(Absent, func() origins {
 			if searches(path) && n.Holds != "" && n.Holds != lineage.Scalar || !searches(path) {
@@ -305,6 +309,8 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 		return opaque(path, "a query that reads no table")
 	case has(catalog.Query, catalog.Read, catalog.Write, catalog.CacheRead) && !searches(path):
 		return q.row(f, call, anyColumn)
+	case has(catalog.Mutate) && !searches(path):
+		return one(Doubtful, "the result of "+n.Text+", which a repeat may create again")
 	case has(append(inputs(), catalog.ReadKey)...):
 		return external(path, "the result of "+n.Text)
 	case searches(path):

@@ -27,7 +27,7 @@ func (b *builder) assignAll(lhs, rhs []ast.Expr, adds bool) {
 		}
 		b.assign(e, values[i])
 		if v := b.newReference(e); v != nil && i < len(rhs) {
-			b.aliases[v] = b.referent(rhs[i])
+			b.aliases[v], b.sources[v] = b.referent(rhs[i]), rhs[i]
 			from := rhs[i]
 			if address, ok := from.(*ast.UnaryExpr); ok {
 				from = address.X
@@ -123,13 +123,27 @@ func (b *builder) update(holder ast.Expr, part int) {
 	}
 }
 
-// mayUpdate records that a part is set in a value that is not followed, and that may
-// belong to any variable of an expression.
-func (b *builder) mayUpdate(holder ast.Expr, part int) {
-	unknown := b.add(Node{Op: Unknown, Text: "a change of " + types.ExprString(holder)})
+// set adds a setter's part to a value. If the value comes from a call or a literal, it may
+// belong to any variable there that has a place for a key.
+func (b *builder) set(holder ast.Expr, part int) {
+	if target := b.referent(holder); target != nil {
+		b.update(target, part)
+		if holder = b.sources[b.object(target)]; holder == nil || b.referent(holder) != nil {
+			return
+		}
+	}
 	for n := range ast.Preorder(holder) {
-		if id, ok := n.(*ast.Ident); ok && b.referent(id) != nil && b.holdsOf(b.Info.TypeOf(id)) != Scalar {
+		if id, ok := n.(*ast.Ident); ok && b.referent(id) != nil && b.carries(b.Info.TypeOf(id)) {
+			unknown := b.add(Node{Op: Unknown, Text: "a change of " + types.ExprString(holder)})
 			b.update(id, b.add(Node{Op: Part, Text: b.graph[part].Text, In: []int{unknown}}))
 		}
 	}
+}
+
+// carries reports whether a type, or its element, is a library's type with a place for a key.
+func (b *builder) carries(t types.Type) bool {
+	if slice, ok := underlying(t).(*types.Slice); ok {
+		t = slice.Elem()
+	}
+	return b.holdsOf(t) == Carrier
 }

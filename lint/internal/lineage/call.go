@@ -39,6 +39,13 @@ func (b *builder) call(e *ast.CallExpr) int {
 	if library {
 		n.Text, n.Index = f.Pkg().Name()+"."+f.Name(), int(b.class(f, operands))
 	}
+	switch {
+	case n.Text == "cmp.Or":
+		return b.typed(e, Node{Op: Default, In: n.In[1:]})
+	case n.Text == "http.Del" && len(e.Args) == 1:
+		b.update(b.referent(operands[0]), b.part(e.Args[0], 0))
+		return 0
+	}
 	if name, ok := strings.CutPrefix(lastName(fun), "Get"); ok && f != nil && len(e.Args) == 0 && isMessage(f) {
 		return b.typed(e, Node{Op: Field, Text: name, In: n.In})
 	}
@@ -139,10 +146,10 @@ func (b *builder) setKey(e *ast.CallExpr, operands []ast.Expr, in []int) bool {
 		return true // the setter returns a copy
 	}
 	for _, part := range parts {
-		if target := b.referent(holder); target != nil {
-			b.update(target, part)
-		} else if b.Info.Types[e].IsVoid() {
-			b.mayUpdate(holder, part)
+		if b.Info.Types[e].IsVoid() {
+			b.set(holder, part)
+		} else {
+			b.update(b.referent(holder), part)
 		}
 	}
 	return true

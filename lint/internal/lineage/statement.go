@@ -31,6 +31,7 @@ type builder struct {
 	vars     variables
 	aliases  map[types.Object]ast.Expr // what a pointer, map or encoder refers to
 	elements map[types.Object]ast.Expr // the collection that a pointer or map is an element of
+	sources  map[types.Object]ast.Expr // what a pointer or map was declared with
 	receiver types.Object
 	fn       *function
 	jumps    []variables // at the break and continue statements of the innermost loop or switch
@@ -54,7 +55,8 @@ func (s *Source) Build(key string, sig *types.Signature, body *ast.BlockStmt) Gr
 	if s.holds == nil {
 		s.holds = map[types.Type]string{}
 	}
-	b := &builder{Source: s, graph: make(Graph, 1, 64), vars: variables{}, aliases: map[types.Object]ast.Expr{}, elements: map[types.Object]ast.Expr{}, receiver: sig.Recv()}
+	b := &builder{Source: s, graph: make(Graph, 1, 64), vars: variables{}, receiver: sig.Recv()}
+	b.aliases, b.elements, b.sources = map[types.Object]ast.Expr{}, map[types.Object]ast.Expr{}, map[types.Object]ast.Expr{}
 	b.function(key, sig, body)
 	return b.graph
 }
@@ -190,7 +192,7 @@ func (b *builder) statement(s ast.Stmt) {
 				b.assign(s.Key, item)
 				b.assign(s.Value, item)
 				if v := b.newReference(s.Value); v != nil {
-					b.elements[v] = b.referent(s.X)
+					b.elements[v], b.sources[v] = b.referent(s.X), s.X
 				}
 			})
 		})
