@@ -63,6 +63,8 @@ type Finding struct {
 	FormerIDs []string `json:"-"`
 	// FormerPaths are other paths that the same fact had. Exceptions with one of them match too.
 	FormerPaths []string `json:"-"`
+	// FormerSubjects are other subjects that the same fact had. Exceptions with one of them match too.
+	FormerSubjects []string `json:"-"`
 	// Site is the fingerprint of one call, where ID or FormerIDs may stand for all calls of a
 	// function. The baseline stores it, and the base branch's findings are matched by it.
 	Site string `json:"-"`

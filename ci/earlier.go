@@ -123,7 +123,7 @@ func (r *run) traceCalls(ctx context.Context, s *sides, found []evctl.Finding) e
 	index := newFindingIndex(old)
 	for i, f := range found {
 		if f.Site != "" && len(index.byKey[f.Site]) == 0 {
-			found[i].FormerIDs, found[i].FormerPaths = nil, nil
+			found[i].FormerIDs, found[i].FormerPaths, found[i].FormerSubjects = nil, nil, nil
 		}
 	}
 	return nil

@@ -47,6 +47,11 @@ func targetsOf(f *evctl.Finding) []target {
 	for _, path := range f.FormerPaths {
 		targets = append(targets, target{f.Rule, "", f.Subject, path}, target{f.Rule, "", "", path})
 	}
+	for _, subject := range f.FormerSubjects {
+		for _, path := range append([]string{"", f.Path}, f.FormerPaths...) {
+			targets = append(targets, target{f.Rule, "", subject, path})
+		}
+	}
 	return targets
 }
 

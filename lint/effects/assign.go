@@ -84,6 +84,7 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 		}
 		if held.Kind == Field || held.Kind == Global {
 			w.fill(held.Text, w.info().TypeOf(lhs), v, name)
+			w.storeTexts(held.Text, w.info().TypeOf(lhs), rhs, v)
 		}
 	case *ast.StarExpr:
 		w.expr(lhs.X)
@@ -93,7 +94,7 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 // failing returns the sites that an error may come from: the call itself.
 func (w *walker) failing(v Value, rhs ast.Expr) []int {
 	switch e := ast.Unparen(rhs).(type) {
-	case *ast.Ident:
+	case *ast.Ident, *ast.SelectorExpr:
 		sites, _ := w.errorOf(e)
 		return sites
 	case *ast.CallExpr:
@@ -105,6 +106,8 @@ func (w *walker) failing(v Value, rhs ast.Expr) []int {
 				return sites
 			}
 		}
+		sites, _ := w.errorOf(e)
+		return sites
 	}
 	return nil
 }

@@ -340,6 +340,7 @@ func (w *walker) typeArgs(call *ast.CallExpr, holder types.Type) []string {
 // result is what a call at a site returns.
 func (w *walker) result(site int, call *ast.CallExpr) Value {
 	w.pass(site, call)
+	w.sites[call] = site
 	v := Value{Kind: Result, Index: site}
 	if t := w.info().TypeOf(call); t != nil {
 		if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {

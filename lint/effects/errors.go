@@ -4,16 +4,37 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 )
 
 // An outcome is what holds where a condition came out one way.
 type outcome struct {
 	failed bool  // something failed
 	sites  []int // the sites that did, as far as known
+	tested []int // the sites whose error went to a predicate whose meaning is not known
 }
 
+// and is the outcome where both hold.
 func (o outcome) and(p outcome) outcome {
-	return outcome{o.failed || p.failed, union(o.sites, p.sites)}
+	return outcome{o.failed || p.failed, union(o.sites, p.sites), union(o.tested, p.tested)}
+}
+
+// or is the outcome where one of both holds.
+func (o outcome) or(p outcome) outcome {
+	if o.failed && p.failed {
+		return o.and(p)
+	}
+	return outcome{tested: union(o.tested, p.tested)}
+}
+
+// arm returns the arm that is taken on the outcome.
+func (o outcome) arm(steps []Step) Arm {
+	arm := Arm{Error: o.failed, Steps: steps}
+	arm.Unproved = slices.DeleteFunc(slices.Clone(o.tested), func(site int) bool { return slices.Contains(o.sites, site) })
+	if o.failed {
+		arm.Failed = union(o.sites, o.tested)
+	}
+	return arm
 }
 
 // condition tells what failed if e is true, and if it is false.
@@ -27,10 +48,18 @@ func (w *walker) condition(e ast.Expr) (yes, no outcome) {
 	case *ast.BinaryExpr:
 		return w.comparison(e)
 	case *ast.CallExpr: // errors.Is(err, …), os.IsNotExist(err), isRetryable(err)
-		for _, arg := range e.Args {
-			if sites, ok := w.errorOf(arg); ok {
-				return outcome{true, sites}, no
+		for i, arg := range e.Args {
+			sites, ok := w.errorOf(arg)
+			if !ok {
+				continue
 			}
+			switch w.onSuccess(e, i, 0) {
+			case isFalse:
+				return outcome{failed: true, sites: sites}, no
+			case isTrue:
+				return yes, outcome{failed: true, sites: sites}
+			}
+			return outcome{failed: true, tested: sites}, outcome{tested: sites}
 		}
 	}
 	return yes, no
@@ -38,17 +67,13 @@ func (w *walker) condition(e ast.Expr) (yes, no outcome) {
 
 func (w *walker) comparison(e *ast.BinaryExpr) (yes, no outcome) {
 	switch e.Op {
-	case token.LAND:
-		leftYes, _ := w.condition(e.X)
-		rightYes, _ := w.condition(e.Y)
-		return leftYes.and(rightYes), no
-	case token.LOR:
+	case token.LAND, token.LOR:
 		leftYes, leftNo := w.condition(e.X)
 		rightYes, rightNo := w.condition(e.Y)
-		if leftYes.failed && rightYes.failed {
-			yes = leftYes.and(rightYes)
+		if e.Op == token.LAND {
+			return leftYes.and(rightYes), leftNo.or(rightNo)
 		}
-		return yes, leftNo.and(rightNo)
+		return leftYes.or(rightYes), leftNo.and(rightNo)
 	case token.NEQ, token.EQL:
 		sites, ok := w.errorOf(e.X)
 		other := e.Y
@@ -59,7 +84,7 @@ func (w *walker) comparison(e *ast.BinaryExpr) (yes, no outcome) {
 		if !ok {
 			return yes, no
 		}
-		failed := outcome{true, sites}
+		failed := outcome{failed: true, sites: sites}
 		if w.isNil(other) == (e.Op == token.NEQ) {
 			return failed, no
 		}
@@ -70,12 +95,15 @@ func (w *walker) comparison(e *ast.BinaryExpr) (yes, no outcome) {
 	return yes, no
 }
 
-// errorOf returns the sites whose error an expression is; ok is false if it is
-// no error variable.
+// errorOf returns the sites whose error an expression is; ok is false if it is neither
+// an error variable nor the error of a call. The expression must have been walked.
 func (w *walker) errorOf(e ast.Expr) (sites []int, ok bool) {
 	id, isIdent := ast.Unparen(e).(*ast.Ident)
 	if !isIdent {
-		return nil, false
+		if t := w.info().TypeOf(e); t == nil || !isError(t) {
+			return nil, false
+		}
+		return w.errorOfCall(e)
 	}
 	obj := w.object(id)
 	if obj == nil || !isError(obj.Type()) {
@@ -85,6 +113,28 @@ func (w *walker) errorOf(e ast.Expr) (sites []int, ok bool) {
 		return nil, false
 	}
 	return w.errs[obj], true
+}
+
+// errorOfCall returns the site of an error that a call returns, or that its result holds.
+func (w *walker) errorOfCall(e ast.Expr) (sites []int, ok bool) {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.Ident:
+		if v := w.env[w.object(e)]; v.Kind == Result && v.Of == "" {
+			return []int{v.Index}, true
+		}
+	case *ast.SelectorExpr: // db.Create(o).Error
+		return w.errorOfCall(e.X)
+	case *ast.CallExpr:
+		if site, ok := w.sites[e]; ok {
+			return []int{site}, true
+		}
+		if method, isMethod := e.Fun.(*ast.SelectorExpr); isMethod {
+			if sites, ok = w.errorOfCall(method.X); method.Sel.Name != "Err" {
+				sites = nil // Scan may fail after the statement succeeded
+			}
+		}
+	}
+	return sites, ok
 }
 
 // causes returns the sites whose error an expression is or wraps. The expression has the value v.

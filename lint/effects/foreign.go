@@ -42,14 +42,16 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 }
 
 // runsArguments reports whether a library's function is likely to run the
-// functions it is given before it returns, or beside it, and not to keep them
+// functions it is given before it returns, beside it or after a delay, and not to keep them
 // for events to come.
 func runsArguments(f *types.Func) (How, bool) {
 	name := strings.ToLower(f.Name())
 	switch {
 	case name == "go" || name == "submit":
 		return Go, true
-	case strings.HasPrefix(name, "afterfunc") || strings.HasPrefix(name, "schedule"):
+	case strings.HasPrefix(name, "afterfunc"):
+		return Later, true
+	case strings.HasPrefix(name, "schedule"):
 		return Later, false
 	}
 	for _, prefix := range []string{"handle", "register", "subscribe", "consume", "route", "use", "on", "add", "get", "post", "put",

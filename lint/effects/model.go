@@ -97,7 +97,9 @@ type Step struct {
 type Arm struct {
 	Error  bool  `json:",omitempty"` // taken because something failed
 	Failed []int `json:",omitempty"` // the sites that failed, as far as known
-	Steps  []Step
+	// Unproved are the sites whose error a predicate of unknown meaning tests. For them, Failed is a guess.
+	Unproved []int `json:",omitempty"`
+	Steps    []Step
 }
 
 // How says when a call happens.

@@ -182,7 +182,11 @@ func (w *walker) index(e *ast.IndexExpr) Value {
 	if m, ok := underlying(w.info().TypeOf(e.X)).(*types.Map); ok && carries(m.Elem()) {
 		return Value{Kind: Local, Text: valueflow.Lookup, Parts: []Value{base.plain(), key.plain()}}
 	}
-	return Value{Kind: Local, Text: w.place(e), Parts: []Value{base.plain()}}
+	v := Value{Kind: Local, Text: w.place(e), Parts: []Value{base.plain()}}
+	if _, isMap := underlying(w.info().TypeOf(e.X)).(*types.Map); !isMap {
+		v.Text = valueflow.Element + v.Text
+	}
+	return v
 }
 
 // libraryValue declares a catalogued function that sends something and is used as a value,

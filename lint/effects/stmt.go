@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 func (w *walker) block(b *ast.BlockStmt) {
@@ -111,6 +113,9 @@ func (w *walker) rangeStmt(s *ast.RangeStmt) {
 	v := w.expr(s.X)
 	w.awaitRange(s)
 	item := Value{Kind: Local, Text: w.place(s.X), Parts: []Value{v}}
+	if _, isChannel := underlying(w.info().TypeOf(s.X)).(*types.Chan); !isChannel {
+		item.Text = valueflow.Element + item.Text
+	}
 	for _, target := range []ast.Expr{s.Key, s.Value} {
 		if id, ok := target.(*ast.Ident); ok && id.Name != "_" {
 			w.env[w.object(id)] = item
@@ -149,7 +154,7 @@ func (w *walker) arms(ways []way) {
 	for _, way := range ways {
 		w.recall(before)
 		steps := w.within(way.run)
-		arms = append(arms, Arm{Error: way.failed, Failed: way.sites, Steps: steps})
+		arms = append(arms, way.arm(steps))
 		if !ended(steps) {
 			ends = append(ends, w.remember())
 		}
@@ -171,45 +176,6 @@ func ended(steps []Step) bool {
 	}
 	last := steps[len(steps)-1].Op
 	return last == Exit || last == Leave
-}
-
-func (w *walker) switchStmt(s *ast.SwitchStmt) {
-	w.optional(s.Init)
-	if s.Tag != nil {
-		w.expr(s.Tag)
-	}
-	var ways []way
-	whole := false
-	for _, c := range s.Body.List {
-		c := c.(*ast.CaseClause)
-		whole = whole || c.List == nil
-		ways = append(ways, way{outcome: w.caseOutcome(s.Tag, c), run: func() {
-			for _, e := range c.List {
-				w.expr(e)
-			}
-			w.stmts(c.Body)
-		}})
-	}
-	if !whole {
-		ways = append(ways, way{run: func() {}})
-	}
-	w.arms(ways)
-}
-
-// caseOutcome tells what failed where a case of a switch is taken.
-func (w *walker) caseOutcome(tag ast.Expr, c *ast.CaseClause) outcome {
-	var all outcome
-	for _, e := range c.List {
-		if tag == nil {
-			yes, _ := w.condition(e)
-			all = all.and(yes)
-			continue
-		}
-		if sites, ok := w.errorOf(tag); ok && !w.isNil(e) {
-			all = all.and(outcome{failed: true, sites: sites})
-		}
-	}
-	return all
 }
 
 func (w *walker) typeSwitch(s *ast.TypeSwitchStmt) {
@@ -286,6 +252,7 @@ func (w *walker) returns(s *ast.ReturnStmt) {
 		}
 		if i == 0 && w.sig == w.outerSig && results.Len() > 0 {
 			w.storeResult(results.At(0).Type(), v)
+			w.storeTexts(valueflow.Result(w.fn.Key), results.At(0).Type(), e, v)
 		}
 		if len(s.Results) == results.Len() {
 			w.flowType(results.At(i).Type(), e, v)

@@ -11,6 +11,7 @@ import (
 // store records the assignment of a value to a field or package variable that
 // is or wraps an interface. The site is no step, because it has no effect.
 func (w *walker) store(name string, into types.Type, e ast.Expr, v Value, literal string) {
+	w.storeTexts(name, into, e, v)
 	if !hasImplementers(into) && !w.wrapsInterface(into) || w.isNil(e) || len(w.fn.Sites) >= maxSites {
 		return
 	}

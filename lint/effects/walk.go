@@ -23,6 +23,7 @@ type walker struct {
 	steps      *[]Step
 	env        map[types.Object]Value // what variables hold, as far as known
 	errs       map[types.Object][]int // the sites that an error variable comes from
+	sites      map[*ast.CallExpr]int  // the site of each call
 	how        How
 	breaksLoop bool // a break without a label leaves a loop, not a switch
 	loops      int
@@ -34,7 +35,7 @@ type walker struct {
 func newWalker(s *summarizer, f *Func, sig *types.Signature) *walker {
 	return &walker{
 		summarizer: s, fn: f, sig: sig, outerSig: sig, steps: new([]Step), literals: new(int),
-		env: map[types.Object]Value{}, errs: map[types.Object][]int{},
+		env: map[types.Object]Value{}, errs: map[types.Object][]int{}, sites: map[*ast.CallExpr]int{},
 	}
 }
 

@@ -1,9 +1,11 @@
 package link
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 )
 
 // separateDependencies takes the functions of dependencies out of Funcs, so that no
@@ -23,4 +25,17 @@ func (p *Program) separateDependencies() {
 func staysInDependency(s *Site, kind catalog.Effect) bool {
 	return s.In.Dependency && s.Notes["payment"] == "" &&
 		slices.Contains([]catalog.Effect{catalog.Request, catalog.Send, catalog.RPC, catalog.Mutate}, kind)
+}
+
+// notePublisher notes the functions of a package that publishes somewhere, as far as
+// the catalogue says or, in a dependency, the name of a callee.
+func (p *Program) notePublisher(pkg *effects.Package) {
+	publishes := func(s effects.Site) bool {
+		return s.Has(catalog.Publish) || pkg.Dependency && isPublishName(cmp.Or(methodName(s.Method), s.Func))
+	}
+	if slices.ContainsFunc(pkg.Funcs, func(f *effects.Func) bool { return slices.ContainsFunc(f.Sites, publishes) }) {
+		for _, f := range pkg.Funcs {
+			p.inPublisher[f.Key] = pkg.Path
+		}
+	}
 }

@@ -58,6 +58,8 @@ type Effect struct {
 	described *effects.Site
 	dispatch  dispatch
 	named     bool        // only a name makes this write one of an outbox or a cache
+	unread    bool        // a possible write by a query whose text is not known
+	met       bool        // part of a reported pair; such a publish stays open for the other writes of the callers
 	mixed     bool        // a publish that meets a write inside a dependency
 	carried   bool        // a publish that meets a write in generated code, whose callers answer for it
 	relayLike bool        // a publish of a function that seems to be a relay, without a proof
@@ -146,7 +148,7 @@ func (f *Func) Display() string { return display(f) }
 // An effectKey tells the effects of one function apart.
 type effectKey struct {
 	worker                            lifetime
-	low, told, inTx, retried          bool
+	low, told, met, inTx, retried     bool
 	kind                              catalog.Effect
 	verb                              sqltext.Verb
 	txKind                            effects.Kind
@@ -169,7 +171,7 @@ func (e *Effect) key() effectKey {
 	if e.dispatch.call != nil {
 		names += e.dispatch.method.Key + e.dispatch.field + strconv.Itoa(e.dispatch.param)
 	}
-	return effectKey{e.worker, e.Confidence == Low, e.Told, e.InTx, e.Retried, e.Kind, e.Verb, e.Tx.Kind,
+	return effectKey{e.worker, e.Confidence == Low, e.Told, e.met, e.InTx, e.Retried, e.Kind, e.Verb, e.Tx.Kind,
 		e.Callee.Index, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Index, e.Func, e.Table, e.Callee.Of, e.Tx.Of, e.Tx.Text, names}
 }
 
@@ -186,7 +188,7 @@ type class struct {
 	calleeOf, handler                  string
 	method                             *Func // of its dispatch
 	worker                             lifetime
-	named                              bool
+	named, met, unread                 bool
 }
 
 func (e *Effect) class() class {
@@ -194,7 +196,7 @@ func (e *Effect) class() class {
 		kind: e.Kind, verb: e.Verb, how: e.How, confidence: e.Confidence,
 		told: e.Told, apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
 		guard: isGuard(e.Table), onTx: e.Tx.Tx, arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of,
-		method: e.dispatch.method, worker: e.worker, named: e.named,
+		method: e.dispatch.method, worker: e.worker, named: e.named, met: e.met, unread: e.unread,
 	}
 	if e.handler != nil {
 		c.handler = strings.Join(e.handler.keys, " ")

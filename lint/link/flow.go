@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -186,7 +185,7 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			p.classifyCommand(s, e)
 		}
 		if kind == catalog.Query {
-			e.classify(statement(s), s.Notes["read"] != "", add)
+			p.classify(e, statement(s), s.In, s.Notes["read"] != "", add)
 		}
 		if e.Table == "" {
 			e.Table = cmp.Or(s.Notes[note.Rows], p.table(s))
@@ -210,39 +209,6 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 	}
 }
 
-// classify turns a query into what its text says it is. It adds a possible write for
-// stored code, unless the query's purpose is to return the rows of a table.
-func (e *Effect) classify(text effects.Value, read bool, add func(*Effect)) {
-	switch text.Kind {
-	case effects.Param:
-		e.SQL = text
-		if read {
-			e.Kind = catalog.Read
-		}
-		return
-	case effects.Const:
-		s := sqltext.Read(text.Text)
-		e.Verb, e.Table, e.Ignore = s.Verb, s.Table, s.Ignore
-		switch {
-		case s.Verb.Writes():
-			e.Kind = catalog.Write
-		case s.Verb == sqltext.Unknown:
-			break
-		default:
-			e.Kind = catalog.Read
-			if (!read || s.Table == "") && sqltext.RunsCode(text.Text) {
-				may := *e
-				may.Kind, may.Func, may.Table = mayWrite, "the statement runs code in the database", ""
-				add(&may)
-			}
-			return
-		}
-	}
-	if e.Kind == catalog.Query && read {
-		e.Kind = catalog.Read
-	}
-}
-
 // fromTarget adds what a callee leads to, in the words of the caller.
 func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 	outside := t.Apart || s.How == effects.Go && t.does(catalog.Fetch)
@@ -258,7 +224,7 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 			continue // what others hand on is their own affair
 		}
 		e := *inner
-		if !p.bind(&e, s, t) {
+		if inner.endsIn(t.Func) || !p.bind(&e, s, t) {
 			continue
 		}
 		e.Next, e.Arg = inner, t.Arg
@@ -270,7 +236,7 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 		if inner.SQL.Kind == effects.Param {
 			e.SQL = effects.Value{}
 			e.Kind = catalog.Query
-			e.classify(p.translate(inner.SQL, s, t), inner.Kind == catalog.Read, add)
+			p.classify(&e, p.translate(inner.SQL, s, t), s.In, inner.Kind == catalog.Read, add)
 			if e.IsWrite() && isOutbox(e.Table) {
 				e.Kind, e.named = catalog.Outbox, true
 			}

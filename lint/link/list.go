@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // A listUse is what a command of Redis or Valkey does with its key.
@@ -19,8 +20,16 @@ const (
 	pops
 	reads
 	trims
-	drains // reads and trims without a push, as a consumer of batches does
-	sends  // to a stream or a channel
+	drains  // reads and trims without a push, as a consumer of batches does
+	caps    // pushes and trims in one function
+	removes // a value of a list, which also trims it
+	movesTo // the destination of a move
+	adds    // to a sorted set
+	scans   // a sorted set
+	deletes // from a sorted set
+	takes   // pops a sorted set, or scans it and deletes in one function
+	evals   // runs a script
+	sends   // to a stream or a channel
 )
 
 func useOf(command string) listUse {
@@ -31,25 +40,77 @@ func useOf(command string) listUse {
 		return pops
 	case "LRANGE", "LINDEX":
 		return reads
-	case "LTRIM", "LREM":
+	case "LTRIM":
 		return trims
+	case "LREM":
+		return removes
+	case "ZADD":
+		return adds
+	case "ZRANGE", "ZRANGEBYSCORE":
+		return scans
+	case "ZREM":
+		return deletes
+	case "ZPOPMIN", "ZPOPMAX", "BZPOPMIN", "BZPOPMAX":
+		return takes
+	case "EVAL", "EVALSHA":
+		return evals
 	case "XADD", "PUBLISH", "SPUBLISH":
 		return sends
 	}
 	return noUse
 }
 
-// command returns the use that a site makes of a key. The catalogue names the
-// command, or the argument that does; the key then follows that argument.
-func (s *Site) command() (listUse, effects.Value) {
-	if name, ok := s.Roles[catalog.Command]; ok {
-		i := slices.IndexFunc(s.Args, func(v effects.Value) bool { return v.Kind == effects.Const && v.Text == name.Text })
-		if i < 0 || i+1 == len(s.Args) {
-			return noUse, effects.Value{}
+// command returns the name of the command at a site, and its arguments from the key on. The
+// catalogue names the command, or the argument that does; the key then follows that argument.
+func (s *Site) command() (string, []effects.Value) {
+	from := func(first effects.Value) []effects.Value {
+		if i := slices.IndexFunc(s.Args, func(v effects.Value) bool {
+			return v.Kind == first.Kind && v.Text == first.Text && v.Index == first.Index
+		}); i >= 0 {
+			return s.Args[i:]
 		}
-		return useOf(name.Text), s.Args[i+1]
+		return []effects.Value{first}
 	}
-	return useOf(s.Notes[string(catalog.Command)]), s.Roles[catalog.Key]
+	if name, ok := s.Roles[catalog.Command]; ok {
+		args, name := from(name)[1:], strings.ToUpper(name.Text)
+		if len(args) > 1 && popsSeveral(name) {
+			args = args[:len(args)-1] // the timeout
+		}
+		return name, args
+	}
+	name := s.Notes[string(catalog.Command)]
+	switch useOf(name) {
+	case noUse:
+		return "", nil
+	case evals:
+		return name, []effects.Value{s.Roles[catalog.Value]}
+	}
+	return name, from(s.Roles[catalog.Key])
+}
+
+func popsSeveral(command string) bool {
+	return command == "BLPOP" || command == "BRPOP" || strings.HasPrefix(command, "BZPOP")
+}
+
+// A keyUse is one key of a command, or its script.
+type keyUse struct {
+	use listUse
+	key effects.Value
+}
+
+// uses returns what a site does with each of its keys.
+func (s *Site) uses() (out []keyUse) {
+	name, args := s.command()
+	for i, arg := range args {
+		switch {
+		case useOf(name) == noUse:
+		case i == 0 || popsSeveral(name):
+			out = append(out, keyUse{useOf(name), arg})
+		case i == 1 && (strings.HasSuffix(name, "LMOVE") || strings.HasSuffix(name, "POPLPUSH")):
+			out = append(out, keyUse{movesTo, arg})
+		}
+	}
+	return out
 }
 
 // indexLists collects the keys of the program's lists by their use.
@@ -58,8 +119,10 @@ func (p *Program) indexLists() {
 	for _, f := range p.Funcs {
 		var own [sends + 1][]string
 		note := func(s *Site) {
-			if use, key := s.command(); use != noUse && !f.Library {
-				own[use] = append(own[use], p.listKeys(key, f, 0)...)
+			for _, u := range s.uses() {
+				if !f.Library && u.use != evals {
+					own[u.use] = append(own[u.use], p.listKeys(u.key, f, 0)...)
+				}
 			}
 		}
 		for _, s := range f.Sites {
@@ -70,9 +133,17 @@ func (p *Program) indexLists() {
 				}
 			}
 		}
+		own[trims] = append(own[trims], own[removes]...)
 		for _, key := range own[trims] {
-			if slices.Contains(own[reads], key) && !slices.Contains(own[pushes], key) {
+			if slices.Contains(own[pushes], key) {
+				own[caps] = append(own[caps], key)
+			} else if slices.Contains(own[reads], key) {
 				own[drains] = append(own[drains], key)
+			}
+		}
+		for _, key := range own[deletes] {
+			if slices.Contains(own[scans], key) && !slices.Contains(own[adds], key) {
+				own[takes] = append(own[takes], key)
 			}
 		}
 		for use, keys := range own {
@@ -121,8 +192,8 @@ func mayEqual(a, b string) bool {
 }
 
 // pushOnto returns the effect of a push. A list is a queue if the program pops it, or
-// leaves it to other programs, and a cache if the program reads and trims it. A list that
-// is only read may be a queue that another program pops.
+// leaves it to other programs, and a cache if the program reads it, and trims it where it pushes.
+// A list that is only read may be a queue that another program pops.
 func (p *Program) pushOnto(key string) catalog.Effect {
 	surely := func(use listUse) bool { return slices.Contains(p.lists[use], key) }
 	perhaps := func(use listUse) bool { // a key that another push has is that other list
@@ -133,7 +204,7 @@ func (p *Program) pushOnto(key string) catalog.Effect {
 	switch {
 	case surely(pops) || !perhaps(reads) && !perhaps(trims):
 		return catalog.Publish
-	case perhaps(reads) && perhaps(trims) && (surely(reads) || surely(trims)) && !perhaps(pops) && !perhaps(drains):
+	case perhaps(reads) && perhaps(caps) && (surely(reads) || surely(caps)) && !perhaps(pops) && !perhaps(drains):
 		return catalog.CacheWrite
 	}
 	return mayPublish
@@ -143,20 +214,39 @@ func (p *Program) pushOnto(key string) catalog.Effect {
 func (p *Program) classifyCommand(s *Site, e *Effect) {
 	if name, ok := s.Roles[catalog.Command]; ok && (name.Kind != effects.Const || strings.Contains(name.Text, sqltext.Hole)) {
 		if slices.ContainsFunc(p.listKeys(name, s.In, 0), func(command string) bool {
-			return strings.Contains(command, sqltext.Hole) || useOf(command) == sends || useOf(command) == pushes
+			return strings.Contains(command, sqltext.Hole) || slices.Contains([]listUse{sends, pushes, evals}, useOf(command))
 		}) {
 			e.Kind, e.Func = mayPublish, "the command may send a message"
 		}
 		return
 	}
-	switch use, key := s.command(); use {
-	case sends:
-		e.Kind = catalog.Publish
-	case pushes:
-		keys := p.listKeys(key, s.In, 0)
-		e.Kind, e.Confidence = p.pushOnto(keys[0]), Medium
-		if e.Kind == mayPublish || slices.ContainsFunc(keys, func(key string) bool { return p.pushOnto(key) != e.Kind }) {
-			e.Kind, e.Func = mayPublish, "the list may be a queue or a cache"
+	for _, u := range s.uses() {
+		keys := p.listKeys(u.key, s.In, 0)
+		has := func(use listUse) bool {
+			return slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(p.lists[use], key) })
+		}
+		switch {
+		case u.use == sends:
+			e.Kind = catalog.Publish
+		case u.use == pushes:
+			e.Kind, e.Confidence = p.pushOnto(keys[0]), Medium
+			if e.Kind == mayPublish || slices.ContainsFunc(keys, func(key string) bool { return p.pushOnto(key) != e.Kind }) {
+				e.Kind, e.Func = mayPublish, "the list may be a queue or a cache"
+			}
+		case u.use == movesTo && has(pops) && !has(removes): // a consumer removes from its list of work in progress
+			e.Kind, e.Func = mayPublish, "it moves a value onto a list that the module pops"
+		case u.use == adds && has(takes):
+			e.Kind, e.Func = mayPublish, "the module takes members from the sorted set, which may be a queue"
+		case u.use == evals && !every(p.texts(u.key, s.In, valueflow.IsScript, 0), p.onlyCaches):
+			e.Kind, e.Func = mayPublish, "the script may send or queue a message"
 		}
 	}
+}
+
+// onlyCaches reports whether a script names no command that sends or queues a message.
+func (p *Program) onlyCaches(script string) bool {
+	return !slices.ContainsFunc(strings.FieldsFunc(script, func(r rune) bool { return r == '"' || r == '\'' }), func(word string) bool {
+		use := useOf(word)
+		return use == sends || use == pushes || use == adds && len(p.lists[takes]) > 0
+	})
 }

@@ -19,6 +19,8 @@ type Meet struct {
 
 	call       string // tells the call from the others of its function
 	carried    bool   // both effects are in the generated code that it calls
+	again      bool   // a callee has a meet of the same publish
+	first      *Meet  // that meet, whose finding stood for this one in releases up to da1e29a
 	group      *group
 	middleware *Func          // that publishes, around the function
 	route      evctl.Position // where both are registered, if known
@@ -47,8 +49,10 @@ func (p *Program) meet(f *Func) {
 		p.drained[table] = true
 	}
 	relay := f.isRelay()
+	var met []*Effect // marked last, because the mark says that a callee answers for an effect
 	for _, publish := range publishes {
 		if publish.Told {
+			met = append(met, p.meetAgain(pairing{Func: f, publish: publish, relay: relay})...)
 			continue
 		}
 		pair := pairing{Func: f, publish: publish, eager: f.eagerRow(publish), relay: relay || publish.relayLike || f.savesCursor(publish)}
@@ -66,9 +70,35 @@ func (p *Program) meet(f *Func) {
 			p.verdicts = append(p.verdicts, v)
 		}
 		publish.mixed, publish.carried = false, f.Generated && v.grade == unsafe && v.write != nil
-		publish.Told = !publish.carried && v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish || pair.eager != nil ||
-			pair.relay && (v.grade >= safe || len(drains) > 0)
+		fault := !publish.carried && v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish
+		publish.Told = fault || pair.eager != nil || pair.relay && (v.grade >= safe || len(drains) > 0)
+		if fault && pair.eager == nil && !pair.relay {
+			met = append(append(met, publish), pair.partners()...)
+		}
 	}
+	for _, e := range met {
+		e.met = true
+	}
+}
+
+// meetAgain pairs a publish that a callee answers for with the writes that the caller
+// adds, and returns those writes.
+func (p *Program) meetAgain(pair pairing) []*Effect {
+	if !pair.publish.met || pair.Dependency {
+		return nil
+	}
+	pair.eager, pair.relay = pair.eagerRow(pair.publish), pair.relay || pair.savesCursor(pair.publish)
+	if v := pair.complete(pair.worst()); v.grade == unsafe {
+		p.meets = append(p.meets, Meet{Func: pair.Func, Write: v.write, Publish: pair.publish, again: true})
+	} else if v.grade == undecided {
+		p.verdicts = append(p.verdicts, v)
+	}
+	return pair.partners()
+}
+
+// partners returns the writes beside which the publish is unsafe.
+func (p pairing) partners() []*Effect {
+	return slices.DeleteFunc(p.writes(), func(e *Effect) bool { return p.beside(e).grade != unsafe })
 }
 
 // settleMeets makes one meet or one answer of each call that publishes, once it is
@@ -87,7 +117,20 @@ func (p *Program) settleMeets() {
 		out = append(out, m)
 	}
 	p.meets = out
-	identify(p.meets)
+	for i, m := range out {
+		if j := m.firstAmong(out, at); j >= 0 {
+			out[i].InTx = out[j].InTx // under one rule, so that an exception for the callee still applies
+		}
+	}
+	identify(out)
+	for i, m := range out {
+		at[m.Publish.Site.Pos] = i
+	}
+	for i, m := range out {
+		if j := m.firstAmong(out, at); j >= 0 {
+			out[i].first = &out[j]
+		}
+	}
 	for _, v := range p.verdicts {
 		if _, reported := at[v.publish.Site.Pos]; !reported {
 			p.Answers = append(p.Answers, v.answer(p.drained))
@@ -117,6 +160,16 @@ func (e *Effect) lastGenerated() (last *Site) {
 	return last
 }
 
+// firstAmong returns the index of the meet that a meet repeats for a caller, or -1.
+func (m Meet) firstAmong(meets []Meet, at map[evctl.Position]int) int {
+	for e := m.Publish.Next; e != nil && m.again; e = e.Next {
+		if i, ok := at[e.Site.Pos]; ok && !meets[i].again {
+			return i
+		}
+	}
+	return -1
+}
+
 // join makes one of two meets of a call: the surer one, with what else is published.
 func (m *Meet) join(other Meet) {
 	if other.surer(*m) {
@@ -127,6 +180,9 @@ func (m *Meet) join(other Meet) {
 
 // surer reports whether a meet tells more than another, or as much more surely.
 func (m Meet) surer(other Meet) bool {
+	if m.again != other.again {
+		return other.again
+	}
 	if (m.Write == nil) != (other.Write == nil) {
 		return other.Write == nil
 	}

@@ -1,10 +1,13 @@
 package link
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // Announces returns what a function publishes, or may, that could tell of another function's
@@ -74,4 +77,37 @@ func (p *Program) wrapHandlers() {
 			}
 		}
 	}
+}
+
+// wrapConsumers pairs the writes of a handler with what a consumer framework publishes after it.
+func (p *Program) wrapConsumers() {
+	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
+		publishes := f.Announces()
+		for _, s := range f.Sites {
+			if !slices.ContainsFunc(publishes, func(e *Effect) bool { return !e.Told && !e.relayLike && e.Site.Turn.Has(s.Index) }) {
+				continue
+			}
+			for _, handler := range p.handlersAt(s) {
+				if handler != f {
+					p.Wrap(f, handler, evctl.Position{}, f.Display()+" calls the handler and then publishes, perhaps its result")
+				}
+			}
+		}
+	}
+}
+
+// handlersAt returns the functions that a framework calls at a site, if no caller
+// of the framework gets to see their writes beside its publishes.
+func (p *Program) handlersAt(s *Site) (out []*Func) {
+	f, v := s.In, s.Called
+	switch {
+	case len(s.indirect.wrapped) > 0:
+	case v.Kind == effects.Param && (f.Outer != "" && len(f.Callers) == 0 || f.does(catalog.Fetch) || s.lifetime() > finite):
+		return p.put(valueflow.Param(cmp.Or(v.Of, f.Key), v.Index), f)
+	case f.Dependency && (v.Kind != effects.Unknown || hasWord(methodName(s.Method), "handle", "process", "consume")):
+		for _, t := range s.Targets {
+			out = append(out, t.Func)
+		}
+	}
+	return out
 }

@@ -32,7 +32,7 @@ func statement(s *Site) effects.Value {
 		v = s.Recv
 	}
 	if v.Kind != effects.Result || v.Of != "" || v.Index >= len(s.In.Sites) {
-		if ok {
+		if ok || v.Kind == effects.Field || v.Kind == effects.Global {
 			return v
 		}
 		return effects.Value{}

@@ -3,10 +3,12 @@ package link
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // A grade ranks verdicts. The highest among the writes of a function is that of the publish.
@@ -97,12 +99,17 @@ type pairing struct {
 	relay   bool    // the function or a callee seems to be a relay
 }
 
-// judge returns the worst verdict, with the surest write.
-func (p pairing) judge() (worst verdict) {
+// worst returns the worst verdict among the writes, with the surest write.
+func (p pairing) worst() (worst verdict) {
 	for _, e := range p.writes() {
 		worst = worst.or(p.beside(e))
 	}
-	publish := p.publish
+	return worst
+}
+
+// judge returns the verdict on the publish, by the writes and by an open transaction.
+func (p pairing) judge() verdict {
+	worst, publish := p.worst(), p.publish
 	inTx := publish.Site.InTx || publish.InTx && (publish.Next == nil || !publish.Next.InTx)
 	if inTx && publish.How != effects.Later && !publish.Apart && !p.relay && worst.grade != unsafe { // a hook runs after the commit
 		if v := p.inTransaction(); v.grade > worst.grade {
@@ -157,6 +164,10 @@ func (p pairing) beside(e *Effect) verdict {
 	switch {
 	case e.Site == p.publish.Site && e.Arg == p.publish.Arg && p.publish.carried && e.IsWrite():
 		return verdict{grade: unsafe, write: e}
+	case p.publish.met && e.met:
+		return verdict{} // the callees answer for both
+	case inSteps(e, p.publish) && (e.IsWrite() || e.Kind == mayWrite) && !e.Apart && !p.publish.Apart:
+		return e.say(undecided, "the loop may run %s as another of its steps")
 	case e.Site == p.publish.Site && e.Arg == p.publish.Arg:
 		return verdict{} // the callee has both
 	case e.Kind == mayWrite && p.publish.Kind == mayPublish && e.Sink == p.publish.Sink:
@@ -171,6 +182,22 @@ func (p pairing) beside(e *Effect) verdict {
 		return e.say(undecided, "a loop separates it from %s, and may run until shutdown or end with its work")
 	}
 	return v
+}
+
+// inSteps reports whether two effects come from different elements of a list that a loop calls.
+func inSteps(a, b *Effect) bool {
+	s := a.Site
+	if s != b.Site || !s.InLoop || a.Arg >= 0 || b.Arg >= 0 || a.Next == nil || b.Next != nil && a.Next.Site.In == b.Next.Site.In {
+		return false
+	}
+	v := s.Called
+	if s.Iface != nil {
+		v = s.Recv
+	}
+	if v.Base != nil {
+		v = *v.Base
+	}
+	return v.Kind == effects.Local && strings.HasPrefix(v.Text, valueflow.Element)
 }
 
 // written judges a write that happens with the publish.
@@ -198,6 +225,8 @@ func (p pairing) written(e *Effect, path path) verdict {
 		return e.say(undecided, "only a name says that %s goes to a cache")
 	case isGuard(e.Table):
 		return e.say(undecided, "only a name says that %s records a duplicate or a limit, and no state")
+	case p.publish.Site.unproved.Has(e.Site.Index) || e.Site.unproved.Has(p.publish.Site.Index):
+		return e.say(undecided, "a function that tests an error decides whether both %s and the publish happen")
 	case path == onFailure:
 		return e.say(undecided, "%s and the publish both happen if another call fails")
 	case e.Site == p.publish.Site && p.publish.Arg < 0 && p.publish.handlesFailure():

@@ -40,6 +40,7 @@ type Program struct {
 	decorators    map[string][]string         // by interface and method: the types that hand the call on
 	outboxes      map[string]bool             // tables that a relay empties
 	ownInterfaces map[string]bool             // those that the repository declares
+	inPublisher   map[string]string           // the package of each function, if that package publishes
 	lists         map[listUse][]string        // the keys of Redis lists
 	slots         slots
 	meets         []Meet
@@ -91,6 +92,7 @@ type Site struct {
 	InTx bool
 
 	failed     Set                // the sites whose failure leads to its Arms
+	unproved   Set                // the sites whose failure or success, it is not known which, leads to it
 	candidates []Target           // the targets before narrowing
 	given      map[*Func]presence // the methods that the receiver is given; nil if unknown
 	indirect   indirect
@@ -123,7 +125,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 		declared: map[string]*effects.Func{}, types: map[string]*effects.Type{}, interfaces: map[string]*effects.Interface{},
 		into: map[string][]effects.Flow{}, byMethod: map[string][]*effects.Type{}, nodes: map[string]*Func{},
 		resolved: map[string][]implementer{}, answers: map[string][]implementation{}, decorators: map[string][]string{}, outboxes: outboxes,
-		drained: map[string]bool{}, ownInterfaces: map[string]bool{},
+		drained: map[string]bool{}, ownInterfaces: map[string]bool{}, inPublisher: map[string]string{},
 	}
 	for _, pkg := range packages {
 		p.add(pkg)
@@ -143,6 +145,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p.countUnresolved()
 	p.settleMeets()
 	p.wrapHandlers()
+	p.wrapConsumers()
 	slices.Sort(p.Skipped)
 	p.Skipped = slices.Compact(p.Skipped)
 	return p
@@ -154,6 +157,7 @@ func (p *Program) add(pkg *effects.Package) {
 			p.declared[f.Key] = f
 		}
 	}
+	p.notePublisher(pkg)
 	for _, t := range pkg.Types {
 		p.types[t.Name] = t
 	}

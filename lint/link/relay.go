@@ -135,7 +135,7 @@ func (f *Func) readsBefore(e *Effect) []*Effect {
 func (f *Func) savesCursor(publish *Effect) bool {
 	reads := f.readsBefore(publish)
 	cursor := slices.ContainsFunc(reads, func(read *Effect) bool { return read.cursor() != "" })
-	writes := slices.DeleteFunc(f.writes(), func(e *Effect) bool { return !Together(e, publish) })
+	writes := slices.DeleteFunc(f.writes(), func(e *Effect) bool { return e.unread || !Together(e, publish) })
 	return every(writes, func(e *Effect) bool {
 		return precedes(publish, e) && (cursor && len(e.assigned()) > 0 || isNamed(e.Table, "checkpoint", "cursor", "offset", "watermark"))
 	})

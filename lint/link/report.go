@@ -64,14 +64,23 @@ func (m Meet) About(finding evctl.Finding) evctl.Finding {
 	if m.group.size > 1 {
 		finding.Key = own.Key
 	}
-	for _, former := range m.group.former {
-		former.Rule, former.Subject = finding.Rule, finding.Subject
+	m.group.addFormer(&finding, finding.Subject)
+	if m.first != nil {
+		finding.FormerSubjects = []string{m.first.Subject()}
+		m.first.group.addFormer(&finding, m.first.Subject())
+	}
+	return finding
+}
+
+// addFormer gives a finding the fingerprints and paths that the group's function had.
+func (g *group) addFormer(finding *evctl.Finding, subject string) {
+	for _, former := range g.former {
+		former.Rule, former.Subject = finding.Rule, subject
 		finding.FormerIDs = append(finding.FormerIDs, former.ID())
 		if !slices.Contains(finding.FormerPaths, former.Path) {
 			finding.FormerPaths = append(finding.FormerPaths, former.Path)
 		}
 	}
-	return finding
 }
 
 // A group is the meets of a function and its closures that one rule reports. Releases

@@ -41,13 +41,14 @@ func (s *state) join(t state) {
 
 // A tracer follows the control flow of one function.
 type tracer struct {
-	f      *Func
-	arms   []int // error paths, by number
-	failed []int // the sites whose failure leads to them
-	number int
-	exits  *state
-	leaves *state
-	defers *[][]effects.Step
+	f        *Func
+	arms     []int // error paths, by number
+	failed   []int // the sites whose failure leads to them
+	unproved []int // the sites whose error a predicate of unknown meaning tests on the way
+	number   int
+	exits    *state
+	leaves   *state
+	defers   *[][]effects.Step
 }
 
 // trace finds what may run before each site, on which error paths it stands,
@@ -115,7 +116,8 @@ func (t *tracer) branch(arms []effects.Arm, s state) state {
 	out := state{dead: true}
 	for _, arm := range arms {
 		in := s.clone()
-		for _, site := range arm.Failed {
+		failed := slices.DeleteFunc(slices.Clone(arm.Failed), func(site int) bool { return slices.Contains(arm.Unproved, site) })
+		for _, site := range failed {
 			in.done.remove(site)
 			in.turn.remove(site)
 		}
@@ -123,9 +125,9 @@ func (t *tracer) branch(arms []effects.Arm, s state) state {
 			t.number++
 			t.arms = append(t.arms, t.number)
 		}
-		t.failed = append(t.failed, arm.Failed...)
+		t.failed, t.unproved = append(t.failed, failed...), append(t.unproved, arm.Unproved...)
 		out.join(t.run(arm.Steps, in))
-		t.failed = t.failed[:len(t.failed)-len(arm.Failed)]
+		t.failed, t.unproved = t.failed[:len(t.failed)-len(failed)], t.unproved[:len(t.unproved)-len(arm.Unproved)]
 		if arm.Error {
 			t.arms = t.arms[:len(t.arms)-1]
 		}
@@ -160,6 +162,9 @@ func (t *tracer) visit(s *Site, now *state) {
 	}
 	for _, site := range t.failed {
 		s.failed.add(site)
+	}
+	for _, site := range t.unproved {
+		s.unproved.add(site)
 	}
 	begins, commits, rolls := s.transaction()
 	checkpoint := s.sharedStep(catalog.Commit)

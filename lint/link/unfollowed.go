@@ -50,16 +50,19 @@ func (p *Program) fromUnfollowed(s *Site, add func(*Effect)) {
 			may(t.Display(), "it exceeds a limit of the analysis", mayPublish, mayWrite)
 		}
 	}
-	if len(s.Site.Effects) == 0 && every(callees, func(t Target) bool { return t.order != s.In.order && t.publishesOnlyByName() }) {
+	if len(s.Site.Effects) == 0 && every(callees, func(t Target) bool { return t.order != s.In.order && p.publishesOnlyByName(t.Func, s.In) }) {
 		may(callees[0].Display(), "it ends in no known broker or store", mayPublish)
 	}
 }
 
 // publishesOnlyByName reports whether a function is named for publishing, and
 // nothing that it leads to explains the name.
-func (f *Func) publishesOnlyByName() bool {
+func (p *Program) publishesOnlyByName(f, caller *Func) bool {
 	name := f.Name[strings.LastIndexByte(f.Name, '.')+1:]
-	if f.Library || f.Outer != "" || !valueflow.Queues(name) && !(f.Dependency && valueflow.Publishes(strings.TrimSuffix(f.Display(), name), name)) {
+	inLibrary := p.inPublisher[f.Key] != "" && p.inPublisher[f.Key] != p.inPublisher[caller.Key] && (f.Dependency || len(f.Effects) == 0)
+	named := valueflow.Queues(name) || f.Dependency && valueflow.Publishes(strings.TrimSuffix(f.Display(), name), name) ||
+		inLibrary && valueflow.Sends(name)
+	if f.Library || f.Outer != "" || !named {
 		return false
 	}
 	explains := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, Queue, Call, sms, mayPublish}

@@ -21,6 +21,7 @@ const Tasks = "tasks"
 const (
 	Lookup    = "lookup"     // a map element; its parts are the map and the key
 	Channel   = "chan "      // prefix of a new channel, followed by its position
+	Element   = "element "   // prefix of an element of a list, followed by its position
 	SkipHooks = "skip-hooks" // a GORM session that runs no hooks
 )
 
@@ -31,6 +32,15 @@ func Param(function string, index int) string { return function + "#" + strconv.
 // Result returns the slot of a function's first result.
 func Result(function string) string { return function + "#result" }
 
+// Texts returns the slot for the SQL statements and scripts that a field, a variable or
+// a result holds. A flow into it has the text as its only argument.
+func Texts(slot string) string { return "texts " + slot }
+
+// IsScript reports whether a text is a Lua script that calls Redis or Valkey.
+func IsScript(text string) bool {
+	return strings.Contains(text, ".call(") || strings.Contains(text, ".pcall(")
+}
+
 // Publishes reports whether a library function's name says that it sends a
 // message. A verb such as Send counts only if owner, the package and type, or the
 // rest of the name is about messaging.
@@ -40,6 +50,22 @@ func Publishes(owner, name string) bool {
 		return true
 	}
 	return startsWith(name, "Send", "Push", "Put", "Post", "Submit", "Fire") && IsMessaging(owner+" "+name)
+}
+
+// Sends reports whether a name is that of a publish, given that its package publishes.
+func Sends(name string) bool {
+	return Publishes("broker", name) || startsWith(name, "Notify", "Raise", "Announce", "Queue", "Track", "Trigger")
+}
+
+// Reads reports whether a function's name says that it only reads.
+func Reads(name string) bool {
+	for i := range name { // GetOrCreate, FindAndDelete
+		if startsWith(name[i:], "Create", "Insert", "Upsert", "Update", "Delete", "Add", "Set", "Save", "Mark", "Claim", "Increment") {
+			return false
+		}
+	}
+	return name != "" && startsWith(strings.ToUpper(name[:1])+name[1:], "Get", "Find", "List", "Count", "Load", "Select", "Search", "Fetch", "Read", "Lookup",
+		"Exists", "Has", "Is", "All", "One", "By")
 }
 
 // Stores reports whether a library function's name says that it changes data, and its
