@@ -181,7 +181,17 @@ func (p pairing) beside(e *Effect) verdict {
 	if v.grade == unsafe && between(e, p.publish) == openEnded {
 		return e.say(undecided, "a loop separates it from %s, and may run until shutdown or end with its work")
 	}
+	if v.grade == unsafe && p.Name == "main" && e.isOwnCallOnConstants() && p.publish.isOwnCallOnConstants() {
+		return e.say(undecided, "it shares no data with %s, and may be another of the program's tasks")
+	}
 	return v
+}
+
+// isOwnCallOnConstants reports whether an effect lies in a function that is given constants and nothing else.
+func (e *Effect) isOwnCallOnConstants() bool {
+	s := e.Site
+	return e.Next != nil && e.Next.Site.In.Recv == "" && len(s.Args) > 0 &&
+		!slices.ContainsFunc(s.Args, func(v effects.Value) bool { return v.Kind != effects.Const })
 }
 
 // inSteps reports whether two effects come from different elements of a list that a loop calls.
