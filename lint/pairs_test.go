@@ -18,7 +18,7 @@ func TestPublishesHaveAnswers(t *testing.T) {
 }
 
 func TestWritesInTransactionsHaveAnswers(t *testing.T) {
-	checkAnswers(t, "testdata/transactions.txtar", []link.Question{link.OutboxQuestion, link.HandlerQuestion}, "lint/outbox-wrong-handle", "lint/dedup-not-atomic")
+	checkAnswers(t, "testdata/transactions.txtar", []link.Question{link.OutboxQuestion, link.HandlerQuestion}, "lint/outbox-wrong-handle", "lint/dedup-not-atomic", "lint/refusal-commits-writes")
 }
 
 // checkAnswers compares the answers to some questions with the comments of an archive. A finding of the rules is the answer "unsafe".

@@ -134,7 +134,7 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 	case WrapPublisher:
 		return unless(has(Publisher), "argument publisher")
 	case OpenTable:
-		return unless(has(Table), "argument table")
+		return unless(has(Table, Tx), "argument table")
 	case SetBody:
 		return unless(has(Value), "argument value")
 	}

@@ -57,6 +57,7 @@
 //	table-field=…   the field of argument value that names the table
 //	sql-field=…     the field of argument value that holds the text
 //	hooks=…         the operations whose Before and After methods of the model run in the statement's transaction
+//	model=type-argument  the model is the type argument of the receiver
 //	atomic=true     all writes of the call happen or none
 //	statement=…     kind of the SQL text
 //	version=…       UUID version

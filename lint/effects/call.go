@@ -199,6 +199,7 @@ func (w *walker) callFunc(f *types.Func, call *ast.CallExpr) Value {
 	if v, ok := w.known(f, recv, args); ok {
 		return v
 	}
+	w.noteModels(f, call, args)
 	site, ok := w.siteOf(f, holder, recv, args)
 	if !ok {
 		return w.foreign(f, recv, args, call)

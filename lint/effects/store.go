@@ -89,3 +89,21 @@ func (w *walker) wrapsInterface(t types.Type) bool {
 	}
 	return false
 }
+
+// noteModels gives the arguments of a database library's function the type parameter that they are or hold,
+// which linking replaces for each instance.
+func (w *walker) noteModels(f *types.Func, call *ast.CallExpr, args []Value) {
+	for i := 0; i < len(args) && w.sinks.drivers[pkgPath(f)]; i++ {
+		t := w.info().TypeOf(call.Args[i])
+		for depth := 0; t != nil && !isTypeParam(t) && depth < 3; depth++ {
+			if p, ok := t.(*types.Pointer); ok {
+				t = p.Elem()
+			} else {
+				t = elem(t)
+			}
+		}
+		if args[i].Type == "" && isTypeParam(t) {
+			args[i].Type = text(t)
+		}
+	}
+}

@@ -288,6 +288,21 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 		field, tag := w.keyHeader(call.Args[i])
 		return wiring.Node{Op: wiring.ReadKey, Name: field, Kids: args[i : i+1], Required: strings.Contains(tag, `binding:"required`)}
 	}
+	if i := statusParameter(w.info().TypeOf(call.Fun)); i >= 0 && i < len(args) {
+		n.Names = []string{strconv.Itoa(i)}
+	}
 	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
 	return n
+}
+
+// statusParameter returns the index of a function's int parameter that is named for an HTTP status, or -1.
+func statusParameter(t types.Type) int {
+	sig, ok := underlying(t).(*types.Signature)
+	for i := 0; ok && i < sig.Params().Len(); i++ {
+		p := sig.Params().At(i)
+		if name := strings.ToLower(p.Name()); p.Type() == types.Typ[types.Int] && (strings.HasSuffix(name, "code") || strings.HasSuffix(name, "status")) {
+			return i
+		}
+	}
+	return -1
 }

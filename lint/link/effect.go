@@ -66,6 +66,9 @@ type Effect struct {
 	perUse    bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
 	worker    lifetime    // of the loops around it in the callees
 	handler   *handlerKey // set while the key of a handler map is a parameter
+
+	row      effects.Value // of a write whose table is not known: what it stores
+	inferred bool          // a caller's argument or type argument names the table; fingerprints leave it out
 }
 
 // Sink site and function of an effect: where it happens in the end.
@@ -152,7 +155,7 @@ type effectKey struct {
 	kind                              catalog.Effect
 	verb                              sqltext.Verb
 	txKind                            effects.Kind
-	callee, sql, site, arg, tx        int
+	callee, sql, row, site, arg, tx   int
 	fn, table, calleeOf, txOf, txText string
 	names                             string
 }
@@ -171,8 +174,12 @@ func (e *Effect) key() effectKey {
 	if e.dispatch.call != nil {
 		names += e.dispatch.method.Key + e.dispatch.field + strconv.Itoa(e.dispatch.param)
 	}
+	row := -1
+	if e.row.Kind == effects.Param {
+		row = e.row.Index
+	}
 	return effectKey{e.worker, e.Confidence == Low, e.Told, e.met, e.InTx, e.Retried, e.Kind, e.Verb, e.Tx.Kind,
-		e.Callee.Index, e.SQL.Index, e.Site.Index, e.Arg, e.Tx.Index, e.Func, e.Table, e.Callee.Of, e.Tx.Of, e.Tx.Text, names}
+		e.Callee.Index, e.SQL.Index, row, e.Site.Index, e.Arg, e.Tx.Index, e.Func, e.Table, e.Callee.Of, e.Tx.Of, e.Tx.Text, names}
 }
 
 // A class holds effects that can stand for each other in a rule. Limits apply to

@@ -188,7 +188,13 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 			p.classify(e, statement(s), s.In, s.Notes["read"] != "", add)
 		}
 		if e.Table == "" {
-			e.Table = cmp.Or(s.Notes[note.Rows], p.table(s))
+			e.Table = cmp.Or(s.Notes[note.Rows], p.table(s, nil))
+		}
+		if e.Table == "" && len(s.In.Args) > 0 {
+			e.Table, e.inferred = p.table(s, s.In.Args), true
+		}
+		if e.Table == "" && kind == catalog.Write {
+			e.row = s.Roles[catalog.Value]
 		}
 		if kind == catalog.Publish && p.isOutboxPublisher(s) {
 			e.Kind = catalog.Outbox
@@ -241,6 +247,7 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 				e.Kind, e.named = catalog.Outbox, true
 			}
 		}
+		p.takeModel(&e, s, t)
 		if e.IsWrite() && p.standsForPublish(s, t) {
 			e.Kind = Queue
 		}

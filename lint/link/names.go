@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -50,21 +51,20 @@ func statement(s *Site) effects.Value {
 }
 
 // table returns the table, collection or model that a site is about.
-func (p *Program) table(s *Site) string {
+func (p *Program) table(s *Site, typeArgs []string) string {
 	if v := s.Roles[catalog.Table]; v.Kind == effects.Const {
 		return strings.ToLower(v.Text)
 	}
-	for _, role := range []catalog.Role{catalog.Value, catalog.Message} {
-		if t := s.Roles[role].Type; t != "" {
-			return strings.ToLower(t[strings.LastIndexByte(t, '.')+1:])
-		}
+	opened := p.tableOf(s.Recv, s.In, typeArgs, 0)
+	if isOutbox(opened) {
+		return opened
 	}
-	return p.tableOf(s.Recv, s.In, 0)
+	return cmp.Or(tableName(model(s, typeArgs)), tableName(s.Roles[catalog.Message].Type), opened)
 }
 
 // tableOf looks for the name of a table in how a handle came to be:
 // db.Collection("orders"), db.Model(&Order{}).
-func (p *Program) tableOf(v effects.Value, f *Func, depth int) string {
+func (p *Program) tableOf(v effects.Value, f *Func, typeArgs []string, depth int) string {
 	if depth > 3 {
 		return ""
 	}
@@ -74,12 +74,12 @@ func (p *Program) tableOf(v effects.Value, f *Func, depth int) string {
 			if table.Kind == effects.Const {
 				return strings.ToLower(table.Text)
 			}
-			return strings.ToLower(table.Type[strings.LastIndexByte(table.Type, '.')+1:])
+			return tableName(rowType(table.Type, typeArgs))
 		}
-		return p.tableOf(made.Recv, f, depth+1)
+		return p.tableOf(made.Recv, f, typeArgs, depth+1)
 	}
 	for _, part := range v.Parts {
-		if t := p.tableOf(part, f, depth+1); t != "" {
+		if t := p.tableOf(part, f, typeArgs, depth+1); t != "" {
 			return t
 		}
 	}
@@ -135,16 +135,16 @@ func (p *Program) follow(v effects.Value, f *Func, depth int) effects.Value {
 	}
 	if v.Kind == effects.Result && v.Of == "" && v.Index < len(f.Sites) {
 		made := f.Sites[v.Index]
-		switch {
+		switch handle, passes := chained(made); {
 		case made.Site.Has(catalog.BindTx):
 			tx := p.follow(made.Roles[catalog.Tx], f, depth+1)
 			tx.Tx = true
 			return tx
-		case made.Site.Has(catalog.OpenTable) && strings.Contains(made.Func, "gorm.DB)"): // tx.Model(…) is tx
-			return p.follow(made.Recv, f, depth+1)
 		case made.Site.Has(catalog.Begin):
 			v.Tx = true
 			return v
+		case passes:
+			return p.follow(handle, f, depth+1)
 		}
 		for _, t := range made.Targets {
 			for _, r := range t.Returns {

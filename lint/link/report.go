@@ -118,7 +118,12 @@ func identify(meets []Meet) {
 }
 
 // name is what an effect adds to the key of a finding.
-func (e *Effect) name() string { return e.Sink + " " + e.Table }
+func (e *Effect) name() string {
+	if e.inferred {
+		return e.Sink + " "
+	}
+	return e.Sink + " " + e.Table
+}
 
 // label names a call by what survives an edit elsewhere: the callee, and the constants and
 // the repository's types among its arguments, such as the topic or the event.
@@ -128,7 +133,7 @@ func (s *Site) label() string {
 	for _, arg := range s.Args {
 		if arg.Kind == effects.Const {
 			parts = append(parts, arg.Text)
-		} else if arg.Type != "" {
+		} else if arg.Type != "" && !strings.HasPrefix(arg.Type, open) {
 			parts = append(parts, lastName(arg.Type))
 		}
 	}

@@ -28,7 +28,8 @@ For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/mai
 
 The rule also reports a handler of pavedroad/inbox or pavedroad/idempotency that writes through the connection pool or
 in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.
-A write whose transaction cannot be followed is undecided.`,
+A write whose transaction cannot be followed is undecided. So are a write outside it on an error path, and a handler
+that commits or rolls back the library's transaction.`,
 }
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {

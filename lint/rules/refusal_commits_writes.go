@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"fmt"
+
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -17,16 +19,23 @@ Under ` + "`Wrap`" + `, a stored refusal commits the handler's writes. A handler
 Replace ` + "`Wrap`" + ` with ` + "`Handle`" + `, under which a refusal rolls back. Call ` + "`idempotency.KeepWrites`" + ` before a refusal whose writes
 must stay. See [Move from Wrap](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md#move-from-wrap).
 
-A refusal is not reported if it tests the result of the only write, such as a failed insert or an update of no row.`,
+A refusal is not reported if it tests the result of the only write, such as a failed insert or an update of no row.
+In a loop, the write of an earlier item counts. A status that is not known, such as one from a map or a field, is undecided after a write.`,
 }
 
 func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, h := range proofsOf(p).handlers {
-		if r := h.found.Refusal; r != nil && h.Deprecated {
+		const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/guides/idempotency.md#move-from-wrap)`
+		switch r := h.found.Refusal; {
+		case r == nil || !h.Deprecated:
+		case r.Doubt != "":
+			p.Answers = append(p.Answers, link.Answer{Question: link.HandlerQuestion, Position: r.Position, Subject: h.Subject(), Remedy: remedy,
+				Reason: fmt.Sprintf("%s may refuse after the write of %s (%s), which then commits under Wrap; %s", h.Name, r.Write.Object(), r.Write.Path(), r.Doubt)})
+		default:
 			finding := h.About(refusalCommitsWrites.At(r.Position, "%s writes %s (%s) and can then refuse with %d; under Wrap, the write commits",
 				h.Name, r.Write.Object(), r.Write.Path(), r.Status), r.Write)
 			finding.Path = r.Write.Sink
-			finding.Remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/guides/idempotency.md#move-from-wrap)`
+			finding.Remedy = remedy
 			report(finding, r.Write.Confidence)
 		}
 	}

@@ -142,6 +142,7 @@ func (r *run) follow(c call, fn *link.Func) []value {
 	case active > 1 || active > 0 && !passes:
 		return nil // the calls in progress have the same writes
 	case !acts(fn) && !passes && (r.top.idle >= maxIdle || c.Sort == wiring.Data && !slices.ContainsFunc(slices.Concat(append(c.args, c.recv)...), matters)):
+		r.respond(c)
 		return nil
 	case r.body(fn) == nil || r.top.depth >= maxDepth || !r.complete():
 		for _, e := range fn.Effects {

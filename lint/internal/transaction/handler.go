@@ -1,6 +1,7 @@
 package transaction
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,8 +17,7 @@ type Handling struct {
 	Refusal *Refusal     // the first that follows a write, or nil
 }
 
-// Handler runs a handler of the idempotency middleware or of an inbox. What only runs after a
-// failure is not its work.
+// Handler runs a handler of the idempotency middleware or of an inbox.
 func (x *Index) Handler(h paved.Handler) Handling {
 	if !slices.ContainsFunc(h.Effects, writes) {
 		return Handling{}
@@ -27,7 +27,7 @@ func (x *Index) Handler(h paved.Handler) Handling {
 	joined := joiner(r.uses, r.root)
 	for _, u := range r.uses {
 		e := u.seen[r.root]
-		if e == nil || !writes(e) || givesUp(e.Site) && !u.isLent() && !followsRead(e.Site) {
+		if e == nil || !writes(e) {
 			continue
 		}
 		next, all := Handling{Verdict{State: Unsafe}, e, r.refusal}, joined(u)
@@ -39,7 +39,8 @@ func (x *Index) Handler(h paved.Handler) Handling {
 		case !handle.every(func(t *thing) bool { return t.isPool() || t.begin != nil }):
 			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of pavedroad", e.Object(), e.Path())
 		case givesUp(e.Site):
-			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, and may record a failure or create a missing row", e.Object(), e.Path())
+			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, on an error path, and may record the failure or do the work", e.Object(), e.Path()),
+				"write in the transaction of pavedroad, unless the write must outlast a rollback"}
 		case u.goroutine != 0 && !has(h.Effects, catalog.Await):
 			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, in a goroutine that may not be the handler's work", e.Object(), e.Path()),
 				"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request"}
@@ -57,6 +58,11 @@ func (x *Index) Handler(h paved.Handler) Handling {
 		e := h.Effects[i]
 		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Path())}, e, r.refusal}
 	}
+	if u := r.ending; u != nil && out.State != Unsafe {
+		e := cmp.Or(u.seen[r.root], u.effect)
+		out = Handling{Verdict{Undecided, fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Path()),
+			"leave the commit and the rollback to pavedroad, and return an error to roll back"}, e, r.refusal}
+	}
 	if h.Doubtful && out.State != Safe {
 		out.Verdict = Verdict{Undecided, fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Path()),
 			"name the method of the route, and pass a handler that needs a key through the middleware's Handle"}
@@ -66,7 +72,7 @@ func (x *Index) Handler(h paved.Handler) Handling {
 
 // missed reports whether an effect of the root is a write that the run says nothing about.
 func (r *run) missed(e *link.Effect) bool {
-	return writes(e) && (!r.complete() || !givesUp(e.Site) && !slices.ContainsFunc(r.uses, func(u *use) bool {
+	return writes(e) && (!r.complete() || !slices.ContainsFunc(r.uses, func(u *use) bool {
 		seen := u.seen[r.root]
 		return seen != nil && seen.Site == e.Site && seen.Table == e.Table
 	}))
@@ -75,14 +81,4 @@ func (r *run) missed(e *link.Effect) bool {
 // givesUp reports whether a site stands on an error path that does not return to the work.
 func givesUp(s *link.Site) bool {
 	return len(s.Arms) > 0 && !slices.ContainsFunc(s.In.Sites, func(next *link.Site) bool { return len(next.Arms) == 0 && leads(s, next) })
-}
-
-// followsRead reports whether the last effect before a site is a read, which may have found no row.
-func followsRead(s *link.Site) bool {
-	for _, before := range slices.Backward(s.In.Sites[:s.Index]) {
-		if s.Turn.Has(before.Index) && len(before.Effects) > 0 {
-			return has(before.Effects, catalog.Read) && !slices.ContainsFunc(before.Effects, writes)
-		}
-	}
-	return false
 }

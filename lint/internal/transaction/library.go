@@ -64,6 +64,8 @@ func (r *run) result(c call) value {
 	case name == "context.WithValue" && len(c.args) == 3:
 		return r.make(thing{kind: context, from: c.args[0], fields: map[string]value{keyOf(c.args[1]): c.args[2]}})
 	case c.callee.kind != function:
+	case c.recv == nil && c.site != nil && c.site.Site.Has(catalog.OpenTable) && c.role() != nil:
+		return r.make(thing{kind: derived, from: c.role()})
 	case len(c.recv) == 1 && c.recv[0].wrote != nil && c.recv[0].kind == derived:
 		return c.recv
 	case c.Sort == wiring.Data:
@@ -97,9 +99,13 @@ func (c call) role() value {
 // effect applies what the catalogue says of a call, and returns its first result.
 func (r *run) effect(c call, result value) value {
 	e := leaf(c.site)
+	if e != nil && r.ending == nil && c.ends(e) && slices.ContainsFunc(r.handle(c.role()), func(t *thing) bool { return t.lent }) {
+		r.ending = &use{effect: e}
+		r.see(r.ending, r.top)
+	}
 	switch {
 	case e == nil:
-	case e.MayWrite():
+	case e.MayWrite() && !(c.site.Site.Has(catalog.Query) && r.handle(c.role()).all(tx)):
 		r.record(&use{effect: e, handle: anything()}, r.top)
 	case paved.Note(c.site, note.Role) == note.RoleTx && e.Kind == catalog.Begin:
 		return r.lend()
@@ -134,6 +140,15 @@ func (r *run) effect(c call, result value) value {
 		return r.write(c, e, result)
 	}
 	return result
+}
+
+// ends reports whether a call commits or rolls back the transaction of its handle, by a method or by SQL.
+func (c call) ends(e *link.Effect) bool {
+	if e.Kind == catalog.Commit || e.Kind == catalog.Rollback {
+		return paved.Note(c.site, note.Role) == "" && !inSavepoint(c.recv)
+	}
+	words := strings.Fields(strings.ToLower(strings.ReplaceAll(c.site.Roles[catalog.SQL].Text, ";", " ")))
+	return len(words) > 0 && slices.Contains([]string{"commit", "end", "rollback", "abort"}, words[0]) && !slices.Contains(words, "to")
 }
 
 // write records a statement, and runs the hooks of its model in its transaction.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
@@ -208,7 +209,7 @@ func (r *run) pair(uses []*use) {
 				found = append(found, p)
 			}
 		}
-		// Beside a write in the row's transaction, a write before or after that transaction is another step.
+		// Beside a write in the row's transaction, a write before or after that transaction is no certain fault: see otherSteps.
 		if found = slices.DeleteFunc(found, func(p Pair) bool { return together && p.separate }); len(found) == 0 {
 			continue
 		}
@@ -216,8 +217,36 @@ func (r *run) pair(uses []*use) {
 		if open := slices.IndexFunc(found, func(p Pair) bool { return p.State == Undecided }); !together && open >= 0 {
 			p = found[open]
 		}
-		row.paired = true
+		if row.paired = true; p.State == Safe {
+			row.proof = &p
+		}
 		r.verdicts[p.Row.Site] = append(r.verdicts[p.Row.Site], p)
+	}
+}
+
+// otherSteps doubts a safe pair if its declared function also writes outside the transaction of the row,
+// unless in another that has an outbox row. The event may tell of that write, or the write may be a step of its own.
+func (r *run) otherSteps(uses []*use) {
+	f := r.top
+	declared := func(g *link.Func) string { key, _, _ := strings.Cut(g.Key, "$"); return key }
+	for _, row := range uses {
+		if row.proof == nil || row.seen[f] == nil || declared(row.proof.Row.Site.In) != declared(f.fn) {
+			continue
+		}
+		for _, w := range uses {
+			if r.steps++; w.seen[f] == nil || w.handle.equal(row.handle) || !goesWith(w.seen[f], row.seen[f]) || !r.complete() {
+				continue
+			}
+			if r.steps += len(uses); w.handle.all(tx) && slices.ContainsFunc(uses, func(u *use) bool { return u.paired && u.handle.equal(w.handle) }) {
+				continue
+			}
+			p := *row.proof
+			p.Write, row.proof = w.seen[f], nil
+			p.Verdict = Verdict{Undecided, fmt.Sprintf("%s, but the write of %s (%s) is not known to be, and the event may tell of it", p.Reason, p.Write.Object(), p.Write.Path()),
+				"move the write into the transaction of the row, or, if it is a step of its own, move that transaction into a function of its own"}
+			r.verdicts[p.Row.Site] = append(r.verdicts[p.Row.Site], p)
+			break
+		}
 	}
 }
 

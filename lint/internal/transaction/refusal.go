@@ -12,9 +12,10 @@ import (
 
 // A Refusal is a status that the middleware stores, sent after a write in its transaction.
 type Refusal struct {
-	Status   int
+	Status   int            // 0 if it is not known
 	Position evctl.Position // in the handler
 	Write    *link.Effect
+	Doubt    string // why it is undecided, if it is
 }
 
 // retryCell is set once the response has the header Retry-After.
@@ -26,25 +27,58 @@ func (r *run) respond(c call) {
 		r.set(cell{r.world, wroteCell}, nothing())
 	}
 	all := slices.Concat(append(c.args, c.recv)...)
+	if all.has(text("Retry-After")[0]) {
+		r.set(cell{r.world, retryCell}, text("true"))
+	}
+	if r.written() == r.unwritten || !slices.ContainsFunc(all, func(t *thing) bool { return t.given }) {
+		return
+	}
 	for _, t := range all {
-		if t.kind != constant {
-			continue
-		}
-		if t.text == "Retry-After" {
-			r.set(cell{r.world, retryCell}, text("true"))
-		}
-		status, _ := strconv.Atoi(t.text)
-		if r.refusal != nil || !isStored(status) || r.written() == r.unwritten || status == 409 && r.cells[cell{r.world, retryCell}] != nil ||
-			!slices.ContainsFunc(all, func(t *thing) bool { return t.given }) {
-			continue
-		}
-		r.refusal = &Refusal{status, c.Pos, r.written().effect}
-		for f := r.top.caller; f != nil; f = f.caller {
-			if f.site != nil {
-				r.refusal.Position = f.site.Pos
-			}
+		if status, _ := strconv.Atoi(t.text); t.kind == constant && isStored(status) && (status != 409 || r.cells[cell{r.world, retryCell}] == nil) {
+			r.refuse(c, status)
 		}
 	}
+	for _, index := range c.Names {
+		if i, _ := strconv.Atoi(index); i < len(c.args) && !c.args[i].every(func(t *thing) bool { return t.kind == constant || t.kind == null }) {
+			r.refuse(c, 0)
+		}
+	}
+}
+
+// refuse keeps the first refusal that is certain, or else the first.
+func (r *run) refuse(c call, status int) {
+	next := &Refusal{Status: status, Position: c.Pos, Write: r.written().effect}
+	switch {
+	case status == 0:
+		next.Doubt = "the status is not known"
+	case r.mayRetry:
+		next.Doubt = "the loop may not go on after the write"
+	case next.Write.MayWrite():
+		next.Doubt = "the statement may only read"
+	}
+	for f := r.top.caller; f != nil; f = f.caller {
+		if f.site != nil {
+			next.Position = f.site.Pos
+		}
+	}
+	if r.refusal == nil || r.refusal.Doubt != "" && next.Doubt == "" {
+		r.refusal = next
+	}
+}
+
+// turns runs the body of a loop, and runs it again if it made the first write, which a later turn's refusal would commit.
+// Only a loop over a collection, without a break or a continue, surely goes on after a write: another may be a retry.
+func (r *run) turns(loop *wiring.Node) bool {
+	before := r.written()
+	if !r.block(loop.Kids) {
+		return false
+	}
+	if before != r.unwritten || r.written() == before || loop.Op == wiring.Each && loop.Kids[1].Op == wiring.Loop { // the inner one has run twice
+		return true
+	}
+	defer func(old bool) { r.mayRetry = old }(r.mayRetry)
+	r.mayRetry = r.mayRetry || loop.Op == wiring.Loop || loop.Kids[0].Sort == wiring.Data
+	return r.either(func() bool { return r.block(loop.Kids) }, func() bool { return true })
 }
 
 // isStored follows the table in docs/guides/idempotency.md.

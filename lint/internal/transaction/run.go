@@ -31,6 +31,8 @@ type run struct {
 	uses     []*use
 	verdicts map[*link.Site][]Pair // by the call that leads to the outbox
 	refusal  *Refusal
+	mayRetry bool                       // see turns
+	ending   *use                       // the first commit or rollback of the transaction of pavedroad
 	assumed  []carrier                  // that are taken to bring no transaction from outside
 	leaked   map[carrier]evctl.Position // where each takes a transaction to code that is not followed
 }
@@ -142,6 +144,7 @@ func (r *run) enter(f *frame, code *wiring.Node, recv value, args []value) (resu
 	}
 	if !f.inline {
 		r.pair(r.uses[first:])
+		r.otherSteps(r.uses[first:])
 	}
 	r.top = f.caller
 	return results
@@ -181,7 +184,7 @@ func (r *run) statement(n *wiring.Node) bool {
 		return r.branch(n)
 	case wiring.Loop, wiring.Each:
 		r.forget(n)
-		return r.either(func() bool { return r.block(n.Kids) }, func() bool { return true })
+		return r.either(func() bool { return r.turns(n) }, func() bool { return true })
 	case wiring.Define:
 		r.set(cell{f.scope, n.Name}, r.value(&n.Kids[0]))
 	case wiring.Assign:
@@ -205,7 +208,7 @@ func (r *run) statement(n *wiring.Node) bool {
 	return r.complete()
 }
 
-// forget makes the constants unknown that a loop assigns, because its body is run only once.
+// forget makes the constants unknown that a loop assigns, because not all of its turns are run.
 func (r *run) forget(loop *wiring.Node) {
 	visit(loop, func(n *wiring.Node) {
 		for i := 0; n.Op == wiring.Assign && i < len(n.Kids)/2; i++ {

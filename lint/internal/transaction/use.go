@@ -20,13 +20,14 @@ type use struct {
 	late         bool  // the handle is a transaction that has surely ended
 	guessed      bool  // see frame
 	paired       bool
+	proof        *Pair // of an outbox insert that is safe so far
 	goroutine    int
 	doubt        string // why the statement may miss the commit of its transaction
 }
 
-// record adds a use, with its effect in the words of each function in progress. The effect is that of
+// see puts the effect of a use into the words of each function in progress. The effect is that of
 // the frame in, or of a callee that has no frame.
-func (r *run) record(u *use, in *frame) {
+func (r *run) see(u *use, in *frame) {
 	u.leaf, u.seen, u.guessed = u.effect, map[*frame]*link.Effect{}, r.top.guessed
 	for f, own := r.top, in != nil; f != nil; f, own = f.caller, f.inline {
 		if own {
@@ -35,6 +36,11 @@ func (r *run) record(u *use, in *frame) {
 			u.effect, u.seen[f] = e, e
 		}
 	}
+}
+
+// record adds a use.
+func (r *run) record(u *use, in *frame) {
+	r.see(u, in)
 	for _, t := range r.begun {
 		if r.cells[cell{t, openCell}].equal(text("true")) && !u.open.has(t) {
 			u.open = append(u.open, t)

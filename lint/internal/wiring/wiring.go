@@ -28,7 +28,7 @@ const (
 	Func               // the declared function Name; Kids holds the receiver of a method
 	Method             // the method Name of the interface Kids[0]
 	Literal            // the function Name with the parameters Names and the body Kids
-	Call               // a call of Kids[0] with the other Kids
+	Call               // a call of Kids[0] with the other Kids; Names holds the index of an argument that may be an HTTP status
 	ReadKey            // binds the key of the request to the field Name of Kids[0]
 	Result             // a further result of the first value of an Assign or a Return
 	Verb               // the HTTP method of the request
