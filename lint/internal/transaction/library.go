@@ -179,11 +179,12 @@ func (r *run) write(c call, e *link.Effect, result value) value {
 	return r.make(thing{kind: derived, from: result, wrote: before})
 }
 
-// lend returns the transaction of pavedroad.
+// lend returns the transaction of pavedroad. On no path has a checkpoint committed it yet.
 func (r *run) lend() value {
 	v := r.field(r.world, lentCell)
 	for _, t := range v {
 		r.set(cell{t, openCell}, text("true"))
+		r.set(cell{t, doneCell}, text("false"))
 		r.begun = append(r.begun, t)
 	}
 	return v
