@@ -51,7 +51,9 @@ func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[
 		if edits, err = git.FileEdits(ctx, r.scope.repo, r.scope.tip, append(discover.ConfigNames(), path.Base(file)), targets); err != nil {
 			return nil, nil, err
 		}
-		edits = ofProject(edits, path.Dir(file), targets)
+		if edits, err = r.ofProject(ctx, edits, path.Dir(file), targets); err != nil {
+			return nil, nil, err
+		}
 		for _, e := range edits {
 			if !e.Link {
 				continue
@@ -66,60 +68,6 @@ func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[
 		}
 	}
 	return edits, links, nil
-}
-
-// ofProject keeps the edits of the paths and of the configurations in a project's folder, which it follows through moves.
-func ofProject(edits []git.FileEdit, folder string, paths []string) (kept []git.FileEdit) {
-	for len(edits) > 0 {
-		n := slices.IndexFunc(edits, func(e git.FileEdit) bool { return e.Commit != edits[0].Commit })
-		if n < 0 {
-			n = len(edits)
-		}
-		var added, deleted []string
-		for _, e := range edits[:n] {
-			switch {
-			case slices.Contains(paths, e.Path):
-			case e.Added:
-				added = append(added, path.Dir(e.Path))
-			case e.Blob == "":
-				deleted = append(deleted, path.Dir(e.Path))
-			}
-		}
-		if !slices.Contains(added, folder) && partner(folder, deleted, added) != "" {
-			return kept // another project left this folder
-		}
-		former := cmp.Or(partner(folder, added, deleted), folder)
-		for _, e := range edits[:n] {
-			if at := path.Dir(e.Path); at == folder || at == former || slices.Contains(paths, e.Path) {
-				kept = append(kept, e)
-			}
-		}
-		edits, folder = edits[n:], former
-	}
-	return kept
-}
-
-// partner returns the folder among others that a folder among own is the same project as: each is the
-// other's nearest. It is empty if there is none.
-func partner(folder string, own, others []string) string {
-	nearest := func(to string, folders []string) string {
-		return slices.MaxFunc(folders, func(a, b string) int { return cmp.Compare(likeness(to, a), likeness(to, b)) })
-	}
-	if slices.Contains(own, folder) && len(others) > 0 {
-		if other := nearest(folder, others); nearest(other, own) == folder {
-			return other
-		}
-	}
-	return ""
-}
-
-// likeness counts the bytes in which two paths end alike. A folder is most like itself.
-func likeness(a, b string) (n int) {
-	a, b = "\x00/"+a, "\x00/"+b
-	for n < min(len(a), len(b)) && a[len(a)-1-n] == b[len(b)-1-n] {
-		n++
-	}
-	return n
 }
 
 // layoutAfter returns the layout that an edit of a configuration gave, up to the commit last; "" if it still holds.

@@ -7,6 +7,7 @@ type FileEdit struct {
 	Commit, Parent string // Parent is empty if the clone has none
 	Path           string
 	Blob           string // empty if the commit leaves no file at Path
+	Before         string // the blob in the parent
 	Added, Link    bool
 }
 
@@ -20,14 +21,23 @@ func FileEdits(ctx context.Context, r *Repo, tip string, names, paths []string) 
 	for _, path := range paths {
 		args = append(args, ":(literal)"+path)
 	}
+	return r.fileEdits(ctx, args)
+}
+
+// CommitEdits returns all changes of a commit that has a parent.
+func CommitEdits(ctx context.Context, r *Repo, commit, parent string) ([]FileEdit, error) {
+	return r.fileEdits(ctx, logArgs(commit, parent))
+}
+
+func (r *Repo) fileEdits(ctx context.Context, args []string) ([]FileEdit, error) {
 	out, err := r.run(ctx, args...)
 	if err != nil {
-		return nil, failure("read the history of "+names[0], err)
+		return nil, failure("list the changes of files", err)
 	}
 	steps, err := parseLog(out)
 	edits := make([]FileEdit, len(steps))
 	for i, s := range steps {
-		edits[i] = FileEdit{Commit: s.Commit, Parent: s.parent, Path: unquoted(s.Path), Added: s.status == 'A', Link: s.mode == "120000"}
+		edits[i] = FileEdit{Commit: s.Commit, Parent: s.parent, Path: unquoted(s.Path), Before: s.before, Added: s.status == 'A', Link: s.mode == "120000"}
 		if s.status != 'D' && s.mode != "160000" { // nor a submodule
 			edits[i].Blob = s.Blob
 		}

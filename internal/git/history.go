@@ -79,6 +79,7 @@ type step struct {
 	parent string // first parent; empty for a root
 	status byte   // A, M, T or D
 	mode   string
+	before string // the blob in the parent
 }
 
 // logged names what one call of log is about.
@@ -132,7 +133,7 @@ func parseLog(out []byte) ([]step, error) {
 			if !ok || len(columns) < 5 {
 				continue
 			}
-			s.Path, s.mode, s.Blob, s.status = path, columns[1], columns[3], columns[4][0]
+			s.Path, s.mode, s.before, s.Blob, s.status = path, columns[1], columns[2], columns[3], columns[4][0]
 			steps = append(steps, s)
 		}
 	}
