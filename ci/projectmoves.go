@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 // ofProject keeps the edits of the paths and of the configurations in a project's folder, which it follows through moves.
@@ -39,7 +40,10 @@ func (r *run) ofProject(ctx context.Context, edits []git.FileEdit, folder string
 			if err != nil {
 				return nil, err
 			}
-			m.count(slices.DeleteFunc(all, func(e git.FileEdit) bool { return configs[e.Path] }), projects)
+			m.count(slices.DeleteFunc(all, func(e git.FileEdit) bool {
+				_, isSchema := schemafile.FormatOf(e.Path)
+				return !isSchema || configs[e.Path] || !projects[nearest(e.Path, func(folder string) bool { return projects[folder] })]
+			}), projects)
 		}
 		former := m.origin(folder)
 		if former == "" {
@@ -70,7 +74,7 @@ type projectMoves struct {
 	lost           map[string]bool   // a file leaves the project, or is deleted
 }
 
-// count finds the files that move between projects: each by content and path, else by content, else by path.
+// count finds the schema files that move between projects: each by content and path, else by content, else by path.
 func (m *projectMoves) count(edits []git.FileEdit, projects map[string]bool) {
 	split := func(file string) (project, below string) {
 		project = nearest(file, func(folder string) bool { return projects[folder] })
