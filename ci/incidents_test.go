@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
@@ -62,7 +63,7 @@ func TestIncidents(t *testing.T) {
 				t.Errorf("exit %d, want %s among %q", code(out, nil), rules, failing(out.Findings, evctl.Warning))
 			}
 			for _, f := range out.Findings {
-				if familyOf(f) == "lint" && slices.ContainsFunc(out.Findings, func(g evctl.Finding) bool { return familyOf(g) == "rfc" && strings.HasPrefix(g.Message, f.Message) }) {
+				if familyOf(f) == "lint" && !ruletest.ConstantMessages() && slices.ContainsFunc(out.Findings, func(g evctl.Finding) bool { return familyOf(g) == "rfc" && strings.HasPrefix(g.Message, f.Message) }) {
 					t.Errorf("%s is reported twice: %s", f.Rule, f.Message)
 				}
 			}

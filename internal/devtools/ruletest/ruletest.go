@@ -28,6 +28,9 @@ var constantMessages = flag.Bool("constant-messages", false, "the build has one 
 // Update reports whether golden files are to be rewritten.
 func Update() bool { return *update }
 
+// ConstantMessages reports whether all findings have the same message in this build.
+func ConstantMessages() bool { return *constantMessages }
+
 // Run judges each archive of the rules in dir. The judge gets the input files
 // by name. Findings of other rules are compared too, so an extra finding
 // fails; the first archive of a rule must show the rule itself.
