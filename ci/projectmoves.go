@@ -2,70 +2,10 @@ package ci
 
 import (
 	"cmp"
-	"context"
 	"maps"
-	"path"
 	"slices"
 	"strings"
-
-	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/schema/schemafile"
 )
-
-// ofProject keeps the edits of the paths and of the configurations in a project's folder, which it follows through moves.
-func (r *run) ofProject(ctx context.Context, edits []git.FileEdit, folder string, paths []string) (kept []git.FileEdit, _ error) {
-	projects, configs := map[string]bool{folder: true}, map[string]bool{}
-	for _, e := range edits {
-		if configs[e.Path] = true; !slices.Contains(paths, e.Path) {
-			projects[path.Dir(e.Path)] = true
-		}
-	}
-	for len(edits) > 0 {
-		n := slices.IndexFunc(edits, func(e git.FileEdit) bool { return e.Commit != edits[0].Commit })
-		if n < 0 {
-			n = len(edits)
-		}
-		m := projectMoves{files: map[[2]string]int{}, lost: map[string]bool{}}
-		for _, e := range edits[:n] {
-			switch {
-			case slices.Contains(paths, e.Path):
-			case e.Added:
-				m.added = append(m.added, path.Dir(e.Path))
-			case e.Blob == "":
-				m.deleted = append(m.deleted, path.Dir(e.Path))
-			}
-		}
-		if m.added != nil && edits[0].Parent != "" && (m.deleted != nil || slices.Contains(m.added, folder)) {
-			all, err := git.CommitEdits(ctx, r.scope.repo, edits[0].Commit, edits[0].Parent)
-			if err != nil {
-				return nil, err
-			}
-			m.count(slices.DeleteFunc(all, func(e git.FileEdit) bool {
-				_, isSchema := schemafile.FormatOf(e.Path)
-				return !isSchema || configs[e.Path] || !projects[nearest(e.Path, func(folder string) bool { return projects[folder] })]
-			}), projects)
-		}
-		former := m.origin(folder)
-		if former == "" {
-			return kept, nil
-		}
-		for _, e := range edits[n:] { // for this project, a configuration that stays behind ends here
-			if former != folder && path.Dir(e.Path) == former {
-				if !slices.ContainsFunc(edits[:n], func(other git.FileEdit) bool { return other.Path == e.Path }) {
-					kept = append(kept, git.FileEdit{Commit: edits[0].Commit, Parent: edits[0].Parent, Path: e.Path})
-				}
-				break
-			}
-		}
-		for _, e := range edits[:n] {
-			if at := path.Dir(e.Path); at == folder || at == former || slices.Contains(paths, e.Path) {
-				kept = append(kept, e)
-			}
-		}
-		edits, folder = edits[n:], former
-	}
-	return kept, nil
-}
 
 // projectMoves tells where one commit moves projects, which their folders stand for.
 type projectMoves struct {
@@ -74,37 +14,41 @@ type projectMoves struct {
 	lost           map[string]bool   // a file leaves the project, or is deleted
 }
 
-// count finds the schema files that move between projects: each by content and path, else by content, else by path.
-func (m *projectMoves) count(edits []git.FileEdit, projects map[string]bool) {
-	split := func(file string) (project, below string) {
-		project = nearest(file, func(folder string) bool { return projects[folder] })
-		return project, strings.TrimPrefix(file, project+"/")
+// A projectFile is a schema file that a commit edits, as it is before or after the commit.
+type projectFile struct {
+	project, path string // the path counts from the project's folder
+	blob          string
+	deleted       bool
+}
+
+// count finds the files that move between projects: each by content and path, else by content, else by path.
+func (m *projectMoves) count(before, after []projectFile) {
+	m.files, m.lost = map[[2]string]int{}, map[string]bool{}
+	for _, f := range before {
+		m.lost[f.project] = m.lost[f.project] || f.deleted
 	}
-	arrived, left := map[string]bool{}, map[string]bool{} // files that are accounted for
-	for _, key := range []func(blob, below string) string{
-		func(blob, below string) string { return blob + below },
-		func(blob, _ string) string { return blob },
-		func(_, below string) string { return below },
+	arrived, left := map[projectFile]bool{}, map[projectFile]bool{} // files that are accounted for
+	for _, key := range []func(projectFile) string{
+		func(f projectFile) string { return f.blob + f.path },
+		func(f projectFile) string { return f.blob },
+		func(f projectFile) string { return f.path },
 	} {
-		origins := map[string]map[string]string{} // by key and project: a file
-		for _, e := range edits {
-			from, below := split(e.Path)
-			m.lost[from] = m.lost[from] || e.Blob == ""
-			if k := key(e.Before, below); !e.Added && !left[e.Path] && (e.Blob == "" || k != below) {
+		origins := map[string]map[string]projectFile{} // by key and project
+		for _, f := range before {
+			if k := key(f); !left[f] && (f.deleted || k != f.path) {
 				if origins[k] == nil {
-					origins[k] = map[string]string{}
+					origins[k] = map[string]projectFile{}
 				}
-				origins[k][from] = e.Path
+				origins[k][f.project] = f
 			}
 		}
-		for _, e := range edits {
-			if e.Blob == "" || arrived[e.Path] {
+		for _, to := range after {
+			if arrived[to] {
 				continue
 			}
-			to, below := split(e.Path)
-			for from, file := range origins[key(e.Blob, below)] {
-				if arrived[e.Path], left[file] = true, true; from != to {
-					m.files[[2]string{from, to}]++
+			for _, from := range origins[key(to)] {
+				if arrived[to], left[from] = true, true; from.project != to.project {
+					m.files[[2]string{from.project, to.project}]++
 				}
 			}
 		}

@@ -7,7 +7,7 @@ type FileEdit struct {
 	Commit, Parent string // Parent is empty if the clone has none
 	Path           string
 	Blob           string // empty if the commit leaves no file at Path
-	Before         string // the blob in the parent
+	Before         string // the blob in the parent; empty if the file is added
 	Added, Link    bool
 }
 
@@ -37,7 +37,10 @@ func (r *Repo) fileEdits(ctx context.Context, args []string) ([]FileEdit, error)
 	steps, err := parseLog(out)
 	edits := make([]FileEdit, len(steps))
 	for i, s := range steps {
-		edits[i] = FileEdit{Commit: s.Commit, Parent: s.parent, Path: unquoted(s.Path), Before: s.before, Added: s.status == 'A', Link: s.mode == "120000"}
+		edits[i] = FileEdit{Commit: s.Commit, Parent: s.parent, Path: unquoted(s.Path), Added: s.status == 'A', Link: s.mode == "120000"}
+		if s.status != 'A' {
+			edits[i].Before = s.before
+		}
 		if s.status != 'D' && s.mode != "160000" { // nor a submodule
 			edits[i].Blob = s.Blob
 		}
