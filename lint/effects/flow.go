@@ -38,7 +38,7 @@ func (w *walker) flowType(into types.Type, value ast.Expr, v Value) {
 	}
 	if n := named(into); n != nil && v.Kind == FuncRef && v.Iface == nil {
 		if _, ok := n.Underlying().(*types.Signature); ok {
-			w.put(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text})
+			w.put(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text, Typed: true})
 		}
 	}
 	w.convert(into, w.info().TypeOf(value))

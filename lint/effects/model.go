@@ -215,8 +215,9 @@ type Interface struct {
 
 // A Flow is a value that is put somewhere.
 type Flow struct {
-	Into Ref    // an interface type; or a field or named function type, as Name
-	From *Ref   `json:",omitempty"` // the type of what is put into an interface
-	Func string `json:",omitempty"` // the function that is put into a field or type
-	Made bool   `json:",omitempty"` // it is not Func but what Func returns
+	Into  Ref    // an interface type; or a field or named function type, as Name
+	From  *Ref   `json:",omitempty"` // the type of what is put into an interface
+	Func  string `json:",omitempty"` // the function that is put into a field or type
+	Made  bool   `json:",omitempty"` // it is not Func but what Func returns
+	Typed bool   `json:",omitempty"` // Into is a named function type, and no place that holds Func
 }

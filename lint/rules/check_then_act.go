@@ -59,7 +59,7 @@ func looksThenInserts(f *link.Func) (look, insert *link.Effect) {
 			switch {
 			case look == nil && e.Kind == catalog.Read && ofKeys(e):
 				look = e
-			case look != nil && s.Index > look.Site.Index && e.IsWrite() && adds(e) && !e.Ignore && ofKeys(e) && (e.Table == look.Table || e.Table == "" || look.Table == ""):
+			case look != nil && s.Index > look.Site.Index && e.IsWrite() && adds(e) && !e.Ignore && ofKeys(e) && ofOneTable(e, look):
 				return look, e
 			}
 		}
@@ -72,9 +72,12 @@ func looksAgain(insert *link.Effect) bool {
 	at := insert.Site
 	return slices.ContainsFunc(at.In.Sites[at.Index+1:], func(s *link.Site) bool {
 		return len(s.Arms) > len(at.Arms) && !s.Turn.Has(at.Index) &&
-			slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Read && ofKeys(e) })
+			slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Read && ofKeys(e) && ofOneTable(e, insert) })
 	})
 }
+
+// ofOneTable reports whether the tables of two effects are not known to differ.
+func ofOneTable(a, b *link.Effect) bool { return a.Table == b.Table || a.Table == "" || b.Table == "" }
 
 // ofKeys reports whether an effect is about idempotency keys or handled
 // messages, by its table, by its text, or by the name of what has it.

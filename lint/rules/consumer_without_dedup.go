@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/internal/relay"
@@ -20,12 +21,14 @@ var ConsumerWithoutDedup = evctl.Rule{
 	Doc: `A consumer inserts a row, adds to a column, sends mail or calls another system for each message, and does not deduplicate messages.
 
 Brokers deliver at least once. After a crash, a rebalance or a slow acknowledgement, the same message arrives again and
-the side effect is repeated.
+the side effect is repeated. A producer's retry has the same result, also for a consumer that acknowledges first or never.
+A map in memory does not help: a restart empties it.
 
 Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
 already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
 state to the values in the message are already idempotent. An insert that is given the row's id has low confidence,
-unless the consumer generates ids: the primary key probably refuses the duplicate.
+unless the consumer generates ids: the primary key probably refuses the duplicate. So has a consumer that tests the
+state of a row and changes that row.
 
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) provides the inbox.
 The consumer of pavedroad/franz does not deduplicate by itself: give it the Handle method of an inbox.`,
@@ -38,25 +41,46 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 			plain[h] = true
 		}
 	}
-	wrapped := wrappedHandlers(p)
+	c := consumers{keys.NewTracer(p), wrappedHandlers(p)}
 	for _, f := range p.Funcs {
-		effect, ack := addsPerMessage(f)
-		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return happensAgain(e) || e.Kind == catalog.Outbox }); effect == nil && (plain[f] || wrapped[f]) && i >= 0 {
+		effect, ack := c.addsBeforeAck(f)
+		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool {
+			return (plain[f] || c.handlers[f]) && (c.happensAgain(e) || e.Kind == catalog.Outbox)
+		}); effect == nil && i >= 0 {
 			effect = f.Effects[i]
 		}
-		if effect == nil || guarded(f) || slices.ContainsFunc(effect.Through(), func(g *link.Func) bool { return wrapped[g] }) {
+		if effect == nil {
+			effect = c.addsAfterFetch(f)
+		}
+		if effect == nil || guarded(c.tracer, effect) || slices.ContainsFunc(effect.Through(), func(g *link.Func) bool {
+			return c.handlers[g] || ack == nil && !plain[f] && (g.Has(catalog.Ack) || g.Has(catalog.Fetch))
+		}) {
 			continue
+		}
+		if ack == nil && !plain[f] && f.Outer != "" && !f.Has(catalog.Fetch) && effect.Next != nil && effect.Arg < 0 && forwards(f, effect) {
+			f, effect = effect.Next.Site.In, effect.Next
 		}
 		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)",
 			f.Name, effect.Path()), effect, ack)
 		finding.Path = effect.Sink
 		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 		sure := effect.Confidence
-		if !plain[f] && keyRefuses(f, effect) {
+		if !plain[f] && (keyRefuses(f, effect) || c.stateRefuses(effect)) {
 			sure = link.Low
 		}
 		report(finding, sure)
 	}
+}
+
+type consumers struct {
+	tracer   *keys.Tracer
+	handlers map[*link.Func]bool
+}
+
+// forwards reports whether all effects of a function are those of one call of the repository's own code.
+func forwards(f *link.Func, effect *link.Effect) bool {
+	callee := effect.Next.Site.In
+	return !callee.Generated && !callee.Library && !slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return e.Site != effect.Site })
 }
 
 // keyRefuses reports whether an effect is, or shares a transaction with, an insert
@@ -65,27 +89,64 @@ func keyRefuses(f *link.Func, effect *link.Effect) bool {
 	return slices.ContainsFunc(f.Effects, func(insert *link.Effect) bool {
 		return (insert.At() == effect.At() || insert.InTx && effect.InTx) && insert.IsWrite() && relay.NamesKey(insert) &&
 			!slices.ContainsFunc(f.Effects, func(e *link.Effect) bool {
-				return (e.Kind == catalog.NewID || e.Kind == catalog.NewOrderedID) && e.Site.Index <= insert.Site.Index
+				return (e.Kind == catalog.NewID || e.Kind == catalog.NewOrderedID) && runsBefore(e, insert)
 			})
 	})
 }
 
+// stateRefuses reports whether a function on the way to an effect tests the state of a row, and changes that row.
+func (c consumers) stateRefuses(effect *link.Effect) bool {
+	return effect != nil && (c.stateRefuses(effect.Next) || slices.ContainsFunc(effect.Site.In.Effects, func(e *link.Effect) bool {
+		return e.IsWrite() && !adds(e) && c.tracer.ReadsState(e) || relay.ChangesState(e) && runsBefore(e, effect) && showsOutcome(c.tracer, e)
+	}))
+}
+
+// showsOutcome reports whether the code learns if a statement has changed a row.
+func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
+	return tracer.CountsRows(e) || strings.Contains(e.Sink, ".Query") || strings.Contains(e.Sink, ".Get")
+}
+
 // happensAgain reports whether a second delivery has an effect a second time.
-func happensAgain(e *link.Effect) bool { return adds(e) || relay.Accumulates(e) }
+func (c consumers) happensAgain(e *link.Effect) bool {
+	return adds(e) && !e.Ignore || relay.Accumulates(e) || e.IsWrite() && e.Verb != sqltext.Delete && c.tracer.Accumulates(e)
+}
 
 // takesLock reports whether an effect on a cache is in a function that is named for a lock.
 func takesLock(e *link.Effect) bool {
 	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return hasAny(nameWords(f.Name), "lock", "locker", "mutex") })
 }
 
-// guarded reports whether a function, or what it calls, remembers messages: in
-// a cache, in an inbox, or by a row that must not be there already.
-func guarded(f *link.Func) bool {
-	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
-			return (e.Kind == catalog.CacheGuard || e.Kind == catalog.CacheRead) && !takesLock(e) || e.Ignore || isInbox(e.Table)
+// guarded reports whether the function of an effect, or what it calls, remembers messages: in a cache, in
+// an inbox, or by a row that must not be there already. A lookup or an upsert of other data does not.
+func guarded(tracer *keys.Tracer, effect *link.Effect) bool {
+	f := effect.Site.In
+	return anyEffect(f.Sites, func(e *link.Effect) bool {
+		switch {
+		case isInbox(e.Table):
+			return true
+		case e.Kind == catalog.CacheGuard || e.Kind == catalog.CacheRead:
+			return !takesLock(e) && (e.Kind == catalog.CacheGuard || marksLater(f, e, effect))
+		}
+		return e.Ignore && (e.At() == effect.At() || showsOutcome(tracer, e))
+	})
+}
+
+// marksLater reports whether a function writes the cache that it has read, other than with data that it loads before its work.
+func marksLater(f *link.Func, look, work *link.Effect) bool {
+	return anyEffect(f.Sites, func(mark *link.Effect) bool {
+		return mark.Kind == catalog.CacheWrite && !anyEffect(f.Sites, func(load *link.Effect) bool {
+			return (load.Kind == catalog.Read || load.Kind == catalog.Send || load.Kind == catalog.RPC) &&
+				runsBefore(look, load) && runsBefore(load, mark) && runsBefore(mark, work)
 		})
 	})
+}
+
+// runsBefore reports whether an effect stands before another one of the same function.
+func runsBefore(a, b *link.Effect) bool {
+	for a.Site == b.Site && a.Next != nil && b.Next != nil {
+		a, b = a.Next, b.Next
+	}
+	return a.Site.In == b.Site.In && a.Site.Index < b.Site.Index
 }
 
 func isInbox(table string) bool {
@@ -97,21 +158,40 @@ func isInbox(table string) bool {
 	return false
 }
 
-// addsPerMessage returns an effect that a second delivery has again, and the
+// addsBeforeAck returns an effect that a second delivery has again, and the
 // acknowledgement behind it.
-func addsPerMessage(f *link.Func) (effect, ack *link.Effect) {
+func (c consumers) addsBeforeAck(f *link.Func) (effect, ack *link.Effect) {
 	for _, s := range f.Sites {
 		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Next == nil })
 		if acks < 0 {
 			continue
 		}
 		for _, before := range f.Sites[:s.Index] {
-			if i := slices.IndexFunc(before.Effects, happensAgain); i >= 0 && s.Before.Has(before.Index) {
+			if i := slices.IndexFunc(before.Effects, c.happensAgain); i >= 0 && s.Before.Has(before.Index) {
 				return before.Effects[i], s.Effects[acks]
 			}
 		}
 	}
 	return nil, nil
+}
+
+// addsAfterFetch returns an effect that a loop has again for a second copy of a message. The loop need
+// not acknowledge: a producer's retry repeats a message too.
+func (c consumers) addsAfterFetch(f *link.Func) *link.Effect {
+	for _, fetch := range f.Sites {
+		if !receives(fetch) {
+			continue
+		}
+		for _, s := range f.Sites[fetch.Index+1:] {
+			if !s.InLoop || !s.Turn.Has(fetch.Index) || len(s.Arms) > len(fetch.Arms) {
+				continue
+			}
+			if i := slices.IndexFunc(s.Effects, c.happensAgain); i >= 0 {
+				return s.Effects[i]
+			}
+		}
+	}
+	return nil
 }
 
 // adds reports whether an effect adds something each time it happens.

@@ -41,7 +41,8 @@ applies to all three.
 The key must reach the call itself, through its parameters, options or headers. A payment's key must come from a parameter or
 from stored state. A key that is random, read from the clock or constant is an error, also if it is mixed with an id or
 passed by every caller. A random key that spans the retries of one run is a warning; so is a key from the current day or month.
-A random key or the id of a new row is safe if the code first looks for a stored key, and commits the new one on every path to the call.
+A random key or the id of a new row is safe if the code first looks for a stored key, and commits the new one to the same row on every path to the call.
+A key from a memory address, or from the response to a request that does not only read, is undecided.
 
 The rule skips read and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `) and services that take no key: chat, SMS and mail.
 For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.`,
@@ -172,9 +173,12 @@ func needsKey(p *link.Program, f *link.Func, e *link.Effect) bool {
 	return false
 }
 
-// isGivenParams reports whether the parameters of an SDK call come from the caller.
+// isGivenParams reports whether the parameters of an SDK call come from the caller. Those of
+// a function that the site hands on come from whoever runs that function.
 func isGivenParams(p *link.Program, e *link.Effect) bool {
-	return p.Role(e, catalog.Value).Kind == effects.Param
+	v := p.Role(e, catalog.Value)
+	return v.Kind == effects.Param && (v.Of == "" || strings.HasPrefix(e.Site.In.Key, v.Of+"$")) &&
+		!slices.ContainsFunc(e.At().Targets, func(t link.Target) bool { return t.Library && t.Arg >= 0 })
 }
 
 func has(s *link.Site, kind catalog.Effect) bool {

@@ -58,12 +58,17 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 	}
 }
 
+// guardedBelow reports whether a function on the way to an effect remembers what it has done.
+func (k keyOrigins) guardedBelow(e *link.Effect) bool {
+	return e.Next != nil && (guarded(k.tracer, e.Next) || k.guardedBelow(e.Next))
+}
+
 // doneTwice returns what a site runs again and must not: a request, or a row
 // that is added before what may fail, which is then returned as well.
 func doneTwice(keys keyOrigins, s *link.Site) (e, then *link.Effect) {
 	p := keys.Program
 	for _, e := range s.Effects {
-		if !repeats(s, e) || slices.ContainsFunc(e.Through(), guarded) {
+		if !repeats(s, e) || keys.guardedBelow(e) {
 			continue
 		}
 		if changesUnkeyed(p, s, e) && !takesNoKey(p, e) && lacksKey(keys.of(e)) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
@@ -92,6 +93,12 @@ func unfollowedPayments(p *link.Program) (out []link.Answer) {
 					Reason: name + " is named like a payment, and no implementation of it was found",
 					Remedy: "lint the module that implements it together with this one, or review its key and file an exception"})
 			}
+			if !f.Generated && !f.Library && len(f.Callers) > 0 && slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
+				return e.Kind == catalog.Mutate && takesKey(e) && isPayment(p, e) && e.Described().Notes[note.Idempotent] == "" && isGivenParams(p, e)
+			}) && p.Escapes(f.Key) {
+				out = append(out, link.Answer{Question: link.PaymentQuestion, Position: s.Pos, Subject: f.Subject(),
+					Reason: f.Name + " is given the parameters of a payment, and is used as a value whose calls were not followed", Remedy: "call the function directly"})
+			}
 			for _, t := range s.Targets {
 				if t.Library {
 					called[t.Key] = true
@@ -100,7 +107,7 @@ func unfollowedPayments(p *link.Program) (out []link.Answer) {
 		}
 	}
 	for _, s := range values {
-		if !called[s.Notes[note.PaymentValue]] {
+		if key := s.Notes[note.PaymentValue]; !called[key] || p.Escapes(key) {
 			out = append(out, link.Answer{Question: link.PaymentQuestion, Position: s.Pos, Subject: s.In.Subject(),
 				Reason: "a payment function is used as a value whose calls were not followed", Remedy: "call the function directly"})
 		}

@@ -113,6 +113,7 @@ require (
 	github.com/sethvargo/go-retry v0.5.0
 	github.com/slack-go/slack v0.36.0
 	github.com/streadway/amqp v1.1.0
+	github.com/stripe/stripe-go/v72 v72.87.0
 	github.com/stripe/stripe-go/v82 v82.5.1
 	github.com/twilio/twilio-go v1.31.0
 	github.com/twmb/franz-go v1.22.3

@@ -1,6 +1,8 @@
 package keys
 
 import (
+	"cmp"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -48,6 +50,35 @@ func fromRequest(s *link.Site) origins {
 		return one(setting, "the header "+name.Text)
 	}
 	return one(Stable, "the request")
+}
+
+// onlyReads reports whether a call sends a GET request, or is an RPC that is named for reading.
+// The response to any other request may be new at each attempt.
+func (q *query) onlyReads(f *frame, call int) bool {
+	s := f.sites[call]
+	if s.Site.Has(catalog.RPC) {
+		name := cmp.Or(s.Roles[catalog.Path].Text, f.Graph[call].Text)
+		return slices.ContainsFunc([]string{"Get", "List", "Find", "Lookup", "Search", "Describe", "Fetch", "Read", "Query"}, func(verb string) bool {
+			return strings.HasPrefix(name[strings.LastIndexAny(name, "/.")+1:], verb)
+		})
+	}
+	method := s.Notes["method"]
+	for ; method == "" && f != nil && f.sites[call] != nil; f, call = f.caller, f.call {
+		s = f.sites[call]
+		for _, before := range s.In.Sites[:s.Index+1] { // the last request that was built
+			for _, e := range before.Effects {
+				if e.Kind != catalog.Request {
+					continue
+				}
+				if v := q.program.Role(e, catalog.Method); v.Kind == effects.Const {
+					method = v.Text
+				} else {
+					method = ""
+				}
+			}
+		}
+	}
+	return method == http.MethodGet || method == http.MethodHead
 }
 
 // coarsens reports whether a call reduces a time to its day or a longer period.

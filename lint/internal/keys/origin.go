@@ -34,13 +34,15 @@ type Origin struct {
 	Passed   bool             // a caller supplies the value
 	Spans    bool             // a fresh key stays the same during the retries of one run
 
-	source source
+	source  source
+	lookups []source // of a new key: the reads of the stored keys that it is an alternative to
+	writes  []source // of a made key: the calls that store it
 	marks
 }
 
 // marks tell origins of one kind apart.
 type marks struct {
-	read     bool   // a stable key is read from a store
+	call     source // the call that reads a stable key from a store, or that writes a fresh one
 	fallback bool   // the key is an alternative to one that is read from a store
 	under    string // the outermost field in which a search found the key
 }
@@ -84,11 +86,24 @@ func (a origins) or(b origins) origins {
 
 // chosen marks the new keys among the alternatives of one choice, if another is read from a store.
 func (a origins) chosen() origins {
-	if !slices.ContainsFunc(a, func(o Origin) bool { return o.Kind == Stable && o.read }) {
+	var lookups []source
+	for _, o := range a {
+		if o.isRead() {
+			lookups = append(lookups, o.call)
+		}
+	}
+	if len(lookups) == 0 {
 		return a
 	}
-	return a.each(func(o *Origin) { o.fallback = o.Kind == Fresh || o.Kind == made })
+	return a.each(func(o *Origin) {
+		if o.Kind == Fresh || o.Kind == made {
+			o.fallback, o.lookups = true, slices.Concat(o.lookups, lookups)
+		}
+	})
 }
+
+// isRead reports whether a value is read from a store.
+func (o Origin) isRead() bool { return o.Kind == Stable && o.call.frame != nil }
 
 // and returns the alternatives for a mixture of two values.
 func (a origins) and(b origins) origins {

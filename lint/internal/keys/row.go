@@ -16,7 +16,7 @@ const anyColumn = -1
 // a write is stored state only if a repeat is known to return it again.
 func (q *query) row(f *frame, call, column int) origins {
 	name := f.Graph[call].Text
-	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{read: true}}}
+	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{call: source{f, call}}}}
 	e := q.write(f, call)
 	switch {
 	case e == nil && computes(f.sites[call].Roles[catalog.SQL].Text):
@@ -26,7 +26,7 @@ func (q *query) row(f *frame, call, column int) origins {
 	case q.inserts(f, call) && (f.sites[call].InTx || f.sites[call].In.InTx):
 		return one(Doubtful, "a row that is inserted in a transaction of this attempt")
 	case q.inserts(f, call):
-		return one(made, "a row that this attempt inserts")
+		return origins{{Kind: made, Text: "a row that this attempt inserts", writes: []source{{f, call}}}}
 	case keeps(q.program.Role(e, catalog.SQL).Text, column):
 		return read
 	}

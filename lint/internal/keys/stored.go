@@ -2,7 +2,6 @@ package keys
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -28,6 +27,11 @@ func (q *query) settle(f *frame, call int, values origins) origins {
 		for _, kind := range []Kind{Stable, Doubtful, Unknown} {
 			if i := stored.index(kind, o.source); i >= 0 {
 				o.Kind, o.Text = max(kind, made), o.Text+stored[i].Text
+				for _, write := range stored {
+					if write.Kind == Stable && write.source == o.source {
+						o.writes = append(slices.Clip(o.writes), write.call)
+					}
+				}
 				return
 			}
 		}
@@ -37,7 +41,7 @@ func (q *query) settle(f *frame, call int, values origins) origins {
 }
 
 // stored returns the fresh values that a frame writes before a call. A value is Stable if it is
-// written on every path, committed, and read somewhere; Unknown if it goes to an interface without
+// written on every path and committed; Unknown if it goes to an interface without
 // a known implementation; else Doubtful. With outermost, transactions of the callers count too.
 func (q *query) stored(f *frame, before int, outermost bool) (out origins) {
 	for call := range f.Graph {
@@ -92,38 +96,15 @@ func (q *query) written(f *frame, call int) (out origins) {
 				o.Kind, o.Text = Doubtful, somePaths
 			}
 		})
-	case !q.readBack(s.Effects[i]):
-		kind, text = Doubtful, ", stored where no code is seen to read it back"
 	case s.Effects[i].Ignore:
 		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
 	}
 	out = q.operands(f, call, "").without(func(o Origin) bool { return o.Kind != Fresh })
-	return out.each(func(o *Origin) { o.Kind, o.Text = kind, text })
+	return out.each(func(o *Origin) { o.Kind, o.Text, o.call = kind, text, source{f, call} })
 }
 
 func stores(e *link.Effect) bool {
 	return e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == link.Queue || e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard
-}
-
-// readBack reports whether the program reads the store that an effect writes. Those who
-// read an audit trail do not repeat its operations.
-func (t *Tracer) readBack(e *link.Effect) bool {
-	words := strings.FieldsFunc(strings.ToLower(e.Table), func(r rune) bool { return r < 'a' || r > 'z' })
-	switch {
-	case e.Kind == catalog.Outbox || e.Kind == link.Queue:
-		return true
-	case !e.IsWrite():
-		return t.reads[store{kind: catalog.CacheRead}] || t.reads[store{catalog.Read, e.Table}] && e.Table != ""
-	}
-	return t.reads[store{catalog.Read, e.Table}] && !slices.ContainsFunc(words, func(word string) bool {
-		return strings.HasPrefix(word, "audit") || word == "log" || word == "logs" || word == "history"
-	})
-}
-
-// A store is a table, all tables whose names are not known, or the cache.
-type store struct {
-	kind  catalog.Effect
-	table string
 }
 
 // runner returns a site itself or, if it stands in a literal that does not contain the later

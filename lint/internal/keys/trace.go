@@ -33,24 +33,14 @@ type Tracer struct {
 	program      *link.Program
 	funcs        map[string][]*link.Func // by the key of their declaration
 	declarations map[string]*declaration
-	reads        map[store]bool
 }
 
 // NewTracer indexes a program.
 func NewTracer(p *link.Program) *Tracer {
-	t := &Tracer{program: p, funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}, reads: map[store]bool{}}
+	t := &Tracer{program: p, funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}}
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		key, _, _ := strings.Cut(f.Key, "$")
 		t.funcs[key] = append(t.funcs[key], f)
-		for _, s := range f.Sites {
-			for _, e := range s.Effects {
-				if e.Kind == catalog.CacheRead {
-					t.reads[store{kind: e.Kind}] = true
-				} else if e.Kind == catalog.Read && e.SQL.Kind == "" {
-					t.reads[store{e.Kind, e.Table}] = true
-				}
-			}
-		}
 	}
 	return t
 }
@@ -73,8 +63,8 @@ func (t *Tracer) query() *query {
 // aside returns the query for the values that calls store, which are no parts of the key.
 func (q *query) aside() *query {
 	if q.stores == nil {
-		q.stores = q.query()
-		q.stores.frames, q.stores.stores = q.frames, q.stores
+		q.stores = q.apart()
+		q.stores.stores = q.stores
 	}
 	return q.stores
 }
@@ -93,10 +83,12 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 	q.flat = e.Described().Notes[note.Keyed] != ""
 	found := q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen()
 	return found.each(func(o *Origin) {
-		if o.Kind == made && o.fallback {
+		if o.Kind == made && q.findsAgain(*o) {
 			o.Kind = Stable
 		}
 		switch o.marks = (marks{}); {
+		case o.Kind == made && len(o.lookups) > 0:
+			o.Kind, o.Text = Doubtful, o.Text+", but the lookup before it is not seen to select that row"
 		case o.Kind == made:
 			o.Kind, o.Text = Doubtful, o.Text+", but a repeat does not look it up and gets a new one"
 		case o.Kind == setting || o.Kind == hidden:
@@ -304,12 +296,12 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 	case !searches(path) && ofAttempt(n.Text) != nil:
 		return ofAttempt(n.Text)
 	case has(catalog.ReadKey) && !searches(path):
-		return fromRequest(s)
+		return fromRequest(s).and(q.value(f, n.In[0], "").without(func(o Origin) bool { return o.Kind != Doubtful })) // of a response
 	case has(catalog.Query, catalog.Read) && slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Verb == sqltext.Select && e.Table == "" }):
 		return opaque(path, "a query that reads no table")
 	case has(catalog.Query, catalog.Read, catalog.Write, catalog.CacheRead) && !searches(path):
 		return q.row(f, call, anyColumn)
-	case has(catalog.Mutate) && !searches(path):
+	case !searches(path) && (has(catalog.Mutate) || has(catalog.Send, catalog.RPC) && !q.onlyReads(f, call)):
 		return one(Doubtful, "the result of "+n.Text+", which a repeat may create again")
 	case has(append(inputs(), catalog.ReadKey)...):
 		return external(path, "the result of "+n.Text)

@@ -10,11 +10,11 @@ import (
 // keyField is the name under which a library's setter puts a key.
 const keyField = "IdempotencyKey"
 
-func (b *builder) assignAll(lhs, rhs []ast.Expr, adds bool) {
+func (b *builder) assignAll(lhs, rhs []ast.Expr, op token.Token) {
 	values := b.values(rhs, len(lhs))
 	for i, e := range lhs {
-		if adds {
-			values[i] = b.add(Node{Op: Mix, In: []int{b.value(e), values[i]}})
+		if op != token.ASSIGN && op != token.DEFINE {
+			values[i] = b.operation(op, e, b.value(e), values[i])
 		}
 		switch e := e.(type) {
 		case *ast.Ident:

@@ -40,6 +40,14 @@ func (b *builder) call(e *ast.CallExpr) int {
 		n.Text, n.Index = f.Pkg().Name()+"."+f.Name(), int(b.class(f, operands))
 	}
 	switch {
+	case library && f.Pkg().Path() == "fmt" && !strings.Contains(strings.ToLower(f.Name()), "scan"):
+		for i, operand := range operands {
+			if i > 0 && b.printsAddress(operand) {
+				n.In[i] = b.add(Node{Op: Unknown, Text: address})
+			}
+		}
+	case library && f.Pkg().Path() == "reflect" && (strings.HasSuffix(f.Name(), "Pointer") || f.Name() == "UnsafeAddr"):
+		return b.add(Node{Op: Unknown, Text: address})
 	case n.Text == "cmp.Or":
 		return b.typed(e, Node{Op: Default, In: n.In[1:]})
 	case n.Text == "http.Del" && len(e.Args) == 1:
@@ -81,12 +89,38 @@ func (b *builder) call(e *ast.CallExpr) int {
 	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(t)})
 }
 
+// address describes a value that another process does not get again.
+const address = "a memory address"
+
+// printsAddress reports whether an argument makes package fmt print an address: a format with
+// the verb %p, a channel, a function, or a pointer to a string or number.
+func (b *builder) printsAddress(e ast.Expr) bool {
+	if format, ok := b.constant(e); ok {
+		return slices.ContainsFunc(strings.Split(strings.ReplaceAll(format, "%%", ""), "%")[1:], func(verb string) bool {
+			return strings.HasPrefix(strings.TrimLeft(verb, "#+-.*[]0123456789"), "p")
+		})
+	}
+	t := b.Info.TypeOf(e)
+	if t == nil {
+		return false
+	}
+	switch t.Underlying().(type) {
+	case *types.Chan, *types.Signature, *types.Pointer:
+		_, isBasic := underlying(t).(*types.Basic)
+		return (isBasic || elem(t) == types.Unalias(t)) && types.NewMethodSet(t).Len() == 0
+	}
+	return false
+}
+
 // builtin returns the result of a conversion or a built-in function.
 func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	if name == "make" || name == "new" && len(e.Args) == 1 && b.Info.Types[e.Args[0]].IsType() {
 		return 0
 	}
 	mixed := b.add(Node{Op: Mix, In: b.values(e.Args, 0)})
+	if name == "uintptr" && len(e.Args) == 1 && b.Info.TypeOf(e.Args[0]) == types.Typ[types.UnsafePointer] {
+		return b.add(Node{Op: Unknown, Text: address})
+	}
 	if name == "copy" && len(e.Args) > 0 {
 		b.assign(b.referent(e.Args[0]), mixed)
 	}

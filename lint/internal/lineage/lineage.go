@@ -14,7 +14,7 @@ const (
 	Const             // Text
 	Global            // a value that many operations share, such as a package variable; Text describes it
 	Param             // operand Index of the function with the key Text; operand 0 is the receiver
-	Mix               // all inputs together
+	Mix               // all inputs together; Text is Sum if they are numbers that are added or subtracted
 	Either            // one of the inputs
 	Default           // one of the inputs, chosen by a test that a value is not empty
 	Field             // field or map entry Text of In[0]
@@ -48,6 +48,9 @@ const (
 	Context = "@" // a context.Context
 	Carrier = "*" // a library's type with a place for a key, such as headers
 )
+
+// Sum is the Text of a Mix that adds or subtracts.
+const Sum = "+"
 
 // A Node is one value. Nodes are numbered in source order, and node 0 is a Zero.
 type Node struct {

@@ -149,7 +149,7 @@ func (b *builder) statement(s ast.Stmt) {
 	case *ast.IncDecStmt:
 		b.assign(s.X, b.add(Node{Op: Unknown, Text: "the counter " + types.ExprString(s.X)}))
 	case *ast.AssignStmt:
-		b.assignAll(s.Lhs, s.Rhs, s.Tok != token.ASSIGN && s.Tok != token.DEFINE)
+		b.assignAll(s.Lhs, s.Rhs, s.Tok)
 	case *ast.DeclStmt:
 		for _, spec := range s.Decl.(*ast.GenDecl).Specs {
 			if spec, ok := spec.(*ast.ValueSpec); ok {
@@ -157,7 +157,7 @@ func (b *builder) statement(s ast.Stmt) {
 				for _, name := range spec.Names {
 					names = append(names, name)
 				}
-				b.assignAll(names, spec.Values, false)
+				b.assignAll(names, spec.Values, token.DEFINE)
 			}
 		}
 	case *ast.ReturnStmt:

@@ -71,7 +71,7 @@ func (b *builder) value(e ast.Expr) int {
 		} else {
 			in[1] = b.value(e.Y)
 		}
-		return b.add(Node{Op: Mix, In: in})
+		return b.operation(e.Op, e, in...)
 	case *ast.IndexExpr:
 		if name, ok := b.entry(e); ok {
 			return b.typed(e, Node{Op: Field, Text: name, In: []int{b.value(e.X)}})
@@ -111,6 +111,16 @@ func (b *builder) value(e ast.Expr) int {
 		return b.value(b.aliases[v])
 	}
 	return b.vars[v]
+}
+
+// operation adds the result of a binary operator, which has the type of e.
+func (b *builder) operation(op token.Token, e ast.Expr, in ...int) int {
+	n := Node{Op: Mix, In: in}
+	if t, ok := underlying(b.Info.TypeOf(e)).(*types.Basic); ok && t.Info()&types.IsNumeric != 0 &&
+		slices.Contains([]token.Token{token.ADD, token.SUB, token.ADD_ASSIGN, token.SUB_ASSIGN}, op) {
+		n.Text = Sum
+	}
+	return b.add(n)
 }
 
 // isRoute reports whether a field or method gives a part of a request that different operations may share.

@@ -161,6 +161,16 @@ func Accumulates(e *link.Effect) bool {
 	})
 }
 
+// ChangesState reports whether an update takes a row out of the state by which it selects the row.
+// A repeat then finds no row.
+func ChangesState(e *link.Effect) bool {
+	if !e.IsWrite() || e.Verb != sqltext.Update {
+		return false
+	}
+	text := sqlOf(e)
+	return slices.ContainsFunc(assignments(text), func(a assignment) bool { return slices.Contains(stateColumns(text), a.column) })
+}
+
 // NamesKey reports whether an insert is given the value of the column that is the table's
 // primary key by convention: id, or order_id in orders.
 func NamesKey(e *link.Effect) bool {

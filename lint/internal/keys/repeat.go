@@ -1,0 +1,86 @@
+package keys
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Accumulates reports whether a write stores a number that was read from its table, plus or minus
+// an amount from elsewhere.
+func (t *Tracer) Accumulates(e *link.Effect) bool {
+	q := t.query()
+	write, ok := q.reach(e)
+	if !ok {
+		return false
+	}
+	for _, in := range write.arguments() {
+		q.value(write.frame, in, "")
+	}
+	var sums []source
+	for part := range q.known {
+		switch n := part.frame.Graph[part.node]; {
+		case n.Op == lineage.Mix && n.Text == lineage.Sum:
+			sums = append(sums, part.source)
+		case n.Op == lineage.Result && addsDecimals(part.frame.Graph[n.In[0]]):
+			sums = append(sums, source{part.frame, n.In[0]})
+		}
+	}
+	stored := func(o Origin) bool { return o.isRead() && sameStore(o.call, write) }
+	return slices.ContainsFunc(sums, func(sum source) bool {
+		in := sum.frame.Graph[sum.node].In
+		old, amount := q.value(sum.frame, in[0], ""), q.value(sum.frame, in[1], "")
+		if !slices.ContainsFunc(old, stored) {
+			old, amount = amount, old
+		}
+		return slices.ContainsFunc(old, stored) && !amount.below(Stable) && !slices.ContainsFunc(amount, stored)
+	})
+}
+
+// ReadsState reports whether the function of a write uses the field Status or State of a row
+// that it has read from the table of that write.
+func (t *Tracer) ReadsState(e *link.Effect) bool {
+	q := t.query()
+	f := q.frame(frame{declaration: t.declaration(e.Site.In)})
+	for node, n := range f.Graph {
+		if n.Op != lineage.Field || n.Text != "Status" && n.Text != "State" {
+			continue
+		}
+		if write, ok := q.reach(e); ok && slices.ContainsFunc(q.value(f, node, ""), func(o Origin) bool { return o.isRead() && sameStore(o.call, write) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// addsDecimals reports whether a call is a.Add(b) or a.Sub(b) of a library's type other than a time.
+func addsDecimals(call lineage.Node) bool {
+	pkg, name, _ := strings.Cut(call.Text, ".")
+	return (name == "Add" || name == "Sub") && pkg != "time" && len(call.In) == 2
+}
+
+// reach returns the call at the end of an effect, in the frame that the effect's path leads to.
+func (q *query) reach(e *link.Effect) (source, bool) {
+	f := q.frame(frame{declaration: q.declaration(e.Site.In)})
+	for ; e.Next != nil; e = e.Next {
+		call, ok := f.calls[e.Site]
+		if d := q.declaration(e.Next.Site.In); ok && e.Arg < 0 {
+			f = q.enter(f, call, e.Next.Site.In)
+		} else if d != f.declaration {
+			f = q.frame(frame{declaration: d})
+		}
+	}
+	call, ok := f.calls[e.Site]
+	return source{f, call}, ok
+}
+
+// CountsRows reports whether a function on the way to a write asks how many rows a statement has changed.
+func (t *Tracer) CountsRows(e *link.Effect) bool {
+	return slices.ContainsFunc(append(e.Through(), e.Site.In), func(f *link.Func) bool {
+		return slices.ContainsFunc(t.declaration(f).Graph, func(n lineage.Node) bool {
+			return strings.HasSuffix(n.Text, "RowsAffected") || strings.HasSuffix(n.Text, "UpsertedCount") || strings.HasSuffix(n.Text, "LastInsertId")
+		})
+	})
+}
