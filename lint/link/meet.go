@@ -20,7 +20,7 @@ type Meet struct {
 	call       string // tells the call from the others of its function
 	carried    bool   // both effects are in the generated code that it calls
 	again      bool   // a callee has a meet of the same publish
-	first      *Meet  // that meet, whose finding stood for this one in releases up to da1e29a
+	first      *Meet  // that meet, or the one in generated code, whose finding stood for this one in releases up to da1e29a
 	group      *group
 	middleware *Func          // that publishes, around the function
 	route      evctl.Position // where both are registered, if known
@@ -107,7 +107,7 @@ func (p *Program) settleMeets() {
 	slices.SortStableFunc(p.meets, func(a, b Meet) int { return compareFuncs(a.Func, b.Func) })
 	at := map[evctl.Position]int{}
 	var out []Meet
-	for _, m := range withoutCarried(p.meets) {
+	for _, m := range p.meets {
 		m.InTx = m.InTx || m.HeldTx && m.Publish.How != effects.Later
 		if i, seen := at[m.Publish.Site.Pos]; seen {
 			out[i].join(m)
@@ -116,7 +116,6 @@ func (p *Program) settleMeets() {
 		at[m.Publish.Site.Pos] = len(out)
 		out = append(out, m)
 	}
-	p.meets = out
 	for i, m := range out {
 		if j := m.firstAmong(out, at); j >= 0 {
 			out[i].InTx = out[j].InTx // under one rule, so that an exception for the callee still applies
@@ -131,6 +130,7 @@ func (p *Program) settleMeets() {
 			out[i].first = &out[j]
 		}
 	}
+	p.meets = slices.DeleteFunc(slices.Clone(out), carriedAway(p.meets))
 	for _, v := range p.verdicts {
 		if _, reported := at[v.publish.Site.Pos]; !reported {
 			p.Answers = append(p.Answers, v.answer(p.drained))
@@ -138,16 +138,16 @@ func (p *Program) settleMeets() {
 	}
 }
 
-// withoutCarried drops the meets in generated code whose publish is reported at a call that was
+// carriedAway returns a test for the meets in generated code whose publish is reported at a call that was
 // written by hand. The others stay, so that the header of a generated file hides nothing.
-func withoutCarried(meets []Meet) []Meet {
+func carriedAway(meets []Meet) func(Meet) bool {
 	reported := map[*Site]bool{}
 	for _, m := range meets {
 		if m.carried {
 			reported[m.Publish.lastGenerated()] = true
 		}
 	}
-	return slices.DeleteFunc(meets, func(m Meet) bool { return m.Generated && reported[m.Publish.lastGenerated()] })
+	return func(m Meet) bool { return m.Generated && reported[m.Publish.lastGenerated()] }
 }
 
 // lastGenerated returns the last call on the way to an effect that stands in a generated file of the repository.
@@ -162,8 +162,8 @@ func (e *Effect) lastGenerated() (last *Site) {
 
 // firstAmong returns the index of the meet that a meet repeats for a caller, or -1.
 func (m Meet) firstAmong(meets []Meet, at map[evctl.Position]int) int {
-	for e := m.Publish.Next; e != nil && m.again; e = e.Next {
-		if i, ok := at[e.Site.Pos]; ok && !meets[i].again {
+	for e := m.Publish.Next; e != nil && (m.again || m.carried); e = e.Next {
+		if i, ok := at[e.Site.Pos]; ok && !meets[i].again && !meets[i].carried {
 			return i
 		}
 	}
