@@ -109,7 +109,15 @@ func (l *Lookalikes) reason(e *link.Effect) string {
 		namesEvents(e.Table) && (!strings.Contains(text, "(") || containsAny(text, "payload", "data", "body", "content", "topic", "aggregate", "event_type")) {
 		return e.Object() + " has the columns of an outbox"
 	}
+	if slices.ContainsFunc(e.Site.Args, holdsEvent) {
+		return "it stores a value whose type is named for an event"
+	}
 	return ""
+}
+
+// holdsEvent reports whether a value is an event by its type, or a library's encoding of one.
+func holdsEvent(v effects.Value) bool {
+	return strings.HasSuffix(v.Type, "Event") || v.Kind == effects.Unknown && slices.ContainsFunc(v.Parts, holdsEvent)
 }
 
 func namesEvents(name string) bool {
