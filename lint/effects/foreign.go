@@ -21,12 +21,16 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 	} else {
 		w.uncatalogued(f, call)
 	}
+	w.noteChain(f, call)
 	w.foreignKey(f, recv, args, call)
 	how, runs := runsArguments(f)
-	for _, v := range args {
-		if runs && v.Kind == FuncRef {
+	for i, v := range args {
+		_, isFunc := underlying(w.info().TypeOf(call.Args[i])).(*types.Signature)
+		if runs && (v.Kind == FuncRef || isFunc && (v.Kind == Param || v.Kind == Local)) {
 			site := Site{Pos: w.position(call.Pos()), Func: v.Text, How: how}
-			if v.Iface != nil {
+			if v.Kind != FuncRef {
+				site.Func, site.Called = "", v
+			} else if v.Iface != nil {
 				site.Func, site.Iface, site.Method = "", v.Iface, v.Text
 			}
 			if i := w.site(site); how == Go {

@@ -73,6 +73,18 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 	}
 }
 
+// noteChain notes a call that runs or skips the later handlers of a request.
+func (w *walker) noteChain(f *types.Func, call *ast.CallExpr) {
+	if recv := f.Signature().Recv(); recv == nil || !isRequest(recv.Type()) {
+		return
+	}
+	for prefix, name := range map[string]string{"Next": note.Next, "Abort": note.Abort} {
+		if strings.HasPrefix(f.Name(), prefix) {
+			w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{name: "true"}})
+		}
+	}
+}
+
 // noteValue notes a call of a router's context that reads or sets a value by a constant name.
 func (use *RequestUse) noteValue(method string, name constant.Value, args int) {
 	switch {

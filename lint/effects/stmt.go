@@ -15,8 +15,12 @@ func (w *walker) block(b *ast.BlockStmt) {
 }
 
 func (w *walker) stmts(list []ast.Stmt) {
-	for _, s := range list {
+	for i, s := range list {
 		w.stmt(s)
+		if test, ok := s.(*ast.IfStmt); ok && leaves(test.Body) {
+			w.guarded(test.Cond, false, func() { w.stmts(list[i+1:]) })
+			return
+		}
 	}
 }
 
@@ -136,8 +140,8 @@ func (w *walker) ifStmt(s *ast.IfStmt) {
 	w.noteFilter(s)
 	yes, no := w.condition(s.Cond)
 	w.arms([]way{
-		{outcome: yes, run: func() { w.block(s.Body) }},
-		{outcome: no, run: func() { w.optional(s.Else) }},
+		{outcome: yes, run: func() { w.guarded(s.Cond, true, func() { w.block(s.Body) }) }},
+		{outcome: no, run: func() { w.guarded(s.Cond, false, func() { w.optional(s.Else) }) }},
 	})
 }
 

@@ -123,6 +123,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 		f.Name = f.Recv[strings.LastIndexByte(f.Recv, '.')+1:] + "." + f.Name
 	}
 	w := newWalker(s, f, sig)
+	w.declaration = decl
 	if decl.Recv != nil && len(decl.Recv.List[0].Names) > 0 {
 		w.env[s.pkg.Info.Defs[decl.Recv.List[0].Names[0]]] = Value{Kind: Recv, Text: f.Recv}
 	}

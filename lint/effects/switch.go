@@ -56,9 +56,21 @@ func (w *walker) clauses(tag ast.Expr, list []clause) {
 		if taken = before.and(taken); c.entered {
 			taken = outcome{}
 		}
-		ways = append(ways, way{taken, func() { w.stmts(c.Body) }})
+		ways = append(ways, way{taken, func() { w.clause(tag, c) }})
 	}
 	w.arms(ways)
+}
+
+func (w *walker) clause(tag ast.Expr, c clause) {
+	walk := func() { w.stmts(c.Body) }
+	switch {
+	case len(c.List) != 1 || c.entered:
+		walk()
+	case tag == nil:
+		w.guarded(c.List[0], true, walk)
+	default:
+		w.guarded(&ast.BinaryExpr{X: tag, Op: token.EQL, Y: c.List[0]}, true, walk)
+	}
 }
 
 func (w *walker) caseCondition(tag, e ast.Expr) (yes, no outcome) {

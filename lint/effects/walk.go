@@ -17,19 +17,22 @@ const (
 // A walker follows one function in the order in which it runs.
 type walker struct {
 	*summarizer
-	fn         *Func
-	sig        *types.Signature // of the function or inlined literal
-	outerSig   *types.Signature // of the function
-	steps      *[]Step
-	env        map[types.Object]Value // what variables hold, as far as known
-	errs       map[types.Object][]int // the sites that an error variable comes from
-	sites      map[*ast.CallExpr]int  // the site of each call
-	how        How
-	breaksLoop bool // a break without a label leaves a loop, not a switch
-	loops      int
-	depth      int
-	discarded  ast.Expr // the last expression whose value is not used
-	literals   *int     // number of literals in the declaration
+	fn          *Func
+	sig         *types.Signature // of the function or inlined literal
+	outerSig    *types.Signature // of the function
+	steps       *[]Step
+	env         map[types.Object]Value // what variables hold, as far as known
+	errs        map[types.Object][]int // the sites that an error variable comes from
+	sites       map[*ast.CallExpr]int  // the site of each call
+	how         How
+	breaksLoop  bool // a break without a label leaves a loop, not a switch
+	loops       int
+	depth       int
+	discarded   ast.Expr // the last expression whose value is not used
+	guards      []guard
+	declaration *ast.FuncDecl // nil in the initialiser of a variable
+	changed     []change      // see changes
+	literals    *int          // number of literals in the declaration
 }
 
 func newWalker(s *summarizer, f *Func, sig *types.Signature) *walker {
@@ -62,6 +65,7 @@ func (w *walker) body(typ *ast.FuncType, body *ast.BlockStmt) {
 	}
 	w.block(body)
 	w.fn.Body = *w.steps
+	w.noteGuards()
 	w.noteRequestUse(body)
 }
 
@@ -81,7 +85,7 @@ func (w *walker) literal(lit *ast.FuncLit) string {
 	}
 	w.summarizer.literals[lit] = f.Key
 	inner := newWalker(w.summarizer, f, sig)
-	inner.literals, inner.depth = w.literals, w.depth
+	inner.literals, inner.depth, inner.declaration = w.literals, w.depth, w.declaration
 	for obj, v := range w.env {
 		inner.env[obj] = v.from(w.fn.Key)
 	}

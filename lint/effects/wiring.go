@@ -270,8 +270,10 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	}
 	_, builtin := w.callee(call).(*types.Builtin)
 	switch name := nameOf(call.Fun); {
-	case w.ends(call), onRequest && strings.HasPrefix(name, "Abort"):
+	case w.ends(call):
 		return node(wiring.Block, "", node(wiring.Opaque, "", args...), node(wiring.Stop, ""))
+	case onRequest && strings.HasPrefix(name, "Abort"):
+		return node(wiring.Block, "", node(wiring.Opaque, "", args...), node(wiring.Stop, wiring.Abort))
 	case onRequest && name == "Next":
 		return node(wiring.Next, "")
 	case builtin && name == "append" && len(args) > 0:

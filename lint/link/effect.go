@@ -64,6 +64,8 @@ type Effect struct {
 	carried   bool        // a publish that meets a write in generated code, whose callers answer for it
 	relayLike bool        // a publish of a function that seems to be a relay, without a proof
 	perUse    bool        // a publish beside an outbox: its confidence holds only for the uses that get the broker
+	listed    bool        // a call of the elements of a parameter
+	step      *Func       // the element of an argument that has the effect
 	worker    lifetime    // of the loops around it in the callees
 	handler   *handlerKey // set while the key of a handler map is a parameter
 

@@ -119,8 +119,8 @@ func (p *Program) flowSite(s *Site) {
 	}
 	p.fromUnfollowed(s, add)
 	p.fromIndirect(s, add)
-	if s.Called.Kind == effects.Param {
-		add(&Effect{Kind: Call, Callee: s.Called, Arg: -1, Retried: p.retriesAt(s), Confidence: High})
+	if s.Called.Kind != effects.Unknown {
+		calls(s.Called, Effect{Arg: -1, Retried: p.retriesAt(s), Confidence: High}, add)
 	}
 	if s.Iface != nil && s.Site.Has(catalog.Publish) && !s.givenOutbox() && p.isOutboxPublisher(s) {
 		return // what it holds is known
@@ -173,6 +173,12 @@ func (s *Site) asCallOf(t Target) *Site {
 
 // own adds what the catalogue says of the site's callee.
 func (p *Program) own(s *Site, add func(*Effect)) {
+	if v, how, ok := s.runs(); ok {
+		calls(v, Effect{Arg: -1, InTx: how.Tx, Retried: how.Retry, Confidence: High}, add)
+	}
+	if _, toTopic := s.Roles[catalog.Topic]; toTopic && s.Site.Has(catalog.RPC) {
+		add(&Effect{Kind: mayPublish, Sink: sinkName(s.Func), Func: "a request through a broker may be a command", Arg: -1, Confidence: High})
+	}
 	for _, kind := range s.Site.Effects {
 		if staysInDependency(s, kind) {
 			continue
@@ -230,10 +236,13 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 			continue // what others hand on is their own affair
 		}
 		e := *inner
-		if inner.endsIn(t.Func) || !p.bind(&e, s, t) {
+		if inner.unread && inner.SQL.Kind == effects.Param || !p.bind(&e, s, t) { // the caller's text decides such a query
 			continue
 		}
-		e.Next, e.Arg = inner, t.Arg
+		e.Next, e.Arg, e.step = inner, t.Arg, nil
+		if t.listed {
+			e.step = t.Func
+		}
 		if e.worker = max(t.worker, inner.lifetime()); s.Site.Has(catalog.HandOff) {
 			e.worker = finite
 		}
@@ -281,20 +290,12 @@ func (p *Program) fromCall(s *Site, t Target, call *Effect, apart bool, add func
 	if v.Index >= len(s.Args) || t.Arg >= 0 {
 		return
 	}
-	arg := s.Args[v.Index]
-	if arg.Kind == effects.Param && (arg.Of == "" || arg.Of != t.Key) {
-		add(&Effect{Kind: Call, Callee: arg, Arg: v.Index, InTx: call.InTx, Retried: call.Retried, Apart: apart, Next: call, Confidence: call.Confidence, How: call.How, worker: call.lifetime()})
+	last := v.Index
+	if call.listed && v.Index == len(t.Params)-1 { // may be variadic
+		last = len(s.Args) - 1
 	}
-	for _, f := range p.functions(arg, s.In) {
-		i := slices.IndexFunc(s.Targets, func(o Target) bool { return o.Func == f && o.Arg == v.Index })
-		if i < 0 {
-			s.Targets = append(s.Targets, Target{Func: f, Concrete: true, Arg: v.Index})
-			i = len(s.Targets) - 1
-		}
-		s.Targets[i].Tx = s.Targets[i].Tx || call.InTx
-		s.Targets[i].Retry = s.Targets[i].Retry || call.Retried
-		s.Targets[i].worker = max(s.Targets[i].worker, call.lifetime())
-		s.Targets[i].Apart = s.Targets[i].Apart || apart
+	for arg := v.Index; arg <= last; arg++ {
+		p.runArgument(s, t, arg, call, apart, add)
 	}
 }
 

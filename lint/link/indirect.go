@@ -92,7 +92,7 @@ func (p *Program) fromIndirect(s *Site, add func(*Effect)) {
 	inherit := func(inner *Effect, how effects.How, most Confidence) {
 		e := *inner
 		e.Next, e.Arg, e.How, e.Tx, e.SQL = inner, -1, how, effects.Value{}, effects.Value{}
-		e.InTx, e.InLoop, e.Retried, e.handler = false, false, false, nil
+		e.InTx, e.InLoop, e.Retried, e.handler, e.step = false, false, false, nil, nil
 		e.Confidence = min(e.Confidence, most)
 		add(&e)
 	}

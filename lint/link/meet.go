@@ -219,7 +219,7 @@ func (f *Func) fetchesApart() bool {
 // error path that the other does not.
 func Together(a, b *Effect) bool {
 	if a.Site == b.Site {
-		return a.Arg != b.Arg
+		return a.Arg != b.Arg || a.step != b.step
 	}
 	return (a.Site.Before.Has(b.Site.Index) || b.Site.Before.Has(a.Site.Index)) && slices.Equal(a.Site.Arms, b.Site.Arms)
 }

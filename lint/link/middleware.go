@@ -3,18 +3,79 @@ package link
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // Announces returns what a function publishes, or may, that could tell of another function's
-// write: not on an error path, and not as a callee's answer to a write of its own.
+// write: not instead of that write, and not as a callee's answer to a write of its own.
 func (f *Func) Announces() []*Effect {
 	return slices.DeleteFunc(f.publishes(), func(e *Effect) bool {
-		return e.Apart || e.Site.path() == onFailure || e.Next != nil && e.Next.Told
+		return e.Apart || e.Site.replacesHandler() || e.Next != nil && e.Next.Told
+	})
+}
+
+// replacesHandler reports whether a site of a middleware runs only if the handler fails or does not run.
+func (s *Site) replacesHandler() bool {
+	f, after := s.In, false
+	for _, next := range f.Sites {
+		if next.callsHandler() && s.failed.Has(next.Index) {
+			return s.path() == onFailure
+		}
+		after = after || next.callsHandler() && s.Turn.Has(next.Index)
+	}
+	switch {
+	case !f.Request.Takes:
+		return s.path() == onFailure
+	case after:
+		return false
+	case slices.ContainsFunc(f.Params, needsAbort):
+		return f.abortsAt(f.Body, s)
+	}
+	return s.path() == onFailure
+}
+
+func (s *Site) callsHandler() bool {
+	return s.Notes[note.Next] != "" || s.Site.Has(catalog.Handler) || s.Called.Kind == effects.Param
+}
+
+// needsAbort reports whether a parameter is the context of a router that runs the next handler after a middleware returns.
+func needsAbort(p effects.Parameter) bool {
+	return strings.HasSuffix(p.Type, "/gin.Context") || strings.HasSuffix(p.Type, "/app.RequestContext")
+}
+
+// abortsAt reports whether a call that aborts the request stands in the block of a site, or earlier in a block around it.
+func (f *Func) abortsAt(steps []effects.Step, s *Site) bool {
+	for _, step := range steps {
+		switch {
+		case step.Op == effects.Do && step.Site == s.Index:
+			return f.aborts(steps, 0)
+		case f.aborts([]effects.Step{step}, 0) && s.Turn.Has(step.Site) && holds(steps, s),
+			f.abortsAt(step.Steps, s), slices.ContainsFunc(step.Arms, func(arm effects.Arm) bool { return f.abortsAt(arm.Steps, s) }):
+			return true
+		}
+	}
+	return false
+}
+
+// aborts reports whether one of some steps aborts the request, itself or in a helper, outside any branch.
+func (f *Func) aborts(steps []effects.Step, depth int) bool {
+	return depth < maxLookups && slices.ContainsFunc(steps, func(step effects.Step) bool {
+		return step.Op == effects.Do && (f.Sites[step.Site].Notes[note.Abort] != "" ||
+			every(f.Sites[step.Site].Targets, func(t Target) bool { return t.Request.Takes && t.aborts(t.Body, depth+1) }))
+	})
+}
+
+// holds reports whether a site is among some steps, at any depth.
+func holds(steps []effects.Step, s *Site) bool {
+	return slices.ContainsFunc(steps, func(step effects.Step) bool {
+		return step.Op == effects.Do && step.Site == s.Index || holds(step.Steps, s) ||
+			slices.ContainsFunc(step.Arms, func(arm effects.Arm) bool { return holds(arm.Steps, s) })
 	})
 }
 
@@ -38,6 +99,11 @@ func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt st
 		return m.Func == handler && m.middleware == middleware || m.Func == middleware && m.Write != nil && m.Write.Next != nil && m.Write.Next.Site.In == handler
 	}) {
 		return
+	}
+	if usual := slices.DeleteFunc(slices.Clone(publishes), func(e *Effect) bool { return e.Site.path() == onFailure }); len(usual) > 0 {
+		publishes = usual
+	} else {
+		doubt = "it publishes after a failure that does not stop the handler"
 	}
 	inner := slices.MaxFunc(publishes, func(a, b *Effect) int { return int(a.Confidence - b.Confidence) })
 	publish := *inner

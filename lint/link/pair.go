@@ -3,12 +3,10 @@ package link
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // A grade ranks verdicts. The highest among the writes of a function is that of the publish.
@@ -194,22 +192,6 @@ func (e *Effect) isOwnCallOnConstants() bool {
 		!slices.ContainsFunc(s.Args, func(v effects.Value) bool { return v.Kind != effects.Const })
 }
 
-// inSteps reports whether two effects come from different elements of a list that a loop calls.
-func inSteps(a, b *Effect) bool {
-	s := a.Site
-	if s != b.Site || !s.InLoop || a.Arg >= 0 || b.Arg >= 0 || a.Next == nil || b.Next != nil && a.Next.Site.In == b.Next.Site.In {
-		return false
-	}
-	v := s.Called
-	if s.Iface != nil {
-		v = s.Recv
-	}
-	if v.Base != nil {
-		v = *v.Base
-	}
-	return v.Kind == effects.Local && strings.HasPrefix(v.Text, valueflow.Element)
-}
-
 // written judges a write that happens with the publish.
 func (p pairing) written(e *Effect, path path) verdict {
 	switch {
@@ -237,6 +219,8 @@ func (p pairing) written(e *Effect, path path) verdict {
 		return e.say(undecided, "only a name says that %s records a duplicate or a limit, and no state")
 	case p.publish.Site.unproved.Has(e.Site.Index) || e.Site.unproved.Has(p.publish.Site.Index):
 		return e.say(undecided, "a function that tests an error decides whether both %s and the publish happen")
+	case p.publish.Site.contrary.Has(e.Site.Index) || e.Site.contrary.Has(p.publish.Site.Index):
+		return e.say(undecided, "%s and the publish both happen only if a condition changes between its tests")
 	case path == onFailure:
 		return e.say(undecided, "%s and the publish both happen if another call fails")
 	case e.Site == p.publish.Site && p.publish.Arg < 0 && p.publish.handlesFailure():

@@ -93,6 +93,7 @@ type Site struct {
 
 	failed     Set                // the sites whose failure leads to its Arms
 	unproved   Set                // the sites whose failure or success, it is not known which, leads to it
+	contrary   Set                // the earlier sites under a contrary condition, which may have changed since
 	candidates []Target           // the targets before narrowing
 	given      map[*Func]presence // the methods that the receiver is given; nil if unknown
 	indirect   indirect
@@ -108,6 +109,7 @@ type Target struct {
 	Apart    bool // the callee runs it in a goroutine that fetches messages
 
 	worker lifetime // of the loops in which the callee runs it
+	listed bool     // it is an element of a list, which the callee may run in part
 }
 
 // Join links packages. A second time, if it finds tables that a relay empties:

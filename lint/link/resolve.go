@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
@@ -41,10 +40,14 @@ func (p *Program) targets(s *Site) []Target {
 			add(f, false, -1)
 		}
 	}
-	if role, ok := s.Roles[catalog.Func]; ok && (s.Has(catalog.Run) || s.Has(catalog.RunTx) || s.Has(catalog.Retry) || s.Has(catalog.BindTx)) {
-		for _, f := range p.functions(role, s.In) {
-			if !slices.ContainsFunc(out, func(t Target) bool { return t.Func == f }) {
-				out = append(out, Target{Func: f, Concrete: true, Arg: 0, Tx: s.Has(catalog.RunTx) || s.Has(catalog.BindTx), Retry: s.Has(catalog.Retry)})
+	direct := s
+	if i := slices.IndexFunc(out, func(t Target) bool { return t.Library }); i >= 0 && len(s.Site.Effects) == 0 {
+		direct = s.asCallOf(out[i])
+	}
+	if v, run, ok := direct.runs(); ok {
+		for _, run.Func = range p.functions(v, s.In) {
+			if !slices.ContainsFunc(out, func(t Target) bool { return t.Func == run.Func }) {
+				out = append(out, run)
 			}
 		}
 	}

@@ -49,12 +49,6 @@ func onlyReads(text string) bool {
 	return !s.Verb.Writes() && (s.Table != "" || !sqltext.RunsCode(text))
 }
 
-// endsIn reports whether a query that is not known stays hidden from the callers of a
-// function: they give the text themselves, or the function is named for reading.
-func (e *Effect) endsIn(f *Func) bool {
-	return e.unread && (e.SQL.Kind == effects.Param || valueflow.Reads(f.Name[strings.LastIndexByte(f.Name, '.')+1:]))
-}
-
 // texts returns the statements or scripts that a value may hold or be made of; nil
 // if they are not known. A constant counts if it fits.
 func (p *Program) texts(v effects.Value, in *Func, fits func(string) bool, depth int) (out []string) {

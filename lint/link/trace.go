@@ -56,6 +56,7 @@ type tracer struct {
 func (p *Program) trace(f *Func) {
 	t := &tracer{f: f}
 	t.scope(f.Body, state{shared: f.givenTx})
+	f.separateGuarded()
 }
 
 // scope follows steps that an Exit leaves, then what they deferred.

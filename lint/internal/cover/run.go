@@ -227,7 +227,7 @@ func (m *machine) execute(f *frame, n *wiring.Node) {
 		m.exit(f, n.Kids)
 	case wiring.Stop:
 		m.evalAll(f, n.Kids)
-		if m.dead = true; m.probe != nil {
+		if m.dead = m.dead || !m.pairs || n.Name != wiring.Abort; m.probe != nil {
 			m.probe.ends = true
 		}
 	case wiring.Next:

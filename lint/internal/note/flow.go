@@ -9,6 +9,9 @@ const (
 	Assigns = "assigns"
 	// Filters is set on a site that appends to a list under a condition.
 	Filters = "filters"
+	// Next is set on a call of a router's context that runs the later handlers, and Abort on one that skips them.
+	Next  = "next"
+	Abort = "abort"
 )
 
 // Notes about stored functions and channels; see package valueflow.

@@ -68,7 +68,7 @@ func goesWith(write, row *link.Effect) bool {
 
 // beside reports whether two effects of a function may happen in one successful turn.
 func beside(a, b *link.Effect) bool {
-	return a.Site == b.Site && a.Arg != b.Arg || a.Site != b.Site && (leads(a.Site, b.Site) || leads(b.Site, a.Site))
+	return a.Site == b.Site && link.Together(a, b) || a.Site != b.Site && (leads(a.Site, b.Site) || leads(b.Site, a.Site))
 }
 
 // leads reports whether a turn goes on from one site to another without a further error.

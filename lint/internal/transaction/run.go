@@ -193,6 +193,9 @@ func (r *run) statement(n *wiring.Node) bool {
 			r.assign(&n.Kids[i], v)
 		}
 	case wiring.Return, wiring.Stop:
+		if n.Name == wiring.Abort {
+			return true
+		}
 		e := exit{results: r.values(n.Kids), failed: n.Name == wiring.Failed}
 		if last := len(e.results) - 1; e.failed {
 			e.results[last] = r.fail("", e.results[last])

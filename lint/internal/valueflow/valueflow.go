@@ -57,17 +57,6 @@ func Sends(name string) bool {
 	return Publishes("broker", name) || startsWith(name, "Notify", "Raise", "Announce", "Queue", "Track", "Trigger")
 }
 
-// Reads reports whether a function's name says that it only reads.
-func Reads(name string) bool {
-	for i := range name { // GetOrCreate, FindAndDelete
-		if startsWith(name[i:], "Create", "Insert", "Upsert", "Update", "Delete", "Add", "Set", "Save", "Mark", "Claim", "Increment") {
-			return false
-		}
-	}
-	return name != "" && startsWith(strings.ToUpper(name[:1])+name[1:], "Get", "Find", "List", "Count", "Load", "Select", "Search", "Fetch", "Read", "Lookup",
-		"Exists", "Has", "Is", "All", "One", "By")
-}
-
 // Stores reports whether a library function's name says that it changes data, and its
 // owner, the import path and type, is named for a database.
 func Stores(owner, name string) bool {

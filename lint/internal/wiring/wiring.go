@@ -87,6 +87,7 @@ const (
 	Foreign  = "foreign" // an Opaque that is a literal of a library's struct, or an element with a key
 	Go       = "go"      // a Branch whose first arm runs in a goroutine
 	Deferred = "defer"   // a Branch whose first arm runs when the function returns
+	Abort    = "abort"   // a Stop that skips the later handlers of a request; its function goes on
 	Failed   = "failed"  // a Return or a Stop that gives an error
 )
 

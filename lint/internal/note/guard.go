@@ -1,0 +1,38 @@
+package note
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Guards holds the conditions under which a site runs, one per line.
+const Guards = "guards"
+
+// A Guard says that an expression of a function has, or has not, a constant value.
+type Guard struct {
+	Subject int // numbers the expression
+	Value   string
+	Equal   bool
+	Fixed   bool // no other code can change the expression
+}
+
+const guardFormat = "%d %q %t %t\n"
+
+// Line returns the guard as a line of the note.
+func (g Guard) Line() string { return fmt.Sprintf(guardFormat, g.Subject, g.Value, g.Equal, g.Fixed) }
+
+// ReadGuards returns the guards of a note.
+func ReadGuards(text string) (guards []Guard) {
+	for line := range strings.Lines(text) {
+		var g Guard
+		if _, err := fmt.Sscanf(line, guardFormat, &g.Subject, &g.Value, &g.Equal, &g.Fixed); err == nil {
+			guards = append(guards, g)
+		}
+	}
+	return guards
+}
+
+// Contradicts reports whether two guards cannot hold for one value of their subject.
+func (g Guard) Contradicts(h Guard) bool {
+	return g.Subject == h.Subject && (g.Value == h.Value && g.Equal != h.Equal || g.Value != h.Value && g.Equal && h.Equal)
+}
