@@ -35,7 +35,7 @@ func (x *Index) Pairs() (pairs []Pair) {
 		for _, s := range f.Sites {
 			if p, ok := x.linked(s); ok {
 				if p, ok = x.settle(p, f, map[*link.Func]bool{}); ok {
-					pairs = append(pairs, x.ifOutbox(p))
+					pairs = append(pairs, x.ifOutbox(p.ifWrite()))
 				}
 			}
 		}
@@ -138,6 +138,14 @@ func (p Pair) undecided(reason string) Pair {
 	return p
 }
 
+// ifWrite limits the verdict on a call that only may write: it is never unsafe.
+func (p Pair) ifWrite() Pair {
+	if p.State == Unsafe && p.Write.MayWrite() {
+		return p.undecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Path(), p.Write.Func))
+	}
+	return p
+}
+
 func (x *Index) unlessLeaked(p Pair, assumed []carrier) Pair {
 	if p.State == Unsafe && x.leak(assumed) != "" {
 		return p.undecided(x.leak(assumed))
@@ -147,9 +155,11 @@ func (x *Index) unlessLeaked(p Pair, assumed []carrier) Pair {
 
 // worst returns the worst of the pairs of one site. A fault that only some implementations of an interface have is undecided.
 func worst(pairs []Pair) Pair {
-	for _, p := range pairs {
-		if p.State == Unsafe && !p.guessed {
-			return p
+	for _, mayWrite := range []bool{false, true} {
+		for _, p := range pairs {
+			if p.State == Unsafe && !p.guessed && p.Write.MayWrite() == mayWrite {
+				return p
+			}
 		}
 	}
 	p := slices.MaxFunc(pairs, func(a, b Pair) int { return cmp.Compare(a.State, b.State) })
