@@ -47,7 +47,7 @@ func (x *Index) leak(carriers []carrier) string {
 		return ""
 	}
 	if x.leaking == nil {
-		x.leaking = []*run{}
+		x.leaking = []outcome{}
 		for _, f := range x.program.Funcs {
 			if !f.Library && has(f.Effects, catalog.Begin, catalog.RunTx) && x.calledUnseen(f) && len(x.run(f, maxSteps).leaked) > 0 {
 				x.leaking = append(x.leaking, x.run(f, maxSteps))

@@ -20,19 +20,24 @@ const (
 type run struct {
 	*Index
 	memory
+	outcome
 	root, top *frame
 	world     *thing // holds the package variables, and the cells of the run itself
-	steps     int
-	limit     int // of steps
 	begun     []*thing
 	unwritten *use // stands for no write
 	goroutine int  // tells the present one from others; 0 for that of the root
 
 	uses     []*use
-	verdicts map[*link.Site][]Pair // by the call that leads to the outbox
 	refusal  *Refusal
-	mayRetry bool                       // see turns
-	ending   *use                       // the first commit or rollback of the transaction of pavedroad
+	mayRetry bool // see turns
+	ending   *use // the first commit or rollback of the transaction of pavedroad
+}
+
+// An outcome is what the index keeps of a run. The rest can take tens of megabytes for one function.
+type outcome struct {
+	steps    int
+	limit    int                        // of steps
+	verdicts map[*link.Site][]Pair      // by the call that leads to the outbox
 	assumed  []carrier                  // that are taken to bring no transaction from outside
 	leaked   map[carrier]evctl.Position // where each takes a transaction to code that is not followed
 }
@@ -62,17 +67,18 @@ type exit struct {
 	failed  bool
 }
 
-// run returns the run of a function whose parameters and receiver come from outside.
-func (x *Index) run(f *link.Func, limit int) *run {
-	if r := x.runs[f]; r == nil || !r.complete() && r.limit < limit {
-		x.runs[f] = x.start(f, false, limit)
+// run returns the outcome of a function whose parameters and receiver come from outside.
+func (x *Index) run(f *link.Func, limit int) outcome {
+	if r := x.runs[f]; !r.complete() && r.limit < limit {
+		x.runs[f] = x.start(f, false, limit).outcome
 	}
 	return x.runs[f]
 }
 
 // start runs a function. The second parameter of an inbox's handler is pavedroad's transaction.
 func (x *Index) start(f *link.Func, inbox bool, limit int) *run {
-	r := &run{Index: x, limit: limit, memory: memory{cells: map[cell]value{}}, verdicts: map[*link.Site][]Pair{}, unwritten: &use{}, leaked: map[carrier]evctl.Position{}}
+	r := &run{Index: x, memory: memory{cells: map[cell]value{}}, unwritten: &use{}}
+	r.outcome = outcome{limit: limit, verdicts: map[*link.Site][]Pair{}, leaked: map[carrier]evctl.Position{}}
 	r.root, r.world = &frame{fn: f}, r.outside(false)[0]
 	r.set(cell{r.world, lentCell}, r.make(thing{kind: tx, lent: true}))
 	r.set(cell{r.world, wroteCell}, nothing())
@@ -91,7 +97,7 @@ func (x *Index) start(f *link.Func, inbox bool, limit int) *run {
 	return r
 }
 
-func (r *run) complete() bool { return r.steps < r.limit }
+func (o outcome) complete() bool { return o.steps < o.limit }
 
 // enter runs the body of a function and returns its results. Paths that return an error add only
 // that error: the other results and the state are those of the paths that succeed.
