@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/git"
@@ -81,22 +82,57 @@ func (r *run) layoutAfter(e git.FileEdit, file, last string, search bool) (_ dir
 	} else if e.Blob != "" {
 		text, err = r.scope.repo.Blob(e.Blob)
 	}
-	if errors.As(err, new(*git.Error)) {
+	c, err := inForce(file, text, err)
+	if err != nil {
 		return dir.Layout{}, err
 	}
-	c, err := config.Parse(file, text)
-	if err != nil { // the defaults were in force
-		if c, err = config.Parse(file, []byte("version: 1\n")); err != nil {
-			return dir.Layout{}, err
-		}
+	if c.HasPlaces() || last == "" {
+		return layoutOf(c), nil
 	}
-	if !c.HasPlaces() && search && last != "" {
+	if search {
 		if files, err = git.ReadFiles(r.scope.repo, last); err != nil {
 			return dir.Layout{}, err
 		}
-		if err := c.Fill(files); errors.As(err, new(*fs.PathError)) { // after an ambiguous search, nothing was published
+		if err := fill(c, files); err != nil {
 			return dir.Layout{}, err
 		}
 	}
-	return layoutOf(c), nil
+	// A search does not find what was deleted by then, so today's places count too.
+	return withPlacesOf(layoutOf(c), layoutOf(r.config), path.Dir(r.config.File), path.Dir(file)), nil
+}
+
+// inForce returns the configuration that a file gave: the defaults, if it was absent or not valid.
+func inForce(file string, text []byte, readErr error) (*config.Config, error) {
+	if errors.As(readErr, new(*git.Error)) {
+		return nil, readErr
+	}
+	if c, err := config.Parse(file, text); err == nil {
+		return c, nil
+	}
+	return config.Parse(file, []byte("version: 1\n"))
+}
+
+// fill searches earlier files for schemas. After an ambiguous search, nothing was published.
+func fill(c *config.Config, files git.Files) error {
+	if err := c.Fill(files); errors.As(err, new(*fs.PathError)) {
+		return err
+	}
+	return nil
+}
+
+// withPlacesOf adds the places that another layout has below the folder from, as places below the folder to.
+func withPlacesOf(l, other dir.Layout, from, to string) dir.Layout {
+	move := func(place, from, to string) (string, bool) {
+		below, ok := strings.CutPrefix(place, from+"/")
+		return path.Join(to, below), ok || from == "." && place != ""
+	}
+	if moved, ok := move(other.Dir, from, to); ok && l.Dir == "" {
+		l.Dir, l.Name = moved, other.Name
+	}
+	for _, p := range other.Patterns {
+		if moved, ok := move(p.Path, config.Literal(from), config.Literal(to)); ok {
+			l.Patterns = append(l.Patterns, dir.Pattern{Path: moved, Subject: p.Subject, Message: p.Message})
+		}
+	}
+	return l
 }

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/schemafile"
@@ -79,65 +78,69 @@ func (r *run) formerProject(ctx context.Context, configs []git.FileEdit, folder 
 	if err != nil {
 		return "", err
 	}
-	before, err := r.editedSchemas(edits, parent, names, func(e git.FileEdit) string { return e.Before })
+	edits = slices.DeleteFunc(edits, func(e git.FileEdit) bool {
+		_, ok := schemafile.FormatOf(e.Path)
+		return !ok || slices.Contains(names, path.Base(e.Path))
+	})
+	before, err := git.ReadFiles(r.scope.repo, parent)
 	if err != nil {
 		return "", err
 	}
-	if len(before) > 0 {
-		after, err := r.editedSchemas(edits, commit, names, func(e git.FileEdit) string { return e.Blob })
-		if err != nil {
-			return "", err
-		}
-		m.count(before, after)
+	after, err := git.ReadFiles(r.scope.repo, commit)
+	if err != nil {
+		return "", err
 	}
+	var old, edited []projectFile
+	registries := map[string]*dir.Registry{} // by configuration
+	for _, e := range edits {
+		if e.Blob != "" {
+			edited = append(edited, newProjectFile(configAbove(after, e.Path, names), e, e.Blob))
+		}
+		file := configAbove(before, e.Path, names)
+		if e.Added || file == "" {
+			continue
+		}
+		if _, opened := registries[file]; !opened {
+			if registries[file], err = registryOf(before, file); err != nil {
+				return "", err
+			}
+		}
+		// Only the files of subjects tell: other JSON and YAML files move for reasons of their own.
+		if registry := registries[file]; registry != nil {
+			if _, ok := registry.SubjectOf(e.Path); ok {
+				old = append(old, newProjectFile(file, e, e.Before))
+			}
+		}
+	}
+	m.count(old, edited)
 	return m.origin(folder), nil
 }
 
-// editedSchemas returns the edited files that, on one side of the edits, belong to a subject of the
-// nearest project. Other JSON and YAML files move for reasons of their own.
-func (r *run) editedSchemas(edits []git.FileEdit, side string, names []string, blob func(git.FileEdit) string) (schemas []projectFile, _ error) {
-	files, err := git.ReadFiles(r.scope.repo, side)
-	if err != nil {
-		return nil, err
-	}
-	configIn := func(folder string) string {
+// configAbove returns the nearest configuration above a file, or "". It reads no blob, which a partial clone would fetch.
+func configAbove(files git.Files, file string, names []string) string {
+	for folder := path.Dir(file); ; folder = path.Dir(folder) {
 		for _, name := range names {
-			if _, err := fs.Lstat(files, path.Join(folder, name)); err == nil {
+			if files.Has(path.Join(folder, name)) {
 				return path.Join(folder, name)
 			}
 		}
-		return ""
-	}
-	registries := map[string]*dir.Registry{} // by folder; nil if the layout is not valid
-	for _, e := range edits {
-		if _, ok := schemafile.FormatOf(e.Path); !ok || blob(e) == "" || slices.Contains(names, path.Base(e.Path)) {
-			continue
-		}
-		project := nearest(e.Path, func(folder string) bool { return configIn(folder) != "" })
-		registry, opened := registries[project]
-		if file := configIn(project); !opened && file != "" {
-			if registry, err = r.registryAt(files, side, file); err != nil {
-				return nil, err
-			}
-			registries[project] = registry
-		}
-		if registry == nil {
-			continue
-		}
-		if _, ok := registry.SubjectOf(e.Path); ok {
-			schemas = append(schemas, projectFile{project, strings.TrimPrefix(e.Path, project+"/"), blob(e), e.Blob == ""})
+		if folder == "." {
+			return ""
 		}
 	}
-	return schemas, nil
 }
 
-// registryAt lists the subjects of a configuration among the files of a commit. It returns nil for a layout that is not valid.
-func (r *run) registryAt(files git.Files, commit, file string) (*dir.Registry, error) {
-	layout, err := r.layoutAfter(git.FileEdit{Path: file, Link: true}, file, commit, true) // as a link, it is read from the commit
+// registryOf lists the subjects of a configuration among the files of a commit. It returns nil if they cannot be listed.
+func registryOf(files git.Files, file string) (*dir.Registry, error) {
+	text, err := fs.ReadFile(files, linkTarget(files, file))
+	c, err := inForce(file, text, err)
 	if err != nil {
 		return nil, err
 	}
-	registry, err := dir.Open(files, layout)
+	if err := fill(c, files); err != nil {
+		return nil, err
+	}
+	registry, err := dir.Open(files, layoutOf(c))
 	if errors.As(err, new(*git.Error)) {
 		return nil, err
 	}

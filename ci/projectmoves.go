@@ -3,8 +3,11 @@ package ci
 import (
 	"cmp"
 	"maps"
+	"path"
 	"slices"
 	"strings"
+
+	"github.com/evctl/evctl/internal/git"
 )
 
 // projectMoves tells where one commit moves projects, which their folders stand for.
@@ -14,20 +17,27 @@ type projectMoves struct {
 	lost           map[string]bool   // a file leaves the project, or is deleted
 }
 
-// A projectFile is a schema file that a commit edits, as it is before or after the commit.
+// A projectFile is a file that a commit edits, as it is before or after the commit.
 type projectFile struct {
-	project, path string // the path counts from the project's folder
+	project, path string // the path counts from the project's folder; no project if no configuration is above the file
 	blob          string
 	deleted       bool
+}
+
+func newProjectFile(config string, e git.FileEdit, blob string) projectFile {
+	f := projectFile{path: e.Path, blob: blob, deleted: e.Blob == ""}
+	if config != "" {
+		f.project = path.Dir(config)
+		f.path = strings.TrimPrefix(e.Path, f.project+"/")
+	}
+	return f
 }
 
 // count finds the files that move between projects: each by content and path, else by content, else by path.
 func (m *projectMoves) count(before, after []projectFile) {
 	m.files, m.lost = map[[2]string]int{}, map[string]bool{}
-	for _, f := range before {
-		m.lost[f.project] = m.lost[f.project] || f.deleted
-	}
 	arrived, left := map[projectFile]bool{}, map[projectFile]bool{} // files that are accounted for
+	outside := map[projectFile]bool{}                               // moved to where no project takes them over
 	for _, key := range []func(projectFile) string{
 		func(f projectFile) string { return f.blob + f.path },
 		func(f projectFile) string { return f.blob },
@@ -47,11 +57,16 @@ func (m *projectMoves) count(before, after []projectFile) {
 				continue
 			}
 			for _, from := range origins[key(to)] {
-				if arrived[to], left[from] = true, true; from.project != to.project {
+				if arrived[to], left[from] = true, true; to.project == "" {
+					outside[from] = true
+				} else if from.project != to.project {
 					m.files[[2]string{from.project, to.project}]++
 				}
 			}
 		}
+	}
+	for _, f := range before {
+		m.lost[f.project] = m.lost[f.project] || f.deleted && !outside[f]
 	}
 }
 

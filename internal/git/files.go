@@ -15,6 +15,12 @@ var _ fs.ReadLinkFS = Files{}
 // Len returns the number of files.
 func (t Files) Len() int { return len(t.files) }
 
+// Has reports whether there is a file or a link of a name. It reads no blob.
+func (t Files) Has(name string) bool {
+	_, found := t.search(name)
+	return found
+}
+
 // Links returns the paths of all symbolic links.
 func (t Files) Links() []string {
 	var links []string
