@@ -83,8 +83,8 @@ bench: ## ratios against peers, for benchstat
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh
 
-bench-lint: ## evctl lint beside go vet and staticcheck, on repositories that tests/lint/fetch.sh gets and on this one; takes minutes
-	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run CorpusBench ./lint
+bench-lint: ## evctl lint beside go vet and staticcheck, on repositories that tests/lint/fetch.sh gets and on this one; takes up to an hour
+	cd tests && go test -tags corpus -count 1 -timeout 3h -v -run CorpusBench ./lint
 
 bench-scale: ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes
 	cd tests && go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./scale

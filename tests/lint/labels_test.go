@@ -51,6 +51,15 @@ var ruleOf = map[string]string{
 	"retry-inner-nonidempotent":        "lint/retry-without-key",
 }
 
+// noFault holds the labels of faults that the source contradicts.
+var noFault = []string{
+	"L069", // the consumer calls only empty functions
+	"L152", // the request's body has a key, which is the payment's reference
+}
+
+// ignoreCommit holds the labels of correct outboxes and writes whose function also drops the error of its commit.
+var ignoreCommit = []string{"L099", "L100", "L101", "L219"}
+
 // readLabels reads the labels whose repository is checked out. It skips the test
 // where there are none, and fails it where only some are.
 func readLabels(t *testing.T, checkouts string) []*label {
@@ -61,7 +70,14 @@ func readLabels(t *testing.T, checkouts string) []*label {
 			continue
 		}
 		if l.locate(filepath.Join(checkouts, l.folder())) {
+			if slices.Contains(noFault, l.ID) {
+				l.Verdict = "must-not-report"
+			}
 			labels = append(labels, l)
+			if second := *l; slices.Contains(ignoreCommit, l.ID) {
+				second.Kind, second.Verdict = "commit-error-ignored", "must-report"
+				labels = append(labels, &second)
+			}
 		} else if !slices.Contains(absent, l.Repo) {
 			absent = append(absent, l.Repo)
 		}

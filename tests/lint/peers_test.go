@@ -31,9 +31,17 @@ func goCache(t *testing.T) string {
 // comparePeers sets a cold run of evctl lint against go vet and, where it is
 // installed, staticcheck: results cold, the build cache warm.
 func comparePeers(t *testing.T, bin, module string, cold lintRun) {
-	if _, _, stderr, err := run(module, nil, "go", "build", "./..."); err != nil {
-		t.Logf("    go build: %v %s", err, stderr)
+	measure := func(env []string, name string, args ...string) (cost, bool) {
+		c, _, _, err := run(module, env, name, args...)
+		if err != nil {
+			t.Error(err)
+		}
+		return c, err == nil
+	}
+	if c, ok := measure(nil, "go", "build", "./..."); !ok {
 		return
+	} else if c.Exit != 0 {
+		t.Log("    the module does not build, so the peers leave packages out")
 	}
 	compare := func(name string, c cost) {
 		t.Logf("    %-24s %s   %.1f times the CPU of evctl lint", name, c, float64(c.CPU)/float64(cold.CPU))
@@ -41,12 +49,12 @@ func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 	// The flag's value enters the key of vet's results, and changes nothing.
 	vet := []string{"vet", fmt.Sprintf("-printf.funcs=none%d", time.Now().UnixNano()), "./..."}
 	for _, name := range []string{"go vet, cold", "go vet, warm"} {
-		if c, _, _, err := run(module, nil, "go", vet...); err == nil {
+		if c, ok := measure(nil, "go", vet...); ok {
 			compare(name, c)
 		}
 	}
 	if checker, err := staticcheck(); err == nil {
-		if c, _, _, err := run(module, []string{"STATICCHECK_CACHE=" + t.TempDir()}, checker, "./..."); err == nil {
+		if c, ok := measure([]string{"STATICCHECK_CACHE=" + t.TempDir()}, checker, "./..."); ok {
 			compare("staticcheck, cold", c)
 		}
 	}

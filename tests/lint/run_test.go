@@ -52,7 +52,7 @@ func (c cost) String() string {
 }
 
 // limit is how long a command may take.
-const limit = 5 * time.Minute
+const limit = 40 * time.Minute
 
 // run runs a command in a folder and says what it cost. It is an error if the
 // command could not run; its exit code is not.
