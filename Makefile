@@ -83,7 +83,7 @@ bench: ## ratios against peers, for benchstat
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh
 
-bench-lint: ## evctl lint beside go vet and staticcheck, on repositories that tests/lint/fetch.sh gets and on this one; takes up to an hour
+bench-lint: ## evctl lint beside go vet, on repositories that tests/lint/fetch.sh gets and on this one; EVCTL_LINT_PEERS=1 adds staticcheck; takes up to an hour
 	cd tests && go test -tags corpus -count 1 -timeout 3h -v -run CorpusBench ./lint
 
 bench-scale: ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes

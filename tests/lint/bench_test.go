@@ -16,7 +16,7 @@ import (
 // repository; EVCTL_LINT_ONLY, parts of names joined by commas, picks others.
 const benched = "sklinkert+go-ddd,thangchung+go-coffeeshop,absmach+supermq,openmeterio+openmeter"
 
-// TestCorpusBench sets evctl lint against go vet and staticcheck in one run: cold
+// TestCorpusBench sets evctl lint against go vet in one run: cold
 // with the build cache warm, warm, with one file touched, and warm with a package that
 // does not type-check. It asserts nothing: the machine decides.
 func TestCorpusBench(t *testing.T) {

@@ -28,8 +28,8 @@ func goCache(t *testing.T) string {
 	return dir
 }
 
-// comparePeers sets a cold run of evctl lint against go vet and, where it is
-// installed, staticcheck: results cold, the build cache warm.
+// comparePeers sets a cold run of evctl lint against go vet and, with
+// EVCTL_LINT_PEERS, staticcheck: results cold, the build cache warm.
 func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 	measure := func(env []string, name string, args ...string) (cost, bool) {
 		c, _, _, err := run(module, env, name, args...)
@@ -53,7 +53,7 @@ func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 			compare(name, c)
 		}
 	}
-	if checker, err := staticcheck(); err == nil {
+	if checker, err := staticcheck(); err == nil && os.Getenv("EVCTL_LINT_PEERS") != "" {
 		if c, ok := measure([]string{"STATICCHECK_CACHE=" + t.TempDir()}, checker, "./..."); ok {
 			compare("staticcheck, cold", c)
 		}
