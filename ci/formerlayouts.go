@@ -24,7 +24,10 @@ func (r *run) formerLayouts(ctx context.Context, search bool) (layouts []dir.For
 		return nil, err
 	}
 	oldest := edits[len(edits)-1]
-	successors := map[string]dir.FormerLayout{} // by path: what is known before its next older edit is read
+	successors := map[string]dir.FormerLayout{}                            // by path: what is known before its next older edit is read
+	if r.base != nil && path.Dir(r.base.File) != path.Dir(r.config.File) { // the change moves the project
+		successors[r.base.File] = dir.FormerLayout{Last: r.scope.tip, ReplacedBy: r.scope.tip}
+	}
 	for _, e := range append(edits, git.FileEdit{Path: oldest.Path}) {
 		former := successors[e.Path]
 		if former.Layout, err = r.layoutAfter(e, cmp.Or(links[e.Path], e.Path), former.Last, search); err != nil {
@@ -33,7 +36,7 @@ func (r *run) formerLayouts(ctx context.Context, search bool) (layouts []dir.For
 		if former.Last != "" {
 			layouts = append(layouts, former)
 		}
-		successors[e.Path] = dir.FormerLayout{Next: former.Layout, Last: e.Parent, ReplacedBy: e.Commit}
+		successors[e.Path] = dir.FormerLayout{Next: former.Layout, Last: e.Parent, ReplacedBy: e.Commit, Split: e.Blob == "" && e.Before == ""} // see leftBehind
 	}
 	return layouts, nil
 }
@@ -72,6 +75,7 @@ func (r *run) configEdits(ctx context.Context) (edits []git.FileEdit, links map[
 }
 
 // layoutAfter returns the layout that an edit of a configuration gave, up to the commit last; "" if it still holds.
+// A search does not find what was deleted by then, so a configuration without paths also gets those of the change.
 func (r *run) layoutAfter(e git.FileEdit, file, last string, search bool) (_ dir.Layout, err error) {
 	var text []byte
 	var files git.Files
@@ -97,7 +101,6 @@ func (r *run) layoutAfter(e git.FileEdit, file, last string, search bool) (_ dir
 			return dir.Layout{}, err
 		}
 	}
-	// A search does not find what was deleted by then, so today's places count too.
 	return withPlacesOf(layoutOf(c), layoutOf(r.config), path.Dir(r.config.File), path.Dir(file)), nil
 }
 

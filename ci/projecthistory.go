@@ -50,7 +50,8 @@ func cutCommit(edits []git.FileEdit) (commit, older []git.FileEdit) {
 	return edits[:n], edits[n:]
 }
 
-// leftBehind returns a deletion of the configuration that stays in a folder, unchanged, when a commit moves the project out.
+// leftBehind returns an edit without blobs, which ends the configuration that stays in a folder, unchanged,
+// when a commit splits the project off.
 func leftBehind(commit, older []git.FileEdit, folder string) []git.FileEdit {
 	i := slices.IndexFunc(older, func(e git.FileEdit) bool { return path.Dir(e.Path) == folder })
 	if i < 0 || slices.ContainsFunc(commit, func(e git.FileEdit) bool { return e.Path == older[i].Path }) {

@@ -9,12 +9,14 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // A FormerLayout is a layout that a branch had up to a commit.
 type FormerLayout struct {
 	Layout, Next     Layout // Next replaced it
 	Last, ReplacedBy string // the commit, and its successor
+	Split            bool   // the layout lives on in another project, with the files that stay
 }
 
 // Recall names the layouts that the branch had earlier, newest first, so that a subject's deleted
@@ -27,7 +29,7 @@ func (r *Registry) Recall(former func() ([]FormerLayout, error)) {
 				continue // it was never in force
 			}
 			if d := then.Layout.without(then.Next).without(r.layout); d.Dir != "" || len(d.Patterns) > 0 {
-				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}})
+				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}, split: then.Split})
 			}
 		}
 		return dropped, err
@@ -52,7 +54,8 @@ func (l Layout) without(other Layout) Layout {
 type droppedPlaces struct {
 	Layout
 	end      git.Removal // that commit
-	registry *Registry   // at the last commit that had them; opened when needed
+	split    bool
+	registry *Registry // at the last commit that had them; opened when needed
 }
 
 // deletedFiles returns the deleted files that stood for a version or an alias of a subject,
@@ -76,7 +79,7 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 		return nil, err
 	}
 	for _, d := range dropped {
-		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0 }) {
+		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.mayGive(name) }) {
 			continue
 		}
 		if d.registry == nil {
@@ -86,18 +89,28 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 		}
 		then := d.registry
 		if last := then.subjects[s.name]; last != nil {
+			if d.split {
+				if after, err := git.ReadFiles(r.history.repo, d.end.Commit); err != nil || after.Has(last.anyFile()) {
+					return removals, err
+				}
+			}
 			for _, version := range slices.Sorted(maps.Keys(last.files)) {
 				c, _ := then.claim(last.files[version], false)
 				removals = append(removals, removal{&d.end, then, c.file, name, c.name})
 			}
 		}
-		earlier, err := then.removalsOf(ctx, name, then.editedPlaces())
+		earlier, err := then.removalsOf(ctx, name, then.editedPlaces(name))
 		if err != nil {
 			return nil, err
 		}
 		removals = append(removals, earlier...)
 	}
 	return removals, nil
+}
+
+// mayGive reports whether a file of the pattern may belong to a subject.
+func (p Pattern) mayGive(subject string) bool {
+	return p.Subject == "" || discover.LegalName(p.Subject) == subject || p.Subject == subject || len(placeholders(p.Subject)) > 0
 }
 
 // removalsOf searches the places of version files, and some more.
