@@ -46,11 +46,15 @@ func (v value) derived() value {
 	return v
 }
 
-// maxSteps bounds the evaluation of one site in one chain. What lies beyond is unknown.
-const maxSteps = 2_000
+// Limits of the evaluation of one site in one chain. What lies beyond is unknown.
+const (
+	maxSteps = 2_000
+	maxDepth = 2 * maxChain // of calls; each copies the chain
+)
 
 func (p *program) eval(t *term, c chain) value {
-	if p.steps++; p.steps > maxSteps {
+	if p.steps++; p.steps > maxSteps || len(c) > maxDepth {
+		p.steps = maxSteps
 		return value{term: &term{}}
 	}
 	switch t.Op {
