@@ -41,7 +41,7 @@ func TestCorpusBench(t *testing.T) {
 		}
 	}
 	for _, module := range modules {
-		cold, err := lint(bin, module, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)})
+		cold, err := lint(bin, module, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}, packagesOf(module)...)
 		if err != nil {
 			t.Errorf("%s: %v", module, err)
 			continue

@@ -31,7 +31,7 @@ func TestCorpusLint(t *testing.T) {
 	}
 	for _, at := range slices.Sorted(maps.Keys(runs)) {
 		dir := filepath.Join(checkouts, at)
-		r, err := lint(bin, dir, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)})
+		r, err := lint(bin, dir, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}, "./...")
 		if err != nil {
 			t.Errorf("%s: %v", at, err)
 			continue

@@ -65,11 +65,12 @@ func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 // while that file does not type-check.
 func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 	env := []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}
-	if _, err := lint(bin, module, env); err != nil {
+	packages := packagesOf(module)
+	if _, err := lint(bin, module, env, packages...); err != nil {
 		t.Error(err)
 		return
 	}
-	if r, err := lint(bin, module, env); err == nil {
+	if r, err := lint(bin, module, env, packages...); err == nil {
 		compare("evctl lint, warm", r.cost)
 	}
 	file := firstGoFile(module)
@@ -83,7 +84,7 @@ func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 		t.Error(err)
 		return
 	}
-	if r, err := lint(bin, module, env); err == nil {
+	if r, err := lint(bin, module, env, packages...); err == nil {
 		compare("evctl lint, one touched", r.cost)
 	}
 	if err := os.WriteFile(file, append(text, "\nvar _ int = `broken`\n"...), 0o644); err != nil {
@@ -94,10 +95,21 @@ func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
 		if c, _, _, err := run(module, nil, "go", "vet", "./..."); err == nil && warm {
 			compare("go vet, warm, broken", c)
 		}
-		if r, err := lint(bin, module, env); err == nil && warm {
+		if r, err := lint(bin, module, env, packages...); err == nil && warm {
 			compare("evctl lint, warm, broken", r.cost)
 		}
 	}
+}
+
+// packagesOf returns the folders of a module's packages. Unlike go vet, evctl lint ./... reads nested modules too.
+func packagesOf(module string) (folders []string) {
+	cmd := exec.Command("go", "list", "-e", "-f", `{{if .GoFiles}}{{.Dir}}{{end}}`, "./...")
+	cmd.Dir = module
+	out, _ := cmd.Output()
+	for folder := range strings.Lines(string(out)) {
+		folders = append(folders, "."+strings.TrimPrefix(strings.TrimSpace(folder), module))
+	}
+	return folders
 }
 
 // firstGoFile returns a file of a package that the module builds.

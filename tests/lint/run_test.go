@@ -80,8 +80,8 @@ func run(dir string, env []string, name string, args ...string) (cost, []byte, [
 }
 
 // lint runs evctl lint in a folder, at the default confidence. The findings' files are relative to the root of the repository.
-func lint(bin, dir string, env []string) (lintRun, error) {
-	c, stdout, stderr, err := run(dir, env, bin, "lint", "--format", "json", "--fail-on", "never", "./...")
+func lint(bin, dir string, env []string, packages ...string) (lintRun, error) {
+	c, stdout, stderr, err := run(dir, env, bin, append([]string{"lint", "--format", "json", "--fail-on", "never"}, packages...)...)
 	if err != nil {
 		return lintRun{}, err
 	}
