@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // A FormerLayout is a layout that a branch had up to a commit.
@@ -79,7 +78,7 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 		return nil, err
 	}
 	for _, d := range dropped {
-		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.mayGive(name) }) {
+		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0 }) {
 			continue
 		}
 		if d.registry == nil {
@@ -99,18 +98,13 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 				removals = append(removals, removal{&d.end, then, c.file, name, c.name})
 			}
 		}
-		earlier, err := then.removalsOf(ctx, name, then.editedPlaces(name))
+		earlier, err := then.removalsOf(ctx, name, then.editedPlaces())
 		if err != nil {
 			return nil, err
 		}
 		removals = append(removals, earlier...)
 	}
 	return removals, nil
-}
-
-// mayGive reports whether a file of the pattern may belong to a subject.
-func (p Pattern) mayGive(subject string) bool {
-	return p.Subject == "" || discover.LegalName(p.Subject) == subject || p.Subject == subject || len(placeholders(p.Subject)) > 0
 }
 
 // removalsOf searches the places of version files, and some more.

@@ -33,7 +33,7 @@ func (r *Registry) held(ctx context.Context, s *subject) ([]git.Revision, error)
 		return nil, err
 	}
 	all, searched := slices.Clone(own), map[string]bool{}
-	for places := [][]string{r.editedPlaces("")}; len(places) > 0; places = places[1:] {
+	for places := [][]string{r.editedPlaces()}; len(places) > 0; places = places[1:] {
 		removals, err := r.removalsIn(ctx, places[0], s.since())
 		if err != nil {
 			return nil, err
@@ -63,14 +63,12 @@ func placeOf(file string) string {
 	return file
 }
 
-// editedPlaces returns what to search for the files that are edited in place: those that may hold a subject, or all for "".
-func (r *Registry) editedPlaces(subject string) (places []string) {
+// editedPlaces returns what to search for the files that are edited in place.
+func (r *Registry) editedPlaces() (places []string) {
 	for _, m := range r.matchers {
-		switch {
-		case !m.inPlace || subject != "" && !m.mayGive(subject):
-		case m.captures == nil:
+		if m.inPlace && m.captures == nil {
 			places = append(places, placeOf(m.Path))
-		default:
+		} else if m.inPlace {
 			places = append(places, m.base())
 		}
 	}

@@ -92,7 +92,7 @@ func (r *Registry) possibleSenders(ctx context.Context, s *subject) (all []sende
 			add(sender{file: file, pattern: d.pattern}, d.subject)
 		}
 	}
-	removals, err := r.removalsIn(ctx, r.editedPlaces(""), s.since())
+	removals, err := r.removalsIn(ctx, r.editedPlaces(), s.since())
 	for _, gone := range removals {
 		for _, p := range r.matchersFor(gone.file) {
 			if subject, _, matches := p.match(gone.file); matches && p.documents && gone.subject == "" && r.catalog.documents[gone.file] == nil {
