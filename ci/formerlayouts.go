@@ -36,7 +36,7 @@ func (r *run) formerLayouts(ctx context.Context, search bool) (layouts []dir.For
 		if former.Last != "" {
 			layouts = append(layouts, former)
 		}
-		successors[e.Path] = dir.FormerLayout{Next: former.Layout, Last: e.Parent, ReplacedBy: e.Commit, Split: e.Blob == "" && e.Before == ""} // see leftBehind
+		successors[e.Path] = dir.FormerLayout{Next: former.Layout, Last: e.Parent, ReplacedBy: e.Commit}
 	}
 	return layouts, nil
 }

@@ -15,7 +15,6 @@ import (
 type FormerLayout struct {
 	Layout, Next     Layout // Next replaced it
 	Last, ReplacedBy string // the commit, and its successor
-	Split            bool   // the layout lives on in another project, with the files that stay
 }
 
 // Recall names the layouts that the branch had earlier, newest first, so that a subject's deleted
@@ -28,7 +27,7 @@ func (r *Registry) Recall(former func() ([]FormerLayout, error)) {
 				continue // it was never in force
 			}
 			if d := then.Layout.without(then.Next).without(r.layout); d.Dir != "" || len(d.Patterns) > 0 {
-				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}, split: then.Split})
+				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}})
 			}
 		}
 		return dropped, err
@@ -53,8 +52,7 @@ func (l Layout) without(other Layout) Layout {
 type droppedPlaces struct {
 	Layout
 	end      git.Removal // that commit
-	split    bool
-	registry *Registry // at the last commit that had them; opened when needed
+	registry *Registry   // at the last commit that had them; opened when needed
 }
 
 // deletedFiles returns the deleted files that stood for a version or an alias of a subject,
@@ -88,11 +86,6 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 		}
 		then := d.registry
 		if last := then.subjects[s.name]; last != nil {
-			if d.split {
-				if after, err := git.ReadFiles(r.history.repo, d.end.Commit); err != nil || after.Has(last.anyFile()) {
-					return removals, err
-				}
-			}
 			for _, version := range slices.Sorted(maps.Keys(last.files)) {
 				c, _ := then.claim(last.files[version], false)
 				removals = append(removals, removal{&d.end, then, c.file, name, c.name})
