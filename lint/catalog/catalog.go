@@ -15,15 +15,16 @@ var data embed.FS
 
 // A Catalog finds what a function does.
 type Catalog struct {
-	functions index
-	fields    index
-	shapes    map[string][]shape // by method name, * for any
-	modules   map[string]string  // module path to the version that was read
+	functions  index
+	fields     index
+	shapes     map[string][]shape // by method name, * for any
+	operations []operation
+	modules    map[string]string // module path to the version that was read
 }
 
 // Default returns the libraries that evctl knows.
 func Default() (*Catalog, error) {
-	c := &Catalog{index{}, index{}, map[string][]shape{}, map[string]string{}}
+	c := &Catalog{index{}, index{}, map[string][]shape{}, nil, map[string]string{}}
 	files, err := fs.ReadDir(data, "data")
 	if err != nil {
 		return nil, err

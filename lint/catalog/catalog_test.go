@@ -145,7 +145,7 @@ func TestBadLines(t *testing.T) {
 		"field (a.T).F read\na.F":    "x.txt:2: a.F: want an effect after the function name",
 		"shape F (int)(error) write": "x.txt:1: F: (int)(error): want func(…)(…)",
 	} {
-		c := &Catalog{index{}, index{}, map[string][]shape{}, map[string]string{}}
+		c := &Catalog{index{}, index{}, map[string][]shape{}, nil, map[string]string{}}
 		if err := c.parse("x.txt", line); err == nil || err.Error() != want {
 			t.Errorf("%q: got %v, want %s", line, err, want)
 		}

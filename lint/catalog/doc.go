@@ -25,6 +25,11 @@
 // type, ... any further parameters, receiver a pattern of type names, imports a package that
 // the declaring one imports.
 //
+// An operation stands for the functions of an SDK that have no line, and whose last parameter
+// embeds a struct. The first line with a pattern that fits TYPE.FUNCTION of that parameter counts:
+//
+//	operation github.com/stripe/stripe-go/v82.Params *.Get*,*.List*  none
+//
 // Notes, where an entry has them:
 //
 //	pool=maybe      argument tx may be a pool or no transaction: the value decides

@@ -34,6 +34,10 @@ func (c *Catalog) parseLine(fields []string) error {
 		}
 		c.shapes[s.method] = append(c.shapes[s.method], s)
 		return nil
+	case fields[0] == "operation" && len(fields) > 3:
+		params, _ := split(fields[1])
+		c.operations = append(c.operations, operation{params, list(fields[2]), parseEntry(fields[2:])})
+		return nil
 	case len(fields) == 1:
 		return fmt.Errorf("%s: want an effect after the function name", fields[0])
 	}

@@ -50,6 +50,9 @@ func (s sinks) lookup(w *summarizer, f *types.Func, holder types.Type) (catalog.
 	if e, ok := s.catalog.Lookup(f.FullName()); ok {
 		return e, true
 	}
+	if e, ok := s.catalog.Operation(f); ok {
+		return e, true
+	}
 	if holder == nil || w.inRepository(f) {
 		return catalog.Entry{}, false
 	}
