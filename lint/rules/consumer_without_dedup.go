@@ -108,7 +108,8 @@ func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
 
 // happensAgain reports whether a second delivery has an effect a second time.
 func (c consumers) happensAgain(e *link.Effect) bool {
-	return adds(e) && !e.Ignore || relay.Accumulates(e) || e.IsWrite() && e.Verb != sqltext.Delete && c.tracer.Accumulates(e)
+	return adds(e) && !e.Ignore ||
+		e.IsWrite() && e.Verb != sqltext.Delete && (relay.Accumulates(e, c.tracer.Expressions(e)) || c.tracer.Accumulates(e))
 }
 
 // takesLock reports whether an effect on a cache is in a function that is named for a lock.

@@ -12,13 +12,7 @@ import (
 // an amount from elsewhere.
 func (t *Tracer) Accumulates(e *link.Effect) bool {
 	q := t.query()
-	write, ok := q.reach(e)
-	if !ok {
-		return false
-	}
-	for _, in := range write.arguments() {
-		q.value(write.frame, in, "")
-	}
+	write := q.followArguments(e)
 	var sums []source
 	for part := range q.known {
 		switch n := part.frame.Graph[part.node]; {
@@ -39,6 +33,21 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 	})
 }
 
+// Expressions returns the SQL fragments that a write is given through a library's function Expr.
+func (t *Tracer) Expressions(e *link.Effect) (out []string) {
+	q := t.query()
+	q.followArguments(e)
+	for part := range q.known {
+		g := part.frame.Graph
+		if n := g[part.node]; n.Op == lineage.Result {
+			if call := g[n.In[0]]; strings.HasSuffix(call.Text, ".Expr") && len(call.In) > 1 && g[call.In[1]].Op == lineage.Const {
+				out = append(out, g[call.In[1]].Text)
+			}
+		}
+	}
+	return out
+}
+
 // ReadsState reports whether the function of a write uses the field Status or State of a row
 // that it has read from the table of that write.
 func (t *Tracer) ReadsState(e *link.Effect) bool {
@@ -53,6 +62,17 @@ func (t *Tracer) ReadsState(e *link.Effect) bool {
 		}
 	}
 	return false
+}
+
+// followArguments adds what the arguments of a write are made of to the known values, and returns its call.
+func (q *query) followArguments(e *link.Effect) source {
+	write, ok := q.reach(e)
+	if ok {
+		for _, in := range write.arguments() {
+			q.value(write.frame, in, "")
+		}
+	}
+	return write
 }
 
 // addsDecimals reports whether a call is a.Add(b) or a.Sub(b) of a library's type other than a time.

@@ -22,6 +22,7 @@ var (
 	position    = &pattern{expr: `^(?:id|\w+_id|\w*seq\w*|offset|position|ts|timestamp|(?:created|occurred|inserted)\w*)$`}
 	setClause   = &pattern{expr: `\b(?:set|key update) (.*?)(?: where | from | returning |$)`}
 	sum         = &pattern{expr: `^(?:\w+\.)?(\w+) ?[+-] ?` + placeholder}
+	orZero      = &pattern{expr: `\b(?:coalesce|ifnull) ?\( ?([\w.]+) ?, ?0 ?\)`}
 	inserted    = &pattern{expr: `\binto [^(]+\(([^)]*)\)(.*)`}
 	ownsKeys    = &pattern{expr: `\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`}
 	removal     = &pattern{expr: `\bdelete\b|\binsert into \S*(?:archive|history)`}

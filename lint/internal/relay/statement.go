@@ -146,18 +146,22 @@ func publishesAfter(read *link.Site) bool {
 func isPublish(e *link.Effect) bool { return e.Kind == catalog.Publish }
 
 // Accumulates reports whether an update adds a value that it is given to a column, or subtracts
-// one, whatever the state of the row. A repeat then changes the column again.
-func Accumulates(e *link.Effect) bool {
-	if !e.IsWrite() || e.Verb != sqltext.Update {
+// one, whatever the state of the row. A repeat then changes the column again. The expressions
+// are the SQL fragments that a query builder is given as values.
+func Accumulates(e *link.Effect, expressions []string) bool {
+	if !e.IsWrite() || e.Verb != sqltext.Update && len(expressions) == 0 {
 		return false
 	}
 	text := sqlOf(e)
 	if len(stateColumns(text)) > 0 || containsAny(conditions(text), "version", "seq", "offset", "last_", "event", "exists") {
 		return false
 	}
-	return slices.ContainsFunc(assignments(text), func(a assignment) bool {
+	plain := func(text string) string { return orZero.regexp().ReplaceAllString(text, "$1") }
+	return slices.ContainsFunc(assignments(plain(text)), func(a assignment) bool {
 		m := sum.regexp().FindStringSubmatch(a.value)
 		return m != nil && m[1] == a.column
+	}) || slices.ContainsFunc(expressions, func(value string) bool {
+		return sum.regexp().MatchString(strings.TrimSpace(plain(sqltext.Normalize(value))))
 	})
 }
 
