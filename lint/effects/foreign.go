@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 	"github.com/evctl/evctl/lint/load"
 )
 
@@ -25,8 +26,11 @@ func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.Call
 	w.foreignKey(f, recv, args, call)
 	how, runs := runsArguments(f)
 	for i, v := range args {
-		_, isFunc := underlying(w.info().TypeOf(call.Args[i])).(*types.Signature)
-		if runs && (v.Kind == FuncRef || isFunc && (v.Kind == Param || v.Kind == Local)) {
+		t := w.info().TypeOf(call.Args[i])
+		_, isFunc := underlying(t).(*types.Signature)
+		if !runs {
+			w.fill(valueflow.Param(f.Origin().FullName(), i), t, v) // no known call takes it from there
+		} else if v.Kind == FuncRef || isFunc && (v.Kind == Param || v.Kind == Local) || isTask(t) && v.Kind != Unknown {
 			site := Site{Pos: w.position(call.Pos()), Func: v.Text, How: how}
 			if v.Kind != FuncRef {
 				site.Func, site.Called = "", v
@@ -59,7 +63,8 @@ func runsArguments(f *types.Func) (How, bool) {
 		return Later, false
 	}
 	for _, prefix := range []string{"handle", "register", "subscribe", "consume", "route", "use", "on", "add", "get", "post", "put",
-		"patch", "delete", "new", "with", "set", "notify", "listen", "serve", "provide", "invoke", "hook", "append", "middleware", "describe", "context"} {
+		"patch", "delete", "new", "with", "set", "notify", "listen", "serve", "provide", "invoke", "hook", "append", "middleware", "describe", "context",
+		"store", "loadorstore"} {
 		if strings.HasPrefix(name, prefix) && name != "once" {
 			return Now, false
 		}

@@ -118,11 +118,16 @@ func (w *walker) storeResult(t types.Type, v Value) {
 	}
 }
 
-// storeTask records a function that is queued and takes no data: it can only
+// isTask reports whether a type is that of a function that takes no data: it can only
 // work on what it captured.
-func (w *walker) storeTask(t types.Type, v Value) {
+func isTask(t types.Type) bool {
 	sig, ok := underlying(t).(*types.Signature)
-	if ok && (sig.Params().Len() == 0 || sig.Params().Len() == 1 && text(sig.Params().At(0).Type()) == "context.Context") {
+	return ok && (sig.Params().Len() == 0 || sig.Params().Len() == 1 && text(sig.Params().At(0).Type()) == "context.Context")
+}
+
+// storeTask records a task that is queued.
+func (w *walker) storeTask(t types.Type, v Value) {
+	if isTask(t) {
 		w.fill(valueflow.Tasks, t, v)
 	}
 }

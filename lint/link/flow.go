@@ -121,6 +121,7 @@ func (p *Program) flowSite(s *Site) {
 	p.fromIndirect(s, add)
 	if s.Called.Kind != effects.Unknown {
 		calls(s.Called, Effect{Arg: -1, Retried: p.retriesAt(s), Confidence: High}, add)
+		p.runWrapped(s)
 	}
 	if s.Iface != nil && s.Site.Has(catalog.Publish) && !s.givenOutbox() && p.isOutboxPublisher(s) {
 		return // what it holds is known
@@ -178,6 +179,10 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 	}
 	if _, toTopic := s.Roles[catalog.Topic]; toTopic && s.Site.Has(catalog.RPC) {
 		add(&Effect{Kind: mayPublish, Sink: sinkName(s.Func), Func: "a request through a broker may be a command", Arg: -1, Confidence: High})
+	}
+	if s.Site.Has(catalog.Publish) && s.replies() {
+		add(&Effect{Kind: mayPublish, Sink: sinkName(s.Func), Func: "a reply through a broker may be only the answer to a request", Arg: -1, Confidence: High})
+		return
 	}
 	for _, kind := range s.Site.Effects {
 		if staysInDependency(s, kind) {

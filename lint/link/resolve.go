@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // An implementer is a type with its arguments that an interface may hold.
@@ -101,34 +100,16 @@ func (p *Program) functions(v effects.Value, in *Func) []*Func {
 		for _, part := range v.Parts {
 			if part.Kind == effects.FuncRef || part.Kind == effects.Field || part.Kind == effects.Global || part.Kind == effects.Local && v.Kind == effects.Local {
 				out = append(out, p.functions(part, in)...)
+			} else if maker := in.maker(part); maker != nil && v.Kind == effects.Local {
+				out = append(out, p.returned(maker)...)
 			}
 		}
 	case effects.Result:
-		if v.Of == "" && v.Index < len(in.Sites) && in.Sites[v.Index] != nil {
-			out = p.made(in.Sites[v.Index])
+		if maker := in.maker(v); maker != nil {
+			out = p.made(maker)
 		}
 	}
 	return slices.DeleteFunc(out, func(f *Func) bool { return f == nil })
-}
-
-// made returns the functions that a call may return: those that its callee
-// returns, and those it is given, which a wrapper calls.
-func (p *Program) made(s *Site) []*Func {
-	var out []*Func
-	for _, t := range s.Targets {
-		if t.Arg < 0 {
-			out = append(out, p.put(valueflow.Result(t.Key), t.Func)...)
-		}
-	}
-	if len(out) == 0 && len(s.Targets) > 0 {
-		return nil
-	}
-	for _, arg := range s.Args {
-		if arg.Kind == effects.FuncRef || len(s.Targets) > 0 && arg.Kind == effects.Result && arg.Index < s.Index {
-			out = append(out, p.functions(arg, s.In)...)
-		}
-	}
-	return out
 }
 
 // methods returns who may implement a method of an interface, seen from a
