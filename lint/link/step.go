@@ -156,5 +156,5 @@ func inSteps(a, b *Effect) bool {
 	if v.Base != nil {
 		v = *v.Base
 	}
-	return isElement(v) && between(a, b) != endless
+	return isElement(v)
 }
