@@ -100,26 +100,36 @@ func (p *Program) isCache(s *Site, e *Effect) bool {
 	return isNamed(e.Table, "cache", "cached") || strings.HasSuffix(recv, "Cache")
 }
 
-// outboxByName reports whether a write is one of an outbox: by its table, or
-// where that is not known, by what it is done with and by who does it.
+// outboxByName reports whether a write is one of an outbox: by its table, or where
+// the table may hold messages, by what it is done with and by who does it.
 func (p *Program) outboxByName(s *Site, e *Effect) bool {
 	if isOutbox(e.Table) || p.outboxes[e.Table] && e.Table != "" {
 		return true
 	}
+	if !mayHoldMessages(e.Table, statement(s)) {
+		return false
+	}
+	named := func(v effects.Value) bool {
+		return isOutbox(lastName(v.Type)) || v.Kind == effects.Field && isOutbox(lastName(v.Text))
+	}
 	for _, v := range append([]effects.Value{s.Recv}, s.Args...) {
-		if isOutbox(v.Type) || v.Kind == effects.Field && isOutbox(v.Text[strings.LastIndexByte(v.Text, '/')+1:]) {
+		if named(v) || slices.ContainsFunc(v.Parts, named) {
 			return true
-		}
-		for _, part := range v.Parts {
-			if part.Kind == effects.Field && isOutbox(part.Text[strings.LastIndexByte(part.Text, '/')+1:]) || isOutbox(part.Type) {
-				return true
-			}
 		}
 	}
 	if e.Table == "" || e.Verb == sqltext.Unknown {
 		return isOutbox(lastName(s.In.Key))
 	}
-	return isOutbox(s.In.Recv[strings.LastIndexByte(s.In.Recv, '/')+1:]) && e.Verb == sqltext.Insert
+	return isOutbox(lastName(s.In.Recv)) && e.Verb == sqltext.Insert
+}
+
+// mayHoldMessages reports whether a table is unknown, or its name or its statement speaks of messages
+// or of a relay's records. Any other table holds state, whatever the code around it is called.
+func mayHoldMessages(table string, sql effects.Value) bool {
+	text := strings.ReplaceAll(sql.Text, ".", " ")
+	return table == "" || isNamed(table, "row", "record", "entry", "entries", "model", "lock", "lease", "offset", "cursor", "checkpoint") ||
+		hasWord(table, "event", "message", "msg", "envelope", "notification", "queue", "job", "task", "pending", "outgoing", "dead", "dlq") ||
+		sql.Kind == effects.Const && hasWord(text, "payload", "topic", "routing_key", "event_type", "sent_at", "published", "attempts")
 }
 
 // lastName drops the import path in front of a function's key, all but the
