@@ -17,7 +17,8 @@ a goroutine that the relay does not wait for. If the publish fails, the event is
 
 A mark is a delete, or a write that takes the row out of the relay's query: a constant or a parameter in a state
 column, a time in a column that the query tests, or a saved row in which such a field was set. Claims, attempt counters
-and the cleanup of old rows are not marks.
+and the cleanup of old rows are not marks. If the failure path writes the row first, a conditional mark may no longer
+match it, so the finding has low confidence.
 
 Publish, wait for the broker's confirmation, and then mark the row. If marking fails, the event is sent twice, which is
 harmless to consumers that deduplicate by event id.
@@ -36,6 +37,10 @@ func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Conf
 		finding := f.About(RelayMarksUnsent.At(mark.Site.Pos, "%s marks an event as sent (%s) %s (%s)", f.Name, mark.Path(), why, publish.Path()), publish, mark)
 		finding.Path = mark.Sink
 		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
-		report(finding, min(mark.Confidence, publish.Confidence))
+		sure := min(mark.Confidence, publish.Confidence)
+		if relay.MayMiss(mark, publish) {
+			sure = link.Low
+		}
+		report(finding, sure)
 	}
 }

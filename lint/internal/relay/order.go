@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -41,6 +42,24 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 		}
 	}
 	return nil, nil, ""
+}
+
+// MayMiss reports whether a mark may find no row after a failed publish: the failure path has deleted
+// the row, or has changed it and the mark is not seen to select by the key alone.
+func MayMiss(mark, publish *link.Effect) bool {
+	from, at := publish.Site, mark.Site
+	if at.Index < from.Index {
+		return false
+	}
+	certain := onlyKey.regexp().MatchString(conditions(sqlOf(mark)))
+	moves := func(e *link.Effect) bool {
+		return (e.Kind == catalog.Outbox || e.IsWrite()) && (e.Table == mark.Table || e.Table == "" || mark.Table == "") &&
+			(!certain || e.Verb == sqltext.Delete)
+	}
+	return slices.ContainsFunc(from.Effects[slices.Index(from.Effects, publish)+1:], moves) ||
+		slices.ContainsFunc(at.In.Sites[from.Index+1:at.Index], func(s *link.Site) bool {
+			return at.Turn.Has(s.Index) && slices.ContainsFunc(s.Effects, moves) && reachedAfterFailure(from, s)
+		})
 }
 
 // tooEarly says why a mark may be made of an event that was not published, or "".

@@ -15,6 +15,7 @@ const placeholder = `(?:\$\d+|\?|[:@]\w+|\x00)`
 
 var (
 	byKey       = &pattern{expr: `\b(?:\w*id|seq\w*) ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder}
+	onlyKey     = &pattern{expr: `^ ?(?:\w+\.)?\w*id ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder + `[ );]*$`}
 	byAge       = &pattern{expr: `\binterval\b|(?:_at|_on|time\w*|date|created|\bts) ?<`}
 	stateFilter = &pattern{expr: `\b(\w+) is (?:null|false|not true)|\bnot (\w+)|\b(\w+) ?(?:=|<>|!=| in ?\() ?(?:false|0|'[^']*')|\b(\w*stat(?:us|e)) ?(?:=|<>|!=| in\b)`}
 	doneFilter  = &pattern{expr: `\bis (?:not null|true)|= ?true|\w*stat(?:us|e) ?(?:=| in\b)`}
