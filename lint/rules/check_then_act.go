@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -80,9 +81,13 @@ func looksAgain(insert *link.Effect) bool {
 func ofOneTable(a, b *link.Effect) bool { return a.Table == b.Table || a.Table == "" || b.Table == "" }
 
 // ofKeys reports whether an effect is about idempotency keys or handled
-// messages, by its table, by its text, or by the name of what has it.
+// messages, by its table, by its text, or by the name of what has it. A read that only returns the key does not look it up.
 func ofKeys(e *link.Effect) bool {
-	return catalog.IsKeyName(e.Table) || isInbox(e.Table) || catalog.IsKeyName(e.At().Roles[catalog.SQL].Text) ||
+	text := sqltext.Normalize(e.At().Roles[catalog.SQL].Text)
+	if _, source, ok := strings.Cut(text, " from "); ok && e.Kind == catalog.Read {
+		text = source
+	}
+	return catalog.IsKeyName(e.Table) || isInbox(e.Table) || catalog.IsKeyName(text) ||
 		slices.ContainsFunc(append(e.Through(), e.Site.In), func(f *link.Func) bool {
 			return catalog.IsKeyName(f.Name[strings.LastIndexByte(f.Name, '.')+1:])
 		})

@@ -26,9 +26,9 @@ A map in memory does not help: a restart empties it.
 
 Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
 already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
-state to the values in the message are already idempotent. An insert that is given the row's id has low confidence,
-unless the consumer generates ids: the primary key probably refuses the duplicate. So has a consumer that tests the
-state of a row and changes that row.
+state to the values in the message are already idempotent. So is a request with a stable idempotency key.
+An insert that is given the row's id or an idempotency key has low confidence, unless the consumer generates that value:
+a unique index probably refuses the duplicate. So has a consumer that tests the state of a row and changes that row.
 
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) provides the inbox.
 The consumer of pavedroad/franz does not deduplicate by itself: give it the Handle method of an inbox.`,
@@ -41,7 +41,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 			plain[h] = true
 		}
 	}
-	c := consumers{keys.NewTracer(p), wrappedHandlers(p)}
+	c := consumers{newKeyOrigins(p), wrappedHandlers(p)}
 	for _, f := range p.Funcs {
 		effect, ack := c.addsBeforeAck(f)
 		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool {
@@ -65,7 +65,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		finding.Path = effect.Sink
 		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 		sure := effect.Confidence
-		if !plain[f] && (keyRefuses(f, effect) || c.stateRefuses(effect)) {
+		if !plain[f] && (c.keyRefuses(f, effect) || c.stateRefuses(effect) || followsTransition(effect)) {
 			sure = link.Low
 		}
 		report(finding, sure)
@@ -73,7 +73,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 }
 
 type consumers struct {
-	tracer   *keys.Tracer
+	keyOrigins
 	handlers map[*link.Func]bool
 }
 
@@ -85,8 +85,8 @@ func forwards(f *link.Func, effect *link.Effect) bool {
 
 // keyRefuses reports whether an effect is, or shares a transaction with, an insert
 // that is given the row's id, and no id is generated on the way there.
-func keyRefuses(f *link.Func, effect *link.Effect) bool {
-	return slices.ContainsFunc(f.Effects, func(insert *link.Effect) bool {
+func (c consumers) keyRefuses(f *link.Func, effect *link.Effect) bool {
+	return effect.IsWrite() && adds(effect) && c.tracer.SetsID(effect) || slices.ContainsFunc(f.Effects, func(insert *link.Effect) bool {
 		return (insert.At() == effect.At() || insert.InTx && effect.InTx) && insert.IsWrite() && relay.NamesKey(insert) &&
 			!slices.ContainsFunc(f.Effects, func(e *link.Effect) bool {
 				return (e.Kind == catalog.NewID || e.Kind == catalog.NewOrderedID) && runsBefore(e, insert)
@@ -101,6 +101,20 @@ func (c consumers) stateRefuses(effect *link.Effect) bool {
 	}))
 }
 
+// followsTransition reports whether a function on the way to an effect first locks a row, reads its state and
+// changes that state. A repeat then probably stops at the new state.
+func followsTransition(effect *link.Effect) bool {
+	if effect == nil {
+		return false
+	}
+	sites := effect.Site.In.Sites[:effect.Site.Index]
+	return followsTransition(effect.Next) || anyEffect(sites, func(update *link.Effect) bool {
+		return anyEffect(sites, func(read *link.Effect) bool {
+			return relay.ChangesLockedState(read, update) && runsBefore(read, update)
+		})
+	})
+}
+
 // showsOutcome reports whether the code learns if a statement has changed a row.
 func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
 	return tracer.CountsRows(e) || strings.Contains(e.Sink, ".Query") || strings.Contains(e.Sink, ".Get")
@@ -108,6 +122,9 @@ func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
 
 // happensAgain reports whether a second delivery has an effect a second time.
 func (c consumers) happensAgain(e *link.Effect) bool {
+	if e.Kind == catalog.Mutate {
+		return adds(e) && !only(c.of(e), keys.Stable)
+	}
 	return adds(e) && !e.Ignore ||
 		e.IsWrite() && e.Verb != sqltext.Delete && (relay.Accumulates(e, c.tracer.Expressions(e)) || c.tracer.Accumulates(e))
 }

@@ -75,6 +75,30 @@ func (q *query) followArguments(e *link.Effect) source {
 	return write
 }
 
+// SetsID reports whether the code sets the field ID of a written row to a value that a repeat has again.
+func (t *Tracer) SetsID(e *link.Effect) bool {
+	const id = "ID" + separator
+	q := t.query()
+	write, ok := q.reach(e)
+	if !ok {
+		return false
+	}
+	stable := slices.ContainsFunc(write.arguments(), func(in int) bool {
+		found := q.value(write.frame, in, id)
+		return len(found) > 0 && !slices.ContainsFunc(found, func(o Origin) bool { return o.Kind != Stable })
+	})
+	for part := range q.known {
+		n := part.frame.Graph[part.node]
+		if n.Op == lineage.Update {
+			n = part.frame.Graph[n.In[1]]
+		}
+		if part.path == id && n.Op == lineage.Part && n.Text == "ID" {
+			return stable
+		}
+	}
+	return false
+}
+
 // addsDecimals reports whether a call is a.Add(b) or a.Sub(b) of a library's type other than a time.
 func addsDecimals(call lineage.Node) bool {
 	pkg, name, _ := strings.Cut(call.Text, ".")

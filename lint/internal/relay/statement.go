@@ -175,8 +175,19 @@ func ChangesState(e *link.Effect) bool {
 	return slices.ContainsFunc(assignments(text), func(a assignment) bool { return slices.Contains(stateColumns(text), a.column) })
 }
 
-// NamesKey reports whether an insert is given the value of the column that is the table's
-// primary key by convention: id, or order_id in orders.
+// ChangesLockedState reports whether an update sets a state column that a read has selected under a row lock.
+func ChangesLockedState(read, update *link.Effect) bool {
+	if read.Kind != catalog.Read || !update.IsWrite() || update.Verb != sqltext.Update || read.Table != update.Table {
+		return false
+	}
+	columns, rest, _ := strings.Cut(sqlOf(read), " from ")
+	return strings.Contains(rest, " for update") && slices.ContainsFunc(assignments(sqlOf(update)), func(a assignment) bool {
+		return isStateColumn(a.column) && strings.Contains(columns, a.column)
+	})
+}
+
+// NamesKey reports whether an insert is given the value of a column that is unique
+// by convention: id, order_id in orders, or an idempotency key.
 func NamesKey(e *link.Effect) bool {
 	m := inserted.regexp().FindStringSubmatch(sqlOf(e))
 	if m == nil || containsAny(m[2], "uuid_generate", "random", "uuidv", "uuid(", "nextval", "default") {
@@ -185,6 +196,6 @@ func NamesKey(e *link.Effect) bool {
 	table := e.Table[strings.LastIndexByte(e.Table, '.')+1:]
 	return slices.ContainsFunc(strings.Split(m[1], ","), func(column string) bool {
 		column = strings.Trim(column, " \"`")
-		return column == "id" || column == strings.TrimSuffix(table, "s")+"_id"
+		return column == "id" || column == strings.TrimSuffix(table, "s")+"_id" || catalog.IsKeyName(column)
 	})
 }
