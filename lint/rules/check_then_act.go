@@ -25,9 +25,9 @@ came first. An earlier lookup can save work, but does not prevent the race.
 For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
 
-If the insert is in the same transaction as the work, a unique constraint makes the code correct. The code does not show
-whether that constraint exists, so such cases are reported with low confidence. Code that looks the key up again when the
-insert fails expects the constraint, and is not reported.`,
+If the insert is in the same transaction as the work, or the key is a column of the new record itself, a unique constraint
+makes the code correct. The code does not show whether that constraint exists, so such cases are reported with low
+confidence. Code that looks the key up again when the insert fails expects the constraint, and is not reported.`,
 }
 
 func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -44,7 +44,7 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		finding.Path = insert.Sink
 		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 		sure := min(look.Confidence, insert.Confidence, link.Medium) // a constraint may stand behind it
-		if insert.InTx || inTx(insert.Site) {
+		if insert.InTx || inTx(insert.Site) || isWork(insert) {
 			sure = link.Low
 		}
 		report(finding, sure)
@@ -66,6 +66,11 @@ func looksThenInserts(f *link.Func) (look, insert *link.Effect) {
 		}
 	}
 	return nil, nil
+}
+
+// isWork reports whether an insert creates a business record that has the key as a column.
+func isWork(insert *link.Effect) bool {
+	return namesTransaction(insert.Table) && !catalog.IsKeyName(insert.Table) && !isInbox(insert.Table)
 }
 
 // looksAgain reports whether the key is read when its insert has failed: the request that came second takes the result of the first.

@@ -123,10 +123,17 @@ func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
 // happensAgain reports whether a second delivery has an effect a second time.
 func (c consumers) happensAgain(e *link.Effect) bool {
 	if e.Kind == catalog.Mutate {
-		return adds(e) && !only(c.of(e), keys.Stable)
+		return adds(e) && !c.keyed(e)
 	}
 	return adds(e) && !e.Ignore ||
 		e.IsWrite() && e.Verb != sqltext.Delete && (relay.Accumulates(e, c.tracer.Expressions(e)) || c.tracer.Accumulates(e))
+}
+
+// keyed reports whether a request has a stable key. The key of an SDK's call that is not followed is
+// left to [Undecided].
+func (c consumers) keyed(e *link.Effect) bool {
+	origins := c.of(e)
+	return only(origins, keys.Stable) || takesKey(e) && only(origins, keys.Stable, keys.Unknown)
 }
 
 // takesLock reports whether an effect on a cache is in a function that is named for a lock.

@@ -32,7 +32,8 @@ For Go and PostgreSQL, the middleware of
 The finding is a warning if the route, the handler or the table names an order, a booking, a payment or the like. Otherwise
 it is a note, which ` + "`-v`" + ` lists: a unique name often stops a second user or group. Set the rule's severity in
 ` + "`evctl.yaml`" + ` to get a warning for every endpoint. A handler that first locks a row, reads its state and changes that
-state has low confidence: the new state probably refuses the retry.
+state has low confidence: the new state probably refuses the retry. So has a handler that inserts into a table of
+processed messages.
 
 A handler under that middleware's Handle or Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
 is not wrapped is a warning for any write, and for any use of the middleware's transaction.`,
@@ -83,7 +84,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 					finding.Remedy = "pass the handler through the middleware's Handle"
 				}
 				sure := e.Confidence
-				if !used && followsTransition(e) {
+				if !used && (followsTransition(e) || isInbox(e.Table)) {
 					sure = link.Low
 				}
 				byHandler[h] = &unkeyed{finding, sure}
