@@ -52,9 +52,11 @@ func (s *scope) movedInputs(h heldContract) map[string]string {
 			}
 		}
 	}
-	if api := path.Join(folder, h.was.Spec.OpenAPI); slices.Contains(h.inputs, api) && moved[api] == "" && !s.keeps(api) {
-		if to := s.rewrittenAPI(api); to != "" {
-			moved[api] = to
+	for _, name := range h.was.Spec.APIs() {
+		if api := path.Join(folder, name); slices.Contains(h.inputs, api) && moved[api] == "" && !s.keeps(api) {
+			if to := s.rewrittenAPI(api); to != "" {
+				moved[api] = to
+			}
 		}
 	}
 	return moved

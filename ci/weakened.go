@@ -143,7 +143,7 @@ func (w *weakening) duration(s setting, was, is service.Duration) {
 
 func (w *weakening) compare(was, is service.Spec) {
 	spec := setting{keys: []any{"spec"}}
-	w.named(spec.in("openapi"), was.OpenAPI, is.OpenAPI)
+	w.files(spec.in("openapi"), was.APIs(), is.APIs())
 	w.named(spec.in("metrics"), cmp.Or(was.Metrics.File, was.Metrics.Scrape), cmp.Or(is.Metrics.File, is.Metrics.Scrape))
 	w.files(spec.in("evidence"), was.Evidence, is.Evidence)
 	w.files(spec.in("retries"), retryFiles(was.Retries), retryFiles(is.Retries))
@@ -184,7 +184,7 @@ func (w *weakening) compare(was, is service.Spec) {
 }
 
 func (w *weakening) idempotency(at setting, was, is service.Idempotency) {
-	w.level(at.in("mode"), was.Mode, is.Mode, "natural_key", "none")
+	w.level(at.in("mode"), was.Mode, is.Mode, "natural_key", "webhook", "none")
 	w.duration(at.in("ttl"), was.TTL, is.TTL)
 	w.duration(at.in("record", "retention"), was.Record.Retention, is.Record.Retention)
 }

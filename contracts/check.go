@@ -208,6 +208,7 @@ func judge(s *service.Service, o Options) Service {
 		var sheet verdict.Sheet
 		checks[i](s, &sheet)
 		addExternalFindings(s, rule, &sheet)
+		markIncomplete(s, rule.Aliases[0], &sheet)
 		for _, v := range sheet.Verdicts {
 			v.Rule, v.Clause, v.Service = rule.ID, rule.Aliases[0], out.Name
 			setSeverity(&v, rule, o)

@@ -47,6 +47,7 @@ func texts(t *testing.T) []string {
 		"spec: {idempotency: {expiredStatus: 404}}", "spec: {publishes: [{via: outbox}]}", "spec: {publishes: [{topic: t, via: kafka}]}",
 		"spec: {consumes: [{topic: t, dedupe: {mode: cache}}]}", "spec: {consumes: [{topic: t, dedupe: {mode: inbox, also: {mode: cache}}}]}",
 		"spec: {clients: [{role: inner}]}", "spec: {clients: [{name: a, maxAttempts: -1}]}", "spec: {operations: {a: {tier: gold}}}",
+		"spec: {openapi: [a, b]}", "spec: {openapi: [a, a]}", "spec: {openapi: {a: b}}", "spec: {incomplete: [stores]}", "spec: {incomplete: [consumes]}",
 		"spec: {operations: {a: {calls: [{retry: 3}]}}}", "spec: {waivers: EX-1}", "spec: {stores: []}", "spec: {retries: {}}", "spec: {retries: {go: {role: outer}}}",
 	} {
 		out = append(out, head+rest)

@@ -54,7 +54,7 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card da
 func (s *source) unassessed(ctx context.Context, contract *service.Contract, assessed []dashboard.Operation) ([]dashboard.Operation, error) {
 	apiOnly := *contract
 	apiOnly.Spec = service.Contract{}.Spec
-	apiOnly.Spec.OpenAPI = contract.Spec.OpenAPI
+	apiOnly.Spec.Documents = contract.Spec.APIs()
 	loaded, err := service.Load(ctx, s.files, &apiOnly, &service.Org{})
 	if err != nil || loaded.API.State != service.Present {
 		return nil, err

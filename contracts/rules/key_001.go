@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
@@ -24,6 +25,9 @@ Declare the header parameter Idempotency-Key with ` + "`required: true`" + ` on 
 that the contract gives ` + "`moneyMoving`, `effects`, `calls` or `sideEffects: external`" + `. An operation with
 ` + "`idempotency.mode: natural_key`" + ` carries its key in the body instead. An operation that changes nothing, such as a search
 by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side effects.
+
+The sender of a webhook sends its own id instead. Declare ` + "`{mode: webhook, id: X-Delivery-Id, column: deliveries.id}`" + `: the id is a
+header, which the operation must require, or a JSON pointer into the body. REC-002 checks the column.
 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
 handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. A middleware
@@ -61,6 +65,7 @@ func checkKey001(s *target, v *verdict.Sheet) {
 	}
 	forgetTakenItems(v.Verdicts[start:])
 	if s.API.State != service.Present {
+		checkListed(s, v, blame.unassigned)
 		return
 	}
 	for _, o := range s.API.Value.Operations {
@@ -99,21 +104,21 @@ func forgetTakenItems(verdicts []verdict.Verdict) {
 func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *keylessHandler) bool {
 	key, ok := e.Key()
 	near, isNear := openapi.NearMiss(e.Operation)
-	harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0 && e.Declared.SideEffects != "external" &&
-		!slices.ContainsFunc(e.Declared.Calls, func(c service.Call) bool { return c.SideEffect })
-	switch {
-	case e.Idempotency.Mode == "natural_key":
-		v.NotApplicable(e.Position, "the operation uses the natural key %s", e.Idempotency.Column)
-	case handler != nil && (key.Required || e.Idempotency.Mode == "none"):
+	switch why := needsNoHeader(e); {
+	case handler != nil && (e.Idempotency.Mode == "key" && key.Required || e.Idempotency.Mode == "none"):
 		failHandler(v, handler).Because(e.Position, "the operation")
-	case e.Idempotency.Mode == "none" && harmless:
-		v.NotApplicable(e.Position, "the contract declares that the operation changes nothing")
+	case why != "":
+		v.NotApplicable(e.Position, "%s", why)
+	case e.Idempotency.Mode == "webhook":
+		checkDeliveryHeader(v, e)
 	case key.Required:
 		return true
 	case ok:
 		v.Fail(openapi.Definition(key), "the Idempotency-Key header is optional, want required: true")
 	case isNear:
 		v.Missing(e, near.Position, "found %s, want a required header named Idempotency-Key", near.Value)
+	case strings.Contains(strings.ToLower(e.Path), "webhook"):
+		v.Missing(e, e.Position, "%s %s has no Idempotency-Key header; declare it as a required parameter, or set idempotency.mode: webhook if another system sends deliveries here", e.Method, e.Path)
 	default:
 		v.Missing(e, e.Position, "%s %s has no Idempotency-Key header; declare it as a required parameter", e.Method, e.Path)
 	}
@@ -121,6 +126,32 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *keylessHandle
 		last.Values = []string{"header"}
 	}
 	return false
+}
+
+// needsNoHeader says why the contract exempts an operation from the clause, or returns "".
+func needsNoHeader(e service.Endpoint) string {
+	harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0 && e.Declared.SideEffects != "external" &&
+		!slices.ContainsFunc(e.Declared.Calls, func(c service.Call) bool { return c.SideEffect })
+	switch i := e.Idempotency; {
+	case i.Mode == "natural_key":
+		return "the operation uses the natural key " + i.Column
+	case i.Mode == "webhook" && strings.HasPrefix(i.ID, "/"):
+		return "the webhook deduplicates by " + i.ID + " of the body"
+	case i.Mode == "none" && harmless:
+		return "the contract declares that the operation changes nothing"
+	}
+	return ""
+}
+
+// checkDeliveryHeader checks the header by which a webhook deduplicates.
+func checkDeliveryHeader(v *verdict.Sheet, e service.Endpoint) {
+	for _, p := range e.Parameters {
+		if p.In == "header" && p.Required && strings.EqualFold(p.Name, e.Idempotency.ID) {
+			v.PassRead(p.Position, "the webhook requires the header %s", p.Name)
+			return
+		}
+	}
+	v.Missing(e, e.Position, "%s %s deduplicates by the header %s, but does not require it; declare it as a required parameter", e.Method, e.Path, e.Idempotency.ID)
 }
 
 // checkKeyRead checks the code of an operation that requires the header. The suspect is a

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/rfc/refusal"
 )
@@ -60,7 +61,7 @@ func checkKey006(s *target, v *verdict.Sheet) {
 // elsewhere names a service whose contract promises another status.
 func elsewhere(s *target, status int) string {
 	for _, other := range s.Org.Fleet {
-		if other.Spec.Idempotency.ExpiredStatus != status && len(other.Endpoints()) > 0 {
+		if other.Spec.Idempotency.ExpiredStatus != status && other.API.State == service.Present && len(other.Endpoints()) > 0 {
 			return other.Metadata.Name
 		}
 	}

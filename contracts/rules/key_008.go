@@ -25,8 +25,9 @@ The tests are P-07 and P-08. A service without tenants declares ` + "`idempotenc
 }
 
 func checkKey008(s *target, v *verdict.Sheet) {
+	single := len(slices.DeleteFunc(s.Endpoints(), takesNoKey)) == 1
 	probed(s, v, "KEY-008", func(e service.Endpoint) string {
-		if e.Idempotency.Scope.Tenant == "none" && len(slices.DeleteFunc(s.Endpoints(), takesNoKey)) == 1 {
+		if e.Idempotency.Scope.Tenant == "none" && single {
 			return "the service has no tenants, and one operation with a key"
 		}
 		return ""

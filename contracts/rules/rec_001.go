@@ -30,7 +30,7 @@ If the code calls pavedroad.Migrate, the table is read from the library's migrat
 
 func checkRec001(s *target, v *verdict.Sheet) {
 	recordUses(s, v, func(r recordUse) {
-		if r.Mode == "natural_key" {
+		if hasOwnColumn(r.Idempotency) {
 			v.NotApplicable(r.at, "a natural key needs no record")
 			return
 		}

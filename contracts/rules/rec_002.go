@@ -20,7 +20,7 @@ by, the same key can be inserted twice.
 Add a primary key, unique constraint or unique index on the three columns that is neither partial nor deferrable.
 Partition by a hash of the key, or not at all. If the columns have unusual names, map ` + "`tenant`, `endpoint` and `key`" + ` in
 ` + "`record.columns`" + `. With ` + "`mode: natural_key`" + `, write ` + "`column`" + ` as ` + "`table.column`" + `; that table must be unique by the column,
-together with the tenant if it has one.
+together with the tenant if it has one. With ` + "`mode: webhook`" + `, it must be unique by the column, alone or with the ` + "`sender`" + `.
 
 The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
@@ -37,13 +37,16 @@ func checkRec002(s *target, v *verdict.Sheet) {
 			id: roleOf("key", r.Record.Columns), scope: []columnRole{tenant, roleOf("endpoint", r.Record.Columns)},
 			want: "exactly tenant, endpoint and key (record.columns maps other names)",
 		}
-		if r.Mode == "natural_key" {
+		if hasOwnColumn(r.Idempotency) {
 			dot := strings.LastIndex(r.Column, ".")
 			if dot >= 0 {
 				name = r.Column[:dot]
 			}
 			column := r.Column[dot+1:]
 			u = uniqueness{id: columnRole{"key", []string{column}}, want: "exactly " + column + " and the tenant, if the table has one"}
+			if r.Mode == "webhook" {
+				u.optional, u.want = roleOf("sender", r.Record.Columns), "exactly "+column+", or with the sender (record.columns maps other names)"
+			}
 		}
 		t := storeTable(s, v, r.at, r.Record.Store, name)
 		if t == nil {

@@ -15,7 +15,7 @@ const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/
 func probed(s *target, v *verdict.Sheet, clause string, exempt func(service.Endpoint) string) {
 	named := s.Spec.Probe
 	test := proof{evidence.Probe, named.Evidence, named.MaxAge, s.Position("spec", "probe", "evidence"), "probe.evidence", "evctl probe"}
-	for e := range verdict.Keyed(v, s.Service) {
+	for e := range keyedOperations(s, v) {
 		why := ""
 		if takesNoKey(e) {
 			why = "the operation has the mode " + e.Idempotency.Mode

@@ -75,6 +75,7 @@ func roleOf(role string, mapped map[string]string) columnRole {
 		"locked_until":   "locked_until lease_until lease_expires_at locked_at",
 		"version":        "version lock_version fencing_token",
 		"recovery_point": "recovery_point",
+		"sender":         "sender source provider vendor tenant_id account_id org_id",
 		"event_id":       "event_id message_id msg_id",
 		"consumer":       "consumer consumer_group consumer_name consumer_id group_id handler subscriber source tenant_id",
 	}
@@ -174,17 +175,20 @@ type recordUse struct {
 	at evctl.Position
 }
 
+// hasOwnColumn reports whether a unique column takes the place of a record.
+func hasOwnColumn(i service.Idempotency) bool { return i.Mode == "natural_key" || i.Mode == "webhook" }
+
 // recordUses calls judge for each, the sheet being about it.
 func recordUses(s *target, v *verdict.Sheet, judge func(recordUse)) {
 	shared := s.Spec.Idempotency
-	if shared.Mode != "none" && (shared.Record.Table != "" || shared.Mode == "natural_key") {
+	if shared.Mode != "none" && (shared.Record.Table != "" || hasOwnColumn(shared)) {
 		v.On("", s.MoneyMoving())
 		judge(recordUse{shared, s.Position("spec", "idempotency", "record")})
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
 		o := s.Spec.Operations[id]
 		own := o.Idempotency
-		if own.Mode == "none" || own.Mode != "natural_key" && own.Record.Table == "" {
+		if own.Mode == "none" || !hasOwnColumn(own) && own.Record.Table == "" {
 			continue
 		}
 		own.Mode, own.Column = cmp.Or(own.Mode, shared.Mode), cmp.Or(own.Column, shared.Column)

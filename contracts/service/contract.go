@@ -28,7 +28,9 @@ type Metadata struct {
 // A Spec is what a service exposes, publishes, consumes and promises.
 type Spec struct {
 	Stores      map[string]Store     `yaml:"stores"`
-	OpenAPI     string               `yaml:"openapi"` // a file, or an address, which is not fetched
+	OpenAPI     string               `yaml:"-"`          // the first of Documents
+	Documents   Paths                `yaml:"openapi"`    // files, or one address, which is not fetched
+	Incomplete  []string             `yaml:"incomplete"` // lists that lack entries: operations, publishes, consumes
 	Idempotency Idempotency          `yaml:"idempotency"`
 	Operations  map[string]Operation `yaml:"operations"` // by operationId, or "POST /path" without one
 	Clients     []Client             `yaml:"clients"`
@@ -53,7 +55,7 @@ type Store struct {
 	} `yaml:"multiRegion"`
 }
 
-// An Operation is what a contract adds to an operation of the OpenAPI document.
+// An Operation is what a contract says of an operation.
 type Operation struct {
 	Tier           string      `yaml:"tier"` // durable, best_effort
 	MoneyMoving    bool        `yaml:"moneyMoving"`

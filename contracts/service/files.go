@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
@@ -134,6 +135,6 @@ func (s *Service) checkOperations() {
 		if len(known) <= maxHints && len(s.Faults) < maxHints {
 			hint = suggest.Hint(id, known)
 		}
-		s.fault(Unknown, id, s.Position("spec", "operations", id), "%s has no operation %q%s", s.Spec.OpenAPI, id, hint)
+		s.fault(Unknown, id, s.Position("spec", "operations", id), "%s has no operation %q%s", strings.Join(s.Spec.APIs(), " or "), id, hint)
 	}
 }

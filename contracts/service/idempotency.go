@@ -1,9 +1,16 @@
 package service
 
+import (
+	"errors"
+	"maps"
+	"slices"
+)
+
 // Idempotency says how keys work. A service has one, an operation what differs.
 type Idempotency struct {
-	Mode               string      `yaml:"mode"`   // key (default), natural_key, none
-	Column             string      `yaml:"column"` // of a natural key
+	Mode               string      `yaml:"mode"`   // key (default), natural_key, webhook, none
+	Column             string      `yaml:"column"` // of a natural key, or of a webhook's id
+	ID                 string      `yaml:"id"`     // of a webhook's delivery: a header, or a JSON pointer into the body
 	Key                Key         `yaml:"key"`
 	TTL                Duration    `yaml:"ttl"`
 	ExpiredStatus      int         `yaml:"expiredStatus"` // 422 (default) or 410
@@ -89,7 +96,7 @@ func defaults() Idempotency {
 // service's otherwise. Only what rules read is merged.
 func (i Idempotency) with(own Idempotency) Idempotency {
 	if own.Mode != "" {
-		i.Mode, i.Column = own.Mode, own.Column
+		i.Mode, i.Column, i.ID = own.Mode, own.Column, own.ID
 	}
 	if own.Key.Format != "" {
 		i.Key = own.Key
@@ -101,4 +108,22 @@ func (i Idempotency) with(own Idempotency) Idempotency {
 		i.ExpiredStatus = own.ExpiredStatus
 	}
 	return i
+}
+
+// checkWebhooks requires an id of the mode webhook, and of no other.
+func (c *Contract) checkWebhooks() error {
+	check := func(i Idempotency, at ...any) error {
+		switch {
+		case i.Mode == "webhook" && i.ID == "":
+			return c.errorAt(append(at, "mode"), "the mode webhook needs an id: the header that identifies a delivery, or a JSON pointer into the body")
+		case i.Mode != "webhook" && i.ID != "":
+			return c.errorAt(append(at, "id"), "an id needs mode: webhook beside it")
+		}
+		return nil
+	}
+	faults := []error{check(c.Spec.Idempotency, "spec", "idempotency")}
+	for _, id := range slices.Sorted(maps.Keys(c.Spec.Operations)) {
+		faults = append(faults, check(c.Spec.Operations[id].Idempotency, "spec", "operations", id, "idempotency"))
+	}
+	return errors.Join(faults...)
 }

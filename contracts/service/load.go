@@ -92,29 +92,41 @@ func Load(ctx context.Context, fsys fs.FS, c *Contract, org *Org) (*Service, err
 	return s, nil
 }
 
+// loadAPI reads the documents as one. Operations of the same name are all kept.
 func (s *Service) loadAPI() error {
-	name := s.Spec.OpenAPI
+	names := s.Spec.APIs()
 	switch {
-	case name == "":
+	case len(names) == 0:
 		s.API.Why = "the contract names no OpenAPI document"
 		return nil
-	case isAddress(name):
-		s.API.State, s.API.Why = Outside, name+" is a URL, and evctl does not fetch URLs"
+	case isAddress(names[0]):
+		s.API.State, s.API.Why = Outside, names[0]+" is a URL, and evctl does not fetch URLs"
 		return nil
 	}
-	text, err := s.read(name, "spec", "openapi")
-	if err != nil || text == nil {
-		s.API.State, s.API.Why = Broken, name+" cannot be read"
-		return err
+	var all *openapi.Document
+	for i, name := range names {
+		text, err := s.read(name, "spec", "openapi", i)
+		if err != nil {
+			return err
+		}
+		var doc *openapi.Document
+		if text != nil {
+			doc, err = openapi.ParseIn(s.fsys, s.resolve(name), text)
+			s.unreadable(err)
+		}
+		if doc == nil {
+			s.API.State, s.API.Why = Broken, name+" cannot be read"
+			continue
+		}
+		if s.Files = append(s.Files, openapi.Referenced(doc)...); all == nil {
+			all = doc
+		} else {
+			all.Operations = append(all.Operations, doc.Operations...)
+		}
 	}
-	doc, err := openapi.ParseIn(s.fsys, s.resolve(name), text)
-	if err != nil {
-		s.unreadable(err)
-		s.API.State, s.API.Why = Broken, name+" cannot be read"
-		return nil
+	if s.API.State != Broken {
+		s.API.State, s.API.Value = Present, all
 	}
-	s.API.State, s.API.Value = Present, doc
-	s.Files = append(s.Files, openapi.Referenced(doc)...)
 	return nil
 }
 

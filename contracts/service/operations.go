@@ -1,13 +1,14 @@
 package service
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
-// An Endpoint is an operation of the OpenAPI document with what the contract
-// adds to it.
+// An Endpoint is an operation with what the contract says of it.
 type Endpoint struct {
 	openapi.Operation
 	Declared    Operation   // zero if the contract does not name it
@@ -17,18 +18,20 @@ type Endpoint struct {
 
 // Endpoints returns the operations that change something: POST and PATCH, and
 // PUT and DELETE where the contract says that they move money, have effects or call
-// out, or gives them a mode. It is empty without an OpenAPI document.
+// out, or gives them a mode. Without an OpenAPI document they are those that the contract
+// lists; one that is listed by an id alone has no method and path.
 func (s *Service) Endpoints() []Endpoint {
-	if s.API.State != Present {
-		return nil
-	}
 	var out []Endpoint
-	for _, o := range s.API.Value.Operations {
+	for _, o := range s.Operations() {
 		declared := s.Spec.Operations[o.Name()]
 		switch o.Method {
 		case "POST", "PATCH":
 		case "PUT", "DELETE":
 			if !declared.MoneyMoving && len(declared.Effects)+len(declared.Calls) == 0 && declared.SideEffects != "external" && declared.Idempotency.Mode == "" {
+				continue
+			}
+		case "":
+			if s.API.State == Present { // a path whose reference was not followed
 				continue
 			}
 		default:
@@ -37,6 +40,22 @@ func (s *Service) Endpoints() []Endpoint {
 		out = append(out, Endpoint{o, declared, s.Spec.Idempotency.with(declared.Idempotency), s})
 	}
 	return out
+}
+
+// Operations returns all operations of the OpenAPI documents, or without a document those that the contract lists.
+func (s *Service) Operations() []openapi.Operation {
+	if s.API.State == Present {
+		return s.API.Value.Operations
+	}
+	var listed []openapi.Operation
+	for _, name := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
+		o := openapi.Operation{ID: name, Position: s.Position("spec", "operations", name)}
+		if method, path, ok := strings.Cut(name, " /"); ok && slices.Contains([]string{"GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE"}, strings.ToUpper(method)) {
+			o.Method, o.Path = strings.ToUpper(method), "/"+path
+		}
+		listed = append(listed, o)
+	}
+	return listed
 }
 
 // KeyHeader is the name of the header, in any case.

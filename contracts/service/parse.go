@@ -53,7 +53,10 @@ func Parse(file string, text []byte) (*Contract, error) {
 		return nil, err
 	}
 	c.Spec.Idempotency = fill(c.Spec.Idempotency)
-	return c, errors.Join(c.checkNames(), c.checkChoices(), c.checkParts())
+	if len(c.Spec.Documents) > 0 {
+		c.Spec.OpenAPI = c.Spec.Documents[0]
+	}
+	return c, errors.Join(c.checkNames(), c.checkDocuments(), c.checkWebhooks(), c.checkChoices(), c.checkParts())
 }
 
 // checkHead refuses what is no contract of this version before its keys are
@@ -145,6 +148,9 @@ func (c *Contract) checkChoices() error {
 			choices = append(choices, choice{d.Mode, "inbox version_high_water_mark state_guard", append(keys, "mode")})
 		}
 	}
+	for i, list := range c.Spec.Incomplete {
+		choices = append(choices, choice{cmp.Or(list, " "), "operations publishes consumes", []any{"spec", "incomplete", i}})
+	}
 	choices = append(choices, choice{c.Spec.Retries.Go.Role, "inner key_holder", []any{"spec", "retries", "go", "role"}})
 	var faults []error
 	for _, one := range choices {
@@ -163,7 +169,7 @@ func (c *Contract) idempotencyChoices(i Idempotency, at ...any) []choice {
 	}
 	in := func(keys ...any) []any { return append(slices.Clone(at), keys...) }
 	return []choice{
-		{i.Mode, "key natural_key none", in("mode")},
+		{i.Mode, "key natural_key webhook none", in("mode")},
 		{i.Key.Format, "uuidv7 opaque", in("key", "format")},
 		{status, "422 410", in("expiredStatus")},
 		{i.OnStoreUnavailable, "fail_closed fail_open", in("onStoreUnavailable")},
@@ -182,7 +188,7 @@ func (c *Contract) checkLengths() error {
 	}
 	var faults []error
 	for key, n := range map[string]int{
-		"stores": len(c.Spec.Stores), "operations": max(len(c.Spec.Operations), calls), "clients": len(c.Spec.Clients),
+		"openapi": len(c.Spec.Documents), "stores": len(c.Spec.Stores), "operations": max(len(c.Spec.Operations), calls), "clients": len(c.Spec.Clients),
 		"publishes": len(c.Spec.Publishes), "consumes": len(c.Spec.Consumes), "waivers": len(c.Spec.Waivers),
 	} {
 		if n > MaxEntries {

@@ -13,7 +13,7 @@ disappear while the service stays the same. These edits count:
 
 - the contract is deleted;
 - ` + "`moneyMoving`" + `, ` + "`sideEffecting`" + `, ` + "`sideEffect`" + ` or ` + "`sideEffects`" + ` is taken away;
-- ` + "`tier: best_effort`" + `, ` + "`mode: natural_key`" + ` or ` + "`mode: none`" + ` is added;
+- ` + "`tier: best_effort`" + `, ` + "`mode: natural_key`" + `, ` + "`mode: webhook`" + ` or ` + "`mode: none`" + ` is added;
 - a TTL, retention, ` + "`redelivery`" + ` or ` + "`replayWindow`" + ` is shorter or gone;
 - an input is no longer named: OpenAPI, migrations, retry configuration, metrics, samples, a connector or evidence.
 

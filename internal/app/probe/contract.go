@@ -98,7 +98,7 @@ func (c contract) check() error {
 			errs = append(errs, fmt.Errorf("%s: %s", fault.Position, fault.Message))
 		}
 	}
-	if c.API.State != service.Present {
+	if c.API.State == service.Broken || c.API.State != service.Present && len(c.Endpoints()) == 0 {
 		return errors.Join(append(errs, fmt.Errorf("%s: %s", c.Position("spec", "openapi"), c.API.Why))...)
 	}
 	var names []string
@@ -200,11 +200,11 @@ func (c contract) setup(templates string) ([]engine.Setup, error) {
 		if len(offers) > 0 && !slices.ContainsFunc(fixtures(templates), func(name string) bool { return slices.Contains(offers, name) }) {
 			continue
 		}
-		at := slices.IndexFunc(c.API.Value.Operations, func(o openapi.Operation) bool { return o.Name() == step.Op })
+		at := slices.IndexFunc(c.Operations(), func(o openapi.Operation) bool { return o.Name() == step.Op })
 		if at < 0 {
-			return nil, c.errorAt(fmt.Errorf("%s has no operation %q", c.Spec.OpenAPI, step.Op), "setup", i, "op")
+			return nil, c.errorAt(fmt.Errorf("%s has no operation %q", cmp.Or(strings.Join(c.Spec.APIs(), " or "), c.File), step.Op), "setup", i, "op")
 		}
-		request, err := c.request(c.API.Value.Operations[at], step.Path, step.Body)
+		request, err := c.request(c.Operations()[at], step.Path, step.Body)
 		if err != nil {
 			return nil, c.errorAt(err, "setup", i)
 		}
@@ -235,6 +235,9 @@ func (c contract) request(o openapi.Operation, values map[string]string, bodyFil
 	path, query := o.Path, url.Values{}
 	for name, value := range values {
 		path = strings.ReplaceAll(path, "{"+name+"}", value)
+	}
+	if c.API.State != service.Present && (o.Method == "" || strings.Contains(strings.ReplaceAll(path, "{{", ""), "{")) {
+		return r, unprobed{fmt.Errorf("without an OpenAPI document, list %s as \"METHOD /path\", and give each {parameter} a value under path", o.Name())}
 	}
 	for _, p := range o.Parameters {
 		switch example := openapi.Example(p); {

@@ -16,7 +16,7 @@ import (
 
 // Decode fills the value that into points to; see the function of that name.
 // A null leaves a value as it is, but clears a pointer. A list or mapping
-// replaces a slice or map.
+// replaces a slice or map. A slice that unmarshals text takes a scalar too.
 func (d *Document) Decode(into any) error {
 	if d.root == nil {
 		return nil
@@ -39,7 +39,7 @@ func (d decoder) value(node *yaml.Node, into reflect.Value) error {
 		}
 		return nil
 	}
-	if text, ok := into.Addr().Interface().(encoding.TextUnmarshaler); ok {
+	if text, ok := into.Addr().Interface().(encoding.TextUnmarshaler); ok && (into.Kind() != reflect.Slice || node.Kind == yaml.ScalarNode) {
 		return d.text(node, text)
 	}
 	switch into.Kind() {
