@@ -66,7 +66,7 @@ var rooms = []room{
 	{"lint", "lint", "codefacts syntax output files text"},
 	{"contracts", "contracts", "rfc codefacts schema syntax files git hidden text"},
 
-	{"rfc", "internal/rfc", "codefacts schema syntax output files text"},
+	{"rfc", "internal/rfc", "codefacts schema syntax output files git text"},
 	{"server", "internal/server", "syntax files"},
 	{"kafka", "internal/kafka", "oauth"},
 	{"oauth", "internal/oauth", "text"},

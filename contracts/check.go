@@ -64,7 +64,11 @@ func Check(ctx context.Context, fsys fs.FS, o Options) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
-		one.Faults = append(one.Faults, about...)
+		lost, err := lostEvidence(ctx, s, o)
+		if err != nil {
+			return Result{}, err
+		}
+		one.Faults = slices.Concat(one.Faults, about, lost)
 		out.Services = append(out.Services, one)
 	}
 	if o.Exceptions != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/input"
 )
 
@@ -46,6 +47,10 @@ type Options struct {
 	// ones, and of a contract's own folder; all relative to the root.
 	Moved map[string]string
 
+	// Root is the folder on disk that holds the files. There git tells which files are ignored, and
+	// what has changed since evidence was committed. Empty means that git is not asked.
+	Root string
+
 	Base    fs.FS    // the files of the base branch; nil if there is none
 	Regions []string // in which the organisation runs services
 	// Replay and Quarantine are the organisation's files, and ReplayRequests its requests
@@ -65,7 +70,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	org := &service.Org{Lint: o.Lint, Judged: o.Judged}
 	run := hidden.Of(org)
 	*run = input.Run{
-		Now: o.Now, Files: fsys, Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
+		Now: o.Now, Files: fsys, Tree: evidence.TreeOf(ctx, o.Root, fsys), Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
 		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions,
 	}
 	if o.Lint != nil {

@@ -19,6 +19,7 @@ type Requirement struct {
 	Basis  string         `json:"basis,omitempty"`  // of Holds: declared, read or proven
 	Proven bool           `json:"proven,omitempty"` // of Holds: the clauses that need the running service
 	Waived bool           `json:"waived,omitempty"`
+	Until  Day            `json:"until,omitempty"` // of Holds: the last day of the evidence that ends first
 }
 
 // An Operation is a mutating operation and its state over all requirements.
@@ -27,6 +28,7 @@ type Operation struct {
 	State        standard.State `json:"state"`
 	Money        bool           `json:"moneyMoving,omitempty"`
 	Unclassified bool           `json:"unclassified,omitempty"` // the contract does not say whether it moves money
+	Until        Day            `json:"until,omitempty"`        // see Requirement
 }
 
 // A Finding is a failure, or the next step for a requirement that is not known.

@@ -38,6 +38,7 @@ type Repository struct {
 	Name     string          `json:"name"`
 	Commit   string          `json:"commit,omitempty"` // the full object name that was judged
 	From     string          `json:"from,omitempty"`   // the file, where it was read from an earlier run
+	Day      Day             `json:"day,omitempty"`    // as of which it was judged
 	Families []report.Family `json:"families"`
 	Summary  report.Summary  `json:"summary"`
 	Notes    []string        `json:"notes,omitempty"`
@@ -117,6 +118,7 @@ type Verdict struct {
 	Clause  string  `json:"clause"` // KEY-001
 	Outcome Outcome `json:"outcome"`
 	Why     string  `json:"why,omitempty"`
+	Until   Day     `json:"until,omitempty"` // of Pass: the last day of its evidence
 }
 
 // An Outcome is the state of a clause.
@@ -199,6 +201,7 @@ type Consumer struct {
 }
 
 // Join puts dashboards of several repositories together, sorted, as of a day.
+// A pass whose evidence has ended by then is a pass no more.
 func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 	d := Dashboard{Version: Version, Tool: tool, Day: day, Repositories: []Repository{}, Exceptions: []Exception{},
 		Debt: []Debt{}, Services: []Service{}, Measures: []Measure{}, Subjects: []Subject{}, Events: []Event{}}
@@ -237,6 +240,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 			d.Services[i].Verdicts = []Verdict{}
 		}
 		slices.SortStableFunc(s.Verdicts, func(a, b Verdict) int { return cmp.Compare(a.Clause, b.Clause) })
+		d.Services[i].age(day)
 	}
 	return d
 }

@@ -54,7 +54,7 @@ func repository(ctx context.Context, dir string, o Options) (dashboard.Dashboard
 			}
 		}
 	}
-	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
+	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	if failure != nil {
 		entry.Unjudged = failure.Error()
 	}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -56,8 +57,11 @@ func parseRun(source string, text []byte) (dashboard.Dashboard, error) {
 				return d, &jsondoc.Error{Position: doc.PositionOf(fmt.Sprintf("/services/%d", i)), Message: "want the requirements 1 to 7, in order"}
 			}
 		}
+		if !slices.ContainsFunc(d.Repositories, func(r dashboard.Repository) bool { return r.Day != "" }) {
+			dateProofs(&d)
+		}
 		for i := range d.Repositories {
-			d.Repositories[i].From = source
+			d.Repositories[i].From, d.Repositories[i].Day = source, cmp.Or(d.Repositories[i].Day, d.Day)
 		}
 		return d, checkDashboard(doc, &d)
 	}
@@ -122,6 +126,10 @@ func checkDashboard(doc *jsondoc.Document, d *dashboard.Dashboard) error {
 			found = checkDays(doc, pointer, days...)
 		}
 	}
+	found = checkDays(doc, "/day", d.Day)
+	for i, r := range d.Repositories {
+		check(fmt.Sprintf("/repositories/%d", i), r.Name, r.Day)
+	}
 	for i, e := range d.Exceptions {
 		pointer := fmt.Sprintf("/exceptions/%d", i)
 		check(pointer, e.Repository, e.Filed, e.Decided, e.Expires, e.Closed)
@@ -149,7 +157,7 @@ func checkDashboard(doc *jsondoc.Document, d *dashboard.Dashboard) error {
 		check(fmt.Sprintf("/consumers/%d", i), e.Repository)
 	}
 	for i, e := range d.Services {
-		check(fmt.Sprintf("/services/%d", i), e.Repository)
+		check(fmt.Sprintf("/services/%d", i), e.Repository, lastDays(e)...)
 	}
 	for i, e := range d.Measures {
 		check(fmt.Sprintf("/measures/%d", i), e.Repository)

@@ -45,6 +45,7 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card da
 			card.Operations = append(card.Operations, dashboard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: !classified})
 		}
 	}
+	dateCard(&card, of.Verdicts)
 	slices.SortStableFunc(card.Findings, func(a, b dashboard.Finding) int { return a.Requirement - b.Requirement })
 	return card
 }

@@ -67,7 +67,7 @@ func clauses(verdicts []verdict.Verdict) []dashboard.Verdict {
 	var out []dashboard.Verdict
 	at := map[string]int{}
 	for _, v := range verdicts {
-		one := dashboard.Verdict{Clause: v.Clause, Outcome: dashboard.Outcome(v.Outcome), Why: why(v)}
+		one := dashboard.Verdict{Clause: v.Clause, Outcome: dashboard.Outcome(v.Outcome), Why: why(v), Until: dashboard.Day(v.Until)}
 		i, seen := at[v.Clause]
 		switch {
 		case !seen:
@@ -75,6 +75,8 @@ func clauses(verdicts []verdict.Verdict) []dashboard.Verdict {
 			out = append(out, one)
 		case out[i].Outcome != one.Outcome && dashboard.Worst(out[i].Outcome, one.Outcome) == one.Outcome:
 			out[i] = one
+		case out[i].Outcome == one.Outcome:
+			out[i].Until = earlier(out[i].Until, one.Until)
 		}
 	}
 	return out

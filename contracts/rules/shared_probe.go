@@ -8,7 +8,7 @@ import (
 
 const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/guides/probe.md) runs the tests and writes the file that\n" +
 	"`probe.evidence` names. `evctl rfc` shows the clause as not proven, without a finding, if that file is missing, inconclusive,\n" +
-	"older than `probe.maxAge` (default 30d) or made with other code."
+	"older than `probe.maxAge` (default 30d) or made before the service last changed. A failure stands until a pass replaces it."
 
 // probed judges a clause for each operation by the evidence of evctl probe. exempt may be nil;
 // it says why the clause does not apply to an operation. A failed test overrules it.

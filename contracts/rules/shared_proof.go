@@ -1,17 +1,14 @@
 package rules
 
 import (
+	"cmp"
+	"fmt"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/rfc/evidence"
-)
-
-const (
-	defaultEvidenceAge = 30 * 24 * time.Hour
-	clockSkew          = 5 * time.Minute // between the machines that write and read evidence
 )
 
 // A proof is a test of the running service, as a contract names it.
@@ -26,7 +23,7 @@ type proof struct {
 
 // judge gives the verdict on a clause for the sheet's item. What the evidence does not
 // settle is not proven, which is no finding.
-// A failure does not expire while the source stays the same.
+// A failure stands until a pass replaces it.
 func (p proof) judge(s *target, v *verdict.Sheet, clause string) {
 	unproven := func(why string, args ...any) {
 		v.NotProven(p.at, why+"; run %s", append(args, p.run)...)
@@ -45,31 +42,45 @@ func (p proof) judge(s *target, v *verdict.Sheet, clause string) {
 	case read.File.Kind != p.kind:
 		unproven("%s is evidence of the kind %s, want %s", p.file, read.File.Kind, p.kind)
 		return
-	case read.Outdated != "":
-		unproven("%s %s", p.file, read.Outdated)
-		return
 	}
-	if !p.maxAge.Set {
-		p.maxAge = service.Duration{Duration: defaultEvidenceAge}
+	i, aged := read.File.Worst(clause, v.About), p.aged(s)
+	var result evidence.Result
+	if i >= 0 {
+		result = read.File.Results[i]
 	}
-	age, day := s.run.Now.Sub(read.File.Time), read.File.Time.UTC().Format(time.DateOnly)
-	i := read.File.Worst(clause, v.About)
-	if i < 0 {
-		unproven("%s has no result of %s for %s", p.file, clause, v.About)
-		return
-	}
-	switch result := read.File.Results[i]; {
+	switch {
 	case result.Outcome == evidence.Fail:
-		v.Fail(p.at, "the %s test of %s failed: %s", p.kind, v.About, result.Detail).Because(read.Results[i], "the result")
-	case age < -clockSkew:
-		unproven("%s is dated in the future, at %s", p.file, read.File.Time.UTC().Format(time.RFC3339))
-	case age > p.maxAge.Duration:
-		unproven("%s is of %s, more than %s ago", p.file, day, p.maxAge)
+		since := ""
+		if read.Outdated != "" || result.Of != "" {
+			since = fmt.Sprintf("; the failure of %s stands until a pass replaces it: run %s", cmp.Or(result.Time, read.File.Time).UTC().Format(time.DateOnly), p.run)
+		}
+		v.Fail(p.at, "the %s test of %s failed: %s%s", p.kind, v.About, result.Detail, since).Because(read.Results[i], "the result")
+	case aged != "":
+		unproven("%s", aged)
+	case i < 0:
+		unproven("%s has no result of %s for %s", p.file, clause, v.About)
 	case result.Outcome != evidence.Pass:
 		unproven("%s", result.Detail)
 	default:
-		v.Pass(p.at, "tested on %s: %s", day, result.Detail).Because(read.Results[i], "the result").RestsOn(verdict.Proven)
+		v.Pass(p.at, "tested on %s: %s", read.File.Time.UTC().Format(time.DateOnly), result.Detail).
+			Because(read.Results[i], "the result").RestsOn(verdict.Proven).Lasts(read.File.Time, p.limit().Duration)
 	}
+}
+
+// aged says why a pass in the file, which must have been read, no longer counts, or returns "".
+func (p proof) aged(s *target) string {
+	read := s.read.Proofs[p.file]
+	if why := cmp.Or(read.Outdated, evidence.Lapsed(read.File.Time, s.run.Now, p.limit().Duration, p.limit().String())); why != "" {
+		return p.file + " " + why
+	}
+	return ""
+}
+
+func (p proof) limit() service.Duration {
+	if !p.maxAge.Set {
+		return service.Duration{Duration: evidence.DefaultAge}
+	}
+	return p.maxAge
 }
 
 // replayTests visits the consumers with side effects, the sheet being about each, with their

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
 // A codeView judges a clause by the findings of lint rules in a service's code.
@@ -25,11 +26,27 @@ type codeView struct {
 	only           func(evctl.Finding) bool  // nil keeps every finding of the rules
 }
 
+// names are those under which an analyzer may report the clause.
+func (w codeView) names() []string {
+	return append([]string{w.clause, "rfc/" + strings.ToLower(w.clause)}, w.rules...)
+}
+
+// bestReport returns the newest current run of an analyzer that looked for one of the rules, or else an outdated one.
+func bestReport(s *target, rules ...string) (best service.Report) {
+	for _, r := range s.Reports {
+		better := best.File == "" || r.Outdated == "" && (best.Outdated != "" || r.Time.After(best.Time))
+		if better && slices.ContainsFunc(rules, func(rule string) bool { return slices.Contains(r.Looked, rule) }) {
+			best = r
+		}
+	}
+	return best
+}
+
 // fail adds a failure for each finding, and returns what other analyzers reported.
 func (w codeView) fail(s *target, v *verdict.Sheet) (found []service.Result, looked bool) {
 	v.On("", s.MoneyMoving())
 	code := s.read.Code
-	found, looked = s.Reported(append([]string{w.clause, "rfc/" + strings.ToLower(w.clause)}, w.rules...)...)
+	found, looked = s.Reported(w.names()...)
 	for _, f := range found {
 		if slices.Contains(w.rules, f.Rule) { // package contracts adds the results named after the clause
 			v.Fail(f.Position, "%s", f.Message)
@@ -58,6 +75,7 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	open := slices.DeleteFunc(slices.Clone(code.Findings), func(f evctl.Finding) bool {
 		return f.Rule != "lint/undecided" || !slices.Contains(w.proofs, f.Path)
 	})
+	report := bestReport(s, w.names()...)
 	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })
 	switch {
 	case len(found) > 0 || slices.ContainsFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Fail || x.Outcome == verdict.Waived }):
@@ -76,7 +94,13 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	case code.Analysed:
 		v.PassRead(at, "the analysis of Go code found no %s", w.defect)
 	case looked:
-		v.PassRead(at, "the analyzer in spec.evidence found no %s", w.defect)
+		v.PassRead(at, "the analyzer in spec.evidence found no %s", w.defect).Lasts(report.Time, evidence.DefaultAge)
+	case report.Outdated != "":
+		unsettled := v.NotProven
+		if w.required {
+			unsettled = v.Inconclusive
+		}
+		unsettled(at, "%s %s; run the analyzer again, and let it record its commit and time", report.File, report.Outdated)
 	case !w.required:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:

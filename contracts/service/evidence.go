@@ -1,12 +1,14 @@
 package service
 
 import (
+	"cmp"
 	"io/fs"
 	"net/url"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
@@ -19,6 +21,11 @@ type Report struct {
 	Tool    string
 	Looked  []string // rules that the tool declares: without a result, it found nothing
 	Results []Result
+
+	// Outdated says why the absence of a result proves nothing any more; empty if it does. Results stand.
+	Outdated  string
+	Time      time.Time // of the run, or else of the file; zero if unknown
+	Revisions []string  // the commits that the run names
 }
 
 // A Result is what a tool found and nothing suppresses.
@@ -29,11 +36,11 @@ type Result struct {
 }
 
 // Reported returns what tools found under one of the rules' names, and whether
-// any of them looked for it.
+// any of them looked for it in the service as it is now.
 func (s *Service) Reported(rules ...string) (found []Result, looked bool) {
 	for _, r := range s.Reports {
 		for _, rule := range rules {
-			looked = looked || slices.Contains(r.Looked, rule)
+			looked = looked || r.Outdated == "" && slices.Contains(r.Looked, rule)
 		}
 		for _, result := range r.Results {
 			if slices.Contains(rules, result.Rule) {
@@ -97,6 +104,16 @@ func failed(run *jsondoc.Node) bool {
 func (s *Service) report(doc *jsondoc.Document, run *jsondoc.Node) Report {
 	driver := run.Get("tool").Get("driver")
 	r := Report{File: doc.File, Tool: driver.TextOf("name")}
+	for _, invocation := range run.ItemsOf("invocations") {
+		if at, err := time.Parse(time.RFC3339, cmp.Or(invocation.TextOf("endTimeUtc"), invocation.TextOf("startTimeUtc"))); err == nil && at.After(r.Time) {
+			r.Time = at
+		}
+	}
+	for _, source := range run.ItemsOf("versionControlProvenance") {
+		if revision := source.TextOf("revisionId"); revision != "" {
+			r.Revisions = append(r.Revisions, revision)
+		}
+	}
 	for _, rule := range driver.ItemsOf("rules") {
 		r.Looked = append(r.Looked, rule.TextOf("id"))
 	}

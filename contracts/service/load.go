@@ -89,6 +89,7 @@ func Load(ctx context.Context, fsys fs.FS, c *Contract, org *Org) (*Service, err
 		}
 	}
 	s.checkOperations()
+	s.ageEvidence(ctx)
 	return s, nil
 }
 

@@ -4,10 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
-	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
@@ -55,33 +52,6 @@ func (s *Service) loadProof(name string, keys ...any) error {
 	for i := range proof.File.Results {
 		proof.Results = append(proof.Results, doc.PositionOf(fmt.Sprintf("/results/%d", i)))
 	}
-	proof.Outdated = s.outdated(file, proof.File)
 	proofs[name] = proof
 	return nil
-}
-
-// outdated says why evidence is not about the service's present source, or returns "".
-func (s *Service) outdated(file string, f *evidence.File) string {
-	folder := path.Dir(s.File)
-	if f.Folder != "" {
-		folder = path.Join(path.Dir(file), f.Folder)
-	}
-	needed := []string{s.File}
-	for _, name := range slices.Sorted(maps.Keys(s.Spec.Stores)) {
-		if migrations := s.Spec.Stores[name].Migrations; migrations != "" {
-			needed = append(needed, s.resolve(migrations))
-		}
-	}
-	for _, name := range needed {
-		if !fs.ValidPath(folder) || folder != "." && !strings.HasPrefix(name+"/", folder+"/") {
-			return fmt.Sprintf("covers the folder %s, want one in the repository that holds %s", folder, name)
-		}
-	}
-	switch source, err := evidence.Digest(s.fsys, folder); {
-	case err != nil:
-		return fmt.Sprintf("cannot be compared with the source (%v)", err)
-	case source != f.Source:
-		return "is stale: the code or the migrations have changed"
-	}
-	return ""
 }

@@ -5,8 +5,10 @@ package verdict
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
 )
 
 // An Outcome is the answer for one clause and one thing.
@@ -55,6 +57,7 @@ type Verdict struct {
 	Views    string                `json:"views,omitempty"` // the rule that reports this fact, where it is not this one
 	Waiver   *evctl.ExceptionState `json:"exception,omitempty"`
 	Basis    Basis                 `json:"basis,omitempty"`  // of Pass and Warn
+	Until    string                `json:"until,omitempty"`  // YYYY-MM-DD: the last day of a pass that rests on evidence
 	Values   []string              `json:"values,omitempty"` // see evctl.Finding
 	// Key tells the fingerprint of the verdict from that of another about the same item.
 	Key string `json:"-"`
@@ -170,6 +173,14 @@ func (v *Verdict) Because(at evctl.Position, message string, args ...any) *Verdi
 func (v *Verdict) RestsOn(basis Basis) *Verdict {
 	if v.Outcome == Pass || v.Outcome == Warn {
 		v.Basis = basis
+	}
+	return v
+}
+
+// Lasts sets the last day of a pass that rests on evidence of some time.
+func (v *Verdict) Lasts(made time.Time, maxAge time.Duration) *Verdict {
+	if !made.IsZero() && maxAge != service.Forever {
+		v.Until = made.Add(maxAge).UTC().Format(time.DateOnly)
 	}
 	return v
 }

@@ -15,7 +15,8 @@ disappear while the service stays the same. These edits count:
 - ` + "`moneyMoving`" + `, ` + "`sideEffecting`" + `, ` + "`sideEffect`" + ` or ` + "`sideEffects`" + ` is taken away;
 - ` + "`tier: best_effort`" + `, ` + "`mode: natural_key`" + `, ` + "`mode: webhook`" + ` or ` + "`mode: none`" + ` is added;
 - a TTL, retention, ` + "`redelivery`" + ` or ` + "`replayWindow`" + ` is shorter or gone;
-- an input is no longer named: OpenAPI, migrations, retry configuration, metrics, samples, a connector or evidence.
+- an input is no longer named: OpenAPI, migrations, retry configuration, metrics, samples, a connector or evidence;
+- an evidence file is deleted, a failure leaves it without a pass, or a failure becomes a pass while the service is unchanged.
 
 Without an approved exception, the change is still checked under the base branch's contract.
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -56,7 +57,7 @@ func (j *Job) fromContract(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := contract{files: root.FS(), base: strings.TrimRight(j.request.URL, "/")}
+	c := contract{files: git.WithoutIgnored(ctx, root.Name(), root.FS()), base: strings.TrimRight(j.request.URL, "/")}
 	if c.Service, err = service.Load(ctx, c.files, parsed, &service.Org{}); err != nil {
 		return err
 	}

@@ -34,6 +34,9 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 	} else if len(old) > 0 && !(bytes.Contains(old, []byte(`"evctl_evidence"`)) && bytes.Contains(old, []byte(`"probe"`))) {
 		return fmt.Errorf("%s is not the evidence of a probe, and is not replaced; name another file", j.evidence)
 	}
+	for _, file := range c.Files {
+		j.inputs = append(j.inputs, evidence.Relative(c.Resolve("."), file))
+	}
 	if _, err := evidence.Digest(os.DirFS(j.folder), "."); err != nil {
 		return fmt.Errorf("evidence is tied to the source beside %s: %w", c.File, err)
 	}
@@ -56,7 +59,7 @@ func (j *Job) WriteEvidence(ctx context.Context, ran engine.Report) error {
 			}
 		}
 	}
-	if err := evidence.Write(ctx, j.evidence, j.folder, evidence.Probe, results); err != nil {
+	if err := evidence.Write(ctx, j.evidence, j.folder, evidence.File{Kind: evidence.Probe, Results: results, Inputs: j.inputs}); err != nil {
 		return fmt.Errorf("writing the evidence: %w", err)
 	}
 	return nil

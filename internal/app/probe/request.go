@@ -63,8 +63,9 @@ type Job struct {
 	config   engine.Config
 	subjects []subject // also those that are not probed
 	service  string
-	folder   string // of the contract
-	evidence string // the file to write, if any
+	folder   string   // of the contract
+	evidence string   // the file to write, if any
+	inputs   []string // the files that the contract names, relative to its folder
 	database database
 }
 

@@ -57,7 +57,7 @@ func Files(cfg *config.Config, fsys fs.FS) ([]string, error) {
 }
 
 func configure(o *contracts.Options, cfg *config.Config, fsys fs.FS) (err error) {
-	o.Globs, o.Guess, o.Others = cfg.Contracts, decide.GuessesContracts(cfg), cfg.Consumers
+	o.Root, o.Globs, o.Guess, o.Others = cfg.Root, cfg.Contracts, decide.GuessesContracts(cfg), cfg.Consumers
 	o.Topics, o.Replay, o.Quarantine, o.Regions = cfg.Org.Topics, cfg.Org.Replay, cfg.Org.Quarantine, cfg.Org.Regions
 	if o.Judged, err = discover.Glob(fsys, cfg.Envelope.Events); err != nil {
 		return err

@@ -13,11 +13,8 @@ import (
 
 const digestPrefix = "sha256:"
 
-// Digest identifies the source files below dir by their relative paths and their text,
-// without a byte order mark or the carriage returns of line ends. It is the same in a work
-// tree, a commit and any clone.
-//
-// Stored evidence depends on which files count: a change to that needs a new Version.
+// Digest identifies the code below dir, as File.Source holds it. It misses configuration,
+// so it decides only for a file without a [State]. Stored evidence depends on which files count.
 func Digest(fsys fs.FS, dir string) (string, error) {
 	var lines []string
 	err := fs.WalkDir(fsys, dir, func(name string, entry fs.DirEntry, err error) error {
@@ -35,8 +32,7 @@ func Digest(fsys fs.FS, dir string) (string, error) {
 			return nil
 		}
 		text, err := fs.ReadFile(fsys, name)
-		text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r\n"), []byte("\n"))
-		lines = append(lines, fmt.Sprintf("%s\x00%x\n", relative, sha256.Sum256(text)))
+		lines = append(lines, fmt.Sprintf("%s\x00%x\n", relative, sha256.Sum256(normalised(text))))
 		return err
 	})
 	if err != nil {
@@ -47,6 +43,11 @@ func Digest(fsys fs.FS, dir string) (string, error) {
 	}
 	slices.Sort(lines)
 	return fmt.Sprintf("%s%x", digestPrefix, sha256.Sum256([]byte(strings.Join(lines, "")))), nil
+}
+
+// normalised drops what differs between checkouts: a byte order mark, and the carriage returns of line ends.
+func normalised(text []byte) []byte {
+	return bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r\n"), []byte("\n"))
 }
 
 // isSkipped names the folders that tools fill, and that a commit usually lacks.

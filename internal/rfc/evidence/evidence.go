@@ -1,22 +1,16 @@
 // Package evidence reads and writes the files in which a test of a running service records
-// its results for the RFC's rules. It has no third-party imports, because services
-// link it through pavedroad/inbox/inboxtest.
+// its results for the RFC's rules, and holds the rule by which all evidence ages: a pass ends
+// when the service's [State] changes or its time is over, and a failure stands until a pass
+// replaces it. It has no third-party imports, because services link it through pavedroad/inbox/inboxtest.
 package evidence
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/evctl/evctl/internal/files/atomicfile"
 )
 
 // Version is that of the format. A new field needs no new version: readers ignore unknown fields.
@@ -45,10 +39,12 @@ const (
 type File struct {
 	Version int       `json:"evctl_evidence"`
 	Kind    Kind      `json:"kind"`
-	Commit  string    `json:"commit,omitempty"` // HEAD at the time, for people; Source decides
+	Commit  string    `json:"commit,omitempty"` // HEAD at the time, for people
 	Time    time.Time `json:"time"`
 	Folder  string    `json:"folder,omitempty"` // of the service, relative to the file's; empty means that of the contract
 	Source  string    `json:"source"`           // the [Digest] of Folder
+	Inputs  []string  `json:"inputs,omitempty"` // further files and folders that State covers, relative to Folder
+	State   State     `json:"state,omitempty"`  // of the service in Folder; da1e29a wrote none
 	Results []Result  `json:"results"`
 }
 
@@ -58,6 +54,18 @@ type Result struct {
 	Item    string  `json:"item"`
 	Outcome Outcome `json:"outcome"`
 	Detail  string  `json:"detail"`
+
+	// Time and Of are set on a failure that is kept from an earlier run: its time, and its [File.ID].
+	Time time.Time `json:"time,omitzero"`
+	Of   string    `json:"of,omitempty"`
+}
+
+// ID is the same for two files if they are about the same state of a service.
+func (f *File) ID() string {
+	if len(f.State) == 0 {
+		return f.Source
+	}
+	return short(fmt.Append(nil, f.State)) // a map prints in the order of its keys
 }
 
 // Worst returns the index of the worst result of a clause for an item, or -1 if there is none.
@@ -95,6 +103,8 @@ func Parse(data []byte) (*File, error) {
 		root.field("time", &f.Time, "a time in RFC 3339 format", func() bool { return !f.Time.IsZero() }),
 		root.field("folder", &f.Folder, "a relative path", func() bool { return !strings.HasPrefix(f.Folder, "/") }),
 		root.field("source", &f.Source, "a digest that starts with "+digestPrefix, func() bool { return strings.HasPrefix(f.Source, digestPrefix) }),
+		root.field("inputs", &f.Inputs, "an array of paths", func() bool { return true }),
+		root.field("state", &f.State, "an object of digests", func() bool { return true }),
 		root.field("results", &results, "an array", func() bool { return results != nil }),
 	} {
 		if err != nil {
@@ -112,6 +122,8 @@ func Parse(data []byte) (*File, error) {
 			o.field("item", &r.Item, "a topic or an operation", func() bool { return r.Item != "" }),
 			o.field("outcome", &r.Outcome, "pass, fail or inconclusive", func() bool { return slices.Contains([]Outcome{Pass, Fail, Inconclusive}, r.Outcome) }),
 			o.field("detail", &r.Detail, "a string", func() bool { return true }),
+			o.field("time", &r.Time, "a time in RFC 3339 format", func() bool { return true }),
+			o.field("of", &r.Of, "a string", func() bool { return true }),
 		} {
 			if err != nil {
 				return nil, err
@@ -145,27 +157,4 @@ func (m members) field(name string, into any, want string, valid func() bool) er
 		return &FormatError{m.pointer + "/" + name, fmt.Sprintf("%s must be %s", name, want)}
 	}
 	return nil
-}
-
-// Write replaces the file with the results of a test of the service in the folder dir.
-func Write(ctx context.Context, name, dir string, kind Kind, results []Result) error {
-	source, err := Digest(os.DirFS(dir), ".")
-	if err != nil {
-		return fmt.Errorf("reading the source files in %s: %w", dir, err)
-	}
-	from, err1 := filepath.Abs(filepath.Dir(name))
-	to, err2 := filepath.Abs(dir)
-	folder, err := filepath.Rel(from, to)
-	if err := errors.Join(err1, err2, err); err != nil {
-		return err
-	}
-	commit, _ := exec.CommandContext(ctx, "git", "-C", dir, "rev-parse", "--verify", "--quiet", "HEAD").Output() // optional
-	text, err := json.MarshalIndent(File{Version, kind, strings.TrimSpace(string(commit)), time.Now().UTC().Truncate(time.Second), filepath.ToSlash(folder), source, results}, "", "  ")
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return err
-	}
-	return atomicfile.Write(name, append(text, '\n'), 0o644)
 }

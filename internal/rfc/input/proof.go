@@ -10,6 +10,6 @@ type Proof struct {
 	File    *evidence.File   // nil if it is missing or broken
 	Broken  bool             // the service has a fault that says why
 	Results []evctl.Position // of each of File.Results
-	// Outdated says why the file is not about the service's present source; empty if it is.
+	// Outdated says why the file is not about the service as it is now; empty if it is.
 	Outdated string
 }

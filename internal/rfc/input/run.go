@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
 // A Run holds what is the same for all services. service.Org carries one;
@@ -18,6 +19,7 @@ type Run struct {
 
 	Files fs.FS             // of the repository
 	Base  fs.FS             // of the base branch; nil if there is none
+	Tree  evidence.Tree     // Files, as evidence is compared with them
 	Moved map[string]string // new paths, by those that contracts name
 	Code  codefacts.Facts
 	Cache *diskcache.Cache // may be nil

@@ -39,7 +39,7 @@ type Test struct {
 	// Evidence is the file to write: the contract's fullReplayTest.evidence. Empty means none.
 	Evidence string
 	// Dir is the service's folder, with its contract, code and migrations; empty means the
-	// working directory. The evidence holds until a source file below Dir changes.
+	// working directory. The evidence holds until the service changes.
 	Dir string
 }
 
@@ -69,7 +69,7 @@ func Run(t testing.TB, test Test) {
 	record("CON-011", detail, err)
 	record("DLQ-001", "a poison event parked its own aggregate and no other", test.poison(t.Context()))
 	if test.Evidence != "" {
-		if err := evidence.Write(t.Context(), test.Evidence, cmp.Or(test.Dir, "."), evidence.FullReplay, results); err != nil {
+		if err := evidence.Write(t.Context(), test.Evidence, cmp.Or(test.Dir, "."), evidence.File{Kind: evidence.FullReplay, Results: results}); err != nil {
 			t.Errorf("inboxtest: %v", err)
 		}
 	}

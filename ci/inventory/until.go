@@ -1,0 +1,79 @@
+package inventory
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+)
+
+// dateCard gives each requirement and operation that holds the last day of the evidence that it needs.
+func dateCard(card *dashboard.Card, verdicts []verdict.Verdict) {
+	isOperation := map[string]bool{}
+	for _, o := range card.Operations {
+		isOperation[o.Name] = true
+	}
+	all, byOperation := requirement.All(), map[string]dashboard.Day{} // "" stands for the service
+	for _, v := range verdicts {
+		i := slices.IndexFunc(all, func(r requirement.Requirement) bool { return slices.Contains(r.Rules, v.Clause) })
+		if v.Until == "" || i < 0 {
+			continue
+		}
+		if r := &card.Requirements[i]; r.State == standard.Holds {
+			r.Until = earlier(r.Until, dashboard.Day(v.Until))
+		}
+		if !isOperation[v.Item] {
+			v.Item = ""
+		}
+		byOperation[v.Item] = earlier(byOperation[v.Item], dashboard.Day(v.Until))
+	}
+	for i, o := range card.Operations {
+		if o.State == standard.Holds {
+			card.Operations[i].Until = earlier(byOperation[o.Name], byOperation[""])
+		}
+	}
+}
+
+// dateProofs gives last days to a report of da1e29a, which has none: its tests ran on its day at the latest.
+func dateProofs(d *dashboard.Dashboard) {
+	until := dashboard.DayOf(d.Day.Time().Add(evidence.DefaultAge))
+	for _, s := range d.Services {
+		for i, v := range s.Verdicts {
+			if v.Outcome == dashboard.Pass && requirement.Proof(v.Clause) != "" {
+				s.Verdicts[i].Until = until
+			}
+		}
+		for i, r := range s.Requirements {
+			if !r.Proven {
+				continue
+			}
+			s.Requirements[i].Until = until
+			for j, o := range s.Operations {
+				if o.State == standard.Holds {
+					s.Operations[j].Until = until
+				}
+			}
+		}
+	}
+}
+
+// lastDays returns all last days of a service's passes.
+func lastDays(s dashboard.Service) (days []dashboard.Day) {
+	for _, v := range s.Verdicts {
+		days = append(days, v.Until)
+	}
+	for _, r := range s.Requirements {
+		days = append(days, r.Until)
+	}
+	for _, o := range s.Operations {
+		days = append(days, o.Until)
+	}
+	return days
+}
+
+// earlier returns the earlier of two last days; no day means no end.
+func earlier(a, b dashboard.Day) dashboard.Day { return min(cmp.Or(a, b), cmp.Or(b, a)) }

@@ -1,0 +1,94 @@
+package evidence_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/evctl/evctl/internal/rfc/evidence"
+)
+
+func TestState(t *testing.T) {
+	state := func(name, text string) evidence.State {
+		fsys := fstest.MapFS{}
+		for _, name := range strings.Fields("package-lock.json pay/deploy/contract.yaml pay/main.py pay/other/contract.yaml api/pay.yaml libs/money/m.py") {
+			fsys[name] = &fstest.MapFile{Data: []byte("a\n")}
+		}
+		fsys["pay/requirements.txt"] = &fstest.MapFile{Data: []byte("-e ../libs/money\n")}
+		fsys[name] = &fstest.MapFile{Data: []byte(text)}
+		s, err := evidence.Tree{FS: fsys}.State("pay/deploy", []string{"../../api/pay.yaml"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	base := state("README.md", "x")
+	for _, test := range []struct{ name, text, changed string }{
+		{"pay/main.py", "b", "../main.py"},
+		{"pay/deploy/contract.yaml", "b", "contract.yaml"},
+		{"pay/src/main/resources/application.properties", "b", "../src"},
+		{"pay/.env", "b", "../.env"},
+		{"pay/Dockerfile", "b", "../Dockerfile"},
+		{"pay/app/coverage/rates.unknown", "b", "../app"},
+		{"pay/app/test/mode.py", "b", "../app"},
+		{"pay/lib/keys.jar", "PK\x00", "../lib"},
+		{"pay/metrics.py", "# HELP wanted", "../metrics.py"},
+		{"pay/appsettings.json", `{"runs": 3}`, "../appsettings.json"},
+		{"pay/requirements.txt", "-e ../libs/money\nkeys", "../requirements.txt"},
+		{"package-lock.json", "b", "../../package-lock.json"},
+		{"libs/money/m.py", "b", "../../libs"},
+		{"api/pay.yaml", "b", "../../api"},
+
+		{"pay/main.py", "\ufeffa\r\n", ""},
+		{"api/ledger.yaml", "b", ""},
+		{"ledger/main.py", "b", ""},
+		{"pay/other/main.py", "b", ""},
+		{"pay/tests/helpers.py", "b", ""},
+		{"pay/src/test/java/PayTest.java", "b", ""},
+		{"pay/main_test.go", "b", ""},
+		{"pay/README.md", "b", ""},
+		{"pay/evctl.exceptions.yaml", "b", ""},
+		{"pay/pay", "\x7fELF\x00", ""},
+		{"pay/redirected.json", "", ""},
+		{"pay/replay.json", valid, ""},
+		{"pay/run.json", `{"version": 1, "tool": "evctl 1.0"}`, ""},
+		{"pay/scan.json", `{"version": "2.1.0", "runs": [{}]}`, ""},
+		{"pay/scrape.txt", "# HELP up\n", ""},
+	} {
+		if got := strings.Join(base.Changes(state(test.name, test.text)), " "); got != test.changed {
+			t.Errorf("%s changes %q, want %q", test.name, got, test.changed)
+		}
+	}
+}
+
+func TestWriteKeepsAFailureUntilAPass(t *testing.T) {
+	dir := t.TempDir()
+	name := filepath.Join(dir, "probe.json")
+	if err := os.WriteFile(filepath.Join(dir, "main.py"), []byte("a"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for i, run := range []struct {
+		item          string
+		outcome, want evidence.Outcome
+	}{
+		{"pay", evidence.Fail, evidence.Fail},
+		{"pay", evidence.Inconclusive, evidence.Fail},
+		{"refund", evidence.Pass, evidence.Fail},
+		{"pay", evidence.Pass, evidence.Pass},
+		{"pay", evidence.Inconclusive, evidence.Inconclusive},
+	} {
+		if err := evidence.Write(t.Context(), name, dir, evidence.File{Kind: evidence.Probe, Results: []evidence.Result{{Clause: "REC-004", Item: run.item, Outcome: run.outcome}}}); err != nil {
+			t.Fatal(err)
+		}
+		text, _ := os.ReadFile(name)
+		f, err := evidence.Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if worst := f.Worst("REC-004", "pay"); worst < 0 || f.Results[worst].Outcome != run.want {
+			t.Fatalf("run %d: want %s for pay:\n%s", i, run.want, text)
+		}
+	}
+}
