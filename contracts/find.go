@@ -6,9 +6,9 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/bmatcuk/doublestar/v4"
 
@@ -104,8 +104,20 @@ func claims(fsys fs.FS, file string) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("read %s: %w", file, err)
 	}
-	if !regexp.MustCompile(`(?m)^apiVersion:`).Match(text) && regexp.MustCompile(`\A[\s\x00\x{feff}]*\z|(?m)^kind:\s*"?Service\b`).Match(text) {
-		return true, nil
+	return isRemnant(string(text)) || service.Claims(text), nil
+}
+
+// isRemnant reports whether a text is empty, or has the kind Service and no apiVersion.
+func isRemnant(text string) bool {
+	found := strings.Trim(text, " \t\r\n\f\x00\ufeff") == ""
+	for line := range strings.Lines(text) {
+		if strings.HasPrefix(line, "apiVersion:") {
+			return false
+		}
+		if kind, ok := strings.CutPrefix(line, "kind:"); ok {
+			words := strings.FieldsFunc(kind, func(r rune) bool { return !unicode.IsLetter(r) })
+			found = found || len(words) > 0 && words[0] == service.Kind
+		}
 	}
-	return service.Claims(text), nil
+	return found
 }

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/textenc"
@@ -24,7 +24,16 @@ const (
 // Claims reports whether a text says that it is a contract, of whatever version and however damaged.
 func Claims(text []byte) bool {
 	text, _ = textenc.ToUTF8(text) // a wrong encoding is for Parse to report
-	return regexp.MustCompile(`(?i)(^|[\r\n{,])[^\pL#\r\n]*api_?version[^\pL]*evctl/`).Match(text)
+	parts := strings.Split(strings.ToLower(string(text)), "evctl/")
+	for i, before := range parts[:len(parts)-1] {
+		before, isKey := strings.CutSuffix(strings.TrimRightFunc(before, func(r rune) bool { return !unicode.IsLetter(r) }), "version")
+		before, isAPI := strings.CutSuffix(strings.TrimSuffix(before, "_"), "api")
+		at := strings.LastIndexFunc(before, func(r rune) bool { return unicode.IsLetter(r) || strings.ContainsRune("#\r\n{,", r) })
+		if isKey && isAPI && (at < 0 && i == 0 || at >= 0 && strings.Contains("\r\n{,", before[at:at+1])) { // the key starts a line or a member
+			return true
+		}
+	}
+	return false
 }
 
 // MaxBytes bounds a contract. People write it, and the YAML decoder looks at all

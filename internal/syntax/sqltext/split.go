@@ -2,7 +2,6 @@ package sqltext
 
 import (
 	"iter"
-	"regexp"
 	"strings"
 )
 
@@ -19,12 +18,11 @@ type Part struct {
 // Split returns the parts of a script, in time linear in its size.
 func Split(text string) iter.Seq[Part] {
 	return func(yield func(Part) bool) {
-		rowsEnd := regexp.MustCompile(`(?m)^\\\.\r?$`)
 		for at := skipBlank(text, 0); at < len(text); at = skipBlank(text, at) {
 			p, hasRows := next(text, at)
 			if hasRows {
-				if end := rowsEnd.FindStringIndex(text[p.End:]); end != nil {
-					p.End += end[1]
+				if n := rows(text[p.End:]); n > 0 {
+					p.End += n
 				} else {
 					p.End, p.Data = len(text), false
 				}
@@ -34,6 +32,18 @@ func Split(text string) iter.Seq[Part] {
 			}
 		}
 	}
+}
+
+// rows returns the length of the rows of COPY with the line that ends them, or 0 if none does.
+func rows(text string) int {
+	n := 0
+	for line := range strings.Lines(text) {
+		if end := strings.TrimSuffix(line, "\n"); end == `\.` || end == "\\.\r" {
+			return n + len(end)
+		}
+		n += len(line)
+	}
+	return 0
 }
 
 // next reads the part at an offset, and reports whether rows follow it.
