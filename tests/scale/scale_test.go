@@ -1,7 +1,7 @@
 //go:build unix
 
 // Package scale measures how the time and memory of commands grow with the
-// exceptions file, the baseline and the contracts. Run it with make bench-scale.
+// exceptions file, the baseline, contracts, operations and migrations. Run it with make bench-scale.
 package scale
 
 import (
@@ -150,11 +150,12 @@ func commit(b *testing.B, dir string) {
 	run(b, dir, "git", "-c user.name=test -c user.email=test@example.com -c gc.auto=0 commit -q -m files")
 }
 
-func run(b *testing.B, dir, program, args string) *os.ProcessState {
+func run(b *testing.B, dir, program, args string, env ...string) *os.ProcessState {
 	var stderr strings.Builder
 	cmd := exec.Command(program, strings.Fields(args)...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
 	cmd.Env = append(os.Environ(), "EVCTL_CACHE=off", "GIT_CONFIG_GLOBAL="+os.DevNull)
+	cmd.Env = append(cmd.Env, env...)
 	if err := cmd.Run(); err != nil {
 		b.Fatalf("%s %s: %v\n%.1000s", program, args, err, stderr.String())
 	}

@@ -55,6 +55,12 @@ runs:
     - if: steps.release.outputs.installed != 'true' && steps.binary.outputs.cache-hit != 'true'
       shell: bash
       run: CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH/../../.." -o "$RUNNER_TEMP/evctl-action/" ./cmd/evctl
+    # Parsed migrations: a run that changes none does not start the SQL parser.
+    - if: inputs.push != 'true' && runner.os == 'Linux' && hashFiles('**/*.sql') != ''
+      uses: actions/cache@v6
+      with:
+        path: ~/.cache/evctl
+        key: evctl-migrations-${{ github.action_ref }}-${{ hashFiles('**/*.sql') }}
     - shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:

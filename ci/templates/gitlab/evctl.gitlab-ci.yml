@@ -24,6 +24,7 @@
       mkdir -p .evctl-cache
       mv .evctl-cache "$cache"
       export GOPATH="$cache/go" GOCACHE="$cache/build" GOFLAGS="${GOFLAGS:-} -modcacherw"
+      export EVCTL_CACHE="${EVCTL_CACHE:-$cache/evctl}"
       export PATH="$GOPATH/bin:$PATH"
     - go install github.com/evctl/evctl/cmd/evctl@@EVCTL_REF@
     # Tags may say what is published, and a runner may reuse an older clone.
