@@ -89,6 +89,9 @@ type Finding struct {
 	// Origin identifies the element where Position and Path depend on the subject that
 	// refers to it: one change to a shared file has one origin in all subjects.
 	Origin string `json:"-"`
+	// Cause is the message of a finding about an operation, without the operation. Reports for
+	// people show the findings of one rule and service with the same cause as one.
+	Cause string `json:"-"`
 }
 
 // OldPosition is where the element stood in a published version.

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/internal/text/alike"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -32,9 +33,15 @@ type Trial struct {
 // Lines says in a few lines how the trial ended.
 func (t Trial) Lines() []string {
 	var lines, errors []string
-	for _, f := range t.Report.Findings {
-		if f.Severity == evctl.Error && !f.Waived() {
+	warnings := t.Report.Summary.Warning
+	for _, group := range alike.Group(t.Report.Findings, func(f evctl.Finding) ([4]any, bool) {
+		return [4]any{f.Rule, f.Subject, f.Cause, f.Severity}, f.Cause != "" && !f.Waived()
+	}) {
+		switch f := group[0]; {
+		case f.Severity == evctl.Error && !f.Waived():
 			errors = append(errors, fmt.Sprintf("%s: error: %s [%s]", f.Position, f.Message, f.Rule))
+		case f.Severity == evctl.Warning:
+			warnings -= len(group) - 1
 		}
 	}
 	lines = text.Shorten(errors, "errors")
@@ -42,10 +49,10 @@ func (t Trial) Lines() []string {
 	if len(errors) > 0 {
 		counts[0] = text.Count(len(errors), "error", "errors") + " to fix or exclude"
 	}
-	if n := t.Report.Summary.Warning; n > 0 {
-		counts = append(counts, text.Count(n, "warning", "warnings"))
+	if warnings > 0 {
+		counts = append(counts, text.Count(warnings, "warning", "warnings"))
 	}
-	if len(errors)+t.Report.Summary.Warning > 0 {
+	if len(errors)+warnings > 0 {
 		counts[len(counts)-1] += "; evctl check --all -v explains each"
 	}
 	lines = append(lines, strings.Join(counts, ", "))

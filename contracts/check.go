@@ -207,7 +207,7 @@ func addExternalFindings(s *service.Service, rule evctl.Rule, sheet *verdict.She
 // judge asks every rule about one service.
 func judge(s *service.Service, o Options) Service {
 	out := Service{Name: s.Metadata.Name, Owner: s.Metadata.Owner, File: s.File}
-	checks := rules.Checks()
+	checks, causeOf := rules.Checks(), causes(s)
 	for i, rule := range rules.All() {
 		var sheet verdict.Sheet
 		checks[i](s, &sheet)
@@ -215,6 +215,7 @@ func judge(s *service.Service, o Options) Service {
 		markIncomplete(s, rule.Aliases[0], &sheet)
 		for _, v := range sheet.Verdicts {
 			v.Rule, v.Clause, v.Service = rule.ID, rule.Aliases[0], out.Name
+			v.Cause = causeOf(v)
 			setSeverity(&v, rule, o)
 			out.Verdicts = append(out.Verdicts, v)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
@@ -39,6 +40,29 @@ func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 	}
 	for i, others := range sharers {
 		found[i].Message += fmt.Sprintf(" (shared by %d operations)", others+1)
+		found[i].Cause = ""
 	}
 	return found
+}
+
+// causes returns the cause of each verdict of a service: "" unless the verdict is about an operation.
+func causes(s *service.Service) func(verdict.Verdict) string {
+	routes := map[string][]string{}
+	for _, e := range s.Endpoints() {
+		routes[e.Name()] = append(routes[e.Name()], e.Method+" "+e.Path)
+	}
+	return func(v verdict.Verdict) string {
+		if routes[v.Item] == nil {
+			return ""
+		}
+		for _, route := range routes[v.Item] {
+			if rest, ok := strings.CutPrefix(v.Message, route+" "); ok {
+				return "the operation " + rest
+			}
+			if rest, ok := strings.CutPrefix(v.Message, route+": "); ok {
+				return rest
+			}
+		}
+		return v.Message
+	}
 }

@@ -18,7 +18,7 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 		fmt.Fprintf(&b, "- **%s** %s, %s\n", f.Severity, escape.Markdown(f.Message), escape.Markdown(place(f.Position, style)))
 	}
 	for _, c := range r.Clauses {
-		for _, v := range c.Verdicts {
+		for _, v := range shown(c.Verdicts, style) {
 			if needsAttention(v.Outcome) {
 				fmt.Fprintf(&b, "- **%s** [%s](%s) %s: %s, %s\n", v.Outcome, c.ID, report.RuleURL(c.Rule),
 					escape.Markdown(about(v)), escape.Markdown(said(v)), escape.Markdown(place(v.Position, style)))
@@ -27,7 +27,7 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 	}
 	for _, s := range standings(r) {
 		fmt.Fprintf(&b, "\n#### %s: %s\n\n| requirement or operation | state | next step |\n|---|---|---|\n", escape.Markdown(s.Name), state(s.Status))
-		for _, row := range s.Rows() {
+		for _, row := range shownRows(s, style) {
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", escape.Markdown(row.Name), state(row.Status), escape.Markdown(next(row.Status)))
 		}
 	}

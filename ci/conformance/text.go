@@ -26,7 +26,7 @@ func Text(w io.Writer, r *Report, style Style) error {
 			b.WriteString("\n")
 		}
 		for _, s := range standings(r) {
-			textStanding(&b, s)
+			textStanding(&b, s, style)
 		}
 	}
 	for _, f := range r.Faults {
@@ -48,7 +48,7 @@ func textClauses(b *strings.Builder, clauses []Clause, style Style) {
 			continue
 		}
 		fmt.Fprintf(b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, c.Outcome, c.Title)
-		for _, v := range c.Verdicts {
+		for _, v := range shown(c.Verdicts, style) {
 			if !style.Quiet || needsAttention(v.Outcome) {
 				textVerdict(b, v, style)
 			}
@@ -56,9 +56,9 @@ func textClauses(b *strings.Builder, clauses []Clause, style Style) {
 	}
 }
 
-func textStanding(b *strings.Builder, s standing) {
+func textStanding(b *strings.Builder, s standing, style Style) {
 	fmt.Fprintf(b, "%s: %s\n", escape.Line(s.Name), state(s.Status))
-	for _, row := range s.Rows() {
+	for _, row := range shownRows(s, style) {
 		line := fmt.Sprintf("  %-25s  %-15s  %s", escape.Line(row.Name), state(row.Status), escape.Line(next(row.Status)))
 		fmt.Fprintln(b, strings.TrimRight(line, " "))
 	}
@@ -87,7 +87,7 @@ func textMissing(b *strings.Builder, r *Report, style Style) {
 	var order []lack
 	clauses := map[lack][]string{}
 	for _, c := range r.Clauses {
-		for _, v := range c.Verdicts {
+		for _, v := range shown(c.Verdicts, style) {
 			if !slices.Contains([]verdict.Outcome{verdict.Inconclusive, verdict.NotConfigured, verdict.NotProven, verdict.Error}, v.Outcome) {
 				continue
 			}

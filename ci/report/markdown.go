@@ -89,6 +89,9 @@ func markdownFinding(p problem, style Style) string {
 	if names := p.importers(style.Verbose); names != "" {
 		fmt.Fprintf(&b, "<br>used by %s", escape.Markdown(names))
 	}
+	if names := p.operations(style.Verbose); names != "" {
+		fmt.Fprintf(&b, "<br>affects %s", escape.Markdown(names))
+	}
 	b.WriteString("\n")
 	lines := story(f)
 	if len(lines)+len(p.caused) == 0 {

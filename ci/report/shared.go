@@ -83,6 +83,10 @@ func (p problem) lead() evctl.Finding {
 	if len(p.repeats) == 0 {
 		return f
 	}
+	if f.Cause != "" {
+		f.Message = p.causeMessage()
+		return f
+	}
 	f.Message = strings.TrimPrefix(f.Message, f.Subject+": ")
 	f.Consumers = slices.Clone(f.Consumers)
 	for _, other := range p.repeats {
@@ -134,7 +138,11 @@ func (p problem) filings(style Style) (commands []string, more string) {
 	}
 	commands = []string{filing(p.Finding)}
 	if len(p.repeats) > 0 && !style.Verbose {
-		return commands, fmt.Sprintf("and %d more for the importers (-v lists them)", len(p.repeats))
+		others := "importers"
+		if p.Cause != "" {
+			others = "other operations"
+		}
+		return commands, fmt.Sprintf("and %d more for the %s (-v lists them)", len(p.repeats), others)
 	}
 	for _, f := range p.repeats {
 		commands = append(commands, filing(f))

@@ -77,6 +77,9 @@ func (t *text) problem(p problem) {
 	if names := p.importers(t.style.Verbose); names != "" {
 		t.line("   ", t.ink.dim("used by"), " ", escape.Line(names))
 	}
+	if names := p.operations(t.style.Verbose); names != "" {
+		t.line("   ", t.ink.dim("affects"), " ", escape.Line(names))
+	}
 	switch {
 	case t.style.Details:
 		t.details(p, story(f))

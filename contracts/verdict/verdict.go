@@ -65,6 +65,8 @@ type Verdict struct {
 	Repeats string `json:"-"`
 	// FormerItems are the items under which an earlier release may have reported the same fact.
 	FormerItems []string `json:"-"`
+	// Cause is set if the item is an operation; see evctl.Finding.
+	Cause string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
 }
@@ -82,7 +84,7 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		message += "; becomes an error after " + v.Due
 	}
 	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Key: v.Key, Message: message,
-		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Values: v.Values, Repeats: v.Repeats}
+		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Values: v.Values, Repeats: v.Repeats, Cause: v.Cause}
 	for _, item := range v.FormerItems {
 		if item != v.Item {
 			f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: item}.ID())
