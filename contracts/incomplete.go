@@ -8,29 +8,35 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
-// listOf returns the list of a contract whose entries a clause judges, or "".
-func listOf(clause string) string {
+// listsOf returns the lists of a contract whose entries a clause judges.
+func listsOf(clause string) []string {
 	switch group, _, _ := strings.Cut(clause, "-"); group {
-	case "KEY", "REC", "DRV":
-		return "operations"
-	case "OBX", "RLY", "CDC", "ENV", "REG":
-		return "publishes"
+	case "KEY", "REC":
+		return []string{"operations"}
+	case "DRV", "RTY", "LCK":
+		return []string{"operations", "consumes"}
+	case "OBX", "RLY", "CDC", "ENV", "REG", "TOP":
+		return []string{"publishes"}
 	case "CON", "DLQ":
-		return "consumes"
+		return []string{"consumes"}
 	}
-	return ""
+	return nil
 }
 
 // markIncomplete keeps a clause from holding, or from being not applicable, while the
 // contract says that entries of its list are missing.
 func markIncomplete(s *service.Service, clause string, sheet *verdict.Sheet) {
-	list := listOf(clause)
-	i := slices.Index(s.Spec.Incomplete, list)
+	i := slices.IndexFunc(s.Spec.Incomplete, func(list string) bool { return slices.Contains(listsOf(clause), list) })
 	if i < 0 {
 		return
 	}
 	sheet.Verdicts = slices.DeleteFunc(sheet.Verdicts, func(v verdict.Verdict) bool {
-		return v.Item == "" && (v.Outcome == verdict.NotApplicable || v.Outcome == verdict.NotConfigured)
+		return v.Item == "" && v.Outcome == verdict.NotApplicable
 	})
-	sheet.On("", s.MoneyMoving()).NotConfigured(s.Position("spec", "incomplete", i), "complete the list %s, then remove it from spec.incomplete", list)
+	if slices.ContainsFunc(sheet.Verdicts, func(v verdict.Verdict) bool {
+		return v.Item == "" && (v.Outcome == verdict.NotConfigured || v.Outcome == verdict.Inconclusive)
+	}) {
+		return
+	}
+	sheet.On("", s.MoneyMoving()).NotConfigured(s.Position("spec", "incomplete", i), "complete the list %s, then remove it from spec.incomplete", s.Spec.Incomplete[i])
 }

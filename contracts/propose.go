@@ -14,5 +14,5 @@ func Propose(name, owner, file string, document []byte) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return contracttext.Draft{Name: name, Owner: owner, OpenAPI: file, API: doc}.Text(), nil
+	return contracttext.Draft{Name: name, Owner: owner, OpenAPI: []string{file}, API: doc}.Text(), nil
 }

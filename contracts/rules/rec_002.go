@@ -55,6 +55,10 @@ func checkRec002(s *target, v *verdict.Sheet) {
 		if c := tenant.in(t); r.Mode == "natural_key" && c != nil && !u.id.matches(c.Name) {
 			u.scope = []columnRole{tenant}
 		}
+		if len(u.id.names) > 1 && u.id.in(t) == nil && len(t.Keys) > 0 { // such as a primary key that is a hash of scope and key
+			v.Inconclusive(t.Position, "no column of table %s is known to hold the key; map key in record.columns", t.Name)
+			return
+		}
 		u.judge(v, t).RestsOn(verdict.Read)
 	})
 }

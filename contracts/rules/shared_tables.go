@@ -70,7 +70,7 @@ func roleOf(role string, mapped map[string]string) columnRole {
 		"tenant":         "tenant_id tenant caller_id client_id account_id customer_id merchant_id user_id org_id organization_id",
 		"endpoint":       "endpoint route operation request_path path",
 		"key":            "idem_key idempotency_key key",
-		"fingerprint":    "fingerprint request_hash request_fingerprint payload_hash",
+		"fingerprint":    "fingerprint request_hash request_fingerprint request_digest payload_hash body_hash request_params",
 		"status":         "status state",
 		"locked_until":   "locked_until lease_until lease_expires_at locked_at",
 		"version":        "version lock_version fencing_token",

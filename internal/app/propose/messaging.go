@@ -33,6 +33,30 @@ func (d *draft) addCode(code []codefacts.Interaction) {
 	d.addReads()
 }
 
+// addBuild adds what the manifest and the text of a service in another language show. The lists
+// that they cannot settle are marked as incomplete.
+func (d *draft) addBuild() {
+	if d.build == nil {
+		return
+	}
+	if d.API == nil && d.build.uses(webFrameworks) != "" {
+		d.Routes, d.Incomplete = d.routesOf(d.root), []string{"operations"}
+		d.Comments = append(d.Comments, "No OpenAPI document was found; save the framework's, and name it in openapi. Routes in the source may be missing below, or lack a prefix.")
+	}
+	client := d.build.uses(brokerClients)
+	complete := func(list string, entries []contracttext.Entry) []contracttext.Entry {
+		if client != "" && len(entries) == 0 {
+			entries = []contracttext.Entry{{Text: "- {topic: TOPIC}", Comment: "the service depends on " + client + "; name its topics, if any", Open: true}}
+		}
+		if slices.ContainsFunc(entries, func(e contracttext.Entry) bool { return e.Open }) {
+			d.Incomplete = append(d.Incomplete, list)
+		}
+		return entries
+	}
+	d.Publishes = complete("publishes", d.Publishes)
+	d.Consumes = complete("consumes", d.Consumes)
+}
+
 // topicEntries returns an entry for each topic of one kind. Format adds a table to an entry.
 func (d *draft) topicEntries(code []codefacts.Interaction, kind codefacts.InteractionKind, tables []table, format string) []contracttext.Entry {
 	var entries []contracttext.Entry

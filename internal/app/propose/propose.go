@@ -78,16 +78,20 @@ func (p *proposer) note(file, format string, args ...any) {
 
 func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	d := &draft{proposer: p, root: root, Draft: contracttext.Draft{Name: p.name(root), Owner: owner}}
+	if slices.Contains(p.services, root) {
+		d.build = p.builds[root]
+	}
 	d.addAPI()
 	facts := p.facts(ctx, root)
 	code := facts.Interactions
 	d.library, d.decoded = facts.Library, p.decoded(ctx, facts.Payloads)
 	d.addStores()
-	if d.API == nil && len(d.Stores) == 0 && len(code) == 0 {
+	if d.API == nil && len(d.Stores) == 0 && len(code) == 0 && d.build == nil {
 		return
 	}
 	d.addRecord()
 	d.addCode(code)
+	d.addBuild()
 	d.addMesh()
 	contract := d.Text()
 	if err := p.verify(ctx, target, contract); err != nil {
@@ -98,6 +102,8 @@ func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	open := slices.DeleteFunc(slices.Concat(d.Stores, d.Idempotency, d.Publishes, d.Consumes), func(e contracttext.Entry) bool { return !e.Open })
 	if len(open) > 0 {
 		summary += "; complete " + text.Count(len(open), "commented line", "commented lines")
+	} else if len(d.Incomplete) > 0 {
+		summary += "; complete its " + strings.Join(d.Incomplete, " and ")
 	}
 	p.Contracts = append(p.Contracts, Contract{target, contract, summary})
 }
@@ -124,6 +130,9 @@ func (p *proposer) name(root string) string {
 		// The folder of a checkout can have any name.
 		if found := regexp.MustCompile(`(?m)^module\s+"?(\S+?)(/v\d+)?"?\s`).FindStringSubmatch(head(p.files, "go.mod", 1<<20)); found != nil {
 			return path.Base(found[1])
+		}
+		if slices.Contains(p.services, root) && p.builds[root].name != "" {
+			return path.Base(p.builds[root].name)
 		}
 		return filepath.Base(p.dir)
 	}
@@ -161,6 +170,7 @@ type draft struct {
 	contracttext.Draft
 	*proposer
 	root    string
+	build   *build // nil in Go, and without a manifest
 	tables  []table
 	library []codefacts.Use
 	decoded []decoded
@@ -168,7 +178,13 @@ type draft struct {
 
 // own returns those of the files that belong to the service.
 func (d *draft) own(files []string) []string {
-	return slices.DeleteFunc(slices.Clone(files), func(file string) bool { return d.ownerOf(d.roots, file) != d.root })
+	others := slices.DeleteFunc(slices.Clone(d.roots), func(root string) bool { return slices.Contains(d.services, root) })
+	return slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		if built := d.builtBy(file); built != nil || d.build != nil {
+			return !slices.Contains(built, d.root)
+		}
+		return d.ownerOf(others, file) != d.root
+	})
 }
 
 // relative returns a path as the contract writes it.
@@ -177,21 +193,27 @@ func (d *draft) relative(file string) string {
 	return filepath.ToSlash(rel)
 }
 
-// addAPI takes the document with the most operations; of equal ones the last, so YAML before JSON.
+// addAPI takes each document. Of copies with one name and the same operations it takes the last, so YAML before JSON.
 func (d *draft) addAPI() {
-	var names []string
-	for _, file := range d.own(d.documents) {
+	seen := map[string]bool{}
+	for _, file := range slices.Backward(d.own(d.documents)) {
 		doc, err := openapi.ParseIn(d.files, file, []byte(head(d.files, file, openapi.MaxBytes+1)))
 		if err != nil {
 			d.note(file, "is not used in a contract: %v", err)
 			continue
 		}
-		names = append(names, d.relative(file))
-		if d.API == nil || len(doc.Operations) >= len(d.API.Operations) {
-			d.API, d.OpenAPI = doc, d.relative(file)
+		content := []string{strings.TrimSuffix(path.Base(file), path.Ext(file))}
+		for _, o := range doc.Operations {
+			content = append(content, o.Method+" "+o.Path+" "+o.ID)
 		}
-	}
-	if others := slices.DeleteFunc(names, func(name string) bool { return name == d.OpenAPI }); len(others) > 0 {
-		d.Comments = append(d.Comments, "Other OpenAPI documents, which are not checked: "+strings.Join(others, ", "))
+		key := strings.Join(slices.Sorted(slices.Values(content)), "\n")
+		if seen[key] {
+			d.Comments = append(d.Comments, d.relative(file)+" is not checked: it has the operations of a document below.")
+			continue
+		}
+		if d.API != nil {
+			doc.Operations = append(doc.Operations, d.API.Operations...)
+		}
+		seen[key], d.API, d.OpenAPI = true, doc, slices.Insert(d.OpenAPI, 0, d.relative(file))
 	}
 }

@@ -7,8 +7,8 @@ import (
 )
 
 // roots returns the folders of possible services, sorted: Go modules with a main package, or their
-// parts if several have a main package and migrations or OpenAPI, and folders of OpenAPI
-// documents outside Go modules.
+// parts if several have a main package and migrations or OpenAPI, services in other languages, and
+// folders of OpenAPI documents that belong to none of them.
 func (v *inventory) roots() []string {
 	var roots []string
 	for _, module := range v.modules {
@@ -33,6 +33,7 @@ func (v *inventory) roots() []string {
 		}
 		roots = append(roots, parts...)
 	}
+	roots = append(roots, v.services...)
 	programs := slices.Clone(roots)
 	for _, document := range v.documents {
 		folder := path.Dir(document)
@@ -40,7 +41,7 @@ func (v *inventory) roots() []string {
 			folder = path.Dir(folder)
 		}
 		holdsProgram := slices.ContainsFunc(programs, func(root string) bool { return within(folder, root) })
-		if v.moduleOf(document) == "" && !holdsProgram && named(programs, document) == "" && !v.isClient(".", document) {
+		if v.moduleOf(document) == "" && !holdsProgram && named(programs, document) == "" && !v.isClient(".", document) && v.builtBy(document) == nil {
 			roots = append(roots, folder)
 		}
 	}

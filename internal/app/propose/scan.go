@@ -21,16 +21,23 @@ type inventory struct {
 	modules, mains, migrations, generated          []string // folders
 	projects                                       []string // folders of code in other languages
 	contracts, documents, connectors, mesh, topics []string
+
+	// Of other languages than Go:
+	builds         map[string]*build // by folder
+	services       []string          // the folders of builds
+	programmed     []string          // folders of migrations that are not SQL
+	dumps, sources []string
+	served         map[string]string // the service whose routes a document describes
 }
 
 // isSkipped reports whether a folder holds other people's code, build output, tests or examples.
 func isSkipped(name string) bool {
-	const names = "third_party third-party dist target test tests e2e fixture fixtures test-data test_data testfixtures mock mocks example examples sample samples"
+	const names = "third_party third-party dist target test tests e2e fixture fixtures test-data test_data testfixtures mock mocks example examples sample samples venv site-packages"
 	return discover.ForeignFolder(name+"/") != "" || strings.HasPrefix(name, "_") || slices.Contains(strings.Fields(names), strings.ToLower(name)) || name == "build"
 }
 
 func scan(ctx context.Context, files fs.FS) (*inventory, error) {
-	var v inventory
+	v := inventory{builds: map[string]*build{}}
 	versioned := regexp.MustCompile(`^(\d|[Vv]\d[\d._]*__)`)
 	kinds := []struct {
 		list    *[]string
@@ -47,13 +54,17 @@ func scan(ctx context.Context, files fs.FS) (*inventory, error) {
 			return ctx.Err()
 		}
 		name, folder := strings.ToLower(d.Name()), path.Dir(file)
+		if d.Type().IsRegular() {
+			v.addForeign(files, file)
+		}
 		switch ext := path.Ext(name); {
 		case name == ".openapi-generator" || name == ".swagger-codegen" || name == ".speakeasy":
 			if v.generated = append(v.generated, folder); d.IsDir() {
 				return fs.SkipDir
 			}
 		case d.IsDir():
-			if file != "." && (isSkipped(d.Name()) || slices.ContainsFunc(discover.ConfigNames(), func(config string) bool { return exists(files, path.Join(file, config)) })) {
+			isPackage := hasSegment(folder, "src/main/java src/main/kotlin") // such as com/example
+			if file != "." && (isSkipped(d.Name()) && !isPackage || slices.ContainsFunc(discover.ConfigNames(), func(config string) bool { return exists(files, path.Join(file, config)) })) {
 				return fs.SkipDir
 			}
 		case !d.Type().IsRegular():
@@ -91,7 +102,26 @@ func scan(ctx context.Context, files fs.FS) (*inventory, error) {
 		}
 		return nil
 	})
+	v.findServices(files)
 	return &v, err
+}
+
+// addForeign records a file that says something about a service in another language than Go.
+func (v *inventory) addForeign(files fs.FS, file string) {
+	name, folder := strings.ToLower(path.Base(file)), path.Dir(file)
+	isChangelog := hasSegment(path.Ext(name), ".xml .yaml .yml .json") && strings.Contains(strings.ToLower(file), "changelog") && strings.Contains(head(files, file, 4<<10), "databaseChangeLog")
+	switch read := manifestReader(file); {
+	case read != nil:
+		v.addManifest(file, read(file, head(files, file, 1<<20)))
+	case name == "schema.sql" || name == "structure.sql":
+		v.dumps = append(v.dumps, file)
+	case isChangelog, isSource(name) && hasSegment(path.Base(folder), "migrate migration migrations versions") && strings.ContainsAny(name, "0123456789"):
+		if innermost(v.programmed, folder) == "" {
+			v.programmed = append(slices.DeleteFunc(v.programmed, func(other string) bool { return within(folder, other) }), folder)
+		}
+	case isSource(name) && !hasSegment(folder, "spec"):
+		v.sources = append(v.sources, file)
+	}
 }
 
 // head returns the beginning of a file as UTF-8, or "" if it cannot be read.

@@ -22,7 +22,7 @@ type table struct {
 // addStores adds a store for each folder of migrations that PostgreSQL's grammar accepts. The
 // tables of pavedroad.Migrate belong to the only such store, or else to one of their own.
 func (d *draft) addStores() {
-	folders := d.own(d.migrations)
+	folders, programmed := d.storeFolders()
 	library := d.library
 	for _, folder := range folders {
 		store := "db"
@@ -32,6 +32,11 @@ func (d *draft) addStores() {
 		entry := contracttext.Entry{Text: fmt.Sprintf("%q: {migrations: %q}", store, d.relative(folder))}
 		if engine := d.otherEngine(folder); engine != "" {
 			d.Stores = append(d.Stores, contracttext.Entry{Text: fmt.Sprintf("%q: {engine: %s}", store, engine), Comment: "only PostgreSQL migrations are read"})
+			continue
+		}
+		if slices.Contains(programmed, folder) {
+			entry.Text, entry.Comment = fmt.Sprintf("%q: {}", store), d.relative(folder)+" is not plain SQL; set migrations to the output of pg_dump --schema-only"
+			d.Stores = append(d.Stores, entry)
 			continue
 		}
 		files, err := sqlschema.List(d.files, folder)
@@ -63,6 +68,24 @@ func (d *draft) addStores() {
 	}
 }
 
+// storeFolders returns the migrations of each store, and those of them that another language drives.
+// A schema dump stands in where no folder is plain SQL.
+func (d *draft) storeFolders() (all, programmed []string) {
+	all = d.own(d.migrations)
+	if d.build == nil {
+		return all, nil
+	}
+	programmed = slices.DeleteFunc(d.own(d.programmed), func(folder string) bool { return innermost(all, folder) != "" })
+	all = slices.DeleteFunc(all, func(folder string) bool { return innermost(programmed, folder) != "" })
+	if dumps := d.own(d.dumps); len(all) == 0 && len(dumps) > 0 {
+		return dumps, nil
+	}
+	if len(programmed) > 1 { // Django has a folder for each app
+		programmed = programmed[:1]
+	}
+	return append(all, programmed...), programmed
+}
+
 // keeps returns, in whole hours, the TTL or retention of the service's only value of a part of pavedroad, or "".
 func (d *draft) keeps(part string) string {
 	uses := slices.DeleteFunc(slices.Clone(d.library), func(u codefacts.Use) bool { return u.Part != part })
@@ -76,7 +99,12 @@ func (d *draft) keeps(part string) string {
 func (d *draft) otherEngine(folder string) string {
 	requires := head(d.files, path.Join(d.moduleOf(d.root), "go.mod"), 1<<20)
 	postgres := strings.Contains(requires, "/pgx") || strings.Contains(requires, "lib/pq") || strings.Contains(requires, "/pgdriver") || strings.Contains(requires, "go-pg/")
-	for _, engine := range []string{"mysql", "sqlite", "clickhouse"} {
+	engines := []string{"mysql", "sqlite", "clickhouse"}
+	if d.build != nil {
+		requires, postgres = strings.Join(d.build.needs, " "), d.build.uses(postgresDrivers) != ""
+		engines = append(engines, "mariadb", "sqlserver", "mssql", "oracle")
+	}
+	for _, engine := range engines {
 		if hasSegment(folder, engine) || !postgres && strings.Contains(requires, engine) {
 			return engine
 		}
@@ -97,8 +125,8 @@ func (t table) column(names string) string {
 func (t table) isNamed(word string) bool { return strings.Contains(strings.ToLower(t.Name), word) }
 
 func (t table) isRecord() bool {
-	stores := t.column("response responsebody responsecode responsestatus fingerprint requesthash") != ""
-	return t.column("idempotencykey idemkey key") != "" && (stores || t.isNamed("idempoten"))
+	stores := t.column("response responsebody responsecode responsestatus fingerprint requesthash requestdigest") != ""
+	return t.column("idempotencykey idemkey key keyhash") != "" && (stores || t.isNamed("idempoten"))
 }
 
 func (t table) isOutbox() bool {
@@ -130,11 +158,13 @@ func (d *draft) tablesThat(test func(table) bool) []table {
 	return slices.DeleteFunc(slices.Clone(d.tables), func(t table) bool { return !test(t) })
 }
 
-// addRecord names the table of idempotency records. Of several the owner chooses.
+// addRecord names the table of idempotency records. Of several the owner chooses, and also
+// where services share the migrations and the source of this one does not name the header.
 func (d *draft) addRecord() {
 	d.TTL = d.keeps("idempotency")
 	records := d.tablesThat(table.isRecord)
 	for _, t := range records {
-		d.Idempotency = append(d.Idempotency, contracttext.Entry{Text: "record: {" + t.reference() + "}", Open: len(records) > 1})
+		isShared := len(d.builtBy(t.Position.File)) > 1 && d.build != nil && !d.build.takesKeys
+		d.Idempotency = append(d.Idempotency, contracttext.Entry{Text: "record: {" + t.reference() + "}", Open: len(records) > 1 || isShared})
 	}
 }

@@ -17,11 +17,12 @@ const maxEntries = 1000
 // A Draft is what is known of a service.
 type Draft struct {
 	Name, Owner string
-	OpenAPI     string            // relative to the contract
-	API         *openapi.Document // nil without OpenAPI
+	OpenAPI     []string          // relative to the contract
+	API         *openapi.Document // the operations of all documents; nil without OpenAPI
 	Routes      []string          // "POST /path"; used without OpenAPI
 	TTL         string            // of the code; used unless OpenAPI publishes one
 	Comments    []string          // at the top of spec
+	Incomplete  []string          // the lists that the owner must complete
 
 	Stores, Idempotency, Retries, Publishes, Consumes []Entry
 }
@@ -45,9 +46,12 @@ spec:
 	for _, comment := range d.Comments {
 		fmt.Fprintf(&b, "  # %s\n", escape.Line(comment))
 	}
+	if len(d.Incomplete) > 0 {
+		fmt.Fprintf(&b, "  incomplete: [%s] # remove each list that you have completed\n", strings.Join(d.Incomplete, ", "))
+	}
 	names := d.Routes
 	if d.API != nil {
-		fmt.Fprintf(&b, "  openapi: %q\n", d.OpenAPI)
+		fmt.Fprintf(&b, "  openapi: %s\n", paths(d.OpenAPI))
 		mutating := slices.DeleteFunc(slices.Clone(d.API.Operations), func(o openapi.Operation) bool { return o.Method != "POST" && o.Method != "PATCH" })
 		if ttl := commonTTL(mutating); ttl != "" {
 			d.Idempotency = append([]Entry{{Text: "ttl: " + ttl, Comment: "from the OpenAPI document"}}, d.Idempotency...)
@@ -70,11 +74,26 @@ spec:
 	if len(operations) > 0 {
 		b.WriteString("  # Set moneyMoving: true on operations that move money, and\n  # idempotency: {mode: none} on those that change nothing.\n")
 	}
+	if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(strings.ToLower(name), "webhook") }) {
+		b.WriteString("  # An inbound webhook sets idempotency: {mode: webhook, id: HEADER, column: TABLE.COLUMN}.\n")
+	}
 	section(&b, "operations", operations)
 	section(&b, "retries", d.Retries)
 	section(&b, "publishes", d.Publishes)
 	section(&b, "consumes", d.Consumes)
 	return b.String()
+}
+
+// paths writes one path as a string, and several as a list.
+func paths(names []string) string {
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	if len(quoted) == 1 {
+		return quoted[0]
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
 }
 
 // section writes a key with its entries. The key is commented out if all its entries are.
