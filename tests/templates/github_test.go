@@ -236,6 +236,9 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		switch uses, _, _ := strings.Cut(step.Uses, "@"); uses {
 		case "actions/setup-go":
 		case "actions/cache":
+			if step.ID != "binary" { // any other cache is empty
+				continue
+			}
 			path := interpolate(t, step.With["path"].(string), values)
 			s.script(map[string]string{"FROM": evctl, "TO": filepath.Clean(path)}, `mkdir -p "$TO"; ln -s "$FROM" "$TO"`)
 			values["steps."+step.ID+".outputs.cache-hit"] = "true"

@@ -56,11 +56,20 @@ runs:
       shell: bash
       run: CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH/../../.." -o "$RUNNER_TEMP/evctl-action/" ./cmd/evctl
     # Parsed migrations: a run that changes none does not start the SQL parser.
-    - if: inputs.push != 'true' && runner.os == 'Linux' && hashFiles('**/*.sql') != ''
+    - if: inputs.push != 'true'
+      id: migrations
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      run: |
+        files=$(git ls-files --stage '*.sql')
+        if [ -n "$files" ]; then echo "hash=$(echo "$files" | git hash-object --stdin)" >>"$GITHUB_OUTPUT"; fi
+    - if: steps.migrations.outputs.hash != ''
       uses: actions/cache@v6
       with:
-        path: ~/.cache/evctl
-        key: evctl-migrations-${{ github.action_ref }}-${{ hashFiles('**/*.sql') }}
+        path: |
+          ~/.cache/evctl
+          ~/Library/Caches/evctl
+        key: evctl-migrations-${{ github.action_ref }}-${{ steps.migrations.outputs.hash }}
     - shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
