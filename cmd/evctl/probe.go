@@ -33,14 +33,18 @@ With --body or --method, URL is the address of one operation, on loopback. Other
 URL is the base of all mutating operations of contract.yaml, whose probe block lists
 the other hosts that may be tested and names the evidence file for evctl rfc.
 
+With the URL kafka://HOST:PORT, the contract's consumers get a window of events twice.
+The EVCTL_KAFKA_ variables of evctl validate apply.
+
 Bearer tokens of two tenants come from ` + probe.TokenEnv + ` and
-` + probe.OtherTokenEnv + `, the database for counting from ` + probe.DatabaseEnv + `.
+` + probe.OtherTokenEnv + `, the database, which is only read, from ` + probe.DatabaseEnv + `.
 
 The exit code is 1 if a test failed, and 3 if the run ended early, or if the repeat
 or the race of an operation is inconclusive.`,
 		Example: `  evctl probe http://localhost:8080/orders --body order.json --id /order_id
   evctl probe http://localhost:8080 --plan      # with a contract; sends nothing
-  evctl probe http://localhost:8080 --stub 127.0.0.1:9090 --restart ./restart.sh`,
+  evctl probe http://localhost:8080 --stub 127.0.0.1:9090 --restart ./restart.sh
+  evctl probe kafka://localhost:9092             # the consumers of the contract`,
 		Args: takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.URL, f.Dir = args[0], a.dir

@@ -18,8 +18,10 @@ and commit the offset afterwards. A consumer has effects unless it declares side
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) does this.
 The clause is inconclusive while a write of its handler cannot be followed to the inbox's transaction.
 
+In any language, test P-31 of the probe shows whether one transaction wrote the inbox and the effect.
+
 - Clause: CON-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))
-- Inputs: contract, Go code, SARIF
+- Inputs: contract, Go code, SARIF, evidence file
 - Confidence: heuristic, like the code analysis`,
 }
 
@@ -46,11 +48,15 @@ func checkCon002(s *target, v *verdict.Sheet) {
 			v.Fail(at, "consumer of %s declares no dedupe", c.Topic).View("rfc/con-003")
 		}
 	}
+	var outside verdict.Sheet
+	if len(s.Spec.Probe.Consumers) > 0 {
+		replayTests(s, &outside, func(_ int, test proof) { test.judge(s, &outside, "CON-002") })
+	}
 	var undeclared codefacts.InteractionKind
 	if len(s.Spec.Consumes) == 0 {
 		undeclared = codefacts.Consumes
 	}
-	codeView{clause: "CON-002", defect: "consumer that repeats or loses an effect", applies: applies, undeclared: undeclared,
+	codeView{clause: "CON-002", defect: "consumer that repeats or loses an effect", applies: applies, undeclared: undeclared, outside: outside.Verdicts,
 		only: func(f evctl.Finding) bool {
 			return !aboutRequest(f) && (f.Rule != "lint/redis-only-idempotency-store" || cacheInConsumer(f))
 		},

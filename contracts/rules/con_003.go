@@ -26,7 +26,7 @@ Keep inbox records for at least the topic's ` + "`retention.ms`" + ` plus ` + "`
 stays readable until its segment is deleted. A margin of less than one day is a warning. A state guard, or a
 high-water mark with ` + "`pruned: never`" + `, does not expire and needs no retention. For a queue that is not in the topics
 file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The window must also cover replayWindow.
-It is read from the statement that prunes the inbox if the Go code has one.
+It is read from the statement that prunes the inbox if the Go code or a routine of the database has one.
 
 With [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md), the retention is read from the
 options or their default, and the clause fails if nothing calls Run, which prunes.
@@ -80,7 +80,7 @@ func window(s *target, v *verdict.Sheet, i int, c service.Subscription) {
 	at := s.Position("spec", "consumes", i, "dedupe", "retention")
 	topic, ok := s.Org.Topics.Value[c.Topic]
 	kept := c.Dedupe.Retention
-	prune, pruned := shortestPrune(s, cmp.Or(c.Dedupe.Table, "inbox"))
+	prune, pruned := shortestPrune(s, c.Dedupe.Store, cmp.Or(c.Dedupe.Table, "inbox"))
 	inboxes := libraryInboxes(s, c)
 	for _, u := range inboxes {
 		if !pruned || u.Constant && (!prune.Constant || u.Keeps < prune.Interval) {
@@ -89,6 +89,9 @@ func window(s *target, v *verdict.Sheet, i int, c service.Subscription) {
 	}
 	if prune.Constant {
 		kept, at = service.Duration{Duration: prune.Interval, Set: true}, prune.Position
+	}
+	if unclear, ok := unclearPrune(s, c.Dedupe.Store, cmp.Or(c.Dedupe.Table, "inbox")); ok {
+		prune = unclear
 	}
 	if ok && topic.Retention > 0 {
 		topic.Segment = cmp.Or(topic.Segment, defaultSegment)

@@ -14,7 +14,8 @@ var con011 = evctl.Rule{
 An offset reset delivers every event that the topic holds. Record the event id in the transaction of the effect, as
 ` + "`pavedroad/inbox`" + ` does, and give calls to other systems a key derived from the event.
 
-Package ` + "`pavedroad/inbox/inboxtest`" + ` runs the test and writes the evidence. Name that file in ` + "`fullReplayTest.evidence`" + `.
+Package ` + "`pavedroad/inbox/inboxtest`" + ` runs the test and writes the evidence. For a consumer in any
+language, so does ` + "`evctl probe kafka://BROKER`" + `. Name that file in ` + "`fullReplayTest.evidence`" + `.
 The clause is not proven, without a finding, if the file is missing, is older than ` + "`fullReplayTest.maxAge`" + ` (default 30d),
 is dated in the future, or was made with other code or migrations.
 

@@ -15,7 +15,7 @@ var dlq001 = evctl.Rule{
 
 Store the event as a dead letter, park the later events of its aggregate, and go on with the others, as
 ` + "`pavedroad/inbox`" + ` does. The rule reads the same evidence as CON-011. Declaring ` + "`onPoison`" + ` as stop, block, retry,
-retry_forever or skip fails the clause without a test.
+retry_forever or skip fails the clause without a test. Without Go code, an analyzer that declares DLQ-001 in its SARIF settles the clause.
 
 - Clause: DLQ-001, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
 - Inputs: contract, evidence file
@@ -30,6 +30,9 @@ func checkDlq001(s *target, v *verdict.Sheet) {
 			v.Fail(at, "with onPoison: %s, one bad event stalls a partition of %s; want park_aggregate", c.OnPoison, c.Topic)
 		case c.OnPoison == "skip":
 			v.Fail(at, "with onPoison: skip, the consumer of %s loses a bad event and applies those after it; want park_aggregate", c.Topic)
+		case !hasGoCode(s) && analyzerPasses(s, v, "DLQ-001"):
+		case !hasGoCode(s) && !test.has(s, "DLQ-001", c.Topic):
+			v.NotProven(at, "the probe sends no poison event; "+sarifStep+"DLQ-001")
 		default:
 			test.judge(s, v, "DLQ-001")
 		}

@@ -23,7 +23,9 @@ func Checks() []Check {
 	var all []Check
 	for _, c := range checks() {
 		all = append(all, func(s *service.Service, v *verdict.Sheet) {
-			c(&target{s, hidden.Of(s), hidden.Of(cmp.Or(s.Org, &service.Org{}))}, v)
+			t := &target{s, hidden.Of(s), hidden.Of(cmp.Or(s.Org, &service.Org{}))}
+			c(t, v)
+			ageObservations(t, v.Verdicts)
 		})
 	}
 	return all

@@ -18,9 +18,10 @@ var drv001 = evctl.Rule{
 
 A retry then repeats the effect. Derive the key from the key of the request and the name of the step.
 The clause is inconclusive while lint cannot follow the key of a payment to its origin.
+In any language, test P-19 of the probe shows the keys of the calls that an operation declares.
 
 - Clause: DRV-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#calls-to-other-systems))
-- Inputs: contract, Go code, SARIF
+- Inputs: contract, Go code, SARIF, evidence file
 - Confidence: heuristic, like the code analysis`,
 }
 
@@ -33,7 +34,19 @@ func checkDrv001(s *target, v *verdict.Sheet) {
 			v.Fail(at, "the call to %s has a side effect but no derivedKey", c.To)
 		}
 	})
-	codeView{clause: "DRV-001", defect: "call without a stable key", applies: n > 0 || takesRequests(s),
+	outside := byProbe(s, "DRV-001", func(o service.Operation) string {
+		if o.SideEffects != "external" && !slices.ContainsFunc(o.Calls, callActs) {
+			return "the operation declares no call with a side effect"
+		}
+		return ""
+	})
+	for i, c := range s.Spec.Consumes {
+		if len(outside) > 0 && slices.ContainsFunc(c.Calls, callActs) {
+			var consumer verdict.Sheet
+			outside = append(outside, *consumer.On(c.Topic, s.MoneyMoving()).NotConfigured(s.Position("spec", "consumes", i, "calls"), "the probe does not test the keys of a consumer's calls; "+sarifStep+"DRV-001"))
+		}
+	}
+	codeView{clause: "DRV-001", defect: "call without a stable key", applies: n > 0 || takesRequests(s), outside: outside,
 		proofs: []string{codefacts.PaymentQuestion},
 		rules:  []string{"lint/missing-idempotency-key", "lint/key-minted-per-attempt", "lint/retry-without-key"}}.judge(s, v, s.Position("spec", "operations"))
 }

@@ -21,30 +21,33 @@ whether idempotency works.
 Expose ` + "`idempotency.replay_total`" + `, ` + "`idempotency.fingerprint_mismatch_total`" + `, ` + "`idempotency.stuck_in_progress`" + ` and
 ` + "`ops.unknown_outcome_total`" + `. Underscores can replace the dots, the names can have a namespace prefix, and in OpenMetrics
 the ` + "`_total`" + ` suffix can appear on the samples only. A TYPE line without samples is a warning: initialize the metric to
-0. The rule reads a saved scrape from the contract's ` + "`metrics.file`" + `; evctl does not scrape the service. That
-file is a declaration. The pass counts as read if Go code below the contract registers all four under literal names with
-the Prometheus or OpenTelemetry client; the file is then optional.
+0. The rule reads a saved scrape from the contract's ` + "`metrics.file`" + `. That file settles the clause for a service
+without Go code. Go code must register all four under literal names with the Prometheus or OpenTelemetry client; the file is
+then optional. In any language, test P-26 of the probe reads ` + "`metrics.scrape`" + ` before and after a replay, and an analyzer that
+declares OBS-001 in its SARIF serves in place of the file.
 
 Serving the metrics of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md)
 counts as a registration. The clause does not apply if OpenAPI and the Go code show no mutating operation, and the
 contract names no metrics file and no call with an effect.
 
 - Clause: OBS-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#metrics))
-- Inputs: metrics in the Prometheus text format, Go code
+- Inputs: metrics in the Prometheus text format, Go code, SARIF, evidence file
 - Confidence: exact`,
-}
-
-// required are the metrics of the standard.
-var required = []string{
-	"idempotency_replay_total", "idempotency_fingerprint_mismatch_total", "idempotency_stuck_in_progress", "ops_unknown_outcome_total",
 }
 
 func checkObs001(s *target, v *verdict.Sheet) {
 	at := s.Position("spec", "metrics")
 	registered := registeredMetrics(s)
 	passRegistered := func() {
-		f, _ := metric(registered, required[0])
+		f, _ := metrics.Find(registered, metrics.Replays)
 		v.On("", s.MoneyMoving()).PassRead(f.Position, "the Go code registers all four required metrics")
+	}
+	var live verdict.Sheet
+	probeOf(s).judge(s, live.On(s.Metadata.Name, s.MoneyMoving()), "OBS-001")
+	scraped := live.Verdicts[0]
+	if scraped.Item = ""; scraped.Outcome == verdict.Fail || scraped.Outcome == verdict.Pass && s.Spec.Metrics.File == "" {
+		v.Verdicts = append(v.Verdicts, scraped)
+		return
 	}
 	if registered != nil && s.Spec.Metrics.File == "" {
 		passRegistered()
@@ -54,13 +57,20 @@ func checkObs001(s *target, v *verdict.Sheet) {
 		v.NotApplicable(at, "the service has no mutating operations")
 		return
 	}
+	if s.Spec.Metrics.File == "" && analyzerPasses(s, v.On("", s.MoneyMoving()), "OBS-001") {
+		return
+	}
+	if s.Spec.Metrics.File == "" && s.Spec.Metrics.Scrape != "" && s.Spec.Probe.Evidence != "" {
+		v.Inconclusive(at, "%s, or save a scrape and name it in metrics.file", scraped.Message)
+		return
+	}
 	if !verdict.Need(v, s.Metrics, at) {
 		return
 	}
 	v.On("", s.MoneyMoving())
 	var missing, empty []string
-	for _, name := range required {
-		switch f, ok := metric(s.Metrics.Value, name); {
+	for _, name := range metrics.Required() {
+		switch f, ok := metrics.Find(s.Metrics.Value, name); {
 		case !ok:
 			missing = append(missing, name)
 		case f.Samples == 0:
@@ -75,19 +85,11 @@ func checkObs001(s *target, v *verdict.Sheet) {
 		v.Warn(file, "metric %s has no sample; initialize it to 0", strings.Join(empty, ", "))
 	case registered != nil:
 		passRegistered()
+	case scraped.Outcome == verdict.Pass:
+		v.Verdicts = append(v.Verdicts, scraped)
+	case !hasGoCode(s):
+		v.PassRead(file, "all four required metrics are present")
 	default:
 		v.Pass(file, "all four required metrics are present")
 	}
-}
-
-// metric finds a metric of the standard, however it is spelt.
-func metric(families []metrics.Family, name string) (metrics.Family, bool) {
-	for _, f := range families {
-		got := strings.Replace(strings.ReplaceAll(f.Name, ".", "_"), "_total_total", "_total", 1)
-		named := func(got string) bool { return got == name || strings.HasSuffix(got, "_"+name) }
-		if named(got) || f.Type == "counter" && named(got+"_total") {
-			return f, true
-		}
-	}
-	return metrics.Family{}, false
 }

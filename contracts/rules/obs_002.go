@@ -31,7 +31,10 @@ decrease, so a counter with that label is a warning.
 func checkObs002(s *target, v *verdict.Sheet) {
 	families, basis := s.Metrics.Value, verdict.Declared
 	if s.Spec.Metrics.File == "" {
-		families, basis = registeredMetrics(s), verdict.Read
+		basis = verdict.Read // from the code, or else by the probe
+		if registered := registeredMetrics(s); registered != nil {
+			families = registered
+		}
 	}
 	if families == nil && s.Spec.Metrics.File == "" && onlyAnswersReads(s) {
 		v.NotApplicable(s.Position("spec", "metrics"), "the service has no mutating operations")
@@ -41,9 +44,9 @@ func checkObs002(s *target, v *verdict.Sheet) {
 		v.View(Obs001.ID)
 		return
 	}
-	for _, name := range required {
+	for _, name := range metrics.Required() {
 		v.On(name, s.MoneyMoving())
-		f, ok := metric(families, name)
+		f, ok := metrics.Find(families, name)
 		if !ok {
 			v.NotApplicable(s.Position("spec", "metrics"), "the metric is missing; see OBS-001")
 			continue

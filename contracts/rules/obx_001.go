@@ -21,19 +21,48 @@ capture.
 
 For Go, this rule reports the results of ` + "`evctl lint`" + `. For other languages, list the SARIF output of another analyzer in
 ` + "`spec.evidence`" + `; its rules must be named ` + "`OBX-001`" + `, ` + "`lint/dual-write`" + ` or ` + "`lint/publish-in-tx`" + `. The clause passes if the
-analyzer declares one of these rules and reports no result for it. With neither Go code nor SARIF, the verdict is
-inconclusive. It is also inconclusive while lint leaves a publish or an outbox insert undecided.
+analyzer declares one of these rules and reports no result for it. Or let test P-25 of the probe show that each event
+type enters the outbox in the transaction of its effect. With none of these, the verdict is inconclusive. It is also inconclusive while lint leaves a publish or an outbox insert undecided.
 
 For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
 provides the table, the insert and the relay.
 
 - Clause: OBX-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
-- Inputs: contract, Go code, SARIF
+- Inputs: contract, Go code, SARIF, evidence file
 - Confidence: heuristic, like the code analysis`,
 }
 
 func checkObx001(s *target, v *verdict.Sheet) {
 	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true, undeclared: codefacts.Publishes,
-		proofs: []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},
-		rules:  []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
+		outside: storedEvents(s),
+		proofs:  []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},
+		rules:   []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
+}
+
+// storedEvents returns the verdict of the tests on each published event type. An operation or a
+// consumer may write it, so each file that has seen it counts.
+func storedEvents(s *target) (all []verdict.Verdict) {
+	tests := proofsOf(s)
+	if s.Spec.Probe.Evidence == "" && len(s.Spec.Probe.Consumers) == 0 || len(tests) == 0 {
+		return nil
+	}
+	for i, p := range s.Spec.Publishes {
+		var v verdict.Sheet
+		if len(p.Events) == 0 {
+			all = append(all, *v.On(p.Topic, s.MoneyMoving()).NotProven(s.Position("spec", "publishes", i), "list the event types of %s, and run evctl probe", p.Topic))
+		}
+		for _, event := range p.Events {
+			v = verdict.Sheet{}
+			for _, test := range tests {
+				if test.has(s, "OBX-001", event) {
+					test.judge(s, v.On(event, s.MoneyMoving()), "OBX-001")
+				}
+			}
+			if len(v.Verdicts) == 0 {
+				v.On(event, s.MoneyMoving()).NotProven(tests[0].at, "no test has seen %s in the outbox; run evctl probe with the tables of what writes it, or "+sarifStep+"OBX-001", event)
+			}
+			all = append(all, v.Verdicts...)
+		}
+	}
+	return all
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 )
@@ -24,8 +25,10 @@ For Go and PostgreSQL, the middleware of
 The clause fails if a wrapped handler writes outside the middleware's transaction, and is inconclusive while a write
 cannot be followed to that transaction.
 
+In any language, test P-24 of the probe shows whether one transaction wrote the record and the effect.
+
 - Clause: REC-005, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
-- Inputs: contract, Go code, SARIF
+- Inputs: contract, Go code, SARIF, evidence file
 - Confidence: heuristic, like the code analysis`,
 }
 
@@ -57,6 +60,14 @@ func checkRec005(s *target, v *verdict.Sheet) {
 		only: func(f evctl.Finding) bool {
 			return durable && (aboutRequest(f) || f.Rule != "lint/dedup-not-atomic" && !cacheInConsumer(f))
 		},
+		outside: byProbe(s, "REC-005", func(o service.Operation) string {
+			if cmp.Or(o.Idempotency.Mode, s.Spec.Idempotency.Mode) == "none" {
+				return "the operation has the mode none"
+			} else if o.Tier == "best_effort" && !o.MoneyMoving {
+				return "the operation is declared best-effort"
+			}
+			return ""
+		}),
 		own:    []string{"lint/dedup-not-atomic"},
 		proofs: []string{codefacts.HandlerQuestion},
 		rules:  []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))

@@ -22,11 +22,15 @@ var rec013 = evctl.Rule{
 A retry within the promised time then acts again. Make the statement that prunes records keep them for at least the TTL,
 and publish that TTL as x-idempotency.ttl. An interval that is not a constant is inconclusive.
 
+The statement is read from Go code, and from the functions, procedures and pg_cron jobs of the migrations or of the database
+that the probe read. There it has the form ` + "`DELETE FROM t WHERE created_at < now() - interval '4 days'`" + `. Without a
+constant interval, an analyzer that declares REC-013 in its SARIF settles the clause.
+
 With [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md), the TTL is read from
 the options or their default, and the clause fails if nothing calls Run, which prunes.
 
 - Clause: REC-013, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
-- Inputs: contract, OpenAPI, Go code
+- Inputs: contract, OpenAPI, Go code, migrations, SARIF
 - Confidence: exact for what is declared`,
 }
 
@@ -48,7 +52,10 @@ func checkRec013(s *target, v *verdict.Sheet) {
 	}
 	v.On("", s.MoneyMoving())
 	at := s.Position("spec", "idempotency", "record", "retention")
-	prune, found := shortestPrune(s, cmp.Or(record.Table, "idempotency_keys"))
+	prune, found := shortestPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
+	if unclear, ok := unclearPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys")); ok && prune.Interval >= ttl.Duration {
+		prune = unclear
+	}
 	kept := service.Duration{Duration: prune.Interval}
 	middlewares := libraryUses(s, codefacts.Constructs, "idempotency")
 	for _, e := range s.Endpoints() { // what the contract leaves open, OpenAPI may promise
@@ -72,8 +79,9 @@ func checkRec013(s *target, v *verdict.Sheet) {
 		if found && prune.Constant && kept.Duration < ttl.Duration {
 			v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 		}
+	case !prune.Constant && analyzerPasses(s, v, "REC-013"):
 	case !found:
-		v.NotConfigured(at, "no statement that prunes the records was found in Go code")
+		v.NotConfigured(at, "no statement that prunes the records was found; delete them by age in a function of the database or in Go code, or "+sarifStep+"REC-013")
 	case !prune.Constant:
 		v.Inconclusive(prune.Position, "the interval after which records are deleted is not a constant")
 	case kept.Duration < ttl.Duration:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/rfc/mesh"
 )
@@ -22,8 +23,10 @@ timeout than its operation.
 Timeouts in the mesh must shrink inwards too: an operation and its calls must end before the route to the service times
 out. Where a product has several routes for mutating requests, the longest to the service and the shortest to a callee count.
 
+In any language, test P-23 of the probe shows whether an operation gives up a stalled call within its ` + "`timeout`" + `.
+
 - Clause: RTY-008, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#retries))
-- Inputs: contract, the mesh files under retries, Go code, SARIF
+- Inputs: contract, the mesh files under retries, Go code, SARIF, evidence file
 - Confidence: heuristic, like the code analysis`,
 }
 
@@ -49,6 +52,12 @@ func checkRty008(s *target, v *verdict.Sheet) {
 		}
 	}
 	codeView{clause: "RTY-008", defect: "dropped request context", applies: takesRequests(s),
+		outside: byProbe(s, "RTY-008", func(o service.Operation) string {
+			if o.SideEffects != "external" && len(o.Calls) == 0 {
+				return "the operation declares no call"
+			}
+			return ""
+		}),
 		rules: []string{"lint/request-context-dropped"}}.judge(s, v, s.Position("spec", "operations"))
 }
 

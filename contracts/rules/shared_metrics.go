@@ -10,7 +10,7 @@ import (
 func registeredMetrics(s *target) []metrics.Family {
 	if uses := libraryUses(s, codefacts.Exposes, ""); len(uses) > 0 {
 		var families []metrics.Family
-		for _, name := range required {
+		for _, name := range metrics.Required() {
 			families = append(families, metrics.Family{Name: name, Position: uses[0].Position})
 		}
 		return families
@@ -20,8 +20,8 @@ func registeredMetrics(s *target) []metrics.Family {
 		return nil
 	}
 	families := metrics.Registered(files, s.Resolve("."))
-	for _, name := range required {
-		if _, ok := metric(families, name); !ok {
+	for _, name := range metrics.Required() {
+		if _, ok := metrics.Find(families, name); !ok {
 			return nil
 		}
 	}

@@ -13,8 +13,7 @@ const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/
 // probed judges a clause for each operation by the evidence of evctl probe. exempt may be nil;
 // it says why the clause does not apply to an operation. A failed test overrules it.
 func probed(s *target, v *verdict.Sheet, clause string, exempt func(service.Endpoint) string) {
-	named := s.Spec.Probe
-	test := proof{evidence.Probe, named.Evidence, named.MaxAge, s.Position("spec", "probe", "evidence"), "probe.evidence", "evctl probe"}
+	test := probeOf(s)
 	for e := range keyedOperations(s, v) {
 		why := ""
 		if takesNoKey(e) {
@@ -28,6 +27,11 @@ func probed(s *target, v *verdict.Sheet, clause string, exempt func(service.Endp
 			v.NotApplicable(e.Position, "%s", why)
 		}
 	}
+}
+
+func probeOf(s *target) proof {
+	named := s.Spec.Probe
+	return proof{evidence.Probe, named.Evidence, named.MaxAge, s.Position("spec", "probe", "evidence"), "probe.evidence", "evctl probe"}
 }
 
 func takesNoKey(e service.Endpoint) bool { return e.Idempotency.Mode != "key" }

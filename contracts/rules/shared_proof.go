@@ -100,7 +100,15 @@ func replayTests(s *target, v *verdict.Sheet, visit func(i int, test proof)) {
 			v.NotProven(at, "%s is the evidence of another consumer of %s; give each its own file", file, c.Topic)
 		default:
 			claimed[[2]string{c.Topic, file}] = true
-			visit(i, proof{evidence.FullReplay, file, c.FullReplayTest.MaxAge, at, "fullReplayTest.evidence", "the consumer's replay test (pavedroad/inbox/inboxtest)"})
+			visit(i, replayOf(s, i))
 		}
 	}
+}
+
+func replayOf(s *target, consumer int) proof {
+	named, run := s.Spec.Consumes[consumer].FullReplayTest, "evctl probe kafka://BROKER"
+	if hasGoCode(s) {
+		run = "the consumer's replay test (pavedroad/inbox/inboxtest)"
+	}
+	return proof{evidence.FullReplay, named.Evidence, named.MaxAge, s.Position("spec", "consumes", consumer, "fullReplayTest", "evidence"), "fullReplayTest.evidence", run}
 }

@@ -22,14 +22,14 @@ func schemaOfStore(s *target, v *verdict.Sheet, at evctl.Position, id string) *s
 	store, load := s.Spec.Stores[id], s.read.Schemas[id]
 	engine := strings.ToLower(store.Engine)
 	switch {
-	case store.Migrations == "" && len(libraryUses(s, codefacts.Migrates, "")) == 0:
-		v.NotConfigured(at, "the contract names no migrations for the store; set migrations in spec.stores")
+	case store.Migrations == "" && len(libraryUses(s, codefacts.Migrates, "")) == 0 && (load == nil || len(load().Tables)+len(load().Errors) == 0):
+		v.NotConfigured(at, "the contract names no migrations for the store; set migrations in spec.stores, or let evctl probe read the database")
 	case engine != "" && !strings.Contains(engine, "postgres"):
 		v.NotConfigured(at, "store %s is %s, and only PostgreSQL migrations are read", id, store.Engine)
 	case load == nil:
 		v.Broken(at, "%s cannot be read", store.Migrations)
 	case len(load().Tables) == 0 && len(load().Errors) == 0:
-		v.Inconclusive(at, "no SQL migration in %s leaves a table", store.Migrations)
+		v.Inconclusive(at, "no SQL migration in %s leaves a table; let evctl probe read the database, or name a schema dump", store.Migrations)
 	default:
 		return load()
 	}

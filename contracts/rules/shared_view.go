@@ -23,6 +23,7 @@ type codeView struct {
 	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
 	missing        string                    // why a clean analysis is no pass
 	asWarning      bool                      // the clause is no more severe than lint's warning, which stands for it
+	outside        []verdict.Verdict         // of tests of the running service; they settle the clause where no code is analysed
 	only           func(evctl.Finding) bool  // nil keeps every finding of the rules
 }
 
@@ -70,6 +71,11 @@ func (w codeView) fail(s *target, v *verdict.Sheet) (found []service.Result, loo
 // judge adds a failure for each finding or, if the sheet has no failure, says what was analysed.
 func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	found, looked := w.fail(s, v)
+	for _, x := range w.outside {
+		if x.Outcome == verdict.Fail {
+			v.Verdicts = append(v.Verdicts, x)
+		}
+	}
 	code := s.read.Code
 	gap := slices.IndexFunc(code.Findings, isGap)
 	open := slices.DeleteFunc(slices.Clone(code.Findings), func(f evctl.Finding) bool {
@@ -89,6 +95,8 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		for _, f := range open {
 			restateUndecided(v, f)
 		}
+	case !code.Analysed && !looked && len(w.outside) > 0:
+		w.restateOutside(s, v)
 	case w.missing != "" && (code.Analysed || looked):
 		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
@@ -101,6 +109,10 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 			unsettled = v.Inconclusive
 		}
 		unsettled(at, "%s %s; run the analyzer again, and let it record its commit and time", report.File, report.Outdated)
+	case !hasGoCode(s) && !w.required:
+		v.NotConfigured(at, "%s", w.nextStep())
+	case !hasGoCode(s):
+		v.Inconclusive(at, "%s", w.nextStep())
 	case !w.required:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:
@@ -108,6 +120,29 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	default:
 		v.Inconclusive(at, "no Go code under %s was analysed", code.Folder)
 	}
+}
+
+// restateOutside takes the verdicts of the tests. Go code that was not analysed is not excused by a declaration.
+func (w codeView) restateOutside(s *target, v *verdict.Sheet) {
+	for _, x := range w.outside {
+		if x.Outcome == verdict.NotApplicable && hasGoCode(s) {
+			x.Outcome, x.Message = verdict.NotConfigured, "no Go code of the service was analysed, and spec.evidence does not cover the clause"
+		} else if x.Outcome == verdict.NotProven && w.required {
+			x.Outcome = verdict.Inconclusive
+		}
+		v.Verdicts = append(v.Verdicts, x)
+	}
+}
+
+// nextStep says how a service without Go code settles the clause.
+func (w codeView) nextStep() string {
+	switch w.clause {
+	case "REC-005", "DRV-001", "RTY-008", "OBX-001":
+		return "no code was analysed; run evctl probe and name its file in probe.evidence, or " + sarifStep + w.clause
+	case "CON-002":
+		return "no code was analysed; run evctl probe kafka://BROKER and name its file in fullReplayTest.evidence, or " + sarifStep + w.clause
+	}
+	return "no code was analysed; " + sarifStep + w.clause
 }
 
 // restate fails the clause with a finding of lint.
@@ -138,17 +173,6 @@ func cacheInConsumer(f evctl.Finding) bool {
 
 // aboutRequest reports whether a finding of a rule about deduplication is about a request handler.
 func aboutRequest(f evctl.Finding) bool { return strings.HasPrefix(f.Key, codefacts.RequestKey) }
-
-// shortestPrune returns the statement that keeps a table's rows for the shortest time. One whose interval is no constant comes last.
-func shortestPrune(s *target, table string) (shortest codefacts.Prune, found bool) {
-	bare := func(name string) string { return strings.ToLower(name[strings.LastIndexByte(name, '.')+1:]) }
-	for _, p := range s.read.Code.Prunes {
-		if bare(p.Table) == bare(table) && (!found || p.Constant && (!shortest.Constant || p.Interval < shortest.Interval)) {
-			shortest, found = p, true
-		}
-	}
-	return shortest, found
-}
 
 // unrecognised returns why a clean analysis proves nothing: the code publishes, but no interaction is the
 // part that the clause is about. Otherwise it returns "".

@@ -29,7 +29,7 @@ type Metadata struct {
 type Spec struct {
 	Stores      map[string]Store     `yaml:"stores"`
 	OpenAPI     string               `yaml:"-"`          // the first of Documents
-	Documents   Paths                `yaml:"openapi"`    // files, or one address, which is not fetched
+	Documents   Paths                `yaml:"openapi"`    // files, or one address, which only evctl probe reads
 	Incomplete  []string             `yaml:"incomplete"` // lists that lack entries: operations, publishes, consumes
 	Idempotency Idempotency          `yaml:"idempotency"`
 	Operations  map[string]Operation `yaml:"operations"` // by operationId, or "POST /path" without one
@@ -123,7 +123,7 @@ type Retries struct {
 
 // Metrics says where the service's metrics are.
 type Metrics struct {
-	Scrape          string   `yaml:"scrape"` // an address, which is not fetched
+	Scrape          string   `yaml:"scrape"` // an address or a path, which only evctl probe reads
 	File            string   `yaml:"file"`   // what a scrape answers
 	OperationsTotal string   `yaml:"operationsTotal"`
 	Alerts          []string `yaml:"alerts"` // Prometheus rule files

@@ -104,6 +104,9 @@ func (s *Service) references() []reference {
 		add("template", s.Spec.Probe.Cases[id].Body, "spec", "probe", "cases", id, "body")
 		add("template", s.Spec.Probe.Cases[id].BusinessError, "spec", "probe", "cases", id, "businessError")
 	}
+	for _, id := range slices.Sorted(maps.Keys(s.Spec.Probe.Consumers)) {
+		add("template", s.Spec.Probe.Consumers[id].Event, "spec", "probe", "consumers", id, "event")
+	}
 	return out
 }
 

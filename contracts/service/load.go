@@ -83,7 +83,7 @@ const MaxFileBytes = 8 << 20
 // fsys. The error means that reading failed, not that a file is wrong.
 func Load(ctx context.Context, fsys fs.FS, c *Contract, org *Org) (*Service, error) {
 	s := &Service{Contract: c, Org: org, fsys: fsys, Files: []string{c.File}, Samples: map[string][]Event{}, byHost: map[string][]Layer{}}
-	for _, read := range []func() error{s.loadAPI, s.loadMetrics, s.loadLayers, s.loadReplays, s.loadEvidence, s.loadMigrations, s.loadConnectors, s.loadProofs, s.loadRest} {
+	for _, read := range []func() error{s.loadProofs, s.loadAPI, s.loadMetrics, s.loadLayers, s.loadReplays, s.loadEvidence, s.loadMigrations, s.loadConnectors, s.loadRest} {
 		if err := errors.Join(ctx.Err(), read()); err != nil {
 			return nil, err
 		}
@@ -101,7 +101,7 @@ func (s *Service) loadAPI() error {
 		s.API.Why = "the contract names no OpenAPI document"
 		return nil
 	case isAddress(names[0]):
-		s.API.State, s.API.Why = Outside, names[0]+" is a URL, and evctl does not fetch URLs"
+		s.API = s.observedAPI(names[0])
 		return nil
 	}
 	var all *openapi.Document
@@ -135,7 +135,7 @@ func (s *Service) loadMetrics() error {
 	m := s.Spec.Metrics
 	switch {
 	case m.File == "" && m.Scrape != "":
-		s.Metrics.State, s.Metrics.Why = Outside, "metrics.scrape is a URL, and evctl does not fetch URLs; save a scrape and name it in metrics.file"
+		s.Metrics = s.observedMetrics()
 		return nil
 	case m.File == "":
 		s.Metrics.Why = "the contract names no metrics file"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
 )
 
@@ -20,7 +21,7 @@ func (s *Service) loadMigrations() error {
 	for _, id := range slices.Sorted(maps.Keys(s.Spec.Stores)) {
 		folder := s.Spec.Stores[id].Migrations
 		if folder == "" {
-			schemas[id] = sync.OnceValue(func() *sqlschema.Schema { return s.applyMigrations(nil) })
+			schemas[id] = sync.OnceValue(func() *sqlschema.Schema { return s.applyMigrations(id, nil) })
 			continue
 		}
 		if !s.exists(folder, "spec", "stores", id, "migrations") {
@@ -35,18 +36,24 @@ func (s *Service) loadMigrations() error {
 			before, _ := sqlschema.List(base, s.resolve(folder))
 			s.Files = append(s.Files, before...)
 		}
-		schemas[id] = sync.OnceValue(func() *sqlschema.Schema { return s.applyMigrations(files) })
+		schemas[id] = sync.OnceValue(func() *sqlschema.Schema { return s.applyMigrations(id, files) })
 	}
 	return nil
 }
 
-// applyMigrations applies what the code creates with pavedroad.Migrate, then the files.
-func (s *Service) applyMigrations(files []string) *sqlschema.Schema {
+// applyMigrations applies what the code creates with pavedroad.Migrate, then the files. Without
+// migrations in SQL, it takes the tables that the probe read from the database.
+func (s *Service) applyMigrations(store string, files []string) *sqlschema.Schema {
 	var cache *diskcache.Cache
 	if s.Org != nil {
 		cache = hidden.Of(s.Org).Cache
 	}
-	schema := sqlschema.ApplyWithLibrary(s.fsys, files, cache, hidden.Of(s).Code.Library)
+	var schema *sqlschema.Schema
+	if file, text, ok := s.observed(evidence.StoreSource(store)); ok && !sqlschema.AllSQL(files) {
+		schema = sqlschema.ApplyText(file, text, cache)
+	} else {
+		schema = sqlschema.ApplyWithLibrary(s.fsys, files, cache, hidden.Of(s).Code.Library)
+	}
 	for _, e := range schema.Errors {
 		s.fault(Unreadable, e.Position.File, e.Position, "%s", e.Message)
 	}

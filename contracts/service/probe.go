@@ -11,14 +11,15 @@ type Probe struct {
 		URL         string `yaml:"url"`
 		Environment string `yaml:"environment"`
 	} `yaml:"targets"`
-	Auth            ProbeAuth            `yaml:"auth"`
-	AuthOtherTenant ProbeAuth            `yaml:"authOtherTenant"`
-	Safe            bool                 `yaml:"safe"`
-	MaxEffects      int                  `yaml:"maxEffects"`
-	Setup           []ProbeStep          `yaml:"setup"`
-	Cases           map[string]ProbeCase `yaml:"cases"`    // by operationId
-	Evidence        string               `yaml:"evidence"` // the file that evctl probe writes
-	MaxAge          Duration             `yaml:"maxAge"`   // of that file
+	Auth            ProbeAuth                `yaml:"auth"`
+	AuthOtherTenant ProbeAuth                `yaml:"authOtherTenant"`
+	Safe            bool                     `yaml:"safe"`
+	MaxEffects      int                      `yaml:"maxEffects"`
+	Setup           []ProbeStep              `yaml:"setup"`
+	Cases           map[string]ProbeCase     `yaml:"cases"`     // by operationId
+	Consumers       map[string]ProbeConsumer `yaml:"consumers"` // by topic or group
+	Evidence        string                   `yaml:"evidence"`  // the file that evctl probe writes
+	MaxAge          Duration                 `yaml:"maxAge"`    // of that file
 }
 
 // ProbeAuth names the environment variable that holds a credential.
@@ -49,7 +50,16 @@ type ProbeCase struct {
 	Stall         struct {
 		Header map[string]string `yaml:"header"`
 	} `yaml:"stall"`
-	CountSQL string `yaml:"countSql"` // counts the effects in the database
+	CountSQL string   `yaml:"countSql"` // counts the effects in the database
+	Tables   []string `yaml:"tables"`   // hold the effect
+}
+
+// A ProbeConsumer says how to give a consumer an event and how to see its effect.
+type ProbeConsumer struct {
+	Event    string   `yaml:"event"`    // a file
+	CountSQL string   `yaml:"countSql"` // counts the effects in the database
+	Tables   []string `yaml:"tables"`   // hold the effect
+	Topic    string   `yaml:"topic"`    // that the consumer reads in the test, if it has another name
 }
 
 // withoutPlaceholders replaces each placeholder of a body template with digits, which are

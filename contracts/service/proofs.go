@@ -52,6 +52,7 @@ func (s *Service) loadProof(name string, keys ...any) error {
 	for i := range proof.File.Results {
 		proof.Results = append(proof.Results, doc.PositionOf(fmt.Sprintf("/results/%d", i)))
 	}
+	placeObservations(&proof, doc)
 	proofs[name] = proof
 	return nil
 }

@@ -1,7 +1,7 @@
 // Package kafka reads a range of a topic, all partitions side by side: alone,
 // or as a member of a consumer group whose members share the partitions. It is
 // the home of the Kafka client. Nothing is written to a broker but the offsets
-// of a group that was asked for.
+// of a group that was asked for, and the records of [Client.Write].
 //
 // [Dial] connects, [Client.Ranges] finds out what there is to read, and
 // [Client.Read] or [Client.Share] reads it.

@@ -5,10 +5,10 @@
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
     <testcase classname="requirements" name="2. Idempotency records">
-      <skipped message="not known: REC-005: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+      <skipped message="not known: REC-005: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
     </testcase>
     <testcase classname="requirements" name="3. Calls to other systems">
-      <skipped message="not known: DRV-001: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+      <skipped message="not known: DRV-001: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
     </testcase>
     <testcase classname="requirements" name="4. Retries">
       <skipped message="not known: RTY-001: only declared: only the layers that create an idempotency key retry; give evctl the code or configuration that shows it"></skipped>
@@ -95,7 +95,7 @@
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-005" name="REC-005 shop">
-      <skipped message="not configured: shop/contract.yaml:10:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+      <skipped message="not configured: shop/contract.yaml:10:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
     </testcase>
     <testcase classname="rfc/rec-010" name="REC-010 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
@@ -104,10 +104,10 @@
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-013" name="REC-013 shop">
-      <skipped message="not configured: shop/contract.yaml:10:3: no statement that prunes the records was found in Go code"></skipped>
+      <skipped message="not configured: shop/contract.yaml:10:3: no statement that prunes the records was found; delete them by age in a function of the database or in Go code, or list in spec.evidence the SARIF of an analyzer that checks REC-013"></skipped>
     </testcase>
     <testcase classname="rfc/drv-001" name="DRV-001 shop">
-      <skipped message="not configured: shop/contract.yaml:6:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+      <skipped message="not configured: shop/contract.yaml:6:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
     </testcase>
     <testcase classname="rfc/drv-003" name="DRV-003 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
@@ -125,7 +125,7 @@
       <skipped message="not configured: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryBudget"></skipped>
     </testcase>
     <testcase classname="rfc/rty-008" name="RTY-008 shop">
-      <skipped message="not configured: shop/contract.yaml:6:3: no Go code of the service was analysed, and spec.evidence does not cover the clause"></skipped>
+      <skipped message="not configured: shop/contract.yaml:6:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks RTY-008"></skipped>
     </testcase>
     <testcase classname="rfc/env-002" name="ENV-002 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
@@ -167,16 +167,16 @@
       <skipped message="not configured: shop/contract.yaml:11:101: the contract names no table"></skipped>
     </testcase>
     <testcase classname="rfc/con-011" name="CON-011 shop jobs">
-      <skipped message="not proven: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:14: run evctl probe kafka://BROKER, and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/con-011" name="CON-011 shop late">
-      <skipped message="not proven: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:50: run evctl probe kafka://BROKER, and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/dlq-001" name="DLQ-001 shop jobs">
-      <skipped message="not proven: shop/contract.yaml:11:14: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:14: the probe sends no poison event; list in spec.evidence the SARIF of an analyzer that checks DLQ-001"></skipped>
     </testcase>
     <testcase classname="rfc/dlq-001" name="DLQ-001 shop late">
-      <skipped message="not proven: shop/contract.yaml:11:50: run the consumer&#39;s replay test (pavedroad/inbox/inboxtest), and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="not proven: shop/contract.yaml:11:50: the probe sends no poison event; list in spec.evidence the SARIF of an analyzer that checks DLQ-001"></skipped>
     </testcase>
     <testcase classname="rfc/rpl-001" name="RPL-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: org.replay-requests lists no request for the service&#39;s topics"></skipped>

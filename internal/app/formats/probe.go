@@ -95,7 +95,7 @@ func probeRow(w io.Writer, results []probe.Result, i int) {
 	if r.Counted != "" {
 		note += " [counted by " + string(r.Counted) + "]"
 	}
-	tests := probe.Tests()
+	tests := append(probe.Tests(), probe.ConsumerTests()...)
 	name := tests[slices.IndexFunc(tests, func(t probe.Test) bool { return t.ID == r.Test })].Name
 	escape.Linef(w, "  %-5s  %-*s  %-12s  %s", r.Test, testNameWidth(), name, r.Outcome, strings.TrimSpace(note))
 }

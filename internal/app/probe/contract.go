@@ -15,6 +15,7 @@ import (
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -62,10 +63,21 @@ func (j *Job) fromContract(ctx context.Context) error {
 		return err
 	}
 	j.service, j.config.MaxEffects = c.Metadata.Name, cmp.Or(j.request.MaxEffects, c.Spec.Probe.MaxEffects)
+	if j.kind == evidence.FullReplay {
+		store, err := j.addConsumers(c)
+		return errors.Join(err, j.addBroker(c), j.addDatabase(c, store), j.chooseEvidence(c, root.Name()))
+	}
+	if err := errors.Join(j.addTargets(c), j.addIdentities(c)); err != nil {
+		return err
+	}
+	if err := j.fetchAPI(ctx, c); err != nil {
+		return err
+	}
 	if err := c.check(); err != nil {
 		return err
 	}
-	return errors.Join(j.addTargets(c), j.addIdentities(c), j.addOperations(c), j.chooseEvidence(c, root.Name()))
+	j.config.Metrics = c.metricsURL()
+	return errors.Join(j.addOperations(c), j.addDatabase(c, c.Spec.Idempotency.Record.Store), j.chooseEvidence(c, root.Name()))
 }
 
 // repositoryOf returns the nearest folder upwards with a configuration or a git repository, else dir.
@@ -118,14 +130,20 @@ func (c contract) check() error {
 func (j *Job) addTargets(c contract) error {
 	origin, _ := splitURL(c.base)
 	for i, target := range c.Spec.Probe.Targets {
-		environment := strings.ToLower(target.Environment)
-		if environment == "test" || environment == "staging" {
+		if strings.HasPrefix(target.URL, brokerScheme) {
+			continue
+		}
+		if isTest(target.Environment) {
 			j.config.Allowed = append(j.config.Allowed, target.URL)
 		} else if listed, _ := splitURL(target.URL); strings.EqualFold(listed, origin) {
 			return c.errorAt(fmt.Errorf("the target has the environment %q; only test and staging are probed", target.Environment), "targets", i)
 		}
 	}
 	return nil
+}
+
+func isTest(environment string) bool {
+	return strings.EqualFold(environment, "test") || strings.EqualFold(environment, "staging")
 }
 
 func (j *Job) addIdentities(c contract) (err error) {
@@ -144,7 +162,7 @@ func (j *Job) addIdentities(c contract) (err error) {
 func (j *Job) addOperations(c contract) error {
 	var reasons []error
 	for _, e := range c.Endpoints() {
-		s := subject{name: e.Name(), at: e.Position, endpoint: &e}
+		s := subject{name: e.Name(), at: e.Position, endpoint: &e, evidence: c.Spec.Probe.Evidence}
 		if e.Idempotency.Mode != "key" {
 			s.excluded = &engine.Result{Outcome: engine.Skipped, Reason: "the operation has the mode " + e.Idempotency.Mode}
 		} else if o, err := j.operation(c, e); err == nil {
@@ -170,6 +188,8 @@ func (j *Job) operation(c contract, e service.Endpoint) (o engine.Operation, err
 		TTL: e.Idempotency.TTL.Duration, Lease: cmp.Or(j.request.Lease, e.Declared.Idempotency.Lease.Duration, e.Idempotency.Lease.Duration),
 		OpaqueKeys: e.Idempotency.Key.Format == "opaque", ExpiredStatus: e.Idempotency.ExpiredStatus,
 		Volatile: slices.Concat(c.Spec.Idempotency.Fingerprint.Volatile, e.Declared.Idempotency.Fingerprint.Volatile), BestEffort: e.Declared.Tier == "best_effort",
+		Timeout: e.Declared.Timeout.Duration, Calls: len(e.Declared.Calls),
+		Tables: one.Tables, Record: cmp.Or(e.Declared.Idempotency.Record.Table, c.Spec.Idempotency.Record.Table),
 	}
 	if o.Request, err = c.request(e.Operation, one.Path, one.Body); err != nil {
 		return o, c.errorAt(err, "cases", e.Name())

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/text/password"
 )
 
-// A database counts effects in PostgreSQL. Each count has its own connection, because a restart may include the database.
+// A database only reads PostgreSQL. Each reading has its own connection, because a restart may include the database.
 type database struct{ config *pgx.ConnConfig }
 
 func (d *database) configure(optional bool) (err error) {
@@ -29,16 +29,25 @@ func (d *database) configure(optional bool) (err error) {
 	return nil
 }
 
-func (d *database) count(ctx context.Context, query string, args ...any) (n int, err error) {
+// begin starts a read-only transaction, which ends when its connection is closed.
+func (d *database) begin(ctx context.Context, level pgx.TxIsoLevel) (pgx.Tx, error) {
 	conn, err := pgx.ConnectConfig(ctx, d.config)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	defer conn.Close(ctx) // rolls back
-	tx, err := conn.BeginTx(ctx, pgx.TxOptions{AccessMode: pgx.ReadOnly})
+	tx, err := conn.BeginTx(ctx, pgx.TxOptions{AccessMode: pgx.ReadOnly, IsoLevel: level})
+	if err != nil {
+		conn.Close(ctx)
+	}
+	return tx, err
+}
+
+func (d *database) count(ctx context.Context, query string, args ...any) (n int, err error) {
+	tx, err := d.begin(ctx, pgx.ReadCommitted)
 	if err != nil {
 		return 0, err
 	}
+	defer tx.Conn().Close(ctx)
 	err = tx.QueryRow(ctx, query, args...).Scan(&n)
 	return n, err
 }

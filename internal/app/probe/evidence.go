@@ -2,10 +2,12 @@ package probe
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,23 +18,33 @@ import (
 )
 
 // chooseEvidence sees, before anything is sent, that the evidence can be written. A run of
-// selected tests does not replace the file that the contract names.
+// selected tests does not replace the files that the contract names.
 func (j *Job) chooseEvidence(c contract, root string) error {
-	switch name := c.Spec.Probe.Evidence; {
-	case j.request.Evidence != "":
-		j.evidence = j.path(j.request.Evidence)
-	case name == "" || len(j.config.Only) > 0:
-		return nil
-	default:
-		if _, err := fs.Stat(c.files, c.Resolve(name)); filepath.IsAbs(name) || err != nil && !errors.Is(err, fs.ErrNotExist) {
+	for i := range j.subjects {
+		s := &j.subjects[i]
+		switch name := s.evidence; {
+		case j.request.Evidence != "":
+			s.evidence = j.path(j.request.Evidence)
+		case name == "" || len(j.config.Only) > 0:
+			s.evidence = ""
+		case filepath.IsAbs(name) || !isFreeOrReadable(c.files, c.Resolve(name)):
 			return c.errorAt(fmt.Errorf("%s is not a path inside the repository", name), "evidence")
+		default:
+			s.evidence = filepath.Join(root, c.Resolve(name))
 		}
-		j.evidence = filepath.Join(root, c.Resolve(name))
+		if s.evidence != "" && !slices.Contains(j.evidence, s.evidence) {
+			j.evidence = append(j.evidence, s.evidence)
+		}
 	}
-	if old, err := os.ReadFile(j.evidence); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	} else if len(old) > 0 && !(bytes.Contains(old, []byte(`"evctl_evidence"`)) && bytes.Contains(old, []byte(`"probe"`))) {
-		return fmt.Errorf("%s is not the evidence of a probe, and is not replaced; name another file", j.evidence)
+	if len(j.evidence) == 0 {
+		return nil
+	}
+	for _, file := range j.evidence {
+		if old, err := os.ReadFile(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		} else if len(old) > 0 && !(bytes.Contains(old, []byte(`"evctl_evidence"`)) && bytes.Contains(old, []byte(`"`+j.kind+`"`))) {
+			return fmt.Errorf("%s is not the evidence of a probe, and is not replaced; name another file", file)
+		}
 	}
 	for _, file := range c.Files {
 		j.inputs = append(j.inputs, evidence.Relative(c.Resolve("."), file))
@@ -43,34 +55,94 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 	return nil
 }
 
-// WriteEvidence writes the evidence file, if one is named.
+func isFreeOrReadable(files fs.FS, name string) bool {
+	_, err := fs.Stat(files, name)
+	return err == nil || errors.Is(err, fs.ErrNotExist)
+}
+
+// WriteEvidence writes the evidence files that are named.
 func (j *Job) WriteEvidence(ctx context.Context, ran engine.Report) error {
-	if j.evidence == "" {
-		return nil
+	if ran.Metrics != "" {
+		j.observed = append(j.observed, evidence.Observe(evidence.MetricsSource, ran.Metrics))
 	}
-	results := []evidence.Result{}
-	for _, s := range j.subjects {
-		var clauses []string
-		for _, test := range engine.Tests() {
-			if clause := clauseOf(test); !slices.Contains(clauses, clause) {
-				clauses = append(clauses, clause)
-				outcome, detail := j.clause(s.name, clause, ran.Results)
-				results = append(results, evidence.Result{Clause: clause, Item: s.name, Outcome: outcome, Detail: detail})
+	for _, file := range j.evidence {
+		results := []evidence.Result{}
+		for _, s := range j.subjects {
+			if s.evidence == file {
+				results = append(results, j.resultsOf(s, ran.Results)...)
 			}
 		}
-	}
-	if err := evidence.Write(ctx, j.evidence, j.folder, evidence.File{Kind: evidence.Probe, Results: results, Inputs: j.inputs}); err != nil {
-		return fmt.Errorf("writing the evidence: %w", err)
+		results = append(results, j.metricsResult(results)...)
+		if err := evidence.Write(ctx, file, j.folder, evidence.File{Kind: j.kind, Results: results, Inputs: j.inputs, Observed: j.observed}); err != nil {
+			return fmt.Errorf("writing the evidence: %w", err)
+		}
 	}
 	return nil
 }
 
+func (j *Job) resultsOf(s subject, ran []engine.Result) (results []evidence.Result) {
+	var clauses []string
+	for _, test := range j.tests {
+		for _, clause := range provenBy(test) {
+			if !slices.Contains(clauses, clause) {
+				clauses = append(clauses, clause)
+				outcome, detail := j.clause(s.name, clause, ran)
+				results = append(results, evidence.Result{Clause: clause, Item: cmp.Or(s.topic, s.name), Outcome: outcome, Detail: detail})
+			}
+		}
+	}
+	return append(results, eventResults(s.name, ran)...)
+}
+
+// provenBy returns the clauses for which a test gives a result about its operation.
+func provenBy(test engine.Test) []string {
+	switch test.ID {
+	case "P-19":
+		return []string{test.Clause, "DRV-001"}
+	case "P-25": // see eventResults
+		return nil
+	}
+	return []string{clauseOf(test)}
+}
+
+// eventResults returns a result of OBX-001 for each event type that an operation wrote. Of several operations, the worst counts.
+func eventResults(operation string, ran []engine.Result) (results []evidence.Result) {
+	for _, r := range ran {
+		if r.Operation != operation {
+			continue
+		}
+		for _, event := range slices.Sorted(maps.Keys(r.Events)) {
+			one := evidence.Result{Clause: "OBX-001", Item: event, Outcome: evidence.Outcome(r.Events[event]), Detail: r.Test + " of " + r.Operation + ": " + r.Reason}
+			if one.Outcome == evidence.Pass {
+				one.Detail = fmt.Sprintf("passed %s of %s%s", r.Test, r.Operation, measured(r))
+			}
+			if one.Outcome == evidence.Pass && r.Rounds < engine.DefaultRounds {
+				one.Outcome, one.Detail = evidence.Inconclusive, fmt.Sprintf(fewRounds, r.Test, engine.DefaultRounds)
+			}
+			results = append(results, one)
+		}
+	}
+	return results
+}
+
+// metricsResult sums up OBS-001 for the service: one operation can fail it, and else one can prove it.
+func (j *Job) metricsResult(results []evidence.Result) []evidence.Result {
+	for _, outcome := range []evidence.Outcome{evidence.Fail, evidence.Pass, evidence.Inconclusive} {
+		if i := slices.IndexFunc(results, func(r evidence.Result) bool { return r.Clause == "OBS-001" && r.Outcome == outcome }); i >= 0 {
+			return []evidence.Result{{Clause: "OBS-001", Item: j.service, Outcome: outcome, Detail: results[i].Detail}}
+		}
+	}
+	return nil
+}
+
+const fewRounds = "%s: a proof needs at least %d rounds"
+
 // clause sums up the tests of one clause. It passes if one test passed, and each of the others passed or does not apply.
 func (j *Job) clause(operation, clause string, results []engine.Result) (evidence.Outcome, string) {
 	var failed, open, passed, skipped []string
-	for _, test := range engine.Tests() {
+	for _, test := range j.tests {
 		i := slices.IndexFunc(results, func(r engine.Result) bool { return r.Operation == operation && r.Test == test.ID })
-		if clauseOf(test) != clause || i < 0 {
+		if !slices.Contains(provenBy(test), clause) || i < 0 {
 			continue
 		}
 		switch r := results[i]; {
@@ -83,7 +155,7 @@ func (j *Job) clause(operation, clause string, results []engine.Result) (evidenc
 		case r.Uncounted || r.Counted == engine.ByResponses && r.Test != "P-09": // a refusal has no effect to count
 			open = append(open, r.Test+": "+uncounted+"; set oracle or countSql")
 		case r.Rounds > 0 && j.config.Rounds < engine.DefaultRounds:
-			open = append(open, fmt.Sprintf("%s: a proof needs at least %d rounds", r.Test, engine.DefaultRounds))
+			open = append(open, fmt.Sprintf(fewRounds, r.Test, engine.DefaultRounds))
 		default:
 			passed = append(passed, r.Test+measured(r))
 		}

@@ -28,7 +28,7 @@ func TestClause(t *testing.T) {
 		"a failure decides":   {engine.Result{Outcome: engine.Inconclusive}, engine.Result{Outcome: engine.Fail}, engine.Config{Rounds: 1}, evidence.Fail},
 	} {
 		c.inFlight.Test, c.race.Test = "P-05", "P-06"
-		job := Job{config: c.config}
+		job := Job{tests: engine.Tests(), config: c.config}
 		if got, detail := job.clause("", "REC-010", []engine.Result{c.inFlight, c.race}); got != c.want {
 			t.Errorf("%s: got %s (%s), want %s", name, got, detail, c.want)
 		}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/internal/syntax/textenc"
 	"github.com/evctl/evctl/internal/text/password"
@@ -55,7 +56,7 @@ type Operation struct {
 	TTL                   time.Duration
 }
 
-// A Job is a checked request. Nothing has been sent.
+// A Job is a checked request. Nothing that has an effect has been sent.
 type Job struct {
 	Plan engine.Plan
 
@@ -63,10 +64,15 @@ type Job struct {
 	config   engine.Config
 	subjects []subject // also those that are not probed
 	service  string
-	folder   string   // of the contract
-	evidence string   // the file to write, if any
-	inputs   []string // the files that the contract names, relative to its folder
+	folder   string        // of the contract
+	evidence []string      // the files to write
+	inputs   []string      // the files that the contract names, relative to its folder
+	kind     evidence.Kind // FullReplay if the subjects are consumers
+	tests    []engine.Test
+	observed []evidence.Observation
+	store    string // whose tables are read from the database, if any
 	database database
+	broker   broker
 }
 
 // A subject is an operation as reports name it.
@@ -77,21 +83,27 @@ type subject struct {
 	excluded *engine.Result
 	// endpoint is nil without a contract.
 	endpoint *service.Endpoint
+	topic    string // of a consumer
+	evidence string // the file of its results, if any
 }
 
-// Prepare reads the files and the environment, and checks the target. It uses no network.
-// An error is the caller's mistake.
+// Prepare reads the files and the environment, and checks the target. Its only request is the GET of an
+// OpenAPI document that the contract names by a URL, and none for a plan. An error is the caller's mistake.
 func Prepare(ctx context.Context, r Request) (*Job, error) {
 	if r.Rounds < 1 || r.MaxEffects < 0 || r.Lease < 0 || r.Single != nil && r.Single.TTL < 0 {
 		return nil, errors.New("--rounds must be at least 1, and --max-effects, --lease and --ttl must not be negative")
 	}
 	j := &Job{request: r, config: engine.Config{Rounds: r.Rounds, MaxEffects: r.MaxEffects, Stub: r.Stub}}
+	j.kind, j.tests = evidence.Probe, engine.Tests()
+	if strings.HasPrefix(r.URL, brokerScheme) && r.Single == nil {
+		j.kind, j.tests = evidence.FullReplay, engine.ConsumerTests()
+	}
 	for _, id := range r.Only {
-		i := slices.IndexFunc(engine.Tests(), func(t engine.Test) bool { return strings.EqualFold(t.ID, strings.TrimSpace(id)) })
+		i := slices.IndexFunc(j.tests, func(t engine.Test) bool { return strings.EqualFold(t.ID, strings.TrimSpace(id)) })
 		if i < 0 {
-			return nil, fmt.Errorf("--only: unknown test %q, want one of %s", id, strings.Join(TestIDs(), ", "))
+			return nil, fmt.Errorf("--only: unknown test %q, want one of %s", id, strings.Join(idsOf(j.tests), ", "))
 		}
-		j.config.Only = append(j.config.Only, engine.Tests()[i].ID)
+		j.config.Only = append(j.config.Only, j.tests[i].ID)
 	}
 	if r.Restart != "" {
 		j.config.Restart = func(ctx context.Context) error { return restart(ctx, r.Dir, r.Restart) }
@@ -112,17 +124,20 @@ func Prepare(ctx context.Context, r Request) (*Job, error) {
 	}
 	for _, s := range j.subjects {
 		if s.excluded != nil {
-			j.Plan.Steps = append(j.Plan.Steps, engine.Step{Test: engine.Tests()[0], Operation: s.name, NotRun: s.excluded.Reason})
+			j.Plan.Steps = append(j.Plan.Steps, engine.Step{Test: j.tests[0], Operation: s.name, NotRun: s.excluded.Reason})
 		}
 	}
 	return j, nil
 }
 
 // TestIDs lists the values of --only.
-func TestIDs() []string {
-	var ids []string
-	for _, t := range engine.Tests() {
-		ids = append(ids, t.ID)
+func TestIDs() []string { return idsOf(append(engine.Tests(), engine.ConsumerTests()...)) }
+
+func idsOf(tests []engine.Test) (ids []string) {
+	for _, t := range tests {
+		if !slices.Contains(ids, t.ID) {
+			ids = append(ids, t.ID)
+		}
 	}
 	return ids
 }

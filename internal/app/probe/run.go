@@ -27,6 +27,15 @@ func clauseOf(test engine.Test) string { return cmp.Or(test.Clause, "REC-004") }
 // Run probes the operations. An error means that nothing was sent.
 func (j *Job) Run(ctx context.Context, tool string, progress func(operation, test string, done, total int)) (*formats.ProbeResult, error) {
 	j.config.Progress = progress
+	if err := j.readTables(ctx); err != nil {
+		return nil, err
+	}
+	if j.config.Produce != nil {
+		if err := j.broker.connect(ctx); err != nil {
+			return nil, err
+		}
+		defer j.broker.client.Close()
+	}
 	ran, err := engine.Run(ctx, j.config)
 	if err != nil {
 		return nil, err
@@ -42,7 +51,7 @@ func (j *Job) result(tool string, ran engine.Report) *formats.ProbeResult {
 	counts := map[string]int{"operations": len(j.config.Operations)}
 	for _, s := range j.subjects {
 		started, told := true, map[string]bool{}
-		for _, test := range engine.Tests() {
+		for _, test := range j.tests {
 			r := j.resultOf(s, test, ran.Results)
 			out.Results = append(out.Results, r)
 			if r.Outcome == engine.Pass || r.Outcome == engine.Fail {
@@ -128,7 +137,7 @@ func (j *Job) finding(s subject, test engine.Test, r engine.Result) evctl.Findin
 }
 
 // Unsettled returns an error if a run without failures is no pass either. Of each operation, the
-// repeat and the race must have passed if they were selected, and one selected test in any case.
+// repeat and the race (of a consumer, the replay) must have passed if they were selected, and one selected test in any case.
 func (j *Job) Unsettled(ran engine.Report) error {
 	if ran.Incomplete {
 		return fmt.Errorf("the run ended early: the budget of %d effects is spent; raise it with --max-effects", ran.Budget)
@@ -146,7 +155,7 @@ func (j *Job) Unsettled(ran engine.Report) error {
 	for _, r := range own {
 		if !proved[r.Operation] {
 			return fmt.Errorf("no test proved anything about %s", r.Operation)
-		} else if (r.Test == "P-01" || r.Test == "P-06") && r.Outcome != engine.Pass {
+		} else if (r.Test == "P-01" || r.Test == "P-06" || r.Test == "P-30") && r.Outcome != engine.Pass {
 			return fmt.Errorf("%s is not shown to be idempotent: %s is inconclusive: %s", r.Operation, r.Test, r.Reason)
 		}
 	}

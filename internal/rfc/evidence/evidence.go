@@ -46,6 +46,8 @@ type File struct {
 	Inputs  []string  `json:"inputs,omitempty"` // further files and folders that State covers, relative to Folder
 	State   State     `json:"state,omitempty"`  // of the service in Folder; da1e29a wrote none
 	Results []Result  `json:"results"`
+
+	Observed []Observation `json:"observed,omitempty"`
 }
 
 // A Result is the outcome of one clause for one item.
@@ -105,6 +107,7 @@ func Parse(data []byte) (*File, error) {
 		root.field("source", &f.Source, "a digest that starts with "+digestPrefix, func() bool { return strings.HasPrefix(f.Source, digestPrefix) }),
 		root.field("inputs", &f.Inputs, "an array of paths", func() bool { return true }),
 		root.field("state", &f.State, "an object of digests", func() bool { return true }),
+		root.field("observed", &f.Observed, "an array of objects with a source and lines", func() bool { return true }),
 		root.field("results", &results, "an array", func() bool { return results != nil }),
 	} {
 		if err != nil {

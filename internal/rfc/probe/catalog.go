@@ -79,6 +79,19 @@ func catalog(rounds int) []test {
 			calls: 2, requests: 2 + maxRetries, run: derivedKey, needs: needsVendor,
 		},
 		{
+			Test:  Test{ID: "P-23", Name: "deadline", Clause: "RTY-008", Sends: "a request whose call the vendor never answers"},
+			calls: 1, requests: 1, run: deadline, needs: needsTimeout,
+		},
+		{
+			Test:  Test{ID: "P-24", Name: "record with the effect", Clause: "REC-005", Sends: "operations, while the tables are read"},
+			calls: rounds, requests: rounds, run: oneTransaction, needs: needsRecord,
+		},
+		outboxTest(rounds),
+		{
+			Test:  Test{ID: "P-26", Name: "metrics", Clause: "OBS-001", Sends: "a request, its repeat and its key with another value, between two scrapes"},
+			calls: 1, requests: 4, replays: true, run: counted, needs: needsMetrics,
+		},
+		{
 			Test:  Test{ID: "P-22", Name: "long keys", Sends: "two operations whose keys of 64 characters differ in the last one"},
 			calls: 3, requests: 3, run: longKeys,
 		},
@@ -97,10 +110,21 @@ func catalog(rounds int) []test {
 	}
 }
 
-// Tests lists the tests in the order in which they run.
-func Tests() []Test {
-	var tests []Test
-	for _, t := range catalog(DefaultRounds) {
+func outboxTest(rounds int) test {
+	return test{
+		Test:  Test{ID: "P-25", Name: "event with the effect", Clause: "OBX-001", Sends: "operations or events, while the tables are read"},
+		calls: rounds, requests: rounds, run: throughOutbox, needs: needsOutbox,
+	}
+}
+
+// Tests lists the tests of an operation in the order in which they run.
+func Tests() []Test { return describe(catalog(DefaultRounds)) }
+
+// ConsumerTests lists those of a consumer.
+func ConsumerTests() []Test { return describe(consumerCatalog(DefaultRounds)) }
+
+func describe(catalog []test) (tests []Test) {
+	for _, t := range catalog {
 		tests = append(tests, t.Test)
 	}
 	return tests
@@ -163,6 +187,13 @@ func needsVendor(r *runner, o *target) (Outcome, string) {
 		}
 	}
 	return Inconclusive, "no operation called the vendor stub; point the service's vendor URL at it"
+}
+
+func needsTimeout(r *runner, o *target) (Outcome, string) {
+	if o.Calls > 1 {
+		return Skipped, "the stub can stall only the first of several calls; list the SARIF of an analyzer that checks RTY-008"
+	}
+	return when(o.Timeout == 0 || !r.mayCallVendor(o), Skipped, "needs the operation's timeout in the contract, and a call to the vendor stub")
 }
 
 func needsVendorAndRestart(r *runner, o *target) (Outcome, string) {

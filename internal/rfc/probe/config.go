@@ -40,6 +40,13 @@ type Config struct {
 	Waits         Waits
 	TLS           *tls.Config // nil trusts the system's roots
 
+	Metrics  string              // the URL of the service's metrics, for P-26
+	Outboxes map[string][]string // the event types of each outbox table, for P-25
+
+	// Watch begins to read tables of the service's database, for P-24, P-25 and P-31.
+	Watch func(ctx context.Context, tables []string) (Watch, error)
+	// Produce writes a record to a topic. With it, the operations are consumers, and the tests are [ConsumerTests].
+	Produce func(ctx context.Context, topic, key, value string) error
 	// Restart kills the service and starts it again, for P-17 and P-20. It may return before the service listens.
 	Restart func(context.Context) error
 	// Progress is called before each test.
@@ -85,7 +92,7 @@ type Setup struct {
 	Capture map[string]string // fixture name to a JSON pointer into the response, or to a header name
 }
 
-// Operation is one endpoint under test.
+// Operation is one endpoint or consumer under test.
 type Operation struct {
 	Name string
 	Request
@@ -101,6 +108,12 @@ type Operation struct {
 	OpaqueKeys    bool // the service reads no time from a key, so P-13 cannot be decided
 	BestEffort    bool // records may be lost, so P-20 does not apply
 	ExpiredStatus int  // zero allows 422 and 410
+
+	Timeout time.Duration // of the operation, for P-23
+	Calls   int           // to other systems, as declared
+	Tables  []string      // hold the effect
+	Record  string        // the table of idempotency records, or the inbox
+	Topic   string        // of a consumer, whose Body is an event
 }
 
 // Counter counts effects by Get or by Query. The count is read before and after, so it may include earlier effects.

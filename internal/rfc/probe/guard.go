@@ -59,8 +59,7 @@ func origin(u *url.URL) string {
 
 // check refuses a URL by its text, so that an unlisted name is never looked up.
 func (g guard) check(u *url.URL) error {
-	ip, _ := netip.ParseAddr(u.Hostname())
-	if ip.Unmap().IsLoopback() || strings.EqualFold(u.Hostname(), "localhost") || slices.Contains(g.origins, origin(u)) {
+	if isLoopback(u.Hostname()) || slices.Contains(g.origins, origin(u)) {
 		return nil
 	}
 	return fmt.Errorf("%s is %w", origin(u), ErrNotAllowed)
@@ -89,4 +88,21 @@ func (g guard) addresses(ctx context.Context, u *url.URL) ([]string, error) {
 	}
 	slices.Sort(addresses) // a rotating DNS answer must not send both copies of a race to one replica
 	return addresses, nil
+}
+
+// CheckBroker refuses a broker, as host:port, that is neither loopback nor among the listed ones.
+func CheckBroker(address string, listed []string) error {
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return errors.New("a broker must be written as host:port")
+	}
+	if isLoopback(host) || containsFold(listed, address) {
+		return nil
+	}
+	return fmt.Errorf("kafka://%s is %w", address, ErrNotAllowed)
+}
+
+func isLoopback(host string) bool {
+	ip, _ := netip.ParseAddr(host)
+	return ip.Unmap().IsLoopback() || strings.EqualFold(host, "localhost")
 }

@@ -28,6 +28,9 @@ func (r *runner) plan() Plan {
 		for _, request := range o.requests() {
 			requests = append(requests, r.secrets.text(cmp.Or(request.Method, http.MethodPost)+" "+request.URL))
 		}
+		if o.Topic != "" {
+			requests = []string{"write to " + o.Topic}
+		}
 		for _, t := range r.tests {
 			step := Step{Test: t.Test, Operation: o.Name}
 			if _, step.NotRun = r.obstacle(t, o); step.NotRun == "" {
@@ -87,6 +90,10 @@ func newRunner(config Config) (*runner, error) {
 		Config: config, tests: catalog(config.Rounds), id: uuid4()[:8], secrets: newRedactor(),
 		client: client{guard: guard, tls: config.TLS, timeout: config.Waits.Request},
 	}
+	check := r.check
+	if config.Produce != nil {
+		r.tests, check = consumerCatalog(config.Rounds), r.checkConsumer
+	}
 	var ids []string
 	for _, t := range r.tests {
 		ids = append(ids, t.ID)
@@ -105,7 +112,7 @@ func newRunner(config Config) (*runner, error) {
 	for _, o := range config.Operations {
 		o.TTL, o.Lease = cmp.Or(o.TTL, DefaultTTL), cmp.Or(o.Lease, DefaultLease)
 		t := &target{Operation: o, outcomes: map[string]Result{}}
-		if err := r.check(t); err != nil {
+		if err := check(t); err != nil {
 			return nil, fmt.Errorf("%s: %w", r.secrets.text(cmp.Or(o.Name, "the operation")), err)
 		}
 		r.targets = append(r.targets, t)

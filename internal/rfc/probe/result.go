@@ -32,6 +32,8 @@ type Report struct {
 	Spent      int      `json:"spent"`      // the most effects that the requests sent can have had
 	Keys       []string `json:"keys"`       // for clean-up
 	Incomplete bool     `json:"incomplete"` // the budget or the context ended the run early
+
+	Metrics string `json:"-"` // the outline of the last scrape
 }
 
 // Result is the result of one test on one operation.
@@ -42,6 +44,8 @@ type Result struct {
 	Reason    string   `json:"reason"`
 	Counted   Counting `json:"counted,omitempty"`
 	Rounds    int      `json:"rounds,omitempty"`
+	// Events holds the outcome for each event type that P-25 saw in an outbox.
+	Events map[string]Outcome `json:"events,omitempty"`
 	// Uncounted marks a pass that rests on responses alone, so that it does not prove one effect.
 	Uncounted bool `json:"uncounted,omitempty"`
 	// Spelling marks a failure in which the guarantee held, but a status, code or header differs from the standard.

@@ -115,6 +115,8 @@ func (r *runner) judge(ctx context.Context, t test, o *target) Result {
 	switch {
 	case second.result.Outcome == Fail && (first.proof || second.result.Spelling == result.Spelling):
 		result.Reason += "; a run with new keys failed too"
+	case first.proof && result.Counted == "":
+		result.Reason += "; a run with new keys did not show it"
 	case first.proof:
 		result.Reason += "; a run with new keys did not show it, but the effects were counted"
 	default:

@@ -32,6 +32,7 @@ type stub struct {
 	mode     stubMode
 	released chan struct{} // closed when the mode changes
 	arrived  chan struct{} // receives for each stalled call
+	left     chan struct{} // receives when the service closes a stalled call
 	calls    []vendorCall
 	ids      map[string]string
 }
@@ -62,7 +63,15 @@ func (s *stub) set(mode stubMode) <-chan struct{} {
 	defer s.mu.Unlock()
 	close(s.released)
 	s.mode, s.released, s.arrived = mode, make(chan struct{}), make(chan struct{}, 1)
+	s.left = make(chan struct{}, 1)
 	return s.arrived
+}
+
+// abandoned receives when the service closes a call that has stalled since the last set.
+func (s *stub) abandoned() <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.left
 }
 
 // take returns the calls since the last take.
@@ -92,7 +101,7 @@ func (s *stub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		id = "stub_" + uuid4()
 		s.ids[key] = id
 	}
-	mode, released, arrived := s.mode, s.released, s.arrived
+	mode, released, arrived, left := s.mode, s.released, s.arrived, s.left
 	s.mu.Unlock()
 
 	switch mode {
@@ -105,16 +114,21 @@ func (s *stub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, `{"code":"card_declined"}`)
 		return
 	case stall:
-		select {
-		case arrived <- struct{}{}:
-		default:
-		}
+		signal(arrived)
 		select {
 		case <-released:
 		case <-r.Context().Done():
+			signal(left)
 		}
 	}
 	fmt.Fprintf(w, `{"id":%q,"status":"succeeded"}`, id)
+}
+
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }
 
 // vendorEffects counts the calls on which a vendor that deduplicates by key acts.

@@ -22,7 +22,7 @@ type trial struct {
 	target    *target
 	result    Result
 	spelling  string // the first deviation that leaves the guarantee intact
-	proof     bool   // the failure is a counted double effect, which need not repeat
+	proof     bool   // the failure is a counted double effect or a snapshot, which need not repeat
 	exchanges []*exchange
 	waited    int // the effects that were spent when the trial last waited for accepted work
 	pending   sync.WaitGroup
@@ -84,19 +84,26 @@ func (t *trial) sleep(d time.Duration) {
 
 // admit charges the budget with one effect for each request and records the exchanges. It reports whether to send them.
 func (t *trial) admit(exchanges ...*exchange) bool {
+	if !t.charge(len(exchanges)) {
+		return false
+	}
+	t.exchanges = append(t.exchanges, exchanges...)
+	return true
+}
+
+func (t *trial) charge(effects int) bool {
 	switch {
 	case t.decided():
 		return false
 	case t.ctx.Err() != nil:
 		t.inconclusive("the run was stopped")
 		return false
-	case t.report.Spent+len(exchanges) > t.report.Budget:
+	case t.report.Spent+effects > t.report.Budget:
 		t.report.Incomplete = true
 		t.inconclusive("the budget of %d effects is spent", t.report.Budget)
 		return false
 	}
-	t.report.Spent += len(exchanges)
-	t.exchanges = append(t.exchanges, exchanges...)
+	t.report.Spent += effects
 	return true
 }
 
@@ -264,7 +271,11 @@ func (t *trial) prepareAs(target *target, identity Identity, key string) call {
 			c.scope.values["fixture."+name] = value
 		}
 	}
-	c.unsigned = t.render(c.scope, target.Request)
+	if target.Topic == "" {
+		c.unsigned = t.render(c.scope, target.Request)
+	} else {
+		c.unsigned, _ = c.scope.renderEvent(target.Body) // checkConsumer has rendered it
+	}
 	c.before = t.count(c)
 	t.stub.take() // the calls of the setup are not the operation's
 	return c

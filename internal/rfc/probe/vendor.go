@@ -109,3 +109,25 @@ func takeover(t *trial) {
 	t.recovers(c, start, t.stub.take(), "after a crash behind the vendor's effect")
 	t.pass("after a crash behind the vendor's effect, the retry completed and the vendor acted once")
 }
+
+// deadline (P-23).
+func deadline(t *trial) {
+	c, limit := t.prepare(), t.target.Timeout
+	t.result.Counted = ByStub
+	stalled, overdue := t.stub.set(stall), time.After(limit)
+	first, done := t.start(c.request())
+	select {
+	case <-stalled:
+	case <-done:
+		t.screen(first)
+		t.inconclusive("the request got %s without waiting for the vendor stub", first)
+		return
+	}
+	select {
+	case <-t.stub.abandoned():
+	case <-overdue:
+		t.fail("the call to the vendor was still open after the operation's timeout of %s; give the call what is left of that time", limit)
+	case <-t.ctx.Done():
+	}
+	t.pass("the service gave up a stalled call within the operation's timeout of %s", limit)
+}

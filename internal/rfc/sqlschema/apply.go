@@ -72,6 +72,7 @@ func (a *applier) statement(stmt node, text string) {
 	case "DoStmt":
 		a.block(text)
 	case "CreateFunctionStmt":
+		a.define(lastName(n, "funcname"), text)
 		if changesSchema(text) {
 			a.dynamic(text, "a function changes the schema, and calls are not followed")
 		}
@@ -130,6 +131,8 @@ func (a *applier) drop(kind string, object node) {
 		if t, k := a.index(relation); k != nil {
 			t.dropKey(k.Name)
 		}
+	case "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE":
+		a.define(lastName(object.get("ObjectWithArgs"), "objname"), "")
 	case "OBJECT_PUBLICATION":
 		a.Publications = slices.DeleteFunc(a.Publications, func(p *Publication) bool { return p.Name == object.get("String").text("sval") })
 	}

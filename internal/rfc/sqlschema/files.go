@@ -43,7 +43,7 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 			a.unknown("", true, err.Error())
 		case path.Base(file) == sqitchPlan: // List has followed it
 		case !isSQL(file):
-			a.unread(text, path.Base(file)+" is not SQL, and is not read; name a schema dump instead of the migrations")
+			a.unread(text, path.Base(file)+" is not SQL, and is not read; let evctl probe read the database, or name a schema dump instead of the migrations")
 		case !isRun(file):
 			a.unknown(text, false, "Flyway does not run a file of this name; rename it to V<version>__<description>.sql, or remove it")
 		default:
@@ -51,6 +51,13 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 		}
 	}
 	return s
+}
+
+// ApplyText applies definitions that are a part of a file, and start at its first line.
+func ApplyText(file, text string, cache *diskcache.Cache) *Schema {
+	a := applier{Schema: &Schema{}, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
+	a.file(text)
+	return a.Schema
 }
 
 // unread records a migration in another language. A changelog of Liquibase that includes single

@@ -45,6 +45,11 @@ func isSQL(file string) bool {
 	return slices.Contains([]string{".sql", ".psql", ".pgsql", ".ddl"}, strings.ToLower(path.Ext(file)))
 }
 
+// AllSQL reports whether there are migrations, and all of them are SQL.
+func AllSQL(files []string) bool {
+	return len(files) > 0 && !slices.ContainsFunc(files, func(file string) bool { return !isSQL(file) && path.Base(file) != sqitchPlan })
+}
+
 // isPlainGo reports whether a file is Go code without a version or a definition, as that which embeds the folder.
 func isPlainGo(fsys fs.FS, file string) bool {
 	if path.Ext(file) != ".go" || regexp.MustCompile(`^[vV]?\d`).MatchString(path.Base(file)) {

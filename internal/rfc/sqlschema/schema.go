@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // A Schema is the state of a database after its migrations.
@@ -18,7 +19,8 @@ type Schema struct {
 	Publications []*Publication
 	Errors       []Problem // files that could not be read
 
-	gaps []gap
+	gaps     []gap
+	routines map[string][]codefacts.Prune // by the name of a function or job
 }
 
 // A Problem is a place in a migration and what could not be understood there.

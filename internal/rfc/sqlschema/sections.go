@@ -54,7 +54,9 @@ func (a *applier) definitions(text string) string {
 			if changesSchema(previous) {
 				file.unknown(previous, false, `\gexec builds a statement at run time`)
 			}
-		case part.Data, slices.Contains(session, part.Verb):
+		case part.Data:
+			file.schedule(statement)
+		case slices.Contains(session, part.Verb):
 		case statement[0] == '\\':
 			file.unknown("", true, fmt.Sprintf("the psql command %.40s is not followed; name a schema dump instead of the migrations", strings.TrimSpace(statement)))
 		case part.Depth > maxDepth:

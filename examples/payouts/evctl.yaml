@@ -1,0 +1,3 @@
+version: 1
+registry: {name: events, dir: schemas}
+org: {topics: deploy/topics.yaml}

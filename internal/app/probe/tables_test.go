@@ -1,0 +1,81 @@
+package probe
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/internal/rfc/sqlschema"
+)
+
+const migration = `
+CREATE SCHEMA app;
+CREATE TABLE app."Keys" ("tenantId" text NOT NULL, key text, gone int, created_at timestamptz, UNIQUE ("tenantId", key) DEFERRABLE);
+ALTER TABLE app."Keys" DROP COLUMN gone;
+CREATE UNIQUE INDEX some_keys ON app."Keys" (key) WHERE created_at IS NULL;
+CREATE UNIQUE INDEX folded ON app."Keys" (lower(key));
+CREATE TABLE outbox (id bigint, day date, payload jsonb CHECK (octet_length(payload::text) <= 1024), PRIMARY KEY (id, day)) PARTITION BY RANGE (day);
+CREATE TABLE an_old_outbox PARTITION OF outbox FOR VALUES FROM ('2020-01-01') TO ('2021-01-01');
+CREATE UNLOGGED TABLE beat (id int NOT NULL);
+CREATE TABLE full_rows (id int);
+ALTER TABLE full_rows REPLICA IDENTITY FULL;
+CREATE PUBLICATION events FOR TABLE outbox WITH (publish = 'insert', publish_via_partition_root = true);
+CREATE PUBLICATION other FOR TABLE full_rows;
+CREATE FUNCTION prune() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+	PERFORM 'password=hidden';
+	DELETE FROM app."Keys" WHERE created_at < now() - interval '4 days';
+END $$;`
+
+// facts lists what the rules read of a schema.
+func facts(s *sqlschema.Schema) (lines []string) {
+	add := func(values ...any) { lines = append(lines, fmt.Sprintln(values...)) }
+	for _, t := range s.Tables {
+		_, problem := s.Table(t.Schema + "." + t.Name)
+		add(t.Schema, t.Name, t.PartitionBy, t.Unlogged, t.HasIdentity(), t.Root().Name, problem)
+		for _, c := range t.Columns {
+			add(t.Name, "column", c.Name, c.NotNull)
+		}
+		for _, k := range t.Keys {
+			add(t.Name, "key", k.Columns, k.Primary, k.Deferrable, k.Partial)
+		}
+		for _, b := range t.Bounds {
+			add(t.Name, "bound", b.Column, b.Max)
+		}
+		for _, p := range s.Publications {
+			add(t.Name, "publication", p.Name, p.Covers(t), p.Actions, p.ViaRoot, len(p.Filtered))
+		}
+	}
+	for _, p := range s.Prunes() {
+		add("prune", p.Table, p.Interval)
+	}
+	add(s.Errors)
+	return slices.Sorted(slices.Values(lines))
+}
+
+func TestTheDatabaseGivesTheSchemaOfItsMigration(t *testing.T) {
+	t.Setenv(DatabaseEnv, pgtest.Shared(t).Database(t))
+	var d database
+	if err := d.configure(false); err != nil {
+		t.Fatal(err)
+	}
+	conn, err := pgx.ConnectConfig(t.Context(), d.config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	if _, err := conn.PgConn().Exec(t.Context(), migration).ReadAll(); err != nil {
+		t.Fatal(err)
+	}
+	text, err := d.definitions(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, want := facts(sqlschema.ApplyText("live", text, nil)), facts(sqlschema.ApplyText("migration", migration, nil))
+	if !slices.Equal(got, want) || !slices.Contains(got, "prune keys 96h0m0s\n") || strings.Contains(text, "hidden") {
+		t.Errorf("got\n%s\nwant\n%s\nfrom\n%s", got, want, text)
+	}
+}

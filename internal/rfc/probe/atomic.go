@@ -1,0 +1,141 @@
+package probe
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const (
+	unnamedRows = "no new row of %s holds the key, the {{ref}} or the id of the operation; put {{ref}} in a value that is stored there"
+	otherIDs    = "%s and %s never showed the same transaction; if a savepoint is the cause, set track_commit_timestamp in the test database"
+)
+
+// oneTransaction (P-24, P-31) requires that the transaction which first writes a table of the effect also writes the record.
+func oneTransaction(t *trial) {
+	o := t.target
+	seen := map[string]Outcome{}
+	recorded := false
+	for t.result.Rounds < t.Rounds && !t.decided() {
+		t.result.Rounds++
+		t.exchanges = nil
+		h := t.observe(append(slices.Clone(o.Tables), o.Record))
+		recorded = recorded || h.writes(o.Record)
+		for _, table := range o.Tables {
+			i := 1
+			for i < len(h) && len(h.step(i, table)) == 0 {
+				i++
+			}
+			if i >= len(h) {
+				continue
+			}
+			outcome := Pass
+			for _, row := range h.step(i, table) {
+				outcome = worst(outcome, h.committedWith(i, row, o.Record))
+			}
+			if outcome == Fail && o.Topic == "" && o.accepts {
+				t.inconclusive("%s is written after the 202; name the tables that the request itself writes", table)
+			} else if outcome == Fail && !t.decided() {
+				t.proof = true
+				t.fail("a snapshot showed the effect in %s without a write to %s, so a crash between two transactions separates them", table, o.Record)
+			} else if seen[table] != Pass {
+				seen[table] = outcome
+			}
+		}
+	}
+	for _, table := range o.Tables {
+		switch {
+		case seen[table] == "":
+			t.inconclusive(unnamedRows, table)
+		case !recorded:
+			t.inconclusive("no new row of %s holds the key or the id of the event", o.Record)
+		case seen[table] != Pass:
+			t.inconclusive(otherIDs, table, o.Record)
+		}
+	}
+	t.pass("one transaction wrote %s and %s", strings.Join(o.Tables, ", "), o.Record)
+}
+
+// throughOutbox (P-25) requires that the transaction which inserts an event into an outbox also writes the effect.
+func throughOutbox(t *trial) {
+	o, outboxes := t.target, slices.Sorted(maps.Keys(t.Outboxes))
+	events := map[string]Outcome{}
+	for t.result.Rounds < t.Rounds && !t.decided() {
+		t.result.Rounds++
+		t.exchanges = nil
+		h := t.observe(slices.Concat(o.Tables, outboxes))
+		for _, outbox := range outboxes {
+			for _, event := range t.Outboxes[outbox] {
+				switch outcome := h.stores(outbox, event, o.Tables); {
+				case t.decided(), outcome == "":
+				case outcome == Fail:
+					events[event], t.proof = Fail, true
+					t.fail("a snapshot showed %s enter %s without a write to %s, so a crash between two transactions loses the event or the effect", event, outbox, strings.Join(o.Tables, ", "))
+				case events[event] != Pass:
+					events[event] = outcome
+				}
+			}
+		}
+	}
+	names := slices.Sorted(maps.Keys(events))
+	if !t.decided() || t.result.Outcome == Fail {
+		t.result.Events = events
+	}
+	if len(events) == 0 {
+		t.decide(Skipped, "no declared event that names the operation was seen in the outbox")
+	}
+	for _, event := range names {
+		if events[event] != Pass {
+			t.inconclusive(otherIDs, "the outbox row of "+event, "the effect")
+		}
+	}
+	t.pass("the transaction of the effect wrote %s to the outbox", strings.Join(names, ", "))
+}
+
+// stores judges the insertions of an event type into an outbox, and returns "" if there are none.
+// A relay that marks a row makes a new version of it, but no further row.
+func (h history) stores(outbox, event string, effect []string) (outcome Outcome) {
+	name := regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(event) + `($|[^\w.-])`)
+	other := func(r Row) bool { return !name.MatchString(r.Text) }
+	count := func(state []Row) int { return len(slices.DeleteFunc(ours(fresh(nil, state, outbox)), other)) }
+	for i := 1; i < len(h); i++ {
+		if count(h[i]) > count(h[i-1]) {
+			for _, row := range slices.DeleteFunc(h.step(i, outbox), other) {
+				outcome = worst(outcome, h.committedWith(i, row, effect...))
+			}
+		}
+	}
+	return outcome
+}
+
+func worst(a, b Outcome) Outcome {
+	order := []Outcome{"", Pass, Inconclusive, Fail}
+	return order[max(slices.Index(order, a), slices.Index(order, b))]
+}
+
+func needsTables(r *runner, o *target) (Outcome, string) {
+	if len(o.Tables) == 0 {
+		return Skipped, "needs the tables of the effect, in the contract's probe block"
+	}
+	return when(r.Watch == nil, Inconclusive, "needs the connection string of the database")
+}
+
+func needsRecord(r *runner, o *target) (Outcome, string) {
+	switch {
+	case o.BestEffort:
+		return Skipped, "the operation is declared best-effort"
+	case len(o.Tables) > 0 && o.Record == "":
+		return Skipped, "needs the table that recognises a duplicate, in record.table or dedupe.table"
+	case slices.Contains(o.Tables, o.Record) && r.Restart == nil: // a row has its own transaction, whatever recognises the duplicate
+		return Inconclusive, "the effect is its own record, so the test needs a restart command"
+	}
+	return needsTables(r, o)
+}
+
+func needsOutbox(r *runner, o *target) (Outcome, string) {
+	if len(r.Outboxes) == 0 {
+		return Skipped, "needs a contract that publishes event types through an outbox"
+	}
+	return needsTables(r, o)
+}
