@@ -151,6 +151,9 @@ func without[T comparable](list, removed []T) []T {
 
 // index returns the unique index with a name, and its table.
 func (a *applier) index(relation node) (*Table, *Key) {
+	if !a.names[relation.text("relname")] {
+		return nil, nil
+	}
 	for _, schema := range []string{cmp.Or(schemaOf(relation), a.searchPath, "public"), schemaOf(relation)} {
 		for _, t := range a.Tables {
 			if k := t.key(relation.text("relname")); k != nil && (schema == "" || schema == t.Schema) {
@@ -163,6 +166,7 @@ func (a *applier) index(relation node) (*Table, *Key) {
 
 func (a *applier) rename(n node) {
 	old, name := n.text("subname"), n.text("newname")
+	a.names[name] = true
 	switch t := a.lookup(n.get("relation")); n.text("renameType") {
 	case "OBJECT_TABLE", "OBJECT_INDEX":
 		if t != nil {

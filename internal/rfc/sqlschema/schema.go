@@ -21,6 +21,8 @@ type Schema struct {
 
 	gaps     []gap
 	routines map[string][]codefacts.Prune // by the name of a function or job
+	// names are all that a migration has given to a table or key, so a new name needs no search.
+	names map[string]bool
 }
 
 // A Problem is a place in a migration and what could not be understood there.

@@ -17,7 +17,7 @@ func (a *applier) createTable(n node) {
 	switch {
 	case relation.text("relpersistence") == "t":
 		return
-	case a.table(t.Schema, t.Name) != nil:
+	case a.names[t.Name] && a.table(t.Schema, t.Name) != nil:
 		a.duplicates++
 		return
 	case isTemplate(t.Name):
@@ -46,7 +46,7 @@ func (a *applier) createTable(n node) {
 	for _, element := range n.list("tableElts") {
 		a.addConstraint(t, element.get("Constraint"), nil)
 	}
-	a.Tables = append(a.Tables, t)
+	a.Tables, a.names[t.Name] = append(a.Tables, t), true
 }
 
 // copyTable gives t the columns of another table, which it returns.
@@ -155,7 +155,7 @@ func (a *applier) addKey(t *Table, k *Key, suffix string) {
 		}
 	}
 	k.Position = a.at
-	t.Keys = append(t.Keys, k)
+	t.Keys, a.names[k.Name] = append(t.Keys, k), true
 }
 
 // defaultName joins the parts, shortening the longer one until the name has 63 bytes.
