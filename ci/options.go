@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/internal/text/suggest"
@@ -35,6 +36,10 @@ type Options struct {
 
 	Services []string // of [Services]: the names of those to judge; empty means all
 	Strict   bool     // of [Services]: an inconclusive verdict is an error
+
+	// Approvers and Calendar, if set, take the place of the repository's, also on the base branch.
+	Approvers []string
+	Calendar  *exceptions.Calendar
 
 	Cache *diskcache.Cache // of verdicts; nil means that all are worked out
 	Build string           // names the program to the cache: another build, another name

@@ -17,7 +17,7 @@ import (
 
 // Services judges the services of the work tree by the RFC, as evctl rfc does. Exceptions and
 // approvers count as the work tree has them. Of the options it uses the configuration,
-// Services, Strict, Cache, Build and Now.
+// Services, Strict, Approvers, Calendar, Cache, Build and Now.
 func Services(ctx context.Context, o Options) (result contracts.Result, err error) {
 	cfg, err := load(o)
 	if err != nil {
@@ -40,8 +40,8 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 	if inputs.Exceptions, err = readExceptions(fsys, cfg.Exceptions.File); err != nil {
 		return result, err
 	}
-	inputs.Waivers = exceptions.Run{Now: o.Now, Base: inputs.Exceptions, Approvers: cfg.Org.Approvers, All: true}
-	if inputs.Waivers.Calendar, err = Calendar(cfg, fsys); err != nil {
+	inputs.Waivers = exceptions.Run{Now: o.Now, Base: inputs.Exceptions, Approvers: o.approvers(cfg), All: true}
+	if inputs.Waivers.Calendar, err = o.calendar(cfg, fsys); err != nil {
 		return result, err
 	}
 	var registry *dir.Registry

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,7 +30,7 @@ func (r *run) readWaivers() error {
 		r.notes = append(r.notes, fmt.Sprintf("the base branch's exceptions are ignored: %v", err))
 		before = nil
 	}
-	calendar, err := Calendar(r.config, r.scope.current)
+	calendar, err := r.options.calendar(r.config, r.scope.current)
 	if err != nil {
 		return err
 	}
@@ -42,10 +43,23 @@ func (r *run) readWaivers() error {
 
 // basePolicy returns the base branch's configuration, or the defaults, under which nobody may approve.
 func (r *run) basePolicy() *config.Config {
-	if r.base == nil {
-		return config.Default()
+	policy := *cmp.Or(r.base, config.Default())
+	policy.Org.Approvers = r.options.approvers(&policy)
+	return &policy
+}
+
+func (o Options) approvers(cfg *config.Config) []string {
+	if len(o.Approvers) > 0 {
+		return o.Approvers
 	}
-	return r.base
+	return cfg.Org.Approvers
+}
+
+func (o Options) calendar(cfg *config.Config, fsys fs.FS) (exceptions.Calendar, error) {
+	if o.Calendar != nil {
+		return *o.Calendar, nil
+	}
+	return Calendar(cfg, fsys)
 }
 
 // Calendar reads the organisation's calendar below fsys, the repository's root.

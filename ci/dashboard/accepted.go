@@ -21,7 +21,8 @@ type AcceptedBreak struct {
 	Rules      []string `json:"rules,omitempty"`
 	Findings   int      `json:"findings"`
 	Reason     string   `json:"reason"`
-	Author     string   `json:"author,omitempty"` // of the commit that added the entry
+	Author     string   `json:"author,omitempty"`     // of the commit that added the entry
+	Unapproved bool     `json:"unapproved,omitempty"` // the approver is none of the group's
 	Approver   string   `json:"approver,omitempty"`
 	Day        Day      `json:"day,omitempty"`
 }

@@ -10,6 +10,7 @@ type Card struct {
 	Requirements []Requirement `json:"requirements,omitempty"` // 1 to 7, or none
 	Operations   []Operation   `json:"operations,omitempty"`   // the mutating ones
 	Findings     []Finding     `json:"findings,omitempty"`
+	Steps        []Step        `json:"steps,omitempty"`
 }
 
 // A Requirement is the state of one of the seven requirements.
@@ -35,6 +36,7 @@ type Operation struct {
 type Finding struct {
 	Requirement int            `json:"requirement,omitempty"` // 0: outside the seven
 	State       standard.State `json:"state"`
+	Cause       Cause          `json:"cause,omitempty"` // of NotKnown
 	Clause      string         `json:"clause,omitempty"`
 	Message     string         `json:"message"`
 	Location    string         `json:"location,omitempty"` // file:line:column

@@ -31,6 +31,8 @@ type Dashboard struct {
 	Subjects     []Subject       `json:"subjects"`
 	Consumers    []Consumer      `json:"consumers,omitempty"`
 	Events       []Event         `json:"events"`
+	Group        *Policy         `json:"group,omitempty"` // the platform group's, if it judged the repositories
+	Trend        []Point         `json:"trend,omitempty"` // of earlier days
 }
 
 // A Repository is one source of the dashboard.
@@ -42,6 +44,8 @@ type Repository struct {
 	Families []report.Family `json:"families"`
 	Summary  report.Summary  `json:"summary"`
 	Notes    []string        `json:"notes,omitempty"`
+	Policy   *Policy         `json:"policy,omitempty"`  // its own
+	Differs  []string        `json:"differs,omitempty"` // from the group's
 	// Unjudged says why there is no verdict; empty if there is one.
 	Unjudged string `json:"unjudged,omitempty"`
 }
@@ -68,6 +72,8 @@ type Exception struct {
 	Took     *int `json:"took,omitempty"`
 	Renewals int  `json:"renewals,omitempty"` // how often it was renewed before
 	Findings int  `json:"findings"`           // that it waives today
+	// Unapproved says that the approver is none of the group's, so the exception waives nothing.
+	Unapproved bool `json:"unapproved,omitempty"`
 }
 
 // An Event is a step in the life of an exception, as git tells it.
@@ -115,10 +121,11 @@ type Coverage struct {
 // A Verdict is what is known of one clause: of all that it speaks of in the
 // service, the worst.
 type Verdict struct {
-	Clause  string  `json:"clause"` // KEY-001
-	Outcome Outcome `json:"outcome"`
-	Why     string  `json:"why,omitempty"`
-	Until   Day     `json:"until,omitempty"` // of Pass: the last day of its evidence
+	Clause   string  `json:"clause"` // KEY-001
+	Outcome  Outcome `json:"outcome"`
+	Why      string  `json:"why,omitempty"`
+	Until    Day     `json:"until,omitempty"`    // of Pass: the last day of its evidence
+	WaivedBy string  `json:"waivedBy,omitempty"` // of Waived: the ids of the exceptions, separated by spaces
 }
 
 // An Outcome is the state of a clause.
@@ -205,6 +212,9 @@ type Consumer struct {
 func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 	d := Dashboard{Version: Version, Tool: tool, Day: day, Repositories: []Repository{}, Exceptions: []Exception{},
 		Debt: []Debt{}, Services: []Service{}, Measures: []Measure{}, Subjects: []Subject{}, Events: []Event{}}
+	if len(parts) == 1 { // those of a part say nothing about a whole
+		d.Group, d.Trend = parts[0].Group, parts[0].Trend
+	}
 	for _, p := range parts {
 		d.Repositories = append(d.Repositories, p.Repositories...)
 		d.Exceptions = append(d.Exceptions, p.Exceptions...)

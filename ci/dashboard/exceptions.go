@@ -12,17 +12,23 @@ import (
 
 // The states of an exception, the most urgent first.
 const (
-	stateExpired = "expired"
-	stateOverdue = "overdue"      // filed, and not decided in time
-	stateSoon    = "expires soon" // within exceptions.WarningDays
-	stateWaiting = "waiting"
-	stateActive  = "active"
-	stateDenied  = "denied"
-	stateClosed  = "closed"
+	stateExpired    = "expired"
+	stateUnapproved = "unapproved"   // by somebody who is no approver of the group
+	stateOverdue    = "overdue"      // filed, and not decided in time
+	stateSoon       = "expires soon" // within exceptions.WarningDays
+	stateWaiting    = "waiting"
+	stateActive     = "active"
+	stateDenied     = "denied"
+	stateClosed     = "closed"
 )
 
-func states() []string {
-	return []string{stateExpired, stateOverdue, stateSoon, stateWaiting, stateActive, stateDenied, stateClosed}
+// states lists stateUnapproved only where the group's approvers were applied.
+func (d *Dashboard) states() []string {
+	all := []string{stateExpired, stateOverdue, stateSoon, stateWaiting, stateActive, stateDenied, stateClosed}
+	if d.Group != nil || slices.ContainsFunc(d.Exceptions, func(e Exception) bool { return e.Unapproved }) {
+		return slices.Insert(all, 1, stateUnapproved)
+	}
+	return all
 }
 
 const noOwner = "(no owner)"
@@ -44,7 +50,7 @@ func (e Exception) row(day Day) exceptionRow {
 	r.Left, r.HasLeft = day.To(e.Expires)
 	r.Age, r.HasAge = e.Filed.To(day)
 	r.State, r.Tone = r.state()
-	r.HasLeft = r.HasLeft && (e.Closed == "" && e.Decision == "approved")
+	r.HasLeft = r.HasLeft && (e.Closed == "" && e.Decision == "approved" && (!e.Unapproved || r.Left < 0))
 	return r
 }
 
@@ -60,6 +66,8 @@ func (r exceptionRow) state() (string, tone) {
 		return stateDenied, mute
 	case r.HasLeft && r.Left < 0:
 		return stateExpired, bad
+	case r.Unapproved:
+		return stateUnapproved, bad
 	case r.HasLeft && r.Left <= exceptions.WarningDays:
 		return stateSoon, warn
 	}
@@ -77,7 +85,7 @@ func (d *Dashboard) exceptionRows() []exceptionRow {
 		rows[i] = e.row(d.Day)
 	}
 	rank := map[string]int{}
-	for i, s := range states() {
+	for i, s := range d.states() {
 		rank[s] = i
 	}
 	slices.SortStableFunc(rows, func(a, b exceptionRow) int {
@@ -121,7 +129,7 @@ func byOwner(rows []exceptionRow) []ownerRow {
 	var out []ownerRow
 	for _, name := range slices.Sorted(maps.Keys(owners)) {
 		o := *owners[name]
-		o.Bars = stack(most, column{Count: o.Counts[stateExpired] + o.Counts[stateOverdue], Tone: bad}, column{Count: o.Counts[stateSoon], Tone: warn},
+		o.Bars = stack(most, column{Count: o.Counts[stateExpired] + o.Counts[stateUnapproved] + o.Counts[stateOverdue], Tone: bad}, column{Count: o.Counts[stateSoon], Tone: warn},
 			column{Count: o.Counts[stateWaiting], Tone: note}, column{Count: o.Counts[stateActive], Tone: good})
 		out = append(out, o)
 	}
@@ -136,7 +144,7 @@ const expiryMonths = 9
 // expiryChart counts approved exceptions by the month of their last day.
 func expiryChart(rows []exceptionRow, day Day) chart {
 	first := day.Time().AddDate(0, 0, 1-day.Time().Day())
-	columns := []column{{Label: "expired", Tone: bad}}
+	columns := []column{{Label: "past", Tone: bad}}
 	at := map[string]int{}
 	for i := range expiryMonths {
 		month := first.AddDate(0, i, 0)
@@ -175,7 +183,7 @@ func decisionChart(rows []exceptionRow) chart {
 	columns = append(columns, column{Label: "6–10", Tone: bad}, column{Label: "over 10", Tone: bad})
 	for _, r := range rows {
 		switch {
-		case r.Took == nil || r.Decision == "pending" || *r.Took < 0:
+		case r.Took == nil || r.Decision == "pending" || r.Unapproved || *r.Took < 0:
 		case *r.Took <= DecisionLimit:
 			columns[*r.Took].Count++
 		case *r.Took <= 10:
@@ -217,7 +225,7 @@ func ageBucket(days int) int {
 // decidedInTime counts decisions, and those within the limit.
 func decidedInTime(rows []exceptionRow) (inTime, decided int) {
 	for _, r := range rows {
-		if r.Took == nil || r.Decision == "pending" {
+		if r.Took == nil || r.Decision == "pending" || r.Unapproved {
 			continue
 		}
 		decided++

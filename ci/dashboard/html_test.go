@@ -53,14 +53,17 @@ func TestHostileTextIsEscaped(t *testing.T) {
 	for _, evil := range []string{`"><script>alert(1)</script>`, `' onmouseover='alert(1)`, `</style><img src=x onerror=alert(1)>`, "javascript:alert(1)", "{{.Tool}}", "a\x00b\u202Ec"} {
 		two := 2
 		d := dashboard.Join("evctl "+evil, "2026-11-30", dashboard.Dashboard{
-			Repositories: []dashboard.Repository{{Name: evil, Commit: evil, From: evil, Notes: []string{evil}, Unjudged: evil}},
-			Exceptions:   []dashboard.Exception{{Repository: evil, ID: evil, Rules: []string{evil}, Covers: evil, Reason: evil, Owner: evil, Approver: evil, URL: evil, Decision: evil, Filed: "2026-11-01", Expires: "2026-12-01", Took: &two}},
+			Repositories: []dashboard.Repository{{Name: evil, Commit: evil, From: evil, Notes: []string{evil}, Unjudged: evil, Differs: []string{evil}}},
+			Group:        &dashboard.Policy{Approvers: []string{evil}},
+			Trend:        []dashboard.Point{{Day: dashboard.Day(evil)}},
+			Exceptions:   []dashboard.Exception{{Repository: evil, ID: evil, Rules: []string{evil}, Covers: evil, Reason: evil, Owner: evil, Approver: evil, URL: evil, Decision: evil, Filed: "2026-11-01", Expires: "2026-12-01", Took: &two, Unapproved: true}},
 			Debt:         []dashboard.Debt{{Repository: evil, Rule: evil, Subject: evil, Owner: evil, Since: "2026-01-01"}},
-			Services:     []dashboard.Service{{Repository: evil, Name: evil, Owner: evil, Verdicts: []dashboard.Verdict{{Clause: evil, Outcome: dashboard.Outcome(evil), Why: evil}}}},
-			Measures:     []dashboard.Measure{{Repository: evil, Service: evil, Name: dashboard.RetryRatio, Edge: evil, Value: 1}},
-			Subjects:     []dashboard.Subject{{Repository: evil, Name: evil, Format: evil, Owner: evil, Mode: evil, Deprecated: evil, Changed: "2026-01-01"}},
-			Consumers:    []dashboard.Consumer{{Repository: evil, Service: evil, Subject: evil, Versions: []int{1}, Reads: []string{evil}}},
-			Events:       []dashboard.Event{{Repository: evil, Exception: evil, Step: evil, Day: "2026-11-01", By: evil, Commit: evil}},
+			Services: []dashboard.Service{{Repository: evil, Name: evil, Owner: evil, Verdicts: []dashboard.Verdict{{Clause: evil, Outcome: dashboard.Outcome(evil), Why: evil}},
+				Card: dashboard.Card{Steps: []dashboard.Step{{Clause: evil, Cause: dashboard.Cause(evil), Message: evil, Operations: 1}}}}},
+			Measures:  []dashboard.Measure{{Repository: evil, Service: evil, Name: dashboard.RetryRatio, Edge: evil, Value: 1}},
+			Subjects:  []dashboard.Subject{{Repository: evil, Name: evil, Format: evil, Owner: evil, Mode: evil, Deprecated: evil, Changed: "2026-01-01"}},
+			Consumers: []dashboard.Consumer{{Repository: evil, Service: evil, Subject: evil, Versions: []int{1}, Reads: []string{evil}}},
+			Events:    []dashboard.Event{{Repository: evil, Exception: evil, Step: evil, Day: "2026-11-01", By: evil, Commit: evil}},
 		})
 		page := pageOf(t, d)
 		for _, markup := range []string{"<script>alert", "<img", "onmouseover='", `href="javascript`} {

@@ -24,6 +24,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 		g := p.Goals[i]
 		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(g.State), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
 	})
+	b.fleet(&p)
 	b.services(&p)
 	b.line("\n## Totals\n")
 	b.table([]string{"", "", ""}, len(p.Tiles), func(i int) []string {
@@ -75,6 +76,38 @@ func (b *markdown) table(head []string, n int, row func(i int) []string) {
 	}
 }
 
+// list writes a section with a table of plain texts, if there are rows.
+func (b *markdown) list(title string, head []string, n int, row func(i int) []any) {
+	if n == 0 {
+		return
+	}
+	b.section(title, n, "")
+	b.table(head, n, func(i int) (cells []string) {
+		for _, value := range row(i) {
+			cells = append(cells, escape.Markdown(fmt.Sprint(value)))
+		}
+		return cells
+	})
+}
+
+func (b *markdown) fleet(p *page) {
+	b.list("Next steps", []string{"step", "state", "operations", "wait for nothing else", "services"}, len(p.Steps), func(i int) []any {
+		s := p.Steps[i]
+		return []any{s.Title, s.State, s.Operations, s.Alone, s.Services()}
+	})
+	b.list("Trend", []string{"day", "services", "operations", "comply", "fail"}, len(p.Days), func(i int) []any {
+		d := p.Days[i]
+		return []any{d.Day, d.Services, d.Total, d.Comply, d.Fail}
+	})
+	b.list("Owners", []string{"owner", "services", "operations that comply", "requirements that fail", "waived", "team has not acted", "evctl cannot read"}, len(p.Teams), func(i int) []any {
+		t := p.Teams[i]
+		return []any{t.Owner, t.Services, share(t.Operations.Comply, t.Operations.Total, "–"), t.Fails, t.Waived, t.NotActed, t.Unreadable}
+	})
+	b.list("Differences from the group's policy", []string{"repository", "differences"}, len(p.Differing), func(i int) []any {
+		return []any{p.Differing[i].Name, strings.Join(p.Differing[i].Lines, "; ")}
+	})
+}
+
 func (b *markdown) services(p *page) {
 	b.section("Services", len(p.Rows), "No repository was read.")
 	head := []string{"service", "repository"}
@@ -84,7 +117,7 @@ func (b *markdown) services(p *page) {
 	var findings [][]string
 	for _, row := range p.Rows {
 		for _, f := range row.Findings {
-			findings = append(findings, []string{escape.Markdown(row.Name), escape.Markdown(string(f.State)), escape.Markdown(or(f.Clause, "–")), escape.Markdown(f.Message), code(f.Location)})
+			findings = append(findings, []string{escape.Markdown(row.Name), escape.Markdown(f.Label), escape.Markdown(or(f.Clause, "–")), escape.Markdown(f.Message), code(f.Location)})
 		}
 	}
 	b.table(append(head, "operations that comply"), len(p.Rows), func(i int) []string {

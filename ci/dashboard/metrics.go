@@ -116,7 +116,7 @@ func (d *Dashboard) coverage(g goal, money bool) goal {
 			stored = s.Money
 		}
 		c := countOperations(card, stored, money)
-		sum = operationCounts{sum.Total + c.Total, sum.Comply + c.Comply, sum.Fail + c.Fail, sum.Unclassified + c.Unclassified}
+		sum = sum.plus(c)
 		if stored != nil && stored.Due != "" && (due == "" || stored.Due < due) {
 			due = stored.Due
 		}

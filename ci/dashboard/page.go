@@ -16,6 +16,11 @@ import (
 // and summed up.
 type page struct {
 	*Dashboard
+	Summary      []tile
+	Steps        []stepRow
+	Days         []trendRow
+	Teams        []teamRow
+	Differing    []differingRow
 	Tiles        []tile
 	Requirements []requirement.Requirement
 	Rows         []serviceRow
@@ -40,7 +45,7 @@ type page struct {
 	Lately       []Event // newest first
 }
 
-// A tile is one number in a summary.
+// A tile is a number and one line. Only Markdown has room for the detail.
 type tile struct {
 	Label, Value, Detail, Href string
 	Tone                       tone
@@ -62,6 +67,7 @@ type sourceRow struct {
 	Tone   tone
 	Looked string // families that were looked at
 	Other  string // families that were not
+	Age    int    // of its report, in days
 }
 
 func newPage(d *Dashboard) page {
@@ -71,12 +77,14 @@ func newPage(d *Dashboard) page {
 		Expiry: expiryChart(rows, d.Day), Decisions: decisionChart(rows), Ages: ageChart(rows),
 		DebtAge: d.debtChart(), DebtOwners: d.sumDebt(func(e Debt) string { return or(e.Owner, noOwner) }),
 		DebtRules: d.sumDebt(func(e Debt) string { return e.Rule }), Conformance: d.conformance(), Goals: d.goals(),
-		States: states(), Buckets: ageColumns(), Outcomes: outcomes(),
+		States: d.states(), Buckets: ageColumns(), Outcomes: outcomes(),
 		Requirements: requirement.All(), Rows: d.serviceRows(), Breaks: d.acceptedRows(),
 	}
 	unjudged := map[string]bool{}
 	for _, r := range d.Repositories {
-		p.Sources = append(p.Sources, r.row())
+		row := r.row()
+		row.Age, _ = r.Day.To(d.Day)
+		p.Sources = append(p.Sources, row)
 		unjudged[r.Name] = r.Unjudged != ""
 	}
 	for _, s := range d.Subjects {
@@ -89,7 +97,8 @@ func newPage(d *Dashboard) page {
 	}
 	p.Lately = d.lately()
 	p.Debts, p.DebtMore = d.oldestDebt()
-	p.Tiles = p.tiles()
+	p.Steps, p.Days, p.Teams, p.Differing = d.nextSteps(), d.trendRows(), p.teams(), d.differing()
+	p.Tiles, p.Summary = p.tiles(), p.summary()
 	return p
 }
 
@@ -174,13 +183,12 @@ func (p *page) tiles() []tile {
 	if next.Expires != "" {
 		ahead = "next: " + next.ID + ", " + left(next.Left)
 	}
-	open := counts[stateExpired] + counts[stateOverdue] + counts[stateSoon] + counts[stateWaiting] + counts[stateActive]
 	waiting := counts[stateWaiting] + counts[stateOverdue]
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
 		{"Expiring in " + strconv.Itoa(exceptions.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
 		{"Pending decisions", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
-		{"Open exceptions", strconv.Itoa(open), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
+		{"Open exceptions", strconv.Itoa(p.openExceptions()), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
 		{"Known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
 		p.judgedTile(),
 	}

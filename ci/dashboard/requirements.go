@@ -42,7 +42,7 @@ type serviceRow struct {
 	Operations              operationCounts
 	Findings                []findingRow
 	More                    int // findings that the row leaves out
-	fails, waived, unknown  int // requirements
+	requirementCounts
 }
 
 type requirementCell struct {
@@ -54,8 +54,8 @@ type requirementCell struct {
 
 type findingRow struct {
 	Finding
-	Anchor, Title string
-	Tone          tone
+	Anchor, Title, Label string
+	Tone                 tone
 }
 
 // maxFindings bounds the findings shown for one requirement of one service.
@@ -68,6 +68,10 @@ func (d *Dashboard) serviceRows() []serviceRow {
 	for _, s := range d.Services {
 		hasServices[s.Repository] = true
 		row, card := serviceRow{Name: s.Name, Owner: s.Owner, Repository: s.Repository}, s.card()
+		card.Findings = slices.Clone(card.Findings)
+		for i, f := range card.Findings {
+			card.Findings[i].Cause = s.causeOf(f)
+		}
 		row.fill(len(rows), card)
 		row.Operations = countOperations(card, s.Mutating, false)
 		rows = append(rows, row)
@@ -81,20 +85,22 @@ func (d *Dashboard) serviceRows() []serviceRow {
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b serviceRow) int {
-		return cmp.Or(cmp.Compare(b.fails, a.fails), cmp.Compare(b.waived, a.waived), cmp.Compare(b.unknown, a.unknown))
+		return cmp.Or(cmp.Compare(b.Fails, a.Fails), cmp.Compare(b.Waived, a.Waived), cmp.Compare(b.Unknown, a.Unknown))
 	})
 	return rows
 }
 
 // absence says why a repository has no services.
 func (r Repository) absence() (string, Finding) {
-	label, f := "no contract", Finding{State: standard.NotKnown,
+	label, f := "no contract", Finding{State: standard.NotKnown, Cause: NotActed,
 		Message: "the repository has no service contract", Fix: "Run evctl init, or write a contract.yaml for each service."}
 	switch {
 	case r.Unjudged != "":
 		label, f.Message, f.Fix = "not checked", r.Unjudged, "Correct the error and run evctl report again."
+		f.Cause = Unreadable
 	case r.From != "" && slices.ContainsFunc(r.Families, func(f report.Family) bool { return f.Name == "rfc" && f.State != report.NotConfigured }):
 		label, f.Message, f.Fix = "no verdicts", "the stored report lists no service", "Run evctl report on the repository."
+		f.Cause = ""
 	}
 	return label, f
 }
@@ -105,13 +111,15 @@ func (row *serviceRow) fill(id int, card Card) {
 	for _, r := range requirement.All() {
 		titles[r.Number] = fmt.Sprintf("%d. %s", r.Number, r.Title)
 	}
-	anchors, counts := map[int]string{}, map[int]int{}
+	anchors, counts, causes := map[int]string{}, map[int]int{}, map[int]Cause{}
 	for _, f := range card.Findings {
+		causes[f.Requirement] = cmp.Or(causes[f.Requirement], f.Cause)
 		if counts[f.Requirement]++; counts[f.Requirement] > maxFindings {
 			row.More++
 			continue
 		}
-		shown := findingRow{Finding: f, Title: titles[f.Requirement], Tone: toneOf(f.State)}
+		shown := findingRow{Finding: f, Title: titles[f.Requirement]}
+		shown.Label, shown.Tone = label(f.State, f.Cause)
 		// Requirement 0 explains the unknown cells that have no finding of their own.
 		if anchors[f.Requirement] == "" && (f.Requirement > 0 || f.State == standard.NotKnown) {
 			shown.Anchor = fmt.Sprintf("finding-%d-%d", id, f.Requirement)
@@ -124,12 +132,20 @@ func (row *serviceRow) fill(id int, card Card) {
 		switch {
 		case r.State == standard.Fails && r.Waived:
 			c.Text, c.Tone = "fails, waived", note
-			row.waived++
+			row.Waived++
 		case r.State == standard.Fails:
-			row.fails++
+			row.Fails++
 		case r.State == standard.NotKnown:
 			c.Anchor = or(c.Anchor, anchors[0])
-			row.unknown++
+			cause := cmp.Or(causes[r.Number], causes[0])
+			c.Text, c.Tone = label(r.State, cause)
+			switch row.Unknown++; cause {
+			case NotActed:
+				row.NotActed++
+			case Unreadable:
+				row.Unreadable++
+				c.Tone += " unread"
+			}
 		case r.Basis != "":
 			c.Text += ", " + requirement.Basis(r.Basis, r.Proven)
 		}
@@ -151,6 +167,15 @@ func toneOf(state standard.State) tone {
 
 // operationCounts are operations by state. Unclassified ones also count in their state.
 type operationCounts struct{ Total, Comply, Fail, Unclassified int }
+
+func (c operationCounts) plus(o operationCounts) operationCounts {
+	return operationCounts{c.Total + o.Total, c.Comply + o.Comply, c.Fail + o.Fail, c.Unclassified + o.Unclassified}
+}
+
+// Bars returns the shares that comply, fail and are not known.
+func (c operationCounts) Bars() []span {
+	return stack(c.Total, column{Count: c.Comply, Tone: good}, column{Count: c.Fail, Tone: bad}, column{Count: c.Unknown(), Tone: mute})
+}
 
 // Unknown returns how many operations neither comply nor fail.
 func (c operationCounts) Unknown() int { return max(0, c.Total-c.Comply-c.Fail) }

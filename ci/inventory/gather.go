@@ -16,8 +16,10 @@ import (
 
 // Options say how to gather.
 type Options struct {
-	Dir        string    // what relative paths are relative to; empty means the current directory
-	ConfigFile string    // of a repository, instead of the one looked up
+	Dir string // what relative paths are relative to; empty means the current directory
+	// ConfigFile is used instead of the one looked up. If it sets org.approvers, org.adopted or org.calendar,
+	// it is the platform group's: these judge every source, and a repository keeps the rest of its own configuration.
+	ConfigFile string
 	Now        time.Time // what ages and states are as of
 	Offline    bool      // leave remote registries out
 	Tool       string    // evctl and its version
@@ -26,16 +28,27 @@ type Options struct {
 	Build string
 }
 
+func (o Options) path(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(o.Dir, name)
+}
+
 // Gather reads sources: a folder is a repository, a file the JSON of an earlier
 // evctl check or evctl report. A source that does not exist, or is neither, is a
 // [*ci.UsageError] and nothing is gathered. What exists and cannot be judged is
 // part of the dashboard as such, and of the error that comes with it.
 func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboard, error) {
+	g, err := readGroup(ctx, o)
+	if err != nil {
+		return dashboard.Dashboard{}, err
+	}
 	var parts []dashboard.Dashboard
 	var failures []error
 	names := map[string]string{}
 	for _, source := range sources {
-		part, failure, err := gather(ctx, source, o)
+		part, failure, err := gather(ctx, source, o, g)
 		if err != nil {
 			return dashboard.Dashboard{}, err
 		}
@@ -44,27 +57,28 @@ func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboa
 		}
 		for _, r := range part.Repositories {
 			if before, twice := names[r.Name]; twice {
-				return dashboard.Dashboard{}, &ci.UsageError{Err: fmt.Errorf("both %s and %s describe repository %s", before, source, r.Name), Hint: "name each repository once"}
+				return dashboard.Dashboard{}, &ci.UsageError{Err: fmt.Errorf("both %s and %s describe repository %s", before, source, r.Name), Hint: "name each repository once, and earlier reports with --earlier"}
 			}
 			names[r.Name] = source
 		}
 		parts = append(parts, part)
 	}
-	return dashboard.Join(o.Tool, dashboard.DayOf(o.Now), parts...), errors.Join(failures...)
+	d := dashboard.Join(o.Tool, dashboard.DayOf(o.Now), parts...)
+	if g != nil {
+		g.judge(&d)
+	}
+	return d, errors.Join(failures...)
 }
 
 // gather reads one source. A failure is why a repository was not judged.
-func gather(ctx context.Context, source string, o Options) (part dashboard.Dashboard, failure, err error) {
-	file := source
-	if !filepath.IsAbs(file) {
-		file = filepath.Join(o.Dir, file)
-	}
+func gather(ctx context.Context, source string, o Options, g *group) (part dashboard.Dashboard, failure, err error) {
+	file := o.path(source)
 	info, err := os.Stat(file)
 	switch {
 	case err != nil:
 		return part, nil, &ci.UsageError{Err: fmt.Errorf("read %s: %w", source, cause(err)), Hint: "want a repository directory, or a JSON report from an earlier run"}
 	case info.IsDir():
-		part, failure, err = repository(ctx, file, o)
+		part, failure, err = repository(ctx, file, o, g)
 		return part, failure, err
 	}
 	part, err = readRun(source, file)

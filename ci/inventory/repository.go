@@ -23,6 +23,8 @@ import (
 // A source is one repository under way.
 type source struct {
 	Options
+	group  *group            // nil if there is none
+	policy *dashboard.Policy // the repository's own
 	config *config.Config
 	files  fs.FS // the work tree
 	repo   *git.Repo
@@ -36,13 +38,13 @@ type source struct {
 }
 
 // repository gathers from the repository that dir lies in.
-func repository(ctx context.Context, dir string, o Options) (dashboard.Dashboard, error, error) {
+func repository(ctx context.Context, dir string, o Options, g *group) (dashboard.Dashboard, error, error) {
 	repo, err := git.Open(ctx, dir, git.Offline)
 	if err != nil {
 		return unjudged(dir, err), err, nil
 	}
 	defer repo.Close()
-	s := &source{Options: o, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: os.DirFS(repo.Root())}
+	s := &source{Options: o, group: g, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: os.DirFS(repo.Root())}
 	failure := s.judge(ctx, dir)
 	if ctx.Err() != nil {
 		return s.out, nil, ctx.Err()
@@ -54,7 +56,7 @@ func repository(ctx context.Context, dir string, o Options) (dashboard.Dashboard
 			}
 		}
 	}
-	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
+	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	if failure != nil {
 		entry.Unjudged = failure.Error()
 	}
@@ -74,13 +76,15 @@ func unjudged(dir string, err error) dashboard.Dashboard {
 // judge runs the gate on everything. HEAD counts as published: a dashboard
 // shows a state, not a change.
 func (s *source) judge(ctx context.Context, dir string) (err error) {
-	if s.config, err = config.Load(dir, s.ConfigFile); err != nil {
+	if err = s.configure(dir); err != nil {
 		return err
 	}
 	if s.commit, err = s.repo.Head(ctx); err != nil {
 		return err
 	}
-	s.report, err = ci.Run(ctx, ci.Options{Config: s.config, Against: "=HEAD", All: true, Offline: s.Offline, Now: s.Now, Tool: s.Tool, Cache: s.Cache, Build: s.Build})
+	o := s.options()
+	o.Against, o.All, o.Offline, o.Tool = "=HEAD", true, s.Offline, s.Tool
+	s.report, err = ci.Run(ctx, o)
 	for i, f := range s.report.Families {
 		if f.State == report.Cached { // a dashboard is the same with and without the cache
 			s.report.Families[i].State = report.LookedAt

@@ -127,6 +127,9 @@ func checkDashboard(doc *jsondoc.Document, d *dashboard.Dashboard) error {
 		}
 	}
 	found = checkDays(doc, "/day", d.Day)
+	for i, p := range d.Trend {
+		found = cmp.Or(found, checkDays(doc, fmt.Sprintf("/trend/%d", i), p.Day))
+	}
 	for i, r := range d.Repositories {
 		check(fmt.Sprintf("/repositories/%d", i), r.Name, r.Day)
 	}

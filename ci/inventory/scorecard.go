@@ -35,7 +35,7 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card da
 		}
 		f, at := dashboard.Finding{Requirement: i + 1, State: status.State, Clause: status.Clause, Message: status.Next}, evctl.Position{}
 		if v := status.Verdict; v != nil {
-			f.Fix, at = "See evctl explain "+v.Rule+".", v.Position
+			f.Fix, f.Cause, at = "See evctl explain "+v.Rule+".", causeOf(status), v.Position
 		}
 		card.Findings = append(card.Findings, s.locate(f, at, of.File))
 	}
@@ -45,9 +45,23 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card da
 			card.Operations = append(card.Operations, dashboard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: !classified})
 		}
 	}
+	for _, step := range requirement.Steps(of.Verdicts, assessment) {
+		card.Steps = append(card.Steps, dashboard.Step{Clause: step.Clause, State: step.State, Cause: causeOf(step.Status), Message: step.Next, Operations: step.Operations, Alone: step.Alone})
+	}
 	dateCard(&card, of.Verdicts)
 	slices.SortStableFunc(card.Findings, func(a, b dashboard.Finding) int { return a.Requirement - b.Requirement })
 	return card
+}
+
+// causeOf tells who holds up a status that is not known.
+func causeOf(s requirement.Status) dashboard.Cause {
+	switch {
+	case s.State != standard.NotKnown:
+		return ""
+	case s.Verdict.Unreadable():
+		return dashboard.Unreadable
+	}
+	return dashboard.NotActed
 }
 
 // unassessed returns the PUT and DELETE operations that no rule checks because the
@@ -80,7 +94,7 @@ func (s *source) unreadable(result contracts.Result) {
 		}
 		seen[f.Position.File] = true
 		row := dashboard.Service{Repository: s.name, Name: f.Position.File}
-		finding := dashboard.Finding{State: standard.NotKnown, Message: f.Message, Fix: s.fix(f.Rule)}
+		finding := dashboard.Finding{State: standard.NotKnown, Cause: dashboard.NotActed, Message: f.Message, Fix: s.fix(f.Rule)}
 		row.Card = dashboard.Card{Requirements: dashboard.UnknownRequirements(), Findings: []dashboard.Finding{s.locate(finding, f.Position, "")}}
 		s.out.Services = append(s.out.Services, row)
 	}
@@ -129,13 +143,18 @@ func fileURL(origin, commit string, at evctl.Position) string {
 	return link.String()
 }
 
+// deadlines returns the last days for what moves money and for the rest; none without a day of adoption.
+func deadlines(adopted time.Time) (half, full time.Time) {
+	if adopted.IsZero() {
+		return half, full
+	}
+	half = exceptions.LatestExpiry(adopted) // the end of the second quarter after
+	return half, exceptions.LatestExpiry(half)
+}
+
 // coverage counts the operations that comply: those that move money, and all.
 func coverage(operations []dashboard.Operation, adopted time.Time) (money, mutating *dashboard.Coverage) {
-	var half, full time.Time
-	if !adopted.IsZero() {
-		half = exceptions.LatestExpiry(adopted) // the end of the second quarter after
-		full = exceptions.LatestExpiry(half)
-	}
+	half, full := deadlines(adopted)
 	count := func(c *dashboard.Coverage, o dashboard.Operation, due time.Time) *dashboard.Coverage {
 		if c == nil {
 			c = &dashboard.Coverage{Due: dashboard.DayOf(due)}

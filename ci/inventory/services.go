@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl/ci"
@@ -15,7 +16,7 @@ import (
 
 // services judges every contract, and reads the numbers that its metrics tell.
 func (s *source) services(ctx context.Context) error {
-	result, err := ci.Services(ctx, ci.Options{Config: s.config, Now: s.Now, Cache: s.Cache, Build: s.Build})
+	result, err := ci.Services(ctx, s.options())
 	if err != nil {
 		return fmt.Errorf("check the contracts: %w", err)
 	}
@@ -68,6 +69,9 @@ func clauses(verdicts []verdict.Verdict) []dashboard.Verdict {
 	at := map[string]int{}
 	for _, v := range verdicts {
 		one := dashboard.Verdict{Clause: v.Clause, Outcome: dashboard.Outcome(v.Outcome), Why: why(v), Until: dashboard.Day(v.Until)}
+		if v.Outcome == verdict.Waived && v.Waiver != nil {
+			one.WaivedBy = v.Waiver.ID
+		}
 		i, seen := at[v.Clause]
 		switch {
 		case !seen:
@@ -77,6 +81,7 @@ func clauses(verdicts []verdict.Verdict) []dashboard.Verdict {
 			out[i] = one
 		case out[i].Outcome == one.Outcome:
 			out[i].Until = earlier(out[i].Until, one.Until)
+			out[i].WaivedBy = strings.Join(distinct(strings.Fields(out[i].WaivedBy+" "+one.WaivedBy)), " ")
 		}
 	}
 	return out

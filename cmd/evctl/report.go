@@ -14,9 +14,9 @@ import (
 )
 
 type reportFlags struct {
-	output, asOf string
-	formats      []string
-	offline      bool
+	output, asOf     string
+	formats, earlier []string
+	offline          bool
 }
 
 func newReport(a *app) *cobra.Command {
@@ -31,9 +31,13 @@ findings; and schemas. The HTML output is one self-contained file.
 Each argument is a repository directory, which is checked in full, or a file
 written by evctl check -f json or evctl report -f json. The default is the current
 repository. If a repository cannot be checked, the dashboard shows the error and
-evctl exits with that error's exit code.`,
+evctl exits with that error's exit code.
+
+With -c and the platform group's configuration, its org.approvers, org.adopted and
+org.calendar judge every repository, and the dashboard shows where one differs.`,
 		Example: `  evctl report -o dashboard.html
   evctl report -o fleet.html ../orders ../ledger runs/billing.json
+  evctl report -c platform.yaml --earlier history -o fleet.html runs/*.json
   evctl report -f html=dashboard.html -f openmetrics=evctl.prom -f markdown
   evctl report --as-of 2027-03-31 -o quarter.html   # what will have expired by then`,
 		Args: cobra.ArbitraryArgs,
@@ -43,6 +47,7 @@ evctl exits with that error's exit code.`,
 	flags.StringVarP(&f.output, "output", "o", "", "write to `FILE` instead of standard output; without -f, its extension selects the format (default: html)")
 	formatFlagOf(c, &f.formats, formats.Dashboard().Names())
 	flags.StringVar(&f.asOf, "as-of", "", "compute ages and states as of `DAY`, given as YYYY-MM-DD (default: today)")
+	flags.StringArrayVar(&f.earlier, "earlier", nil, "show the trend since the JSON report in `PATH`, or those in that directory; repeatable")
 	flags.BoolVar(&f.offline, "offline", false, "do not contact remote registries")
 	return c
 }
@@ -66,12 +71,18 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if len(sources) == 0 {
 		sources = []string{"."}
 	}
+	o := inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool(), Cache: cache(), Build: build()}
+	earlier, err := inventory.Earlier(f.earlier, o)
+	if err != nil {
+		return err
+	}
 	done := a.progress("reporting")
-	d, failure := inventory.Gather(ctx, sources, inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool(), Cache: cache(), Build: build()})
+	d, failure := inventory.Gather(ctx, sources, o)
 	done()
 	if len(d.Repositories) == 0 {
 		return failure
 	}
+	d.AddTrend(earlier...)
 	if err := formats.Dashboard().Write(a.stdout, a.dir, targets, &d, a.style()); err != nil {
 		return err
 	}

@@ -69,6 +69,24 @@ type Verdict struct {
 	Cause string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
+
+	lacking, unsupported bool // see Unreadable
+}
+
+// Unreadable reports whether a verdict is open because of a limit of evctl, and not because the
+// team has yet to supply something. That is the case for what is inconclusive, unless a rule says otherwise.
+func (v Verdict) Unreadable() bool { return v.unsupported || v.Outcome == Inconclusive && !v.lacking }
+
+// Lacking marks a verdict as open because the team has yet to supply an input or to run a test.
+func (v *Verdict) Lacking() *Verdict {
+	v.lacking = true
+	return v
+}
+
+// Unsupported marks a verdict as open because evctl does not read such an input.
+func (v *Verdict) Unsupported() *Verdict {
+	v.unsupported = true
+	return v
 }
 
 // Finding returns the finding that a verdict is, if it is one of its own.

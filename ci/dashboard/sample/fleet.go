@@ -67,6 +67,10 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		d.Exceptions = append(d.Exceptions, e)
 		d.Events = append(d.Events, dashboard.Event{Repository: e.Repository, Exception: e.ID, Step: "filed", Day: e.Filed, By: "Jo Doe", Commit: strings.Repeat("ab", 20)})
 	}
+	d.Group, d.Repositories[0].Differs = &dashboard.Policy{Approvers: []string{"@platform"}, Adopted: "2026-07-01"}, []string{"org.approvers also lists @lead", "org.adopted is 2026-11-02"}
+	for week := range 10 {
+		d.Trend = append(d.Trend, dashboard.Point{Day: at(7 * (week - 10)), Services: services, Operations: 2 * services, Comply: services * week / 10, Fail: services / 2})
+	}
 	return dashboard.Join("evctl v0.1.0", day, d)
 }
 
@@ -88,6 +92,9 @@ func card(n int) dashboard.Card {
 		case standard.NotKnown:
 			card.Findings = append(card.Findings, dashboard.Finding{Requirement: of.Number, State: r.State, Clause: of.Rules[0],
 				Message: "pay: the setting is missing", Location: "contract.yaml:14:3", Fix: "Add the setting."})
+			if r.State == standard.NotKnown {
+				card.Findings[len(card.Findings)-1].Cause = []dashboard.Cause{dashboard.NotActed, dashboard.NotActed, dashboard.Unreadable}[(n+i)%3]
+			}
 		}
 	}
 	card.Operations = []dashboard.Operation{{Name: "pay", State: overall, Money: true}, {Name: "note", State: overall, Unclassified: n%2 == 1}}

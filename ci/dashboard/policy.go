@@ -1,0 +1,54 @@
+package dashboard
+
+import (
+	"slices"
+	"strings"
+)
+
+// A Policy is what a configuration says about the organisation.
+type Policy struct {
+	Approvers []string `json:"approvers,omitempty"`
+	Adopted   Day      `json:"adopted,omitempty"`
+	Calendar  string   `json:"calendar,omitempty"` // identifies the business days; empty means Monday to Friday
+}
+
+// A differingRow is a repository that does not keep to the group's policy.
+type differingRow struct {
+	Name  string
+	Lines []string
+}
+
+func (d *Dashboard) differing() (rows []differingRow) {
+	unapproved := map[string][]string{}
+	for _, e := range d.Exceptions {
+		if e.Unapproved && e.Closed == "" {
+			unapproved[e.Repository] = append(unapproved[e.Repository], e.ID+" waives nothing: "+e.Approver+" is no approver of the group")
+		}
+	}
+	for _, b := range d.Accepted {
+		if b.Unapproved {
+			unapproved[b.Repository] = append(unapproved[b.Repository], b.ID+" is approved by "+b.Approver+", who is no approver of the group")
+		}
+	}
+	for _, r := range d.Repositories {
+		if lines := slices.Concat(r.Differs, unapproved[r.Name]); len(lines) > 0 {
+			rows = append(rows, differingRow{r.Name, lines})
+		}
+	}
+	return rows
+}
+
+// String words the policy.
+func (p *Policy) String() string {
+	var parts []string
+	if len(p.Approvers) > 0 {
+		parts = append(parts, "approvers "+strings.Join(p.Approvers, ", "))
+	}
+	if p.Adopted != "" {
+		parts = append(parts, "adopted on "+string(p.Adopted))
+	}
+	if p.Calendar != "" {
+		parts = append(parts, "its calendar")
+	}
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,73 @@
+package requirement
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/contracts/verdict"
+)
+
+// A Step is one thing that keeps operations of a service from complying.
+type Step struct {
+	Status         // of its first verdict
+	Operations int // that wait for it
+	Alone      int // of those, the ones that wait for nothing else
+}
+
+// Steps returns what the operations of an assessment wait for. One test of the running
+// service, or one missing input, is one step however many clauses need it.
+func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
+	type need struct{ step, requirement int }
+	isOperation := map[string]bool{}
+	for _, o := range a.Operations {
+		isOperation[o.Name] = true
+	}
+	needs, index, all := map[string][]need{}, map[string]int{}, All() // needs of the whole service are under ""
+	for i := range verdicts {
+		v, s := &verdicts[i], statusOf(&verdicts[i])
+		n := slices.IndexFunc(all, func(r Requirement) bool { return r.Has(v.Clause) })
+		if n < 0 || s.State != standard.Fails && (s.State != standard.NotKnown || !slices.Contains(all[n].Rules, v.Clause)) {
+			continue
+		}
+		names := []string{"fix " + v.Clause}
+		if s.State == standard.NotKnown {
+			viewed, _ := strings.CutPrefix(v.Views, "rfc/")
+			names = []string{cmp.Or(strings.ToUpper(viewed), Proof(v.Clause), v.Clause), "about " + v.Message}
+		}
+		step := len(steps)
+		for _, name := range names {
+			if known, ok := index[name]; ok {
+				step = min(step, known)
+			}
+		}
+		if step == len(steps) {
+			steps = append(steps, Step{Status: s})
+		}
+		for _, name := range names {
+			index[name] = step
+		}
+		item := ""
+		if isOperation[v.Item] {
+			item = v.Item
+		}
+		if one := (need{step, n}); !slices.Contains(needs[item], one) {
+			needs[item] = append(needs[item], one)
+		}
+	}
+	for _, o := range a.Operations {
+		waits := map[int]bool{}
+		for _, n := range slices.Concat(needs[""], needs[o.Name]) {
+			if o.Requirements[n.requirement].State != standard.NotApplicable {
+				waits[n.step] = true
+			}
+		}
+		for step := range waits {
+			if steps[step].Operations++; len(waits) == 1 {
+				steps[step].Alone++
+			}
+		}
+	}
+	return slices.DeleteFunc(steps, func(s Step) bool { return s.Operations == 0 })
+}

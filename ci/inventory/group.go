@@ -1,0 +1,205 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+)
+
+// A group is the policy of the platform group. What it does not set is left to each repository.
+type group struct {
+	dashboard.Policy
+	file     string               // absolute
+	calendar *exceptions.Calendar // nil if it names none
+}
+
+// readGroup returns nil unless the options name a configuration with approvers, a day of
+// adoption or a calendar. A relative name that is not in the working directory is one in each repository.
+func readGroup(ctx context.Context, o Options) (*group, error) {
+	if o.ConfigFile == "" {
+		return nil, nil
+	}
+	file, err := filepath.Abs(o.path(o.ConfigFile))
+	if err == nil {
+		file, err = filepath.EvalSymlinks(file)
+	}
+	if err != nil {
+		return nil, nil
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, &ci.UsageError{Err: fmt.Errorf("read the configuration: %w", err)}
+	}
+	cfg, err := config.Parse(o.ConfigFile, text)
+	if err != nil {
+		return nil, err
+	}
+	files := os.DirFS(filepath.Dir(file))
+	if repo, err := git.Open(ctx, filepath.Dir(file), git.Offline); err == nil { // paths are relative to its root
+		defer repo.Close()
+		files = os.DirFS(repo.Root())
+	}
+	g := &group{Policy: *policyOf(cfg, files), file: file}
+	if cfg.Org.Calendar != "" {
+		calendar, err := ci.Calendar(cfg, files)
+		if err != nil {
+			return nil, err
+		}
+		g.calendar = &calendar
+	}
+	if g.String() == "" {
+		return nil, nil
+	}
+	return g, nil
+}
+
+func policyOf(cfg *config.Config, files fs.FS) *dashboard.Policy {
+	p := &dashboard.Policy{Approvers: cfg.Org.Approvers, Adopted: dashboard.Day(cfg.Org.Adopted)}
+	if calendar, err := ci.Calendar(cfg, files); err == nil && cfg.Org.Calendar != "" {
+		p.Calendar = fmt.Sprintf("%.6x", sha256.Sum256(fmt.Append(nil, calendar)))
+	}
+	return p
+}
+
+// configure loads a repository's configuration. The group's file takes its place only
+// in the repository that holds the file, and in one that has no configuration.
+func (s *source) configure(dir string) (err error) {
+	g := s.group
+	if g == nil {
+		if s.config, err = config.Load(dir, s.ConfigFile); err == nil {
+			s.policy = policyOf(s.config, s.files)
+		}
+		return err
+	}
+	file := ""
+	if relative, _ := filepath.Rel(s.repo.Root(), g.file); filepath.IsLocal(relative) {
+		file = g.file
+	}
+	if s.config, err = config.Load(dir, file); s.config != nil && s.config.File != "" && err == nil {
+		s.policy = policyOf(s.config, s.files)
+	} else if s.config != nil && s.config.File == "" || errors.Is(err, config.ErrNothing) {
+		s.policy = &dashboard.Policy{}
+		if s.config, err = config.Load(dir, g.file); err == nil {
+			s.config.Org.Calendar = "" // it is not in this repository
+		}
+	}
+	if err == nil {
+		s.config.Org.Adopted = cmp.Or(string(g.Adopted), s.config.Org.Adopted)
+	}
+	return err
+}
+
+// options are those of the gate, under the group's policy.
+func (s *source) options() ci.Options {
+	o := ci.Options{Config: s.config, Now: s.Now, Cache: s.Cache, Build: s.Build}
+	if s.group != nil {
+		o.Approvers, o.Calendar = s.group.Approvers, s.group.calendar
+	}
+	return o
+}
+
+// judge applies the policy to what was gathered, since a stored report was made under its repository's own.
+func (g *group) judge(d *dashboard.Dashboard) {
+	d.Group = &g.Policy
+	for i, r := range d.Repositories {
+		d.Repositories[i].Differs = g.differences(r)
+	}
+	for i := range d.Accepted {
+		b := &d.Accepted[i]
+		b.Unapproved = b.State == "approved" && g.refuses(b.Approver)
+	}
+	for i := range d.Exceptions {
+		e := &d.Exceptions[i]
+		if g.calendar != nil && e.Filed != "" {
+			e.Took = new(g.calendar.BusinessDays(e.Filed.Time(), cmp.Or(e.Decided, e.Closed, d.Day).Time()))
+		}
+		if e.Unapproved = e.Decision == "approved" && g.refuses(e.Approver); !e.Unapproved || e.Findings == 0 {
+			continue
+		}
+		for j := range d.Services {
+			if d.Services[j].Repository == e.Repository {
+				unwaive(&d.Services[j], *e)
+			}
+		}
+		e.Findings = 0
+	}
+	if g.Adopted == "" {
+		return
+	}
+	half, full := deadlines(g.Adopted.Time())
+	for _, s := range d.Services {
+		if s.Money != nil {
+			s.Money.Due = dashboard.DayOf(half)
+		}
+		if s.Mutating != nil {
+			s.Mutating.Due = dashboard.DayOf(full)
+		}
+	}
+}
+
+// refuses reports whether somebody is known not to be an approver.
+func (g *group) refuses(approver string) bool {
+	return len(g.Approvers) > 0 && approver != "" && outsiders([]string{approver}, g.Approvers) != ""
+}
+
+// outsiders lists the people who are not among the approvers.
+func outsiders(people, approvers []string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(people), func(name string) bool {
+		return exceptionfile.Approval{Approver: name}.ByOutsider(approvers) == ""
+	}), ", ")
+}
+
+func (g *group) differences(r dashboard.Repository) (lines []string) {
+	own := r.Policy
+	switch {
+	case own == nil && r.Unjudged != "":
+		return nil
+	case own == nil:
+		return []string{"the stored report does not tell the repository's policy; run evctl report on the repository"}
+	}
+	if more := outsiders(own.Approvers, g.Approvers); more != "" && len(g.Approvers) > 0 {
+		lines = append(lines, "org.approvers also lists "+more)
+	}
+	if less := outsiders(g.Approvers, own.Approvers); less != "" {
+		lines = append(lines, "org.approvers lacks "+less)
+	}
+	if g.Adopted != "" && own.Adopted != g.Adopted {
+		lines = append(lines, "org.adopted is "+cmp.Or(string(own.Adopted), "not set"))
+	}
+	if g.Calendar != "" && own.Calendar != g.Calendar {
+		lines = append(lines, "org.calendar does not have the group's business days")
+	}
+	return lines
+}
+
+// unwaive makes failures of the verdicts that an exception may have waived. A finding of lint can stand for any clause.
+func unwaive(s *dashboard.Service, e dashboard.Exception) {
+	for i, v := range s.Verdicts {
+		covered := slices.Contains(strings.Fields(v.WaivedBy), e.ID) || v.WaivedBy == "" && slices.ContainsFunc(e.Rules, func(rule string) bool {
+			return rule == "rfc/"+strings.ToLower(v.Clause) || strings.HasPrefix(rule, "lint/")
+		})
+		if v.Outcome != dashboard.Waived || !covered {
+			continue
+		}
+		s.Verdicts[i].Outcome, s.Verdicts[i].WaivedBy = dashboard.Fail, ""
+		if n := requirement.NumberOf(v.Clause); n > 0 && n <= len(s.Requirements) {
+			s.Requirements[n-1] = dashboard.Requirement{Number: n, State: standard.Fails}
+		}
+	}
+}
