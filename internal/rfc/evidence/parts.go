@@ -38,7 +38,7 @@ func isAside(name string, isDir, top bool) bool {
 	}
 	return matches(base, `*_test.go test_*.py *_test.py conftest.py *_test.rb *_spec.rb *.test.[jt]s *.spec.[jt]s
 		*.md *.rst *.adoc *.png *.jpg *.gif *.svg README README.txt LICENSE LICENSE.txt NOTICE CODEOWNERS
-		.git* .editorconfig .pre-commit-config.yaml .DS_Store evctl.lock evctl.y*ml .evctl.y*ml evctl.*.y*ml
+		.git* .editorconfig .pre-commit-config.yaml .DS_Store evctl.lock evctl.y*ml .evctl.y*ml evctl.*.y*ml evctl-*.json
 		*.log *.out *.pid *.sarif *.prom *.ndjson *.swp *~`)
 }
 

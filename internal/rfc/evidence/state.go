@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -44,7 +45,7 @@ func (s State) Changes(other State) []string {
 }
 
 // State reads the service in a folder. Its files are those of the folder and of the nearest build
-// around it, the manifests further up, the folders that these builds name by path, and
+// around it, the manifests further up, the folders that these builds depend on, and
 // the inputs, which are relative to the folder. Other services' folders are left out.
 func (t Tree) State(folder string, inputs []string) (State, error) {
 	w, err := t.walk(folder, inputs)
@@ -54,11 +55,12 @@ func (t Tree) State(folder string, inputs []string) (State, error) {
 // A walk collects the files of one service.
 type walk struct {
 	Tree
-	folder   string
-	digests  map[string]string    // by file
-	modified map[string]time.Time // by file; zero in a commit
-	visited  map[string]bool      // folders
-	inputs   []string             // those that added a file
+	folder    string
+	digests   map[string]string    // by file
+	modified  map[string]time.Time // by file; zero in a commit
+	visited   map[string]bool      // folders
+	inputs    []string             // those that added a file
+	manifests [][]byte             // texts of those in visited folders
 
 	output, upward *regexp.Regexp
 }
@@ -66,20 +68,26 @@ type walk struct {
 func (t Tree) walk(folder string, inputs []string) (*walk, error) {
 	w := &walk{Tree: t, folder: folder, digests: map[string]string{}, modified: map[string]time.Time{}, visited: map[string]bool{},
 		upward: regexp.MustCompile(`(\.\.[/\\])*\.\.([/\\][\w.-]+)*`)}
-	err, built := w.addFolder(folder, true), false
+	err, build, workspace := w.addFolder(folder, true), "", ""
 	for dir := folder; err == nil; dir = path.Dir(dir) {
 		entries, _ := fs.ReadDir(t.FS, dir)
 		for _, e := range entries {
 			if e.IsDir() || !isManifest(e.Name()) {
 				continue
 			}
-			if err = cmp.Or(err, w.addFile(path.Join(dir, e.Name()), e)); !built {
-				err, built = cmp.Or(err, w.addFolder(dir, true)), true
+			if build == "" {
+				err, build = w.addFolder(dir, true), dir
+			} else if dir != build {
+				workspace = dir
 			}
+			err = cmp.Or(err, w.addFile(path.Join(dir, e.Name()), e))
 		}
 		if dir == path.Dir(dir) {
 			break
 		}
+	}
+	if workspace != "" {
+		err = cmp.Or(err, w.addModules(w.builds(workspace, moduleDepth)))
 	}
 	for _, name := range inputs {
 		before := len(w.digests)
@@ -88,6 +96,40 @@ func (t Tree) walk(folder string, inputs []string) (*walk, error) {
 		}
 	}
 	return w, err
+}
+
+// moduleDepth is how far below the root of a workspace its modules are looked for.
+const moduleDepth = 3
+
+// builds lists the folders with a manifest below a folder, except for those of services.
+func (w *walk) builds(dir string, depth int) (found []string) {
+	entries, _ := fs.ReadDir(w.FS, dir)
+	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == "contract.yaml" }) && depth < moduleDepth {
+		return nil
+	}
+	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return isManifest(e.Name()) }) && !below(w.folder, dir) {
+		found = append(found, dir)
+	}
+	for _, e := range entries {
+		if name := path.Join(dir, e.Name()); e.IsDir() && depth > 0 && !w.visited[name] && !isAside(name, true, true) {
+			found = append(found, w.builds(name, depth-1)...)
+		}
+	}
+	return found
+}
+
+// addModules takes the modules whose folder's name stands in a manifest of the service or of a module already taken.
+func (w *walk) addModules(modules []string) error {
+	for i := 0; i < len(w.manifests); i++ {
+		for _, module := range modules {
+			if bytes.Contains(w.manifests[i], []byte(path.Base(module))) {
+				if err := w.addFolder(module, false); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // add takes a file or folder that something names, if the repository has it.
@@ -171,6 +213,9 @@ func (w *walk) addFile(name string, e fs.DirEntry) (err error) {
 	}
 	if !isManifest(e.Name()) {
 		return nil
+	}
+	if w.visited[path.Dir(name)] { // the manifest of a workspace names every module
+		w.manifests = append(w.manifests, text)
 	}
 	for _, named := range w.upward.FindAll(text, -1) {
 		to := path.Join(path.Dir(name), strings.ReplaceAll(string(named), `\`, "/"))

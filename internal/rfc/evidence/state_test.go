@@ -13,10 +13,11 @@ import (
 func TestState(t *testing.T) {
 	state := func(name, text string) evidence.State {
 		fsys := fstest.MapFS{}
-		for _, name := range strings.Fields("package-lock.json pay/deploy/contract.yaml pay/main.py pay/other/contract.yaml api/pay.yaml libs/money/m.py") {
+		for _, name := range strings.Fields("package-lock.json pay/deploy/contract.yaml pay/main.py pay/other/contract.yaml api/pay.yaml libs/money/m.py " +
+			"libs/dedupe/pom.xml libs/unused/pom.xml") {
 			fsys[name] = &fstest.MapFile{Data: []byte("a\n")}
 		}
-		fsys["pay/requirements.txt"] = &fstest.MapFile{Data: []byte("-e ../libs/money\n")}
+		fsys["pay/requirements.txt"] = &fstest.MapFile{Data: []byte("-e ../libs/money\nacme-dedupe")}
 		fsys[name] = &fstest.MapFile{Data: []byte(text)}
 		s, err := evidence.Tree{FS: fsys}.State("pay/deploy", []string{"../../api/pay.yaml"})
 		if err != nil {
@@ -36,13 +37,15 @@ func TestState(t *testing.T) {
 		{"pay/lib/keys.jar", "PK\x00", "../lib"},
 		{"pay/metrics.py", "# HELP wanted", "../metrics.py"},
 		{"pay/appsettings.json", `{"runs": 3}`, "../appsettings.json"},
-		{"pay/requirements.txt", "-e ../libs/money\nkeys", "../requirements.txt"},
+		{"pay/requirements.txt", "-e ../libs/money\nacme-dedupe==2", "../requirements.txt"},
 		{"package-lock.json", "b", "../../package-lock.json"},
 		{"libs/money/m.py", "b", "../../libs"},
+		{"libs/dedupe/Keys.java", "b", "../../libs"},
 		{"api/pay.yaml", "b", "../../api"},
 
 		{"pay/main.py", "\ufeffa\r\n", ""},
 		{"api/ledger.yaml", "b", ""},
+		{"libs/unused/Keys.java", "b", ""},
 		{"ledger/main.py", "b", ""},
 		{"pay/other/main.py", "b", ""},
 		{"pay/tests/helpers.py", "b", ""},
@@ -55,6 +58,7 @@ func TestState(t *testing.T) {
 		{"pay/replay.json", valid, ""},
 		{"pay/run.json", `{"version": 1, "tool": "evctl 1.0"}`, ""},
 		{"pay/scan.json", `{"version": "2.1.0", "runs": [{}]}`, ""},
+		{"pay/evctl-codequality.json", "[]", ""},
 		{"pay/scrape.txt", "# HELP up\n", ""},
 	} {
 		if got := strings.Join(base.Changes(state(test.name, test.text)), " "); got != test.changed {
