@@ -66,7 +66,7 @@ type trendRow struct {
 	operationCounts
 }
 
-const maxTrendRows = 8
+const maxTrendRows = 6
 
 // trendRows returns evenly chosen points, from the first to the dashboard's own.
 func (d *Dashboard) trendRows() (rows []trendRow) {

@@ -106,10 +106,10 @@ func window(s *target, v *verdict.Sheet, i int, c service.Subscription) {
 		v.Broken(at, "%s", s.Org.Topics.Why)
 		return
 	case s.Org.Topics.State == service.Absent:
-		v.Inconclusive(at, "%s, so the retention of topic %s is unknown", s.Org.Topics.Why, c.Topic)
+		v.Inconclusive(at, "%s, so the retention of topic %s is unknown", s.Org.Topics.Why, c.Topic).Lacking()
 		return
 	case !ok || topic.Retention == 0:
-		v.Inconclusive(at, "the topics file has no retention.ms for %s", c.Topic)
+		v.Inconclusive(at, "the topics file has no retention.ms for %s", c.Topic).Lacking()
 		return
 	}
 	life := service.Duration{Duration: topic.Retention}

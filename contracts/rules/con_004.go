@@ -43,7 +43,7 @@ func checkCon004(s *target, v *verdict.Sheet) {
 			}
 			id := roleOf("event_id", map[string]string{"event_id": d.Column})
 			if d.Column == "" && id.in(t) == nil {
-				v.Inconclusive(t.Position, "table %s has no column event_id or message_id; name the event id in dedupe.column", t.Name)
+				v.Inconclusive(t.Position, "table %s has no column event_id or message_id; name the event id in dedupe.column", t.Name).Lacking()
 			} else if column := id.in(t); column != nil && !column.NotNull {
 				v.Fail(column.Position, "column %s of table %s can be null; make it NOT NULL and unique", column.Name, t.Name)
 			} else {

@@ -178,7 +178,7 @@ func checkKeyRead(s *target, v *verdict.Sheet, e service.Endpoint, suspect *keyl
 	case by.Key == codefacts.MayReadKey:
 		v.Inconclusive(by.Position, "cannot tell whether the code of %s %s requires the key; refuse a request without the Idempotency-Key header in the handler or its middleware", e.Method, e.Path).Key = unclearCode
 	case len(observing) > 0:
-		v.Inconclusive(observing[0].Position, "the middleware may serve %s %s without a key; remove Observe once all clients send one", e.Method, e.Path).Key = unclearCode
+		v.Inconclusive(observing[0].Position, "the middleware may serve %s %s without a key; remove Observe once all clients send one", e.Method, e.Path).Lacking().Key = unclearCode
 	case by.Key == codefacts.ReadsKey && by.certain:
 		v.PassRead(key.Position, required).Because(by.Position, "the route reads the key")
 	case by.Key == codefacts.ReadsKey:

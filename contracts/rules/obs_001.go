@@ -61,7 +61,7 @@ func checkObs001(s *target, v *verdict.Sheet) {
 		return
 	}
 	if s.Spec.Metrics.File == "" && s.Spec.Metrics.Scrape != "" && s.Spec.Probe.Evidence != "" {
-		v.Inconclusive(at, "%s, or save a scrape and name it in metrics.file", scraped.Message)
+		v.Inconclusive(at, "%s, or save a scrape and name it in metrics.file", scraped.Message).Lacking()
 		return
 	}
 	if !verdict.Need(v, s.Metrics, at) {

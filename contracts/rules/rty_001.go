@@ -87,6 +87,8 @@ func checkRty001(s *target, v *verdict.Sheet) {
 			passed.RestsOn(verdict.Read)
 		}
 	case service.Absent:
+		v.Inconclusive(at, "%s", s.Layers.Why).Lacking()
+	case service.Outside:
 		v.Inconclusive(at, "%s", s.Layers.Why)
 	default:
 		verdict.Need(v, s.Layers, at)

@@ -25,11 +25,11 @@ func schemaOfStore(s *target, v *verdict.Sheet, at evctl.Position, id string) *s
 	case store.Migrations == "" && len(libraryUses(s, codefacts.Migrates, "")) == 0 && (load == nil || len(load().Tables)+len(load().Errors) == 0):
 		v.NotConfigured(at, "the contract names no migrations for the store; set migrations in spec.stores, or let evctl probe read the database")
 	case engine != "" && !strings.Contains(engine, "postgres"):
-		v.NotConfigured(at, "store %s is %s, and only PostgreSQL migrations are read", id, store.Engine)
+		v.NotConfigured(at, "store %s is %s, and only PostgreSQL migrations are read", id, store.Engine).Unsupported()
 	case load == nil:
 		v.Broken(at, "%s cannot be read", store.Migrations)
 	case len(load().Tables) == 0 && len(load().Errors) == 0:
-		v.Inconclusive(at, "no SQL migration in %s leaves a table; let evctl probe read the database, or name a schema dump", store.Migrations)
+		v.Inconclusive(at, "no SQL migration in %s leaves a table; let evctl probe read the database, or name a schema dump", store.Migrations).Lacking()
 	default:
 		return load()
 	}

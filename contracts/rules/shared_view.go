@@ -108,11 +108,11 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		if w.required {
 			unsettled = v.Inconclusive
 		}
-		unsettled(at, "%s %s; run the analyzer again, and let it record its commit and time", report.File, report.Outdated)
+		unsettled(at, "%s %s; run the analyzer again, and let it record its commit and time", report.File, report.Outdated).Lacking()
 	case !hasGoCode(s) && !w.required:
 		v.NotConfigured(at, "%s", w.nextStep())
 	case !hasGoCode(s):
-		v.Inconclusive(at, "%s", w.nextStep())
+		v.Inconclusive(at, "%s", w.nextStep()).Lacking()
 	case !w.required:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:
@@ -128,7 +128,7 @@ func (w codeView) restateOutside(s *target, v *verdict.Sheet) {
 		if x.Outcome == verdict.NotApplicable && hasGoCode(s) {
 			x.Outcome, x.Message = verdict.NotConfigured, "no Go code of the service was analysed, and spec.evidence does not cover the clause"
 		} else if x.Outcome == verdict.NotProven && w.required {
-			x.Outcome = verdict.Inconclusive
+			x.Lacking().Outcome = verdict.Inconclusive
 		}
 		v.Verdicts = append(v.Verdicts, x)
 	}

@@ -16,7 +16,7 @@ func Need[T any](sheet *Sheet, in service.Input[T], at evctl.Position) bool {
 	case service.Broken:
 		sheet.Broken(at, "%s", in.Why)
 	case service.Outside:
-		sheet.Inconclusive(at, "%s", in.Why)
+		sheet.Inconclusive(at, "%s", in.Why).Lacking()
 	}
 	return in.State == service.Present
 }
@@ -27,7 +27,7 @@ func Endpoints(sheet *Sheet, s *service.Service) iter.Seq[service.Endpoint] {
 	return func(yield func(service.Endpoint) bool) {
 		at := s.Position("spec", "openapi")
 		if s.API.State == service.Absent && len(s.Spec.Operations) > 0 {
-			sheet.Inconclusive(s.Position("spec", "operations"), "the contract lists operations but names no OpenAPI document")
+			sheet.Inconclusive(s.Position("spec", "operations"), "the contract lists operations but names no OpenAPI document").Lacking()
 			return
 		}
 		if !Need(sheet, s.API, at) {
