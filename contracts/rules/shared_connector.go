@@ -72,7 +72,10 @@ func judgeCaptures(s *target, v *verdict.Sheet, pass string, checks, withSchema 
 			}
 		}
 		if clean {
-			v.PassRead(c.Position, "%s", pass)
+			passed := v.PassRead(c.Position, "%s", pass)
+			if c.outbox != nil {
+				passed.Because(c.outbox.Position, "the outbox")
+			}
 		}
 	}
 	if len(v.Verdicts) == 0 {

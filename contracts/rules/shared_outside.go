@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/rfc/evidence"
@@ -81,8 +82,10 @@ func ageObservations(s *target, verdicts []verdict.Verdict) {
 		}
 		file, why := s.Resolve(p.file), p.aged(s)
 		for i := range verdicts {
-			switch v := &verdicts[i]; {
-			case v.Position.File != file || v.Outcome != verdict.Pass && v.Outcome != verdict.Warn:
+			v := &verdicts[i]
+			rests := v.Position.File == file || slices.ContainsFunc(v.Evidence, func(r evctl.Related) bool { return r.Position.File == file })
+			switch {
+			case !rests || v.Outcome != verdict.Pass && v.Outcome != verdict.Warn:
 			case why != "":
 				v.Outcome, v.Basis, v.Message = verdict.NotProven, "", why+"; run "+p.run
 			case v.Basis == verdict.Read:

@@ -10,12 +10,14 @@ import (
 )
 
 // prunes returns the statements that delete a table's rows by age: those in Go code, and those in the
-// store's schema. The schema does not speak for Go code that was not analysed.
+// store's schema. The schema does not speak for Go code that was not analysed, or for a migration that was not read.
 func prunes(s *target, store, table string) (inCode, inSchema []codefacts.Prune) {
 	bare := func(name string) string { return strings.ToLower(name[strings.LastIndexByte(name, '.')+1:]) }
 	other := func(p codefacts.Prune) bool { return bare(p.Table) != bare(table) }
 	if schema := schemaOfStore(s, &verdict.Sheet{}, evctl.Position{}, store); schema != nil && !s.read.Code.Unread {
-		inSchema = slices.DeleteFunc(schema.Prunes(), other)
+		if _, unread := schema.Table(table); unread == nil {
+			inSchema = slices.DeleteFunc(schema.Prunes(), other)
+		}
 	}
 	return slices.DeleteFunc(slices.Clone(s.read.Code.Prunes), other), inSchema
 }

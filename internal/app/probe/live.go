@@ -23,10 +23,16 @@ import (
 // path, whatever the URL's host, so that the document is that of the service under test.
 func (j *Job) fetchAPI(ctx context.Context, c contract) error {
 	address := c.Spec.OpenAPI
-	if !strings.HasPrefix(address, "http://") && !strings.HasPrefix(address, "https://") || j.request.PlanOnly {
+	if !strings.HasPrefix(address, "http://") && !strings.HasPrefix(address, "https://") {
 		return nil
 	}
 	at := c.Position("spec", "openapi")
+	switch {
+	case j.request.PlanOnly && c.API.State != service.Present && !slices.ContainsFunc(c.Operations(), func(o openapi.Operation) bool { return o.Method != "" }):
+		return fmt.Errorf("%s: --plan sends nothing, so it cannot read the document; name a saved copy, or plan after the first run", at)
+	case j.request.PlanOnly:
+		return nil
+	}
 	u, err := url.Parse(address)
 	if err != nil {
 		return fmt.Errorf("%s: the URL is not valid", at)

@@ -48,20 +48,24 @@ func (a *applier) schedule(statement string) {
 }
 
 // PruneStatements returns the DELETE statements in the text of a routine that may go by age: all but
-// those that choose rows by equality alone. They are normalized, and end before their semicolon.
+// those that choose rows by equality alone, with a parameter. They are normalized, and end before their semicolon.
 func PruneStatements(body string) []string {
 	body = sqltext.Normalize(body)
 	if !strings.Contains(body, "delete from") {
 		return nil
 	}
 	var statements []string
-	byValue := regexp.MustCompile(` where [\w.]+ ?= ?[\w.$']+( and [\w.]+ ?= ?[\w.$']+)*$`)
+	equalities := regexp.MustCompile(` where [\w.]+ ?= ?[\w.$']+( and [\w.]+ ?= ?[\w.$']+)*$`)
+	parameter := regexp.MustCompile(`= ?[$a-z_]`)
+	byParameter := func(statement string) bool {
+		return equalities.MatchString(statement) && parameter.MatchString(strings.NewReplacer("true", "", "false", "").Replace(statement))
+	}
 	for _, part := range regexp.MustCompile(`;|\$[a-z_]*\$`).Split(body, -1) {
 		before, rest, found := strings.Cut(part, "delete from ")
 		if strings.Count(before, "'")%2 == 1 { // the statement is the text of a string
 			rest = strings.ReplaceAll(regexp.MustCompile(`^(?:[^']|'')*`).FindString(rest), "''", "'")
 		}
-		if rest = strings.TrimSpace(rest); found && !byValue.MatchString(rest) {
+		if rest = strings.TrimSpace(rest); found && !byParameter(rest) {
 			statements = append(statements, "delete from "+rest)
 		}
 	}
@@ -74,8 +78,12 @@ func ageOf(statement string) time.Duration {
 	const now = `(?:now\(\)|clock_timestamp\(\)|current_timestamp|localtimestamp)`
 	found := regexp.MustCompile(`\b(?:where|and) \(*([\w.]+) ?<=? ?\(?`+now+` ?- ?(?:interval ?'([^']*)'|'([^']*)'::interval)\)*(?:$| (?:and|order|limit|for|returning)\b)`).
 		FindAllStringSubmatch(statement, 2)
-	if len(found) != 1 || regexp.MustCompile(`\b(or|union|except|case)\b|\bnot (\(|in\b|exists\b)`).MatchString(statement) ||
+	if len(found) != 1 || regexp.MustCompile(`\b(or|union|except|case|join|using)\b|\bnot (\(|in\b|exists\b)`).MatchString(statement) ||
 		regexp.MustCompile(`expir|until|deadline`).MatchString(found[0][1]) {
+		return 0
+	}
+	tables := regexp.MustCompile(`\bfrom (?:only )?([\w.]+)`).FindAllStringSubmatch(statement, -1)
+	if slices.ContainsFunc(tables, func(from []string) bool { return from[1] != tables[0][1] }) { // the age may be that of other rows
 		return 0
 	}
 	const day = 24 * time.Hour
