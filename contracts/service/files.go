@@ -2,12 +2,14 @@ package service
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/internal/text/suggest"
@@ -136,7 +138,7 @@ func (s *Service) checkOperations() {
 		}
 		hint := ""
 		if len(known) <= maxHints && len(s.Faults) < maxHints {
-			hint = suggest.Hint(id, known)
+			hint = cmp.Or(openapi.SharedHint(s.API.Value, id), suggest.Hint(id, known))
 		}
 		s.fault(Unknown, id, s.Position("spec", "operations", id), "%s has no operation %q%s", strings.Join(s.Spec.APIs(), " or "), id, hint)
 	}

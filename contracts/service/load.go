@@ -93,7 +93,7 @@ func Load(ctx context.Context, fsys fs.FS, c *Contract, org *Org) (*Service, err
 	return s, nil
 }
 
-// loadAPI reads the documents as one. Operations of the same name are all kept.
+// loadAPI reads the documents as one. Operations of the same name, which have one route, are all kept.
 func (s *Service) loadAPI() error {
 	names := s.Spec.APIs()
 	switch {
@@ -122,7 +122,7 @@ func (s *Service) loadAPI() error {
 		if s.Files = append(s.Files, openapi.Referenced(doc)...); all == nil {
 			all = doc
 		} else {
-			all.Operations = append(all.Operations, doc.Operations...)
+			openapi.Join(all, doc.Operations...)
 		}
 	}
 	if s.API.State != Broken {

@@ -30,7 +30,7 @@ func (s *Service) observed(source string) (file, text string, ok bool) {
 
 // observedAPI returns the document that the probe read from an address.
 func (s *Service) observedAPI(address string) Input[*openapi.Document] {
-	file, text, ok := s.observed(address)
+	file, text, ok := s.observed(evidence.APISource)
 	if !ok {
 		return Input[*openapi.Document]{State: Outside, Why: address + " is a URL, which only evctl probe reads; run it, and name its file in probe.evidence"}
 	}

@@ -93,6 +93,11 @@ func (j *Job) addConsumers(c contract) (store string, err error) {
 			return "", c.errorAt(fmt.Errorf("no entry of consumes has the topic or group %q", name), "consumers", name)
 		}
 		consumer, one := c.Spec.Consumes[i], cases[name]
+		for _, other := range slices.Concat(c.Spec.Consumes[:i], c.Spec.Consumes[i+1:]) { // a result names only its topic
+			if file := other.FullReplayTest.Evidence; other.Topic == consumer.Topic && (name == other.Topic || file != "" && c.Resolve(file) == c.Resolve(consumer.FullReplayTest.Evidence)) {
+				return "", c.errorAt(fmt.Errorf("several entries of consumes read %s; name each by its group, and give each its own fullReplayTest.evidence", other.Topic), "consumers", name)
+			}
+		}
 		store = cmp.Or(store, consumer.Dedupe.Store)
 		o := engine.Operation{Name: name, Topic: cmp.Or(one.Topic, consumer.Topic), Tables: one.Tables, Record: consumer.Dedupe.Table}
 		o.Calls = len(slices.DeleteFunc(slices.Clone(consumer.Calls), func(call service.Call) bool { return !call.SideEffect && call.DerivedKey == "" }))

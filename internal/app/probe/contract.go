@@ -162,6 +162,9 @@ func (j *Job) addIdentities(c contract) (err error) {
 func (j *Job) addOperations(c contract) error {
 	var reasons []error
 	for _, e := range c.Endpoints() {
+		if slices.ContainsFunc(j.subjects, func(s subject) bool { return s.name == e.Name() }) {
+			continue // another document has the same route
+		}
 		s := subject{name: e.Name(), at: e.Position, endpoint: &e, evidence: c.Spec.Probe.Evidence}
 		if e.Idempotency.Mode != "key" {
 			s.excluded = &engine.Result{Outcome: engine.Skipped, Reason: "the operation has the mode " + e.Idempotency.Mode}

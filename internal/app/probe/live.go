@@ -1,10 +1,8 @@
 package probe
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/url"
@@ -42,10 +40,6 @@ func (j *Job) fetchAPI(ctx context.Context, c contract) error {
 	if err != nil {
 		return fmt.Errorf("%s: cannot read %s from the service: %w", at, u.Path, err)
 	}
-	var indented bytes.Buffer
-	if json.Indent(&indented, text, "", " ") == nil {
-		text = indented.Bytes()
-	}
 	doc, err := openapi.Parse(u.Path, text)
 	if err != nil {
 		return fmt.Errorf("%s: the service's document cannot be read: %w", at, err)
@@ -56,12 +50,12 @@ func (j *Job) fetchAPI(ctx context.Context, c contract) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Spec.Operations)) {
 		if !slices.Contains(names, name) {
-			return fmt.Errorf("%s: %s has no operation %q", c.Position("spec", "operations", name), u.Path, name)
+			return fmt.Errorf("%s: %s has no operation %q%s", c.Position("spec", "operations", name), u.Path, name, openapi.SharedHint(doc, name))
 		}
 	}
 	c.API = service.Input[*openapi.Document]{Value: doc, State: service.Present}
 	c.Faults = slices.DeleteFunc(c.Faults, func(f service.Fault) bool { return f.Kind == service.Unknown }) // they are about an earlier run's document
-	j.observed = append(j.observed, evidence.Observe(address, string(text)))
+	j.observed = append(j.observed, evidence.Observe(evidence.APISource, openapi.Outline(doc)))
 	return nil
 }
 

@@ -1,9 +1,12 @@
 package probe
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"testing/fstest"
 
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
@@ -80,6 +83,25 @@ func TestUnsettled(t *testing.T) {
 			{Test: "P-00", Outcome: pass}, {Test: "P-10", Outcome: c.missing}, {Test: "P-01", Outcome: c.repeat}, {Test: "P-06", Outcome: c.race},
 		}})
 		if (err == nil) != c.settled {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
+func TestConsumersOfOneTopicShareNoResult(t *testing.T) {
+	for _, c := range []struct {
+		name, second string
+		refused      bool
+	}{{"orders", "b.json", true}, {"billing", "./a.json", true}, {"billing", "b.json", false}} {
+		t.Setenv(DatabaseEnv, "postgres://127.0.0.1/unused")
+		parsed, err := service.Parse("contract.yaml", fmt.Appendf(nil, `{apiVersion: evctl/v1, kind: Service, metadata: {name: a, owner: b}, spec: {
+  consumes: [{topic: orders, group: billing, fullReplayTest: {evidence: a.json}}, {topic: orders, group: mail, fullReplayTest: {evidence: %s}}],
+  probe: {consumers: {%s: {event: event.json, countSql: SELECT 1}}}}}`, c.second, c.name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = new(Job).addConsumers(contract{Service: &service.Service{Contract: parsed}, files: fstest.MapFS{"event.json": {Data: []byte("{}")}}})
+		if (err != nil) != c.refused || err != nil && !strings.Contains(err.Error(), "several entries") {
 			t.Errorf("%+v: got %v", c, err)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -23,8 +24,8 @@ const (
 	jobsQuery = `SELECT 'job ' || jobid, command FROM cron.job WHERE active ORDER BY jobid`
 )
 
-// definitions returns the schema of the database as the text of a migration. Of a routine it keeps only
-// the statements that prune, because the rest may hold a credential.
+// definitions returns the schema of the database as the text of a migration. It keeps no string of a
+// check or an index and no text of a routine, because each may hold a credential.
 func (d *database) definitions(ctx context.Context) (string, error) {
 	tx, err := d.begin(ctx, pgx.RepeatableRead)
 	if err != nil {
@@ -35,6 +36,12 @@ func (d *database) definitions(ctx context.Context) (string, error) {
 	statements, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
 		return "", err
+	}
+	quoted := regexp.MustCompile(`"[^"]*"|'[^']*'`)
+	for i, statement := range statements {
+		if !strings.HasPrefix(statement, "CREATE PUBLICATION") {
+			statements[i] = quoted.ReplaceAllStringFunc(statement, withoutString)
+		}
 	}
 	queries, hasJobs := []string{routinesQuery}, false
 	if err := tx.QueryRow(ctx, hasJobsQuery).Scan(&hasJobs); err != nil {
@@ -55,4 +62,11 @@ func (d *database) definitions(ctx context.Context) (string, error) {
 		}
 	}
 	return strings.Join(statements, "\n"), nil
+}
+
+func withoutString(quoted string) string {
+	if quoted[0] == '"' {
+		return quoted
+	}
+	return "''"
 }

@@ -56,7 +56,7 @@ func facts(s *sqlschema.Schema) (lines []string) {
 	return slices.Sorted(slices.Values(lines))
 }
 
-func TestTheDatabaseGivesTheSchemaOfItsMigration(t *testing.T) {
+func definitionsOf(t *testing.T, migration string) string {
 	t.Setenv(DatabaseEnv, pgtest.Shared(t).Database(t))
 	var d database
 	if err := d.configure(false); err != nil {
@@ -74,6 +74,25 @@ func TestTheDatabaseGivesTheSchemaOfItsMigration(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return text
+}
+
+func TestDefinitionsHoldNoString(t *testing.T) {
+	text := definitionsOf(t, `
+CREATE TABLE logins (token text CHECK (token <> 'hidden''s'), "it's" text);
+CREATE UNIQUE INDEX some_logins ON logins ("it's") WHERE token <> 'hidden';
+CREATE PROCEDURE remote() LANGUAGE plpgsql AS $$ BEGIN
+	DELETE FROM logins WHERE token IN (SELECT id FROM dblink('postgres://app:hidden@archive/db', 'select id from done') AS t(id text));
+	DELETE FROM logins WHERE token <> 'hidden' AND seen < now() - interval '2 days';
+	EXECUTE format('DELETE FROM %I WHERE seen < now()', 'hidden');
+END $$;`)
+	if s := sqlschema.ApplyText("live", text, nil); strings.Contains(text, "hidden") || len(s.Errors) > 0 || !strings.Contains(text, `("it's")`) {
+		t.Errorf("got the errors %v in\n%s", s.Errors, text)
+	}
+}
+
+func TestTheDatabaseGivesTheSchemaOfItsMigration(t *testing.T) {
+	text := definitionsOf(t, migration)
 	got, want := facts(sqlschema.ApplyText("live", text, nil)), facts(sqlschema.ApplyText("migration", migration, nil))
 	if !slices.Equal(got, want) || !slices.Contains(got, "prune keys 96h0m0s\n") || strings.Contains(text, "hidden") {
 		t.Errorf("got\n%s\nwant\n%s\nfrom\n%s", got, want, text)

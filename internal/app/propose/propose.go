@@ -212,7 +212,7 @@ func (d *draft) addAPI() {
 			continue
 		}
 		if d.API != nil {
-			doc.Operations = append(doc.Operations, d.API.Operations...)
+			openapi.Join(doc, d.API.Operations...)
 		}
 		seen[key], d.API, d.OpenAPI = true, doc, slices.Insert(d.OpenAPI, 0, d.relative(file))
 	}

@@ -51,16 +51,18 @@ type Operation struct {
 	// parameter or a response, something is missing from the lists above.
 	Open []Open
 
+	sharesID bool // see Join
+
 	bodyKey Text
 	example example
 }
 
-// Name returns what people call the operation: its id, else method and path.
+// Name returns what people call the operation: its id if that is its own, else method and path.
 func (o Operation) Name() string {
-	if o.ID != "" {
+	if o.ID != "" && !o.sharesID {
 		return o.ID
 	}
-	return o.Method + " " + o.Path
+	return o.route()
 }
 
 // A Parameter is a resolved parameter. Length bounds are nil where the schema

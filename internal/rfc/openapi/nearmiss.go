@@ -9,6 +9,8 @@ import (
 	"github.com/evctl/evctl/internal/syntax/yamltree"
 )
 
+const bodyProperty = "the body property "
+
 // NearMiss describes a parameter or body property that is named like an idempotency
 // key, such as "the header X-Idempotency-Key", with the place of its definition.
 func NearMiss(o Operation) (Text, bool) {
@@ -30,7 +32,7 @@ func namesKey(name string) bool { return strings.Contains(strings.ToLower(name),
 // body notes a property of a request body that is named like a key.
 func (r *reader) body(schema *yaml.Node, o *Operation) {
 	if key := r.keyProperty(schema, 0); key != nil {
-		o.bodyKey = Text{fmt.Sprintf("the body property %.80s", key.Value), r.position(key)}
+		o.bodyKey = Text{fmt.Sprintf(bodyProperty+"%.80s", key.Value), r.position(key)}
 	}
 }
 

@@ -41,7 +41,9 @@ func ParseIn(files fs.FS, file string, text []byte) (*Document, error) {
 		return nil, err
 	}
 	delete(r.sources, file)
-	return &Document{File: file, Version: version, Operations: operations, referenced: slices.Sorted(maps.Keys(r.sources))}, nil
+	d := &Document{File: file, Version: version, referenced: slices.Sorted(maps.Keys(r.sources))}
+	Join(d, operations...)
+	return d, nil
 }
 
 // Referenced returns the other files that references lead to, also missing ones.
