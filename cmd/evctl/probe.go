@@ -44,7 +44,7 @@ or the race of an operation is inconclusive.`,
 		Example: `  evctl probe http://localhost:8080/orders --body order.json --id /order_id
   evctl probe http://localhost:8080 --plan      # with a contract; sends nothing
   evctl probe http://localhost:8080 --stub 127.0.0.1:9090 --restart ./restart.sh
-  evctl probe kafka://localhost:9092             # the consumers of the contract`,
+  evctl probe kafka://localhost:9092 --restart ./restart.sh   # the consumers of the contract`,
 		Args: takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.URL, f.Dir = args[0], a.dir

@@ -87,6 +87,11 @@ func (j *Job) resultsOf(s subject, ran []engine.Result) (results []evidence.Resu
 			if !slices.Contains(clauses, clause) {
 				clauses = append(clauses, clause)
 				outcome, detail := j.clause(s.name, clause, ran)
+				if clause == "CON-002" && outcome == evidence.Pass { // P-31 shows that the inbox is written, and only the replay that it is read
+					if replay, why := j.clause(s.name, "CON-011", ran); replay != evidence.Pass {
+						outcome, detail = evidence.Inconclusive, "no replay shows that the consumer reads its inbox: "+why
+					}
+				}
 				results = append(results, evidence.Result{Clause: clause, Item: cmp.Or(s.topic, s.name), Outcome: outcome, Detail: detail})
 			}
 		}

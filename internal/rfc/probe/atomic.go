@@ -1,6 +1,8 @@
 package probe
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -12,24 +14,23 @@ const (
 	otherIDs    = "%s and %s never showed the same transaction; if a savepoint is the cause, set track_commit_timestamp in the test database"
 )
 
-// oneTransaction (P-24, P-31) requires that the transaction which first writes a table of the effect also writes the record.
+// oneTransaction (P-24, P-31) requires that the transaction of the effect also completes the record.
+// A round can miss a short state, so a doubt of one round stands against the passes of the others.
 func oneTransaction(t *trial) {
 	o := t.target
 	seen := map[string]Outcome{}
-	recorded := false
+	recorded, doubt := false, ""
 	for t.result.Rounds < t.Rounds && !t.decided() {
 		t.result.Rounds++
 		t.exchanges = nil
 		h := t.observe(append(slices.Clone(o.Tables), o.Record))
-		recorded = recorded || h.writes(o.Record)
+		recorded, doubt = recorded || h.writes(o.Record), cmp.Or(doubt, h.recordDoubt(o))
 		for _, table := range o.Tables {
-			i := 1
-			for i < len(h) && len(h.step(i, table)) == 0 {
-				i++
-			}
-			if i >= len(h) {
+			steps := h.steps(table)
+			if len(steps) == 0 {
 				continue
 			}
+			i := steps[0]
 			outcome := Pass
 			for _, row := range h.step(i, table) {
 				outcome = worst(outcome, h.committedWith(i, row, o.Record))
@@ -50,6 +51,8 @@ func oneTransaction(t *trial) {
 			t.inconclusive(unnamedRows, table)
 		case !recorded:
 			t.inconclusive("no new row of %s holds the key or the id of the event", o.Record)
+		case doubt != "":
+			t.inconclusive("%s", doubt)
 		case seen[table] != Pass:
 			t.inconclusive(otherIDs, table, o.Record)
 		}
@@ -57,14 +60,40 @@ func oneTransaction(t *trial) {
 	t.pass("one transaction wrote %s and %s", strings.Join(o.Tables, ", "), o.Record)
 }
 
-// throughOutbox (P-25) requires that the transaction which inserts an event into an outbox also writes the effect.
+// effectDoubt is not empty if several transactions wrote the effect. Any of them may only touch a row.
+func (h history) effectDoubt(tables []string) string {
+	if len(h.steps(tables...)) < 2 {
+		return ""
+	}
+	return fmt.Sprintf("several transactions wrote %s, and the probe cannot tell which has the effect; name only tables that one transaction writes", strings.Join(tables, ", "))
+}
+
+// recordDoubt says why a write to the record in the transaction of the effect may not be the write that a duplicate goes by.
+// A request may claim its key earlier, and the work behind a 202 may write the effect again.
+func (h history) recordDoubt(o *target) string {
+	effect, record := h.steps(o.Tables...), h.steps(o.Record)
+	switch {
+	case len(effect) == 0 || len(record) == 0:
+		return ""
+	case len(effect) > 1 && (o.Topic != "" || !o.accepts):
+		return h.effectDoubt(o.Tables)
+	case record[len(record)-1] > effect[0]:
+		return fmt.Sprintf("a transaction after the effect wrote %s again, so the record may not be complete when the effect commits", o.Record)
+	case record[0] < effect[0] && o.Topic != "":
+		return fmt.Sprintf("a snapshot showed the event in %s before its effect, so a crash between the two may lose the effect", o.Record)
+	}
+	return ""
+}
+
+// throughOutbox (P-25) requires that the transaction which inserts an event into an outbox is the only one that writes the effect.
 func throughOutbox(t *trial) {
 	o, outboxes := t.target, slices.Sorted(maps.Keys(t.Outboxes))
-	events := map[string]Outcome{}
+	events, doubt := map[string]Outcome{}, ""
 	for t.result.Rounds < t.Rounds && !t.decided() {
 		t.result.Rounds++
 		t.exchanges = nil
 		h := t.observe(slices.Concat(o.Tables, outboxes))
+		doubt = cmp.Or(doubt, h.effectDoubt(o.Tables))
 		for _, outbox := range outboxes {
 			for _, event := range t.Outboxes[outbox] {
 				switch outcome := h.stores(outbox, event, o.Tables); {
@@ -79,12 +108,17 @@ func throughOutbox(t *trial) {
 		}
 	}
 	names := slices.Sorted(maps.Keys(events))
-	if !t.decided() || t.result.Outcome == Fail {
-		t.result.Events = events
-	}
 	if len(events) == 0 {
 		t.decide(Skipped, "no declared event that names the operation was seen in the outbox")
+	} else if doubt != "" {
+		t.inconclusive("%s", doubt)
 	}
+	for _, event := range names {
+		if events[event] == Pass && (doubt != "" || t.result.Outcome == Inconclusive) {
+			events[event] = Inconclusive
+		}
+	}
+	t.result.Events = events
 	for _, event := range names {
 		if events[event] != Pass {
 			t.inconclusive(otherIDs, "the outbox row of "+event, "the effect")

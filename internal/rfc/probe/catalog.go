@@ -88,7 +88,7 @@ func catalog(rounds int) []test {
 		},
 		outboxTest(rounds),
 		{
-			Test:  Test{ID: "P-26", Name: "metrics", Clause: "OBS-001", Sends: "a request, its repeat and its key with another value, between two scrapes"},
+			Test:  Test{ID: "P-26", Name: "metrics", Clause: "OBS-001", Sends: "a request, its repeat and its key with another value, each between two scrapes"},
 			calls: 1, requests: 4, replays: true, run: counted, needs: needsMetrics,
 		},
 		{

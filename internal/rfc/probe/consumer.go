@@ -30,14 +30,27 @@ func consumerCatalog(rounds int) []test {
 // deliver writes the events in order. They share the run's id as their key, and so one partition.
 func (t *trial) deliver(calls ...call) {
 	for _, c := range calls {
-		if !t.charge(1) {
-			return
-		}
+		_, finish := t.startDelivery(c)
+		finish()
+	}
+}
+
+// startDelivery writes an event in the background. The function waits for the write, and notes its error.
+func (t *trial) startDelivery(c call) (<-chan struct{}, func()) {
+	done, admitted := make(chan struct{}), t.charge(1)
+	var err error
+	go func() {
+		defer close(done)
 		ctx, cancel := context.WithTimeout(t.ctx, t.Waits.Request)
-		if err := t.Produce(ctx, t.target.Topic, t.id, c.unsigned.body); err != nil {
+		defer cancel()
+		if admitted {
+			err = t.Produce(ctx, t.target.Topic, t.id, c.unsigned.body)
+		}
+	}()
+	return done, func() {
+		if <-done; err != nil {
 			t.inconclusive("cannot write to %s: %s", t.target.Topic, err)
 		}
-		cancel()
 	}
 }
 
@@ -101,8 +114,10 @@ func replayWindow(t *trial) {
 		t.fail("the vendor acted %d times for %d events", calls, len(window)+1)
 	case t.target.Calls > 0 && t.target.vendorEffects == 0:
 		t.inconclusive("the contract declares a call with a side effect, but the vendor stub got none")
+	case t.Restart == nil:
+		t.inconclusive("no effect was repeated, but the consumer may know its events only in memory; needs a restart command")
 	}
-	t.pass("%d events that were delivered twice had one effect each", len(window))
+	t.pass("%d events that were delivered again after a restart had one effect each", len(window))
 }
 
 // checkConsumer requires that each event can be told from the others, in the topic and by the counter.

@@ -29,7 +29,7 @@ type history [][]Row
 const minMarker = 8
 
 // observe runs one logical operation, and reads the tables as fast as it can, until the operation
-// has ended and has written each of them or had the time to.
+// has ended and has had the time for a later transaction.
 func (t *trial) observe(tables []string) history {
 	if t.decided() {
 		return nil
@@ -58,18 +58,23 @@ func (t *trial) observe(tables []string) history {
 			markers = append(markers, value)
 		}
 	}
-	if t.target.Topic != "" {
-		t.deliver(c)
-	} else {
-		e, done := t.start(c.request())
-		for ended := false; !ended; {
+	during := func(done <-chan struct{}) {
+		for {
 			select {
 			case <-done:
-				ended = true
+				return
 			default:
 				read()
 			}
 		}
+	}
+	if t.target.Topic != "" {
+		done, finish := t.startDelivery(c)
+		during(done)
+		finish()
+	} else {
+		e, done := t.start(c.request())
+		during(done)
 		if t.screen(e); !e.ok() {
 			t.inconclusive("a valid request with a new key got %s", e)
 		} else if id := e.id(t.target.ID); t.target.distinct && len(id) >= minMarker {
@@ -90,7 +95,7 @@ func (t *trial) observe(tables []string) history {
 	if t.target.accepts {
 		until(t.Waits.Accepted, func() bool { return slices.ContainsFunc(t.target.Tables, written) })
 	}
-	until(3*t.Waits.Poll, func() bool { return !slices.ContainsFunc(tables, func(table string) bool { return !written(table) }) })
+	until(3*t.Waits.Poll, func() bool { return false })
 	for _, state := range h {
 		for i := range state {
 			state[i].ours = isOurs(state[i])
@@ -117,12 +122,22 @@ func (h history) writes(tables ...string) bool {
 	return slices.ContainsFunc(h, func(state []Row) bool { return len(ours(fresh(h[0], state, tables...))) > 0 })
 }
 
-// committedWith says whether a row that is new in a state has the transaction of a row of other tables.
+// steps returns the indexes of the states in which the operation wrote one of the tables.
+func (h history) steps(tables ...string) (indexes []int) {
+	for i := 1; i < len(h); i++ {
+		if len(h.step(i, tables...)) > 0 {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// committedWith says whether a row that is new in a state has the transaction of the new rows of other tables.
 // Only a snapshot that shows the one write without the other is a failure: a savepoint or a later
 // update also makes transactions look different.
 func (h history) committedWith(i int, row Row, tables ...string) Outcome {
-	switch {
-	case slices.ContainsFunc(h.step(i, tables...), func(other Row) bool { return other.Commit == row.Commit }):
+	switch others := h.step(i, tables...); {
+	case len(others) > 0 && !slices.ContainsFunc(others, func(other Row) bool { return other.Commit != row.Commit }):
 		return Pass
 	case len(fresh(h[i-1], h[i], tables...)) == 0 && h.writes(tables...):
 		return Fail

@@ -27,7 +27,7 @@ func TestWhatSnapshotsShow(t *testing.T) {
 		"one transaction":                {"| orders:7 outbox:7", Pass},
 		"the relay marks the row later":  {"| orders:7 outbox:7 | orders:7 outbox:8", Pass},
 		"the relay deletes the row":      {"| orders:7 outbox:7 | orders:7", Pass},
-		"an update in the last phase":    {"| orders:6 | orders:7 outbox:7", Pass},
+		"a part of the effect is apart":  {"| orders:6 orders:7 outbox:7", Inconclusive},
 		"the relay was first":            {"| orders:7 outbox:8", Inconclusive},
 		"the event is late":              {"| orders:7 | orders:7 outbox:8", Fail},
 		"the event is early":             {"| outbox:7 | orders:8 outbox:7", Fail},
@@ -41,6 +41,29 @@ func TestWhatSnapshotsShow(t *testing.T) {
 		}
 		if got := h.stores("outbox", "order", []string{"orders"}); got != "" {
 			t.Errorf("%s: a part of the event type gives %q", name, got)
+		}
+	}
+}
+
+func TestFurtherTransactionsLeaveADoubt(t *testing.T) {
+	request := target{Operation: Operation{Tables: []string{"orders"}, Record: "keys"}}
+	accepted, consumer := request, request
+	accepted.accepts, consumer.accepts, consumer.Topic = true, true, "orders"
+	for name, test := range map[string]struct {
+		target        target
+		history, want string
+	}{
+		"a claim, then one transaction": {request, "| keys:6 | keys:7 orders:7", ""},
+		"the response is stored later":  {request, "| keys:6 | keys:7 orders:7 | keys:8 orders:7", "after the effect"},
+		"the response touches the row":  {request, "| keys:7 orders:7 | keys:8 orders:8", "several transactions"},
+		"the row is filled later":       {request, "| keys:7 orders:7 | keys:7 orders:8", "several transactions"},
+		"the work behind a 202":         {accepted, "| keys:7 orders:7 | keys:7 orders:8", ""},
+		"the inbox with the effect":     {consumer, "| keys:7 orders:7", ""},
+		"the inbox commits first":       {consumer, "| keys:6 | keys:7 orders:7", "before its effect"},
+		"the inbox is marked later":     {consumer, "| keys:7 orders:7 | keys:8 orders:7", "after the effect"},
+	} {
+		if got := parseHistory(test.history).recordDoubt(&test.target); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,41 +64,45 @@ func (t *trial) scrape(c call) map[string]float64 {
 	return values
 }
 
-// counted (P-26). The scrapes go on for a while, because an exporter may lag, and each worker may count for itself.
+// counted (P-26) requires that a replay and a reused key each add one to their own metric, and that nothing else adds to either.
 func counted(t *trial) {
-	c := t.complete()
-	before := t.scrape(c.call)
+	c := t.prepare()
+	last := t.scrape(c)
+	// The scrapes go on until the metric rises, because an exporter may lag. A late count shows in the next step.
+	step := func(cause, metric string) {
+		before := last
+		for end := time.Now().Add(t.Waits.Grace); !t.decided(); t.sleep(t.Waits.Poll) {
+			if last = t.scrape(c); metric == "" || last[metric] > before[metric] || time.Now().After(end) {
+				break
+			}
+		}
+		if metric != "" && last[metric] <= before[metric] {
+			t.fail("%s did not rise within %s of %s; count it, and scrape the instance that answers the requests", metric, t.Waits.Grace, cause)
+		}
+		for _, name := range []string{metrics.Replays, metrics.Mismatches} {
+			if rise := last[name] - before[name]; rise != 0 && (name != metric || rise != 1) {
+				t.inconclusive("%s changed by %g after %s; it counts something else, or the service has other traffic", name, rise, cause)
+			}
+		}
+	}
+	t.execute(c.request())
+	step("a request with a new key", "")
 	if again := t.repeat(c.request()); !again.ok() {
 		t.inconclusive("the repeated request was not replayed (%s)", again)
 	}
-	raised := map[string]string{metrics.Replays: "a replay"}
-	if changes := t.target.changes(c.request()); len(changes) > 0 && t.sendChanged(changes[0].apply(c.request())).has(refusal.ReusedCode) {
-		raised[metrics.Mismatches] = "a reused key"
+	step("a replay", metrics.Replays)
+	changes := t.target.changes(c.request())
+	reused := len(changes) > 0 && t.sendChanged(changes[0].apply(c.request())).has(refusal.ReusedCode)
+	if reused {
+		step("a reused key", metrics.Mismatches)
 	}
-	var missing []string
-	for end := time.Now().Add(t.Waits.Grace); !t.decided(); t.sleep(t.Waits.Poll) {
-		after := t.scrape(c.call)
-		missing = nil
-		for _, name := range metrics.Required() {
-			if value, ok := after[name]; !ok {
-				missing = append(missing, name)
-			} else if value > before[name] {
-				delete(raised, name)
-			}
-		}
-		if len(missing)+len(raised) == 0 || time.Now().After(end) {
-			break
-		}
-	}
-	if len(missing) > 0 {
+	if missing := slices.DeleteFunc(metrics.Required(), func(name string) bool { _, exposed := last[name]; return exposed }); len(missing) > 0 {
 		t.fail("the scrape lacks %s; expose each metric from the start, at 0", strings.Join(missing, ", "))
 	}
-	for _, name := range metrics.Required() {
-		if cause := raised[name]; cause != "" {
-			t.fail("%s did not rise within %s of %s; count it, and scrape the instance that answers the requests", name, t.Waits.Grace, cause)
-		}
+	if !reused {
+		t.inconclusive("no request was refused with %s, so %s had nothing to count", refusal.ReusedCode, metrics.Mismatches)
 	}
-	t.pass("all four metrics are exposed, and a replay was counted")
+	t.pass("all four metrics are exposed; a replay and a reused key were counted, and a new key was not")
 }
 
 func needsMetrics(r *runner, _ *target) (Outcome, string) {

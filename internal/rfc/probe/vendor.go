@@ -110,11 +110,14 @@ func takeover(t *trial) {
 	t.pass("after a crash behind the vendor's effect, the retry completed and the vendor acted once")
 }
 
-// deadline (P-23).
+// deadline (P-23) requires that the first call, the request and all further attempts end within the operation's timeout.
 func deadline(t *trial) {
 	c, limit := t.prepare(), t.target.Timeout
 	t.result.Counted = ByStub
+	defer func(usual time.Duration) { t.client.timeout = usual }(t.client.timeout)
+	t.client.timeout += limit // a probe that hangs up would end the call for the service
 	stalled, overdue := t.stub.set(stall), time.After(limit)
+	end := time.After(limit + t.Waits.Stall) // the last attempt may use all the time that is left
 	first, done := t.start(c.request())
 	select {
 	case <-stalled:
@@ -123,11 +126,29 @@ func deadline(t *trial) {
 		t.inconclusive("the request got %s without waiting for the vendor stub", first)
 		return
 	}
-	select {
-	case <-t.stub.abandoned():
-	case <-overdue:
-		t.fail("the call to the vendor was still open after the operation's timeout of %s; give the call what is left of that time", limit)
-	case <-t.ctx.Done():
+	closed := 0
+	for end != nil && !t.decided() {
+		select {
+		case <-t.stub.abandoned():
+			closed, overdue = closed+1, nil
+		case <-overdue:
+			t.fail("the call to the vendor was still open after the operation's timeout of %s; give the call what is left of that time", limit)
+		case <-end:
+			end = nil
+		case <-t.ctx.Done():
+			return
+		}
 	}
-	t.pass("the service gave up a stalled call within the operation's timeout of %s", limit)
+	calls := len(t.stub.take())
+	select {
+	case <-done:
+		if first.err != nil {
+			t.inconclusive("the request got %s", first)
+		} else if calls > closed {
+			t.inconclusive("the request was answered, but a further call to the vendor was open after the operation's timeout of %s", limit)
+		}
+	default:
+		t.fail("the request had no answer after the operation's timeout of %s and %d calls to the vendor; give each attempt what is left of that time", limit, calls)
+	}
+	t.pass("the service gave up a stalled call and answered within the operation's timeout of %s", limit)
 }

@@ -146,7 +146,30 @@ const (
 	addEvent     = `        outbox.add(db, "payout.sent", payout_id, sent)` + "\n"
 	complete     = "        claim.complete(db, response)\n"
 	pause        = "    time.sleep(0.05)\n    with db.transaction():\n" // other work between two transactions
+	touchPayout  = `        db.execute("UPDATE payouts SET payee = payee WHERE id = %s", (payout_id,))` + "\n"
+	renewLease   = `        db.execute("UPDATE idempotency_keys SET locked_until = now() + interval '3 seconds' WHERE idem_key = %s", (claim.scope[2],))` + "\n"
+	callBank     = `        paid = transfer(payout, claim.key_for("transfer"), deadline)` + "\n"
 )
+
+// attempts calls the bank up to five times, each time with a deadline.
+func attempts(deadline string) string {
+	return `        for left in range(4, -1, -1):
+            try:
+                paid = transfer(payout, claim.key_for("transfer"), ` + deadline + `)
+                break
+            except TimeoutError:
+                if not left or time.monotonic() > ` + deadline + `:
+                    raise
+`
+}
+
+// inMemory makes a consumer that writes its inbox and never reads it.
+func inMemory() []edit {
+	return []edit{
+		{"consumer.py", "def apply", "SEEN = set()\ndef apply"},
+		{"consumer.py", "if is_new:", `if event["event_id"] not in SEEN and not SEEN.add(event["event_id"]):`},
+	}
+}
 
 // TestPlantedDefects runs only the tests that see a defect, to save time.
 func TestPlantedDefects(t *testing.T) {
@@ -166,8 +189,10 @@ func TestPlantedDefects(t *testing.T) {
 		"each attempt has a new bank key": {3, "DRV-001", "P-19", []edit{{"payouts.py", `claim.key_for("transfer")`, "str(uuid.uuid4())"}}},
 		"the call has no deadline": {4, "RTY-008", "P-23", []edit{
 			{"payouts.py", "max(0.001, min(BANK_TIMEOUT_SECONDS, deadline - time.monotonic()))", "60"}}},
-		"the event commits later":        {5, "OBX-001", "P-25", []edit{{"payouts.py", addEvent + complete, complete + pause + addEvent}}},
-		"the consumer ignores its inbox": {6, "CON-011", "P-30", []edit{{"consumer.py", "if is_new:", "if True:"}}},
+		"the attempts outlast the deadline": {4, "RTY-008", "P-23", []edit{{"payouts.py", callBank, attempts("time.monotonic() + 60")}}},
+		"a restart empties the memory":      {6, "CON-011", "P-30 --restart ./restart.sh", inMemory()},
+		"the event commits later":           {5, "OBX-001", "P-25", []edit{{"payouts.py", addEvent + complete, complete + pause + addEvent}}},
+		"the consumer ignores its inbox":    {6, "CON-011", "P-30", []edit{{"consumer.py", "if is_new:", "if True:"}}},
 		"the inbox commits later": {6, "CON-002", "P-31", []edit{
 			{"consumer.py", "import os\n", "import os\nimport time\n"},
 			{"consumer.py", "    with db.transaction():\n", `    if not db.execute("SELECT FROM inbox WHERE event_id = %s", (event["event_id"],)).rowcount:
@@ -226,5 +251,69 @@ func TestUnseenIsNotProven(t *testing.T) {
 				t.Errorf("requirements 2 and 5 are %+v and %+v, want %s and %s\n%s", got[1], got[4], test.record, test.outbox, out)
 			}
 		})
+	}
+}
+
+// TestAPassNeedsAnObservation has services whose defect looks from outside like a correct design or like other traffic.
+func TestAPassNeedsAnObservation(t *testing.T) {
+	t.Parallel()
+	const open = "(not proven|inconclusive)"
+	for name, test := range map[string]struct {
+		only, reason string
+		want         map[string]string
+		edits        []edit
+	}{
+		"the effect only renews the lease": {"P-24", "after the effect", map[string]string{"REC-005": open}, []edit{
+			{"payouts.py", complete, renewLease + pause + complete}}},
+		"the late event touches the payout": {"P-25", "several transactions", map[string]string{"OBX-001": open}, []edit{
+			{"payouts.py", addEvent + complete, complete + pause + touchPayout + addEvent}}},
+		"the inbox commits first": {"P-31", "before its effect", map[string]string{"CON-002": open}, []edit{
+			{"database.py", "event_id text PRIMARY KEY,", "event_id text PRIMARY KEY, done boolean,"},
+			{"consumer.py", "import os\n", "import os\nimport time\n"},
+			{"consumer.py", "        if is_new:\n", pause + `        if is_new:
+            db.execute("UPDATE inbox SET done = true WHERE event_id = %s", (event["event_id"],))
+`}}},
+		"no restart": {"P-30,P-31", "only in memory", map[string]string{"CON-002": open, "CON-011": open}, inMemory()},
+		"each request is counted": {"P-26", "after a request with a new key", map[string]string{"OBS-001": open}, []edit{
+			{"idempotency.py", "    metrics.REPLAYS.inc()\n", ""},
+			{"idempotency.py", "    claimed = db", "    metrics.REPLAYS.inc()\n    claimed = db"}}},
+		"the attempts share the deadline": {"P-23", "answered within", map[string]string{"RTY-008": "pass"}, []edit{
+			{"payouts.py", callBank, attempts("deadline - 0.5")}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newService(t, pgtest.Shared(t).Database, test.edits...)
+			out := s.probe(test.only) + s.run("evctl rfc || [ $? = 1 ]")
+			for clause, verdict := range test.want {
+				if !regexp.MustCompile(`(?m)^`+clause+` +\w+ +`+verdict).MatchString(out) || !strings.Contains(out, test.reason) {
+					t.Errorf("want %s to be %s, with the reason %q:\n%s", clause, verdict, test.reason, out)
+				}
+			}
+		})
+	}
+}
+
+func TestEvidenceHoldsNoPassword(t *testing.T) {
+	t.Parallel()
+	s := newService(t, pgtest.Shared(t).Database,
+		edit{"database.py", "CREATE OR REPLACE PROC", `CREATE OR REPLACE PROCEDURE remote() LANGUAGE plpgsql AS $$ BEGIN
+    DELETE FROM earnings WHERE order_id IN (SELECT id FROM dblink('password=hunter1', 'select id from done') AS t(id text));
+END $$;
+CREATE OR REPLACE PROC`},
+		edit{"openapi.py", `"paths":`, `"servers": [{"url": "https://svc:hunter2@api.example.com"}], "paths":`},
+		edit{"contract.yaml", "http://localhost", "http://docs:hunter3@localhost"})
+	s.probe("P-00")
+	if text := s.run("cat evidence/probe.json"); strings.Contains(text, "hunter") || !strings.Contains(text, "Idempotency-Key") {
+		t.Errorf("want the operations and no password, got %s", text)
+	}
+}
+
+func TestASharedIDIsRefused(t *testing.T) {
+	t.Parallel()
+	s := newService(t, pgtest.Shared(t).Database, edit{"contract.yaml", "http://localhost:8080/openapi.json", "[payouts.yaml, refunds.yaml]"})
+	out := s.run(`for name in payouts refunds; do echo "{openapi: 3.1.0, paths: {/$name: {post: {operationId: sendPayout}}}}" >$name.yaml; done
+		! EVCTL_PROBE_TOKEN=first-token evctl probe "http://$LISTEN" --plan`)
+	if !strings.Contains(out, "name each by its method and path: POST /payouts, POST /refunds") {
+		t.Errorf("want both routes, got %s", out)
 	}
 }
