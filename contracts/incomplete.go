@@ -13,7 +13,9 @@ func listsOf(clause string) []string {
 	switch group, _, _ := strings.Cut(clause, "-"); group {
 	case "KEY", "REC":
 		return []string{"operations"}
-	case "DRV", "RTY", "LCK":
+	case "DRV":
+		return []string{"operations", "consumes", "calls"}
+	case "RTY", "LCK":
 		return []string{"operations", "consumes"}
 	case "OBX", "RLY", "CDC", "ENV", "REG", "TOP":
 		return []string{"publishes"}
@@ -30,8 +32,9 @@ func markIncomplete(s *service.Service, clause string, sheet *verdict.Sheet) {
 	if i < 0 {
 		return
 	}
+	calls := slices.Contains(listsOf(clause), "calls") && slices.Contains(s.Spec.Incomplete, "calls") // each operation has that list
 	sheet.Verdicts = slices.DeleteFunc(sheet.Verdicts, func(v verdict.Verdict) bool {
-		return v.Item == "" && v.Outcome == verdict.NotApplicable
+		return (v.Item == "" || calls) && v.Outcome == verdict.NotApplicable
 	})
 	if slices.ContainsFunc(sheet.Verdicts, func(v verdict.Verdict) bool {
 		return v.Item == "" && (v.Outcome == verdict.NotConfigured || v.Outcome == verdict.Inconclusive)

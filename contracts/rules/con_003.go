@@ -26,7 +26,7 @@ Keep inbox records for at least the topic's ` + "`retention.ms`" + ` plus ` + "`
 stays readable until its segment is deleted. A margin of less than one day is a warning. A state guard, or a
 high-water mark with ` + "`pruned: never`" + `, does not expire and needs no retention. For a queue that is not in the topics
 file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The window must also cover replayWindow.
-It is read from the statement that prunes the inbox if the Go code or a routine of the database has one.
+It is read from the statement that prunes the inbox if the Go code or a routine of the database has one, as for REC-013.
 
 With [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md), the retention is read from the
 options or their default, and the clause fails if nothing calls Run, which prunes.
@@ -123,7 +123,7 @@ func window(s *target, v *verdict.Sheet, i int, c service.Subscription) {
 		v.Fail(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s plus one open segment of %s; keep them for %s, or lower segment.ms",
 			c.Topic, kept, life, service.Duration{Duration: topic.Segment}, full).Because(topic.Position, "the topic's retention")
 	case pruned && !prune.Constant:
-		v.Inconclusive(prune.Position, "the interval after which dedupe records are deleted is not a constant")
+		v.Inconclusive(prune.Position, "%s", whyUnclear(s, prune, "dedupe records"))
 	case kept.Duration < full.Duration:
 		v.Warn(at, "consumer of %s keeps dedupe records for %s, but the topic keeps events for %s plus one open segment; want %s", c.Topic, kept, life, full).Because(topic.Position, "the topic's retention")
 	default:

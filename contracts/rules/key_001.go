@@ -27,7 +27,7 @@ that the contract gives ` + "`moneyMoving`, `effects`, `calls` or `sideEffects: 
 by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side effects.
 
 The sender of a webhook sends its own id instead. Declare ` + "`{mode: webhook, id: X-Delivery-Id, column: deliveries.id}`" + `: the id is a
-header, which the operation must require, or a JSON pointer into the body. REC-002 checks the column.
+header, which the operation must require, or a JSON pointer to a member that the schema of the body describes. REC-002 checks the column.
 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
 handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. A middleware
@@ -109,6 +109,8 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *keylessHandle
 		failHandler(v, handler).Because(e.Position, "the operation")
 	case why != "":
 		v.NotApplicable(e.Position, "%s", why)
+	case e.Idempotency.Mode == "webhook" && strings.HasPrefix(e.Idempotency.ID, "/"):
+		checkDeliveryMember(v, e)
 	case e.Idempotency.Mode == "webhook":
 		checkDeliveryHeader(v, e)
 	case key.Required:
@@ -135,12 +137,22 @@ func needsNoHeader(e service.Endpoint) string {
 	switch i := e.Idempotency; {
 	case i.Mode == "natural_key":
 		return "the operation uses the natural key " + i.Column
-	case i.Mode == "webhook" && strings.HasPrefix(i.ID, "/"):
-		return "the webhook deduplicates by " + i.ID + " of the body"
 	case i.Mode == "none" && harmless:
 		return "the contract declares that the operation changes nothing"
 	}
 	return ""
+}
+
+// checkDeliveryMember checks the member of the body by which a webhook deduplicates.
+func checkDeliveryMember(v *verdict.Sheet, e service.Endpoint) {
+	switch id := e.Idempotency.ID; openapi.BodyMember(e.Operation, id) {
+	case openapi.Described:
+		v.PassRead(e.Position, "the webhook deduplicates by %s, which the schema of the body describes", id)
+	case openapi.Forbidden:
+		v.Fail(e.Position, "%s deduplicates by %s, but the schema of its body allows no such member; correct idempotency.id or the schema", e.Name(), id)
+	default:
+		v.Inconclusive(e.Position, "%s deduplicates by %s, but not every schema of its body has that member; describe it in an OpenAPI file that the contract names", e.Name(), id)
+	}
 }
 
 // checkDeliveryHeader checks the header by which a webhook deduplicates.

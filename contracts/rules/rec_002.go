@@ -21,6 +21,7 @@ Add a primary key, unique constraint or unique index on the three columns that i
 Partition by a hash of the key, or not at all. If the columns have unusual names, map ` + "`tenant`, `endpoint` and `key`" + ` in
 ` + "`record.columns`" + `. With ` + "`mode: natural_key`" + `, write ` + "`column`" + ` as ` + "`table.column`" + `; that table must be unique by the column,
 together with the tenant if it has one. With ` + "`mode: webhook`" + `, it must be unique by the column, alone or with the ` + "`sender`" + `.
+A column that is GENERATED ALWAYS AS IDENTITY cannot hold an id from a request, and fails; a webhook's serial column is inconclusive.
 
 The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
@@ -57,6 +58,15 @@ func checkRec002(s *target, v *verdict.Sheet) {
 		}
 		if len(u.id.names) > 1 && u.id.in(t) == nil && len(t.Keys) > 0 { // such as a primary key that is a hash of scope and key
 			v.Inconclusive(t.Position, "no column of table %s is known to hold the key; map key in record.columns", t.Name)
+			return
+		}
+		switch c := u.id.in(t); {
+		case c == nil || !hasOwnColumn(r.Idempotency):
+		case c.Always:
+			v.Fail(c.Position, "the database always generates column %s of table %s, so a repeat gets a new value; name the column that holds the id from the request", c.Name, t.Name)
+			return
+		case c.Numbered && r.Mode == "webhook":
+			v.Inconclusive(c.Position, "the database numbers column %s of table %s by default, so it may not hold the id of a delivery; name the column that does, or drop the default", c.Name, t.Name)
 			return
 		}
 		u.judge(v, t).RestsOn(verdict.Read)

@@ -23,7 +23,9 @@ A retry within the promised time then acts again. Make the statement that prunes
 and publish that TTL as x-idempotency.ttl. An interval that is not a constant is inconclusive.
 
 The statement is read from Go code, and from the functions, procedures and pg_cron jobs of the migrations or of the database
-that the probe read. There it has the form ` + "`DELETE FROM t WHERE created_at < now() - interval '4 days'`" + `. Without a
+that the probe read. There it has the form ` + "`DELETE FROM t WHERE created_at < now() - interval '4 days'`" + `; the time may
+be taken AT TIME ZONE 'utc', and a subquery may pick a batch by a key. Whatever else may remove records is inconclusive: another DELETE,
+TRUNCATE, MERGE, a computed table name, or a cascade. Deleting one record by its whole key, from parameters, is no prune. Without a
 constant interval, an analyzer that declares REC-013 in its SARIF settles the clause.
 
 With [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md), the TTL is read from
@@ -53,7 +55,8 @@ func checkRec013(s *target, v *verdict.Sheet) {
 	v.On("", s.MoneyMoving())
 	at := s.Position("spec", "idempotency", "record", "retention")
 	prune, found := shortestPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
-	if unclear, ok := unclearPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys")); ok && prune.Interval >= ttl.Duration {
+	unclear, doubted := unclearPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
+	if doubted && prune.Interval >= ttl.Duration {
 		prune = unclear
 	}
 	kept := service.Duration{Duration: prune.Interval}
@@ -78,12 +81,14 @@ func checkRec013(s *target, v *verdict.Sheet) {
 		}
 		if found && prune.Constant && kept.Duration < ttl.Duration {
 			v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
+		} else if doubted {
+			v.Inconclusive(unclear.Position, "%s", whyUnclear(s, unclear, "records"))
 		}
 	case !prune.Constant && analyzerPasses(s, v, "REC-013"):
 	case !found:
 		v.NotConfigured(at, "no statement that prunes the records was found; delete them by age in a function of the database or in Go code, or "+sarifStep+"REC-013")
 	case !prune.Constant:
-		v.Inconclusive(prune.Position, "the interval after which records are deleted is not a constant")
+		v.Inconclusive(prune.Position, "%s", whyUnclear(s, prune, "records"))
 	case kept.Duration < ttl.Duration:
 		v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 	default:

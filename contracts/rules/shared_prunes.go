@@ -9,14 +9,20 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 )
 
-// prunes returns the statements that delete a table's rows by age: those in Go code, and those in the
-// store's schema. The schema does not speak for Go code that was not analysed, or for a migration that was not read.
+// prunes returns the statements that may remove a table's rows: those in Go code, and those in the store's schema, with its
+// cascades. The schema does not speak for Go code that was not analysed, and knows no age beside a migration that was not read.
 func prunes(s *target, store, table string) (inCode, inSchema []codefacts.Prune) {
 	bare := func(name string) string { return strings.ToLower(name[strings.LastIndexByte(name, '.')+1:]) }
 	other := func(p codefacts.Prune) bool { return bare(p.Table) != bare(table) }
 	if schema := schemaOfStore(s, &verdict.Sheet{}, evctl.Position{}, store); schema != nil && !s.read.Code.Unread {
-		if _, unread := schema.Table(table); unread == nil {
-			inSchema = slices.DeleteFunc(schema.Prunes(), other)
+		inSchema = schema.Prunes(table)
+		if _, unread := schema.Table(table); unread != nil && len(inSchema) > 0 {
+			inSchema = []codefacts.Prune{{Position: unread.Position}}
+		}
+		for _, p := range s.read.Code.Prunes {
+			if schema.Cascades(p.Table, table) {
+				inSchema = append(inSchema, codefacts.Prune{Position: p.Position})
+			}
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(s.read.Code.Prunes), other), inSchema
@@ -30,6 +36,14 @@ func shortestPrune(s *target, store, table string) (shortest codefacts.Prune, fo
 		}
 	}
 	return shortest, found
+}
+
+// whyUnclear says why the age at which a statement removes records is not known.
+func whyUnclear(s *target, p codefacts.Prune, records string) string {
+	if slices.Contains(s.read.Code.Prunes, p) || slices.ContainsFunc(libraryUses(s, codefacts.Constructs, ""), func(u codefacts.Use) bool { return u.Position == p.Position }) {
+		return "the interval after which " + records + " are deleted is not a constant"
+	}
+	return "cannot tell at what age this may remove " + records + "; remove them only with DELETE FROM schema.table WHERE created_at < now() - interval '4 days', with your own names and interval"
 }
 
 // unclearPrune returns a statement that may delete earlier than a routine of the schema does.

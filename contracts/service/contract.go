@@ -30,7 +30,7 @@ type Spec struct {
 	Stores      map[string]Store     `yaml:"stores"`
 	OpenAPI     string               `yaml:"-"`          // the first of Documents
 	Documents   Paths                `yaml:"openapi"`    // files, or one address, which only evctl probe reads
-	Incomplete  []string             `yaml:"incomplete"` // lists that lack entries: operations, publishes, consumes
+	Incomplete  []string             `yaml:"incomplete"` // lists that lack entries: operations, publishes, consumes, calls
 	Idempotency Idempotency          `yaml:"idempotency"`
 	Operations  map[string]Operation `yaml:"operations"` // by operationId, or "POST /path" without one
 	Clients     []Client             `yaml:"clients"`

@@ -158,7 +158,7 @@ func (c *Contract) checkChoices() error {
 		}
 	}
 	for i, list := range c.Spec.Incomplete {
-		choices = append(choices, choice{cmp.Or(list, " "), "operations publishes consumes", []any{"spec", "incomplete", i}})
+		choices = append(choices, choice{cmp.Or(list, " "), "operations publishes consumes calls", []any{"spec", "incomplete", i}})
 	}
 	choices = append(choices, choice{c.Spec.Retries.Go.Role, "inner key_holder", []any{"spec", "retries", "go", "role"}})
 	var faults []error

@@ -22,11 +22,14 @@ CREATE TABLE outbox (id bigint, day date, payload jsonb CHECK (octet_length(payl
 CREATE TABLE an_old_outbox PARTITION OF outbox FOR VALUES FROM ('2020-01-01') TO ('2021-01-01');
 CREATE UNLOGGED TABLE beat (id int NOT NULL);
 CREATE TABLE full_rows (id int);
+CREATE TABLE owners (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n serial);
+ALTER TABLE app."Keys" ADD owner int REFERENCES owners ON DELETE CASCADE;
 ALTER TABLE full_rows REPLICA IDENTITY FULL;
 CREATE PUBLICATION events FOR TABLE outbox WITH (publish = 'insert', publish_via_partition_root = true);
 CREATE PUBLICATION other FOR TABLE full_rows;
 CREATE FUNCTION prune() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
 	PERFORM 'password=hidden';
+	DELETE FROM owners;
 	DELETE FROM app."Keys" WHERE created_at < now() - interval '4 days';
 END $$;`
 
@@ -37,7 +40,7 @@ func facts(s *sqlschema.Schema) (lines []string) {
 		_, problem := s.Table(t.Schema + "." + t.Name)
 		add(t.Schema, t.Name, t.PartitionBy, t.Unlogged, t.HasIdentity(), t.Root().Name, problem)
 		for _, c := range t.Columns {
-			add(t.Name, "column", c.Name, c.NotNull)
+			add(t.Name, "column", c.Name, c.NotNull, c.Numbered, c.Always)
 		}
 		for _, k := range t.Keys {
 			add(t.Name, "key", k.Columns, k.Primary, k.Deferrable, k.Partial)
@@ -49,7 +52,7 @@ func facts(s *sqlschema.Schema) (lines []string) {
 			add(t.Name, "publication", p.Name, p.Covers(t), p.Actions, p.ViaRoot, len(p.Filtered))
 		}
 	}
-	for _, p := range s.Prunes() {
+	for _, p := range s.Prunes("app.Keys") {
 		add("prune", p.Table, p.Interval)
 	}
 	add(s.Errors)

@@ -55,6 +55,9 @@ func (d *draft) addBuild() {
 	}
 	d.Publishes = complete("publishes", d.Publishes)
 	d.Consumes = complete("consumes", d.Consumes)
+	if d.API != nil || slices.Contains(d.Incomplete, "operations") {
+		d.Incomplete = append(d.Incomplete, "calls")
+	}
 }
 
 // topicEntries returns an entry for each topic of one kind. Format adds a table to an entry.

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -84,6 +85,9 @@ func (r *reader) sample() error {
 	}
 	f := r.ofSample(name)
 	f.Samples++
+	if !math.IsNaN(value) && !math.IsInf(value, 0) && !strings.HasSuffix(name, "_created") {
+		f.Numbers++
+	}
 	for label := range labels {
 		f.labels[label] = true
 	}

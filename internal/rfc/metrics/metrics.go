@@ -25,6 +25,7 @@ type Family struct {
 	Type     string   // counter, gauge, histogram, summary, …; untyped where nothing says
 	Labels   []string // names, sorted, of all samples
 	Samples  int      // 0 where only a TYPE line announces it
+	Numbers  int      // the samples with a finite value
 	Position evctl.Position
 }
 

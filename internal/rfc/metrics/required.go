@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -17,16 +18,48 @@ func Required() []string {
 	return []string{Replays, Mismatches, "idempotency_stuck_in_progress", "ops_unknown_outcome_total"}
 }
 
-// Find finds a metric of the standard, however it is spelt.
-func Find(families []Family, name string) (Family, bool) {
+// Find finds a metric of the standard, however it is spelt. Of several it prefers one in a known namespace.
+func Find(families []Family, name string) (found Family, ok bool) {
 	for _, f := range families {
-		got := strings.Replace(strings.ReplaceAll(f.Name, ".", "_"), "_total_total", "_total", 1)
-		named := func(got string) bool { return got == name || strings.HasSuffix(got, "_"+name) }
-		if named(got) || f.Type == "counter" && named(got+"_total") {
+		if prefix, is := prefixOf(f, name); is && (prefix == "" || isShared(families, prefix)) {
+			return f, true
+		} else if is && !ok {
+			found, ok = f, true
+		}
+	}
+	return found, ok
+}
+
+// Lookalike returns a metric that Find takes for a required one, although its prefix may change its
+// meaning, as non_ does. A prefix is a namespace if it is the service's name, or two required metrics share it.
+func Lookalike(families []Family, service string) (Family, bool) {
+	own := strings.NewReplacer("-", "_", ".", "_").Replace(service) + "_"
+	for _, name := range Required() {
+		f, _ := Find(families, name)
+		if prefix, is := prefixOf(f, name); is && prefix != "" && prefix != own && !isShared(families, prefix) {
 			return f, true
 		}
 	}
 	return Family{}, false
+}
+
+// prefixOf returns what stands before a required name in the name of a family.
+func prefixOf(f Family, name string) (string, bool) {
+	got := strings.Replace(strings.ReplaceAll(f.Name, ".", "_"), "_total_total", "_total", 1)
+	prefix, ok := strings.CutSuffix(got, name)
+	if !ok && f.Type == "counter" {
+		prefix, ok = strings.CutSuffix(got+"_total", name)
+	}
+	return prefix, ok && (prefix == "" || strings.HasSuffix(prefix, "_"))
+}
+
+func isShared(families []Family, prefix string) bool {
+	return len(slices.DeleteFunc(Required(), func(name string) bool {
+		return !slices.ContainsFunc(families, func(f Family) bool {
+			got, ok := prefixOf(f, name)
+			return ok && got == prefix
+		})
+	})) > 1
 }
 
 // Outline returns the required metrics in the text format: their names, types and the names of their labels, but no values.

@@ -18,6 +18,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/evctl/evctl"
 )
 
@@ -55,6 +57,8 @@ type Operation struct {
 
 	bodyKey Text
 	example example
+	bodies  []*yaml.Node // the schemas of the request
+	reader  *reader      // of the bodies
 }
 
 // Name returns what people call the operation: its id if that is its own, else method and path.

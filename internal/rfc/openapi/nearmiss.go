@@ -29,8 +29,9 @@ func NearMiss(o Operation) (Text, bool) {
 
 func namesKey(name string) bool { return strings.Contains(strings.ToLower(name), "idempot") }
 
-// body notes a property of a request body that is named like a key.
+// body notes the schema of a request body, and a property that is named like a key.
 func (r *reader) body(schema *yaml.Node, o *Operation) {
+	o.bodies, o.reader = append(o.bodies, schema), r
 	if key := r.keyProperty(schema, 0); key != nil {
 		o.bodyKey = Text{fmt.Sprintf(bodyProperty+"%.80s", key.Value), r.position(key)}
 	}

@@ -31,6 +31,7 @@ func (a *applier) statement(stmt node, text string) {
 		a.unknown(n.get("into", "rel").text("relname"), false, "the columns come from a query")
 	case "ViewStmt":
 		a.unknown(n.get("view").text("relname"), false, "it is a view")
+		a.views[&Table{Name: n.get("view").text("relname")}] = strings.ToLower(text)
 	case "CreateSchemaStmt":
 		inner := *a
 		inner.searchPath = n.text("schemaname")
@@ -54,6 +55,9 @@ func (a *applier) statement(stmt node, text string) {
 		if t := a.lookup(n.get("relation")); t != nil {
 			t.Schema = n.text("newschema")
 		}
+		for _, r := range a.routinesOf(n.get("object")) {
+			r.schema = n.text("newschema")
+		}
 	case "DropStmt":
 		for _, object := range n.list("objects") {
 			a.drop(n.text("removeType"), object)
@@ -69,10 +73,12 @@ func (a *applier) statement(stmt node, text string) {
 				}
 			}
 		}
+	case "RuleStmt":
+		a.keep(routine{schema: "rule"}, removals(tokensOf(text), false, 0))
 	case "DoStmt":
 		a.block(text)
 	case "CreateFunctionStmt":
-		a.define(lastName(n, "funcname"), text)
+		a.define(n, text)
 		if changesSchema(text) {
 			a.dynamic(text, "a function changes the schema, and calls are not followed")
 		}
@@ -127,12 +133,13 @@ func (a *applier) drop(kind string, object node) {
 		dropped = a.family(a.lookup(relation))
 	case "OBJECT_SCHEMA":
 		dropped = slices.DeleteFunc(slices.Clone(a.Tables), func(t *Table) bool { return t.Schema != object.get("String").text("sval") })
+		a.routines = slices.DeleteFunc(a.routines, func(r *routine) bool { return r.schema == object.get("String").text("sval") })
 	case "OBJECT_INDEX":
 		if t, k := a.index(relation); k != nil {
 			t.dropKey(k.Name)
 		}
 	case "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE":
-		a.define(lastName(object.get("ObjectWithArgs"), "objname"), "")
+		a.routines = without(a.routines, a.routinesOf(object))
 	case "OBJECT_PUBLICATION":
 		a.Publications = slices.DeleteFunc(a.Publications, func(p *Publication) bool { return p.Name == object.get("String").text("sval") })
 	}
@@ -180,6 +187,10 @@ func (a *applier) rename(n node) {
 			if p := a.problem(true, from); p != nil {
 				a.gaps = append(a.gaps, gap{Problem: *p, text: strings.ToLower(name)})
 			}
+		}
+	case "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE":
+		for _, r := range a.routinesOf(n.get("object")) {
+			r.name = name
 		}
 	case "OBJECT_COLUMN":
 		for _, t := range a.family(t) {

@@ -26,7 +26,7 @@ type Script struct {
 // Apply applies the scripts, then reads the files in order. A file that cannot be read is one of the schema's
 // Errors, and the others are applied all the same. The cache may be nil.
 func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script) *Schema {
-	s := &Schema{names: map[string]bool{}}
+	s := &Schema{names: map[string]bool{}, views: map[*Table]string{}}
 	for _, script := range scripts {
 		a := applier{Schema: s, cache: cache, at: script.Position, pinned: true}
 		a.file(script.Text)
@@ -55,7 +55,7 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 
 // ApplyText applies definitions that are a part of a file, and start at its first line.
 func ApplyText(file, text string, cache *diskcache.Cache) *Schema {
-	a := applier{Schema: &Schema{names: map[string]bool{}}, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
+	a := applier{Schema: &Schema{names: map[string]bool{}, views: map[*Table]string{}}, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
 	a.file(text)
 	return a.Schema
 }

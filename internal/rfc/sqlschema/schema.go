@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // A Schema is the state of a database after its migrations.
@@ -20,7 +19,8 @@ type Schema struct {
 	Errors       []Problem // files that could not be read
 
 	gaps     []gap
-	routines map[string][]codefacts.Prune // by the name of a function or job
+	routines []*routine
+	views    map[*Table]string // their definitions in lower case
 	// names are all that a migration has given to a table or key, so a new name needs no search.
 	names map[string]bool
 }
@@ -54,7 +54,8 @@ type Table struct {
 	// "f" (all columns), "i" (an index) or "n" (none).
 	identity string
 
-	parent *Table
+	parent     *Table
+	references []reference
 }
 
 // A Column is a column of a table.
@@ -62,6 +63,8 @@ type Column struct {
 	Name     string
 	NotNull  bool
 	Position evctl.Position
+	// Numbered means that the database assigns numbers: by default, or Always, so that it refuses a given one.
+	Numbered, Always bool
 }
 
 // A Key is a primary key, a unique constraint or a unique index.

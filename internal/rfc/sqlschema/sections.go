@@ -44,6 +44,7 @@ func (a *applier) definitions(text string) string {
 	session := strings.Fields(`\set \unset \c \connect \echo \qecho \warn \encoding \timing \pset \restrict \unrestrict \copy \g \gset \x \t \a \o \d \dt \l`)
 	var out strings.Builder
 	file, done, size, previous := *a, 0, 0, ""
+	atomic := false // in the body of a routine, after BEGIN ATOMIC
 	for part := range sqltext.Split(text) {
 		statement, blank := text[part.Start:part.End], text[done:part.Start]
 		file.advance(blank)
@@ -54,7 +55,7 @@ func (a *applier) definitions(text string) string {
 			if changesSchema(previous) {
 				file.unknown(previous, false, `\gexec builds a statement at run time`)
 			}
-		case part.Data:
+		case part.Data && !atomic:
 			file.schedule(statement)
 		case slices.Contains(session, part.Verb):
 		case statement[0] == '\\':
@@ -63,6 +64,14 @@ func (a *applier) definitions(text string) string {
 			file.unknown(statement, false, tooDeep)
 		default:
 			kept, size = true, size+len(statement)
+			switch part.Verb {
+			case "create":
+				atomic = opensBody(statement)
+			case "end":
+				atomic = false
+			case "do", "call":
+				file.schedule(statement)
+			}
 		}
 		if size > maxParsed {
 			a.unknown(text, false, fmt.Sprintf("the definitions of one migration are over the limit of %d bytes; name a schema dump instead of the migrations", maxParsed))
@@ -75,6 +84,16 @@ func (a *applier) definitions(text string) string {
 		out.WriteString(statement)
 	}
 	return out.String()
+}
+
+// opensBody reports whether a statement goes on after its first semicolon.
+func opensBody(statement string) bool {
+	if !strings.Contains(strings.ToLower(statement), "atomic") {
+		return false
+	}
+	tokens := sqltext.Tokens(statement)
+	i := slices.Index(tokens, "atomic")
+	return at(tokens, i-1) == "begin" && at(tokens, i+1) != "end"
 }
 
 // spaces returns white space that ends where a text ends, up to a column that nobody looks for.

@@ -57,7 +57,7 @@ func (a *applier) copyTable(t *Table, relation node, withKeys bool) *Table {
 		return from
 	}
 	for _, c := range from.Columns {
-		t.Columns = append(t.Columns, &Column{c.Name, c.NotNull, a.at})
+		t.Columns = append(t.Columns, &Column{Name: c.Name, NotNull: c.NotNull, Position: a.at})
 	}
 	for _, k := range from.Keys {
 		if withKeys {
@@ -76,14 +76,20 @@ func (a *applier) addColumn(t *Table, n node) {
 	if isTemplate(c.Name) {
 		a.unknown(t.Name, false, "the name of a column is a template")
 	}
-	c.NotNull = c.NotNull || slices.ContainsFunc(n.get("typeName").names("names"), func(name string) bool {
+	c.Numbered = slices.ContainsFunc(n.get("typeName").names("names"), func(name string) bool {
 		return slices.Contains([]string{"serial", "bigserial", "smallserial", "serial2", "serial4", "serial8"}, name)
 	})
+	c.NotNull = c.NotNull || c.Numbered
 	var last *Key
 	for _, item := range n.list("constraints") {
 		switch constraint := item.get("Constraint"); constraint.text("contype") {
-		case "CONSTR_NOTNULL", "CONSTR_IDENTITY":
+		case "CONSTR_NOTNULL":
 			c.NotNull = true
+		case "CONSTR_IDENTITY":
+			c.NotNull = true
+			c.number(constraint)
+		case "CONSTR_DEFAULT":
+			c.number(constraint.get("raw_expr"))
 		case "CONSTR_ATTR_DEFERRABLE", "CONSTR_ATTR_DEFERRED":
 			if last != nil {
 				last.Deferrable = true
@@ -94,10 +100,21 @@ func (a *applier) addColumn(t *Table, n node) {
 	}
 }
 
+// number takes an identity or a default of the column, or nil for none.
+func (c *Column) number(n node) {
+	c.Numbered = n.text("generated_when") != "" || lastName(n.get("FuncCall"), "funcname") == "nextval"
+	c.Always = n.text("generated_when") == "a"
+}
+
 // addConstraint adds and returns the key that a constraint is, if it is one.
 func (a *applier) addConstraint(t *Table, n node, columns []string) *Key {
 	if n.text("contype") == "CONSTR_CHECK" {
 		a.addBounds(t, n.text("conname"), n.get("raw_expr"))
+	}
+	if n.text("contype") == "CONSTR_FOREIGN" {
+		name := cmp.Or(n.text("conname"), defaultName(t.Name, strings.Join(append(columns, n.names("fk_attrs")...), "_"), "fkey"))
+		to := cmp.Or(a.lookup(n.get("pktable")), &Table{Name: n.get("pktable").text("relname")})
+		t.references = append(t.references, reference{name, to, n.text("fk_del_action") == "c"})
 	}
 	primary := n.text("contype") == "CONSTR_PRIMARY"
 	if !primary && n.text("contype") != "CONSTR_UNIQUE" {
@@ -202,10 +219,25 @@ func (a *applier) alterTable(t *Table, commands []node) {
 			if c := t.Column(name); c != nil {
 				c.NotNull, c.Position = kind == "AT_SetNotNull", a.at
 			}
+		case "AT_AddIdentity", "AT_DropIdentity", "AT_ColumnDefault":
+			if c := t.Column(name); c != nil && kind == "AT_AddIdentity" {
+				c.number(n.get("def", "Constraint"))
+			} else if c != nil {
+				c.number(n.get("def"))
+			}
+		case "AT_SetIdentity":
+			for _, option := range n.get("def", "List").list("items") {
+				if c, o := t.Column(name), option.get("DefElem"); c != nil && o.text("defname") == "generated" {
+					c.Always = o.get("arg", "Integer").number("ival") == 'a'
+				}
+			}
 		case "AT_AddConstraint":
 			a.addConstraint(t, n.get("def", "Constraint"), nil)
 		case "AT_DropConstraint":
 			t.dropKey(name)
+			if i := slices.IndexFunc(t.references, func(r reference) bool { return r.name == name }); i >= 0 {
+				t.references = slices.Delete(t.references, i, i+1)
+			}
 			t.Bounds = slices.DeleteFunc(t.Bounds, func(b *Bound) bool { return b.Name == name })
 		case "AT_SetLogged", "AT_SetUnLogged":
 			t.Unlogged = kind == "AT_SetUnLogged"
