@@ -78,8 +78,8 @@ func TestParse(t *testing.T) {
   path id required=true length=-..- api.yaml:7:7
   default [Retry-After] [{about:busy api.yaml:35:150} {busy api.yaml:32:129} {slow api.yaml:32:135}] api.yaml:20:23
 `
-	want := `POST /orders/{id} "pay" api.yaml:8:5 ttl=PT72H` + pay + `GET /orders/{id} "GET /orders/{id}" api.yaml:20:5 ttl=` + get +
-		`POST /alias "pay" api.yaml:8:5 ttl=PT72H` + pay + `GET /alias "GET /alias" api.yaml:20:5 ttl=` + get +
+	want := `POST /orders/{id} "POST /orders/{id}" api.yaml:8:5 ttl=PT72H` + pay + `GET /orders/{id} "GET /orders/{id}" api.yaml:20:5 ttl=` + get +
+		`POST /alias "POST /alias" api.yaml:8:5 ttl=PT72H` + pay + `GET /alias "GET /alias" api.yaml:20:5 ttl=` + get +
 		" /far \" /far\" api.yaml:22:3 ttl=\n  api.yaml:22:16: https://example.invalid/paths.yaml leads out of the document, which is not followed\n"
 	if got := b.String(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
