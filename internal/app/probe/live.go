@@ -55,7 +55,11 @@ func (j *Job) fetchAPI(ctx context.Context, c contract) error {
 	}
 	c.API = service.Input[*openapi.Document]{Value: doc, State: service.Present}
 	c.Faults = slices.DeleteFunc(c.Faults, func(f service.Fault) bool { return f.Kind == service.Unknown }) // they are about an earlier run's document
-	j.observed = append(j.observed, evidence.Observe(evidence.APISource, openapi.Outline(doc)))
+	ids := map[string]string{}
+	for _, e := range c.Endpoints() {
+		ids[e.Name()] = e.Idempotency.ID
+	}
+	j.observed = append(j.observed, evidence.Observe(evidence.APISource, openapi.Outline(doc, ids)))
 	return nil
 }
 

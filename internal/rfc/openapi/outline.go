@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/rfc/refusal"
@@ -16,7 +17,8 @@ type object = map[string]any
 
 // Outline writes a document that has only what this package reads, with a line for each parameter and response.
 // Servers, descriptions, extensions and the values of examples are left out, because they may hold a credential.
-func Outline(d *Document) string {
+// Of the schema of a body it keeps the answer of [BodyMember] for the JSON pointer that pointers has for the operation's name.
+func Outline(d *Document, pointers map[string]string) string {
 	var b strings.Builder
 	line := func(format string, values ...any) {
 		for i, value := range values {
@@ -46,13 +48,15 @@ func Outline(d *Document) string {
 		}
 		line("      parameters:")
 		for _, p := range o.Parameters {
-			line("        - %s", p.outline())
+			if p.In != "body" { // Swagger's form of requestBody
+				line("        - %s", p.outline())
+			}
 		}
 		for _, open := range o.Open {
 			line("        - $ref: %s", open.outline())
 		}
 		if o.example.mediaType != "" {
-			line("      requestBody: {content: %s}", object{o.example.mediaType: o.bodyOutline()})
+			line("      requestBody: {content: %s}", object{o.example.mediaType: o.bodyOutline(pointers[o.Name()])})
 		}
 		line("      responses:")
 		for _, r := range o.Responses {
@@ -81,16 +85,18 @@ func (p Parameter) outline() object {
 			schema[name] = *value
 		}
 	}
-	if p.example != "" && p.In != "body" {
+	if p.example != "" {
 		schema["example"] = omitted
 	}
 	return object{"name": p.Name, "in": p.In, "required": p.Required, "schema": schema}
 }
 
 // bodyOutline keeps the shape of the example, from which the probe makes its plan.
-func (o Operation) bodyOutline() object {
+func (o Operation) bodyOutline(pointer string) object {
 	media := object{}
-	if name, found := strings.CutPrefix(o.bodyKey.Value, bodyProperty); found {
+	if strings.HasPrefix(pointer, "/") {
+		media["schema"] = o.memberOutline(pointer)
+	} else if name, found := strings.CutPrefix(o.bodyKey.Value, bodyProperty); found {
 		media["schema"] = object{"properties": object{name: object{}}}
 	}
 	var value any
@@ -98,6 +104,19 @@ func (o Operation) bodyOutline() object {
 		media["example"] = shape(value)
 	}
 	return media
+}
+
+func (o Operation) memberOutline(pointer string) object {
+	schema := object{}
+	switch BodyMember(o, pointer) {
+	case Forbidden:
+		schema["additionalProperties"] = false
+	case Described:
+		for _, token := range slices.Backward(strings.Split(pointer, "/")[1:]) {
+			schema = object{"properties": object{strings.NewReplacer("~1", "/", "~0", "~").Replace(token): schema}}
+		}
+	}
+	return schema
 }
 
 func shape(value any) any {

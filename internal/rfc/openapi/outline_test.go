@@ -61,9 +61,20 @@ func TestAnOutlineKeepsWhatIsReadAndNoSecret(t *testing.T) {
 	}
 	for _, text := range []string{withSecrets, "{swagger: '2.0', paths: {$ref: hunter.yaml}}", "{openapi: 3.0.3}"} {
 		d := parsed(t, text)
-		outline := Outline(d)
+		outline := Outline(d, nil)
 		if got, want := facts(parsed(t, outline)), facts(d); got != want || strings.Contains(outline, "hunter") || strings.Contains(outline, "4711") {
 			t.Errorf("got\n%s\nwant\n%s\nfrom\n%s", got, want, outline)
+		}
+	}
+}
+
+func TestAnOutlineKeepsTheMemberOfAWebhook(t *testing.T) {
+	d := parsed(t, `{swagger: "2.0", paths: {/hook: {post: {parameters: [
+  {name: event, in: body, schema: {additionalProperties: false, properties: {event: {properties: {id: {}}}}}}]}}}}`)
+	for pointer, want := range map[string]Presence{"/event/id": Described, "/event/other": Undescribed, "/id": Forbidden} {
+		outline := Outline(d, map[string]string{"POST /hook": pointer})
+		if got := BodyMember(parsed(t, outline).Operations[0], pointer); got != want {
+			t.Errorf("%s: got %d, want %d, from\n%s", pointer, got, want, outline)
 		}
 	}
 }
