@@ -39,6 +39,7 @@ def consume() -> None:
             "enable.auto.commit": False,
             "session.timeout.ms": 6000,
             "heartbeat.interval.ms": 1000,
+            "max.poll.interval.ms": 10000,  # also the longest wait for a member that dies during a rebalance
         }
     )
     consumer.subscribe(["orders.events"])
