@@ -13,7 +13,7 @@ var rec004 = evctl.Rule{
 
 Store the status, headers and body bytes in the transaction of the effect. Send them again unchanged, with
 ` + "`Idempotent-Replayed: true`" + `. A refusal that would recur, such as a declined card, is stored too. Refuse a request without a key
-with 400, because its retry cannot be recognised. The tests are P-00, P-01, P-02, P-09, P-10, P-16 and P-20 to P-22.
+with 400, because its retry cannot be recognised. The tests are P-00, P-01, P-02, P-09, P-10, P-16, P-20 to P-22, and P-22b.
 A proof needs a counter of effects and a restart.
 
 ` + probeDoc + `

@@ -9,6 +9,15 @@ const (
 	noQueryInFingerprint defect = "no query in the fingerprint"
 	noPayeeInFingerprint defect = "no nested value in the fingerprint"
 	recordsInMemory      defect = "records in memory"
+	fingerprintsInMemory defect = "fingerprints in memory"
+	bodiesInMemory       defect = "response bodies in memory"
+	oldBodiesDropped     defect = "only the latest response bodies kept"
+	requestAsKey         defect = "an equal request replayed under a new key"
+	requestAsKeyUnmarked defect = "an equal request dropped under a new key"
+	noLongKeys           defect = "keys of over 36 characters refused"
+	noShortKeys          defect = "keys of under 32 characters refused"
+	crashForMismatch     defect = "500 for a mismatch"
+	crashForMissingKey   defect = "500 for a missing key"
 	shortRetention       defect = "only the latest records kept"
 	cutKey               defect = "key cut at 36 characters"
 	replayRunsHandler    defect = "a replay runs the handler"
@@ -48,7 +57,16 @@ func mutants() []mutant {
 		{config{defect: noPathInFingerprint}, "P-07b"},
 		{config{defect: noQueryInFingerprint}, "P-03"},
 		{config{defect: noPayeeInFingerprint}, "P-03"},
-		{config{defect: recordsInMemory}, "P-17 P-20"},
+		{config{defect: recordsInMemory}, "P-17 P-20 P-20b"},
+		{config{defect: fingerprintsInMemory}, "P-20b"},
+		{config{defect: bodiesInMemory}, "P-20"},
+		{config{defect: oldBodiesDropped}, "P-21"},
+		{config{defect: requestAsKey}, "P-22b"},
+		{config{defect: requestAsKeyUnmarked}, "P-22b"},
+		{config{defect: noLongKeys}, "P-22"},
+		{config{defect: noShortKeys}, "P-22"},
+		{config{defect: crashForMismatch}, "P-03 P-07b"},
+		{config{defect: crashForMissingKey}, "P-10"},
 		{config{defect: shortRetention}, "P-21"},
 		{config{defect: cutKey}, "P-22"},
 		{config{defect: replayRunsHandler}, "P-01"},
@@ -57,7 +75,7 @@ func mutants() []mutant {
 		{config{defect: noEndpointInScope}, "P-07"},
 		{config{defect: noTenantInScope}, "P-08"},
 		{config{defect: rawPathInScope}, "P-07b"},
-		{config{defect: reserialisedBody}, "P-01 P-09"},
+		{config{defect: reserialisedBody}, "P-01 P-09 P-20 P-21"},
 		{config{defect: noMarker}, "P-02 P-09"}, // not P-16: a client cannot tell whether the lost attempt completed
 		{config{defect: noMarkerOnErrors}, "P-09"},
 		{config{defect: noRetryAfter}, "P-05 P-06"},

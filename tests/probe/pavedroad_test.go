@@ -57,7 +57,7 @@ func testLibraryMisuses(t *testing.T) {
 			})
 			expect(t, report.Results, probe.Fail, fails)
 			if fails == "" {
-				expect(t, report.Results, probe.Pass, strings.NewReplacer(" P-17", "", " P-20", "").Replace(allTests))
+				expect(t, report.Results, probe.Pass, strings.NewReplacer(" P-17", "", " P-20 P-20b", "").Replace(allTests))
 			}
 		})
 	}

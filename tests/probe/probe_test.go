@@ -140,7 +140,7 @@ func expect(t *testing.T, results []probe.Result, outcome probe.Outcome, want st
 	}
 }
 
-const allTests = "P-00 P-01 P-02 P-03 P-05 P-06 P-07 P-07b P-08 P-09 P-10 P-13 P-16 P-17 P-18 P-19 P-20 P-21 P-22"
+const allTests = "P-00 P-01 P-02 P-03 P-05 P-06 P-07 P-07b P-08 P-09 P-10 P-13 P-16 P-17 P-18 P-19 P-20 P-20b P-21 P-22 P-22b"
 
 func testCompliantServers(t *testing.T) {
 	var group sync.WaitGroup
@@ -159,7 +159,7 @@ func testCompliantServers(t *testing.T) {
 	repeat(t, &group, "accepted work", func(t *testing.T) {
 		report := probeServer(t, config{lag: lag})
 		expect(t, report.Results, probe.Fail, "")
-		expect(t, report.Results, probe.Pass, "P-00 P-01 P-02 P-03 P-06 P-08 P-09 P-10 P-13 P-16 P-20 P-21 P-22")
+		expect(t, report.Results, probe.Pass, "P-00 P-01 P-02 P-03 P-06 P-08 P-09 P-10 P-13 P-16 P-20 P-20b P-21 P-22 P-22b")
 	})
 }
 

@@ -64,7 +64,8 @@ type record struct {
 	running     bool      // a live handler renews the lease
 	leaseEnd    time.Time // of a handler that was killed
 	response    *response
-	number      int // the number of records when this one was made
+	number      int  // the number of records when this one was made
+	restarted   bool // the record is older than the process
 }
 
 type response struct {
@@ -124,6 +125,7 @@ func (s *server) restart() {
 		clear(s.records)
 	}
 	for _, rec := range s.records {
+		rec.restarted = true
 		if rec.running && s.defect != noLease {
 			rec.running, rec.leaseEnd = false, time.Now().Add(lease)
 		}
@@ -194,9 +196,12 @@ func (s *server) handle(r *http.Request, body []byte) *response {
 	}
 	var in input
 	switch {
+	case key == "" && s.defect == crashForMissingKey:
+		return problem(http.StatusInternalServerError, "internal_error")
 	case key == "":
 		return problem(http.StatusBadRequest, "idempotency_key_missing")
-	case len(key) < 16 || len(key) > 64 || len(r.Header.Values("Idempotency-Key")) > 1:
+	case len(key) < 16 || len(key) > 64 || len(r.Header.Values("Idempotency-Key")) > 1,
+		len(key) > 36 && s.defect == noLongKeys, len(key) < 32 && s.defect == noShortKeys:
 		return problem(http.StatusBadRequest, "idempotency_key_malformed")
 	case expired(key) && s.defect != noExpiry:
 		return problem(http.StatusUnprocessableEntity, "idempotency_key_expired")
@@ -254,6 +259,18 @@ func (s *server) claim(r *http.Request, id scope, fingerprint [sha256.Size]byte)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rec := s.records[id]
+	if rec == nil && (s.defect == requestAsKey || s.defect == requestAsKeyUnmarked) {
+		for other, equal := range s.records {
+			if other.tenant == id.tenant && equal.fingerprint == fingerprint && equal.response != nil {
+				replay := *equal.response
+				replay.replayed = s.defect == requestAsKey
+				return nil, nil, &replay
+			}
+		}
+	}
+	if rec != nil && rec.restarted && s.defect == fingerprintsInMemory {
+		fingerprint = rec.fingerprint
+	}
 	switch {
 	case rec == nil || s.defect == shortRetention && len(s.records)-rec.number > 10:
 		if s.gap > 0 {
@@ -265,11 +282,16 @@ func (s *server) claim(r *http.Request, id scope, fingerprint [sha256.Size]byte)
 		s.records[id] = rec
 	case rec.fingerprint != fingerprint && s.defect == conflictForMismatch:
 		return nil, nil, problem(http.StatusConflict, "idempotency_key_reused")
+	case rec.fingerprint != fingerprint && s.defect == crashForMismatch:
+		return nil, nil, problem(http.StatusInternalServerError, "internal_error")
 	case rec.fingerprint != fingerprint && s.defect != noFingerprint:
 		return nil, nil, problem(http.StatusUnprocessableEntity, "idempotency_key_reused")
 	case rec.response != nil:
 		replay := *rec.response
 		replay.replayed = true
+		if s.defect == bodiesInMemory && rec.restarted || s.defect == oldBodiesDropped && len(s.records)-rec.number > 10 {
+			replay.body = "{}"
+		}
 		if s.defect == reserialisedBody {
 			var members map[string]any
 			json.Unmarshal([]byte(replay.body), &members)

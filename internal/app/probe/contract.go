@@ -189,7 +189,7 @@ func (j *Job) operation(c contract, e service.Endpoint) (o engine.Operation, err
 	o = engine.Operation{
 		Name: e.Name(), ID: one.ResourceID, Mutate: one.Mutate, StallHeader: one.Stall.Header,
 		TTL: e.Idempotency.TTL.Duration, Lease: cmp.Or(j.request.Lease, e.Declared.Idempotency.Lease.Duration, e.Idempotency.Lease.Duration),
-		OpaqueKeys: e.Idempotency.Key.Format == "opaque", ExpiredStatus: e.Idempotency.ExpiredStatus,
+		OpaqueKeys: e.Idempotency.Key.Format == "opaque", UUIDKeys: e.Idempotency.Key.Format == "uuidv7", ExpiredStatus: e.Idempotency.ExpiredStatus,
 		Volatile: slices.Concat(c.Spec.Idempotency.Fingerprint.Volatile, e.Declared.Idempotency.Fingerprint.Volatile), BestEffort: e.Declared.Tier == "best_effort",
 		Timeout: e.Declared.Timeout.Duration, Calls: len(e.Declared.Calls),
 		Tables: one.Tables, Record: cmp.Or(e.Declared.Idempotency.Record.Table, c.Spec.Idempotency.Record.Table),

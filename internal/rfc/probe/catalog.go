@@ -24,7 +24,7 @@ func catalog(rounds int) []test {
 		},
 		{
 			Test:  Test{ID: "P-10", Name: "missing key", Sends: "a request without a key, and one with an empty key"},
-			calls: 2, requests: 2, run: missingKey,
+			calls: 3, requests: 3, run: missingKey,
 		},
 		{
 			Test:  Test{ID: "P-13", Name: "expired key", Clause: "KEY-014", Sends: "a key older than the TTL, and one just inside it"},
@@ -92,16 +92,24 @@ func catalog(rounds int) []test {
 			calls: 1, requests: 4, replays: true, run: counted, needs: needsMetrics,
 		},
 		{
-			Test:  Test{ID: "P-22", Name: "long keys", Sends: "two operations whose keys of 64 characters differ in the last one"},
-			calls: 3, requests: 3, run: longKeys,
+			Test:  Test{ID: "P-22", Name: "key lengths", Sends: "two operations whose keys of 64 characters differ in the last one, and one with a key of 16"},
+			calls: 5, requests: 5, run: keyLengths,
+		},
+		{
+			Test:  Test{ID: "P-22b", Name: "same request, other key", Sends: "one request with two keys"},
+			calls: 1, requests: 2, run: otherKey,
 		},
 		{
 			Test:  Test{ID: "P-21", Name: "earlier key", Sends: "another operation, and after a pause the first request of the run again"},
-			calls: 2, requests: 4, counts: true, replays: true, run: earlierKey,
+			calls: 1, requests: 3, counts: true, replays: true, run: earlierKey,
 		},
 		{
 			Test:  Test{ID: "P-20", Name: "replay after a restart", Sends: "a request twice, and again after the service is restarted"},
 			calls: 1, requests: 5, counts: true, replays: true, run: afterRestart, needs: needsDurableRecords,
+		},
+		{
+			Test:  Test{ID: "P-20b", Name: "change after a restart", Clause: "KEY-010", Sends: "a request twice, and after the service is restarted its key with changed requests"},
+			calls: 2, requests: 8, perValue: 3, replays: true, run: changedAfterRestart, needs: needsDurableFingerprints,
 		},
 		{
 			Test:  Test{ID: "P-17", Name: "takeover after a crash", Clause: "DRV-003", Sends: "a request during which the service is restarted, then retries"},
@@ -150,8 +158,12 @@ func needsOtherOperation(r *runner, o *target) (Outcome, string) {
 }
 
 func needsPathParameter(_ *runner, o *target) (Outcome, string) {
+	return when(!o.namesResource(), Skipped, "the path has no placeholder")
+}
+
+func (o *Operation) namesResource() bool {
 	path, _, _ := strings.Cut(o.URL, "?")
-	return when(!strings.Contains(path, "{{"), Skipped, "the path has no placeholder")
+	return strings.Contains(path, "{{")
 }
 
 func needsOtherTenant(r *runner, _ *target) (Outcome, string) {
@@ -208,6 +220,17 @@ func needsDurableRecords(r *runner, o *target) (Outcome, string) {
 		return Skipped, "the operation is declared best-effort"
 	}
 	return r.needsRestart()
+}
+
+func needsDurableFingerprints(r *runner, o *target) (Outcome, string) {
+	if o.values == 0 && !o.namesResource() {
+		return Skipped, "the operation has no value to change in its path, body or query"
+	}
+	if outcome, reason := needsDurableRecords(r, o); outcome != "" {
+		return outcome, reason
+	}
+	failed := o.outcomes["P-03"].Outcome == Fail || o.outcomes["P-07b"].Outcome == Fail
+	return when(failed, Inconclusive, "a changed request is not refused with 422 even without a restart")
 }
 
 func (r *runner) needsRestart() (Outcome, string) {

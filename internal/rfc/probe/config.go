@@ -47,7 +47,7 @@ type Config struct {
 	Watch func(ctx context.Context, tables []string) (Watch, error)
 	// Produce writes a record to a topic. With it, the operations are consumers, and the tests are [ConsumerTests].
 	Produce func(ctx context.Context, topic, key, value string) error
-	// Restart kills the service and starts it again, for P-17 and P-20. It may return before the service listens.
+	// Restart kills the service and starts it again, for P-17, P-20 and P-20b. It may return before the service listens.
 	Restart func(context.Context) error
 	// Progress is called before each test.
 	Progress func(operation, test string, done, total int)
@@ -106,7 +106,8 @@ type Operation struct {
 	TTL           time.Duration
 	Lease         time.Duration
 	OpaqueKeys    bool // the service reads no time from a key, so P-13 cannot be decided
-	BestEffort    bool // records may be lost, so P-20 does not apply
+	UUIDKeys      bool // the service may refuse a key that is no UUIDv7
+	BestEffort    bool // records may be lost, so P-20 and P-20b do not apply
 	ExpiredStatus int  // zero allows 422 and 410
 
 	Timeout time.Duration // of the operation, for P-23

@@ -28,7 +28,7 @@ func (t *trial) reused(first *exchange, changed call, what string, control func(
 		return false
 	default:
 		if t.screen(e); !e.refused() {
-			t.inconclusive("%s got %s, which does not show whether it was refused", what, e)
+			t.fail("%s got %s instead of a refusal, although such a request succeeds with a new key", what, e)
 		}
 	}
 	t.expect(e, what, refusal.Reused())
@@ -45,10 +45,14 @@ func (t *trial) sendChanged(m message) *exchange {
 }
 
 // otherValues (P-03).
-func otherValues(t *trial) {
+func otherValues(t *trial) { t.changeValues(func(call) {}) }
+
+// changeValues completes a request, calls between, and sends the key with each value changed in turn.
+func (t *trial) changeValues(between func(call)) {
 	o, c := t.target, t.prepare()
 	first := t.execute(c.request())
-	if t.added(c, 1); t.decided() {
+	t.added(c, 1)
+	if between(c); t.decided() {
 		return
 	}
 	changes := o.changes(c.unsigned)
@@ -87,12 +91,16 @@ func otherValues(t *trial) {
 }
 
 // otherPath (P-07b).
-func otherPath(t *trial) {
+func otherPath(t *trial) { t.changePath(func(call) {}) }
+
+// changePath completes a request, calls between, and sends the key and the body to another resource.
+func (t *trial) changePath(between func(call)) {
 	x, y := t.prepare(), t.prepare()
 	if !t.decided() && x.unsigned.url.Path == y.unsigned.url.Path {
 		t.inconclusive("two operations have the same path; let the setup create a new resource for each")
 	}
 	first := t.execute(x.request())
+	between(x)
 	changed := y
 	changed.key, changed.unsigned.body = x.key, x.unsigned.body
 	if !t.reused(first, changed, "the same key and body on another resource", y.request) {

@@ -31,9 +31,8 @@ func baseline(t *trial) {
 			t.inconclusive("the response has no id at %s", o.ID)
 		}
 		answered := time.Now()
-		if o.accepts = e.status == http.StatusAccepted; i == 0 {
-			o.earliest = completedCall{c, e, answered}
-		}
+		o.accepts = e.status == http.StatusAccepted
+		o.earliest = append(o.earliest, completedCall{c, e, answered})
 		late := t.count(c) == c.before
 		if n := t.added(c, 1); o.Counter.set() && n != 1 {
 			t.inconclusive("one operation changed the count of effects by %d, not 1; check the counter", n)
@@ -72,7 +71,8 @@ func (t *trial) refuses(c call, m message, what string) *exchange {
 	if n := t.added(c, 0); e.ok() || n > 0 {
 		t.fail("%s was executed (%s)", what, e)
 	} else if !e.refused() {
-		t.inconclusive("%s got %s, which does not show whether it was refused", what, e)
+		t.execute(t.prepare().request())
+		t.fail("%s got %s instead of a refusal, although a request with a new key succeeds", what, e)
 	}
 	return e
 }

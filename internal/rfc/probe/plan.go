@@ -42,7 +42,7 @@ func (r *runner) plan() Plan {
 				}
 				step.Requests, step.Body, step.MaxEffects = requests, r.secrets.body(o.Body), t.requests+t.calls*setups
 				if t.perValue > 0 {
-					step.MaxEffects += (o.values - 1) * (t.perValue + setups)
+					step.MaxEffects += max(o.values-1, 0) * (t.perValue + setups)
 				}
 			}
 			plan.Budget += 2 * step.MaxEffects

@@ -11,6 +11,26 @@ import (
 func afterRestart(t *trial) {
 	c := t.complete()
 	t.stillReplays(c, "a repeated request") // a service may store the response after sending it
+	t.interrupt(c.call)
+	t.stillReplays(c, "a request that was repeated after a restart")
+	t.pass("after a restart, a completed request got its replay")
+}
+
+// changedAfterRestart (P-20b) is P-03, or else P-07b, with a restart before the first change.
+func changedAfterRestart(t *trial) {
+	restart := func(c call) {
+		t.repeat(c.request()) // a service may store the response after sending it
+		t.interrupt(c)
+	}
+	if t.target.values > 0 {
+		t.changeValues(restart)
+	} else {
+		t.changePath(restart)
+	}
+}
+
+// interrupt restarts the service of the call, requires that it went down, and waits until it answers again.
+func (t *trial) interrupt(c call) {
 	if t.decided() {
 		return
 	}
@@ -25,8 +45,6 @@ func afterRestart(t *trial) {
 	}
 	cancel()
 	t.awaitService(c.unsigned)
-	t.stillReplays(c, "a request that was repeated after a restart")
-	t.pass("after a restart, a completed request got its replay")
 }
 
 func (t *trial) restart() {

@@ -29,13 +29,13 @@ type target struct {
 	works         bool // P-00 passed
 	distinct      bool // the responses of two executions differ
 	counting      Counting
-	vendorEffects int           // of one execution
-	skew          time.Duration // the service's clock minus the probe's
-	accepts       bool          // the service answers 202, and does the work later
-	lag           time.Duration // from a response to its effect in the counter
-	earliest      completedCall
-	noReplay      bool // P-01's duplicate ran again or was refused
-	marks         bool // a replay had a marker header
+	vendorEffects int             // of one execution
+	skew          time.Duration   // the service's clock minus the probe's
+	accepts       bool            // the service answers 202, and does the work later
+	lag           time.Duration   // from a response to its effect in the counter
+	earliest      []completedCall // of P-00
+	noReplay      bool            // P-01's duplicate ran again or was refused
+	marks         bool            // a replay had a marker header
 }
 
 // Run probes the operations. An error means a bad configuration, a refused target or a stub that cannot listen; nothing was sent.
