@@ -169,6 +169,9 @@ func testMutants(t *testing.T) {
 	for _, m := range mutants() {
 		repeat(t, &group, string(m.defect), func(t *testing.T) {
 			report := probeServer(t, m.config)
+			if m.defect == replayRunsHandler { // the race shows it too, but only if one copy is late enough for a replay
+				report.Results = slices.DeleteFunc(report.Results, func(r probe.Result) bool { return r.Test == "P-06" })
+			}
 			expect(t, report.Results, probe.Fail, m.fails)
 			for _, r := range report.Results {
 				if r.Outcome == probe.Fail && (len(r.Exchanges) == 0 || r.Curl == "") {
