@@ -48,6 +48,7 @@ type Repository struct {
 	Differs  []string        `json:"differs,omitempty"` // from the group's
 	// Unjudged says why there is no verdict; empty if there is one.
 	Unjudged string `json:"unjudged,omitempty"`
+	Cause    Cause  `json:"cause,omitempty"` // of Unjudged; empty counts as Unreadable
 }
 
 // An Exception is one filed waiver. Reports of earlier runs tell only id,

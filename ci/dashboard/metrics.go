@@ -102,7 +102,13 @@ func (d *Dashboard) decisions() goal {
 	if decided+late == 0 {
 		return unknown(g, "no exception with a filing date has been decided")
 	}
-	return met(g, inTime == decided+late)
+	unread := 0
+	for _, r := range d.Repositories {
+		if r.Unjudged != "" || r.From != "" && r.Day == "" { // a report of evctl check lists only some exceptions
+			unread++
+		}
+	}
+	return withGaps(met(g, inTime == decided+late), gap(unread, "repository's exceptions are not known", "repositories' exceptions are not known"))
 }
 
 // coverage judges the mutating operations, or those that move money, by their deadline.

@@ -97,7 +97,7 @@ func (r Repository) absence() (string, Finding) {
 	switch {
 	case r.Unjudged != "":
 		label, f.Message, f.Fix = "not checked", r.Unjudged, "Correct the error and run evctl report again."
-		f.Cause = Unreadable
+		f.Cause = cmp.Or(r.Cause, Unreadable)
 	case r.From != "" && slices.ContainsFunc(r.Families, func(f report.Family) bool { return f.Name == "rfc" && f.State != report.NotConfigured }):
 		label, f.Message, f.Fix = "no verdicts", "the stored report lists no service", "Run evctl report on the repository."
 		f.Cause = ""

@@ -33,6 +33,7 @@ func label(state standard.State, cause Cause) (string, tone) {
 // A Step is one thing that keeps operations of a service from complying.
 type Step struct {
 	Clause     string         `json:"clause,omitempty"` // the first that needs it; empty if evidence has ended since the report
+	Test       string         `json:"test,omitempty"`   // that the step is: probe or full-replay
 	State      standard.State `json:"state"`
 	Cause      Cause          `json:"cause,omitempty"`
 	Message    string         `json:"message"`
@@ -94,7 +95,7 @@ func (d *Dashboard) nextSteps() (rows []stepRow) {
 	for _, s := range d.Services {
 		for _, step := range s.steps() {
 			row := stepRow{Title: "Settle " + step.Clause + titles[step.Clause], rank: requirement.NumberOf(step.Clause)}
-			switch proof := requirement.Proof(step.Clause); {
+			switch proof := cmp.Or(requirement.Test(step.Test), requirement.Proof(step.Clause)); {
 			case step.State == standard.Fails:
 				row.Title, row.rank = "Fix "+step.Clause+titles[step.Clause], 0
 			case step.Clause == "":

@@ -40,7 +40,7 @@ func (o Options) path(name string) string {
 // [*ci.UsageError] and nothing is gathered. What exists and cannot be judged is
 // part of the dashboard as such, and of the error that comes with it.
 func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboard, error) {
-	g, err := readGroup(ctx, o)
+	g, err := readGroup(ctx, sources, o)
 	if err != nil {
 		return dashboard.Dashboard{}, err
 	}

@@ -30,8 +30,9 @@ type group struct {
 }
 
 // readGroup returns nil unless the options name a configuration with approvers, a day of
-// adoption or a calendar. A relative name that is not in the working directory is one in each repository.
-func readGroup(ctx context.Context, o Options) (*group, error) {
+// adoption or a calendar. A relative name that is not in the working directory is one in each repository,
+// and at least one must have it.
+func readGroup(ctx context.Context, sources []string, o Options) (*group, error) {
 	if o.ConfigFile == "" {
 		return nil, nil
 	}
@@ -39,12 +40,18 @@ func readGroup(ctx context.Context, o Options) (*group, error) {
 	if err == nil {
 		file, err = filepath.EvalSymlinks(file)
 	}
-	if err != nil {
+	if errors.Is(err, fs.ErrNotExist) && !filepath.IsAbs(o.ConfigFile) && slices.ContainsFunc(sources, func(source string) bool {
+		_, err := os.Stat(filepath.Join(o.path(source), o.ConfigFile))
+		return err == nil && isDir(o.path(source))
+	}) {
 		return nil, nil
 	}
-	text, err := os.ReadFile(file)
+	var text []byte
+	if err == nil {
+		text, err = os.ReadFile(file)
+	}
 	if err != nil {
-		return nil, &ci.UsageError{Err: fmt.Errorf("read the configuration: %w", err)}
+		return nil, &ci.UsageError{Err: fmt.Errorf("read the configuration %s: %w", o.ConfigFile, cause(err))}
 	}
 	cfg, err := config.Parse(o.ConfigFile, text)
 	if err != nil {
@@ -67,6 +74,11 @@ func readGroup(ctx context.Context, o Options) (*group, error) {
 		return nil, nil
 	}
 	return g, nil
+}
+
+func isDir(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir()
 }
 
 func policyOf(cfg *config.Config, files fs.FS) *dashboard.Policy {

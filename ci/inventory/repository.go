@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // A source is one repository under way.
@@ -59,6 +60,9 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	if failure != nil {
 		entry.Unjudged = failure.Error()
+		if s.config == nil || errors.Is(failure, config.ErrNothing) || errors.As(failure, new(*ci.UsageError)) || errors.As(failure, new(*yamldoc.Error)) {
+			entry.Cause = dashboard.NotActed // a file is missing or damaged
+		}
 	}
 	s.out.Repositories = []dashboard.Repository{entry}
 	return s.out, failure, ctx.Err()

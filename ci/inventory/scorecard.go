@@ -46,7 +46,7 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card da
 		}
 	}
 	for _, step := range requirement.Steps(of.Verdicts, assessment) {
-		card.Steps = append(card.Steps, dashboard.Step{Clause: step.Clause, State: step.State, Cause: causeOf(step.Status), Message: step.Next, Operations: step.Operations, Alone: step.Alone})
+		card.Steps = append(card.Steps, dashboard.Step{Clause: step.Clause, Test: step.Test, State: step.State, Cause: causeOf(step.Status), Message: step.Next, Operations: step.Operations, Alone: step.Alone})
 	}
 	dateCard(&card, of.Verdicts)
 	slices.SortStableFunc(card.Findings, func(a, b dashboard.Finding) int { return a.Requirement - b.Requirement })

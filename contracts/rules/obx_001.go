@@ -59,7 +59,7 @@ func storedEvents(s *target) (all []verdict.Verdict) {
 				}
 			}
 			if len(v.Verdicts) == 0 {
-				v.On(event, s.MoneyMoving()).NotProven(tests[0].at, "no test has seen %s in the outbox; run evctl probe with the tables of what writes it, or "+sarifStep+"OBX-001", event)
+				v.On(event, s.MoneyMoving()).NotProven(tests[0].at, "no test has seen %s in the outbox; run evctl probe with the tables of what writes it, or "+sarifStep+"OBX-001", event).Awaits = string(tests[0].kind)
 			}
 			all = append(all, v.Verdicts...)
 		}

@@ -87,7 +87,7 @@ func ageObservations(s *target, verdicts []verdict.Verdict) {
 			switch {
 			case !rests || v.Outcome != verdict.Pass && v.Outcome != verdict.Warn:
 			case why != "":
-				v.Outcome, v.Basis, v.Message = verdict.NotProven, "", why+"; run "+p.run
+				v.Outcome, v.Basis, v.Message, v.Awaits = verdict.NotProven, "", why+"; run "+p.run, string(p.kind)
 			case v.Basis == verdict.Read:
 				v.RestsOn(verdict.Proven).Lasts(s.read.Proofs[p.file].File.Time, p.limit().Duration)
 			}

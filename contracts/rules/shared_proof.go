@@ -26,12 +26,12 @@ type proof struct {
 // A failure stands until a pass replaces it.
 func (p proof) judge(s *target, v *verdict.Sheet, clause string) {
 	unproven := func(why string, args ...any) {
-		v.NotProven(p.at, why+"; run %s", append(args, p.run)...)
+		v.NotProven(p.at, why+"; run %s", append(args, p.run)...).Awaits = string(p.kind)
 	}
 	read := s.read.Proofs[p.file]
 	switch {
 	case p.file == "":
-		v.NotProven(p.at, "run %s, and name its file in %s", p.run, p.key)
+		v.NotProven(p.at, "run %s, and name its file in %s", p.run, p.key).Awaits = string(p.kind)
 		return
 	case read.Broken:
 		v.Broken(p.at, "%s cannot be read", p.file)

@@ -110,9 +110,9 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		}
 		unsettled(at, "%s %s; run the analyzer again, and let it record its commit and time", report.File, report.Outdated).Lacking()
 	case !hasGoCode(s) && !w.required:
-		v.NotConfigured(at, "%s", w.nextStep(s))
+		v.NotConfigured(at, "%s", w.nextStep(s)).Awaits = string(w.test(s))
 	case !hasGoCode(s):
-		v.Inconclusive(at, "%s", w.nextStep(s)).Lacking()
+		v.Inconclusive(at, "%s", w.nextStep(s)).Lacking().Awaits = string(w.test(s))
 	case !w.required:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:
@@ -134,16 +134,27 @@ func (w codeView) restateOutside(s *target, v *verdict.Sheet) {
 	}
 }
 
-// nextStep says how a service without Go code settles the clause.
-func (w codeView) nextStep(s *target) string {
+// test returns the kind of test that can settle the clause, or "".
+func (w codeView) test(s *target) evidence.Kind {
 	switch w.clause {
 	case "REC-005", "DRV-001", "RTY-008", "OBX-001":
 		if all := s.Endpoints(); len(all) > 0 && !slices.ContainsFunc(all, func(e service.Endpoint) bool { return !takesNoKey(e) }) &&
 			(w.clause != "OBX-001" || len(s.Spec.Consumes) == 0) {
-			return "no code was analysed, and the probe tests only operations that take a key; " + sarifStep + w.clause
+			return "" // the probe tests only operations that take a key
 		}
-		return "no code was analysed; run evctl probe and name its file in probe.evidence, or " + sarifStep + w.clause
+		return evidence.Probe
 	case "CON-002":
+		return evidence.FullReplay
+	}
+	return ""
+}
+
+// nextStep says how a service without Go code settles the clause.
+func (w codeView) nextStep(s *target) string {
+	switch w.test(s) {
+	case evidence.Probe:
+		return "no code was analysed; run evctl probe and name its file in probe.evidence, or " + sarifStep + w.clause
+	case evidence.FullReplay:
 		return "no code was analysed; run evctl probe kafka://BROKER and name its file in fullReplayTest.evidence, or " + sarifStep + w.clause
 	}
 	return "no code was analysed; " + sarifStep + w.clause

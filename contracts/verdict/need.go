@@ -16,7 +16,7 @@ func Need[T any](sheet *Sheet, in service.Input[T], at evctl.Position) bool {
 	case service.Broken:
 		sheet.Broken(at, "%s", in.Why)
 	case service.Outside:
-		sheet.Inconclusive(at, "%s", in.Why).Lacking()
+		sheet.Inconclusive(at, "%s", in.Why).Lacking().Awaits = "probe" // which reads an address
 	}
 	return in.State == service.Present
 }

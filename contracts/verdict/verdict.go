@@ -67,6 +67,8 @@ type Verdict struct {
 	FormerItems []string `json:"-"`
 	// Cause is set if the item is an operation; see evctl.Finding.
 	Cause string `json:"-"`
+	// Awaits is the test of the running service that would settle the verdict: probe or full-replay. It is empty if none would.
+	Awaits string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
 

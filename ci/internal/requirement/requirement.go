@@ -37,8 +37,19 @@ func (r Requirement) Has(clause string) bool {
 func Proof(clause string) string {
 	switch clause {
 	case "REC-004", "KEY-008", "KEY-010", "REC-010", "KEY-014", "DRV-003":
-		return "a probe of the running service"
+		return Test("probe")
 	case "CON-011", "DLQ-001":
+		return Test("full-replay")
+	}
+	return ""
+}
+
+// Test words a kind of test, or returns "".
+func Test(kind string) string {
+	switch kind {
+	case "probe":
+		return "a probe of the running service"
+	case "full-replay":
 		return "a replay test of the running consumer"
 	}
 	return ""

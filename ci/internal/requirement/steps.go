@@ -11,9 +11,10 @@ import (
 
 // A Step is one thing that keeps operations of a service from complying.
 type Step struct {
-	Status         // of its first verdict
-	Operations int // that wait for it
-	Alone      int // of those, the ones that wait for nothing else
+	Status            // of its first verdict
+	Test       string // see verdict.Verdict.Awaits
+	Operations int    // that wait for it
+	Alone      int    // of those, the ones that wait for nothing else
 }
 
 // Steps returns what the operations of an assessment wait for. One test of the running
@@ -34,7 +35,7 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 		names := []string{"fix " + v.Clause}
 		if s.State == standard.NotKnown {
 			viewed, _ := strings.CutPrefix(v.Views, "rfc/")
-			names = []string{cmp.Or(strings.ToUpper(viewed), Proof(v.Clause), v.Clause), "about " + v.Message}
+			names = []string{cmp.Or(Test(v.Awaits), strings.ToUpper(viewed), Proof(v.Clause), v.Clause), "about " + v.Message}
 		}
 		step := len(steps)
 		for _, name := range names {
@@ -44,6 +45,9 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 		}
 		if step == len(steps) {
 			steps = append(steps, Step{Status: s})
+		}
+		if s.State == standard.NotKnown {
+			steps[step].Test = cmp.Or(steps[step].Test, v.Awaits)
 		}
 		for _, name := range names {
 			index[name] = step
