@@ -145,7 +145,9 @@ func (w *weakening) compare(was, is service.Spec) {
 	spec := setting{keys: []any{"spec"}}
 	w.files(spec.in("openapi"), was.APIs(), is.APIs())
 	w.named(spec.in("metrics"), cmp.Or(was.Metrics.File, was.Metrics.Scrape), cmp.Or(is.Metrics.File, is.Metrics.Scrape))
-	w.files(spec.in("evidence"), was.Evidence, is.Evidence)
+	if len(is.Publishes) >= len(was.Publishes) && len(is.Consumes) >= len(was.Consumes) { // a log may go with its subject; package contracts guards its failures
+		w.files(spec.in("evidence"), was.Evidence, is.Evidence)
+	}
 	w.files(spec.in("retries"), retryFiles(was.Retries), retryFiles(is.Retries))
 	w.files(spec.in("stores"), migrations(was), migrations(is))
 	w.idempotency(spec.in("idempotency"), was.Idempotency, is.Idempotency)

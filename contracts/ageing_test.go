@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/devtools/gittest"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
@@ -47,4 +48,45 @@ func TestAPassEndsWithAChange(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestAPassEndsWithWhatOnlyGitTells(t *testing.T) {
+	s := gittest.New(t)
+	s.Repo("lib")
+	s.Commit("lib", "keys.py", "a")
+	s.Repo("r")
+	s.Commit("r", "main.py", "a", "contract.yaml", `{apiVersion: evctl/v1, kind: Service, metadata: {name: pay, owner: me},
+  spec: {consumes: [{topic: orders, fullReplayTest: {evidence: replay.json}}]}}`)
+	want := func(after, repo string, want verdict.Outcome) {
+		t.Helper()
+		result, err := contracts.Check(t.Context(), os.DirFS(s.Path(repo)), contracts.Options{Globs: []string{"contract.yaml"}, Root: s.Path(repo), Now: time.Now()})
+		if got := outcomes(result, "CON-011")["orders"]; err != nil || got.Outcome != want {
+			t.Errorf("after %s: %s, want %s: %s, %v", after, got.Outcome, want, got.Message, err)
+		}
+	}
+	test := func() {
+		passed := evidence.File{Kind: evidence.FullReplay, Results: []evidence.Result{{Clause: "CON-011", Item: "orders", Outcome: evidence.Pass}}}
+		if err := evidence.Write(t.Context(), s.Path("r", "replay.json"), s.Path("r"), passed); err != nil {
+			t.Fatal(err)
+		}
+	}
+	test()
+	s.Write("r", "bin/server", "\x7fELF\x00")
+	want("a build", "r", verdict.Pass)
+	s.Commit("r")
+	want("a committed binary", "r", verdict.NotProven)
+	test()
+	s.Git("r", "submodule", "-q", "add", s.Path("lib"), "libs/keys")
+	want("a new submodule", "r", verdict.NotProven)
+	test()
+	s.Commit("r")
+	s.Git(".", "clone", "-q", "r", "clone")
+	want("a clone without the submodule", "clone", verdict.Pass)
+	evidence.TreeOf(t.Context(), s.Path("r"), os.DirFS(s.Path("r"))).About(t.Context(), evidence.Run{File: "replay.json"}, func(commit evidence.Tree) {
+		if state, err := commit.State(".", nil); state["libs"] == "" || state["bin"] == "" {
+			t.Errorf("the commit has the state %v, %v", state, err)
+		}
+	})
+	s.Commit("r/libs/keys", "keys.py", "b")
+	want("a moved submodule", "r", verdict.NotProven)
 }

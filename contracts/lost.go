@@ -18,6 +18,7 @@ import (
 
 // lostEvidence reports what a change takes from the evidence of a service on the base branch: a file,
 // or a failure. Only a pass of a service that has changed since the failure replaces one.
+// A failure may go with the operation, topic or event type that it is about.
 func lostEvidence(ctx context.Context, now *service.Service, o Options) ([]evctl.Finding, error) {
 	was, err := onBase(ctx, now, o)
 	if was == nil {
@@ -32,6 +33,9 @@ func lostEvidence(ctx context.Context, now *service.Service, o Options) ([]evctl
 	}
 	deleted := deletedProofs(was, now)
 	for _, name := range deleted {
+		if results := hidden.Of(was).Proofs[name].File.Results; len(results) > 0 && !slices.ContainsFunc(results, func(r evidence.Result) bool { return !removed(was, now, r.Item) }) {
+			continue
+		}
 		report(was.Resolve(name), name, "deleted", "%s is evidence of %s on the base branch, and is deleted or no longer named", name, now.Metadata.Name)
 	}
 	results := resultsOf(now)
@@ -39,14 +43,19 @@ func lostEvidence(ctx context.Context, now *service.Service, o Options) ([]evctl
 		if old.Outcome != evidence.Fail || slices.ContainsFunc(deleted, func(name string) bool { return was.Resolve(name) == old.file }) {
 			continue
 		}
+		about := old.about
+		if old.Item != "" {
+			about = strings.ToUpper(old.Clause) + " for " + renamed(was, now, old.Item)
+		}
 		find := func(outcome evidence.Outcome) int {
-			return slices.IndexFunc(results, func(r result) bool { return r.about == old.about && r.Outcome == outcome })
+			return slices.IndexFunc(results, func(r result) bool { return (r.about == old.about || r.about == about) && r.Outcome == outcome })
 		}
 		switch pass := find(evidence.Pass); {
 		case find(evidence.Fail) >= 0:
-		case pass < 0 && !old.undeclared, pass >= 0 && results[pass].outdated && old.Of != "" && results[pass].Of == old.Of:
+		case old.Item != "" && removed(was, now, old.Item), old.Item == "" && pass < 0 && noLongerApplies(was, now, old, o):
+		case pass < 0 && (!old.undeclared || len(now.Reports) < len(was.Reports)), pass >= 0 && results[pass].outdated && old.Of != "" && results[pass].Of == old.Of:
 			report(old.file, old.about, "dropped", "%s fails on the base branch, and no current pass replaces the failure", old.about)
-		case !old.outdated && unchanged(was, now):
+		case unchanged(ctx, was, now, old):
 			report(old.file, old.about, "pass", "%s fails on the base branch, and passes now although the service is unchanged", old.about)
 		}
 	}
@@ -70,7 +79,7 @@ func onBase(ctx context.Context, s *service.Service, o Options) (*service.Servic
 		return nil, err
 	}
 	org := &service.Org{}
-	*hidden.Of(org) = input.Run{Files: o.Base, Tree: evidence.Tree{FS: o.Base, Root: o.Root}, Cache: o.Cache}
+	*hidden.Of(org) = input.Run{Files: o.Base, Tree: evidence.TreeOf(ctx, o.Root, o.Base), Cache: o.Cache}
 	return service.Load(ctx, o.Base, declared[i], org)
 }
 
@@ -97,6 +106,7 @@ func deletedProofs(was, now *service.Service) (names []string) {
 type result struct {
 	evidence.Result
 	file, about string
+	run         evidence.Run
 	outdated    bool
 	undeclared  bool // the analyzer does not list the rule, so it has no way to state a pass
 }
@@ -113,7 +123,8 @@ func resultsOf(s *service.Service) (results []result) {
 			if r.Of == "" {
 				r.Of = id
 			}
-			results = append(results, result{Result: r, file: s.Resolve(name), about: strings.ToUpper(r.Clause) + " for " + r.Item, outdated: p.Outdated != "" || r.Of != id})
+			results = append(results, result{Result: r, file: s.Resolve(name), run: evidence.Run{File: s.Resolve(name)},
+				about: strings.ToUpper(r.Clause) + " for " + r.Item, outdated: p.Outdated != "" || r.Of != id})
 		}
 	}
 	for _, report := range s.Reports {
@@ -127,20 +138,9 @@ func resultsOf(s *service.Service) (results []result) {
 		for _, rule := range slices.Sorted(maps.Keys(outcomes)) {
 			if strings.HasPrefix(rule, "lint/") || slices.ContainsFunc(rules.All(), func(r evctl.Rule) bool { return r.ID == rule || slices.Contains(r.Aliases, rule) }) {
 				results = append(results, result{evidence.Result{Outcome: outcomes[rule], Of: strings.Join(report.Revisions, " ")},
-					report.File, rule, report.Outdated != "", !slices.Contains(report.Looked, rule)})
+					report.File, rule, evidence.Run{File: report.File, Revisions: report.Revisions}, report.Outdated != "", !slices.Contains(report.Looked, rule)})
 			}
 		}
 	}
 	return results
-}
-
-// unchanged reports whether a service is the same on both sides. What cannot be read shows no change.
-func unchanged(was, now *service.Service) bool {
-	var inputs []string
-	for _, file := range was.Files {
-		inputs = append(inputs, evidence.Relative(was.Resolve("."), file))
-	}
-	before, err1 := hidden.Of(was.Org).Tree.State(was.Resolve("."), inputs)
-	after, err2 := hidden.Of(now.Org).Tree.State(now.Resolve("."), inputs)
-	return err1 != nil || err2 != nil || maps.Equal(before, after)
 }

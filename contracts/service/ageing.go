@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 // ageEvidence finds the evidence files and SARIF runs that are not about the service as it is now.
@@ -23,6 +24,7 @@ func (s *Service) ageEvidence(ctx context.Context) {
 		run = *hidden.Of(s.Org)
 	}
 	tree, read := run.Tree, hidden.Of(s)
+	read.Gone = s.gone
 	if tree.FS == nil {
 		tree.FS = s.fsys
 	}
@@ -34,7 +36,7 @@ func (s *Service) ageEvidence(ctx context.Context) {
 	}
 	for i := range s.Reports {
 		r, folder := &s.Reports[i], path.Dir(s.File)
-		changes, written, err := tree.ChangesSince(ctx, r.File, r.Revisions, folder, s.filesFrom(folder))
+		changes, written, err := tree.ChangesSince(ctx, evidence.Run{File: r.File, Revisions: r.Revisions, Time: r.Time}, folder, s.filesFrom(folder))
 		if r.Time, r.Outdated = cmp.Or(r.Time, written), stale(changes, err); r.Outdated == "" && !r.Time.IsZero() && !run.Now.IsZero() {
 			r.Outdated = evidence.Lapsed(r.Time, run.Now, evidence.DefaultAge, Duration{Duration: evidence.DefaultAge}.String())
 		}
@@ -78,7 +80,7 @@ func (s *Service) outdated(ctx context.Context, tree evidence.Tree, file string,
 	if source, err := evidence.Digest(s.fsys, folder); err != nil || source != f.Source {
 		return stale([]string{"the code or the migrations have"}, err)
 	}
-	changes, _, err := tree.ChangesSince(ctx, file, nil, folder, s.filesFrom(folder))
+	changes, _, err := tree.ChangesSince(ctx, evidence.Run{File: file}, folder, s.filesFrom(folder))
 	if errors.Is(err, evidence.ErrNoHistory) {
 		return ""
 	}
@@ -90,4 +92,13 @@ func stale(changes []string, err error) string {
 		return fmt.Sprintf("cannot be compared with the service (%v)", err)
 	}
 	return evidence.Stale(changes)
+}
+
+// gone reports whether the service is known to have no operation, topic or event type of a name.
+func (s *Service) gone(item string) bool {
+	_, listed := s.Spec.Operations[item]
+	return !listed && item != s.Metadata.Name && len(s.Spec.Incomplete) == 0 && (s.API.State == Present || s.API.State == Absent) &&
+		!slices.ContainsFunc(s.Operations(), func(o openapi.Operation) bool { return o.Name() == item || o.Method == "" && s.API.State == Present }) &&
+		!slices.ContainsFunc(s.Spec.Consumes, func(c Subscription) bool { return c.Topic == item }) &&
+		!slices.ContainsFunc(s.Spec.Publishes, func(p Publication) bool { return slices.Contains(p.Events, item) })
 }

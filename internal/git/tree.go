@@ -16,6 +16,8 @@ type Tree struct {
 	repo   *Repo
 	commit string   // set if the tree holds all files of a commit
 	files  []listed // by path, in the order of bytes: what a folder holds is in a row
+
+	submodules []listed
 }
 
 // listed is a file as git lists it.
@@ -91,7 +93,11 @@ func (r *Repo) Index(ctx context.Context) (*Tree, error) {
 }
 
 func (t *Tree) add(name, mode, id string) {
-	if mode != submodule && fs.ValidPath(name) {
+	switch {
+	case !fs.ValidPath(name):
+	case mode == submodule:
+		t.submodules = append(t.submodules, listed{name, mode, id})
+	default:
 		t.files = append(t.files, listed{name, mode, id})
 	}
 }

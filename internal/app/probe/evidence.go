@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
@@ -46,6 +47,7 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 			return fmt.Errorf("%s is not the evidence of a probe, and is not replaced; name another file", file)
 		}
 	}
+	j.gone = hidden.Of(c.Service).Gone
 	for _, file := range c.Files {
 		j.inputs = append(j.inputs, evidence.Relative(c.Resolve("."), file))
 	}
@@ -73,7 +75,7 @@ func (j *Job) WriteEvidence(ctx context.Context, ran engine.Report) error {
 			}
 		}
 		results = append(results, j.metricsResult(results)...)
-		if err := evidence.Write(ctx, file, j.folder, evidence.File{Kind: j.kind, Results: results, Inputs: j.inputs, Observed: j.observed}); err != nil {
+		if err := evidence.Write(ctx, file, j.folder, evidence.File{Kind: j.kind, Results: results, Inputs: j.inputs, Gone: j.gone, Observed: j.observed}); err != nil {
 			return fmt.Errorf("writing the evidence: %w", err)
 		}
 	}

@@ -64,9 +64,10 @@ type Job struct {
 	config   engine.Config
 	subjects []subject // also those that are not probed
 	service  string
-	folder   string        // of the contract
-	evidence []string      // the files to write
-	inputs   []string      // the files that the contract names, relative to its folder
+	folder   string   // of the contract
+	evidence []string // the files to write
+	inputs   []string // the files that the contract names, relative to its folder
+	gone     func(item string) bool
 	kind     evidence.Kind // FullReplay if the subjects are consumers
 	tests    []engine.Test
 	observed []evidence.Observation

@@ -1,12 +1,11 @@
 package evidence
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -46,108 +45,86 @@ func Stale(changes []string) string {
 	return "is stale: " + strings.Join(changes, ", ") + " changed"
 }
 
-// ChangesSince returns what has changed in a service since a file without a [State] was written,
-// and the time of that, which is zero if unknown. The file is about the first of the revisions
-// that the clone has. Without any, it is about the commit that brought it, and if none did, about
-// the files as they were when it was last modified.
-func (t Tree) ChangesSince(ctx context.Context, file string, revisions []string, folder string, inputs []string) (changes []string, written time.Time, err error) {
+// A Run is what a file without a [State] tells about the run that wrote it.
+type Run struct {
+	File      string
+	Revisions []string  // the commits that it names
+	Time      time.Time // zero if it names none
+}
+
+// ChangesSince returns what has changed in a service since a run, and when its file was written, which is
+// zero if unknown. The run is about the first of its revisions that the clone has. Without any, it is about the
+// first commit that had the file's content, and if none did, about the files as they were when the file was
+// last modified. It is then not about what was committed after its own time.
+func (t Tree) ChangesSince(ctx context.Context, r Run, folder string, inputs []string) (changes []string, written time.Time, err error) {
 	now, err := t.walk(folder, inputs)
 	if err != nil {
 		return nil, written, err
 	}
-	if info, err := fs.Stat(t.FS, file); err == nil {
+	if info, err := fs.Stat(t.FS, r.File); err == nil {
 		written = info.ModTime()
 	}
-	if h := t.history(ctx); h != nil {
-		defer h.Close()
-		commit, at, err := h.brought(ctx, t, file)
-		if commit != "" {
-			written = at
-		}
-		if len(revisions) > 0 {
-			commit, err = h.first(ctx, revisions)
-		}
-		if err != nil {
-			return nil, written, err
-		}
-		if commit != "" {
-			files, err := h.files(commit)
-			if err != nil {
-				return nil, written, err
-			}
-			then, _ := Tree{FS: files}.State(folder, inputs) // what the commit lacks has changed
-			return then.Changes(now.state()), written, nil
-		}
-	} else if len(revisions) > 0 {
+	h := t.history(ctx)
+	if h == nil && len(r.Revisions) > 0 {
 		return nil, written, ErrNoHistory
+	} else if h == nil {
+		return now.modifiedAfter(written, nil), written, nil
 	}
-	for name, modified := range now.modified {
-		if modified.After(written) {
-			changes = append(changes, Relative(folder, name))
+	defer h.Close()
+	commit, at, err := h.about(ctx, t, r)
+	if !at.IsZero() {
+		written = at
+	}
+	if err != nil {
+		return nil, written, err
+	}
+	then, err := h.walkAt(commit, folder, inputs)
+	if err != nil {
+		return nil, written, err
+	}
+	if changes = then.state().Changes(now.state()); commit == "" {
+		changes = now.modifiedAfter(written, nil)
+	}
+	if len(changes) > 0 || len(r.Revisions) > 0 || r.Time.IsZero() {
+		return changes, written, nil
+	}
+	last, err := git.AuthoredBy(ctx, h.Repo, cmp.Or(commit, "HEAD"), r.Time)
+	if err == nil && last == "" && h.IsShallow() {
+		err = ErrNoHistory
+	}
+	if err == nil {
+		then, err = h.walkAt(last, folder, inputs)
+	}
+	switch {
+	case err != nil:
+		return nil, written, err
+	case commit == "": // a checkout modifies every file, and a run sees what is not committed; its time may be rounded down
+		return now.modifiedAfter(r.Time.Add(time.Second), then.digests), written, nil
+	}
+	return then.state().Changes(now.state()), written, nil
+}
+
+// modifiedAfter lists the files that were modified after some time, except for those with a known digest.
+func (w *walk) modifiedAfter(at time.Time, known map[string]string) (changes []string) {
+	for name, modified := range w.modified {
+		if modified.After(at) && known[name] != w.digests[name] {
+			changes = append(changes, Relative(w.folder, name))
 		}
 	}
 	slices.Sort(changes)
-	return changes, written, nil
+	return changes
 }
 
-// A history is the repository that holds a tree.
-type history struct {
-	*git.Repo
-	prefix string // of the tree in the repository
-}
-
-func (t Tree) history(ctx context.Context) *history {
-	if t.Root == "" {
-		return nil
+// About calls use with the files of the commit that a run is about, if the clone has one.
+func (t Tree) About(ctx context.Context, r Run, use func(Tree)) {
+	h := t.history(ctx)
+	if h == nil {
+		return
 	}
-	repo, err := git.Open(ctx, t.Root, git.Offline)
-	if err != nil {
-		return nil
-	}
-	root, _ := filepath.Abs(t.Root)
-	root, _ = filepath.EvalSymlinks(root)
-	return &history{repo, Relative(repo.Root(), root)}
-}
-
-func (h *history) files(commit string) (fs.FS, error) {
-	files, err := git.ReadFiles(h.Repo, commit)
-	if err != nil {
-		return nil, err
-	}
-	return fs.Sub(files, h.prefix)
-}
-
-// brought returns the last commit that gave a file the text that it has in the tree, or "".
-func (h *history) brought(ctx context.Context, t Tree, file string) (string, time.Time, error) {
-	text, err := fs.ReadFile(t.FS, file)
-	if err != nil {
-		return "", time.Time{}, err
-	}
-	edits, err := git.Writings(ctx, h.Repo, h.prefix+"/"+file)
-	for _, edit := range edits {
-		files, err := h.files(edit.Commit)
-		if err != nil {
-			return "", time.Time{}, err
-		}
-		if then, _ := fs.ReadFile(files, file); !bytes.Equal(normalised(then), normalised(text)) {
-			continue
-		}
-		if edit.Cut {
-			return "", time.Time{}, ErrNoHistory
-		}
-		return edit.Commit, edit.Time, nil
-	}
-	return "", time.Time{}, err
-}
-
-func (h *history) first(ctx context.Context, revisions []string) (string, error) {
-	for _, revision := range revisions {
-		if len(revision) < 7 || strings.Trim(strings.ToLower(revision), "0123456789abcdef") != "" {
-			continue // a name such as HEAD moves
-		}
-		if commit, err := h.Resolve(ctx, revision); err == nil {
-			return commit, nil
+	defer h.Close()
+	if commit, _, err := h.about(ctx, t, r); commit != "" && err == nil {
+		if then, err := h.tree(commit); err == nil {
+			use(then)
 		}
 	}
-	return "", ErrNoHistory
 }

@@ -48,6 +48,9 @@ type File struct {
 	Results []Result  `json:"results"`
 
 	Observed []Observation `json:"observed,omitempty"`
+
+	// Gone tells [Write] that the service no longer has an item, so that its failure is not kept. It may be nil.
+	Gone func(item string) bool `json:"-"`
 }
 
 // A Result is the outcome of one clause for one item.

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"bytes"
+	"encoding/json"
 	"path"
 	"regexp"
 	"slices"
@@ -42,16 +43,39 @@ func isAside(name string, isDir, top bool) bool {
 		*.log *.out *.pid *.sarif *.prom *.ndjson *.swp *~`)
 }
 
-// outputStart matches the start of evidence, SARIF, evctl's reports, JUnit XML and a scrape of metrics.
-const outputStart = `^\s*(\{[^\[]*("evctl_evidence"|"tool":\s*"evctl|"runs":\s*\[\s*\{)|(<\?xml[^>]*>\s*)?<testsuite|# (HELP|TYPE) |(?i:<!doctype html>)(?s:.*)<meta name="generator" content="evctl)`
+// outputText matches JUnit XML and evctl's page by their start, and a scrape of metrics as a whole.
+const outputText = `^\s*((<\?xml[^>]*>\s*)?<testsuites?[\s/>]|(?i:<!doctype html>)(?s:.{0,1000})<meta name="generator" content="evctl|` +
+	`# (HELP|TYPE) .*(\n(#.*|[\w:]*(\{.*\}[ \t]*|[ \t]+)[-+]?(\d|NaN|Inf).*)?)*$)`
 
 // isOutput reports whether a file's text shows that a test, a report or a build wrote it. An empty
-// file counts as output, because a shell creates the file before the program runs.
+// file counts as output, because a shell creates the file before the program runs. A binary does until git tracks it.
 func (w *walk) isOutput(name string, text []byte) bool {
-	start, ext := text[:min(len(text), 1024)], path.Ext(name)
-	if w.output == nil {
-		w.output = regexp.MustCompile(outputStart)
+	ext := path.Ext(name)
+	switch {
+	case len(text) == 0:
+		return true
+	case isBinary(text):
+		return slices.Contains([]string{"", ".exe", ".test"}, ext) && !w.git.Files[name]
+	case isManifest(path.Base(name)) || !slices.Contains([]string{"", ".json", ".xml", ".html", ".txt"}, ext):
+		return false
 	}
-	return len(text) == 0 || slices.Contains([]string{"", ".exe", ".test"}, ext) && bytes.IndexByte(start, 0) >= 0 ||
-		slices.Contains([]string{"", ".json", ".xml", ".html", ".txt"}, ext) && w.output.Match(start)
+	if w.output == nil {
+		w.output = regexp.MustCompile(outputText)
+	}
+	return isReport(text) || w.output.Match(text)
+}
+
+func isBinary(text []byte) bool { return bytes.IndexByte(text[:min(len(text), 1024)], 0) >= 0 }
+
+// isReport recognises evidence, SARIF and evctl's reports by the members of their top object.
+func isReport(text []byte) bool {
+	var top struct {
+		Evidence int `json:"evctl_evidence"`
+		Version  any
+		Tool     string
+		Runs     []struct{ Tool struct{ Driver any } }
+	}
+	_ = json.Unmarshal(text, &top) // a member of another type stays zero
+	program, _, _ := strings.Cut(top.Tool, " ")
+	return top.Evidence > 0 || top.Version != nil && program == "evctl" || top.Version == "2.1.0" && len(top.Runs) > 0 && top.Runs[0].Tool.Driver != nil
 }

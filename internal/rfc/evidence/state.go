@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/evctl/evctl/internal/git"
@@ -22,14 +24,19 @@ import (
 type Tree struct {
 	fs.FS
 	Root string // the folder in which git knows their history; empty if there is none
+
+	tracked func() git.Tracked // nil if git does not tell
 }
 
 // TreeOf returns the tree of files whose repository is in the folder root, which may be empty.
 func TreeOf(ctx context.Context, root string, files fs.FS) Tree {
+	if commit, ok := files.(git.Files); ok {
+		return Tree{files, root, sync.OnceValue(func() git.Tracked { return commit.Tracked(".") })}
+	}
 	if root == "" {
 		return Tree{FS: files}
 	}
-	return Tree{git.WithoutIgnored(ctx, root, files), root}
+	return Tree{git.WithoutIgnored(ctx, root, files), root, sync.OnceValue(func() git.Tracked { return git.TrackedIn(ctx, root) })}
 }
 
 // A State identifies a service's code, configuration, dependencies, contract and API: a digest for
@@ -55,6 +62,7 @@ func (t Tree) State(folder string, inputs []string) (State, error) {
 // A walk collects the files of one service.
 type walk struct {
 	Tree
+	git       git.Tracked
 	folder    string
 	digests   map[string]string    // by file
 	modified  map[string]time.Time // by file; zero in a commit
@@ -68,6 +76,9 @@ type walk struct {
 func (t Tree) walk(folder string, inputs []string) (*walk, error) {
 	w := &walk{Tree: t, folder: folder, digests: map[string]string{}, modified: map[string]time.Time{}, visited: map[string]bool{},
 		upward: regexp.MustCompile(`(\.\.[/\\])*\.\.([/\\][\w.-]+)*`)}
+	if t.tracked != nil {
+		w.git = t.tracked()
+	}
 	err, build, workspace := w.addFolder(folder, true), "", ""
 	for dir := folder; err == nil; dir = path.Dir(dir) {
 		entries, _ := fs.ReadDir(t.FS, dir)
@@ -87,7 +98,7 @@ func (t Tree) walk(folder string, inputs []string) (*walk, error) {
 		}
 	}
 	if workspace != "" {
-		err = cmp.Or(err, w.addModules(w.builds(workspace, moduleDepth)))
+		err = cmp.Or(err, w.addModules(append(w.builds(workspace, moduleDepth), w.submodulesIn(workspace)...)))
 	}
 	for _, name := range inputs {
 		before := len(w.digests)
@@ -111,7 +122,7 @@ func (w *walk) builds(dir string, depth int) (found []string) {
 		found = append(found, dir)
 	}
 	for _, e := range entries {
-		if name := path.Join(dir, e.Name()); e.IsDir() && depth > 0 && !w.visited[name] && !isAside(name, true, true) {
+		if name := path.Join(dir, e.Name()); e.IsDir() && depth > 0 && !w.visited[name] && w.git.Submodules[name] == "" && !isAside(name, true, true) {
 			found = append(found, w.builds(name, depth-1)...)
 		}
 	}
@@ -134,10 +145,12 @@ func (w *walk) addModules(modules []string) error {
 
 // add takes a file or folder that something names, if the repository has it.
 func (w *walk) add(name string) error {
-	if w.digests[name] != "" || w.visited[name] {
+	if w.digests[name] != "" || w.visited[name] || w.addSubmodule(name) {
 		return nil
 	}
 	switch e := w.listed(name); {
+	case len(w.submodulesIn(name)) > 0:
+		return w.addFolder(name, true)
 	case e == nil:
 	case e.IsDir():
 		return w.addFolder(name, true)
@@ -161,10 +174,14 @@ func (w *walk) listed(name string) fs.DirEntry {
 }
 
 func (w *walk) addFolder(dir string, named bool) error {
-	if w.visited[dir] {
+	if w.visited[dir] || w.addSubmodule(dir) {
 		return nil
 	}
 	entries, err := fs.ReadDir(w.FS, dir)
+	submodules := w.submodulesIn(dir)
+	if len(submodules) > 0 && errors.Is(err, fs.ErrNotExist) { // a commit lists no folder that holds only submodules
+		err = nil
+	}
 	has := func(is func(string) bool) bool {
 		return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return is(e.Name()) })
 	}
@@ -186,7 +203,28 @@ func (w *walk) addFolder(dir string, named bool) error {
 			err = cmp.Or(err, w.addFile(name, e))
 		}
 	}
+	for _, submodule := range submodules {
+		first, _, _ := strings.Cut(Relative(dir, submodule), "/")
+		if name := path.Join(dir, first); !isAside(name, true, top) {
+			err = cmp.Or(err, w.addFolder(name, false))
+		}
+	}
 	return err
+}
+
+// addSubmodule takes the commit of the submodule that holds a path, if one does. A clone may lack its files.
+func (w *walk) addSubmodule(name string) bool {
+	for submodule, commit := range w.git.Submodules {
+		if below(name, submodule) {
+			w.digests[submodule] = commit
+			return true
+		}
+	}
+	return false
+}
+
+func (w *walk) submodulesIn(dir string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(w.git.Submodules)), func(name string) bool { return !below(name, dir) })
 }
 
 func (w *walk) addFile(name string, e fs.DirEntry) (err error) {

@@ -37,6 +37,9 @@ func TestState(t *testing.T) {
 		{"pay/lib/keys.jar", "PK\x00", "../lib"},
 		{"pay/metrics.py", "# HELP wanted", "../metrics.py"},
 		{"pay/appsettings.json", `{"runs": 3}`, "../appsettings.json"},
+		{"pay/jobs.json", `{"version": "2.1.0", "runs":[{"at": 3}]}`, "../jobs.json"},
+		{"pay/tools.json", `{"lint": {"tool": "evctl"}}`, "../tools.json"},
+		{"pay/Dockerfile", "# TYPE of image\nFROM python\n", "../Dockerfile"},
 		{"pay/requirements.txt", "-e ../libs/money\nacme-dedupe==2", "../requirements.txt"},
 		{"package-lock.json", "b", "../../package-lock.json"},
 		{"libs/money/m.py", "b", "../../libs"},
@@ -57,9 +60,9 @@ func TestState(t *testing.T) {
 		{"pay/redirected.json", "", ""},
 		{"pay/replay.json", valid, ""},
 		{"pay/run.json", `{"version": 1, "tool": "evctl 1.0"}`, ""},
-		{"pay/scan.json", `{"version": "2.1.0", "runs": [{}]}`, ""},
+		{"pay/scan.json", `{"version": "2.1.0", "runs": [{"tool": {"driver": {}}}]}`, ""},
 		{"pay/evctl-codequality.json", "[]", ""},
-		{"pay/scrape.txt", "# HELP up\n", ""},
+		{"pay/scrape.txt", "# HELP up\nup{a=\"b\"} 1\nall 2.5\n", ""},
 	} {
 		if got := strings.Join(base.Changes(state(test.name, test.text)), " "); got != test.changed {
 			t.Errorf("%s changes %q, want %q", test.name, got, test.changed)
@@ -94,5 +97,14 @@ func TestWriteKeepsAFailureUntilAPass(t *testing.T) {
 		if worst := f.Worst("REC-004", "pay"); worst < 0 || f.Results[worst].Outcome != run.want {
 			t.Fatalf("run %d: want %s for pay:\n%s", i, run.want, text)
 		}
+	}
+	for _, f := range []evidence.File{{Results: []evidence.Result{{Clause: "REC-004", Item: "old", Outcome: evidence.Fail}}}, {Results: []evidence.Result{}, Gone: func(item string) bool { return item == "old" }}} {
+		f.Kind = evidence.Probe
+		if err := evidence.Write(t.Context(), name, dir, f); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if text, _ := os.ReadFile(name); strings.Contains(string(text), `"old"`) {
+		t.Errorf("the failure of an operation that is gone is kept:\n%s", text)
 	}
 }

@@ -66,12 +66,12 @@ func (f *File) stamp(ctx context.Context, dir string) (err error) {
 	return err
 }
 
-// keepFailures adds the failures of an earlier run for which this one has neither a pass nor a failure.
+// keepFailures adds the failures of an earlier run for which this one has neither a pass nor a failure, unless their item is gone.
 func (f *File) keepFailures(old *File) {
 	f.Results = slices.Clip(f.Results)
 	tested := File{Results: f.Results}
 	for _, r := range old.Results {
-		if r.Outcome != Fail {
+		if r.Outcome != Fail || f.Gone != nil && f.Gone(r.Item) {
 			continue
 		}
 		if i := tested.Worst(r.Clause, r.Item); i < 0 || tested.Results[i].Outcome == Inconclusive {
