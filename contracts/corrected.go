@@ -78,8 +78,7 @@ func renamed(was, now *service.Service, item string) string {
 
 // removed reports whether the service no longer has the item of a test's result.
 func removed(was, now *service.Service, item string) bool {
-	gone := hidden.Of(now).Gone
-	return item != was.Metadata.Name && (was.API.State == service.Absent || now.API.State != service.Absent) && gone(item) && gone(renamed(was, now, item))
+	return item != was.Metadata.Name && (was.API.State == service.Absent || now.API.State != service.Absent) && now.Lacks(item) && now.Lacks(renamed(was, now, item))
 }
 
 // noLongerApplies reports whether a change removes, from the contract and from the code, all that an analyzer's failure was about.

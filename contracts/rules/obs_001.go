@@ -65,7 +65,7 @@ func checkObs001(s *target, v *verdict.Sheet) {
 		return
 	}
 	if s.Spec.Metrics.File == "" && s.Spec.Metrics.Scrape != "" && s.Spec.Probe.Evidence != "" {
-		v.Inconclusive(at, "%s, or save a scrape and name it in metrics.file", scraped.Message).Lacking()
+		v.Inconclusive(at, "%s, or save a scrape and name it in metrics.file", scraped.Message).Lacking().Awaits = scraped.Awaits
 		return
 	}
 	if !verdict.Need(v, s.Metrics, at) {

@@ -24,7 +24,6 @@ func (s *Service) ageEvidence(ctx context.Context) {
 		run = *hidden.Of(s.Org)
 	}
 	tree, read := run.Tree, hidden.Of(s)
-	read.Gone = s.gone
 	if tree.FS == nil {
 		tree.FS = s.fsys
 	}
@@ -94,8 +93,8 @@ func stale(changes []string, err error) string {
 	return evidence.Stale(changes)
 }
 
-// gone reports whether the service is known to have no operation, topic or event type of a name.
-func (s *Service) gone(item string) bool {
+// Lacks reports whether the service is known to have no operation, topic or event type of a name.
+func (s *Service) Lacks(item string) bool {
 	_, listed := s.Spec.Operations[item]
 	return !listed && item != s.Metadata.Name && len(s.Spec.Incomplete) == 0 && (s.API.State == Present || s.API.State == Absent) &&
 		!slices.ContainsFunc(s.Operations(), func(o openapi.Operation) bool { return o.Name() == item || o.Method == "" && s.API.State == Present }) &&

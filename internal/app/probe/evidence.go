@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
@@ -47,7 +46,7 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 			return fmt.Errorf("%s is not the evidence of a probe, and is not replaced; name another file", file)
 		}
 	}
-	j.gone = hidden.Of(c.Service).Gone
+	j.gone = c.Lacks
 	for _, file := range c.Files {
 		j.inputs = append(j.inputs, evidence.Relative(c.Resolve("."), file))
 	}

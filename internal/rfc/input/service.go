@@ -20,8 +20,6 @@ type Service struct {
 
 	// Proofs are the evidence files, by their names in the contract.
 	Proofs map[string]Proof
-	// Gone reports whether the service is known to lack the operation, topic or event type that a result is about.
-	Gone func(item string) bool
 
 	// UnknownRetries are the retry settings that are not understood, and files without a route to the service.
 	UnknownRetries []evctl.Related
