@@ -131,12 +131,15 @@ func load(ctx context.Context, fsys fs.FS, o Options) ([]*service.Service, Resul
 
 // read returns a contract, or what is wrong with it.
 func read(fsys fs.FS, file string) (*service.Contract, []evctl.Finding, error) {
+	at := evctl.Position{File: file, Line: 1, Column: 1}
+	if isLink(fsys, file) {
+		return nil, []evctl.Finding{invalid(at, "the contract is a symbolic link, which is not followed; replace the link with the file")}, nil
+	}
 	info, err := fs.Stat(fsys, file)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read %s: %w", file, err)
 	}
 	if info.Size() > service.MaxBytes {
-		at := evctl.Position{File: file, Line: 1, Column: 1}
 		return nil, []evctl.Finding{invalid(at, "%d bytes are over the limit of %d for one contract", info.Size(), service.MaxBytes)}, nil
 	}
 	text, err := fs.ReadFile(fsys, file)

@@ -6,14 +6,15 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // foreign folders hold files that are not the repository's own.
@@ -42,7 +43,7 @@ func find(fsys fs.FS, globs []string, guess bool, others ...string) ([]string, e
 				return nil
 			}
 			matches, err := doublestar.Match(glob, file)
-			if matches && d.Type().IsRegular() {
+			if matches && (d.Type().IsRegular() || d.Type() == fs.ModeSymlink) {
 				files = append(files, file)
 			}
 			return err
@@ -53,6 +54,15 @@ func find(fsys fs.FS, globs []string, guess bool, others ...string) ([]string, e
 	}
 	slices.Sort(files)
 	return slices.Compact(files), nil
+}
+
+// isLink reports whether a file is a symbolic link. The tree of a commit tells only in a folder's list.
+func isLink(fsys fs.FS, file string) bool {
+	if info, err := fs.Lstat(fsys, file); err == nil {
+		return info.Mode().Type() == fs.ModeSymlink
+	}
+	entries, _ := fs.ReadDir(fsys, path.Dir(file)) // reading the file gives the error
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == path.Base(file) && e.Type() == fs.ModeSymlink })
 }
 
 func skips(folder string) bool {
@@ -93,8 +103,11 @@ func claimed(fsys fs.FS, files []string) ([]string, error) {
 }
 
 // claims reports whether a file says near its beginning that it is a contract, or may be what is
-// left of one: it is empty, or describes a service without any apiVersion.
+// left of one. A link counts unless it leads to the file of another tool.
 func claims(fsys fs.FS, file string) (bool, error) {
+	if info, err := fs.Stat(fsys, file); err != nil || !info.Mode().IsRegular() {
+		return true, nil // read reports it
+	}
 	f, err := fsys.Open(file)
 	if err != nil {
 		return false, fmt.Errorf("read %s: %w", file, err)
@@ -104,20 +117,37 @@ func claims(fsys fs.FS, file string) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("read %s: %w", file, err)
 	}
-	return isRemnant(string(text)) || service.Claims(text), nil
+	return service.Claims(text) || !isForeign(file, text), nil
 }
 
-// isRemnant reports whether a text is empty, or has the kind Service and no apiVersion.
-func isRemnant(text string) bool {
-	found := strings.Trim(text, " \t\r\n\f\x00\ufeff") == ""
-	for line := range strings.Lines(text) {
-		if strings.HasPrefix(line, "apiVersion:") {
-			return false
-		}
-		if kind, ok := strings.CutPrefix(line, "kind:"); ok {
-			words := strings.FieldsFunc(kind, func(r rune) bool { return !unicode.IsLetter(r) })
-			found = found || len(words) > 0 && words[0] == service.Kind
+// isForeign reports whether a text is recognizably another tool's: it has an apiVersion and a kind,
+// as even an unrendered template does, or is well-formed with a key that no contract has.
+func isForeign(file string, text []byte) bool {
+	has := func(pattern string) bool { return regexp.MustCompile(pattern).Match(text) }
+	if has(`(?m)^apiVersion:`) && has(`(?m)^kind:`) {
+		return true
+	}
+	if len(text) == service.MaxBytes { // the last line is cut
+		text = text[:strings.LastIndexByte(string(text), '\n')+1]
+	}
+	docs, err := yamldoc.ParseAll(file, text)
+	if err != nil {
+		return false
+	}
+	for _, doc := range docs {
+		for _, object := range append(doc.Root().Items(), doc.Root()) {
+			if kind := object.Get("kind").Text(); kind != "" {
+				return kind != service.Kind || object.Get("apiVersion").Exists()
+			}
+			if object.Get("spec").Exists() && object.Get("metadata").Exists() {
+				return object.Get("apiVersion").Exists()
+			}
+			if slices.ContainsFunc(object.Entries(), func(e yamldoc.Entry) bool {
+				return !slices.Contains([]string{"apiVersion", "kind", "metadata", "spec"}, e.Key)
+			}) {
+				return has(`(?m)^[^\s#]|^\s*[{\[]`) // indented lines alone have lost their beginning
+			}
 		}
 	}
-	return found
+	return false
 }
