@@ -63,11 +63,22 @@ func (r *reader) gatewayRoute(layer string, object yamldoc.Node) {
 		r.timeout("Gateway API", rule.Get("timeouts", "request"), backends)
 		for _, owner := range append(rule.Get("backendRefs").Items(), rule) {
 			for _, filter := range owner.Get("filters").Items() {
-				r.mirror(layer, filter.Get("requestMirror"), backends)
+				r.filter(layer, filter, backends)
 			}
 		}
 	}
 	r.linkerd(layer, object, all)
+}
+
+// filter reads a filter of a route. An extension, such as a Middleware of Traefik, can retry.
+func (r *reader) filter(layer string, filter yamldoc.Node, backends []backend) {
+	switch kind := filter.Get("type").Text(); {
+	case filter.Get("requestMirror").Exists():
+		r.mirror(layer, filter.Get("requestMirror"), backends)
+	case slices.Contains([]string{"RequestHeaderModifier", "ResponseHeaderModifier", "RequestRedirect", "URLRewrite", "CORS", "ExternalAuth"}, kind):
+	case slices.ContainsFunc(backends, func(b backend) bool { return !b.readsOnly }):
+		r.unknown(filter, "the filter %s of %s is not understood, and may retry; remove it, or review it and file an exception", kind, layer)
+	}
 }
 
 // trafficPolicy reads Envoy Gateway's retry, which applies to the backends of its targets.

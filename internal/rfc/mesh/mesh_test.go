@@ -11,8 +11,11 @@ import (
 
 func TestRead(t *testing.T) {
 	const (
-		route   = "kind: HTTPRoute\nspec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: shop}]}]}\n---\n"
-		gateway = "kind: Gateway\nmetadata: {name: edge}\nspec: {gatewayClassName: "
+		route    = "kind: HTTPRoute\nspec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: shop}]}]}\n---\n"
+		gateway  = "kind: Gateway\nmetadata: {name: edge}\nspec: {gatewayClassName: "
+		inA      = "kind: Gateway\nmetadata: {name: edge, namespace: a}\nspec: {gatewayClassName: "
+		class    = "kind: GatewayClass\nmetadata: {name: c}\nspec: {controllerName: "
+		operator = "kind: IstioOperator\nspec: {meshConfig: {defaultHttpRetryPolicy: {attempts: "
 	)
 	for _, test := range []struct {
 		name, text string
@@ -44,6 +47,15 @@ func TestRead(t *testing.T) {
 		{"a class of Istio", route + gateway + "envoy}\n---\nkind: GatewayClass\nmetadata: {name: envoy}\nspec: {controllerName: istio.io/gateway-controller}", []string{"shop 2 default"}},
 		{"a mesh without retries", route + gateway + "istio}\n---\nkind: IstioOperator\nspec: {meshConfig: {defaultHttpRetryPolicy: {attempts: 0}}}", []string{"shop 0"}},
 		{"a mesh with more retries", "kind: VirtualService\nspec: {http: [{route: [{destination: {host: shop}}]}]}\n---\nkind: ConfigMap\ndata: {mesh: 'defaultHttpRetryPolicy: {attempts: 5}'}", []string{"shop 5 default"}},
+		{"Gateways of one name", route + gateway + "istio}\n---\n" + gateway + "eg}", []string{"shop 2 default"}},
+		{"the Gateway of the route's namespace", "metadata: {namespace: b}\n" + route + inA + "istio}\n---\n" + gateway + "eg}", []string{"shop 0"}},
+		{"a Gateway of another namespace", "metadata: {namespace: b}\n" + route + inA + "eg}", []string{"shop 0", "unknown"}},
+		{"classes of one name", route + gateway + "c}\n---\n" + class + "istio.io/a}\n---\n" + class + "envoy}", []string{"shop 2 default"}},
+		{"two meshes", route + gateway + "istio}\n---\n" + operator + "3}}}\n---\n" + operator + "0}}}", []string{"shop 3 default"}},
+		{"a second mesh with the default", route + gateway + "istio}\n---\nkind: IstioOperator\n---\n" + operator + "0}}}", []string{"shop 2 default"}},
+		{"Istio beside Linkerd", "kind: HTTPRoute\nspec: {parentRefs: [{kind: Service, name: shop}], rules: [{}]}\n---\nmeshConfig: {}\n---\napiVersion: linkerd.io/v1", []string{"shop 2 default"}},
+		{"an unknown filter", "kind: HTTPRoute\nspec: {rules: [{filters: [{type: ExtensionRef}, {type: URLRewrite}], backendRefs: [{name: shop}]}]}", []string{"shop 0", "unknown"}},
+		{"a filter of reads", "kind: HTTPRoute\nspec: {rules: [{matches: [{method: GET}], filters: [{type: ExtensionRef}], backendRefs: [{name: shop}]}]}", []string{"shop 0"}},
 		{"a route in an unknown mesh", "kind: HTTPRoute\nspec: {parentRefs: [{kind: Service, name: shop}], rules: [{}]}", []string{"shop 0", "unknown"}},
 		{"a route in Istio's mesh", "kind: HTTPRoute\nspec: {parentRefs: [{kind: Service, name: shop}], rules: [{}]}\n---\nmeshConfig: {}", []string{"shop 2 default"}},
 		{"bound to a gateway only", "kind: VirtualService\nspec: {gateways: [edge], http: [{retries: {}, route: [{destination: {host: shop}}]}]}", []string{"shop 0", "unknown"}},

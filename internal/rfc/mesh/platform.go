@@ -13,15 +13,39 @@ import (
 // A platform is what all files together say about the products that run a route. These decide
 // how often a route without retry settings retries.
 type platform struct {
-	classes     map[string]string // by Gateway
-	controllers map[string]string // by GatewayClass
-	meshed      map[string]bool   // the hosts for which the route of Istio's sidecars is known
-	mesh        string            // istio or linkerd, if an object shows it
-	retries     int               // Istio's default
+	classes     map[string][]scoped // by Gateway
+	controllers map[string][]string // by GatewayClass
+	meshed      map[string][]scoped // the hosts for which the route of Istio's sidecars is known
+	mesh        string              // istio or linkerd, if an object shows it; istio if both
+	retries     int                 // Istio's default, the highest of all installations
+	installed   bool                // retries comes from an installation
+}
+
+// A scoped value holds in a namespace. Without a namespace, the value may hold in any.
+type scoped struct{ namespace, value string }
+
+// within returns the values that may hold in a namespace.
+func within(namespace string, all []scoped) (values []string) {
+	for _, s := range all {
+		if namespace == "" || s.namespace == "" || s.namespace == namespace {
+			values = append(values, s.value)
+		}
+	}
+	return values
+}
+
+func namespaceOf(object yamldoc.Node) string { return object.Get("metadata", "namespace").Text() }
+
+// hostNamespace returns the namespace of a host that an object names.
+func hostNamespace(object yamldoc.Node, host string) string {
+	if labels := strings.Split(host, "."); len(labels) > 1 {
+		return labels[1]
+	}
+	return namespaceOf(object)
 }
 
 func newPlatform() *platform {
-	return &platform{classes: map[string]string{}, controllers: map[string]string{}, meshed: map[string]bool{}, retries: istioRetries}
+	return &platform{classes: map[string][]scoped{}, controllers: map[string][]string{}, meshed: map[string][]scoped{}, retries: istioRetries}
 }
 
 const meshRetryKey = "defaulthttpretrypolicy"
@@ -31,34 +55,71 @@ func (p *platform) index(object yamldoc.Node) (defaults bool) {
 	name, spec, api := object.Get("metadata", "name").Text(), object.Get("spec"), object.Get("apiVersion").Text()
 	switch kind := object.Get("kind").Text(); {
 	case kind == "Gateway" && spec.Get("gatewayClassName").Exists():
-		p.classes[name], defaults = spec.Get("gatewayClassName").Text(), true
+		p.classes[name], defaults = append(p.classes[name], scoped{namespaceOf(object), spec.Get("gatewayClassName").Text()}), true
 	case kind == "GatewayClass":
-		p.controllers[name], defaults = spec.Get("controllerName").Text(), true
+		p.controllers[name], defaults = append(p.controllers[name], spec.Get("controllerName").Text()), true
 	case kind == "VirtualService":
 		if gateways := spec.Get("gateways").Items(); len(gateways) == 0 || slices.ContainsFunc(gateways, func(n yamldoc.Node) bool { return n.Text() == "mesh" }) {
 			for _, rule := range spec.Get("http").Items() {
 				for _, to := range rule.Get("route").Items() {
-					p.meshed[Host(to.Get("destination", "host").Text())] = true
+					host := to.Get("destination", "host").Text()
+					p.meshed[Host(host)] = append(p.meshed[Host(host)], scoped{hostNamespace(object, host), host})
 				}
 			}
 		}
 	}
 	for _, product := range []string{"istio", "linkerd"} {
-		if strings.Contains(api, product+".io/") {
+		if strings.Contains(api, product+".io/") && p.mesh != "istio" {
 			p.mesh = product
 		}
 	}
-	// An IstioOperator, the values of Istio's chart, and its ConfigMap.
+	return p.install(object) || defaults
+}
+
+// install reads an IstioOperator, the values of Istio's chart or its ConfigMap, and reports whether
+// the object has a mesh configuration. The files do not say which installation runs a route.
+func (p *platform) install(object yamldoc.Node) (configured bool) {
+	spec := object.Get("spec")
+	var counts []int
 	for _, config := range []yamldoc.Node{spec.Get("meshConfig"), spec.Get("values", "meshConfig"), object.Get("meshConfig"), embedded(object.Get("data", "mesh"))} {
-		if config.IsMapping() {
-			p.mesh, defaults = "istio", true
-		}
+		configured = configured || config.IsMapping()
 		if policy := get(config, meshRetryKey); isSet(policy) {
 			attempts, _ := strconv.Atoi(policy.Get("attempts").Text()) // meshDefault reports a wrong one
-			p.retries = min(max(attempts, 0), MaxRetries)
+			counts = append(counts, min(max(attempts, 0), MaxRetries))
 		}
 	}
-	return defaults
+	if !configured && (object.Get("kind").Text() != "IstioOperator" || spec.Get("profile").Text() == "empty") {
+		return false
+	}
+	if counts == nil {
+		counts = []int{istioRetries}
+	}
+	if p.installed {
+		counts = append(counts, p.retries)
+	}
+	p.mesh, p.retries, p.installed = "istio", slices.Max(counts), true
+	return configured
+}
+
+// products returns what may run a route under a parent, and which object would tell.
+func (p *platform) products(route, parent yamldoc.Node) (products []string, source string) {
+	if parent.Get("kind").Text() == "Service" {
+		if slices.ContainsFunc(route.Get("metadata", "annotations").Entries(), func(e yamldoc.Entry) bool { return strings.Contains(e.Key, "linkerd.io/") }) {
+			return []string{"linkerd"}, ""
+		}
+		return strings.Fields(p.mesh), "the mesh's configuration"
+	}
+	name := parent.Get("name").Text()
+	for _, class := range within(cmp.Or(parent.Get("namespace").Text(), namespaceOf(route)), p.classes[name]) {
+		for _, controller := range p.controllers[class] {
+			products = append(products, cmp.Or(controller, class))
+		}
+		if p.controllers[class] == nil {
+			products = append(products, class)
+		}
+	}
+	slices.Sort(products)
+	return slices.Compact(products), "Gateway " + name
 }
 
 // embedded returns the mapping that a string holds as YAML, or nothing.
@@ -84,21 +145,16 @@ func (r *reader) parentDefault(layer string, object, rule yamldoc.Node) Route {
 	// These do not repeat a mutating request by default.
 	single := regexp.MustCompile(`^eg$|envoy|linkerd|cilium|contour|traefik|nginx`)
 	for _, parent := range object.Get("spec", "parentRefs").Items() {
-		name := parent.Get("name").Text()
-		product, lacks := cmp.Or(p.controllers[p.classes[name]], p.classes[name]), "Gateway "+name
-		if parent.Get("kind").Text() == "Service" {
-			product, lacks = p.mesh, "the mesh's configuration"
-			if slices.ContainsFunc(object.Get("metadata", "annotations").Entries(), func(e yamldoc.Entry) bool { return strings.Contains(e.Key, "linkerd.io/") }) {
-				product = "linkerd"
-			}
+		products, source := p.products(object, parent)
+		if len(products) == 0 {
+			r.unknown(parent, "the default retries of %s depend on who runs it; add the file with %s to retries, or set retry.attempts", layer, source)
 		}
-		switch {
-		case strings.Contains(product, "istio"):
-			route = p.istioDefault("Istio on "+layer, rule)
-		case product == "":
-			r.unknown(parent, "the default retries of %s depend on who runs it; add the file with %s to retries, or set retry.attempts", layer, lacks)
-		case !single.MatchString(product):
-			r.unknown(parent, "the default retries of gateway class %s are not known; set retry.attempts in %s", product, layer)
+		for _, product := range products {
+			if strings.Contains(product, "istio") {
+				route = p.istioDefault("Istio on "+layer, rule)
+			} else if !single.MatchString(product) {
+				r.unknown(parent, "the default retries of gateway class %s are not known; set retry.attempts in %s", product, layer)
+			}
 		}
 	}
 	return route

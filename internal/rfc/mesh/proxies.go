@@ -31,7 +31,9 @@ func (r *reader) istio(layer string, object yamldoc.Node) {
 			route = r.policy(layer, retries, "attempts", 0, istioRetryKeys)
 		}
 		r.add(route, backends)
-		if i := slices.IndexFunc(backends, func(b backend) bool { return !b.readsOnly && !r.platform.meshed[Host(b.host)] }); i >= 0 && r.platform.retries > 0 {
+		if i := slices.IndexFunc(backends, func(b backend) bool {
+			return !b.readsOnly && within(hostNamespace(object, b.host), r.platform.meshed[Host(b.host)]) == nil
+		}); i >= 0 && r.platform.retries > 0 {
 			r.unknown(object.Get("spec", "gateways"), "%s is bound to gateways only, so the sidecars of callers keep Istio's default retries to %s; add mesh to gateways", layer, backends[i].host)
 		}
 		r.otherRetries(rule, "retries")
