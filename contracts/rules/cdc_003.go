@@ -151,6 +151,8 @@ func (c *capture) checkColumns() {
 			column, _, _ := strings.Cut(item, ":")
 			if t.Column(column) == nil {
 				c.fail(s, "the router reads column %s, which table %s does not have; add it, or set %s", column, t.Name, s.Key)
+			} else if read := t.Column(column); read.Generated {
+				c.unsettled(debezium.Setting{Key: s.Key, Position: read.Position}, "the router reads column %s, which is generated, and PostgreSQL does not publish such a column by default; make it an ordinary column", column)
 			} else if list, excluded := c.Excludes(t.Schema, t.Name, column); excluded && strings.HasPrefix(list.Key, "column.") {
 				c.fail(list, "%s leaves out column %s, which the router reads", list.Key, column)
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/debezium"
 )
 
 var cdc007 = evctl.Rule{
@@ -48,6 +49,7 @@ func (c *capture) checkStatement() {
 func (c *capture) checkHeartbeatTable() {
 	h := c.Heartbeat()
 	if h.Table == "" {
+		c.rehearse(h)
 		return
 	}
 	switch t, problem := c.schema.Table(h.Table); {
@@ -67,6 +69,19 @@ func (c *capture) checkHeartbeatTable() {
 				c.fail(h.Setting, "PostgreSQL refuses the heartbeat's %s: table %s is published and has no replica identity; give it a primary key", action, t.Name)
 			}
 		}
+		c.rehearse(h)
+	}
+}
+
+// rehearse checks the statement of a heartbeat in which nothing else is wrong.
+func (c *capture) rehearse(h debezium.Heartbeat) {
+	if h.Action == "" || len(c.found) > 0 || c.Unknown != nil {
+		return
+	}
+	if r := c.schema.Rehearse(h.Value); r.Refused != "" {
+		c.fail(h.Setting, "PostgreSQL refuses the heartbeat: %s; correct %s", r.Refused, h.Key)
+	} else if r.Doubt != "" {
+		c.unsettled(h.Setting, "it is not known whether each heartbeat writes a row: %s; insert one row of defaults or plain values", r.Doubt)
 	}
 }
 

@@ -139,6 +139,9 @@ func (c *capture) reaches(p *sqlschema.Publication, t *sqlschema.Table, action s
 	if skipped := c.Get("skipped.operations"); slices.Contains(skipped.List(), map[string]string{"insert": "c", "update": "u"}[action]) {
 		c.fail(skipped, "skipped.operations drops each %s on %s", action, t.Name)
 	}
+	if problem := c.schema.Diversion(t, action); problem != nil {
+		c.unsettled(debezium.Setting{Key: t.Name, Position: problem.Position}, "%s of table %s; let its function always return NEW", problem.Message, t.Name)
+	}
 	if p == nil {
 		return
 	}

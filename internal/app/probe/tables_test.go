@@ -26,6 +26,9 @@ CREATE TABLE owners (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n serial);
 ALTER TABLE app."Keys" ADD owner int REFERENCES owners ON DELETE CASCADE;
 ALTER TABLE full_rows REPLICA IDENTITY FULL;
 CREATE PUBLICATION events FOR TABLE outbox WITH (publish = 'insert', publish_via_partition_root = true);
+CREATE TABLE beats (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, note text NOT NULL DEFAULT 'hidden', twice bigint GENERATED ALWAYS AS (2 * id) STORED);
+CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
+CREATE TRIGGER skip BEFORE INSERT ON beats FOR EACH ROW EXECUTE FUNCTION skip();
 CREATE PUBLICATION other FOR TABLE full_rows;
 CREATE FUNCTION prune() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
 	PERFORM 'password=hidden';
@@ -39,8 +42,9 @@ func facts(s *sqlschema.Schema) (lines []string) {
 	for _, t := range s.Tables {
 		_, problem := s.Table(t.Schema + "." + t.Name)
 		add(t.Schema, t.Name, t.PartitionBy, t.Unlogged, t.HasIdentity(), t.Root().Name, problem)
+		add(t.Name, s.Diversion(t, "insert") != nil, s.Rehearse("INSERT INTO "+t.Name+" DEFAULT VALUES").Refused)
 		for _, c := range t.Columns {
-			add(t.Name, "column", c.Name, c.NotNull, c.Numbered, c.Always)
+			add(t.Name, "column", c.Name, c.NotNull, c.Numbered, c.Always, c.Generated)
 		}
 		for _, k := range t.Keys {
 			add(t.Name, "key", k.Columns, k.Primary, k.Deferrable, k.Partial)

@@ -6,17 +6,18 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // An applier applies the statements of one file.
 type applier struct {
 	*Schema
-	cache      *diskcache.Cache
-	at         evctl.Position // of the current statement
-	searchPath string         // its first schema; "" is the default
-	pinned     bool           // the text is in no file, so the position does not move
-	duplicates int            // statements so far that would create what exists
+	at          evctl.Position // of the current statement
+	searchPath  string         // its first schema; "" is the default
+	pinned      bool           // the text is in no file, so the position does not move
+	duplicates  int            // statements so far that would create what exists
+	handled     bool           // a DO block guards the statement, or catches its error
+	begun       bool           // a transaction is open
+	uncommitted []string       // the statements since the last commit
 }
 
 func (a *applier) unknown(text string, all bool, why string) {
@@ -24,6 +25,7 @@ func (a *applier) unknown(text string, all bool, why string) {
 }
 
 func (a *applier) statement(stmt node, text string) {
+	a.uncommitted = append(a.uncommitted, text)
 	switch kind, n := stmt.unwrap(); kind {
 	case "CreateStmt":
 		a.createTable(n)
@@ -61,6 +63,9 @@ func (a *applier) statement(stmt node, text string) {
 	case "DropStmt":
 		for _, object := range n.list("objects") {
 			a.drop(n.text("removeType"), object)
+			if typ := lastName(object.get("TypeName"), "names"); typ != "" && n.text("behavior") == "DROP_CASCADE" {
+				a.dropType(typ)
+			}
 		}
 	case "CreatePublicationStmt", "AlterPublicationStmt":
 		a.publish(n, kind == "CreatePublicationStmt")
@@ -73,14 +78,48 @@ func (a *applier) statement(stmt node, text string) {
 				}
 			}
 		}
-	case "RuleStmt":
-		a.keep(routine{schema: "rule"}, removals(tokensOf(text), false, 0))
 	case "DoStmt":
 		a.block(text)
 	case "CreateFunctionStmt":
 		a.define(n, text)
 		if changesSchema(text) {
 			a.dynamic(text, "a function changes the schema, and calls are not followed")
+		}
+		a.passing[lastName(n, "funcname")] = returnsNewRow(text)
+	case "CreateTrigStmt":
+		a.createTrigger(n)
+	case "RuleStmt":
+		a.keep(routine{schema: "rule"}, removals(tokensOf(text), false, 0))
+		if n.flag("instead") {
+			a.unknown(n.get("relation").text("relname"), false, "a rule replaces statements on it")
+		}
+	case "TransactionStmt":
+		a.transaction(n.text("kind"))
+	case "TruncateStmt":
+		for _, relation := range n.list("relations") {
+			delete(a.filled, strings.ToLower(relation.get("RangeVar").text("relname")))
+		}
+	case "DropOwnedStmt":
+		a.unknown("", true, "DROP OWNED drops whatever a role owns")
+	case "SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt", "MergeStmt", "CopyStmt", "CallStmt": // a routine is judged where it is defined
+	default:
+		if !slices.Contains(strings.Fields(harmless), strings.TrimSuffix(kind, "Stmt")) {
+			a.unknown(text, false, "the effect of the statement is not known")
+		}
+	}
+}
+
+// harmless are the statements that change no column, key or publication, and divert no row.
+const harmless = `Grant GrantRole AlterDefaultPrivileges AlterOwner ReassignOwned CreateRole AlterRole AlterRoleSet DropRole
+	Comment SecLabel CreatePolicy AlterPolicy CreateSeq AlterSeq CreateEnum AlterEnum CompositeType CreateRange CreateDomain AlterDomain
+	Define CreateCast AlterFunction CreateExtension AlterExtension CreateStats AlterStats Createdb AlterDatabase AlterDatabaseSet AlterSystem
+	Vacuum Reindex Cluster RefreshMatView Lock ConstraintsSet Notify Listen VariableShow CheckPoint`
+
+// dropType leaves unknown the tables that lose a column with a type.
+func (a *applier) dropType(name string) {
+	for _, t := range a.Tables {
+		if slices.ContainsFunc(t.Columns, func(c *Column) bool { return strings.TrimRight(c.typ, "[]") == name }) {
+			a.unknown(t.Name, false, "dropping type "+name+" drops a column")
 		}
 	}
 }
@@ -124,7 +163,7 @@ func (a *applier) family(t *Table) []*Table {
 }
 
 func (a *applier) drop(kind string, object node) {
-	names := append([]string{"", ""}, object.get("List").names("items")...)
+	names := append([]string{"", "", ""}, object.get("List").names("items")...)
 	schema, name := names[len(names)-2], names[len(names)-1]
 	relation := node{"schemaname": schema, "relname": name}
 	var dropped []*Table
@@ -137,6 +176,10 @@ func (a *applier) drop(kind string, object node) {
 	case "OBJECT_INDEX":
 		if t, k := a.index(relation); k != nil {
 			t.dropKey(k.Name)
+		}
+	case "OBJECT_TRIGGER":
+		if t := a.lookup(node{"schemaname": names[len(names)-3], "relname": schema}); t != nil {
+			t.dropTrigger(name)
 		}
 	case "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE":
 		a.routines = without(a.routines, a.routinesOf(object))
@@ -231,7 +274,7 @@ func (a *applier) publish(n node, create bool) {
 		p = &Publication{Name: name, AllTables: n.flag("for_all_tables"), Actions: []string{"insert", "update", "delete", "truncate"}}
 		a.Publications = append(a.Publications, p)
 	case create:
-		a.duplicates++
+		a.refuse(name, "the publication exists")
 		return
 	case p == nil:
 		a.unknown(name, false, "no earlier migration creates publication "+name)
@@ -262,11 +305,28 @@ func (a *applier) publish(n node, create bool) {
 		}
 	}
 	switch action := n.text("action"); {
+	case p.AllTables && len(tables)+len(schemas) > 0:
+		a.refuse(name, "the publication is for all tables")
+	case action == "AP_AddObjects" && (overlap(p.Tables, tables) || overlap(p.Schemas, schemas)):
+		a.refuse(name, "the publication already has what is added")
+	case action == "AP_DropObjects" && slices.ContainsFunc(tables, func(t *Table) bool { return !slices.Contains(p.Tables, t) }):
+		a.refuse(name, "the publication does not have the table that is dropped")
 	case action == "AP_DropObjects":
 		p.Tables, p.Filtered, p.Schemas = without(p.Tables, tables), without(p.Filtered, tables), without(p.Schemas, schemas)
 	case action == "AP_SetObjects":
 		p.Tables, p.Filtered, p.Schemas = tables, filtered, schemas
 	default:
 		p.Tables, p.Filtered, p.Schemas = append(p.Tables, tables...), append(p.Filtered, filtered...), append(p.Schemas, schemas...)
+	}
+}
+
+func overlap[T comparable](a, b []T) bool {
+	return slices.ContainsFunc(a, func(item T) bool { return slices.Contains(b, item) })
+}
+
+// refuse records a statement on a publication that fails, and with it the migration unless the error is handled.
+func (a *applier) refuse(publication, why string) {
+	if a.duplicates++; !a.handled {
+		a.unknown(publication, false, "PostgreSQL refuses the statement: "+why)
 	}
 }

@@ -10,7 +10,7 @@ import (
 // block applies a DO statement. Its statements count where they always run, or run under
 // a test for the existence of what they change. Others leave their tables unknown.
 func (a *applier) block(text string) {
-	if !changesSchema(text) {
+	if !changesSchema(text) && !mentions(strings.ToLower(text), "execute") {
 		return
 	}
 	p := parseBlock(a.cache, text)
@@ -24,17 +24,26 @@ func (a *applier) block(text string) {
 }
 
 func changesSchema(text string) bool {
-	return regexp.MustCompile(`(?i)\b(create|alter|drop)\s+(unique\s+|unlogged\s+)?(table|index|publication|schema)\b`).MatchString(text)
+	return regexp.MustCompile(`(?i)\b(create|alter|drop)\s+(unique\s+|unlogged\s+)?(table|index|publication|schema|rule|owned)\b|` +
+		`\breplace\s+rule\b|\btrigger\s+\S+\s+before\s+(\w+\s+or\s+)*insert\b`).MatchString(text)
+}
+
+// buildsName reports whether a text computes the name of what it alters or drops, which may then be
+// anything. Changes of owners and of row security do not count.
+func buildsName(text string) bool {
+	text = regexp.MustCompile(`(?i)alter\s+table\s[^;,]*?\b(owner\s+to|row\s+level\s+security)\b`).ReplaceAllString(text, "")
+	return regexp.MustCompile(`(?i)(\b(alter|drop)\s+(table|index|publication|schema)(\s+(if\s+exists|only|concurrently))*|\b(rule|trigger)\s[^;]*?\binsert\b[^;]*?\b(to|on))` +
+		`\s*("?(\w+|%[\d$]*[is])"?\.)?"?('|\$\w*\$|%[\d$]*[is]"?([^."]|$))`).MatchString(text)
 }
 
 // dynamic records statements that are not run here. Making and removing partitions is
 // routine and leaves the parent as it is.
 func (a *applier) dynamic(text, why string) {
 	routine := regexp.MustCompile(`(?i)create\s+table[^;]*?partition\s+of|alter\s+table[^;]*?(at|de)tach\s+partition|drop\s+table`)
-	if strings.Contains(strings.ToLower(text), "partition") && !changesSchema(routine.ReplaceAllString(text, "")) {
+	if regexp.MustCompile(`(?i)partition|pg_inherits`).MatchString(text) && !changesSchema(routine.ReplaceAllString(text, "")) {
 		return
 	}
-	a.unknown(text, false, why)
+	a.unknown(text, buildsName(text), why)
 }
 
 type blockWalker struct {
@@ -44,8 +53,10 @@ type blockWalker struct {
 }
 
 func (b *blockWalker) walk(statement node, certain bool) {
+	defer func(handled bool) { b.handled = handled }(b.handled)
 	switch kind, n := statement.unwrap(); kind {
 	case "PLpgSQL_stmt_block":
+		b.handled = b.handled || n["exceptions"] != nil
 		for _, inner := range n.list("body") {
 			b.walk(inner, certain)
 		}
@@ -53,6 +64,7 @@ func (b *blockWalker) walk(statement node, certain bool) {
 	case "PLpgSQL_stmt_if":
 		guard := certain && n["else_body"] == nil && n["elsif_list"] == nil && isGuard(n)
 		before := b.duplicates
+		b.handled = b.handled || guard
 		for i, inner := range n.list("then_body") {
 			if b.walk(inner, guard); i == 0 && b.duplicates > before {
 				break // what the guard asks for exists, so its body does not run
@@ -65,9 +77,13 @@ func (b *blockWalker) walk(statement node, certain bool) {
 		text := query(n, "query")
 		if len(text) > 2 && text[0] == '\'' && text[len(text)-1] == '\'' && !strings.Contains(strings.ReplaceAll(text[1:len(text)-1], "''", ""), "'") {
 			b.run(strings.ReplaceAll(text[1:len(text)-1], "''", "'"), certain)
-		} else {
+		} else if changesSchema(b.text) {
 			b.dynamic(b.text, "a DO block builds a statement at run time")
+		} else if !regexp.MustCompile(`(?i)^(format\s*\(\s*)?(e?'|\$\w*\$)\s*\w+\s+[\w*]|^[^']*'\s*(grant|revoke|select|analyze|truncate)\b`).MatchString(text) {
+			b.unknown("", true, "a DO block runs a statement that it does not spell out")
 		}
+	case "PLpgSQL_stmt_rollback":
+		b.unknown(b.text, false, "a rollback may undo a change of it")
 	case "PLpgSQL_stmt_return":
 		b.returned = true
 	default:

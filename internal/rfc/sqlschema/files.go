@@ -26,14 +26,15 @@ type Script struct {
 // Apply applies the scripts, then reads the files in order. A file that cannot be read is one of the schema's
 // Errors, and the others are applied all the same. The cache may be nil.
 func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script) *Schema {
-	s := &Schema{names: map[string]bool{}, views: map[*Table]string{}}
+	s := newSchema(cache)
 	for _, script := range scripts {
-		a := applier{Schema: s, cache: cache, at: script.Position, pinned: true}
+		a := applier{Schema: s, at: script.Position, pinned: true}
 		a.file(script.Text)
 	}
-	isRun := runs(files)
+	tool := detect(fsys, files)
+	doubt := tool.doubts()
 	for _, file := range files {
-		a := applier{Schema: s, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
+		a := applier{Schema: s, at: evctl.Position{File: file, Line: 1, Column: 1}}
 		text, err := read(fsys, file)
 		switch {
 		case err != nil:
@@ -44,10 +45,13 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 		case path.Base(file) == sqitchPlan: // List has followed it
 		case !isSQL(file):
 			a.unread(text, path.Base(file)+" is not SQL, and is not read; let evctl probe read the database, or name a schema dump instead of the migrations")
-		case !isRun(file):
-			a.unknown(text, false, "Flyway does not run a file of this name; rename it to V<version>__<description>.sql, or remove it")
+		case doubt(file) != "":
+			a.unknown(text, false, doubt(file))
 		default:
-			a.file(upSection(text))
+			up, down := tool.sections(text)
+			if a.file(up); tool.ambiguous {
+				a.unknown(down, false, "the folder has the conventions of several migration tools, so a down section may run; keep to one tool")
+			}
 		}
 	}
 	return s
@@ -55,7 +59,7 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 
 // ApplyText applies definitions that are a part of a file, and start at its first line.
 func ApplyText(file, text string, cache *diskcache.Cache) *Schema {
-	a := applier{Schema: &Schema{names: map[string]bool{}, views: map[*Table]string{}}, cache: cache, at: evctl.Position{File: file, Line: 1, Column: 1}}
+	a := applier{Schema: newSchema(cache), at: evctl.Position{File: file, Line: 1, Column: 1}}
 	a.file(text)
 	return a.Schema
 }
@@ -113,6 +117,9 @@ func (a *applier) file(text string) {
 		a.advance(text[done:start])
 		done = start
 		a.statement(raw.get("stmt"), text[start:end])
+	}
+	if a.begun {
+		a.rollBack("the migration does not commit its transaction")
 	}
 }
 

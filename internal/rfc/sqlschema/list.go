@@ -72,22 +72,33 @@ func sortBy(files []string, keys map[string][]string) []string {
 	return files
 }
 
-// numbered returns the up migrations by version, then those without a version by name. A name
-// that ends in _down is that of a down migration only beside its up migration.
+// downFile matches the lower-case name of a down migration.
+const downFile = `(^|[./])(down|undo|rollback)(\.[^/]*)?\.sql$`
+
+// numbered returns the migrations by version, then those without a version by name. It leaves out
+// a folder of down migrations, and a file that is named as the reverse of another.
 func numbered(root string, files []string) (up []string) {
 	number := regexp.MustCompile(`(?:^|/)v?\d+(?:[.-]\d+)*`)
-	down := regexp.MustCompile(`(^|/)(down|undo|rollback|revert)/|(^|[./])(down|undo|rollback)(\.[^/]*)?\.sql$`)
-	paired := regexp.MustCompile(`^(.*)([_-])(?:down|undo|rollback)\.sql$`)
-	names, versions := map[string]bool{}, map[string][]string{}
+	folder, down := regexp.MustCompile(`(^|/)(down|undo|rollback|revert)/`), regexp.MustCompile(downFile)
+	paired := regexp.MustCompile(`^(.*?)([./_-]?)(?:down|undo|rollback)(\.[^/]*)?\.sql$`)
+	forward := regexp.MustCompile(`\.(up|do)(\.[^/]*)?\.sql$`)
+	version := func(name string) []string { return versionOf(strings.Join(number.FindAllString(name, -1), " ")) }
+	stems, forwards, versions := map[string]bool{}, map[string]bool{}, map[string][]string{}
 	for _, file := range files {
-		names[strings.ToLower(below(root, file))] = true
+		name := strings.ToLower(below(root, file))
+		stems[strings.TrimSuffix(name, path.Ext(name))] = true
+		if forward.MatchString(name) && version(name) != nil {
+			forwards[strings.Join(version(name), "")] = true
+		}
 	}
 	for _, file := range files {
 		name := strings.ToLower(below(root, file))
-		if m := paired.FindStringSubmatch(name); down.MatchString(name) || m != nil && (names[m[1]+m[2]+"up.sql"] || names[m[1]+".sql"]) {
+		m := paired.FindStringSubmatch(name)
+		reverses := m != nil && (stems[m[1]+m[2]+"up"+m[3]] || m[2] != "" && stems[m[1]+m[3]])
+		if reverses || folder.MatchString(name) || down.MatchString(name) && forwards[strings.Join(version(name), "")] {
 			continue
 		}
-		if up, versions[file] = append(up, file), versionOf(strings.Join(number.FindAllString(name, -1), " ")); versions[file] == nil {
+		if up, versions[file] = append(up, file), version(name); versions[file] == nil {
 			versions[file] = []string{"last"}
 		}
 	}
@@ -155,10 +166,4 @@ func flyway(files []string) []string {
 	return sortBy(slices.DeleteFunc(files, func(file string) bool {
 		return keys[file] == nil || file != baseline && keys[file][0] == "2" && slices.Compare(keys[file], keys[baseline]) <= 0
 	}), keys)
-}
-
-// runs returns whether the tool of a list of migrations runs one of them.
-func runs(files []string) func(file string) bool {
-	name, strict := regexp.MustCompile(flywayVersioned+`|`+flywayCallback+`|^R__`), usesFlyway(files)
-	return func(file string) bool { return !strict || name.MatchString(path.Base(file)) }
 }

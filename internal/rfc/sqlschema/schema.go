@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // A Schema is the state of a database after its migrations.
@@ -23,6 +24,17 @@ type Schema struct {
 	views    map[*Table]string // their definitions in lower case
 	// names are all that a migration has given to a table or key, so a new name needs no search.
 	names map[string]bool
+
+	cache     *diskcache.Cache
+	filled    map[string]bool // the lower-case names of the tables into which a migration inserts
+	passing   map[string]bool // the functions that, as triggers, always return the new row
+	connected string          // the database that psql is connected to
+	database  string          // that of the definitions, if defined
+	defined   bool
+}
+
+func newSchema(cache *diskcache.Cache) *Schema {
+	return &Schema{cache: cache, views: map[*Table]string{}, names: map[string]bool{}, filled: map[string]bool{}, passing: map[string]bool{}}
 }
 
 // A Problem is a place in a migration and what could not be understood there.
@@ -56,15 +68,21 @@ type Table struct {
 
 	parent     *Table
 	references []reference
+	checks     []string // the names of CHECK, foreign key and exclusion constraints
+	triggers   []trigger
 }
 
 // A Column is a column of a table.
 type Column struct {
-	Name     string
-	NotNull  bool
-	Position evctl.Position
+	Name      string
+	NotNull   bool
+	Generated bool // it is computed from other columns
+	Position  evctl.Position
 	// Numbered means that the database assigns numbers: by default, or Always, so that it refuses a given one.
 	Numbered, Always bool
+
+	typ      string
+	fallback value // what DEFAULT gives
 }
 
 // A Key is a primary key, a unique constraint or a unique index.

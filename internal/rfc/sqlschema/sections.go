@@ -2,37 +2,12 @@ package sqlschema
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
-
-// upSection empties the lines of down sections.
-func upSection(text string) string {
-	marker := regexp.MustCompile(`(?i)^(?:--|# ---)\s*(?:(?:\+goose\s+|\+migrate\s+|migrate:|!)(up|down)s?\b|(up|down) migration$|//\s*@(undo)|-*\s*create above / drop (below))`)
-	var out strings.Builder
-	up, archive := true, false
-	for line := range strings.Lines(text) {
-		if comment := strings.TrimSpace(line); strings.HasPrefix(comment, "--") || strings.HasPrefix(comment, "#") {
-			switch words, m := append(strings.Fields(comment), "", ""), marker.FindStringSubmatch(comment); {
-			case m != nil:
-				up, line = strings.EqualFold(m[1]+m[2], "up"), "\n"
-			case words[1] == "atlas:txtar":
-				archive = true
-			case archive && words[2] == "--":
-				up = words[1] == "migration.sql"
-			}
-		}
-		if !up {
-			line = "\n"
-		}
-		out.WriteString(line)
-	}
-	return out.String()
-}
 
 // maxParsed bounds the statements of one file that are parsed: their tree takes several hundred
 // times as much memory.
@@ -41,7 +16,7 @@ const maxParsed = 2 << 20
 // definitions returns a script without the parts that the parser need not or cannot read.
 // The other parts keep their lines and columns.
 func (a *applier) definitions(text string) string {
-	session := strings.Fields(`\set \unset \c \connect \echo \qecho \warn \encoding \timing \pset \restrict \unrestrict \copy \g \gset \x \t \a \o \d \dt \l`)
+	session := strings.Fields(`\set \unset \echo \qecho \warn \encoding \timing \pset \restrict \unrestrict \copy \g \gset \x \t \a \o \d \dt \l`)
 	var out strings.Builder
 	file, done, size, previous := *a, 0, 0, ""
 	atomic := false // in the body of a routine, after BEGIN ATOMIC
@@ -53,17 +28,21 @@ func (a *applier) definitions(text string) string {
 		switch {
 		case part.Verb == `\gexec`:
 			if changesSchema(previous) {
-				file.unknown(previous, false, `\gexec builds a statement at run time`)
+				file.unknown(previous, buildsName(previous), `\gexec builds a statement at run time`)
 			}
 		case part.Data && !atomic:
 			file.schedule(statement)
-		case slices.Contains(session, part.Verb):
+			file.fill(part.Verb, statement)
+		case part.Verb == `\c`, part.Verb == `\connect`:
+			a.connect(strings.Fields(statement)[1:])
+		case slices.Contains(session, part.Verb) && !strings.Contains(statement, "AUTOCOMMIT"):
 		case statement[0] == '\\':
 			file.unknown("", true, fmt.Sprintf("the psql command %.40s is not followed; name a schema dump instead of the migrations", strings.TrimSpace(statement)))
 		case part.Depth > maxDepth:
 			file.unknown(statement, false, tooDeep)
 		default:
 			kept, size = true, size+len(statement)
+			file.checkDatabase(statement)
 			switch part.Verb {
 			case "create":
 				atomic = opensBody(statement)

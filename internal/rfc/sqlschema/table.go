@@ -57,7 +57,9 @@ func (a *applier) copyTable(t *Table, relation node, withKeys bool) *Table {
 		return from
 	}
 	for _, c := range from.Columns {
-		t.Columns = append(t.Columns, &Column{Name: c.Name, NotNull: c.NotNull, Position: a.at})
+		own := *c
+		own.Position = a.at
+		t.Columns = append(t.Columns, &own)
 	}
 	for _, k := range from.Keys {
 		if withKeys {
@@ -76,20 +78,21 @@ func (a *applier) addColumn(t *Table, n node) {
 	if isTemplate(c.Name) {
 		a.unknown(t.Name, false, "the name of a column is a template")
 	}
-	c.Numbered = slices.ContainsFunc(n.get("typeName").names("names"), func(name string) bool {
-		return slices.Contains([]string{"serial", "bigserial", "smallserial", "serial2", "serial4", "serial8"}, name)
-	})
-	c.NotNull = c.NotNull || c.Numbered
+	c.typ = cmp.Or(lastName(n.get("typeName"), "names"), c.typ) + strings.Repeat("[]", len(n.get("typeName").list("arrayBounds")))
+	if slices.Contains([]string{"serial", "bigserial", "smallserial", "serial2", "serial4", "serial8"}, c.typ) {
+		c.NotNull, c.Numbered, c.typ, c.fallback = true, true, "int8", value{kind: "number"}
+	}
 	var last *Key
 	for _, item := range n.list("constraints") {
 		switch constraint := item.get("Constraint"); constraint.text("contype") {
 		case "CONSTR_NOTNULL":
 			c.NotNull = true
 		case "CONSTR_IDENTITY":
-			c.NotNull = true
-			c.number(constraint)
+			c.identify(constraint)
 		case "CONSTR_DEFAULT":
-			c.number(constraint.get("raw_expr"))
+			c.setDefault(constraint.get("raw_expr"))
+		case "CONSTR_GENERATED":
+			c.Generated, c.fallback = true, value{kind: "other"}
 		case "CONSTR_ATTR_DEFERRABLE", "CONSTR_ATTR_DEFERRED":
 			if last != nil {
 				last.Deferrable = true
@@ -100,10 +103,34 @@ func (a *applier) addColumn(t *Table, n node) {
 	}
 }
 
-// number takes an identity or a default of the column, or nil for none.
-func (c *Column) number(n node) {
-	c.Numbered = n.text("generated_when") != "" || lastName(n.get("FuncCall"), "funcname") == "nextval"
-	c.Always = n.text("generated_when") == "a"
+// setDefault takes the expression of DEFAULT, or nil for none.
+func (c *Column) setDefault(expression node) {
+	c.fallback, c.Numbered = valueOf(nil, expression), lastName(expression.get("FuncCall"), "funcname") == "nextval"
+}
+
+// identify makes the column an identity column.
+func (c *Column) identify(constraint node) {
+	c.NotNull, c.Numbered, c.Always, c.fallback = true, true, constraint.text("generated_when") == "a", value{kind: "number"}
+}
+
+// alter applies a command of ALTER TABLE to the column that it names.
+func (c *Column) alter(command node) {
+	switch command.text("subtype") {
+	case "AT_ColumnDefault":
+		c.setDefault(command.get("def"))
+	case "AT_AddIdentity":
+		c.identify(command.get("def", "Constraint"))
+	case "AT_SetIdentity":
+		for _, option := range command.get("def", "List").list("items") {
+			if o := option.get("DefElem"); o.text("defname") == "generated" {
+				c.Always = o.get("arg", "Integer").number("ival") == 'a'
+			}
+		}
+	case "AT_DropIdentity", "AT_DropExpression":
+		c.Generated, c.Numbered, c.Always, c.fallback = false, false, false, value{}
+	case "AT_AlterColumnType":
+		c.typ = lastName(command.get("def", "ColumnDef", "typeName"), "names")
+	}
 }
 
 // addConstraint adds and returns the key that a constraint is, if it is one.
@@ -111,10 +138,15 @@ func (a *applier) addConstraint(t *Table, n node, columns []string) *Key {
 	if n.text("contype") == "CONSTR_CHECK" {
 		a.addBounds(t, n.text("conname"), n.get("raw_expr"))
 	}
+	name := func(suffix string) string {
+		return cmp.Or(n.text("conname"), defaultName(t.Name, strings.Join(slices.Concat(columns, n.names("fk_attrs")), "_"), suffix))
+	}
 	if n.text("contype") == "CONSTR_FOREIGN" {
-		name := cmp.Or(n.text("conname"), defaultName(t.Name, strings.Join(append(columns, n.names("fk_attrs")...), "_"), "fkey"))
 		to := cmp.Or(a.lookup(n.get("pktable")), &Table{Name: n.get("pktable").text("relname")})
-		t.references = append(t.references, reference{name, to, n.text("fk_del_action") == "c"})
+		t.references = append(t.references, reference{name("fkey"), to, n.text("fk_del_action") == "c"})
+	}
+	if suffix := map[string]string{"CONSTR_CHECK": "check", "CONSTR_FOREIGN": "fkey", "CONSTR_EXCLUSION": "excl"}[n.text("contype")]; suffix != "" {
+		t.checks = append(t.checks, name(suffix))
 	}
 	primary := n.text("contype") == "CONSTR_PRIMARY"
 	if !primary && n.text("contype") != "CONSTR_UNIQUE" {
@@ -219,18 +251,6 @@ func (a *applier) alterTable(t *Table, commands []node) {
 			if c := t.Column(name); c != nil {
 				c.NotNull, c.Position = kind == "AT_SetNotNull", a.at
 			}
-		case "AT_AddIdentity", "AT_DropIdentity", "AT_ColumnDefault":
-			if c := t.Column(name); c != nil && kind == "AT_AddIdentity" {
-				c.number(n.get("def", "Constraint"))
-			} else if c != nil {
-				c.number(n.get("def"))
-			}
-		case "AT_SetIdentity":
-			for _, option := range n.get("def", "List").list("items") {
-				if c, o := t.Column(name), option.get("DefElem"); c != nil && o.text("defname") == "generated" {
-					c.Always = o.get("arg", "Integer").number("ival") == 'a'
-				}
-			}
 		case "AT_AddConstraint":
 			a.addConstraint(t, n.get("def", "Constraint"), nil)
 		case "AT_DropConstraint":
@@ -238,6 +258,7 @@ func (a *applier) alterTable(t *Table, commands []node) {
 			if i := slices.IndexFunc(t.references, func(r reference) bool { return r.name == name }); i >= 0 {
 				t.references = slices.Delete(t.references, i, i+1)
 			}
+			t.checks = without(t.checks, []string{name})
 			t.Bounds = slices.DeleteFunc(t.Bounds, func(b *Bound) bool { return b.Name == name })
 		case "AT_SetLogged", "AT_SetUnLogged":
 			t.Unlogged = kind == "AT_SetUnLogged"
@@ -253,6 +274,10 @@ func (a *applier) alterTable(t *Table, commands []node) {
 				child.parent = nil
 			} else if child != nil && child.parent == nil && child != t.Root() {
 				child.parent = t
+			}
+		default:
+			if c := t.Column(name); c != nil {
+				c.alter(n)
 			}
 		}
 	}
