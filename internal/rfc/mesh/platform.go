@@ -63,7 +63,9 @@ func (p *platform) index(object yamldoc.Node) (defaults bool) {
 			for _, rule := range spec.Get("http").Items() {
 				for _, to := range rule.Get("route").Items() {
 					host := to.Get("destination", "host").Text()
-					p.meshed[Host(host)] = append(p.meshed[Host(host)], scoped{hostNamespace(object, host), host})
+					if entry := (scoped{namespace: hostNamespace(object, host)}); !slices.Contains(p.meshed[Host(host)], entry) {
+						p.meshed[Host(host)] = append(p.meshed[Host(host)], entry)
+					}
 				}
 			}
 		}
