@@ -79,7 +79,7 @@ func checkObs001(s *target, v *verdict.Sheet) {
 			missing = append(missing, name)
 		case f.Samples == 0:
 			empty = append(empty, name)
-		case f.Numbers == 0:
+		case metrics.Numbers(f) == 0:
 			void = append(void, name)
 		}
 	}

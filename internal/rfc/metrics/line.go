@@ -86,7 +86,7 @@ func (r *reader) sample() error {
 	f := r.ofSample(name)
 	f.Samples++
 	if !math.IsNaN(value) && !math.IsInf(value, 0) && !strings.HasSuffix(name, "_created") {
-		f.Numbers++
+		f.numbers++
 	}
 	for label := range labels {
 		f.labels[label] = true

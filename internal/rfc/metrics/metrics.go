@@ -25,9 +25,13 @@ type Family struct {
 	Type     string   // counter, gauge, histogram, summary, …; untyped where nothing says
 	Labels   []string // names, sorted, of all samples
 	Samples  int      // 0 where only a TYPE line announces it
-	Numbers  int      // the samples with a finite value
 	Position evctl.Position
+
+	numbers int
 }
+
+// Numbers returns how many samples of a family have a finite value.
+func Numbers(f Family) int { return f.numbers }
 
 // An Error is a text that is not in the format.
 type Error struct {
