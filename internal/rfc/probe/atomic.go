@@ -81,8 +81,20 @@ func (h history) recordDoubt(o *target) string {
 		return fmt.Sprintf("a transaction after the effect wrote %s again, so the record may not be complete when the effect commits", o.Record)
 	case record[0] < effect[0] && o.Topic != "":
 		return fmt.Sprintf("a snapshot showed the event in %s before its effect, so a crash between the two may lose the effect", o.Record)
+	case o.Topic == "" && !slices.Contains(o.Tables, o.Record) && !h.completes(record[len(record)-1], o.Record):
+		return fmt.Sprintf("the last write to %s shows no response in plain text, so the record may not be complete when the effect commits", o.Record)
 	}
 	return ""
+}
+
+// completes reports whether a state stores the response in the record: a row holds its id, and gains the id or the status.
+// A claim may hold an id that was assigned in advance.
+func (h history) completes(i int, record string) bool {
+	var before answerParts
+	for _, row := range ours(fresh(h[0], h[i-1], record)) {
+		before = answerParts{before.id || row.holds.id, before.status || row.holds.status}
+	}
+	return slices.ContainsFunc(h.step(i, record), func(row Row) bool { return row.holds.id && (!before.id || row.holds.status && !before.status) })
 }
 
 // throughOutbox (P-25) requires that the transaction which inserts an event into an outbox is the only one that writes the effect.

@@ -2,7 +2,10 @@ package probe
 
 import (
 	"context"
+	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -13,7 +16,28 @@ type Row struct {
 	Commit string // equal for rows of one transaction; unequal values prove nothing, because a savepoint has its own
 	Text   string // all columns; never printed
 
-	ours bool // it names the operation under test
+	ours  bool // it names the operation under test
+	holds answerParts
+}
+
+// answerParts are the parts of the operation's response that a row holds. The status stands in for a missing id.
+type answerParts struct{ id, status bool }
+
+// partsIn returns a function that finds the parts of a response in the text of a row. Of a Location, the last segment is enough.
+func partsIn(status int, ids string) func(text string) answerParts {
+	value := func(v string) *regexp.Regexp {
+		return regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(v) + `($|[^\w.-])`)
+	}
+	code, wanted := value(strconv.Itoa(status)), []*regexp.Regexp{}
+	for id := range strings.FieldsSeq(ids) {
+		wanted = append(wanted, value(path.Base(id)))
+	}
+	if len(wanted) == 0 {
+		wanted = append(wanted, code)
+	}
+	return func(text string) answerParts {
+		return answerParts{slices.ContainsFunc(wanted, func(id *regexp.Regexp) bool { return id.MatchString(text) }), code.MatchString(text)}
+	}
 }
 
 // A Watch reads the rows that were written since it began.
@@ -68,6 +92,7 @@ func (t *trial) observe(tables []string) history {
 			}
 		}
 	}
+	parts := func(string) answerParts { return answerParts{} }
 	if t.target.Topic != "" {
 		done, finish := t.startDelivery(c)
 		during(done)
@@ -80,6 +105,7 @@ func (t *trial) observe(tables []string) history {
 		} else if id := e.id(t.target.ID); t.target.distinct && len(id) >= minMarker {
 			markers = append(markers, id)
 		}
+		parts = partsIn(e.status, e.id(t.target.ID))
 	}
 	isOurs := func(r Row) bool {
 		return slices.ContainsFunc(markers, func(marker string) bool { return strings.Contains(r.Text, marker) })
@@ -98,7 +124,9 @@ func (t *trial) observe(tables []string) history {
 	until(3*t.Waits.Poll, func() bool { return false })
 	for _, state := range h {
 		for i := range state {
-			state[i].ours = isOurs(state[i])
+			if row := &state[i]; isOurs(*row) {
+				row.ours, row.holds = true, parts(row.Text)
+			}
 		}
 	}
 	if !h.writes(t.target.Tables...) {

@@ -7,12 +7,17 @@ import (
 )
 
 // parseHistory reads states such as "orders:7 outbox:7 | …". A row with ! belongs to other traffic.
+// A row holds the response 201 with the id 55, unless other values follow it, as in "keys:7=55".
 func parseHistory(text string) (h history) {
 	for state := range strings.SplitSeq(text, "|") {
 		var rows []Row
 		for word := range strings.FieldsSeq(state) {
+			word, values, given := strings.Cut(word, "=")
+			if !given {
+				values = "201,55"
+			}
 			table, commit, _ := strings.Cut(strings.TrimPrefix(word, "!"), ":")
-			rows = append(rows, Row{Table: table, Commit: commit, Text: `{"type": "order.paid"}`, ours: word[0] != '!'})
+			rows = append(rows, Row{Table: table, Commit: commit, Text: `{"type": "order.paid"}`, ours: word[0] != '!', holds: partsIn(201, "/orders/55")(values)})
 		}
 		h = append(h, rows)
 	}
@@ -53,14 +58,20 @@ func TestFurtherTransactionsLeaveADoubt(t *testing.T) {
 		target        target
 		history, want string
 	}{
-		"a claim, then one transaction": {request, "| keys:6 | keys:7 orders:7", ""},
-		"the response is stored later":  {request, "| keys:6 | keys:7 orders:7 | keys:8 orders:7", "after the effect"},
-		"the response touches the row":  {request, "| keys:7 orders:7 | keys:8 orders:8", "several transactions"},
-		"the row is filled later":       {request, "| keys:7 orders:7 | keys:7 orders:8", "several transactions"},
-		"the work behind a 202":         {accepted, "| keys:7 orders:7 | keys:7 orders:8", ""},
-		"the inbox with the effect":     {consumer, "| keys:7 orders:7", ""},
-		"the inbox commits first":       {consumer, "| keys:6 | keys:7 orders:7", "before its effect"},
-		"the inbox is marked later":     {consumer, "| keys:7 orders:7 | keys:8 orders:7", "after the effect"},
+		"a claim, then one transaction":  {request, "| keys:6= | keys:7 orders:7", ""},
+		"the record names the resource":  {request, "| keys:6= | keys:7=55 orders:7", ""},
+		"the claim has the id":           {request, "| keys:6=55 | keys:7 orders:7", ""},
+		"only the lease is renewed":      {request, "| keys:6= | keys:7=1.201,555 orders:7", "no response"},
+		"a claim with the id is renewed": {request, "| keys:6=55 | keys:7=55 orders:7", "no response"},
+		"only the status is stored":      {request, "| keys:6= | keys:7=201 orders:7", "no response"},
+		"the response is stored first":   {request, "| keys:6 | keys:7 orders:7", "no response"},
+		"the response is stored later":   {request, "| keys:6 | keys:7 orders:7 | keys:8 orders:7", "after the effect"},
+		"the response touches the row":   {request, "| keys:7 orders:7 | keys:8 orders:8", "several transactions"},
+		"the row is filled later":        {request, "| keys:7 orders:7 | keys:7 orders:8", "several transactions"},
+		"the work behind a 202":          {accepted, "| keys:7 orders:7 | keys:7 orders:8", ""},
+		"the inbox with the effect":      {consumer, "| keys:7 orders:7", ""},
+		"the inbox commits first":        {consumer, "| keys:6 | keys:7 orders:7", "before its effect"},
+		"the inbox is marked later":      {consumer, "| keys:7 orders:7 | keys:8 orders:7", "after the effect"},
 	} {
 		if got := parseHistory(test.history).recordDoubt(&test.target); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

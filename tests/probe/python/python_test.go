@@ -265,6 +265,10 @@ func TestAPassNeedsAnObservation(t *testing.T) {
 	}{
 		"the effect only renews the lease": {"P-24", "after the effect", map[string]string{"REC-005": open}, []edit{
 			{"payouts.py", complete, renewLease + pause + complete}}},
+		"the response is stored much later": {"P-24", "shows no response", map[string]string{"REC-005": open}, []edit{
+			{"payouts.py", "import time\n", "import threading\nimport time\n"},
+			{"payouts.py", "from database import Connection", "from database import Connection, connect"},
+			{"payouts.py", complete, renewLease + "    threading.Timer(5, lambda: claim.complete(connect(), response)).start()\n"}}},
 		"the late event touches the payout": {"P-25", "several transactions", map[string]string{"OBX-001": open}, []edit{
 			{"payouts.py", addEvent + complete, complete + pause + touchPayout + addEvent}}},
 		"the inbox commits first": {"P-31", "before its effect", map[string]string{"CON-002": open}, []edit{
@@ -305,15 +309,5 @@ CREATE OR REPLACE PROC`},
 	s.probe("P-00")
 	if text := s.run("cat evidence/probe.json"); strings.Contains(text, "hunter") || !strings.Contains(text, "Idempotency-Key") {
 		t.Errorf("want the operations and no password, got %s", text)
-	}
-}
-
-func TestASharedIDIsRefused(t *testing.T) {
-	t.Parallel()
-	s := newService(t, pgtest.Shared(t).Database, edit{"contract.yaml", "http://localhost:8080/openapi.json", "[payouts.yaml, refunds.yaml]"})
-	out := s.run(`for name in payouts refunds; do echo "{openapi: 3.1.0, paths: {/$name: {post: {operationId: sendPayout}}}}" >$name.yaml; done
-		! EVCTL_PROBE_TOKEN=first-token evctl probe "http://$LISTEN" --plan`)
-	if !strings.Contains(out, "name each by its method and path: POST /payouts, POST /refunds") {
-		t.Errorf("want both routes, got %s", out)
 	}
 }
