@@ -12,6 +12,7 @@ import (
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // changedContracts reads the contracts of one side that the change touches, and returns
@@ -144,7 +145,7 @@ func (w *weakening) duration(s setting, was, is service.Duration) {
 func (w *weakening) compare(was, is service.Spec) {
 	spec := setting{keys: []any{"spec"}}
 	w.files(spec.in("openapi"), was.APIs(), is.APIs())
-	w.named(spec.in("metrics"), cmp.Or(was.Metrics.File, was.Metrics.Scrape), cmp.Or(is.Metrics.File, is.Metrics.Scrape))
+	w.named(spec.in("metrics"), cmp.Or(was.Metrics.File, password.Bare(was.Metrics.Scrape)), cmp.Or(is.Metrics.File, is.Metrics.Scrape))
 	if len(is.Publishes) >= len(was.Publishes) && len(is.Consumes) >= len(was.Consumes) { // a log may go with its subject; package contracts guards its failures
 		w.files(spec.in("evidence"), was.Evidence, is.Evidence)
 	}

@@ -68,6 +68,22 @@ func Hide(message string, inputs []string) string {
 	return message
 }
 
+// Bare returns a URL without the parts that may hold a credential: its userinfo, query and fragment. Any other text stays as it is.
+func Bare(text string) string {
+	scheme, rest, isURL := strings.Cut(text, "://")
+	if !isURL {
+		return text
+	}
+	start, end := strings.LastIndexByte(rest, '@'), strings.IndexAny(rest+"?", "?#")
+	switch {
+	case start > end:
+		return scheme + "://***"
+	case start >= 0:
+		return scheme + "://***" + rest[start:end]
+	}
+	return scheme + "://" + rest[:end]
+}
+
 // HideIn returns an error whose message is that of err, with the password of a URL masked.
 func HideIn(err error, address string) error { return hidden{err, address} }
 
