@@ -86,8 +86,11 @@ func (h heldContract) forbids(f evctl.Finding) bool {
 	if h.now == nil {
 		return true
 	}
-	_, declared := h.now.Spec.Operations[f.Path]
-	return !declared || slices.ContainsFunc(h.verdicts, func(v verdict.Verdict) bool { return v.Item == f.Path })
+	names := append([]string{f.Path}, f.FormerPaths...)
+	declared := slices.ContainsFunc(names, func(name string) bool { _, has := h.now.Spec.Operations[name]; return has })
+	return !declared || slices.ContainsFunc(h.verdicts, func(v verdict.Verdict) bool {
+		return slices.Contains(names, v.Item) || v.SharedID != "" && slices.Contains(names, v.SharedID)
+	})
 }
 
 // heldContracts leaves out the services that the change removes.

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -218,7 +219,12 @@ func judge(s *service.Service, o Options) Service {
 		markIncomplete(s, rule.Aliases[0], &sheet)
 		for _, v := range sheet.Verdicts {
 			v.Rule, v.Clause, v.Service = rule.ID, rule.Aliases[0], out.Name
-			v.Cause = causeOf(v)
+			v.Cause, v.SharedID = causeOf(v), openapi.SharedID(s.API.Value, v.Item)
+			for _, item := range v.FormerItems {
+				if id := openapi.SharedID(s.API.Value, item); id != "" {
+					v.FormerItems = append(slices.Clip(v.FormerItems), id)
+				}
+			}
 			setSeverity(&v, rule, o)
 			out.Verdicts = append(out.Verdicts, v)
 		}

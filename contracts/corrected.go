@@ -59,7 +59,12 @@ func sameSpec(then evidence.Tree, was, now *service.Service) bool {
 	}
 	text, _ := fs.ReadFile(then, was.File)
 	before, err := service.Parse(was.File, text)
-	return err == nil && reflect.DeepEqual(declared(before.Spec), declared(now.Spec))
+	if err != nil {
+		return false
+	}
+	spec, api := &before.Spec, now.API.Value
+	spec.Operations, spec.Probe.Cases = openapi.Spread(api, spec.Operations), openapi.Spread(api, spec.Probe.Cases)
+	return reflect.DeepEqual(declared(before.Spec), declared(now.Spec))
 }
 
 // renamed returns the name that an operation has now, going by its method and path. Any other item keeps its name.

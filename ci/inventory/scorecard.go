@@ -64,24 +64,24 @@ func causeOf(s requirement.Status) dashboard.Cause {
 	return dashboard.NotActed
 }
 
+// withAPI loads the operations of a contract and its OpenAPI documents, and nothing else.
+func (s *source) withAPI(ctx context.Context, contract *service.Contract) (*service.Service, error) {
+	apiOnly := *contract
+	apiOnly.Spec = service.Spec{Documents: contract.Spec.APIs(), Operations: contract.Spec.Operations}
+	return service.Load(ctx, s.files, &apiOnly, &service.Org{})
+}
+
 // unassessed returns the PUT and DELETE operations that no rule checks because the
 // contract does not classify them.
-func (s *source) unassessed(ctx context.Context, contract *service.Contract, assessed []dashboard.Operation) ([]dashboard.Operation, error) {
-	apiOnly := *contract
-	apiOnly.Spec = service.Contract{}.Spec
-	apiOnly.Spec.Documents = contract.Spec.APIs()
-	loaded, err := service.Load(ctx, s.files, &apiOnly, &service.Org{})
-	if err != nil || loaded.API.State != service.Present {
-		return nil, err
-	}
+func unassessed(loaded *service.Service, assessed []dashboard.Operation) []dashboard.Operation {
 	var out []dashboard.Operation
-	for _, o := range loaded.API.Value.Operations {
-		_, classified := contract.Spec.Operations[o.Name()]
+	for _, o := range loaded.Operations() {
+		_, classified := loaded.Spec.Operations[o.Name()]
 		if (o.Method == "PUT" || o.Method == "DELETE") && !classified && !slices.ContainsFunc(assessed, func(a dashboard.Operation) bool { return a.Name == o.Name() }) {
 			out = append(out, dashboard.Operation{Name: o.Name(), State: standard.NotKnown, Unclassified: true})
 		}
 	}
-	return out, nil
+	return out
 }
 
 // unreadable adds a row for each contract that cannot be read, named after its file.

@@ -35,12 +35,12 @@ func (s *source) services(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		card := s.card(of, contract)
-		more, err := s.unassessed(ctx, contract, card.Operations)
+		loaded, err := s.withAPI(ctx, contract)
 		if err != nil {
 			return err
 		}
-		card.Operations = append(card.Operations, more...)
+		card := s.card(of, loaded.Contract)
+		card.Operations = append(card.Operations, unassessed(loaded, card.Operations)...)
 		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: of.Owner, Verdicts: clauses(of.Verdicts)}
 		out.Money, out.Mutating = coverage(card.Operations, adopted)
 		out.Card = card

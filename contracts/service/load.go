@@ -88,6 +88,7 @@ func Load(ctx context.Context, fsys fs.FS, c *Contract, org *Org) (*Service, err
 			return nil, err
 		}
 	}
+	s.spreadSharedIDs()
 	s.checkOperations()
 	s.ageEvidence(ctx)
 	return s, nil

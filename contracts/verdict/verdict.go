@@ -65,6 +65,8 @@ type Verdict struct {
 	Repeats string `json:"-"`
 	// FormerItems are the items under which an earlier release may have reported the same fact.
 	FormerItems []string `json:"-"`
+	// SharedID is the operationId that the item shares with another operation. What names the id covers the verdict too.
+	SharedID string `json:"-"`
 	// Cause is set if the item is an operation; see evctl.Finding.
 	Cause string `json:"-"`
 	// Awaits is the test of the running service that would settle the verdict: probe or full-replay. It is empty if none would.
@@ -109,6 +111,10 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		if item != v.Item {
 			f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: item}.ID())
 		}
+	}
+	if v.SharedID != "" {
+		f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: v.SharedID, Key: v.Key}.ID())
+		f.FormerPaths = []string{v.SharedID}
 	}
 	return f, true
 }

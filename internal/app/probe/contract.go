@@ -70,7 +70,7 @@ func (j *Job) fromContract(ctx context.Context) error {
 	if err := errors.Join(j.addTargets(c), j.addIdentities(c)); err != nil {
 		return err
 	}
-	if err := j.fetchAPI(ctx, c); err != nil {
+	if err := j.fetchAPI(ctx, c, parsed.Spec); err != nil {
 		return err
 	}
 	if err := c.check(); err != nil {
@@ -120,7 +120,7 @@ func (c contract) check() error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Spec.Probe.Cases)) {
 		if !slices.Contains(names, name) {
-			errs = append(errs, c.errorAt(fmt.Errorf("%q is not a mutating operation%s", name, suggest.Hint(name, names)), "cases", name))
+			errs = append(errs, c.errorAt(fmt.Errorf("%q is not a mutating operation%s", name, cmp.Or(openapi.SharedHint(c.API.Value, name), suggest.Hint(name, names))), "cases", name))
 		}
 	}
 	return errors.Join(errs...)
@@ -224,7 +224,7 @@ func (c contract) setup(templates string) ([]engine.Setup, error) {
 		if len(offers) > 0 && !slices.ContainsFunc(fixtures(templates), func(name string) bool { return slices.Contains(offers, name) }) {
 			continue
 		}
-		at := slices.IndexFunc(c.Operations(), func(o openapi.Operation) bool { return o.Name() == step.Op })
+		at := slices.IndexFunc(c.Operations(), func(o openapi.Operation) bool { return o.Name() == step.Op || o.ID != "" && o.ID == step.Op })
 		if at < 0 {
 			return nil, c.errorAt(fmt.Errorf("%s has no operation %q", cmp.Or(strings.Join(c.Spec.APIs(), " or "), c.File), step.Op), "setup", i, "op")
 		}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/rfc/evidence"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
@@ -46,7 +47,9 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 			return fmt.Errorf("%s is not the evidence of a probe, and is not replaced; name another file", file)
 		}
 	}
-	j.gone = c.Lacks
+	if j.gone = c.Lacks; j.kind == evidence.Probe {
+		j.sharers = openapi.Sharers(c.API.Value)
+	}
 	for _, file := range c.Files {
 		j.inputs = append(j.inputs, evidence.Relative(c.Resolve("."), file))
 	}
@@ -74,7 +77,7 @@ func (j *Job) WriteEvidence(ctx context.Context, ran engine.Report) error {
 			}
 		}
 		results = append(results, j.metricsResult(results)...)
-		if err := evidence.Write(ctx, file, j.folder, evidence.File{Kind: j.kind, Results: results, Inputs: j.inputs, Gone: j.gone, Observed: j.observed}); err != nil {
+		if err := evidence.Write(ctx, file, j.folder, evidence.File{Kind: j.kind, Results: results, Inputs: j.inputs, Gone: j.gone, Sharers: j.sharers, Observed: j.observed}); err != nil {
 			return fmt.Errorf("writing the evidence: %w", err)
 		}
 	}

@@ -15,11 +15,12 @@ import (
 	"github.com/evctl/evctl/internal/rfc/openapi"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 	"github.com/evctl/evctl/internal/rfc/sqlschema"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // fetchAPI reads a document that the contract names by a URL. It asks the probed service for the URL's
 // path, whatever the URL's host, so that the document is that of the service under test.
-func (j *Job) fetchAPI(ctx context.Context, c contract) error {
+func (j *Job) fetchAPI(ctx context.Context, c contract, written service.Spec) error {
 	address := c.Spec.OpenAPI
 	if !strings.HasPrefix(address, "http://") && !strings.HasPrefix(address, "https://") {
 		return nil
@@ -32,7 +33,7 @@ func (j *Job) fetchAPI(ctx context.Context, c contract) error {
 		return nil
 	}
 	u, err := url.Parse(address)
-	if err != nil {
+	if err != nil || password.Misread(address) {
 		return fmt.Errorf("%s: the URL is not valid", at)
 	}
 	origin, _ := splitURL(c.base)
@@ -44,6 +45,7 @@ func (j *Job) fetchAPI(ctx context.Context, c contract) error {
 	if err != nil {
 		return fmt.Errorf("%s: the service's document cannot be read: %w", at, err)
 	}
+	c.Spec.Operations, c.Spec.Probe.Cases = openapi.Spread(doc, written.Operations), openapi.Spread(doc, written.Probe.Cases)
 	var names []string
 	for i, o := range doc.Operations {
 		names, doc.Operations[i].Position = append(names, o.Name()), at

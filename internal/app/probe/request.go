@@ -68,6 +68,7 @@ type Job struct {
 	evidence []string // the files to write
 	inputs   []string // the files that the contract names, relative to its folder
 	gone     func(item string) bool
+	sharers  map[string][]string
 	kind     evidence.Kind // FullReplay if the subjects are consumers
 	tests    []engine.Test
 	observed []evidence.Observation

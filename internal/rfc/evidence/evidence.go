@@ -51,6 +51,8 @@ type File struct {
 
 	// Gone tells [Write] that the service no longer has an item, so that its failure is not kept. It may be nil.
 	Gone func(item string) bool `json:"-"`
+	// Sharers tells [Write] the operations that an id in the earlier file stands for; see [File.Spread].
+	Sharers map[string][]string `json:"-"`
 }
 
 // A Result is the outcome of one clause for one item.
@@ -83,6 +85,25 @@ func (f *File) Worst(clause, item string) int {
 		}
 	}
 	return -1
+}
+
+// Spread gives a failure under an id that operations share to each of them, and drops the id's other results,
+// which do not say whose they are. It returns the earlier index of each result.
+func (f *File) Spread(sharers map[string][]string) (from []int) {
+	results := f.Results
+	f.Results = nil
+	for i, r := range results {
+		names, shared := sharers[r.Item]
+		if !shared {
+			names = []string{r.Item}
+		} else if r.Outcome != Fail {
+			continue
+		}
+		for _, r.Item = range names {
+			f.Results, from = append(f.Results, r), append(from, i)
+		}
+	}
+	return from
 }
 
 // A FormatError reports a malformed file.

@@ -107,4 +107,17 @@ func TestWriteKeepsAFailureUntilAPass(t *testing.T) {
 	if text, _ := os.ReadFile(name); strings.Contains(string(text), `"old"`) {
 		t.Errorf("the failure of an operation that is gone is kept:\n%s", text)
 	}
+	for _, f := range []evidence.File{
+		{Results: []evidence.Result{{Clause: "REC-004", Item: "create", Outcome: evidence.Fail}}},
+		{Results: []evidence.Result{{Clause: "REC-004", Item: "POST /a", Outcome: evidence.Pass}}, Sharers: map[string][]string{"create": {"POST /a", "POST /b"}}},
+	} {
+		f.Kind = evidence.Probe
+		if err := evidence.Write(t.Context(), name, dir, f); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text, _ := os.ReadFile(name)
+	if f, err := evidence.Parse(text); err != nil || f.Worst("REC-004", "POST /b") < 0 || f.Results[f.Worst("REC-004", "POST /a")].Outcome != evidence.Pass {
+		t.Errorf("want the failure of a shared id only for the operation that has not passed:\n%s", text)
+	}
 }

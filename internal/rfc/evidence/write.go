@@ -70,6 +70,7 @@ func (f *File) stamp(ctx context.Context, dir string) (err error) {
 func (f *File) keepFailures(old *File) {
 	f.Results = slices.Clip(f.Results)
 	tested := File{Results: f.Results}
+	old.Spread(f.Sharers)
 	for _, r := range old.Results {
 		if r.Outcome != Fail || f.Gone != nil && f.Gone(r.Item) {
 			continue

@@ -38,6 +38,7 @@ type Document struct {
 	Operations []Operation
 
 	referenced []string
+	sharedIDs  map[string]string // by the name of an operation
 }
 
 // An Operation is one method of one path, in the order of the file.
