@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/rfc/openapi"
 )
 
 var key011 = evctl.Rule{
@@ -34,7 +35,8 @@ func checkKey011(s *target, v *verdict.Sheet) {
 			switch {
 			case !ok || row.State != "approved" || void:
 				v.Fail(at, "the fingerprint check is disabled for client %s without an approved, unexpired exception", gap.Client)
-			case !excusesClient(row, s.Metadata.Name, operation, gap.Client):
+			case !excusesClient(row, s.Metadata.Name, operation, gap.Client) &&
+				!excusesClient(row, s.Metadata.Name, cmp.Or(openapi.SharedID(s.API.Value, operation), operation), gap.Client):
 				v.Fail(at, "the fingerprint check is disabled for client %s, but exception %s is about another rule, service or client", gap.Client, row.ID)
 			default:
 				v.Pass(at, "exception %s covers client %s", row.ID, gap.Client)
