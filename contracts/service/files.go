@@ -128,9 +128,9 @@ func (s *Service) checkOperations() {
 		}
 		known = append(known, o.Name())
 	}
-	is := map[string]bool{}
+	is, shared := map[string]bool{}, openapi.Sharers(s.API.Value)
 	for _, id := range known {
-		is[id] = true
+		is[id] = shared[id] == nil // a GET may have the id too
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.Spec.Operations)) {
 		if is[id] {

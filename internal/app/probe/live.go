@@ -51,7 +51,7 @@ func (j *Job) fetchAPI(ctx context.Context, c contract, written service.Spec) er
 		names, doc.Operations[i].Position = append(names, o.Name()), at
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Spec.Operations)) {
-		if !slices.Contains(names, name) {
+		if !slices.Contains(names, name) || openapi.SharedHint(doc, name) != "" {
 			return fmt.Errorf("%s: %s has no operation %q%s", c.Position("spec", "operations", name), u.Path, name, openapi.SharedHint(doc, name))
 		}
 	}
