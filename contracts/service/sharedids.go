@@ -30,7 +30,8 @@ func (s *Service) spreadSharedIDs() {
 }
 
 // Position is [Contract.Position], but finds an operation also under an id that it shares with others.
-func (s *Service) Position(keys ...any) evctl.Position {
+// The receiver is a value, as that of the released method is.
+func (s Service) Position(keys ...any) evctl.Position {
 	for i := 1; i < len(keys); i++ {
 		name, _ := keys[i].(string)
 		id := openapi.SharedID(s.API.Value, name)
