@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -16,9 +17,9 @@ var rec001 = evctl.Rule{
 Without a fingerprint, a key that is reused for another request gets the response of the first. Without a lease, a
 version and a recovery point, a record stays in progress forever after a crash, and every retry is refused.
 
-Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a ` + "`status`" + `, or the contract says ` + "`shape: lifecycle`" + `, also give it
-` + "`locked_until`, `version` and `recovery_point`" + `. Map other names in ` + "`record.columns`" + `. A record that is written only in the
-transaction of its effect needs no status.
+Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a status, a lease or a recovery point, or the contract says
+` + "`shape: lifecycle`" + `, also give it ` + "`locked_until`, `version` and `recovery_point`" + `. Map other names in ` + "`record.columns`" + `.
+A record that is written only in the transaction of its effect needs none of these.
 
 The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
@@ -39,13 +40,16 @@ func checkRec001(s *target, v *verdict.Sheet) {
 			return
 		}
 		roles := []string{"fingerprint"}
-		if r.Record.Shape == "lifecycle" || roleOf("status", r.Record.Columns).in(t) != nil {
+		has := func(name string) bool { return roleOf(name, r.Record.Columns).in(t) != nil }
+		if r.Record.Shape == "lifecycle" || slices.ContainsFunc([]string{"status", "locked_until", "recovery_point"}, has) {
 			roles = append(roles, "locked_until", "version", "recovery_point")
 		}
-		var missing []string
+		var found, missing []string
 		for _, name := range roles {
 			if role := roleOf(name, r.Record.Columns); role.in(t) == nil {
 				missing = append(missing, role.names[0])
+			} else {
+				found = append(found, role.in(t).Name)
 			}
 		}
 		switch fingerprint := roleOf("fingerprint", r.Record.Columns).in(t); {
@@ -54,7 +58,7 @@ func checkRec001(s *target, v *verdict.Sheet) {
 		case !fingerprint.NotNull:
 			v.Fail(fingerprint.Position, "column %s of table %s can be null, so a request can skip the comparison; make it NOT NULL", fingerprint.Name, t.Name)
 		default:
-			v.PassRead(t.Position, "table %s has %s", t.Name, strings.Join(roles, ", "))
+			v.PassRead(t.Position, "table %s has %s", t.Name, strings.Join(found, ", "))
 		}
 	})
 }
