@@ -164,5 +164,6 @@ const (
 		`^(express|fastify|koa|hono|restify|@hapi/hapi|@nestjs/core|@apollo/server|fastapi|flask|django|starlette|litestar|sanic|falcon|rails|sinatra|grape|hanami|roda)$`
 	brokerClients = `kafka|karafka|rabbitmq|amqp|pulsar|spring-cloud-stream|` +
 		`\b(nats|jnats|sqs|sns|pika|bunny|kombu|racecar|sneakers|shoryuken|faststream|masstransit|nservicebus|google-cloud.pubsub|service-?bus|event-?hubs?|jms|activemq|artemis)\b`
+	generalClients  = `^(aio)?boto3$|^aws-sdk$|\bdapr\b` // they reach brokers too, but make no service
 	postgresDrivers = `postgres|npgsql|psycopg|asyncpg|^pg(-promise|8000)?$`
 )

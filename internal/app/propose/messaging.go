@@ -1,6 +1,7 @@
 package propose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -43,7 +44,7 @@ func (d *draft) addBuild() {
 		d.Routes, d.Incomplete = d.routesOf(d.root), []string{"operations"}
 		d.Comments = append(d.Comments, "No OpenAPI document was found; save the framework's, and name it in openapi. Routes in the source may be missing below, or lack a prefix.")
 	}
-	client := d.build.uses(brokerClients)
+	client := cmp.Or(d.build.uses(brokerClients), d.build.uses(generalClients))
 	complete := func(list string, entries []contracttext.Entry) []contracttext.Entry {
 		if client != "" && len(entries) == 0 {
 			entries = []contracttext.Entry{{Text: "- {topic: TOPIC}", Comment: "the service depends on " + client + "; name its topics, if any", Open: true}}
@@ -53,11 +54,36 @@ func (d *draft) addBuild() {
 		}
 		return entries
 	}
+	if len(d.Publishes) == 0 {
+		d.Publishes = d.unreadOutbox()
+	}
 	d.Publishes = complete("publishes", d.Publishes)
 	d.Consumes = complete("consumes", d.Consumes)
 	if d.API != nil || slices.Contains(d.Incomplete, "operations") {
 		d.Incomplete = append(d.Incomplete, "calls")
 	}
+}
+
+// unreadOutbox offers an entry if no outbox table was read, but a connector or the source points to one.
+// A connector that belongs to no service counts for each service whose tables are not known.
+func (d *draft) unreadOutbox() []contracttext.Entry {
+	connectors := d.own(d.connectors)
+	if len(connectors) == 0 && len(d.tables) == 0 {
+		connectors = slices.DeleteFunc(slices.Clone(d.connectors), func(file string) bool { return d.builtBy(file) != nil || d.ownerOf(d.roots, file) != "" })
+	}
+	const entry = "- {topic: TOPIC, via: %s, store: STORE, table: TABLE%s}"
+	for i, file := range connectors {
+		connectors[i] = d.relative(file)
+	}
+	switch {
+	case len(connectors) == 1:
+		return []contracttext.Entry{{Text: fmt.Sprintf(entry, "cdc", fmt.Sprintf(", connector: %q", connectors[0])), Comment: "if the connector captures a table of the service", Open: true}}
+	case len(connectors) > 1:
+		return []contracttext.Entry{{Text: fmt.Sprintf(entry, "cdc", ", connector: FILE"), Comment: "if one of these captures a table of the service: " + strings.Join(connectors, ", "), Open: true}}
+	case slices.ContainsFunc(d.build.parts, func(part string) bool { return d.builds[part].hasOutbox }):
+		return []contracttext.Entry{{Text: fmt.Sprintf(entry, "outbox", ""), Comment: "the source names an outbox; name its topics, if any", Open: true}}
+	}
+	return nil
 }
 
 // topicEntries returns an entry for each topic of one kind. Format adds a table to an entry.

@@ -18,7 +18,9 @@ type build struct {
 	folder    string
 	parts     []string // its folder, and those of the repository's libraries that it uses
 	routes    []string
-	takesKeys bool // its source names the header
+	unmounted []string // the routes without the prefixes of other files, which a document may leave to its servers
+	takesKeys bool     // its source names the header
+	hasOutbox bool     // its source names one
 }
 
 // addManifest merges a manifest into the build of its folder.
@@ -69,17 +71,38 @@ func (v *inventory) findServices(files fs.FS) {
 		}
 	}
 	v.projects = append(v.projects, v.services...)
-	reader := newRouteReader()
+	reader, sources := newRouteReader(), map[string][]string{}
 	for _, file := range v.sources {
-		if b := v.builds[innermost(folders, file)]; b != nil && len(v.users(b.folder)) > 0 {
-			text := head(files, file, 1<<20)
-			b.routes = append(b.routes, reader.routes(file, text)...)
-			b.takesKeys = b.takesKeys || strings.Contains(strings.ToLower(text), "idempotency-key")
+		folder := innermost(folders, file)
+		sources[folder] = append(sources[folder], file)
+	}
+	for _, folder := range folders {
+		if len(v.users(folder)) > 0 {
+			v.builds[folder].readSources(files, sources[folder], reader)
 		}
 	}
 	v.served = map[string]string{}
 	for _, file := range v.documents {
 		v.served[file] = v.serverOf(files, file)
+	}
+}
+
+// readSources finds the build's routes, and the words that its source names.
+func (b *build) readSources(files fs.FS, sources []string, reader routeReader) {
+	var routes []route
+	mounts := newMounts(files, sources)
+	for _, file := range sources {
+		text := head(files, file, 1<<20)
+		found, prefix := reader.routes(file, text)
+		routes = append(routes, found...)
+		mounts.read(file, text, prefix)
+		lower := strings.ToLower(text)
+		b.takesKeys, b.hasOutbox = b.takesKeys || strings.Contains(lower, "idempotency-key"), b.hasOutbox || strings.Contains(lower, "outbox")
+	}
+	for _, one := range routes {
+		if name := reader.name(mounts.place(one)); name != "" {
+			b.routes, b.unmounted = append(b.routes, name), append(b.unmounted, reader.name(one))
+		}
 	}
 }
 
@@ -136,14 +159,17 @@ func (v *inventory) serverOf(files fs.FS, document string) (server string) {
 		return ""
 	}
 	parameter := regexp.MustCompile(`\{[^}]*\}`)
+	shape := func(route string) string { return parameter.ReplaceAllString(strings.TrimSuffix(route, "/"), "*") }
 	mutating := slices.DeleteFunc(doc.Operations, func(o openapi.Operation) bool { return o.Method != "POST" && o.Method != "PATCH" })
 	for _, service := range v.services {
 		routes, n := map[string]bool{}, 0
-		for _, route := range v.routesOf(service) {
-			routes[parameter.ReplaceAllString(route, "*")] = true
+		for _, part := range v.builds[service].parts {
+			for _, route := range slices.Concat(v.builds[part].routes, v.builds[part].unmounted) {
+				routes[shape(route)] = true
+			}
 		}
 		for _, o := range mutating {
-			if routes[o.Method+" "+parameter.ReplaceAllString(o.Path, "*")] {
+			if routes[shape(o.Method+" "+o.Path)] {
 				n++
 			}
 		}

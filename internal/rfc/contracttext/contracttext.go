@@ -49,7 +49,15 @@ spec:
 	if len(d.Incomplete) > 0 {
 		fmt.Fprintf(&b, "  incomplete: [%s] # remove each list that you have completed\n", strings.Join(d.Incomplete, ", "))
 	}
-	names := d.Routes
+	var names, optional []string
+	add := func(method, name string) {
+		switch method {
+		case "PUT", "DELETE":
+			optional = append(optional, name)
+		case "POST", "PATCH":
+			names = append(names, name)
+		}
+	}
 	if d.API != nil {
 		fmt.Fprintf(&b, "  openapi: %s\n", paths(d.OpenAPI))
 		mutating := slices.DeleteFunc(slices.Clone(d.API.Operations), func(o openapi.Operation) bool { return o.Method != "POST" && o.Method != "PATCH" })
@@ -57,9 +65,13 @@ spec:
 			d.Idempotency = append([]Entry{{Text: "ttl: " + ttl, Comment: "from the OpenAPI document"}}, d.Idempotency...)
 			d.TTL = ""
 		}
-		names = nil
-		for _, o := range mutating {
-			names = append(names, o.Name())
+		for _, o := range d.API.Operations {
+			add(o.Method, o.Name())
+		}
+	} else {
+		for _, route := range d.Routes {
+			method, _, _ := strings.Cut(route, " ")
+			add(method, route)
 		}
 	}
 	if d.TTL != "" {
@@ -69,10 +81,16 @@ spec:
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		operations = append(operations, Entry{Text: strconv.Quote(name) + ": {}"})
 	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(optional))) {
+		operations = append(operations, Entry{Text: strconv.Quote(name) + ": {idempotency: {mode: key}}", Open: true})
+	}
 	section(&b, "stores", d.Stores)
 	section(&b, "idempotency", d.Idempotency)
 	if len(operations) > 0 {
 		b.WriteString("  # Set moneyMoving: true on operations that move money, and\n  # idempotency: {mode: none} on those that change nothing.\n")
+	}
+	if len(optional) > 0 {
+		b.WriteString("  # A PUT or DELETE is not checked until it is listed. Uncomment each that moves money, publishes or calls out.\n")
 	}
 	if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(strings.ToLower(name), "webhook") }) {
 		b.WriteString("  # An inbound webhook sets idempotency: {mode: webhook, id: HEADER, column: TABLE.COLUMN}.\n")
