@@ -109,6 +109,7 @@ func TestWhatRemovesRows(t *testing.T) {
 		{job + "SELECT cron.unschedule('a');", "[]"},
 		{job + "SELECT cron.unschedule(1);", "[0s]"},
 		{job + "UPDATE cron.job SET active = false;", "[0s]"},
+		{p(long) + "\nCOPY cron.job (schedule, command) FROM stdin;\n* * * * *\t" + short + "\n\\.\n", "[0s 96h0m0s]"},
 		{"SELECT add_retention_policy('keys', interval '1 hour');", "[0s]"},
 	} {
 		if got := ages(t, table+c[0]); got != c[1] {

@@ -96,7 +96,7 @@ func (a *applier) schedule(statement string) {
 			named := slices.ContainsFunc(a.routines, func(r *routine) bool { return r.schema == jobs && slices.Contains(tokens, "'"+r.name) })
 			a.doubtJobs(func(name string) bool { return !named || slices.Contains(tokens, "'"+name) })
 			understood = understood && t == "cron.unschedule"
-		case t == "cron.job" && before == "into":
+		case t == "cron.job" && (before == "into" || before == "copy"):
 			understood = false
 		}
 	}
