@@ -67,6 +67,7 @@ func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboa
 	if g != nil {
 		g.judge(&d)
 	}
+	endWaivers(&d)
 	return d, errors.Join(failures...)
 }
 

@@ -15,9 +15,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
-	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
@@ -141,15 +139,7 @@ func (g *group) judge(d *dashboard.Dashboard) {
 		if g.calendar != nil && e.Filed != "" {
 			e.Took = new(g.calendar.BusinessDays(e.Filed.Time(), cmp.Or(e.Decided, e.Closed, d.Day).Time()))
 		}
-		if e.Unapproved = e.Decision == "approved" && g.refuses(e.Approver); !e.Unapproved || e.Findings == 0 {
-			continue
-		}
-		for j := range d.Services {
-			if d.Services[j].Repository == e.Repository {
-				unwaive(&d.Services[j], *e)
-			}
-		}
-		e.Findings = 0
+		e.Unapproved = e.Decision == "approved" && g.refuses(e.Approver)
 	}
 	if g.Adopted == "" {
 		return
@@ -198,20 +188,4 @@ func (g *group) differences(r dashboard.Repository) (lines []string) {
 		lines = append(lines, "org.calendar does not have the group's business days")
 	}
 	return lines
-}
-
-// unwaive makes failures of the verdicts that an exception may have waived. A finding of lint can stand for any clause.
-func unwaive(s *dashboard.Service, e dashboard.Exception) {
-	for i, v := range s.Verdicts {
-		covered := slices.Contains(strings.Fields(v.WaivedBy), e.ID) || v.WaivedBy == "" && slices.ContainsFunc(e.Rules, func(rule string) bool {
-			return rule == "rfc/"+strings.ToLower(v.Clause) || strings.HasPrefix(rule, "lint/")
-		})
-		if v.Outcome != dashboard.Waived || !covered {
-			continue
-		}
-		s.Verdicts[i].Outcome, s.Verdicts[i].WaivedBy = dashboard.Fail, ""
-		if n := requirement.NumberOf(v.Clause); n > 0 && n <= len(s.Requirements) {
-			s.Requirements[n-1] = dashboard.Requirement{Number: n, State: standard.Fails}
-		}
-	}
 }

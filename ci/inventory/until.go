@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/requirement"
@@ -77,3 +78,34 @@ func lastDays(s dashboard.Service) (days []dashboard.Day) {
 
 // earlier returns the earlier of two last days; no day means no end.
 func earlier(a, b dashboard.Day) dashboard.Day { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+
+// endWaivers takes its waivers from each exception that is unapproved, or has expired since its report was stored.
+func endWaivers(d *dashboard.Dashboard) {
+	for i, e := range d.Exceptions {
+		if expired := e.Expires != "" && e.Expires < d.Day; e.Findings == 0 || !e.Unapproved && !expired {
+			continue
+		}
+		for j := range d.Services {
+			if d.Services[j].Repository == e.Repository {
+				unwaive(&d.Services[j], e)
+			}
+		}
+		d.Exceptions[i].Findings = 0
+	}
+}
+
+// unwaive makes failures of the verdicts that an exception may have waived. A finding of lint can stand for any clause.
+func unwaive(s *dashboard.Service, e dashboard.Exception) {
+	for i, v := range s.Verdicts {
+		covered := slices.Contains(strings.Fields(v.WaivedBy), e.ID) || v.WaivedBy == "" && slices.ContainsFunc(e.Rules, func(rule string) bool {
+			return rule == "rfc/"+strings.ToLower(v.Clause) || strings.HasPrefix(rule, "lint/")
+		})
+		if v.Outcome != dashboard.Waived || !covered {
+			continue
+		}
+		s.Verdicts[i].Outcome, s.Verdicts[i].WaivedBy = dashboard.Fail, ""
+		if n := requirement.NumberOf(v.Clause); n > 0 && n <= len(s.Requirements) {
+			s.Requirements[n-1] = dashboard.Requirement{Number: n, State: standard.Fails}
+		}
+	}
+}
