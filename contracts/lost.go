@@ -130,7 +130,9 @@ func resultsOf(s *service.Service) (results []result) {
 	for _, report := range s.Reports {
 		outcomes := map[string]evidence.Outcome{}
 		for _, rule := range report.Looked {
-			outcomes[rule] = evidence.Pass
+			if !report.Incomplete {
+				outcomes[rule] = evidence.Pass
+			}
 		}
 		for _, r := range report.Results {
 			outcomes[r.Rule] = evidence.Fail

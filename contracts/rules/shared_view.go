@@ -108,7 +108,11 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		if w.required {
 			unsettled = v.Inconclusive
 		}
-		unsettled(at, "%s %s; run the analyzer again, and let it record its commit and time", report.File, report.Outdated).Lacking()
+		step := "run the analyzer again, and let it record its commit and time"
+		if report.Incomplete {
+			step = "remove the cause, and run the analyzer again"
+		}
+		unsettled(at, "%s %s; %s", report.File, report.Outdated, step).Lacking()
 	case !hasGoCode(s) && !w.required:
 		v.NotConfigured(at, "%s", w.nextStep(s)).Awaits = string(w.test(s))
 	case !hasGoCode(s):

@@ -36,7 +36,7 @@ func (s *Service) ageEvidence(ctx context.Context) {
 	for i := range s.Reports {
 		r, folder := &s.Reports[i], path.Dir(s.File)
 		changes, written, err := tree.ChangesSince(ctx, evidence.Run{File: r.File, Revisions: r.Revisions, Time: r.Time}, folder, s.filesFrom(folder))
-		if r.Time, r.Outdated = cmp.Or(r.Time, written), stale(changes, err); r.Outdated == "" && !r.Time.IsZero() && !run.Now.IsZero() {
+		if r.Time, r.Outdated = cmp.Or(r.Time, written), cmp.Or(r.Outdated, stale(changes, err)); r.Outdated == "" && !r.Time.IsZero() && !run.Now.IsZero() {
 			r.Outdated = evidence.Lapsed(r.Time, run.Now, evidence.DefaultAge, Duration{Duration: evidence.DefaultAge}.String())
 		}
 	}

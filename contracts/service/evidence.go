@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -19,13 +18,14 @@ import (
 type Report struct {
 	File    string // relative to the repository's root
 	Tool    string
-	Looked  []string // rules that the tool declares: without a result, it found nothing
+	Looked  []string // rules that the tool declares and runs: without a result, it found nothing
 	Results []Result
 
-	// Outdated says why the absence of a result proves nothing any more; empty if it does. Results stand.
-	Outdated  string
-	Time      time.Time // of the run, or else of the file; zero if unknown
-	Revisions []string  // the commits that the run names
+	// Outdated says why the absence of a result proves nothing; empty if it does. Results stand.
+	Outdated   string
+	Incomplete bool      // the run itself shows that it may lack results; Outdated says how
+	Time       time.Time // of the run, or else of the file; zero if unknown
+	Revisions  []string  // the commits that the run names
 }
 
 // A Result is what a tool found and nothing suppresses.
@@ -95,15 +95,12 @@ func (s *Service) readSARIF(doc *jsondoc.Document) {
 }
 
 func failed(run *jsondoc.Node) bool {
-	return slices.ContainsFunc(run.ItemsOf("invocations"), func(i *jsondoc.Node) bool {
-		done := i.Get("executionSuccessful")
-		return done != nil && done.Kind == jsondoc.Bool && !done.Bool
-	})
+	return slices.ContainsFunc(run.ItemsOf("invocations"), func(i *jsondoc.Node) bool { return isFalse(i.Get("executionSuccessful")) })
 }
 
 func (s *Service) report(doc *jsondoc.Document, run *jsondoc.Node) Report {
-	driver := run.Get("tool").Get("driver")
-	r := Report{File: doc.File, Tool: driver.TextOf("name")}
+	gap := gapOf(run)
+	r := Report{File: doc.File, Tool: run.Get("tool").Get("driver").TextOf("name"), Looked: enabledRules(run), Outdated: gap, Incomplete: gap != ""}
 	for _, invocation := range run.ItemsOf("invocations") {
 		if at, err := time.Parse(time.RFC3339, cmp.Or(invocation.TextOf("endTimeUtc"), invocation.TextOf("startTimeUtc"))); err == nil && at.After(r.Time) {
 			r.Time = at
@@ -114,16 +111,12 @@ func (s *Service) report(doc *jsondoc.Document, run *jsondoc.Node) Report {
 			r.Revisions = append(r.Revisions, revision)
 		}
 	}
-	for _, rule := range driver.ItemsOf("rules") {
-		r.Looked = append(r.Looked, rule.TextOf("id"))
-	}
 	for _, result := range run.ItemsOf("results") {
 		kind, level := result.TextOf("kind"), result.TextOf("level")
-		if kind != "" && kind != "fail" || level == "none" || len(result.ItemsOf("suppressions")) > 0 {
+		if kind != "" && kind != "fail" || level == "none" || isSuppressed(result) {
 			continue
 		}
-		message, _, _ := strings.Cut(result.Get("message").TextOf("text"), "\n")
-		r.Results = append(r.Results, Result{Rule: result.TextOf("ruleId"), Message: message, Position: s.place(doc, result)})
+		r.Results = append(r.Results, Result{Rule: ruleOf(run, result), Message: messageOf(result), Position: s.place(doc, result)})
 	}
 	return r
 }

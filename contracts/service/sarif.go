@@ -1,0 +1,97 @@
+package service
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
+)
+
+// This file tells which rules a SARIF run checked, and whether it checked them completely.
+
+// enabledRules returns the rules that a run declares and does not switch off.
+func enabledRules(run *jsondoc.Node) (ids []string) {
+	for _, rule := range declaredRules(run) {
+		id, enabled := rule.TextOf("id"), rule.Get("defaultConfiguration").Get("enabled")
+		for _, invocation := range run.ItemsOf("invocations") {
+			for _, override := range invocation.ItemsOf("ruleConfigurationOverrides") {
+				if referredRule(run, override.Get("descriptor"), "", nil) == id {
+					enabled = cmp.Or(override.Get("configuration").Get("enabled"), enabled)
+				}
+			}
+		}
+		if !isFalse(enabled) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func declaredRules(run *jsondoc.Node) []*jsondoc.Node {
+	return run.Get("tool").Get("driver").ItemsOf("rules")
+}
+
+func isFalse(n *jsondoc.Node) bool { return n != nil && n.Kind == jsondoc.Bool && !n.Bool }
+
+// ruleOf returns the id of a result's rule, or "".
+func ruleOf(run, result *jsondoc.Node) string {
+	return referredRule(run, result.Get("rule"), result.TextOf("ruleId"), result.Get("ruleIndex"))
+}
+
+// referredRule returns the id that a reference gives, unless an id or index stands beside it. The
+// id of a result may add a part to that of its rule, as in REC-005/part.
+func referredRule(run, reference *jsondoc.Node, id string, index *jsondoc.Node) string {
+	rules := declaredRules(run)
+	declares := func(id string) bool {
+		return slices.ContainsFunc(rules, func(rule *jsondoc.Node) bool { return rule.TextOf("id") == id })
+	}
+	if id = cmp.Or(id, reference.TextOf("id")); id != "" {
+		if i := strings.LastIndexByte(id, '/'); i > 0 && declares(id[:i]) && !declares(id) {
+			return id[:i]
+		}
+		return id
+	}
+	if index = cmp.Or(index, reference.Get("index")); index != nil && reference.Get("toolComponent") == nil {
+		if i, err := strconv.Atoi(index.Text); err == nil && i >= 0 && i < len(rules) {
+			return rules[i].TextOf("id")
+		}
+	}
+	return ""
+}
+
+func isSuppressed(result *jsondoc.Node) bool {
+	return slices.ContainsFunc(result.ItemsOf("suppressions"), func(s *jsondoc.Node) bool { return cmp.Or(s.TextOf("status"), "accepted") == "accepted" })
+}
+
+// gapOf says why a run may lack a result that the code deserves, or returns "". It continues a
+// sentence that starts with the name of the file.
+func gapOf(run *jsondoc.Node) string {
+	if results := run.Get("results"); results == nil || results.Kind != jsondoc.Array {
+		return "has no list of results, not even an empty one"
+	}
+	for _, invocation := range run.ItemsOf("invocations") {
+		// Analyzers report a file that they could not parse, or gave up on, as a warning, and still succeed.
+		for _, n := range slices.Concat(invocation.ItemsOf("toolExecutionNotifications"), invocation.ItemsOf("toolConfigurationNotifications")) {
+			if level := n.TextOf("level"); level != "none" && level != "note" {
+				return "reports a problem of the analyzer: " + cmp.Or(messageOf(n), "it has no message")
+			}
+		}
+	}
+	for _, result := range run.ItemsOf("results") {
+		switch kind, rule := result.TextOf("kind"), ruleOf(run, result); {
+		case isSuppressed(result):
+		case kind == "open" || kind == "review":
+			return "leaves a result of " + cmp.Or(rule, "an unknown rule") + " undecided"
+		case rule == "" && cmp.Or(kind, "fail") == "fail":
+			return "has a result without a known rule"
+		}
+	}
+	return ""
+}
+
+func messageOf(n *jsondoc.Node) string {
+	line, _, _ := strings.Cut(n.Get("message").TextOf("text"), "\n")
+	return line
+}
