@@ -1,7 +1,6 @@
 package evidence
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -51,9 +50,8 @@ func (s State) Changes(other State) []string {
 	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return s[name] == other[name] })
 }
 
-// State reads the service in a folder. Its files are those of the folder and of the nearest build
-// around it, the manifests further up, the folders that these builds depend on, and
-// the inputs, which are relative to the folder. Other services' folders are left out.
+// State reads the service in a folder. Its files are those of the folder, the parts
+// around it, and the inputs, which are relative to the folder. Other services' folders are left out.
 func (t Tree) State(folder string, inputs []string) (State, error) {
 	w, err := t.walk(folder, inputs)
 	return w.state(), err
@@ -79,27 +77,8 @@ func (t Tree) walk(folder string, inputs []string) (*walk, error) {
 	if t.tracked != nil {
 		w.git = t.tracked()
 	}
-	err, build, workspace := w.addFolder(folder, true), "", ""
-	for dir := folder; err == nil; dir = path.Dir(dir) {
-		entries, _ := fs.ReadDir(t.FS, dir)
-		for _, e := range entries {
-			if e.IsDir() || !isManifest(e.Name()) {
-				continue
-			}
-			if build == "" {
-				err, build = w.addFolder(dir, true), dir
-			} else if dir != build {
-				workspace = dir
-			}
-			err = cmp.Or(err, w.addFile(path.Join(dir, e.Name()), e))
-		}
-		if dir == path.Dir(dir) {
-			break
-		}
-	}
-	if workspace != "" {
-		err = cmp.Or(err, w.addModules(append(w.builds(workspace, moduleDepth), w.submodulesIn(workspace)...)))
-	}
+	err := w.addFolder(folder, true)
+	err = cmp.Or(err, w.addAround())
 	for _, name := range inputs {
 		before := len(w.digests)
 		if err = cmp.Or(err, w.add(path.Join(folder, name))); len(w.digests) > before {
@@ -107,40 +86,6 @@ func (t Tree) walk(folder string, inputs []string) (*walk, error) {
 		}
 	}
 	return w, err
-}
-
-// moduleDepth is how far below the root of a workspace its modules are looked for.
-const moduleDepth = 3
-
-// builds lists the folders with a manifest below a folder, except for those of services.
-func (w *walk) builds(dir string, depth int) (found []string) {
-	entries, _ := fs.ReadDir(w.FS, dir)
-	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == "contract.yaml" }) && depth < moduleDepth {
-		return nil
-	}
-	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return isManifest(e.Name()) }) && !below(w.folder, dir) {
-		found = append(found, dir)
-	}
-	for _, e := range entries {
-		if name := path.Join(dir, e.Name()); e.IsDir() && depth > 0 && !w.visited[name] && w.git.Submodules[name] == "" && !isAside(name, true, true) {
-			found = append(found, w.builds(name, depth-1)...)
-		}
-	}
-	return found
-}
-
-// addModules takes the modules whose folder's name stands in a manifest of the service or of a module already taken.
-func (w *walk) addModules(modules []string) error {
-	for i := 0; i < len(w.manifests); i++ {
-		for _, module := range modules {
-			if bytes.Contains(w.manifests[i], []byte(path.Base(module))) {
-				if err := w.addFolder(module, false); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
 }
 
 // add takes a file or folder that something names, if the repository has it.
@@ -185,11 +130,7 @@ func (w *walk) addFolder(dir string, named bool) error {
 	has := func(is func(string) bool) bool {
 		return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return is(e.Name()) })
 	}
-	// A commit lacks the files of a checkout inside it.
-	foreign := func(base string) bool {
-		return base == ".git" || base == "pyvenv.cfg" || base == "contract.yaml" && !below(dir, w.folder) && !below(w.folder, dir)
-	}
-	if err != nil || !named && has(foreign) {
+	if err != nil || !named && has(func(base string) bool { return w.isForeign(dir, base) }) {
 		return err
 	}
 	w.visited[dir] = true
@@ -210,6 +151,11 @@ func (w *walk) addFolder(dir string, named bool) error {
 		}
 	}
 	return err
+}
+
+// isForeign reports whether an entry marks its folder as another service, or as a checkout, whose files a commit lacks.
+func (w *walk) isForeign(dir, base string) bool {
+	return base == ".git" || base == "pyvenv.cfg" || base == "contract.yaml" && !below(dir, w.folder) && !below(w.folder, dir)
 }
 
 // addSubmodule takes the commit of the submodule that holds a path, if one does. A clone may lack its files.
@@ -248,6 +194,9 @@ func (w *walk) addFile(name string, e fs.DirEntry) (err error) {
 	w.digests[name] = short(text)
 	if info, err := e.Info(); err == nil {
 		w.modified[name] = info.ModTime()
+	}
+	if matches(e.Name(), "Dockerfile* *.Dockerfile Containerfile") && w.visited[path.Dir(name)] {
+		return w.addCopied(name, text)
 	}
 	if !isManifest(e.Name()) {
 		return nil

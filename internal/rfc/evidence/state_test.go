@@ -17,7 +17,18 @@ func TestState(t *testing.T) {
 			"libs/dedupe/pom.xml libs/unused/pom.xml") {
 			fsys[name] = &fstest.MapFile{Data: []byte("a\n")}
 		}
-		fsys["pay/requirements.txt"] = &fstest.MapFile{Data: []byte("-e ../libs/money\nacme-dedupe")}
+		for name, text := range map[string]string{
+			"pay/requirements.txt":   "-e ../libs/money\nacme-dedupe",
+			"pay/build.gradle":       "implementation(projects.keyStore, 'acme:outbox', '@acme/retry')",
+			"pay/Dockerfile":         "COPY --chown=app common/*.py main.py . /app/\nCOPY --from=first ledger /\nCOPY tests /tests",
+			"pay/tests/a.py":         "a",
+			"common/a.py":            "a",
+			"libs/key-store/pom.xml": "a",
+			"libs/jvm/pom.xml":       "<parent><artifactId>root</artifactId></parent><artifactId>outbox</artifactId>",
+			"libs/js/package.json":   `{"name": "@acme/retry"}`,
+		} {
+			fsys[name] = &fstest.MapFile{Data: []byte(text)}
+		}
 		fsys[name] = &fstest.MapFile{Data: []byte(text)}
 		s, err := evidence.Tree{FS: fsys}.State("pay/deploy", []string{"../../api/pay.yaml"})
 		if err != nil {
@@ -31,7 +42,7 @@ func TestState(t *testing.T) {
 		{"pay/deploy/contract.yaml", "b", "contract.yaml"},
 		{"pay/src/main/resources/application.properties", "b", "../src"},
 		{"pay/.env", "b", "../.env"},
-		{"pay/Dockerfile", "b", "../Dockerfile"},
+		{"pay/web/Dockerfile", "b", "../web"},
 		{"pay/app/coverage/rates.unknown", "b", "../app"},
 		{"pay/app/test/mode.py", "b", "../app"},
 		{"pay/lib/keys.jar", "PK\x00", "../lib"},
@@ -39,15 +50,28 @@ func TestState(t *testing.T) {
 		{"pay/appsettings.json", `{"runs": 3}`, "../appsettings.json"},
 		{"pay/jobs.json", `{"version": "2.1.0", "runs":[{"at": 3}]}`, "../jobs.json"},
 		{"pay/tools.json", `{"lint": {"tool": "evctl"}}`, "../tools.json"},
-		{"pay/Dockerfile", "# TYPE of image\nFROM python\n", "../Dockerfile"},
+		{"pay/Procfile", "# TYPE of process\nweb: python\n", "../Procfile"},
 		{"pay/requirements.txt", "-e ../libs/money\nacme-dedupe==2", "../requirements.txt"},
 		{"package-lock.json", "b", "../../package-lock.json"},
 		{"libs/money/m.py", "b", "../../libs"},
 		{"libs/dedupe/Keys.java", "b", "../../libs"},
 		{"api/pay.yaml", "b", "../../api"},
+		{"libs/key-store/Keys.java", "b", "../../libs"},
+		{"libs/jvm/Outbox.java", "b", "../../libs"},
+		{"libs/js/index.js", "b", "../../libs"},
+		{"common/db.py", "b", "../../common"},
+		{"gradle/libs.versions.toml", "b", "../../gradle"},
+		{"buildSrc/src/main/kotlin/Versions.kt", "b", "../../buildSrc"},
+		{"compose.yaml", "b", "../../compose.yaml"},
+		{"k8s/overlays/prod/pay/env.yaml", "b", "../../k8s"},
+		{"config/pay.yaml", "b", "../../config"},
 
 		{"pay/main.py", "\ufeffa\r\n", ""},
 		{"api/ledger.yaml", "b", ""},
+		{"k8s/overlays/prod/ledger/env.yaml", "b", ""},
+		{"schemas/events/pay.done/1.json", "b", ""},
+		{"tests/pay/helpers.py", "b", ""},
+		{"evctl.baseline.yaml", "b", ""},
 		{"libs/unused/Keys.java", "b", ""},
 		{"ledger/main.py", "b", ""},
 		{"pay/other/main.py", "b", ""},
