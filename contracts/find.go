@@ -121,11 +121,14 @@ func claims(fsys fs.FS, file string) (bool, error) {
 }
 
 // isForeign reports whether a text is recognizably another tool's: it has an apiVersion and a kind,
-// as even an unrendered template does, or is well-formed with a key that no contract has.
+// as even an unrendered template does, or is well-formed with a key that no contract has. A Service
+// is another tool's only if it has the apiVersion of a Kubernetes object, and no owner.
 func isForeign(file string, text []byte) bool {
 	has := func(pattern string) bool { return regexp.MustCompile(pattern).Match(text) }
 	if has(`(?m)^apiVersion:`) && has(`(?m)^kind:`) {
-		return true
+		doc, err := yamldoc.Parse(file, text)
+		return err != nil || doc.Root().Get("kind").Text() != service.Kind ||
+			has(`(?m)^apiVersion:\s*["']?(v1\b|[\w-]+\.)`) && !doc.Root().Get("metadata", "owner").Exists()
 	}
 	if len(text) == service.MaxBytes { // the last line is cut
 		text = text[:strings.LastIndexByte(string(text), '\n')+1]
