@@ -102,3 +102,15 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestCompactionIsNotHarmless(t *testing.T) {
+	for policy, want := range map[string]int{"delete": 0, "compact": 1, "compact,delete": 1} {
+		all, err := Parse("a.json", []byte(`{"connector.class": "`+postgresClass+`", "topic.creation.default.cleanup.policy": "`+policy+`"}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := all[0].Unread(); len(got) != want {
+			t.Errorf("%s: got %v", policy, got)
+		}
+	}
+}

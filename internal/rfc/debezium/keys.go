@@ -54,7 +54,8 @@ func (c *Connector) Unread() (unread []Setting) {
 	for _, key := range slices.Sorted(maps.Keys(c.settings)) {
 		parts := strings.SplitN(key, ".", 3)
 		ofRouter := len(parts) == 3 && parts[0] == "transforms" && c.Raw("transforms."+parts[1]+".type").Value == routerClass
-		if !known.MatchString(key) || key == "value.converter" && !converter.MatchString(c.settings[key].Value) || ofRouter && !option.MatchString(parts[2]) {
+		compacts := strings.HasSuffix(key, ".cleanup.policy") && c.settings[key].Value != "delete" // only the last event of an aggregate stays
+		if !known.MatchString(key) || compacts || key == "value.converter" && !converter.MatchString(c.settings[key].Value) || ofRouter && !option.MatchString(parts[2]) {
 			unread = append(unread, c.settings[key])
 		}
 	}

@@ -146,7 +146,7 @@ func (r *reader) search(node yamldoc.Node) {
 			r.envoyCluster(node)
 		case key == "retrythrottling":
 			r.budget("gRPC service config", r.self, entry.Value, 1, "tokenRatio")
-		case namesRetries(key) || strings.Contains(fold(entry.Value.Text()), "retrypolicy"):
+		case namesRetries(key) || enablesRetries(fold(entry.Value.Text())):
 			r.unknown(entry.Value, "the setting %s is not understood", entry.Key)
 		default:
 			r.search(entry.Value)
@@ -159,6 +159,11 @@ func (r *reader) search(node yamldoc.Node) {
 
 func namesRetries(key string) bool {
 	return strings.Contains(key, "retry") || strings.Contains(key, "retries") || strings.Contains(key, "hedg")
+}
+
+// enablesRetries reports whether a value embeds a retry policy, or lets nginx repeat a mutating request.
+func enablesRetries(value string) bool {
+	return strings.Contains(value, "retrypolicy") || strings.Contains(value, "nonidempotent")
 }
 
 // otherRetries reports the keys of a mapping that name retries and are not among the known ones.

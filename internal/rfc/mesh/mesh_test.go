@@ -64,6 +64,8 @@ func TestRead(t *testing.T) {
 		{"a Linkerd profile", "kind: ServiceProfile\nmetadata: {name: shop.ns.svc}\nspec: {routes: [{isRetryable: TRUE, condition: {method: POST}}, {isRetryable: true, condition: {method: GET}}]}", []string{"shop 1 default", "shop 0"}},
 		{"hedging", "methodConfig: [{hedgingPolicy: {MaxAttempts: 4}}]", []string{"shop 3"}},
 		{"another product", "kind: Middleware\nspec: {retry: {attempts: 4}}", []string{"unknown"}},
+		{"nginx repeats a POST", "kind: Ingress\nmetadata: {annotations: {nginx.ingress.kubernetes.io/proxy-next-upstream: error non_idempotent}}", []string{"unknown"}},
+		{"a header of Envoy", "kind: VirtualService\nspec: {http: [{retries: {}, headers: {request: {set: {x-envoy-retry-on: 5xx}}}, route: [{destination: {host: shop}}]}]}", []string{"shop 0", "unknown"}},
 		{"truncated", "kind: VirtualService\nspec: {http: [", []string{"error"}},
 	} {
 		file := Read("shop", []Source{{"mesh.yaml", []byte(test.text)}})[0]

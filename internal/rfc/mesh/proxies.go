@@ -37,6 +37,7 @@ func (r *reader) istio(layer string, object yamldoc.Node) {
 			r.unknown(object.Get("spec", "gateways"), "%s is bound to gateways only, so the sidecars of callers keep Istio's default retries to %s; add mesh to gateways", layer, backends[i].host)
 		}
 		r.otherRetries(rule, "retries")
+		r.search(rule.Get("headers", "request")) // Envoy obeys x-envoy-retry-on
 		r.timeout("Istio", rule.Get("timeout"), backends)
 		if get(rule, "mirrorPercentage", "value").Text() != "0" {
 			r.mirror(layer, rule.Get("mirror"), backends)
