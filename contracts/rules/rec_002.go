@@ -21,7 +21,7 @@ Add a primary key, unique constraint or unique index on the three columns that i
 Partition by a hash of the key, or not at all. If the columns have unusual names, map ` + "`tenant`, `endpoint` and `key`" + ` in
 ` + "`record.columns`" + `. With ` + "`mode: natural_key`" + `, write ` + "`column`" + ` as ` + "`table.column`" + `; that table must be unique by the column,
 together with the tenant if it has one. With ` + "`mode: webhook`" + `, it must be unique by the column, alone or with the ` + "`sender`" + `.
-A column that is GENERATED ALWAYS AS IDENTITY cannot hold an id from a request, and fails; a webhook's serial column is inconclusive.
+A column that is GENERATED ALWAYS AS IDENTITY cannot hold an id from a request, and fails; a webhook's column with a computed default, such as a serial or a random UUID, is inconclusive.
 
 The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
@@ -65,8 +65,8 @@ func checkRec002(s *target, v *verdict.Sheet) {
 		case c.Always:
 			v.Fail(c.Position, "the database always generates column %s of table %s, so a repeat gets a new value; name the column that holds the id from the request", c.Name, t.Name)
 			return
-		case c.Numbered && r.Mode == "webhook":
-			v.Inconclusive(c.Position, "the database numbers column %s of table %s by default, so it may not hold the id of a delivery; name the column that does, or drop the default", c.Name, t.Name)
+		case c.Assigned() && r.Mode == "webhook":
+			v.Inconclusive(c.Position, "the database fills column %s of table %s by default, so it may not hold the id of a delivery; name the column that does, or drop the default", c.Name, t.Name)
 			return
 		}
 		u.judge(v, t).RestsOn(verdict.Read)

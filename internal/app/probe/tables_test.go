@@ -44,7 +44,7 @@ func facts(s *sqlschema.Schema) (lines []string) {
 		add(t.Schema, t.Name, t.PartitionBy, t.Unlogged, t.HasIdentity(), t.Root().Name, problem)
 		add(t.Name, s.Diversion(t, "insert") != nil, s.Rehearse("INSERT INTO "+t.Name+" DEFAULT VALUES").Refused)
 		for _, c := range t.Columns {
-			add(t.Name, "column", c.Name, c.NotNull, c.Numbered, c.Always, c.Generated)
+			add(t.Name, "column", c.Name, c.NotNull, c.Assigned(), c.Always, c.Generated)
 		}
 		for _, k := range t.Keys {
 			add(t.Name, "key", k.Columns, k.Primary, k.Deferrable, k.Partial)

@@ -1,6 +1,7 @@
 package sqlschema
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"path"
@@ -47,8 +48,11 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 			a.unread(text, path.Base(file)+" is not SQL, and is not read; let evctl probe read the database, or name a schema dump instead of the migrations")
 		case doubt(file) != "":
 			a.unknown(text, false, doubt(file))
+		case inOtherEngine(file, files):
+			a.unknown(text, false, "the file is in a folder for another database; name the folder of the PostgreSQL migrations")
 		default:
 			up, down := tool.sections(text)
+			a.conditions(fsys, file, up)
 			if a.file(up); tool.ambiguous {
 				a.unknown(down, false, "the folder has the conventions of several migration tools, so a down section may run; keep to one tool")
 			}
@@ -81,6 +85,9 @@ func read(fsys fs.FS, file string) (string, error) {
 	}
 	if err == nil && (!utf8.Valid(raw) || slices.Contains(raw, 0)) {
 		err = fmt.Errorf("the file is not valid text: save it as UTF-8")
+	}
+	if err == nil && bytes.HasPrefix(raw, []byte("version https://git-lfs.")) {
+		err = fmt.Errorf("the file is a pointer of Git LFS: run git lfs pull, or name a schema dump instead of the migrations")
 	}
 	return string(raw), err
 }

@@ -27,7 +27,7 @@ type Schema struct {
 
 	cache     *diskcache.Cache
 	filled    map[string]bool // the lower-case names of the tables into which a migration inserts
-	passing   map[string]bool // the functions that, as triggers, always return the new row
+	passing   map[string]bool // for each routine, whether as a trigger it always returns the new row
 	connected string          // the database that psql is connected to
 	database  string          // that of the definitions, if defined
 	defined   bool
@@ -49,6 +49,7 @@ type gap struct {
 	text    string // lower case
 	all     bool   // it may also have changed what it does not name
 	creates bool   // it may have created a table whose name it does not spell out
+	routine string // it is a call of this routine, and no gap if a migration defines the routine
 }
 
 // A Table is a table with the properties that the rules ask for.
@@ -78,11 +79,15 @@ type Column struct {
 	NotNull   bool
 	Generated bool // it is computed from other columns
 	Position  evctl.Position
-	// Numbered means that the database assigns numbers: by default, or Always, so that it refuses a given one.
-	Numbered, Always bool
+	Always    bool // the database numbers it, and refuses a given number
 
 	typ      string
 	fallback value // what DEFAULT gives
+}
+
+// Assigned reports whether the database may give the column a new value in each row that names none.
+func (c *Column) Assigned() bool {
+	return c.fallback.kind != "" && !c.fallback.constant && !c.Generated
 }
 
 // A Key is a primary key, a unique constraint or a unique index.
@@ -163,6 +168,9 @@ func (s *Schema) Publication(name string) (*Publication, *Problem) {
 
 func (s *Schema) problem(exists bool, names ...string) *Problem {
 	for i, g := range s.gaps {
+		if _, defined := s.passing[g.routine]; defined {
+			continue
+		}
 		if g.all || g.creates && !exists || slices.ContainsFunc(names, func(name string) bool { return mentions(g.text, name) }) {
 			return &s.gaps[i].Problem
 		}

@@ -33,6 +33,7 @@ func (a *applier) definitions(text string) string {
 		case part.Data && !atomic:
 			file.schedule(statement)
 			file.fill(part.Verb, statement)
+			file.calls(part.Verb, statement)
 		case part.Verb == `\c`, part.Verb == `\connect`:
 			a.connect(strings.Fields(statement)[1:])
 		case slices.Contains(session, part.Verb) && !strings.Contains(statement, "AUTOCOMMIT"):
@@ -50,6 +51,7 @@ func (a *applier) definitions(text string) string {
 				atomic = false
 			case "do", "call":
 				file.schedule(statement)
+				file.calls(part.Verb, statement)
 			}
 		}
 		if size > maxParsed {

@@ -1,6 +1,8 @@
 package sqlschema
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
@@ -52,5 +54,22 @@ func (a *applier) rollBack(why string) {
 func (s *Schema) fill(verb, statement string) {
 	if verb == "insert" || verb == "delete" {
 		s.filled[sqltext.Read(statement[:min(len(statement), 200)]).Table] = verb == "insert"
+	}
+}
+
+// calls leaves unknown a table whose name is the first argument of a routine that no migration defines.
+// An extension can move its rows to other tables, as create_hypertable does.
+func (a *applier) calls(verb, statement string) {
+	const harmless = `setval nextval currval set_config to_regclass format schedule schedule_in_database unschedule
+		create_parent create_partition run_maintenance partition_data_time partition_data_id`
+	if verb != "select" && verb != "call" && verb != "do" {
+		return
+	}
+	call := regexp.MustCompile(`\b(?:select|perform|call)\s+(?:\*\s+from\s+)?(?:\w+\.)?(\w+)\s*\(\s*(?:\w+\s*(?::=|=>)\s*)?'(?:[\w"]+\.)?([\w"]+)'`)
+	for _, m := range call.FindAllStringSubmatch(strings.ToLower(statement), -1) {
+		if !strings.HasPrefix(m[1], "pg_") && !slices.Contains(strings.Fields(harmless), m[1]) {
+			why := "the effect of " + m[1] + " on it is not known; review the call and file an exception"
+			a.gaps = append(a.gaps, gap{Problem: Problem{a.at, why}, text: m[2], routine: m[1]})
+		}
 	}
 }

@@ -80,7 +80,7 @@ func (a *applier) addColumn(t *Table, n node) {
 	}
 	c.typ = cmp.Or(lastName(n.get("typeName"), "names"), c.typ) + strings.Repeat("[]", len(n.get("typeName").list("arrayBounds")))
 	if slices.Contains([]string{"serial", "bigserial", "smallserial", "serial2", "serial4", "serial8"}, c.typ) {
-		c.NotNull, c.Numbered, c.typ, c.fallback = true, true, "int8", value{kind: "number"}
+		c.NotNull, c.typ, c.fallback = true, "int8", value{kind: "number"}
 	}
 	var last *Key
 	for _, item := range n.list("constraints") {
@@ -90,7 +90,7 @@ func (a *applier) addColumn(t *Table, n node) {
 		case "CONSTR_IDENTITY":
 			c.identify(constraint)
 		case "CONSTR_DEFAULT":
-			c.setDefault(constraint.get("raw_expr"))
+			c.fallback = valueOf(nil, constraint.get("raw_expr"))
 		case "CONSTR_GENERATED":
 			c.Generated, c.fallback = true, value{kind: "other"}
 		case "CONSTR_ATTR_DEFERRABLE", "CONSTR_ATTR_DEFERRED":
@@ -103,21 +103,16 @@ func (a *applier) addColumn(t *Table, n node) {
 	}
 }
 
-// setDefault takes the expression of DEFAULT, or nil for none.
-func (c *Column) setDefault(expression node) {
-	c.fallback, c.Numbered = valueOf(nil, expression), lastName(expression.get("FuncCall"), "funcname") == "nextval"
-}
-
 // identify makes the column an identity column.
 func (c *Column) identify(constraint node) {
-	c.NotNull, c.Numbered, c.Always, c.fallback = true, true, constraint.text("generated_when") == "a", value{kind: "number"}
+	c.NotNull, c.Always, c.fallback = true, constraint.text("generated_when") == "a", value{kind: "number"}
 }
 
 // alter applies a command of ALTER TABLE to the column that it names.
 func (c *Column) alter(command node) {
 	switch command.text("subtype") {
 	case "AT_ColumnDefault":
-		c.setDefault(command.get("def"))
+		c.fallback = valueOf(nil, command.get("def"))
 	case "AT_AddIdentity":
 		c.identify(command.get("def", "Constraint"))
 	case "AT_SetIdentity":
@@ -127,7 +122,7 @@ func (c *Column) alter(command node) {
 			}
 		}
 	case "AT_DropIdentity", "AT_DropExpression":
-		c.Generated, c.Numbered, c.Always, c.fallback = false, false, false, value{}
+		c.Generated, c.Always, c.fallback = false, false, value{}
 	case "AT_AlterColumnType":
 		c.typ = lastName(command.get("def", "ColumnDef", "typeName"), "names")
 	}
