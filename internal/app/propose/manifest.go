@@ -16,6 +16,7 @@ type manifest struct {
 	name  string
 	needs []string // run-time dependencies, and projects of the repository
 	role  role
+	fault error // what was read before it is used
 }
 
 // A role says what a project builds. Of several manifests in one folder the highest counts.
@@ -60,7 +61,7 @@ func readMaven(_, text string) (m manifest) {
 	}
 	decoder := xml.NewDecoder(strings.NewReader(text))
 	decoder.Strict, decoder.CharsetReader = false, func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // names are ASCII
-	_ = decoder.Decode(&pom)                                                                                        // what was read before a fault is used
+	m.fault = decoder.Decode(&pom)
 	m.name = strings.TrimSpace(pom.Name)
 	for _, d := range pom.Dependencies {
 		if d.Scope != "test" && d.Scope != "provided" {
@@ -99,7 +100,9 @@ func readNPM(_, text string) (m manifest) {
 		Dependencies, Scripts     map[string]string
 		Exports, PeerDependencies json.RawMessage
 	}
-	_ = json.Unmarshal([]byte(text), &p) // a member of another type is skipped
+	if err := json.Unmarshal([]byte(text), &p); !json.Valid([]byte(text)) { // a member of another type is skipped
+		m.fault = err
+	}
 	m.name, m.needs = p.Name, slices.Sorted(maps.Keys(p.Dependencies))
 	if p.Scripts["start"] != "" {
 		m.role = program

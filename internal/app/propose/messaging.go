@@ -34,33 +34,27 @@ func (d *draft) addCode(code []codefacts.Interaction) {
 	d.addReads()
 }
 
-// addBuild adds what the manifest and the text of a service in another language show. The lists
-// that they cannot settle are marked as incomplete.
+// addBuild adds what the manifest and the text of a service in another language show. Only an API
+// document settles a list: a dependency that is not known may serve, publish, consume or call.
 func (d *draft) addBuild() {
 	if d.build == nil {
 		return
 	}
-	if d.API == nil && d.build.uses(webFrameworks) != "" {
+	if d.API == nil {
 		d.Routes, d.Incomplete = d.routesOf(d.root), []string{"operations"}
+	}
+	if d.API == nil && d.build.uses(webFrameworks) != "" {
 		d.Comments = append(d.Comments, "No OpenAPI document was found; save the framework's, and name it in openapi. Routes in the source may be missing below, or lack a prefix.")
 	}
-	client := cmp.Or(d.build.uses(brokerClients), d.build.uses(generalClients))
-	complete := func(list string, entries []contracttext.Entry) []contracttext.Entry {
-		if client != "" && len(entries) == 0 {
-			entries = []contracttext.Entry{{Text: "- {topic: TOPIC}", Comment: "the service depends on " + client + "; name its topics, if any", Open: true}}
-		}
-		if slices.ContainsFunc(entries, func(e contracttext.Entry) bool { return e.Open }) {
-			d.Incomplete = append(d.Incomplete, list)
-		}
-		return entries
-	}
+	d.Incomplete = append(d.Incomplete, "publishes", "consumes", "calls")
 	if len(d.Publishes) == 0 {
 		d.Publishes = d.unreadOutbox()
 	}
-	d.Publishes = complete("publishes", d.Publishes)
-	d.Consumes = complete("consumes", d.Consumes)
-	if d.API != nil || slices.Contains(d.Incomplete, "operations") {
-		d.Incomplete = append(d.Incomplete, "calls")
+	client := cmp.Or(d.build.uses(brokerClients), d.build.uses(generalClients))
+	for _, list := range []*[]contracttext.Entry{&d.Publishes, &d.Consumes} {
+		if client != "" && len(*list) == 0 {
+			*list = []contracttext.Entry{{Text: "- {topic: TOPIC}", Comment: "the service depends on " + client + "; name its topics, if any", Open: true}}
+		}
 	}
 }
 

@@ -25,6 +25,9 @@ type build struct {
 
 // addManifest merges a manifest into the build of its folder.
 func (v *inventory) addManifest(file string, m manifest) {
+	if m.fault != nil {
+		v.unread = append(v.unread, Note{file, "cannot be read, so a service may be missing: " + m.fault.Error()})
+	}
 	folder := path.Dir(file)
 	if path.Base(folder) == "requirements" {
 		folder = path.Dir(folder)

@@ -53,6 +53,7 @@ func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file str
 		return Result{}, err
 	}
 	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}}
+	p.Notes = v.unread
 	p.Documents = v.documents
 	if len(v.topics) == 1 {
 		if org := new(service.Org); org.LoadTopics(files, v.topics[0]) == nil && org.Fault == nil {
@@ -103,7 +104,7 @@ func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	if len(open) > 0 {
 		summary += "; complete " + text.Count(len(open), "commented line", "commented lines")
 	} else if len(d.Incomplete) > 0 {
-		summary += "; complete its " + strings.Join(d.Incomplete, " and ")
+		summary += "; complete the lists " + strings.Join(d.Incomplete, ", ")
 	}
 	p.Contracts = append(p.Contracts, Contract{target, contract, summary})
 }

@@ -27,6 +27,7 @@ type inventory struct {
 	services       []string          // the folders of builds
 	programmed     []string          // folders of migrations that are not SQL
 	dumps, sources []string
+	unread         []Note            // manifests
 	served         map[string]string // the service whose routes a document describes
 }
 

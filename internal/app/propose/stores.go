@@ -104,6 +104,9 @@ func (d *draft) otherEngine(folder string) string {
 		requires, postgres = strings.Join(d.build.needs, " "), d.build.uses(postgresDrivers) != ""
 		engines = append(engines, "mariadb", "sqlserver", "mssql", "oracle")
 	}
+	if name := path.Base(folder); sqlschema.OtherEngine(name) && d.build != nil {
+		return strings.ToLower(name)
+	}
 	for _, engine := range engines {
 		if hasSegment(folder, engine) || !postgres && strings.Contains(requires, engine) {
 			return engine
