@@ -12,7 +12,7 @@ var key010 = evctl.Rule{
 	Doc: `A key that was reused for a different request was not refused with 422.
 
 A replay would tell the client that the second request succeeded although it never ran. Store a hash of the method, path,
-query and body with the key, and answer 422 ` + "`idempotency_key_reused`" + ` if it differs. The tests are P-03, P-07b and P-20b.
+query and body with the key, and answer 422 ` + "`idempotency_key_reused`" + ` if it differs. The tests are P-03, P-03b, P-06b, P-07b and P-20b.
 A proof needs a restart.
 
 ` + probeDoc + `

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	validBody    = `{"reference":"{{ref}}","amount":100,"card":"valid","currency":"EUR","payee":{"account":"A-1"}}`
+	validBody    = `{"reference":"{{ref}}","amount":100,"card":"valid","currency":"EUR","payee":{"account":"A-1"},"stops":[1,5]}`
 	declinedBody = `{"reference":"{{ref}}","amount":100,"card":"declined"}`
 )
 
@@ -73,7 +73,7 @@ func newConfig(url, stub string, counter probe.Counter) probe.Config {
 	return probe.Config{
 		Operations: []probe.Operation{orders, payments},
 		Identity:   identity("A"), OtherIdentity: identity("B"),
-		Stub:  stub,
+		Stub: stub, OtherKeys: 8,
 		Waits: probe.Waits{Replay: 50 * time.Millisecond, Grace: 300 * time.Millisecond, Earlier: time.Second},
 	}
 }
@@ -98,6 +98,11 @@ func probeServer(t *testing.T, c config) probe.Report {
 		config := newConfig(s.URL, stub, probe.Counter{Get: s.URL + "/count?reference={{ref}}"})
 		if c.lag > 0 { // each count takes as long as the work
 			config.Operations, config.Rounds = config.Operations[:1], 2
+		}
+		if c.defect == boundedStore { // one operation has too few keys before P-21 to fill the store
+			config.Operations, config.OtherKeys = config.Operations[:1], 120
+		} else if c.sheds {
+			config.Only = []string{"P-06", "P-06b", "P-08b"}
 		}
 		config.Restart = func(context.Context) error { s.restart(); return nil }
 		return config
@@ -129,6 +134,11 @@ func testsWith(results []probe.Result, outcome probe.Outcome) string {
 // expect requires that exactly the given tests have an outcome.
 func expect(t *testing.T, results []probe.Result, outcome probe.Outcome, want string) {
 	t.Helper()
+	if outcome == probe.Pass { // P-27 is skipped if the restart happens to interrupt no request
+		results = slices.DeleteFunc(slices.Clone(results), func(r probe.Result) bool {
+			return r.Test == "P-27" && (r.Outcome == probe.Pass || r.Outcome == probe.Skipped)
+		})
+	}
 	if got := testsWith(results, outcome); got != want {
 		var details strings.Builder
 		for _, r := range results {
@@ -140,7 +150,7 @@ func expect(t *testing.T, results []probe.Result, outcome probe.Outcome, want st
 	}
 }
 
-const allTests = "P-00 P-01 P-02 P-03 P-05 P-06 P-07 P-07b P-08 P-09 P-10 P-13 P-16 P-17 P-18 P-19 P-20 P-20b P-21 P-22 P-22b"
+const allTests = "P-00 P-01 P-01b P-02 P-03 P-03b P-05 P-06 P-06b P-07 P-07b P-08 P-08b P-09 P-10 P-13 P-16 P-17 P-18 P-19 P-20 P-20b P-21 P-21b P-22 P-22b P-28"
 
 func testCompliantServers(t *testing.T) {
 	var group sync.WaitGroup
@@ -159,7 +169,15 @@ func testCompliantServers(t *testing.T) {
 	repeat(t, &group, "accepted work", func(t *testing.T) {
 		report := probeServer(t, config{lag: lag})
 		expect(t, report.Results, probe.Fail, "")
-		expect(t, report.Results, probe.Pass, "P-00 P-01 P-02 P-03 P-06 P-08 P-09 P-10 P-13 P-16 P-20 P-20b P-21 P-22 P-22b")
+		expect(t, report.Results, probe.Pass, "P-00 P-01 P-01b P-02 P-03 P-03b P-06 P-06b P-08 P-08b P-09 P-10 P-13 P-16 P-20 P-20b P-21 P-21b P-22 P-22b P-28")
+	})
+	repeat(t, &group, "no replay marker", func(t *testing.T) {
+		report := probeServer(t, config{unmarked: true})
+		expect(t, report.Results, probe.Fail, "")
+		expect(t, report.Results, probe.Pass, strings.Replace(allTests, " P-02", "", 1))
+	})
+	repeat(t, &group, "load shedding", func(t *testing.T) {
+		expect(t, probeServer(t, config{sheds: true}).Results, probe.Pass, "P-00 P-06 P-06b P-08b")
 	})
 }
 

@@ -192,7 +192,8 @@ func (j *Job) operation(c contract, e service.Endpoint) (o engine.Operation, err
 		OpaqueKeys: e.Idempotency.Key.Format == "opaque", UUIDKeys: e.Idempotency.Key.Format == "uuidv7", ExpiredStatus: e.Idempotency.ExpiredStatus,
 		Volatile: slices.Concat(c.Spec.Idempotency.Fingerprint.Volatile, e.Declared.Idempotency.Fingerprint.Volatile), BestEffort: e.Declared.Tier == "best_effort",
 		Timeout: e.Declared.Timeout.Duration, Calls: len(e.Declared.Calls),
-		Tables: one.Tables, Record: cmp.Or(e.Declared.Idempotency.Record.Table, c.Spec.Idempotency.Record.Table),
+		CallsVendor: slices.ContainsFunc(e.Declared.Calls, func(c service.Call) bool { return c.SideEffect }),
+		Tables:      one.Tables, Record: cmp.Or(e.Declared.Idempotency.Record.Table, c.Spec.Idempotency.Record.Table),
 	}
 	if o.Request, err = c.request(e.Operation, one.Path, one.Body); err != nil {
 		return o, c.errorAt(err, "cases", e.Name())

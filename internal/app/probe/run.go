@@ -97,7 +97,7 @@ func (j *Job) underContract(e service.Endpoint, test engine.Test, r engine.Resul
 		return engine.Result{Outcome: engine.Skipped, Reason: "the operation declares no call with a side effect"}
 	case test.Clause == "DRV-003" && slices.ContainsFunc(calls, func(c service.Call) bool { return c.Idempotency == "none" }):
 		return engine.Result{Outcome: engine.Inconclusive, Reason: "the stub cannot stand in for a system that takes no key"}
-	case test.ID == "P-08" && e.Idempotency.Scope.Tenant == "none" && undecided:
+	case (test.ID == "P-08" || test.ID == "P-08b") && e.Idempotency.Scope.Tenant == "none" && undecided:
 		return engine.Result{Outcome: engine.Skipped, Reason: "the service has no tenants"}
 	case r.Outcome != engine.Skipped:
 	case test.Clause == "DRV-003":

@@ -7,16 +7,17 @@ const baselineID = "P-00"
 // A test is a row of the catalogue, from which both the plan and the run are made.
 type test struct {
 	Test
-	calls    int  // logical operations, each with its setup requests
-	requests int  // the most requests of one run, without setup and throttling
-	perValue int  // further requests for each further value of the request
-	counts   bool // a pass says that there was one effect
-	replays  bool // presumes that the service replays a completed request
+	calls    int      // logical operations, each with its setup requests
+	requests int      // the most requests of one run, without setup and throttling
+	perValue int      // further requests for each further value of the request
+	counts   bool     // a pass says that there was one effect
+	replays  bool     // presumes that the service replays a completed request
+	after    []string // a broken guarantee in one of these tests would explain a failure
 	run      func(*trial)
 	needs    func(*runner, *target) (Outcome, string) // why the test cannot run; may be nil
 }
 
-func catalog(rounds int) []test {
+func catalog(rounds, otherKeys int) []test {
 	return []test{
 		{
 			Test:  Test{ID: baselineID, Name: "baseline", Sends: "two operations with their own keys"},
@@ -33,6 +34,10 @@ func catalog(rounds int) []test {
 		{
 			Test:  Test{ID: "P-01", Name: "replay", Clause: "REC-004", Sends: "a request, then the same again at once and after a pause"},
 			calls: 1, requests: 5, counts: true, run: replay,
+		},
+		{
+			Test:  Test{ID: "P-01b", Name: "replay, other trace", Sends: "a request, and the same with another request id, trace and user agent"},
+			calls: 1, requests: 3, counts: true, replays: true, after: []string{"P-01"}, run: otherTrace,
 		},
 		{
 			Test:  Test{ID: "P-02", Name: "replay marker", Clause: "REC-004", Sends: "a request twice"},
@@ -67,6 +72,14 @@ func catalog(rounds int) []test {
 			calls: rounds, requests: 2 * rounds, counts: true, run: race,
 		},
 		{
+			Test:  Test{ID: "P-06b", Name: "race of two requests", Clause: "KEY-010", Sends: "one key with two different requests at the same instant"},
+			calls: rounds, requests: 2 * rounds, replays: true, after: []string{"P-03", "P-06"}, run: raceChanged, needs: needsValue,
+		},
+		{
+			Test:  Test{ID: "P-08b", Name: "race of two tenants", Clause: "KEY-008", Sends: "one key from two tenants at the same instant"},
+			calls: 2 * (rounds + controlRounds), requests: 2 * (rounds + controlRounds), after: []string{"P-08"}, run: raceTenants, needs: needsOtherTenant,
+		},
+		{
 			Test:  Test{ID: "P-16", Name: "lost response", Sends: "a request whose connection is closed at once, then retries"},
 			calls: 1, requests: 1 + maxRetries, counts: true, replays: true, run: lostResponse,
 		},
@@ -92,8 +105,8 @@ func catalog(rounds int) []test {
 			calls: 1, requests: 4, replays: true, run: counted, needs: needsMetrics,
 		},
 		{
-			Test:  Test{ID: "P-22", Name: "key lengths", Sends: "two operations whose keys of 64 characters differ in the last one, and one with a key of 16"},
-			calls: 5, requests: 5, run: keyLengths,
+			Test:  Test{ID: "P-22", Name: "key lengths", Sends: "two operations whose keys of 64 characters differ in the last one, and two whose keys of 16 differ in case"},
+			calls: 6, requests: 6, run: keyLengths,
 		},
 		{
 			Test:  Test{ID: "P-22b", Name: "same request, other key", Sends: "one request with two keys"},
@@ -115,6 +128,23 @@ func catalog(rounds int) []test {
 			Test:  Test{ID: "P-17", Name: "takeover after a crash", Clause: "DRV-003", Sends: "a request during which the service is restarted, then retries"},
 			calls: 2, requests: 3 + maxRetries, replays: true, run: takeover, needs: needsVendorAndRestart,
 		},
+		{
+			Test:  Test{ID: "P-27", Name: "crash in flight", Sends: "a series of operations during which the service is restarted, then retries of the interrupted ones"},
+			calls: crashCalls, requests: crashCalls + crashRetried*maxRetries, counts: true, replays: true,
+			after: []string{"P-06", "P-20", "P-21"}, run: crashInFlight, needs: needsLocalEffect,
+		},
+		{
+			Test:  Test{ID: "P-28", Name: "late effect", Sends: "nothing if the earlier repeats can be counted again, and else a request twice"},
+			calls: 1, requests: 3, replays: true, run: lateEffects, needs: needsCounter,
+		},
+		{
+			Test:  Test{ID: "P-03b", Name: "large integer", Clause: "KEY-010", Sends: "a request with 2^53+1 in place of an integer, and its key with 2^53"},
+			calls: largeTries + 1, requests: largeTries + 3, replays: true, after: []string{"P-03"}, run: largeInteger, needs: needsValue,
+		},
+		{
+			Test:  Test{ID: "P-21b", Name: "many other keys", Sends: "a request, many operations with other keys, and the request again"},
+			calls: 1 + otherKeys, requests: 3 + otherKeys, counts: true, replays: true, after: []string{"P-01", "P-21"}, run: manyKeys, needs: needsOtherKeys,
+		},
 	}
 }
 
@@ -126,7 +156,7 @@ func outboxTest(rounds int) test {
 }
 
 // Tests lists the tests of an operation in the order in which they run.
-func Tests() []Test { return describe(catalog(DefaultRounds)) }
+func Tests() []Test { return describe(catalog(DefaultRounds, DefaultOtherKeys)) }
 
 // ConsumerTests lists those of a consumer.
 func ConsumerTests() []Test { return describe(consumerCatalog(DefaultRounds)) }
@@ -231,6 +261,28 @@ func needsDurableFingerprints(r *runner, o *target) (Outcome, string) {
 	}
 	failed := o.outcomes["P-03"].Outcome == Fail || o.outcomes["P-07b"].Outcome == Fail
 	return when(failed, Inconclusive, "a changed request is not refused with 422 even without a restart")
+}
+
+// needsLocalEffect leaves to P-17 an operation that calls the vendor stub, with which a crash needs no luck.
+func needsLocalEffect(r *runner, o *target) (Outcome, string) {
+	if o.vendorEffects > 0 || o.CallsVendor {
+		return Skipped, "the operation has a side effect in another system, so P-17 tests a crash"
+	}
+	return needsDurableRecords(r, o)
+}
+
+func needsCounter(_ *runner, o *target) (Outcome, string) {
+	return when(!o.Counter.set(), Skipped, "needs a counter of effects")
+}
+
+func needsOtherKeys(r *runner, o *target) (Outcome, string) {
+	switch {
+	case o.BestEffort:
+		return Skipped, "the operation is declared best-effort"
+	case o.lag > 0 && !o.separate:
+		return Skipped, "the counter would take the late effects of other operations for a second one; put {{ref}} in it"
+	}
+	return when(r.OtherKeys == 0, Skipped, "no other keys are allowed")
 }
 
 func (r *runner) needsRestart() (Outcome, string) {

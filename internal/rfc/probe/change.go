@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math/big"
 	"net/url"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,11 +13,12 @@ import (
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// A change replaces one value of a request, and keeps all other bytes.
+// A change replaces one value of a request, or swaps two elements of an array, and keeps all other bytes.
 type change struct {
 	name       string // a JSON pointer into the body, or ?NAME for the query
 	start, end int    // in the query or the body
 	text       string
+	swaps      bool // it changes the order of an array
 }
 
 func (c change) apply(m message) message {
@@ -34,7 +36,10 @@ func (c change) apply(m message) message {
 func (o *Operation) changes(m message) []change {
 	all := slices.Concat(bodyChanges(m), formChanges(m.url.RawQuery, "?"))
 	all = slices.DeleteFunc(all, func(c change) bool {
-		return slices.ContainsFunc(o.Volatile, func(v string) bool { return c.name == v || strings.HasPrefix(c.name, v+"/") })
+		return slices.ContainsFunc(o.Volatile, func(v string) bool {
+			inside := c.swaps && strings.HasPrefix(v, strings.TrimSuffix(c.name, orderName)+"/") // the elements may differ only there
+			return c.name == v || strings.HasPrefix(c.name, v+"/") || inside
+		})
 	})
 	if i := slices.IndexFunc(all, func(c change) bool { return c.name == o.Mutate }); i > 0 {
 		all[0], all[i] = all[i], all[0]
@@ -55,27 +60,33 @@ func bodyChanges(m message) []change {
 	case slices.ContainsFunc(m.header, isForm):
 		return formChanges(text, "/")
 	case text != "":
-		return []change{{"its end", len(text), len(text), "1"}}
+		return []change{{name: "its end", start: len(text), end: len(text), text: "1"}}
 	}
 	return nil
 }
 
 // jsonChanges appends the changes of the decoder's next value. The text is valid JSON.
 func jsonChanges(all []change, decoder *json.Decoder, text, pointer string) []change {
-	start := len(text) - len(strings.TrimLeft(text[decoder.InputOffset():], " \t\r\n,:"))
+	start := nextValue(decoder, text)
 	token, _ := decoder.Token()
 	var other []byte
 	switch value := token.(type) {
 	case json.Delim:
+		var items []change // each element of an array, where it stands
 		for i := 0; decoder.More(); i++ {
 			name := strconv.Itoa(i)
 			if value == '{' {
 				key, _ := decoder.Token()
 				name = jsondoc.EscapePointer(key.(string))
 			}
+			from := nextValue(decoder, text)
 			all = jsonChanges(all, decoder, text, pointer+"/"+name)
+			if to := int(decoder.InputOffset()); value == '[' {
+				items = append(items, change{start: from, end: to, text: text[from:to]})
+			}
 		}
 		_, _ = decoder.Token()
+		return append(all, reorder(items, text, pointer)...)
 	case json.Number:
 		other = []byte(otherNumber(value))
 	case string:
@@ -86,7 +97,24 @@ func jsonChanges(all []change, decoder *json.Decoder, text, pointer string) []ch
 	if other == nil {
 		return all
 	}
-	return append(all, change{pointer, start, int(decoder.InputOffset()), string(other)})
+	return append(all, change{name: pointer, start: start, end: int(decoder.InputOffset()), text: string(other)})
+}
+
+func nextValue(decoder *json.Decoder, text string) int {
+	return len(text) - len(strings.TrimLeft(text[decoder.InputOffset():], " \t\r\n,:"))
+}
+
+// orderName follows the pointer of an array, whose other children are numbers.
+const orderName = "/order"
+
+// reorder swaps the first two neighbours that differ.
+func reorder(items []change, text, pointer string) []change {
+	for i := 1; i < len(items); i++ {
+		if a, b := items[i-1], items[i]; !reflect.DeepEqual(decode([]byte(a.text)), decode([]byte(b.text))) {
+			return []change{{name: pointer + orderName, start: a.start, end: b.end, text: b.text + text[a.end:b.start] + a.text, swaps: true}}
+		}
+	}
+	return nil
 }
 
 // formChanges reads a query or a form.
@@ -97,7 +125,7 @@ func formChanges(text, prefix string) (all []change) {
 		if name, raw, ok := strings.Cut(pair, "="); ok {
 			name, _ = url.QueryUnescape(name)
 			value, _ := url.QueryUnescape(raw)
-			all = append(all, change{prefix + name, end - len(raw), end, url.QueryEscape(otherText(value))})
+			all = append(all, change{name: prefix + name, start: end - len(raw), end: end, text: url.QueryEscape(otherText(value))})
 		}
 	}
 	return all

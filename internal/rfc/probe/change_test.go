@@ -9,11 +9,13 @@ import (
 
 func TestChanges(t *testing.T) {
 	const form = "Content-Type: application/x-www-form-urlencoded"
-	o := Operation{Mutate: "/z", Volatile: []string{"/meta", "?trace"}}
+	o := Operation{Mutate: "/z", Volatile: []string{"/meta", "?trace", "/set/order", "/log/0/at"}}
 	for _, c := range []struct{ query, header, body, want string }{
 		{"", "", `{ "n": 9007199254740993, "z" : [] }`, `/n ?{ "n": 9007199254740994, "z" : [] }`},
-		{"", "", `{"a/b":["EUR",null],"meta":{"at":1},"z":true}`, `/z ?{"a/b":["EUR",null],"meta":{"at":1},"z":false}|/a~1b/0 ?{"a/b":["EUS",null],"meta":{"at":1},"z":true}`},
+		{"", "", `{"a/b":["EUR",null],"meta":{"at":1},"z":true}`, `/z ?{"a/b":["EUR",null],"meta":{"at":1},"z":false}|/a~1b/order ?{"a/b":[null,"EUR"],"meta":{"at":1},"z":true}|/a~1b/0 ?{"a/b":["EUS",null],"meta":{"at":1},"z":true}`},
 		{"", "", `[1.9e2,"2026-01-09Z","é"]`, `/0 ?[1.8e2,"2026-01-09Z","é"]|/1 ?[1.9e2,"2026-01-08Z","é"]|/2 ?[1.9e2,"2026-01-09Z","é1"]`},
+		{"", "", `{"a":[null, null ,{}]}`, `/a/order ?{"a":[null, {} ,null]}`},
+		{"", "", `{"set":[null,{}],"log":[{"at":1},{"at":2}]}`, `/log/1/at ?{"set":[null,{}],"log":[{"at":1},{"at":3}]}`},
 		{"trace=1&dry=true&flag", "", "{}", `?dry trace=1&dry=false&flag?{}`},
 		{"", form, "a=x+y&b=\n", "/a ?a=x+z&b=\n|/b ?a=x+y&b=1\n"},
 		{"", "", "<a/>\n", "its end ?<a/>1\n"},

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
@@ -86,13 +87,13 @@ func race(t *trial) {
 	conflicts := 0
 	for t.result.Rounds < t.Rounds && !t.decided() {
 		t.result.Rounds++
-		t.exchanges = nil
-		c := t.prepare()
-		a, b := &exchange{request: c.request(), concurrent: true}, &exchange{request: c.request()}
-		if t.admit(a, b) {
-			t.client.do(t.ctx, t.Waits.Sync, a, b)
-		}
-		t.copies(c, "two copies at the same instant", judged != Pass && judged != Fail || a.status >= 500 || b.status >= 500, a, b)
+		const what = "two copies at the same instant"
+		var c call
+		a, b := t.race(func() (a, b message) {
+			c = t.prepare()
+			return c.request(), c.request()
+		}, func(a, b *exchange) { t.atMostOnce(c, what, a, b) })
+		t.copies(c, what, judged != Pass && judged != Fail || a.status >= 500 || b.status >= 500, a, b)
 		if !a.ok() || !b.ok() {
 			conflicts++
 		} else if a.marker() == "" && b.marker() == "" {
@@ -109,4 +110,81 @@ func race(t *trial) {
 		t.pass("no double effect in %d rounds of two copies; every duplicate got the replay, so the 409 was not observed", t.Rounds)
 	}
 	t.pass("no double effect in %d rounds of two copies", t.Rounds)
+}
+
+// briefly runs the rounds of a further race, and returns their number. A slow handler gets fewer, because its requests surely overlap.
+func (t *trial) briefly(round func()) (n int) {
+	for end := time.Now().Add(t.Waits.InFlight); n == 0 || n < t.Rounds && !t.decided() && time.Now().Before(end); n++ {
+		round()
+	}
+	return n
+}
+
+// raceChanged (P-06b) takes any refusal, because the standard gives 409 and 422 no order.
+func raceChanged(t *trial) {
+	o := t.target
+	rounds := t.briefly(func() {
+		a, b := t.race(func() (a, b message) {
+			c := t.setUp(o, t.Identity, t.newKey(time.Now()))
+			if a, b = c.request(), c.request(); !t.decided() {
+				changes := o.changes(a)
+				b = changes[min(o.refused, len(changes)-1)].apply(a)
+			}
+			return a, b
+		}, nil)
+		if t.screen(a); !b.refused() || b.throttled() { // the changed value may be a credential
+			t.screen(b)
+		}
+		if a.ok() && b.ok() && !t.decided() {
+			t.proof = true
+			t.fail("two different requests with one key at the same instant both succeeded, so one key stands for two requests")
+		} else if !a.ok() && !a.refused() {
+			t.inconclusive("a valid request with a new key got %s", a)
+		}
+	})
+	t.pass("of two different requests with one key, at most one succeeded in each of %d rounds", rounds)
+}
+
+// controlRounds is how often two tenants must both succeed with their own keys, before a conflict is blamed on a shared key.
+const controlRounds = 3
+
+// raceTenants (P-08b).
+func raceTenants(t *trial) {
+	var x, y call
+	race := func(shared bool) (a, b *exchange) {
+		a, b = t.race(func() (a, b message) {
+			x = t.prepare()
+			key := x.key
+			if !shared {
+				key = t.newKey(time.Now())
+			}
+			y = t.prepareAs(t.target, t.OtherIdentity, key)
+			return x.request(), y.request()
+		}, nil)
+		t.screen(a, b)
+		return a, b
+	}
+	rounds := t.briefly(func() {
+		a, b := race(true)
+		if t.replayOf(a, b, y) || t.replayOf(b, a, x) {
+			t.fail("leak: two tenants sent one key at the same instant, and one got the other's response")
+		}
+		if a.ok() {
+			a = b
+		}
+		if a.ok() || t.decided() {
+			return
+		} else if a.status != http.StatusConflict && !a.has(refusal.ReusedCode) {
+			t.inconclusive("a valid request with a new key got %s", a)
+		}
+		shown := t.exchanges
+		for range controlRounds {
+			if c, d := race(false); !c.ok() || !d.ok() {
+				t.inconclusive("two tenants with their own keys got %s and %s at the same instant", c, d)
+			}
+		}
+		t.exchanges = shown
+		t.fail("the scope of a running key is too wide: two tenants sent one key at the same instant, and one got %s", a)
+	})
+	t.pass("two tenants with one key both succeeded in each of %d rounds", rounds)
 }

@@ -21,10 +21,11 @@ import (
 
 // Defaults for the zero values of Config and Operation.
 const (
-	DefaultRounds  = 10
-	DefaultTTL     = 72 * time.Hour
-	DefaultLease   = 30 * time.Second
-	DefaultTimeout = 10 * time.Second
+	DefaultRounds    = 10
+	DefaultOtherKeys = 300 // of the command; the zero value skips P-21b
+	DefaultTTL       = 72 * time.Hour
+	DefaultLease     = 30 * time.Second
+	DefaultTimeout   = 10 * time.Second
 )
 
 // Config is the input of a run. Only Operations is required.
@@ -35,6 +36,7 @@ type Config struct {
 	Allowed       []string // URLs whose origins may be probed besides loopback
 	Only          []string // test ids; P-00 always runs
 	Rounds        int      // of P-06
+	OtherKeys     int      // the most operations between a request and its repeat in P-21b
 	MaxEffects    int      // for the whole run, with setup requests and reruns; 0 allows every test one rerun
 	Stub          string   // the address on which the vendor stub listens; without a host, loopback
 	Waits         Waits
@@ -47,7 +49,7 @@ type Config struct {
 	Watch func(ctx context.Context, tables []string) (Watch, error)
 	// Produce writes a record to a topic. With it, the operations are consumers, and the tests are [ConsumerTests].
 	Produce func(ctx context.Context, topic, key, value string) error
-	// Restart kills the service and starts it again, for P-17, P-20 and P-20b. It may return before the service listens.
+	// Restart kills the service and starts it again, for P-17, P-20, P-20b and P-27. It may return before the service listens.
 	Restart func(context.Context) error
 	// Progress is called before each test.
 	Progress func(operation, test string, done, total int)
@@ -68,6 +70,7 @@ type Waits struct {
 	Grace      time.Duration // after the lease, before a key counts as stuck (5 s)
 	Accepted   time.Duration // for the effect of a request that got 202 (30 s)
 	Earlier    time.Duration // the least age of the key that P-21 repeats (15 s)
+	OtherKeys  time.Duration // the longest that P-21b sends other keys (10 s)
 }
 
 // Identity is a credential, sent as the header "Header: Prefix+Secret". Without a secret, nothing is sent.
@@ -107,7 +110,8 @@ type Operation struct {
 	Lease         time.Duration
 	OpaqueKeys    bool // the service reads no time from a key, so P-13 cannot be decided
 	UUIDKeys      bool // the service may refuse a key that is no UUIDv7
-	BestEffort    bool // records may be lost, so P-20 and P-20b do not apply
+	BestEffort    bool // records may be lost, so P-20, P-20b, P-21b and P-27 do not apply
+	CallsVendor   bool // a call with a side effect is declared, so P-27 does not apply
 	ExpiredStatus int  // zero allows 422 and 410
 
 	Timeout time.Duration // of the operation, for P-23

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 )
 
 func (c Counter) set() bool { return c.Get != "" || c.Query != "" }
@@ -67,9 +68,8 @@ func (t *trial) added(c call, expected int) int {
 	if !o.Counter.set() {
 		return 0
 	}
-	if o.lag > 0 && t.waited != t.report.Spent {
-		t.waited = t.report.Spent
-		t.sleep(o.lag*5/4 + t.Waits.Stall)
+	if !t.hurried && !t.decided() {
+		t.awaitWork(o)
 	}
 	patience := 3 * t.Waits.Poll
 	if o.accepts {
@@ -81,6 +81,14 @@ func (t *trial) added(c call, expected int) int {
 		n = t.count(c) - c.before
 	}
 	return n
+}
+
+// awaitWork gives the requests that were sent since the last wait the time to have their effects.
+func (t *trial) awaitWork(o *target) {
+	if o.lag > 0 && t.waited != t.report.Spent {
+		t.waited = t.report.Spent
+		sleep(t.ctx, o.lag*5/4+t.Waits.Stall)
+	}
 }
 
 // same reports whether two responses show one execution, however they are spelled.
@@ -136,6 +144,7 @@ func (t *trial) once(c call, what string, answers ...*exchange) {
 	if n < 1 {
 		t.inconclusive("%s had no effect that the probe could count", what)
 	}
+	t.repeated = append(t.repeated, repeatedCall{call: c, answers: answers, at: time.Now()})
 }
 
 // observable ends a trial whose pass would rest on responses that are the same for every execution.

@@ -1,7 +1,9 @@
 package probe
 
 import (
+	"bytes"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 
@@ -56,11 +58,24 @@ func (t *trial) changeValues(between func(call)) {
 		return
 	}
 	changes := o.changes(c.unsigned)
-	var invalid []string
+	var invalid, sets []string
+	before := t.count(c)
+	t.hurried = o.separate
 	for i, one := range changes {
 		changed, shown, deviation := c, len(t.exchanges), t.spelling
 		changed.unsigned = one.apply(c.unsigned)
-		valid := t.reused(first, changed, "the same key with a request changed at "+one.name, func() message {
+		what := "the same key with a request changed at " + one.name
+		if one.swaps {
+			what += " (if the array is a set, declare that name volatile)"
+		}
+		if one.swaps && one.text[0] == '"' { // an array of strings is often a set
+			changed.before = t.count(changed)
+			if t.replayOf(first, t.sendChanged(changed.request()), changed) {
+				sets = append(sets, one.name)
+				continue
+			}
+		}
+		valid := t.reused(first, changed, what, func() message {
 			control := t.prepare()
 			if !t.decided() {
 				others := o.changes(control.unsigned)
@@ -72,10 +87,15 @@ func (t *trial) changeValues(between func(call)) {
 			return
 		} else if !valid {
 			invalid = append(invalid, one.name)
+		} else if len(invalid)+len(sets) == i {
+			o.refused = i
 		}
 		if t.spelling == deviation { // a finding shows only the exchanges that matter
 			t.exchanges = t.exchanges[:shown]
 		}
+	}
+	if t.hurried = false; o.separate && t.added(c, 0)+c.before > before {
+		t.fail("the same key with a changed request was refused, but had an effect later")
 	}
 	if len(invalid) == len(changes) || slices.Contains(invalid, o.Mutate) {
 		t.inconclusive("a change at %s is refused with a new key too; give the request a value that stays valid when changed", strings.Join(invalid, ", "))
@@ -83,11 +103,66 @@ func (t *trial) changeValues(between func(call)) {
 	if again := t.send(c.request()); !t.decided() && (!again.ok() || again.marker() == "" && !o.same(first, again)) {
 		t.fail("after the refused change, the original request got %s instead of its replay", again)
 	}
+	if len(sets) > 0 && t.spelling == "" {
+		t.inconclusive("the same key with strings in another order got the replay; if the array is a set, declare %s volatile", strings.Join(sets, ", "))
+	}
 	if len(invalid) > 0 {
 		t.pass("the same key got 422 for %d of %d changed values, and the original is still replayed; invalid when changed: %s",
 			len(changes)-len(invalid), len(changes), strings.Join(invalid, ", "))
 	}
 	t.pass("the same key got 422 for each of %d changed values, and the original is still replayed", len(changes))
+}
+
+// largeTries is the most integers that P-03b replaces.
+const largeTries = 3
+
+// largeInteger (P-03b) finds a fingerprint of floating-point numbers, in which the two integers are equal.
+// It leaves out what looks like a number of repetitions, which could keep the service busy.
+func largeInteger(t *trial) {
+	const odd, even = "9007199254740993", "9007199254740992"
+	o := t.target
+	with := func(n int, value string) (c call, one change, found bool) {
+		if c = t.prepare(); t.decided() {
+			return c, one, false
+		}
+		integers := slices.DeleteFunc(o.changes(c.unsigned), func(one change) bool {
+			return strings.Trim(one.text, "0123456789") != "" || !strings.HasPrefix(one.name, "/") ||
+				containsAny(path.Base(one.name), "quantit", "qty", "count", "num", "size", "limit", "times")
+		})
+		if n >= len(integers) {
+			return c, one, false
+		}
+		one = integers[n]
+		one.text = value
+		c.unsigned = one.apply(c.unsigned)
+		one.end = one.start + len(value)
+		return c, one, true
+	}
+	for n := range largeTries {
+		t.exchanges = nil
+		c, one, found := with(n, odd)
+		if !found {
+			break
+		}
+		first := t.patiently(func() *exchange { return t.attempt(c.request()) })
+		if first.status == http.StatusTooManyRequests {
+			t.screen(first)
+		}
+		rounded := bytes.Contains(first.body, []byte(even)) // to such a service the two requests are the same
+		if !first.ok() || rounded || o.Counter.set() && t.added(c, 1) < 1 {
+			continue
+		}
+		one.text = even
+		c.unsigned = one.apply(c.unsigned)
+		if t.reused(first, c, "the same key with "+even+" in place of "+odd+" at "+one.name, func() message {
+			control, _, _ := with(n, even)
+			return control.request()
+		}) {
+			t.pass("the same key got 422 for %s in place of %s at %s", even, odd, one.name)
+		}
+		break
+	}
+	t.decide(Skipped, "the operation took no integer above 2^53")
 }
 
 // otherPath (P-07b).

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl/internal/rfc/refusal"
@@ -44,6 +45,9 @@ func baseline(t *trial) {
 	if t.decided() {
 		return
 	}
+	o.control, o.took = o.earliest[1].call, min(answers[0].took, answers[1].took)
+	oldest := o.earliest[0]
+	o.separate = strings.Contains(o.Counter.Get+o.Counter.Query, "{{") && t.count(oldest.call)-oldest.before == 1
 	o.distinct = !o.same(answers[0], answers[1])
 	switch {
 	case o.Counter.Get != "":
@@ -58,7 +62,7 @@ func baseline(t *trial) {
 		t.inconclusive("two operations with their own keys got the same id; put {{ref}} in the body, or count effects by GET or SQL")
 		return
 	}
-	o.works, o.lag, t.result.Counted = true, lag, o.counting
+	o.works, o.lag, t.result.Counted = !t.decided(), lag, o.counting
 	t.pass("two operations with their own keys succeeded")
 }
 

@@ -13,14 +13,16 @@ import (
 // The lengths of a key that the standard allows, and that of a UUID.
 const shortestKey, longestKey, uuidLength = 16, 64, 36
 
-// keyLengths (P-22) finds a service that limits the length of a key, or stores only its beginning.
+// keyLengths (P-22) finds a service that limits the length of a key, stores only its beginning, or ignores its case.
+// The case of a UUID has no meaning, so only an opaque key tests it.
 func keyLengths(t *trial) {
 	stem := uuid7(time.Now())
 	stem += strings.Repeat("0", longestKey-len(stem)-1)
 	first := t.takes(stem + "1")
 	t.isNew(first, t.prepareAs(t.target, t.Identity, t.record(stem+"2")), "a key that differs from a used one in its last character")
 	if !t.target.UUIDKeys {
-		t.takes(opaqueKey(shortestKey))
+		stem = opaqueKey(shortestKey - 2)
+		t.isNew(t.takes("aB"+stem), t.prepareAs(t.target, t.Identity, t.record("Ab"+stem)), "a key that differs from a used one only in case")
 	}
 	t.pass("two keys of %d characters that differ in the last one were two keys", longestKey)
 }

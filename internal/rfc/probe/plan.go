@@ -66,7 +66,7 @@ func (w Waits) withDefaults() Waits {
 		Request: cmp.Or(w.Request, DefaultTimeout), Replay: cmp.Or(w.Replay, 500*ms), Sync: cmp.Or(w.Sync, 30*ms),
 		Stall: cmp.Or(w.Stall, 200*ms), InFlight: cmp.Or(w.InFlight, 2500*ms), Poll: cmp.Or(w.Poll, 100*ms),
 		RetryAfter: cmp.Or(w.RetryAfter, 2*time.Second), Startup: cmp.Or(w.Startup, 30*time.Second), Grace: cmp.Or(w.Grace, 5*time.Second),
-		Accepted: cmp.Or(w.Accepted, 30*time.Second), Earlier: cmp.Or(w.Earlier, 15*time.Second),
+		Accepted: cmp.Or(w.Accepted, 30*time.Second), Earlier: cmp.Or(w.Earlier, 15*time.Second), OtherKeys: cmp.Or(w.OtherKeys, 10*time.Second),
 	}
 }
 
@@ -81,13 +81,13 @@ func newRunner(config Config) (*runner, error) {
 		return nil, err
 	case len(config.Operations) == 0:
 		return nil, errors.New("there is no operation to probe")
-	case config.Rounds < 0 || config.MaxEffects < 0 || config.Waits.Request < 0:
+	case config.Rounds < 0 || config.OtherKeys < 0 || config.MaxEffects < 0 || config.Waits.Request < 0:
 		return nil, errors.New("the rounds, the budget and the timeout must be positive")
 	case config.Identity.Secret != "" && config.Identity.Secret == config.OtherIdentity.Secret:
 		return nil, errors.New("the second tenant has the same credential as the first")
 	}
 	r := &runner{
-		Config: config, tests: catalog(config.Rounds), id: uuid4()[:8], secrets: newRedactor(),
+		Config: config, tests: catalog(config.Rounds, config.OtherKeys), id: uuid4()[:8], secrets: newRedactor(),
 		client: client{guard: guard, tls: config.TLS, timeout: config.Waits.Request},
 	}
 	check := r.check

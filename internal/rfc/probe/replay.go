@@ -35,7 +35,25 @@ func replay(t *trial) {
 	t.pass("two repeats got the first response byte for byte, with one effect")
 }
 
-// replayMarker (P-02).
+// otherTrace (P-01b) varies the headers that a client or a proxy sets anew for each attempt, except those of the operation.
+func otherTrace(t *trial) {
+	c := t.prepare()
+	traced := func(agent string) call {
+		traced, id := c, strings.ReplaceAll(uuid4(), "-", "")
+		for _, line := range []string{"User-Agent: " + agent, "X-Request-Id: " + uuid4(), "Traceparent: 00-" + id + "-" + id[16:] + "-00"} {
+			name, _, _ := strings.Cut(line, " ")
+			if !slices.ContainsFunc(c.signed().header, func(own string) bool { return strings.HasPrefix(own, name) }) {
+				traced.unsigned = traced.unsigned.with(line)
+			}
+		}
+		return traced
+	}
+	first := t.execute(traced("evctl-probe").request())
+	t.stillReplays(completedCall{call: traced("evctl-probe/2"), first: first}, "a repeat with another request id, trace and user agent")
+	t.pass("a repeat with another request id, trace and user agent got the replay")
+}
+
+// replayMarker (P-02). The standard only recommends the marker, so it may be absent, but must not mislead.
 func replayMarker(t *trial) {
 	c := t.prepare()
 	first := t.execute(c.request())
@@ -48,9 +66,9 @@ func replayMarker(t *trial) {
 		t.deviates("the first response is marked as a replay by %s", first.marker())
 	case marker == "":
 		t.observable()
-		t.deviates("the replay lacks the header Idempotent-Replayed: true")
+		t.decide(Skipped, "the replay lacks the recommended header Idempotent-Replayed: true")
 	case marker != markerHeader || !strings.EqualFold(again.header.Get(marker), "true"):
-		t.deviates("the replay is marked by %s: %s, not Idempotent-Replayed: true", marker, again.header.Get(marker))
+		t.decide(Skipped, "the replay is marked by %s: %s, not the recommended Idempotent-Replayed: true", marker, again.header.Get(marker))
 	}
 	t.pass("only the replay has Idempotent-Replayed: true")
 }
@@ -88,6 +106,7 @@ func storedRefusal(t *trial) {
 	case how != "":
 		t.fail("the repeat of the refusal %s is not the first response: %s", first, how)
 	case again.marker() != "":
+	case called && !o.marks:
 	case called:
 		t.deviates("the replay of the refusal %s lacks the header Idempotent-Replayed: true", first)
 	case o.marks:

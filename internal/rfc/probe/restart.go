@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -11,7 +12,7 @@ import (
 func afterRestart(t *trial) {
 	c := t.complete()
 	t.stillReplays(c, "a repeated request") // a service may store the response after sending it
-	t.interrupt(c.call)
+	t.interrupt(c.call, func() {})
 	t.stillReplays(c, "a request that was repeated after a restart")
 	t.pass("after a restart, a completed request got its replay")
 }
@@ -20,7 +21,7 @@ func afterRestart(t *trial) {
 func changedAfterRestart(t *trial) {
 	restart := func(c call) {
 		t.repeat(c.request()) // a service may store the response after sending it
-		t.interrupt(c)
+		t.interrupt(c, func() {})
 	}
 	if t.target.values > 0 {
 		t.changeValues(restart)
@@ -29,17 +30,88 @@ func changedAfterRestart(t *trial) {
 	}
 }
 
-// interrupt restarts the service of the call, requires that it went down, and waits until it answers again.
-func (t *trial) interrupt(c call) {
+// P-27 sends crashCalls operations, and retries at most crashRetried of them.
+const crashCalls, crashRetried = 16, 6
+
+// crashInFlight (P-27) spreads operations over the time that a restart takes to kill the service, so that some are running then.
+func crashInFlight(t *trial) {
+	o := t.target
+	calls, firsts := make([]call, crashCalls), make([]*exchange, crashCalls)
+	for i := range calls {
+		calls[i] = t.setUp(o, t.Identity, t.newKey(time.Now()))
+		firsts[i] = &exchange{request: calls[i].request()}
+		if stall, err := calls[i].scope.headers(o.StallHeader); err == nil && i%2 == 0 {
+			firsts[i].request = firsts[i].request.with(stall...)
+		}
+	}
+	for i := range calls { // after all setup requests, which may raise a shared counter
+		calls[i].before = t.count(calls[i])
+	}
+	if !t.charge(crashCalls) {
+		return
+	}
+	series, stop := context.WithCancel(t.ctx)
+	sent, interval := 0, max(o.took/4, 2*cmp.Or(t.killing, t.Waits.Stall)/crashCalls)
+	t.interrupt(calls[0], func() {
+		t.pending.Go(func() {
+			for ; sent < crashCalls && series.Err() == nil; sent++ {
+				e := firsts[sent]
+				t.pending.Go(func() { t.client.do(t.ctx, 0, e) })
+				sleep(series, interval)
+			}
+		})
+		t.sleep(2 * interval)
+	})
+	stop()
+	t.pending.Wait()
+	t.exchanges = nil
+	const after = "after a crash during the request"
+	start := time.Now() // a lease may have been renewed until the crash
+	var retried []repeatedCall
+	for i, first := range firsts[:sent] {
+		if first.interrupted() && len(retried) < crashRetried && !t.decided() {
+			t.exchanges = []*exchange{first}
+			last := t.settle(calls[i].request(), start)
+			t.screen(last)
+			t.completed(last, after)
+			retried = append(retried, repeatedCall{call: calls[i], answers: []*exchange{first, last}})
+		}
+	}
+	for _, c := range retried {
+		if t.decided() {
+			return
+		} else if t.exchanges = c.answers; o.separate {
+			t.once(c.call, after+", the operation", c.answers[1])
+		} else {
+			c.before += sent - 1
+			t.atMostOnce(c.call, after+", an operation", c.answers[1])
+		}
+	}
+	if len(retried) == 0 {
+		t.decide(Skipped, "no request was running when the service went down; a stall header makes that likelier")
+	}
+	t.pass("a crash interrupted %d requests, and each retry completed with one effect", len(retried))
+}
+
+// interrupted reports whether a request may have reached the service, which gave no answer.
+func (e *exchange) interrupted() bool {
+	return e.err == errClosed || e.err == errTimeout || e.status >= http.StatusBadGateway && e.status <= http.StatusGatewayTimeout
+}
+
+// interrupt calls before, restarts the service of the call, requires that it went down, and waits until it answers again.
+func (t *trial) interrupt(c call, before func()) {
 	if t.decided() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, t.Waits.Startup+t.Waits.Grace)
 	defer cancel()
 	down := t.watch(ctx, c.unsigned)
+	before()
+	start := time.Now()
 	t.restart()
 	select {
-	case <-down:
+	case at := <-down:
+		t.killing = at.Sub(start)
 	case <-time.After(t.Waits.Grace):
 		t.inconclusive("the restart did not interrupt the service; it must kill the service that answers at the URL")
 	}
@@ -55,13 +127,13 @@ func (t *trial) restart() {
 	}
 }
 
-// watch signals that the service went down: it closed an idle connection, or could not be reached.
-func (t *trial) watch(ctx context.Context, m message) <-chan struct{} {
-	down := make(chan struct{}, 2)
+// watch tells when the service went down: it closed an idle connection, or could not be reached.
+func (t *trial) watch(ctx context.Context, m message) <-chan time.Time {
+	down := make(chan time.Time, 2)
 	until := func(interrupted func()) {
 		t.pending.Go(func() {
 			if interrupted(); ctx.Err() == nil {
-				down <- struct{}{}
+				down <- time.Now()
 			}
 		})
 	}

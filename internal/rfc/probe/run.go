@@ -18,6 +18,7 @@ type runner struct {
 	report   Report
 	id       string
 	sequence int
+	killing  time.Duration // from the start of the last restart until the service went down
 }
 
 // A target is an operation and what earlier tests have shown about it.
@@ -35,6 +36,11 @@ type target struct {
 	lag           time.Duration   // from a response to its effect in the counter
 	earliest      []completedCall // of P-00
 	noReplay      bool            // P-01's duplicate ran again or was refused
+	separate      bool            // the counter leaves out the effects of other logical operations
+	took          time.Duration   // the shorter request of P-00
+	refused       int             // the index of a change that P-03 saw refused with 422
+	control       call            // of P-00, which no passing test repeats
+	repeated      []repeatedCall  // that had one effect in a passing test
 	marks         bool            // a replay had a marker header
 }
 
@@ -51,7 +57,7 @@ func Run(ctx context.Context, config Config) (Report, error) {
 		defer r.stub.server.Close()
 	}
 	r.report.Budget = r.plan().Budget
-	for i, t := range r.tests { // every baseline comes first, and every restart last
+	for i, t := range r.tests { // every baseline comes first, and what may disturb the service last
 		for j, o := range r.targets {
 			if r.Progress != nil {
 				r.Progress(o.Name, t.ID, i*len(r.targets)+j, len(r.tests)*len(r.targets))
@@ -91,7 +97,15 @@ func (r *runner) obstacle(t test, o *target) (Outcome, string) {
 	if baseline, ran := o.outcomes[baselineID]; ran && !o.works {
 		return Inconclusive, "P-00 did not pass: " + baseline.Reason
 	}
-	return when(t.replays && o.noReplay, Inconclusive, "P-01 failed: the service does not replay a completed request")
+	if t.replays && o.noReplay {
+		return Inconclusive, "P-01 failed: the service does not replay a completed request"
+	}
+	for _, id := range t.after {
+		if earlier := o.outcomes[id]; earlier.Outcome == Fail && !earlier.Spelling {
+			return Inconclusive, id + " failed, and its cause would fail this test too"
+		}
+	}
+	return "", ""
 }
 
 // judge runs a test, and runs it again with new keys if it fails.
@@ -144,9 +158,18 @@ func (r *runner) try(ctx context.Context, test test, o *target) *trial {
 	test.run(t)
 	r.stub.set(accept)
 	t.pending.Wait()
+	if !o.separate { // the next test must not count this one's effects
+		t.awaitWork(o)
+	}
 	cancel()
 	if ctx.Err() != nil && !t.proof { // waits were cut short
 		t.result = Result{Outcome: Inconclusive, Reason: "the run was stopped"}
+	}
+	if t.result.Outcome == Pass && o.separate {
+		for _, c := range t.repeated {
+			c.test = test.ID
+			o.repeated = append(o.repeated, c)
+		}
 	}
 	return t
 }

@@ -66,7 +66,7 @@ func TestADefectFailsOnlyItsTests(t *testing.T) {
 		handler http.HandlerFunc
 		want    string
 	}{
-		"key alone":   {replaying(), "P-00 pass P-10 fail P-13 fail P-01 pass P-02 pass P-03 fail P-06 pass P-16 pass P-22 pass P-22b pass P-21 pass"},
+		"key alone":   {replaying(), "P-00 pass P-10 fail P-13 fail P-01 pass P-01b pass P-02 pass P-03 fail P-06 pass P-16 pass P-22 pass P-22b pass P-21 pass"},
 		"key ignored": {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"id":%d}`, n.Add(1)) }, "P-00 pass P-10 fail P-13 fail P-01 fail P-06 fail P-22 pass P-22b pass"},
 		"same answer": {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{}`) }, "P-00 pass P-10 fail P-13 fail P-03 fail"},
 	} {

@@ -24,7 +24,9 @@ type trial struct {
 	spelling  string // the first deviation that leaves the guarantee intact
 	proof     bool   // the failure is a counted double effect or a snapshot, which need not repeat
 	exchanges []*exchange
-	waited    int // the effects that were spent when the trial last waited for accepted work
+	waited    int            // the effects that were spent when the trial last waited for accepted work
+	hurried   bool           // counts do not wait for accepted work, because a later one does
+	repeated  []repeatedCall // for P-28
 	pending   sync.WaitGroup
 }
 
@@ -130,6 +132,27 @@ func (t *trial) start(m message) (*exchange, <-chan struct{}) {
 	return e, done
 }
 
+// race sends the requests that pair returns at the same instant, and asks for new ones after throttling.
+// check, if not nil, sees the answers to each pair.
+func (t *trial) race(pair func() (a, b message), check func(a, b *exchange)) (a, b *exchange) {
+	t.patiently(func() *exchange {
+		t.exchanges = nil
+		x, y := pair()
+		a, b = &exchange{request: x, concurrent: true}, &exchange{request: y}
+		if t.admit(a, b) {
+			t.client.do(t.ctx, t.Waits.Sync, a, b)
+		}
+		if check != nil {
+			check(a, b)
+		}
+		if a.throttled() {
+			return a
+		}
+		return b
+	})
+	return a, b
+}
+
 // screen ends the trial if the environment could explain an answer.
 func (t *trial) screen(exchanges ...*exchange) {
 	for _, e := range exchanges {
@@ -190,7 +213,7 @@ func (t *trial) repeat(m message) *exchange {
 // maxRetries is the most requests that settle sends.
 const maxRetries = 9
 
-// settle retries until the answer is final or the lease, which began at start, is over. It returns the last answer.
+// settle retries until the answer is final or the lease, which began by start, is over. It returns the last answer.
 func (t *trial) settle(m message, start time.Time) (e *exchange) {
 	leaseEnd := start.Add(t.target.Lease)
 	times := []time.Time{time.Now()}
@@ -252,6 +275,13 @@ func (t *trial) record(key string) string {
 func (t *trial) prepare() call { return t.prepareAs(t.target, t.Identity, t.newKey(time.Now())) }
 
 func (t *trial) prepareAs(target *target, identity Identity, key string) call {
+	c := t.setUp(target, identity, key)
+	c.before = t.count(c)
+	return c
+}
+
+// setUp is prepareAs for a call whose effects are not counted.
+func (t *trial) setUp(target *target, identity Identity, key string) call {
 	c := call{target: target, scope: t.newScope(key), identity: identity, key: key}
 	for _, setup := range target.Setup {
 		e := t.send(identity.sign(t.render(c.scope, setup.Request)).with(keyHeader + ": " + t.newKey(time.Now())))
@@ -276,7 +306,6 @@ func (t *trial) prepareAs(target *target, identity Identity, key string) call {
 	} else {
 		c.unsigned, _ = c.scope.renderEvent(target.Body) // checkConsumer has rendered it
 	}
-	c.before = t.count(c)
 	t.stub.take() // the calls of the setup are not the operation's
 	return c
 }

@@ -104,7 +104,7 @@ func TestExamplesAreProven(t *testing.T) {
 
 			var out []byte
 			for range runs {
-				out = s.run(evctl, "probe", "http://"+address, "--strict", "--lease", lease, "--stub", stub, "--restart", fmt.Sprintf("kill -9 $(cat '%s')", pidFile))
+				out = s.run(evctl, "probe", "http://"+address, "--strict", "--other-keys", "24", "--lease", lease, "--stub", stub, "--restart", fmt.Sprintf("kill -9 $(cat '%s')", pidFile))
 			}
 			t.Logf("%d runs passed; the last:\n%s", runs, out)
 			if commit := bytes.TrimSpace(s.run("git", "rev-parse", "HEAD")); !bytes.Contains(must(os.ReadFile(filepath.Join(s.dir, "evidence/probe.json"))), commit) {
