@@ -49,6 +49,7 @@ const (
 	foldedKey             defect = "the case of a key ignored"
 	sortedArrays          defect = "arrays sorted in the fingerprint"
 	floatFingerprint      defect = "numbers as floats in the fingerprint"
+	releaseOnConflict     defect = "key released by a 409"
 	boundedStore          defect = "a store of 100 records"
 )
 
@@ -107,6 +108,7 @@ func mutants() []mutant {
 		{config{defect: foldedKey}, "P-22"},
 		{config{defect: sortedArrays}, "P-03"},
 		{config{defect: floatFingerprint}, "P-03b"},
+		{config{defect: releaseOnConflict}, "P-06"},
 		{config{defect: boundedStore}, "P-21b"},
 	}
 }

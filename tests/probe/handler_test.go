@@ -170,6 +170,9 @@ func (s *server) claim(r *http.Request, id scope, fingerprint [sha256.Size]byte)
 	case rec.running || time.Now().Before(rec.leaseEnd):
 		busy := problem(http.StatusConflict, "idempotency_key_in_progress")
 		busy.retryAfter = s.defect != noRetryAfter
+		if s.defect == releaseOnConflict {
+			delete(s.records, id)
+		}
 		return nil, nil, busy
 	}
 	rec.running = true

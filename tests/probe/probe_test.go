@@ -101,6 +101,8 @@ func probeServer(t *testing.T, c config) probe.Report {
 		}
 		if c.defect == boundedStore { // one operation has too few keys before P-21 to fill the store
 			config.Operations, config.OtherKeys = config.Operations[:1], 120
+		} else if c.defect == releaseOnConflict { // any other test that happens to meet a 409 fails too
+			config.Only = []string{"P-06"}
 		} else if c.sheds {
 			config.Only = []string{"P-06", "P-06b", "P-08b"}
 		}

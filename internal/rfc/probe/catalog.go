@@ -68,8 +68,8 @@ func catalog(rounds, otherKeys int) []test {
 			calls: 1, requests: 4, counts: true, replays: true, run: inFlight, needs: needsStall,
 		},
 		{
-			Test:  Test{ID: "P-06", Name: "race", Clause: "REC-010", Sends: "two copies at the same instant, with a new key in each round"},
-			calls: rounds, requests: 2 * rounds, counts: true, run: race,
+			Test:  Test{ID: "P-06", Name: "race", Clause: "REC-010", Sends: "two copies at the same instant and a third after a 409, with a new key in each round"},
+			calls: rounds, requests: 3 * rounds, counts: true, run: race,
 		},
 		{
 			Test:  Test{ID: "P-06b", Name: "race of two requests", Clause: "KEY-010", Sends: "one key with two different requests at the same instant"},

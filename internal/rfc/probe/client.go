@@ -69,6 +69,7 @@ type exchange struct {
 	body       []byte
 	err        error
 	took       time.Duration
+	onConflict func() // if set, is called on a 409, while the other request of a race may still run
 }
 
 // A client writes HTTP/1.1 itself, one request for each connection.
@@ -143,7 +144,9 @@ func (c client) do(ctx context.Context, pause time.Duration, exchanges ...*excha
 	for i, e := range exchanges {
 		readers.Go(func() {
 			e.err = transportError(ctx, e.read(conns[i]))
-			e.took = time.Since(start)
+			if e.took = time.Since(start); e.status == http.StatusConflict && e.onConflict != nil {
+				e.onConflict()
+			}
 		})
 	}
 	readers.Wait()

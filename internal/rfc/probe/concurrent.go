@@ -3,6 +3,7 @@ package probe
 import (
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/evctl/evctl/internal/rfc/refusal"
@@ -89,11 +90,17 @@ func race(t *trial) {
 		t.result.Rounds++
 		const what = "two copies at the same instant"
 		var c call
-		a, b := t.race(func() (a, b message) {
-			c = t.prepare()
-			return c.request(), c.request()
+		var third []*exchange // the retry after a 409, unless it was refused or marked as a replay
+		a, b := t.race(func() (a, b *exchange) {
+			c, third = t.prepare(), nil
+			retry := sync.OnceFunc(func() {
+				if e := t.attempt(c.request()); e.ok() && e.marker() == "" {
+					third = append(third, e)
+				}
+			})
+			return &exchange{request: c.request(), onConflict: retry}, &exchange{request: c.request(), onConflict: retry}
 		}, func(a, b *exchange) { t.atMostOnce(c, what, a, b) })
-		t.copies(c, what, judged != Pass && judged != Fail || a.status >= 500 || b.status >= 500, a, b)
+		t.copies(c, what, judged != Pass && judged != Fail || a.status >= 500 || b.status >= 500, append([]*exchange{a, b}, third...)...)
 		if !a.ok() || !b.ok() {
 			conflicts++
 		} else if a.marker() == "" && b.marker() == "" {
@@ -124,11 +131,11 @@ func (t *trial) briefly(round func()) (n int) {
 func raceChanged(t *trial) {
 	o := t.target
 	rounds := t.briefly(func() {
-		a, b := t.race(func() (a, b message) {
-			c := t.setUp(o, t.Identity, t.newKey(time.Now()))
-			if a, b = c.request(), c.request(); !t.decided() {
-				changes := o.changes(a)
-				b = changes[min(o.refused, len(changes)-1)].apply(a)
+		a, b := t.race(func() (a, b *exchange) {
+			m := t.setUp(o, t.Identity, t.newKey(time.Now())).request()
+			if a, b = (&exchange{request: m}), (&exchange{}); !t.decided() {
+				changes := o.changes(m)
+				b.request = changes[min(o.refused, len(changes)-1)].apply(m)
 			}
 			return a, b
 		}, nil)
@@ -152,14 +159,14 @@ const controlRounds = 3
 func raceTenants(t *trial) {
 	var x, y call
 	race := func(shared bool) (a, b *exchange) {
-		a, b = t.race(func() (a, b message) {
+		a, b = t.race(func() (a, b *exchange) {
 			x = t.prepare()
 			key := x.key
 			if !shared {
 				key = t.newKey(time.Now())
 			}
 			y = t.prepareAs(t.target, t.OtherIdentity, key)
-			return x.request(), y.request()
+			return &exchange{request: x.request()}, &exchange{request: y.request()}
 		}, nil)
 		t.screen(a, b)
 		return a, b

@@ -134,12 +134,11 @@ func (t *trial) start(m message) (*exchange, <-chan struct{}) {
 
 // race sends the requests that pair returns at the same instant, and asks for new ones after throttling.
 // check, if not nil, sees the answers to each pair.
-func (t *trial) race(pair func() (a, b message), check func(a, b *exchange)) (a, b *exchange) {
+func (t *trial) race(pair func() (a, b *exchange), check func(a, b *exchange)) (a, b *exchange) {
 	t.patiently(func() *exchange {
 		t.exchanges = nil
-		x, y := pair()
-		a, b = &exchange{request: x, concurrent: true}, &exchange{request: y}
-		if t.admit(a, b) {
+		a, b = pair()
+		if a.concurrent = true; t.admit(a, b) {
 			t.client.do(t.ctx, t.Waits.Sync, a, b)
 		}
 		if check != nil {
