@@ -99,6 +99,11 @@ func probeServer(t *testing.T, c config) probe.Report {
 		if c.lag > 0 { // each count takes as long as the work
 			config.Operations, config.Rounds = config.Operations[:1], 2
 		}
+		for _, test := range probe.Tests() {
+			if !slices.Contains(c.omit, test.ID) {
+				config.Only = append(config.Only, test.ID)
+			}
+		}
 		if c.defect == boundedStore { // one operation has too few keys before P-21 to fill the store
 			config.Operations, config.OtherKeys = config.Operations[:1], 120
 		} else if c.defect == releaseOnConflict { // any other test that happens to meet a 409 fails too
@@ -187,6 +192,9 @@ func testMutants(t *testing.T) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	for _, m := range mutants() {
+		if runs(t) == 1 { // only trials show that a mutant passes the tests with the most requests
+			m.omit = slices.DeleteFunc([]string{"P-06b", "P-08b", "P-21b", "P-27"}, func(id string) bool { return strings.Contains(m.fails, id) })
+		}
 		repeat(t, &group, string(m.defect), func(t *testing.T) {
 			report := probeServer(t, m.config)
 			if m.defect == replayRunsHandler { // the race shows it too, but only if one copy is late enough for a replay

@@ -32,6 +32,7 @@ const (
 type config struct {
 	defect   defect
 	replicas int
+	omit     []string      // tests that are not run
 	gap      time.Duration // between a look-up and a separate insert
 	lag      time.Duration // if set, the server answers 202 and writes its row this much later
 	unusual  bool          // it answers 303, 410, gzip and problem types, as the standard allows
