@@ -25,8 +25,10 @@ and publish that TTL as x-idempotency.ttl. An interval that is not a constant is
 The statement is read from Go code, and from the functions, procedures and pg_cron jobs of the migrations or of the database
 that the probe read. There it has the form ` + "`DELETE FROM t WHERE created_at < now() - interval '4 days'`" + `; the time may
 be taken AT TIME ZONE 'utc', and a subquery may pick a batch by a key. Whatever else may remove records is inconclusive: another DELETE,
-TRUNCATE, MERGE, a computed table name, or a cascade. Deleting one record by its whole key, from parameters, is no prune. Without a
-constant interval, an analyzer that declares REC-013 in its SARIF settles the clause.
+TRUNCATE, MERGE, a computed table name, or a cascade. Deleting one record by its whole key, from parameters, is no prune. An UPDATE in a routine or job
+may erase the stored response, and is inconclusive unless it picks one record by its key, or records older than the TTL. Without a
+constant interval, an analyzer that declares REC-013 in its SARIF settles the clause. A statement that prunes cannot show that
+application code deletes no record sooner.
 
 With [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md), the TTL is read from
 the options or their default, and the clause fails if nothing calls Run, which prunes.
@@ -56,6 +58,13 @@ func checkRec013(s *target, v *verdict.Sheet) {
 	at := s.Position("spec", "idempotency", "record", "retention")
 	prune, found := shortestPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
 	unclear, doubted := unclearPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
+	why := func(p codefacts.Prune) string { return whyUnclear(s, p, "records") }
+	if rewrite, ok := earlyRewrite(s, record.Store, cmp.Or(record.Table, "idempotency_keys"), ttl.Duration); ok && !doubted && (!found || prune.Constant) {
+		unclear, doubted = rewrite, true
+		why = func(codefacts.Prune) string {
+			return "this UPDATE may erase stored responses within the TTL; update a record by its whole key or after the TTL, or review the statement and file an exception"
+		}
+	}
 	if doubted && prune.Interval >= ttl.Duration {
 		prune = unclear
 	}
@@ -82,13 +91,13 @@ func checkRec013(s *target, v *verdict.Sheet) {
 		if found && prune.Constant && kept.Duration < ttl.Duration {
 			v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 		} else if doubted {
-			v.Inconclusive(unclear.Position, "%s", whyUnclear(s, unclear, "records"))
+			v.Inconclusive(unclear.Position, "%s", why(unclear))
 		}
 	case !prune.Constant && analyzerPasses(s, v, "REC-013"):
 	case !found:
 		v.NotConfigured(at, "no statement that prunes the records was found; delete them by age in a function of the database or in Go code, or "+sarifStep+"REC-013")
 	case !prune.Constant:
-		v.Inconclusive(prune.Position, "%s", whyUnclear(s, prune, "records"))
+		v.Inconclusive(prune.Position, "%s", why(prune))
 	case kept.Duration < ttl.Duration:
 		v.Fail(prune.Position, "records are deleted after %s, but the TTL is %s", kept, ttl)
 	default:

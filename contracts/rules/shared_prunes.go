@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
@@ -52,6 +53,18 @@ func unclearPrune(s *target, store, table string) (codefacts.Prune, bool) {
 	for _, p := range slices.Concat(inSchema, inCode) {
 		if !p.Constant && len(inSchema) > 0 {
 			return p, true
+		}
+	}
+	return codefacts.Prune{}, false
+}
+
+// earlyRewrite returns a statement of the store's schema that may overwrite a table's rows before some age.
+func earlyRewrite(s *target, store, table string, age time.Duration) (codefacts.Prune, bool) {
+	if schema := schemaOfStore(s, &verdict.Sheet{}, evctl.Position{}, store); schema != nil {
+		for _, p := range schema.Rewrites(table) {
+			if p.Interval < age {
+				return codefacts.Prune{Position: p.Position}, true
+			}
 		}
 	}
 	return codefacts.Prune{}, false

@@ -17,18 +17,25 @@ type reference struct {
 // Prunes returns whatever may remove rows of a table, in the functions, procedures, rules and jobs that
 // the migrations leave behind. Only a DELETE of the table itself by a constant age is Constant. Left out are
 // a statement that a migration runs once, and the deletion of one row by its key.
-func (s *Schema) Prunes(table string) (all []codefacts.Prune) {
+func (s *Schema) Prunes(table string) []codefacts.Prune { return s.changes(table, false) }
+
+// Rewrites is like [Schema.Prunes] for the statements that update rows.
+func (s *Schema) Rewrites(table string) []codefacts.Prune { return s.changes(table, true) }
+
+func (s *Schema) changes(table string, updates bool) (all []codefacts.Prune) {
 	t := s.tableOrNamed(table)
-	deleted, truncated := s.sources(t, false), s.sources(t, true)
+	deleted, others := s.sources(t, "delete"), map[string][]*Table{"truncate": s.sources(t, "truncate"), "update": s.sources(t, "update")}
 	twins := slices.ContainsFunc(s.Tables, func(other *Table) bool { return other != t && strings.EqualFold(other.Name, t.Name) })
 	for _, from := range s.routines {
 		for _, r := range from.removals {
 			p, sources := codefacts.Prune{Position: from.position, Function: from.name, Table: strings.ToLower(t.Name)}, deleted
-			if r.verb == "truncate" {
-				sources = truncated
+			if own, ok := others[r.verb]; ok {
+				sources = own
 			}
 			exact := t.isNamed(r.table) && (!twins || bare(r.table) != r.table)
 			switch {
+			case updates != (r.verb == "update"):
+				continue
 			case r.table == "" && r.verb == "drop" && !t.Partitioned: // the upkeep of another table's partitions
 				continue
 			case r.table != "" && !slices.ContainsFunc(sources, func(source *Table) bool { return source.isNamed(r.table) }):
@@ -46,7 +53,7 @@ func (s *Schema) Prunes(table string) (all []codefacts.Prune) {
 
 // Cascades reports whether deleting rows of another table, named without its schema, may remove rows of a table.
 func (s *Schema) Cascades(from, table string) bool {
-	return slices.ContainsFunc(s.sources(s.tableOrNamed(table), false)[1:], func(t *Table) bool { return t.isNamed(from) })
+	return slices.ContainsFunc(s.sources(s.tableOrNamed(table), "delete")[1:], func(t *Table) bool { return t.isNamed(from) })
 }
 
 func (s *Schema) tableOrNamed(name string) *Table {
@@ -56,8 +63,8 @@ func (s *Schema) tableOrNamed(name string) *Table {
 	return &Table{Name: bare(name)}
 }
 
-// sources returns a table, then the tables and views through which its rows can be deleted or truncated.
-func (s *Schema) sources(t *Table, truncate bool) []*Table {
+// sources returns a table, then the tables and views through which a verb reaches its rows.
+func (s *Schema) sources(t *Table, verb string) []*Table {
 	all, seen := []*Table{t}, map[*Table]bool{t: true, nil: true}
 	add := func(other *Table) {
 		if !seen[other] {
@@ -67,7 +74,7 @@ func (s *Schema) sources(t *Table, truncate bool) []*Table {
 	for i := 0; i < len(all); i++ {
 		add(all[i].parent)
 		for _, r := range all[i].references {
-			if r.cascade || truncate {
+			if r.cascade && verb == "delete" || verb == "truncate" {
 				add(r.to)
 			}
 		}

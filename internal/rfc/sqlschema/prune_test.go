@@ -118,6 +118,32 @@ func TestWhatRemovesRows(t *testing.T) {
 	}
 }
 
+func TestRewrites(t *testing.T) {
+	for body, want := range map[string]string{ // 0s is no constant
+		"UPDATE keys SET body = NULL": "[0s]",
+		"UPDATE ONLY keys AS k SET body = '' WHERE k.at < now() - interval '1 hour'":             "[1h0m0s]",
+		"DECLARE n int; BEGIN UPDATE keys SET body = CASE WHEN a THEN b END WHERE key = $1; END": "[]",
+		"UPDATE keys k SET body = NULL FROM log l WHERE k.key = l.key":                           "[0s]",
+		"FOR k IN SELECT key FROM keys LOOP UPDATE keys SET body = NULL WHERE key = k; END LOOP": "[0s]",
+		"MERGE INTO keys USING log ON true WHEN MATCHED THEN UPDATE SET body = NULL":             "[0s]",
+		"EXECUTE format('UPDATE %I SET body = NULL', name)":                                      "[0s]",
+		"INSERT INTO keys VALUES ($1) ON CONFLICT (key) DO UPDATE SET body = $2":                 "[]",
+		"SELECT FROM keys FOR UPDATE; SET a = 1; UPDATE tenants SET a = 1":                       "[]",
+		"IF tg_op = 'UPDATE' THEN DELETE FROM log; END IF":                                       "[]",
+	} {
+		for _, text := range []string{body, strings.Join(PruneStatements(body), "; ")} {
+			s := ApplyText("m.sql", "CREATE TABLE keys (key text PRIMARY KEY, tenant text REFERENCES tenants ON DELETE CASCADE); CREATE PROCEDURE p() AS $p$ "+text+" $p$", nil)
+			var got []fmt.Stringer
+			for _, p := range s.Rewrites("keys") {
+				got = append(got, p.Interval)
+			}
+			if fmt.Sprint(got) != want || len(s.Prunes("keys")) > 0 {
+				t.Errorf("%s, as %s: got %v and prunes %v, want %s", body, text, got, s.Prunes("keys"), want)
+			}
+		}
+	}
+}
+
 // ages returns the ages at which migrations remove rows of the table keys.
 func ages(t *testing.T, text string) string {
 	s := ApplyText("m.sql", text, nil)

@@ -11,9 +11,9 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
-// A removal is a statement that may remove rows of a table.
+// A removal is a statement that may remove rows of a table, or overwrite them.
 type removal struct {
-	verb  string        // delete, truncate, drop, or the function, if any, that is given the table's name
+	verb  string        // delete, update, truncate, drop, or the function, if any, that is given the table's name
 	table string        // as written; "" if it is computed
 	age   time.Duration // the least age of the rows; 0 if it is not known
 	// by are the columns that pick the rows: from a subquery with the age, or else from parameters.
@@ -21,8 +21,8 @@ type removal struct {
 	by []string
 }
 
-// PruneStatements returns a statement for each place in the text of a routine that may remove rows. It has
-// the same effect on [Schema.Prunes], and holds nothing of the text but names and an age. The name
+// PruneStatements returns a statement for each place in the text of a routine that may remove or overwrite rows. It has
+// the same effect on [Schema.Prunes] and [Schema.Rewrites], and holds nothing of the text but names and an age. The name
 // of a table in a string is kept only as an argument of a function that starts with drop_, because any
 // other string may be a credential.
 func PruneStatements(body string) (statements []string) {
@@ -32,12 +32,16 @@ func PruneStatements(body string) (statements []string) {
 			table = `"` + table + `"`
 		}
 		old := fmt.Sprintf("created_at < now() - interval '%s'", intervalText(r.age))
-		switch all := "delete from " + table; {
+		all := "delete from " + table
+		if r.verb == "update" {
+			all = "update " + table + " set a = null"
+		}
+		switch {
 		case r.verb == "truncate":
 			statements = append(statements, "truncate "+table)
 		case r.verb == "drop" || strings.HasPrefix(bare(r.verb), "drop_"):
 			statements = append(statements, "drop table "+table)
-		case r.verb != "delete":
+		case r.verb != "delete" && r.verb != "update":
 		case r.age > 0 && by != "":
 			statements = append(statements, fmt.Sprintf("%s where (%s) in (select %[2]s from %s where %s)", all, by, table, old))
 		case r.age > 0:
@@ -85,7 +89,7 @@ func removals(tokens []string, exact bool, depth int) (found []removal) {
 	}
 	variables := hasAny(tokens, "declare", "loop", "with") // a value may then come from a query
 	var calls []string                                     // the words before the open parentheses
-	merged, message := "", false
+	merged, message, loops := "", false, hasAny(tokens, "loop")
 	for i, t := range tokens {
 		before, next := at(tokens, i-1), at(tokens, i+1)
 		switch {
@@ -110,6 +114,12 @@ func removals(tokens []string, exact bool, depth int) (found []removal) {
 				r.age, r.by = rowsOf(extent(tokens[i+2:]), variables)
 			}
 			found = append(found, r)
+		case t == "update" && before == "then" && next == "set":
+			found = append(found, removal{verb: t, table: merged})
+		case t == "update" && before != "for" && before != "do":
+			if r, ok := updateAt(tokens[i+1:], exact && !loops); ok {
+				found = append(found, r)
+			}
 		case t == "truncate" && next != "", (t == "drop" || t == "alter") && next == "table":
 			for _, table := range tablesAt(tokens[i+1:]) {
 				found = append(found, removal{verb: strings.Replace(t, "alter", "drop", 1), table: table})
@@ -129,6 +139,21 @@ func removals(tokens []string, exact bool, depth int) (found []removal) {
 		}
 	}
 	return found
+}
+
+// updateAt reads the tokens after the word UPDATE, and reports whether they are a statement.
+func updateAt(tokens []string, exact bool) (r removal, ok bool) {
+	head := tokens[:min(len(tokens), 5)] // ONLY t AS alias SET
+	set := slices.Index(head, "set")
+	if set < 1 && at(tokens, 0) != "%" || slices.Contains(head[:max(set, 0)], ";") {
+		return r, false
+	}
+	r = removal{verb: "update", table: tablesAt(tokens)[0]}
+	rest := extent(tokens[set+1:])
+	if where := slices.Index(rest, "where"); exact && r.table != "" && where >= 0 && !slices.Contains(rest[:where], "from") {
+		r.age, r.by = rowsOf(slices.Concat(head[:set], rest[where:]), false)
+	}
+	return r, true
 }
 
 // tablesAt returns the list of tables at the start of tokens, with "" for a name that is computed.
@@ -159,7 +184,7 @@ func extent(tokens []string) []string {
 		case ")":
 			depth--
 		}
-		if depth < 0 || t == ";" || t == "delete" {
+		if depth < 0 || t == ";" || t == "delete" || t == "set" {
 			return tokens[:i]
 		}
 	}
