@@ -27,7 +27,8 @@ topic; ` + "`route`" + ` in the contract is the value of the routing column. Use
 and no snapshot. Let a bad record stop the connector.
 
 An absent setting has Debezium's default. A check that needs the value of a placeholder is inconclusive, and so is a
-setting or transform that evctl neither evaluates nor knows to be harmless. Keys are those of Debezium 2 and later. The types of
+setting or transform that evctl neither evaluates nor knows to be harmless, a slot that a migration creates without pgoutput, and
+a topic that the connector creates with compaction, a limit in bytes or a retention under Kafka's 7 days. Keys are those of Debezium 2 and later. The types of
 columns and the worker's own configuration are not checked.
 
 - Clause: CDC-003, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
@@ -47,7 +48,7 @@ func checkCdc003(s *target, v *verdict.Sheet) {
 		requireSetting("flush.lsn.source", "so the slot keeps the write-ahead log until the disk is full", "true"),
 		(*capture).checkSlot, (*capture).checkAcks, (*capture).checkStart, (*capture).checkKeys,
 	}, []func(*capture){
-		(*capture).checkPublication, (*capture).checkOtherTables, (*capture).checkColumns, (*capture).checkTopic, (*capture).checkRouterOptions,
+		(*capture).checkSlotPlugin, (*capture).checkPublication, (*capture).checkOtherTables, (*capture).checkColumns, (*capture).checkTopic, (*capture).checkRouterOptions,
 	})
 }
 
@@ -65,6 +66,13 @@ func (c *capture) checkSlot() {
 		c.fail(s, "slot.name is debezium, the default, which another connector may use too; name the slot")
 	} else if !regexp.MustCompile(`^[a-z0-9_]{1,63}$`).MatchString(s.Value) {
 		c.fail(s, "PostgreSQL refuses the slot name %.100q; use at most 63 lower-case letters, digits and underscores", s.Value)
+	}
+}
+
+func (c *capture) checkSlotPlugin() {
+	s := c.Get("slot.name")
+	if at, found := c.schema.OtherSlot(s.Value); found {
+		c.unsettled(debezium.Setting{Key: s.Key, Position: at}, "this may create slot %s without pgoutput, and the connector cannot read such a slot; create it with 'pgoutput', or name another slot", s.Value)
 	}
 }
 

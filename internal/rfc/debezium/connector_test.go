@@ -103,14 +103,19 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-func TestCompactionIsNotHarmless(t *testing.T) {
-	for policy, want := range map[string]int{"delete": 0, "compact": 1, "compact,delete": 1} {
-		all, err := Parse("a.json", []byte(`{"connector.class": "`+postgresClass+`", "topic.creation.default.cleanup.policy": "`+policy+`"}`))
+func TestATopicThatDropsEventsIsNotHarmless(t *testing.T) {
+	for setting, want := range map[string]int{
+		"cleanup.policy=delete": 0, "cleanup.policy=compact": 1, "cleanup.policy=compact,delete": 1,
+		"retention.ms=60000": 1, "retention.ms=${env:KEEP}": 1, "retention.ms=604800000": 0, "retention.ms=-1": 0,
+		"retention.bytes=1073741824": 1, "retention.bytes=-1": 0, "delete.retention.ms=1": 0,
+	} {
+		key, value, _ := strings.Cut(setting, "=")
+		all, err := Parse("a.json", []byte(`{"connector.class": "`+postgresClass+`", "topic.creation.default.`+key+`": "`+value+`"}`))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := all[0].Unread(); len(got) != want {
-			t.Errorf("%s: got %v", policy, got)
+			t.Errorf("%s: got %v", setting, got)
 		}
 	}
 }

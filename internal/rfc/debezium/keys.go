@@ -4,6 +4,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -54,12 +55,20 @@ func (c *Connector) Unread() (unread []Setting) {
 	for _, key := range slices.Sorted(maps.Keys(c.settings)) {
 		parts := strings.SplitN(key, ".", 3)
 		ofRouter := len(parts) == 3 && parts[0] == "transforms" && c.Raw("transforms."+parts[1]+".type").Value == routerClass
-		compacts := strings.HasSuffix(key, ".cleanup.policy") && c.settings[key].Value != "delete" // only the last event of an aggregate stays
-		if !known.MatchString(key) || compacts || key == "value.converter" && !converter.MatchString(c.settings[key].Value) || ofRouter && !option.MatchString(parts[2]) {
+		if !known.MatchString(key) || dropsEvents(c.settings[key]) || key == "value.converter" && !converter.MatchString(c.settings[key].Value) || ofRouter && !option.MatchString(parts[2]) {
 			unread = append(unread, c.settings[key])
 		}
 	}
 	return unread
+}
+
+// dropsEvents reports whether a setting may create topics that keep less than Kafka does by default.
+func dropsEvents(s Setting) bool {
+	const week = 7 * 24 * 60 * 60 * 1000
+	inGroup, ok := strings.CutPrefix(s.Key, "topic.creation.")
+	_, option, _ := strings.Cut(inGroup, ".")
+	n, _ := strconv.ParseInt(s.Value, 10, 64)
+	return ok && (strings.HasSuffix(s.Key, ".cleanup.policy") && s.Value != "delete" || option == "retention.bytes" && n != -1 || option == "retention.ms" && n != -1 && n < week)
 }
 
 func anyOf(patterns string) *regexp.Regexp {

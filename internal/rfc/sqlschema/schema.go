@@ -21,7 +21,8 @@ type Schema struct {
 
 	gaps     []gap
 	routines []*routine
-	views    map[*Table]string // their definitions in lower case
+	slots    map[string]evctl.Position // those not created for pgoutput, by name; "" if it is computed
+	views    map[*Table]string         // their definitions in lower case
 	// names are all that a migration has given to a table or key, so a new name needs no search.
 	names map[string]bool
 
@@ -34,7 +35,7 @@ type Schema struct {
 }
 
 func newSchema(cache *diskcache.Cache) *Schema {
-	return &Schema{cache: cache, views: map[*Table]string{}, names: map[string]bool{}, filled: map[string]bool{}, passing: map[string]bool{}}
+	return &Schema{cache: cache, slots: map[string]evctl.Position{}, views: map[*Table]string{}, names: map[string]bool{}, filled: map[string]bool{}, passing: map[string]bool{}}
 }
 
 // A Problem is a place in a migration and what could not be understood there.
@@ -82,6 +83,7 @@ type Column struct {
 	Always    bool // the database numbers it, and refuses a given number
 
 	typ      string
+	identity bool
 	fallback value // what DEFAULT gives
 }
 

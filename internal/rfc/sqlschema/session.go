@@ -65,6 +65,7 @@ func (a *applier) calls(verb, statement string) {
 	if verb != "select" && verb != "call" && verb != "do" {
 		return
 	}
+	a.createSlots(strings.ToLower(statement))
 	call := regexp.MustCompile(`\b(?:select|perform|call)\s+(?:\*\s+from\s+)?(?:\w+\.)?(\w+)\s*\(\s*(?:\w+\s*(?::=|=>)\s*)?'(?:[\w"]+\.)?([\w"]+)'`)
 	for _, m := range call.FindAllStringSubmatch(strings.ToLower(statement), -1) {
 		if !strings.HasPrefix(m[1], "pg_") && !slices.Contains(strings.Fields(harmless), m[1]) {

@@ -7,8 +7,13 @@ import (
 	"strings"
 )
 
-// likeIndexes is the bit of LIKE … INCLUDING INDEXES.
-const likeIndexes = 1 << 6
+// The bits of LIKE … INCLUDING.
+const (
+	likeDefaults = 1 << (iota + 3)
+	likeGenerated
+	likeIdentity
+	likeIndexes
+)
 
 func (a *applier) createTable(n node) {
 	relation := n.get("relation")
@@ -26,7 +31,7 @@ func (a *applier) createTable(n node) {
 		a.unknown(t.Name, false, "the columns come from a type")
 	}
 	for _, parent := range n.list("inhRelations") {
-		if from := a.copyTable(t, parent.get("RangeVar"), n["partbound"] != nil); n["partbound"] != nil {
+		if from := a.copyTable(t, parent.get("RangeVar"), likeDefaults|likeGenerated|likeIdentity|likeIndexes); n["partbound"] != nil {
 			t.parent = from
 		} else {
 			a.unknown(t.Name, false, "changes to an inherited table are not followed")
@@ -40,7 +45,7 @@ func (a *applier) createTable(n node) {
 		case "ColumnDef":
 			a.addColumn(t, e)
 		case "TableLikeClause":
-			a.copyTable(t, e.get("relation"), e.number("options")&likeIndexes != 0)
+			a.copyTable(t, e.get("relation"), e.number("options"))
 		}
 	}
 	for _, element := range n.list("tableElts") {
@@ -50,7 +55,7 @@ func (a *applier) createTable(n node) {
 }
 
 // copyTable gives t the columns of another table, which it returns.
-func (a *applier) copyTable(t *Table, relation node, withKeys bool) *Table {
+func (a *applier) copyTable(t *Table, relation node, including int) *Table {
 	from := a.lookup(relation)
 	if from == nil || a.problem(true, from.Name) != nil {
 		a.unknown(t.Name, false, "the columns come from "+relation.text("relname")+", which cannot be worked out")
@@ -59,14 +64,32 @@ func (a *applier) copyTable(t *Table, relation node, withKeys bool) *Table {
 	for _, c := range from.Columns {
 		own := *c
 		own.Position = a.at
+		if including&c.filledBy() == 0 {
+			own.unfill()
+		}
 		t.Columns = append(t.Columns, &own)
 	}
 	for _, k := range from.Keys {
-		if withKeys {
+		if including&likeIndexes != 0 {
 			a.addKey(t, &Key{Columns: slices.Clone(k.Columns), Primary: k.Primary, Deferrable: k.Deferrable, Partial: k.Partial, label: k.label}, k.Name[strings.LastIndex(k.Name, "_")+1:])
 		}
 	}
 	return from
+}
+
+// filledBy returns the option of LIKE that copies how the database fills the column.
+func (c *Column) filledBy() int {
+	switch {
+	case c.Generated:
+		return likeGenerated
+	case c.identity:
+		return likeIdentity
+	}
+	return likeDefaults
+}
+
+func (c *Column) unfill() {
+	c.Generated, c.Always, c.identity, c.fallback = false, false, false, value{}
 }
 
 func (a *applier) addColumn(t *Table, n node) {
@@ -105,7 +128,7 @@ func (a *applier) addColumn(t *Table, n node) {
 
 // identify makes the column an identity column.
 func (c *Column) identify(constraint node) {
-	c.NotNull, c.Always, c.fallback = true, constraint.text("generated_when") == "a", value{kind: "number"}
+	c.NotNull, c.identity, c.Always, c.fallback = true, true, constraint.text("generated_when") == "a", value{kind: "number"}
 }
 
 // alter applies a command of ALTER TABLE to the column that it names.
@@ -122,7 +145,7 @@ func (c *Column) alter(command node) {
 			}
 		}
 	case "AT_DropIdentity", "AT_DropExpression":
-		c.Generated, c.Always, c.fallback = false, false, value{}
+		c.unfill()
 	case "AT_AlterColumnType":
 		c.typ = lastName(command.get("def", "ColumnDef", "typeName"), "names")
 	}
