@@ -67,6 +67,9 @@ func (r *reader) gatewayRoute(layer string, object yamldoc.Node) {
 			}
 		}
 	}
+	if host := r.platform.unmeshed(object, all); host != "" && r.platform.injected {
+		r.unknown(object.Get("spec"), "Istio's sidecars are injected, and those of callers keep their default retries to %s beside %s; add a VirtualService for the mesh that sets retries", host, layer)
+	}
 	r.linkerd(layer, object, all)
 }
 

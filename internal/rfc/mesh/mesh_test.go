@@ -15,6 +15,7 @@ func TestRead(t *testing.T) {
 		gateway  = "kind: Gateway\nmetadata: {name: edge}\nspec: {gatewayClassName: "
 		inA      = "kind: Gateway\nmetadata: {name: edge, namespace: a}\nspec: {gatewayClassName: "
 		class    = "kind: GatewayClass\nmetadata: {name: c}\nspec: {controllerName: "
+		injected = "\n---\nkind: Namespace\nmetadata: {labels: {istio-injection: enabled}}\n---\n"
 		operator = "kind: IstioOperator\nspec: {meshConfig: {defaultHttpRetryPolicy: {attempts: "
 	)
 	for _, test := range []struct {
@@ -43,6 +44,12 @@ func TestRead(t *testing.T) {
 		{"a policy on a Gateway", "kind: BackendTrafficPolicy\nspec: {retry: {numRetries: 5}, targetRefs: [{kind: Gateway, name: edge}]}\n---\nkind: HTTPRoute\nspec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: shop}]}]}", []string{"shop 5", "shop 0", "unknown"}},
 		{"a Gateway of Istio", route + gateway + "istio}", []string{"shop 2 default"}},
 		{"a Gateway of Envoy", route + gateway + "eg}", []string{"shop 0"}},
+		{"sidecars behind Envoy", route + gateway + "eg}" + injected, []string{"shop 0", "unknown"}},
+		{"sidecars of a revision", route + gateway + "eg}\n---\nkind: Namespace\nmetadata: {labels: {istio.io/rev: a}}", []string{"shop 0", "unknown"}},
+		{"the sidecar of a pod", route + gateway + "eg}\n---\nspec: {template: {metadata: {labels: {sidecar.istio.io/inject: 'true'}}}}", []string{"shop 0", "unknown"}},
+		{"no sidecars", route + gateway + "eg}\n---\nkind: Namespace\nmetadata: {labels: {istio-injection: disabled}}", []string{"shop 0"}},
+		{"sidecars without retries", route + gateway + "eg}" + injected + operator + "0}}}", []string{"shop 0"}},
+		{"sidecars with a route", route + gateway + "eg}" + injected + "kind: HTTPRoute\nspec: {parentRefs: [{kind: Service, name: shop}], rules: [{retry: {attempts: 0}}]}", []string{"shop 0", "shop 0"}},
 		{"a Gateway of another product", route + gateway + "kong}", []string{"shop 0", "unknown"}},
 		{"a class of Istio", route + gateway + "envoy}\n---\nkind: GatewayClass\nmetadata: {name: envoy}\nspec: {controllerName: istio.io/gateway-controller}", []string{"shop 2 default"}},
 		{"a mesh without retries", route + gateway + "istio}\n---\nkind: IstioOperator\nspec: {meshConfig: {defaultHttpRetryPolicy: {attempts: 0}}}", []string{"shop 0"}},

@@ -18,6 +18,7 @@ type platform struct {
 	meshed      map[string][]scoped // the hosts for which the route of Istio's sidecars is known
 	mesh        string              // istio or linkerd, if an object shows it; istio if both
 	retries     int                 // Istio's default, the highest of all installations
+	injected    bool                // a namespace or a pod gets sidecars of Istio
 	installed   bool                // retries comes from an installation
 }
 
@@ -50,7 +51,7 @@ func newPlatform() *platform {
 
 const meshRetryKey = "defaulthttpretrypolicy"
 
-// index reports whether the object is a Gateway, its class or the configuration of a mesh.
+// index reports whether the object is a Gateway, its class or the configuration of a mesh, or asks for sidecars.
 func (p *platform) index(object yamldoc.Node) (defaults bool) {
 	name, spec, api := object.Get("metadata", "name").Text(), object.Get("spec"), object.Get("apiVersion").Text()
 	switch kind := object.Get("kind").Text(); {
@@ -62,13 +63,18 @@ func (p *platform) index(object yamldoc.Node) (defaults bool) {
 		if gateways := spec.Get("gateways").Items(); len(gateways) == 0 || slices.ContainsFunc(gateways, func(n yamldoc.Node) bool { return n.Text() == "mesh" }) {
 			for _, rule := range spec.Get("http").Items() {
 				for _, to := range rule.Get("route").Items() {
-					host := to.Get("destination", "host").Text()
-					if entry := (scoped{namespace: hostNamespace(object, host)}); !slices.Contains(p.meshed[Host(host)], entry) {
-						p.meshed[Host(host)] = append(p.meshed[Host(host)], entry)
-					}
+					p.addMeshed(object, to.Get("destination", "host").Text())
 				}
 			}
 		}
+	case kind == "HTTPRoute" || kind == "GRPCRoute":
+		for _, parent := range spec.Get("parentRefs").Items() {
+			if parent.Get("kind").Text() == "Service" {
+				p.addMeshed(object, parent.Get("name").Text())
+			}
+		}
+	case injects(object.Get("metadata")) && kind == "Namespace", injects(spec.Get("template", "metadata")):
+		p.injected, p.mesh, defaults = true, "istio", true
 	}
 	for _, product := range []string{"istio", "linkerd"} {
 		if strings.Contains(api, product+".io/") && p.mesh != "istio" {
@@ -76,6 +82,30 @@ func (p *platform) index(object yamldoc.Node) (defaults bool) {
 		}
 	}
 	return p.install(object) || defaults
+}
+
+func (p *platform) addMeshed(object yamldoc.Node, host string) {
+	if entry := (scoped{namespace: hostNamespace(object, host)}); !slices.Contains(p.meshed[Host(host)], entry) {
+		p.meshed[Host(host)] = append(p.meshed[Host(host)], entry)
+	}
+}
+
+// unmeshed returns a backend of an object to which Istio's sidecars would retry by default, or "".
+func (p *platform) unmeshed(object yamldoc.Node, backends []backend) string {
+	for _, b := range backends {
+		if p.retries > 0 && !b.readsOnly && within(hostNamespace(object, b.host), p.meshed[Host(b.host)]) == nil {
+			return cmp.Or(b.host, "its backend")
+		}
+	}
+	return ""
+}
+
+// injects reports whether the metadata of a namespace or a pod asks for Istio's sidecar.
+func injects(metadata yamldoc.Node) bool {
+	labels := metadata.Get("labels")
+	choice := cmp.Or(labels.Get("istio-injection").Text(), labels.Get("sidecar.istio.io/inject").Text(),
+		metadata.Get("annotations", "sidecar.istio.io/inject").Text(), labels.Get("istio.io/rev").Text())
+	return choice != "" && choice != "disabled" && choice != "false"
 }
 
 // install reads an IstioOperator, the values of Istio's chart or its ConfigMap, and reports whether

@@ -31,10 +31,8 @@ func (r *reader) istio(layer string, object yamldoc.Node) {
 			route = r.policy(layer, retries, "attempts", 0, istioRetryKeys)
 		}
 		r.add(route, backends)
-		if i := slices.IndexFunc(backends, func(b backend) bool {
-			return !b.readsOnly && within(hostNamespace(object, b.host), r.platform.meshed[Host(b.host)]) == nil
-		}); i >= 0 && r.platform.retries > 0 {
-			r.unknown(object.Get("spec", "gateways"), "%s is bound to gateways only, so the sidecars of callers keep Istio's default retries to %s; add mesh to gateways", layer, backends[i].host)
+		if host := r.platform.unmeshed(object, backends); host != "" {
+			r.unknown(object.Get("spec", "gateways"), "%s is bound to gateways only, so the sidecars of callers keep Istio's default retries to %s; add mesh to gateways", layer, host)
 		}
 		r.otherRetries(rule, "retries")
 		r.search(rule.Get("headers", "request")) // Envoy obeys x-envoy-retry-on
