@@ -27,6 +27,7 @@ func (w *walk) addAround() (err error) {
 		}
 		for _, e := range entries {
 			switch name := path.Join(dir, e.Name()); {
+			case w.own:
 			case e.IsDir() && matches(e.Name(), "gradle buildSrc build-logic .mvn"):
 				err = cmp.Or(err, w.addFolder(name, false))
 			case !e.IsDir() && !isAside(name, false, true):
@@ -41,12 +42,12 @@ func (w *walk) addAround() (err error) {
 	own := path.Base(cmp.Or(build, w.folder))
 	w.search(".", searchDepth, func(name string, e fs.DirEntry) {
 		switch dir := path.Dir(name); {
-		case e.IsDir() && e.Name() == own:
+		case e.IsDir() && e.Name() == own && !w.own:
 			err = cmp.Or(err, w.addFolder(name, false))
 		case e.IsDir():
 		case isManifest(e.Name()) && workspace != "" && below(dir, workspace) && !below(w.folder, dir):
 			modules = append(modules, dir)
-		case strings.TrimSuffix(e.Name(), path.Ext(name)) == own:
+		case !w.own && isNamedAfter(e.Name(), own):
 			err = cmp.Or(err, w.addFile(name, e))
 		}
 	})
@@ -54,6 +55,15 @@ func (w *walk) addAround() (err error) {
 		err = cmp.Or(err, w.addModules(append(slices.Compact(modules), w.submodulesIn(workspace)...)))
 	}
 	return err
+}
+
+// isNamedAfter reports whether a file has the name of a service. Configuration may have further words, as values-orders.yaml does.
+func isNamedAfter(base, service string) bool {
+	words := func(name string) string {
+		return "-" + strings.ReplaceAll(strings.ReplaceAll(name, ".", "-"), "_", "-") + "-"
+	}
+	return strings.TrimSuffix(base, path.Ext(base)) == service ||
+		strings.Contains(words(base), words(service)) && matches(base, "*.yaml *.yml *.toml *.properties *.conf *.env .env.* *.tf *.tfvars")
 }
 
 // searchDepth is how many folders below the repository's root a module or a namesake is looked for.
@@ -111,26 +121,62 @@ func folded(text []byte) []byte {
 	return slices.DeleteFunc(bytes.ToLower(text), func(c byte) bool { return c == '-' || c == '_' })
 }
 
-// addCopied takes what a Dockerfile copies from outside the service. The file does not name
-// the context of its build, so each source is looked for in the folders above it, the nearest first.
+// addCopied takes what a Dockerfile copies from outside the service. The file does not name the context of
+// its build. A source that lies further up shows a wider one, and so does the path of the file's own folder.
 func (w *walk) addCopied(dockerfile string, text []byte) (err error) {
+	home := path.Dir(dockerfile)
+	context, whole := home, false
+	for dir := home; dir != "."; {
+		if dir = path.Dir(dir); dir != path.Dir(home) && bytes.Contains(text, []byte(Relative(dir, home))) {
+			context = dir
+		}
+	}
 	for line := range strings.Lines(strings.ReplaceAll(string(text), "\\\n", " ")) {
 		words := strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\n[]\",", c) })
 		if len(words) < 3 || !matches(strings.ToUpper(words[0]), "COPY ADD") || strings.Contains(line, "--from=") {
 			continue
 		}
 		for _, source := range words[1 : len(words)-1] {
-			if i := strings.IndexAny(source, "*?$"); i >= 0 {
-				source = path.Dir(source[:i+1])
+			whole = whole || path.Clean(source) == "."
+			dir, to := w.locate(dockerfile, source)
+			if to != "" && below(context, dir) {
+				context = dir
 			}
-			dir := path.Dir(dockerfile)
-			for dir != "." && w.listed(path.Join(dir, source)) == nil {
-				dir = path.Dir(dir)
-			}
-			if to := path.Join(dir, source); !w.visited[dir] && !below(dockerfile, to) && path.Clean(source) != "." {
+			if to != "" && !w.visited[dir] && !below(dockerfile, to) {
 				err = cmp.Or(err, w.add(to))
 			}
 		}
 	}
+	if whole && !w.own {
+		err = cmp.Or(err, w.addFolder(context, true))
+	}
 	return err
+}
+
+// addMapped takes the folders that a tsconfig names, as its paths and references do.
+func (w *walk) addMapped(config string, text []byte) (err error) {
+	for _, quoted := range regexp.MustCompile(`"[\w.-]+/[^"]*"`).FindAll(text, -1) {
+		source := strings.Trim(string(quoted), `"`)
+		if matches(path.Base(source), "*.json *.[jt]s *.[jt]sx *.[mc][jt]s") {
+			source = path.Dir(source)
+		}
+		if _, to := w.locate(config, source); to != "" && !below(config, to) && w.listed(to).IsDir() {
+			err = cmp.Or(err, w.addFolder(to, false))
+		}
+	}
+	return err
+}
+
+// locate returns the nearest folder above a file that has a source, and the source's path there, or "".
+// A pattern stands for the folder in which it starts.
+func (w *walk) locate(file, source string) (dir, to string) {
+	if i := strings.IndexAny(source, "*?$"); i >= 0 {
+		source = path.Dir(source[:i+1])
+	}
+	for dir = file; dir != "." && path.Clean(source) != "."; {
+		if dir = path.Dir(dir); w.listed(path.Join(dir, source)) != nil {
+			return dir, path.Join(dir, source)
+		}
+	}
+	return "", ""
 }

@@ -25,17 +25,18 @@ type Tree struct {
 	Root string // the folder in which git knows their history; empty if there is none
 
 	tracked func() git.Tracked // nil if git does not tell
+	own     bool               // a walk takes only what the service has or names
 }
 
 // TreeOf returns the tree of files whose repository is in the folder root, which may be empty.
 func TreeOf(ctx context.Context, root string, files fs.FS) Tree {
 	if commit, ok := files.(git.Files); ok {
-		return Tree{files, root, sync.OnceValue(func() git.Tracked { return commit.Tracked(".") })}
+		return Tree{FS: files, Root: root, tracked: sync.OnceValue(func() git.Tracked { return commit.Tracked(".") })}
 	}
 	if root == "" {
 		return Tree{FS: files}
 	}
-	return Tree{git.WithoutIgnored(ctx, root, files), root, sync.OnceValue(func() git.Tracked { return git.TrackedIn(ctx, root) })}
+	return Tree{FS: git.WithoutIgnored(ctx, root, files), Root: root, tracked: sync.OnceValue(func() git.Tracked { return git.TrackedIn(ctx, root) })}
 }
 
 // A State identifies a service's code, configuration, dependencies, contract and API: a digest for
@@ -197,6 +198,9 @@ func (w *walk) addFile(name string, e fs.DirEntry) (err error) {
 	}
 	if matches(e.Name(), "Dockerfile* *.Dockerfile Containerfile") && w.visited[path.Dir(name)] {
 		return w.addCopied(name, text)
+	}
+	if matches(e.Name(), "tsconfig*.json jsconfig.json") {
+		return w.addMapped(name, text)
 	}
 	if !isManifest(e.Name()) {
 		return nil

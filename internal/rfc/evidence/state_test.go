@@ -20,7 +20,7 @@ func TestState(t *testing.T) {
 		for name, text := range map[string]string{
 			"pay/requirements.txt":   "-e ../libs/money\nacme-dedupe",
 			"pay/build.gradle":       "implementation(projects.keyStore, 'acme:outbox', '@acme/retry')",
-			"pay/Dockerfile":         "COPY --chown=app common/*.py main.py . /app/\nCOPY --from=first ledger /\nCOPY tests /tests",
+			"pay/Dockerfile":         "COPY --chown=app common/*.py main.py /app/\nCOPY --from=first ledger /\nCOPY tests /tests",
 			"pay/tests/a.py":         "a",
 			"common/a.py":            "a",
 			"libs/key-store/pom.xml": "a",
@@ -90,6 +90,51 @@ func TestState(t *testing.T) {
 	} {
 		if got := strings.Join(base.Changes(state(test.name, test.text)), " "); got != test.changed {
 			t.Errorf("%s changes %q, want %q", test.name, got, test.changed)
+		}
+	}
+}
+
+func TestWhatEndsAPassAndWhatCorrects(t *testing.T) {
+	const narrow, dockerfile, tsconfig = "COPY . .\nRUN go build -o pay", "services/pay/Dockerfile", "services/pay/tsconfig.json"
+	for _, test := range []struct {
+		file, text, changed string
+		ends, corrects      bool
+	}{
+		{dockerfile, narrow, "services/pay/main.py", true, true},
+		{dockerfile, narrow, "Makefile", true, false},
+		{dockerfile, narrow, "gradle/libs.versions.toml", true, false},
+		{dockerfile, narrow, "load/pay.js", true, false},
+		{dockerfile, narrow, "deploy/values-pay.yaml", true, false},
+		{dockerfile, narrow, "deploy/values-payroll.yaml", false, false},
+		{dockerfile, narrow, "shared/db/a.ts", false, false},
+		{dockerfile, "COPY shared /shared", "shared/db/a.ts", true, true},
+		{dockerfile, "COPY . .\nWORKDIR /app/services/pay", "shared/db/a.ts", true, false},
+		{dockerfile, "COPY ./ /app\nCOPY services/pay/main.py /", "shared/db/a.ts", true, false},
+		{dockerfile, "COPY . .\nWORKDIR /app/services/pay", "services/ledger/main.py", false, false},
+		{tsconfig, `{"paths": {"@db/*": ["../../shared/db/*"]}}`, "shared/db/a.ts", true, true},
+		{tsconfig, `{"baseUrl": "../..", "paths": {"@db": ["shared/db/index.ts"]}}`, "shared/db/a.ts", true, true},
+		{tsconfig, `{"references": [{"path": "../../shared"}]}`, "shared/db/a.ts", true, true},
+		{tsconfig, `{"extends": "../../tsconfig.json", "include": ["src/**/*"]}`, "shared/db/a.ts", false, false},
+		{"tsconfig.base.json", `{"paths": {"@db": ["shared/db/index.ts"]}}`, "shared/db/a.ts", true, false},
+		{"tsconfig.json", `{"references": [{"path": "./services/ledger"}]}`, "services/ledger/main.py", false, false},
+	} {
+		read := func(text string) (state, substance evidence.State) {
+			fsys := fstest.MapFS{test.file: {Data: []byte(test.text)}}
+			for name := range strings.FieldsSeq("services/pay/contract.yaml services/pay/main.py services/ledger/contract.yaml shared/db/index.ts") {
+				fsys[name] = &fstest.MapFile{Data: []byte("a")}
+			}
+			fsys[test.changed] = &fstest.MapFile{Data: []byte(text)}
+			state, err1 := evidence.Tree{FS: fsys}.State("services/pay", nil)
+			substance, err2 := evidence.Tree{FS: fsys}.Substance("services/pay", nil)
+			if err1 != nil || err2 != nil {
+				t.Fatal(err1, err2)
+			}
+			return state, substance
+		}
+		state, substance := read("a")
+		newState, newSubstance := read("b")
+		if ends, corrects := len(state.Changes(newState)) > 0, len(substance.Changes(newSubstance)) > 0; ends != test.ends || corrects != test.corrects {
+			t.Errorf("%s with %q: ends a pass: %t, corrects a failure: %t", test.changed, test.text, ends, corrects)
 		}
 	}
 }

@@ -9,10 +9,11 @@ import (
 	"strings"
 )
 
-// Substance returns a digest for each of a service's files that can correct a failure: code, configuration,
+// Substance returns a digest for each of a service's own files that can correct a failure: code, configuration,
 // dependencies and binaries, without comments and layout. In doubt, a file is part of the [State], because
 // a change of that ends a pass, and is no part of the substance, because a change of that ends a failure.
 func (t Tree) Substance(folder string, inputs []string) (State, error) {
+	t.own = true
 	w, err := t.walk(folder, inputs)
 	substance, patterns := State{}, map[string]*regexp.Regexp{}
 	for name, digest := range w.digests {
