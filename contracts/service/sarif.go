@@ -41,15 +41,14 @@ func ruleOf(run, result *jsondoc.Node) string {
 }
 
 // referredRule returns the id that a reference gives, unless an id or index stands beside it. The
-// id of a result may add a part to that of its rule, as in REC-005/part.
+// id of a result may add parts to that of its rule, as in REC-005/part.
 func referredRule(run, reference *jsondoc.Node, id string, index *jsondoc.Node) string {
 	rules := declaredRules(run)
-	declares := func(id string) bool {
-		return slices.ContainsFunc(rules, func(rule *jsondoc.Node) bool { return rule.TextOf("id") == id })
-	}
 	if id = cmp.Or(id, reference.TextOf("id")); id != "" {
-		if i := strings.LastIndexByte(id, '/'); i > 0 && declares(id[:i]) && !declares(id) {
-			return id[:i]
+		for whole := id; whole != ""; whole = whole[:max(strings.LastIndexByte(whole, '/'), 0)] {
+			if i := slices.IndexFunc(rules, func(rule *jsondoc.Node) bool { return strings.EqualFold(rule.TextOf("id"), whole) }); i >= 0 {
+				return rules[i].TextOf("id")
+			}
 		}
 		return id
 	}
@@ -70,6 +69,9 @@ func isSuppressed(result *jsondoc.Node) bool {
 func gapOf(run *jsondoc.Node) string {
 	if results := run.Get("results"); results == nil || results.Kind != jsondoc.Array {
 		return "has no list of results, not even an empty one"
+	}
+	if len(run.Get("externalPropertyFileReferences").ItemsOf("results")) > 0 {
+		return "keeps results in other files, which are not read"
 	}
 	for _, invocation := range run.ItemsOf("invocations") {
 		// Analyzers report a file that they could not parse, or gave up on, as a warning, and still succeed.
