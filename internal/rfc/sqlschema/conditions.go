@@ -34,11 +34,11 @@ func (a *applier) conditions(fsys fs.FS, file, text string) {
 	if !strings.Contains(strings.ToLower(text), "changeset") {
 		return
 	}
-	always := regexp.MustCompile(`(?i)\sdbms:\s*"?(\w+,\s*)*(postgresql|all)\b`)
-	condition := regexp.MustCompile(`(?im)\A.*\s((context|contextFilter|labels|dbms):|ignore:\s*true|failOnError:\s*false)|` +
+	always := regexp.MustCompile(`(?i)\sdbms:\s*"?((\w+,\s*)*postgresql\b|all"?(\s|$))`)
+	condition := regexp.MustCompile(`(?im)\A.*\s((context|contextFilter|labels|dbms):|ignore:\s*"?true|failOnError:\s*"?false)|` +
 		`^\s*--\s*(preconditions\s.*:\s*(mark_ran|continue)|ignoreLines)`)
 	for _, changeset := range regexp.MustCompile(`(?im)^[ \t]*--\s*changeset\s`).Split(text, -1)[1:] {
-		if condition.MatchString(always.ReplaceAllString(changeset, "")) && changesSchema(changeset) {
+		if condition.MatchString(always.ReplaceAllString(changeset, "$3")) && changesSchema(changeset) {
 			a.unknown(changeset, false, why)
 		}
 	}

@@ -86,6 +86,8 @@ func TestApply(t *testing.T) {
 		"changeset":             {[]string{"1.sql", "--changeset a:1 dbms:h2,postgresql runOnChange:true\n" + create + key + "--changeset a:2 context:test\nINSERT INTO t VALUES (1);"}, "t_a_idx"},
 		"changeset context":     {[]string{"1.sql", "--changeset a:1\n" + create + "-- changeset a:2 context:test\n" + key}, "unknown"},
 		"changeset product":     {[]string{"1.sql", "--changeset a:1\n" + create + "--changeset a:2 dbms:!postgresql\n" + key}, "unknown"},
+		"changeset for others":  {[]string{"1.sql", create + "--changeset a:2 dbms:all,!postgresql\n" + key}, "unknown"},
+		"changeset ignored":     {[]string{"1.sql", create + "--changeset a:2 ignore:\"true\"\n" + key}, "unknown"},
 		"precondition":          {[]string{"1.sql", create + "--changeset a:2\n--preconditions onFail:MARK_RAN\n" + key}, "unknown"},
 		"extension":             {[]string{"1.sql", create + key + "SELECT create_hypertable('public.t', 'a');"}, "unknown"},
 		"extension in a block":  {[]string{"1.sql", create + key + "DO $$ BEGIN PERFORM create_distributed_table(table_name => 't'); END $$"}, "unknown"},
