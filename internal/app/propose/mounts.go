@@ -40,7 +40,7 @@ func (m *mounts) read(file, text, own string) {
 	case ext == ".py" && (strings.Contains(text, ".include_router(") || strings.Contains(text, ".register_blueprint(")):
 		pattern = parent + `(?:include_router|register_blueprint)\(\s*(?P<child>[\w.]+)(?:` + arguments + `prefix\s*=\s*` + value + `\s*[,)])?`
 	case hasSegment(ext, ".ts .js .mjs") && (strings.Contains(text, ".use(") || strings.Contains(text, ".setGlobalPrefix(")):
-		pattern = parent + `use\(\s*(?:` + value + `\s*,(?:` + arguments + `,)?\s*)?(?P<child>\w+)\s*\)`
+		pattern = parent + `use\(\s*(?:` + value + `\s*,(?:` + arguments + `,)?\s*)?(?P<child>\w+|require\(["'][^"']+["']\))\s*\)`
 		for _, prefix := range groups(`(?m)^\s*\w+\.setGlobalPrefix\(\s*`+value, text) {
 			m.global = m.evaluate(prefix)
 		}
@@ -94,7 +94,9 @@ func (m *mounts) imported(file, text, router string) string {
 		if found[1] != "" {
 			module = path.Join(path.Dir(file), strings.Repeat("../", len(found[1])-1), module)
 		}
-	} else if found := groups(`\b`+name+`\b[\w\s,}]*(?:from|=\s*require\()\s*["'](\.[^"']*?)(?:\.m?js)?["']`, text); found != nil {
+	} else if found := groups(`^require\(["'](\.[^"']*?)(?:\.m?js)?["']`, router); found != nil {
+		module = path.Join(path.Dir(file), found[0])
+	} else if found := groups(`\b`+regexp.QuoteMeta(name)+`\b[\w\s,}]*(?:from|=\s*require\()\s*["'](\.[^"']*?)(?:\.m?js)?["']`, text); found != nil {
 		module = path.Join(path.Dir(file), found[0])
 	}
 	candidates := slices.DeleteFunc(slices.Clone(m.sources), func(source string) bool {
