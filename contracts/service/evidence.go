@@ -113,7 +113,7 @@ func (s *Service) report(doc *jsondoc.Document, run *jsondoc.Node) Report {
 	}
 	for _, result := range run.ItemsOf("results") {
 		kind, level := result.TextOf("kind"), result.TextOf("level")
-		if kind != "" && kind != "fail" || level == "none" || isSuppressed(result) {
+		if kind != "" && kind != "fail" || level == "none" || isSuppressed(result) || result.TextOf("baselineState") == "absent" {
 			continue
 		}
 		r.Results = append(r.Results, Result{Rule: ruleOf(run, result), Message: messageOf(result), Position: s.place(doc, result)})

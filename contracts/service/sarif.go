@@ -74,6 +74,9 @@ func gapOf(run *jsondoc.Node) string {
 		return "keeps results in other files, which are not read"
 	}
 	for _, invocation := range run.ItemsOf("invocations") {
+		if signal := invocation.TextOf("exitSignalName"); signal != "" || invocation.Get("exitSignalNumber") != nil {
+			return "says that the analyzer was ended by " + cmp.Or(signal, "a signal")
+		}
 		// Analyzers report a file that they could not parse, or gave up on, as a warning, and still succeed.
 		for _, n := range slices.Concat(invocation.ItemsOf("toolExecutionNotifications"), invocation.ItemsOf("toolConfigurationNotifications")) {
 			if level := n.TextOf("level"); level != "none" && level != "note" {
