@@ -47,6 +47,8 @@ const (
 	noTenantInLock        defect = "no tenant in the lock of a running key"
 	traceInFingerprint    defect = "the trace in the fingerprint"
 	foldedKey             defect = "the case of a key ignored"
+	foldedValue           defect = "the case of a value ignored in the fingerprint"
+	hexKeys               defect = "only hexadecimal keys accepted"
 	sortedArrays          defect = "arrays sorted in the fingerprint"
 	floatFingerprint      defect = "numbers as floats in the fingerprint"
 	releaseOnConflict     defect = "key released by a 409"
@@ -106,6 +108,8 @@ func mutants() []mutant {
 		{config{defect: noTenantInLock}, "P-08b"},
 		{config{defect: traceInFingerprint}, "P-01b"},
 		{config{defect: foldedKey}, "P-22"},
+		{config{defect: hexKeys}, "P-22"},
+		{config{defect: foldedValue}, "P-03"},
 		{config{defect: sortedArrays}, "P-03"},
 		{config{defect: floatFingerprint}, "P-03b"},
 		{config{defect: releaseOnConflict}, "P-06"},

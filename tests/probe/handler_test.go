@@ -40,7 +40,8 @@ func (s *server) handle(r *http.Request, body []byte) *response {
 	case key == "":
 		return problem(http.StatusBadRequest, "idempotency_key_missing")
 	case len(key) < 16 || len(key) > 64 || len(r.Header.Values("Idempotency-Key")) > 1,
-		len(key) > 36 && s.defect == noLongKeys, len(key) < 32 && s.defect == noShortKeys:
+		len(key) > 36 && s.defect == noLongKeys, len(key) < 32 && s.defect == noShortKeys,
+		strings.Trim(key, "0123456789abcdef-") != "" && s.defect == hexKeys:
 		return problem(http.StatusBadRequest, "idempotency_key_malformed")
 	case expired(key) && s.defect != noExpiry:
 		return problem(http.StatusUnprocessableEntity, "idempotency_key_expired")
@@ -67,6 +68,8 @@ func (s *server) handle(r *http.Request, body []byte) *response {
 		query += r.Header.Get("Traceparent")
 	case foldedKey:
 		id.key = strings.ToLower(key)
+	case foldedValue:
+		compared.Payee.Account = strings.ToLower(in.Payee.Account)
 	case sortedArrays:
 		compared.Stops = slices.Sorted(slices.Values(in.Stops))
 	case floatFingerprint:

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	validBody    = `{"reference":"{{ref}}","amount":100,"card":"valid","currency":"EUR","payee":{"account":"A-1"},"stops":[1,5]}`
+	validBody    = `{"reference":"{{ref}}","amount":100,"card":"valid","currency":"EUR","payee":{"account":"Ab-1"},"stops":[1,5]}`
 	declinedBody = `{"reference":"{{ref}}","amount":100,"card":"declined"}`
 )
 

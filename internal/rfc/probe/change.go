@@ -91,6 +91,12 @@ func jsonChanges(all []change, decoder *json.Decoder, text, pointer string) []ch
 		other = []byte(otherNumber(value))
 	case string:
 		other, _ = json.Marshal(otherText(value))
+		if hasSignificantCase(value) {
+			lower, _ := json.Marshal(strings.ToLower(value))
+			end := int(decoder.InputOffset())
+			return append(all, change{name: pointer, start: start, end: end, text: string(other)},
+				change{name: pointer + caseName, start: start, end: end, text: string(lower)})
+		}
 	case bool:
 		other = strconv.AppendBool(nil, !value)
 	}
@@ -106,6 +112,14 @@ func nextValue(decoder *json.Decoder, text string) int {
 
 // orderName follows the pointer of an array, whose other children are numbers.
 const orderName = "/order"
+
+// caseName follows the pointer of a string.
+const caseName = "/case"
+
+// hasSignificantCase leaves out what a service may fairly normalise: codes in one case, and addresses.
+func hasSignificantCase(s string) bool {
+	return s != strings.ToLower(s) && s != strings.ToUpper(s) && !strings.ContainsAny(s, "@:")
+}
 
 // reorder swaps the first two neighbours that differ.
 func reorder(items []change, text, pointer string) []change {

@@ -14,6 +14,7 @@ func TestChanges(t *testing.T) {
 		{"", "", `{ "n": 9007199254740993, "z" : [] }`, `/n ?{ "n": 9007199254740994, "z" : [] }`},
 		{"", "", `{"a/b":["EUR",null],"meta":{"at":1},"z":true}`, `/z ?{"a/b":["EUR",null],"meta":{"at":1},"z":false}|/a~1b/order ?{"a/b":[null,"EUR"],"meta":{"at":1},"z":true}|/a~1b/0 ?{"a/b":["EUS",null],"meta":{"at":1},"z":true}`},
 		{"", "", `[1.9e2,"2026-01-09Z","é"]`, `/0 ?[1.8e2,"2026-01-09Z","é"]|/1 ?[1.9e2,"2026-01-08Z","é"]|/2 ?[1.9e2,"2026-01-09Z","é1"]`},
+		{"", "", `{"a":"aB1","b":"Al@x.example"}`, `/a ?{"a":"aB2","b":"Al@x.example"}|/a/case ?{"a":"ab1","b":"Al@x.example"}|/b ?{"a":"aB1","b":"Al@x.examplf"}`},
 		{"", "", `{"a":[null, null ,{}]}`, `/a/order ?{"a":[null, {} ,null]}`},
 		{"", "", `{"set":[null,{}],"log":[{"at":1},{"at":2}]}`, `/log/1/at ?{"set":[null,{}],"log":[{"at":1},{"at":3}]}`},
 		{"trace=1&dry=true&flag", "", "{}", `?dry trace=1&dry=false&flag?{}`},

@@ -18,11 +18,11 @@ const shortestKey, longestKey, uuidLength = 16, 64, 36
 func keyLengths(t *trial) {
 	stem := uuid7(time.Now())
 	stem += strings.Repeat("0", longestKey-len(stem)-1)
-	first := t.takes(stem + "1")
+	first := t.takes(stem+"1", !t.target.OpaqueKeys)
 	t.isNew(first, t.prepareAs(t.target, t.Identity, t.record(stem+"2")), "a key that differs from a used one in its last character")
 	if !t.target.UUIDKeys {
 		stem = opaqueKey(shortestKey - 2)
-		t.isNew(t.takes("aB"+stem), t.prepareAs(t.target, t.Identity, t.record("Ab"+stem)), "a key that differs from a used one only in case")
+		t.isNew(t.takes("aB"+stem, false), t.prepareAs(t.target, t.Identity, t.record("Ab"+stem)), "a key that differs from a used one only in case")
 	}
 	t.pass("two keys of %d characters that differ in the last one were two keys", longestKey)
 }
@@ -31,7 +31,7 @@ func opaqueKey(length int) string { return (rand.Text() + rand.Text())[:length] 
 
 // takes requires that a request with the key is executed. An opaque key as long as a UUID tells
 // a limit on the length, which the standard does not allow, from a format, which a contract may declare.
-func (t *trial) takes(key string) *exchange {
+func (t *trial) takes(key string, mayWantUUID bool) *exchange {
 	o := t.target
 	c := t.prepareAs(o, t.Identity, t.record(key))
 	e := t.send(c.request())
@@ -40,7 +40,7 @@ func (t *trial) takes(key string) *exchange {
 		t.added(c, 1)
 	case e.refused() && o.UUIDKeys:
 		t.decide(Skipped, "the contract declares UUIDv7 keys, and one of %d characters got %s", len(key), e)
-	case e.refused() && !o.OpaqueKeys && !t.send(t.prepareAs(o, t.Identity, t.record(opaqueKey(uuidLength))).request()).ok():
+	case e.refused() && mayWantUUID && !t.send(t.prepareAs(o, t.Identity, t.record(opaqueKey(uuidLength))).request()).ok():
 		t.inconclusive("a key of %d characters got %s; if the service takes only UUIDv7 keys, declare idempotency.key.format: uuidv7", len(key), e)
 	default:
 		t.execute(t.prepare().request())
