@@ -29,7 +29,8 @@ by POST, can set ` + "`mode: none`" + `, unless it moves money or declares side 
 
 The sender of a webhook sends its own id instead. Declare ` + "`{mode: webhook, id: X-Delivery-Id, column: deliveries.id}`" + `: the id is a
 header, which the operation must require, or a JSON pointer to a member that the schema of the body describes. REC-002 checks the column.
-An id that is named like a signature or a time is inconclusive, because a repeat has another.
+An id that is named like a signature or a time is inconclusive, because a repeat has another. So is one named like a secret or a token,
+which all events share. A name whose last word is id is none of these.
 
 In a Go service, the operation's handler or its middleware must also read the key. The clause fails if neither does, and for each
 handler that ` + "`lint/handler-ignores-idempotency-key`" + ` reports and no middleware covers, whatever the document says. A middleware
@@ -111,8 +112,8 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *keylessHandle
 		failHandler(v, handler).Because(e.Position, "the operation")
 	case why != "":
 		v.NotApplicable(e.Position, "%s", why)
-	case e.Idempotency.Mode == "webhook" && differsByDelivery(e.Idempotency.ID):
-		v.Inconclusive(e.Position, "%s deduplicates by %s, which may differ on each delivery of one event; set idempotency.id to the id of the event", e.Name(), e.Idempotency.ID)
+	case e.Idempotency.Mode == "webhook" && namesNoEvent(e.Idempotency.ID):
+		v.Inconclusive(e.Position, "%s deduplicates by %s, which may differ on each delivery of one event, or be the same for all events; set idempotency.id to the id of the event", e.Name(), e.Idempotency.ID)
 	case e.Idempotency.Mode == "webhook" && strings.HasPrefix(e.Idempotency.ID, "/"):
 		checkDeliveryMember(v, e)
 	case e.Idempotency.Mode == "webhook":
@@ -147,10 +148,14 @@ func needsNoHeader(e service.Endpoint) string {
 	return ""
 }
 
-// differsByDelivery reports whether a header or a member is named like a signature, a time or a count of attempts.
-func differsByDelivery(id string) bool {
-	name := strings.ToLower(id[strings.LastIndexByte(id, '/')+1:])
-	return regexp.MustCompile(`(signature|timestamp)([-_]?(v?\d+|sha\d+|ed25519))?$|hmac|(^|[-_])(sig|time|date|nonce|digest|authorization|attempt|retry-num|retry-count)$`).MatchString(name)
+// namesNoEvent reports whether a header or a member is named like a signature, a secret, a time or a count of attempts.
+func namesNoEvent(id string) bool {
+	words := strings.ToLower(regexp.MustCompile(`([a-z\d])([A-Z])|[\W_]`).ReplaceAllString("-"+id, "$1-$2"))
+	const (
+		credential = `signature|hmac|secret|token|password|credential|-(sig|sign|mac|digest|auth|authorization|jwt|api-?key)\d*(-|$)`
+		delivery   = `timestamp(-?v?\d+)?$|-(time|date|nonce|attempt|retry-num|retry-count)$`
+	)
+	return regexp.MustCompile(credential+"|"+delivery).MatchString(words) && !regexp.MustCompile(`-(uu|gu)?id$`).MatchString(words)
 }
 
 // checkDeliveryMember checks the member of the body by which a webhook deduplicates.

@@ -26,7 +26,8 @@ The statement is read from Go code, and from the functions, procedures and pg_cr
 that the probe read. There it has the form ` + "`DELETE FROM t WHERE created_at < now() - interval '4 days'`" + `; the time may
 be taken AT TIME ZONE 'utc', and a subquery may pick a batch by a key. Whatever else may remove records is inconclusive: another DELETE,
 TRUNCATE, MERGE, a computed table name, or a cascade. Deleting one record by its whole key, from parameters, is no prune. An UPDATE in a routine or job
-may erase the stored response, and is inconclusive unless it picks one record by its key, or records older than the TTL. Without a
+may erase the stored response, and is inconclusive unless it picks one record by its key, or records older than the TTL, or sets only
+the end, owner and version of the lease. Without a
 constant interval, an analyzer that declares REC-013 in its SARIF settles the clause. A statement that prunes cannot show that
 application code deletes no record sooner.
 
@@ -59,7 +60,7 @@ func checkRec013(s *target, v *verdict.Sheet) {
 	prune, found := shortestPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
 	unclear, doubted := unclearPrune(s, record.Store, cmp.Or(record.Table, "idempotency_keys"))
 	why := func(p codefacts.Prune) string { return whyUnclear(s, p, "records") }
-	if rewrite, ok := earlyRewrite(s, record.Store, cmp.Or(record.Table, "idempotency_keys"), ttl.Duration); ok && !doubted && (!found || prune.Constant) {
+	if rewrite, ok := earlyRewrite(s, record.Store, cmp.Or(record.Table, "idempotency_keys"), record.Columns, ttl.Duration); ok && !doubted && (!found || prune.Constant) {
 		unclear, doubted = rewrite, true
 		why = func(codefacts.Prune) string {
 			return "this UPDATE may erase stored responses within the TTL; update a record by its whole key or after the TTL, or review the statement and file an exception"

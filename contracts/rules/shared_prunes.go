@@ -58,10 +58,13 @@ func unclearPrune(s *target, store, table string) (codefacts.Prune, bool) {
 	return codefacts.Prune{}, false
 }
 
-// earlyRewrite returns a statement of the store's schema that may overwrite a table's rows before some age.
-func earlyRewrite(s *target, store, table string, age time.Duration) (codefacts.Prune, bool) {
+// earlyRewrite returns a statement of the store's schema that may overwrite more than the lease of a record before some age.
+func earlyRewrite(s *target, store, table string, mapped map[string]string, age time.Duration) (codefacts.Prune, bool) {
+	beyondLease := func(column string) bool {
+		return !slices.ContainsFunc([]string{"locked_until", "locked_by", "version"}, func(role string) bool { return roleOf(role, mapped).matches(column) })
+	}
 	if schema := schemaOfStore(s, &verdict.Sheet{}, evctl.Position{}, store); schema != nil {
-		for _, p := range schema.Rewrites(table) {
+		for _, p := range schema.Rewrites(table, beyondLease) {
 			if p.Interval < age {
 				return codefacts.Prune{Position: p.Position}, true
 			}

@@ -73,6 +73,7 @@ func roleOf(role string, mapped map[string]string) columnRole {
 		"fingerprint":    "fingerprint request_hash request_fingerprint request_digest payload_hash body_hash request_params",
 		"status":         "status state",
 		"locked_until":   "locked_until lease_until lease_expires_at locked_at",
+		"locked_by":      "locked_by lock_owner lock_token lease_owner lease_token",
 		"version":        "version lock_version fencing_token",
 		"recovery_point": "recovery_point",
 		"sender":         "sender source provider vendor tenant_id account_id org_id",

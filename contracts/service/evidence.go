@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -138,16 +137,7 @@ func (s *Service) place(doc *jsondoc.Document, result *jsondoc.Node) evctl.Posit
 		if !fs.ValidPath(file) {
 			continue
 		}
-		return evctl.Position{File: file, Line: number(region, "startLine"), Column: number(region, "startColumn")}
+		return evctl.Position{File: file, Line: max(integer(region, "startLine"), 0), Column: max(integer(region, "startColumn"), 0)}
 	}
 	return doc.Position(result.Start, result.End)
-}
-
-// number returns a line or column, or 0.
-func number(n *jsondoc.Node, name string) int {
-	if i := n.Get(name); i != nil && i.Kind == jsondoc.Number {
-		value, _ := strconv.Atoi(i.Text) // what is no whole number is no place
-		return max(value, 0)
-	}
-	return 0
 }

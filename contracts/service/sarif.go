@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +23,9 @@ func enabledRules(run *jsondoc.Node) (ids []string) {
 				}
 			}
 		}
+		if name := ruleName(id); strings.EqualFold(name, id) { // a part of a rule does not check all of it
+			id = name
+		}
 		if !isFalse(enabled) {
 			ids = append(ids, id)
 		}
@@ -35,9 +39,18 @@ func declaredRules(run *jsondoc.Node) []*jsondoc.Node {
 
 func isFalse(n *jsondoc.Node) bool { return n != nil && n.Kind == jsondoc.Bool && !n.Bool }
 
-// ruleOf returns the id of a result's rule, or "".
+// ruleName returns the clause or rule of evctl that an id starts with, in any case, as rec-005/part does.
+// Semgrep puts the folder of its rules in front, as in rules.REC-005. Another id is kept.
+func ruleName(id string) string {
+	if m := regexp.MustCompile(`(?i)^(?:[\w.-]+\.)?(?:([a-z]+-\d+)|((?:rfc|lint)/[^/]+))(?:/|$)`).FindStringSubmatch(id); m != nil {
+		return strings.ToUpper(m[1]) + strings.ToLower(m[2])
+	}
+	return id
+}
+
+// ruleOf returns the name of a result's rule, or "".
 func ruleOf(run, result *jsondoc.Node) string {
-	return referredRule(run, result.Get("rule"), result.TextOf("ruleId"), result.Get("ruleIndex"))
+	return ruleName(referredRule(run, result.Get("rule"), result.TextOf("ruleId"), result.Get("ruleIndex")))
 }
 
 // referredRule returns the id that a reference gives, unless an id or index stands beside it. The
@@ -74,8 +87,11 @@ func gapOf(run *jsondoc.Node) string {
 		return "keeps results in other files, which are not read"
 	}
 	for _, invocation := range run.ItemsOf("invocations") {
-		if signal := invocation.TextOf("exitSignalName"); signal != "" || invocation.Get("exitSignalNumber") != nil {
+		if signal := invocation.TextOf("exitSignalName"); signal != "" || integer(invocation, "exitSignalNumber") != 0 {
 			return "says that the analyzer was ended by " + cmp.Or(signal, "a signal")
+		}
+		if code := integer(invocation, "exitCode"); code < 0 || code >= 128 { // a shell adds 128 to the signal, and Python negates it
+			return "says that the analyzer was killed: its exit code is " + strconv.Itoa(code)
 		}
 		// Analyzers report a file that they could not parse, or gave up on, as a warning, and still succeed.
 		for _, n := range slices.Concat(invocation.ItemsOf("toolExecutionNotifications"), invocation.ItemsOf("toolConfigurationNotifications")) {
@@ -94,6 +110,14 @@ func gapOf(run *jsondoc.Node) string {
 		}
 	}
 	return ""
+}
+
+// integer returns a member that is a whole number, or 0.
+func integer(n *jsondoc.Node, name string) (value int) {
+	if i := n.Get(name); i != nil {
+		value, _ = strconv.Atoi(i.Text)
+	}
+	return value
 }
 
 func messageOf(n *jsondoc.Node) string {

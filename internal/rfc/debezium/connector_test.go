@@ -110,12 +110,14 @@ func TestATopicThatDropsEventsIsNotHarmless(t *testing.T) {
 		"retention.bytes=1073741824": 1, "retention.bytes=-1": 0, "delete.retention.ms=1": 0,
 	} {
 		key, value, _ := strings.Cut(setting, "=")
-		all, err := Parse("a.json", []byte(`{"connector.class": "`+postgresClass+`", "topic.creation.default.`+key+`": "`+value+`"}`))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := all[0].Unread(); len(got) != want {
-			t.Errorf("%s: got %v", setting, got)
+		for _, group := range []string{"default", "a.b", "a.delete"} {
+			all, err := Parse("a.json", []byte(`{"connector.class": "`+postgresClass+`", "topic.creation.groups": "`+group+`", "topic.creation.`+group+`.`+key+`": "`+value+`"}`))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := all[0].Unread(); len(got) != want {
+				t.Errorf("%s in %s: got %v", setting, group, got)
+			}
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (c *Connector) Unread() (unread []Setting) {
 	for _, key := range slices.Sorted(maps.Keys(c.settings)) {
 		parts := strings.SplitN(key, ".", 3)
 		ofRouter := len(parts) == 3 && parts[0] == "transforms" && c.Raw("transforms."+parts[1]+".type").Value == routerClass
-		if !known.MatchString(key) || dropsEvents(c.settings[key]) || key == "value.converter" && !converter.MatchString(c.settings[key].Value) || ofRouter && !option.MatchString(parts[2]) {
+		if !known.MatchString(key) || c.dropsEvents(c.settings[key]) || key == "value.converter" && !converter.MatchString(c.settings[key].Value) || ofRouter && !option.MatchString(parts[2]) {
 			unread = append(unread, c.settings[key])
 		}
 	}
@@ -63,12 +63,19 @@ func (c *Connector) Unread() (unread []Setting) {
 }
 
 // dropsEvents reports whether a setting may create topics that keep less than Kafka does by default.
-func dropsEvents(s Setting) bool {
+func (c *Connector) dropsEvents(s Setting) bool {
 	const week = 7 * 24 * 60 * 60 * 1000
-	inGroup, ok := strings.CutPrefix(s.Key, "topic.creation.")
-	_, option, _ := strings.Cut(inGroup, ".")
+	m := regexp.MustCompile(`^topic\.creation\.(.+)\.(cleanup\.policy|retention\.bytes|retention\.ms)$`).FindStringSubmatch(s.Key)
+	if m == nil {
+		return false
+	}
+	// The name of a group may have dots, and delete.retention.ms and local.retention.* are other options.
+	group, option := m[1], m[2]
+	if (strings.HasSuffix(group, ".delete") || strings.HasSuffix(group, ".local")) && !strings.Contains(c.Raw("topic.creation.groups").Value, group) {
+		return false
+	}
 	n, _ := strconv.ParseInt(s.Value, 10, 64)
-	return ok && (strings.HasSuffix(s.Key, ".cleanup.policy") && s.Value != "delete" || option == "retention.bytes" && n != -1 || option == "retention.ms" && n != -1 && n < week)
+	return option == "cleanup.policy" && s.Value != "delete" || option == "retention.bytes" && n != -1 || option == "retention.ms" && n != -1 && n < week
 }
 
 func anyOf(patterns string) *regexp.Regexp {

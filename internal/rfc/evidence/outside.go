@@ -127,7 +127,9 @@ func (w *walk) addCopied(dockerfile string, text []byte) (err error) {
 	home := path.Dir(dockerfile)
 	context, whole := home, false
 	for dir := home; dir != "."; {
-		if dir = path.Dir(dir); dir != path.Dir(home) && bytes.Contains(text, []byte(Relative(dir, home))) {
+		dir = path.Dir(dir)
+		own := strings.ReplaceAll(regexp.QuoteMeta(Relative(dir, home)), "/", `[/\\.]+`) // a module's name has dots
+		if found, _ := regexp.Match(`(^|\W)`+own+`(\W|$)`, text); found {
 			context = dir
 		}
 	}
@@ -137,7 +139,7 @@ func (w *walk) addCopied(dockerfile string, text []byte) (err error) {
 			continue
 		}
 		for _, source := range words[1 : len(words)-1] {
-			whole = whole || path.Clean(source) == "."
+			whole = whole || slices.Contains([]string{".", "/", "*"}, path.Clean(source))
 			dir, to := w.locate(dockerfile, source)
 			if to != "" && below(context, dir) {
 				context = dir
@@ -153,14 +155,23 @@ func (w *walk) addCopied(dockerfile string, text []byte) (err error) {
 	return err
 }
 
-// addMapped takes the folders that a tsconfig names, as its paths and references do.
+// addMapped takes the folders that a tsconfig names, as its paths and references do. A name starts at the
+// file's folder. Only one in paths starts at baseUrl, which a file that is extended may set to any folder above.
 func (w *walk) addMapped(config string, text []byte) (err error) {
+	home, inherits := path.Dir(config), bytes.Contains(text, []byte(`"extends"`))
+	var bases []string
+	paths := regexp.MustCompile(`"paths"\s*:\s*\{("[^"]*"|[^"}])*`).FindAll(text, -1)
+	for _, m := range regexp.MustCompile(`"baseUrl"\s*:\s*"([^"]*)"`).FindAllSubmatch(text, -1) {
+		bases = append(bases, path.Join(home, string(m[1])))
+	}
 	for _, quoted := range regexp.MustCompile(`"[\w.-]+/[^"]*"`).FindAll(text, -1) {
 		source := strings.Trim(string(quoted), `"`)
 		if matches(path.Base(source), "*.json *.[jt]s *.[jt]sx *.[mc][jt]s") {
 			source = path.Dir(source)
 		}
-		if _, to := w.locate(config, source); to != "" && !below(config, to) && w.listed(to).IsDir() {
+		dir, to := w.locate(config, source)
+		mapped := bytes.Contains(slices.Concat(paths...), quoted) && (inherits || slices.Contains(bases, dir))
+		if to != "" && (dir == home || mapped) && !below(config, to) && w.listed(to).IsDir() {
 			err = cmp.Or(err, w.addFolder(to, false))
 		}
 	}

@@ -36,14 +36,27 @@ func rowsOf(tokens []string, variables bool) (age time.Duration, by []string) {
 	case queries == 0 && !variables:
 		_, condition, _ := strings.Cut(text, " where ")
 		condition, _, _ = strings.Cut(condition, " returning ")
-		equality := regexp.MustCompile(`^(?:\( )*([\w.]+) = (\$\d+|[a-z_][\w.]*)[ )]*$`)
 		for part := range strings.SplitSeq(condition, " and ") {
-			if m := equality.FindStringSubmatch(part); m != nil && m[1] != m[2] && !strings.HasPrefix(m[2], "old.") && !strings.HasPrefix(m[2], "new.") {
-				by = append(by, bare(m[1]))
-			}
+			by = append(by, equalsParameters(part)...)
 		}
 	}
 	return 0, by
+}
+
+// equalsParameters returns the columns in "a = $1" or "(a, b) = ($1, name)".
+func equalsParameters(condition string) (columns []string) {
+	const column, value = `[\w.]+`, `(?:\$\d+|[a-z_][\w.]*)`
+	m := regexp.MustCompile(`^(?:\( )*(` + column + `(?: , ` + column + `)*) (?:\) )?= (?:\( )?(` + value + `(?: , ` + value + `)*)[ )]*$`).FindStringSubmatch(condition)
+	if m == nil {
+		return nil
+	}
+	names := strings.Split(m[1], " , ")
+	for i, v := range strings.Split(m[2], " , ") {
+		if i < len(names) && !slices.Contains(names, v) && !strings.HasPrefix(v, "old.") && !strings.HasPrefix(v, "new.") {
+			columns = append(columns, bare(names[i]))
+		}
+	}
+	return columns
 }
 
 // batchOf returns the columns in "WHERE columns IN (SELECT columns FROM the same table".

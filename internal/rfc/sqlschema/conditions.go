@@ -34,9 +34,9 @@ func (a *applier) conditions(fsys fs.FS, file, text string) {
 	if !strings.Contains(strings.ToLower(text), "changeset") {
 		return
 	}
-	always := regexp.MustCompile(`(?i)\sdbms:\s*"?((\w+,\s*)*postgresql\b|all"?(\s|$))`)
-	condition := regexp.MustCompile(`(?im)\A.*\s((context|contextFilter|labels|dbms):|ignore:\s*"?true|failOnError:\s*"?false)|` +
-		`^\s*--\s*(preconditions\s.*:\s*(mark_ran|continue)|ignoreLines)`)
+	always := regexp.MustCompile(`(?i)\sdbms:\s*"?((\w+,\s*)*postgresql\b|all"?(\s|$))|\s(ignore:\s*["']?false|failOnError:\s*["']?true)\b`)
+	condition := regexp.MustCompile(`(?im)\A.*\s(context|contextFilter|labels|dbms|ignore|failOnError):|` +
+		`^\s*--\s*(preconditions\s.*:\s*["']?(mark_ran|continue|\$)|ignoreLines)`)
 	for _, changeset := range regexp.MustCompile(`(?im)^[ \t]*--\s*changeset\s`).Split(text, -1)[1:] {
 		if condition.MatchString(always.ReplaceAllString(changeset, "$3")) && changesSchema(changeset) {
 			a.unknown(changeset, false, why)

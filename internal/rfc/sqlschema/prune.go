@@ -17,12 +17,15 @@ type reference struct {
 // Prunes returns whatever may remove rows of a table, in the functions, procedures, rules and jobs that
 // the migrations leave behind. Only a DELETE of the table itself by a constant age is Constant. Left out are
 // a statement that a migration runs once, and the deletion of one row by its key.
-func (s *Schema) Prunes(table string) []codefacts.Prune { return s.changes(table, false) }
+func (s *Schema) Prunes(table string) []codefacts.Prune { return s.changes(table, nil) }
 
-// Rewrites is like [Schema.Prunes] for the statements that update rows.
-func (s *Schema) Rewrites(table string) []codefacts.Prune { return s.changes(table, true) }
+// Rewrites is like [Schema.Prunes] for the statements that may update a column that matters.
+func (s *Schema) Rewrites(table string, matters func(column string) bool) []codefacts.Prune {
+	return s.changes(table, matters)
+}
 
-func (s *Schema) changes(table string, updates bool) (all []codefacts.Prune) {
+// changes returns the updates or, if matters is nil, the other removals.
+func (s *Schema) changes(table string, matters func(column string) bool) (all []codefacts.Prune) {
 	t := s.tableOrNamed(table)
 	deleted, others := s.sources(t, "delete"), map[string][]*Table{"truncate": s.sources(t, "truncate"), "update": s.sources(t, "update")}
 	twins := slices.ContainsFunc(s.Tables, func(other *Table) bool { return other != t && strings.EqualFold(other.Name, t.Name) })
@@ -34,7 +37,9 @@ func (s *Schema) changes(table string, updates bool) (all []codefacts.Prune) {
 			}
 			exact := t.isNamed(r.table) && (!twins || bare(r.table) != r.table)
 			switch {
-			case updates != (r.verb == "update"):
+			case (matters != nil) != (r.verb == "update"):
+				continue
+			case exact && r.sets != nil && !slices.ContainsFunc(r.sets, matters):
 				continue
 			case r.table == "" && r.verb == "drop" && !t.Partitioned: // the upkeep of another table's partitions
 				continue

@@ -120,7 +120,15 @@ func TestWhatRemovesRows(t *testing.T) {
 
 func TestRewrites(t *testing.T) {
 	for body, want := range map[string]string{ // 0s is no constant
-		"UPDATE keys SET body = NULL": "[0s]",
+		"UPDATE keys SET body = $3 WHERE (tenant, key) = ($1, $2)":                               "[]",
+		"UPDATE keys SET body = $3 WHERE (tenant, key) = ($1, key)":                              "[0s]",
+		"UPDATE keys SET body = $3 WHERE (tenant, at) = ($1, $2)":                                "[0s]",
+		"UPDATE keys SET lease = least(a, b) WHERE lease < now()":                                "[]",
+		"UPDATE keys SET lease = (SELECT a FROM log WHERE b), body = NULL":                       "[0s]",
+		"UPDATE keys SET lease = a IS DISTINCT FROM b, body = NULL":                              "[0s]",
+		"UPDATE keys SET (lease, body) = (NULL, NULL)":                                           "[0s]",
+		"EXECUTE 'UPDATE keys SET lease = NULL' || more":                                         "[0s]",
+		"UPDATE keys SET body = NULL":                                                            "[0s]",
 		"UPDATE ONLY keys AS k SET body = '' WHERE k.at < now() - interval '1 hour'":             "[1h0m0s]",
 		"DECLARE n int; BEGIN UPDATE keys SET body = CASE WHEN a THEN b END WHERE key = $1; END": "[]",
 		"UPDATE keys k SET body = NULL FROM log l WHERE k.key = l.key":                           "[0s]",
@@ -134,7 +142,7 @@ func TestRewrites(t *testing.T) {
 		for _, text := range []string{body, strings.Join(PruneStatements(body), "; ")} {
 			s := ApplyText("m.sql", "CREATE TABLE keys (key text PRIMARY KEY, tenant text REFERENCES tenants ON DELETE CASCADE); CREATE PROCEDURE p() AS $p$ "+text+" $p$", nil)
 			var got []fmt.Stringer
-			for _, p := range s.Rewrites("keys") {
+			for _, p := range s.Rewrites("keys", func(column string) bool { return column != "lease" }) {
 				got = append(got, p.Interval)
 			}
 			if fmt.Sprint(got) != want || len(s.Prunes("keys")) > 0 {

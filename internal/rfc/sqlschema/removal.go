@@ -18,7 +18,8 @@ type removal struct {
 	age   time.Duration // the least age of the rows; 0 if it is not known
 	// by are the columns that pick the rows: from a subquery with the age, or else from parameters.
 	// The statement is understood only if they are a key.
-	by []string
+	by   []string
+	sets []string // the columns that an update writes; nil if they are not known
 }
 
 // PruneStatements returns a statement for each place in the text of a routine that may remove or overwrite rows. It has
@@ -34,7 +35,7 @@ func PruneStatements(body string) (statements []string) {
 		old := fmt.Sprintf("created_at < now() - interval '%s'", intervalText(r.age))
 		all := "delete from " + table
 		if r.verb == "update" {
-			all = "update " + table + " set a = null"
+			all = "update " + table + " set " + cmp.Or(strings.Join(r.sets, " = null, "), "a") + " = null"
 		}
 		switch {
 		case r.verb == "truncate":
@@ -117,7 +118,7 @@ func removals(tokens []string, exact bool, depth int) (found []removal) {
 		case t == "update" && before == "then" && next == "set":
 			found = append(found, removal{verb: t, table: merged})
 		case t == "update" && before != "for" && before != "do":
-			if r, ok := updateAt(tokens[i+1:], exact && !loops); ok {
+			if r, ok := updateAt(tokens[i+1:], exact, loops); ok {
 				found = append(found, r)
 			}
 		case t == "truncate" && next != "", (t == "drop" || t == "alter") && next == "table":
@@ -142,7 +143,7 @@ func removals(tokens []string, exact bool, depth int) (found []removal) {
 }
 
 // updateAt reads the tokens after the word UPDATE, and reports whether they are a statement.
-func updateAt(tokens []string, exact bool) (r removal, ok bool) {
+func updateAt(tokens []string, exact, loops bool) (r removal, ok bool) {
 	head := tokens[:min(len(tokens), 5)] // ONLY t AS alias SET
 	set := slices.Index(head, "set")
 	if set < 1 && at(tokens, 0) != "%" || slices.Contains(head[:max(set, 0)], ";") {
@@ -150,10 +151,37 @@ func updateAt(tokens []string, exact bool) (r removal, ok bool) {
 	}
 	r = removal{verb: "update", table: tablesAt(tokens)[0]}
 	rest := extent(tokens[set+1:])
-	if where := slices.Index(rest, "where"); exact && r.table != "" && where >= 0 && !slices.Contains(rest[:where], "from") {
+	if exact {
+		r.sets = assigned(rest)
+	}
+	if where := slices.Index(rest, "where"); exact && !loops && r.table != "" && where >= 0 && !slices.Contains(rest[:where], "from") {
 		r.age, r.by = rowsOf(slices.Concat(head[:set], rest[where:]), false)
 	}
 	return r, true
+}
+
+// assigned returns the columns that the tokens after SET write, or nil unless each assignment starts with "column =".
+func assigned(tokens []string) (columns []string) {
+	depth, plain := 0, regexp.MustCompile(`^\w+$`)
+	for i, t := range slices.Concat([]string{","}, tokens) {
+		switch {
+		case isTemplate(t):
+			return nil
+		case t == "(":
+			depth++
+		case t == ")":
+			depth--
+		case depth > 0:
+		case t == "where" || t == "returning":
+			return columns
+		case t == ",":
+			if !plain.MatchString(at(tokens, i)) || at(tokens, i+1) != "=" {
+				return nil
+			}
+			columns = append(columns, tokens[i])
+		}
+	}
+	return columns
 }
 
 // tablesAt returns the list of tables at the start of tokens, with "" for a name that is computed.
