@@ -109,13 +109,8 @@ func (p *Program) outboxByName(s *Site, e *Effect) bool {
 	if !mayHoldMessages(e.Table, statement(s)) {
 		return false
 	}
-	named := func(v effects.Value) bool {
-		return isOutbox(lastName(v.Type)) || v.Kind == effects.Field && isOutbox(lastName(v.Text))
-	}
-	for _, v := range append([]effects.Value{s.Recv}, s.Args...) {
-		if named(v) || slices.ContainsFunc(v.Parts, named) {
-			return true
-		}
+	if s.usesOutboxValue() {
+		return true
 	}
 	if e.Table == "" || e.Verb == sqltext.Unknown {
 		return isOutbox(lastName(s.In.Key))
@@ -123,8 +118,30 @@ func (p *Program) outboxByName(s *Site, e *Effect) bool {
 	return isOutbox(lastName(s.In.Recv)) && e.Verb == sqltext.Insert
 }
 
+// usesOutboxValue reports whether the receiver or an argument of a call is named for an outbox, by its type or its field.
+func (s *Site) usesOutboxValue() bool {
+	named := func(v effects.Value) bool {
+		return isOutbox(lastName(v.Type)) || v.Kind == effects.Field && isOutbox(lastName(v.Text))
+	}
+	return slices.ContainsFunc(append([]effects.Value{s.Recv}, s.Args...), func(v effects.Value) bool {
+		return named(v) || slices.ContainsFunc(v.Parts, named)
+	})
+}
+
+// InOutboxCode reports whether the call of an effect, or a function on the way to it, is named for an outbox.
+func (e *Effect) InOutboxCode() bool {
+	return e.At().usesOutboxValue() ||
+		slices.ContainsFunc(append(e.Through(), e.At().In), func(f *Func) bool { return isOutbox(lastName(f.Key)) })
+}
+
+// GuessedOutbox reports whether only the code around a write, and not its table, is named for an outbox.
+// Such a table may hold state.
+func (e *Effect) GuessedOutbox() bool {
+	return e.Kind == catalog.Outbox && e.named && !isOutbox(e.Table)
+}
+
 // mayHoldMessages reports whether a table is unknown, or its name or its statement speaks of messages
-// or of a relay's records. Any other table holds state, whatever the code around it is called.
+// or of a relay's records. Any other table counts as state, whatever the code around it is called.
 func mayHoldMessages(table string, sql effects.Value) bool {
 	text := strings.ReplaceAll(sql.Text, ".", " ")
 	return table == "" || isNamed(table, "row", "record", "entry", "entries", "model", "lock", "lease", "offset", "cursor", "checkpoint") ||

@@ -79,10 +79,17 @@ func (l *Lookalikes) Named(e *link.Effect) string {
 	return l.reasons[e]
 }
 
-// Unread reports whether a write may fill the program's outbox, because the table of its SQL is not known.
+// Possible returns why a write may fill an outbox although its table shows no sign of one, or "".
 // SQL that a dependency makes is about the tables of that dependency.
-func (l *Lookalikes) Unread(e *link.Effect) bool {
-	return l.hasOutbox && mayAdd(e) && e.Table == "" && (e.Kind == catalog.Query || e.Verb == sqltext.Insert) && !origin(e).Site.In.Dependency
+func (l *Lookalikes) Possible(e *link.Effect) string {
+	switch {
+	case !mayAdd(e) || origin(e).Site.In.Dependency:
+	case l.hasOutbox && e.Table == "" && (e.Kind == catalog.Query || e.Verb == sqltext.Insert):
+		return "its table is not known"
+	case e.IsWrite() && !namesReceived(e.Table) && e.InOutboxCode():
+		return "the code around it is named for an outbox"
+	}
+	return ""
 }
 
 // mayAdd reports whether a write may add a row. A sink or a directive that declares a write says that it is no outbox insert.

@@ -63,7 +63,7 @@ func (x *Index) linked(s *link.Site) (Pair, bool) {
 
 // goesWith reports whether an effect is a write that a row may tell of. One in the row's own table is the work of a relay.
 func goesWith(write, row *link.Effect) bool {
-	return changesState(write) && (write.Table == "" || write.Table != row.Table) && beside(write, row)
+	return (changesState(write) || mayBeState(write, row)) && (write.Table == "" || write.Table != row.Table) && beside(write, row)
 }
 
 // beside reports whether two effects of a function may happen in one successful turn.
@@ -138,11 +138,16 @@ func (p Pair) undecided(reason string) Pair {
 	return p
 }
 
-// ifWrite limits the verdict on a call that only may write: it is never unsafe.
+// ifWrite limits the verdict on a call that only may write state: it is never unsafe.
 func (p Pair) ifWrite() Pair {
-	if p.State == Unsafe && p.Write.MayWrite() {
+	switch {
+	case p.State != Unsafe || p.Write.IsWrite():
+		return p
+	case p.Write.MayWrite():
 		return p.undecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Path(), p.Write.Func))
 	}
+	p.Verdict = Verdict{Undecided, fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Path(), p.Write.Object()),
+		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/guides/sinks.md)"}
 	return p
 }
 
@@ -155,9 +160,9 @@ func (x *Index) unlessLeaked(p Pair, assumed []carrier) Pair {
 
 // worst returns the worst of the pairs of one site. A fault that only some implementations of an interface have is undecided.
 func worst(pairs []Pair) Pair {
-	for _, mayWrite := range []bool{false, true} {
+	for _, isWrite := range []bool{true, false} {
 		for _, p := range pairs {
-			if p.State == Unsafe && !p.guessed && p.Write.MayWrite() == mayWrite {
+			if p.State == Unsafe && !p.guessed && p.Write.IsWrite() == isWrite {
 				return p
 			}
 		}

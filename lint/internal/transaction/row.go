@@ -18,9 +18,14 @@ func inserts(e *link.Effect) bool {
 }
 
 // mayInsert reports whether an effect is an outbox insert, or looks like one. Beside a known insert,
-// a statement that cannot be read is taken for the write.
+// a statement whose table shows no sign of an outbox is taken for the write.
 func (x *Index) mayInsert(e *link.Effect) bool {
-	return inserts(e) || x.lookalikes.Named(e) != "" || x.lookalikes.Unread(e) && !slices.ContainsFunc(e.Site.In.Effects, inserts)
+	return inserts(e) || x.lookalikes.Named(e) != "" || x.lookalikes.Possible(e) != "" && !slices.ContainsFunc(e.Site.In.Effects, inserts)
+}
+
+// mayBeState reports whether a write goes to another table than a row, and that table is only guessed to be an outbox.
+func mayBeState(write, row *link.Effect) bool {
+	return write.GuessedOutbox() && write.Table != row.Table && inserts(row)
 }
 
 // ifOutbox limits the verdict on a row that only looks like that of an outbox: it is never unsafe.
@@ -28,7 +33,7 @@ func (x *Index) ifOutbox(p Pair) Pair {
 	if inserts(p.Row) {
 		return p
 	}
-	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Path(), cmp.Or(x.lookalikes.Named(p.Row), "its table is not known"))
+	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Path(), cmp.Or(x.lookalikes.Named(p.Row), x.lookalikes.Possible(p.Row)))
 	if p.State == Safe {
 		p.Reason = why + "; " + p.Reason
 		return p
@@ -48,7 +53,8 @@ func (x *Index) postponed(f *link.Func) (pairs []Pair) {
 	if outer := x.function(f.Outer, nil); outer != nil {
 		around = append(around, outer.Effects...)
 	}
-	write := slices.IndexFunc(around, changesState)
+	first := f.Effects[slices.IndexFunc(f.Effects, inserts)]
+	write := slices.IndexFunc(around, func(e *link.Effect) bool { return changesState(e) || mayBeState(e, first) })
 	if write < 0 || slices.ContainsFunc(around, func(e *link.Effect) bool { return inserts(e) && slices.Contains(e.Through(), f) }) {
 		return nil
 	}
