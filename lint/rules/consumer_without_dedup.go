@@ -27,6 +27,7 @@ A map in memory does not help: a restart empties it.
 Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
 already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
 state to the values in the message are already idempotent. So is a request with a stable idempotency key.
+A constant step, as in n = n + 1, is not reported: lint cannot tell it from a version or a count of attempts, which may count each delivery.
 An insert that is given the row's id or an idempotency key has low confidence, unless the consumer generates that value:
 a unique index probably refuses the duplicate. So has a consumer that tests the state of a row and changes that row.
 

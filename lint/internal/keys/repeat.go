@@ -33,19 +33,33 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 	})
 }
 
-// Expressions returns the SQL fragments that a write is given through a library's function Expr.
-func (t *Tracer) Expressions(e *link.Effect) (out []string) {
+// Expressions returns the SQL fragments that a write is given through a library's function Expr,
+// each after the column that it is assigned to, or after "" if that is not known.
+func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 	q := t.query()
 	q.followArguments(e)
 	for part := range q.known {
 		g := part.frame.Graph
 		if n := g[part.node]; n.Op == lineage.Result {
 			if call := g[n.In[0]]; strings.HasSuffix(call.Text, ".Expr") && len(call.In) > 1 && g[call.In[1]].Op == lineage.Const {
-				out = append(out, g[call.In[1]].Text)
+				out = append(out, [2]string{columnOf(g, part.node), g[call.In[1]].Text})
 			}
 		}
 	}
 	return out
+}
+
+// columnOf returns the constant that names a value: its key in a map, or the argument before it in an update of one column.
+func columnOf(g lineage.Graph, value int) string {
+	for _, n := range g[value:] {
+		switch i := slices.Index(n.In, value); {
+		case n.Op == lineage.Part && i == 0:
+			return n.Text
+		case n.Op == lineage.Call && i == 2 && strings.Contains(n.Text, "Update") && g[n.In[1]].Op == lineage.Const:
+			return g[n.In[1]].Text
+		}
+	}
+	return ""
 }
 
 // ReadsState reports whether the function of a write uses the field Status or State of a row

@@ -147,8 +147,8 @@ func isPublish(e *link.Effect) bool { return e.Kind == catalog.Publish }
 
 // Accumulates reports whether an update adds a value that it is given to a column, or subtracts
 // one, whatever the state of the row. A repeat then changes the column again. The expressions
-// are the SQL fragments that a query builder is given as values.
-func Accumulates(e *link.Effect, expressions []string) bool {
+// are the columns and SQL fragments that a query builder is given.
+func Accumulates(e *link.Effect, expressions [][2]string) bool {
 	if !e.IsWrite() || e.Verb != sqltext.Update && len(expressions) == 0 {
 		return false
 	}
@@ -157,12 +157,20 @@ func Accumulates(e *link.Effect, expressions []string) bool {
 		return false
 	}
 	plain := func(text string) string { return orZero.regexp().ReplaceAllString(text, "$1") }
-	return slices.ContainsFunc(assignments(plain(text)), func(a assignment) bool {
-		m := sum.regexp().FindStringSubmatch(a.value)
-		return m != nil && m[1] == a.column
-	}) || slices.ContainsFunc(expressions, func(value string) bool {
-		return sum.regexp().MatchString(strings.TrimSpace(plain(sqltext.Normalize(value))))
-	})
+	return slices.ContainsFunc(assignments(plain(text)), func(a assignment) bool { return addsTo(a.column, a.value) }) ||
+		slices.ContainsFunc(expressions, func(x [2]string) bool { return addsTo(x[0], strings.TrimSpace(plain(sqltext.Normalize(x[1])))) })
+}
+
+// addsTo reports whether a value is a column plus or minus an amount. An unknown column may be any.
+func addsTo(column, value string) bool {
+	m := sum.regexp().FindStringSubmatch(value)
+	if m == nil {
+		return false
+	}
+	bare := func(name string) string {
+		return strings.ToLower(strings.ReplaceAll(strings.Trim(name[strings.LastIndexByte(name, '.')+1:], "`\""), "_", ""))
+	}
+	return column == "" || bare(column) == bare(m[1])
 }
 
 // ChangesState reports whether an update takes a row out of the state by which it selects the row.
