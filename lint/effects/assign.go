@@ -235,7 +235,7 @@ func (w *walker) field(owner *types.Named, s *types.Struct, element ast.Expr, i 
 	if owner != nil {
 		name := qualified(owner.Obj()) + "." + f.Name()
 		w.store(name, f.Type(), value, v, out.Text)
-		*out = addressed(*out, name)
+		*out = addressed(*out, name, v)
 	}
 	if owner == nil || !w.pavedList(qualified(owner.Obj())+"."+f.Name(), value) && !w.libraryField(value.Pos(), qualified(owner.Obj())+"."+f.Name(), v) {
 		w.key(value.Pos(), whole(owner, f.Name()), s.Tag(i), v)

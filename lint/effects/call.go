@@ -125,6 +125,9 @@ func (w *walker) builtin(name string, call *ast.CallExpr) Value {
 				w.site(Site{Pos: w.position(lit.Pos()), Func: v.Text, How: Later})
 			}
 		}
+		if carries(w.info().TypeOf(call)) {
+			args = flatten(nil, args)
+		}
 		return Value{Kind: Local, Text: w.place(call), Parts: parts(args)}
 	case "make":
 		if _, ok := underlying(w.info().TypeOf(call)).(*types.Chan); ok {
@@ -227,6 +230,8 @@ func (w *walker) known(f *types.Func, recv Value, args []Value) (Value, bool) {
 		return Value{}, true
 	case "strings.TrimSpace", "strings.ToUpper", "strings.ToLower":
 		return args[0], true
+	case "github.com/nats-io/nats.go.NewMsg":
+		return addressed(Value{Parts: parts(args)}, natsSubject, args[0]), true
 	}
 	if len(args) == 0 && recv.Kind != Unknown && !w.Own(pkgPath(f)) {
 		switch f.Name() {

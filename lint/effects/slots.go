@@ -58,6 +58,19 @@ func (w *walker) sources(v Value) []Flow {
 	return out[:min(len(out), maxSources)]
 }
 
+// flatten adds the elements of nested lists to out, each once. The limit on
+// the depth of a value would drop the first functions of a list that grows.
+func flatten(out, values []Value) []Value {
+	for _, v := range values {
+		if v.Kind == Local && v.Text != valueflow.Lookup && !strings.HasPrefix(v.Text, valueflow.Channel) {
+			out = flatten(out, v.Parts)
+		} else if v.Kind == Unknown || !slices.ContainsFunc(out, func(o Value) bool { return same(o, v) }) {
+			out = append(out, v)
+		}
+	}
+	return out
+}
+
 // fill records that a value of type t is put into a slot, under constant keys.
 func (w *walker) fill(slot string, t types.Type, v Value, keys ...Value) {
 	if !carries(t) {

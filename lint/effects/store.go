@@ -45,10 +45,15 @@ func (w *walker) typed(into types.Type, e ast.Expr, v Value) Value {
 	return v
 }
 
-// addressed marks a message whose field makes it an SMS. The mark comes first,
+const natsSubject = "github.com/nats-io/nats.go.Msg.Subject"
+
+// addressed marks a message whose field makes it an SMS, or gives it a subject from elsewhere. The mark comes first,
 // so that the limit on parts keeps it.
-func addressed(message Value, field string) Value {
-	if strings.HasSuffix(field, "/sns.PublishInput.PhoneNumber") {
+func addressed(message Value, field string, v Value) Value {
+	switch {
+	case field == natsSubject && (v.Kind == Field || v.Kind == Param):
+		message.Parts = append([]Value{{Kind: Field, Text: note.Subject, Parts: []Value{v.cut(0)}}}, message.Parts...)
+	case strings.HasSuffix(field, "/sns.PublishInput.PhoneNumber"):
 		message.Parts = append([]Value{{Kind: Field, Text: note.Phone}}, message.Parts...)
 	}
 	return message
@@ -62,7 +67,7 @@ func (w *walker) storeField(lhs *ast.SelectorExpr, field Value, rhs ast.Expr, v 
 	w.store(field.Text, w.info().TypeOf(lhs), rhs, v, "")
 	if id, ok := lhs.X.(*ast.Ident); ok {
 		if held, ok := w.env[w.object(id)]; ok {
-			w.env[w.object(id)] = addressed(held, field.Text)
+			w.env[w.object(id)] = addressed(held, field.Text, v)
 		}
 	}
 }

@@ -70,12 +70,6 @@ func (s *Site) reachesBroker() bool {
 	return slices.ContainsFunc(s.Targets, func(t Target) bool { return t.does(catalog.Publish) })
 }
 
-// replies reports whether a publish goes to the sender of a request.
-func (s *Site) replies() bool {
-	topic := s.Roles[catalog.Topic]
-	return s.Notes["reply"] != "" || topic.Kind == effects.Field && topic.Text == "github.com/nats-io/nats.go.Msg.Reply"
-}
-
 // givenOutbox reports whether every value that an interface call is given writes
 // to an outbox and does not publish.
 func (s *Site) givenOutbox() bool {

@@ -3,6 +3,7 @@ package link
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -180,8 +181,8 @@ func (p *Program) own(s *Site, add func(*Effect)) {
 	if _, toTopic := s.Roles[catalog.Topic]; toTopic && s.Site.Has(catalog.RPC) {
 		add(&Effect{Kind: mayPublish, Sink: sinkName(s.Func), Func: "a request through a broker may be a command", Arg: -1, Confidence: High})
 	}
-	if s.Site.Has(catalog.Publish) && s.replies() {
-		add(&Effect{Kind: mayPublish, Sink: sinkName(s.Func), Func: "a reply through a broker may be only the answer to a request", Arg: -1, Confidence: High})
+	if s.Site.Has(catalog.Publish) && (s.Notes["reply"] != "" || p.replies(s.Func, s.In, func(r catalog.Role) effects.Value { return s.Roles[r] })) {
+		add(&Effect{Kind: mayPublish, Sink: sinkName(s.Func), Func: mayBeAnswer, Arg: -1, Confidence: High})
 		return
 	}
 	for _, kind := range s.Site.Effects {
@@ -262,6 +263,10 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 			}
 		}
 		p.takeModel(&e, s, t)
+		if e.Site = s; e.Kind == catalog.Publish && !e.Told && strings.Contains(e.Func, natsPackage) &&
+			p.replies(e.Func, s.In, func(r catalog.Role) effects.Value { return p.Role(&e, r) }) {
+			e.Kind, e.Func = mayPublish, mayBeAnswer
+		}
 		if e.IsWrite() && p.standsForPublish(s, t) {
 			e.Kind = Queue
 		}

@@ -62,10 +62,12 @@ func (p *Program) resolveIndirect(s *Site) {
 	}
 	if v := s.Roles[catalog.Value]; s.Site.Has(catalog.HandOff) && v.Kind == effects.FuncRef {
 		s.indirect.tasks = p.functions(v, s.In)
+	} else if maker := s.In.maker(v); s.Site.Has(catalog.HandOff) && maker != nil {
+		s.indirect.tasks = p.returned(maker)
 	}
 	for i, arg := range s.Args {
-		if arg.Kind == effects.FuncRef && p.isTask(valueflow.Param(cmp.Or(s.Method, s.Func), i), arg.Text) {
-			s.indirect.tasks = append(s.indirect.tasks, p.functions(arg, s.In)...)
+		if (arg.Kind == effects.FuncRef || arg.Kind == effects.Result) && p.slots.tasks[valueflow.Param(cmp.Or(s.Method, s.Func), i)] {
+			s.indirect.tasks = append(s.indirect.tasks, slices.DeleteFunc(p.functions(arg, s.In), func(f *Func) bool { return !p.isTask(f.Key) })...)
 		}
 	}
 	if v := s.Called; v.Kind == effects.Param && v.Of != "" && p.returnsClosure(v.Of, s.In.Key) {

@@ -43,7 +43,7 @@ func (p *Program) indexSlots() {
 		}
 	}
 	for _, slot := range p.reach(valueflow.Tasks).slots {
-		p.slots.tasks[slot] = strings.Contains(slot, "#")
+		p.slots.tasks[slot] = valueflow.IsParam(slot)
 	}
 	p.indexReceivers()
 }
@@ -78,26 +78,34 @@ func (p *Program) reach(slot string) *contents {
 	return c
 }
 
-// put returns the functions that reach a slot or a named function type. Tasks are
-// left out: they count where they are queued.
+// put returns the functions that reach a slot or a named function type. Tasks that come
+// through a parameter that queues them are left out: they count at the call that passes them.
 func (p *Program) put(slot string, from *Func) []*Func {
 	if len(p.into[slot])+len(p.slots.aliases[slot]) == 0 {
 		return nil
 	}
+	queued := map[string]bool{}
+	for _, param := range p.reach(slot).slots {
+		if p.slots.tasks[param] && !queued[param] {
+			for _, from := range p.reach(param).slots {
+				queued[from] = strings.Contains(from, "#") // parameters and results
+			}
+		}
+	}
 	var out []*Func
 	for _, flow := range p.reach(slot).flows {
-		if !p.isTask(flow.Into.Name, flow.Func) {
+		if !queued[flow.Into.Name] || !p.isTask(flow.Func) {
 			out = append(out, p.functions(effects.Value{Kind: effects.FuncRef, Text: flow.Func, Iface: flow.From}, from)...)
 		}
 	}
 	return out
 }
 
-// isTask reports whether a function that is passed to a parameter is queued for
+// isTask reports whether a function that is queued works for
 // one request. A closure of start-up code is an observer of all requests.
-func (p *Program) isTask(param, function string) bool {
+func (p *Program) isTask(function string) bool {
 	f := p.declared[function]
-	if !p.slots.tasks[param] || f == nil || f.Outer == "" {
+	if f == nil || f.Outer == "" {
 		return false
 	}
 	name := strings.ToLower(f.Name[strings.LastIndexByte(f.Name, '.')+1:])

@@ -29,5 +29,8 @@ const Durable = "durable"
 // Phone is the text of the part that marks a message as addressed to a phone.
 const Phone = "phone number"
 
+// Subject is the text of the part that holds the subject of a NATS message as its only part.
+const Subject = "subject of the message"
+
 // Nil is the text of the value nil, whose kind is unknown.
 const Nil = "nil"

@@ -32,6 +32,11 @@ func Param(function string, index int) string { return function + "#" + strconv.
 // Result returns the slot of a function's first result.
 func Result(function string) string { return function + "#result" }
 
+// IsParam reports whether a slot is that of a parameter.
+func IsParam(slot string) bool {
+	return strings.Contains(slot, "#") && !strings.HasSuffix(slot, Result(""))
+}
+
 // Texts returns the slot for the SQL statements and scripts that a field, a variable or
 // a result holds. A flow into it has the text as its only argument.
 func Texts(slot string) string { return "texts " + slot }
