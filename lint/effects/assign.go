@@ -211,7 +211,7 @@ func (w *walker) composite(e *ast.CompositeLit) Value {
 func (w *walker) element(of types.Type, e ast.Expr, v Value, out *Value) {
 	w.flowType(elem(of), e, v)
 	if (v.Kind == FuncRef || v.Kind != Unknown && carries(elem(of))) && len(out.Parts) < maxSources {
-		out.Parts = append(out.Parts, v)
+		out.Parts, out.List = append(out.Parts, v), true
 	}
 }
 

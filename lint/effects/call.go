@@ -126,7 +126,11 @@ func (w *walker) builtin(name string, call *ast.CallExpr) Value {
 			}
 		}
 		if carries(w.info().TypeOf(call)) {
-			args = flatten(nil, args)
+			list := Value{Kind: Local, Text: w.place(call), List: true}
+			for _, v := range flatten(nil, args) {
+				list.Parts = append(list.Parts, parts([]Value{v})...)
+			}
+			return list.cut(maxPartDepth + 1)
 		}
 		return Value{Kind: Local, Text: w.place(call), Parts: parts(args)}
 	case "make":

@@ -162,6 +162,7 @@ type Value struct {
 	Text  string  `json:",omitempty"`
 	Of    string  `json:",omitempty"` // key of the function whose parameter, receiver or site it is, if not this one
 	Tx    bool    `json:",omitempty"` // its type is a library's transaction
+	List  bool    `json:",omitempty"` // it is a list of functions, of which more are kept
 	Type  string  `json:",omitempty"` // its type, if it is a named one of the repository
 	Base  *Value  `json:",omitempty"` // of a field: what holds it, if that is known
 	Iface *Ref    `json:",omitempty"` // of a method value of an interface

@@ -103,6 +103,9 @@ func (v Value) cut(depth int) Value {
 		return v
 	}
 	parts := v.Parts[:min(len(v.Parts), maxParts)]
+	if v.List {
+		parts = v.Parts[:min(len(v.Parts), maxSources)]
+	}
 	v.Parts = nil
 	for _, p := range parts {
 		v.Parts = append(v.Parts, p.cut(depth-1))
