@@ -106,27 +106,27 @@ func TestWhatEndsAPassAndWhatCorrects(t *testing.T) {
 		{dockerfile, narrow, "load/pay.js", true, false},
 		{dockerfile, narrow, "deploy/values-pay.yaml", true, false},
 		{dockerfile, narrow, "deploy/values-payroll.yaml", false, false},
-		{dockerfile, narrow, "shared/db/a.ts", false, false},
-		{dockerfile, "COPY shared /shared", "shared/db/a.ts", true, true},
-		{dockerfile, "COPY . .\nWORKDIR /app/services/pay", "shared/db/a.ts", true, false},
-		{dockerfile, "COPY ./ /app\nCOPY services/pay/main.py /", "shared/db/a.ts", true, false},
+		{dockerfile, narrow, "common/db/a.ts", false, false},
+		{dockerfile, "COPY common /common", "common/db/a.ts", true, true},
+		{dockerfile, "COPY . .\nWORKDIR /app/services/pay", "common/db/a.ts", true, false},
+		{dockerfile, "COPY ./ /app\nCOPY services/pay/main.py /", "common/db/a.ts", true, false},
 		{dockerfile, "COPY . .\nWORKDIR /app/services/pay", "services/ledger/main.py", false, false},
 		{dockerfile, "COPY . .\nCMD python pay/main.py", "services/common/a.py", true, false},
 		{dockerfile, "COPY . .\nCMD python payroll/main.py", "services/common/a.py", false, false},
-		{dockerfile, "COPY * .\nCMD python -m services.pay.main", "shared/db/a.ts", true, false},
-		{tsconfig, `{"extends": "../../tsconfig.json", "include": ["shared/**/*"]}`, "shared/db/a.ts", false, false},
-		{tsconfig, `{"baseUrl": ".", "paths": {"@db": ["shared/db/index.ts"]}}`, "shared/db/a.ts", false, false},
-		{tsconfig, `{"extends": "../../tsconfig.json", "paths": {"@db": ["shared/db/index.ts"]}}`, "shared/db/a.ts", true, true},
-		{tsconfig, `{"paths": {"@db/*": ["../../shared/db/*"]}}`, "shared/db/a.ts", true, true},
-		{tsconfig, `{"baseUrl": "../..", "paths": {"@db": ["shared/db/index.ts"]}}`, "shared/db/a.ts", true, true},
-		{tsconfig, `{"references": [{"path": "../../shared"}]}`, "shared/db/a.ts", true, true},
-		{tsconfig, `{"extends": "../../tsconfig.json", "include": ["src/**/*"]}`, "shared/db/a.ts", false, false},
-		{"tsconfig.base.json", `{"paths": {"@db": ["shared/db/index.ts"]}}`, "shared/db/a.ts", true, false},
+		{dockerfile, "COPY * .\nCMD python -m services.pay.main", "common/db/a.ts", true, false},
+		{tsconfig, `{"extends": "../../tsconfig.json", "include": ["common/**/*"]}`, "common/db/a.ts", false, false},
+		{tsconfig, `{"baseUrl": ".", "paths": {"@db": ["common/db/index.ts"]}}`, "common/db/a.ts", false, false},
+		{tsconfig, `{"extends": "../../tsconfig.json", "paths": {"@db": ["common/db/index.ts"]}}`, "common/db/a.ts", true, true},
+		{tsconfig, `{"paths": {"@db/*": ["../../common/db/*"]}}`, "common/db/a.ts", true, true},
+		{tsconfig, `{"baseUrl": "../..", "paths": {"@db": ["common/db/index.ts"]}}`, "common/db/a.ts", true, true},
+		{tsconfig, `{"references": [{"path": "../../common"}]}`, "common/db/a.ts", true, true},
+		{tsconfig, `{"extends": "../../tsconfig.json", "include": ["src/**/*"]}`, "common/db/a.ts", false, false},
+		{"tsconfig.base.json", `{"paths": {"@db": ["common/db/index.ts"]}}`, "common/db/a.ts", true, false},
 		{"tsconfig.json", `{"references": [{"path": "./services/ledger"}]}`, "services/ledger/main.py", false, false},
 	} {
 		read := func(text string) (state, substance evidence.State) {
 			fsys := fstest.MapFS{test.file: {Data: []byte(test.text)}}
-			for name := range strings.FieldsSeq("services/pay/contract.yaml services/pay/main.py services/ledger/contract.yaml shared/db/index.ts") {
+			for name := range strings.FieldsSeq("services/pay/contract.yaml services/pay/main.py services/ledger/contract.yaml common/db/index.ts") {
 				fsys[name] = &fstest.MapFile{Data: []byte("a")}
 			}
 			fsys[test.changed] = &fstest.MapFile{Data: []byte(text)}
@@ -193,6 +193,6 @@ func TestWriteKeepsAFailureUntilAPass(t *testing.T) {
 	}
 	text, _ := os.ReadFile(name)
 	if f, err := evidence.Parse(text); err != nil || f.Worst("REC-004", "POST /b") < 0 || f.Results[f.Worst("REC-004", "POST /a")].Outcome != evidence.Pass {
-		t.Errorf("want the failure of a shared id only for the operation that has not passed:\n%s", text)
+		t.Errorf("want the failure of a common id only for the operation that has not passed:\n%s", text)
 	}
 }

@@ -29,8 +29,8 @@ func keyLengths(t *trial) {
 
 func opaqueKey(length int) string { return (rand.Text() + rand.Text())[:length] }
 
-// takes requires that a request with the key is executed. An opaque key as long as a UUID tells
-// a limit on the length, which the standard does not allow, from a format, which a contract may declare.
+// takes requires that a request with the key is executed. If the service may want UUIDs, an opaque key of their length
+// tells a limit on the length, which the standard does not allow, from a format, which a contract may declare.
 func (t *trial) takes(key string, mayWantUUID bool) *exchange {
 	o := t.target
 	c := t.prepareAs(o, t.Identity, t.record(key))
