@@ -155,7 +155,7 @@ func namesNoEvent(id string) bool {
 		credential = `signature|hmac|secret|token|password|credential|-(sig|sign|mac|digest|auth|authorization|jwt|api-?key)\d*(-|$)`
 		delivery   = `timestamp(-?v?\d+)?$|-(time|date|nonce|attempt|retry-num|retry-count)$`
 	)
-	return regexp.MustCompile(credential+"|"+delivery).MatchString(words) && !regexp.MustCompile(`-(uu|gu)?id$`).MatchString(words)
+	return regexp.MustCompile(credential+"|"+delivery).MatchString(words) && !regexp.MustCompile(`-(uu|gu)?id$|idempoten|dedup`).MatchString(words)
 }
 
 // checkDeliveryMember checks the member of the body by which a webhook deduplicates.
