@@ -15,7 +15,7 @@ func SinkName(function string) string { return sinkName(function) }
 
 // sinkName writes a library's function for people: kgo.Client.Produce.
 func sinkName(function string) string {
-	name := strings.NewReplacer("(", "", ")", "", "*", "").Replace(function)
+	name := strings.ReplaceAll(strings.ReplaceAll(strings.ReplaceAll(function, "(", ""), ")", ""), "*", "")
 	slash := strings.LastIndexByte(name, '/')
 	last := name[slash+1:]
 	if dot := strings.IndexByte(last, '.'); slash > 0 && dot > 1 && last[0] == 'v' && strings.Trim(last[1:dot], "0123456789") == "" {

@@ -11,7 +11,7 @@ import (
 // Accumulates reports whether a write stores a number that was read from its table, plus or minus
 // an amount from elsewhere.
 func (t *Tracer) Accumulates(e *link.Effect) bool {
-	q := t.query()
+	q := t.rowQuery()
 	write := q.followArguments(e)
 	var sums []source
 	for part := range q.known {
@@ -36,7 +36,7 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 // Expressions returns the SQL fragments that a write is given through a library's function Expr,
 // each after the column that it is assigned to, or after "" if that is not known.
 func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
-	q := t.query()
+	q := t.rowQuery()
 	q.followArguments(e)
 	for part := range q.known {
 		g := part.frame.Graph
@@ -65,7 +65,7 @@ func columnOf(g lineage.Graph, value int) string {
 // ReadsState reports whether the function of a write uses the field Status or State of a row
 // that it has read from the table of that write.
 func (t *Tracer) ReadsState(e *link.Effect) bool {
-	q := t.query()
+	q := t.rowQuery()
 	f := q.frame(frame{declaration: t.declaration(e.Site.In)})
 	for node, n := range f.Graph {
 		if n.Op != lineage.Field || n.Text != "Status" && n.Text != "State" {
@@ -76,6 +76,12 @@ func (t *Tracer) ReadsState(e *link.Effect) bool {
 		}
 	}
 	return false
+}
+
+func (t *Tracer) rowQuery() *query {
+	q := t.query()
+	q.noKey = true
+	return q
 }
 
 // followArguments adds what the arguments of a write are made of to the known values, and returns its call.
@@ -92,7 +98,7 @@ func (q *query) followArguments(e *link.Effect) source {
 // SetsID reports whether the code sets the field ID of a written row to a value that a repeat has again.
 func (t *Tracer) SetsID(e *link.Effect) bool {
 	const id = "ID" + separator
-	q := t.query()
+	q := t.rowQuery()
 	write, ok := q.reach(e)
 	if !ok {
 		return false

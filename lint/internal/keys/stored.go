@@ -15,7 +15,7 @@ const end = 0
 // settle says what has become of fresh values when a frame reaches a call: an earlier call
 // has stored them, or they outlast the retries of the call.
 func (q *query) settle(f *frame, call int, values origins) origins {
-	if values.below(Fresh) {
+	if q.noKey || values.below(Fresh) {
 		return values
 	}
 	stored, s := q.aside().stored(f, call, true), f.sites[call]

@@ -50,6 +50,7 @@ type query struct {
 	isKey   func(name string) bool
 	context bool // a context can carry the key
 	flat    bool // the receiver ignores a key in a nested field
+	noKey   bool // the values are no key, so the search for calls that store them, which can be long, is left out
 	frames  map[frame]*frame
 	known   map[selection]origins
 	route   []source // the calls that lead to the request
