@@ -81,7 +81,7 @@ func run(dir string, env []string, name string, args ...string) (cost, []byte, [
 
 // lint runs evctl lint in a folder, at the default confidence. The findings' files are relative to the root of the repository.
 func lint(bin, dir string, env []string, packages ...string) (lintRun, error) {
-	c, stdout, stderr, err := run(dir, env, bin, append([]string{"lint", "--format", "json", "--fail-on", "never"}, packages...)...)
+	c, stdout, stderr, err := run(dir, env, bin, append([]string{"lint", "--format", "json", "--fail-on", "never", "--timeout", limit.String()}, packages...)...)
 	if err != nil {
 		return lintRun{}, err
 	}
