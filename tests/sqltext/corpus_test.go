@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -20,6 +21,7 @@ func TestCorpus(t *testing.T) {
 	if _, err := os.Stat(root); err != nil {
 		t.Skipf("no labelled repositories: tests/lint/fetch.sh gets them, EVCTL_LINT_CORPUS says where they are: %v", err)
 	}
+	otherDialect := regexp.MustCompile(`(?i)\bfrom user\b`) // a table in SQLite, a function in PostgreSQL
 	seen := map[string]bool{}
 	taken := 0
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
@@ -33,7 +35,7 @@ func TestCorpus(t *testing.T) {
 		for _, text := range literals(t, name, src) {
 			if !seen[text] && len(text) < 100_000 {
 				seen[text] = true
-				if compare(t, text) {
+				if !otherDialect.MatchString(text) && compare(t, text) {
 					taken++
 				}
 			}
