@@ -188,10 +188,12 @@ func (s *server) execute(process context.Context, r *http.Request, id scope, rec
 		return problem(http.StatusPaymentRequired, "card_declined")
 	}
 	var isNew bool
+	var own record // a restart may change the record itself
 	s.commit(process, func() {
 		if isNew = rec.resource == ""; isNew {
 			rec.resource = rand.Text()
 		}
+		own = *rec
 	})
 	if isNew {
 		s.write(in)
@@ -201,11 +203,11 @@ func (s *server) execute(process context.Context, r *http.Request, id scope, rec
 		return problem(http.StatusServiceUnavailable, "cancelled")
 	}
 	if r.PathValue("order") != "" {
-		if failure := charge(process, s.vendor, s.vendorKey(id, rec), in); failure != nil {
+		if failure := charge(process, s.vendor, s.vendorKey(id, &own), in); failure != nil {
 			return failure
 		}
 	}
-	resp := &response{status: http.StatusCreated, body: fmt.Sprintf(`{"id":%q,"reference":%q,"amount":%d}`, rec.resource, in.Reference, in.Amount)}
+	resp := &response{status: http.StatusCreated, body: fmt.Sprintf(`{"id":%q,"reference":%q,"amount":%d}`, own.resource, in.Reference, in.Amount)}
 	if s.lag > 0 {
 		resp.status = http.StatusAccepted
 	}
