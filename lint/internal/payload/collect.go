@@ -149,7 +149,7 @@ func (p *program) findCallers() {
 			p.steps = 0
 			call := frame{call: &s.Terms[at.Term], site: at}
 			switch f := p.eval(call.call.arg(0), nil); {
-			case f.is(opFunc) && f.Text == newInbox:
+			case f.is(opFunc) && (f.Text == newInbox || f.Text == newBatchInbox):
 				inboxes = append(inboxes, call)
 			case f.is(opFunc):
 				add(f.calledIn(nil, call))

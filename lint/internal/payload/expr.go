@@ -77,6 +77,10 @@ func (w *walker) expr(e ast.Expr) int {
 			return w.add(opConcat, "", 0, x, y)
 		}
 	case *ast.IndexExpr:
+		if isEnvelopes(w.Info.TypeOf(e.X)) {
+			w.expr(e.Index)
+			return w.read(e, itemField+types.ExprString(e.Index), w.expr(e.X))
+		}
 		w.use(e.X, spent)
 		w.expr(e.Index)
 	case *ast.SliceExpr:
@@ -101,6 +105,12 @@ func (w *walker) expr(e ast.Expr) int {
 		w.children(e)
 	}
 	return unknown
+}
+
+// isEnvelopes reports whether a type is that of the events of a batch handler.
+func isEnvelopes(t types.Type) bool {
+	list, ok := types.Unalias(t).(*types.Slice)
+	return ok && typeKey(deref(list.Elem())) == envelopeType
 }
 
 // read returns the term of a field, and notes it if it holds an event's bytes.

@@ -78,7 +78,16 @@ func (w *walker) stmt(n ast.Node) {
 		}
 	case *ast.SwitchStmt:
 		w.cases(n)
-	case *ast.ForStmt, *ast.RangeStmt, *ast.CaseClause, *ast.CommClause:
+	case *ast.RangeStmt:
+		w.forget(n)
+		loop := w.branch(nil)
+		if variable, field := w.place(n.Value); variable != nil && field == "" && isEnvelopes(w.Info.TypeOf(n.X)) {
+			loop.set(variable, "", w.read(n.X, itemField+variable.Name(), w.expr(n.X)))
+			loop.stmt(n.Body)
+		} else {
+			loop.children(n)
+		}
+	case *ast.ForStmt, *ast.CaseClause, *ast.CommClause:
 		w.forget(n)
 		w.branch(nil).children(n)
 	case *ast.LabeledStmt: // goto may come here from anywhere

@@ -20,11 +20,13 @@ import (
 
 // The names that the analysis starts from.
 const (
-	envelopeType = note.EnvelopePackage + ".Envelope"
-	typeField    = "Envelope.EventType"
-	versionField = "Envelope.SchemaVersion"
-	payloadField = "Envelope.Payload"
-	newInbox     = note.LibraryPackage + "/inbox.New"
+	envelopeType  = note.EnvelopePackage + ".Envelope"
+	typeField     = "Envelope.EventType"
+	versionField  = "Envelope.SchemaVersion"
+	payloadField  = "Envelope.Payload"
+	newInbox      = note.LibraryPackage + "/inbox.New"
+	newBatchInbox = note.LibraryPackage + "/inbox.NewBatch"
+	itemField     = "[]" // before its variable or index, names an item of a list of envelopes
 )
 
 type op byte
