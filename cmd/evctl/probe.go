@@ -76,6 +76,7 @@ or the race of an operation is inconclusive.`,
 	flags.StringVar(&f.Restart, "restart", "", "the shell `COMMAND` that kills the service and starts it again")
 	flags.StringSliceVar(&f.Only, "only", nil, "run only the baseline and these `TESTS`, such as P-01,P-06")
 	flags.IntVar(&f.Rounds, "rounds", engine.DefaultRounds, "race two copies of a request `N` times")
+	flags.DurationVar(&f.KeyAge, "key-age", engine.DefaultKeyAge, "repeat a request after this `DURATION`, at most half the TTL, to test retention")
 	flags.IntVar(&f.OtherKeys, "other-keys", engine.DefaultOtherKeys, "repeat a request after up to `N` operations with other keys")
 	flags.IntVar(&f.MaxEffects, "max-effects", 0, "stop before the requests can have more than `N` effects (default: probe.maxEffects, or enough for all tests)")
 	flags.BoolVar(&f.PlanOnly, "plan", false, "print the requests and the budget, as text or json, and send nothing")

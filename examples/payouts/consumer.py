@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 
 import psycopg
 from confluent_kafka import Consumer, KafkaException
@@ -35,11 +36,9 @@ def consume() -> None:
         {
             "bootstrap.servers": os.environ["KAFKA"],
             "group.id": "payouts",
+            "group.instance.id": socket.gethostname(),  # one instance on a host; a restart waits for no dead member
             "auto.offset.reset": "earliest",
             "enable.auto.commit": False,
-            "session.timeout.ms": 6000,
-            "heartbeat.interval.ms": 1000,
-            "max.poll.interval.ms": 10000,  # also the longest wait for a member that dies during a rebalance
         }
     )
     consumer.subscribe(["orders.events"])

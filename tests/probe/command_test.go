@@ -36,7 +36,7 @@ func testCommand(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	cmd := exec.Command(evctltest.Path(t), "probe", s.URL+"/orders/{{ref}}/payments", "--body", "payment.json",
 		"--count-get", "/count?reference={{ref}}", "--lease", lease.String(), "--stub", stub,
-		"--restart", "curl -sf --noproxy '*' -X POST "+supervisor.URL, "--only", "P-08,P-17", "-f", "text", "-f", "json=report.json")
+		"--restart", "curl -sf --noproxy '*' -X POST "+supervisor.URL, "--only", "P-08,P-17,P-21", "--key-age", "1234ms", "-f", "text", "-f", "json=report.json")
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, env, &stdout, &stderr
 	if err := cmd.Run(); cmd.ProcessState.ExitCode() != 1 {
 		t.Fatalf("%v, want exit code 1\n%s%s", err, &stdout, &stderr)
@@ -50,7 +50,10 @@ func testCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, report.Results, probe.Fail, "P-08")
-	expect(t, report.Results, probe.Pass, "P-00 P-17")
+	expect(t, report.Results, probe.Pass, "P-00 P-17 P-21")
+	if !bytes.Contains(data, []byte("at least 1.234s old")) {
+		t.Errorf("P-21 does not state the age of --key-age:\n%s", data)
+	}
 	if all := stdout.String() + stderr.String() + string(data); strings.Contains(all, tokenPrefix) {
 		t.Errorf("the output holds a token:\n%s", all)
 	}

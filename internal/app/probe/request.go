@@ -40,7 +40,7 @@ type Request struct {
 	Only               []string
 	Rounds, MaxEffects int
 	OtherKeys          int
-	Lease              time.Duration
+	Lease, KeyAge      time.Duration
 	Stub, Restart      string
 	Evidence           string
 	Strict             bool // an inconclusive test is an error
@@ -93,10 +93,11 @@ type subject struct {
 // Prepare reads the files and the environment, and checks the target. Its only request is the GET of an
 // OpenAPI document that the contract names by a URL, and none for a plan. An error is the caller's mistake.
 func Prepare(ctx context.Context, r Request) (*Job, error) {
-	if r.Rounds < 1 || r.MaxEffects < 0 || r.OtherKeys < 0 || r.Lease < 0 || r.Single != nil && r.Single.TTL < 0 {
-		return nil, errors.New("--rounds must be at least 1, and --max-effects, --other-keys, --lease and --ttl must not be negative")
+	if r.Rounds < 1 || r.MaxEffects < 0 || r.OtherKeys < 0 || r.Lease < 0 || r.KeyAge < 0 || r.Single != nil && r.Single.TTL < 0 {
+		return nil, errors.New("--rounds must be at least 1, and --max-effects, --other-keys, --key-age, --lease and --ttl must not be negative")
 	}
 	j := &Job{request: r, config: engine.Config{Rounds: r.Rounds, OtherKeys: r.OtherKeys, MaxEffects: r.MaxEffects, Stub: r.Stub}}
+	j.config.Waits.Earlier = r.KeyAge
 	j.kind, j.tests = evidence.Probe, engine.Tests()
 	if strings.HasPrefix(r.URL, brokerScheme) && r.Single == nil {
 		j.kind, j.tests = evidence.FullReplay, engine.ConsumerTests()

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -142,7 +141,7 @@ func throughOutbox(t *trial) {
 // stores judges the insertions of an event type into an outbox, and returns "" if there are none.
 // A relay that marks a row makes a new version of it, but no further row.
 func (h history) stores(outbox, event string, effect []string) (outcome Outcome) {
-	name := regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(event) + `($|[^\w.-])`)
+	name := wholeValue(event)
 	other := func(r Row) bool { return !name.MatchString(r.Text) }
 	count := func(state []Row) int { return len(slices.DeleteFunc(ours(fresh(nil, state, outbox)), other)) }
 	for i := 1; i < len(h); i++ {

@@ -23,6 +23,7 @@ import (
 const (
 	DefaultRounds    = 10
 	DefaultOtherKeys = 300 // of the command; the zero value skips P-21b
+	DefaultKeyAge    = 15 * time.Second
 	DefaultTTL       = 72 * time.Hour
 	DefaultLease     = 30 * time.Second
 	DefaultTimeout   = 10 * time.Second
@@ -69,7 +70,7 @@ type Waits struct {
 	Startup    time.Duration // for the service to listen after Restart (30 s)
 	Grace      time.Duration // after the lease, before a key counts as stuck (5 s)
 	Accepted   time.Duration // for the effect of a request that got 202 (30 s)
-	Earlier    time.Duration // the least age of the key that P-21 repeats (15 s)
+	Earlier    time.Duration // the least age of the key that P-21 repeats (DefaultKeyAge)
 	OtherKeys  time.Duration // the longest that P-21b sends other keys (10 s)
 }
 

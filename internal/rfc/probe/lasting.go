@@ -44,7 +44,7 @@ func earlierKey(t *trial) {
 	age := min(t.Waits.Earlier, o.TTL/2)
 	t.sleep(time.Until(c.at.Add(age)))
 	t.stillReplays(c, "a request that was repeated after other keys and a pause")
-	t.pass("a key that was at least %s old, and not the latest, got its replay; a longer retention was not tested", age)
+	t.pass("a key that was at least %s old, and not the latest, got its replay; --key-age tests a longer retention", age)
 }
 
 // manyKeys (P-21b) finds a store that keeps only its latest records.

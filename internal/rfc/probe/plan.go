@@ -66,7 +66,7 @@ func (w Waits) withDefaults() Waits {
 		Request: cmp.Or(w.Request, DefaultTimeout), Replay: cmp.Or(w.Replay, 500*ms), Sync: cmp.Or(w.Sync, 30*ms),
 		Stall: cmp.Or(w.Stall, 200*ms), InFlight: cmp.Or(w.InFlight, 2500*ms), Poll: cmp.Or(w.Poll, 100*ms),
 		RetryAfter: cmp.Or(w.RetryAfter, 2*time.Second), Startup: cmp.Or(w.Startup, 30*time.Second), Grace: cmp.Or(w.Grace, 5*time.Second),
-		Accepted: cmp.Or(w.Accepted, 30*time.Second), Earlier: cmp.Or(w.Earlier, 15*time.Second), OtherKeys: cmp.Or(w.OtherKeys, 10*time.Second),
+		Accepted: cmp.Or(w.Accepted, 30*time.Second), Earlier: cmp.Or(w.Earlier, DefaultKeyAge), OtherKeys: cmp.Or(w.OtherKeys, 10*time.Second),
 	}
 }
 

@@ -23,14 +23,16 @@ type Row struct {
 // answerParts are the parts of the operation's response that a row holds. The status stands in for a missing id.
 type answerParts struct{ id, status bool }
 
+// wholeValue matches a value in the text of a row, but not as part of a longer name or number.
+func wholeValue(v string) *regexp.Regexp {
+	return regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(v) + `($|[^\w.-])`)
+}
+
 // partsIn returns a function that finds the parts of a response in the text of a row. Of a Location, the last segment is enough.
 func partsIn(status int, ids string) func(text string) answerParts {
-	value := func(v string) *regexp.Regexp {
-		return regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(v) + `($|[^\w.-])`)
-	}
-	code, wanted := value(strconv.Itoa(status)), []*regexp.Regexp{}
+	code, wanted := wholeValue(strconv.Itoa(status)), []*regexp.Regexp{}
 	for id := range strings.FieldsSeq(ids) {
-		wanted = append(wanted, value(path.Base(id)))
+		wanted = append(wanted, wholeValue(path.Base(id)))
 	}
 	if len(wanted) == 0 {
 		wanted = append(wanted, code)
