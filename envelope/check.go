@@ -48,6 +48,7 @@ type result struct {
 	usedSchema   *compiledSchema // of the payload; nil if there is none
 	cloud        *cloudEvent     // nil if it is no CloudEvent
 	whole        bool            // a schema was applied to the whole CloudEvent, not to its data
+	stub         bool            // see QuarantinedType
 	batch        []result        // of each CloudEvent, if it is a batch
 }
 

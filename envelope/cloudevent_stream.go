@@ -67,7 +67,7 @@ func (s *stream) stampCloudEvent(e *entry) {
 		e.occurred = timeOf([]byte(strings.ToUpper(r.event.TextOf("time"))))
 	}
 	source, id := []byte(r.event.TextOf("source")), []byte(r.event.TextOf("id"))
-	if e.stamped = !s.Unordered && len(source) > 0 && len(id) > 0; !e.stamped {
+	if e.stamped = (!s.Unordered || !s.Quarantine.empty()) && len(source) > 0 && len(id) > 0; !e.stamped {
 		return
 	}
 	e.stamp = stamp{id: digestOf(source, id), content: r.cloudContent(o), line: e.line}

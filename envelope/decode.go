@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
@@ -19,6 +20,9 @@ type decoder func(behind wire.Format, value []byte) ([]byte, error)
 func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, error) {
 	limit := s.checker.options.MaxBytes
 	text, h := unwrap(r.Header, r.Text, limit)
+	if r.Header == nil && !h.none() && s.isBare(ctx, r) {
+		return r.Text, nil, nil
+	}
 	if s.Decode == nil && !s.Plain || h.name.Format == wire.Bare || r.Header == nil && isObject(text) {
 		return text, h.kept(), nil
 	}
@@ -58,6 +62,23 @@ func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, err
 		return text, &wireHeader{name: f.Name, broken: errors.New("the value is not a JSON object, and its schema is unknown")}, nil
 	}
 	return text, h.kept(), nil
+}
+
+// isBare reports whether a value that starts like a prefix is meant as a datum of the Avro
+// schema that the user named: a null or a small number has the first byte of a prefix. It is
+// if the whole value is valid, if the prefix is malformed, or if a header of Apicurio has the id.
+func (s *stream) isBare(ctx context.Context, r Record) bool {
+	if !s.Plain || s.expected().Subject == "" {
+		return false
+	}
+	c, _, err := s.plainSchema(ctx, wire.Name{}) // checkPlain meets the error again
+	if err != nil || c == nil || c.err != nil || c.schema.Format != evctl.Avro {
+		return false
+	}
+	_, err = wire.Parse(r.Text)
+	return err != nil || c.bytes.check(r.Text, false) == nil || slices.ContainsFunc(r.Headers, func(h Header) bool {
+		return h.Key == "apicurio.value.globalId" || h.Key == "apicurio.value.contentId"
+	})
 }
 
 // decoder returns what reads events of a schema, made once for each.

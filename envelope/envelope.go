@@ -28,6 +28,12 @@ type Envelope struct {
 	Payload json.RawMessage `json:"payload"`
 }
 
+// QuarantinedType is the event type of a stub, which a replay sends in the place of a
+// quarantined event. A stub has the other envelope fields of that event, and the payload
+// {"event_type": ORIGINAL, "reason": TEXT}. A consumer advances the aggregate's version
+// past a stub, and applies nothing.
+const QuarantinedType = "evctl.quarantined"
+
 // Version returns 2 if any field of version 2 is set, else 1.
 func (e *Envelope) Version() int {
 	if e.SchemaRef != "" || e.WriterEpoch != 0 || e.OriginRegion != "" {

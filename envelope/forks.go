@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
@@ -22,27 +24,36 @@ type Dump struct {
 	JSON    func(record []byte) ([]byte, error)
 }
 
-// frames returns what gives one event after another, then io.EOF. A record that
-// is no event has no text.
-func (d Dump) frames(maxBytes int) func() (frame, error) {
-	if d.Records == nil {
-		return newFramer(d.Read, maxBytes).next
-	}
-	return func() (frame, error) {
-		r, err := d.Records()
-		if err == nil && d.JSON != nil {
-			if r.Text, err = d.JSON(r.Text); err != nil {
-				return frame{line: r.Line}, nil
-			}
+func (d Dump) stream() Stream {
+	return Stream{Name: d.Name, Reader: d.Read, Records: d.Records, JSON: d.JSON}
+}
+
+// frames returns what gives one event after another, with the time of its record, then
+// io.EOF. A record that is no event has no text.
+func (s *stream) frames(ctx context.Context) func() (frame, time.Time, error) {
+	var stored time.Time
+	read := func(f *frame) error { return s.record(ctx, f) }
+	if records := s.Records; records == nil {
+		read = newFramer(s.Reader, s.checker.options.MaxBytes).read
+	} else {
+		s.Records = func() (Record, error) {
+			r, err := records()
+			stored = r.Time
+			return r, err
 		}
-		return frame{text: r.Text, size: len(r.Text), line: r.Line}, err
+	}
+	return func() (f frame, _ time.Time, err error) {
+		if err = read(&f); err == nil && s.JSON != nil {
+			if f.text, err = s.JSON(f.text); err != nil {
+				return frame{line: f.line}, stored, nil
+			}
+			f.size = len(f.text)
+		}
+		return f, stored, err
 	}
 }
 
-const (
-	maxForks     = 10_000  // that are reported
-	maxAggregate = 1 << 10 // bytes of an aggregate's name that a finding repeats
-)
+const maxForks = 10_000 // that are reported
 
 // A ForkSummary holds the counts of a comparison of two dumps.
 type ForkSummary struct {
@@ -59,26 +70,37 @@ type ForkSummary struct {
 // dump. It checks nothing else, and needs no schemas. An error means that a dump could
 // not be read to its end.
 //
-// Memory use does not grow with the dumps. Above about 40,000 events, Forks keeps its
-// state in temporary files until it returns: 60 bytes plus the aggregate's name per
-// event.
+// Memory use does not grow with the dumps. Above about 30,000 events, Forks keeps its
+// state in temporary files until it returns: 64 bytes plus the event's id, type and
+// aggregate per event.
 func (c *Checker) Forks(ctx context.Context, first, second Dump, report func(evctl.Finding)) (sum ForkSummary, err error) {
-	f := forks{options: c.options, fast: c.fast}
-	defer func() { err = errors.Join(err, f.mine.close(), f.other.close()) }()
-	if err := f.read(ctx, first, &f.mine); err != nil {
+	return c.Compare(ctx, first.stream(), second.stream(), report, nil)
+}
+
+// Compare is [Checker.Forks] for streams, of which it uses the input, Place, Framed, Decode
+// and JSON. If visit is set, Compare calls it once for each event of the first stream, in no
+// fixed order: first for the events whose version the second stream has, then for the others.
+// An error of visit ends the comparison.
+func (c *Checker) Compare(ctx context.Context, first, second Stream, report func(evctl.Finding), visit func(Match) error) (sum ForkSummary, err error) {
+	f := forks{options: c.options, fast: c.fast, visit: visit}
+	defer func() { err = errors.Join(err, f.mine.close(), f.other.close(), f.lone.close(), f.versions.close()) }()
+	a, b := &stream{Stream: first, checker: c}, &stream{Stream: second, checker: c}
+	if err := f.read(ctx, a, &f.mine); err != nil {
 		return f.summary, err
 	}
-	if err := f.read(ctx, second, &f.other); err != nil {
+	if err := f.read(ctx, b, &f.other); err != nil {
 		return f.summary, err
 	}
-	for i := range shardCount {
-		if err := f.compare(ctx, i); err != nil {
-			return f.summary, fmt.Errorf("compare %s with %s: %w", second.Name, first.Name, err)
+	for _, step := range []func(shard int) error{f.compare, f.visitLone} {
+		for i := range shardCount {
+			if err := cmp.Or(ctx.Err(), step(i)); err != nil {
+				return f.summary, fmt.Errorf("compare %s with %s: %w", second.Name, first.Name, err)
+			}
 		}
 	}
 	f.keepFirst()
 	for _, pair := range f.found {
-		finding := fork(first.Name, second.Name, pair)
+		finding := fork(a, b, pair)
 		if adjust(&finding, c.options.Rules) {
 			report(finding)
 		}
@@ -91,8 +113,12 @@ type forks struct {
 	options     Options
 	fast        *fastValidator
 	summary     ForkSummary
-	mine, other shards
+	mine, other shards // by version
 	found       []pair
+
+	visit          func(Match) error
+	lone, versions shards // by aggregate: the versions that only mine has, and all those of other
+	oldest, epoch  int64  // the least time and the highest epoch of the stream that was read last
 }
 
 // A pair are two events of one version that differ.
@@ -100,10 +126,11 @@ type pair struct{ mine, other survivor }
 
 // read takes a dump. One of events of which none can be compared is an error: it
 // may be no dump at all.
-func (f *forks) read(ctx context.Context, dump Dump, into *shards) error {
+func (f *forks) read(ctx context.Context, dump *stream, into *shards) error {
 	events, unordered := f.summary.Events, f.summary.Unordered
-	for next := dump.frames(f.options.MaxBytes); ; {
-		frame, err := next()
+	f.oldest, f.epoch = math.MaxInt64, 0
+	for next := dump.frames(ctx); ; {
+		frame, stored, err := next()
 		if err == io.EOF {
 			if n := f.summary.Events - events; n > 0 && f.summary.Unordered-unordered == n {
 				return fmt.Errorf("read %s: no event has a valid id, aggregate and aggregate version", dump.Name)
@@ -114,7 +141,7 @@ func (f *forks) read(ctx context.Context, dump Dump, into *shards) error {
 			err = ctx.Err()
 		}
 		if err == nil {
-			err = f.add(into, frame)
+			err = f.add(into, frame, stored)
 		}
 		if err != nil {
 			return fmt.Errorf("read %s: %w", dump.Name, err)
@@ -122,55 +149,54 @@ func (f *forks) read(ctx context.Context, dump Dump, into *shards) error {
 	}
 }
 
-func (f *forks) add(into *shards, fr frame) error {
+func (f *forks) add(into *shards, fr frame, stored time.Time) error {
 	f.summary.Events++
-	s, aggregate, ok := f.fast.ordered(fr)
+	s, l, ok := f.fast.ordered(fr)
 	if !ok {
-		s, aggregate, ok = f.parsed(fr)
+		s, l, ok = f.parsed(fr)
 	}
 	if !ok {
 		f.summary.Unordered++
 		return nil
 	}
-	epoch := s.epoch
+	if stored.IsZero() {
+		stored = timeOf([]byte(l.occurred))
+	}
+	v := survivor{s.epoch, s.version, uint64(s.content), int64(fr.line), stored.UnixMicro(), l}
+	f.oldest, f.epoch = min(f.oldest, v.time), max(f.epoch, v.epoch)
 	s.epoch = 0 // the same place in every epoch
-	aggregate = aggregate[:min(len(aggregate), maxAggregate)]
-	return into.add(s.place(), survivor{epoch, s.version, uint64(s.content), int64(fr.line), aggregate})
+	return into.add(s.place(), v)
 }
 
-// parsed returns the stamp of any event, and the name of its aggregate.
-func (f *forks) parsed(fr frame) (s stamp, aggregate string, ok bool) {
+// parsed returns the stamp and the label of any event.
+func (f *forks) parsed(fr frame) (s stamp, l label, ok bool) {
 	j := &fullValidator{options: f.options}
 	if fr.size > f.options.MaxBytes || !j.parse(fr.text) {
-		return stamp{}, "", false
+		return stamp{}, label{}, false
 	}
-	if s, ok = stampOf(j.event, fr.text, fr.line); !ok {
-		return stamp{}, "", false
-	}
-	return s, j.event.Get("aggregate_type").Text + "/" + j.event.Get("aggregate_id").Text, true
+	s, ok = stampOf(j.event, fr.text, fr.line)
+	text := j.event.TextOf
+	return s, label{text("aggregate_type"), text("aggregate_id"), text("event_id"), text("event_type"), text("occurred_at")}, ok
 }
 
 // compare looks at one shard of both dumps.
-func (f *forks) compare(ctx context.Context, i int) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	mine, left, err := f.mine.load(i)
+func (f *forks) compare(i int) error {
+	mine, err := f.mine.load(i)
 	if err != nil {
 		return err
 	}
-	other, more, err := f.other.load(i)
+	other, err := f.other.load(i)
 	if err != nil {
 		return err
 	}
-	f.summary.Untracked += left + more
-	for place, a := range mine {
-		b, ok := other[place]
+	f.summary.Untracked += mine.left + other.left
+	for place, a := range mine.survivors {
+		b, ok := other.survivors[place]
 		if !ok {
 			continue
 		}
 		f.summary.Both++
-		if a.epoch != b.epoch || a.content != b.content {
+		if corrected := f.visit != nil && a.id != b.id && mine.holds(place, b.id); !corrected && (a.epoch != b.epoch || a.content != b.content) {
 			f.summary.Forks++
 			f.found = append(f.found, pair{a, b})
 		}
@@ -178,26 +204,31 @@ func (f *forks) compare(ctx context.Context, i int) error {
 	if len(f.found) > 2*maxForks {
 		f.keepFirst()
 	}
-	return nil
+	return f.visitShared(mine, other)
 }
 
 // keepFirst sorts what was found, and drops what is not reported.
 func (f *forks) keepFirst() {
 	slices.SortFunc(f.found, func(a, b pair) int {
 		return cmp.Or(cmp.Compare(a.other.line, b.other.line), cmp.Compare(a.mine.line, b.mine.line), // an array may stand on one line
-			cmp.Compare(a.other.aggregate, b.other.aggregate), cmp.Compare(a.other.version, b.other.version))
+			cmp.Compare(a.other.kind, b.other.kind), cmp.Compare(a.other.name, b.other.name), cmp.Compare(a.other.version, b.other.version))
 	})
 	f.found = f.found[:min(len(f.found), maxForks)]
 }
 
-func fork(first, second string, p pair) evctl.Finding {
+func fork(first, second *stream, p pair) evctl.Finding {
 	what := "different content in the two dumps"
 	if p.mine.epoch != p.other.epoch {
 		what = fmt.Sprintf("epoch %d in this dump and epoch %d in the other", p.other.epoch, p.mine.epoch)
 	}
-	f := rules.Fork.At(evctl.Position{File: second, Line: int(p.other.line), Column: 1},
-		"version %d of %s has %s", p.other.version, quote(p.other.aggregate), what)
-	f.Path, f.Key = "/aggregate_version", fmt.Sprintf("%s@%d", p.other.aggregate, p.other.version)
-	f.Related = []evctl.Related{{Position: evctl.Position{File: first, Line: int(p.mine.line), Column: 1}, Message: "the same version in the other dump"}}
+	f := rules.Fork.At(second.start(p.other.line),
+		"version %d of %s has %s", p.other.version, quote(p.other.aggregate()), what)
+	f.Path, f.Key = "/aggregate_version", fmt.Sprintf("%s@%d", p.other.aggregate(), p.other.version)
+	f.Related = []evctl.Related{{Position: first.start(p.mine.line), Message: "the same version in the other dump"}}
 	return f
+}
+
+// start returns the position of the event on a line.
+func (s *stream) start(line int64) evctl.Position {
+	return s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{line: int(line)})
 }

@@ -3,6 +3,7 @@ package envelope
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 )
@@ -18,9 +19,16 @@ type frame struct {
 	next   int64 // offset behind it, if that is not offset + size
 	pause  bool  // what comes next was not read yet
 
+	outside  bool   // see Record.Outside
+	unplaced bool   // see Record.Unplaced
+	origin   string // see Record.Origin
+
 	header *wireHeader // what stood before the text; nil if nothing did
 	lent   bool        // the text lies in what framer.swap returns
 }
+
+// end returns the offset behind the frame.
+func (f *frame) end() int64 { return cmp.Or(f.next, f.offset+int64(f.size)) }
 
 // A framer cuts a stream into events. An event ends with its line if its
 // brackets are closed there, as in NDJSON; else it goes on, as in an indented

@@ -2,23 +2,28 @@ package envelope
 
 import "github.com/evctl/evctl/envelope/program"
 
-// ordered is what stampOf tells of an event, and the name of its aggregate, read
+// ordered is what stampOf tells of an event, and its label, read
 // from the bytes whatever the payload; false if it is no event that plainly says
 // where it belongs, which stampOf decides.
-func (p *fastValidator) ordered(f frame) (s stamp, aggregate string, ok bool) {
+func (p *fastValidator) ordered(f frame) (s stamp, l label, ok bool) {
 	if f.size > p.options.MaxBytes {
-		return stamp{}, "", false
+		return stamp{}, label{}, false
 	}
 	m := program.Get(f.text)
 	defer m.Free()
 	r := reading{fastValidator: p, m: m}
 	if end := r.members(m.Space(0)); end < 0 || m.End(end) < 0 || !r.places() {
-		return stamp{}, "", false
+		return stamp{}, label{}, false
 	}
 	r.stamp(&s, f.line)
 	s.content = r.content()
-	kind := string(r.said(aggregateType))
-	return s, kind + "/" + string(r.said(aggregateID)), true
+	text := func(field int) string {
+		if r.seen&(1<<field) == 0 || m.Byte(r.start[field]) != '"' {
+			return ""
+		}
+		return string(r.said(field))
+	}
+	return s, label{text(aggregateType), text(aggregateID), text(eventID), text(eventType), text(occurredAt)}, true
 }
 
 // members notes where the fields of the object at i stand.

@@ -34,9 +34,9 @@ func TestStampsOfAPassAreThoseOfAParsedEvent(t *testing.T) {
 		if want != first {
 			t.Errorf("stamp %v, want %v of equal events: %s", want, first, text)
 		}
-		got, aggregate, ok := p.ordered(frame{text: []byte(text), line: 3, size: len(text)})
-		if !ok || got != want || aggregate != "parcel/p/1" {
-			t.Errorf("a pass tells %v of %s, %v; want %v: %s", got, aggregate, ok, want, text)
+		got, l, ok := p.ordered(frame{text: []byte(text), line: 3, size: len(text)})
+		if !ok || got != want || l.aggregate() != "parcel/p/1" {
+			t.Errorf("a pass tells %v of %s, %v; want %v: %s", got, l, ok, want, text)
 		}
 	}
 	for _, other := range []string{`"c":"e"`, `"c":"d","e":1`, `"d":"c"`, `"c":"d"},"more":{`} {

@@ -193,10 +193,12 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 		if f.offset < c.From {
 			continue
 		}
-		if c.seen++; c.Sample > 1 && (c.seen-1)%c.Sample > 0 {
-			continue
+		if !f.outside {
+			if c.seen++; c.Sample > 1 && (c.seen-1)%c.Sample > 0 {
+				continue
+			}
+			c.taken++
 		}
-		c.taken++
 		b.add(f)
 		if f.pause {
 			return true

@@ -5,13 +5,17 @@ import (
 	"context"
 	"flag"
 	"io"
+	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/iotest"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/app/validate"
@@ -27,6 +31,9 @@ func TestRules(t *testing.T) {
 func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 	checker := envelope.NewChecker(source(t, files), options(t, files))
 	var findings []evctl.Finding
+	if command := strings.Fields(string(files["command"])); slices.Contains(command, "archive/") || slices.Contains(command, "old.ndjson") {
+		return runCommand(t, command[2:], files)
+	}
 	if there, ok := files["there.ndjson"]; ok { // --fork-of there.ndjson
 		first := envelope.Dump{Name: "there.ndjson", Read: bytes.NewReader(there)}
 		second := envelope.Dump{Name: "events.ndjson", Read: bytes.NewReader(files["events.ndjson"])}
@@ -43,6 +50,26 @@ func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 		}
 		return r.Findings
 	}
+	if list, ok := files["quarantine.yaml"]; ok {
+		cfg := config.Default()
+		cfg.Root, cfg.Org.Quarantine, cfg.Rules = t.TempDir(), "quarantine.yaml", map[string]evctl.Severity{rules.NothingChecked.ID: evctl.Off}
+		if err := os.WriteFile(cfg.Path(cfg.Org.Quarantine), list, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(files["events.ndjson"])), nil }
+		r, err := validate.Inputs(context.Background(), cfg, []validate.Input{{Name: "events.ndjson", Open: open}}, validate.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.Findings
+	}
+	if text, ok := files["cut.ndjson"]; ok {
+		open := func() (io.ReadCloser, error) {
+			return io.NopCloser(io.MultiReader(bytes.NewReader(text), iotest.ErrReader(io.ErrUnexpectedEOF))), nil
+		}
+		r, _ := validate.Inputs(context.Background(), nil, []validate.Input{{Name: "cut.ndjson", Open: open}}, validate.Options{})
+		return r.Findings
+	}
 	for name, text := range files {
 		if strings.HasPrefix(name, "event") {
 			if _, err := checker.Read(context.Background(), envelope.Stream{Name: name, Reader: bytes.NewReader(text), Plain: true}, func(f evctl.Finding) {
@@ -53,6 +80,26 @@ func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 		}
 	}
 	return findings
+}
+
+// runCommand runs evctl validate on a copy of the files, for the rules that need several inputs.
+func runCommand(t *testing.T, args []string, files map[string][]byte) []evctl.Finding {
+	fsys := fstest.MapFS{}
+	for name, text := range files {
+		fsys[name] = &fstest.MapFile{Data: text}
+	}
+	r := validate.Request{Dir: t.TempDir(), Args: args[len(args)-1:], Open: func(name string) (io.ReadCloser, error) { return fsys.Open(name) }}
+	if args[0] == "--fork-of" {
+		r.ForkOf = args[1]
+	}
+	if err := os.CopyFS(r.Dir, fsys); err != nil {
+		t.Fatal(err)
+	}
+	out, err := r.Run(t.Context(), nil)
+	if out.Version == 0 {
+		t.Fatal(err)
+	}
+	return out.Findings
 }
 
 // source returns nil if the archive has no schemas.
@@ -100,6 +147,7 @@ func options(t *testing.T, files map[string][]byte) envelope.Options {
 			o.MaxBytes = n
 		case "policy":
 			o.Semantics.Policy = evctl.Policy(m[2])
+		case "quarantine": // read by checkArchive
 		case "name":
 			o.Registry = m[2]
 		default:

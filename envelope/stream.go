@@ -3,7 +3,6 @@ package envelope
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -68,6 +67,10 @@ type Stream struct {
 	// JSON, if set, is called by the workers to convert a record's text to a JSON event.
 	// An error makes the event invalid.
 	JSON func(record []byte) ([]byte, error)
+	// Quarantine, if set, names the quarantined events. Sighted, if set, is called for each
+	// of them and for each correction, so that the caller can compare the two across streams.
+	Quarantine *Quarantine
+	Sighted    func(Sighting)
 	// Progress, if set, is called periodically and at the end, with the counts so far and
 	// the offset at which the last validated event ends.
 	Progress func(sum Summary, offset int64)
@@ -82,6 +85,18 @@ type Record struct {
 	Offset  int64    // in the stream
 	Next    int64    // offset of the next record; 0 means directly after Text
 	Last    bool     // the next record is not available yet, so validate this one without waiting
+
+	Time time.Time // when the record was stored, if that is known; only [Checker.Compare] uses it
+
+	// Outside means that the record is not selected: it is neither reported nor counted, and
+	// only advances the version of its aggregate, so that it leaves no gap.
+	Outside bool
+	// Unplaced means that the record's place among those around it is unknown. Its version may
+	// then leave a gap or come late, and its epoch may be an earlier one.
+	Unplaced bool
+	// Origin, if set, names the record of which this one is a dead letter. The findings
+	// name it too, and the event has no ordering checks.
+	Origin string
 }
 
 // Split splits r into events as ReadStream does. The returned function yields one
@@ -108,6 +123,7 @@ type Judged struct {
 func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding)) (Summary, error) {
 	in.Unordered = in.Unordered || in.Sample > 1
 	s := &stream{Stream: in, checker: c, report: report, history: newHistory(c.options), compiled: newStoreSnapshot(c)}
+	s.claims, s.corrected = map[claim]bool{}, map[digest]bool{}
 	next, swap := func(f *frame) error { return s.record(ctx, f) }, func(spare []byte) []byte { return spare }
 	if in.Records == nil {
 		f := newFramer(in.Reader, c.options.MaxBytes)
@@ -118,6 +134,7 @@ func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding
 		next, swap = f.read, f.swap
 	}
 	err := s.run(ctx, next, swap)
+	s.endGaps()
 	s.summary.Aggregates = s.history.aggregates.count
 	s.summary.Window, s.summary.Forgotten = c.options.Window, s.history.recent.dropped
 	return s.summary, err
@@ -137,12 +154,16 @@ type stream struct {
 	summary Summary
 	offset  int64             // where the last event ends
 	vacuous []evctl.SchemaRef // see warnVacuous
+	claims  map[claim]bool
+	waiting []waitingGap
+
+	corrected map[digest]bool // aggregates; see onlyCorrected
 }
 
 // record reads the next of Records.
 func (s *stream) record(ctx context.Context, f *frame) error {
 	r, err := s.Records()
-	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last}
+	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last, outside: r.Outside, unplaced: r.Unplaced, origin: r.Origin}
 	if err == nil && s.Framed {
 		b := bindingOf(r.Headers, r.Header, r.Text, s.checker.options.MaxBytes)
 		if b == nil || b.attributes == nil { // else the text is data, whose schema decides how they are framed
@@ -180,28 +201,55 @@ func (s *stream) event(e *entry) error {
 	if r.batch != nil {
 		return s.batchedEvents(e)
 	}
+	s.takeStub(e)
+	w := s.watch(e)
+	ordered := !s.Unordered && !e.plain && e.origin == ""
+	if e.outside {
+		if s.offset = e.end(); ordered && e.stamped && s.history.aggregates.get(e.stamp.aggregate) != nil {
+			s.history.add(&e.stamp, func(content) bool { return true })
+		}
+		return nil
+	}
 	for i := range r.findings {
 		r.findings[i].Position = s.at(r.findings[i].Position, e.frame)
+		if e.origin != "" {
+			r.findings[i].Message += "; a dead letter of " + e.origin
+		}
 	}
 	if e.plain && !r.unchecked {
 		s.summary.Plain++
 	}
-	if !s.Unordered && !e.plain {
-		if s.order(e); s.archive.err != nil {
+	rel, due := next, int64(0)
+	if ordered {
+		if rel, due = s.order(e, w); s.archive.err != nil {
 			return s.archive.err
 		}
 	}
+	switch {
+	case r.stub:
+		s.summary.Stubs++
+	case w.listed:
+		s.summary.Quarantined++
+		r.excuse()
+	case w.correction:
+		s.summary.Corrections++
+	}
+	if s.offset = e.end(); rel != gap || !s.await(e, due) {
+		s.account(e)
+	}
+	return nil
+}
+
+// account counts an event and reports its findings.
+func (s *stream) account(e *entry) {
+	r := &e.result
 	s.count(r)
 	if s.Seen != nil {
 		s.Seen(Judged{r.ref, r.invalid(), r.findings, e.occurred})
 	}
-	if s.offset = e.next; e.next == 0 {
-		s.offset = e.offset + int64(e.size)
-	}
 	for _, finding := range r.findings {
 		s.report(finding)
 	}
-	return nil
 }
 
 // shift moves a position in a frame to where the frame stands.
@@ -246,93 +294,4 @@ func (s *stream) count(r *result) {
 	default:
 		s.summary.Valid++
 	}
-}
-
-// order judges the event against those before it.
-func (s *stream) order(e *entry) {
-	if !e.stamped {
-		s.summary.Unordered++
-		return
-	}
-	if e.stamp.epoch == 0 {
-		s.summary.CloudEvents.Unordered++
-	}
-	rel, earlier, due := s.history.add(&e.stamp, func(past content) bool { return s.archive.same(past, e) })
-	if s.archive.err != nil {
-		return
-	}
-	switch rel {
-	case next:
-		return
-	case untracked:
-		s.summary.Untracked++
-	case unverified:
-		s.summary.Unverified++
-	case repeated:
-		s.summary.Redelivered++
-	}
-	s.finding(e, rel, earlier, due)
-}
-
-// finding reports a relation that should not be.
-func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
-	if rel == repeated && s.checker.options.Origin == Topic || rel == untracked || rel == unverified {
-		return
-	}
-	r := &e.result
-	if r.event == nil { // it was found valid without being taken apart
-		j := &fullValidator{options: s.checker.options, file: s.Name}
-		j.parse(e.text)
-		r.doc, r.event, r.subject = j.doc, j.event, j.event.Get("event_type").Text
-	}
-	id, version, aggregate := "event_id", "aggregate_version", r.event.TextOf("aggregate_type")+"/"+r.event.TextOf("aggregate_id")
-	if o := s.checker.options.CloudEvents; r.cloud != nil {
-		id, version, aggregate = "id", o.VersionAttribute, r.cloudAggregate(o)
-	}
-	rule, message := describe(rel, e.stamp, aggregate, r.event.TextOf(id), due)
-	field := version
-	switch {
-	case rel == reused || rel == repeated:
-		field = id
-	case rel == stale && r.event.Get("writer_epoch") != nil: // an event of version 1 has no epoch
-		field = "writer_epoch"
-	}
-	j := fullValidator{file: s.Name, result: *r}
-	f := rule.At(s.at(j.position(r.event.Get(field)), e.frame), "%s", message)
-	f.Subject, f.Path, f.Key = r.subject, "/"+field, aggregate
-	if earlier > 0 {
-		there := s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{line: earlier})
-		f.Related = []evctl.Related{{Position: there, Message: "the earlier event"}}
-	}
-	if adjust(&f, s.checker.options.Rules) {
-		r.findings = append(r.findings, f)
-	}
-}
-
-// describe returns the rule that a relation breaks and the message, which is empty if it
-// breaks none.
-func describe(rel relation, e stamp, aggregate, id string, due int64) (rule evctl.Rule, message string) {
-	aggregate, id = quote(aggregate), quote(id)
-	switch rel {
-	case gap:
-		return rules.VersionGap, fmt.Sprintf("got version %d of %s, expected version %d: %s", e.version, aggregate, due, missing(due, e.version-1))
-	case late:
-		return rules.VersionOrder, fmt.Sprintf("version %d of %s arrived after version %d", e.version, aggregate, due)
-	case conflict:
-		return rules.VersionConflict, fmt.Sprintf("version %d of %s in epoch %d is used by event %s and by an earlier event", e.version, aggregate, e.epoch, id)
-	case stale:
-		return rules.StaleWriter, fmt.Sprintf("a writer with epoch %d wrote version %d of %s after epoch %d took over", e.epoch, e.version, aggregate, due)
-	case reused:
-		return rules.EventIDReused, fmt.Sprintf("event id %s was already used for an event with different content", id)
-	case repeated:
-		return rules.OutboxDuplicate, fmt.Sprintf("event %s is already in the outbox", id)
-	}
-	return evctl.Rule{}, ""
-}
-
-func missing(from, to int64) string {
-	if from == to {
-		return fmt.Sprintf("version %d is missing", from)
-	}
-	return fmt.Sprintf("versions %d to %d are missing", from, to)
 }

@@ -11,6 +11,11 @@ type Summary struct {
 	Plain int `json:"plain,omitempty"`
 	// CloudEvents counts those of the events that are CloudEvents.
 	CloudEvents CloudEventCounts `json:"cloudevents,omitzero"`
+	// With Stream.Quarantine: its events, their corrections, and stubs. A stub, and a
+	// quarantined event with a fault, count as Unchecked.
+	Quarantined int `json:"quarantined,omitempty"`
+	Corrections int `json:"corrections,omitempty"`
+	Stubs       int `json:"stubs,omitempty"`
 
 	Unregistered int `json:"unregistered"` // events whose schema is not registered
 	Redelivered  int `json:"redelivered"`  // events seen before, unchanged
@@ -35,6 +40,9 @@ func (s *Summary) Add(other Summary) {
 	s.Unchecked += other.Unchecked
 	s.Plain += other.Plain
 	s.CloudEvents.add(other.CloudEvents)
+	s.Quarantined += other.Quarantined
+	s.Corrections += other.Corrections
+	s.Stubs += other.Stubs
 	s.Unregistered += other.Unregistered
 	s.Redelivered += other.Redelivered
 	s.Aggregates += other.Aggregates

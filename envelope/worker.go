@@ -118,7 +118,7 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 	if e.result.usedSchema = r.usedSchema; s.Times {
 		e.occurred = timeOf(r.written(occurredAt))
 	}
-	if s.Unordered {
+	if s.Unordered && s.Quarantine.empty() {
 		return true
 	}
 	var located bool

@@ -39,6 +39,9 @@ const migrationLock = 0x7061766564726f61
 // An upgrade that would keep requests waiting ends with one of these SQLSTATEs.
 const lockNotAvailable, needsPreparation, timedOut = "55P03", "55000", "57014"
 
+// notPermitted ends an upgrade by a role that does not own the tables.
+const notPermitted = "42501"
+
 var errTried = errors.New("another process has just tried it")
 
 // A migration's text records its own name, so that Migrate knows what another tool applied.
@@ -108,7 +111,7 @@ func Pending[Tx any](ctx context.Context, db DB[Tx], parts ...Part) (string, err
 // The first migrations of all parts share a transaction, and then each part's upgrades have one.
 // An upgrade that would keep requests waiting stays [Pending], with a warning to slog's default
 // logger: one that must index a large table, or gets no lock within the session's lock_timeout,
-// or else 1.5 s. A part works meanwhile as it did before the upgrade.
+// or else 1.5 s. So does one that the role may not apply. A part works meanwhile as it did before the upgrade.
 func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 	list, err := migrationsOf(parts)
 	if err != nil {
@@ -121,6 +124,8 @@ func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 		}
 		err := migrate(ctx, driver.DB[Tx](db), batch)
 		switch state := driver.State(err); {
+		case upgraded != "" && state == notPermitted:
+			slog.WarnContext(ctx, "pavedroad: a migration stays pending", "part", string(upgraded), "error", err, "fix", "migrate as the owner of the tables")
 		case upgraded != "" && ctx.Err() == nil && (errors.Is(err, errTried) || state == lockNotAvailable || state == needsPreparation || state == timedOut || driver.IsConflict(err)):
 			slog.WarnContext(ctx, "pavedroad: a migration stays pending", "part", string(upgraded), "error", err,
 				"fix", "migrate again; if the tables are always in use, set a longer lock_timeout in that session")

@@ -84,7 +84,7 @@ func TestMigrateBesideALongTransaction(t *testing.T) {
 			t.Fatalf("%s: %v", part, err)
 		}
 		left, err := pavedroad.Pending(t.Context(), pavedroad.FromPGX(pool))
-		if err != nil || !strings.Contains(left, string(part)+"/0002") || strings.Count(left, "-- pavedroad ") != 1 {
+		if err != nil || !strings.Contains(left, string(part)+"/0002") || strings.Count(left, "-- pavedroad ") != strings.Count(left, "-- pavedroad "+string(part)) {
 			t.Fatalf("%s: %v; pending:\n%s", part, err, left)
 		}
 
@@ -125,6 +125,22 @@ func TestMigrateALargeTable(t *testing.T) {
 	want("after a build that failed", true)
 	run(t, pool, fmt.Sprintf(valid, true))
 	want("with both indexes", false)
+}
+
+func TestUpgradeByAnotherRole(t *testing.T) {
+	for _, part := range []pavedroad.Part{pavedroad.Idempotency, pavedroad.Inbox} {
+		owner, _ := released(t, part)
+		role := "service_" + strings.ToLower(rand.Text())
+		run(t, owner, fmt.Sprintf(`CREATE ROLE %s LOGIN; GRANT CREATE ON SCHEMA public TO %[1]s;
+			GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO %[1]s`, role))
+		service := pavedroad.FromPGX(connect(t, strings.Replace(owner.Config().ConnString(), "test@", role+"@", 1)))
+		if err := pavedroad.Migrate(t.Context(), service, part); err != nil {
+			t.Errorf("%s: %v", part, err)
+		}
+		if left, err := pavedroad.Pending(t.Context(), service, part); err != nil || !strings.Contains(left, string(part)+"/0002") {
+			t.Errorf("%s: %v; pending:\n%s", part, err, left)
+		}
+	}
 }
 
 func TestUnknownPart(t *testing.T) {

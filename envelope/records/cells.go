@@ -14,8 +14,8 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/evctl/evctl/envelope/internal/parquet"
 	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/syntax/parquet"
 )
 
 // appendValue writes what a column holds in a row.

@@ -31,6 +31,42 @@ type container struct {
 	room   []byte // that line is a part of
 }
 
+// Avro reads an uncompressed object container of any schema as one line of JSON for each
+// datum. Binary has an entry for each field of a record, or else one for the empty name,
+// that tells whether the field's strings are bytes in base64.
+func Avro(r *bufio.Reader) (lines io.Reader, binary map[string]bool, err error) {
+	c, err := openContainer(r)
+	if err != nil {
+		return nil, nil, fmt.Errorf("avro: %w", err)
+	}
+	root := notNull(c.schema)
+	binary = map[string]bool{}
+	if root.Kind != avro.Record {
+		binary[""] = holdsBytes(root)
+	}
+	for _, f := range root.Fields {
+		binary[f.Name] = holdsBytes(f.Type)
+	}
+	return named{c, "avro"}, binary, nil
+}
+
+// notNull returns the first branch of a union that is not null, and any other type as it is.
+func notNull(t *avro.Type) *avro.Type {
+	for _, branch := range t.Branches {
+		if branch.Kind != avro.Null {
+			return branch
+		}
+	}
+	return t
+}
+
+func holdsBytes(t *avro.Type) bool {
+	if t = notNull(t); t.Kind == avro.Map {
+		t = notNull(t.Items)
+	}
+	return t.Kind == avro.Bytes
+}
+
 // Read gives out the lines.
 func (c *container) Read(p []byte) (int, error) {
 	for len(c.line) == 0 {
@@ -51,7 +87,7 @@ func (c *container) next() error {
 		}
 	}
 	d := datum{data: c.data}
-	line, err := d.event(c.room[:0], c.schema)
+	line, err := d.row(c.room[:0], c.schema)
 	if err != nil {
 		return fmt.Errorf("block %d, with %d records remaining: %w", c.blocks, c.left, err)
 	}

@@ -21,6 +21,18 @@ const (
 // decimal as a number, a fixed uuid as its usual text.
 type datum struct{ data []byte }
 
+// row writes a datum of a container.
+func (d *datum) row(out []byte, t *avro.Type) ([]byte, error) {
+	t, err := d.branch(t)
+	switch {
+	case err != nil:
+		return nil, err
+	case t.Kind == avro.Record:
+		return d.event(out, t)
+	}
+	return d.value(out, t, 1)
+}
+
 // event writes a record that is an envelope: a field that is null is left out,
 // and a payload of bytes or text that is an object of JSON stands as that object.
 func (d *datum) event(out []byte, t *avro.Type) ([]byte, error) {

@@ -34,9 +34,6 @@ func openContainer(r *bufio.Reader) (*container, error) {
 	if err != nil {
 		return nil, fmt.Errorf("header: %w", err)
 	}
-	if schema.Root.Kind != avro.Record {
-		return nil, fmt.Errorf("header: the schema has type %s, but events must be records", schema.Root)
-	}
 	c.schema = schema.Root
 	if c.unpack, err = codecOf(string(meta["avro.codec"])); err != nil {
 		return nil, fmt.Errorf("header: %w", err)

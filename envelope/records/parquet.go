@@ -8,9 +8,9 @@ import (
 	"io"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/internal/parquet"
 	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/parquet"
 )
 
 // Parquet returns a reader of a Parquet file of size bytes whose columns are named

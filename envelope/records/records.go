@@ -22,6 +22,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
@@ -37,6 +38,7 @@ var (
 	avroMagic = []byte{'O', 'b', 'j', 1}
 
 	snappyMagic  = []byte("\xff\x06\x00\x00sNaPpY") // the framing format
+	xerialMagic  = []byte("\x82SNAPPY\x00")         // the stream of snappy-java
 	bzip2Magic   = []byte("BZh")
 	parquetMagic = []byte("PAR1")
 )
@@ -62,6 +64,9 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 		return readCloser{text, unpacked}, nil
 	}
 	lines, err := openContainer(ahead)
+	if err == nil && lines.schema.Kind != avro.Record {
+		err = fmt.Errorf("header: the schema has type %s, but events must be records", lines.schema)
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("avro: %w", err), unpacked.Close())
 	}
@@ -72,7 +77,7 @@ func Open(r io.Reader) (io.ReadCloser, error) {
 func IsPlain(file io.ReaderAt) bool {
 	var first [10]byte
 	n, _ := file.ReadAt(first[:], 0)
-	return n >= 4 && !textenc.HasWideMark(first[:4]) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, snappyMagic, bzip2Magic, avroMagic, parquetMagic},
+	return n >= 4 && !textenc.HasWideMark(first[:4]) && !slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, snappyMagic, xerialMagic, bzip2Magic, avroMagic, parquetMagic},
 		func(magic []byte) bool { return bytes.HasPrefix(first[:], magic) })
 }
 
@@ -113,6 +118,8 @@ func Unpack(packed io.Reader) (io.ReadCloser, error) {
 		return readCloser{named{unpacked, "zstd"}, unpacked.IOReadCloser()}, nil
 	case begins(r, snappyMagic):
 		return io.NopCloser(named{snappy.NewReader(r), "snappy"}), nil
+	case begins(r, xerialMagic):
+		return io.NopCloser(named{&xerial{r: r}, "snappy"}), nil
 	case begins(r, bzip2Magic):
 		return io.NopCloser(named{bzip2.NewReader(r), "bzip2"}), nil
 	case begins(r, []byte("PK\x03\x04")), begins(r, []byte("\xfd7zXZ\x00")), begins(r, []byte("\x04\x22\x4d\x18")):

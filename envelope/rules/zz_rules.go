@@ -11,8 +11,12 @@ import (
 var (
 	//go:embed testdata/aggregate-id-string.txtar
 	exampleAggregateIDString string
+	//go:embed testdata/archive-incomplete.txtar
+	exampleArchiveIncomplete string
 	//go:embed testdata/cloudevent-attribute.txtar
 	exampleCloudeventAttribute string
+	//go:embed testdata/correction.txtar
+	exampleCorrection string
 	//go:embed testdata/count-from-one.txtar
 	exampleCountFromOne string
 	//go:embed testdata/dataschema-known.txtar
@@ -43,12 +47,18 @@ var (
 	exampleHeaderAgrees string
 	//go:embed testdata/header-known.txtar
 	exampleHeaderKnown string
+	//go:embed testdata/loss-undecided.txtar
+	exampleLossUndecided string
+	//go:embed testdata/lost-write.txtar
+	exampleLostWrite string
 	//go:embed testdata/not-an-event.txtar
 	exampleNotAnEvent string
 	//go:embed testdata/nothing-checked.txtar
 	exampleNothingChecked string
 	//go:embed testdata/occurred-at-utc.txtar
 	exampleOccurredAtUTC string
+	//go:embed testdata/offsets-skipped.txtar
+	exampleOffsetsSkipped string
 	//go:embed testdata/outbox-duplicate.txtar
 	exampleOutboxDuplicate string
 	//go:embed testdata/payload-unchecked.txtar
@@ -57,6 +67,8 @@ var (
 	examplePayloadUnknownField string
 	//go:embed testdata/payload-valid.txtar
 	examplePayloadValid string
+	//go:embed testdata/run-incomplete.txtar
+	exampleRunIncomplete string
 	//go:embed testdata/schema-known.txtar
 	exampleSchemaKnown string
 	//go:embed testdata/schema-ref-agrees.txtar
@@ -77,7 +89,9 @@ var (
 func All() []evctl.Rule {
 	return []evctl.Rule{
 		with(AggregateIDString, exampleAggregateIDString),
+		with(ArchiveIncomplete, exampleArchiveIncomplete),
 		with(CloudeventAttribute, exampleCloudeventAttribute),
+		with(Correction, exampleCorrection),
 		with(CountFromOne, exampleCountFromOne),
 		with(DataschemaKnown, exampleDataschemaKnown),
 		with(EventIDReused, exampleEventIDReused),
@@ -93,13 +107,17 @@ func All() []evctl.Rule {
 		with(Fork, exampleFork),
 		with(HeaderAgrees, exampleHeaderAgrees),
 		with(HeaderKnown, exampleHeaderKnown),
+		with(LossUndecided, exampleLossUndecided),
+		with(LostWrite, exampleLostWrite),
 		with(NotAnEvent, exampleNotAnEvent),
 		with(NothingChecked, exampleNothingChecked),
 		with(OccurredAtUTC, exampleOccurredAtUTC),
+		with(OffsetsSkipped, exampleOffsetsSkipped),
 		with(OutboxDuplicate, exampleOutboxDuplicate),
 		with(PayloadUnchecked, examplePayloadUnchecked),
 		with(PayloadUnknownField, examplePayloadUnknownField),
 		with(PayloadValid, examplePayloadValid),
+		with(RunIncomplete, exampleRunIncomplete),
 		with(SchemaKnown, exampleSchemaKnown),
 		with(SchemaRefAgrees, exampleSchemaRefAgrees),
 		with(StaleWriter, exampleStaleWriter),

@@ -10,9 +10,12 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/evctl/evctl/pavedroad/inbox"
+	"github.com/evctl/evctl/pavedroad/internal/traceparent"
 )
 
-// ConsumeOptions configure [Consume]. Brokers, Group and Topics are required, unless Client
+// ConsumeOptions configure [Consume] and [ConsumeBatch]. Brokers, Group and Topics are required, unless Client
 // sets them.
 type ConsumeOptions struct {
 	Brokers []string
@@ -36,12 +39,32 @@ type ConsumeOptions struct {
 //
 // The context of a call ends with ctx, when the partition is lost, or 2 s after a rebalance has
 // asked for the partition. The rebalance waits until the call returns. The context has the
-// record's header "traceparent" as its remote OpenTelemetry span.
+// record's header "traceparent" as its remote OpenTelemetry span, and the record's origin for an inbox.
 //
 // Consume leaves the group and returns nil when ctx has ended and all calls have returned.
-// An error means invalid options.
+// It does the same after an error of handle that matches [inbox.ErrTooOld], and returns that error
+// with the record's origin. Any other error means invalid options.
 func Consume(ctx context.Context, options ConsumeOptions, handle func(ctx context.Context, value []byte) error) error {
-	m := &member{handle: handle, workers: newWorkers(options.Workers), log: cmp.Or(options.Logger, slog.Default()), partitions: map[topicPartition]*partition{}}
+	return consume(ctx, options, 1, func(ctx context.Context, records []inbox.Record) (int, error) {
+		r := records[0]
+		if err := handle(inbox.WithOrigin(traceparent.With(ctx, r.Traceparent), r.Origin), r.Value); err != nil {
+			return 0, err
+		}
+		return 1, nil
+	})
+}
+
+// ConsumeBatch is [Consume] with a call for the records of one partition that have been fetched, up to
+// 1,000. It does not wait for more. handle returns the number of records that it has handled, from the
+// first, and an error unless those are all. Their offsets are committed, and the others delivered again.
+func ConsumeBatch(ctx context.Context, options ConsumeOptions, handle func(ctx context.Context, records []inbox.Record) (handled int, err error)) error {
+	return consume(ctx, options, 1000, handle)
+}
+
+func consume(ctx context.Context, options ConsumeOptions, batchSize int, handle func(context.Context, []inbox.Record) (int, error)) error {
+	ctx, halt := context.WithCancelCause(ctx)
+	defer halt(nil)
+	m := &member{handle: handle, batchSize: batchSize, halt: halt, workers: newWorkers(options.Workers), log: cmp.Or(options.Logger, slog.Default()), partitions: map[topicPartition]*partition{}}
 	client, err := newGroupClient(options, m)
 	if err != nil {
 		return fmt.Errorf("franz: a consumer needs brokers, a group and topics: %w", err)
@@ -51,6 +74,9 @@ func Consume(ctx context.Context, options ConsumeOptions, handle func(ctx contex
 		return errors.New("franz: a consumer needs topics")
 	}
 	m.run(ctx, client)
+	if cause := context.Cause(ctx); errors.Is(cause, inbox.ErrTooOld) {
+		return cause
+	}
 	return nil
 }
 

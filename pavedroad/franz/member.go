@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/evctl/evctl/pavedroad/inbox"
 )
 
 const (
@@ -26,9 +28,11 @@ type topicPartition struct {
 // A member is one consumer of a group. It passes fetched records to their partitions, and
 // commits what the partitions have handled.
 type member struct {
-	handle  func(context.Context, []byte) error
-	workers workers
-	log     *slog.Logger
+	handle    func(context.Context, []inbox.Record) (int, error)
+	batchSize int
+	halt      context.CancelCauseFunc // ends run
+	workers   workers
+	log       *slog.Logger
 
 	// committing is held during a commit, and to remove a partition. So no commit can follow that
 	// of the partition's next owner.

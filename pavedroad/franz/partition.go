@@ -3,6 +3,8 @@ package franz
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/evctl/evctl/pavedroad/inbox"
 	"github.com/evctl/evctl/pavedroad/internal/traceparent"
 )
 
@@ -36,7 +39,7 @@ type partition struct {
 
 	added chan struct{}
 	mu    sync.Mutex
-	queue []*kgo.Record // the first is being handled
+	queue []*kgo.Record // its head is being handled
 	size  int           // of the queue
 }
 
@@ -47,37 +50,65 @@ func startPartition(ctx context.Context, client *kgo.Client, m *member, key topi
 	p.calls, p.cancelCall, p.stop = calls, cancelCall, stop
 	go func() {
 		defer close(p.stopped)
-		for r := p.first(running); r != nil && p.deliver(running, r); r = p.first(running) {
-			p.uncommitted.Store(r)
-			p.removeFirst(r)
-		}
+		p.run(running)
 	}()
 	return p
 }
 
-// deliver calls the handler until it succeeds, and reports whether it did so before running ended.
-func (p *partition) deliver(running context.Context, r *kgo.Record) bool {
-	for delay := minRedelivery; ; delay = min(2*delay, maxRedelivery) {
-		// The handler may keep or change the value.
-		err := p.member.workers.do(running, func() error { return p.member.handle(r.Context, bytes.Clone(r.Value)) })
-		if err == nil || running.Err() != nil {
-			return err == nil
+// run delivers the head of the queue until running ends, with back-off while one record fails.
+func (p *partition) run(running context.Context) {
+	for delay := minRedelivery; running.Err() == nil; {
+		head := p.head(running)
+		n, err := p.deliver(running, head)
+		if n > 0 {
+			p.uncommitted.Store(head[n-1])
+			p.remove(n)
+			delay = minRedelivery
+		}
+		if n == len(head) || running.Err() != nil {
+			continue
+		}
+		r := head[n]
+		if errors.Is(err, inbox.ErrTooOld) {
+			p.member.halt(fmt.Errorf("franz: stopped at offset %d of %s, partition %d: %w", r.Offset, r.Topic, r.Partition, err))
+			return
 		}
 		p.member.log.Error("franz: a record failed and will be delivered again", "topic", r.Topic, "partition", r.Partition, "offset", r.Offset, "error", err)
 		sleep(running, delay/2+rand.N(delay/2))
+		delay = min(2*delay, maxRedelivery)
 	}
 }
 
+// deliver makes one call, unless running ends first. A result that contradicts itself commits nothing.
+func (p *partition) deliver(running context.Context, head []*kgo.Record) (handled int, err error) {
+	err = p.member.workers.do(running, func() (err error) {
+		records := make([]inbox.Record, len(head))
+		for i, r := range head {
+			// The handler may keep or change the value.
+			records[i] = inbox.Record{Value: bytes.Clone(r.Value), Origin: inbox.Origin{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset}}
+			for _, header := range r.Headers {
+				records[i].Traceparent = string(header.Value)
+			}
+		}
+		handled, err = p.member.handle(p.calls, records)
+		if handled < 0 || handled > len(head) || (err == nil) != (handled == len(head)) {
+			handled, err = 0, errors.Join(err, fmt.Errorf("the handler counted %d of %d records; want all and no error, or fewer and an error", handled, len(head)))
+		}
+		return err
+	})
+	return handled, err
+}
+
 // detach copies what is needed of a fetched record, which keeps the whole response in memory.
-// The copy's Context is that of its calls.
-func (p *partition) detach(r *kgo.Record) *kgo.Record {
-	ctx := p.calls
+// The copy has no header but the last traceparent.
+func detach(r *kgo.Record) *kgo.Record {
+	own := &kgo.Record{Topic: r.Topic, Partition: r.Partition, LeaderEpoch: r.LeaderEpoch, Offset: r.Offset, Value: bytes.Clone(r.Value)}
 	for _, header := range r.Headers {
 		if header.Key == traceparent.Name {
-			ctx = traceparent.With(p.calls, string(header.Value))
+			own.Headers = []kgo.RecordHeader{{Key: traceparent.Name, Value: bytes.Clone(header.Value)}}
 		}
 	}
-	return &kgo.Record{Topic: r.Topic, Partition: r.Partition, LeaderEpoch: r.LeaderEpoch, Offset: r.Offset, Value: bytes.Clone(r.Value), Context: ctx}
+	return own
 }
 
 func (p *partition) add(records []*kgo.Record) {
@@ -85,7 +116,7 @@ func (p *partition) add(records []*kgo.Record) {
 	defer p.mu.Unlock()
 	size := p.size
 	for _, r := range records {
-		p.queue = append(p.queue, p.detach(r))
+		p.queue = append(p.queue, detach(r))
 		size += sizeOf(r)
 	}
 	p.resize(size)
@@ -95,14 +126,14 @@ func (p *partition) add(records []*kgo.Record) {
 	}
 }
 
-// first waits for a record. It returns nil if ctx ends first.
-func (p *partition) first(ctx context.Context) *kgo.Record {
+// head waits for the records of a call. It returns none if ctx ends first.
+func (p *partition) head(ctx context.Context) []*kgo.Record {
 	for {
 		p.mu.Lock()
 		queue := p.queue
 		p.mu.Unlock()
 		if len(queue) > 0 {
-			return queue[0]
+			return queue[:min(len(queue), p.member.batchSize)]
 		}
 		select {
 		case <-p.added:
@@ -112,11 +143,16 @@ func (p *partition) first(ctx context.Context) *kgo.Record {
 	}
 }
 
-func (p *partition) removeFirst(r *kgo.Record) {
+func (p *partition) remove(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.queue[0], p.queue = nil, p.queue[1:]
-	p.resize(p.size - sizeOf(r))
+	size := p.size
+	for _, r := range p.queue[:n] {
+		size -= sizeOf(r)
+	}
+	clear(p.queue[:n])
+	p.queue = p.queue[n:]
+	p.resize(size)
 }
 
 // drop empties the queue of a stopped partition. A pause would outlast the assignment.

@@ -51,6 +51,7 @@ func (op *operation[Tx]) run() *response {
 			cause = fmt.Errorf("the handler answered %d after recovery point %q", answer.status, op.point)
 		}
 		op.m.counts.unknown.Add(1, op.label())
+		op.noteError(settling, cause)
 		op.log("the outcome is unknown", errors.Join(cause, op.endLease(settling)))
 		return problem(http.StatusServiceUnavailable, "idempotency_outcome_unknown", "The operation may have had an effect. Retry with the same key.")
 	case driver.IsConflict(err) || driver.IsConflict(op.err):

@@ -96,7 +96,7 @@ func testLostCommit[Tx any](f *fixture[Tx]) {
 		atVendor = c.atVendor
 		c.service.post(key).want(f, unknown)
 		atVendor = func() {}
-		retry(c.service, key).want(f, c.retry)
+		retryUntilDone(c.service, key).want(f, c.retry)
 		f.wantEffects(c.effects)
 	}
 	if got := local.Metrics().UnknownOutcomes; got != 2 {
@@ -105,7 +105,7 @@ func testLostCommit[Tx any](f *fixture[Tx]) {
 }
 
 // retry posts until the server has noticed the end of an earlier attempt.
-func retry[Tx any](s *service[Tx], key string) (r reply) {
+func retryUntilDone[Tx any](s *service[Tx], key string) (r reply) {
 	for range 3000 {
 		if r = s.post(key); r.String() != busy && r.String() != noStore {
 			break
@@ -134,7 +134,7 @@ func testDatabaseDown[Tx any](f *fixture[Tx]) {
 	f.admin.Exec(f.Context(), "SELECT 1") // discards the broken connection
 	f.exec(`INSERT INTO idempotency_keys (tenant_id, endpoint, idem_key, fingerprint, key_has_time, expires_at) VALUES ('t', 'e', 'k', '', false, now())`)
 	eventually(f, "the recovery of Run", func() bool { return s.Metrics().StuckInProgress == 1 })
-	retry(s, key).want(f, "201")
+	retryUntilDone(s, key).want(f, "201")
 	f.wantEffects("order")
 }
 
@@ -153,7 +153,7 @@ func testFrozenHandler[Tx any](f *fixture[Tx]) {
 	frozen := f.service(Options{Lease: 50 * time.Millisecond}).local(g.pause)
 	first := frozen.start(key)
 	<-g.reached
-	retry(f.service(Options{}).local(nil), key).want(f, "201")
+	retryUntilDone(f.service(Options{}).local(nil), key).want(f, "201")
 	frozen.post(key).want(f, "201 replayed")
 	close(g.opened)
 	(<-first).want(f, noStore)

@@ -63,11 +63,12 @@ func suite[Tx any](t *testing.T, server *pgtest.Server, open opener[Tx]) {
 		"renamed route": testRenamedRoute[Tx], "two names at once": testTwoNamesAtOnce[Tx], "forms": testForms[Tx], "gzip": testGzip[Tx],
 		"route hosts": testRouteHosts[Tx], "older form": testOlderForm[Tx], "two schemas": testTwoSchemas[Tx],
 		"unmigrated": testUnmigrated[Tx], "serializable": testSerializable[Tx], "session": testSession[Tx], "own schema": testOwnSchema[Tx],
+		"queue": testQueue[Tx], "queue by default": testQueueByDefault[Tx], "settle": testSettle[Tx], "no queue": testNoQueue[Tx],
 		"observe": testObserve[Tx], "lookup": testLookup[Tx], "tenants": testTenants[Tx], "duplicates": testDuplicates[Tx], "model": testModel[Tx],
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := (&fixture[Tx]{T: t, server: server, open: open}).at(url)
-			f.exec("DELETE FROM idempotency_keys; DELETE FROM effects")
+			f.exec("DELETE FROM idempotency_keys; DELETE FROM idempotency_failures; DELETE FROM effects")
 			test(f)
 		})
 	}

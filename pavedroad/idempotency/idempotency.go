@@ -68,6 +68,11 @@ type Options struct {
 	// the resolver waits after each attempt. The default is 5 minutes.
 	StuckAfter time.Duration
 
+	// MaxAttempts is how often the resolver tries an operation before it leaves it to people: see
+	// [Stuck]. With 0, an operation is queued after 12 attempts, and the resolver goes on until the
+	// TTL ends. A client's retry resumes an operation either way.
+	MaxAttempts int
+
 	// MaxRequestBytes limits a request's body, and MaxResponseBytes a response's.
 	// The default of each is 1 MiB.
 	MaxRequestBytes, MaxResponseBytes int
@@ -90,6 +95,7 @@ type Middleware[Tx any] struct {
 	uncommitted sync.Map
 
 	upgrade    driver.Upgrade
+	queue      driver.Upgrade
 	otherRoles driver.Condition // a handler can switch to another role
 	bypassed   sync.Once        // the warning about a response that was sent before the commit
 	home       home
@@ -103,7 +109,7 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	if options.Tenant == nil {
 		panic("idempotency: Options.Tenant is nil; a service with one tenant returns a constant")
 	}
-	if min(options.TTL, options.Lease, options.StuckAfter) < 0 || min(options.MaxRequestBytes, options.MaxResponseBytes) < 0 {
+	if min(options.TTL, options.Lease, options.StuckAfter) < 0 || min(options.MaxRequestBytes, options.MaxResponseBytes, options.MaxAttempts) < 0 {
 		panic("idempotency: an option is negative")
 	}
 	options.TTL = cmp.Or(options.TTL, defaultTTL)
@@ -115,6 +121,8 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	m := &Middleware[Tx]{db: driver.DB[Tx](db), options: options}
 	m.upgrade.Name, m.upgrade.Probe, m.upgrade.Log = contentMigration, hasContent, options.Logger
 	m.upgrade.Missing = "Handle and Lookup answer 503, and Wrap finds a key only under the same route, a form only in the same bytes"
+	m.queue.Name, m.queue.Probe, m.queue.Log = queueMigration, hasQueue(), options.Logger
+	m.queue.Missing = "a stuck operation has no last error, and is queued for people only when its TTL ends"
 	m.otherRoles.Probe, m.counts.keyAges = hasOtherRoles, newKeyAges()
 	return m
 }

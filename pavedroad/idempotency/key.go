@@ -41,13 +41,7 @@ func parseKey(values []string) (string, error) {
 }
 
 // keyTime returns the time of a key that is a UUIDv7, or a UUIDv7 with a suffix such as ":charge".
-func keyTime(key string) (time.Time, bool) {
-	id, ok := guid.Parse(key[:min(len(key), 36)])
-	if !ok || id[6]>>4 != 7 || id[8]>>6 != 2 {
-		return time.Time{}, false
-	}
-	return time.UnixMilli(int64(binary.BigEndian.Uint64(id[:]) >> 16)), true
-}
+func keyTime(key string) (time.Time, bool) { return guid.Time(key[:min(len(key), 36)]) }
 
 // NewKey returns a UUIDv7. A client that may retry after a restart stores the key with
 // the operation before the first attempt, and sets the Idempotency-Key header itself.

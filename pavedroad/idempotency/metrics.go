@@ -15,6 +15,7 @@ type counts struct {
 	duplicates, uncompared                 meter.Counter // by operation
 	keyAges                                *meter.Histogram
 	stuck                                  atomic.Pointer[[3]int64] // by age; nil until Run has counted
+	queued                                 atomic.Int64
 }
 
 func newKeyAges() *meter.Histogram {
@@ -91,5 +92,7 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 		c.uncompared.Metric("dup_detector_uncompared_total", "Successful requests that could not be compared with earlier ones.", "effect"),
 		c.keyAges.Metric("idempotency_key_age_at_request_seconds", "Age of a UUIDv7 key when its request arrives."),
 		stuck,
+		{Name: "idempotency_queued_operations", Help: "Stuck operations that wait for a person, in the whole table.",
+			Kind: pavedroad.Gauge, Series: []pavedroad.Series{{Value: float64(c.queued.Load())}}},
 	}
 }

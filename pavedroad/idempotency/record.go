@@ -66,7 +66,7 @@ const (
 	lockRecord = `SELECT set_config('idle_in_transaction_session_timeout', $5, true), ` + sessionColumns + ` FROM idempotency_keys` + byOwner + ` FOR UPDATE`
 	// A record that a handler committed by itself has no lease. It is never taken over, as its writes would repeat.
 	takeOverRecord = `UPDATE idempotency_keys SET version = version + 1, locked_until = clock_timestamp() + make_interval(secs => $4)` + byScope + `
-		AND EXISTS (SELECT FROM idempotency_keys` + byScope + unfinished + `
+		AND EXISTS (SELECT FROM idempotency_keys` + byScope + unfinished + ` AND expires_at > now()
 			AND locked_until <= clock_timestamp() - make_interval(secs => $5) FOR UPDATE SKIP LOCKED)
 		RETURNING version, recovery_point, recovery_state`
 	checkpointRecord = `UPDATE idempotency_keys SET recovery_point = $5, recovery_state = $6, request = coalesce(request, $7),

@@ -25,9 +25,10 @@ const (
 		count(*) FILTER (WHERE age >= interval '1 day') FROM (SELECT now() - created_at AS age FROM idempotency_keys
 			WHERE status = 'in_progress' AND created_at <= now() - make_interval(secs => $1)) AS stuck`
 	// The order keeps operations that always fail from starving the others.
-	selectStuck = `SELECT tenant_id, endpoint, idem_key FROM idempotency_keys
-		WHERE status = 'in_progress' AND locked_until <= now() - make_interval(secs => $1) AND expires_at > now()
+	selectStuck = `SELECT tenant_id, endpoint, idem_key FROM idempotency_keys k
+		WHERE status = 'in_progress' AND locked_until <= now() - make_interval(secs => $1) AND expires_at > now()%s
 		ORDER BY locked_until LIMIT 1000`
+	hasAttempts   = ` AND NOT EXISTS (SELECT FROM idempotency_failures f WHERE ` + sameScope + ` AND attempts >= $2)`
 	selectRequest = `SELECT request FROM idempotency_keys` + byScope
 
 	// The day after the TTL covers clock skew: a deleted key is one that every process refuses
@@ -39,19 +40,19 @@ const (
 			DELETE FROM idempotency_keys WHERE ctid = ANY (ARRAY (SELECT ctid FROM due WHERE key_has_time)) AND key_has_time
 				AND status = 'completed' AND expires_at < now() - interval '1 day'
 		), tombstones AS (
-			UPDATE idempotency_keys SET status = 'expired', response_code = NULL, response_headers = NULL, response_body = NULL
+			UPDATE idempotency_keys SET status = 'expired', response_code = NULL, response_headers = NULL, response_body = NULL, recovery_state = NULL
 			WHERE ctid = ANY (ARRAY (SELECT ctid FROM due WHERE NOT key_has_time)) AND NOT key_has_time
 				AND status = 'completed' AND expires_at < now() - interval '1 day'
 		) SELECT count(*) FROM due`
 )
 
-// Run resumes stuck operations, counts them, and prunes old records, until ctx ends. Then it
+// Run resumes stuck operations, queues those that keep failing, counts both, and prunes old records, until ctx ends. Then it
 // waits for the handlers that it started and returns nil. It logs errors and tries again.
 // Any number of processes may run it at once.
 func (m *Middleware[Tx]) Run(ctx context.Context) error {
 	interval := min(max(m.options.StuckAfter/2, time.Millisecond), 30*time.Second)
 	var loops errgroup.Group
-	for _, task := range []func(context.Context) error{m.resolve, m.count, m.prune, m.pruneRecent} {
+	for _, task := range []func(context.Context) error{m.resolve, m.enqueue, m.count, m.prune, m.pruneRecent} {
 		loops.Go(func() error {
 			for wait := interval; ctx.Err() == nil; {
 				if err := task(ctx); err != nil && ctx.Err() == nil {
@@ -114,13 +115,19 @@ func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 	if m.options.Routes == nil {
 		return nil
 	}
+	condition, args := "", []any{m.options.StuckAfter.Seconds()}
+	if applied, err := m.queue.Applied(ctx, m.db.Pool()); err != nil {
+		return err
+	} else if applied && m.options.MaxAttempts > 0 {
+		condition, args = hasAttempts, append(args, m.options.MaxAttempts)
+	}
 	var stuck []scope
 	err := m.db.Pool().Query(ctx, func(row driver.Row) error {
 		var s scope
 		err := row.Scan(&s.tenant, &s.endpoint, &s.key)
 		stuck = append(stuck, s)
 		return err
-	}, selectStuck, m.options.StuckAfter.Seconds())
+	}, fmt.Sprintf(selectStuck, condition), args...)
 	if err != nil {
 		return fmt.Errorf("finding stuck operations: %w", err)
 	}
@@ -129,7 +136,9 @@ func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 	for _, s := range stuck {
 		group.Go(func() error {
 			if err := m.resend(ctx, s); err != nil && ctx.Err() == nil {
-				(&operation[Tx]{m: m, scope: s}).log("a stuck operation cannot be resumed", err)
+				op := &operation[Tx]{m: m, scope: s}
+				op.log("a stuck operation cannot be resumed", err)
+				op.noteUnreached(ctx, err)
 			}
 			return nil
 		})
@@ -171,6 +180,7 @@ func (op *operation[Tx]) resume(stuck *resolution) {
 		err = op.takeOver(ctx, op.m.options.StuckAfter)
 	}
 	if err == nil {
+		op.noteAttempt(ctx)
 		op.run()
 	} else if !errors.Is(err, ErrTakenOver) && ctx.Err() == nil {
 		op.log("a stuck operation cannot be resumed", err)

@@ -39,8 +39,8 @@ func (c *Consumer[Tx]) parkAside(ctx context.Context, r *record) (parked bool, e
 		s.session = in
 		n, err := s.q.Exec(ctx, `UPDATE inbox_retries SET attempts = attempts`+ofAggregate+` AND next_attempt_at IS NOT NULL`, c.options.Name, r.kind, r.id)
 		if parked = n > 0; parked && err == nil {
-			err = driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version},
-				`SELECT writer_epoch, aggregate_version FROM inbox_aggregates`+ofAggregate, c.options.Name, r.kind, r.id)
+			err = driver.QueryRow(ctx, s.q, []any{&s.mark.epoch, &s.mark.version, &s.firstSeen},
+				`SELECT writer_epoch, aggregate_version, first_seen FROM inbox_aggregates`+ofAggregate, c.options.Name, r.kind, r.id)
 		}
 		if parked && err == nil {
 			_, err = s.receive(ctx, r)
@@ -69,8 +69,8 @@ func (c *Consumer[Tx]) listAside(ctx context.Context, q driver.Querier) (list []
 		list = append(list, a)
 		return err
 	}, `SELECT aggregate_type, aggregate_id, extract(epoch FROM next_attempt_at - clock_timestamp())::float8, digest,
-			(SELECT d.digest FROM inbox_dead_letters d WHERE d.consumer = $1 AND d.aggregate_type = r.aggregate_type AND d.aggregate_id = r.aggregate_id
-				AND status IN ('dead', 'gap', 'parked') ORDER BY writer_epoch, aggregate_version, dead_letter_id LIMIT 1)
+			(SELECT digest FROM inbox_dead_letters WHERE consumer = $1 AND aggregate_type = r.aggregate_type AND aggregate_id = r.aggregate_id
+				AND status IN ('dead', 'gap', 'parked')`+c.firstInOrder()+`)
 		FROM inbox_retries r WHERE consumer = $1 AND next_attempt_at IS NOT NULL ORDER BY next_attempt_at`, c.options.Name)
 	return list, err
 }

@@ -26,6 +26,12 @@ const (
 	discarded Status = "discarded" // kept so that a redelivery is recognised
 )
 
+// These reasons are read back from the table, so they must not change.
+const (
+	forced     = "forced with the id of another event"               // of an applied event with the status discarded
+	replacedBy = "it was dead, and event %s is applied in its place" // stands for corrected_by without inbox/0003
+)
+
 // The errors of Replay, Force and Discard, other than those of the database and the handler.
 var (
 	ErrNotFound   = errors.New("no such dead letter")
@@ -47,47 +53,79 @@ type DeadLetter struct {
 	FirstSeen        time.Time `json:"first_seen"`
 	Attempts         int       `json:"attempts,omitzero"`     // used up, with status Retrying
 	NextAttempt      time.Time `json:"next_attempt,omitzero"` // with status Retrying
-	Record           []byte    `json:"-"`                     // as delivered
+	CorrectedBy      string    `json:"corrected_by,omitzero"` // the id of its correction, which is applied or waits
+	Origin           Origin    `json:"origin,omitzero"`
+	Record           []byte    `json:"-"` // as delivered
 }
 
 // query runs a statement that reads letters: the dead letters of the consumer $1, with the status
 // that is shown. The table has only the statuses that every release knows. A Retrying record is
 // parked there, and a Forked one is malformed with an aggregate, which no release applies again.
 func (c *Consumer[Tx]) query(ctx context.Context, each func(driver.Row) error, statement string, args ...any) error {
-	return c.own(ctx, func(s session[Tx]) error {
-		retries := `SELECT ''::bytea AS digest, 0 AS attempts, now() AS next_attempt_at WHERE false`
-		if s.migrated {
-			retries = `SELECT digest, attempts, next_attempt_at FROM inbox_retries WHERE consumer = $1 AND next_attempt_at IS NOT NULL`
-		}
-		return s.q.Query(ctx, each, `WITH letters AS (SELECT d.*, coalesce(attempts, 0) AS attempts, next_attempt_at, CASE
-				WHEN r.digest IS NOT NULL THEN 'retrying' WHEN status = 'malformed' AND aggregate_type <> '' THEN 'forked' ELSE status END AS shown
-			FROM inbox_dead_letters d LEFT JOIN (`+retries+`) r ON r.digest = d.digest AND status = 'parked'
-			WHERE consumer = $1 AND status <> 'discarded') `+statement, args...)
-	})
+	return c.own(ctx, func(s session[Tx]) error { return c.queryIn(ctx, s, each, statement, args...) })
+}
+
+func (c *Consumer[Tx]) queryIn(ctx context.Context, s session[Tx], each func(driver.Row) error, statement string, args ...any) error {
+	retries := `SELECT ''::bytea AS digest, 0 AS attempts, now() AS next_attempt_at WHERE false`
+	if s.migrated {
+		retries = `SELECT digest, attempts, next_attempt_at FROM inbox_retries WHERE consumer = $1 AND next_attempt_at IS NOT NULL`
+	}
+	correction := `substring(reason, '^` + fmt.Sprintf(replacedBy, `(.+)`) + `$')`
+	origin := `'' AS topic, 0 AS partition, 0::bigint AS at_offset, ` + correction + ` AS correction`
+	if audited, err := c.audit.Holds(ctx, s.q); err != nil {
+		return err
+	} else if audited {
+		origin = `coalesce(origin_topic, '') AS topic, coalesce(origin_partition, 0) AS partition, coalesce(origin_offset, 0) AS at_offset,
+			coalesce(corrected_by::text, ` + correction + `) AS correction`
+	}
+	return s.q.Query(ctx, each, `WITH letters AS (SELECT d.*, `+origin+`, coalesce(attempts, 0) AS attempts, next_attempt_at, CASE
+			WHEN r.digest IS NOT NULL THEN 'retrying' WHEN status = 'malformed' AND aggregate_type <> '' THEN 'forked' ELSE status END AS shown
+		FROM inbox_dead_letters d LEFT JOIN (`+retries+`) r ON r.digest = d.digest AND status = 'parked'
+		WHERE consumer = $1 AND status <> 'discarded') `+statement, args...)
 }
 
 // DeadLetters returns up to limit dead letters with an ID above after, in order of ID.
 func (c *Consumer[Tx]) DeadLetters(ctx context.Context, after int64, limit int) ([]DeadLetter, error) {
-	list := []DeadLetter{}
-	err := c.query(ctx, func(row driver.Row) error {
-		d := DeadLetter{Consumer: c.options.Name}
-		var next sql.NullTime
-		err := row.Scan(&d.ID, &d.EventID, &d.AggregateType, &d.AggregateID, &d.AggregateVersion, &d.WriterEpoch,
-			(*string)(&d.Status), &d.Reason, &d.FirstSeen, &d.Attempts, &next, &d.Record, &d.ParkedBehindIt)
-		d.NextAttempt = next.Time
-		list = append(list, d)
+	return c.list(ctx, true, `dead_letter_id > $2 ORDER BY dead_letter_id LIMIT $3`, after, limit)
+}
+
+// list returns the dead letters of a condition, whose parameters start at $2.
+func (c *Consumer[Tx]) list(ctx context.Context, withRecord bool, condition string, args ...any) (list []DeadLetter, err error) {
+	err = c.own(ctx, func(s session[Tx]) error {
+		list, err = c.listIn(ctx, s, withRecord, condition, args...)
 		return err
-	}, `SELECT dead_letter_id, coalesce(event_id::text, ''), aggregate_type, aggregate_id, aggregate_version, writer_epoch,
-			shown, reason, first_seen, attempts, next_attempt_at, record,
-			(SELECT count(*) FROM inbox_dead_letters p
-			WHERE d.shown IN ('dead', 'gap', 'retrying') AND p.status IN ('dead', 'gap', 'parked')
-				AND (p.consumer, p.aggregate_type, p.aggregate_id) = (d.consumer, d.aggregate_type, d.aggregate_id)
-				AND (p.writer_epoch, p.aggregate_version, p.dead_letter_id) > (d.writer_epoch, d.aggregate_version, d.dead_letter_id))
-		FROM letters d WHERE dead_letter_id > $2 ORDER BY dead_letter_id LIMIT $3`, c.options.Name, after, limit)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("inbox: listing dead letters: %w", err)
 	}
 	return list, nil
+}
+
+func (c *Consumer[Tx]) listIn(ctx context.Context, s session[Tx], withRecord bool, condition string, args ...any) ([]DeadLetter, error) {
+	const behind = ` FROM inbox_dead_letters p WHERE p.status IN ('dead', 'gap', 'parked')
+		AND (p.consumer, p.aggregate_type, p.aggregate_id) = (d.consumer, d.aggregate_type, d.aggregate_id)
+		AND (p.writer_epoch, p.aggregate_version, p.dead_letter_id) > (d.writer_epoch, d.aggregate_version, d.dead_letter_id)`
+	ordered := fmt.Sprint(c.options.Order != AnyOrder) // otherwise unrelated events may share a version
+	list, record := []DeadLetter{}, `NULL::bytea`
+	if withRecord {
+		record = `record`
+	}
+	err := c.queryIn(ctx, s, func(row driver.Row) error {
+		d := DeadLetter{Consumer: c.options.Name}
+		var next sql.NullTime
+		err := row.Scan(&d.ID, &d.EventID, &d.AggregateType, &d.AggregateID, &d.AggregateVersion, &d.WriterEpoch,
+			(*string)(&d.Status), &d.Reason, &d.FirstSeen, &d.Attempts, &next, &d.Record,
+			&d.Origin.Topic, &d.Origin.Partition, &d.Origin.Offset, &d.ParkedBehindIt, &d.CorrectedBy)
+		d.NextAttempt = next.Time
+		list = append(list, d)
+		return err
+	}, `SELECT dead_letter_id, coalesce(event_id::text, ''), aggregate_type, aggregate_id, aggregate_version, writer_epoch,
+			shown, reason, first_seen, attempts, next_attempt_at, `+record+`, topic, partition, at_offset,
+			(SELECT count(*)`+behind+` AND d.shown IN ('dead', 'gap', 'retrying')),
+			coalesce(correction, (SELECT p.event_id::text`+behind+` AND `+ordered+` AND d.status IN ('dead', 'gap', 'parked') AND p.event_id IS DISTINCT FROM d.event_id
+				AND (p.writer_epoch, p.aggregate_version) = (d.writer_epoch, d.aggregate_version) ORDER BY p.dead_letter_id LIMIT 1), '')
+		FROM letters d WHERE `+condition, append([]any{c.options.Name}, args...)...)
+	return list, err
 }
 
 // Count returns the number of dead letters of each status, for a gauge to alert on.
@@ -137,16 +175,22 @@ func (c *Consumer[Tx]) Replay(ctx context.Context, id int64) error {
 // Force applies a dead letter out of order, and then the events parked behind it. It accepts
 // a Gap that will never be filled, or gives its effect after all to a Stale event, or to one
 // that is Dead because it has the id of another. The error matches [ErrNotApplied] for any other
-// dead letter, and if the handler fails permanently.
+// dead letter, for one whose correction is applied, and if the handler fails permanently.
 func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
 	return exceptAside(c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
 		doubtful, err := s.mayBeForeign(ctx, r)
 		if err != nil {
 			return err
 		}
+		corrected, err := s.listIn(ctx, s.session, false, `dead_letter_id = $2 AND correction IS NOT NULL`, id)
+		if err != nil {
+			return err
+		}
 		switch id, err := s.identify(ctx, r); {
 		case err != nil:
 			return err
+		case len(corrected) > 0:
+			return fmt.Errorf("%w: its correction %s is applied in its place; discard it", ErrNotApplied, corrected[0].CorrectedBy)
 		case r.status != Gap && r.status != Stale && (r.status != Dead || id.reused == nil):
 			return fmt.Errorf("%w: its status is %s, want gap or stale", ErrNotApplied, r.status)
 		case doubtful || s.isForeign(r) || r.status != Gap && s.hasUnknownReader(r):
@@ -161,30 +205,6 @@ func (c *Consumer[Tx]) Force(ctx context.Context, id int64) error {
 			return s.passOver(ctx, r)
 		}
 		return s.apply(ctx, r, true)
-	}))
-}
-
-// Discard gives up a dead letter, and applies the events parked behind it. The version of a Dead
-// or Retrying event counts as applied, unless a corrected event with that version is parked.
-func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
-	return exceptAside(c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
-		if err := s.store(ctx, r, discarded, "discarded with status "+string(r.status)); err != nil || r.status != Dead && r.status != Retrying {
-			return err
-		}
-		next, err := s.load(ctx, headOfQueue, c.options.Name, r.kind, r.id)
-		if errors.Is(err, sql.ErrNoRows) {
-			return s.advance(ctx, r)
-		} else if err != nil {
-			return err
-		}
-		s.involved = s.wants(r) || r.eventType == ""
-		switch doubtful, err := s.mayBeForeign(ctx, next); {
-		case doubtful && err == nil:
-			return fmt.Errorf("%w: this Consumer would skip the events behind it; use one that reads this event's type, or theirs", ErrNotApplied)
-		case err != nil || !next.after(r.position):
-			return err
-		}
-		return s.advance(ctx, r)
 	}))
 }
 

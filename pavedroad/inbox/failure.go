@@ -133,7 +133,7 @@ func (s *step[Tx]) clearTrouble(ctx context.Context) (kept bool, err error) {
 		return false, err
 	}
 	n, err := s.q.Exec(ctx, `DELETE FROM inbox_retries`+ofAggregate+`
-		AND (SELECT status FROM inbox_dead_letters WHERE `+headOfQueue+`) IS DISTINCT FROM 'parked'`, s.options.Name, s.kind, s.id)
+		AND (SELECT status FROM inbox_dead_letters WHERE `+inQueue+s.firstInOrder()+`) IS DISTINCT FROM 'parked'`, s.options.Name, s.kind, s.id)
 	return n == 0, err
 }
 

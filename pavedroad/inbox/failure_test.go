@@ -168,7 +168,7 @@ func testOwnLimit(f *fixture, want string) {
 func TestIdleLimitOfTheDatabase(t *testing.T) {
 	server := pgtest.New(t)
 	for _, usePGX := range []bool{false, true} {
-		f := newFixture(t, server, usePGX, "")
+		f := newFixture(t, &server.Cluster, usePGX, "")
 		f.exec(`DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET idle_in_transaction_session_timeout = 300', current_database()); END $$`)
 		testOwnLimit(f, "300ms")
 		f.reset()

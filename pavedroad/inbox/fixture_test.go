@@ -1,6 +1,7 @@
 package inbox_test
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -28,6 +29,7 @@ import (
 // consumer is an inbox.Consumer of either driver.
 type consumer interface {
 	Handle(context.Context, []byte) error
+	HandleBatch(context.Context, []inbox.Record) (int, error)
 	DeadLetters(context.Context, int64, int) ([]inbox.DeadLetter, error)
 	Count(context.Context) (map[inbox.Status]int, error)
 	Replay(context.Context, int64) error
@@ -43,6 +45,7 @@ type fixture struct {
 	db      *sql.DB // direct
 	proxy   *pgtest.Proxy
 	connect func(inbox.Options) consumer // through the proxy
+	atOnce  bool                         // the consumers are made by NewBatch
 	calls   atomic.Int64                 // of the handler
 	fixed   atomic.Bool                  // the handler no longer fails
 	frozen  atomic.Bool                  // the handler waits
@@ -54,7 +57,7 @@ type labelKey struct{}
 
 var errVendor = fmt.Errorf("vendor: %w", context.DeadlineExceeded)
 
-func newFixture(t *testing.T, server *pgtest.Server, usePGX bool, schema string) *fixture {
+func newFixture(t *testing.T, server *pgtest.Cluster, usePGX bool, schema string) *fixture {
 	url := server.Database(t)
 	f := &fixture{T: t, proxy: server.Proxy(t, url)}
 	open := func(url string) *sql.DB {
@@ -88,8 +91,8 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 		if o.Name == "" {
 			o.Name = "test"
 		}
-		o.Logger = slog.New(slog.DiscardHandler)
-		return inbox.New(db, o, func(ctx context.Context, tx Tx, e *envelope.Envelope) error {
+		o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+		handler := func(ctx context.Context, tx Tx, e *envelope.Envelope) error {
 			q := driver.DB[Tx](db).In(tx)
 			name, failure, _ := strings.Cut(e.CorrelationID, "!")
 			f.calls.Add(1)
@@ -118,6 +121,8 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 				_, err = q.Exec(ctx, `INSERT INTO effects (name) VALUES ($1)`, "\x00")
 			case "commit":
 				_, err = q.Exec(ctx, `INSERT INTO once VALUES (1), (1)`)
+			case "swallow":
+				q.Exec(ctx, `SELECT 1/0`)
 			case "timeout":
 				err = errVendor
 			case "outage":
@@ -153,6 +158,17 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 				_, err = q.Exec(ctx, `DO $$ BEGIN RAISE deadlock_detected; END $$`)
 			}
 			return err
+		}
+		if !f.atOnce {
+			return inbox.New(db, o, handler)
+		}
+		return inbox.NewBatch(db, o, func(ctx context.Context, tx Tx, events []*envelope.Envelope) error {
+			for _, e := range events {
+				if err := handler(ctx, tx, e); err != nil {
+					return err
+				}
+			}
+			return nil
 		})
 	}
 }
@@ -167,6 +183,9 @@ func event(name string) []byte {
 	}
 	if strings.Contains(name, "?") {
 		eventType = "order.noted"
+	}
+	if strings.HasSuffix(name, "!stub") {
+		eventType = envelope.QuarantinedType
 	}
 	identity, _, _ := strings.Cut(name, "!")
 	return fmt.Appendf(nil, `{"event_id":"01920000-0000-7000-8000-0000%08x","event_type":%q,"schema_version":1,"aggregate_type":"order","aggregate_id":%q,`+

@@ -41,19 +41,31 @@ func (s *step[Tx]) identify(ctx context.Context, r *record) (identity, error) {
 		statement = `SELECT coalesce(aggregate_type, ''), coalesce(aggregate_id, ''), coalesce(aggregate_version, 0)
 			FROM inbox LEFT JOIN inbox_positions USING (consumer, event_id)` + ofEvent
 	}
-	var at aggregate
-	var version int64
-	switch err := driver.QueryRow(ctx, s.q, []any{&at.kind, &at.id, &version}, statement, s.options.Name, r.eventID); {
+	var at place
+	switch err := driver.QueryRow(ctx, s.q, []any{&at.kind, &at.id, &at.version}, statement, s.options.Name, r.eventID); {
 	case errors.Is(err, sql.ErrNoRows):
 		return identity{}, nil
 	case err != nil:
 		return identity{}, err
-	case version > 0 && (at != r.aggregate || version != r.version):
-		return identity{reused: fmt.Errorf("the event id was applied before, as version %d of %s %q", version, at.kind, at.id)}, nil
-	case version == 0 && r.after(s.mark) && r.version > s.mark.version: // no position is stored, but an applied event has moved the mark
-		return identity{reused: errors.New("the event id was applied before, at another aggregate or version")}, nil
 	}
-	return identity{applied: true}, nil
+	return s.identityOf(r, at), nil
+}
+
+// A place is where an event id was applied. It is zero if that is not stored.
+type place struct {
+	aggregate
+	version int64
+}
+
+// identityOf takes a record whose event id is known.
+func (s *step[Tx]) identityOf(r *record, at place) identity {
+	switch {
+	case at.version > 0 && at != place{r.aggregate, r.version}:
+		return identity{reused: fmt.Errorf("the event id was applied before, as version %d of %s %q", at.version, at.kind, at.id)}
+	case at.version == 0 && r.after(s.mark) && r.version > s.mark.version: // no position is stored, but an applied event has moved the mark
+		return identity{reused: errors.New("the event id was applied before, at another aggregate or version")}
+	}
+	return identity{applied: true}
 }
 
 // claim records a new event id with its position, and moves the high-water mark. It reports false,

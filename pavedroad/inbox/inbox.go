@@ -4,6 +4,7 @@
 // [Consumer.Handle] records the event's id and runs the handler in one transaction. Commit
 // the broker's offset only after Handle has returned nil, as pavedroad/franz does. A record
 // that cannot be applied is stored as a [DeadLetter], and holds up its own aggregate only.
+// [Consumer.HandleBatch] does the same for the records of a poll, in one transaction.
 // Package inboxtest tests a consumer, and writes the evidence that the RFC's rules read.
 package inbox
 
@@ -44,6 +45,10 @@ type Options struct {
 	// MidStream accepts any version as an aggregate's first, for a consumer that starts
 	// after the topic has dropped events. Otherwise Consecutive waits for version 1.
 	MidStream bool
+	// ApplyCorrections lets an event take the place of a dead one with the same version and epoch at once.
+	// Otherwise it is parked until the dead one is discarded. Nothing tells a correction from a version
+	// that is reused by mistake, so set it only if the producer rules that out. AnyOrder ignores it.
+	ApplyCorrections bool
 	// Types are the event types that the handler reads; empty means all. An event of another
 	// type only advances its aggregate's version.
 	Types []string
@@ -53,6 +58,9 @@ type Options struct {
 	// Retention is how long [Consumer.Run] keeps event ids. It must cover the topic's
 	// retention.ms plus segment.ms. 0 means DefaultRetention.
 	Retention time.Duration
+	// TooOld says what happens to an event that may have been applied before its id was deleted, as
+	// after an offset reset. Set it to StopTooOld unless the handler's effects can be repeated.
+	TooOld TooOldPolicy
 	// Retries is the schedule of an event that keeps failing.
 	Retries pavedroad.RetryPolicy
 	// IdleTimeout is how long the database keeps the locks of a consumer that is silent, for
@@ -71,10 +79,13 @@ type Consumer[Tx any] struct {
 	handler func(context.Context, Tx, *envelope.Envelope) error
 	log     *slog.Logger
 	upgrade *driver.Upgrade
+	audit   *driver.Upgrade
 	idle    idleTimeout
 	retrier retrier
 	held    heldRecords
 	results meter.Counter
+
+	batchHandler func(context.Context, Tx, []*envelope.Envelope) error // of NewBatch
 }
 
 // New returns a consumer. It panics if the options have no name or a negative value.
@@ -92,6 +103,8 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 	c := &Consumer[Tx]{db: driver.DB[Tx](db), options: options, handler: handler, log: cmp.Or(options.Logger, slog.Default()).With("consumer", options.Name)}
 	c.upgrade = &driver.Upgrade{Name: "inbox/0002", Missing: "an event that keeps failing holds up its partition", Log: c.log}
 	c.upgrade.Probe = `SELECT ` + retry.Usable("inbox_retries", "inbox_positions")
+	c.audit = &driver.Upgrade{Name: "inbox/0003", Missing: "a dead letter has no origin, and who discarded one, and why, is known only until Options.Retention ends", Log: c.log}
+	c.audit.Probe = `SELECT (has_table_privilege(to_regclass('inbox_discards'), 'SELECT') AND has_table_privilege(to_regclass('inbox_discards'), 'INSERT')) IS TRUE`
 	c.idle.least, c.retrier.wake = cmp.Or(options.IdleTimeout, 30*time.Second), make(chan struct{}, 1)
 	c.held.records = map[digest]context.Context{}
 	for _, result := range []string{resultApplied, resultDuplicate, resultFailed} {
@@ -103,12 +116,18 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 // Handle takes the value of one record: an event in JSON. Nil means that the record is
 // applied, was applied before, or is stored as a dead letter, so its offset may be committed.
 // After an error, deliver the record again before any later record of its partition.
+// [WithOrigin] tells a dead letter where its record was read.
 //
 // A record that keeps failing is stored too, and retried in the background: by [Consumer.Run], or
 // else by a goroutine that ends when no record waits or the pool is closed. The handler's context
 // then has the values of ctx, unless another Consumer has taken the record over, as after a restart.
 func (c *Consumer[Tx]) Handle(ctx context.Context, value []byte) error {
 	r := parse(value)
+	r.origin = originOf(ctx)
+	return c.handle(ctx, r)
+}
+
+func (c *Consumer[Tx]) handle(ctx context.Context, r *record) error {
 	if r.aggregate == (aggregate{}) {
 		return c.storeMalformed(ctx, r)
 	}

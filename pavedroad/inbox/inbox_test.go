@@ -22,13 +22,16 @@ func TestConsumer(t *testing.T) {
 	server := pgtest.New(t)
 	for _, name := range []string{"sql", "pgx", "pgx in a schema"} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(t, server, name != "sql", map[string]string{"pgx in a schema": "road"}[name])
+			f := newFixture(t, &server.Cluster, name != "sql", map[string]string{"pgx in a schema": "road"}[name])
 			for _, test := range []struct {
 				name string
 				run  func(*fixture)
 			}{
 				{"deliveries", testDeliveries}, {"transient", testTransient}, {"malformed", testMalformed}, {"validation", testValidation},
 				{"replay", testReplay}, {"force and discard", testForceAndDiscard}, {"commit", testLostCommit}, {"instances", testInstances},
+				{"defective stub", testDefectiveStub}, {"too old", testTooOld}, {"late correction", testLateCorrection},
+				{"reused version", testReusedVersion}, {"stub in the log", testStubIsLogged}, {"old correction", testOldCorrection}, {"fast clock", testFastClock},
+				{"stub of a retry", testStubOfARetry},
 				{"maintenance", testMaintenance}, {"step aside", testStepAside}, {"last attempt", testLastAttempt}, {"no attempts", testNoAttempts},
 				{"early", testEarly}, {"deadline", testDeadline}, {"idle", testIdle}, {"reused id", testReusedID}, {"fork", testFork},
 				{"derived key", testDerivedKey}, {"not migrated", testNotMigrated}, {"tenant", testTenant},
@@ -52,6 +55,7 @@ func TestConsumer(t *testing.T) {
 
 // Each delivery is made twice, with the same result.
 func testDeliveries(f *fixture) {
+	corrects := inbox.Options{ApplyCorrections: true}
 	for _, test := range []struct {
 		options                     inbox.Options
 		delivered, applied, letters string
@@ -70,6 +74,27 @@ func testDeliveries(f *fixture) {
 		{inbox.Options{Order: inbox.Increasing}, "a2!permanent a7 b3", "b3", "a2:dead a7:parked"},
 		{inbox.Options{}, "a1!panic b1!json c1!sql d1!commit e1", "e1", "a1:dead b1:dead c1:dead d1:dead"},
 		{inbox.Options{}, "a2!commit a3 a1", "a1", "a2:dead a3:parked"},
+		// Stubs.
+		{inbox.Options{}, "a1 a2!stub a3 a2", "a1 a3", ""},
+		{inbox.Options{}, "a3 a2!stub a1", "a1 a3", ""},
+		{inbox.Options{}, "a1 a2!panic a3 a2!stub", "a1 a3", ""},
+		{inbox.Options{}, "a2 a3 a2!stub a3!stub a4 a1", "a1 a4", ""},
+		{inbox.Options{}, "a1 a1'!stub a2", "a1 a2", ""},
+		{inbox.Options{Types: []string{"order.paid", envelope.QuarantinedType}}, "a1!stub a2", "a2", ""},
+		{inbox.Options{Types: []string{"order.paid"}}, "a2!stub a3 a1", "a1 a3", ""},
+		{inbox.Options{Order: inbox.AnyOrder}, "a5 a2!panic a7 a2!stub a3!stub a3", "a5 a7", ""},
+		// Corrections.
+		{inbox.Options{}, "a1 a3 a4 a5 a2' a6", "a1 a2' a3 a4 a5 a6", ""},
+		{inbox.Options{}, "a1 a2!panic a3 a2'", "a1", "a2:dead a3:parked a2:parked"},
+		{corrects, "a1 a2!panic a3 a4 a2' a5", "a1 a2' a3 a4 a5", "a2:stale"},
+		{corrects, "a2!panic a2' a3 a1", "a1 a2' a3", "a2:stale"},
+		{corrects, "a1!panic a2 a1'!commit", "", "a1:dead a2:parked a1:dead"},
+		{corrects, "a1!panic a2 a1'!panic a1''", "a1'' a2", "a1:stale a1:stale"},
+		{corrects, "a1 a2!panic a3 a2'@2", "a1", "a2:dead a3:parked a2:parked"},
+		{corrects, "a1 a3 a2'@2", "a1", "a3:gap a2:parked"},
+		{inbox.Options{ApplyCorrections: true, Order: inbox.Increasing}, "a2!panic a7 a2'", "a2' a7", "a2:stale"},
+		{inbox.Options{ApplyCorrections: true, Order: inbox.AnyOrder}, "a5 a2!panic a7 a2'", "a5", "a2:dead a7:parked a2:parked"},
+		// A copy in other bytes.
 		{inbox.Options{}, "a2 a2!copy a1", "a1 a2", ""},
 	} {
 		f.reset()
@@ -144,12 +169,16 @@ func testMalformed(f *fixture) {
 	}
 }
 
-func testValidation(f *fixture) {
+func (f *fixture) validator() *envelope.Validator {
 	files, err := envelope.FromFS(fstest.MapFS{"events/order.paid/1.json": {Data: []byte(`{"type":"object","properties":{"total":{"type":"integer"}},"required":["total"]}`)}})
 	f.must(err)
 	validator, err := envelope.NewValidator(f.Context(), files, envelope.Options{}, "order.paid")
 	f.must(err)
-	c := f.connect(inbox.Options{Validator: validator, Types: []string{"order.paid"}})
+	return validator
+}
+
+func testValidation(f *fixture) {
+	c := f.connect(inbox.Options{Validator: f.validator(), Types: []string{"order.paid"}})
 	newer := strings.NewReplacer(`"total"`, `"added":1,"total"`, `"schema_version":1`, `"schema_version":2`)
 	f.must(c.Handle(f.Context(), []byte(newer.Replace(string(event("a1"))))))
 	f.must(c.Handle(f.Context(), bytes.Replace(event("b1"), []byte("total"), []byte("sum"), 1)))
@@ -275,4 +304,9 @@ func (f *fixture) eventually(done func() bool) {
 			f.Fatal("timed out")
 		}
 	}
+}
+
+// Only for its first executions does a connection plan a statement with the arguments, and so cast all of them.
+func TestMalformedOnANewConnection(t *testing.T) {
+	testMalformed(newFixture(t, pgtest.Shared(t), true, ""))
 }

@@ -9,9 +9,10 @@ import (
 
 // The results of inbox_events_total, besides the status with which a record is stored.
 const (
-	resultApplied   = "applied"
-	resultDuplicate = "duplicate"
-	resultFailed    = "failed" // an attempt after which the event is retried
+	resultApplied     = "applied"
+	resultDuplicate   = "duplicate"
+	resultFailed      = "failed" // an attempt after which the event is retried
+	resultQuarantined = "quarantined"
 )
 
 // Collect implements [pavedroad.Source]. The gauges come from the database, and are +Inf if it does not answer.
@@ -28,7 +29,7 @@ func (c *Consumer[Tx]) Collect(ctx context.Context) []pavedroad.Metric {
 		letters.Series = append(letters.Series, gauge(status, c.options.Name, string(status)))
 	}
 	return []pavedroad.Metric{
-		c.results.Metric("inbox_events_total", "Events by result: applied, duplicate, failed, or the status of a dead letter.", "consumer", "result"),
+		c.results.Metric("inbox_events_total", "Events by result: applied, duplicate, failed, quarantined, or the status of a dead letter.", "consumer", "result"),
 		letters,
 		{Name: "inbox_retrying_aggregates", Help: "Aggregates that have stepped aside and are retried.", Kind: pavedroad.Gauge,
 			Labels: []string{"consumer"}, Series: []pavedroad.Series{gauge(Retrying, c.options.Name)}},

@@ -3,7 +3,6 @@ package inbox
 import (
 	"context"
 	"database/sql"
-	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl/envelope"
@@ -12,9 +11,10 @@ import (
 )
 
 // skips reports whether the record is an event of a type that the handler does not read.
+// Any Consumer may pass a stub, so none skips or wants it.
 func (c *Consumer[Tx]) skips(r *record) bool {
 	e, err := r.event()
-	return err == nil && !c.reads(e)
+	return err == nil && !r.isStub() && !c.reads(e)
 }
 
 func (c *Consumer[Tx]) reads(e *envelope.Envelope) bool {
@@ -23,7 +23,7 @@ func (c *Consumer[Tx]) reads(e *envelope.Envelope) bool {
 
 // wants reports whether the record names a type that the handler reads.
 func (c *Consumer[Tx]) wants(r *record) bool {
-	return r.eventType != "" && c.reads(&envelope.Envelope{EventType: r.eventType})
+	return r.eventType != "" && !r.isStub() && c.reads(&envelope.Envelope{EventType: r.eventType})
 }
 
 // markWanted protects the queued copies of a delivered event, which another Consumer may have stored.
@@ -32,7 +32,7 @@ func (s *step[Tx]) markWanted(ctx context.Context, r *record) error {
 		return nil
 	}
 	_, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET wanted = true WHERE `+inQueue+`
-		AND writer_epoch = $4 AND aggregate_version = $5 AND event_id = $6::text::uuid AND wanted IS NOT TRUE`,
+		AND writer_epoch = $4 AND aggregate_version = $5 AND event_id = NULLIF($6, '')::uuid AND wanted IS NOT TRUE`,
 		s.options.Name, r.kind, r.id, r.epoch, r.version, r.eventID)
 	return err
 }
@@ -55,7 +55,15 @@ func (s *step[Tx]) mayBeForeign(ctx context.Context, r *record) (bool, error) {
 // isForeign reports whether the Consumer would skip a record that another Consumer of its name must apply.
 func (c *Consumer[Tx]) isForeign(r *record) bool { return r.wanted.Bool && c.skips(r) }
 
-var errForeign = fmt.Errorf("%w: its type is not among this Consumer's Types", ErrNotApplied)
+var errForeign error = foreignError{} // fmt.Errorf would run before main
+
+type foreignError struct{}
+
+func (foreignError) Unwrap() error { return ErrNotApplied }
+
+func (foreignError) Error() string {
+	return ErrNotApplied.Error() + ": its type is not among this Consumer's Types"
+}
 
 // handOver sets the aggregate of a foreign record aside, where the other Consumers look for work.
 func (s *step[Tx]) handOver(ctx context.Context, r *record) error {

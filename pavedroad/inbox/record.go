@@ -29,6 +29,7 @@ func (p position) String() string { return fmt.Sprintf("version %d of epoch %d",
 type record struct {
 	value  []byte
 	digest [sha256.Size]byte
+	origin Origin // of a delivery
 	aggregate
 	position
 	eventID   string       // empty if it is no UUID
@@ -37,6 +38,9 @@ type record struct {
 	stored    int64        // its dead letter, or 0
 	status    Status       // of its dead letter
 	wanted    sql.NullBool // a Consumer that received the record reads its type; null if that is unknown
+
+	decoded   envelope.Envelope
+	undecoded error // why decoded is not complete
 }
 
 func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id, r.position) }
@@ -44,7 +48,7 @@ func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id,
 // text is the value without a byte order mark.
 func (r *record) text() []byte { return bytes.TrimPrefix(r.value, []byte("\ufeff")) }
 
-// parse reads only the fields that place an event, so that an event with another defect
+// parse needs only the fields that place an event, so that an event with another defect
 // still parks what follows it.
 func parse(value []byte) *record {
 	r := &record{value: append([]byte{}, value...), digest: sha256.Sum256(value)} // nil would be NULL
@@ -56,7 +60,13 @@ func parse(value []byte) *record {
 		Version   int64  `json:"aggregate_version"`
 		Epoch     int64  `json:"writer_epoch"`
 	}
-	err := json.Unmarshal(r.text(), &head)
+	var err error
+	if r.undecoded = json.Unmarshal(r.text(), &r.decoded); r.undecoded == nil {
+		e := &r.decoded
+		head.EventID, head.EventType, head.Type, head.ID, head.Version, head.Epoch = e.EventID, e.EventType, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch
+	} else {
+		err = json.Unmarshal(r.text(), &head)
+	}
 	r.eventType, _ = head.EventType.(string)
 	switch misplaced := handling.Placeable(head.Type, head.ID, head.Version, head.Epoch); {
 	case len(value) == 0:
@@ -76,16 +86,17 @@ func parse(value []byte) *record {
 	return r
 }
 
-// event decodes the whole envelope.
+// event returns a copy of the whole envelope, which a handler may change.
 func (r *record) event() (*envelope.Envelope, error) {
-	e := new(envelope.Envelope)
-	if err := cmp.Or(r.defect, json.Unmarshal(r.text(), e)); err != nil {
+	if err := cmp.Or(r.defect, r.undecoded); err != nil {
 		return nil, err
 	}
+	e := r.decoded
 	if e.EventType == "" {
 		return nil, errors.New("event_type is missing")
 	}
-	return e, nil
+	e.Payload = bytes.Clone(e.Payload)
+	return &e, nil
 }
 
 func isUUID(s string) bool {

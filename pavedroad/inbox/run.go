@@ -34,17 +34,22 @@ func (c *Consumer[Tx]) Run(ctx context.Context) error {
 	return nil
 }
 
+// prune deletes the oldest ids first, so that the oldest one left tells which are gone. An id that
+// an open dead letter has is renewed instead: without it, a discard would quarantine the applied event.
 func (c *Consumer[Tx]) prune(ctx context.Context) error {
 	for _, statement := range []string{
-		`DELETE FROM inbox WHERE consumer = $1 AND event_id = ANY (ARRAY(
-			SELECT event_id FROM inbox WHERE consumer = $1 AND received_at < now() - make_interval(secs => $2)
-			LIMIT $3 FOR UPDATE SKIP LOCKED))`,
+		`WITH expired AS (SELECT event_id FROM inbox WHERE consumer = $1 AND received_at < now() - make_interval(secs => $2)
+				ORDER BY received_at LIMIT $3 FOR UPDATE SKIP LOCKED),
+			renewed AS (UPDATE inbox SET received_at = now() WHERE consumer = $1 AND event_id = ANY (ARRAY(
+				SELECT event_id FROM expired INTERSECT SELECT event_id FROM inbox_dead_letters WHERE consumer = $1 AND status <> 'discarded'))
+				RETURNING event_id)
+		DELETE FROM inbox WHERE consumer = $1 AND event_id = ANY (ARRAY(SELECT event_id FROM expired EXCEPT SELECT event_id FROM renewed))`,
 		`DELETE FROM inbox_dead_letters WHERE dead_letter_id = ANY (ARRAY(
 			SELECT dead_letter_id FROM inbox_dead_letters
 			WHERE consumer = $1 AND status = 'discarded' AND updated_at < now() - make_interval(secs => $2)
 			LIMIT $3 FOR UPDATE SKIP LOCKED))`,
 	} {
-		for deleted := int64(pruneBatch); deleted == pruneBatch; {
+		for deleted := int64(pruneBatch); deleted > pruneBatch/2; { // a full batch may have renewed some ids
 			err := c.own(ctx, func(s session[Tx]) (err error) {
 				deleted, err = s.q.Exec(ctx, statement, c.options.Name, c.options.Retention.Seconds(), pruneBatch)
 				return err
@@ -66,11 +71,11 @@ func (c *Consumer[Tx]) resume(ctx context.Context) error {
 		ready = append(ready, a)
 		return err
 	}, `SELECT aggregate_type, aggregate_id FROM (
-			SELECT DISTINCT ON (aggregate_type, aggregate_id) aggregate_type, aggregate_id, writer_epoch, aggregate_version, shown AS status
+			SELECT DISTINCT ON (aggregate_type, aggregate_id) aggregate_type, aggregate_id, writer_epoch, aggregate_version, shown
 			FROM letters WHERE status IN ('dead', 'gap', 'parked')
-			ORDER BY aggregate_type, aggregate_id, writer_epoch, aggregate_version, dead_letter_id) head
+			ORDER BY aggregate_type, aggregate_id, `+c.queueOrder()+`) head
 		JOIN inbox_aggregates mark USING (aggregate_type, aggregate_id)
-		WHERE mark.consumer = $1 AND (status = 'parked' OR status = 'gap' AND ($2 OR head.aggregate_version - 1 <= mark.aggregate_version OR $3 AND mark.aggregate_version = 0))`,
+		WHERE mark.consumer = $1 AND (shown = 'parked' OR shown = 'gap' AND ($2 OR head.aggregate_version - 1 <= mark.aggregate_version OR $3 AND mark.aggregate_version = 0))`,
 		c.options.Name, c.options.Order != Consecutive, c.options.MidStream)
 	if err != nil {
 		return err

@@ -20,8 +20,6 @@ import (
 // the index inbox_dead_letters_in_order.
 const inQueue = `consumer = $1 AND aggregate_type = $2 AND aggregate_id = $3 AND status IN ('dead', 'gap', 'parked')`
 
-const headOfQueue = inQueue + ` ORDER BY writer_epoch, aggregate_version, dead_letter_id LIMIT 1`
-
 // A trigger is the cause of a step.
 type trigger int
 
@@ -89,12 +87,21 @@ func (s *step[Tx]) receive(ctx context.Context, r *record) (queued bool, err err
 	if err == nil && known && !stored {
 		id, err = s.identify(ctx, r)
 	}
+	if err == nil && queued && !stored && r.isStub() {
+		err = s.withdraw(ctx, r)
+	}
+	var tooOld bool
+	if err == nil && !known && !stored && s.mayRepeat(r) {
+		tooOld, err = s.pruned(ctx, r)
+	}
 	switch {
 	case err != nil:
 		return false, err
 	case stored || id.applied:
 		s.count(resultDuplicate)
 		return queued, nil
+	case tooOld:
+		return queued, s.refuseTooOld(ctx, r)
 	case queued:
 		return true, s.store(ctx, r, Parked, "an earlier event of the aggregate is not applied")
 	}
@@ -130,7 +137,7 @@ func (s *step[Tx]) next(ctx context.Context) (bool, error) {
 	if err := s.loadTrouble(ctx); err != nil {
 		return false, err
 	}
-	r, err := s.load(ctx, headOfQueue, s.options.Name, s.kind, s.id)
+	r, err := s.load(ctx, inQueue+s.firstInOrder(), s.options.Name, s.kind, s.id)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return false, nil
@@ -166,13 +173,18 @@ func (s *step[Tx]) settle(ctx context.Context, r *record) (bool, error) {
 	case Gap:
 		return false, s.store(ctx, r, Gap, fmt.Sprintf("version %d has not arrived", s.mark.version+1))
 	case Stale:
-		switch id, err := s.identify(ctx, r); {
+		id, err := s.identify(ctx, r)
+		var forgotten bool
+		if err == nil && id == (identity{}) && s.olderThan(r, s.options.Retention) {
+			forgotten, err = s.pruned(ctx, r)
+		}
+		switch {
 		case err != nil:
 			return false, err
-		case id.applied: // a copy in other bytes was queued too
+		case id.applied, r.isStub(): // a copy in other bytes was queued too, or nothing is left to apply
 		case id.reused != nil:
 			return true, s.store(ctx, r, Stale, id.reused.Error())
-		case !s.forgotten(r):
+		case !forgotten:
 			return true, s.store(ctx, r, Stale, fmt.Sprintf("another event has brought the aggregate to %s", s.mark))
 		default:
 			s.warn(r, "inbox: skipped an event that is older than the retention and than its aggregate's version")
@@ -182,19 +194,14 @@ func (s *step[Tx]) settle(ctx context.Context, r *record) (bool, error) {
 	}
 	switch {
 	case s.hasFailed(r):
-		return false, s.fail(ctx, r)
+		err := s.fail(ctx, r)
+		return !s.waits, err // the correction of a dead event may wait already
 	case s.isForeign(r):
 		return false, s.handOver(ctx, r)
 	case s.hasUnknownReader(r):
 		return true, s.passOver(ctx, r)
 	}
 	return true, s.apply(ctx, r, false)
-}
-
-// forgotten reports whether pruning may have removed the record's id.
-func (s *step[Tx]) forgotten(r *record) bool {
-	e, err := r.event()
-	return err == nil && time.Since(s.firstSeen) > s.options.Retention && time.Since(e.OccurredAt.Time()) > s.options.Retention
 }
 
 // forks reports whether a new epoch reuses a version that the aggregate has reached.
@@ -209,6 +216,9 @@ func (s *step[Tx]) forkReason() string {
 // apply records the event's id and position, and runs the handler unless the event was applied
 // before. Only force applies an event with the id of another.
 func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
+	if r.isStub() {
+		return s.passStub(ctx, r)
+	}
 	e, err := r.event()
 	if err != nil {
 		s.attempted = r
@@ -229,13 +239,11 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 		s.attempted = r
 		return Permanent(id.reused)
 	case id.reused != nil:
-		err = errors.Join(s.advance(ctx, r), s.write(ctx, r, discarded, "forced with the id of another event"))
+		err = errors.Join(s.advance(ctx, r), s.write(ctx, r, discarded, forced))
 	case !claimed:
 		return errors.New("the event id was pruned during the step")
-	case s.forks(r):
-		err = s.store(ctx, r, Forked, "the event is applied, but "+s.forkReason())
 	default:
-		err = s.remove(ctx, r)
+		err = s.leaveQueue(ctx, r)
 	}
 	if err != nil {
 		return err
@@ -245,17 +253,28 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 		return nil
 	}
 	s.attempted = r
-	if v := s.options.Validator; v != nil {
-		if err := v.ValidateAs(envelope.Reader(evctl.SchemaRef{Subject: e.EventType}), r.text()); err != nil {
-			return Permanent(err)
-		}
+	if err := s.validate(r); err != nil {
+		return Permanent(err)
 	}
 	return s.call(s.handlerContext(ctx, r), e)
+}
+
+func (c *Consumer[Tx]) validate(r *record) error {
+	if c.options.Validator == nil {
+		return nil
+	}
+	return c.options.Validator.ValidateAs(envelope.Reader(evctl.SchemaRef{Subject: r.eventType}), r.text())
 }
 
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
 	ctx, end := tracing.Process(ctx, s.options.Name, e)
 	defer func() { end(err) }()
+	event := handling.Event{Consumer: s.options.Name, ID: e.EventID, AggregateType: e.AggregateType, AggregateID: e.AggregateID, Version: e.AggregateVersion}
+	return s.guard(ctx, func() error { return s.handler(handling.With(ctx, event), s.tx, e) })
+}
+
+// guard runs a handler, and notes what classify needs.
+func (s *step[Tx]) guard(ctx context.Context, handler func() error) (err error) {
 	defer func(start time.Time) {
 		if cause := recover(); cause != nil {
 			err = Permanent(fmt.Errorf("panic: %v\n%s", cause, debug.Stack()))
@@ -268,8 +287,7 @@ func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
 			s.connected = probe == nil || driver.State(probe) == "25P02"
 		}
 	}(time.Now())
-	event := handling.Event{Consumer: s.options.Name, ID: e.EventID, AggregateType: e.AggregateType, AggregateID: e.AggregateID, Version: e.AggregateVersion}
-	return s.handler(handling.With(ctx, event), s.tx, e)
+	return handler()
 }
 
 // advanceMark moves the high-water mark, and never back.
@@ -307,15 +325,7 @@ func (s *step[Tx]) write(ctx context.Context, r *record, status Status, reason s
 		_, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET status = $2, reason = $3, updated_at = now() WHERE dead_letter_id = $1`, r.stored, string(status), reason)
 		return err
 	}
-	column, value := "", ""
-	if s.migrated {
-		column, value = `, wanted`, fmt.Sprint(`, `, !s.skips(r))
-	}
-	_, err := s.q.Exec(ctx, `
-		INSERT INTO inbox_dead_letters (consumer, digest, event_id, aggregate_type, aggregate_id, writer_epoch, aggregate_version, status, reason, record`+column+`)
-		VALUES ($1, $2, NULLIF($3, '')::uuid, $4, $5, $6, $7, $8, $9, $10`+value+`) ON CONFLICT (consumer, digest) DO NOTHING`,
-		s.options.Name, r.digest[:], r.eventID, r.kind, r.id, r.epoch, r.version, string(status), reason, r.value)
-	return err
+	return s.insert(ctx, r, status, reason)
 }
 
 // storeMalformed needs no lock: the record has no aggregate.

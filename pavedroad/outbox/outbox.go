@@ -4,6 +4,8 @@
 // it describes. A [Relay] publishes the stored bytes at least once, in order for each
 // aggregate. Debezium's outbox router can read the same table; a [Pruner] then runs in
 // the place of the relay.
+//
+// [Inspect], [Republish], [Fence] and [Recover] are the procedures of an operator.
 package outbox
 
 import (
@@ -11,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"time"
 
 	"github.com/evctl/evctl/envelope"
@@ -59,11 +62,28 @@ const (
 // After an error tx cannot commit, even if the caller ignores the error. For an invalid
 // or oversized event, the error wraps an [*envelope.InvalidError].
 func (o *Outbox[Tx]) Insert(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
-	t := o.db.In(tx)
-	err := o.insert(ctx, tx, topic, e)
+	return o.failOn(ctx, tx, o.insert(ctx, tx, topic, e, false))
+}
+
+// Correct is [Outbox.Insert] for an event that replaces a faulty one. Pass the aggregate, version
+// and epoch of the faulty event. Correct always sets a new id in e.
+//
+// The faulty event stays in the outbox, and the correction is published after the aggregate's
+// present events. A consumer in which the faulty event is dead applies the correction in its
+// place when that event is discarded.
+func (o *Outbox[Tx]) Correct(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
+	if e != nil {
+		e.EventID = envelope.NewEventID()
+	}
+	return o.failOn(ctx, tx, o.insert(ctx, tx, topic, e, true))
+}
+
+// failOn keeps tx from committing after an error.
+func (o *Outbox[Tx]) failOn(ctx context.Context, tx Tx, err error) error {
 	if err == nil {
 		return nil
 	}
+	t := o.db.In(tx)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), failTimeout)
 	defer cancel()
 	if _, raised := t.Exec(ctx, failTransaction); driver.State(raised) == "" {
@@ -72,7 +92,7 @@ func (o *Outbox[Tx]) Insert(ctx context.Context, tx Tx, topic string, e *envelop
 	return fmt.Errorf("outbox: %w", err)
 }
 
-func (o *Outbox[Tx]) insert(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
+func (o *Outbox[Tx]) insert(ctx context.Context, tx Tx, topic string, e *envelope.Envelope, corrects bool) error {
 	switch {
 	case o.validator == nil:
 		return errors.New("the validator is nil")
@@ -95,5 +115,9 @@ func (o *Outbox[Tx]) insert(ctx context.Context, tx Tx, topic string, e *envelop
 	if err := handling.Placeable(e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch); err != nil {
 		return err
 	}
-	return o.write(ctx, tx, topic, e, event)
+	version := e.AggregateVersion
+	if corrects { // the column only serves the unique key, in which no event of Insert has a negative version
+		version = ^rand.Int64()
+	}
+	return o.write(ctx, tx, topic, e, version, event)
 }

@@ -151,3 +151,35 @@ func (f fixture[Tx]) invalidArguments() {
 		}
 	}
 }
+
+// The original is still in the table, as under change data capture.
+func (f fixture[Tx]) correction() {
+	e := paid("a", 1)
+	f.commit(e, paid("a", 2))
+	ids := map[string]bool{e.EventID: true}
+	for range 2 {
+		tx, in := f.begin()
+		must(f.T, f.box.Correct(f.Context(), tx, "orders", e))
+		must(f.T, in.Commit(f.Context()))
+		ids[e.EventID] = true
+	}
+	tx, in := f.begin()
+	if err := f.box.Insert(f.Context(), tx, "orders", paid("a", 1)); driver.State(err) != "23505" {
+		f.Errorf("Insert of a version that exists: %v", err)
+	}
+	must(f.T, in.Rollback(f.Context()))
+	tx, in = f.begin()
+	if f.box.Correct(f.Context(), tx, "orders", paid("a", 0)) == nil || in.Commit(f.Context()) == nil {
+		f.Error("an invalid correction did not fail its transaction")
+	}
+
+	b := f.broker(nil)
+	stop := f.start(f.relay(b, outbox.RelayOptions{}))
+	f.drained()
+	stop()
+	b.want(4)
+	last := b.messages[len(b.messages)-1]
+	if len(ids) != 3 || last.ID != e.EventID || !strings.Contains(string(last.Value), `"aggregate_version":1,`) {
+		f.Errorf("the ids are %v, and the last message is %s %s", ids, last.ID, last.Value)
+	}
+}

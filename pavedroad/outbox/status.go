@@ -36,19 +36,25 @@ const (
 func (o *Outbox[Tx]) Status(ctx context.Context) (Status, error) { return o.own.status(ctx) }
 
 func (db database) status(ctx context.Context) (status Status, err error) {
-	var seconds float64
-	err = db.transact(ctx, func(_ context.Context, s session) error {
+	err = db.transact(ctx, func(_ context.Context, s session) (err error) {
 		counts := countLetters
 		if s.migrated {
 			counts = countLettersAndRetries
 		}
-		return driver.QueryRow(ctx, s, []any{&seconds, &status.DeadLetters, &status.Retrying}, selectStatus+counts)
+		status, err = statusOf(ctx, s, counts)
+		return err
 	})
 	if err != nil {
 		return Status{}, fmt.Errorf("outbox: reading the status: %w", err)
 	}
-	status.OldestAge = time.Duration(seconds * float64(time.Second))
 	return status, nil
+}
+
+func statusOf(ctx context.Context, q driver.Querier, counts string) (status Status, err error) {
+	var seconds float64
+	err = driver.QueryRow(ctx, q, []any{&seconds, &status.DeadLetters, &status.Retrying}, selectStatus+counts)
+	status.OldestAge = time.Duration(seconds * float64(time.Second))
+	return status, err
 }
 
 // Collect implements [pavedroad.Source] with the gauges of [Outbox.Status]. They are +Inf if the

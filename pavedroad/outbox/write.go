@@ -26,13 +26,13 @@ const (
 		INSERT INTO outbox_event_ids AS known (id, position_hash) VALUES ($1, hashtextextended($9::text || length($3) || ' ' || $3 || $4, $5))
 		ON CONFLICT (id) DO UPDATE SET created_at = now() WHERE known.position_hash = excluded.position_hash RETURNING id) ` + notify + ` FROM claimed`
 
-	// The schema is the one of $1, or that which [driver.DB.Locate] would find: a service may have an outbox of its own.
 	selectAccess = `SELECT relnamespace::regnamespace::text, current_setting('role'),
 		has_schema_privilege(relnamespace, 'USAGE') AND EXISTS (SELECT FROM pg_class
 			WHERE relname = 'outbox' AND relnamespace = c.relnamespace AND has_any_column_privilege(oid, 'INSERT')),
 		EXISTS (SELECT FROM pg_class WHERE relname = 'outbox_event_ids' AND relnamespace = c.relnamespace
-			AND has_table_privilege(oid, 'SELECT') AND has_table_privilege(oid, 'INSERT') AND has_table_privilege(oid, 'UPDATE'))
-		FROM pg_class c WHERE relname = 'outbox_buckets' AND CASE WHEN $1::text <> '' THEN relnamespace = to_regnamespace(nullif($1, ''))
+			AND has_table_privilege(oid, 'SELECT') AND has_table_privilege(oid, 'INSERT') AND has_table_privilege(oid, 'UPDATE')) ` + ofBuckets
+	// The schema is the one of $1, or that which [driver.DB.Locate] would find: a service may have an outbox of its own.
+	ofBuckets = `FROM pg_class c WHERE relname = 'outbox_buckets' AND CASE WHEN $1::text <> '' THEN relnamespace = to_regnamespace(nullif($1, ''))
 			ELSE pg_table_is_visible(oid) OR NOT EXISTS (SELECT FROM pg_class WHERE relname = 'outbox_buckets' AND oid <> c.oid) END`
 )
 
@@ -58,7 +58,7 @@ func contentOf(e *envelope.Envelope) string {
 }
 
 // write stores an event. If the service has set a role that cannot, the connection's own role does.
-func (o *Outbox[Tx]) write(ctx context.Context, tx Tx, topic string, e *envelope.Envelope, value []byte) (err error) {
+func (o *Outbox[Tx]) write(ctx context.Context, tx Tx, topic string, e *envelope.Envelope, version int64, value []byte) (err error) {
 	t := o.db.In(tx)
 	a, err := o.accessOf(ctx, t)
 	if role := a.role; err == nil && !a.events && role != "none" {
@@ -75,7 +75,7 @@ func (o *Outbox[Tx]) write(ctx context.Context, tx Tx, topic string, e *envelope
 		return err
 	}
 	q, statement := o.db.InSchema(a.schema).In(tx), insertEventAndID
-	args := []any{e.EventID, topic, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch, e.EventType, string(value)}
+	args := []any{e.EventID, topic, e.AggregateType, e.AggregateID, version, e.WriterEpoch, e.EventType, string(value)}
 	if a.ids {
 		args = append(args, contentOf(e))
 	} else {

@@ -48,7 +48,17 @@ func New(t testing.TB, settings ...string) *Server {
 
 // Start creates a cluster and starts it. The error matches exec.ErrNotFound, and says what
 // to install, if there is no PostgreSQL.
-func Start(settings ...string) (_ *Server, err error) {
+func Start(settings ...string) (*Server, error) {
+	return startFrom(settings, "initdb", "-U", "test", "--auth=trust", "--no-sync", "--locale=C", "--encoding=UTF8")
+}
+
+// Standby starts a copy of the server, which follows it by asynchronous replication.
+func (s *Server) Standby() (*Server, error) {
+	return startFrom(s.settings, "pg_basebackup", "--dbname", s.URL("postgres"), "--write-recovery-conf", "--checkpoint=fast", "--no-sync")
+}
+
+// startFrom starts the cluster that a program creates.
+func startFrom(settings []string, program string, args ...string) (_ *Server, err error) {
 	s := &Server{settings: settings}
 	initdb, err := exec.LookPath("initdb")
 	if debian, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); len(debian) > 0 { // not in the path
@@ -69,8 +79,8 @@ func Start(settings ...string) (_ *Server, err error) {
 	if s.owner, err = ownerOf(s.dir); err != nil {
 		return nil, err
 	}
-	if out, err := s.command("initdb", "-U", "test", "--auth=trust", "--no-sync", "--locale=C", "--encoding=UTF8").CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("initdb: %w\n%s", err, out)
+	if out, err := s.command(program, args...).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("%s: %w\n%s", program, err, out)
 	}
 	if s.Addr, s.release, err = loopback.Reserve(); err != nil {
 		return nil, err

@@ -8,8 +8,10 @@ package guid
 
 import (
 	"crypto/md5"
+	"encoding/binary"
 	"encoding/hex"
 	"slices"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
@@ -50,6 +52,15 @@ func Parse(text string) (id [16]byte, ok bool) {
 	digits := slices.Concat([]byte(text[:8]), []byte(text[9:13]), []byte(text[14:18]), []byte(text[19:23]), []byte(text[24:]))
 	_, err := hex.Decode(id[:], digits)
 	return id, err == nil
+}
+
+// Time returns the time of a version 7 UUID.
+func Time(text string) (time.Time, bool) {
+	id, ok := Parse(text)
+	if !ok || id[6]>>4 != 7 || id[8]>>6 != 2 {
+		return time.Time{}, false
+	}
+	return time.UnixMilli(int64(binary.BigEndian.Uint64(id[:]) >> 16)), true
 }
 
 // Format writes the text form of a GUID.

@@ -143,6 +143,25 @@ func Array(numbers []int64) string {
 	return string(append(text, '}'))
 }
 
+// Texts returns the text of a PostgreSQL array of strings.
+func Texts(items []string) string {
+	text := []byte{'{'}
+	for i, item := range items {
+		if i > 0 {
+			text = append(text, ',')
+		}
+		text = append(text, '"')
+		for _, c := range []byte(item) {
+			if c == '"' || c == '\\' {
+				text = append(text, '\\')
+			}
+			text = append(text, c)
+		}
+		text = append(text, '"')
+	}
+	return string(append(text, '}'))
+}
+
 type rows interface {
 	Row
 	Next() bool

@@ -2,6 +2,7 @@
 package tracing
 
 import (
+	"cmp"
 	"context"
 
 	"go.opentelemetry.io/otel"
@@ -21,15 +22,30 @@ const scope = "github.com/evctl/evctl/pavedroad"
 func Process(ctx context.Context, consumer string, e *envelope.Envelope) (_ context.Context, end func(error)) {
 	cause := trace.SpanContextFromContext(ctx)
 	ctx = traceparent.With(ctx, e.Traceparent)
-	options := []trace.SpanStartOption{trace.WithSpanKind(trace.SpanKindConsumer), trace.WithAttributes(
-		attribute.String("messaging.operation.type", "process"),
-		attribute.String("messaging.consumer.group.name", consumer),
-		attribute.String("messaging.message.id", e.EventID),
-	)}
+	options := []trace.SpanStartOption{trace.WithAttributes(attribute.String("messaging.message.id", e.EventID))}
 	if cause.IsValid() && !cause.Equal(trace.SpanContextFromContext(ctx)) {
 		options = append(options, trace.WithLinks(trace.Link{SpanContext: cause}))
 	}
-	ctx, span := otel.Tracer(scope).Start(ctx, "process "+e.EventType, options...)
+	return start(ctx, "process "+e.EventType, consumer, options...)
+}
+
+// ProcessBatch starts the span of a handler of several events. It links to the traceparent of each
+// event, or else to the header of its record.
+func ProcessBatch(ctx context.Context, consumer string, events []*envelope.Envelope, headers []string) (_ context.Context, end func(error)) {
+	var links []trace.Link
+	for i, e := range events {
+		if parent := trace.SpanContextFromContext(traceparent.With(context.Background(), cmp.Or(e.Traceparent, headers[i]))); parent.IsValid() {
+			links = append(links, trace.Link{SpanContext: parent, Attributes: []attribute.KeyValue{attribute.String("messaging.message.id", e.EventID)}})
+		}
+	}
+	return start(ctx, "process", consumer, trace.WithLinks(links...), trace.WithAttributes(attribute.Int("messaging.batch.message_count", len(events))))
+}
+
+func start(ctx context.Context, name, consumer string, options ...trace.SpanStartOption) (_ context.Context, end func(error)) {
+	ctx, span := otel.Tracer(scope).Start(ctx, name, append(options, trace.WithSpanKind(trace.SpanKindConsumer), trace.WithAttributes(
+		attribute.String("messaging.operation.type", "process"),
+		attribute.String("messaging.consumer.group.name", consumer),
+	))...)
 	return ctx, func(err error) {
 		if err != nil {
 			span.SetStatus(codes.Error, err.Error())

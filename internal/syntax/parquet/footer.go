@@ -21,6 +21,7 @@ const magic = "PAR1"
 // A File is a Parquet file whose footer was read.
 type File struct {
 	Root   *Node
+	Notes  map[string]string // the key-value metadata
 	groups []rowGroup
 	leaves []*Node
 	r      io.ReaderAt
@@ -72,7 +73,7 @@ func Open(r io.ReaderAt, size int64, unpack Unpack) (*File, error) {
 	if err := readAt(r, text, size-int64(len(tail))-length); err != nil {
 		return nil, fmt.Errorf("footer: %w", err)
 	}
-	f := &File{r: r, unpack: unpack}
+	f := &File{Notes: map[string]string{}, r: r, unpack: unpack}
 	if err := f.footer(text, size-int64(len(tail))-length); err != nil {
 		return nil, fmt.Errorf("footer: %w", err)
 	}
@@ -102,6 +103,8 @@ func (f *File) footer(text []byte, data int64) error {
 			t.list(kind, func(kind byte) {
 				f.groups = append(f.groups, t.rowGroup(kind))
 			})
+		case 5:
+			t.list(kind, func(kind byte) { t.note(kind, f.Notes) })
 		case 8:
 			encrypted = true
 			t.skip(kind)
@@ -125,6 +128,22 @@ func (f *File) footer(text []byte, data int64) error {
 	}
 	return nil
 }
+
+// note reads KeyValue.
+func (t *thrift) note(kind byte, notes map[string]string) {
+	var pair [2]string
+	t.fields(kind, func(id int, kind byte) {
+		if id == 1 || id == 2 {
+			pair[id-1] = string(t.binary(kind))
+		} else {
+			t.skip(kind)
+		}
+	})
+	notes[pair[0]] = pair[1]
+}
+
+// Leaves returns the columns, in the order of [Rows.Columns].
+func (f *File) Leaves() []*Node { return f.leaves }
 
 // check holds a row group against the schema and the file.
 func (f *File) check(g rowGroup, data int64) error {

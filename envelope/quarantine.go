@@ -1,0 +1,227 @@
+package envelope
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/rules"
+)
+
+// A Quarantine tells streams which events are known to be faulty, and which correct them.
+// With one, a stream also accepts the stubs of these events, and no others; see [QuarantinedType].
+//
+// The findings of a quarantined event are information. A correction may repeat the version of
+// that event, or fill the gap that its invalid version has left. So the findings of an event behind
+// a gap may be reported at the end of the stream.
+type Quarantine struct {
+	replacedBy  map[string]string
+	corrections map[string]bool
+	ids         map[digest]string // of both
+}
+
+// NewQuarantine takes the id of each quarantined event, with that of its correction
+// or "". If a correction is quarantined too, give the last one of the chain.
+func NewQuarantine(replacedBy map[string]string) *Quarantine {
+	q := &Quarantine{replacedBy: map[string]string{}, corrections: map[string]bool{}, ids: map[digest]string{}}
+	for id, correction := range replacedBy {
+		id, correction = strings.ToLower(id), strings.ToLower(correction)
+		q.replacedBy[id] = correction
+		q.watch(id)
+		if correction != "" {
+			q.corrections[correction] = true
+			q.watch(correction)
+		}
+	}
+	return q
+}
+
+func (q *Quarantine) watch(id string) {
+	q.ids[digestOf([]byte(id))], q.ids[digestOf([]byte(strings.ToUpper(id)))] = id, id
+}
+
+func (q *Quarantine) empty() bool { return q == nil || len(q.ids) == 0 }
+
+// A Sighting is a quarantined event or a correction that a stream holds.
+type Sighting struct {
+	EventID        string // in lower case
+	Aggregate      string // type/id
+	Version, Epoch int64  // 0 if the event has no valid place in an aggregate
+	Position       evctl.Position
+	Checked        bool // false for a stub, a dead letter, and a record with Record.Outside
+}
+
+// A watch is what a stream's Quarantine says about one event.
+type watch struct {
+	listed, correction bool
+	repeats            bool // its original or its correction has had its place
+	claim              claim
+}
+
+// A claim is a place that an event or one of its corrections has had.
+type claim struct {
+	correction string
+	place      digest
+}
+
+// watch looks the event up in the quarantine, and passes on a sighting.
+func (s *stream) watch(e *entry) (w watch) {
+	q, r := s.Quarantine, &e.result
+	if q.empty() || e.plain {
+		return w
+	}
+	var id string
+	switch {
+	case r.cloud != nil:
+		id = strings.ToLower(r.event.TextOf("id"))
+	case r.event != nil:
+		id = strings.ToLower(r.event.TextOf("event_id"))
+	case e.stamped:
+		id = q.ids[e.stamp.id]
+	}
+	correction, listed := q.replacedBy[id]
+	if w = (watch{listed: listed, correction: q.corrections[id]}); !w.listed && !w.correction {
+		return w
+	}
+	s.parsed(e)
+	seen := Sighting{EventID: id, Aggregate: s.aggregateOf(r), Checked: !r.stub && !e.outside && e.origin == "",
+		Position: s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, e.frame)}
+	if e.stamped && e.stamp.epoch > 0 {
+		seen.Version, seen.Epoch = e.stamp.version, e.stamp.epoch
+		if correction == "" {
+			correction = id
+		}
+		w.claim = claim{correction, e.stamp.place()}
+		if w.repeats = s.claims[w.claim]; w.correction {
+			s.fill(&e.stamp)
+		}
+	}
+	if s.Sighted != nil {
+		s.Sighted(seen)
+	}
+	return w
+}
+
+// noteClaim notes the place of a watched event, unless another event has had it first. Only the first copy of an event counts.
+func (s *stream) noteClaim(w watch, rel relation) {
+	if w.claim.correction != "" && rel != conflict && rel != repeated && rel != reused && len(s.claims) < maxWaiting+len(s.Quarantine.ids) {
+		s.claims[w.claim] = true
+	}
+}
+
+// allows reports whether the relation is what a correction has to the events before it.
+func (w watch) allows(rel relation) bool {
+	return w.repeats && (rel == conflict || rel == unverified) || (w.correction || w.repeats) && (rel == late || rel == stale)
+}
+
+// excuse turns the findings of a quarantined event into information. A gap before
+// the event is not its fault.
+func (r *result) excuse() {
+	r.unregistered = false
+	for i := range r.findings {
+		if f := &r.findings[i]; f.Rule != rules.VersionGap.ID {
+			f.Severity, f.Message, r.unchecked = evctl.Info, f.Message+"; the event is quarantined", true
+		}
+	}
+}
+
+// onlyCorrected reports whether the stream has had nothing but corrections of the event's
+// aggregate, and notes whether that still holds after the event.
+func (s *stream) onlyCorrected(e *stamp, w watch) bool {
+	if !w.correction && len(s.corrected) == 0 {
+		return false
+	}
+	only := s.corrected[e.aggregate] || s.history.aggregates.get(e.aggregate) == nil
+	if only && w.correction && len(s.corrected) < len(s.Quarantine.corrections) {
+		s.corrected[e.aggregate] = true
+	} else if !w.correction {
+		delete(s.corrected, e.aggregate)
+	}
+	return only
+}
+
+// doubtGap makes a warning of a gap behind corrections alone. A correction is published
+// late, so the missing versions may precede the stream.
+func (s *stream) doubtGap(e *entry) {
+	s.history.aggregates.get(e.stamp.aggregate).first = e.stamp.version
+	for i := range e.result.findings {
+		if f := &e.result.findings[i]; f.Rule == rules.VersionGap.ID {
+			f.Severity = min(f.Severity, evctl.Warning)
+			f.Message += ", unless the input starts too late: its only earlier event of the aggregate is a correction"
+		}
+	}
+}
+
+// takeStub drops the findings of a stub: its payload has no schema, and its other fields are
+// those of a faulty event. Consumers skip a stub, so one of an event that is not listed,
+// or has a correction, is a finding.
+func (s *stream) takeStub(e *entry) {
+	r := &e.result
+	kind, key := "event_type", "event_id"
+	if r.cloud != nil {
+		kind, key = "type", "id"
+	}
+	if r.ref.Subject == QuarantinedType && !e.plain { // a schema of that name has accepted the event
+		s.parsed(e)
+	}
+	if s.Quarantine == nil || r.event == nil || e.plain || r.event.TextOf(kind) != QuarantinedType {
+		return
+	}
+	id := r.event.TextOf(key)
+	correction, listed := s.Quarantine.replacedBy[strings.ToLower(id)]
+	if r.findings, r.stub, r.unchecked, r.unregistered = nil, listed, true, false; listed && correction == "" {
+		return
+	}
+	j := fullValidator{file: s.Name, result: *r}
+	at := j.position(r.event.Get(kind))
+	f := rules.SchemaKnown.At(at, "event %s is a stub (%s), but is not on the quarantine list: "+
+		"set org.quarantine to the list that the replay used, or give the event another type", quote(id), QuarantinedType)
+	if listed {
+		f = rules.Correction.At(at, "event %s is a stub, but the quarantine list names its correction %s: replay again into a new topic", quote(id), correction)
+	}
+	if f.Subject, f.Path = QuarantinedType, "/"+kind; adjust(&f, s.checker.options.Rules) {
+		r.findings = []evctl.Finding{f}
+	}
+}
+
+// maxWaiting limits the gaps that wait for a correction. Further ones are reported at once.
+const maxWaiting = 1 << 12
+
+// A waitingGap is an event behind a gap that corrections may yet fill.
+type waitingGap struct {
+	entry
+	missing []int64 // versions
+}
+
+// await keeps an event behind a gap from version due on, if corrections can fill the gap.
+func (s *stream) await(e *entry, due int64) bool {
+	if s.Quarantine == nil || e.stamp.version-due > int64(min(len(s.Quarantine.corrections), 64)) || len(s.waiting) == maxWaiting {
+		return false
+	}
+	g := waitingGap{entry: *e}
+	g.text, g.result.doc, g.result.event = nil, nil, nil
+	for v := due; v < e.stamp.version; v++ {
+		g.missing = append(g.missing, v)
+	}
+	s.waiting = append(s.waiting, g)
+	return true
+}
+
+// fill takes a correction's version out of the gaps of its aggregate.
+func (s *stream) fill(correction *stamp) {
+	for i := range s.waiting {
+		if g := &s.waiting[i]; g.stamp.aggregate == correction.aggregate && g.stamp.epoch == correction.epoch {
+			g.missing = slices.DeleteFunc(g.missing, func(v int64) bool { return v == correction.version })
+		}
+	}
+}
+
+// endGaps reports the events that have waited.
+func (s *stream) endGaps() {
+	for _, g := range s.waiting {
+		if len(g.missing) == 0 {
+			g.result.findings = slices.DeleteFunc(g.result.findings, func(f evctl.Finding) bool { return f.Rule == rules.VersionGap.ID })
+		}
+		s.account(&g.entry)
+	}
+}

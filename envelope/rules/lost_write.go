@@ -1,0 +1,16 @@
+package rules
+
+import "github.com/evctl/evctl"
+
+// LostWrite is the rule envelope/lost-write.
+var LostWrite = evctl.Rule{
+	ID:       "envelope/lost-write",
+	Severity: evctl.Error,
+	Doc: `Only the old side of a failover has this event or idempotency key.
+
+The old region confirmed the write, and it was not replicated before the failover. The new side keeps events of that age, so it
+has not pruned this one. If the new database has the change and only its topic lacks the event, publish the event again.
+Otherwise apply the change again or compensate it. A client that retries a lost key gets its request executed a second time.
+The report says of such a key that it "may have run on both sides": do not apply its change again, and undo an outside effect that has happened twice.
+The JSON report lists all lost events and keys under "lost".`,
+}

@@ -1,0 +1,151 @@
+package outbox
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/internal/driver"
+	"github.com/evctl/evctl/pavedroad/internal/retry"
+)
+
+// ErrPruned is wrapped, with [ErrRefused], if events that are to be published again may have left the outbox.
+var ErrPruned = errors.New("events may have been pruned")
+
+// RepublishOptions say which events are published again.
+type RepublishOptions struct {
+	// Since is the earliest time of insertion, by the database's clock. An event is inserted before its
+	// commit, so go back from the first event that may be missing by more than the longest transaction.
+	Since time.Time
+	// AllowPruned publishes the events that are left, in the place of [ErrPruned].
+	AllowPruned bool
+	// Progress, if set, receives the number of events that the broker has acknowledged so far.
+	Progress func(events int64)
+}
+
+// Republish publishes the events of an outbox with change data capture again, in the order of
+// their insertion, and returns how many the broker has acknowledged. It changes nothing in the
+// database. It stops at an event that the broker does not store, so no later event overtakes.
+func Republish[Tx any](ctx context.Context, db pavedroad.DB[Tx], publisher Publisher, options RepublishOptions) (events int64, err error) {
+	if publisher == nil || options.Since.IsZero() {
+		return 0, failed(refuse("republishing needs a publisher, and the time to start at"))
+	}
+	err = operationOn(driver.DB[Tx](db)).alone(ctx, sql.LevelRepeatableRead, func(q driver.Querier, s state) (err error) {
+		if s.closed() {
+			return s.refuseClosed()
+		}
+		events, err = options.republish(ctx, q, publisher)
+		return err
+	})
+	return events, failed(err)
+}
+
+// The events of an old primary may be unknown to the new one.
+func (s state) refuseClosed() error {
+	if s.last.Pending && s.last.Epoch == s.fence {
+		return refuse("the recovery of database %s has not finished; repeat it", s.database)
+	}
+	return refuse("database %s is fenced at epoch %d, as an old primary is; connect to the new primary, or if this is the one, recover it with epoch %d",
+		s.database, s.fence, s.fence+1)
+}
+
+const (
+	// A pruner of any release deletes by age, from the first row on. So no event after the first row's time is
+	// missing, and none at all if the first row is the first ever, or if there never was one.
+	selectHorizon = `SELECT $1::text::timestamptz > clock_timestamp(), EXISTS (SELECT FROM outbox_dead_letters), first.created_at,
+		CASE WHEN first.seq IS NULL THEN pg_sequence_last_value(pg_get_serial_sequence(to_regclass('outbox')::text, 'seq')::regclass) IS NULL
+			ELSE first.seq = 1 OR first.created_at <= $1::text::timestamptz END
+		FROM (SELECT) one LEFT JOIN (SELECT seq, created_at FROM outbox ORDER BY seq LIMIT 1) first ON true`
+	sinceTime = ` FROM outbox WHERE created_at >= $1::text::timestamptz`
+
+	republishAttempts = 3
+	republishTimeout  = 10 * time.Second // of an attempt
+)
+
+// check reports whether events since the time may have been pruned, if that is allowed.
+func (o RepublishOptions) check(ctx context.Context, q driver.Querier) (pruned bool, err error) {
+	var future, relayed, complete bool
+	var first sql.NullTime
+	err = driver.QueryRow(ctx, q, []any{&future, &relayed, &first, &complete}, selectHorizon, stamp(o.Since))
+	switch {
+	case err != nil:
+		return false, err
+	case future:
+		return false, refuse("%s is in the future, by the database's clock", stamp(o.Since))
+	case relayed:
+		return false, refuse("a relay has left events in outbox_dead_letters, which later events would overtake; let the relay publish them first")
+	case complete || o.AllowPruned:
+		return !complete, nil
+	case !first.Valid:
+		return true, refuse("%w: the outbox has had events, and is empty", ErrPruned)
+	}
+	return true, refuse("%w: the outbox is known to be complete only since %s, not since %s", ErrPruned, stamp(first.Time), stamp(o.Since))
+}
+
+// republish needs one snapshot: in it no pruner takes a row, and no event appears without its predecessors.
+// Each call of the publisher has the next rows up to the second event of an aggregate.
+func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, publisher Publisher) (events int64, err error) {
+	if _, err := o.check(ctx, q); err != nil {
+		return 0, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var batch []Message
+	size, keys := 0, map[string]bool{}
+	flush := func() error {
+		if err := deliver(ctx, publisher, batch); err != nil {
+			cancel() // or the driver reads the remaining rows
+			return err
+		}
+		if events += int64(len(batch)); o.Progress != nil {
+			o.Progress(events)
+		}
+		batch, size = nil, 0
+		clear(keys)
+		return nil
+	}
+	err = q.Query(ctx, func(row driver.Row) error {
+		var m Message
+		err := row.Scan(&m.ID, &m.Topic, &m.Key, &m.Value)
+		if err == nil && (keys[m.Key] || len(batch) == batchEvents || size >= batchBytes) {
+			err = flush()
+		}
+		batch, size, keys[m.Key] = append(batch, m), size+len(m.Value), true
+		return err
+	}, `SELECT id::text, topic, aggregateid, payload`+sinceTime+` ORDER BY seq`, stamp(o.Since))
+	if err == nil {
+		err = flush()
+	}
+	return events, err
+}
+
+// deliver returns nil once the broker has all messages, which belong to different aggregates.
+func deliver(ctx context.Context, publisher Publisher, messages []Message) error {
+	for attempt := 1; len(messages) > 0; attempt++ {
+		limited, cancel := context.WithTimeout(ctx, republishTimeout)
+		results := publisher.Publish(limited, messages)
+		cancel()
+		if len(results) != len(messages) {
+			return fmt.Errorf("the publisher returned %d results for %d messages", len(results), len(messages))
+		}
+		var again []Message
+		for i, err := range results {
+			if err == nil {
+				continue
+			} else if ctx.Err() != nil {
+				return ctx.Err()
+			} else if attempt == republishAttempts || !isFailure(err) {
+				// The cause is not wrapped: the timeout of an attempt is not the caller's.
+				return fmt.Errorf("publishing event %s to %s: %v; remove the cause and repeat", messages[i].ID, messages[i].Topic, err)
+			}
+			again = append(again, messages[i])
+		}
+		if messages = again; len(messages) > 0 {
+			retry.Sleep(ctx, time.Duration(attempt)*minBackoff, nil)
+		}
+	}
+	return nil
+}
