@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -48,27 +49,29 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 			if o.Server.Store, err = store.location(a, cmd); err != nil {
 				return err
 			}
-			for _, file := range []*string{&o.Server.Users, &o.Audit, &o.TLS.Certificate, &o.TLS.Key, &o.TLS.ClientCA} {
-				*file = a.pathOrStream(*file)
-			}
 			o.Server.Mode, o.Server.Semantics.Policy = &parsed, evctl.Policy(policy)
-			o.Stdout, o.Stderr = a.stdout, a.stderr
-			o.Ready = func(url string) {
-				extendGrace(cmd.Context(), serve.DrainTimeout)
-				if !a.quiet {
-					escape.Linef(a.stderr, "serving at %s", url)
-				}
-			}
+			a.prepareServer(cmd.Context(), &o)
 			memory.TuneForServer()
 			return serve.Run(cmd.Context(), o)
 		},
 	}
 	store.add(c)
+	serverFlags(c, &o, "127.0.0.1:8081")
 	flags := c.Flags()
-	flags.StringVar(&o.Listen, "listen", "127.0.0.1:8081", "listen at this `ADDRESS`; port 0 takes a free one")
 	flags.StringVar(&mode, "compatibility", "FULL_ALL", "compatibility `MODE` where clients set none: NONE, BACKWARD[_ALL], FORWARD[_ALL] or FULL[_ALL]")
 	flags.StringVar(&policy, "policy", "lenient", "`POLICY` for undeclared fields: lenient or strict")
 	flags.StringVar(&profile, "profile", profiles[0], "`PROFILE` where clients set none: handwritten, or generated to refuse only what fails on the wire")
+	flags.IntVar(&o.Server.RateLimit, "rate-limit", 100_000, "allow each user, or else each address, `N` requests per second; 0 means no limit")
+	complete(c, "compatibility", fixed(modes...))
+	complete(c, "policy", fixed(policies...))
+	complete(c, "profile", fixed(profiles...))
+	return c
+}
+
+// serverFlags adds the flags that say where a server listens, and who may call it.
+func serverFlags(c *cobra.Command, o *serve.Options, listen string) {
+	flags := c.Flags()
+	flags.StringVar(&o.Listen, "listen", listen, "listen at this `ADDRESS`; port 0 takes a free one")
 	flags.StringVar(&o.Server.Users, "users", "", "require credentials, with the users and rights in this `FILE`; see add-user")
 	flags.StringVar(&o.Server.Issuer, "oidc-issuer", "", "accept the bearer tokens of the OpenID Connect provider at this `URL`; see add-user --claim")
 	flags.StringVar(&o.Server.Audience, "oidc-audience", "", "the `AUDIENCE` that these tokens must have")
@@ -77,11 +80,20 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.StringVar(&o.TLS.Key, "tls-key", "", "the PEM `FILE` with the private key of --tls-cert")
 	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`, except for /healthz and /readyz")
 	flags.StringVar(&o.Audit, "audit", "", "append changes and denied requests to this `FILE` as JSON lines; - is standard output")
-	flags.IntVar(&o.Server.RateLimit, "rate-limit", 100_000, "allow each user, or else each address, `N` requests per second; 0 means no limit")
-	complete(c, "compatibility", fixed(modes...))
-	complete(c, "policy", fixed(policies...))
-	complete(c, "profile", fixed(profiles...))
-	return c
+}
+
+// prepareServer resolves the files of serverFlags, and connects the server to the streams.
+func (a *app) prepareServer(ctx context.Context, o *serve.Options) {
+	for _, file := range []*string{&o.Server.Users, &o.Audit, &o.TLS.Certificate, &o.TLS.Key, &o.TLS.ClientCA} {
+		*file = a.pathOrStream(*file)
+	}
+	o.Stdout, o.Stderr = a.stdout, a.stderr
+	o.Ready = func(url string) {
+		extendGrace(ctx, serve.DrainTimeout)
+		if !a.quiet {
+			escape.Linef(a.stderr, "serving at %s", url)
+		}
+	}
 }
 
 // storeFlags say where the registry server keeps its data.

@@ -12,10 +12,6 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// maxNamed bounds the versions that are read of one id: a text that many subjects
-// share has one.
-const maxNamed = 100
-
 // ByID returns the versions whose id it is, none if the registry does not know it.
 // Soft-deleted versions are included. Those of subjects that are not ours are left out.
 func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error) {
@@ -28,24 +24,25 @@ func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error)
 	if err = r.wrap(ctx, what, err); errors.Is(err, evctl.ErrNotFound) {
 		return nil, nil
 	}
-	if err == nil && len(named) > maxNamed {
-		err = r.wrap(ctx, what, fmt.Errorf("%d versions exceed the limit of %d", len(named), maxNamed))
-	}
 	if err != nil {
 		return nil, err
 	}
 	var versions []*evctl.Schema
+	var first *answer // an id is one text, so one request serves any number of subjects
 	for _, n := range named {
 		theirs, inContext := r.unqualified(n.Subject)
 		ours, ok := r.ours(theirs)
 		if !inContext || !ok || checkSubject(theirs) != nil {
 			continue
 		}
-		a, err := r.fetchAny(ctx, theirs, n.Version)
-		if err != nil {
-			return nil, err
+		if first == nil {
+			if first, err = r.fetchAny(ctx, theirs, n.Version); err != nil {
+				return nil, err
+			}
 		}
-		v, err := r.resolve(ctx, ours, a)
+		a := *first
+		a.Subject, a.Version = n.Subject, n.Version
+		v, err := r.resolve(ctx, ours, &a)
 		if errors.Is(err, ErrUnknownFormat) {
 			continue
 		}

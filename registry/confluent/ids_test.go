@@ -23,9 +23,10 @@ func TestByID(t *testing.T) {
 	t.Parallel()
 	text := `,"schemaType":"JSON","schema":"{}"`
 	f := newFake(t, map[string]string{
-		"GET /schemas/ids/7/versions":              `[{"subject":"paid-value","version":2},{"subject":"other","version":1},{"subject":"odd-value","version":1}]`,
+		"GET /schemas/ids/7/versions":              `[{"subject":"paid-value","version":2},{"subject":"other","version":1}]`,
+		"GET /schemas/ids/10/versions":             `[{"subject":"odd-value","version":1}]`,
 		"GET /schemas/ids/8/versions":              `404|{"error_code":40403,"message":"Schema 8 not found"}`,
-		"GET /schemas/ids/9/versions":              `[` + strings.Repeat(`{"subject":"paid-value","version":2},`, 200) + `{"subject":"paid-value","version":2}]`,
+		"GET /schemas/ids/9/versions":              `[{"subject":"paid-value","version":2}` + strings.Repeat(`,{"subject":"tenant-value","version":3}`, 200) + `]`,
 		"GET /schemas/guids/" + guidSeven + "/ids": `[{"context":".us","id":8},{"context":".","id":7}]`,
 		"GET /schemas/guids/of-nobody/ids":         `[]`,
 		"GET /schemas/guids/too-old/ids":           `404|{"error_code":404,"message":"HTTP 404 Not Found"}`,
@@ -33,7 +34,7 @@ func TestByID(t *testing.T) {
 		"GET /subjects/odd-value/versions/1":       version("odd-value", 1, `,"schemaType":"THRIFT","schema":"x"`),
 	})
 	r := open(t, Config{URLs: []string{f.URL}, Name: "events", SubjectTemplate: "{subject}-value"})
-	for id, want := range map[uint32]string{7: "events/paid@2", 8: ""} {
+	for id, want := range map[uint32]string{7: "events/paid@2", 8: "", 10: ""} {
 		found, err := r.ByID(t.Context(), id)
 		if err != nil || refs(found) != want {
 			t.Errorf("id %d: got %s, %v, want %s", id, refs(found), err, want)
@@ -42,8 +43,8 @@ func TestByID(t *testing.T) {
 			t.Errorf("id %d: got %d, %s", id, found[0].ID, found[0].GUID)
 		}
 	}
-	if _, err := r.ByID(t.Context(), 9); err == nil || !strings.Contains(err.Error(), "exceed the limit of 100") {
-		t.Errorf("an id of too many versions: %v", err)
+	if found, err := r.ByID(t.Context(), 9); err != nil || len(found) != 201 || refs(found[200:]) != "events/tenant@3" {
+		t.Errorf("an id of many versions: got %d, %v", len(found), err)
 	}
 	for guid, want := range map[string]string{guidSeven: "events/paid@2", "of-nobody": "", "too-old": ""} {
 		if found, err := r.ByGUID(t.Context(), guid); err != nil || refs(found) != want {

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/internal/server/inspect"
-	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 	"github.com/evctl/evctl/registry/server/internal/rest"
 	"github.com/evctl/evctl/registry/server/internal/store"

@@ -7,7 +7,7 @@ import (
 )
 
 // address resolves the listen address once, so that the address that is checked is the one that is bound.
-func (o Options) address() (*net.TCPAddr, error) {
+func (o Options) address(stake string) (*net.TCPAddr, error) {
 	address, err := net.ResolveTCPAddr("tcp", o.Listen)
 	authenticated := o.Server.Users != "" || o.TLS.ClientCA != ""
 	switch {
@@ -17,7 +17,7 @@ func (o Options) address() (*net.TCPAddr, error) {
 		return nil, usage.Errorf("remove one of them", "--no-auth contradicts --users and --tls-client-ca")
 	case !authenticated && !o.NoAuth && !address.IP.IsLoopback():
 		return nil, usage.Errorf("set --users or --tls-client-ca, or --no-auth if the network is trusted",
-			"--listen %q is not a loopback address, and anyone who reaches it could change or delete schemas", o.Listen)
+			"--listen %q is not a loopback address, and anyone who reaches it could %s", o.Listen, stake)
 	}
 	return address, nil
 }

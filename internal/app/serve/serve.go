@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/registry/server"
 )
 
@@ -46,8 +47,39 @@ type Options struct {
 }
 
 // Run serves until ctx ends, then completes the requests that it has begun.
-func Run(ctx context.Context, o Options) (err error) {
-	address, err := o.address()
+func Run(ctx context.Context, o Options) error {
+	o.Server.Decider, o.Server.Page = compat.New(), registrypage.New(compat.New())
+	return o.run(ctx, "change or delete schemas", func(s server.Options) (http.Handler, func() error, error) {
+		registry, err := server.Open(ctx, s)
+		return registry, registry.Close, err
+	})
+}
+
+// Guarded is Run for another handler, behind the registry server's users and its rule for
+// listening. Stake says what a caller can do.
+func Guarded(ctx context.Context, o Options, stake string, handler func(*slog.Logger) http.Handler) error {
+	return o.run(ctx, stake, func(s server.Options) (http.Handler, func() error, error) {
+		guard, err := access.New(access.Options{
+			Users: s.Users, Issuer: s.Issuer, Audience: s.Audience, RequireCertificate: s.RequireCertificate,
+			AnyHost: s.AnyHost, Audit: s.Audit, Logger: s.Logger,
+		})
+		if err != nil {
+			return nil, nil, err
+		}
+		go guard.Watch(ctx)
+		next := handler(s.Logger)
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/healthz" || r.URL.Path == "/readyz" {
+				io.WriteString(w, "ok\n")
+				return
+			}
+			guard.Serve(&access.Response{ResponseWriter: w, Status: http.StatusOK}, r, time.Now(), next)
+		}), func() error { return nil }, nil
+	})
+}
+
+func (o Options) run(ctx context.Context, stake string, open func(server.Options) (_ http.Handler, closing func() error, _ error)) (err error) {
+	address, err := o.address(stake)
 	if err != nil {
 		return err
 	}
@@ -74,9 +106,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		defer file.Close()
 		o.Server.Audit = file
 	}
-	o.Server.Decider, o.Server.AnyHost = compat.New(), o.NoAuth
-	o.Server.Page = registrypage.New(compat.New())
-	registry, err := server.Open(ctx, o.Server)
+	o.Server.AnyHost = o.NoAuth
+	handler, closing, err := open(o.Server)
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path == o.Server.Users {
 		return usage.Wrap(err, "evctl registry add-user NAME --users "+o.Server.Users+" --read '*' creates it")
 	} else if errors.Is(err, fs.ErrInvalid) {
@@ -84,7 +115,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	} else if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, registry.Close()) }()
+	defer func() { err = errors.Join(err, closing()) }()
 
 	scheme, accepting := "http", net.Listener(listener)
 	if tlsConfig != nil {
@@ -94,7 +125,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	o.Ready(scheme + "://" + listener.Addr().String())
 	return serve(ctx, accepting, &http.Server{
-		Handler: registry, ErrorLog: slog.NewLogLogger(log, slog.LevelWarn), MaxHeaderBytes: maxHeaderBytes,
+		Handler: handler, ErrorLog: slog.NewLogLogger(log, slog.LevelWarn), MaxHeaderBytes: maxHeaderBytes,
 		ReadHeaderTimeout: headerTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
 	})
 }

@@ -36,7 +36,7 @@ func TestOnlyLoopbackIsOpenByDefault(t *testing.T) {
 		{Options{Listen: ":8081", NoAuth: true}, true}, {Options{Listen: ":8081", Server: users}, true}, {Options{Listen: ":8081", TLS: ca}, true},
 		{Options{Listen: ":8081", Server: users, NoAuth: true}, false},
 	} {
-		if _, err := c.address(); (err == nil) != c.ok {
+		if _, err := c.address("write"); (err == nil) != c.ok {
 			t.Errorf("%+v: %v", c.Options, err)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
-	"github.com/evctl/evctl/registry/server/internal/access"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 	"github.com/evctl/evctl/registry/server/internal/store"
 )

@@ -3,7 +3,7 @@ package rest
 import (
 	"slices"
 
-	"github.com/evctl/evctl/registry/server/internal/access"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 

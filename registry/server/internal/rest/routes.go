@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/registry/server/internal/access"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 

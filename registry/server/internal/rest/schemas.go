@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/evctl/evctl/registry/server/internal/access"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/registry/server/internal/access"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 

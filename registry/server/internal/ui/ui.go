@@ -17,8 +17,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/output/pagestyle"
+	"github.com/evctl/evctl/internal/server/access"
 	"github.com/evctl/evctl/internal/server/inspect"
-	"github.com/evctl/evctl/registry/server/internal/access"
 	"github.com/evctl/evctl/registry/server/internal/catalog"
 )
 
