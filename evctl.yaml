@@ -20,3 +20,5 @@ lint:
       effect: read
     - match: (*github.com/evctl/evctl/envelope.Checker).validate # its schemas are loaded, so it fetches nothing
       effect: cache-read
+    - match: github.com/evctl/evctl/pavedroad/outbox.Republish # a relay's work: the rows are committed already
+    - match: github.com/evctl/evctl/pavedroad/outbox.Recover # the same, and a second run finishes an interrupted one

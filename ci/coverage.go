@@ -78,7 +78,7 @@ func (r *run) cover(ctx context.Context, s *sides, found []evctl.Finding) []evct
 			found = slices.DeleteFunc(found, g.explainedBy)
 		}
 	}
-	c.gaps = append(slices.DeleteFunc(c.gaps, excluded), r.unmatched(s)...)
+	c.gaps = slices.Concat(slices.DeleteFunc(c.gaps, excluded), r.unmatched(s), r.coverQuarantine(s))
 	return found
 }
 

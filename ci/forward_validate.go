@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/tlsfiles"
+	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/app/validate"
 )
 
@@ -106,20 +107,20 @@ type Topic struct {
 // ParseTopic parses kafka://HOST:PORT,…/TOPIC. It returns false if the text does not
 // start with kafka://.
 func ParseTopic(text string) (t Topic, is bool, err error) {
-	topic, is, err := validate.ParseTopic(text)
+	topic, is, err := topics.Parse(text)
 	return Topic(topic), is, publicError(err)
 }
 
 // ParseTime parses an RFC 3339 time, a date, or a duration before now such as 24h.
 // Empty text is the zero time.
 func ParseTime(text string, now time.Time) (time.Time, error) {
-	return public(validate.ParseTime(text, now))
+	return public(topics.ParseTime(text, now))
 }
 
 // ValidateTopic checks the partitions of a topic concurrently, each as a separate
 // stream. The limit applies to each partition.
 func ValidateTopic(ctx context.Context, cfg *config.Config, topic Topic, v Validation) (report.Report, error) {
-	return public(validate.Partitions(ctx, cfg, validate.Topic(topic), v.options()))
+	return public(validate.Partitions(ctx, cfg, topics.Topic(topic), v.options()))
 }
 
 // A Service configures the validation server.

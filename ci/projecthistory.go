@@ -74,24 +74,35 @@ func (r *run) formerProject(ctx context.Context, configs []git.FileEdit, folder 
 	if m.added == nil || configs[0].Parent == "" || m.deleted == nil && !slices.Contains(m.added, folder) {
 		return m.origin(folder), nil
 	}
-	commit, parent := configs[0].Commit, configs[0].Parent
-	edits, err := git.CommitEdits(ctx, r.scope.repo, commit, parent)
+	old, edited, err := r.editedProjectFiles(ctx, configs[0].Commit, configs[0].Parent, names)
 	if err != nil {
 		return "", err
+	}
+	m.count(old, edited)
+	return m.origin(folder), nil
+}
+
+// editedProjectFiles returns the subjects' files that a commit edits or deletes, and the schema files that it writes.
+func (r *run) editedProjectFiles(ctx context.Context, commit, parent string, names []string) (old, edited []projectFile, err error) {
+	edits, err := git.CommitEdits(ctx, r.scope.repo, commit, parent)
+	if err != nil {
+		return nil, nil, err
 	}
 	edits = slices.DeleteFunc(edits, func(e git.FileEdit) bool {
 		_, ok := schemafile.FormatOf(e.Path)
 		return !ok || slices.Contains(names, path.Base(e.Path))
 	})
+	if len(edits) == 0 {
+		return nil, nil, nil
+	}
 	before, err := git.ReadFiles(r.scope.repo, parent)
 	if err != nil {
-		return "", err
+		return nil, nil, err
 	}
 	after, err := git.ReadFiles(r.scope.repo, commit)
 	if err != nil {
-		return "", err
+		return nil, nil, err
 	}
-	var old, edited []projectFile
 	registries := map[string]*dir.Registry{} // by configuration
 	for _, e := range edits {
 		if e.Blob != "" {
@@ -103,7 +114,7 @@ func (r *run) formerProject(ctx context.Context, configs []git.FileEdit, folder 
 		}
 		if _, opened := registries[file]; !opened {
 			if registries[file], err = registryOf(before, file); err != nil {
-				return "", err
+				return nil, nil, err
 			}
 		}
 		// Only the files of subjects tell: other JSON and YAML files move for reasons of their own.
@@ -113,22 +124,20 @@ func (r *run) formerProject(ctx context.Context, configs []git.FileEdit, folder 
 			}
 		}
 	}
-	m.count(old, edited)
-	return m.origin(folder), nil
+	return old, edited, nil
 }
 
 // configAbove returns the nearest configuration above a file, or "". It reads no blob, which a partial clone would fetch.
 func configAbove(files git.Files, file string, names []string) string {
-	for folder := path.Dir(file); ; folder = path.Dir(folder) {
+	configIn := func(folder string) string {
 		for _, name := range names {
 			if files.Has(path.Join(folder, name)) {
 				return path.Join(folder, name)
 			}
 		}
-		if folder == "." {
-			return ""
-		}
+		return ""
 	}
+	return configIn(nearest(file, func(folder string) bool { return configIn(folder) != "" }))
 }
 
 // registryOf lists the subjects of a configuration among the files of a commit. It returns nil if they cannot be listed.

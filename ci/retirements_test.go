@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl"
 )
 
-const topics = "topics:\n  orders.events: {topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000}}\n"
+const topicsFile = "topics:\n  orders.events: {topicConfiguration: {retention.ms: 604800000, segment.ms: 86400000}}\n"
 
 func contractOf(name, spec string) string {
 	return "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: " + name + ", owner: me}\nspec:\n" + spec
@@ -19,7 +19,7 @@ func contractOf(name, spec string) string {
 func retirement(t *testing.T, files ...string) *repo {
 	r := newRepo(t)
 	t.Setenv("GIT_COMMITTER_DATE", "2026-09-01T12:00:00Z")
-	r.commit(append([]string{"evctl.yaml", settings + "org: {topics: topics.yaml, replay: replay.yaml}\n", "topics.yaml", topics, "replay.yaml", "archive: 30d\n",
+	r.commit(append([]string{"evctl.yaml", settings + "org: {topics: topics.yaml, replay: replay.yaml}\n", "topics.yaml", topicsFile, "replay.yaml", "archive: 30d\n",
 		v1, paid, "orders/contract.yaml", contractOf("orders", "  publishes: [{topic: orders.events, events: [order.paid]}]\n")}, files...)...)
 	t.Setenv("GIT_COMMITTER_DATE", "2026-10-01T12:00:00Z")
 	r.commit(v2, wider).branch("retire")

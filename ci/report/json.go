@@ -30,7 +30,9 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		Question string       `json:"question,omitempty"`
 		Answer   string       `json:"answer,omitempty"`
 		Notes    []string     `json:"notes,omitempty"`
-	}{r.Version, r.Tool, r.Against, []Family{}, []Identified{}, r.Summary, r.Question, r.Answer, r.Notes}
+		FailOn   string       `json:"failOn,omitempty"`
+		Lost     *Lost        `json:"lost,omitempty"`
+	}{r.Version, r.Tool, r.Against, []Family{}, []Identified{}, r.Summary, r.Question, r.Answer, r.Notes, r.FailOn, r.Lost}
 	for _, f := range r.Families {
 		if f.Counts == nil {
 			f.Counts = map[string]int{}

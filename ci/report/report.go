@@ -20,6 +20,7 @@ type Report struct {
 	Question string   `json:"question,omitempty"` // that the run answers with yes or no
 	Answer   string   `json:"answer,omitempty"`   // yes, no
 	Notes    []string `json:"notes,omitempty"`    // what a reader must know of the run: "fork: compared with git only"
+	Lost     *Lost    `json:"lost,omitempty"`     // of evctl validate --fork-of
 }
 
 // Against says what the run compared with.

@@ -69,6 +69,28 @@ func (t *Tally) Event(e envelope.Judged) {
 	}
 }
 
+// Finding counts a finding that belongs to no event, such as one about the whole run.
+func (t *Tally) Finding(f evctl.Finding) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.rule(f).findings++
+}
+
+// Add adds the counts of another tally, which must no longer change.
+func (t *Tally) Add(other *Tally) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, k := range other.Kinds() {
+		sum := t.kind(evctl.SchemaRef{Subject: k.Type, Version: k.Version})
+		sum.Events += k.Events
+		sum.Invalid += k.Invalid
+	}
+	for id, r := range other.rules {
+		t.rule(evctl.Finding{Rule: id, Severity: r.severity}).findings += r.findings
+	}
+	t.times.join(&other.times)
+}
+
 func (t *Tally) kind(ref evctl.SchemaRef) *KindCount {
 	k := kind{ref.Subject, ref.Version}
 	if ref.Subject == "" || t.kinds[k] == nil && len(t.kinds) >= maxKinds {

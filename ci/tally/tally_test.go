@@ -232,3 +232,22 @@ func TestThePageCanBeHeard(t *testing.T) {
 		}
 	}
 }
+
+func TestSumOfTalliesEqualsOneTally(t *testing.T) {
+	whole, sum, parts := Tally{Times: true}, Tally{Times: true}, []*Tally{{Times: true}, {Times: true}, {Times: true}, {Times: true}}
+	start := time.Date(2026, 3, 1, 9, 7, 0, 0, time.UTC)
+	for i, e := range []events{
+		{Times: 200, Type: "a", At: start, Every: "1s"}, {Times: 200, Type: "b", At: start.Add(time.Hour), Every: "1s", Rules: []string{"r"}},
+		{Times: 500, Type: "a", At: start, Every: "1m", Rules: []string{"r"}}, {Times: 3, Every: "0s", Rules: []string{"s"}},
+	} {
+		for _, j := range e.judged(t) {
+			whole.Event(j)
+			parts[i].Event(j)
+		}
+		sum.Add(parts[i])
+		var got, want strings.Builder
+		if sum.HTML(&got, Run{}) != nil || whole.HTML(&want, Run{}) != nil || got.String() != want.String() {
+			t.Errorf("the pages differ after part %d", i)
+		}
+	}
+}

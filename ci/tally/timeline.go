@@ -66,18 +66,33 @@ func (t *timeline) add(e envelope.Judged) {
 		t.undated.add(e)
 		return
 	}
+	t.slot(e.Occurred).add(e)
+}
+
+func (t *timeline) join(other *timeline) {
+	t.undated.join(&other.undated)
+	for t.step < other.step {
+		t.widen()
+	}
+	for number, s := range other.slots {
+		t.slot(slotStart(number, slotWidth(other.step))).join(s)
+	}
+}
+
+// slot returns the slot of a time. It widens all slots if one more would be too many.
+func (t *timeline) slot(occurred time.Time) *slot {
 	if t.slots == nil {
 		t.slots = map[int64]*slot{}
 	}
-	at := slotOf(e.Occurred, slotWidth(t.step))
+	at := slotOf(occurred, slotWidth(t.step))
 	for t.slots[at] == nil && len(t.slots) == maxSlots {
 		t.widen()
-		at = slotOf(e.Occurred, slotWidth(t.step))
+		at = slotOf(occurred, slotWidth(t.step))
 	}
 	if t.slots[at] == nil {
 		t.slots[at] = &slot{}
 	}
-	t.slots[at].add(e)
+	return t.slots[at]
 }
 
 // widen joins the slots to those of the next width.

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
 
@@ -46,6 +47,9 @@ func newConfig(a *app) *cobra.Command {
 				return err
 			}
 			if _, err := ci.Calendar(conf, root); err != nil {
+				return err
+			}
+			if _, err := quarantine.Read(root, conf.Org.Quarantine); err != nil {
 				return err
 			}
 			if conf.File == "" {

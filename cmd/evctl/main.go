@@ -29,7 +29,7 @@ const grace = time.Second
 
 type extraGraceKey struct{}
 
-// extendGrace gives a server the time to complete its requests after an interrupt.
+// extendGrace gives a command the time to complete its requests or its report after an interrupt.
 func extendGrace(ctx context.Context, by time.Duration) {
 	if extra, ok := ctx.Value(extraGraceKey{}).(*atomic.Int64); ok {
 		extra.Store(int64(by))
@@ -41,8 +41,9 @@ func main() {
 	var extra atomic.Int64
 	ctx, stop := signal.NotifyContext(context.WithValue(context.Background(), extraGraceKey{}, &extra), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, func() {
-		stop() // a second interrupt kills
-		time.Sleep(grace + time.Duration(extra.Load()))
+		time.Sleep(grace) // timeout(1) sends one signal twice: to the process, and to its group
+		stop()            // a further interrupt kills
+		time.Sleep(time.Duration(extra.Load()))
 		os.Exit(exitInterrupted)
 	})
 	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))

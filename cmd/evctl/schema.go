@@ -9,11 +9,12 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
 // schemaNames are the names that published returns a schema for.
 func schemaNames() []string {
-	return []string{"changelog", "config", "consumers", "contract", "dashboard", "envelope-v1", "envelope-v2", "report"}
+	return []string{"changelog", "config", "consumers", "contract", "dashboard", "envelope-v1", "envelope-v2", "quarantine", "report"}
 }
 
 // published returns the schema that a user's word stands for.
@@ -33,6 +34,8 @@ func published(name string) ([]byte, error) {
 		return envelope.Schema(1)
 	case "envelope-v2":
 		return envelope.Schema(2)
+	case "quarantine":
+		return []byte(quarantine.Schema), nil
 	}
 	return []byte(report.Schema), nil
 }

@@ -1,17 +1,20 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/output/escape"
@@ -46,13 +49,20 @@ optionally followed by .gz or .zst: ` + strings.Join(validate.Extensions(validat
 With --proto, files with .binpb, .pb or no known extension are read as length-delimited
 Protobuf messages, and directories are searched for .binpb and .pb too.
 
+An archive is a directory or s3://BUCKET/PREFIX. The files of evctl archive and of
+Confluent's and Aiven's S3 sinks are read as partitions, so order is checked across
+files. Any other file is a separate stream.
+
 A topic is read from its start (or --from) to its current end (or --to), each
 partition as a separate stream. With --group, processes share the partitions, resume
-at the group's offsets and commit what they have checked. Without it, nothing is
+at the group's offsets and commit what they have reported. Without it, nothing is
 committed. Connection settings come from kafka in evctl.yaml or from the environment:
 EVCTL_KAFKA_TLS (on, off), _CA, _CERT and _KEY (PEM files), _SASL (plain, scram-sha-256,
 scram-sha-512, oauthbearer, aws-msk-iam), _USER, _PASSWORD, _TOKEN or _TOKEN_FILE.
 EVCTL_KAFKA_PROPERTIES names a client.properties file for the remaining settings.
+
+With --fork-of, each side is an outbox (a postgres:// URL), a topic, an archive or a
+dump. Two databases are also compared by their idempotency keys.
 
 With --serve, evctl validates events for programs in any language. A client sends one
 event per line and receives one result per line, in order. Alternatively, both have a
@@ -64,11 +74,13 @@ clients are disconnected. On an interrupt, events already sent are still answere
   evctl validate archive/ 'exports/2026-*/**.ndjson.zst' --sample 100
   kcat -C -t orders -e -f '%s\n' | evctl validate -
   evctl validate kafka://localhost:9092/orders --from 24h
+  evctl validate s3://events/orders --from 2026-03-01 --to 2026-04-01
   evctl validate --subject orders-value records.ndjson
   evctl validate --source outbox outbox.ndjson
   evctl validate --as reader --reader events/order.paid@2 events.ndjson
   evctl validate --serve unix:/run/evctl.sock --refresh 1m
-  evctl validate --fork-of eu.ndjson us.ndjson      # two dumps of one stream`,
+  evctl validate --fork-of eu.ndjson us.ndjson      # two dumps of one stream
+  evctl validate --fork-of postgres://old/ledger postgres://new/ledger --format json`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if f.Service.Address != "" {
 				return takes(0, 0)(cmd, args)
@@ -92,10 +104,10 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope, and the data of CloudEvents, against this `SUBJECT` or SUBJECT@VERSION (default: the schema that each record's id names)")
 	flags.StringVar(&f.Source, "source", "topic", "where the events come from: `topic` (redeliveries are allowed) or outbox")
 	formatFlag(c, &f.formats)
-	flags.StringVar(&f.ForkOf, "fork-of", "", "compare with another dump `FILE` of the same stream, and report only aggregate versions that differ")
+	flags.StringVar(&f.ForkOf, "fork-of", "", "compare with the `OLD` side of a failover, and report only forks and what the old side alone has")
 	flags.StringVar(&f.Group, "group", "", "for a topic: join the consumer group `NAME` and commit offsets")
-	flags.StringVar(&f.From, "from", "", "for a topic: start at this `TIME`, such as 2026-03-01T09:30:00Z or 24h (ago)")
-	flags.StringVar(&f.To, "to", "", "for a topic: stop before this `TIME`")
+	flags.StringVar(&f.From, "from", "", "for a topic or an archive: start at this `TIME`, such as 2026-03-01T09:30:00Z or 24h (ago)")
+	flags.StringVar(&f.To, "to", "", "for a topic or an archive: stop before this `TIME`")
 	flags.BoolVar(&f.Options.Unordered, "unordered", false, "skip the ordering checks: gaps, duplicates and stale writers")
 	flags.IntVar(&f.Options.Sample, "sample", 0, "check one event in `N`, and skip the ordering checks")
 	flags.IntVar(&f.Options.Limit, "limit", 0, "check at most `N` events; for a topic, per partition")
@@ -137,25 +149,25 @@ func (a *app) validate(ctx context.Context, f validateFlags) error {
 	start := time.Now()
 	update, done := a.progressOf(f.Activity())
 	f.Options.Progress = update
-	r, err := f.Run(ctx, conf)
-	done()
-	if err != nil {
-		return err
-	}
-	r.Tool = tool()
-	if err := formats.Summary().Write(a.stdout, a.dir, summaries, formats.SummaryResult{Tally: f.Options.Tally, Report: &r, Inputs: f.Args}, a.style()); err != nil {
-		return err
-	}
-	style := a.style()
-	style.Elapsed, style.Rules, style.Pointers, style.Fails = time.Since(start), ci.Rules(), true, conf.FailOn.Fails
-	a.locate(&style, nil, false)
-	if err := a.print(&r, outputs, style); err != nil {
-		return err
-	}
-	if ci.ExitCode(r, nil, conf.FailOn) != ci.ExitClean {
+	done = sync.OnceFunc(done)
+	defer done()
+	failed := false
+	extendGrace(ctx, 2*validate.CommitTime) // to report, then to commit
+	err = f.Report(ctx, conf, func(r *report.Report) error {
+		done()
+		r.Tool, failed = tool(), ci.ExitCode(*r, nil, conf.FailOn) != ci.ExitClean
+		if err := formats.Summary().Write(a.stdout, a.dir, summaries, formats.SummaryResult{Tally: f.Options.Tally, Report: r, Inputs: f.Args}, a.style()); err != nil {
+			return err
+		}
+		style := a.style()
+		style.Elapsed, style.Rules, style.Pointers, style.Fails = time.Since(start), ci.Rules(), true, conf.FailOn.Fails
+		a.locate(&style, nil, false)
+		return cmp.Or(formats.Findings().Write(a.stdout, a.dir, outputs, r, style), writeError(a.stdout))
+	})
+	if err == nil && failed {
 		return errFindings
 	}
-	return nil
+	return err
 }
 
 func (a *app) serve(ctx context.Context, f validateFlags) error {

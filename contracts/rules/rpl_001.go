@@ -1,9 +1,7 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
@@ -33,8 +31,6 @@ consumer of that topic, else for the first service.
 - Confidence: exact for the files`,
 }
 
-const replayPrefix = "replay."
-
 func checkRpl001(s *target, v *verdict.Sheet) {
 	judged := false
 	for _, request := range s.run.Replays {
@@ -53,38 +49,21 @@ func judgeReplay(s *target, v *verdict.Sheet, r input.ReplayRequest) {
 		v.Broken(r.Position, "%s cannot be read", r.Position.File)
 		return
 	}
-	var problems []string
-	at, target := r.Position, r.Target.Value
+	at := r.Position
 	if r.Target.Set {
 		at = r.Target.Position
 	}
-	if target == "" {
-		problems = append(problems, "target_topic is missing")
-	} else if target == r.Source || slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return usesLive(other, target) }) {
-		problems = append(problems, fmt.Sprintf("target_topic %s is a live topic, want a new topic %sNAME", target, replayPrefix))
-	}
-	if !r.HonorsQuarantine.Value {
-		problems = append(problems, "honor_quarantine_list is not true")
-	}
-	if r.Rate.Value <= 0 {
-		problems = append(problems, "max_events_per_second is not a positive number")
-	}
-	switch {
-	case len(problems) > 0:
-		v.Fail(at, "unsafe replay of %s: %s", r.Source, strings.Join(problems, "; "))
-	case !strings.HasPrefix(target, replayPrefix):
-		v.Inconclusive(at, "consumers in other repositories may read %s; use a topic %sNAME", target, replayPrefix)
+	switch unsafe, doubt := r.Judge(slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return usesLive(other, r.Target.Value) })); {
+	case unsafe != "":
+		v.Fail(at, "%s", unsafe)
+	case doubt != "":
+		v.Inconclusive(at, "%s", doubt)
 	default:
-		v.PassRead(at, "the replay goes to %s at %d events a second and honors the quarantine list", target, r.Rate.Value)
+		v.PassRead(at, "the replay goes to %s at %d events a second and honors the quarantine list", r.Target.Value, r.Rate.Value)
 	}
 }
 
-// usesLive reports whether a service publishes to a topic, or reads it other than as a replay.
-func usesLive(s *service.Service, topic string) bool {
-	return publishesTo(s, topic) || slices.ContainsFunc(s.Spec.Consumes, func(c service.Subscription) bool {
-		return c.Topic == topic && (!c.Replays || !strings.HasPrefix(topic, replayPrefix))
-	})
-}
+func usesLive(s *service.Service, topic string) bool { return s.UsesLive(topic) }
 
 func publishesTo(s *service.Service, topic string) bool {
 	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Topic == topic })

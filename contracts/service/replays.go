@@ -3,12 +3,22 @@ package service
 import (
 	"errors"
 	"io/fs"
+	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
+
+// UsesLive reports whether the service publishes to a topic, or reads it other than as a replay.
+func (c *Contract) UsesLive(topic string) bool {
+	return slices.ContainsFunc(c.Spec.Publishes, func(p Publication) bool { return p.Topic == topic }) ||
+		slices.ContainsFunc(c.Spec.Consumes, func(s Subscription) bool {
+			return s.Topic == topic && (!s.Replays || !strings.HasPrefix(topic, input.ReplayPrefix))
+		})
+}
 
 // loadReplays reads the organisation's replay requests, once for all services.
 func (s *Service) loadReplays() error {

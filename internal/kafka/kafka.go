@@ -54,24 +54,32 @@ func Dial(brokers []string, settings Settings, environ func(string) string) (*Cl
 	return &Client{brokers, options, ask, settings.Timeout, throttle}, nil
 }
 
+// Options returns the addresses and the login, for a client that another package creates.
+func (c *Client) Options() []kgo.Opt { return slices.Clone(c.options) }
+
 // Close ends all connections.
 func (c *Client) Close() { c.ask.Close() }
 
-// A Range is a part of a partition: offsets from From up to To, without To.
+// A Range is a part of a partition: offsets from From up to To, without To, and of
+// these the records that Period holds.
 type Range struct {
 	Partition int32
 	From, To  int64
+	Period    Period
 }
 
 // What asks for the ends of a partition in place of a time.
 const (
 	latest   = -1
 	earliest = -2
+	stable   = -100 // the first offset of an open transaction, or else latest
 )
 
 // Ranges tells what each partition holds between two times of records, or from
 // its start and up to its present end where a time is zero. Sorted by partition.
 // The end is the high watermark, so it includes records behind an open transaction.
+// Producers set the times, so an old record can follow a newer one: a range always
+// extends to the end, and its Period selects the records.
 func (c *Client) Ranges(ctx context.Context, topic string, from, to time.Time) ([]Range, error) {
 	partitions, err := c.partitions(ctx, topic)
 	if err != nil {
@@ -93,18 +101,11 @@ func (c *Client) ranges(ctx context.Context, topic string, partitions []int32, f
 	if err != nil {
 		return nil, err
 	}
-	until, err := c.offsets(ctx, topic, partitions, millis(to, latest))
-	if err != nil {
-		return nil, err
-	}
 	var ranges []Range
 	for _, p := range partitions {
-		r := Range{p, start[p], min(until[p], end[p])}
+		r := Range{Partition: p, From: start[p], To: end[p], Period: Period{from, to}}
 		if r.From < 0 { // no record is that young
 			r.From = end[p]
-		}
-		if r.To < 0 {
-			r.To = end[p]
 		}
 		ranges = append(ranges, r)
 	}
@@ -157,6 +158,9 @@ var errNoPartition = errors.New("the broker's response omits the partition")
 func (c *Client) offsets(ctx context.Context, topic string, partitions []int32, at int64) (map[int32]int64, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.ReplicaID = -1
+	if at == stable {
+		request.IsolationLevel, at = 1, latest
+	}
 	wanted := kmsg.NewListOffsetsRequestTopic()
 	wanted.Topic = topic
 	for _, p := range partitions {

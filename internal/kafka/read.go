@@ -3,42 +3,36 @@ package kafka
 import (
 	"context"
 	"io"
-	"iter"
+	"math"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A Record is one event of a partition.
+// A Record is one event of a partition, in a topic or in an archive. Nil and empty bytes differ.
 type Record struct {
-	Offset int64
-	Value  []byte // nil in a tombstone
-	Last   bool   // no other is at hand yet
-
-	headers []kgo.RecordHeader
+	Offset  int64
+	Time    time.Time
+	Key     []byte
+	Value   []byte   // nil in a tombstone
+	Headers []Header // in their order; a name may repeat
+	Last    bool     // no other is at hand yet
 }
+
+// A Header is a name and a value.
+type Header = kgo.RecordHeader
 
 // Header returns the last header of that name, nil if it is without a value or
 // there is none.
 func (r Record) Header(name string) []byte {
-	for _, h := range slices.Backward(r.headers) {
+	for _, h := range slices.Backward(r.Headers) {
 		if h.Key == name {
 			return h.Value
 		}
 	}
 	return nil
-}
-
-// Headers returns the names and values of all headers, in their order.
-func (r Record) Headers() iter.Seq2[string, []byte] {
-	return func(yield func(string, []byte) bool) {
-		for _, h := range r.headers {
-			if !yield(h.Key, h.Value) {
-				return
-			}
-		}
-	}
 }
 
 // A Reader returns the records of a range, one after another, then io.EOF.
@@ -53,18 +47,31 @@ type Reader struct {
 	gone       chan struct{} // closed when nobody reads any more
 	ended      bool          // batches is closed; known to the delivery alone
 	next, done atomic.Int64  // offsets
-	silent     atomic.Int64  // records that were expected and did not come
+	held       atomic.Int64  // see Hold
+	revoked    atomic.Bool
+	later      atomic.Int64 // the offset of the first record after Period
+	silent     atomic.Int64 // records that were expected and did not come
 }
 
 func newReader(ctx context.Context, r Range) *Reader {
 	reader := &Reader{Range: r, ctx: ctx, batches: make(chan []*kgo.Record, 2), gone: make(chan struct{})}
 	reader.next.Store(r.From)
 	reader.done.Store(r.From)
+	reader.later.Store(math.MaxInt64)
 	return reader
 }
 
-// Next returns the next record.
+// Next returns the next record that the range's Period holds.
 func (r *Reader) Next() (Record, error) {
+	for {
+		if record, err := r.NextOfAnyTime(); err != nil || r.Period.Holds(record.Time) {
+			return record, err
+		}
+	}
+}
+
+// NextOfAnyTime is Next with the records outside the Period too.
+func (r *Reader) NextOfAnyTime() (Record, error) {
 	for len(r.batch) == 0 {
 		select {
 		case batch, more := <-r.batches:
@@ -78,12 +85,26 @@ func (r *Reader) Next() (Record, error) {
 	}
 	first := r.batch[0]
 	r.batch = r.batch[1:]
-	return Record{Offset: first.Offset, Value: first.Value, Last: len(r.batch) == 0, headers: first.Headers}, nil
+	if !(Period{To: r.Period.To}).Holds(first.Timestamp) {
+		r.later.CompareAndSwap(math.MaxInt64, first.Offset)
+	}
+	return Record{Offset: first.Offset, Time: first.Timestamp, Key: first.Key, Value: first.Value, Headers: first.Headers, Last: len(r.batch) == 0}, nil
 }
 
 // Done tells that everything before an offset needs no second look. A group goes
 // on there.
 func (r *Reader) Done(offset int64) { r.done.Store(offset) }
+
+// Hold is Done for work whose result is not stored yet. The other members of a group do
+// not wait for it, but the offset is committed only by [Member.Commit].
+func (r *Reader) Hold(offset int64) { r.held.Store(offset) }
+
+// Revoked reports that the group took the partition away. Its next reader starts at
+// the offset that was Done, and so repeats what was only held.
+func (r *Reader) Revoked() bool { return r.revoked.Load() }
+
+// worked returns the offset up to which the records are done or held.
+func (r *Reader) worked() int64 { return max(r.done.Load(), r.held.Load()) }
 
 // Reached returns the offset that reading came to: all before it was returned,
 // or is no event.

@@ -2,15 +2,10 @@ package kafka
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"maps"
-	"slices"
+	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // How often a member tells its group how far it came, and asks how far all are,
@@ -20,30 +15,54 @@ const commitEvery = 2
 // Share reads ranges as a member of a group, whose members get some partitions
 // each. It goes on where the group's offsets are, if that is within a range,
 // calls each for every partition that it is given, and commits what each says is
-// [Reader.Done]. It returns when the offsets of the group have reached the end of
+// [Reader.Done]. It returns when the group has reached the end of
 // every range, so that a member that is left alone takes over the rest; or, if an
 // each returned before its range ended, when all have returned.
 func (c *Client) Share(ctx context.Context, group, topic string, ranges []Range, each func(context.Context, *Reader) error) error {
-	m := &member{delivery: c.delivery(ctx, topic, each), name: group, ranges: map[int32]Range{}}
+	m, err := c.Join(ctx, group, topic, ranges, each)
+	defer m.Leave()
+	if err != nil {
+		return err
+	}
+	return m.Commit(ctx)
+}
+
+// Join is Share for a caller that stores its results at the end; see [Reader.Hold]. Even with
+// an error it returns a member, which keeps its partitions until [Member.Leave].
+func (c *Client) Join(ctx context.Context, group, topic string, ranges []Range, each func(context.Context, *Reader) error) (*Member, error) {
+	m := &Member{delivery: c.delivery(ctx, topic, each), name: group, ranges: map[int32]Range{}, leaving: make(chan struct{})}
 	for _, r := range ranges {
 		m.ranges[r.Partition] = r
 	}
 	m.group.Go(m.run)
-	return m.group.Wait()
+	return m, m.group.Wait()
 }
 
-// A member is one of a group.
-type member struct {
+// A Member is one of a group.
+type Member struct {
 	*delivery
-	name   string
-	ranges map[int32]Range
+	name    string
+	ranges  map[int32]Range
+	client  *kgo.Client // nil before it joins
+	leaving chan struct{}
+
+	settling sync.Mutex // held to change the assignment, and to decide that reading is finished
+	finished bool
 }
 
-func (m *member) run() error {
+// Leave gives the partitions to the other members. It commits nothing.
+func (m *Member) Leave() {
+	if close(m.leaving); m.client != nil {
+		m.client.CloseAllowingRebalance()
+	}
+}
+
+func (m *Member) run() (err error) {
+	defer m.finishIf(func() bool { return true })
 	if err := m.checkCommitted(); err != nil {
 		return err
 	}
-	consumer, err := m.consumer(kgo.ConsumerGroup(m.name), kgo.ConsumeTopics(m.topic), kgo.DisableAutoCommit(),
+	m.client, err = m.consumer(kgo.ConsumerGroup(m.name), kgo.ConsumeTopics(m.topic), kgo.DisableAutoCommit(),
 		kgo.BlockRebalanceOnPoll(), // records of one assignment never reach a reader of the next
 		kgo.OnPartitionsAssigned(func(_ context.Context, consumer *kgo.Client, partitions map[string][]int32) {
 			consumer.ResumeFetchPartitions(partitions) // an earlier assignment may have paused them
@@ -52,28 +71,47 @@ func (m *member) run() error {
 	if err != nil {
 		return err
 	}
-	defer consumer.CloseAllowingRebalance()
 	for next := time.Now(); ; {
-		if err := m.fetch(consumer); err != nil {
+		if err := m.fetch(m.client); err != nil {
 			return err
 		}
 		if time.Now().Before(next) {
 			continue
 		}
 		next = time.Now().Add(commitEvery * m.pollWait())
-		left := m.left() // before the commit, which then includes the readers' last offsets
-		if err := m.commit(m.ctx, consumer); left || err != nil {
-			return err
+		if err := m.commit(m.ctx, m.client); isRefused(err) { // after another error, such as a rebalance, the next commit repeats it
+			return m.explain(m.ctx, "commit offsets of group "+m.name, err)
 		}
-		if over, err := m.over(); over || err != nil {
-			return err
+		if m.open() > 0 {
+			continue
+		}
+		committed, err := m.committed()
+		if err != nil {
+			return m.explain(m.ctx, "read offsets of group "+m.name, err)
+		}
+		id, generation := m.client.GroupMetadata()
+		if m.finishIf(func() bool { return m.left() || m.over(committed, id, generation) }) {
+			return nil
 		}
 	}
 }
 
+// finishIf freezes the assignment if the condition holds for it.
+func (m *Member) finishIf(condition func() bool) bool {
+	m.settling.Lock()
+	defer m.settling.Unlock()
+	m.finished = condition()
+	return m.finished
+}
+
 // assigned starts readers where the group came to. It is called with the offsets
 // that the group has committed.
-func (m *member) assigned(_ context.Context, offsets map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
+func (m *Member) assigned(_ context.Context, offsets map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
+	m.settling.Lock()
+	defer m.settling.Unlock()
+	if m.finished {
+		return offsets, nil
+	}
 	for p, committed := range offsets[m.topic] {
 		r := m.ranges[p]
 		r.Partition = p
@@ -88,42 +126,32 @@ func (m *member) assigned(_ context.Context, offsets map[string]map[int32]kgo.Of
 	return offsets, nil
 }
 
-// checkCommitted fails if an offset of the group lies beyond its partition's end. The
-// group would then skip records that it has never seen.
-func (m *member) checkCommitted() error {
-	committed, _ := m.committed() // a new group may have no coordinator yet; joining reports lasting errors
-	partitions := slices.Sorted(maps.Keys(m.ranges))
-	ends, err := m.offsets(m.ctx, m.topic, partitions, latest)
-	if err != nil {
-		return m.explain(m.ctx, "list offsets of "+m.topic, err)
-	}
-	for _, p := range partitions {
-		if committed[p] > ends[p] {
-			return &Error{
-				Message: fmt.Sprintf("group %s is at offset %d of %s/%d, which ends at %d", m.name, committed[p], m.topic, p, ends[p]),
-				Hint:    "the topic may have been recreated: reset the group's offsets, or use a new group",
-			}
-		}
-	}
-	return nil
-}
-
 // revoked lets the readers of partitions that another member will read finish
 // with what they have.
-func (m *member) revoked(ctx context.Context, consumer *kgo.Client, partitions map[string][]int32) {
-	m.release(partitions[m.topic], func() { _ = m.commit(ctx, consumer) }) // else the next owner judges them again
+func (m *Member) revoked(ctx context.Context, consumer *kgo.Client, partitions map[string][]int32) {
+	m.release(partitions[m.topic], func() { _ = m.commit(ctx, consumer) }) // else the next owner reads them again
 }
 
 // lost is called when the group has given the partitions away already.
-func (m *member) lost(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
+func (m *Member) lost(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
 	m.release(partitions[m.topic], func() {})
 }
 
-func (m *member) release(partitions []int32, then func()) {
+func (m *Member) release(partitions []int32, then func()) {
+	m.settling.Lock()
+	if m.finished { // the next owner must start after the last commit
+		m.settling.Unlock()
+		if len(partitions) > 0 {
+			<-m.leaving
+		}
+		return
+	}
+	defer m.settling.Unlock()
 	m.mu.Lock()
 	var leaving []*Reader
 	for _, p := range partitions {
 		if r := m.readers[p]; r != nil {
+			r.revoked.Store(true)
 			r.end()
 			leaving = append(leaving, r)
 		}
@@ -131,6 +159,7 @@ func (m *member) release(partitions []int32, then func()) {
 	m.mu.Unlock()
 	for _, r := range leaving {
 		<-r.gone
+		r.Hold(0)
 	}
 	then()
 	m.mu.Lock()
@@ -140,55 +169,15 @@ func (m *member) release(partitions []int32, then func()) {
 	}
 }
 
-// commit tells the group how far the readers are. That a rebalance is under way
-// is no error: the offsets are told again.
-func (m *member) commit(ctx context.Context, consumer *kgo.Client) error {
-	m.mu.Lock()
-	offsets := map[int32]kgo.EpochOffset{}
-	for p, r := range m.readers {
-		if done := r.done.Load(); done > r.From {
-			offsets[p] = kgo.EpochOffset{Epoch: -1, Offset: done}
-		}
-	}
-	m.mu.Unlock()
-	if len(offsets) == 0 {
-		return nil
-	}
-	var refused error
-	consumer.CommitOffsetsSync(ctx, map[string]map[int32]kgo.EpochOffset{m.topic: offsets}, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, answer *kmsg.OffsetCommitResponse, err error) {
-		refused = err
-		if answer == nil {
-			return
-		}
-		for _, t := range answer.Topics {
-			for _, p := range t.Partitions {
-				if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-					refused = err
-				}
-			}
-		}
-	})
-	if isRefused(refused) {
-		return m.explain(ctx, "commit offsets of group "+m.name, refused)
-	}
-	return nil
-}
-
-// isRefused tells errors of a group that do not pass.
-func isRefused(err error) bool {
-	return errors.Is(err, kerr.GroupAuthorizationFailed) || errors.Is(err, kerr.TopicAuthorizationFailed) ||
-		errors.Is(err, kerr.InvalidGroupID) || errors.Is(err, kerr.InconsistentGroupProtocol)
-}
-
 // left reports that an each ended before its range, and that all have ended.
-func (m *member) left() bool {
+func (m *Member) left() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	early := false
 	for _, r := range m.readers {
 		select {
 		case <-r.gone:
-			early = early || r.done.Load() < r.To
+			early = early || r.worked() < r.To
 		default:
 			return false
 		}
@@ -196,60 +185,22 @@ func (m *member) left() bool {
 	return early
 }
 
-// over reports that the group has read every range. As long as this member has
-// something to read itself, it does not ask.
-func (m *member) over() (bool, error) {
-	if m.open() > 0 {
-		return false, nil
-	}
-	committed, err := m.committed()
-	if err != nil {
-		return false, m.explain(m.ctx, "read offsets of group "+m.name, err)
-	}
+// over reports that the group has read every range. What another member only holds counts
+// in the present generation of the group: an earlier holder may have died, or given it up.
+func (m *Member) over(committed map[int32]position, id string, generation int32) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	for p, r := range m.ranges {
-		if r.From < r.To && committed[p] < r.To {
-			return false, nil
+		at := committed[p]
+		reached := at.offset
+		if own := m.readers[p]; own != nil {
+			reached = own.worked()
+		} else if at.generation == generation && at.member != id {
+			reached = max(reached, at.worked)
+		}
+		if r.From < r.To && reached < r.To {
+			return false
 		}
 	}
-	return true, nil
-}
-
-// committed asks for the offsets of the group.
-func (m *member) committed() (map[int32]int64, error) {
-	request := kmsg.NewPtrOffsetFetchRequest()
-	request.Group = m.name
-	topic := kmsg.NewOffsetFetchRequestTopic()
-	topic.Topic = m.topic
-	group := kmsg.NewOffsetFetchRequestGroup()
-	group.Group = m.name
-	inGroup := kmsg.NewOffsetFetchRequestGroupTopic()
-	inGroup.Topic = m.topic
-	for p := range m.ranges {
-		topic.Partitions = append(topic.Partitions, p)
-		inGroup.Partitions = append(inGroup.Partitions, p)
-	}
-	request.Topics = append(request.Topics, topic)
-	group.Topics = append(group.Topics, inGroup)
-	request.Groups = append(request.Groups, group)
-	answer, err := request.RequestWith(m.ctx, m.ask)
-	if err != nil {
-		return nil, err
-	}
-	committed := map[int32]int64{}
-	for _, t := range answer.Topics { // before version 8 of the request
-		for _, p := range t.Partitions {
-			committed[p.Partition] = p.Offset
-		}
-	}
-	for _, g := range answer.Groups {
-		if err := kerr.ErrorForCode(g.ErrorCode); err != nil {
-			return nil, err
-		}
-		for _, t := range g.Topics {
-			for _, p := range t.Partitions {
-				committed[p.Partition] = p.Offset
-			}
-		}
-	}
-	return committed, kerr.ErrorForCode(answer.ErrorCode)
+	return true
 }

@@ -83,7 +83,7 @@ func (d *delivery) diagnose(r *Reader) error {
 	case err == nil && found.stable <= next && next < found.end:
 		if idle > d.transactionWait() {
 			return unread(fmt.Sprintf("a transaction is still open after %s", d.transactionWait().Round(time.Millisecond)),
-				"run again when the transaction has ended, or pass --to with an earlier time; kafka-transactions.sh find-hanging lists hanging transactions")
+				"run again when the transaction has ended; kafka-transactions.sh find-hanging lists hanging transactions")
 		}
 	case err == nil && found.empty && found.stable >= r.To && d.compacted():
 		r.skipRest()

@@ -3,6 +3,7 @@ package dump
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -109,6 +110,29 @@ func cutKey(line []byte) (value []byte, ok bool) {
 // isFramed reports whether a value starts with the prefix of Confluent or Glue.
 func isFramed(value []byte) bool {
 	return bytes.HasPrefix(value, []byte{0, 0}) || bytes.HasPrefix(value, []byte{3, 0}) || bytes.HasPrefix(value, []byte{3, 5})
+}
+
+// Lines splits values that are each followed by a line break, and removes nothing from them.
+// Only a framed value may contain a line break.
+func Lines(r *bufio.Reader) func() (envelope.Record, error) {
+	if first, _ := r.Peek(3); isFramed(first) {
+		return splitFramed(r, first, 0)
+	}
+	lines := bufio.NewScanner(r)
+	lines.Buffer(make([]byte, 0, 1<<16), maxWrapper)
+	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		n, _, err := bufio.ScanLines(data, atEOF) // its line lacks a final carriage return
+		if n == 0 {
+			return 0, nil, err
+		}
+		return n, bytes.TrimSuffix(data[:n], []byte("\n")), err
+	})
+	return func() (envelope.Record, error) {
+		if lines.Scan() {
+			return envelope.Record{Text: lines.Bytes()}, lines.Err() // after a failed read, the line may be cut short
+		}
+		return envelope.Record{}, cmp.Or(lines.Err(), io.EOF)
+	}
 }
 
 // splitFramed reads framed values that are each followed by a line break. A binary value

@@ -43,6 +43,11 @@ func Attach(stream *envelope.Stream, r io.Reader, maxBytes int, counts Counts) {
 	}
 }
 
+// NeedsAttach reports whether the first record of a file shows a dump that [Unwrap] cannot read.
+func NeedsAttach(first []byte) bool {
+	return bytes.HasPrefix(first, []byte("{")) && (isConcatenated(first) || !mayBeWrapper(first) && recognize(first) != nil)
+}
+
 // peekRecord returns the first record of r, and a reader of all of r.
 func peekRecord(r io.Reader, limit int) ([]byte, io.Reader) {
 	p := &replay{r: r}
@@ -96,7 +101,9 @@ func (u *unwrapper) next() (envelope.Record, error) {
 	for len(u.pending) == 0 {
 		outer, err := u.source()
 		if err == nil && u.single && isTombstone(outer) {
-			u.counts[Tombstones]++
+			if !outer.Outside {
+				u.counts[Tombstones]++
+			}
 			continue
 		}
 		if err != nil || u.single && (outer.Header != nil || !mayBeWrapper(outer.Text)) {
@@ -122,6 +129,7 @@ func (u *unwrapper) next() (envelope.Record, error) {
 		for i := range u.pending {
 			r := &u.pending[i]
 			r.Line, r.Offset, r.Next, r.Last = outer.Line, outer.Offset+int64(i), outer.Offset+int64(i)+1, false
+			r.Outside, r.Unplaced, r.Origin, r.Time = outer.Outside, outer.Unplaced, outer.Origin, outer.Time
 			if i == len(u.pending)-1 {
 				r.Next, r.Last = outer.Next, outer.Last
 			}

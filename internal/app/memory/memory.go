@@ -17,6 +17,13 @@ func TuneForShortRun() {
 	}
 }
 
+// TuneForStream undoes TuneForShortRun: collecting costs little while the heap is mostly buffers without pointers.
+func TuneForStream() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(100)
+	}
+}
+
 // LimitForAnalysis sets the soft memory limit of commands that analyze Go code.
 func LimitForAnalysis() {
 	if os.Getenv("GOMEMLIMIT") == "" {

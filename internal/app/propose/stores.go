@@ -127,9 +127,15 @@ func (t table) column(names string) string {
 
 func (t table) isNamed(word string) bool { return strings.Contains(strings.ToLower(t.Name), word) }
 
+// isAuxiliary reports whether a part of the library creates the table beside its main one.
+func (t table) isAuxiliary(part pavedroad.Part, main string) bool {
+	library, _ := pavedroad.Migrations(part) // the part is valid
+	return t.Name != main && strings.Contains(library, "CREATE TABLE "+t.Name+" (")
+}
+
 func (t table) isRecord() bool {
 	stores := t.column("response responsebody responsecode responsestatus fingerprint requesthash requestdigest") != ""
-	return t.column("idempotencykey idemkey key keyhash") != "" && (stores || t.isNamed("idempoten"))
+	return t.column("idempotencykey idemkey key keyhash") != "" && (stores || t.isNamed("idempoten")) && !t.isAuxiliary(pavedroad.Idempotency, "idempotency_keys")
 }
 
 func (t table) isOutbox() bool {
@@ -139,9 +145,7 @@ func (t table) isOutbox() bool {
 
 func (t table) isInbox() bool {
 	consumed := t.column("eventid messageid msgid") != "" && t.column("consumer consumergroup consumername handler") != ""
-	library, _ := pavedroad.Migrations(pavedroad.Inbox) // the part is valid
-	auxiliary := t.Name != string(pavedroad.Inbox) && strings.Contains(library, "CREATE TABLE "+t.Name+" (")
-	return !t.isNamed("dead") && !auxiliary && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
+	return !t.isNamed("dead") && !t.isAuxiliary(pavedroad.Inbox, "inbox") && (consumed || t.isNamed("inbox") || t.isNamed("processed") && t.column("eventid messageid msgid") != "")
 }
 
 // reference returns the keys by which a contract names the table.

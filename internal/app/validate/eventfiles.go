@@ -15,21 +15,23 @@ import (
 
 	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/bucket"
 )
 
 // EventFiles expands arguments into file names, each listed once. A directory
 // expands to the event files below it, a glob to its matches. "-" is kept. Names are
 // relative to dir, which is empty for the working directory.
 func EventFiles(dir string, args []string, messages MessageType) ([]string, error) {
-	files, _, err := findFiles(dir, args, messages)
+	files, _, err := findFiles(dir, args, messages, func(string) bool { return false })
 	return files, err
 }
 
-// findFiles is EventFiles, and also returns the other files of the directories.
-func findFiles(dir string, args []string, messages MessageType) (files, skipped []string, err error) {
+// findFiles is EventFiles, and also returns the other files of the directories. A file there
+// whose path is known counts as an event file.
+func findFiles(dir string, args []string, messages MessageType, known func(path string) bool) (files, skipped []string, err error) {
 	exts, listed := Extensions(messages), map[string]bool{}
 	for _, arg := range args {
-		found, others, err := expand(dir, arg, exts)
+		found, others, err := expand(dir, arg, exts, known)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -44,7 +46,7 @@ func findFiles(dir string, args []string, messages MessageType) (files, skipped 
 	return files, slices.DeleteFunc(slices.Compact(skipped), func(file string) bool { return listed[file] }), nil
 }
 
-func expand(dir, arg string, exts []string) (files, skipped []string, err error) {
+func expand(dir, arg string, exts []string, known func(string) bool) (files, skipped []string, err error) {
 	if arg == "-" {
 		return []string{arg}, nil, nil
 	}
@@ -52,7 +54,7 @@ func expand(dir, arg string, exts []string) (files, skipped []string, err error)
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir():
-		return walk(path, arg, exts)
+		return walk(path, arg, exts, known)
 	case errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(arg, "*?[{"):
 		files, err = expandGlob(dir, arg)
 		return files, nil, err
@@ -62,13 +64,14 @@ func expand(dir, arg string, exts []string) (files, skipped []string, err error)
 
 // walk lists the event files below path, and the other files. The names start with arg,
 // the directory as the user typed it.
-func walk(path, arg string, exts []string) (files, skipped []string, err error) {
+func walk(path, arg string, exts []string, known func(string) bool) (files, skipped []string, err error) {
 	err = filepath.WalkDir(path+string(filepath.Separator), func(file string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
 		rest, err := filepath.Rel(path, file)
-		if d.Type().IsRegular() && (slices.Contains(exts, formatExt(file)) || holdsEvents(file)) {
+		open := func() (bucket.File, error) { return os.Open(file) }
+		if known(file) || d.Type().IsRegular() && (slices.Contains(exts, formatExt(file)) || holdsEvents(file, open)) {
 			files = append(files, filepath.Join(arg, rest))
 		} else {
 			skipped = append(skipped, filepath.Join(arg, rest))
@@ -76,16 +79,20 @@ func walk(path, arg string, exts []string) (files, skipped []string, err error) 
 		return err
 	})
 	if err == nil && len(files) == 0 {
-		err = usage.Wrap(fmt.Errorf("%s contains no event files", arg), "event files are named *"+strings.Join(exts, ", *")+", optionally followed by .gz or .zst")
+		err = noEventFiles(arg, exts)
 	}
 	return files, skipped, err
+}
+
+func noEventFiles(folder string, exts []string) error {
+	return usage.Wrap(fmt.Errorf("%s contains no event files", folder), "event files are named *"+strings.Join(exts, ", *")+", optionally followed by .gz or .zst")
 }
 
 // holdsEvents recognizes an event file by its first bytes, as archives need whose objects
 // have no extension. Uncompressed text with an extension, such as notes.txt, is none.
 // A file that cannot be opened counts as one, so that reading it reports the error.
-func holdsEvents(name string) bool {
-	file, err := os.Open(name)
+func holdsEvents(name string, open func() (bucket.File, error)) bool {
+	file, err := open()
 	if err != nil {
 		return true
 	}

@@ -36,10 +36,14 @@ func Forks(ctx context.Context, cfg *config.Config, first, second Input, message
 	if err != nil {
 		return report.Report{}, fmt.Errorf("compare %s with %s: %w", second.Name, first.Name, err)
 	}
+	return forkReport(cfg, sum, &found), nil
+}
+
+func forkReport(cfg *config.Config, sum envelope.ForkSummary, found *collector) report.Report {
 	family := report.Family{Name: "envelope", State: report.LookedAt, Counts: map[string]int{"events": sum.Events, "aggregate-versions": sum.Both, "forks": sum.Forks}}
-	out = report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, found.findings)
+	out := report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, found.findings)
 	out.Notes = forkNotes(sum, found.omitted)
-	return out, nil
+	return out
 }
 
 // forkNotes describe what was not compared.
@@ -51,7 +55,7 @@ func forkNotes(s envelope.ForkSummary, omitted int) []string {
 	}{
 		{s.Unordered, "events lack a valid id, aggregate or version and were not compared: run evctl validate on each dump"},
 		{s.Untracked, "events exceed the memory limit and were not compared"},
-		{omitted + s.Unreported, "forks were omitted from this report"},
+		{omitted + s.Unreported, "findings were omitted from this report"},
 	} {
 		if part.n > 0 {
 			notes = append(notes, fmt.Sprintf("%d %s", part.n, part.what))

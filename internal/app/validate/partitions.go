@@ -49,6 +49,9 @@ func restorePartitions(file string, table bool) func(record []byte) ([]byte, err
 		return nil
 	}
 	return func(record []byte) ([]byte, error) {
+		if !slices.ContainsFunc(columns, func(c partitionColumn) bool { return c.envelope || bytes.Contains(record, []byte(`"`+c.name+`":`)) }) {
+			return record, nil
+		}
 		doc, err := jsondoc.Parse(file, record)
 		if err != nil || len(doc.Root.Members) == 0 {
 			return record, nil // the checker reports it

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/internal/app/dump"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
 // A run holds the state of one validation.
@@ -18,13 +18,13 @@ type run struct {
 	Options
 	checker *envelope.Checker
 	*opener
-	found collector
-	sum   envelope.Summary
+	results
 	notes []string
 	empty []string // names of the inputs without events
 
-	wrappersMu sync.Mutex
-	wrappers   []dump.Counts // one for each stream
+	listed     *quarantine.List
+	quarantine *envelope.Quarantine
+	partial    bool // a time range leaves the last files of an archive unread
 }
 
 func (r *run) checkInputs(ctx context.Context, inputs []Input) error {
@@ -83,9 +83,10 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 	if r.Limit > 0 {
 		stream.Limit = r.Limit - before.Events
 	}
-	r.configure(&stream, file.wrappers)
+	r.configure(&stream, &r.results)
 	sum, err := r.checker.Read(ctx, stream, r.found.add)
 	r.sum.Add(sum)
+	r.addWrappers(file.wrappers)
 	resume := fmt.Sprintf("checked up to %s %d: resume with --offset %d", file.unit, offset, offset)
 	switch {
 	case err != nil && offset == 0:
@@ -102,31 +103,25 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 	return stopped, nil
 }
 
-// configure applies the settings that files and partitions share. wrappers is where the
-// stream counts the wrappers that it removes.
-func (r *run) configure(stream *envelope.Stream, wrappers dump.Counts) {
+// configure applies the settings that files and partitions share.
+func (r *run) configure(stream *envelope.Stream, into *results) {
 	stream.Plain, stream.Subject, stream.Decode = true, r.Subject, records.Decoder
-	r.wrappersMu.Lock()
-	defer r.wrappersMu.Unlock()
-	r.wrappers = append(r.wrappers, wrappers)
-	if r.Tally != nil {
-		stream.Seen, stream.Times = r.Tally.Event, r.Tally.Times
+	stream.Quarantine, stream.Sighted = r.quarantine, into.sightings.add
+	if stream.Records != nil {
+		stream.Records = into.markDeadLetters(stream.Records)
+	}
+	if into.tally != nil {
+		stream.Seen, stream.Times = into.tally.Event, into.tally.Times
 	}
 }
 
 // wrapperNotes say what was removed from around the events.
 func (r *run) wrapperNotes() (notes []string) {
-	total := dump.Counts{}
-	for _, counts := range r.wrappers {
-		for name, n := range counts {
-			total[name] += n
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(total)) {
+	for _, name := range slices.Sorted(maps.Keys(r.wrappers)) {
 		if name == dump.Tombstones {
-			notes = append(notes, fmt.Sprintf("tombstones skipped (records without a value): %d", total[name]))
+			notes = append(notes, fmt.Sprintf("tombstones skipped (records without a value): %d", r.wrappers[name]))
 		} else {
-			notes = append(notes, fmt.Sprintf("records unwrapped (%s): %d", name, total[name]))
+			notes = append(notes, fmt.Sprintf("records unwrapped (%s): %d", name, r.wrappers[name]))
 		}
 	}
 	return notes

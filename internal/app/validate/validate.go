@@ -55,6 +55,9 @@ type Options struct {
 	Tally     *tally.Tally // if set, counts events by type, version and rule
 	// Progress, if set, is called periodically, by one goroutine at a time.
 	Progress func(Progress)
+
+	// finish, if set, receives what remains to be done for a topic after the report.
+	finish *func(reported bool) error
 }
 
 // Progress reports how much input has been checked.
@@ -71,6 +74,7 @@ func Inputs(ctx context.Context, cfg *config.Config, inputs []Input, o Options) 
 
 // execute prepares a run, calls read and builds the report. The memory for ordering
 // checks is divided by streams, the number of streams that are read concurrently.
+// If read fails after it has checked something, the report comes with the error.
 func execute(ctx context.Context, cfg *config.Config, o Options, streams int, read func(context.Context, *run) error) (out report.Report, err error) {
 	var notes []string
 	envelopeOnly := cfg == nil // the caller's choice, so it gets a note instead of a warning
@@ -85,11 +89,9 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 		return report.Report{}, err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
-	source := store.Source
-	if source == nil {
-		if source, err = sources.RemoteOnly(cfg); err != nil {
-			return report.Report{}, err
-		}
+	source, err := schemasOf(cfg, store)
+	if err != nil {
+		return report.Report{}, err
 	}
 	if source == nil && o.Subject.Subject != "" {
 		return report.Report{}, usage.Errorf("run evctl in the directory that holds evctl.yaml or schemas/", "--subject: no registry is configured")
@@ -103,19 +105,37 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	options.Role, options.Origin = o.Role, o.Origin
 	options.Window = max(minWindow, envelope.DefaultWindow/streams)
 	options.Aggregates = max(minAggregates, envelope.DefaultAggregates/streams)
-	r := run{Options: o, checker: envelope.NewChecker(source, options)}
+	r := run{Options: o, checker: envelope.NewChecker(source, options), results: newResults(o.Tally)}
 	if r.opener, err = newOpener(ctx, o.Messages, options.MaxBytes); err != nil {
 		return report.Report{}, err
 	}
 	r.subject = o.Subject
-	if err := read(ctx, &r); err != nil {
+	if err := r.loadQuarantine(cfg); err != nil {
 		return report.Report{}, err
 	}
+	if err = read(ctx, &r); err != nil {
+		if r.sum.Events == 0 && len(r.found.findings) == 0 {
+			return report.Report{}, err
+		}
+		f := incomplete(ctx, err) // no limit and no configuration may drop it
+		if r.found.findings = append(r.found.findings, f); r.tally != nil {
+			r.tally.Finding(f)
+		}
+	}
+	r.checkCorrections(cfg, err != nil)
 	r.warnUnchecked(cfg, source == nil && !envelopeOnly)
 	family := report.Family{Name: "envelope", State: report.LookedAt, Counts: counts(r.sum)}
 	out = report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, r.found.findings)
-	out.Notes = slices.Concat(notes, r.notes, r.wrapperNotes(), limitNotes(r.sum, r.found.omitted))
-	return out, nil
+	out.Notes = slices.Concat(notes, r.notes, r.wrapperNotes(), r.deadLetterNotes(), limitNotes(r.sum, r.found.omitted))
+	return out, err
+}
+
+// schemasOf returns nil if no registry is configured.
+func schemasOf(cfg *config.Config, store *sources.Store) (sources.Listable, error) {
+	if store.Source != nil {
+		return store.Source, nil
+	}
+	return sources.RemoteOnly(cfg)
 }
 
 const noRegistry = "no registry is configured: payloads were not checked"
@@ -252,6 +272,9 @@ func limitNotes(s envelope.Summary, omitted int) []string {
 		}
 	}
 	add(s.Plain, "records without an envelope, checked against their schema only: %d")
+	add(s.Quarantined, "quarantined events, whose faults do not fail the run: %d")
+	add(s.Corrections, "corrections of quarantined events: %d")
+	add(s.Stubs, "stubs of quarantined events, of which only the order was checked: %d")
 	cloud := s.CloudEvents
 	add(cloud.ByDataSchema, "CloudEvents checked against the schema that their dataschema names: %d")
 	add(cloud.ByWireHeader, "CloudEvents checked against the schema that their wire header names: %d")

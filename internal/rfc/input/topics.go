@@ -16,13 +16,3 @@ type Setting[T any] struct {
 	Set      bool
 	Position evctl.Position
 }
-
-// A ReplayRequest asks for archived events to be published again.
-type ReplayRequest struct {
-	Source           string // the topic whose archive is read
-	Target           Setting[string]
-	Rate             Setting[int] // events per second
-	HonorsQuarantine Setting[bool]
-	Position         evctl.Position
-	Err              error // why the file cannot be read
-}

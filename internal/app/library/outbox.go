@@ -1,0 +1,108 @@
+package library
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/topics"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/franz"
+	"github.com/evctl/evctl/pavedroad/outbox"
+)
+
+// A Broker is the Kafka cluster to which an outbox is published.
+type Broker struct {
+	Address string         // HOST:PORT,…, with or without kafka://
+	Config  *config.Config // may be nil
+	Environ func(name string) string
+}
+
+// Inspect returns the checks of the outbox.
+func (d Database) Inspect(ctx context.Context, options outbox.InspectOptions) (checks []outbox.Check, err error) {
+	err = d.onOutbox(ctx, func(db pavedroad.DB[pgx.Tx]) (err error) {
+		checks, err = outbox.Inspect(ctx, db, options)
+		return err
+	})
+	return checks, err
+}
+
+// Fence closes the writes of an old primary.
+func (d Database) Fence(ctx context.Context, epoch int64) error {
+	return d.onOutbox(ctx, func(db pavedroad.DB[pgx.Tx]) error { return outbox.Fence(ctx, db, epoch) })
+}
+
+// Republish returns the number of events that it has published again.
+func (d Database) Republish(ctx context.Context, to Broker, options outbox.RepublishOptions) (events int64, err error) {
+	err = to.use(ctx, func(publisher outbox.Publisher) error {
+		return d.onOutbox(ctx, func(db pavedroad.DB[pgx.Tx]) (err error) {
+			events, err = outbox.Republish(ctx, db, publisher, options)
+			return err
+		})
+	})
+	return events, err
+}
+
+// Recover needs a broker's address unless a relay publishes the outbox.
+func (d Database) Recover(ctx context.Context, to Broker, options outbox.RecoverOptions) error {
+	run := func(publisher outbox.Publisher) error {
+		return d.onOutbox(ctx, func(db pavedroad.DB[pgx.Tx]) error { return outbox.Recover(ctx, db, publisher, options) })
+	}
+	if to.Address == "" {
+		return run(nil)
+	}
+	return to.use(ctx, run)
+}
+
+func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) error) error {
+	if d.URL == "" {
+		return usage.Errorf("--database postgres://USER@HOST:5432/DATABASE", "the database is not named")
+	}
+	pool, err := d.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	err = do(pavedroad.FromPGX(pool).InSchema(d.Schema))
+	switch server, _ := errors.AsType[*pgconn.PgError](err); {
+	case server != nil && slices.Contains([]string{"3D000", "28000", "28P01"}, server.Code): // no such database, or no login
+		return usage.Wrap(err, "check the database's name, the user and the password")
+	case server != nil && server.Code == "42501":
+		return usage.Wrap(err, "repeat with a role that has the right: fence and recover need the owner of the tables, and a slot needs REPLICATION")
+	case errors.Is(err, outbox.ErrPruned):
+		return usage.Wrap(err, "give a later --since (with --skip in an unfinished recovery), if the topics have the events before it; --allow-pruned publishes what is left")
+	case errors.Is(err, outbox.ErrRefused):
+		return usage.Wrap(err, "nothing was changed; --help lists the flags")
+	default:
+		return err
+	}
+}
+
+// use tries the connection and the login before do changes anything.
+func (b Broker) use(ctx context.Context, do func(outbox.Publisher) error) error {
+	address := strings.TrimSuffix(strings.TrimPrefix(b.Address, "kafka://"), "/")
+	if address == "" || strings.ContainsAny(address, "/@") {
+		return usage.Errorf("each event names its topic; for a login, set "+kafka.EnvUser+" and "+kafka.EnvPassword, "want --broker HOST:PORT,HOST:PORT")
+	}
+	client, err := topics.Topic{Brokers: strings.Split(address, ","), Environ: b.Environ}.Dial(b.Config)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if _, err := client.Brokers(ctx); err != nil {
+		return err
+	}
+	publisher, err := franz.NewPublisher(append(client.Options(), kafka.AnySize()...)...)
+	if err != nil {
+		return err
+	}
+	defer publisher.Close()
+	return do(publisher)
+}

@@ -1,0 +1,107 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl/internal/kafka"
+)
+
+// atOnce bounds the partitions that are open, and so memory and connections.
+const atOnce = 16
+
+// A Job is a planned replay.
+type Job struct {
+	source     Source
+	target     string
+	topicID    string  // of the source; may be empty
+	archived   bool    // there is an archive
+	compacted  bool    // the source is; known only beside a sink's archive
+	width      int     // partitions of the source
+	all        []*part // of the source
+	parts      []*part // that this job copies
+	rate       float64 // this job's share of the request's
+	maxBytes   int     // of a batch in the target; 0 while the target does not exist
+	client     *kafka.Client
+	quarantine *screen
+	homes      [1 << 15]atomic.Uint64 // see noteKey
+	moved      sync.Once
+
+	mu       sync.Mutex
+	warnings []string
+	written  int64     // by this run
+	due      time.Time // of the next event; see reserve
+}
+
+// Close ends the job's connections.
+func (j *Job) Close() { j.client.Close() }
+
+func (j *Job) warn(format string, args ...any) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	text := fmt.Sprintf(format, args...)
+	if i, known := slices.BinarySearch(j.warnings, text); !known {
+		j.warnings = slices.Insert(j.warnings, i, text)
+	}
+}
+
+// Run copies what is left. A partition stops at its first failure, and the others go on.
+func (j *Job) Run(ctx context.Context) error {
+	if j.maxBytes == 0 {
+		if err := j.createTarget(ctx); err != nil {
+			return err
+		}
+	}
+	errs := make([]error, len(j.parts))
+	var group errgroup.Group
+	group.SetLimit(atOnce)
+	for i, p := range j.parts {
+		group.Go(func() error { errs[i] = j.copy(ctx, p); return nil })
+	}
+	group.Wait()
+	return cmp.Or(context.Cause(ctx), errors.Join(errs...))
+}
+
+// reserve takes one token of the job's bucket, and returns how long to wait for it.
+// The bucket starts empty, and holds at most a burst.
+func (j *Job) reserve(now time.Time) time.Duration {
+	const burst = 50 * time.Millisecond
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.due.IsZero() {
+		j.due = now
+	} else if oldest := now.Add(-burst); j.due.Before(oldest) {
+		j.due = oldest
+	}
+	wait := j.due.Sub(now)
+	j.due = j.due.Add(time.Duration(float64(time.Second) / j.rate))
+	return wait
+}
+
+// noteKey warns if a key lies in two partitions. It remembers the first key of each slot of
+// homes: 48 bits of hash, and the partition.
+func (j *Job) noteKey(key []byte, partition int32) {
+	if len(key) == 0 {
+		return
+	}
+	hash := uint64(14695981039346656037) // FNV-1a
+	for _, b := range key {
+		hash = (hash ^ uint64(b)) * 1099511628211
+	}
+	slot, entry := &j.homes[hash>>32%uint64(len(j.homes))], hash<<16|uint64(uint16(partition))
+	if known := slot.Load(); known == 0 {
+		slot.CompareAndSwap(0, entry)
+	} else if known != entry && known>>16 == entry>>16 {
+		j.moved.Do(func() {
+			j.warn("a key lies in two partitions, as after partitions were added: the consumer must sort such an aggregate's events by version, as the inbox does")
+		})
+	}
+}

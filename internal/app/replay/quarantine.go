@@ -1,0 +1,119 @@
+package replay
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
+)
+
+// A screen applies the quarantine list.
+type screen struct {
+	list    *quarantine.List
+	watched map[string]bool // the ids of listed events, and of corrections; true for the latter
+	digest  string          // of what the list does to a replay
+	cloud   config.CloudEvents
+}
+
+func newScreen(list *quarantine.List) *screen {
+	s := &screen{list: list, watched: map[string]bool{}}
+	var effects []string
+	for _, e := range list.Entries() {
+		s.watched[e.EventID] = false
+		effects = append(effects, e.EventID+e.ReplacedBy)
+	}
+	for _, e := range list.Entries() {
+		if id := list.Correction(e.EventID); id != "" {
+			s.watched[id] = true
+		}
+	}
+	if slices.Sort(effects); len(effects) > 0 {
+		s.digest = fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(effects, " "))))
+	}
+	return s
+}
+
+// screen reports whether a record of the time range is sent, and turns that of a listed event
+// into its stub or its correction.
+func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err error) {
+	s := c.quarantine
+	if len(s.watched) == 0 {
+		return true, nil
+	}
+	text, prefix := unframe(*r)
+	mentioned, may := s.mayBeWatched(*r, text)
+	if !may {
+		if r.Value != nil && !showsID(*r, text) {
+			c.state.Unchecked++
+		}
+		return true, nil
+	}
+	e := readEvent(*r, text)
+	switch correction := s.list.Correction(e.id); {
+	case e.id == "" && mentioned != "":
+		return false, refuse(unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
+	case e.id == "":
+		c.state.Unchecked++
+	case correction != "":
+		return c.correct(ctx, r, e, correction)
+	}
+	return c.admit(r, e, prefix)
+}
+
+// admit is screen for an event that no correction replaces.
+func (c *copier) admit(r *kafka.Record, e event, prefix []byte) (send bool, err error) {
+	s := c.quarantine
+	if s.watched[e.id] && !c.noteCorrection(e.id, e.trace(*r, s.cloud)) {
+		return false, nil
+	}
+	if entry, listed := s.list.Find(e.id); listed {
+		if !e.stub(r, prefix, entry.Reason) {
+			return false, refuse(unreadable, "event %s is quarantined, but is neither an envelope in JSON nor a CloudEvent, so no stub can be made", e.id)
+		}
+		c.state.Stubs++
+	}
+	return true, nil
+}
+
+const unreadable = "run again with a quarantine list without that entry, and have the consumer discard the event"
+
+// mayBeWatched spares most records the parser: it looks for a watched id among their bytes, and
+// for an escape that may hide one.
+func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, may bool) {
+	mentioned = s.mentioned(text)
+	for _, h := range r.Headers {
+		if mentioned == "" {
+			mentioned = s.mentioned(h.Value)
+		}
+	}
+	return mentioned, mentioned != "" || bytes.Contains(text, []byte(`\u00`))
+}
+
+// mentioned returns a watched id that the bytes have as text, in any letter case.
+func (s *screen) mentioned(text []byte) string {
+	var id [36]byte
+	for at := 8; at+28 <= len(text); at++ {
+		i := bytes.IndexByte(text[at:], '-')
+		if at += i; i < 0 || at+28 > len(text) {
+			break
+		}
+		if text[at+5] != '-' || text[at+10] != '-' || text[at+15] != '-' {
+			continue
+		}
+		for i, b := range text[at-8 : at+28] {
+			if id[i] = b; 'A' <= b && b <= 'F' {
+				id[i] += 'a' - 'A'
+			}
+		}
+		if _, ok := s.watched[string(id[:])]; ok {
+			return string(id[:])
+		}
+	}
+	return ""
+}

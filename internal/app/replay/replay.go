@@ -1,0 +1,205 @@
+// Package replay copies a time range of a topic, from its archive and then from the brokers,
+// into a replay topic. The target is the only state: it says where a run resumes.
+//
+// [Cluster.Plan] checks a request without a write, and [Job.Run] runs it.
+package replay
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/topics"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
+)
+
+// A Cluster is where replays read and write.
+type Cluster struct {
+	Brokers     []string
+	Region      string // of the brokers; may be empty
+	Archive     string // a folder or s3://…; may be empty
+	ArchiveOnly bool   // the source topic is not read
+	Config      *config.Config
+	Environ     func(string) string
+}
+
+// Options narrow or loosen one run.
+type Options struct {
+	Partitions string // such as 0-3,7; empty for all
+	SkipHoles  bool
+}
+
+// A Refusal says why a replay must not start or go on.
+type Refusal struct{ Message, Hint string }
+
+func (r *Refusal) Error() string { return r.Message }
+
+// Hints returns the way out.
+func (r *Refusal) Hints() []string { return []string{r.Hint} }
+
+func refuse(hint, format string, args ...any) error {
+	return &Refusal{fmt.Sprintf(format, args...), hint}
+}
+
+// Plan judges a request, and finds what is left to copy. It writes nothing. Close the Job.
+func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err error) {
+	if err := c.judge(ctx, r); err != nil {
+		return nil, err
+	}
+	j, err := c.job(r.Source, r.Target)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			j.Close()
+		}
+	}()
+	if c.Region == "" && r.Source.Region != "" {
+		j.warn("source.region %s is not checked: pass --region with the region of the brokers", r.Source.Region)
+	}
+	if err := j.findSource(ctx, c); err != nil {
+		return nil, err
+	}
+	saved, err := j.readTarget(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if j.parts, err = choose(j.parts, o.Partitions); err != nil {
+		return nil, err
+	}
+	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)
+	return j, j.plan(ctx, saved, o.SkipHoles)
+}
+
+// judge applies RPL-001 with the contracts that the configuration leads to.
+func (c Cluster) judge(ctx context.Context, r Request) error {
+	live := false
+	if c.Config != nil {
+		declared, err := decide.WorkTreeConsumers(ctx, c.Config, false)
+		if err != nil {
+			return err
+		}
+		if notes := decide.UnreadContracts(declared); len(notes) > 0 {
+			return fmt.Errorf("cannot tell whether %s is a live topic: %s", r.Target, notes[0])
+		}
+		live = slices.ContainsFunc(declared.Contracts, func(c *service.Contract) bool { return c.UsesLive(r.Target) })
+	}
+	if problem := cmp.Or(r.clause.Judge(live)); problem != "" {
+		return refuse("evctl explain RPL-001", "%s: %s [rfc/rpl-001]", r.position("target_topic"), problem)
+	}
+	if c.Region != "" && r.Source.Region != "" && r.Source.Region != c.Region {
+		return refuse("run the request in its region", "%s: source.region is %s, but the brokers are in %s", r.position("source.region"), r.Source.Region, c.Region)
+	}
+	return nil
+}
+
+func (c Cluster) job(source Source, target string) (*Job, error) {
+	var list *quarantine.List
+	var err error
+	if c.Config != nil {
+		if list, err = quarantine.Load(c.Config.Path(c.Config.Org.Quarantine), c.Config.Org.Quarantine); err != nil {
+			return nil, usage.Wrap(err, "")
+		}
+	}
+	j := &Job{source: source, target: target, quarantine: newScreen(list)}
+	if list == nil {
+		j.warn("no event is quarantined: org.quarantine is not set in evctl.yaml")
+	} else {
+		j.quarantine.cloud = c.Config.Envelope.CloudEvents
+	}
+	j.client, err = topics.Topic{Brokers: c.Brokers, Environ: c.Environ}.Dial(c.Config)
+	return j, err
+}
+
+// choose returns the partitions that a list such as 0-3,7 names.
+func choose(all []*part, list string) ([]*part, error) {
+	if list == "" {
+		return all, nil
+	}
+	chosen := make([]*part, len(all))
+	for item := range strings.SplitSeq(list, ",") {
+		var first, last int
+		n, _ := fmt.Sscanf(item, "%d-%d", &first, &last)
+		if n == 1 {
+			last = first
+		}
+		if item != fmt.Sprint(first) && item != fmt.Sprintf("%d-%d", first, last) || first < 0 || last < first || last >= len(all) {
+			return nil, usage.Errorf("write numbers and ranges, such as 0-3,7", "--partitions has %q, but the source has partitions 0 to %d", item, len(all)-1)
+		}
+		copy(chosen[first:], all[first:last+1])
+	}
+	return slices.DeleteFunc(chosen, func(p *part) bool { return p == nil }), nil
+}
+
+// ErrNoReplay says that a topic holds no record of a replay.
+var ErrNoReplay = errors.New("no such replay")
+
+// Status tells from a target how far its replay has come, if the source is among those allowed.
+func (c Cluster) Status(ctx context.Context, target string, allowed func(Source) bool) (Result, error) {
+	j, err := c.job(Source{}, target)
+	if err != nil {
+		return Result{}, err
+	}
+	defer j.Close()
+	saved, err := j.checkpoints(ctx)
+	if err != nil && !errors.Is(err, kafka.ErrUnknownTopic) {
+		return Result{}, err
+	}
+	i := slices.IndexFunc(saved, func(c checkpoint) bool { return c.Source != nil })
+	if i < 0 || !allowed(*saved[i].Source) {
+		return Result{}, ErrNoReplay
+	}
+	j.source = *saved[i].Source
+	complete, err := j.isComplete(ctx, c, saved, saved[i].Width)
+	if complete {
+		return j.Result(Completed), err
+	}
+	return j.Result(Stopped), err
+}
+
+// isComplete asks the source only if a checkpoint leaves the answer open.
+func (j *Job) isComplete(ctx context.Context, c Cluster, saved []checkpoint, width int) (bool, error) {
+	saved = saved[:min(max(width, 0), len(saved))]
+	if !slices.ContainsFunc(saved, func(c checkpoint) bool { return !c.Done }) {
+		for i, at := range saved {
+			j.parts = append(j.parts, &part{number: int32(i), saved: at})
+		}
+		return true, nil
+	}
+	if err := j.findSource(ctx, c); err != nil {
+		return false, err
+	}
+	j.parts = j.parts[:min(len(saved), len(j.parts))]
+	if err := j.plan(ctx, saved, true); err != nil {
+		return false, err
+	}
+	complete := true
+	for _, p := range j.parts {
+		left := p.saved.Source != nil && !p.saved.Done
+		if p.saved.Source == nil { // not begun, or without an event in the range
+			found := errors.New("found")
+			err := j.read(ctx, p, counted, func(r kafka.Record) error {
+				if j.source.holds(r.Time) {
+					return found
+				}
+				return nil
+			})
+			if left = errors.Is(err, found); err != nil && !left {
+				return false, err
+			}
+		}
+		if complete = complete && !left; !left {
+			p.estimate = p.saved.Events
+		}
+	}
+	return complete, nil
+}

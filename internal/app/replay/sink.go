@@ -1,0 +1,52 @@
+package replay
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl/internal/app/partitions"
+	"github.com/evctl/evctl/internal/bucket"
+	"github.com/evctl/evctl/internal/kafka"
+)
+
+// A measured file has what the name of a sink's file does not say: its last offset and its times.
+type measured struct {
+	partitions.File
+	lacks               partitions.Parts
+	gaps                int64     // offsets without a record, between its first and last records
+	firstTime, lastTime time.Time // of its first and last records
+}
+
+// measure reads the files of a piece whole.
+func measure(ctx context.Context, a *partitions.Partition, files ...partitions.File) (measured, error) {
+	reader, m := a.Read(files, 0), measured{File: files[0]}
+	defer reader.Close()
+	m.Next = m.First
+	err := drain(ctx, reader.Next, func(r kafka.Record) error {
+		if m.Next == m.First {
+			m.firstTime, m.MinTime, m.lacks = r.Time, r.Time, reader.About().Lacks
+		}
+		if m.gaps += max(r.Offset-m.Next, 0); r.Time.Before(m.MinTime) {
+			m.MinTime = r.Time
+		}
+		if m.Next, m.lastTime = r.Offset+1, r.Time; r.Time.After(m.MaxTime) {
+			m.MaxTime = r.Time
+		}
+		return nil
+	})
+	if err == nil && a.TakesTurns(m.File) {
+		m.lacks |= partitions.Order
+	}
+	return m, err
+}
+
+func (j *Job) noteTombstones(unknown []bucket.Object) {
+	if slices.ContainsFunc(unknown, func(o bucket.Object) bool {
+		return partitions.HoldsTombstones(o.Name) && strings.HasPrefix(path.Base(o.Name), j.source.Topic+"+")
+	}) {
+		j.warn("archived tombstones are not replayed: the sink keeps them in a folder of their own, without their place in the partition")
+	}
+}

@@ -1,0 +1,145 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl/internal/kafka"
+)
+
+// The headers that a replay adds.
+const (
+	offsetHeader     = "evctl-source-offset"
+	timeHeader       = "evctl-source-timestamp" // in milliseconds since 1970
+	checkpointHeader = "evctl-replay"           // on the last record of each transaction
+)
+
+const (
+	checkpointVersion = 1
+	newTarget         = "choose a new target_topic"
+)
+
+// A checkpoint is the state of a partition's replay. A copy is a snapshot: its map is never changed in place.
+type checkpoint struct {
+	Version int     `json:"version"`
+	origin  origin  // of the record that has the checkpoint
+	Source  *Source `json:"source"` // nil in a partition without records
+	TopicID string  `json:"topic_id,omitempty"`
+	Width   int     `json:"partitions"`           // of the source
+	List    string  `json:"quarantine,omitempty"` // the digest of the list
+	Next    int64   `json:"next_offset"`          // of the source
+	ByRow   bool    `json:"by_row,omitempty"`     // Next was counted in a file without offsets
+	Done    bool    `json:"done,omitempty"`
+	Counts
+	Corrections map[string]trace `json:"corrections,omitempty"` // those that were sent, by id
+}
+
+// readTarget returns the checkpoints by partition, none if the target does not exist. It
+// refuses a target that this replay cannot go on with.
+func (j *Job) readTarget(ctx context.Context) ([]checkpoint, error) {
+	saved, err := j.checkpoints(ctx)
+	if errors.Is(err, kafka.ErrUnknownTopic) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	var foreign []error
+	for p, c := range saved {
+		foreign = append(foreign, j.owns(int32(p), c))
+	}
+	if err := errors.Join(foreign...); err != nil {
+		return nil, err
+	}
+	if len(saved) < j.width {
+		return nil, refuse("add partitions to the target, or "+newTarget, "%s has %d partitions, but %s has %d", j.target, len(saved), j.source.Topic, j.width)
+	}
+	config, err := j.client.Config(ctx, j.target)
+	if j.maxBytes = config.MaxBytes; config.Compacted {
+		return nil, refuse("set cleanup.policy=delete, or "+newTarget, "%s is compacted, so it would drop events", j.target)
+	}
+	return saved, err
+}
+
+func (j *Job) checkpoints(ctx context.Context) ([]checkpoint, error) {
+	_, ranges, err := j.client.Held(ctx, j.target)
+	saved, errs := make([]checkpoint, len(ranges)), make([]error, len(ranges))
+	var group errgroup.Group
+	group.SetLimit(atOnce)
+	for i, r := range ranges {
+		group.Go(func() error { saved[i], errs[i] = j.checkpoint(ctx, r.Range); return nil })
+	}
+	group.Wait()
+	return saved, cmp.Or(err, errors.Join(errs...))
+}
+
+// checkpoint reads the last committed record of a partition of the target.
+func (j *Job) checkpoint(ctx context.Context, r kafka.Range) (c checkpoint, err error) {
+	last, err := j.client.Last(ctx, j.target, r)
+	switch {
+	case err != nil || last == nil && r.From == 0:
+	case last == nil:
+		err = refuse(newTarget, "%s/%d held records that have been deleted, so the place to resume is unknown", j.target, r.Partition)
+	case json.Unmarshal(last.Header(checkpointHeader), &c) != nil || c.Source == nil || c.Next < 0:
+		err = refuse(newTarget, "%s/%d holds other records: evctl replay did not write offset %d", j.target, r.Partition, last.Offset)
+	case c.Version != checkpointVersion:
+		err = refuse("upgrade evctl", "%s/%d has a checkpoint of version %d, and this evctl reads version %d", j.target, r.Partition, c.Version, checkpointVersion)
+	case r.From > 0:
+		j.warn("%s/%d has lost its records before offset %d, so a consumer that has not read them needs a new replay", j.target, r.Partition, r.From)
+	}
+	if last != nil {
+		c.origin = originOf(*last)
+	}
+	return c, err
+}
+
+// owns refuses the checkpoint of another request.
+func (j *Job) owns(partition int32, c checkpoint) error {
+	switch {
+	case c.Source == nil:
+	case c.Source.String() != j.source.String():
+		return refuse(newTarget, "%s/%d holds another replay: %s", j.target, partition, c.Source)
+	case differ(c.TopicID, j.topicID):
+		return refuse(newTarget, "%s/%d holds a replay of another topic named %s: its id was %s, and is now %s", j.target, partition, j.source.Topic, c.TopicID, j.topicID)
+	case c.List != j.quarantine.digest:
+		j.warn("the quarantine list has changed since an earlier run; the records that %s already holds are not checked again", j.target)
+	}
+	return nil
+}
+
+// createTarget makes room for the source's largest record with the added headers.
+func (j *Job) createTarget(ctx context.Context) error {
+	const headroom = 64 << 10
+	source, _ := j.client.Config(ctx, j.source.Topic) // the default serves if the source is gone
+	if err := j.client.Create(ctx, j.target, j.width, max(source.MaxBytes, kafka.DefaultMaxBytes)+headroom); err != nil {
+		return err
+	}
+	for tries := 0; ; tries++ { // brokers learn of a new topic one after another
+		_, err := j.readTarget(ctx)
+		if _, refused := errors.AsType[*Refusal](err); refused || err == nil && j.maxBytes > 0 {
+			return err
+		} else if tries == 50 || ctx.Err() != nil {
+			return cmp.Or(err, refuse("check the user's permissions, and run again", "%s was created, but the brokers do not show it", j.target))
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// settled returns the checkpoint and the end of a partition, once this run is its only writer. An earlier
+// run may have advanced both since the plan.
+func (j *Job) settled(ctx context.Context, p *part) (c checkpoint, end int64, err error) {
+	_, held, err := j.client.Held(ctx, j.target, p.number)
+	if err != nil {
+		return c, 0, err
+	} else if held[0].To < held[0].End { // later checkpoints would be hidden
+		return c, 0, refuse("run again when that transaction has ended", "%s/%d has an open transaction of another run or producer", j.target, p.number)
+	}
+	if c, err = j.checkpoint(ctx, held[0].Range); err == nil && c.Next < p.saved.Next {
+		err = refuse("run again", "%s/%d has lost records since the run began", j.target, p.number)
+	}
+	return c, held[0].End, cmp.Or(err, j.owns(p.number, c))
+}

@@ -1,0 +1,114 @@
+package validate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"sync"
+	"sync/atomic"
+
+	"github.com/evctl/evctl/ci/tally"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/app/dump"
+	"github.com/evctl/evctl/internal/kafka"
+)
+
+// A partition is a sequence of records, in a topic or in an archive, and its results.
+type partition struct {
+	name   string                       // TOPIC/PARTITION
+	next   func() (kafka.Record, error) // then io.EOF; also returns the records outside period
+	period kafka.Period
+	// place, if set, returns the file and line of a record, in place of NAME@OFFSET.
+	place func(offset int64) (file string, line int)
+	// unplaced, if set, reports whether the latest record has no known place in the order.
+	unplaced func() bool
+
+	results
+	checked  int64 // the offset behind the last record that was checked; 0 if none was
+	complete bool  // next was read up to io.EOF
+}
+
+// A partitionRun checks partitions, each as a separate stream. Options.Limit applies to each.
+type partitionRun struct {
+	*run
+	workers int         // per partition
+	stop    atomic.Bool // set by FailFast
+
+	mu              sync.Mutex
+	events, invalid int // for the progress
+}
+
+// partitionRun prepares for so many concurrent calls of check.
+func (r *run) partitionRun(concurrent int) *partitionRun {
+	return &partitionRun{run: r, workers: max(1, runtime.GOMAXPROCS(0)/concurrent), events: r.sum.Events, invalid: r.sum.Invalid}
+}
+
+// errStopped ends the other partitions when FailFast stops one.
+var errStopped = errors.New("an invalid event was found in another partition")
+
+// check fills in the results of p, also if it returns an error. It is safe for concurrent use.
+func (t *partitionRun) check(ctx context.Context, p *partition) error {
+	if p.results = newResults(nil); t.tally != nil {
+		p.tally = &tally.Tally{Times: t.tally.Times}
+	}
+	var headers []envelope.Header // of the last record
+	stream := envelope.Stream{
+		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, Unordered: t.Unordered, FailFast: t.FailFast,
+		Framed: true,
+		Records: func() (envelope.Record, error) {
+			record, err := p.next()
+			if err == nil && t.stop.Load() {
+				err = errStopped
+			}
+			t.bytesRead.Add(int64(len(record.Value)))
+			event := eventRecord(record, headers[:0])
+			headers, event.Outside = event.Headers, !p.period.Holds(record.Time)
+			event.Unplaced = p.unplaced != nil && p.unplaced()
+			return event, err
+		},
+		Place: func(line int) (string, int) {
+			if p.place != nil {
+				return p.place(int64(line - 1))
+			}
+			return fmt.Sprintf("%s@%d", p.name, line-1), 1
+		},
+		Progress: func(sum envelope.Summary, next int64) { t.advance(p, sum, next) },
+	}
+	stream.Records = dump.Unwrap(stream.Records, p.wrappers)
+	t.configure(&stream, &p.results)
+	sum, err := t.checker.Read(ctx, stream, p.found.add)
+	p.sum = sum
+	switch {
+	case errors.Is(err, errStopped):
+	case err != nil:
+		return fmt.Errorf("validate %s: %w", p.name, err)
+	case t.FailFast && sum.Invalid > 0:
+		t.stop.Store(true)
+	default:
+		p.complete = t.Limit == 0 || sum.Events < t.Limit
+	}
+	return nil
+}
+
+// eventRecord converts a record, whose line is its offset plus 1. It appends to headers.
+func eventRecord(r kafka.Record, headers []envelope.Header) envelope.Record {
+	for _, h := range r.Headers {
+		headers = append(headers, envelope.Header(h))
+	}
+	return envelope.Record{Text: r.Value, Header: r.Header(wire.Header), Headers: headers, Line: int(r.Offset) + 1,
+		Offset: r.Offset, Next: r.Offset + 1, Last: r.Last, Time: r.Time}
+}
+
+// advance records how far a partition has been checked.
+func (t *partitionRun) advance(p *partition, sum envelope.Summary, next int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.events += sum.Events - p.sum.Events
+	t.invalid += sum.Invalid - p.sum.Invalid
+	p.sum, p.checked = sum, next
+	if t.Progress != nil {
+		t.Progress(Progress{Events: t.events, Invalid: t.invalid, Bytes: t.bytesRead.Load()})
+	}
+}
