@@ -42,31 +42,35 @@ func newConsumer(ctx context.Context, pool *pgxpool.Pool) (*inbox.Consumer[pgx.T
 	if err != nil {
 		return nil, err
 	}
-	options := inbox.Options{Name: "billing", Types: []string{"ledger.entry_posted"}, Validator: validator}
-	return inbox.New(pavedroad.FromPGX(pool), options, bill), nil
+	options := inbox.Options{Name: "billing", Types: []string{"ledger.entry_posted"}, Validator: validator, TooOld: inbox.StopTooOld,
+		ApplyCorrections: true} // the ledger's primary key rules out two entries with one entry_seq
+	return inbox.NewBatch(pavedroad.FromPGX(pool), options, bill), nil
 }
 
-// bill adds to totals, so without the inbox a redelivered event would be charged twice.
-func bill(ctx context.Context, tx pgx.Tx, e *envelope.Envelope) error {
-	accountID, err := strconv.ParseInt(e.AggregateID, 10, 64)
-	if err != nil {
-		return inbox.Permanent(err)
+// bill adds to totals, so without the inbox a redelivered event would be charged twice. One
+// statement books all entries of a batch.
+func bill(ctx context.Context, tx pgx.Tx, events []*envelope.Envelope) error {
+	var accounts, amounts []int64
+	for _, e := range events {
+		accountID, err := strconv.ParseInt(e.AggregateID, 10, 64)
+		if err != nil {
+			return inbox.Permanent(err)
+		}
+		var entry struct {
+			AmountMinor int64 `json:"amount_minor"`
+		}
+		if err := json.Unmarshal(e.Payload, &entry); err != nil {
+			return inbox.Permanent(err)
+		}
+		accounts, amounts = append(accounts, accountID), append(amounts, entry.AmountMinor)
 	}
-	var entry struct {
-		AmountMinor int64 `json:"amount_minor"`
-	}
-	if err := json.Unmarshal(e.Payload, &entry); err != nil {
-		return inbox.Permanent(err)
-	}
-	fee := 0
-	if entry.AmountMinor < 0 {
-		fee = feeMinor
-	}
-	_, err = tx.Exec(ctx, `
-		INSERT INTO billing_accounts AS a (account_id, entries, balance_minor, fees_minor) VALUES ($1, 1, $2, $3)
-		ON CONFLICT (account_id) DO UPDATE
-		SET entries = a.entries + 1, balance_minor = a.balance_minor + $2, fees_minor = a.fees_minor + $3`,
-		accountID, entry.AmountMinor, fee)
+	_, err := tx.Exec(ctx, `
+		INSERT INTO billing_accounts AS a (account_id, entries, balance_minor, fees_minor)
+		SELECT account, count(*), sum(amount), $3 * count(*) FILTER (WHERE amount < 0)
+		FROM unnest($1::bigint[], $2::bigint[]) AS entry (account, amount) GROUP BY account
+		ON CONFLICT (account_id) DO UPDATE SET entries = a.entries + excluded.entries,
+			balance_minor = a.balance_minor + excluded.balance_minor, fees_minor = a.fees_minor + excluded.fees_minor`,
+		accounts, amounts, feeMinor)
 	return err
 }
 

@@ -8,7 +8,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -80,28 +79,34 @@ func TestReconcile(t *testing.T) {
 		name         string
 		id           int // the ledger's only account
 		seq, balance int
-		age          time.Duration // of the ledger's second entry, whose amount is 20
+		second       string // the ledger's second entry, posted after the list was read
+		billed       string // the statement that changes billing's totals
 		differences  int
 	}{
-		{"equal", 1, 1, 500, 0, 0},
-		{"in transit", 1, 2, 520, 0, 0},
-		{"lost", 1, 2, 520, time.Hour, 1},
-		{"wrong amount", 1, 1, 499, 0, 1},
-		{"wrong amount while in transit", 1, 2, 519, 0, 1},
-		{"ahead of the ledger", 1, 0, 0, 0, 1},
-		{"unknown to the ledger", 2, 0, 0, 0, 1},
+		{"equal", 1, 1, 500, "", "", 0},
+		{"lost", 1, 2, 520, "", "", 1},
+		{"wrong amount", 1, 1, 499, "", "", 1},
+		{"ahead of the ledger", 1, 0, 0, "", "", 1},
+		{"unknown to the ledger", 2, 0, 0, "", "", 1},
+		{"doubled", 1, 1, 500, "", "UPDATE billing_accounts SET entries = 2, balance_minor = 520", 1},
+		{"both have moved on", 1, 1, 500, `{"balance_after_minor":520}`, "", 0},
+		{"moved on with a wrong amount", 1, 1, 500, `{"balance_after_minor":519}`, "", 1},
+		{"no effect", 1, 1, 500, "", "DELETE FROM billing_accounts", 1},
 	} {
+		_, err := s.pool.Exec(t.Context(), c.billed)
+		check(t, err)
 		ledger := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			switch r.URL.String() {
 			case "/accounts?after=0":
 				fmt.Fprintf(w, `{"items":[{"account_id":%d,"entry_seq":%d,"balance_minor":%d}]}`, c.id, c.seq, c.balance)
 			case "/accounts/1/entries?after=1":
-				fmt.Fprintf(w, `{"items":[{"amount_minor":20,"balance_after_minor":%d,"created_at":%q}]}`, c.balance, time.Now().Add(-c.age).Format(time.RFC3339))
+				fmt.Fprintf(w, `{"items":[%s]}`, c.second)
 			default:
 				fmt.Fprint(w, `{"items":[]}`)
 			}
 		}))
-		got, err := reconcile(t.Context(), s.pool, ledgerAPI{ledger.URL, []string{"token"}})
+		s.ledger = ledgerAPI{ledger.URL, []string{"token"}}
+		got, err := s.reconcile(t.Context(), 0)
 		ledger.Close()
 		if err != nil || len(got) != c.differences {
 			t.Errorf("%s: got %q, %v; want %d differences", c.name, got, err, c.differences)

@@ -1,22 +1,21 @@
 // Command billing charges a fee for each entry that takes money out of a ledger account.
 //
 //	billing                 consumes ledger.entries
+//	billing rebuild TOPIC   consumes a replay topic instead
 //	billing reconcile       compares billing with the ledger; exits with 1 if they differ
-//	billing dead-letters    prints the events that are not applied
-//	billing replay ID       applies a dead letter, and then the events parked behind it
+//
+// Any failure has the exit code 3.
 package main
 
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log"
 	"net/http"
 	"os"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -32,7 +31,9 @@ import (
 	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
-const usage = "usage: DATABASE_URL=postgres://… billing [reconcile | dead-letters | replay ID]"
+const usage = "usage: DATABASE_URL=postgres://… billing [rebuild TOPIC | reconcile]"
+
+var errDiffers = errors.New("billing differs from the ledger")
 
 type service struct {
 	pool     *pgxpool.Pool
@@ -43,14 +44,21 @@ type service struct {
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := run(ctx, os.Args[1:]); err != nil {
+	if err := run(ctx, os.Args[1:]); errors.Is(err, errDiffers) {
 		log.Fatal(err)
+	} else if err != nil {
+		log.Print(err)
+		os.Exit(3)
 	}
 }
 
 func run(ctx context.Context, args []string) error {
 	if os.Getenv("DATABASE_URL") == "" {
 		return errors.New(usage)
+	}
+	grace, err := time.ParseDuration(cmp.Or(os.Getenv("RECONCILE_GRACE"), "1m"))
+	if err != nil || grace < 0 {
+		return errors.New("RECONCILE_GRACE must be a duration, such as 1m")
 	}
 	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
 	if err != nil {
@@ -70,71 +78,55 @@ func run(ctx context.Context, args []string) error {
 	}}
 	switch {
 	case len(args) == 0:
-		return s.serve(ctx)
+		return s.serve(ctx, grace)
+	case len(args) == 2 && args[0] == "rebuild":
+		return s.rebuild(ctx, args[1])
 	case len(args) == 1 && args[0] == "reconcile":
-		return s.printDifferences(ctx)
-	case len(args) == 1 && args[0] == "dead-letters":
-		return s.printDeadLetters(ctx)
-	case len(args) == 2 && args[0] == "replay":
-		if id, err := strconv.ParseInt(args[1], 10, 64); err == nil {
-			return consumer.Replay(ctx, id)
-		}
+		return s.printDifferences(ctx, grace)
 	}
 	return errors.New(usage)
 }
 
-func (s *service) serve(ctx context.Context) error {
-	metrics := prometheus.NewRegistry()
+// listen serves the routes until ctx ends.
+func (s *service) listen(ctx context.Context, defaultAddress string, metrics *prometheus.Registry) error {
 	metrics.MustRegister(pavedroadprom.NewCollector(s.consumer))
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
+	mux.Handle("/v1/admin/dead-letters/", inbox.Admin(operators(os.Getenv("ADMIN_TOKENS")), s.consumer))
 	mux.HandleFunc("GET /fees/{account}", s.showFees)
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, r *http.Request) {
 		if s.pool.Ping(r.Context()) != nil {
 			http.Error(w, "no database", http.StatusServiceUnavailable)
 		}
 	})
-	server := &http.Server{Addr: cmp.Or(os.Getenv("LISTEN"), "127.0.0.1:8083"), Handler: mux, ReadTimeout: 10 * time.Second}
+	server := &http.Server{Addr: cmp.Or(os.Getenv("LISTEN"), defaultAddress), Handler: mux, ReadTimeout: 10 * time.Second}
+	context.AfterFunc(ctx, func() { server.Close() })
+	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
 
+func (s *service) serve(ctx context.Context, grace time.Duration) error {
+	metrics := prometheus.NewRegistry()
 	tasks, ctx := errgroup.WithContext(ctx)
 	tasks.Go(func() error {
-		brokers := strings.Split(cmp.Or(os.Getenv("KAFKA_BROKERS"), "127.0.0.1:9092"), ",")
-		return franz.Consume(ctx, franz.ConsumeOptions{Brokers: brokers, Group: "billing", Topics: []string{topic}}, s.consumer.Handle)
+		return franz.ConsumeBatch(ctx, franz.ConsumeOptions{Brokers: brokers(), Group: "billing", Topics: []string{topic}}, s.consumer.HandleBatch)
 	})
 	tasks.Go(func() error { return s.consumer.Run(ctx) })
 	if os.Getenv("LEDGER_TOKENS") != "" {
-		tasks.Go(func() error { return s.reconcileEvery(ctx, 10*time.Minute, metrics) })
+		tasks.Go(func() error { return s.reconcileEvery(ctx, 10*time.Minute, grace, metrics) })
 	}
-	tasks.Go(func() error {
-		context.AfterFunc(ctx, func() { server.Close() })
-		if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
-			return err
-		}
-		return nil
-	})
+	tasks.Go(func() error { return s.listen(ctx, "127.0.0.1:8083", metrics) })
 	return tasks.Wait()
 }
 
-func (s *service) printDifferences(ctx context.Context) error {
-	differences, err := reconcile(ctx, s.pool, s.ledger)
+func (s *service) printDifferences(ctx context.Context, grace time.Duration) error {
+	log.Printf("comparing with the ledger; entries that are on their way get %s to arrive", grace)
+	differences, err := s.reconcile(ctx, grace)
 	if err != nil || len(differences) == 0 {
 		return err
 	}
 	fmt.Println(strings.Join(differences, "\n"))
-	return errors.New("billing differs from the ledger")
-}
-
-func (s *service) printDeadLetters(ctx context.Context) error {
-	for after := int64(0); ; {
-		letters, err := s.consumer.DeadLetters(ctx, after, 500)
-		if err != nil || len(letters) == 0 {
-			return err
-		}
-		for _, letter := range letters {
-			if err := json.NewEncoder(os.Stdout).Encode(letter); err != nil {
-				return err
-			}
-			after = letter.ID
-		}
-	}
+	return errDiffers
 }

@@ -3,30 +3,25 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/evctl/evctl/pavedroad/inbox"
 )
 
-// grace is how long an entry may be on its way before it counts as missing.
-const grace = time.Minute
-
-// A position is how far an account has come, in the ledger or in billing.
-type position struct {
+// A total is how far an account has come, in the ledger or in billing.
+type total struct {
 	AccountID    int64 `json:"account_id"`
 	EntrySeq     int64 `json:"entry_seq"`
 	BalanceMinor int64 `json:"balance_minor"`
-}
-
-type ledgerEntry struct {
-	AmountMinor       int64     `json:"amount_minor"`
-	BalanceAfterMinor int64     `json:"balance_after_minor"`
-	CreatedAt         time.Time `json:"created_at"`
 }
 
 // A ledgerAPI has one bearer token for each tenant.
@@ -35,60 +30,89 @@ type ledgerAPI struct {
 	tokens []string
 }
 
+// An account is one of the ledger's, with the token that may read it.
+type account struct {
+	total
+	token string
+}
+
 // reconcile describes each account on which billing and the ledger disagree. It reads the
-// ledger's API, because the topic cannot show an event that was lost.
-func reconcile(ctx context.Context, pool *pgxpool.Pool, ledger ledgerAPI) (differences []string, err error) {
-	// Billing is read first, so it is never ahead of what the ledger then reports.
-	overdue := time.Now().Add(-grace)
-	billed, p := map[int64]position{}, position{}
-	rows, _ := pool.Query(ctx, `SELECT account_id, entries, balance_minor FROM billing_accounts`)
-	_, err = pgx.ForEachRow(rows, []any{&p.AccountID, &p.EntrySeq, &p.BalanceMinor}, func() error {
-		billed[p.AccountID] = p
-		return nil
+// ledger's API, because the topic cannot show an event that was lost. An entry may be on its way
+// for the time grace before it counts as missing.
+func (s *service) reconcile(ctx context.Context, grace time.Duration) (differences []string, err error) {
+	agreed := map[string]account{} // as first read, so billing has reached them if the inbox finds no difference
+	drifts, err := s.consumer.Reconcile(ctx, "account", grace, func(yield func(inbox.Position, error) bool) {
+		first := len(agreed) == 0
+		for a, err := range s.ledger.accounts(ctx) {
+			id := strconv.FormatInt(a.AccountID, 10)
+			if first {
+				agreed[id] = a
+			}
+			if !yield(inbox.Position{AggregateID: id, Version: a.EntrySeq}, err) {
+				return
+			}
+		}
 	})
 	if err != nil {
 		return nil, err
 	}
-	for _, token := range ledger.tokens {
-		for after := int64(0); ; {
-			accounts, err := getPage[position](ctx, token, fmt.Sprintf("%s/accounts?after=%d", ledger.url, after))
-			if err != nil {
-				return nil, err
-			}
-			if len(accounts) == 0 {
-				break
-			}
-			for _, theirs := range accounts {
-				after = theirs.AccountID
-				ours := billed[after]
-				delete(billed, after)
-				agree := ours.EntrySeq == theirs.EntrySeq && ours.BalanceMinor == theirs.BalanceMinor
-				if ours.EntrySeq < theirs.EntrySeq {
-					if agree, err = ledger.inTransit(ctx, token, after, ours, overdue); err != nil {
-						return nil, err
-					}
-				}
-				if !agree {
-					differences = append(differences, fmt.Sprintf("account %d: billing has %d entries and balance %d, the ledger has %d and %d",
-						after, ours.EntrySeq, ours.BalanceMinor, theirs.EntrySeq, theirs.BalanceMinor))
-				}
-			}
-		}
+	for _, d := range drifts {
+		differences = append(differences, "account "+d.String())
+		delete(agreed, d.Producer.AggregateID)
 	}
-	for _, id := range slices.Sorted(maps.Keys(billed)) {
-		differences = append(differences, fmt.Sprintf("account %d: the ledger shows it to none of LEDGER_TOKENS", id))
+	for _, id := range slices.Sorted(maps.Keys(agreed)) {
+		if difference, err := s.compareTotals(ctx, agreed[id]); err != nil {
+			return nil, err
+		} else if difference != "" {
+			differences = append(differences, difference)
+		}
 	}
 	return differences, nil
 }
 
-// inTransit reports whether billing is right as far as it has come, and lacks only recent entries.
-func (l ledgerAPI) inTransit(ctx context.Context, token string, accountID int64, ours position, overdue time.Time) (bool, error) {
-	entries, err := getPage[ledgerEntry](ctx, token, fmt.Sprintf("%s/accounts/%d/entries?after=%d", l.url, accountID, ours.EntrySeq))
-	if err != nil || len(entries) == 0 {
-		return false, err
+// compareTotals finds what versions cannot show: an event whose effect is wrong, or was discarded.
+func (s *service) compareTotals(ctx context.Context, theirs account) (string, error) {
+	ours := total{AccountID: theirs.AccountID}
+	err := s.pool.QueryRow(ctx, `SELECT entries, balance_minor FROM billing_accounts WHERE account_id = $1`, ours.AccountID).Scan(&ours.EntrySeq, &ours.BalanceMinor)
+	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
+		return "", err
 	}
-	next := entries[0]
-	return next.BalanceAfterMinor-next.AmountMinor == ours.BalanceMinor && next.CreatedAt.After(overdue), nil
+	if ours.EntrySeq > theirs.EntrySeq { // both have moved on
+		entries, err := getPage[struct {
+			Balance int64 `json:"balance_after_minor"`
+		}](ctx, theirs.token, fmt.Sprintf("%s/accounts/%d/entries?after=%d", s.ledger.url, ours.AccountID, ours.EntrySeq-1))
+		if err != nil {
+			return "", err
+		} else if len(entries) > 0 {
+			theirs.EntrySeq, theirs.BalanceMinor = ours.EntrySeq, entries[0].Balance
+		}
+	}
+	if ours == theirs.total {
+		return "", nil
+	}
+	return fmt.Sprintf(`account "%d": billing has %d entries and balance %d, the ledger has %d and %d`,
+		ours.AccountID, ours.EntrySeq, ours.BalanceMinor, theirs.EntrySeq, theirs.BalanceMinor), nil
+}
+
+// accounts yields the accounts of every tenant.
+func (l ledgerAPI) accounts(ctx context.Context) iter.Seq2[account, error] {
+	return func(yield func(account, error) bool) {
+		for _, token := range l.tokens {
+			for after, more := int64(0), true; more; {
+				page, err := getPage[total](ctx, token, fmt.Sprintf("%s/accounts?after=%d", l.url, after))
+				if err != nil {
+					yield(account{}, err)
+					return
+				}
+				for _, t := range page {
+					if after = t.AccountID; !yield(account{t, token}, nil) {
+						return
+					}
+				}
+				more = len(page) > 0
+			}
+		}
+	}
 }
 
 func getPage[T any](ctx context.Context, token, url string) ([]T, error) {

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"log/slog"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -14,7 +15,7 @@ import (
 	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
-// routes only read, and have no authentication: they are for the internal network.
+// routes are for the internal network. Only the admin API changes data, and it alone needs a token.
 func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx]) http.Handler {
 	metrics := prometheus.NewRegistry()
 	metrics.MustRegister(pavedroadprom.NewCollector(consumer))
@@ -22,6 +23,7 @@ func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx]) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
+	mux.Handle("/v1/admin/dead-letters/", inbox.Admin(operators(os.Getenv("ADMIN_TOKENS")), consumer))
 	mux.HandleFunc("GET /shipments", func(w http.ResponseWriter, r *http.Request) {
 		var body []byte
 		err := db.QueryRowContext(r.Context(), `SELECT json_build_object('items', coalesce(json_agg(s ORDER BY shipment_id), '[]'))

@@ -30,7 +30,7 @@ func newConsumer(ctx context.Context, db *sql.DB) (*inbox.Consumer[*sql.Tx], err
 	if err != nil {
 		return nil, err
 	}
-	options := inbox.Options{Name: "fulfillment", Types: []string{"order.paid"}, Validator: validator}
+	options := inbox.Options{Name: "fulfillment", Types: []string{"order.paid"}, Validator: validator, TooOld: inbox.StopTooOld}
 	return inbox.New(pavedroad.FromSQL(db), options, ship), nil
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad"
-	"github.com/evctl/evctl/pavedroad/inbox"
 	"github.com/evctl/evctl/pavedroad/inbox/inboxtest"
 )
 
@@ -29,7 +27,7 @@ func must[T any](value T, err error) T {
 }
 
 // database creates the tables in a schema of their own.
-func database(t *testing.T) (*sql.DB, string) {
+func database(t *testing.T) *sql.DB {
 	if os.Getenv("DATABASE_URL") == "" {
 		t.Skip("set DATABASE_URL to a PostgreSQL database")
 	}
@@ -46,7 +44,7 @@ func database(t *testing.T) (*sql.DB, string) {
 	if err := migrate(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
-	return db, address.String()
+	return db
 }
 
 func event(eventType, order string, version, quantity int64) []byte {
@@ -60,7 +58,7 @@ func event(eventType, order string, version, quantity int64) []byte {
 
 // TestFullReplay writes the evidence that contract.yaml names.
 func TestFullReplay(t *testing.T) {
-	db, _ := database(t)
+	db := database(t)
 	inboxtest.Run(t, inboxtest.Test{
 		Consumer: must(newConsumer(t.Context(), db)),
 		Topic:    "orders.events",
@@ -80,7 +78,7 @@ func TestFullReplay(t *testing.T) {
 }
 
 func TestDeadLetterIsListedAndReplayed(t *testing.T) {
-	db, address := database(t)
+	db := database(t)
 	consumer := must(newConsumer(t.Context(), db))
 	wantPage := func(path, text string) {
 		t.Helper()
@@ -98,14 +96,14 @@ func TestDeadLetterIsListedAndReplayed(t *testing.T) {
 	}
 	wantPage("/metrics", `inbox_dead_letters{consumer="fulfillment",status="dead"} 1`)
 
-	var out bytes.Buffer
-	var letter inbox.DeadLetter
-	if err := run(t.Context(), address, []string{"dead-letters"}, &out); err != nil || json.Unmarshal(out.Bytes(), &letter) != nil {
-		t.Fatalf("got %s: %v", &out, err)
-	}
 	must(db.Exec("ALTER TABLE shipments DROP CONSTRAINT small"))
-	if err := run(t.Context(), address, []string{"replay", fmt.Sprint(letter.ID)}, &out); err != nil {
-		t.Fatal(err)
+	t.Setenv("ADMIN_TOKENS", "secret=ann")
+	for token, want := range map[string]int{"": 401, "ann": 401, "secret": 200} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/v1/admin/dead-letters/1/replay", nil)
+		r.Header.Set("Authorization", "Bearer "+token)
+		if routes(db, consumer).ServeHTTP(w, r); w.Code != want {
+			t.Errorf("with the token %q: got %d %s, want %d", token, w.Code, w.Body, want)
+		}
 	}
 	wantPage("/shipments?order_id=a", "shipment_id")
 	wantPage("/metrics", `inbox_dead_letters{consumer="fulfillment",status="dead"} 0`)

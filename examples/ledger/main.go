@@ -77,7 +77,7 @@ func run(ctx context.Context, mode string) error {
 	db, api := pavedroad.FromPGX(pool), http.NewServeMux()
 	s := &service{
 		pool:   pool,
-		keys:   idempotency.New(db, idempotency.Options{Tenant: tenantOf, Routes: api, Lease: lease}),
+		keys:   idempotency.New(db, idempotency.Options{Tenant: tenantOf, Routes: api, Lease: lease, MaxAttempts: 12}),
 		outbox: outbox.New(db, validator),
 		region: cmp.Or(os.Getenv("REGION"), "us-east-1"),
 	}

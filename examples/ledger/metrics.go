@@ -27,7 +27,9 @@ func (s *service) registerGauges(ctx context.Context, metrics prometheus.Registe
 		return status.OldestAge.Seconds(), err
 	})
 	gauge("cdc_slot_lag_bytes", "With Debezium: the write-ahead log that its slot has not confirmed.", func(ctx context.Context) (lag float64, err error) {
-		err = s.pool.QueryRow(ctx, `SELECT pg_current_wal_lsn() - confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'ledger_outbox'`).Scan(&lag)
+		// A lost slot counts as missing, however small its lag.
+		err = s.pool.QueryRow(ctx, `SELECT pg_current_wal_lsn() - confirmed_flush_lsn FROM pg_replication_slots
+			WHERE slot_name = 'ledger_outbox' AND wal_status <> 'lost'`).Scan(&lag)
 		return lag, err
 	})
 }

@@ -102,11 +102,15 @@ func (s *service) post(ctx context.Context, t *transfer) error {
 
 // postEntry needs the account's row lock, which puts the account's events in the order of entry_seq.
 func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e entryPosted) error {
-	var seq, epoch int64
-	err := tx.QueryRow(ctx, `
+	epoch, err := s.outbox.Epoch(ctx, tx)
+	if err != nil {
+		return err
+	}
+	var seq int64
+	err = tx.QueryRow(ctx, `
 		UPDATE accounts SET balance_minor = balance_minor + $2, entry_seq = entry_seq + 1 WHERE account_id = $1
-		RETURNING balance_minor, entry_seq, (SELECT epoch FROM writer_epoch)`,
-		accountID, e.AmountMinor).Scan(&e.BalanceAfterMinor, &seq, &epoch)
+		RETURNING balance_minor, entry_seq`,
+		accountID, e.AmountMinor).Scan(&e.BalanceAfterMinor, &seq)
 	if err != nil {
 		return err
 	}

@@ -66,10 +66,14 @@ func (s *service) emit(ctx context.Context, tx pgx.Tx, eventType string, o order
 	if err != nil {
 		return err
 	}
+	epoch, err := s.outbox.Epoch(ctx, tx)
+	if err != nil {
+		return err
+	}
 	return s.outbox.Insert(ctx, tx, "orders.events", &envelope.Envelope{
 		EventType: eventType, SchemaVersion: 1, SchemaRef: "events/" + eventType + "@1",
 		AggregateType: "order", AggregateID: o.ID, AggregateVersion: version,
-		WriterEpoch: 1, OriginRegion: "eu-west-1", // one region, which never fails over
+		WriterEpoch: epoch, OriginRegion: "eu-west-1",
 		Producer: "orders", CorrelationID: o.ID, Payload: payload,
 	})
 }

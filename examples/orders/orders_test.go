@@ -22,6 +22,7 @@ import (
 
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/idempotency"
+	"github.com/evctl/evctl/pavedroad/outbox"
 )
 
 // A shop is the service on a schema of its own, with a vendor that records each key it is sent.
@@ -134,6 +135,16 @@ func TestRepeatedRequestsHaveOneEffect(t *testing.T) {
 		t.Errorf("got %s, then %s, after %d charges", first, second, len(s.vendorKeys))
 	}
 	s.want(1, 1, 2)
+}
+
+func TestOrdersArePlacedAfterAFailover(t *testing.T) {
+	s := newShop(t)
+	failover := outbox.RecoverOptions{Relay: true, Epoch: 2, Confirm: func(outbox.Plan) error { return nil }}
+	if err := outbox.Recover(t.Context(), pavedroad.FromPGX(s.pool), nil, failover); err != nil {
+		t.Fatal(err)
+	}
+	s.place(idempotency.NewKey())
+	s.want(1, 0, 1)
 }
 
 func TestRetryResumesWithTheSameVendorKey(t *testing.T) {

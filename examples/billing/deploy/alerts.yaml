@@ -5,11 +5,17 @@ groups:
       - alert: BillingDeadLetters
         expr: max by (status) (inbox_dead_letters{job="billing"}) > 0
         for: 5m
-        annotations: {summary: Events are not applied. Run "billing dead-letters".}
+        annotations:
+          summary: Events are not applied.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#dead-letters
       - alert: BillingDiffersFromLedger
         expr: max(billing_reconciliation_differences{job="billing"}) > 0
-        annotations: {summary: Entries are missing or doubled. Run "billing reconcile".}
+        annotations:
+          summary: Entries are missing or doubled.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#billing-differs-from-the-ledger
       - alert: BillingNotReconciled
         expr: absent(time() - billing_reconciliation_timestamp_seconds{job="billing"} < 3600)
         for: 15m
-        annotations: {summary: No reconciliation has finished for an hour.}
+        annotations:
+          summary: No reconciliation has finished for an hour.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#billing-is-not-reconciled

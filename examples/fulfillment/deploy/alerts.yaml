@@ -5,9 +5,13 @@ groups:
         expr: max by (status) (inbox_dead_letters{job="fulfillment"}) > 0
         for: 5m
         labels: {severity: page}
-        annotations: {summary: "A paid order may not ship, or the database does not answer. Run: fulfillment dead-letters"}
+        annotations:
+          summary: A paid order may not ship, or the database does not answer.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#dead-letters
       - alert: FulfillmentDown
         expr: absent(inbox_dead_letters{job="fulfillment"})
         for: 5m
         labels: {severity: page}
-        annotations: {summary: "No instance runs."}
+        annotations:
+          summary: No instance runs.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#a-consumer-is-down

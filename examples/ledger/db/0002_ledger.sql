@@ -32,10 +32,3 @@ CREATE TABLE ledger_entries (
     created_at          TIMESTAMPTZ NOT NULL DEFAULT now(),
     PRIMARY KEY (account_id, entry_seq)
 );
-
--- A failover increments the epoch before the new primary accepts writes.
-CREATE TABLE writer_epoch (
-    singleton BOOLEAN PRIMARY KEY DEFAULT true CHECK (singleton),
-    epoch     BIGINT NOT NULL
-);
-INSERT INTO writer_epoch (epoch) VALUES (1);
