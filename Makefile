@@ -4,7 +4,7 @@ export CGO_ENABLED = 0
 # Runs a command beside the PostgreSQL that its tests share.
 WITH_POSTGRES = go run ./internal/devtools/pgtest/withpostgres
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-debezium test-glue test-registry test-clients test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long
+.PHONY: install build dist cross check check-api api quick test race test-broker test-archive bench-archive test-replay bench-replay test-rebuild test-debezium test-glue test-registry test-clients test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long failover bench-outbox
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install -ldflags '-s -w' ./cmd/evctl
@@ -40,8 +40,23 @@ race: ## the library, the servers, the probe, ci and all that starts goroutines,
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh
 
+test-archive: ## evctl archive on moto, an S3 emulator, and its files in pyarrow; pip brings both
+	@sh tests/archive/peers.sh
+
+test-rebuild: ## billing, rebuilt from an archive as docs/guides/rebuild.md says, on a real Kafka broker
+	@sh tests/kafka/broker.sh ./rebuild
+
+test-replay: ## topic to archive to topic on a real Kafka broker, with 20 kills each of evctl archive and evctl replay
+	@sh tests/kafka/broker.sh -timeout 30m -run BrokerKills ./replay
+
+bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate limit and its memory; RECORDS=200000 is smaller
+	@sh tests/kafka/broker.sh -timeout 60m -run BrokerSpeed ./replay
+
 test-debezium: ## the ledger example's connector in Kafka Connect with Debezium; Maven brings them, Java runs them
-	cd tests && go test -tags debezium -count 1 -v ./debezium
+	cd tests && go test -tags debezium -count 1 -v -run 'TestLedgerConnector|TestLostSlot' ./debezium
+
+failover: ## cut a PostgreSQL standby off under load and promote it, with the ledger example, Debezium and a consumer; needs what test-debezium needs
+	cd tests && go test -tags debezium -count 1 -v -run TestFailover ./debezium
 
 test-glue: ## the client of AWS Glue against moto, an emulator; pip brings it
 	@sh tests/cli/moto.sh
@@ -80,6 +95,9 @@ bench: ## ratios against peers, for benchstat
 	go test -run '^$$' -bench FullAll -benchtime 1x ./compat/jsonschema
 	cd tests && go test -run '^$$' -bench . -count 6 ./...
 
+bench-archive: ## evctl archive beside kcat and zstd on a real Kafka broker, and its memory at ten times the records; ARGS='-records 100000' is smaller
+	@sh tests/kafka/broker.sh -timeout 60m -run Broker ./archive $(ARGS)
+
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh
 
@@ -92,6 +110,9 @@ bench-scale: ## time and memory of the commands on exceptions and the baseline a
 bench-pavedroad: ## the library on PostgreSQL: the relay beside watermill's forwarder, its latency, the middleware beside plain SQL
 	go test -p 1 -run '^$$' -bench . ./pavedroad/...
 	cd tests && go test -p 1 -run '^$$' -bench . -benchtime 5x ./pavedroad/...
+
+bench-outbox: ## the outbox's size over time at the highest insert rate, with the relay and then the pruner; DURATION (default 10m) for each
+	go -C tests test -tags trials -count=1 -timeout 0 -v -run TestGrowth ./pavedroad/outbox -duration $${DURATION:-10m}
 
 bench-server: ## the registry server beside a bare handler and the command in EVCTL_BENCH_PEER, and with ten times the subjects
 	go -C tests test -run '^$$' -bench . -benchtime 1x ./server

@@ -8,7 +8,7 @@ unformatted=$(gofmt -l .)
 [ -z "$unformatted" ] || complain "run gofmt -w on: $unformatted"
 
 staticcheck=$(cd tests/tools && go tool -n staticcheck)
-tags=broker,clients,corpus,debezium,record,trials # these only add tests
+tags=broker,clients,corpus,debezium,peers,record,trials # these only add tests
 for module in . tests tests/frameworks tests/tools golangci packaging/image $(dirname examples/*/go.mod); do
 	(cd "$module" && go vet -tags "$tags" ./...) || complain "go vet in $module"
 	(cd "$module" && "$staticcheck" -tags "$tags" ./...) || complain "staticcheck in $module"

@@ -19,7 +19,10 @@ func TestNoMalformedURLPrintsItsPassword(t *testing.T) {
 		configured(`consumers: ["%s"]`),
 		`evctl init --registry "$U"`, `evctl registry import --data data "$U"`,
 		`evctl validate "$U"`, `evctl validate "kafka://${U#*//}"`, `evctl compat "$U" "$U"`, `evctl check --against "$U"`, `evctl "$U"`,
+		`evctl validate --fork-of "postgres://${U#*//}" "postgres://${U#*//}"`,
 		`evctl pavedroad sql --database "postgres://${U#*//}"`,
+		`evctl outbox status --database "postgres://${U#*//}"`,
+		`evctl outbox republish --database postgres://127.0.0.1:1/x --since 1h --broker "kafka://${U#*//}"`,
 		`EVCTL_REGISTRY_STORE="postgres://${U#*//}" evctl registry import http://127.0.0.1:1`,
 		`EVCTL_REGISTRY_OAUTH_URL="$U" EVCTL_REGISTRY_OAUTH_CLIENT_ID=a EVCTL_REGISTRY_OAUTH_CLIENT_SECRET=b evctl registry import --data data http://127.0.0.1:1`,
 		`export AWS_ENDPOINT_URL="$U" AWS_EC2_METADATA_DISABLED=true AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b; ` +

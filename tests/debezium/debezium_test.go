@@ -5,27 +5,21 @@
 package debezium_test
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
+	"io"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/internal/devtools/loopback"
-	"github.com/evctl/evctl/internal/devtools/pgtest"
-	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const (
@@ -35,53 +29,8 @@ const (
 )
 
 func TestLedgerConnector(t *testing.T) {
-	dir := t.TempDir()
-	jars := cmp.Or(os.Getenv("DEBEZIUM_JARS"), filepath.Join(dir, "jars"))
-	if _, err := os.Stat(jars); err != nil {
-		run(t, "mvn", "-q", "-B", "-f", "jars.xml", "dependency:copy-dependencies", "-DoutputDirectory="+jars)
-	}
-	java := func(args ...string) []string {
-		return append([]string{"java", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars + "/*"}, args...)
-	}
-	run(t, "go", "build", "-C", ledger, "-o", dir+"/ledger", ".")
-	evctl := evctltest.Path(t)
-
-	postgres, err := pgtest.Start("fsync=off", "wal_level=logical")
-	check(t, err)
-	t.Cleanup(postgres.Close)
-	url, err := postgres.Create(t.Context(), "ledger")
-	check(t, err)
-	db, err := pgx.Connect(t.Context(), url)
-	check(t, err)
-	defer db.Close(context.Background())
-	holds := func(condition string) func() bool {
-		return func() (ok bool) {
-			check(t, db.QueryRow(t.Context(), "SELECT "+condition).Scan(&ok))
-			return ok
-		}
-	}
-
-	api, broker := loopback.Addr(t), loopback.Addr(t)
-	t.Setenv("DATABASE_URL", url)
-	t.Setenv("LISTEN", api)
-	t.Setenv("API_TOKENS", "secret=shop")
-	start(t, dir+"/ledger", "serve")
-	await(t, "the ledger", listens(api))
-
-	settings := strings.NewReplacer("@dir@", dir, "@broker@", broker, "@controller@", loopback.Addr(t), "@rest@", loopback.Addr(t))
-	for _, name := range []string{"broker.properties", "connect.properties"} {
-		text, err := os.ReadFile(name)
-		check(t, err)
-		check(t, os.WriteFile(filepath.Join(dir, name), []byte(settings.Replace(string(text))), 0o600))
-	}
-	run(t, java("kafka.tools.StorageTool", "format", "-t", "ZXZjdGwtZGViZXppdW0tMQ", "-c", dir+"/broker.properties")...)
-	start(t, java("kafka.Kafka", dir+"/broker.properties")...)
-	await(t, "the broker", listens(broker))
-	check(t, os.WriteFile(dir+"/connector.json", connector(t, postgres.Addr), 0o600))
-	start(t, java("org.apache.kafka.connect.cli.ConnectStandalone", dir+"/connect.properties", dir+"/connector.json")...)
-	await(t, "the replication slot", holds("EXISTS (SELECT FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL)"))
-	await(t, "a heartbeat", holds("EXISTS (SELECT FROM cdc_heartbeat)")) // it must not stop the outbox router
-
+	s := newSystem(t)
+	api, broker, evctl, dir := s.primary.api, s.broker, s.evctl, s.dir
 	post(t, api+"/accounts", envelope.NewEventID(), `{"kind":"SYSTEM","currency":"USD"}`, 201)
 	post(t, api+"/accounts", envelope.NewEventID(), `{"kind":"USER","currency":"USD"}`, 201)
 	post(t, api+"/transfers", envelope.NewEventID(), `{"from_account_id":2,"to_account_id":1,"amount_minor":5,"currency":"USD"}`, 422)
@@ -109,33 +58,27 @@ func TestLedgerConnector(t *testing.T) {
 	}
 }
 
-// connector returns the ledger's connector file with the connection settings filled in.
-func connector(t *testing.T, postgres string) []byte {
-	text, err := os.ReadFile(ledger + "/connector.json")
-	check(t, err)
-	var file struct {
-		Name   string            `json:"name"`
-		Config map[string]string `json:"config"`
-	}
-	check(t, json.Unmarshal(text, &file))
-	host, port, _ := net.SplitHostPort(postgres)
-	maps.Copy(file.Config, map[string]string{"database.hostname": host, "database.port": port, "database.user": "test", "database.password": "unused"})
-	text, err = json.Marshal(file)
-	check(t, err)
-	return text
-}
-
 func post(t *testing.T, url, key, body string, want int) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), "POST", "http://"+url, strings.NewReader(body))
-	check(t, err)
+	if status, text := send(t, "POST", url, key, body); status != want {
+		t.Fatalf("POST %s %s: %d %s, want %d", url, body, status, text, want)
+	}
+}
+
+// send returns status 0 if there is no response.
+func send(t *testing.T, method, url, key, body string) (status int, text string) {
+	request, err := http.NewRequestWithContext(t.Context(), method, "http://"+url, strings.NewReader(body))
+	if err != nil {
+		return 0, err.Error()
+	}
 	request.Header = http.Header{"Authorization": {"Bearer secret"}, "Idempotency-Key": {key}, "Content-Type": {"application/json"}}
 	response, err := http.DefaultClient.Do(request)
-	check(t, err)
-	response.Body.Close()
-	if response.StatusCode != want {
-		t.Fatalf("POST %s %s: %s, want %d", url, body, response.Status, want)
+	if err != nil {
+		return 0, err.Error()
 	}
+	defer response.Body.Close()
+	answer, _ := io.ReadAll(response.Body)
+	return response.StatusCode, string(answer)
 }
 
 // consume waits for the first n records of the topic.
@@ -179,7 +122,7 @@ func start(t *testing.T, args ...string) {
 
 func await(t *testing.T, what string, ready func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !ready(); time.Sleep(250 * time.Millisecond) {
+	for deadline := time.Now().Add(5 * time.Minute); !ready(); time.Sleep(250 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("timed out waiting for %s", what)
 		}

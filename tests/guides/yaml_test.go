@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/server/users"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
@@ -26,7 +27,7 @@ const contractHead = "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: shop
 // so a block need not say which file it is. The paragraph above a file of another tool names it.
 func TestYAMLIsRead(t *testing.T) {
 	foreign := regexp.MustCompile(`pre-commit\.com|\.custom-gcl\.yml|\.golangci\.yml`)
-	readers := []func(string) error{readConfig, readSubject, readContract, readExceptions, readCalendar, readUsers}
+	readers := []func(string) error{readConfig, readSubject, readContract, readExceptions, readCalendar, readUsers, readQuarantine}
 	for _, p := range guides(t) {
 		for _, b := range p.blocks {
 			if b.kind != "yaml" && b.kind != "yml" || foreign.MatchString(b.above) || p.configures(b.file) {
@@ -114,5 +115,10 @@ func readCalendar(text string) error {
 func readUsers(text string) error {
 	text = regexp.MustCompile(`sha256:[0-9a-f]*…`).ReplaceAllString(text, "sha256:"+strings.Repeat("a", 64))
 	_, err := users.Parse("users.yaml", []byte(text))
+	return err
+}
+
+func readQuarantine(text string) error {
+	_, err := quarantine.Parse("quarantine.yaml", []byte(text))
 	return err
 }

@@ -176,13 +176,15 @@ func TestTransactions(t *testing.T) {
 	l.must(<-ended)
 }
 
-// The group has committed the invalid record, so no later run reports it.
-func TestFailureNamesEarlierFindings(t *testing.T) {
+// A caller may drop the report that comes with an error.
+func TestFailureCommitsNothing(t *testing.T) {
 	t.Parallel()
 	l := newLog(t)
 	l.must(l.client().ProduceSync(t.Context(), &kgo.Record{Topic: "parcels", Value: []byte("no event")}).FirstErr())
-	l.begin()
-	l.expect("g", impatient, "findings before the failure: 1, the first at parcels/0@0")
+	open := l.begin()
+	l.expect("g", impatient, "a transaction is still open")
+	l.must(open.EndTransaction(t.Context(), kgo.TryCommit))
+	l.expect("g", impatient, "2 events")
 }
 
 func TestGroupBeyondTheEnd(t *testing.T) {
@@ -199,4 +201,32 @@ func TestGroupBeyondTheEnd(t *testing.T) {
 	_, err = commit.RequestWith(t.Context(), client)
 	l.must(err)
 	l.expect("g", impatient, "group g is at offset 50 of parcels/0, which ends at 1")
+}
+
+// write produces events of one aggregate, each at an hour.
+func (l *log) write(versionsAndHours ...[2]int) {
+	client := l.client()
+	for _, at := range versionsAndHours {
+		l.must(client.ProduceSync(l.Context(), &kgo.Record{Topic: "parcels", Value: []byte(event(0, at[0])), Timestamp: hour(at[1])}).FirstErr())
+	}
+}
+
+func TestTimesAreNotMonotonic(t *testing.T) {
+	t.Parallel()
+	l := newLog(t)
+	l.write([2]int{1, 5}, [2]int{2, 9}, [2]int{3, 1}, [2]int{4, 5}, [2]int{6, 5}, [2]int{7, 9})
+	r := validate(t, l.Cluster, ci.Topic{From: hour(4), To: hour(6)}, ci.Validation{})
+	if r.Families[0].Counts["events"] != 3 || len(r.Findings) != 1 || r.Findings[0].Position.File != "parcels/0@4" {
+		t.Errorf("want 3 events and the one real gap, got %v, %v", r.Families[0].Counts, r.Findings)
+	}
+}
+
+func TestGroupKeepsLaterRecordsForItsNextRun(t *testing.T) {
+	t.Parallel()
+	l := newLog(t)
+	l.write([2]int{1, 5}, [2]int{2, 9}, [2]int{3, 5})
+	if got := validate(t, l.Cluster, ci.Topic{Group: "g", To: hour(6)}, ci.Validation{}).Families[0].Counts["events"]; got != 2 {
+		t.Errorf("the first run checked %d events", got)
+	}
+	l.expect("g", impatient, "2 events") // from the later record on
 }

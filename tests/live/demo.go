@@ -10,7 +10,7 @@ import (
 
 const demoMomentLimit = 30 * time.Second
 
-// Demo kills a handler and both relays at their worst moments, tells what it observes, and checks the system.
+// Demo kills a handler and both relays at their worst moments, poisons an event, tells what it observes, and checks the system.
 func (s *System) Demo(ctx context.Context, client *Client, out io.Writer) (*Report, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -77,6 +77,9 @@ func (s *System) Demo(ctx context.Context, client *Client, out io.Writer) (*Repo
 		err = s.Drain(ctx)
 	}
 	tell("billing has read past the copies, and booked %s entries.", "billing", "SELECT coalesce(sum(entries), 0) FROM billing_accounts")
+	if err == nil && !s.options.WithoutAdmin {
+		err = s.demoPoison(ctx, client, out)
+	}
 	if err != nil {
 		return nil, errors.Join(err, s.failure())
 	}

@@ -42,7 +42,8 @@ func TestLive(t *testing.T) {
 		if report.Err() != nil || report.Duplicates < 2 {
 			t.Fatalf("want no fault, and a duplicate on each topic:\n%s", report)
 		}
-		for _, want := range []string{"has 0 payments", "2 calls with one key, and made 1 charge", "still has 1 row", "made 1 shipment", "booked 2 entries"} {
+		for _, want := range []string{"has 0 payments", "2 calls with one key, and made 1 charge", "still has 1 row", "made 1 shipment", "booked 2 entries",
+			"origin        topic ledger.entries, partition", "behind it     1 parked", ": applied", "has 0 dead letters, and has booked 6 entries"} {
 			if !strings.Contains(story.String(), want) {
 				t.Errorf("the story lacks %q:\n%s", want, &story)
 			}
@@ -110,10 +111,10 @@ func testPlantedFaults(t *testing.T, s *System, client *Client) {
 			SELECT tenant, from_account_id, to_account_id, amount_minor, currency, reference FROM transfers`, nil},
 		{Lost, "entry of transfer", "ledger", "DELETE FROM ledger_entries WHERE amount_minor > 0", nil},
 		{Lost, "event of account", "", "", func(e *evidence) { e.events[LedgerTopic] = nil }},
-		{Ghost, "event of account", "", "", editEvents(LedgerTopic, another(2))},
+		{Ghost, "event of account", "", "", editEvents(LedgerTopic, another(9))},
 		{Lost, "billing", "billing", "DELETE FROM billing_accounts", nil},
 		{Mismatch, "billing", "billing", "UPDATE billing_accounts SET fees_minor = 2 * fees_minor", nil},
-		{Gap, "account", "ledger", "UPDATE ledger_entries SET entry_seq = 2; UPDATE accounts SET entry_seq = 2 * entry_seq", nil},
+		{Gap, "account", "ledger", "UPDATE ledger_entries SET entry_seq = 10 * entry_seq; UPDATE accounts SET entry_seq = 10 * entry_seq", nil},
 		{Unbalanced, "currency EUR", "ledger", "UPDATE ledger_entries SET amount_minor = amount_minor + 1", nil},
 		{Unbalanced, "account", "ledger", "UPDATE accounts SET balance_minor = 0", nil},
 		{Stuck, "orders: key", "orders", "UPDATE idempotency_keys SET status = 'in_progress'", nil},

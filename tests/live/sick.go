@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -144,8 +142,7 @@ func (k *sickness) replay(ctx context.Context, consumer string) error {
 		ORDER BY aggregate_id, aggregate_version`) // CollectRows has the error
 	ids, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	for _, id := range ids {
-		cmd := exec.CommandContext(ctx, filepath.Join(k.options.Bin, consumer), "replay", id)
-		cmd.Env = []string{"DATABASE_URL=" + k.databaseURL(consumer)}
+		cmd := k.deadLetters(ctx, map[string]*Process{"fulfillment": k.Fulfillment, "billing": k.Billing}[consumer], "replay", id)
 		if failure := cmd.Run(); failure != nil && cmd.ProcessState == nil {
 			return failure
 		}

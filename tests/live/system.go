@@ -65,6 +65,9 @@ type Options struct {
 
 	// Strict puts orders and fulfillment behind PgBouncer, and makes the ledger's database SERIALIZABLE.
 	Strict bool
+
+	// WithoutAdmin leaves the dead letter out of the demo, for examples that lack the admin API.
+	WithoutAdmin bool
 }
 
 // A System is the four services and what they need.
@@ -204,7 +207,7 @@ func (s *System) startServices(ctx context.Context) error {
 		addrs = addrs[1:]
 		p.dir = filepath.Join(s.options.Examples, service)
 		p.env = []string{"DATABASE_URL=" + s.databaseURL(service), "KAFKA_BROKERS=" + s.Brokers, "LISTEN=" + p.Addr,
-			"PAYMENTS_URL=" + vendor.URL, "IDEMPOTENCY_LEASE=2s", "API_TOKENS=" + token + "=live"}
+			"PAYMENTS_URL=" + vendor.URL, "IDEMPOTENCY_LEASE=2s", "API_TOKENS=" + token + "=live", "ADMIN_TOKENS=" + token + "=operator"}
 		starts.Go(func() error { return p.Start(ctx) })
 		return p
 	}

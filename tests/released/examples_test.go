@@ -59,7 +59,7 @@ func TestExampleServices(t *testing.T) {
 
 // testLive runs the services on PostgreSQL and Kafka, and kills a handler and the relays.
 func testLive(t *testing.T, dir string) {
-	options := live.Options{Examples: dir, Bin: t.TempDir()}
+	options := live.Options{Examples: dir, Bin: t.TempDir(), WithoutAdmin: true}
 	check(t, live.Build(t.Context(), options.Examples, options.Bin))
 	system, err := live.Start(t.Context(), options)
 	if errors.Is(err, exec.ErrNotFound) {

@@ -1,0 +1,106 @@
+package replay
+
+import (
+	"bufio"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// serve starts a server, and returns its URL and a function that kills it.
+func (s *site) serve(args ...string) (url string, kill func()) {
+	cmd := s.command(append([]string{"replay", "--serve", "--brokers", s.brokers, "--topic", s.source, "--listen", "127.0.0.1:0"}, args...)...)
+	stderr, err := cmd.StderrPipe()
+	s.must(err)
+	s.must(cmd.Start())
+	kill = func() { cmd.Process.Kill(); cmd.Wait() }
+	s.Cleanup(kill)
+	line, _ := bufio.NewReader(stderr).ReadString('\n')
+	url, ok := strings.CutPrefix(strings.TrimSpace(line), "serving at ")
+	if !ok {
+		s.Fatalf("the server said %q", line)
+	}
+	go io.Copy(io.Discard, stderr)
+	return url + "/v1/replays", kill
+}
+
+// call sends a POST if there is a body, and checks the status.
+func (s *site) call(url, token, body string, status int) map[string]any {
+	s.Helper()
+	request, err := http.NewRequest(map[bool]string{true: "GET", false: "POST"}[body == ""], url, strings.NewReader(body))
+	s.must(err)
+	request.Header.Set("Authorization", "Bearer "+token)
+	response, err := http.DefaultClient.Do(request)
+	s.must(err)
+	defer response.Body.Close()
+	text, _ := io.ReadAll(response.Body)
+	if response.StatusCode != status {
+		s.Fatalf("%s %s: status %d, want %d: %s", url, body, response.StatusCode, status, text)
+	}
+	return s.decode(text)
+}
+
+func TestStatusSurvivesARestart(t *testing.T) {
+	s := newSite(t, 1)
+	s.fill(1000)
+	url, kill := s.serve()
+	s.call(url+"/replay.orders", "", "", 404)
+	for range 2 {
+		if got := s.call(url, "", s.request("", 4), 202); got["replay_id"] != s.target || got["status"] != "RUNNING" || got["estimated_events"] != 1000.0 {
+			t.Fatalf("POST: %v", got)
+		}
+	}
+	s.call(url, "", s.request(days(1, 2), 4), 422)
+	s.await("a transaction is open", s.open)
+	kill()
+
+	url, kill = s.serve()
+	if got := s.call(url+"/replay.orders", "", "", 200); got["status"] != "STOPPED" || got["replayed_events"] == 0.0 || got["estimated_events"] != 1000.0 {
+		t.Fatalf("after a kill: %v", got)
+	}
+	s.call(url, "", s.request("", 1_000_000), 202)
+	s.await("the replay has ended", func() bool { return s.call(url+"/replay.orders", "", "", 200)["status"] != "RUNNING" })
+	kill()
+
+	url, _ = s.serve()
+	if got := s.call(url+"/replay.orders", "", "", 200); got["status"] != "COMPLETED" || got["replayed_events"] != 1000.0 {
+		t.Fatalf("at the end: %v", got)
+	}
+	s.holds(s.read(s.source))
+}
+
+func TestStatusOfPartitionsWithoutRecords(t *testing.T) {
+	s := newSite(t, 3)
+	s.width = 2 // the third stays empty
+	s.fill(3)
+	url, _ := s.serve()
+	for _, step := range [][2]string{{"0", "STOPPED"}, {"1", "COMPLETED"}} {
+		s.replay(0, "completed", "--partitions", step[0])
+		if got := s.call(url+"/replay.orders", "", "", 200); got["status"] != step[1] {
+			t.Errorf("after partition %s: %v", step[0], got)
+		}
+	}
+}
+
+func TestWhoMayReplayWhat(t *testing.T) {
+	s := newSite(t, 1)
+	s.create("secrets", 1)
+	user := func(args ...string) string {
+		token, err := s.command(append([]string{"registry", "add-user", "--users", "users.yaml"}, args...)...).Output()
+		s.must(err)
+		return strings.TrimSpace(string(token))
+	}
+	reader, writer := user("reader", "--read", "*"), user("writer", "--read", "*", "--write", "replay.*")
+	url, _ := s.serve("--users", "users.yaml", "--region", "eu")
+	body := s.request(`, "region": "eu"`, 10)
+	s.call(url, "", body, 401)
+	s.call(url, reader, body, 403)
+	s.call(url, writer, strings.Replace(body, `"orders"`, `"secrets"`, 1), 403)
+	s.call(url, writer, strings.Replace(body, `"eu"`, `"us"`, 1), 403)
+	s.call(url, writer, strings.Replace(body, `"region"`, `"archive"`, 1), 400)
+	s.call(url, writer, strings.Replace(body, "true", "false", 1), 422)
+	s.call(url, writer, body, 202)
+	s.call(url+"/replay.orders", reader, "", 200)
+	s.call(url+"/orders", reader, "", 404)
+}
