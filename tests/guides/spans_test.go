@@ -17,7 +17,7 @@ func spansRun(t *testing.T, evctl string, help manual) {
 		"registry serve": "--listen 127.0.0.1:0 --timeout 1s",
 	}
 	// Not run: a command alone, a placeholder, and an address, which has a colon.
-	literal, placeholder := regexp.MustCompile(`^[\w ./=,@-]+$`), regexp.MustCompile(`\b(N|REF|BRANCH|TAG|COMMIT|FILE|DIR|FORMAT|NAME|RULE|SUBJECT|URL)\b`)
+	literal, placeholder := regexp.MustCompile(`^[\w ./=,@-]+$`), regexp.MustCompile(`\b(N|REF|BRANCH|TAG|COMMIT|FILE|DIR|FORMAT|NAME|RULE|SUBJECT|URL|TOPIC)\b`)
 	// A sentence may name a flag without its value, or without the flag that it needs.
 	partial := regexp.MustCompile(`flag needs an argument|requires --`)
 	s := newStage(t, evctl)
