@@ -89,7 +89,7 @@ func (j *Job) plan(ctx context.Context, saved []checkpoint, skipHoles bool) erro
 		if skipHoles {
 			j.warn("%s", h.text)
 		} else {
-			refusals = append(refusals, refuse("restore the files, archive what the topic still has, or choose a time range beside the hole; --skip-holes goes on without the offsets, "+
+			refusals = append(refusals, refuse("restore the files, or choose a time range beside the hole; archive the topic only if the offsets were never archived; --skip-holes goes on without the offsets, "+
 				"which in a sink's archive may be those of transaction markers or compacted records", "%s", h.text))
 		}
 	}
