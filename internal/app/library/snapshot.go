@@ -161,17 +161,23 @@ func (s *Snapshot) Knows(ctx context.Context, ids []string) ([]bool, error) {
 // A Key is a row of idempotency_keys.
 type Key struct {
 	Tenant, Endpoint, Key, Status string
-	Expired                       bool // so a pruner may have deleted it
+	Pruned                        bool // it has expired, and a pruner may have made the difference
 	Repeated                      bool // the other database may have run the request on its own
 
+	expired               bool
 	created, state, point string
 }
 
 // createdText is the same in every time zone.
 const createdText = `(extract(epoch FROM created_at) * 1e6)::bigint::text`
 
-// stateText tells apart two rows of a key. Each takeover ends its lease at another time.
-const stateText = `concat_ws(' ', status, version, recovery_point, extract(epoch FROM locked_until), response_code, md5(response_body))`
+// pointText is empty for a key without a recovery point.
+const pointText = `concat(recovery_point, md5(recovery_state))`
+
+// stateText tells apart two rows of a key. Each takeover ends its lease at another time. Completion erases
+// the lease, so only the transaction's id is left to tell takeovers apart; a physical standby keeps that id.
+const stateText = `concat_ws(' ', status, version, ` + pointText + `, extract(epoch FROM locked_until), response_code, md5(response_body),
+	CASE WHEN status = 'completed' AND version > 1 THEN idempotency_keys.xmin::text END)`
 
 // KeysMissingIn visits in order the keys that the other database lacks or has in another state. It leaves out an unfinished key that has
 // nothing to lose: it has no recovery point, or its first owner still has it there, at that point or finished.
@@ -185,25 +191,27 @@ func (s *Snapshot) KeysMissingIn(ctx context.Context, other *Snapshot, visit fun
 			}
 		}
 		var n int
-		var repeated bool
+		var repeated, prunable bool
 		defer func() { batch = batch[:0] }()
-		return other.each(ctx, `SELECT n, repeated FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[])
+		return other.each(ctx, `SELECT n, repeated, status IS NULL OR NOT inserted_again AND status <> 'in_progress' AND 'expired' IN (was, status)
+			FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[])
 				WITH ORDINALITY asked (tenant_id, endpoint, idem_key, was, was_created, was_state, was_point, n)
 			LEFT JOIN idempotency_keys USING (tenant_id, endpoint, idem_key),
 			LATERAL (SELECT (`+createdText+` <> was_created) IS TRUE AS inserted_again) i,
-			LATERAL (SELECT (inserted_again OR CASE WHEN was = 'completed' THEN status = 'completed' ELSE was_point <> '' AND version > 1 END) IS TRUE AS repeated) r
+			LATERAL (SELECT (inserted_again OR CASE WHEN was = 'completed' THEN status = 'completed' OR version > 1 ELSE was_point <> '' AND version > 1 END) IS TRUE AS repeated) r
 			WHERE status IS NULL OR inserted_again OR `+stateText+` <> was_state
-				AND NOT (was = 'in_progress' AND (was_point = '' OR version = 1 AND (status <> 'in_progress' OR recovery_point IS NOT DISTINCT FROM was_point))) ORDER BY n`,
-			[]any{columns[0], columns[1], columns[2], columns[3], columns[4], columns[5], columns[6]}, []any{&n, &repeated}, func() error {
-				batch[n-1].Repeated = repeated
-				visit(batch[n-1])
+				AND NOT (was = 'in_progress' AND (was_point = '' OR version = 1 AND (status <> 'in_progress' OR `+pointText+` = was_point))) ORDER BY n`,
+			[]any{columns[0], columns[1], columns[2], columns[3], columns[4], columns[5], columns[6]}, []any{&n, &repeated, &prunable}, func() error {
+				k := batch[n-1]
+				k.Repeated, k.Pruned = repeated, k.expired && prunable
+				visit(k)
 				return nil
 			})
 	}
 	var k Key
-	err := s.each(ctx, `SELECT tenant_id, endpoint, idem_key, status, status <> 'in_progress' AND expires_at < now(), `+createdText+`, `+stateText+`, coalesce(recovery_point, '')
+	err := s.each(ctx, `SELECT tenant_id, endpoint, idem_key, status, status <> 'in_progress' AND expires_at < now(), `+createdText+`, `+stateText+`, `+pointText+`
 		FROM idempotency_keys ORDER BY 1, 2, 3`, nil,
-		[]any{&k.Tenant, &k.Endpoint, &k.Key, &k.Status, &k.Expired, &k.created, &k.state, &k.point}, func() error {
+		[]any{&k.Tenant, &k.Endpoint, &k.Key, &k.Status, &k.expired, &k.created, &k.state, &k.point}, func() error {
 			if batch = append(batch, k); len(batch) < LookupBatch {
 				return nil
 			}

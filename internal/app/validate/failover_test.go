@@ -54,6 +54,7 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 	const tail, relay = `SELECT put(4, 'b', 3, 4), put(5, 'c', 1, 4);`, `DELETE FROM outbox;`
 	const correct = `UPDATE outbox SET aggregate_version = -1 WHERE seq = 1; SELECT put(4, 'a', 1, 4);`
 	const resumed = `SELECT key('k', 'in_progress'); UPDATE idempotency_keys SET version = 2, recovery_point = 'p' WHERE idem_key = 'k';`
+	set := func(columns string) string { return `UPDATE idempotency_keys SET ` + columns + ` WHERE idem_key = 'k';` }
 	var databases [2]*pgx.Conn
 	for i := range databases {
 		conn, err := pgx.Connect(t.Context(), pgtest.Shared(t).Database(t))
@@ -95,11 +96,17 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 		{"resumed, perhaps without its recovery point", `SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key = 'charged'`,
 			`SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET version = 2, recovery_point = 'p' WHERE idem_key = 'charged'`, "[] [] [charged repeated] map[lost-write:1]"},
 		{"completed by its first owner", `SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key <> 'both'`, `SELECT key('charged', 'completed')`, "[] [] [] map[]"},
-		{"both sides have resumed a key", resumed, resumed + `UPDATE idempotency_keys SET locked_until = now() WHERE idem_key = 'k'`, "[] [] [k repeated] map[lost-write:1]"},
-		{"the old side has resumed it more often", resumed + `UPDATE idempotency_keys SET version = 3 WHERE idem_key = 'k'`,
+		{"both sides have resumed a key", resumed, resumed + set(`locked_until = now()`), "[] [] [k repeated] map[lost-write:1]"},
+		{"the old side has resumed it more often", resumed + set(`version = 3`),
 			resumed + `UPDATE idempotency_keys SET status = 'completed'`, "[] [] [k repeated] map[lost-write:1]"},
 		{"a replicated takeover", resumed, resumed, "[] [] [] map[]"},
-		{"a lost completion was settled", `SELECT key('k', 'completed')`, `SELECT key('k', 'expired')`, "[] [] [k] map[lost-write:1]"},
+		{"a lost completion was settled", `SELECT key('k', 'completed')`, resumed + set(`status = 'expired'`), "[] [] [k repeated] map[lost-write:1]"},
+		{"a lost completion is being resumed", `SELECT key('k', 'completed')`, resumed, "[] [] [k repeated] map[lost-write:1]"},
+		{"both sides have resumed it to the same response", resumed + set(`status = 'completed'`), resumed + set(`status = 'completed'`), "[] [] [k repeated] map[lost-write:1]"},
+		{"a lost recovery state", resumed + set(`version = 1, recovery_state = '2'`), resumed + set(`version = 1, recovery_state = '1'`), "[] [] [k] map[lost-write:1]"},
+		{"an expired key was run again", `SELECT key('k', 'completed', -50)`, `SELECT key('k', 'completed');` + set(`created_at = now()`), "[] [] [k repeated] map[lost-write:1]"},
+		{"an expired key is unfinished", `SELECT key('k', 'completed', -50)`, `SELECT key('k', 'in_progress', -50)`, "[] [] [k] map[lost-write:1]"},
+		{"each side has pruned a key", `SELECT key('k', 'completed', -50), key('l', 'expired', -50)`, `SELECT key('k', 'expired', -50), key('l', 'completed', -50)`, "[] [] [] map[]"},
 		{"a lost settlement", `SELECT key('k', 'expired')`, `SELECT key('k', 'in_progress')`, "[] [] [k] map[lost-write:1]"},
 		{"the sides are swapped", `SELECT put(9, 'c', 1, 1, 2)`, "", "[9] [] [] map[lost-write:1] swapped"},
 		{"a lost correction", correct, "", "[4] [] [] map[lost-write:1]"},

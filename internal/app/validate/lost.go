@@ -207,7 +207,7 @@ func (t *tail) compareKeys(lost *report.Lost, found func(...evctl.Finding)) (cou
 	lost.Keys = []report.LostKey{}
 	expired := 0
 	err = from.KeysMissingIn(t.ctx, to, func(k library.Key) {
-		if k.Expired {
+		if k.Pruned {
 			expired++
 			return
 		}
@@ -222,7 +222,7 @@ func (t *tail) compareKeys(lost *report.Lost, found func(...evctl.Finding)) (cou
 		found(f)
 	})
 	if lost.Omitted += count - len(lost.Keys); expired > 0 {
-		notes = append(notes, fmt.Sprintf("expired idempotency keys that the new database lacks and may have pruned: %d", expired))
+		notes = append(notes, fmt.Sprintf("expired idempotency keys that were not compared, because a database may have pruned them: %d", expired))
 	}
 	return count, notes, err
 }
