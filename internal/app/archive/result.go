@@ -71,7 +71,7 @@ func missingFile(r kafka.Range, repaired bool) Finding {
 		Remedy: "run again while the topic has these offsets"}
 	if repaired {
 		f.Message, f.Remedy = "the file with "+o.String()+" was missing, and was copied from the topic again",
-			"find out what deleted the file; if the topic is compacted, restore the file too: the copy lacks what compaction has removed"
+			"find out what deleted the file; if the topic is compacted, restore the file too: the copy lacks what compaction has removed, and so does a replay of it"
 	}
 	return f
 }
@@ -81,7 +81,7 @@ func damagedFile(d damage, repaired bool) Finding {
 		Message: d.err.Error(), Remedy: "restore the file from a backup; or delete it and run again, which reports the offsets that no other file has"}
 	if repaired {
 		f.Message, f.Remedy = f.Message+"; the file was copied from the topic again",
-			"check the other files with --verify; if the topic is compacted, restore the file: the copy lacks what compaction has removed"
+			"check the other files with --verify; if the topic is compacted, restore the file: the copy lacks what compaction has removed, and so does a replay of it"
 	}
 	return f
 }

@@ -84,12 +84,16 @@ func (j *Job) plan(ctx context.Context, saved []checkpoint, skipHoles bool) erro
 	if shown := 20; len(holes) > shown {
 		holes = append(holes[:shown], hole{text: fmt.Sprintf("%d more holes have at most %d offsets each", len(holes)-shown, holes[shown].next-holes[shown].first)})
 	}
+	remedy := "name an archive that has the offsets with --archive"
+	if j.archived {
+		remedy = "restore the files, archive the topic if the offsets were never archived"
+	}
 	var refusals []error
 	for _, h := range holes {
 		if skipHoles {
 			j.warn("%s", h.text)
 		} else {
-			refusals = append(refusals, refuse("restore the files, or choose a time range beside the hole; archive the topic only if the offsets were never archived; --skip-holes goes on without the offsets, "+
+			refusals = append(refusals, refuse(remedy+", or choose a time range beside the hole; --skip-holes goes on without the offsets, "+
 				"which in a sink's archive may be those of transaction markers or compacted records", "%s", h.text))
 		}
 	}
