@@ -54,7 +54,11 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 	const tail, relay = `SELECT put(4, 'b', 3, 4), put(5, 'c', 1, 4);`, `DELETE FROM outbox;`
 	const correct = `UPDATE outbox SET aggregate_version = -1 WHERE seq = 1; SELECT put(4, 'a', 1, 4);`
 	const resumed = `SELECT key('k', 'in_progress'); UPDATE idempotency_keys SET version = 2, recovery_point = 'p' WHERE idem_key = 'k';`
-	set := func(columns string) string { return `UPDATE idempotency_keys SET ` + columns + ` WHERE idem_key = 'k';` }
+	const settled = `status = 'expired', version = 2, response_headers = ''`
+	const late = `SELECT key('k', 'in_progress', -50);`
+	set := func(columns string) string {
+		return `UPDATE idempotency_keys SET ` + columns + ` WHERE idem_key = 'k';`
+	}
 	var databases [2]*pgx.Conn
 	for i := range databases {
 		conn, err := pgx.Connect(t.Context(), pgtest.Shared(t).Database(t))
@@ -100,12 +104,19 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 		{"the old side has resumed it more often", resumed + set(`version = 3`),
 			resumed + `UPDATE idempotency_keys SET status = 'completed'`, "[] [] [k repeated] map[lost-write:1]"},
 		{"a replicated takeover", resumed, resumed, "[] [] [] map[]"},
-		{"a lost completion was settled", `SELECT key('k', 'completed')`, resumed + set(`status = 'expired'`), "[] [] [k repeated] map[lost-write:1]"},
+		{"a lost completion was settled", `SELECT key('k', 'completed')`, resumed + set(settled), "[] [] [k repeated] map[lost-write:1]"},
 		{"a lost completion is being resumed", `SELECT key('k', 'completed')`, resumed, "[] [] [k repeated] map[lost-write:1]"},
 		{"both sides have resumed it to the same response", resumed + set(`status = 'completed'`), resumed + set(`status = 'completed'`), "[] [] [k repeated] map[lost-write:1]"},
 		{"a lost recovery state", resumed + set(`version = 1, recovery_state = '2'`), resumed + set(`version = 1, recovery_state = '1'`), "[] [] [k] map[lost-write:1]"},
 		{"an expired key was run again", `SELECT key('k', 'completed', -50)`, `SELECT key('k', 'completed');` + set(`created_at = now()`), "[] [] [k repeated] map[lost-write:1]"},
 		{"an expired key is unfinished", `SELECT key('k', 'completed', -50)`, `SELECT key('k', 'in_progress', -50)`, "[] [] [k] map[lost-write:1]"},
+		{"settled days after a lost completion", late + set(`status = 'completed'`), late + set(settled), "[] [] [k repeated] map[lost-write:1]"},
+		{"resumed after a lost settlement, days ago", late + set(settled), late + set(`status = 'completed', version = 2`), "[] [] [k repeated] map[lost-write:1]"},
+		{"a key in the day after its expiry", `SELECT key('k', 'completed', -2)`, "", "[] [] [k] map[lost-write:1]"},
+		{"an opaque key is never deleted", late + set(`status = 'completed', key_has_time = false`), "", "[] [] [k] map[lost-write:1]"},
+		{"a settled key is never deleted", late + set(settled), "", "[] [] [k] map[lost-write:1]"},
+		{"the first owner outlives a lost takeover", resumed, `SELECT key('k', 'completed')`, "[] [] [k repeated] map[lost-write:1]"},
+		{"a lost takeover", resumed, resumed + set(`version = 1`), "[] [] [k] map[lost-write:1]"},
 		{"each side has pruned a key", `SELECT key('k', 'completed', -50), key('l', 'expired', -50)`, `SELECT key('k', 'expired', -50), key('l', 'completed', -50)`, "[] [] [] map[]"},
 		{"a lost settlement", `SELECT key('k', 'expired')`, `SELECT key('k', 'in_progress')`, "[] [] [k] map[lost-write:1]"},
 		{"the sides are swapped", `SELECT put(9, 'c', 1, 1, 2)`, "", "[9] [] [] map[lost-write:1] swapped"},
