@@ -16,40 +16,42 @@ type keyRow struct {
 	created int64  // in microseconds
 	point   string // the recovery point with its state, or empty
 	run     string // tells apart two runs that have the same version
-	due     bool   // the pruner may delete the row if the key is timed, or else leave a tombstone
+	aged    bool   // the pruner deletes the row if it is completed and timed, or leaves a tombstone if it is only completed
 	timed   bool
 	// tombstone tells the pruner's work from a settlement, which has the same status but stores headers.
 	tombstone bool
 }
 
-// keyColumns fills a keyRow. Each takeover ends its lease at another time. Completion erases the lease,
-// so only the transaction's id is left to tell takeovers apart; a physical standby keeps that id.
+// keyColumns fills a keyRow. Each takeover ends its lease at another time. A completion, a settlement and a retry
+// erase that time, so only the transaction's id is left to tell takeovers apart; a physical standby keeps that id.
 const keyColumns = `coalesce(status, ''), coalesce(version, 0), coalesce((extract(epoch FROM created_at) * 1e6)::bigint, 0),
 	concat(recovery_point, md5(recovery_state)),
 	concat_ws(' ', extract(epoch FROM locked_until), response_code, md5(response_body),
-		CASE WHEN status = 'completed' AND version > 1 THEN idempotency_keys.xmin::text END),
-	(status = 'completed' AND expires_at < now() - interval '1 day') IS TRUE, key_has_time IS TRUE,
+		CASE WHEN version > 1 AND coalesce(locked_until, 'epoch') = 'epoch' THEN idempotency_keys.xmin::text END),
+	(expires_at < now() - interval '1 day') IS TRUE, key_has_time IS TRUE,
 	(status = 'expired' AND response_headers IS NULL) IS TRUE`
 
 func (r *keyRow) targets(before ...any) []any {
-	return append(before, &r.status, &r.version, &r.created, &r.point, &r.run, &r.due, &r.timed, &r.tombstone)
+	return append(before, &r.status, &r.version, &r.created, &r.point, &r.run, &r.aged, &r.timed, &r.tombstone)
 }
 
 func (r keyRow) unfinished() bool { return r.status == "in_progress" }
 
+func (r keyRow) prunable() bool { return r.aged && (r.status == "completed" || r.tombstone) }
+
 // missingIn compares two rows of a key. An unfinished key has nothing to lose if it has no recovery
-// point, or if its only owner still has it in the other database, at that point or finished.
+// point, or if its only owner still has it in the other database, at that point.
 func (r keyRow) missingIn(other keyRow) (missing, pruned, repeated bool) {
 	switch {
-	case other.status == "":
-		return true, r.due && r.timed, false
+	case other.status == "": // the other database may have completed an aged key, and pruned it
+		return true, r.prunable() && r.timed, r.aged && r.timed
 	case r.created != other.created:
 		return true, false, true
 	case r.version == other.version && r.status == other.status && r.point == other.point && r.run == other.run:
 		return false, false, false
-	case r.version == other.version && (r.due && other.tombstone || r.tombstone && other.due):
+	case r.version == other.version && r.prunable() && other.prunable() && (r.tombstone || other.tombstone):
 		return true, true, false
-	case r.unfinished() && (r.point == "" || r.version == 1 && other.version == 1 && (!other.unfinished() || r.point == other.point)):
+	case r.unfinished() && (r.point == "" || r.version == 1 && other.version == 1 && other.unfinished() && r.point == other.point):
 		return false, false, false
 	}
 	return true, false, other.version > 1 || !other.unfinished()

@@ -53,8 +53,9 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 	const shared = `SELECT put(1, 'a', 1, 90), put(2, 'b', 1, 30), put(3, 'b', 2, 5), key('both', 'completed');`
 	const tail, relay = `SELECT put(4, 'b', 3, 4), put(5, 'c', 1, 4);`, `DELETE FROM outbox;`
 	const correct = `UPDATE outbox SET aggregate_version = -1 WHERE seq = 1; SELECT put(4, 'a', 1, 4);`
-	const resumed = `SELECT key('k', 'in_progress'); UPDATE idempotency_keys SET version = 2, recovery_point = 'p' WHERE idem_key = 'k';`
-	const settled = `status = 'expired', version = 2, response_headers = ''`
+	const resumed = `SELECT key('k', 'in_progress'); UPDATE idempotency_keys SET version = 2, recovery_point = 'p', locked_until = created_at WHERE idem_key = 'k';`
+	const settled = `status = 'expired', version = version + 1, response_headers = '', locked_until = NULL`
+	const completed, retried = `status = 'completed', locked_until = NULL`, `locked_until = to_timestamp(0)`
 	const late = `SELECT key('k', 'in_progress', -50);`
 	set := func(columns string) string {
 		return `UPDATE idempotency_keys SET ` + columns + ` WHERE idem_key = 'k';`
@@ -88,7 +89,7 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 			tail + `DELETE FROM outbox WHERE seq < 4`, "[] [] [] map[loss-undecided:1]"},
 		{"a dead letter", tail + `INSERT INTO outbox_dead_letters SELECT *, 'too large' FROM outbox WHERE seq = 5;` + relay, relay, "[5 4] [] [] map[lost-write:2]"},
 		{"keys", `SELECT key('lost', 'completed'), key('open', 'in_progress', -50), key('done', 'completed'), key('expired', 'completed', -50)`,
-			`SELECT key('done', 'in_progress'), key('new', 'completed')`, "[] [] [done lost open] map[lost-write:3]"},
+			`SELECT key('done', 'in_progress'), key('new', 'completed')`, "[] [] [done lost open repeated] map[lost-write:3]"},
 		{"a client has retried a lost key", `SELECT key('twice', 'completed')`,
 			`SELECT key('twice', 'completed'); UPDATE idempotency_keys SET created_at = now() WHERE idem_key = 'twice'`, "[] [] [twice repeated] map[lost-write:1]"},
 		{"each side has completed a key", `SELECT key('twice', 'completed'), key('resumed', 'in_progress')`,
@@ -99,14 +100,18 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 			`SELECT key('charged', 'in_progress'), key('level', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key = 'level'`, "[] [] [charged] map[lost-write:1]"},
 		{"resumed, perhaps without its recovery point", `SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key = 'charged'`,
 			`SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET version = 2, recovery_point = 'p' WHERE idem_key = 'charged'`, "[] [] [charged repeated] map[lost-write:1]"},
-		{"completed by its first owner", `SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key <> 'both'`, `SELECT key('charged', 'completed')`, "[] [] [] map[]"},
+		{"completed by its first owner, after a lost step", `SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key <> 'both'`, `SELECT key('charged', 'completed')`, "[] [] [charged repeated] map[lost-write:1]"},
+		{"a lost renewal of the first lease", resumed + set(`version = 1, locked_until = now()`), resumed + set(`version = 1`), "[] [] [] map[]"},
+		{"resumed and settled on both sides", resumed + set(settled), resumed + set(settled), "[] [] [k repeated] map[lost-write:1]"},
+		{"resumed and retried on both sides", resumed + set(retried), resumed + set(retried), "[] [] [k repeated] map[lost-write:1]"},
+		{"both sides have pruned a resumed key", late + set(`status = 'expired', version = 2`), late + set(`status = 'expired', version = 2`), "[] [] [] map[]"},
 		{"both sides have resumed a key", resumed, resumed + set(`locked_until = now()`), "[] [] [k repeated] map[lost-write:1]"},
 		{"the old side has resumed it more often", resumed + set(`version = 3`),
 			resumed + `UPDATE idempotency_keys SET status = 'completed'`, "[] [] [k repeated] map[lost-write:1]"},
 		{"a replicated takeover", resumed, resumed, "[] [] [] map[]"},
 		{"a lost completion was settled", `SELECT key('k', 'completed')`, resumed + set(settled), "[] [] [k repeated] map[lost-write:1]"},
 		{"a lost completion is being resumed", `SELECT key('k', 'completed')`, resumed, "[] [] [k repeated] map[lost-write:1]"},
-		{"both sides have resumed it to the same response", resumed + set(`status = 'completed'`), resumed + set(`status = 'completed'`), "[] [] [k repeated] map[lost-write:1]"},
+		{"both sides have resumed it to the same response", resumed + set(completed), resumed + set(completed), "[] [] [k repeated] map[lost-write:1]"},
 		{"a lost recovery state", resumed + set(`version = 1, recovery_state = '2'`), resumed + set(`version = 1, recovery_state = '1'`), "[] [] [k] map[lost-write:1]"},
 		{"an expired key was run again", `SELECT key('k', 'completed', -50)`, `SELECT key('k', 'completed');` + set(`created_at = now()`), "[] [] [k repeated] map[lost-write:1]"},
 		{"an expired key is unfinished", `SELECT key('k', 'completed', -50)`, `SELECT key('k', 'in_progress', -50)`, "[] [] [k] map[lost-write:1]"},
@@ -114,7 +119,7 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 		{"resumed after a lost settlement, days ago", late + set(settled), late + set(`status = 'completed', version = 2`), "[] [] [k repeated] map[lost-write:1]"},
 		{"a key in the day after its expiry", `SELECT key('k', 'completed', -2)`, "", "[] [] [k] map[lost-write:1]"},
 		{"an opaque key is never deleted", late + set(`status = 'completed', key_has_time = false`), "", "[] [] [k] map[lost-write:1]"},
-		{"a settled key is never deleted", late + set(settled), "", "[] [] [k] map[lost-write:1]"},
+		{"a settled key is never deleted", late + set(settled), "", "[] [] [k repeated] map[lost-write:1]"},
 		{"the first owner outlives a lost takeover", resumed, `SELECT key('k', 'completed')`, "[] [] [k repeated] map[lost-write:1]"},
 		{"a lost takeover", resumed, resumed + set(`version = 1`), "[] [] [k] map[lost-write:1]"},
 		{"each side has pruned a key", `SELECT key('k', 'completed', -50), key('l', 'expired', -50)`, `SELECT key('k', 'expired', -50), key('l', 'completed', -50)`, "[] [] [] map[]"},
