@@ -24,11 +24,12 @@ type keyRow struct {
 
 // keyColumns fills a keyRow. Each takeover ends its lease at another time. A completion, a settlement and a retry
 // erase that time, so only the transaction's id is left to tell takeovers apart; a physical standby keeps that id.
+// The pruner waits a day; the margin covers the time between two snapshots.
 const keyColumns = `coalesce(status, ''), coalesce(version, 0), coalesce((extract(epoch FROM created_at) * 1e6)::bigint, 0),
 	concat(recovery_point, md5(recovery_state)),
 	concat_ws(' ', extract(epoch FROM locked_until), response_code, md5(response_body),
 		CASE WHEN version > 1 AND coalesce(locked_until, 'epoch') = 'epoch' THEN idempotency_keys.xmin::text END),
-	(expires_at < now() - interval '1 day') IS TRUE, key_has_time IS TRUE,
+	(expires_at < now() - interval '23 hours 55 minutes') IS TRUE, key_has_time IS TRUE,
 	(status = 'expired' AND response_headers IS NULL) IS TRUE`
 
 func (r *keyRow) targets(before ...any) []any {

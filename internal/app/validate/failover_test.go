@@ -118,6 +118,7 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 		{"settled days after a lost completion", late + set(`status = 'completed'`), late + set(settled), "[] [] [k repeated] map[lost-write:1]"},
 		{"resumed after a lost settlement, days ago", late + set(settled), late + set(`status = 'completed', version = 2`), "[] [] [k repeated] map[lost-write:1]"},
 		{"a key in the day after its expiry", `SELECT key('k', 'completed', -2)`, "", "[] [] [k] map[lost-write:1]"},
+		{"pruned between the two snapshots", late + set(completed+`, expires_at = now() - interval '23:59'`), "", "[] [] [] map[]"},
 		{"an opaque key is never deleted", late + set(`status = 'completed', key_has_time = false`), "", "[] [] [k] map[lost-write:1]"},
 		{"a settled key is never deleted", late + set(settled), "", "[] [] [k repeated] map[lost-write:1]"},
 		{"the first owner outlives a lost takeover", resumed, `SELECT key('k', 'completed')`, "[] [] [k repeated] map[lost-write:1]"},

@@ -214,7 +214,7 @@ func (t *tail) compareKeys(lost *report.Lost, found func(...evctl.Finding)) (cou
 		if count++; count <= maxLost {
 			lost.Keys = append(lost.Keys, report.LostKey{Tenant: k.Tenant, Endpoint: k.Endpoint, Key: k.Key, Status: k.Status, Repeated: k.Repeated})
 		}
-		f := envelopeRules.LostWrite.At(at, "the new database lacks the idempotency key %q of tenant %q at %q, or its last step; the old one has it as %s", k.Key, k.Tenant, k.Endpoint, k.Status)
+		f := envelopeRules.LostWrite.At(at, "the new database lacks the idempotency key %q of tenant %q at %q, or may lack its last step; the old one has it as %s", k.Key, k.Tenant, k.Endpoint, k.Status)
 		if k.Repeated {
 			f = envelopeRules.LostWrite.At(at, "the idempotency key %q of tenant %q at %q may have run on both sides; do not repeat it, and look for a doubled effect", k.Key, k.Tenant, k.Endpoint)
 		}
