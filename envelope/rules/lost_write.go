@@ -12,6 +12,6 @@ The old region confirmed the write, and it was not replicated before the failove
 has not pruned this one. If the new database has the change and only its topic lacks the event, publish the event again.
 Otherwise apply the change again or compensate it. A client that retries a lost key gets its request executed a second time.
 The report says of such a key that it "may have run on both sides": do not apply its change again, and undo an outside effect that has happened twice.
-The report says the same of a key that the new side has resumed, completed or settled on its own, or may have completed and pruned.
+The report says the same of a key with committed steps that the new side has resumed or finished on its own, or may have completed and pruned.
 The JSON report lists all lost events and keys under "lost".`,
 }
