@@ -71,8 +71,9 @@ const (
 		RETURNING version, recovery_point, recovery_state`
 	checkpointRecord = `UPDATE idempotency_keys SET recovery_point = $5, recovery_state = $6, request = coalesce(request, $7),
 		locked_until = clock_timestamp() + make_interval(secs => $8)` + byOwner
+	// After a takeover the lease keeps its end, which tells the runs on the two sides of a failover apart.
 	completeRecord = `UPDATE idempotency_keys SET status = 'completed', response_code = $5, response_headers = $6, response_body = $7,
-		locked_until = NULL, recovery_state = NULL, request = NULL` + byOwner
+		locked_until = CASE WHEN version > 1 THEN clock_timestamp() END, recovery_state = NULL, request = NULL` + byOwner
 	endRecordLease = `UPDATE idempotency_keys SET locked_until = clock_timestamp()` + byOwner + ` AND locked_until IS NOT NULL`
 )
 

@@ -158,7 +158,7 @@ func Settle[Tx any](ctx context.Context, db pavedroad.DB[Tx], id OperationID, s 
 		}
 		_, err := q.Exec(ctx, `WITH ended AS (
 				UPDATE idempotency_keys SET status = CASE WHEN $4::int = 0 THEN 'expired' ELSE 'completed' END, version = version + 1,
-					response_code = nullif($4::int, 0), response_headers = $5, response_body = $6, locked_until = NULL, request = NULL`+byScope+`
+					response_code = nullif($4::int, 0), response_headers = $5, response_body = $6, locked_until = clock_timestamp(), request = NULL`+byScope+`
 			) INSERT INTO idempotency_failures (tenant_id, endpoint, idem_key, settled_by, settled_why, settled_at) VALUES ($1, $2, $3, $7, $8, now())
 			ON CONFLICT (tenant_id, endpoint, idem_key) DO UPDATE
 			SET queued = false, settled_by = excluded.settled_by, settled_why = excluded.settled_why, settled_at = excluded.settled_at`,

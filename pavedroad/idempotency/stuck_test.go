@@ -90,6 +90,7 @@ func testQueue[Tx any](f *fixture[Tx]) {
 	f.wantStuck(s, "gauge 0")
 	f.want("SELECT count(*) FROM idempotency_failures", "0")
 	s.post(id.Key).want(f, "201 replayed")
+	f.want("SELECT count(*) FROM idempotency_keys WHERE locked_until <= now()", "1") // tells two completions apart after a failover
 	f.wantRefusal(Retry(f.Context(), db, id), "completed already")
 }
 
@@ -134,6 +135,7 @@ func testSettle[Tx any](f *fixture[Tx]) {
 		s.post(id.Key).want(f, want)
 
 		f.want("SELECT count(*) FROM idempotency_keys WHERE recovery_state = '7' AND request IS NULL", "1")
+		f.want("SELECT count(*) FROM idempotency_keys WHERE locked_until <= now()", "1") // tells two settlements apart after a failover
 		f.exec("UPDATE idempotency_keys SET key_has_time = false, expires_at = now() - interval '2 days'")
 		must(f, s.prune(f.Context()))
 		f.want("SELECT count(recovery_state) FROM idempotency_keys", map[int]string{402: "0", 0: "1"}[settlement.Status])

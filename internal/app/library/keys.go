@@ -16,24 +16,24 @@ type keyRow struct {
 	created int64  // in microseconds
 	point   string // the recovery point with its state, or empty
 	run     string // tells apart two runs that have the same version
+	erased  bool   // run lacks the end of the lease, after an operator's retry or a completion by da1e29a
 	aged    bool   // the pruner deletes the row if it is completed and timed, or leaves a tombstone if it is only completed
 	timed   bool
 	// tombstone tells the pruner's work from a settlement, which has the same status but stores headers.
 	tombstone bool
 }
 
-// keyColumns fills a keyRow. Each takeover ends its lease at another time. A completion, a settlement and a retry
-// erase that time, so only the transaction's id is left to tell takeovers apart; a physical standby keeps that id.
+// keyColumns fills a keyRow. Each takeover and each settlement ends its lease at another time.
 // The pruner waits a day; the margin covers the time between two snapshots.
 const keyColumns = `coalesce(status, ''), coalesce(version, 0), coalesce((extract(epoch FROM created_at) * 1e6)::bigint, 0),
 	concat(recovery_point, md5(recovery_state)),
-	concat_ws(' ', extract(epoch FROM locked_until), response_code, md5(response_body),
-		CASE WHEN version > 1 AND coalesce(locked_until, 'epoch') = 'epoch' THEN idempotency_keys.xmin::text END),
+	concat_ws(' ', extract(epoch FROM locked_until), response_code, md5(response_body)),
+	(version > 1 AND coalesce(locked_until, 'epoch') = 'epoch') IS TRUE,
 	(expires_at < now() - interval '23 hours 55 minutes') IS TRUE, key_has_time IS TRUE,
 	(status = 'expired' AND response_headers IS NULL) IS TRUE`
 
 func (r *keyRow) targets(before ...any) []any {
-	return append(before, &r.status, &r.version, &r.created, &r.point, &r.run, &r.aged, &r.timed, &r.tombstone)
+	return append(before, &r.status, &r.version, &r.created, &r.point, &r.run, &r.erased, &r.aged, &r.timed, &r.tombstone)
 }
 
 func (r keyRow) unfinished() bool { return r.status == "in_progress" }
@@ -48,7 +48,7 @@ func (r keyRow) missingIn(other keyRow) (missing, pruned, repeated bool) {
 		return true, r.prunable() && r.timed, r.aged && r.timed
 	case r.created != other.created:
 		return true, false, true
-	case r.version == other.version && r.status == other.status && r.point == other.point && r.run == other.run:
+	case r.version == other.version && r.status == other.status && r.point == other.point && r.run == other.run && !r.erased:
 		return false, false, false
 	case r.version == other.version && r.prunable() && other.prunable() && (r.tombstone || other.tombstone):
 		return true, true, false

@@ -103,6 +103,7 @@ func TestLostTailOfAnOutbox(t *testing.T) {
 		{"completed by its first owner, after a lost step", `SELECT key('charged', 'in_progress'); UPDATE idempotency_keys SET recovery_point = 'p' WHERE idem_key <> 'both'`, `SELECT key('charged', 'completed')`, "[] [] [charged repeated] map[lost-write:1]"},
 		{"a lost renewal of the first lease", resumed + set(`version = 1, locked_until = now()`), resumed + set(`version = 1`), "[] [] [] map[]"},
 		{"resumed and settled on both sides", resumed + set(settled), resumed + set(settled), "[] [] [k repeated] map[lost-write:1]"},
+		{"a replicated completion after a takeover", resumed + set(`status = 'completed'`), resumed + set(`status = 'completed'`), "[] [] [] map[]"},
 		{"resumed and retried on both sides", resumed + set(retried), resumed + set(retried), "[] [] [k repeated] map[lost-write:1]"},
 		{"both sides have pruned a resumed key", late + set(`status = 'expired', version = 2`), late + set(`status = 'expired', version = 2`), "[] [] [] map[]"},
 		{"both sides have resumed a key", resumed, resumed + set(`locked_until = now()`), "[] [] [k repeated] map[lost-write:1]"},
