@@ -85,10 +85,11 @@ func (r *Reader) NextOfAnyTime() (Record, error) {
 	}
 	first := r.batch[0]
 	r.batch = r.batch[1:]
-	if !(Period{To: r.Period.To}).Holds(first.Timestamp) {
+	at := storedTime(first.Timestamp)
+	if !(Period{To: r.Period.To}).Holds(at) {
 		r.later.CompareAndSwap(math.MaxInt64, first.Offset)
 	}
-	return Record{Offset: first.Offset, Time: first.Timestamp, Key: first.Key, Value: first.Value, Headers: first.Headers, Last: len(r.batch) == 0}, nil
+	return Record{Offset: first.Offset, Time: at, Key: first.Key, Value: first.Value, Headers: first.Headers, Last: len(r.batch) == 0}, nil
 }
 
 // Done tells that everything before an offset needs no second look. A group goes

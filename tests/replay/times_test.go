@@ -1,0 +1,49 @@
+package replay
+
+import (
+	"encoding/binary"
+	"hash/crc32"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// produceAt writes the batch itself: the client cannot send a time after the year 2262.
+func (s *site) produceAt(millis int64) {
+	record := kmsg.Record{Value: []byte("{}")}
+	record.Length = int32(len(record.AppendTo(nil)) - 1)
+	batch := (&kmsg.RecordBatch{PartitionLeaderEpoch: -1, Magic: 2, FirstTimestamp: millis, MaxTimestamp: millis,
+		ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1, NumRecords: 1, Records: record.AppendTo(nil)}).AppendTo(nil)
+	binary.BigEndian.PutUint32(batch[8:], uint32(len(batch)-12))
+	binary.BigEndian.PutUint32(batch[17:], crc32.Checksum(batch[21:], crc32.MakeTable(crc32.Castagnoli)))
+
+	metadata := kmsg.NewPtrMetadataRequest()
+	metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: &s.source}}
+	found, err := metadata.RequestWith(s.Context(), s.producer)
+	s.must(err)
+	request := kmsg.NewPtrProduceRequest()
+	request.Topics = []kmsg.ProduceRequestTopic{{Topic: s.source, TopicID: found.Topics[0].TopicID, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}}}
+	_, err = request.RequestWith(s.Context(), s.producer.Broker(int(found.Topics[0].Partitions[0].Leader)))
+	s.must(err)
+}
+
+// A producer may give microseconds or nanoseconds by mistake.
+func TestTimesFarAhead(t *testing.T) {
+	s := newSite(t, 1)
+	times := []int64{-1, day(2).UnixMilli(), day(2).UnixMicro(), day(3).UnixMicro() + 1, day(2).UnixNano()}
+	for _, millis := range times {
+		s.produceAt(millis)
+	}
+	read := s.read(s.source)[0]
+	if len(read) != len(times) {
+		t.Fatalf("got %d records", len(read))
+	}
+	for i, want := range times {
+		if got := read[i].Time.UnixMilli(); got != want%(1<<58) {
+			t.Errorf("the time %d is read as %d", want, got)
+		}
+	}
+	s.archive(0, int64(len(times)))
+	s.request(`, "from": "2026-08-01"`, 1000)
+	s.replay(0, "completed: 4 events", withArchive, "--archive-only")
+}
