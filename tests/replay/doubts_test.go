@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -139,6 +140,37 @@ func TestLateRecordWithoutOffsets(t *testing.T) {
 	s.replay(0, "cannot be checked across folders", withArchive, "--archive-only", "--skip-holes")
 }
 
+// The sink has no record for offset 2, so the late record 7 makes the first file look whole.
+func TestResumingBeforeALateRecordWithoutOffsets(t *testing.T) {
+	s := newSite(t, 1)
+	for n := range 10 {
+		if s.produce(numbered(n)); n == 4 {
+			s.replay(0, "completed: 5 events")
+		}
+	}
+	all := s.read(s.source)[0]
+	s.confluentIn("hour=09", all[0], all[1], all[7])
+	s.confluentIn("hour=10", all[3:5]...)
+	s.confluentIn("hour=10", all[5], all[6], all[8], all[9])
+	s.replay(0, "about 5 events", withArchive, "--dry-run")
+	s.expire(s.source, 9)
+	s.replay(1, "may have a late record", withArchive)
+}
+
+// The second file looks whole, but its record 7 lies in the first, for which the topic is read.
+func TestTopicStandsInForALateRecordWithoutOffsets(t *testing.T) {
+	s := newSite(t, 1)
+	for n := range 11 {
+		s.produce(numbered(n))
+	}
+	all := s.read(s.source)[0]
+	s.confluentIn("hour=09", all[0], all[1], all[7])
+	s.confluentIn("hour=10", all[5], all[6], all[8], all[10])
+	s.confluentIn("hour=11", all[9])
+	s.replay(0, "completed: 11 events", withArchive)
+	s.hasValues(all)
+}
+
 func (s *site) compact() {
 	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	request.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: s.source,
@@ -180,6 +212,8 @@ func TestQuietPartitionWhoseFilesExpired(t *testing.T) {
 	s.own(dated("2@10 3@13")...)
 	mark("_reached/", "reached")
 	s.request(days(10, 12), 1000) // a backfill has such times too
+	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only")
+	s.must(os.Chtimes(s.file(0, 0), day(9), day(9).Add(time.Hour))) // a later file of that day may have expired first
 	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only")
 	s.must(os.Chtimes(s.file(0, 0), day(6), day(6)))
 	s.request(days(4, 12), 1000)

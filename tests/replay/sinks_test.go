@@ -39,12 +39,14 @@ func (s *site) aiven(folder string, records ...kafka.Record) {
 	s.write(fmt.Sprintf("archive/%s/orders-0-%d.jsonl", folder, records[0].Offset), string(text))
 }
 
-func (s *site) confluent(records ...kafka.Record) {
+func (s *site) confluent(records ...kafka.Record) { s.confluentIn("partition=0", records...) }
+
+func (s *site) confluentIn(folder string, records ...kafka.Record) {
 	var keys, values []byte
 	for _, r := range records {
 		keys, values = fmt.Appendf(keys, "%q\n", r.Key), fmt.Appendf(values, "%s\n", r.Value)
 	}
-	name := fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d", records[0].Offset)
+	name := fmt.Sprintf("archive/topics/orders/%s/orders+0+%010d", folder, records[0].Offset)
 	s.write(name+".json", string(values))
 	s.write(name+".keys.json", string(keys))
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
@@ -232,8 +233,9 @@ func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
 
 // expired reports whether the files of a hole expired before the time range. A quiet partition has no record
 // to show that, but expiry is one rule for the topic, so any file that was stored before the range does.
+// S3 removes one day's objects in no fixed order, hence the margin.
 func (j *Job) expired(p *part, h hole) bool {
-	early := func(f partitions.File) bool { return !f.Stored.IsZero() && f.Stored.Before(j.source.From) }
+	early := func(f partitions.File) bool { return !f.Stored.IsZero() && j.source.From.Sub(f.Stored) >= 24*time.Hour }
 	older := func(q *part) bool { return q.archive != nil && slices.ContainsFunc(q.archive.Files, early) }
 	return p.saved.Source == nil && p.archive != nil && h.next <= p.archive.Expired() && slices.ContainsFunc(j.all, older)
 }

@@ -123,6 +123,7 @@ func (j *Job) findTopic(ctx context.Context) (err error) {
 func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err error) {
 	a, from := p.archive, p.saved.Next
 	var all []piece
+	var unread string // a file that may have a late record, and whose rows are not all replayed
 	for i := 0; i < len(a.Files); i++ {
 		f, files := a.Overlapping(i)
 		i += len(files) - 1
@@ -142,16 +143,24 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 		if !passed || m.lacks&partitions.Order != 0 {
 			all = append(all, s)
 		}
-		if (s.byRow || s.gaps > 0) && p.live != nil && !j.compacted && max(f.First, from) >= p.live[0].first { // the topic leaves no doubt
+		inTopic := p.live != nil && !j.compacted && max(f.First, from) >= p.live[0].first
+		mayBeLate := m.lacks&partitions.Offsets != 0 && a.EndsFolder(i)
+		if mayBeLate && (s.byRow && inTopic || p.saved.Live && f.First < from) {
+			unread = a.Address(f)
+		}
+		if inTopic && (s.byRow || s.gaps > 0 || unread != "") { // the topic leaves no doubt
 			continue
 		}
-		if m.lacks&partitions.Offsets != 0 && s.wanted && a.EndsFolder(i) {
-			j.warn("the order of files without offsets cannot be checked across folders: in a transactional or compacted topic, a late record may be replayed too early, or be missed by a resumed run")
+		if mayBeLate && s.wanted {
+			j.warn("the order of files without offsets cannot be checked across folders: in a transactional or compacted topic, a late record may be replayed too early")
 		}
-		if passed && s.next <= from {
+		switch {
+		case passed && s.next <= from:
 			continue
-		} else if s.byRow && f.First < from && !p.saved.ByRow {
+		case s.byRow && f.First < from && !p.saved.ByRow:
 			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, a.Address(f))
+		case unread != "" && s.next > from:
+			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, and may have a late record from behind that place", j.target, p.number, from, unread)
 		}
 		pieces = append(pieces, s)
 	}
