@@ -76,8 +76,7 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 	f := rule.At(s.at(j.position(r.event.Get(field)), e.frame), "%s", message)
 	f.Subject, f.Path, f.Key = r.subject, "/"+field, aggregate
 	if earlier > 0 {
-		there := s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{line: earlier})
-		f.Related = []evctl.Related{{Position: there, Message: "the earlier event"}}
+		f.Related = []evctl.Related{{Position: s.start(int64(earlier)), Message: "the earlier event"}}
 	}
 	if adjust(&f, s.checker.options.Rules) {
 		r.findings = append(r.findings, f)

@@ -25,6 +25,6 @@ type LostKey struct {
 	Tenant   string `json:"tenant"`
 	Endpoint string `json:"endpoint"`
 	Key      string `json:"key"`
-	Status   string `json:"status"`             // in the old database: in_progress or completed
+	Status   string `json:"status"`             // in the old database: in_progress, completed or expired
 	Repeated bool   `json:"repeated,omitempty"` // the request may have run on both sides
 }

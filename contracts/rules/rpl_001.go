@@ -53,7 +53,7 @@ func judgeReplay(s *target, v *verdict.Sheet, r input.ReplayRequest) {
 	if r.Target.Set {
 		at = r.Target.Position
 	}
-	switch unsafe, doubt := r.Judge(slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return usesLive(other, r.Target.Value) })); {
+	switch unsafe, doubt := r.Judge(slices.ContainsFunc(s.Org.Fleet, func(other *service.Service) bool { return other.UsesLive(r.Target.Value) })); {
 	case unsafe != "":
 		v.Fail(at, "%s", unsafe)
 	case doubt != "":
@@ -63,15 +63,13 @@ func judgeReplay(s *target, v *verdict.Sheet, r input.ReplayRequest) {
 	}
 }
 
-func usesLive(s *service.Service, topic string) bool { return s.UsesLive(topic) }
-
 func publishesTo(s *service.Service, topic string) bool {
 	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Topic == topic })
 }
 
 // replayOwner returns the service that a replay of a topic is reported for.
 func replayOwner(s *service.Service, source string) *service.Service {
-	for _, uses := range []func(*service.Service, string) bool{publishesTo, usesLive} {
+	for _, uses := range []func(*service.Service, string) bool{publishesTo, (*service.Service).UsesLive} {
 		if i := slices.IndexFunc(s.Org.Fleet, func(other *service.Service) bool { return uses(other, source) }); i >= 0 {
 			return s.Org.Fleet[i]
 		}

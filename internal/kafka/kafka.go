@@ -4,7 +4,7 @@
 // of a group that was asked for, and the records of [Client.Write].
 //
 // [Dial] connects, [Client.Ranges] finds out what there is to read, and
-// [Client.Read] or [Client.Share] reads it.
+// [Client.Read] or [Client.Join] reads it.
 package kafka
 
 import (

@@ -12,23 +12,14 @@ import (
 // in poll intervals.
 const commitEvery = 2
 
-// Share reads ranges as a member of a group, whose members get some partitions
+// Join reads ranges as a member of a group, whose members get some partitions
 // each. It goes on where the group's offsets are, if that is within a range,
-// calls each for every partition that it is given, and commits what each says is
-// [Reader.Done]. It returns when the group has reached the end of
+// and calls each for every partition that it is given. [Member.Commit] commits what each
+// has passed to [Reader.Hold]. Join returns when the group has reached the end of
 // every range, so that a member that is left alone takes over the rest; or, if an
 // each returned before its range ended, when all have returned.
-func (c *Client) Share(ctx context.Context, group, topic string, ranges []Range, each func(context.Context, *Reader) error) error {
-	m, err := c.Join(ctx, group, topic, ranges, each)
-	defer m.Leave()
-	if err != nil {
-		return err
-	}
-	return m.Commit(ctx)
-}
-
-// Join is Share for a caller that stores its results at the end; see [Reader.Hold]. Even with
-// an error it returns a member, which keeps its partitions until [Member.Leave].
+//
+// Even with an error it returns a member, which keeps its partitions until [Member.Leave].
 func (c *Client) Join(ctx context.Context, group, topic string, ranges []Range, each func(context.Context, *Reader) error) (*Member, error) {
 	m := &Member{delivery: c.delivery(ctx, topic, each), name: group, ranges: map[int32]Range{}, leaving: make(chan struct{})}
 	for _, r := range ranges {

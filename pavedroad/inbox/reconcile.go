@@ -3,7 +3,6 @@ package inbox
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -197,8 +196,7 @@ func (r *reconciliation[Tx]) readMarks(ctx context.Context, batch []Difference) 
 	for i, d := range batch {
 		ids[i] = d.Producer.AggregateID
 	}
-	list, _ := json.Marshal(ids) // cannot fail
-	marks, err := r.marks(ctx, `aggregate_id = ANY (ARRAY(SELECT json_array_elements_text($3::text::json)))`, string(list))
+	marks, err := r.marks(ctx, `aggregate_id = ANY ($3::text::text[])`, driver.Texts(ids))
 	byID := make(map[string]Position, len(marks))
 	for _, mark := range marks {
 		byID[mark.AggregateID] = mark

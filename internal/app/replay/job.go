@@ -24,7 +24,7 @@ type Job struct {
 	target     string
 	topicID    string  // of the source; may be empty
 	archived   bool    // there is an archive
-	compacted  bool    // the source is; known only beside a sink's archive
+	compacted  bool    // the source is; known only beside an archive
 	width      int     // partitions of the source
 	all        []*part // of the source
 	parts      []*part // that this job copies
@@ -60,14 +60,20 @@ func (j *Job) Run(ctx context.Context) error {
 			return err
 		}
 	}
-	errs := make([]error, len(j.parts))
+	err := eachPartition(j.parts, func(_ int, p *part) error { return j.copy(ctx, p) })
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// eachPartition works on atOnce partitions at a time, goes on after a failure, and joins the errors in order.
+func eachPartition[P any](all []P, work func(i int, p P) error) error {
+	errs := make([]error, len(all))
 	var group errgroup.Group
 	group.SetLimit(atOnce)
-	for i, p := range j.parts {
-		group.Go(func() error { errs[i] = j.copy(ctx, p); return nil })
+	for i, p := range all {
+		group.Go(func() error { errs[i] = work(i, p); return nil })
 	}
 	group.Wait()
-	return cmp.Or(context.Cause(ctx), errors.Join(errs...))
+	return errors.Join(errs...)
 }
 
 // reserve takes one token of the job's bucket, and returns how long to wait for it.

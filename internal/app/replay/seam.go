@@ -3,11 +3,8 @@ package replay
 import (
 	"cmp"
 	"context"
-	"errors"
 	"strconv"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
@@ -16,16 +13,13 @@ import (
 // checkSeams refuses a topic that does not continue the archive or the target. A topic id does
 // not show that: a truncated topic keeps its id, and some files and brokers have none.
 func (j *Job) checkSeams(ctx context.Context) error {
-	errs := make([]error, len(j.parts))
-	var group errgroup.Group
-	group.SetLimit(atOnce)
-	for i, p := range j.parts {
-		if p.live != nil {
-			group.Go(func() error { errs[i] = cmp.Or(j.checkArchive(ctx, p), j.checkOrigin(ctx, p)); return nil })
+	err := eachPartition(j.parts, func(_ int, p *part) error {
+		if p.live == nil {
+			return nil
 		}
-	}
-	group.Wait()
-	return cmp.Or(context.Cause(ctx), errors.Join(errs...))
+		return cmp.Or(j.checkArchive(ctx, p), j.checkOrigin(ctx, p))
+	})
+	return cmp.Or(context.Cause(ctx), err)
 }
 
 // checkArchive passes over a damaged file, which stops its partition if the run needs it.

@@ -7,8 +7,6 @@ import (
 	"errors"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/evctl/evctl/internal/kafka"
 )
 
@@ -68,14 +66,11 @@ func (j *Job) readTarget(ctx context.Context) ([]checkpoint, error) {
 
 func (j *Job) checkpoints(ctx context.Context) ([]checkpoint, error) {
 	_, ranges, err := j.client.Held(ctx, j.target)
-	saved, errs := make([]checkpoint, len(ranges)), make([]error, len(ranges))
-	var group errgroup.Group
-	group.SetLimit(atOnce)
-	for i, r := range ranges {
-		group.Go(func() error { saved[i], errs[i] = j.checkpoint(ctx, r.Range); return nil })
-	}
-	group.Wait()
-	return saved, cmp.Or(err, errors.Join(errs...))
+	saved := make([]checkpoint, len(ranges))
+	return saved, cmp.Or(err, eachPartition(ranges, func(i int, r kafka.Held) (err error) {
+		saved[i], err = j.checkpoint(ctx, r.Range)
+		return err
+	}))
 }
 
 // checkpoint reads the last committed record of a partition of the target.

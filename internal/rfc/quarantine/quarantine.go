@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -60,7 +61,7 @@ func Load(path, name string) (*List, error) {
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, Unreadable(name, err)
+		return nil, unreadable(name, err)
 	}
 	return Parse(name, text)
 }
@@ -72,13 +73,13 @@ func Read(fsys fs.FS, name string) (*List, error) {
 	}
 	text, err := fs.ReadFile(fsys, name)
 	if err != nil {
-		return nil, Unreadable(name, err)
+		return nil, unreadable(name, err)
 	}
 	return Parse(name, text)
 }
 
-// Unreadable explains an error from reading the file.
-func Unreadable(name string, err error) error {
+// unreadable explains an error from reading the file.
+func unreadable(name string, err error) error {
 	if cause := (*fs.PathError)(nil); errors.As(err, &cause) {
 		err = cause.Err
 	}
@@ -186,14 +187,6 @@ func (l *List) Correction(id string) string {
 }
 
 func isUUID(text string) bool {
-	for i, c := range []byte(text) {
-		allowed := "0123456789abcdefABCDEF"
-		if i == 8 || i == 13 || i == 18 || i == 23 {
-			allowed = "-"
-		}
-		if strings.IndexByte(allowed, c) < 0 {
-			return false
-		}
-	}
-	return len(text) == 36
+	_, ok := guid.Parse(text)
+	return ok
 }
