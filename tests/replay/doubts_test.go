@@ -171,6 +171,37 @@ func TestTopicStandsInForALateRecordWithoutOffsets(t *testing.T) {
 	s.hasValues(all)
 }
 
+// A late record takes the place of an absent file's in the count of rows. The topic still has the record.
+func TestAbsentFileAmongFilesWithoutOffsets(t *testing.T) {
+	for name, c := range map[string]struct {
+		files map[string][]int // by folder
+		start int64            // of the topic
+	}{
+		"in the topic":       {map[string][]int{"hour=09": {0, 1, 7}, "hour=10": {3, 4, 5, 6, 8, 12}, "hour=11": {9, 10, 11, 13}}, 0},
+		"the first folder":   {map[string][]int{"hour=10": {3, 4, 5, 6, 8, 12}, "hour=11": {9, 10, 11, 13}}, 0},
+		"behind its start":   {map[string][]int{"hour=09": {0, 1, 2, 3}, "hour=10": {4, 5, 8}}, 5},
+		"before a next file": {map[string][]int{"hour=09": {0, 1}, "hour=10": {2, 3, 4, 5, 6, 8}, "hour=11": {9, 10}}, 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			for n := range 15 {
+				s.produce(numbered(n))
+			}
+			all := s.read(s.source)[0]
+			for folder, offsets := range c.files {
+				var records []kafka.Record
+				for _, offset := range offsets {
+					records = append(records, all[offset])
+				}
+				s.confluentIn(folder, records...)
+			}
+			s.expire(s.source, c.start)
+			s.replay(0, "completed: 15 events", withArchive)
+			s.hasValues(all)
+		})
+	}
+}
+
 func (s *site) compact() {
 	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	request.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: s.source,

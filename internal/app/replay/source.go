@@ -145,14 +145,14 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 		}
 		inTopic := p.live != nil && !j.compacted && max(f.First, from) >= p.live[0].first
 		mayBeLate := m.lacks&partitions.Offsets != 0 && a.EndsFolder(i)
-		if mayBeLate && (s.byRow && inTopic || p.saved.Live && f.First < from) {
+		if mayBeLate && (inTopic || p.saved.Live && f.First < from) {
 			unread = a.Address(f)
 		}
 		if inTopic && (s.byRow || s.gaps > 0 || unread != "") { // the topic leaves no doubt
 			continue
 		}
 		if mayBeLate && s.wanted {
-			j.warn("the order of files without offsets cannot be checked across folders: in a transactional or compacted topic, a late record may be replayed too early")
+			j.warn("the order of files without offsets cannot be checked across folders: a late record may be replayed too early, or hide a missing file")
 		}
 		switch {
 		case passed && s.next <= from:
@@ -161,6 +161,10 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, a.Address(f))
 		case unread != "" && s.next > from:
 			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, and may have a late record from behind that place", j.target, p.number, from, unread)
+		}
+		// A row's count is at most its offset, so the rows counted before the topic's start have all that the topic lacks.
+		if (s.byRow || mayBeLate) && p.live != nil && !j.compacted && p.live[0].first < s.next {
+			s, unread = s.cut(s.first, p.live[0].first), a.Address(f)
 		}
 		pieces = append(pieces, s)
 	}
@@ -239,7 +243,7 @@ func (j *Job) read(ctx context.Context, p *part, choose func(piece) bool, each f
 		switch s.first = max(s.first, from); {
 		case s.first >= s.next || !choose(s):
 		case s.files != nil:
-			err = j.readFiles(ctx, p.archive, s.files, s.first, each)
+			err = j.readFiles(ctx, p.archive, s, each)
 		default:
 			err = j.client.Read(ctx, j.source.Topic, []kafka.Range{{Partition: p.number, From: s.first, To: s.next}},
 				func(ctx context.Context, r *kafka.Reader) error { return drain(ctx, r.Next, each) })
@@ -251,8 +255,8 @@ func (j *Job) read(ctx context.Context, p *part, choose func(piece) bool, each f
 	return nil
 }
 
-func (j *Job) readFiles(ctx context.Context, a *partitions.Partition, files []partitions.File, from int64, each func(kafka.Record) error) error {
-	reader, checked := a.Read(files, from), ""
+func (j *Job) readFiles(ctx context.Context, a *partitions.Partition, s piece, each func(kafka.Record) error) error {
+	reader, checked := a.Read(s.files, s.first), ""
 	defer reader.Close()
 	return drain(ctx, reader.Next, func(r kafka.Record) error {
 		if f, _ := reader.Place(); f.Name != checked {
@@ -261,7 +265,7 @@ func (j *Job) readFiles(ctx context.Context, a *partitions.Partition, files []pa
 			}
 			checked = f.Name
 		}
-		if r.Offset < from { // a file without offsets is returned whole
+		if r.Offset < s.first || r.Offset >= s.next { // a file without offsets is returned whole
 			return nil
 		}
 		return each(r)
