@@ -77,11 +77,13 @@ func endsInDate(stem string) bool {
 // a number or a time, and NAME=VALUE at the end.
 func sinkRoot(dir string) string {
 	folders := strings.Split(strings.TrimSuffix(dir, "/"), "/")
-	for n := len(folders); n > 0 && (strings.Contains(folders[n-1], "=") || isTime(folders[n-1])); n-- {
+	for n := len(folders); n > 0 && dividesPartition(folders[n-1]); n-- {
 		folders = folders[:n-1]
 	}
 	return strings.Join(slices.DeleteFunc(folders, isTime), "/")
 }
+
+func dividesPartition(folder string) bool { return strings.Contains(folder, "=") || isTime(folder) }
 
 func isTime(folder string) bool {
 	value := folder[strings.Index(folder, "=")+1:]

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"path"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -15,6 +17,15 @@ func (p *Partition) Interleaved() bool { return p.interleaved }
 func dividedByField(files []File) bool {
 	fields := func(f File) []string { return slices.DeleteFunc(strings.Split(folderOf(f), "/"), isTime) }
 	return slices.ContainsFunc(files, func(f File) bool { return !slices.Equal(fields(f), fields(files[0])) })
+}
+
+// MayHoldLate reports whether a sink has chosen the folder of f by a time or a field.
+// The offsets between two records of f may then lie in another folder.
+func (p *Partition) MayHoldLate(f File) bool {
+	innermost := path.Base(path.Dir(fullPath(p.Address(f)))) // it may be the bucket itself
+	return slices.ContainsFunc(append(strings.Split(folderOf(f), "/"), innermost), func(folder string) bool {
+		return dividesPartition(folder) && strings.TrimPrefix(folder, "partition=") != strconv.Itoa(int(p.Number))
+	})
 }
 
 // EndsFolder reports whether the file behind p.Files[i] lies in another folder. A sink has one open

@@ -51,7 +51,7 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 
 	err = j.read(ctx, p, func(s piece) bool {
-		c.state.ByRow, c.state.Live = s.byRow, c.state.Live || s.files == nil
+		c.state.ByRow = s.byRow
 		return s.wanted
 	}, func(r kafka.Record) error { return c.next(ctx, r) })
 	if err == nil && c.held != nil {

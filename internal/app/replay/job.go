@@ -24,6 +24,7 @@ type Job struct {
 	target     string
 	topicID    string  // of the source; may be empty
 	archived   bool    // there is an archive
+	ordered    bool    // see Cluster.AssumeOrdered
 	compacted  bool    // the source is; known only beside an archive
 	width      int     // partitions of the source
 	all        []*part // of the source

@@ -29,6 +29,9 @@ type Cluster struct {
 	ArchiveOnly bool   // the source topic is not read
 	Config      *config.Config
 	Environ     func(string) string
+
+	// AssumeOrdered is the user's word that no file of a sink holds a late record.
+	AssumeOrdered bool
 }
 
 // Options narrow or loosen one run.

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -14,8 +13,6 @@ import (
 	"github.com/evctl/evctl/internal/kafka"
 )
 
-const whole = "; evctl archive keeps whole records"
-
 const recreated = "the topic was deleted and created again, or truncated, or the archive is another cluster's: pass --archive-only, or leave out --archive"
 
 // findSource lists the partitions of the archive and of the topic. The archive comes first, so
@@ -25,7 +22,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	j.archived = len(archived) > 0
+	j.archived, j.ordered = len(archived) > 0, c.AssumeOrdered
 	if !c.ArchiveOnly {
 		err = j.findTopic(ctx)
 	}
@@ -117,120 +114,6 @@ func (j *Job) findTopic(ctx context.Context) (err error) {
 		j.parts[i].held = held[i]
 	}
 	return err
-}
-
-// filePieces returns the files of a partition from its checkpoint on.
-func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err error) {
-	a, from := p.archive, p.saved.Next
-	var all []piece
-	var unread string // a file that may have a late record, and whose rows are not all replayed
-	for i := 0; i < len(a.Files); i++ {
-		f, files := a.Overlapping(i)
-		i += len(files) - 1
-		m, last := measured{File: f}, i+1 == len(a.Files)
-		passed := f.Next == partitions.Unknown && !last && a.Files[i+1].First <= from
-		if passed && !a.EndsFolder(i) {
-			continue
-		} else if f.Next == partitions.Unknown {
-			if m, err = measure(ctx, a, f); err != nil {
-				return nil, err
-			}
-			files = []partitions.File{m.File}
-		}
-		s := j.filePiece(m, files)
-		// The offsets of a file without any are exact only if its rows reach the next file.
-		s.byRow = m.lacks&partitions.Offsets != 0 && (last || a.Files[i+1].First != m.Next)
-		if !passed || m.lacks&partitions.Order != 0 {
-			all = append(all, s)
-		}
-		inTopic := p.live != nil && !j.compacted && max(f.First, from) >= p.live[0].first
-		mayBeLate := m.lacks&partitions.Offsets != 0 && a.EndsFolder(i)
-		if mayBeLate && (inTopic || p.saved.Live && f.First < from) {
-			unread = a.Address(f)
-		}
-		if inTopic && (s.byRow || s.gaps > 0 || unread != "") { // the topic leaves no doubt
-			continue
-		}
-		if mayBeLate && s.wanted {
-			j.warn("the order of files without offsets cannot be checked across folders: a late record may be replayed too early, or hide a missing file")
-		}
-		switch {
-		case passed && s.next <= from:
-			continue
-		case s.byRow && f.First < from && !p.saved.ByRow:
-			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, a.Address(f))
-		case unread != "" && s.next > from:
-			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, and may have a late record from behind that place", j.target, p.number, from, unread)
-		}
-		// A row's count is at most its offset, so the rows counted before the topic's start have all that the topic lacks.
-		if (s.byRow || mayBeLate) && p.live != nil && !j.compacted && p.live[0].first < s.next {
-			s, unread = s.cut(s.first, p.live[0].first), a.Address(f)
-		}
-		pieces = append(pieces, s)
-	}
-	return pieces, j.checkFiles(a, all, from)
-}
-
-func (j *Job) filePiece(f measured, files []partitions.File) piece {
-	s := piece{first: f.First, next: f.Next, files: files, lacks: f.lacks, gaps: f.gaps, wanted: true, events: f.Next - f.First}
-	s.early, s.late = !j.source.From.IsZero() && f.MinTime.Before(j.source.From), !j.source.To.IsZero() && !f.MaxTime.Before(j.source.To)
-	if s.early || s.late {
-		oldest, newest := f.MinTime.UnixMilli(), f.MaxTime.UnixMilli()+1
-		inside := min(newest, cmp.Or(j.source.To, time.UnixMilli(newest)).UnixMilli()) - max(oldest, j.source.From.UnixMilli())
-		s.events = share(s.events, inside, newest-oldest)
-		s.wanted, s.early = inside >= 0, s.early && oldest > 0 // a file without records has the time 0
-	}
-	return s
-}
-
-// checkFiles checks the files that are left to copy, and those among their offsets, which would hide
-// their records. Any other file needs only its times and the topic's id.
-func (j *Job) checkFiles(a *partitions.Partition, files []piece, from int64) (err error) {
-	left := func(s piece) bool { return s.wanted && (s.next > from || s.byRow) }
-	oldest, end := slices.IndexFunc(files, left), int64(0)
-	for _, s := range files {
-		if left(s) {
-			end = max(end, s.next)
-		}
-	}
-	for i, s := range files {
-		var about partitions.About
-		if i == oldest || i == len(files)-1 { // one of the two shows a topic that was created again
-			if about, err = a.About(s.files[0]); err != nil {
-				return err
-			}
-		}
-		if about.Lacks |= s.lacks; !left(s) && (s.first >= end || s.next <= files[oldest].first) {
-			about.Lacks &= partitions.Times
-		}
-		if err := j.checkFile(a, s.files[0], about); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// checkFile refuses a file of another topic, and one that lacks what the request needs.
-func (j *Job) checkFile(a *partitions.Partition, f partitions.File, about partitions.About) error {
-	switch lacks := about.Lacks; {
-	case differ(about.TopicID, j.topicID):
-		return refuse(recreated, "%s is of the topic with id %s, but %s has id %s", a.Address(f), about.TopicID, j.source.Topic, j.topicID)
-	case lacks&(partitions.Keys|partitions.Bytes) != 0:
-		return refuse("have the sink store keys, and values as bytes"+whole, "%s cannot be replayed: it lacks the records' %s", a.Address(f), lacks&(partitions.Keys|partitions.Bytes))
-	case lacks&partitions.Times != 0 && !(j.source.From.IsZero() && j.source.To.IsZero()):
-		return refuse("remove source.from, source.to and start_from_snapshot"+whole, "%s lacks the records' timestamps, so no time range can be chosen", a.Address(f))
-	case lacks&partitions.Order != 0:
-		return refuse("replay from the topic, or from the files of evctl archive", "%s overlaps a file with other records, as after a late record or in a topic that was created again, so their order is lost", a.Address(f))
-	case lacks&partitions.Encoding != 0:
-		return refuse("have the sink store keys and values as bytes in Avro or Parquet, or use evctl archive", "%s does not show how its keys or values are encoded", a.Address(f))
-	}
-	if about.Lacks&partitions.Headers != 0 {
-		j.warn("the sink has not stored headers, so archived records are replayed without theirs")
-	}
-	if about.Lacks&partitions.Form != 0 {
-		j.warn("archived values and headers are replayed as the sink's JSON has them, which may differ from the topic's bytes")
-	}
-	return nil
 }
 
 func differ(id, other string) bool { return id != "" && other != "" && id != other }

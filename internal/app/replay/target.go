@@ -32,7 +32,6 @@ type checkpoint struct {
 	List    string  `json:"quarantine,omitempty"` // the digest of the list
 	Next    int64   `json:"next_offset"`          // of the source
 	ByRow   bool    `json:"by_row,omitempty"`     // Next was counted in a file without offsets
-	Live    bool    `json:"live,omitempty"`       // some records came from the topic
 	Done    bool    `json:"done,omitempty"`
 	Counts
 	Corrections map[string]trace `json:"corrections,omitempty"` // those that were sent, by id

@@ -1,0 +1,110 @@
+package replay
+
+import (
+	"testing"
+
+	"github.com/evctl/evctl/internal/kafka"
+)
+
+const assumeOrdered = "--assume-ordered"
+
+// A layout has the offsets of one file for each folder.
+type layout map[string][]int
+
+// grow produces the records from offset from up to to, and returns all records of the source.
+func (s *site) grow(from, to int) []kafka.Record {
+	for n := from; n < to; n++ {
+		s.produce(numbered(n))
+	}
+	return s.read(s.source)[0]
+}
+
+// confluentFiles stores records in files without offsets.
+func (s *site) confluentFiles(all []kafka.Record, files layout) {
+	for folder, offsets := range files {
+		var records []kafka.Record
+		for _, offset := range offsets {
+			records = append(records, all[offset])
+		}
+		s.confluentIn(folder, records...)
+	}
+}
+
+// A late record takes the place of an absent file's in the count of rows.
+func TestAbsentFileAmongFilesWithoutOffsets(t *testing.T) {
+	for name, c := range map[string]struct {
+		files  layout
+		absent int64
+	}{
+		"between folders":     {layout{"hour=09": {0, 1, 7}, "hour=10": {3, 4, 5, 6, 8, 12}, "hour=11": {9, 10, 11, 13}}, 2},
+		"behind the last":     {layout{"hour=09": {0, 1, 2, 3}, "hour=10": {4, 5, 8}}, 6},
+		"beside a lone time":  {layout{"2026-03-01/partition=0": {0, 1, 7}}, 2},
+		"beside a lone field": {layout{"country=de": {0, 1, 7}}, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			all := s.grow(0, 15)
+			s.confluentFiles(all, c.files)
+			s.refused(1, assumeOrdered, withArchive, "--archive-only")
+			s.refused(1, assumeOrdered, withArchive, "--archive-only", "--skip-holes")
+			s.replay(0, "completed: 15 events", withArchive)
+			s.hasValues(all)
+			s.remove(s.target)
+			s.expire(s.source, c.absent+1)
+			s.refused(1, assumeOrdered, withArchive)
+		})
+	}
+}
+
+func TestArchiveThatIsOneFolderOfMany(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluentFiles(s.grow(0, 8), layout{"hour=09": {0, 1, 7}})
+	s.expire(s.source, 3)
+	s.refused(1, assumeOrdered, "--archive=archive/topics/orders/hour=09")
+}
+
+func TestCompactedTopicDoesNotReplaceFolders(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluentFiles(s.grow(0, 8), layout{"hour=09": {0, 1, 7}})
+	s.compact()
+	s.refused(1, assumeOrdered, withArchive)
+}
+
+func TestAssumedOrderKeepsOtherChecks(t *testing.T) {
+	s := newSite(t, 1)
+	all := s.grow(0, 10)
+	s.expire(s.source, 7)
+	s.confluentFiles(all, layout{"hour=09": {0, 1}, "hour=11": {5, 6, 7, 8}})
+	s.refused(1, "offsets 2 to 4 are missing", withArchive, assumeOrdered)
+	s.confluentFiles(all, layout{"hour=10": {2, 3, 4, 9}})
+	s.refused(1, "their order is lost", withArchive, assumeOrdered)
+	s.confluentFiles(all, layout{"hour=10": {2, 3, 4}})
+	s.replay(0, "completed: 10 events", withArchive, assumeOrdered)
+	s.hasValues(all)
+}
+
+// The sink has no record for offset 2, so the late record 7 makes the first file look whole.
+func TestResumingBeforeALateRecordWithoutOffsets(t *testing.T) {
+	s := newSite(t, 1)
+	s.grow(0, 5)
+	s.replay(0, "completed: 5 events")
+	s.confluentFiles(s.grow(5, 10), layout{"hour=09": {0, 1, 7}, "hour=10": {3, 4}, "hour=11": {5, 6, 8, 9}})
+	s.expire(s.source, 5)
+	s.replay(0, "about 5 events", withArchive, "--dry-run")
+	s.expire(s.source, 9)
+	s.replay(1, assumeOrdered, withArchive)
+}
+
+// The first run reads files and the topic, and retention passes its checkpoint.
+func TestResumingInOrderedFolders(t *testing.T) {
+	s := newSite(t, 1)
+	all := s.grow(0, 6)
+	s.confluentFiles(all, layout{"hour=09": {0, 1}, "hour=10": {2, 3}})
+	s.expire(s.source, 4)
+	s.replay(0, "completed: 6 events", withArchive, assumeOrdered)
+	all = append(all[:4], s.grow(6, 10)...)
+	s.confluentFiles(all, layout{"hour=11": {4, 5, 6, 7}, "hour=12": {8}})
+	s.expire(s.source, 9)
+	s.replay(0, "completed: 10 events, 4 of them", withArchive, assumeOrdered)
+	s.hasValues(all)
+}
