@@ -83,6 +83,20 @@ func TestStatusOfPartitionsWithoutRecords(t *testing.T) {
 	}
 }
 
+// Retention takes the records of partition 1 before its job begins.
+func TestStatusOfAPartitionWithAHole(t *testing.T) {
+	s := newSite(t, 2)
+	s.fill(3)
+	s.request(`, "from": "2001-01-01T00:00:00Z"`, 1000)
+	s.replay(0, "completed", "--partitions", "0")
+	s.expire(s.source, 3)
+	s.replay(1, "orders/1: offsets 0 to 2 are missing")
+	url, _ := s.serve()
+	if got := s.call(url+"/replay.orders", "", "", 200); got["status"] != "STOPPED" {
+		t.Errorf("status: %v", got)
+	}
+}
+
 func TestWhoMayReplayWhat(t *testing.T) {
 	s := newSite(t, 1)
 	s.create("secrets", 1)

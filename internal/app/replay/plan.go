@@ -24,6 +24,7 @@ type part struct {
 
 	pieces   []piece // from the checkpoint on; ascending and disjoint
 	estimate int64   // of all events, those before the checkpoint included
+	lacking  bool    // a hole may have had events of the time range
 
 	saved checkpoint // the latest in the target; Job.mu guards it during a run
 }
@@ -70,7 +71,7 @@ func (j *Job) plan(ctx context.Context, saved []checkpoint, skipHoles bool) erro
 			case j.expired(p, h):
 				j.warn("%s; they are taken as expired, because the archive still has files from before the time range", h.text)
 			default:
-				holes = append(holes, h)
+				holes, p.lacking = append(holes, h), true
 			}
 		}
 		if len(beside) > 0 {

@@ -187,8 +187,8 @@ func (j *Job) isComplete(ctx context.Context, c Cluster, saved []checkpoint, wid
 	}
 	complete := true
 	for _, p := range j.parts {
-		left := p.saved.Source != nil && !p.saved.Done
-		if p.saved.Source == nil { // not begun, or without an event in the range
+		left := !p.saved.Done && (p.saved.Source != nil || p.lacking)
+		if p.saved.Source == nil && !left { // not begun, or without an event in the range
 			found := errors.New("found")
 			err := j.read(ctx, p, counted, func(r kafka.Record) error {
 				if j.source.holds(r.Time) {
