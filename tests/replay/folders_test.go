@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"path"
 	"testing"
 
 	"github.com/evctl/evctl/internal/kafka"
@@ -56,11 +57,27 @@ func TestAbsentFileAmongFilesWithoutOffsets(t *testing.T) {
 	}
 }
 
-func TestArchiveThatIsOneFolderOfMany(t *testing.T) {
-	s := newSite(t, 1)
-	s.confluentFiles(s.grow(0, 8), layout{"hour=09": {0, 1, 7}})
-	s.expire(s.source, 3)
-	s.refused(1, assumeOrdered, "--archive=archive/topics/orders/hour=09")
+func TestFoldersThatMayHoldALateRecord(t *testing.T) {
+	for _, c := range []struct {
+		archive, folder string
+		code            int
+	}{
+		{"topics/orders/hour=09", "", 1},
+		{"topics/orders/2026-03-01", "partition=0", 1},
+		{"topics/orders", "00", 1},
+		{".", "topic=orders/partition=0", 0},
+		{".", "orders/partition=0000000000", 0},
+		{".", "env=prod/topics/orders/partition=0", 0},
+		{"2026-03-01", "topics/orders/partition=0", 0},
+	} {
+		t.Run(c.archive+" "+c.folder, func(t *testing.T) {
+			s := newSite(t, 1)
+			name := path.Join("archive", c.archive, c.folder, "orders+0+0")
+			s.write(name+".json", "{}\n")
+			s.write(name+".keys.json", "null\n")
+			s.refused(c.code, []string{"about 1 events", assumeOrdered}[c.code], "--archive=archive/"+c.archive, "--archive-only", "--dry-run")
+		})
+	}
 }
 
 func TestCompactedTopicDoesNotReplaceFolders(t *testing.T) {
@@ -93,18 +110,4 @@ func TestResumingBeforeALateRecordWithoutOffsets(t *testing.T) {
 	s.replay(0, "about 5 events", withArchive, "--dry-run")
 	s.expire(s.source, 9)
 	s.replay(1, assumeOrdered, withArchive)
-}
-
-// The first run reads files and the topic, and retention passes its checkpoint.
-func TestResumingInOrderedFolders(t *testing.T) {
-	s := newSite(t, 1)
-	all := s.grow(0, 6)
-	s.confluentFiles(all, layout{"hour=09": {0, 1}, "hour=10": {2, 3}})
-	s.expire(s.source, 4)
-	s.replay(0, "completed: 6 events", withArchive, assumeOrdered)
-	all = append(all[:4], s.grow(6, 10)...)
-	s.confluentFiles(all, layout{"hour=11": {4, 5, 6, 7}, "hour=12": {8}})
-	s.expire(s.source, 9)
-	s.replay(0, "completed: 10 events, 4 of them", withArchive, assumeOrdered)
-	s.hasValues(all)
 }

@@ -6,6 +6,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // serve starts a server, and returns its URL and a function that kills it.
@@ -39,6 +42,13 @@ func (s *site) call(url, token, body string, status int) map[string]any {
 		s.Fatalf("%s %s: status %d, want %d: %s", url, body, response.StatusCode, status, text)
 	}
 	return s.decode(text)
+}
+
+func (s *site) hasStatus(url, want string) {
+	s.Helper()
+	if got := s.call(url+"/"+s.target, "", "", 200); got["status"] != want {
+		s.Errorf("want %s: %v", want, got)
+	}
 }
 
 func TestStatusSurvivesARestart(t *testing.T) {
@@ -77,9 +87,7 @@ func TestStatusOfPartitionsWithoutRecords(t *testing.T) {
 	url, _ := s.serve()
 	for _, step := range [][2]string{{"0", "STOPPED"}, {"1", "COMPLETED"}} {
 		s.replay(0, "completed", "--partitions", step[0])
-		if got := s.call(url+"/replay.orders", "", "", 200); got["status"] != step[1] {
-			t.Errorf("after partition %s: %v", step[0], got)
-		}
+		s.hasStatus(url, step[1])
 	}
 }
 
@@ -92,9 +100,53 @@ func TestStatusOfAPartitionWithAHole(t *testing.T) {
 	s.expire(s.source, 3)
 	s.replay(1, "orders/1: offsets 0 to 2 are missing")
 	url, _ := s.serve()
-	if got := s.call(url+"/replay.orders", "", "", 200); got["status"] != "STOPPED" {
-		t.Errorf("status: %v", got)
+	s.hasStatus(url, "STOPPED")
+}
+
+func TestStatusOfAPartitionWithALateRecord(t *testing.T) {
+	s := newSite(t, 2)
+	s.request(days(1, 5), 1000)
+	s.produce(kgo.Record{Timestamp: day(2)}, kgo.Record{Partition: 1, Timestamp: day(9)}, kgo.Record{Partition: 1, Timestamp: day(2)})
+	s.replay(0, "completed: 1 event", "--partitions", "0")
+	url, _ := s.serve()
+	s.hasStatus(url, "STOPPED")
+}
+
+func TestStatusOfAnAddedPartition(t *testing.T) {
+	s := newSite(t, 1)
+	s.fill(1)
+	s.replay(0, "completed")
+	request := kmsg.NewPtrCreatePartitionsRequest()
+	request.Topics = []kmsg.CreatePartitionsRequestTopic{{Topic: s.source, Count: 2}, {Topic: s.target, Count: 2}}
+	_, err := request.RequestWith(s.Context(), s.producer)
+	s.must(err)
+	s.producer.PurgeTopicsFromClient(s.source)
+	for n := range 60 {
+		s.produce(awkward(1, n))
 	}
+	s.interrupt(1)
+	url, _ := s.serve()
+	s.hasStatus(url, "STOPPED")
+}
+
+func TestStatusOfARepeatedRequestThatFails(t *testing.T) {
+	s := newSite(t, 1)
+	s.grow(0, 3)
+	s.replay(0, "completed")
+	s.grow(3, 8)
+	s.expire(s.source, 5)
+	url, _ := s.serve()
+	s.call(url, "", s.request("", 1000), 422)
+	s.hasStatus(url, "FAILED")
+}
+
+func TestStatusOfAReplayThatCannotGoOn(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluentIn("hour=09", s.grow(0, 60)...)
+	s.interrupt(1, withArchive)
+	s.expire(s.source, 59)
+	url, _ := s.serve(withArchive)
+	s.hasStatus(url, "STOPPED")
 }
 
 func TestWhoMayReplayWhat(t *testing.T) {

@@ -77,10 +77,16 @@ func endsInDate(stem string) bool {
 // a number or a time, and NAME=VALUE at the end.
 func sinkRoot(dir string) string {
 	folders := strings.Split(strings.TrimSuffix(dir, "/"), "/")
-	for n := len(folders); n > 0 && dividesPartition(folders[n-1]); n-- {
-		folders = folders[:n-1]
+	return strings.Join(slices.DeleteFunc(folders[:rootLength(folders)], isTime), "/")
+}
+
+// rootLength counts the folders of a path up to the last one that cannot divide a partition.
+func rootLength(folders []string) int {
+	n := len(folders)
+	for n > 0 && dividesPartition(folders[n-1]) {
+		n--
 	}
-	return strings.Join(slices.DeleteFunc(folders, isTime), "/")
+	return n
 }
 
 func dividesPartition(folder string) bool { return strings.Contains(folder, "=") || isTime(folder) }

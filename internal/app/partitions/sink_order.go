@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"io"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,15 +21,22 @@ func dividedByField(files []File) bool {
 // MayHoldLate reports whether a sink has chosen the folder of f by a time or a field.
 // The offsets between two records of f may then lie in another folder.
 func (p *Partition) MayHoldLate(f File) bool {
-	innermost := path.Base(path.Dir(fullPath(p.Address(f)))) // it may be the bucket itself
-	return slices.ContainsFunc(append(strings.Split(folderOf(f), "/"), innermost), func(folder string) bool {
-		return dividesPartition(folder) && strings.TrimPrefix(folder, "partition=") != strconv.Itoa(int(p.Number))
+	above := strings.Split(fullPath(p.bucket.Address(".")), "/") // the bucket's address may end in such folders
+	folders := append(above[rootLength(above):], strings.Split(folderOf(f), "/")...)
+	if p.Layout == Confluent { // its own folders lie below the topic's
+		folders = folders[slices.Index(folders, p.Topic)+1:]
+	}
+	return slices.ContainsFunc(folders, func(folder string) bool {
+		name, value, _ := strings.Cut(folder, "=")
+		n, err := strconv.Atoi(value)
+		whole := name == "partition" && err == nil && n == int(p.Number) || name == "topic" && value == p.Topic
+		return dividesPartition(folder) && !whole
 	})
 }
 
-// EndsFolder reports whether the file behind p.Files[i] lies in another folder. A sink has one open
+// endsFolder reports whether the file behind p.Files[i] lies in another folder. A sink has one open
 // file in each folder, so only such a file can hold a late record.
-func (p *Partition) EndsFolder(i int) bool {
+func (p *Partition) endsFolder(i int) bool {
 	return i+1 < len(p.Files) && folderOf(p.Files[i+1]) != folderOf(p.Files[i])
 }
 
@@ -41,7 +47,7 @@ func (p *Partition) EndsFolder(i int) bool {
 func (p *Partition) TakesTurns(f File) bool {
 	i, _ := slices.BinarySearchFunc(p.Files, f.First, func(g File, first int64) int { return cmp.Compare(g.First, first) })
 	i += slices.IndexFunc(p.Files[i:], func(g File) bool { return g.Name == f.Name })
-	if p.Layout == Own || i < 0 || f.Next == Unknown && !p.EndsFolder(i) {
+	if p.Layout == Own || i < 0 || f.Next == Unknown && !p.endsFolder(i) {
 		return false
 	}
 	for _, g := range p.Files[i+1:] {

@@ -159,14 +159,10 @@ func (a *api) status(ctx context.Context, id string) (Result, error) {
 		return Result{}, ErrNoReplay
 	case running != nil:
 		return running.result()
-	case last.Status == Completed:
+	case last.ID != "": // the target does not show a failure: its checkpoints may be those of an earlier run
 		return last, nil
 	}
-	result, err := a.cluster.Status(ctx, id, a.offers)
-	if last.Status == Failed && (err != nil || result.Status != Completed) { // another process may have completed it
-		return last, nil
-	}
-	return result, err
+	return a.cluster.Status(ctx, id, a.offers)
 }
 
 func reply(w http.ResponseWriter, status int, body any) {

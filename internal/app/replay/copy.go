@@ -51,7 +51,9 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 
 	err = j.read(ctx, p, func(s piece) bool {
-		c.state.ByRow = s.byRow
+		if c.state.CountedFrom = nil; s.byRow() {
+			c.state.CountedFrom = &s.files[0].First
+		}
 		return s.wanted
 	}, func(r kafka.Record) error { return c.next(ctx, r) })
 	if err == nil && c.held != nil {

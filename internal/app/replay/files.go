@@ -12,13 +12,10 @@ import (
 
 const whole = "; evctl archive keeps whole records"
 
-const unordered = "pass --assume-ordered if the sink chooses folders by the wall clock, or closes its file when the folder changes; " +
-	"otherwise leave out --archive, and replay what the topic has"
-
-// filePieces returns the files of a partition from its checkpoint on. It leaves out a file
-// that is in doubt if the topic has the file's records.
+// filePieces returns the files of a partition. It leaves out a file that is in doubt if the topic has the
+// file's records. It measures every file of a sink, because a rewritten file may end behind later ones.
 func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err error) {
-	a, from, topicFrom := p.archive, p.saved.Next, int64(math.MaxInt64)
+	a, topicFrom := p.archive, int64(math.MaxInt64)
 	if p.live != nil && !j.compacted {
 		topicFrom = p.live[0].first
 	}
@@ -26,41 +23,54 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 	for i := 0; i < len(a.Files); i++ {
 		f, files := a.Overlapping(i)
 		i += len(files) - 1
-		m, last := measured{File: f}, i+1 == len(a.Files)
-		passed := f.Next == partitions.Unknown && !last && a.Files[i+1].First <= from
-		if passed && !a.EndsFolder(i) {
-			continue
-		} else if f.Next == partitions.Unknown {
+		m, following := measured{File: f}, int64(math.MaxInt64)
+		if i+1 < len(a.Files) {
+			following = a.Files[i+1].First
+		}
+		if f.Next == partitions.Unknown {
 			if m, err = measure(ctx, a, f); err != nil {
 				return nil, err
 			}
 			files = []partitions.File{m.File}
 		}
-		inTopic, noOffsets := max(f.First, from) >= topicFrom, m.lacks&partitions.Offsets != 0
-		if noOffsets && !j.ordered && a.MayHoldLate(f) { // its count of rows proves nothing
-			if passed || inTopic {
+		s, inTopic := j.filePiece(m, files), max(f.First, p.saved.Next) >= topicFrom
+		if s.byRow() {
+			usable, err := j.countable(p, s, following)
+			if err != nil && !inTopic {
+				return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: s.lacks}), err)
+			} else if !usable {
 				continue
 			}
-			return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: m.lacks}),
-				refuse(unordered, "%s has no offsets, and lies in a folder by time or by field, so a late record could hide a missing file", a.Address(f)))
 		}
-		s := j.filePiece(m, files)
-		// The offsets of a file without any are exact only if its rows reach the next file.
-		s.byRow = noOffsets && (last || a.Files[i+1].First != m.Next)
-		if !passed || m.lacks&partitions.Order != 0 {
-			all = append(all, s)
-		}
+		all = append(all, s)
+		inexact := s.byRow() && s.next != following
 		switch {
-		case passed && s.next <= from, inTopic && (s.byRow || s.gaps > 0):
-			continue
-		case s.byRow && f.First < from && !p.saved.ByRow:
-			return nil, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, a.Address(f))
-		case s.byRow: // a row's count is at most its offset, so the cut keeps all that the topic lacks
-			s = s.cut(s.first, topicFrom)
+		case inTopic && (inexact || s.gaps > 0):
+		case inexact: // a row's count is at most its offset, so the cut keeps all that the topic lacks
+			pieces = append(pieces, s.cut(s.first, topicFrom))
+		default:
+			pieces = append(pieces, s)
 		}
-		pieces = append(pieces, s)
 	}
-	return pieces, j.checkFiles(a, all, from)
+	return pieces, j.checkFiles(a, all, p.saved.Next)
+}
+
+// countable reports whether the rows of a file without offsets can be counted in place of offsets. If not,
+// the file is replayed already, or the error says why it cannot be. The next file begins at following.
+func (j *Job) countable(p *part, s piece, following int64) (bool, error) {
+	from, name := p.saved.Next, p.archive.Address(s.files[0])
+	known := *cmp.Or(p.saved.CountedFrom, &from)
+	switch {
+	case s.first < known && s.next <= from && (p.saved.CountedFrom != nil || following < from):
+		return false, nil
+	case !j.ordered && p.archive.MayHoldLate(s.files[0]):
+		return false, refuse("pass --assume-ordered if the sink keeps a partition in one folder, chooses folders by the wall clock, or closes its file "+
+			"when the folder changes; otherwise replay what the topic has into a new target_topic, without --archive",
+			"%s has no offsets, and lies in a folder by time or by field, so a late record could hide a missing file", name)
+	case s.first < known: // offsets without a record may lie between the two
+		return false, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, name)
+	}
+	return true, nil
 }
 
 func (j *Job) filePiece(f measured, files []partitions.File) piece {
@@ -78,7 +88,7 @@ func (j *Job) filePiece(f measured, files []partitions.File) piece {
 // checkFiles checks the files that are left to copy, and those among their offsets, which would hide
 // their records. Any other file needs only its times and the topic's id.
 func (j *Job) checkFiles(a *partitions.Partition, files []piece, from int64) (err error) {
-	left := func(s piece) bool { return s.wanted && (s.next > from || s.byRow) }
+	left := func(s piece) bool { return s.wanted && s.next > from }
 	oldest, end := slices.IndexFunc(files, left), int64(0)
 	for _, s := range files {
 		if left(s) {

@@ -35,24 +35,35 @@ type piece struct {
 	files       []partitions.File // several only if files of evctl archive overlap
 	lacks       partitions.Parts  // known only of a sink's file
 	gaps        int64             // offsets without a record in a sink's file, which another file may have had
-	byRow       bool              // the file has no offsets, and those of its rows may be too low
 	wanted      bool              // it may hold records of the time range
 	events      int64             // about so many
 	early, late bool              // it holds a record before the range; one after the range
 }
+
+// byRow reports whether the offsets of a piece are counts of rows, which may be too low.
+func (s piece) byRow() bool { return s.lacks&partitions.Offsets != 0 }
 
 // share returns part/whole of n, rounded up.
 func share(n, part, whole int64) int64 {
 	return int64(math.Ceil(float64(n) * float64(max(part, 0)) / float64(max(whole, 1))))
 }
 
+// resume gives each partition its checkpoint. Without the topic, the checkpoints
+// also show partitions of which the archive has no file.
+func (j *Job) resume(saved []checkpoint) {
+	for (j.parts == nil || j.parts[0].live == nil) && len(j.parts) < widthOf(saved) {
+		j.parts = append(j.parts, &part{number: int32(len(j.parts))})
+	}
+	for i, p := range j.parts[:min(len(j.parts), len(saved))] {
+		p.saved = saved[i]
+	}
+	j.all, j.width = j.parts, len(j.parts)
+}
+
 // plan lays out each partition from its checkpoint on.
-func (j *Job) plan(ctx context.Context, saved []checkpoint, skipHoles bool) error {
+func (j *Job) plan(ctx context.Context, skipHoles bool) error {
 	var holes []hole
 	for _, p := range j.parts {
-		if int(p.number) < len(saved) {
-			p.saved = saved[p.number]
-		}
 		all, err := j.sequence(ctx, p)
 		if err != nil {
 			return err
@@ -138,6 +149,9 @@ func (j *Job) sequence(ctx context.Context, p *part) (all []piece, err error) {
 		j.warn("the archive has no file of %s/%d", j.source.Topic, p.number)
 	case !j.source.To.IsZero() && !slices.ContainsFunc(files, func(s piece) bool { return s.late }):
 		j.warn("the archive of %s/%d has no record from source.to on, so it may end before the time range does", j.source.Topic, p.number)
+	}
+	if p.saved.unfinished() { // an earlier run has read a record there
+		end = max(end, p.saved.Next+1)
 	}
 	for _, f := range append(files, piece{first: end, next: end}) {
 		for _, s := range p.live {

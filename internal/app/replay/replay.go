@@ -7,7 +7,6 @@ package replay
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/kafka"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
@@ -76,11 +74,12 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 	if err != nil {
 		return nil, err
 	}
+	j.resume(saved)
 	if j.parts, err = choose(j.parts, o.Partitions); err != nil {
 		return nil, err
 	}
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)
-	return j, j.plan(ctx, saved, o.SkipHoles)
+	return j, j.plan(ctx, o.SkipHoles)
 }
 
 // judge applies RPL-001 with the contracts that the configuration leads to.
@@ -141,68 +140,4 @@ func choose(all []*part, list string) ([]*part, error) {
 		copy(chosen[first:], all[first:last+1])
 	}
 	return slices.DeleteFunc(chosen, func(p *part) bool { return p == nil }), nil
-}
-
-// ErrNoReplay says that a topic holds no record of a replay.
-var ErrNoReplay = errors.New("no such replay")
-
-// Status tells from a target how far its replay has come, if the source is among those allowed.
-func (c Cluster) Status(ctx context.Context, target string, allowed func(Source) bool) (Result, error) {
-	j, err := c.job(Source{}, target)
-	if err != nil {
-		return Result{}, err
-	}
-	defer j.Close()
-	saved, err := j.checkpoints(ctx)
-	if err != nil && !errors.Is(err, kafka.ErrUnknownTopic) {
-		return Result{}, err
-	}
-	i := slices.IndexFunc(saved, func(c checkpoint) bool { return c.Source != nil })
-	if i < 0 || !allowed(*saved[i].Source) {
-		return Result{}, ErrNoReplay
-	}
-	j.source = *saved[i].Source
-	complete, err := j.isComplete(ctx, c, saved, saved[i].Width)
-	if complete {
-		return j.Result(Completed), err
-	}
-	return j.Result(Stopped), err
-}
-
-// isComplete asks the source only if a checkpoint leaves the answer open.
-func (j *Job) isComplete(ctx context.Context, c Cluster, saved []checkpoint, width int) (bool, error) {
-	saved = saved[:min(max(width, 0), len(saved))]
-	if !slices.ContainsFunc(saved, func(c checkpoint) bool { return !c.Done }) {
-		for i, at := range saved {
-			j.parts = append(j.parts, &part{number: int32(i), saved: at})
-		}
-		return true, nil
-	}
-	if err := j.findSource(ctx, c); err != nil {
-		return false, err
-	}
-	j.parts = j.parts[:min(len(saved), len(j.parts))]
-	if err := j.plan(ctx, saved, true); err != nil {
-		return false, err
-	}
-	complete := true
-	for _, p := range j.parts {
-		left := !p.saved.Done && (p.saved.Source != nil || p.lacking)
-		if p.saved.Source == nil && !left { // not begun, or without an event in the range
-			found := errors.New("found")
-			err := j.read(ctx, p, counted, func(r kafka.Record) error {
-				if j.source.holds(r.Time) {
-					return found
-				}
-				return nil
-			})
-			if left = errors.Is(err, found); err != nil && !left {
-				return false, err
-			}
-		}
-		if complete = complete && !left; !left {
-			p.estimate = p.saved.Events
-		}
-	}
-	return complete, nil
 }

@@ -59,7 +59,7 @@ func originOf(r kafka.Record) origin {
 // other bytes than the source. Seconds are compared, which a sink keeps too.
 func (j *Job) checkOrigin(ctx context.Context, p *part) error {
 	o := p.saved.origin
-	if o.time.IsZero() || p.saved.ByRow || o.offset < p.held.From || o.offset >= p.held.To {
+	if o.time.IsZero() || p.saved.CountedFrom != nil || o.offset < p.held.From || o.offset >= p.held.To {
 		return nil
 	}
 	now, err := j.client.Last(ctx, j.source.Topic, kafka.Range{Partition: p.number, From: o.offset, To: o.offset + 1})

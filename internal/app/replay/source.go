@@ -51,7 +51,10 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 			j.topicID = about.TopicID
 		}
 	}
-	j.all, j.width = j.parts, len(j.parts)
+	j.width = len(j.parts)
+	if c.ArchiveOnly && archived[0].Layout != partitions.Own {
+		j.warn("nothing shows where a sink's archive ends: a missing last file or last partition would go unnoticed")
+	}
 	if j.archived && !c.ArchiveOnly {
 		config, err := j.client.Config(ctx, j.source.Topic)
 		j.compacted = config.Compacted

@@ -31,10 +31,20 @@ type checkpoint struct {
 	Width   int     `json:"partitions"`           // of the source
 	List    string  `json:"quarantine,omitempty"` // the digest of the list
 	Next    int64   `json:"next_offset"`          // of the source
-	ByRow   bool    `json:"by_row,omitempty"`     // Next was counted in a file without offsets
 	Done    bool    `json:"done,omitempty"`
 	Counts
-	Corrections map[string]trace `json:"corrections,omitempty"` // those that were sent, by id
+	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
+	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted
+}
+
+func (c checkpoint) unfinished() bool { return c.Source != nil && !c.Done }
+
+// widthOf returns the most partitions that a run has seen in the source, as far as the target has them.
+func widthOf(saved []checkpoint) (width int) {
+	for _, c := range saved {
+		width = max(width, c.Width)
+	}
+	return min(width, len(saved))
 }
 
 // readTarget returns the checkpoints by partition, none if the target does not exist. It

@@ -1,0 +1,92 @@
+package replay
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/internal/kafka"
+)
+
+// interrupt kills a slow run once each partition of the target has some records.
+func (s *site) interrupt(records int, args ...string) {
+	s.request("", 10)
+	cmd := s.replayCommand(args...)
+	s.must(cmd.Start())
+	s.await("the run has committed", func() bool {
+		if _, _, err := s.client.Held(s.Context(), s.target); err != nil {
+			return false
+		}
+		return !slices.ContainsFunc(s.read(s.target), func(got []kafka.Record) bool { return len(got) < records })
+	})
+	cmd.Process.Kill()
+	cmd.Wait()
+	s.request("", 1_000_000)
+}
+
+// A sink that restarts writes a range again, and its files may end elsewhere.
+func TestResumingAmongRewrittenFiles(t *testing.T) {
+	for writer, store := range map[string]func(s *site, file int, r ...kafka.Record){
+		"Aiven":     func(s *site, _ int, r ...kafka.Record) { s.aiven(".", r...) },
+		"Confluent": func(s *site, _ int, r ...kafka.Record) { s.confluent(r...) },
+		"by time":   func(s *site, file int, r ...kafka.Record) { s.confluentIn(fmt.Sprint("hour=", file), r...) },
+	} {
+		for name, files := range map[string][][2]int{
+			"inside":  {{0, 60}, {3, 6}},
+			"between": {{0, 50}, {3, 6}, {50, 60}},
+			"across":  {{0, 4}, {2, 50}, {50, 60}},
+		} {
+			t.Run(writer+" "+name, func(t *testing.T) {
+				s := newSite(t, 1)
+				all := s.grow(0, 60)
+				for i, f := range files {
+					store(s, i, all[f[0]:f[1]]...)
+				}
+				s.interrupt(7, withArchive, "--archive-only", assumeOrdered)
+				s.replay(0, "completed: 60 events", withArchive, "--archive-only", assumeOrdered)
+				s.hasValues(all)
+			})
+		}
+	}
+}
+
+// The first file has as many rewritten records as transaction markers, so its rows reach the second file.
+func TestResumingWhereAnOverlapHidesAMarker(t *testing.T) {
+	s := newSite(t, 1)
+	s.transact(0, 1)
+	s.replay(0, "completed: 1 event")
+	all := s.grow(1, 6) // offsets 0 and 2 to 6
+	s.confluent(all[:5]...)
+	s.confluent(all[4:]...)
+	s.replay(1, "that place is unknown", withArchive, "--archive-only")
+	s.replay(0, "completed: 6 events", withArchive)
+	s.hasValues(all)
+}
+
+// The sink writes an earlier file again, with records behind the checkpoint.
+func TestResumingInAFileThatHasGrown(t *testing.T) {
+	s := newSite(t, 1)
+	all := s.grow(0, 8)
+	s.confluent(all[:2]...)
+	s.confluent(all[2:4]...)
+	s.replay(0, "completed: 4 events", withArchive, "--archive-only")
+	s.confluent(all...)
+	s.replay(1, "that place is unknown", withArchive, "--archive-only")
+}
+
+func TestResumingWithoutTheLastFile(t *testing.T) {
+	s := newSite(t, 2)
+	for p := range 2 {
+		s.write(fmt.Sprintf("archive/orders+%d+0.json", p), strings.Repeat("{}\n", 30))
+		s.write(fmt.Sprintf("archive/orders+%d+0.keys.json", p), strings.Repeat("null\n", 30))
+	}
+	s.interrupt(1, withArchive, "--archive-only")
+	s.must(os.Remove(s.dir + "/archive/orders+1+0.json"))
+	s.must(os.Remove(s.dir + "/archive/orders+1+0.keys.json"))
+	s.replay(1, "orders/1: offsets", withArchive, "--archive-only")
+	s.replay(0, "nothing shows where a sink's archive ends", withArchive, "--archive-only", "--partitions=0")
+	url, _ := s.serve(withArchive, "--archive-only")
+	s.hasStatus(url, "STOPPED")
+}
