@@ -47,7 +47,7 @@ test-rebuild: ## billing, rebuilt from an archive as docs/guides/rebuild.md says
 	@sh tests/kafka/broker.sh ./rebuild
 
 test-replay: ## topic to archive to topic on a real Kafka broker, with 20 kills each of evctl archive and evctl replay
-	@sh tests/kafka/broker.sh -timeout 30m -run BrokerKills ./replay
+	@sh tests/kafka/broker.sh -timeout 30m -run 'BrokerKills|BrokerDeleted' ./replay
 
 bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate limit and its memory; RECORDS=200000 is smaller
 	@sh tests/kafka/broker.sh -timeout 60m -run BrokerSpeed ./replay

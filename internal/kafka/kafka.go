@@ -72,6 +72,7 @@ type Range struct {
 const (
 	latest   = -1
 	earliest = -2
+	newest   = -3   // the record with the greatest time
 	stable   = -100 // the first offset of an open transaction, or else latest
 )
 
@@ -104,8 +105,11 @@ func (c *Client) ranges(ctx context.Context, topic string, partitions []int32, f
 	var ranges []Range
 	for _, p := range partitions {
 		r := Range{Partition: p, From: start[p], To: end[p], Period: Period{from, to}}
-		if r.From < 0 { // no record is that young
-			r.From = end[p]
+		if r.From < 0 {
+			if r.From, err = c.search(ctx, topic, p, from); err != nil {
+				return nil, err
+			}
+			r.From = min(r.From, r.To)
 		}
 		ranges = append(ranges, r)
 	}
@@ -154,23 +158,10 @@ func (c *Client) partitions(ctx context.Context, topic string) ([]int32, error) 
 var errNoPartition = errors.New("the broker's response omits the partition")
 
 // offsets asks for the first offset at or after a time in milliseconds; -1 where
-// there is none.
+// the broker finds none.
 func (c *Client) offsets(ctx context.Context, topic string, partitions []int32, at int64) (map[int32]int64, error) {
-	request := kmsg.NewPtrListOffsetsRequest()
-	request.ReplicaID = -1
-	if at == stable {
-		request.IsolationLevel, at = 1, latest
-	}
-	wanted := kmsg.NewListOffsetsRequestTopic()
-	wanted.Topic = topic
-	for _, p := range partitions {
-		partition := kmsg.NewListOffsetsRequestTopicPartition()
-		partition.Partition, partition.Timestamp = p, at
-		wanted.Partitions = append(wanted.Partitions, partition)
-	}
-	request.Topics = append(request.Topics, wanted)
 	found := map[int32]int64{}
-	for _, shard := range c.ask.RequestSharded(ctx, request) {
+	for _, shard := range c.ask.RequestSharded(ctx, listOffsets(topic, partitions, at)) {
 		if shard.Err != nil {
 			return nil, shard.Err
 		}
@@ -189,4 +180,21 @@ func (c *Client) offsets(ctx context.Context, topic string, partitions []int32, 
 		}
 	}
 	return found, nil
+}
+
+func listOffsets(topic string, partitions []int32, at int64) *kmsg.ListOffsetsRequest {
+	request := kmsg.NewPtrListOffsetsRequest()
+	request.ReplicaID = -1
+	if at == stable {
+		request.IsolationLevel, at = 1, latest
+	}
+	wanted := kmsg.NewListOffsetsRequestTopic()
+	wanted.Topic = topic
+	for _, p := range partitions {
+		partition := kmsg.NewListOffsetsRequestTopicPartition()
+		partition.Partition, partition.Timestamp = p, at
+		wanted.Partitions = append(wanted.Partitions, partition)
+	}
+	request.Topics = append(request.Topics, wanted)
+	return request
 }

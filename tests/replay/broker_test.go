@@ -54,6 +54,13 @@ func (s *site) committed() int {
 	return len(slices.MinFunc(s.read(s.target), func(a, b []kafka.Record) int { return len(a) - len(b) }))
 }
 
+// Each record of the topic lies in a segment of its own.
+func TestBrokerDeletedRecords(t *testing.T) {
+	s := siteAt(t, os.Getenv("EVCTL_BROKER"), "deleted", 1)
+	s.configure("segment.ms", "1000")
+	s.replayBehindDeletedRecords()
+}
+
 func TestBrokerKills(t *testing.T) {
 	const kills = 20
 	s := siteAt(t, os.Getenv("EVCTL_BROKER"), "kills", 4)

@@ -131,10 +131,12 @@ func TestGapInASinksFile(t *testing.T) {
 	s.holds([][]kafka.Record{all})
 }
 
-func (s *site) compact() {
+func (s *site) compact() { s.configure("cleanup.policy", "compact") }
+
+func (s *site) configure(name, value string) {
 	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	request.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: s.source,
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "cleanup.policy", Value: new("compact")}}}}
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: name, Value: &value}}}}
 	_, err := request.RequestWith(s.Context(), s.producer)
 	s.must(err)
 }

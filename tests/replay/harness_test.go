@@ -41,6 +41,7 @@ type site struct {
 	env                          []string // of commands
 	producer                     *kgo.Client
 	client                       *kafka.Client
+	cluster                      *kfake.Cluster // nil on a real broker
 }
 
 func newSite(t *testing.T, width int32) *site {
@@ -51,7 +52,9 @@ func newSite(t *testing.T, width int32) *site {
 	}
 	t.Cleanup(cluster.Close)
 	abortOnTakeover(cluster)
-	return siteAt(t, cluster.ListenAddrs()[0], "orders", width)
+	s := siteAt(t, cluster.ListenAddrs()[0], "orders", width)
+	s.cluster = cluster
+	return s
 }
 
 // abortOnTakeover makes kfake abort the open transaction of an id that a new producer takes, as

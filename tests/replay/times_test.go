@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evctl/evctl/internal/kafka"
 )
 
 // produceAt writes the batch itself: the client cannot send a time after the year 2262.
@@ -46,4 +48,31 @@ func TestTimesFarAhead(t *testing.T) {
 	s.archive(0, int64(len(times)))
 	s.request(`, "from": "2026-08-01"`, 1000)
 	s.replay(0, "completed: 4 events", withArchive, "--archive-only")
+}
+
+// Kafka searches only the first segment that has reached a time, and finds nothing if those records are deleted.
+func TestNoOffsetIsFoundForATime(t *testing.T) {
+	s := newSite(t, 1)
+	s.cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		s.cluster.KeepControl()
+		request := r.(*kmsg.ListOffsetsRequest)
+		response := request.ResponseKind().(*kmsg.ListOffsetsResponse)
+		response.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: s.source, Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: -1, Timestamp: -1}}}}
+		return response, nil, request.Topics[0].Partitions[0].Timestamp > 0
+	})
+	s.replayBehindDeletedRecords()
+}
+
+func (s *site) replayBehindDeletedRecords() {
+	s.fill(10)
+	s.archive(0, 5)
+	want := s.read(s.source)[0][1:8]
+	s.expire(s.source, 5)
+	s.request(days(11, 12), 1000)
+	s.refused(0, "about 0 events", "--dry-run")
+	s.request(days(2, 9), 1000)
+	s.refused(1, "offsets 0 to 4 are missing")
+	s.replay(0, "completed: 7 events", withArchive)
+	s.await("the broker has written the transaction's marker", func() bool { return !s.open() && len(s.read(s.target)[0]) > 0 })
+	s.holds([][]kafka.Record{want})
 }
