@@ -75,7 +75,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.StringVar(&f.brokers, "brokers", "", "the `ADDRESSES` of the cluster that has the source and the target, as HOST:PORT,HOST:PORT")
 	flags.StringVar(&f.Archive, "archive", "", "read this archive first: a `DIR`, or s3://BUCKET/PREFIX")
 	flags.BoolVar(&f.ArchiveOnly, "archive-only", false, "do not read the source topic, which may be deleted or in another cluster")
-	flags.BoolVar(&f.AssumeOrdered, "assume-ordered", false, "trust that a sink's files without offsets, in folders by time, hold no late record")
+	flags.BoolVar(&f.AssumeOrdered, "assume-ordered", false, "trust that a sink's files without offsets hold no late record")
 	flags.StringVar(&f.Region, "region", "", "the `REGION` of the brokers, which source.region must equal")
 	flags.StringVar(&f.Partitions, "partitions", "", "copy only the partitions in this `LIST`, such as 0-3,7, at their share of the rate")
 	flags.BoolVar(&f.SkipHoles, "skip-holes", false, "go on without missing offsets, and warn")

@@ -90,3 +90,27 @@ func TestResumingWithoutTheLastFile(t *testing.T) {
 	url, _ := s.serve(withArchive, "--archive-only")
 	s.hasStatus(url, "STOPPED")
 }
+
+func TestResumingInACompactedTopic(t *testing.T) {
+	s := newSite(t, 1)
+	s.compact()
+	all := s.grow(0, 60)
+	s.confluent(all[:3]...)
+	s.confluent(all[3:6]...)
+	s.interrupt(7, withArchive)
+	s.replay(0, "only what compaction has left", withArchive)
+	s.hasValues(all)
+	s.confluent(s.grow(60, 62)[6:]...) // the topic may lack what this file has
+	s.replay(1, "that place is unknown", withArchive)
+}
+
+func TestArchiveThatTheFirstRunLacked(t *testing.T) {
+	s := newSite(t, 1)
+	s.fill(10)
+	s.archive(0, 10)
+	s.expire(s.source, 6)
+	s.replay(0, "is replayed from offset 6")
+	s.replay(1, "offsets 0 to 5", withArchive)
+	s.replay(0, "offsets 0 to 5", withArchive, "--skip-holes")
+	s.replay(0, "completed: 4 events")
+}

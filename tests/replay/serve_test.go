@@ -136,8 +136,23 @@ func TestStatusOfARepeatedRequestThatFails(t *testing.T) {
 	s.grow(3, 8)
 	s.expire(s.source, 5)
 	url, _ := s.serve()
-	s.call(url, "", s.request("", 1000), 422)
-	s.hasStatus(url, "FAILED")
+	own, other := s.request("", 1000), s.request(days(1, 2), 1000) // the other has no say in this replay's status
+	for _, step := range [][2]string{{other, "COMPLETED"}, {own, "FAILED"}, {other, "FAILED"}} {
+		s.call(url, "", step[0], 422)
+		s.hasStatus(url, step[1])
+	}
+}
+
+// The first partition could not go on, but it has nothing left.
+func TestStatusOutlastsRetention(t *testing.T) {
+	s := newSite(t, 2)
+	s.width = 1 // the second stays empty
+	s.grow(0, 4)
+	s.replay(0, "completed")
+	s.confluent(s.grow(4, 8)...)
+	s.expire(s.source, 6)
+	url, _ := s.serve(withArchive)
+	s.hasStatus(url, "COMPLETED")
 }
 
 func TestStatusOfAReplayThatCannotGoOn(t *testing.T) {

@@ -47,6 +47,9 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	p.saved = saved
 	j.mu.Unlock()
 	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
+	if saved.Source == nil {
+		c.state.First = p.first
+	}
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 

@@ -15,9 +15,9 @@ const whole = "; evctl archive keeps whole records"
 // filePieces returns the files of a partition. It leaves out a file that is in doubt if the topic has the
 // file's records. It measures every file of a sink, because a rewritten file may end behind later ones.
 func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err error) {
-	a, topicFrom := p.archive, int64(math.MaxInt64)
-	if p.live != nil && !j.compacted {
-		topicFrom = p.live[0].first
+	a, topicFrom := p.archive, p.topicFrom()
+	if j.compacted { // such a topic stands in for no file
+		topicFrom = math.MaxInt64
 	}
 	var all []piece
 	for i := 0; i < len(a.Files); i++ {
@@ -45,7 +45,7 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 		all = append(all, s)
 		inexact := s.byRow() && s.next != following
 		switch {
-		case inTopic && (inexact || s.gaps > 0):
+		case inTopic && (inexact || s.gaps > 0): // the topic is read instead
 		case inexact: // a row's count is at most its offset, so the cut keeps all that the topic lacks
 			pieces = append(pieces, s.cut(s.first, topicFrom))
 		default:
@@ -56,18 +56,26 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 }
 
 // countable reports whether the rows of a file without offsets can be counted in place of offsets. If not,
-// the file is replayed already, or the error says why it cannot be. The next file begins at following.
+// the file is not needed, or the error says why it cannot be used. The next file begins at following.
+//
+// Offsets without a record may lie anywhere in a file. So a count holds only from an offset that is known:
+// the checkpoint, or the start of the file in which the checkpoint was counted.
 func (j *Job) countable(p *part, s piece, following int64) (bool, error) {
 	from, name := p.saved.Next, p.archive.Address(s.files[0])
-	known := *cmp.Or(p.saved.CountedFrom, &from)
+	known, wasCounted := from, p.saved.CountedFrom != nil
+	if wasCounted {
+		known = *p.saved.CountedFrom
+	}
+	// Rows behind an exact checkpoint may hide in the last file that begins before it, so that one needs the topic.
+	passed := s.next <= from && (wasCounted || following < from || from >= p.topicFrom())
 	switch {
-	case s.first < known && s.next <= from && (p.saved.CountedFrom != nil || following < from):
+	case s.first < known && passed:
 		return false, nil
 	case !j.ordered && p.archive.MayHoldLate(s.files[0]):
 		return false, refuse("pass --assume-ordered if the sink keeps a partition in one folder, chooses folders by the wall clock, or closes its file "+
 			"when the folder changes; otherwise replay what the topic has into a new target_topic, without --archive",
 			"%s has no offsets, and lies in a folder by time or by field, so a late record could hide a missing file", name)
-	case s.first < known: // offsets without a record may lie between the two
+	case s.first < known:
 		return false, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, name)
 	}
 	return true, nil

@@ -20,6 +20,7 @@ type part struct {
 	live    []piece               // of the topic; none if it is not read
 	held    kafka.Held            // by the topic
 
+	first    int64 // where a replay into an empty target begins
 	archived int64 // the archive should have the offsets before it
 
 	pieces   []piece // from the checkpoint on; ascending and disjoint
@@ -27,6 +28,14 @@ type part struct {
 	lacking  bool    // a hole may have had events of the time range
 
 	saved checkpoint // the latest in the target; Job.mu guards it during a run
+}
+
+// topicFrom returns the first offset that the topic has, and the greatest number if the topic is not read.
+func (p *part) topicFrom() int64 {
+	if p.live == nil {
+		return math.MaxInt64
+	}
+	return p.live[0].first
 }
 
 // A piece is the offsets from first up to next in the archive, or else in the topic.
@@ -64,6 +73,13 @@ func (j *Job) resume(saved []checkpoint) {
 func (j *Job) plan(ctx context.Context, skipHoles bool) error {
 	var holes []hole
 	for _, p := range j.parts {
+		if p.first = j.start(p); p.first < p.saved.First {
+			text := fmt.Sprintf("%s/%d: the archive has offsets %d to %d, but %s began behind them", j.source.Topic, p.number, p.first, p.saved.First-1, j.target)
+			if !skipHoles {
+				return refuse(newTarget+", or go on without them with --skip-holes", "%s", text)
+			}
+			j.warn("%s", text)
+		}
 		all, err := j.sequence(ctx, p)
 		if err != nil {
 			return err
@@ -140,6 +156,9 @@ func (j *Job) sequence(ctx context.Context, p *part) (all []piece, err error) {
 	} else {
 		p.archived = math.MaxInt64
 	}
+	if j.compacted && p.archive != nil && p.archive.Layout != partitions.Own {
+		j.warn("behind the last file of the sink, %s has only what compaction has left, and a missing last file would go unnoticed", j.source.Topic)
+	}
 	switch {
 	case p.live != nil:
 		if end = p.live[len(p.live)-1].next; p.saved.Next > end {
@@ -173,7 +192,12 @@ func (s piece) cut(first, next int64) piece {
 
 // layOut takes from a sequence the pieces that are left to copy.
 func (j *Job) layOut(p *part, all []piece) (holes []hole) {
-	at := max(p.saved.Next, j.start(p))
+	at := p.saved.Next
+	if p.saved.Source == nil {
+		if at = p.first; at > 0 {
+			j.warn("%s/%d is replayed from offset %d, the oldest that is kept", j.source.Topic, p.number, at)
+		}
+	}
 	p.estimate = p.saved.Events
 	for i, s := range all {
 		if s.first > at {
@@ -256,19 +280,15 @@ func (j *Job) expired(p *part, h hole) bool {
 }
 
 // start returns the offset from which nothing may be missing. Without source.from, that is the
-// oldest that was kept.
+// oldest that is kept.
 func (j *Job) start(p *part) (offset int64) {
 	switch {
-	case !j.source.From.IsZero() || p.saved.Source != nil:
+	case !j.source.From.IsZero():
 	case p.archive != nil:
-		if offset, _ = p.archive.Span(); p.live != nil {
-			offset = min(offset, p.live[0].first)
-		}
-	case !j.archived:
-		offset = p.live[0].first
-	}
-	if offset > 0 {
-		j.warn("%s/%d is replayed from offset %d, the oldest that is kept", j.source.Topic, p.number, offset)
+		offset, _ = p.archive.Span()
+		offset = min(offset, p.topicFrom())
+	case !j.archived || p.saved.Source != nil:
+		offset = p.topicFrom()
 	}
 	return offset
 }

@@ -47,6 +47,8 @@ func (j *Job) askSource(ctx context.Context, c Cluster, saved []checkpoint) (Sta
 	}
 	j.parts = j.parts[:min(len(saved), len(j.parts))]
 	j.resume(saved)
+	j.parts = slices.DeleteFunc(slices.Clone(j.all), func(p *part) bool { return p.saved.Done })
+	defer func() { j.parts = j.all }()
 	if err := j.plan(ctx, true); err != nil {
 		return Stopped, err
 	}

@@ -28,9 +28,10 @@ type checkpoint struct {
 	origin  origin  // of the record that has the checkpoint
 	Source  *Source `json:"source"` // nil in a partition without records
 	TopicID string  `json:"topic_id,omitempty"`
-	Width   int     `json:"partitions"`           // of the source
-	List    string  `json:"quarantine,omitempty"` // the digest of the list
-	Next    int64   `json:"next_offset"`          // of the source
+	Width   int     `json:"partitions"`             // of the source
+	List    string  `json:"quarantine,omitempty"`   // the digest of the list
+	First   int64   `json:"first_offset,omitempty"` // the oldest that the source had at the first run
+	Next    int64   `json:"next_offset"`            // of the source
 	Done    bool    `json:"done,omitempty"`
 	Counts
 	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
