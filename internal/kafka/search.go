@@ -7,15 +7,15 @@ import (
 )
 
 // search returns the first offset at or after a time for which the broker has found none, or else the stable end.
-// Kafka looks only in the first segment that has reached the time, so it finds nothing if DeleteRecords
-// has removed that segment's matches, whatever later segments hold.
+// Kafka looks only in the first segment that has reached the time, so it finds nothing if compaction
+// or DeleteRecords has removed that segment's matches, whatever later segments hold.
 func (c *Client) search(ctx context.Context, topic string, partition int32, at time.Time) (offset int64, err error) {
 	_, all, err := c.Held(ctx, topic, partition)
 	if err != nil {
 		return 0, err
 	}
 	held := all[0]
-	if held.From == 0 || held.From == held.End || c.allBefore(ctx, topic, partition, at) {
+	if held.From == held.End || c.allBefore(ctx, topic, partition, at) {
 		return held.End, nil
 	}
 	offset = held.To

@@ -109,5 +109,5 @@ func TestResumingBeforeALateRecordWithoutOffsets(t *testing.T) {
 	s.expire(s.source, 5)
 	s.replay(0, "about 5 events", withArchive, "--dry-run")
 	s.expire(s.source, 9)
-	s.replay(1, assumeOrdered, withArchive)
+	s.replay(1, "that place is unknown", withArchive)
 }

@@ -114,3 +114,26 @@ func TestArchiveThatTheFirstRunLacked(t *testing.T) {
 	s.replay(0, "offsets 0 to 5", withArchive, "--skip-holes")
 	s.replay(0, "completed: 4 events")
 }
+
+// With transaction markers, the file's count of rows ends before the checkpoint, and its records do not.
+func TestResumingBehindTheCountOfANewFile(t *testing.T) {
+	s := newSite(t, 1)
+	s.compact()
+	s.transact(0, 4)
+	s.confluent(s.read(s.source)[0][:1]...)
+	s.replay(0, "completed: 4 events", withArchive)
+	s.transact(4, 6)
+	s.confluent(s.read(s.source)[0][1:]...)
+	s.replay(1, "that place is unknown", withArchive)
+}
+
+func TestRetentionInAPartitionThatHasNotBegun(t *testing.T) {
+	s := newSite(t, 2)
+	s.fill(6)
+	s.expire(s.source, 2)
+	s.replay(0, "completed: 4 events", "--partitions=0")
+	s.expire(s.source, 6)
+	s.replay(1, "orders/1: offsets 2 to 5 are missing")
+	url, _ := s.serve()
+	s.hasStatus(url, "STOPPED")
+}

@@ -155,6 +155,17 @@ func TestStatusOutlastsRetention(t *testing.T) {
 	s.hasStatus(url, "COMPLETED")
 }
 
+func TestStatusOfADeletedSource(t *testing.T) {
+	s := newSite(t, 2)
+	s.fill(3)
+	s.replay(0, "completed", "--partitions=0")
+	url, _ := s.serve()
+	s.remove(s.source)
+	s.hasStatus(url, "STOPPED")
+	s.create(s.source, 2)
+	s.hasStatus(url, "STOPPED")
+}
+
 func TestStatusOfAReplayThatCannotGoOn(t *testing.T) {
 	s := newSite(t, 1)
 	s.confluentIn("hour=09", s.grow(0, 60)...)

@@ -50,17 +50,41 @@ func TestTimesFarAhead(t *testing.T) {
 	s.replay(0, "completed: 4 events", withArchive, "--archive-only")
 }
 
-// Kafka searches only the first segment that has reached a time, and finds nothing if those records are deleted.
-func TestNoOffsetIsFoundForATime(t *testing.T) {
-	s := newSite(t, 1)
+// answerTimes makes the broker give one offset for every time.
+func (s *site) answerTimes(offset int64) {
 	s.cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		s.cluster.KeepControl()
 		request := r.(*kmsg.ListOffsetsRequest)
 		response := request.ResponseKind().(*kmsg.ListOffsetsResponse)
-		response.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: s.source, Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: -1, Timestamp: -1}}}}
+		response.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: s.source, Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: offset, Timestamp: -1}}}}
 		return response, nil, request.Topics[0].Partitions[0].Timestamp > 0
 	})
+}
+
+// Kafka searches only the first segment that has reached a time, and finds nothing if those records are gone.
+func TestNoOffsetIsFoundForATime(t *testing.T) {
+	s := newSite(t, 1)
+	s.answerTimes(-1)
 	s.replayBehindDeletedRecords()
+}
+
+// Compaction removes records too, and leaves the start at offset 0.
+func TestNoOffsetIsFoundInAWholeTopic(t *testing.T) {
+	s := newSite(t, 1)
+	s.answerTimes(-1)
+	s.fill(5)
+	s.request(days(3, 9), 1000)
+	s.replay(0, "completed: 3 events")
+}
+
+// A transaction marker stands for an offset whose record compaction has removed.
+func TestOffsetWithoutARecordDoesNotDateAHole(t *testing.T) {
+	s := newSite(t, 1)
+	s.transact(0, 2)
+	s.expire(s.source, 1)
+	s.answerTimes(2)
+	s.request(`, "from": "2026-08-01"`, 1000)
+	s.refused(1, "offsets 0 to 0 are missing")
 }
 
 func (s *site) replayBehindDeletedRecords() {

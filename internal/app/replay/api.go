@@ -27,8 +27,8 @@ type api struct {
 	wait    time.Duration // of a POST for the plan, which reads all of a sink's archive
 
 	mu      sync.Mutex
-	running map[string]*run     // by target
-	ended   map[string][]Result // by target: the latest of each source, the newest first
+	running map[string]*run // by target
+	ended   map[string]Result
 }
 
 // A run is a request from its acceptance to its end.
@@ -55,7 +55,7 @@ func (r *run) result() (Result, error) {
 // Handler serves POST /v1/replays and GET /v1/replays/{id} for replays of the topics. It asks
 // package access for the rights, with topic names for subjects. Runs end with ctx.
 func (c Cluster) Handler(ctx context.Context, topics []string, log *slog.Logger) http.Handler {
-	a := &api{ctx: ctx, cluster: c, topics: topics, log: log, wait: 25 * time.Second, running: map[string]*run{}, ended: map[string][]Result{}}
+	a := &api{ctx: ctx, cluster: c, topics: topics, log: log, wait: 25 * time.Second, running: map[string]*run{}, ended: map[string]Result{}}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /v1/replays", a.post)
 	mux.HandleFunc("GET /v1/replays/{id}", a.get)
@@ -91,13 +91,18 @@ func (a *api) accept(request Request, user string) (Result, error) {
 	if err := a.cluster.judge(a.ctx, request); err != nil {
 		return Result{}, err
 	}
+	waiting, cancel := context.WithTimeout(a.ctx, a.wait)
+	defer cancel()
+	if err := a.cluster.checkTarget(waiting, request); err != nil { // this refusal must not become the status of another replay
+		return Result{}, err
+	}
 	r, err := a.start(request, user)
 	if err != nil {
 		return Result{}, err
 	}
 	select {
 	case <-r.planned:
-	case <-time.After(a.wait):
+	case <-waiting.Done():
 	}
 	return r.result()
 }
@@ -135,8 +140,7 @@ func (a *api) end(result Result) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.running, result.ID)
-	older := slices.DeleteFunc(slices.Clone(a.ended[result.ID]), result.hasSourceOf)
-	a.ended[result.ID] = append([]Result{result}, older...)
+	a.ended[result.ID] = result
 }
 
 func (a *api) get(w http.ResponseWriter, r *http.Request) {
@@ -153,25 +157,18 @@ func (a *api) get(w http.ResponseWriter, r *http.Request) {
 
 func (a *api) status(ctx context.Context, id string) (Result, error) {
 	a.mu.Lock()
-	running, ended := a.running[id], a.ended[id]
+	running, last := a.running[id], a.ended[id]
 	a.mu.Unlock()
 	switch {
 	case !isTopic(id) || !strings.HasPrefix(id, input.ReplayPrefix):
 		return Result{}, ErrNoReplay
 	case running != nil:
 		return running.result()
-	case len(ended) > 0 && ended[0].Status == Completed:
-		return ended[0], nil
+	case last.ID != "": // the target does not show a failure, and may look complete from an earlier run
+		return last, nil
 	}
-	// The target says which source it holds. It does not show a failure, and may look complete from an earlier run.
-	result, err := a.cluster.Status(ctx, id, a.offers)
-	if i := slices.IndexFunc(ended, func(r Result) bool { return err != nil || r.hasSourceOf(result) }); i >= 0 {
-		return ended[i], nil
-	}
-	return result, err
+	return a.cluster.Status(ctx, id, a.offers)
 }
-
-func (r Result) hasSourceOf(other Result) bool { return r.Source.String() == other.Source.String() }
 
 func reply(w http.ResponseWriter, status int, body any) {
 	w.Header().Set("Content-Type", "application/json")

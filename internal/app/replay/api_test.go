@@ -20,7 +20,7 @@ func TestPostDoesNotWaitForALongPlan(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	a := &api{ctx: ctx, log: slog.New(slog.DiscardHandler), running: map[string]*run{}, ended: map[string][]Result{},
+	a := &api{ctx: ctx, log: slog.New(slog.DiscardHandler), running: map[string]*run{}, ended: map[string]Result{},
 		cluster: Cluster{Brokers: []string{silent.Addr().String()}, Environ: func(string) string { return "" }}}
 	r, err := a.start(request, "")
 	if err != nil {

@@ -48,14 +48,14 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	j.mu.Unlock()
 	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
 	if saved.Source == nil {
-		c.state.First = p.first
+		c.state.Firsts = j.firsts
 	}
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 
 	err = j.read(ctx, p, func(s piece) bool {
 		if c.state.CountedFrom = nil; s.byRow() {
-			c.state.CountedFrom = &s.files[0].First
+			c.state.CountedFrom, c.state.CountedTo = &s.files[0].First, s.next
 		}
 		return s.wanted
 	}, func(r kafka.Record) error { return c.next(ctx, r) })

@@ -15,9 +15,9 @@ const whole = "; evctl archive keeps whole records"
 // filePieces returns the files of a partition. It leaves out a file that is in doubt if the topic has the
 // file's records. It measures every file of a sink, because a rewritten file may end behind later ones.
 func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err error) {
-	a, topicFrom := p.archive, p.topicFrom()
-	if j.compacted { // such a topic stands in for no file
-		topicFrom = math.MaxInt64
+	a, standIn := p.archive, p.topicFrom() // the topic stands in for files from this offset on
+	if j.compacted {
+		standIn = math.MaxInt64
 	}
 	var all []piece
 	for i := 0; i < len(a.Files); i++ {
@@ -33,7 +33,7 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 			}
 			files = []partitions.File{m.File}
 		}
-		s, inTopic := j.filePiece(m, files), max(f.First, p.saved.Next) >= topicFrom
+		s, inTopic := j.filePiece(m, files), max(f.First, p.saved.Next) >= standIn
 		if s.byRow() {
 			usable, err := j.countable(p, s, following)
 			if err != nil && !inTopic {
@@ -47,7 +47,7 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 		switch {
 		case inTopic && (inexact || s.gaps > 0): // the topic is read instead
 		case inexact: // a row's count is at most its offset, so the cut keeps all that the topic lacks
-			pieces = append(pieces, s.cut(s.first, topicFrom))
+			pieces = append(pieces, s.cut(s.first, standIn))
 		default:
 			pieces = append(pieces, s)
 		}
@@ -62,21 +62,21 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 // the checkpoint, or the start of the file in which the checkpoint was counted.
 func (j *Job) countable(p *part, s piece, following int64) (bool, error) {
 	from, name := p.saved.Next, p.archive.Address(s.files[0])
-	known, wasCounted := from, p.saved.CountedFrom != nil
-	if wasCounted {
+	known := from
+	if p.saved.CountedFrom != nil {
 		known = *p.saved.CountedFrom
 	}
-	// Rows behind an exact checkpoint may hide in the last file that begins before it, so that one needs the topic.
-	passed := s.next <= from && (wasCounted || following < from || from >= p.topicFrom())
+	// A file may end behind its count, unless a run has counted its rows or a later file begins before the checkpoint.
+	replayed := s.next <= from && (s.next <= p.saved.CountedTo || following < from)
 	switch {
-	case s.first < known && passed:
+	case s.first < known && replayed:
 		return false, nil
+	case s.first < known:
+		return false, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, name)
 	case !j.ordered && p.archive.MayHoldLate(s.files[0]):
 		return false, refuse("pass --assume-ordered if the sink keeps a partition in one folder, chooses folders by the wall clock, or closes its file "+
 			"when the folder changes; otherwise replay what the topic has into a new target_topic, without --archive",
 			"%s has no offsets, and lies in a folder by time or by field, so a late record could hide a missing file", name)
-	case s.first < known:
-		return false, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, name)
 	}
 	return true, nil
 }

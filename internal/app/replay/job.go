@@ -28,6 +28,7 @@ type Job struct {
 	compacted  bool    // the source is; known only beside an archive
 	width      int     // partitions of the source
 	all        []*part // of the source
+	firsts     []int64 // see starts
 	parts      []*part // that this job copies
 	rate       float64 // this job's share of the request's
 	maxBytes   int     // of a batch in the target; 0 while the target does not exist

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
@@ -20,7 +19,7 @@ type part struct {
 	live    []piece               // of the topic; none if it is not read
 	held    kafka.Held            // by the topic
 
-	first    int64 // where a replay into an empty target begins
+	first    int64 // where its replay begins or began
 	archived int64 // the archive should have the offsets before it
 
 	pieces   []piece // from the checkpoint on; ascending and disjoint
@@ -57,28 +56,13 @@ func share(n, part, whole int64) int64 {
 	return int64(math.Ceil(float64(n) * float64(max(part, 0)) / float64(max(whole, 1))))
 }
 
-// resume gives each partition its checkpoint. Without the topic, the checkpoints
-// also show partitions of which the archive has no file.
-func (j *Job) resume(saved []checkpoint) {
-	for (j.parts == nil || j.parts[0].live == nil) && len(j.parts) < widthOf(saved) {
-		j.parts = append(j.parts, &part{number: int32(len(j.parts))})
-	}
-	for i, p := range j.parts[:min(len(j.parts), len(saved))] {
-		p.saved = saved[i]
-	}
-	j.all, j.width = j.parts, len(j.parts)
-}
-
 // plan lays out each partition from its checkpoint on.
 func (j *Job) plan(ctx context.Context, skipHoles bool) error {
 	var holes []hole
 	for _, p := range j.parts {
-		if p.first = j.start(p); p.first < p.saved.First {
-			text := fmt.Sprintf("%s/%d: the archive has offsets %d to %d, but %s began behind them", j.source.Topic, p.number, p.first, p.saved.First-1, j.target)
-			if !skipHoles {
-				return refuse(newTarget+", or go on without them with --skip-holes", "%s", text)
-			}
-			j.warn("%s", text)
+		if oldest := p.oldest(); oldest < p.first {
+			holes = append(holes, hole{first: oldest, next: p.first, remedy: newTarget + ", or go on without the offsets with --skip-holes",
+				text: fmt.Sprintf("%s/%d: the source has offsets %d to %d, but %s began behind them", j.source.Topic, p.number, oldest, p.first-1, j.target)})
 		}
 		all, err := j.sequence(ctx, p)
 		if err != nil {
@@ -117,28 +101,17 @@ func (j *Job) plan(ctx context.Context, skipHoles bool) error {
 	if j.archived {
 		remedy = "restore the files, archive the topic if the offsets were never archived"
 	}
+	remedy += ", or choose a time range beside the hole; --skip-holes goes on without the offsets, " +
+		"which in a sink's archive may be those of transaction markers or compacted records"
 	var refusals []error
 	for _, h := range holes {
 		if skipHoles {
 			j.warn("%s", h.text)
 		} else {
-			refusals = append(refusals, refuse(remedy+", or choose a time range beside the hole; --skip-holes goes on without the offsets, "+
-				"which in a sink's archive may be those of transaction markers or compacted records", "%s", h.text))
+			refusals = append(refusals, refuse(cmp.Or(h.remedy, remedy), "%s", h.text))
 		}
 	}
 	return errors.Join(refusals...)
-}
-
-// A hole is offsets that are neither in the archive nor in the topic.
-type hole struct {
-	first, next   int64
-	text          string
-	before, after []piece
-}
-
-// accepted reports whether an operator has recorded the loss of a whole hole.
-func (p *part) accepted(h hole) bool {
-	return p.archive != nil && slices.ContainsFunc(p.archive.Holes(), func(a partitions.Hole) bool { return a.Accepted && a.From <= h.first && h.next <= a.To })
 }
 
 // sequence returns the files of a partition, the topic's pieces wherever no file is, and an empty piece at the end.
@@ -192,11 +165,9 @@ func (s piece) cut(first, next int64) piece {
 
 // layOut takes from a sequence the pieces that are left to copy.
 func (j *Job) layOut(p *part, all []piece) (holes []hole) {
-	at := p.saved.Next
-	if p.saved.Source == nil {
-		if at = p.first; at > 0 {
-			j.warn("%s/%d is replayed from offset %d, the oldest that is kept", j.source.Topic, p.number, at)
-		}
+	at := max(p.saved.Next, p.first)
+	if p.saved.Source == nil && at > 0 {
+		j.warn("%s/%d is replayed from offset %d, the oldest that was kept", j.source.Topic, p.number, at)
 	}
 	p.estimate = p.saved.Events
 	for i, s := range all {
@@ -207,7 +178,7 @@ func (j *Job) layOut(p *part, all []piece) (holes []hole) {
 			} else if s.files == nil && p.live != nil {
 				where = "between the archive and the topic"
 			}
-			holes = append(holes, hole{at, s.first, fmt.Sprintf("%s/%d: offsets %d to %d are missing %s", j.source.Topic, p.number, at, s.first-1, where), all[:i], all[i:]})
+			holes = append(holes, hole{at, s.first, fmt.Sprintf("%s/%d: offsets %d to %d are missing %s", j.source.Topic, p.number, at, s.first-1, where), all[:i], all[i:], ""})
 		}
 		if h := j.holeIn(p, s); h.text != "" && s.next > at {
 			switch { // a file's last record may be a late one, and the topic's records may not lie before the missing ones
@@ -225,70 +196,4 @@ func (j *Job) layOut(p *part, all []piece) (holes []hole) {
 		at = max(at, s.next)
 	}
 	return holes
-}
-
-// holeIn returns what a piece may lack, or a hole without text.
-func (j *Job) holeIn(p *part, s piece) hole {
-	first, next := s.first, min(s.next, p.archived)
-	switch {
-	case s.gaps > 0:
-		return hole{first: s.first + 1, next: s.first + 1 + s.gaps,
-			text: fmt.Sprintf("%s/%d: %d of the offsets %d to %d are missing in %s", j.source.Topic, p.number, s.gaps, s.first, s.next-1, p.archive.Address(s.files[0]))}
-	case s.files == nil && j.compacted && first < next:
-		return hole{first: first, next: next,
-			text: fmt.Sprintf("%s/%d: offsets %d to %d are missing in the archive, and the topic is compacted", j.source.Topic, p.number, first, next-1)}
-	}
-	return hole{}
-}
-
-func counted(s piece) bool { return s.events > 0 }
-
-// outside reports whether the time range begins after a hole or ends before it: nothing of the range lies
-// on the hole's other side, and a record outside the range lies between the two. Times are not monotonic,
-// so in a file with records of the range only the record next to the hole counts.
-func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
-	i := slices.IndexFunc(h.after, func(s piece) bool { return s.early || counted(s) })
-	if p.saved.Source == nil && i >= 0 && h.after[i].early && !slices.ContainsFunc(h.before, counted) {
-		if !counted(h.after[i]) {
-			return true, nil
-		}
-		m, err := measure(ctx, p.archive, h.after[i].files...)
-		return m.firstTime.Before(j.source.From), err
-	}
-	for _, s := range slices.Backward(h.before) {
-		switch {
-		case !s.late && !counted(s):
-		case !s.late || slices.ContainsFunc(h.after, counted):
-			return false, nil
-		case !counted(s):
-			return true, nil
-		default:
-			m, err := measure(ctx, p.archive, s.files...)
-			return !m.lastTime.Before(j.source.To), err
-		}
-	}
-	return false, nil
-}
-
-// expired reports whether the files of a hole expired before the time range. A quiet partition has no record
-// to show that, but expiry is one rule for the topic, so any file that was stored before the range does.
-// S3 removes one day's objects in no fixed order, hence the margin.
-func (j *Job) expired(p *part, h hole) bool {
-	early := func(f partitions.File) bool { return !f.Stored.IsZero() && j.source.From.Sub(f.Stored) >= 24*time.Hour }
-	older := func(q *part) bool { return q.archive != nil && slices.ContainsFunc(q.archive.Files, early) }
-	return p.saved.Source == nil && p.archive != nil && h.next <= p.archive.Expired() && slices.ContainsFunc(j.all, older)
-}
-
-// start returns the offset from which nothing may be missing. Without source.from, that is the
-// oldest that is kept.
-func (j *Job) start(p *part) (offset int64) {
-	switch {
-	case !j.source.From.IsZero():
-	case p.archive != nil:
-		offset, _ = p.archive.Span()
-		offset = min(offset, p.topicFrom())
-	case !j.archived || p.saved.Source != nil:
-		offset = p.topicFrom()
-	}
-	return offset
 }

@@ -1,10 +1,12 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
+	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/kafka"
 )
 
@@ -32,10 +34,12 @@ func (c Cluster) Status(ctx context.Context, target string, allowed func(Source)
 	if slices.ContainsFunc(saved, func(c checkpoint) bool { return !c.Done }) {
 		status, err = j.askSource(ctx, c, saved)
 	}
-	if _, refused := errors.AsType[*Refusal](err); refused {
+	_, refused := errors.AsType[*Refusal](err)
+	if _, gone := errors.AsType[*usage.Error](err); refused || gone { // the replay cannot go on
 		j.warn("%v", err)
 		err = nil
 	}
+	j.parts = j.all
 	j.resume(saved)
 	return j.Result(status), err
 }
@@ -48,8 +52,7 @@ func (j *Job) askSource(ctx context.Context, c Cluster, saved []checkpoint) (Sta
 	j.parts = j.parts[:min(len(saved), len(j.parts))]
 	j.resume(saved)
 	j.parts = slices.DeleteFunc(slices.Clone(j.all), func(p *part) bool { return p.saved.Done })
-	defer func() { j.parts = j.all }()
-	if err := j.plan(ctx, true); err != nil {
+	if err := cmp.Or(j.ownsAll(saved), j.plan(ctx, true)); err != nil {
 		return Stopped, err
 	}
 	status, found := Completed, errors.New("found")
@@ -76,4 +79,15 @@ func (j *Job) askSource(ctx context.Context, c Cluster, saved []checkpoint) (Sta
 		}
 	}
 	return status, nil
+}
+
+// checkTarget refuses a request whose target holds another replay. It leaves any other fault to the plan.
+func (c Cluster) checkTarget(ctx context.Context, r Request) error {
+	j, err := c.job(r.Source, r.Target)
+	if err != nil {
+		return nil
+	}
+	defer j.Close()
+	saved, _ := j.checkpoints(ctx)
+	return j.ownsAll(saved)
 }

@@ -22,31 +22,24 @@ const (
 	newTarget         = "choose a new target_topic"
 )
 
-// A checkpoint is the state of a partition's replay. A copy is a snapshot: its map is never changed in place.
+// A checkpoint is the state of a partition's replay. A copy is a snapshot: its map and its list are never changed in place.
 type checkpoint struct {
 	Version int     `json:"version"`
 	origin  origin  // of the record that has the checkpoint
 	Source  *Source `json:"source"` // nil in a partition without records
 	TopicID string  `json:"topic_id,omitempty"`
-	Width   int     `json:"partitions"`             // of the source
-	List    string  `json:"quarantine,omitempty"`   // the digest of the list
-	First   int64   `json:"first_offset,omitempty"` // the oldest that the source had at the first run
-	Next    int64   `json:"next_offset"`            // of the source
+	Width   int     `json:"partitions"`              // of the source
+	List    string  `json:"quarantine,omitempty"`    // the digest of the list
+	Firsts  []int64 `json:"first_offsets,omitempty"` // see Job.starts
+	Next    int64   `json:"next_offset"`             // of the source
 	Done    bool    `json:"done,omitempty"`
 	Counts
 	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
 	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted
+	CountedTo   int64            `json:"counted_to,omitempty"`   // the end of the latest piece whose rows were counted
 }
 
 func (c checkpoint) unfinished() bool { return c.Source != nil && !c.Done }
-
-// widthOf returns the most partitions that a run has seen in the source, as far as the target has them.
-func widthOf(saved []checkpoint) (width int) {
-	for _, c := range saved {
-		width = max(width, c.Width)
-	}
-	return min(width, len(saved))
-}
 
 // readTarget returns the checkpoints by partition, none if the target does not exist. It
 // refuses a target that this replay cannot go on with.
@@ -57,11 +50,7 @@ func (j *Job) readTarget(ctx context.Context) ([]checkpoint, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	var foreign []error
-	for p, c := range saved {
-		foreign = append(foreign, j.owns(int32(p), c))
-	}
-	if err := errors.Join(foreign...); err != nil {
+	if err := j.ownsAll(saved); err != nil {
 		return nil, err
 	}
 	if len(saved) < j.width {
@@ -101,6 +90,10 @@ func (j *Job) checkpoint(ctx context.Context, r kafka.Range) (c checkpoint, err 
 		c.origin = originOf(*last)
 	}
 	return c, err
+}
+
+func (j *Job) ownsAll(saved []checkpoint) error {
+	return eachPartition(saved, func(p int, c checkpoint) error { return j.owns(int32(p), c) })
 }
 
 // owns refuses the checkpoint of another request.
