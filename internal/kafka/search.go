@@ -9,7 +9,7 @@ import (
 // search returns the first offset at or after a time for which the broker has found none, or else the stable end.
 // Kafka looks only in the first segment that has reached the time, so it finds nothing if compaction
 // or DeleteRecords has removed that segment's matches, whatever later segments hold.
-func (c *Client) search(ctx context.Context, topic string, partition int32, at time.Time) (offset int64, err error) {
+func (c *Client) search(ctx context.Context, topic string, partition int32, at time.Time) (int64, error) {
 	_, all, err := c.Held(ctx, topic, partition)
 	if err != nil {
 		return 0, err
@@ -18,19 +18,26 @@ func (c *Client) search(ctx context.Context, topic string, partition int32, at t
 	if held.From == held.End || c.allBefore(ctx, topic, partition, at) {
 		return held.End, nil
 	}
-	offset = held.To
-	err = c.Read(ctx, topic, []Range{held.Range}, func(_ context.Context, reader *Reader) error {
-		for {
-			record, err := reader.Next()
-			if err == io.EOF {
-				return nil
-			} else if err != nil || !record.Time.Before(at) {
-				offset = record.Offset
-				return err
-			}
+	held.Period.From = at
+	first, err := c.First(ctx, topic, held.Range)
+	if first == nil {
+		return held.To, err
+	}
+	return first.Offset, err
+}
+
+// First returns the first committed record of a range, or nil.
+func (c *Client) First(ctx context.Context, topic string, r Range) (first *Record, err error) {
+	err = c.Read(ctx, topic, []Range{r}, func(_ context.Context, reader *Reader) error {
+		record, err := reader.Next()
+		if err == nil {
+			first = &record
+		} else if err == io.EOF {
+			return nil
 		}
+		return err
 	})
-	return offset, err
+	return first, err
 }
 
 // allBefore reports whether the broker says that no record has reached a time. Kafka can since version 3.0.

@@ -111,8 +111,10 @@ func TestArchiveThatTheFirstRunLacked(t *testing.T) {
 	s.expire(s.source, 6)
 	s.replay(0, "is replayed from offset 6")
 	s.replay(1, "offsets 0 to 5", withArchive)
-	s.replay(0, "offsets 0 to 5", withArchive, "--skip-holes")
 	s.replay(0, "completed: 4 events")
+	s.fill(1)
+	s.replay(0, "offsets 0 to 5", withArchive, "--skip-holes")
+	s.replay(0, "completed: 5 events", withArchive)
 }
 
 // With transaction markers, the file's count of rows ends before the checkpoint, and its records do not.
@@ -136,4 +138,18 @@ func TestRetentionInAPartitionThatHasNotBegun(t *testing.T) {
 	s.replay(1, "orders/1: offsets 2 to 5 are missing")
 	url, _ := s.serve()
 	s.hasStatus(url, "STOPPED")
+}
+
+// The start of a compacted topic stays at 0, so its offsets do not show what an archive adds.
+func TestCompactedTopicWithAndWithoutAnArchive(t *testing.T) {
+	s := newSite(t, 1)
+	s.compact()
+	s.fill(60)
+	s.archive(0, 60)
+	s.interrupt(1, withArchive)
+	s.replay(1, "the topic is compacted")
+	s.replay(0, "completed: 60 events", withArchive)
+	s.remove(s.target)
+	s.replay(0, "completed: 60 events")
+	s.replay(1, "got offsets 0 to 59 without the archive", withArchive)
 }

@@ -87,6 +87,29 @@ func TestOffsetWithoutARecordDoesNotDateAHole(t *testing.T) {
 	s.refused(1, "offsets 0 to 0 are missing")
 }
 
+// A transaction marker has the present time, so the broker may name it for any earlier one.
+func TestMarkerHidesNoRecordBeforeTheRange(t *testing.T) {
+	s := newSite(t, 1)
+	s.transact(0, 3)
+	s.expire(s.source, 1)
+	s.answerTimes(1)
+	s.request(days(3, 4), 1000)
+	s.replay(0, "completed: 1 event")
+}
+
+// The file of day 4 is lost, and the broker's offset for the end of the range is no record's.
+func TestMarkerIsNoRecordAfterTheRange(t *testing.T) {
+	s := newSite(t, 1)
+	s.compact()
+	s.fill(5)
+	for _, n := range []int64{0, 2, 4} {
+		s.archive(n, n+1)
+	}
+	s.answerTimes(1)
+	s.request(days(4, 5), 1000)
+	s.refused(1, "offsets 3 to 3 are missing", withArchive)
+}
+
 func (s *site) replayBehindDeletedRecords() {
 	s.fill(10)
 	s.archive(0, 5)

@@ -43,16 +43,10 @@ func counted(s piece) bool { return s.events > 0 }
 // on the hole's other side, and a record outside the range lies between the two. Times are not monotonic,
 // so in a file with records of the range only the record next to the hole counts.
 func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
-	i := slices.IndexFunc(h.after, func(s piece) bool { return s.early || counted(s) })
-	if p.saved.Source == nil && i >= 0 && h.after[i].early && !slices.ContainsFunc(h.before, counted) {
-		if s := h.after[i]; s.files == nil { // compaction may have left its offsets without a record
-			last, err := j.client.Last(ctx, j.source.Topic, kafka.Range{Partition: p.number, From: s.first, To: min(s.next, p.held.To)})
-			return last != nil, err
-		} else if !counted(s) {
-			return true, nil
+	if p.saved.Source == nil && !j.source.From.IsZero() && !slices.ContainsFunc(h.before, counted) {
+		if early, err := j.beginsEarly(ctx, p, h.after); early || err != nil {
+			return early, err
 		}
-		m, err := measure(ctx, p.archive, h.after[i].files...)
-		return m.firstTime.Before(j.source.From), err
 	}
 	for _, s := range slices.Backward(h.before) {
 		switch {
@@ -67,6 +61,40 @@ func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
 		}
 	}
 	return false, nil
+}
+
+// beginsEarly reports whether a record before the time range comes first in some pieces. Only the topic's
+// records tell that: its offsets may be those of transaction markers or compacted records.
+func (j *Job) beginsEarly(ctx context.Context, p *part, pieces []piece) (bool, error) {
+	for _, s := range pieces {
+		switch {
+		case s.files == nil:
+			first, err := j.client.First(ctx, j.source.Topic, kafka.Range{Partition: p.number, From: s.first, To: min(s.next, p.held.To)})
+			if first != nil || err != nil {
+				return first != nil && !first.Time.IsZero() && first.Time.Before(j.source.From), err
+			}
+		case s.early && counted(s):
+			m, err := measure(ctx, p.archive, s.files...)
+			return m.firstTime.Before(j.source.From), err
+		case s.early || counted(s):
+			return s.early, nil
+		}
+	}
+	return false, nil
+}
+
+// passedOver returns a hole if the source has records that earlier runs could not read, and have gone past.
+func (j *Job) passedOver(p *part) []hole {
+	h := hole{first: p.oldest(), next: p.first, remedy: newTarget + ", or go on without those records with --skip-holes"}
+	h.text = fmt.Sprintf("%s/%d: the source has offsets %d to %d, but %s began behind them", j.source.Topic, p.number, h.first, h.next-1, j.target)
+	if j.compacted && p.archive != nil && p.saved.Source != nil && !p.saved.Archived {
+		h.next = p.saved.Next
+		h.text = fmt.Sprintf("%s/%d is compacted, and %s got offsets %d to %d without the archive", j.source.Topic, p.number, j.target, h.first, h.next-1)
+	}
+	if h.first < h.next {
+		return []hole{h}
+	}
+	return nil
 }
 
 // expired reports whether the files of a hole expired before the time range. A quiet partition has no record

@@ -25,7 +25,7 @@ type Job struct {
 	topicID    string  // of the source; may be empty
 	archived   bool    // there is an archive
 	ordered    bool    // see Cluster.AssumeOrdered
-	compacted  bool    // the source is; known only beside an archive
+	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source
 	all        []*part // of the source
 	firsts     []int64 // see starts

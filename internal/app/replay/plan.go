@@ -45,7 +45,7 @@ type piece struct {
 	gaps        int64             // offsets without a record in a sink's file, which another file may have had
 	wanted      bool              // it may hold records of the time range
 	events      int64             // about so many
-	early, late bool              // it holds a record before the range; one after the range
+	early, late bool              // its files hold a record before the range; one after the range
 }
 
 // byRow reports whether the offsets of a piece are counts of rows, which may be too low.
@@ -58,12 +58,12 @@ func share(n, part, whole int64) int64 {
 
 // plan lays out each partition from its checkpoint on.
 func (j *Job) plan(ctx context.Context, skipHoles bool) error {
+	if err := j.findCompaction(ctx); err != nil {
+		return err
+	}
 	var holes []hole
 	for _, p := range j.parts {
-		if oldest := p.oldest(); oldest < p.first {
-			holes = append(holes, hole{first: oldest, next: p.first, remedy: newTarget + ", or go on without the offsets with --skip-holes",
-				text: fmt.Sprintf("%s/%d: the source has offsets %d to %d, but %s began behind them", j.source.Topic, p.number, oldest, p.first-1, j.target)})
-		}
+		holes = append(holes, j.passedOver(p)...)
 		all, err := j.sequence(ctx, p)
 		if err != nil {
 			return err
@@ -178,7 +178,8 @@ func (j *Job) layOut(p *part, all []piece) (holes []hole) {
 			} else if s.files == nil && p.live != nil {
 				where = "between the archive and the topic"
 			}
-			holes = append(holes, hole{at, s.first, fmt.Sprintf("%s/%d: offsets %d to %d are missing %s", j.source.Topic, p.number, at, s.first-1, where), all[:i], all[i:], ""})
+			holes = append(holes, hole{first: at, next: s.first, before: all[:i], after: all[i:],
+				text: fmt.Sprintf("%s/%d: offsets %d to %d are missing %s", j.source.Topic, p.number, at, s.first-1, where)})
 		}
 		if h := j.holeIn(p, s); h.text != "" && s.next > at {
 			switch { // a file's last record may be a late one, and the topic's records may not lie before the missing ones

@@ -35,6 +35,18 @@ func (j *Job) starts(saved []checkpoint) (firsts []int64) {
 	return firsts
 }
 
+// firstsOf returns the starts for the checkpoints of a partition. They record that a run has gone on without earlier offsets.
+func (j *Job) firstsOf(p *part, saved checkpoint) []int64 {
+	firsts := j.firsts
+	if saved.Source != nil {
+		firsts = saved.Firsts
+	}
+	if firsts = slices.Clone(firsts); int(p.number) < len(firsts) {
+		firsts[p.number] = min(firsts[p.number], p.oldest())
+	}
+	return firsts
+}
+
 // oldest returns the first offset that the archive or the topic has.
 func (p *part) oldest() int64 {
 	if p.archive == nil {

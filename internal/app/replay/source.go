@@ -55,12 +55,17 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 	if c.ArchiveOnly && archived[0].Layout != partitions.Own {
 		j.warn("nothing shows where a sink's archive ends: a missing last file or last partition would go unnoticed")
 	}
-	if j.archived && !c.ArchiveOnly {
-		config, err := j.client.Config(ctx, j.source.Topic)
-		j.compacted = config.Compacted
-		return err
-	}
 	return nil
+}
+
+// findCompaction asks the brokers only for a replay that has or had an archive, because the question needs a further permission.
+func (j *Job) findCompaction(ctx context.Context) error {
+	if j.all[0].live == nil || !j.archived && !slices.ContainsFunc(j.all, func(p *part) bool { return p.saved.Archived }) {
+		return nil
+	}
+	config, err := j.client.Config(ctx, j.source.Topic)
+	j.compacted = config.Compacted
+	return err
 }
 
 func (j *Job) listArchive(ctx context.Context, address string) (found []*partitions.Partition, err error) {
@@ -106,9 +111,9 @@ func (j *Job) findTopic(ctx context.Context) (err error) {
 			to = min(max(cuts[2][i].From, from), to)
 		}
 		j.parts = append(j.parts, &part{number: all.Partition, live: []piece{
-			{first: all.From, next: from, early: from > all.From},
+			{first: all.From, next: from},
 			{first: from, next: to, wanted: true, events: to - from},
-			{first: to, next: all.To, wanted: true, late: to < all.To},
+			{first: to, next: all.To, wanted: true},
 		}})
 	}
 	var held []kafka.Held

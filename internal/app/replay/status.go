@@ -39,7 +39,7 @@ func (c Cluster) Status(ctx context.Context, target string, allowed func(Source)
 		j.warn("%v", err)
 		err = nil
 	}
-	j.parts = j.all
+	j.parts = j.all // the result counts every partition, also if the source was not read
 	j.resume(saved)
 	return j.Result(status), err
 }
