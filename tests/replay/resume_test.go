@@ -5,7 +5,10 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evctl/evctl/internal/kafka"
 )
@@ -147,9 +150,30 @@ func TestCompactedTopicWithAndWithoutAnArchive(t *testing.T) {
 	s.fill(60)
 	s.archive(0, 60)
 	s.interrupt(1, withArchive)
-	s.replay(1, "the topic is compacted")
+	s.replay(1, "an earlier run had --archive")
 	s.replay(0, "completed: 60 events", withArchive)
 	s.remove(s.target)
 	s.replay(0, "completed: 60 events")
 	s.replay(1, "got offsets 0 to 59 without the archive", withArchive)
+	s.replay(1, "got offsets 0 to 59 without the archive", withArchive, "--archive-only")
+}
+
+// A job without the archive begins the partition between the plan of another job and its first write.
+func TestJobsThatDifferInTheirArchive(t *testing.T) {
+	for name, lose := range map[string]func(*site){"compaction": (*site).compact, "retention": func(s *site) { s.expire(s.source, 2) }} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.fill(3)
+			s.archive(0, 3)
+			lose(s)
+			var begun atomic.Bool
+			s.cluster.ControlKey(int16(kmsg.InitProducerID), func(kmsg.Request) (kmsg.Response, error, bool) {
+				if !begun.Swap(true) {
+					s.cluster.SleepControl(func() { s.replayCommand().Run() })
+				}
+				return nil, nil, false
+			})
+			s.replay(1, "another run with another --archive", withArchive)
+		})
+	}
 }

@@ -31,8 +31,11 @@ func (j *Job) holeIn(p *part, s piece) hole {
 		return hole{first: s.first + 1, next: s.first + 1 + s.gaps,
 			text: fmt.Sprintf("%s/%d: %d of the offsets %d to %d are missing in %s", j.source.Topic, p.number, s.gaps, s.first, s.next-1, p.archive.Address(s.files[0]))}
 	case s.files == nil && j.compacted && first < next:
-		return hole{first: first, next: next,
-			text: fmt.Sprintf("%s/%d: offsets %d to %d are missing in the archive, and the topic is compacted", j.source.Topic, p.number, first, next-1)}
+		why := fmt.Sprintf("offsets %d to %d are missing in the archive", first, next-1)
+		if !j.archived {
+			why = "an earlier run had --archive"
+		}
+		return hole{first: first, next: next, text: fmt.Sprintf("%s/%d: %s, and the topic is compacted", j.source.Topic, p.number, why)}
 	}
 	return hole{}
 }
@@ -68,6 +71,7 @@ func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
 func (j *Job) beginsEarly(ctx context.Context, p *part, pieces []piece) (bool, error) {
 	for _, s := range pieces {
 		switch {
+		case s.first == s.next && s.files == nil:
 		case s.files == nil:
 			first, err := j.client.First(ctx, j.source.Topic, kafka.Range{Partition: p.number, From: s.first, To: min(s.next, p.held.To)})
 			if first != nil || err != nil {
@@ -85,14 +89,17 @@ func (j *Job) beginsEarly(ctx context.Context, p *part, pieces []piece) (bool, e
 
 // passedOver returns a hole if the source has records that earlier runs could not read, and have gone past.
 func (j *Job) passedOver(p *part) []hole {
-	h := hole{first: p.oldest(), next: p.first, remedy: newTarget + ", or go on without those records with --skip-holes"}
-	h.text = fmt.Sprintf("%s/%d: the source has offsets %d to %d, but %s began behind them", j.source.Topic, p.number, h.first, h.next-1, j.target)
-	if j.compacted && p.archive != nil && p.saved.Source != nil && !p.saved.Archived {
-		h.next = p.saved.Next
-		h.text = fmt.Sprintf("%s/%d is compacted, and %s got offsets %d to %d without the archive", j.source.Topic, p.number, j.target, h.first, h.next-1)
+	first := p.oldest()
+	upTo := func(next int64, format string) []hole {
+		return []hole{{first: first, next: next, text: fmt.Sprintf(format, j.source.Topic, p.number, j.target, first, next-1),
+			remedy: newTarget + ", or go on without those records with --skip-holes"}}
 	}
-	if h.first < h.next {
-		return []hole{h}
+	mayBeCompacted := j.compacted || p.live == nil
+	switch {
+	case mayBeCompacted && p.archive != nil && !p.saved.Archived && first < p.saved.Next:
+		return upTo(p.saved.Next, "%s/%d may have lost records to compaction, and %s got offsets %d to %d without the archive")
+	case first < p.first:
+		return upTo(p.first, "%s/%d: %s began behind offsets %d to %d, which the source now has")
 	}
 	return nil
 }

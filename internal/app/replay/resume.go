@@ -10,14 +10,17 @@ func (j *Job) resume(saved []checkpoint) {
 	}
 	j.all, j.width, j.firsts = j.parts, len(j.parts), j.starts(saved)
 	for i, p := range j.parts {
-		firsts := j.firsts
-		if i < len(saved) && saved[i].Source != nil { // jobs that began together may differ
-			p.saved, firsts = saved[i], saved[i].Firsts
-		}
-		if i < len(firsts) {
-			p.first = firsts[i]
+		if p.first = firstOf(j.firsts, p.number); i < len(saved) && saved[i].Source != nil { // jobs that began together may differ
+			p.saved, p.first = saved[i], firstOf(saved[i].Firsts, p.number)
 		}
 	}
+}
+
+func firstOf(firsts []int64, partition int32) int64 {
+	if int(partition) < len(firsts) {
+		return firsts[partition]
+	}
+	return 0
 }
 
 // starts returns by partition the offset from which nothing may be missing, without the zeros at the end.
@@ -35,8 +38,9 @@ func (j *Job) starts(saved []checkpoint) (firsts []int64) {
 	return firsts
 }
 
-// firstsOf returns the starts for the checkpoints of a partition. They record that a run has gone on without earlier offsets.
-func (j *Job) firstsOf(p *part, saved checkpoint) []int64 {
+// firstsToSave returns the starts for the checkpoints of a partition. Its own start moves down to
+// offsets that --skip-holes has passed over, so that later runs do not refuse them again.
+func (j *Job) firstsToSave(p *part, saved checkpoint) []int64 {
 	firsts := j.firsts
 	if saved.Source != nil {
 		firsts = saved.Firsts
