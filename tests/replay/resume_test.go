@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evctl/evctl/internal/kafka"
@@ -158,22 +159,60 @@ func TestCompactedTopicWithAndWithoutAnArchive(t *testing.T) {
 	s.replay(1, "got offsets 0 to 59 without the archive", withArchive, "--archive-only")
 }
 
-// A job without the archive begins the partition between the plan of another job and its first write.
-func TestJobsThatDifferInTheirArchive(t *testing.T) {
-	for name, lose := range map[string]func(*site){"compaction": (*site).compact, "retention": func(s *site) { s.expire(s.source, 2) }} {
-		t.Run(name, func(t *testing.T) {
+// overtake runs other once, between the plan of the next run and its first write.
+func (s *site) overtake(other func()) {
+	var begun atomic.Bool
+	s.cluster.ControlKey(int16(kmsg.InitProducerID), func(kmsg.Request) (kmsg.Response, error, bool) {
+		if !begun.Swap(true) {
+			s.cluster.SleepControl(other)
+		}
+		return nil, nil, false
+	})
+}
+
+func TestOvertakenByARunWithoutTheArchive(t *testing.T) {
+	for want, lose := range map[string]func(*site){"without the archive": (*site).compact, "began behind": func(s *site) { s.expire(s.source, 2) }} {
+		t.Run(want, func(t *testing.T) {
 			s := newSite(t, 1)
 			s.fill(3)
 			s.archive(0, 3)
 			lose(s)
-			var begun atomic.Bool
-			s.cluster.ControlKey(int16(kmsg.InitProducerID), func(kmsg.Request) (kmsg.Response, error, bool) {
-				if !begun.Swap(true) {
-					s.cluster.SleepControl(func() { s.replayCommand().Run() })
-				}
-				return nil, nil, false
-			})
-			s.replay(1, "another run with another --archive", withArchive)
+			s.overtake(func() { s.replayCommand().Run() })
+			s.replay(1, want, withArchive)
 		})
 	}
+}
+
+func TestOvertakenByARunWithAnArchive(t *testing.T) {
+	s := newSite(t, 1)
+	s.fill(3)
+	s.archive(0, 1)
+	s.overtake(func() { s.replayCommand(withArchive, "--archive-only").Run() })
+	s.replay(3, "run the command again")
+	s.replay(0, "completed: 3 events")
+}
+
+func TestOvertakenByARunThatBeganEarlier(t *testing.T) {
+	s, all := newSinkSite(t)
+	s.aiven(".", all[6:]...)
+	s.aiven("../other", all[:2]...)
+	s.overtake(func() { s.replayCommand("--archive=other", "--archive-only").Run() })
+	s.replay(1, "offsets 2 to 5 are missing", withArchive, "--archive-only")
+}
+
+func TestOvertakenByARunThatKnowsOffsets(t *testing.T) {
+	s := newSite(t, 1)
+	s.transact(0, 6)
+	all := s.read(s.source)[0]
+	s.confluent(all...)
+	s.aiven("../other", all[:2]...)
+	s.overtake(func() { s.replayCommand("--archive=other", "--archive-only", "--skip-holes").Run() })
+	s.replay(1, "that place is unknown", withArchive, "--archive-only")
+}
+
+func TestOvertakenByARunWithALaterEnd(t *testing.T) {
+	s := newSite(t, 1)
+	s.fill(3)
+	s.overtake(func() { s.producer.ProduceSync(s.Context(), &kgo.Record{Topic: s.source}); s.replayCommand().Run() })
+	s.replay(0, "completed: 4 events, 0 of them")
 }

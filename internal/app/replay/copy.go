@@ -39,13 +39,13 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	}
 	defer out.Close()
 	saved, end, err := j.settled(ctx, p)
+	if err == nil && saved.Events != p.saved.Events { // each commit adds an event
+		err = j.replan(ctx, p, saved)
+	}
 	if err != nil {
 		return err
 	}
 	out.End = end
-	j.mu.Lock()
-	p.saved = saved
-	j.mu.Unlock()
 	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
 	c.state.Firsts, c.state.Archived = j.firstsToSave(p, saved), saved.Archived || j.archived
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false

@@ -1,7 +1,9 @@
 package replay
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -71,7 +73,7 @@ func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
 func (j *Job) beginsEarly(ctx context.Context, p *part, pieces []piece) (bool, error) {
 	for _, s := range pieces {
 		switch {
-		case s.first == s.next && s.files == nil:
+		case s.first == s.next && s.files == nil: // the end of the sequence
 		case s.files == nil:
 			first, err := j.client.First(ctx, j.source.Topic, kafka.Range{Partition: p.number, From: s.first, To: min(s.next, p.held.To)})
 			if first != nil || err != nil {
@@ -111,4 +113,28 @@ func (j *Job) expired(p *part, h hole) bool {
 	early := func(f partitions.File) bool { return !f.Stored.IsZero() && j.source.From.Sub(f.Stored) >= 24*time.Hour }
 	older := func(q *part) bool { return q.archive != nil && slices.ContainsFunc(q.archive.Files, early) }
 	return p.saved.Source == nil && p.archive != nil && h.next <= p.archive.Expired() && slices.ContainsFunc(j.all, older)
+}
+
+// refuseHoles only warns with --skip-holes.
+func (j *Job) refuseHoles(holes []hole) error {
+	// The largest come first, so that a missing file stands out among transaction markers.
+	slices.SortStableFunc(holes, func(a, b hole) int { return cmp.Compare(b.next-b.first, a.next-a.first) })
+	if shown := 20; len(holes) > shown {
+		holes = append(holes[:shown], hole{text: fmt.Sprintf("%d more holes have at most %d offsets each", len(holes)-shown, holes[shown].next-holes[shown].first)})
+	}
+	remedy := "name an archive that has the offsets with --archive"
+	if j.archived {
+		remedy = "restore the files, archive the topic if the offsets were never archived"
+	}
+	remedy += ", or choose a time range beside the hole; --skip-holes goes on without the offsets, " +
+		"which in a sink's archive may be those of transaction markers or compacted records"
+	var refusals []error
+	for _, h := range holes {
+		if j.skipHoles {
+			j.warn("%s", h.text)
+		} else {
+			refusals = append(refusals, refuse(cmp.Or(h.remedy, remedy), "%s", h.text))
+		}
+	}
+	return errors.Join(refusals...)
 }

@@ -22,9 +22,10 @@ const atOnce = 16
 type Job struct {
 	source     Source
 	target     string
-	topicID    string  // of the source; may be empty
-	archived   bool    // there is an archive
-	ordered    bool    // see Cluster.AssumeOrdered
+	topicID    string // of the source; may be empty
+	archived   bool   // there is an archive
+	ordered    bool   // see Cluster.AssumeOrdered
+	skipHoles  bool
 	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source
 	all        []*part // of the source

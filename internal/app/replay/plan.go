@@ -1,9 +1,7 @@
 package replay
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -57,61 +55,69 @@ func share(n, part, whole int64) int64 {
 }
 
 // plan lays out each partition from its checkpoint on.
-func (j *Job) plan(ctx context.Context, skipHoles bool) error {
+func (j *Job) plan(ctx context.Context) error {
 	if err := j.findCompaction(ctx); err != nil {
 		return err
 	}
-	var holes []hole
+	var all []hole
 	for _, p := range j.parts {
-		holes = append(holes, j.passedOver(p)...)
-		all, err := j.sequence(ctx, p)
+		holes, err := j.planPart(ctx, p)
 		if err != nil {
 			return err
 		}
-		var beside []hole
-		for _, h := range j.layOut(p, all) {
-			outside, err := j.outside(ctx, p, h)
-			switch {
-			case err != nil:
-				return err
-			case outside && h.first == 0: // what has expired
-			case outside:
-				beside = append(beside, h)
-			case p.accepted(h):
-				j.warn("%s; the loss was accepted", h.text)
-			case j.expired(p, h):
-				j.warn("%s; they are taken as expired, because the archive still has files from before the time range", h.text)
-			default:
-				holes, p.lacking = append(holes, h), true
-			}
-		}
-		if len(beside) > 0 {
-			j.warn("%s; the records beside them are outside the time range; such holes in the partition: %d", beside[0].text, len(beside))
-		}
+		all, p.lacking = append(append(all, j.passedOver(p)...), holes...), len(holes) > 0
 	}
 	if err := j.checkSeams(ctx); err != nil {
 		return err
 	}
-	// The largest come first, so that a missing file stands out among transaction markers.
-	slices.SortStableFunc(holes, func(a, b hole) int { return cmp.Compare(b.next-b.first, a.next-a.first) })
-	if shown := 20; len(holes) > shown {
-		holes = append(holes[:shown], hole{text: fmt.Sprintf("%d more holes have at most %d offsets each", len(holes)-shown, holes[shown].next-holes[shown].first)})
+	return j.refuseHoles(all)
+}
+
+// replan lays out a partition again, from a checkpoint that another run has written since the plan.
+func (j *Job) replan(ctx context.Context, p *part, saved checkpoint) (err error) {
+	if saved.Archived && !p.saved.Archived && !j.archived { // the plan has not asked whether the topic is compacted
+		return fmt.Errorf("%s/%d was written by a run with --archive since this run began: run the command again", j.target, p.number)
 	}
-	remedy := "name an archive that has the offsets with --archive"
-	if j.archived {
-		remedy = "restore the files, archive the topic if the offsets were never archived"
-	}
-	remedy += ", or choose a time range beside the hole; --skip-holes goes on without the offsets, " +
-		"which in a sink's archive may be those of transaction markers or compacted records"
-	var refusals []error
-	for _, h := range holes {
-		if skipHoles {
-			j.warn("%s", h.text)
-		} else {
-			refusals = append(refusals, refuse(cmp.Or(h.remedy, remedy), "%s", h.text))
+	again := part{number: p.number, archive: p.archive, live: p.live, held: p.held, first: firstOf(saved.Firsts, p.number), saved: saved}
+	var holes []hole
+	if p.live == nil || saved.Next < p.live[len(p.live)-1].next { // the other run may have seen a later end
+		if holes, err = j.planPart(ctx, &again); err != nil {
+			return err
 		}
 	}
-	return errors.Join(refusals...)
+	j.mu.Lock()
+	p.first, p.saved, p.pieces, p.estimate = again.first, saved, again.pieces, again.estimate
+	j.mu.Unlock()
+	return j.refuseHoles(append(j.passedOver(p), holes...))
+}
+
+// planPart lays out one partition, and returns the holes that may have had events of the time range.
+func (j *Job) planPart(ctx context.Context, p *part) (holes []hole, err error) {
+	all, err := j.sequence(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	var beside []hole
+	for _, h := range j.layOut(p, all) {
+		outside, err := j.outside(ctx, p, h)
+		switch {
+		case err != nil:
+			return nil, err
+		case outside && h.first == 0: // what has expired
+		case outside:
+			beside = append(beside, h)
+		case p.accepted(h):
+			j.warn("%s; the loss was accepted", h.text)
+		case j.expired(p, h):
+			j.warn("%s; they are taken as expired, because the archive still has files from before the time range", h.text)
+		default:
+			holes = append(holes, h)
+		}
+	}
+	if len(beside) > 0 {
+		j.warn("%s; the records beside them are outside the time range; such holes in the partition: %d", beside[0].text, len(beside))
+	}
+	return holes, nil
 }
 
 // sequence returns the files of a partition, the topic's pieces wherever no file is, and an empty piece at the end.

@@ -79,7 +79,8 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 		return nil, err
 	}
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)
-	return j, j.plan(ctx, o.SkipHoles)
+	j.skipHoles = o.SkipHoles
+	return j, j.plan(ctx)
 }
 
 // judge applies RPL-001 with the contracts that the configuration leads to.

@@ -10,7 +10,8 @@ func (j *Job) resume(saved []checkpoint) {
 	}
 	j.all, j.width, j.firsts = j.parts, len(j.parts), j.starts(saved)
 	for i, p := range j.parts {
-		if p.first = firstOf(j.firsts, p.number); i < len(saved) && saved[i].Source != nil { // jobs that began together may differ
+		p.first = firstOf(j.firsts, p.number)
+		if i < len(saved) && saved[i].Source != nil { // jobs that began together may differ
 			p.saved, p.first = saved[i], firstOf(saved[i].Firsts, p.number)
 		}
 	}

@@ -52,7 +52,8 @@ func (j *Job) askSource(ctx context.Context, c Cluster, saved []checkpoint) (Sta
 	j.parts = j.parts[:min(len(saved), len(j.parts))]
 	j.resume(saved)
 	j.parts = slices.DeleteFunc(slices.Clone(j.all), func(p *part) bool { return p.saved.Done })
-	if err := cmp.Or(j.ownsAll(saved), j.plan(ctx, true)); err != nil {
+	j.skipHoles = true
+	if err := cmp.Or(j.ownsAll(saved), j.plan(ctx)); err != nil {
 		return Stopped, err
 	}
 	status, found := Completed, errors.New("found")

@@ -140,8 +140,6 @@ func (j *Job) settled(ctx context.Context, p *part) (c checkpoint, end int64, er
 	}
 	if c, err = j.checkpoint(ctx, held[0].Range); err == nil && c.Next < p.saved.Next {
 		err = refuse("run again", "%s/%d has lost records since the run began", j.target, p.number)
-	} else if err == nil && c.Next > p.saved.Next && (c.Archived != (p.saved.Archived || j.archived) || firstOf(c.Firsts, p.number) > p.first) {
-		err = refuse("run again", "%s/%d was written by another run with another --archive or start since this run began", j.target, p.number)
 	}
 	return c, held[0].End, cmp.Or(err, j.owns(p.number, c))
 }
