@@ -183,13 +183,28 @@ func TestOvertakenByARunWithoutTheArchive(t *testing.T) {
 	}
 }
 
-func TestOvertakenByARunWithAnArchive(t *testing.T) {
-	s := newSite(t, 1)
-	s.fill(3)
-	s.archive(0, 1)
-	s.overtake(func() { s.replayCommand(withArchive, "--archive-only").Run() })
-	s.replay(3, "run the command again")
-	s.replay(0, "completed: 3 events")
+func TestOvertakenByARunOfAnotherTopic(t *testing.T) {
+	for want, records := range map[string]string{"another record at offset 1": "0@20 1@20", "has come to offset 4": "0@20 1@20 2@20 3@20"} {
+		t.Run(want, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.fill(3)
+			s.aiven(".", dated(records)...)
+			s.overtake(func() { s.replayCommand(withArchive, "--archive-only").Run() })
+			s.replay(1, want)
+		})
+	}
+}
+
+func TestOvertakenOnAGrowingArchive(t *testing.T) {
+	s, all := newSinkSite(t)
+	s.aiven(".", all[:2]...)
+	s.overtake(func() {
+		s.aiven(".", all[2:4]...)
+		s.replayCommand(withArchive, "--archive-only").Run()
+		s.aiven(".", all[4:]...)
+	})
+	s.replay(0, "completed: 8 events, 4 of them", withArchive, "--archive-only")
+	s.holds([][]kafka.Record{all})
 }
 
 func TestOvertakenByARunThatBeganEarlier(t *testing.T) {

@@ -34,6 +34,7 @@ type Job struct {
 	rate       float64 // this job's share of the request's
 	maxBytes   int     // of a batch in the target; 0 while the target does not exist
 	client     *kafka.Client
+	planAlone  func(ctx context.Context, partition int32) (*Job, error) // see replan
 	quarantine *screen
 	homes      [1 << 15]atomic.Uint64 // see noteKey
 	moved      sync.Once

@@ -65,7 +65,8 @@ func (j *Job) plan(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		all, p.lacking = append(append(all, j.passedOver(p)...), holes...), len(holes) > 0
+		p.lacking = len(holes) > 0
+		all = append(append(all, j.passedOver(p)...), holes...)
 	}
 	if err := j.checkSeams(ctx); err != nil {
 		return err
@@ -73,22 +74,25 @@ func (j *Job) plan(ctx context.Context) error {
 	return j.refuseHoles(all)
 }
 
-// replan lays out a partition again, from a checkpoint that another run has written since the plan.
-func (j *Job) replan(ctx context.Context, p *part, saved checkpoint) (err error) {
-	if saved.Archived && !p.saved.Archived && !j.archived { // the plan has not asked whether the topic is compacted
-		return fmt.Errorf("%s/%d was written by a run with --archive since this run began: run the command again", j.target, p.number)
+// replan returns a new plan of a partition that another run has advanced. That run may have seen
+// another source, so nothing of the first plan holds.
+func (j *Job) replan(ctx context.Context, p *part, saved checkpoint) (*part, error) {
+	again, err := j.planAlone(ctx, p.number)
+	if err != nil {
+		return nil, err
 	}
-	again := part{number: p.number, archive: p.archive, live: p.live, held: p.held, first: firstOf(saved.Firsts, p.number), saved: saved}
-	var holes []hole
-	if p.live == nil || saved.Next < p.live[len(p.live)-1].next { // the other run may have seen a later end
-		if holes, err = j.planPart(ctx, &again); err != nil {
-			return err
-		}
+	defer again.Close()
+	planned := again.parts[0]
+	if planned.saved.Events != saved.Events {
+		return nil, fmt.Errorf("%s/%d: another run has taken over", j.target, p.number)
+	}
+	for _, text := range again.warnings {
+		j.warn("%s", text)
 	}
 	j.mu.Lock()
-	p.first, p.saved, p.pieces, p.estimate = again.first, saved, again.pieces, again.estimate
-	j.mu.Unlock()
-	return j.refuseHoles(append(j.passedOver(p), holes...))
+	defer j.mu.Unlock()
+	p.saved, p.estimate = saved, planned.estimate
+	return planned, nil
 }
 
 // planPart lays out one partition, and returns the holes that may have had events of the time range.

@@ -80,6 +80,9 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 	}
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)
 	j.skipHoles = o.SkipHoles
+	j.planAlone = func(ctx context.Context, partition int32) (*Job, error) {
+		return c.Plan(ctx, r, Options{Partitions: fmt.Sprint(partition), SkipHoles: o.SkipHoles})
+	}
 	return j, j.plan(ctx)
 }
 
