@@ -231,3 +231,18 @@ func TestOvertakenByARunWithALaterEnd(t *testing.T) {
 	s.overtake(func() { s.producer.ProduceSync(s.Context(), &kgo.Record{Topic: s.source}); s.replayCommand().Run() })
 	s.replay(0, "completed: 4 events, 0 of them")
 }
+
+// The new plan reaches an event that was listed after the first plan, and whose correction lies in another partition.
+func TestOvertakenBeforeTheListChanges(t *testing.T) {
+	s := newSite(t, 2)
+	s.list("[]\n")
+	s.send(0, 1, event(1, 1))
+	s.overtake(func() {
+		s.replayCommand().Run()
+		s.list(replaced(2, 12))
+		s.send(0, 1, event(2, 2))
+		s.send(1, 1, event(12, 2))
+	})
+	s.replay(0, "completed: 2 events, 1 of them")
+	s.hasEvents(event(1, 1), event(12, 2))
+}

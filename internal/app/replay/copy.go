@@ -39,20 +39,18 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	}
 	defer out.Close()
 	saved, end, err := j.settled(ctx, p)
-	planned := p
-	if err == nil && saved.Events != p.saved.Events { // each commit adds an event
-		planned, err = j.replan(ctx, p, saved)
-	}
 	if err != nil {
 		return err
+	} else if p.overtaken = saved.Events != p.saved.Events; p.overtaken { // each commit adds an event
+		return nil
 	}
 	out.End = end
-	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(planned)}
-	c.state.Firsts, c.state.Archived = j.firstsToSave(planned, saved), saved.Archived || j.archived
+	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
+	c.state.Firsts, c.state.Archived = j.firstsToSave(p, saved), saved.Archived || j.archived
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 
-	err = j.read(ctx, planned, func(s piece) bool {
+	err = j.read(ctx, p, func(s piece) bool {
 		if c.state.CountedFrom = nil; s.byRow() {
 			c.state.CountedFrom, c.state.CountedTo = &s.files[0].First, s.next
 		}
@@ -61,7 +59,7 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	if err == nil && c.held != nil {
 		err = c.release(ctx, time.Now())
 		c.safe = c.state
-		c.safe.Next, c.safe.Done = planned.pieces[len(planned.pieces)-1].next, true
+		c.safe.Next, c.safe.Done = p.pieces[len(p.pieces)-1].next, true
 	}
 	if !c.broken && ctx.Err() == nil {
 		err = errors.Join(err, c.commit(ctx))

@@ -27,7 +27,7 @@ type search struct {
 func (j *Job) newSearch(home *part) *search {
 	s := &search{Job: j, found: map[string]kafka.Record{}, home: &part{number: home.number, archive: home.archive, pieces: home.pieces}}
 	for _, p := range j.all {
-		if p.number != home.number {
+		if p != home {
 			s.others = append(s.others, &part{number: p.number, archive: p.archive, live: p.live})
 		}
 	}

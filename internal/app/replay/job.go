@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,13 +35,14 @@ type Job struct {
 	rate       float64 // this job's share of the request's
 	maxBytes   int     // of a batch in the target; 0 while the target does not exist
 	client     *kafka.Client
-	planAlone  func(ctx context.Context, partition int32) (*Job, error) // see replan
+	replan     func(ctx context.Context, partitions string) (*Job, error)
 	quarantine *screen
 	homes      [1 << 15]atomic.Uint64 // see noteKey
 	moved      sync.Once
 
 	mu       sync.Mutex
 	warnings []string
+	next     *Job      // of the partitions that were overtaken
 	written  int64     // by this run
 	due      time.Time // of the next event; see reserve
 }
@@ -65,7 +67,33 @@ func (j *Job) Run(ctx context.Context) error {
 		}
 	}
 	err := eachPartition(j.parts, func(_ int, p *part) error { return j.copy(ctx, p) })
+	if ctx.Err() == nil {
+		err = errors.Join(err, j.runOvertaken(ctx))
+	}
 	return cmp.Or(context.Cause(ctx), err)
+}
+
+// runOvertaken gives a new job the partitions that another run has advanced since the plan.
+// That run may have seen another source, so this job's plan cannot judge its checkpoints.
+func (j *Job) runOvertaken(ctx context.Context) error {
+	var numbers []string
+	for _, p := range j.parts {
+		if p.overtaken {
+			numbers = append(numbers, fmt.Sprint(p.number))
+		}
+	}
+	if numbers == nil {
+		return nil
+	}
+	next, err := j.replan(ctx, strings.Join(numbers, ","))
+	if err != nil {
+		return err
+	}
+	defer next.Close()
+	j.mu.Lock()
+	j.next, next.rate = next, j.rate
+	j.mu.Unlock()
+	return next.Run(ctx)
 }
 
 // eachPartition works on atOnce partitions at a time, goes on after a failure, and joins the errors in order.

@@ -24,7 +24,8 @@ type part struct {
 	estimate int64   // of all events, those before the checkpoint included
 	lacking  bool    // a hole may have had events of the time range
 
-	saved checkpoint // the latest in the target; Job.mu guards it during a run
+	overtaken bool       // another run has advanced it since the plan
+	saved     checkpoint // the latest in the target; Job.mu guards it during a run
 }
 
 // topicFrom returns the first offset that the topic has, and the greatest number if the topic is not read.
@@ -72,27 +73,6 @@ func (j *Job) plan(ctx context.Context) error {
 		return err
 	}
 	return j.refuseHoles(all)
-}
-
-// replan returns a new plan of a partition that another run has advanced. That run may have seen
-// another source, so nothing of the first plan holds.
-func (j *Job) replan(ctx context.Context, p *part, saved checkpoint) (*part, error) {
-	again, err := j.planAlone(ctx, p.number)
-	if err != nil {
-		return nil, err
-	}
-	defer again.Close()
-	planned := again.parts[0]
-	if planned.saved.Events != saved.Events {
-		return nil, fmt.Errorf("%s/%d: another run has taken over", j.target, p.number)
-	}
-	for _, text := range again.warnings {
-		j.warn("%s", text)
-	}
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	p.saved, p.estimate = saved, planned.estimate
-	return planned, nil
 }
 
 // planPart lays out one partition, and returns the holes that may have had events of the time range.

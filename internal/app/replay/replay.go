@@ -80,8 +80,8 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 	}
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)
 	j.skipHoles = o.SkipHoles
-	j.planAlone = func(ctx context.Context, partition int32) (*Job, error) {
-		return c.Plan(ctx, r, Options{Partitions: fmt.Sprint(partition), SkipHoles: o.SkipHoles})
+	j.replan = func(ctx context.Context, partitions string) (*Job, error) {
+		return c.Plan(ctx, r, Options{Partitions: partitions, SkipHoles: o.SkipHoles})
 	}
 	return j, j.plan(ctx)
 }

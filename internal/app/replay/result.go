@@ -48,14 +48,11 @@ type Result struct {
 
 // Result returns what the target holds so far. It may be called during Run.
 func (j *Job) Result(status Status) Result {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	r := Result{ID: j.target, Status: status, Source: j.source, Rate: j.rate, Written: j.written, Warnings: slices.Clone(j.warnings)}
-	for _, p := range j.parts {
-		c := p.saved.Counts
-		r.Counts = Counts{r.Events + c.Events, r.Stubs + c.Stubs, r.Replaced + c.Replaced, r.Unchecked + c.Unchecked}
-		r.Estimated, r.Partitions = r.Estimated+max(p.estimate, c.Events), append(r.Partitions, p.number)
-	}
+	r := Result{ID: j.target, Status: status, Source: j.source, Rate: j.rate}
+	j.addTo(&r)
+	slices.Sort(r.Partitions)
+	slices.Sort(r.Warnings)
+	r.Warnings = slices.Compact(r.Warnings)
 	if r.Rate > 0 {
 		r.Seconds = int64(math.Ceil(float64(r.Estimated-r.Events) / r.Rate))
 	}
@@ -64,6 +61,24 @@ func (j *Job) Result(status Status) Result {
 			"none has a listed id as text", r.Unchecked))
 	}
 	return r
+}
+
+// addTo counts each partition in the last job that has it.
+func (j *Job) addTo(r *Result) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	r.Written, r.Warnings = r.Written+j.written, append(r.Warnings, j.warnings...)
+	for _, p := range j.parts {
+		if j.next != nil && p.overtaken {
+			continue
+		}
+		c := p.saved.Counts
+		r.Counts = Counts{r.Events + c.Events, r.Stubs + c.Stubs, r.Replaced + c.Replaced, r.Unchecked + c.Unchecked}
+		r.Estimated, r.Partitions = r.Estimated+max(p.estimate, c.Events), append(r.Partitions, p.number)
+	}
+	if j.next != nil {
+		j.next.addTo(r)
+	}
 }
 
 // Outcome returns the result of a run that has ended with err.
