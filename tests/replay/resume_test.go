@@ -159,11 +159,11 @@ func TestCompactedTopicWithAndWithoutAnArchive(t *testing.T) {
 	s.replay(1, "got offsets 0 to 59 without the archive", withArchive, "--archive-only")
 }
 
-// overtake runs other once, between the plan of the next run and its first write.
-func (s *site) overtake(other func()) {
+// overtake runs other once, between the plan of the next run and its first write to a partition.
+func (s *site) overtake(partition int, other func()) {
 	var begun atomic.Bool
-	s.cluster.ControlKey(int16(kmsg.InitProducerID), func(kmsg.Request) (kmsg.Response, error, bool) {
-		if !begun.Swap(true) {
+	s.cluster.ControlKey(int16(kmsg.InitProducerID), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		if id := r.(*kmsg.InitProducerIDRequest).TransactionalID; id != nil && strings.HasSuffix(*id, fmt.Sprint(".", partition)) && !begun.Swap(true) {
 			s.cluster.SleepControl(other)
 		}
 		return nil, nil, false
@@ -177,7 +177,7 @@ func TestOvertakenByARunWithoutTheArchive(t *testing.T) {
 			s.fill(3)
 			s.archive(0, 3)
 			lose(s)
-			s.overtake(func() { s.replayCommand().Run() })
+			s.overtake(0, func() { s.replayCommand().Run() })
 			s.replay(1, want, withArchive)
 		})
 	}
@@ -189,7 +189,7 @@ func TestOvertakenByARunOfAnotherTopic(t *testing.T) {
 			s := newSite(t, 1)
 			s.fill(3)
 			s.aiven(".", dated(records)...)
-			s.overtake(func() { s.replayCommand(withArchive, "--archive-only").Run() })
+			s.overtake(0, func() { s.replayCommand(withArchive, "--archive-only").Run() })
 			s.replay(1, want)
 		})
 	}
@@ -198,7 +198,7 @@ func TestOvertakenByARunOfAnotherTopic(t *testing.T) {
 func TestOvertakenOnAGrowingArchive(t *testing.T) {
 	s, all := newSinkSite(t)
 	s.aiven(".", all[:2]...)
-	s.overtake(func() {
+	s.overtake(0, func() {
 		s.aiven(".", all[2:4]...)
 		s.replayCommand(withArchive, "--archive-only").Run()
 		s.aiven(".", all[4:]...)
@@ -211,8 +211,10 @@ func TestOvertakenByARunThatBeganEarlier(t *testing.T) {
 	s, all := newSinkSite(t)
 	s.aiven(".", all[6:]...)
 	s.aiven("../other", all[:2]...)
-	s.overtake(func() { s.replayCommand("--archive=other", "--archive-only").Run() })
-	s.replay(1, "offsets 2 to 5 are missing", withArchive, "--archive-only")
+	s.overtake(0, func() { s.replayCommand("--archive=other", "--archive-only").Run() })
+	if got := s.decode(s.replay(1, "offsets 2 to 5 are missing", withArchive, "--archive-only", "--format=json")); got["replayed_events"] != 2.0 {
+		t.Errorf("the result lacks the other run's events: %v", got)
+	}
 }
 
 func TestOvertakenByARunThatKnowsOffsets(t *testing.T) {
@@ -221,14 +223,14 @@ func TestOvertakenByARunThatKnowsOffsets(t *testing.T) {
 	all := s.read(s.source)[0]
 	s.confluent(all...)
 	s.aiven("../other", all[:2]...)
-	s.overtake(func() { s.replayCommand("--archive=other", "--archive-only", "--skip-holes").Run() })
+	s.overtake(0, func() { s.replayCommand("--archive=other", "--archive-only", "--skip-holes").Run() })
 	s.replay(1, "that place is unknown", withArchive, "--archive-only")
 }
 
 func TestOvertakenByARunWithALaterEnd(t *testing.T) {
 	s := newSite(t, 1)
 	s.fill(3)
-	s.overtake(func() { s.producer.ProduceSync(s.Context(), &kgo.Record{Topic: s.source}); s.replayCommand().Run() })
+	s.overtake(0, func() { s.producer.ProduceSync(s.Context(), &kgo.Record{Topic: s.source}); s.replayCommand().Run() })
 	s.replay(0, "completed: 4 events, 0 of them")
 }
 
@@ -237,7 +239,7 @@ func TestOvertakenBeforeTheListChanges(t *testing.T) {
 	s := newSite(t, 2)
 	s.list("[]\n")
 	s.send(0, 1, event(1, 1))
-	s.overtake(func() {
+	s.overtake(0, func() {
 		s.replayCommand().Run()
 		s.list(replaced(2, 12))
 		s.send(0, 1, event(2, 2))
@@ -245,4 +247,14 @@ func TestOvertakenBeforeTheListChanges(t *testing.T) {
 	})
 	s.replay(0, "completed: 2 events, 1 of them")
 	s.hasEvents(event(1, 1), event(12, 2))
+}
+
+func TestKeyInAnOvertakenPartitionAndAnother(t *testing.T) {
+	s := newSite(t, 2)
+	s.produce(kgo.Record{Key: []byte("k")}, kgo.Record{Partition: 1})
+	s.overtake(1, func() {
+		s.replayCommand("--partitions=1").Run()
+		s.produce(kgo.Record{Partition: 1, Key: []byte("k")})
+	})
+	s.replay(0, "a key lies in two partitions")
 }

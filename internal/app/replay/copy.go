@@ -41,7 +41,12 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	saved, end, err := j.settled(ctx, p)
 	if err != nil {
 		return err
-	} else if p.overtaken = saved.Events != p.saved.Events; p.overtaken { // each commit adds an event
+	}
+	if saved.Events != p.saved.Events { // each commit adds an event
+		j.warn("another run has advanced %s/%d, which therefore waits for a new plan until the other partitions have ended", j.target, p.number)
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		p.saved, p.overtaken = saved, true
 		return nil
 	}
 	out.End = end

@@ -37,15 +37,18 @@ type Job struct {
 	client     *kafka.Client
 	replan     func(ctx context.Context, partitions string) (*Job, error)
 	quarantine *screen
-	homes      [1 << 15]atomic.Uint64 // see noteKey
+	homes      *keySample // see noteKey
 	moved      sync.Once
 
 	mu       sync.Mutex
 	warnings []string
-	next     *Job      // of the partitions that were overtaken
+	next     *Job      // takes over the partitions that were overtaken
 	written  int64     // by this run
 	due      time.Time // of the next event; see reserve
 }
+
+// A keySample has the partitions of some keys.
+type keySample [1 << 15]atomic.Uint64
 
 // Close ends the job's connections.
 func (j *Job) Close() { j.client.Close() }
@@ -91,7 +94,7 @@ func (j *Job) runOvertaken(ctx context.Context) error {
 	}
 	defer next.Close()
 	j.mu.Lock()
-	j.next, next.rate = next, j.rate
+	j.next, next.rate, next.homes = next, j.rate, j.homes
 	j.mu.Unlock()
 	return next.Run(ctx)
 }

@@ -81,7 +81,8 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)
 	j.skipHoles = o.SkipHoles
 	j.replan = func(ctx context.Context, partitions string) (*Job, error) {
-		return c.Plan(ctx, r, Options{Partitions: partitions, SkipHoles: o.SkipHoles})
+		o.Partitions = partitions
+		return c.Plan(ctx, r, o)
 	}
 	return j, j.plan(ctx)
 }
@@ -116,7 +117,7 @@ func (c Cluster) job(source Source, target string) (*Job, error) {
 			return nil, usage.Wrap(err, "")
 		}
 	}
-	j := &Job{source: source, target: target, quarantine: newScreen(list)}
+	j := &Job{source: source, target: target, quarantine: newScreen(list), homes: new(keySample)}
 	if list == nil {
 		j.warn("no event is quarantined: org.quarantine is not set in evctl.yaml")
 	} else {

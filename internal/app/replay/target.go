@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/evctl/evctl/internal/kafka"
@@ -123,7 +124,7 @@ func (j *Job) createTarget(ctx context.Context) error {
 		if _, refused := errors.AsType[*Refusal](err); refused || err == nil && j.maxBytes > 0 {
 			return err
 		} else if tries == 50 || ctx.Err() != nil {
-			return cmp.Or(err, refuse("check the user's permissions, and run again", "%s was created, but the brokers do not show it", j.target))
+			return cmp.Or(err, fmt.Errorf("%s was created, but the brokers do not show it yet: run again, and check the user's permissions if that fails too", j.target))
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
