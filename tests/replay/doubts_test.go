@@ -16,13 +16,13 @@ func TestFilesInDoubtAreRefused(t *testing.T) {
 	s := newSite(t, 1)
 	s.write("late/hour=09/orders-0-0", `{"key":"k","value":{},"offset":0}`+"\n"+`{"key":"k","value":{},"offset":2}`)
 	s.write("late/hour=10/orders-0-1", `{"key":"k","value":{},"offset":1}`)
-	s.refused(1, "their order is lost", "--archive=late", "--archive-only")
+	s.refused(1, "their order is lost", "--archive=late", "--archive-only", assumeComplete)
 	s.write("keys/orders-0-0", `{"key":"azE=","value":{},"offset":0}`)
-	s.refused(1, "does not show how", "--archive=keys", "--archive-only")
+	s.refused(1, "does not show how", "--archive=keys", "--archive-only", assumeComplete)
 	s.write("empty/orders-0-0", "")
-	s.refused(3, "the file is empty", "--archive=empty", "--archive-only")
+	s.refused(3, "the file is empty", "--archive=empty", "--archive-only", assumeComplete)
 	s.write("json/orders-0-0", `{"key":"k","value":{},"offset":0}`)
-	s.replay(0, "replayed as the sink's JSON", "--archive=json", "--archive-only")
+	s.replay(0, "replayed as the sink's JSON", "--archive=json", "--archive-only", assumeComplete)
 }
 
 // dated returns the records of a text such as "0@1 1@9": offset 0 on day 1, and offset 1 on day 9.
@@ -55,8 +55,8 @@ func TestOddTimeDoesNotDateAHole(t *testing.T) {
 				s.own(dated(file)...)
 				s.aiven("../sink", dated(file)...)
 			}
-			s.refused(c.code, c.want, withArchive, "--archive-only", "--dry-run")
-			s.refused(c.code, c.want, "--archive=sink", "--archive-only", "--dry-run")
+			s.refused(c.code, c.want, withArchive, "--archive-only", assumeComplete, "--dry-run")
+			s.refused(c.code, c.want, "--archive=sink", "--archive-only", assumeComplete, "--dry-run")
 		})
 	}
 }
@@ -69,9 +69,9 @@ func TestOverlapWithOtherRecords(t *testing.T) {
 			s := newSite(t, 1)
 			store(s, dated("0@1 1@1 2@1 3@1")...)
 			store(s, dated("1@1")...)
-			s.refused(0, "about 4 events", withArchive, "--archive-only", "--dry-run")
+			s.refused(0, "about 4 events", withArchive, "--archive-only", assumeComplete, "--dry-run")
 			store(s, dated("2@5 3@5")...)
-			s.refused(1, "their order is lost", withArchive, "--archive-only")
+			s.refused(1, "their order is lost", withArchive, "--archive-only", assumeComplete)
 		})
 	}
 }
@@ -82,7 +82,7 @@ func TestRestoredFileBesideACopy(t *testing.T) {
 	s.request(days(10, 12), 1000)
 	s.own(all[0], all[2], all[3])
 	s.own(all[:3]...)
-	s.replay(0, "completed: 1 event", withArchive, "--archive-only")
+	s.replay(0, "completed: 1 event", withArchive, "--archive-only", assumeComplete)
 	s.hasValues(all[1:2])
 }
 
@@ -93,9 +93,9 @@ func TestLateRecordOutsideTheRange(t *testing.T) {
 	s.aiven("day=02", dated("1@2")...)
 	s.aiven("day=05", dated("3@5")...)
 	s.aiven("day=10", dated("4@10 5@10 6@10")...)
-	s.refused(0, "about 3 events", withArchive, "--archive-only", "--dry-run")
+	s.refused(0, "about 3 events", withArchive, "--archive-only", assumeComplete, "--dry-run")
 	s.aiven("day=05", dated("3@5 5@5")...) // its offsets would hide offset 4
-	s.refused(1, "their order is lost", withArchive, "--archive-only")
+	s.refused(1, "their order is lost", withArchive, "--archive-only", assumeComplete)
 }
 
 func TestResumingBeforeALateRecord(t *testing.T) {
@@ -118,14 +118,14 @@ func TestResumingBeforeALateRecord(t *testing.T) {
 func TestGapInASinksFile(t *testing.T) {
 	s, all := newSinkSite(t)
 	s.aiven("hour=09", all[0], all[1], all[7])
-	s.refused(1, "5 of the offsets 0 to 7 are missing", withArchive, "--archive-only")
+	s.refused(1, "5 of the offsets 0 to 7 are missing", withArchive, "--archive-only", assumeComplete)
 	s.request(days(3, 8), 1000)
 	s.aiven("../early", dated("0@1 1@1 7@1")...)
 	s.aiven("../early", dated("8@4")...)
-	s.refused(1, "5 of the offsets 0 to 7 are missing", "--archive=early", "--archive-only")
+	s.refused(1, "5 of the offsets 0 to 7 are missing", "--archive=early", "--archive-only", assumeComplete)
 	s.aiven("../after", dated("0@4 1@5")...)
 	s.aiven("../after", dated("2@9 3@9 5@9")...)
-	s.refused(0, "about 2 events", "--archive=after", "--archive-only", "--dry-run")
+	s.refused(0, "about 2 events", "--archive=after", "--archive-only", assumeComplete, "--dry-run")
 	s.request("", 1000)
 	s.replay(0, "completed: 8 events", withArchive)
 	s.holds([][]kafka.Record{all})
@@ -145,9 +145,9 @@ func TestCompactedTopicDoesNotFillAHole(t *testing.T) {
 	s, all := newSinkSite(t)
 	s.compact()
 	s.own(all[4:6]...)
-	s.refused(1, "offsets 0 to 3 are missing in the archive, and the topic is compacted", withArchive)
+	s.refused(1, "offsets 0 to 3 are missing in the archive, and the topic is compacted", withArchive, assumeComplete)
 	s.own(all[:2]...)
-	s.refused(1, "offsets 2 to 3 are missing in the archive, and the topic is compacted", withArchive)
+	s.refused(1, "offsets 2 to 3 are missing in the archive, and the topic is compacted", withArchive, assumeComplete)
 	s.replay(0, "completed: 8 events", withArchive, "--skip-holes")
 }
 
@@ -174,15 +174,15 @@ func TestQuietPartitionWhoseFilesExpired(t *testing.T) {
 	s.own(dated("2@10 3@13")...)
 	mark("_reached/", "reached")
 	s.request(days(10, 12), 1000) // a backfill has such times too
-	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only")
+	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only", assumeComplete)
 	s.must(os.Chtimes(s.file(0, 0), day(9), day(9).Add(time.Hour))) // a later file of that day may have expired first
-	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only")
+	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only", assumeComplete)
 	s.must(os.Chtimes(s.file(0, 0), day(6), day(6)))
 	s.request(days(4, 12), 1000)
-	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only")
+	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only", assumeComplete)
 	s.request(days(10, 12), 1000)
 	begin := mark("", "begin") // offsets 0 to 6 were never archived
-	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only")
+	s.refused(1, "orders/1: offsets 0 to 6 are missing", withArchive, "--archive-only", assumeComplete)
 	s.must(os.Remove(begin))
-	s.replay(0, "taken as expired", withArchive, "--archive-only")
+	s.replay(0, "taken as expired", withArchive, "--archive-only", assumeComplete)
 }

@@ -46,8 +46,8 @@ func TestAbsentFileAmongFilesWithoutOffsets(t *testing.T) {
 			s := newSite(t, 1)
 			all := s.grow(0, 15)
 			s.confluentFiles(all, c.files)
-			s.refused(1, assumeOrdered, withArchive, "--archive-only")
-			s.refused(1, assumeOrdered, withArchive, "--archive-only", "--skip-holes")
+			s.refused(1, assumeOrdered, withArchive, "--archive-only", assumeComplete)
+			s.refused(1, assumeOrdered, withArchive, "--archive-only", assumeComplete, "--skip-holes")
 			s.replay(0, "completed: 15 events", withArchive)
 			s.hasValues(all)
 			s.remove(s.target)
@@ -75,7 +75,7 @@ func TestFoldersThatMayHoldALateRecord(t *testing.T) {
 			name := path.Join("archive", c.archive, c.folder, "orders+0+0")
 			s.write(name+".json", "{}\n")
 			s.write(name+".keys.json", "null\n")
-			s.refused(c.code, []string{"about 1 events", assumeOrdered}[c.code], "--archive=archive/"+c.archive, "--archive-only", "--dry-run")
+			s.refused(c.code, []string{"about 1 events", assumeOrdered}[c.code], "--archive=archive/"+c.archive, "--archive-only", assumeComplete, "--dry-run")
 		})
 	}
 }
@@ -84,7 +84,7 @@ func TestCompactedTopicDoesNotReplaceFolders(t *testing.T) {
 	s := newSite(t, 1)
 	s.confluentFiles(s.grow(0, 8), layout{"hour=09": {0, 1, 7}})
 	s.compact()
-	s.refused(1, assumeOrdered, withArchive)
+	s.refused(1, assumeOrdered, withArchive, assumeComplete)
 }
 
 func TestAssumedOrderKeepsOtherChecks(t *testing.T) {

@@ -108,7 +108,7 @@ func TestRecreatedTopic(t *testing.T) {
 	s.target = "replay.second"
 	s.request("", 1000)
 	s.refused(1, "deleted and created again", withArchive)
-	s.replay(0, "completed", withArchive, "--archive-only")
+	s.replay(0, "completed", withArchive, "--archive-only", assumeComplete)
 	s.holds(want)
 }
 
@@ -281,12 +281,4 @@ func TestAcceptedLoss(t *testing.T) {
 	s.refused(0, "offsets 4 to 5 are missing in the archive; the loss was accepted", withArchive, "--dry-run")
 	s.must(os.Remove(s.file(0, 0)))
 	s.refused(1, "offsets 0 to 5 are missing", withArchive)
-}
-
-func TestArchiveThatEndsBeforeTheRange(t *testing.T) {
-	s := newSite(t, 1)
-	s.fill(8)
-	s.archive(0, 4)
-	s.request(days(1, 7), 1000)
-	s.replay(0, "orders/0 has no record from source.to on", withArchive, "--archive-only")
 }

@@ -48,8 +48,8 @@ func TestResumingAmongRewrittenFiles(t *testing.T) {
 				for i, f := range files {
 					store(s, i, all[f[0]:f[1]]...)
 				}
-				s.interrupt(7, withArchive, "--archive-only", assumeOrdered)
-				s.replay(0, "completed: 60 events", withArchive, "--archive-only", assumeOrdered)
+				s.interrupt(7, withArchive, "--archive-only", assumeComplete, assumeOrdered)
+				s.replay(0, "completed: 60 events", withArchive, "--archive-only", assumeComplete, assumeOrdered)
 				s.hasValues(all)
 			})
 		}
@@ -64,7 +64,7 @@ func TestResumingWhereAnOverlapHidesAMarker(t *testing.T) {
 	all := s.grow(1, 6) // offsets 0 and 2 to 6
 	s.confluent(all[:5]...)
 	s.confluent(all[4:]...)
-	s.replay(1, "that place is unknown", withArchive, "--archive-only")
+	s.replay(1, "that place is unknown", withArchive, "--archive-only", assumeComplete)
 	s.replay(0, "completed: 6 events", withArchive)
 	s.hasValues(all)
 }
@@ -75,9 +75,9 @@ func TestResumingInAFileThatHasGrown(t *testing.T) {
 	all := s.grow(0, 8)
 	s.confluent(all[:2]...)
 	s.confluent(all[2:4]...)
-	s.replay(0, "completed: 4 events", withArchive, "--archive-only")
+	s.replay(0, "completed: 4 events", withArchive, "--archive-only", assumeComplete)
 	s.confluent(all...)
-	s.replay(1, "that place is unknown", withArchive, "--archive-only")
+	s.replay(1, "that place is unknown", withArchive, "--archive-only", assumeComplete)
 }
 
 func TestResumingWithoutTheLastFile(t *testing.T) {
@@ -86,12 +86,12 @@ func TestResumingWithoutTheLastFile(t *testing.T) {
 		s.write(fmt.Sprintf("archive/orders+%d+0.json", p), strings.Repeat("{}\n", 30))
 		s.write(fmt.Sprintf("archive/orders+%d+0.keys.json", p), strings.Repeat("null\n", 30))
 	}
-	s.interrupt(1, withArchive, "--archive-only")
+	s.interrupt(1, withArchive, "--archive-only", assumeComplete)
 	s.must(os.Remove(s.dir + "/archive/orders+1+0.json"))
 	s.must(os.Remove(s.dir + "/archive/orders+1+0.keys.json"))
-	s.replay(1, "orders/1: offsets", withArchive, "--archive-only")
-	s.replay(0, "nothing shows where a sink's archive ends", withArchive, "--archive-only", "--partitions=0")
-	url, _ := s.serve(withArchive, "--archive-only")
+	s.replay(1, "orders/1: offsets", withArchive, "--archive-only", assumeComplete)
+	s.replay(0, "nothing shows where the archive ends", withArchive, "--archive-only", assumeComplete, "--partitions=0")
+	url, _ := s.serve(withArchive, "--archive-only", assumeComplete)
 	s.hasStatus(url, "STOPPED")
 }
 
@@ -101,11 +101,11 @@ func TestResumingInACompactedTopic(t *testing.T) {
 	all := s.grow(0, 60)
 	s.confluent(all[:3]...)
 	s.confluent(all[3:6]...)
-	s.interrupt(7, withArchive)
-	s.replay(0, "only what compaction has left", withArchive)
+	s.interrupt(7, withArchive, assumeComplete)
+	s.replay(0, "only what compaction has left", withArchive, assumeComplete)
 	s.hasValues(all)
 	s.confluent(s.grow(60, 62)[6:]...) // the topic may lack what this file has
-	s.replay(1, "that place is unknown", withArchive)
+	s.replay(1, "that place is unknown", withArchive, assumeComplete)
 }
 
 func TestArchiveThatTheFirstRunLacked(t *testing.T) {
@@ -127,10 +127,10 @@ func TestResumingBehindTheCountOfANewFile(t *testing.T) {
 	s.compact()
 	s.transact(0, 4)
 	s.confluent(s.read(s.source)[0][:1]...)
-	s.replay(0, "completed: 4 events", withArchive)
+	s.replay(0, "completed: 4 events", withArchive, assumeComplete)
 	s.transact(4, 6)
 	s.confluent(s.read(s.source)[0][1:]...)
-	s.replay(1, "that place is unknown", withArchive)
+	s.replay(1, "that place is unknown", withArchive, assumeComplete)
 }
 
 func TestRetentionInAPartitionThatHasNotBegun(t *testing.T) {
@@ -156,7 +156,7 @@ func TestCompactedTopicWithAndWithoutAnArchive(t *testing.T) {
 	s.remove(s.target)
 	s.replay(0, "completed: 60 events")
 	s.replay(1, "got offsets 0 to 59 without the archive", withArchive)
-	s.replay(1, "got offsets 0 to 59 without the archive", withArchive, "--archive-only")
+	s.replay(1, "got offsets 0 to 59 without the archive", withArchive, "--archive-only", assumeComplete)
 }
 
 // overtake runs other once, between the plan of the next run and its first write to a partition.
@@ -189,7 +189,7 @@ func TestOvertakenByARunOfAnotherTopic(t *testing.T) {
 			s := newSite(t, 1)
 			s.fill(3)
 			s.aiven(".", dated(records)...)
-			s.overtake(0, func() { s.replayCommand(withArchive, "--archive-only").Run() })
+			s.overtake(0, func() { s.replayCommand(withArchive, "--archive-only", assumeComplete).Run() })
 			s.replay(1, want)
 		})
 	}
@@ -200,10 +200,10 @@ func TestOvertakenOnAGrowingArchive(t *testing.T) {
 	s.aiven(".", all[:2]...)
 	s.overtake(0, func() {
 		s.aiven(".", all[2:4]...)
-		s.replayCommand(withArchive, "--archive-only").Run()
+		s.replayCommand(withArchive, "--archive-only", assumeComplete).Run()
 		s.aiven(".", all[4:]...)
 	})
-	s.replay(0, "completed: 8 events, 4 of them", withArchive, "--archive-only")
+	s.replay(0, "completed: 8 events, 4 of them", withArchive, "--archive-only", assumeComplete)
 	s.holds([][]kafka.Record{all})
 }
 
@@ -211,8 +211,8 @@ func TestOvertakenByARunThatBeganEarlier(t *testing.T) {
 	s, all := newSinkSite(t)
 	s.aiven(".", all[6:]...)
 	s.aiven("../other", all[:2]...)
-	s.overtake(0, func() { s.replayCommand("--archive=other", "--archive-only").Run() })
-	if got := s.decode(s.replay(1, "offsets 2 to 5 are missing", withArchive, "--archive-only", "--format=json")); got["replayed_events"] != 2.0 {
+	s.overtake(0, func() { s.replayCommand("--archive=other", "--archive-only", assumeComplete).Run() })
+	if got := s.decode(s.replay(1, "offsets 2 to 5 are missing", withArchive, "--archive-only", assumeComplete, "--format=json")); got["replayed_events"] != 2.0 {
 		t.Errorf("the result lacks the other run's events: %v", got)
 	}
 }
@@ -223,8 +223,8 @@ func TestOvertakenByARunThatKnowsOffsets(t *testing.T) {
 	all := s.read(s.source)[0]
 	s.confluent(all...)
 	s.aiven("../other", all[:2]...)
-	s.overtake(0, func() { s.replayCommand("--archive=other", "--archive-only", "--skip-holes").Run() })
-	s.replay(1, "that place is unknown", withArchive, "--archive-only")
+	s.overtake(0, func() { s.replayCommand("--archive=other", "--archive-only", assumeComplete, "--skip-holes").Run() })
+	s.replay(1, "that place is unknown", withArchive, "--archive-only", assumeComplete)
 }
 
 func TestOvertakenByARunWithALaterEnd(t *testing.T) {

@@ -120,7 +120,7 @@ func TestResumingInAFileWithoutOffsets(t *testing.T) {
 	s.transact(2, 8)
 	want := s.read(s.source)[0]
 	s.confluent(want...)
-	s.replay(1, "has no offsets", withArchive, "--archive-only")
+	s.replay(1, "has no offsets", withArchive, "--archive-only", assumeComplete)
 	s.replay(0, "completed: 8 events", withArchive)
 	s.hasValues(want)
 }

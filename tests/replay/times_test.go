@@ -47,7 +47,7 @@ func TestTimesFarAhead(t *testing.T) {
 	}
 	s.archive(0, int64(len(times)))
 	s.request(`, "from": "2026-08-01"`, 1000)
-	s.replay(0, "completed: 4 events", withArchive, "--archive-only")
+	s.replay(0, "completed: 4 events", withArchive, "--archive-only", assumeComplete)
 }
 
 // answerTimes makes the broker give one offset for every time.
@@ -107,7 +107,7 @@ func TestMarkerIsNoRecordAfterTheRange(t *testing.T) {
 	}
 	s.answerTimes(1)
 	s.request(days(4, 5), 1000)
-	s.refused(1, "offsets 3 to 3 are missing", withArchive)
+	s.refused(1, "offsets 3 to 3 are missing", withArchive, assumeComplete)
 }
 
 func (s *site) replayBehindDeletedRecords() {

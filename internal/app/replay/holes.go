@@ -53,6 +53,11 @@ func (j *Job) outside(ctx context.Context, p *part, h hole) (bool, error) {
 			return early, err
 		}
 	}
+	return j.endsBefore(ctx, p, h)
+}
+
+// endsBefore reports whether the time range ends before a hole.
+func (j *Job) endsBefore(ctx context.Context, p *part, h hole) (bool, error) {
 	for _, s := range slices.Backward(h.before) {
 		switch {
 		case !s.late && !counted(s):

@@ -26,6 +26,7 @@ type Job struct {
 	topicID    string // of the source; may be empty
 	archived   bool   // there is an archive
 	ordered    bool   // see Cluster.AssumeOrdered
+	complete   bool   // see Cluster.AssumeComplete
 	skipHoles  bool
 	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source
@@ -79,16 +80,11 @@ func (j *Job) Run(ctx context.Context) error {
 // runOvertaken gives a new job the partitions that another run has advanced since the plan.
 // That run may have seen another source, so this job's plan cannot judge its checkpoints.
 func (j *Job) runOvertaken(ctx context.Context) error {
-	var numbers []string
-	for _, p := range j.parts {
-		if p.overtaken {
-			numbers = append(numbers, fmt.Sprint(p.number))
-		}
-	}
-	if numbers == nil {
+	numbers := j.numbers(func(p *part) bool { return p.overtaken })
+	if numbers == "" {
 		return nil
 	}
-	next, err := j.replan(ctx, strings.Join(numbers, ","))
+	next, err := j.replan(ctx, numbers)
 	if err != nil {
 		return err
 	}
@@ -97,6 +93,17 @@ func (j *Job) runOvertaken(ctx context.Context) error {
 	j.next, next.rate, next.homes = next, j.rate, j.homes
 	j.mu.Unlock()
 	return next.Run(ctx)
+}
+
+// numbers lists some of the job's partitions, in the form of --partitions.
+func (j *Job) numbers(chosen func(*part) bool) string {
+	var numbers []string
+	for _, p := range j.parts {
+		if chosen(p) {
+			numbers = append(numbers, fmt.Sprint(p.number))
+		}
+	}
+	return strings.Join(numbers, ",")
 }
 
 // eachPartition works on atOnce partitions at a time, goes on after a failure, and joins the errors in order.

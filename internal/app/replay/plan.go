@@ -2,9 +2,9 @@ package replay
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
@@ -22,7 +22,8 @@ type part struct {
 
 	pieces   []piece // from the checkpoint on; ascending and disjoint
 	estimate int64   // of all events, those before the checkpoint included
-	lacking  bool    // a hole may have had events of the time range
+	open     []openEnd
+	lacking  bool // events of the time range may lie in a hole, or beyond an open end
 
 	overtaken bool       // another run has advanced it since the plan
 	saved     checkpoint // the latest in the target; Job.mu guards it during a run
@@ -66,13 +67,13 @@ func (j *Job) plan(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.lacking = len(holes) > 0
+		p.lacking = len(holes) > 0 || len(p.open) > 0 && !j.complete
 		all = append(append(all, j.passedOver(p)...), holes...)
 	}
 	if err := j.checkSeams(ctx); err != nil {
 		return err
 	}
-	return j.refuseHoles(all)
+	return errors.Join(j.refuseHoles(all), j.refuseOpenEnds())
 }
 
 // planPart lays out one partition, and returns the holes that may have had events of the time range.
@@ -101,7 +102,8 @@ func (j *Job) planPart(ctx context.Context, p *part) (holes []hole, err error) {
 	if len(beside) > 0 {
 		j.warn("%s; the records beside them are outside the time range; such holes in the partition: %d", beside[0].text, len(beside))
 	}
-	return holes, nil
+	p.open, err = j.openEnds(ctx, p, all)
+	return holes, err
 }
 
 // sequence returns the files of a partition, the topic's pieces wherever no file is, and an empty piece at the end.
@@ -119,9 +121,6 @@ func (j *Job) sequence(ctx context.Context, p *part) (all []piece, err error) {
 	} else {
 		p.archived = math.MaxInt64
 	}
-	if j.compacted && p.archive != nil && p.archive.Layout != partitions.Own {
-		j.warn("behind the last file of the sink, %s has only what compaction has left, and a missing last file would go unnoticed", j.source.Topic)
-	}
 	switch {
 	case p.live != nil:
 		if end = p.live[len(p.live)-1].next; p.saved.Next > end {
@@ -129,8 +128,6 @@ func (j *Job) sequence(ctx context.Context, p *part) (all []piece, err error) {
 		}
 	case len(files) == 0:
 		j.warn("the archive has no file of %s/%d", j.source.Topic, p.number)
-	case !j.source.To.IsZero() && !slices.ContainsFunc(files, func(s piece) bool { return s.late }):
-		j.warn("the archive of %s/%d has no record from source.to on, so it may end before the time range does", j.source.Topic, p.number)
 	}
 	if p.saved.unfinished() { // an earlier run has read a record there
 		end = max(end, p.saved.Next+1)

@@ -30,6 +30,8 @@ type Cluster struct {
 
 	// AssumeOrdered is the user's word that no file of a sink holds a late record.
 	AssumeOrdered bool
+	// AssumeComplete is the user's word that the archive lacks no file at its ends.
+	AssumeComplete bool
 }
 
 // Options narrow or loosen one run.

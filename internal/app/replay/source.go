@@ -22,7 +22,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	j.archived, j.ordered = len(archived) > 0, c.AssumeOrdered
+	j.archived, j.ordered, j.complete = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete
 	if !c.ArchiveOnly {
 		err = j.findTopic(ctx)
 	}
@@ -52,9 +52,6 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 		}
 	}
 	j.width = len(j.parts)
-	if c.ArchiveOnly && archived[0].Layout != partitions.Own {
-		j.warn("nothing shows where a sink's archive ends: a missing last file or last partition would go unnoticed")
-	}
 	return nil
 }
 
