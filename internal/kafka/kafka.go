@@ -98,20 +98,13 @@ func (c *Client) ranges(ctx context.Context, topic string, partitions []int32, f
 	if err != nil {
 		return nil, err
 	}
-	start, err := c.offsets(ctx, topic, partitions, millis(from, earliest))
+	start, err := c.starts(ctx, topic, partitions, from)
 	if err != nil {
 		return nil, err
 	}
 	var ranges []Range
 	for _, p := range partitions {
-		r := Range{Partition: p, From: start[p], To: end[p], Period: Period{from, to}}
-		if r.From < 0 {
-			if r.From, err = c.search(ctx, topic, p, from); err != nil {
-				return nil, err
-			}
-			r.From = min(r.From, r.To)
-		}
-		ranges = append(ranges, r)
+		ranges = append(ranges, Range{Partition: p, From: min(start[p], end[p]), To: end[p], Period: Period{from, to}})
 	}
 	return ranges, nil
 }

@@ -2,51 +2,57 @@ package kafka
 
 import (
 	"context"
-	"io"
+	"slices"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// search returns the first offset at or after a time for which the broker has found none, or else the stable end.
+// starts returns by partition the first offset at or after a time, or else the stable end.
 // Kafka looks only in the first segment that has reached the time, so it finds nothing if compaction
-// or DeleteRecords has removed that segment's matches, whatever later segments hold.
-func (c *Client) search(ctx context.Context, topic string, partition int32, at time.Time) (int64, error) {
-	_, all, err := c.Held(ctx, topic, partition)
+// or DeleteRecords has removed that segment's matches, whatever later segments hold. Such a partition is read.
+func (c *Client) starts(ctx context.Context, topic string, partitions []int32, at time.Time) (map[int32]int64, error) {
+	start, err := c.offsets(ctx, topic, partitions, millis(at, earliest))
+	unknown := slices.DeleteFunc(slices.Clone(partitions), func(p int32) bool { return start[p] >= 0 })
+	if err != nil || len(unknown) == 0 {
+		return start, err
+	}
+	_, all, err := c.Held(ctx, topic, unknown...)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	held := all[0]
-	if held.From == held.End || c.allBefore(ctx, topic, partition, at) {
-		return held.End, nil
-	}
-	held.Period.From = at
-	first, err := c.First(ctx, topic, held.Range)
-	if first == nil {
-		return held.To, err
-	}
-	return first.Offset, err
-}
-
-// First returns the first committed record of a range, or nil.
-func (c *Client) First(ctx context.Context, topic string, r Range) (first *Record, err error) {
-	err = c.Read(ctx, topic, []Range{r}, func(_ context.Context, reader *Reader) error {
-		record, err := reader.Next()
-		if err == nil {
-			first = &record
-		} else if err == io.EOF {
-			return nil
+	before := c.allBefore(ctx, topic, unknown, at)
+	for _, held := range all {
+		p := held.Partition
+		if held.From == held.End || before[p] {
+			start[p] = held.End
+			continue
 		}
-		return err
-	})
-	return first, err
+		held.Period.From = at
+		first, err := c.First(ctx, topic, held.Range)
+		if err != nil {
+			return nil, err
+		}
+		if start[p] = held.To; first != nil {
+			start[p] = first.Offset
+		}
+	}
+	return start, nil
 }
 
-// allBefore reports whether the broker says that no record has reached a time. Kafka can since version 3.0.
-func (c *Client) allBefore(ctx context.Context, topic string, partition int32, at time.Time) bool {
+// allBefore reports by partition whether the broker says that no record has reached a time. Kafka can since version 3.0.
+func (c *Client) allBefore(ctx context.Context, topic string, partitions []int32, at time.Time) map[int32]bool {
 	const since = 7 // the version of the request
-	answer, err := listOffsets(topic, []int32{partition}, newest).RequestWith(ctx, c.ask)
-	if err != nil || answer.Version < since || len(answer.Topics) != 1 || len(answer.Topics[0].Partitions) != 1 {
-		return false
+	before := map[int32]bool{}
+	for _, shard := range c.ask.RequestSharded(ctx, listOffsets(topic, partitions, newest)) {
+		if shard.Err != nil || shard.Resp.GetVersion() < since {
+			continue
+		}
+		for _, t := range shard.Resp.(*kmsg.ListOffsetsResponse).Topics {
+			for _, p := range t.Partitions {
+				before[p.Partition] = p.ErrorCode == 0 && p.Timestamp >= 0 && p.Timestamp < at.UnixMilli()
+			}
+		}
 	}
-	p := answer.Topics[0].Partitions[0]
-	return p.ErrorCode == 0 && p.Timestamp >= 0 && p.Timestamp < at.UnixMilli()
+	return before
 }

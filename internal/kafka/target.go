@@ -66,6 +66,20 @@ func (c *Client) Create(ctx context.Context, topic string, partitions, maxBytes 
 	return nil
 }
 
+// First returns the first committed record of a range, or nil.
+func (c *Client) First(ctx context.Context, topic string, r Range) (first *Record, err error) {
+	err = c.Read(ctx, topic, []Range{r}, func(_ context.Context, reader *Reader) error {
+		record, err := reader.Next()
+		if err == nil {
+			first = &record
+		} else if err == io.EOF {
+			return nil
+		}
+		return err
+	})
+	return first, err
+}
+
 // Last returns the last committed record of a range, or nil.
 func (c *Client) Last(ctx context.Context, topic string, r Range) (last *Record, err error) {
 	for size := int64(16); last == nil && err == nil && r.To > r.From; size *= 16 {

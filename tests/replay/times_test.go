@@ -3,8 +3,10 @@ package replay
 import (
 	"encoding/binary"
 	"hash/crc32"
+	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evctl/evctl/internal/kafka"
@@ -75,6 +77,22 @@ func TestNoOffsetIsFoundInAWholeTopic(t *testing.T) {
 	s.fill(5)
 	s.request(days(3, 9), 1000)
 	s.replay(0, "completed: 3 events")
+}
+
+func TestQuietPartitionsAreAskedTogether(t *testing.T) {
+	s := newSite(t, 40)
+	s.fill(1)
+	s.produce(kgo.Record{Partition: 7, Timestamp: day(3)})
+	var requests atomic.Int32
+	s.cluster.ControlKey(int16(kmsg.ListOffsets), func(kmsg.Request) (kmsg.Response, error, bool) {
+		requests.Add(1)
+		return nil, nil, false
+	})
+	s.request(`, "from": "2026-08-02"`, 1000)
+	s.replay(0, "about 1 events", "--dry-run")
+	if n := requests.Load(); n >= s.width {
+		t.Errorf("%d requests for the offsets of %d partitions", n, s.width)
+	}
 }
 
 // A transaction marker stands for an offset whose record compaction has removed.
