@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
-	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -22,36 +21,12 @@ func (s *site) archiveCommand() *exec.Cmd {
 	return s.command("archive", "kafka://"+s.brokers+"/"+s.source, "archive")
 }
 
-// kill starts a command, and reports whether it was still running after wait.
-func (s *site) kill(cmd *exec.Cmd, wait func()) bool {
-	s.must(cmd.Start())
-	wait()
-	cmd.Process.Kill()
-	cmd.Wait()
-	if code := cmd.ProcessState.ExitCode(); code > 0 {
-		s.Fatalf("%v: exit code %d", cmd.Args, code)
-	}
-	return !cmd.ProcessState.Exited()
-}
-
 func (s *site) end(topic string) (sum int64) {
 	ranges, _ := s.client.Ranges(s.Context(), topic, time.Time{}, time.Time{}) // 0 while the topic does not exist
 	for _, r := range ranges {
 		sum += r.To
 	}
 	return sum
-}
-
-// killAt starts a replay, and kills it some time after a condition holds.
-func (s *site) killAt(condition func() bool, after time.Duration) {
-	if !s.kill(s.replayCommand(withArchive), func() { s.await("the run is to be killed", condition); time.Sleep(after) }) {
-		s.Fatal("the replay had ended before the kill")
-	}
-}
-
-// committed counts the records of the target's shortest partition.
-func (s *site) committed() int {
-	return len(slices.MinFunc(s.read(s.target), func(a, b []kafka.Record) int { return len(a) - len(b) }))
 }
 
 // Each record of the topic lies in a segment of its own.
@@ -96,10 +71,10 @@ func TestBrokerKills(t *testing.T) {
 			if got := s.committed(); got >= seam {
 				t.Fatalf("the first kills reached offset %d, behind the archive's %d", got, seam)
 			}
-			s.killAt(func() bool { return s.committed() > seam }, 0)
+			s.killAt(func() bool { return s.committed() > seam }, 0, withArchive)
 		}
 		before := s.end(s.target)
-		s.killAt(func() bool { return s.end(s.target) > before+int64(s.width) }, rand.N(1500*time.Millisecond))
+		s.killAt(func() bool { return s.end(s.target) > before+int64(s.width) }, rand.N(1500*time.Millisecond), withArchive)
 	}
 	t.Logf("%d records, %d of them archived; after the kills: %s", 4*n, 4*seam, s.replay(0, "", withArchive, "--dry-run"))
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evctl/evctl/internal/kafka"
 )
@@ -127,6 +128,18 @@ func TestTargetWithOtherRecords(t *testing.T) {
 	s.request("", 1000)
 	s.create(s.target, 1)
 	s.replay(1, "replay.narrow has 1 partitions, but orders has 2")
+}
+
+func TestTargetThatTheBrokersDoNotShow(t *testing.T) {
+	s := newSite(t, 1)
+	s.fill(2)
+	s.cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		response := r.ResponseKind().(*kmsg.CreateTopicsResponse)
+		response.Topics = []kmsg.CreateTopicsResponseTopic{{Topic: s.target}}
+		return response, nil, true
+	})
+	s.refused(3, "the brokers do not show it yet")
+	s.replay(0, "completed: 2 events")
 }
 
 func TestOpenTransactionInTheTarget(t *testing.T) {

@@ -3,7 +3,6 @@ package replay
 import (
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -13,22 +12,6 @@ import (
 
 	"github.com/evctl/evctl/internal/kafka"
 )
-
-// interrupt kills a slow run once each partition of the target has some records.
-func (s *site) interrupt(records int, args ...string) {
-	s.request("", 10)
-	cmd := s.replayCommand(args...)
-	s.must(cmd.Start())
-	s.await("the run has committed", func() bool {
-		if _, _, err := s.client.Held(s.Context(), s.target); err != nil {
-			return false
-		}
-		return !slices.ContainsFunc(s.read(s.target), func(got []kafka.Record) bool { return len(got) < records })
-	})
-	cmd.Process.Kill()
-	cmd.Wait()
-	s.request("", 1_000_000)
-}
 
 // A sink that restarts writes a range again, and its files may end elsewhere.
 func TestResumingAmongRewrittenFiles(t *testing.T) {
