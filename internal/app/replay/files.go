@@ -35,11 +35,13 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 		}
 		s, inTopic := j.filePiece(m, files), max(f.First, p.saved.Next) >= standIn
 		if s.byRow() {
-			usable, err := j.countable(p, s, following)
-			if err != nil && !inTopic {
-				return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: s.lacks}), err)
-			} else if !usable {
+			if p.saved.covers(s, following) {
 				continue
+			}
+			if err := j.checkCount(p, s); err != nil && inTopic {
+				continue
+			} else if err != nil {
+				return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: s.lacks}), err)
 			}
 		}
 		all = append(all, s)
@@ -55,30 +57,17 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 	return pieces, j.checkFiles(a, all, p.saved.Next)
 }
 
-// countable reports whether the rows of a file without offsets can be counted in place of offsets. If not,
-// the file is not needed, or the error says why it cannot be used. The next file begins at following.
-//
-// Offsets without a record may lie anywhere in a file. So a count holds only from an offset that is known:
-// the checkpoint, or the start of the file in which the checkpoint was counted.
-func (j *Job) countable(p *part, s piece, following int64) (bool, error) {
-	from, name := p.saved.Next, p.archive.Address(s.files[0])
-	known := from
-	if p.saved.CountedFrom != nil {
-		known = *p.saved.CountedFrom
-	}
-	// A file may end behind its count, unless a run has counted its rows or a later file begins before the checkpoint.
-	replayed := s.next <= from && (s.next <= p.saved.CountedTo || following < from)
-	switch {
-	case s.first < known && replayed:
-		return false, nil
-	case s.first < known:
-		return false, refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, from, name)
+// checkCount refuses a file without offsets whose rows cannot be counted in place of offsets.
+func (j *Job) checkCount(p *part, s piece) error {
+	switch name := p.archive.Address(s.files[0]); {
+	case s.first < p.saved.known():
+		return refuse(newTarget, "%s/%d resumes at offset %d, but %s has no offsets, so that place is unknown", j.target, p.number, p.saved.Next, name)
 	case !j.ordered && p.archive.MayHoldLate(s.files[0]):
-		return false, refuse("pass --assume-ordered if the sink keeps a partition in one folder, chooses folders by the wall clock, or closes its file "+
+		return refuse("pass --assume-ordered if the sink keeps a partition in one folder, chooses folders by the wall clock, or closes its file "+
 			"when the folder changes; otherwise replay what the topic has into a new target_topic, without --archive",
 			"%s has no offsets, and lies in a folder by time or by field, so a late record could hide a missing file", name)
 	}
-	return true, nil
+	return nil
 }
 
 func (j *Job) filePiece(f measured, files []partitions.File) piece {

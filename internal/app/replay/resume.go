@@ -41,10 +41,10 @@ func (j *Job) starts(saved []checkpoint) (firsts []int64) {
 
 // firstsToSave returns the starts for the checkpoints of a partition. Its own start moves down to
 // offsets that --skip-holes has passed over, so that later runs do not refuse them again.
-func (j *Job) firstsToSave(p *part, saved checkpoint) []int64 {
+func (j *Job) firstsToSave(p *part) []int64 {
 	firsts := j.firsts
-	if saved.Source != nil {
-		firsts = saved.Firsts
+	if p.saved.Source != nil {
+		firsts = p.saved.Firsts
 	}
 	if firsts = slices.Clone(firsts); int(p.number) < len(firsts) {
 		firsts[p.number] = min(firsts[p.number], p.oldest())

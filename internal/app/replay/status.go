@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -49,15 +48,18 @@ func (j *Job) askSource(ctx context.Context, c Cluster, saved []checkpoint) (Sta
 	if err := j.findSource(ctx, c); err != nil {
 		return Stopped, err
 	}
+	if err := j.ownsAll(saved); err != nil {
+		return Stopped, err
+	}
 	j.parts = j.parts[:min(len(saved), len(j.parts))]
 	j.resume(saved)
 	j.parts = slices.DeleteFunc(slices.Clone(j.all), func(p *part) bool { return p.saved.Done })
 	j.skipHoles = true
-	if err := cmp.Or(j.ownsAll(saved), j.plan(ctx)); err != nil {
+	if err := j.plan(ctx); err != nil {
 		return Stopped, err
 	}
 	status, found := Completed, errors.New("found")
-	if slices.ContainsFunc(saved, checkpoint.unfinished) {
+	if slices.ContainsFunc(saved, checkpoint.unfinished) { // the source may have fewer partitions now
 		status = Stopped
 	}
 	for _, p := range j.parts {

@@ -18,30 +18,7 @@ const (
 	checkpointHeader = "evctl-replay"           // on the last record of each transaction
 )
 
-const (
-	checkpointVersion = 1
-	newTarget         = "choose a new target_topic"
-)
-
-// A checkpoint is the state of a partition's replay. A copy is a snapshot: its map and its list are never changed in place.
-type checkpoint struct {
-	Version  int     `json:"version"`
-	origin   origin  // of the record that has the checkpoint
-	Source   *Source `json:"source"` // nil in a partition without records
-	TopicID  string  `json:"topic_id,omitempty"`
-	Width    int     `json:"partitions"`              // of the source
-	List     string  `json:"quarantine,omitempty"`    // the digest of the list
-	Firsts   []int64 `json:"first_offsets,omitempty"` // see Job.starts
-	Next     int64   `json:"next_offset"`             // of the source
-	Archived bool    `json:"archived,omitempty"`      // a run has had an archive
-	Done     bool    `json:"done,omitempty"`
-	Counts
-	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
-	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted
-	CountedTo   int64            `json:"counted_to,omitempty"`   // by count, the end of the latest file without offsets that a run has come to
-}
-
-func (c checkpoint) unfinished() bool { return c.Source != nil && !c.Done }
+const newTarget = "choose a new target_topic"
 
 // readTarget returns the checkpoints by partition, none if the target does not exist. It
 // refuses a target that this replay cannot go on with.
@@ -77,19 +54,20 @@ func (j *Job) checkpoints(ctx context.Context) ([]checkpoint, error) {
 // checkpoint reads the last committed record of a partition of the target.
 func (j *Job) checkpoint(ctx context.Context, r kafka.Range) (c checkpoint, err error) {
 	last, err := j.client.Last(ctx, j.target, r)
+	readable := false
+	if last != nil {
+		readable, c.origin = json.Unmarshal(last.Header(checkpointHeader), &c) == nil, originOf(*last)
+	}
 	switch {
 	case err != nil || last == nil && r.From == 0:
 	case last == nil:
 		err = refuse(newTarget, "%s/%d held records that have been deleted, so the place to resume is unknown", j.target, r.Partition)
-	case json.Unmarshal(last.Header(checkpointHeader), &c) != nil || c.Source == nil || c.Next < 0:
-		err = refuse(newTarget, "%s/%d holds other records: evctl replay did not write offset %d", j.target, r.Partition, last.Offset)
-	case c.Version != checkpointVersion:
+	case c.Version > checkpointVersion:
 		err = refuse("upgrade evctl", "%s/%d has a checkpoint of version %d, and this evctl reads version %d", j.target, r.Partition, c.Version, checkpointVersion)
+	case !readable || c.Version < 1 || c.Source == nil || c.Next < 0:
+		err = refuse(newTarget, "%s/%d holds other records: evctl replay did not write offset %d", j.target, r.Partition, last.Offset)
 	case r.From > 0:
 		j.warn("%s/%d has lost its records before offset %d, so a consumer that has not read them needs a new replay", j.target, r.Partition, r.From)
-	}
-	if last != nil {
-		c.origin = originOf(*last)
 	}
 	return c, err
 }
