@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -240,4 +241,18 @@ func TestKeyInAnOvertakenPartitionAndAnother(t *testing.T) {
 		s.produce(kgo.Record{Partition: 1, Key: []byte("k")})
 	})
 	s.replay(0, "a key lies in two partitions")
+}
+
+// A run copies 16 partitions at a time. Opening the next one would take that partition from the newer run.
+func TestFencedRunOpensNoFurtherPartition(t *testing.T) {
+	s := newSite(t, 17)
+	s.fill(1)
+	s.cluster.ControlKey(int16(kmsg.EndTxn), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		s.cluster.KeepControl()
+		response := r.ResponseKind().(*kmsg.EndTxnResponse)
+		response.ErrorCode = kerr.ProducerFenced.Code
+		return response, nil, true
+	})
+	s.overtake(16, func() { t.Error("the run has opened partition 16") })
+	s.replay(3, "another run has taken over")
 }

@@ -64,14 +64,25 @@ func (j *Job) warn(format string, args ...any) {
 }
 
 // Run copies what is left. A partition stops at its first failure, and the others go on.
+// Once a newer run has taken a partition, no further one is opened, which would take it from that run.
 func (j *Job) Run(ctx context.Context) error {
 	if j.maxBytes == 0 {
 		if err := j.createTarget(ctx); err != nil {
 			return err
 		}
 	}
-	err := eachPartition(j.parts, func(_ int, p *part) error { return j.copy(ctx, p) })
-	if ctx.Err() == nil {
+	var fenced atomic.Bool
+	err := eachPartition(j.parts, func(_ int, p *part) error {
+		if fenced.Load() {
+			return nil
+		}
+		err := j.copy(ctx, p)
+		if errors.Is(err, kafka.ErrFenced) {
+			fenced.Store(true)
+		}
+		return err
+	})
+	if ctx.Err() == nil && !fenced.Load() {
 		err = errors.Join(err, j.runOvertaken(ctx))
 	}
 	return cmp.Or(context.Cause(ctx), err)
