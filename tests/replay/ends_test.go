@@ -63,6 +63,7 @@ func TestArchiveThatEndsBeforeTheRange(t *testing.T) {
 	s.refused(0, "events to replay", withArchive, "--archive-only", "--dry-run")
 	s.request(days(1, 7), 1000)
 	s.refused(1, "orders/0: the archive may end before source.to", withArchive, "--archive-only")
+	s.refused(1, "run evctl archive again", withArchive, "--archive-only")
 	s.replay(0, "completed: 3 events", withArchive, "--archive-only", assumeComplete)
 }
 
@@ -98,4 +99,27 @@ func TestServerOfAnArchiveWithoutEnds(t *testing.T) {
 	url, _ = s.serve(withArchive, "--archive-only", assumeComplete)
 	s.hasStatus(url, "COMPLETED")
 	s.call(url, "", s.request("", 1000), 202)
+}
+
+func TestFirstFileRestoredBeforeItsPartitionBegins(t *testing.T) {
+	s := newSite(t, 2)
+	all := s.grow(0, 4)
+	s.produce(awkward(1, 0))
+	s.aiven(".", all[2:]...)
+	s.width = 1 // retention spares the second
+	s.expire(s.source, 4)
+	s.replay(0, "completed: 1 event", withArchive, "--partitions=1")
+	s.replay(1, "a first file", withArchive)
+	s.aiven(".", all[:2]...)
+	s.replay(0, "completed: 5 events, 4 of them", withArchive)
+	s.replay(0, "completed: 5 events, 0 of them", withArchive)
+	s.hasValues(all)
+}
+
+func TestMarkOfTheBeginningShowsTheStart(t *testing.T) {
+	s, all := newSinkSite(t)
+	s.own(all[5:]...)
+	s.expire(s.source, 6)
+	s.write(fmt.Sprintf("archive/orders/partition=0/_%020d-%020[1]d.begin", 5), "")
+	s.replay(0, "completed: 3 events", withArchive)
 }

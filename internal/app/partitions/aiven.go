@@ -21,9 +21,10 @@ func aivenFields() map[string]Parts {
 
 type aivenRows struct {
 	*table
-	lacks  Parts
-	bare   bool
-	decode func(row []byte) (kafka.Record, error)
+	lacks   Parts
+	headers headerColumn
+	bare    bool
+	decode  func(row []byte) (kafka.Record, error)
 }
 
 func openAiven(p *Partition, f File) (rows, error) {
@@ -31,7 +32,7 @@ func openAiven(p *Partition, f File) (rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &aivenRows{table: t, lacks: Offsets | Times | Keys | Headers}
+	r := &aivenRows{table: t, headers: headerColumn{table: t}, lacks: Offsets | Times | Keys | Headers}
 	if t.raw {
 		columns := csvColumnsOf(t.peek(sampleRows), f.First)
 		r.lacks, r.decode = r.lacks&^columns.has|columns.doubt, columns.record
@@ -73,6 +74,9 @@ func (r *aivenRows) learnFields() error {
 		}
 		r.decode, column = r.unwrap, "value"
 	}
+	if r.lacks&Headers == 0 {
+		r.lacks |= Form
+	}
 	values := r.sample(column)
 	r.bare = !wrapped && r.isBare()
 	if r.lacks |= r.learnValues(column, values); r.lacks&Keys == 0 {
@@ -88,7 +92,7 @@ func (r *aivenRows) learnFields() error {
 	return nil
 }
 
-func (r *aivenRows) about() About { return About{Lacks: r.lacks, Bare: r.bare} }
+func (r *aivenRows) about() About { return About{Lacks: r.lacks | r.headers.lacks, Bare: r.bare} }
 
 func (r *aivenRows) next() (record kafka.Record, err error) {
 	row, err := r.table.next()
@@ -127,13 +131,8 @@ func (r *aivenRows) unwrap(row []byte) (record kafka.Record, err error) {
 	if record.Time, err = parseTimestamp(bytes.Trim(timestamp, `"`)); err != nil {
 		return record, err
 	}
-	if !bytes.HasPrefix(headers, []byte("{")) {
-		record.Headers, err = r.headerList(headers)
-		return record, err
-	}
-	return record, jsondoc.EachMember(headers, func(name string, text []byte) {
-		record.Headers = append(record.Headers, kafka.Header{Key: name, Value: r.cell("headers", text)})
-	})
+	record.Headers, err = r.headers.read(headers)
+	return record, err
 }
 
 func parseOffset(text []byte) (int64, error) {

@@ -144,7 +144,7 @@ func (p *Partition) compareTail(ctx context.Context, live Live, offsets kafka.Ra
 			switch held, sink := p.fingerprint(record), p.Layout != Own; {
 			case sink && !has:
 			case stored == held || sink && stored.key == held.key && stored.value == held.value:
-				same = true
+				same, c.Converted = true, c.Converted || t.Lacks&Headers == 0 && stored.headers != held.headers
 			case sink && stored.resembles(held, len(record.Key) > 0):
 				same, c.Converted = true, true
 			default:

@@ -1,9 +1,7 @@
 package partitions
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +17,7 @@ import (
 type confluentRows struct {
 	values, keys, headers *table // keys and headers may be nil
 	keyColumn             string
+	headerColumn          headerColumn
 	learned               About
 }
 
@@ -53,7 +52,7 @@ func openConfluent(p *Partition, f File) (rows, error) {
 		r.Close()
 		return nil, errors.New("the file of values is missing beside it")
 	}
-	r.learned = r.learn()
+	r.learned, r.headerColumn.table = r.learn(), r.headers
 	return r, nil
 }
 
@@ -72,7 +71,7 @@ func (r *confluentRows) learn() About {
 	}
 	if r.headers == nil {
 		lacks |= Headers
-	} else if r.headers.isJSON() {
+	} else {
 		lacks |= Form
 	}
 	if _, plain := r.values.binary[""]; r.values.binary != nil && !plain {
@@ -86,8 +85,8 @@ func (r *confluentRows) next() (record kafka.Record, err error) {
 	if err != nil && err != io.EOF {
 		return record, r.values.at(err)
 	}
-	key, keyErr := rowBeside(r.keys, keysFile, err)
-	headers, headersErr := rowBeside(r.headers, headersFile, err)
+	key, keyErr := r.rowBeside(r.keys, keysFile, err)
+	headers, headersErr := r.rowBeside(r.headers, headersFile, err)
 	if err := cmp.Or(keyErr, headersErr, err); err != nil {
 		return record, r.values.at(err)
 	}
@@ -99,17 +98,15 @@ func (r *confluentRows) next() (record kafka.Record, err error) {
 		record.Key = r.keys.cell(r.keyColumn, key)
 	}
 	if r.headers != nil {
-		if bytes.HasPrefix(headers, []byte("{")) {
-			headers = member(headers, "headers")
-		}
-		record.Headers, err = r.headers.headerList(headers)
+		record.Headers, err = r.headerColumn.read(headerCell(headers))
+		r.learned.Lacks |= r.headerColumn.lacks
 	}
 	return record, r.values.at(err)
 }
 
 // rowBeside returns the next row of a table, which may be nil. The table must end
 // where the values do: ended is io.EOF there.
-func rowBeside(t *table, kind string, ended error) ([]byte, error) {
+func (r *confluentRows) rowBeside(t *table, kind string, ended error) ([]byte, error) {
 	if t == nil {
 		return nil, nil
 	}
@@ -117,7 +114,11 @@ func rowBeside(t *table, kind string, ended error) ([]byte, error) {
 	case err == ended:
 		return row, nil
 	case err == nil || err == io.EOF:
-		return nil, fmt.Errorf("the file of %s has a different number of rows", kind)
+		cause := ""
+		if err == nil && t.raw || err == io.EOF && r.values.raw { // the longer file
+			cause = "; a .bin file cannot be read if its values or keys have line breaks"
+		}
+		return nil, fmt.Errorf("the file of %s has a different number of rows%s", kind, cause)
 	default:
 		return nil, fmt.Errorf("the file of %s: %w", kind, err)
 	}
@@ -131,21 +132,6 @@ func member(object []byte, name string) (value []byte) {
 		}
 	})
 	return value
-}
-
-// headerList reads [{key, value}].
-func (t *table) headerList(text []byte) (headers []kafka.Header, err error) {
-	var list []struct {
-		Key   string
-		Value json.RawMessage
-	}
-	if len(text) > 0 && json.Unmarshal(text, &list) != nil {
-		return nil, errors.New("the headers are not a list of {key, value}")
-	}
-	for _, h := range list {
-		headers = append(headers, kafka.Header{Key: h.Key, Value: t.cell("headers", h.Value)})
-	}
-	return headers, nil
 }
 
 func (r *confluentRows) Close() error {

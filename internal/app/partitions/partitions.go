@@ -49,6 +49,8 @@ type File struct {
 	First, Next      int64           // Next may be Unknown
 	MinTime, MaxTime time.Time       // of its records, both inclusive; zero if unknown
 	Beside           []bucket.Object // files with further parts of the same records
+	Unpaired         Parts           // that lie beside other files of the topic, and not beside this one
+	Lost             Parts           // those of them that lie beside an earlier file of the partition
 
 	role role
 }
@@ -122,6 +124,7 @@ func Group(b bucket.Bucket, objects []bucket.Object) *Archive {
 	for _, p := range a.Partitions {
 		p.arrange()
 	}
+	findUnpaired(a.Partitions)
 	slices.SortFunc(a.Partitions, func(p, q *Partition) int {
 		return cmp.Or(cmp.Compare(p.Topic, q.Topic), cmp.Compare(p.Root, q.Root), cmp.Compare(p.Layout, q.Layout), cmp.Compare(p.Number, q.Number))
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 // Parts is a set of the parts of a record.
-type Parts uint8
+type Parts uint16
 
 // The parts that a sink may leave out.
 const (
@@ -19,16 +19,17 @@ const (
 	Times
 	Keys
 	Headers
-	Bytes    // the value was decoded and written in another form
-	Order    // the file takes turns with others, so the order of records across those files is unknown
-	Encoding // the file does not show how its keys or values are encoded, so they may be misread
-	Form     // the sink wrote JSON, which may be the original in another spelling, or decoded from another format
+	Bytes      // the value was decoded and written in another form
+	Order      // the file takes turns with others, so the order of records across those files is unknown
+	Encoding   // the file does not show how its keys, values or headers are encoded, so they may be misread
+	Form       // the sink wrote JSON, or headers as text or a map, which may differ from the original
+	Attributes // the sink has parsed the headers of a CloudEvent, whose specversion and time were restored
 )
 
 // String lists the parts, such as "keys, headers".
 func (p Parts) String() string {
 	var names []string
-	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form"} {
+	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes"} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
 		}
@@ -40,6 +41,7 @@ func (p Parts) String() string {
 type rows interface {
 	// next returns io.EOF behind the last record. A record's bytes stay valid.
 	next() (kafka.Record, error)
+	// about may lack more after each record.
 	about() About
 	io.Closer
 }
@@ -172,6 +174,7 @@ func (r *Reader) advance(c *cursor) (err error) {
 		return fmt.Errorf("row %d: offset %d follows offset %d", c.row+1, c.record.Offset, before)
 	}
 	c.row, c.unread = c.row+1, true
+	c.about.Lacks |= c.rows.about().Lacks
 	return nil
 }
 

@@ -108,3 +108,32 @@ func HoldsTombstones(name string) bool {
 func liesBesideValues(extensions []string) bool {
 	return len(extensions) > 1 && (extensions[0] == keysFile || extensions[0] == headersFile)
 }
+
+// findUnpaired notes the files that lack the keys or headers which other files of their topic have beside them.
+func findUnpaired(all []*Partition) {
+	topicOf := func(p *Partition) ID { return ID{Layout: p.Layout, Root: p.Root, Topic: p.Topic} }
+	stored := map[ID]Parts{}
+	for _, p := range all {
+		var earlier Parts
+		for i, f := range p.Files {
+			p.Files[i].Lost, earlier = earlier&^partsBeside(f), earlier|partsBeside(f)
+		}
+		stored[topicOf(p)] |= earlier
+	}
+	for _, p := range all {
+		for i, f := range p.Files {
+			p.Files[i].Unpaired = stored[topicOf(p)] &^ partsBeside(f)
+		}
+	}
+}
+
+func partsBeside(f File) (parts Parts) {
+	for _, o := range f.Beside {
+		if _, _, extensions, _ := parseSink(o.Name, "+"); extensions[0] == keysFile {
+			parts |= Keys
+		} else {
+			parts |= Headers
+		}
+	}
+	return parts
+}

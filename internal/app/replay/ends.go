@@ -13,17 +13,29 @@ type openEnd string
 
 const (
 	openStart     openEnd = "the archive does not begin at offset 0, and nothing shows whether a first file has expired or is missing"
+	openHeaders   openEnd = "a file of headers may be missing beside the first files, unless the sink began to store headers later"
 	openLast      openEnd = "nothing shows where the archive ends, so a last file or a partition may be missing"
 	openCompacted openEnd = "a last file of the archive may be missing, and the topic has only what compaction has left"
 	openRange     openEnd = "the archive may end before source.to, because its last record is earlier"
 )
 
+func (e openEnd) remedy() string {
+	if e == openRange {
+		return "run evctl archive again, leave out --archive-only, or choose an earlier source.to; if the topic has had no further record of the time range, pass --assume-complete"
+	}
+	return "check that the archive lacks no file there, as by the bucket's versions or the sink's committed offsets, and pass --assume-complete"
+}
+
 // openEnds returns the open ends of what is left to copy of a sequence. Only the marks of evctl archive,
 // or a topic that has all its records, show that no file is missing at an end.
 func (j *Job) openEnds(ctx context.Context, p *part, all []piece) (ends []openEnd, err error) {
-	marked := p.archive != nil && p.archive.Layout == partitions.Own && !p.archive.Unbounded()
-	if !marked && p.archive != nil && p.saved.Source == nil && p.first > 0 {
+	own := p.archive != nil && p.archive.Layout == partitions.Own
+	marked, hasBeginning := own && !p.archive.Unbounded(), own && p.archive.Expired() == 0
+	if !marked && !hasBeginning && p.archive != nil && p.saved.Source == nil && p.first > 0 {
 		ends = append(ends, openStart)
+	}
+	if slices.ContainsFunc(p.pieces, func(s piece) bool { return s.unpaired() && s.files[0].Lost&partitions.Headers == 0 }) {
+		ends = append(ends, openHeaders)
 	}
 	behindFiles := func(s piece) bool { return s.files == nil && s.next > p.archived }
 	var end openEnd
@@ -47,16 +59,15 @@ func (j *Job) openEnds(ctx context.Context, p *part, all []piece) (ends []openEn
 
 // refuseOpenEnds only warns with --assume-complete or --skip-holes.
 func (j *Job) refuseOpenEnds() error {
-	const remedy = "check that the archive lacks no file there, as by the bucket's versions or the sink's committed offsets, and pass --assume-complete"
 	var refusals []error
-	for _, end := range []openEnd{openStart, openLast, openCompacted, openRange} {
+	for _, end := range []openEnd{openStart, openHeaders, openLast, openCompacted, openRange} {
 		numbers := j.numbers(func(p *part) bool { return slices.Contains(p.open, end) })
 		switch {
 		case numbers == "":
 		case j.complete || j.skipHoles:
 			j.warn("%s/%s: %s", j.source.Topic, numbers, end)
 		default:
-			refusals = append(refusals, refuse(remedy, "%s/%s: %s", j.source.Topic, numbers, end))
+			refusals = append(refusals, refuse(end.remedy(), "%s/%s: %s", j.source.Topic, numbers, end))
 		}
 	}
 	return errors.Join(refusals...)

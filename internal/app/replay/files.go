@@ -47,7 +47,7 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 		all = append(all, s)
 		inexact := s.byRow() && s.next != following
 		switch {
-		case inTopic && (inexact || s.gaps > 0): // the topic is read instead
+		case inTopic && (inexact || s.gaps > 0 || s.unpaired()): // the topic is read instead
 		case inexact: // a row's count is at most its offset, so the cut keeps all that the topic lacks
 			pieces = append(pieces, s.cut(s.first, standIn))
 		default:
@@ -121,13 +121,13 @@ func (j *Job) checkFile(a *partitions.Partition, f partitions.File, about partit
 	case lacks&partitions.Order != 0:
 		return refuse("replay from the topic, or from the files of evctl archive", "%s overlaps a file with other records, as after a late record or in a topic that was created again, so their order is lost", a.Address(f))
 	case lacks&partitions.Encoding != 0:
-		return refuse("have the sink store keys and values as bytes in Avro or Parquet, or use evctl archive", "%s does not show how its keys or values are encoded", a.Address(f))
+		return refuse("have the sink store keys and values as bytes in Avro or Parquet, and Confluent's headers with StringConverter, or use evctl archive", "%s does not show how its keys, values or headers are encoded", a.Address(f))
 	}
-	if about.Lacks&partitions.Headers != 0 {
+	if about.Lacks&^f.Unpaired&partitions.Headers != 0 {
 		j.warn("the sink has not stored headers, so archived records are replayed without theirs")
 	}
 	if about.Lacks&partitions.Form != 0 {
-		j.warn("archived values and headers are replayed as the sink's JSON has them, which may differ from the topic's bytes")
+		j.warn("archived values and headers are replayed as the sink's converters wrote them, which may differ from the topic's bytes")
 	}
 	return nil
 }

@@ -32,6 +32,9 @@ func (j *Job) holeIn(p *part, s piece) hole {
 	case s.gaps > 0:
 		return hole{first: s.first + 1, next: s.first + 1 + s.gaps,
 			text: fmt.Sprintf("%s/%d: %d of the offsets %d to %d are missing in %s", j.source.Topic, p.number, s.gaps, s.first, s.next-1, p.archive.Address(s.files[0]))}
+	case s.files != nil && s.files[0].Lost&partitions.Headers != 0:
+		return hole{first: s.first, next: s.next, text: p.archive.Address(s.files[0]) + " has no file of headers beside it, as earlier files have",
+			remedy: "restore that file, or go on without its headers with --skip-holes"}
 	case s.files == nil && j.compacted && first < next:
 		why := fmt.Sprintf("offsets %d to %d are missing in the archive", first, next-1)
 		if !j.archived {

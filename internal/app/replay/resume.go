@@ -10,8 +10,8 @@ func (j *Job) resume(saved []checkpoint) {
 	}
 	j.all, j.width, j.firsts = j.parts, len(j.parts), j.starts(saved)
 	for i, p := range j.parts {
-		p.first = firstOf(j.firsts, p.number)
-		if i < len(saved) && saved[i].Source != nil { // jobs that began together may differ
+		p.first = min(firstOf(j.firsts, p.number), p.oldest()) // a file may have been restored
+		if i < len(saved) && saved[i].Source != nil {          // jobs that began together may differ
 			p.saved, p.first = saved[i], firstOf(saved[i].Firsts, p.number)
 		}
 	}

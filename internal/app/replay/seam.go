@@ -33,7 +33,7 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
 	case c.Converted:
-		j.warn("%s/%d has other keys or values than its archive: the sink converts records, or the topic was created again", j.source.Topic, p.number)
+		j.warn("%s/%d has other keys, values or headers than its archive: the sink converts records, or the topic was created again", j.source.Topic, p.number)
 	case !c.Confirmed && len(p.archive.Files) > 0 && p.held.From < p.held.End:
 		j.warn("nothing shows that %s/%d continues its archive: they have no topic id and no record in common that can be compared", j.source.Topic, p.number)
 	}

@@ -27,8 +27,9 @@ func measure(ctx context.Context, a *partitions.Partition, files ...partitions.F
 	m.Next = m.First
 	err := drain(ctx, reader.Next, func(r kafka.Record) error {
 		if m.Next == m.First {
-			m.firstTime, m.MinTime, m.lacks = r.Time, r.Time, reader.About().Lacks
+			m.firstTime, m.MinTime = r.Time, r.Time
 		}
+		m.lacks |= reader.About().Lacks
 		if m.gaps += max(r.Offset-m.Next, 0); r.Time.Before(m.MinTime) {
 			m.MinTime = r.Time
 		}

@@ -57,6 +57,8 @@ type archiveReader struct {
 	damage    error // of the first file that cannot be read
 	skipped   int   // places without records in and between a sink's files
 	unordered int   // files that take turns
+	unpaired  int   // files without the keys or headers that others have
+	parsed    bool  // see partitions.Attributes
 }
 
 // A span is adjacent rows of a file.
@@ -105,6 +107,7 @@ func (r *archiveReader) next() (kafka.Record, error) {
 		r.mu.Unlock()
 	}
 	r.file, r.reached = file, max(r.reached, record.Offset+1)
+	r.parsed = r.parsed || r.Reader.About().Lacks&partitions.Attributes != 0
 	record.Offset, r.count = r.count, r.count+1
 	if r.restored != nil && record.Value != nil {
 		record.Value, err = r.restored(record.Value)
@@ -128,6 +131,12 @@ func (r *archiveReader) enter(f partitions.File) error {
 	r.topicID = cmp.Or(about.TopicID, r.topicID)
 	if r.unplaced() {
 		r.unordered++
+	}
+	if f.Unpaired != 0 {
+		r.unpaired++
+	}
+	if lost := f.Lost &^ r.file.Lost; lost != 0 { // once for adjacent files
+		r.findings = append(r.findings, r.finding(envelopeRules.ArchiveIncomplete, address, path.Base(address), "no file of %s lies beside this file, as beside earlier ones", lost))
 	}
 	r.skipTo(f.First, f, "before")
 	return nil
@@ -173,6 +182,12 @@ func (r *archiveReader) faults() (findings []evctl.Finding, notes []string) {
 	}
 	if r.skipped > 1 {
 		notes = append(notes, fmt.Sprintf("%s: places where offsets have no record: %d", r.name(), r.skipped))
+	}
+	if r.unpaired > 0 {
+		notes = append(notes, fmt.Sprintf("%s: files without the keys or headers that other files have beside them: %d", r.name(), r.unpaired))
+	}
+	if r.parsed {
+		notes = append(notes, r.name()+": the sink has parsed the headers, so the form of ce_specversion and ce_time was restored, and not checked; see the sink's header.converter")
 	}
 	if r.unordered > 0 {
 		notes = append(notes, fmt.Sprintf("%s: files that the sink wrote in turns, so that neither missing and late versions nor a lost file would be noticed among them: %d", r.name(), r.unordered))

@@ -1,0 +1,59 @@
+package replay
+
+import (
+	"encoding/base64"
+	"fmt"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// confluentHeader stores one header beside a file with one record.
+func (s *site) confluentHeader(offset int, name, value string) {
+	s.write(fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.headers.json", offset), fmt.Sprintf(`[{"key":%q,"value":%q}]`, name, value))
+}
+
+func TestQuarantinedIDInBase64(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.confluentHeader(0, "signature", "/wCBAA==")
+	s.refused(1, "does not show how", withArchive)
+	s.confluentHeader(0, "ce_id", base64.StdEncoding.EncodeToString([]byte(id(1))))
+	s.replay(0, "1 replaced by a stub", withArchive)
+}
+
+func TestHeaderThatTheSinkHasChanged(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "n", Value: []byte("007")}}
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.confluentHeader(0, "n", "7")
+	s.replay(0, "other keys, values or headers than its archive", withArchive)
+}
+
+func TestLostFileOfHeaders(t *testing.T) {
+	for lost, want := range []string{"a file of headers may be missing", "orders+0+0000000001.json has no file of headers", "orders+0+0000000002.json has no file of headers"} {
+		t.Run(want, func(t *testing.T) {
+			s := newSite(t, 1)
+			for n := range 3 {
+				r := numbered(n)
+				r.Headers = []kgo.RecordHeader{{Key: "h", Value: []byte("1")}}
+				s.produce(r)
+				if s.confluent(s.read(s.source)[0][n]); n != lost {
+					s.confluentHeader(n, "h", "1")
+				}
+			}
+			s.replay(0, "completed: 3 events", withArchive)
+			if s.read(s.target)[0][lost].Header("h") == nil {
+				t.Error("the topic's header was not replayed")
+			}
+			s.remove(s.target)
+			s.expire(s.source, 3)
+			s.refused(1, want, withArchive)
+			s.refused(min(lost, 1), want, withArchive, assumeComplete, "--dry-run")
+			s.replay(0, want, withArchive, "--skip-holes")
+		})
+	}
+}
