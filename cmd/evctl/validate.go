@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/formats"
+	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -108,6 +109,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags.StringVar(&f.Group, "group", "", "for a topic: join the consumer group `NAME` and commit offsets")
 	flags.StringVar(&f.From, "from", "", "for a topic or an archive: start at this `TIME`, such as 2026-03-01T09:30:00Z or 24h (ago)")
 	flags.StringVar(&f.To, "to", "", "for a topic or an archive: stop before this `TIME`")
+	headerConverterFlag(c, &f.HeaderConverter)
 	flags.BoolVar(&f.Options.Unordered, "unordered", false, "skip the ordering checks: gaps, duplicates and stale writers")
 	flags.IntVar(&f.Options.Sample, "sample", 0, "check one event in `N`, and skip the ordering checks")
 	flags.IntVar(&f.Options.Limit, "limit", 0, "check at most `N` events; for a topic, per partition")
@@ -130,6 +132,15 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	complete(c, "source", fixed("topic", "outbox"))
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c
+}
+
+func headerConverterFlag(c *cobra.Command, name *string) {
+	c.Flags().StringVar(name, "header-converter", "", "for a sink's archive: the `NAME` of its header.converter, which is simple, string or bytes")
+	complete(c, "header-converter", fixed(partitions.HeaderConverters()...))
+}
+
+func checkHeaderConverter(name string) error {
+	return among("header-converter", name, partitions.HeaderConverters())
 }
 
 func (a *app) validate(ctx context.Context, f validateFlags) error {
@@ -187,7 +198,7 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 
 // prepareValidation parses the flags and returns the configuration with the flags applied.
 func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
-	if err := among("as", f.As, []string{"writer", "reader"}); err != nil {
+	if err := cmp.Or(among("as", f.As, []string{"writer", "reader"}), checkHeaderConverter(f.HeaderConverter)); err != nil {
 		return nil, err
 	}
 	f.Dir, f.Open = a.dir, a.open

@@ -22,7 +22,7 @@ func TestFilesInDoubtAreRefused(t *testing.T) {
 	s.write("empty/orders-0-0", "")
 	s.refused(3, "the file is empty", "--archive=empty", "--archive-only", assumeComplete)
 	s.write("json/orders-0-0", `{"key":"k","value":{},"offset":0}`)
-	s.replay(0, "replayed as the sink's converters", "--archive=json", "--archive-only", assumeComplete)
+	s.replay(0, "have passed the sink's converters", "--archive=json", "--archive-only", assumeComplete)
 }
 
 // dated returns the records of a text such as "0@1 1@9": offset 0 on day 1, and offset 1 on day 9.

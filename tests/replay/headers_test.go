@@ -3,6 +3,8 @@ package replay
 import (
 	"encoding/base64"
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -18,10 +20,52 @@ func TestQuarantinedIDInBase64(t *testing.T) {
 	s.confluent(s.grow(0, 1)...)
 	s.expire(s.source, 1)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-	s.confluentHeader(0, "signature", "/wCBAA==")
-	s.refused(1, "does not show how", withArchive)
 	s.confluentHeader(0, "ce_id", base64.StdEncoding.EncodeToString([]byte(id(1))))
-	s.replay(0, "1 replaced by a stub", withArchive)
+	s.refused(1, "--header-converter", withArchive)
+	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes")
+}
+
+func TestStatedHeaderConverter(t *testing.T) {
+	for _, c := range []struct{ converter, name, stored, want string }{
+		{"string", "context", "dGVuYW50LTQy", "dGVuYW50LTQy"},
+		{"string", "signature", "/wCBAA==", "/wCBAA=="},
+		{"string", "ce_specversion", "1", "1"},
+		{"simple", "ce_specversion", "1", "1.0"},
+		{"bytes", "city", "TWFsbcO2", "Malmö"},
+		{"bytes", "id", "yMnK", "\xc8\xc9\xca"},
+	} {
+		t.Run(c.converter+" "+c.name, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.confluent(s.grow(0, 1)...)
+			s.expire(s.source, 1)
+			s.confluentHeader(0, c.name, c.stored)
+			s.refused(1, "--header-converter", withArchive)
+			s.replay(0, "completed", withArchive, "--header-converter="+c.converter)
+			if got := s.read(s.target)[0][0].Header(c.name); string(got) != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestLostFileOfKeys(t *testing.T) {
+	for lost := range 3 {
+		t.Run(fmt.Sprint(lost), func(t *testing.T) {
+			s := newSite(t, 1)
+			records := s.grow(0, 3)
+			for _, r := range records {
+				s.confluent(r)
+			}
+			if err := os.Remove(filepath.Join(s.dir, fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.keys.json", lost))); err != nil {
+				t.Fatal(err)
+			}
+			s.replay(0, "completed: 3 events", withArchive)
+			s.hasValues(records)
+			s.remove(s.target)
+			s.expire(s.source, 3)
+			s.refused(1, "has no file of keys beside it", withArchive)
+		})
+	}
 }
 
 func TestHeaderThatTheSinkHasChanged(t *testing.T) {

@@ -32,7 +32,7 @@ func openAiven(p *Partition, f File) (rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &aivenRows{table: t, headers: headerColumn{table: t}, lacks: Offsets | Times | Keys | Headers}
+	r := &aivenRows{table: t, headers: headerColumn{table: t, converter: p.HeaderConverter, typed: t.binary != nil}, lacks: Offsets | Times | Keys | Headers}
 	if t.raw {
 		columns := csvColumnsOf(t.peek(sampleRows), f.First)
 		r.lacks, r.decode = r.lacks&^columns.has|columns.doubt, columns.record

@@ -52,7 +52,7 @@ func openConfluent(p *Partition, f File) (rows, error) {
 		r.Close()
 		return nil, errors.New("the file of values is missing beside it")
 	}
-	r.learned, r.headerColumn.table = r.learn(), r.headers
+	r.learned, r.headerColumn = r.learn(), headerColumn{table: r.headers, converter: p.HeaderConverter}
 	return r, nil
 }
 

@@ -28,6 +28,9 @@ type Partition struct {
 	ID
 	Files []File // by First, then the longest first; they may overlap
 
+	// HeaderConverter is one of [HeaderConverters] if the user has stated it. Set it before reading.
+	HeaderConverter string
+
 	bucket bucket.Bucket
 	layout layout
 	marks  []File

@@ -21,15 +21,16 @@ const (
 	Headers
 	Bytes      // the value was decoded and written in another form
 	Order      // the file takes turns with others, so the order of records across those files is unknown
-	Encoding   // the file does not show how its keys, values or headers are encoded, so they may be misread
+	Encoding   // the file does not show how its keys or values are encoded, so they may be misread
 	Form       // the sink wrote JSON, or headers as text or a map, which may differ from the original
 	Attributes // the sink has parsed the headers of a CloudEvent, whose specversion and time were restored
+	Converter  // the headers may be encoded or parsed, and are returned as stored
 )
 
 // String lists the parts, such as "keys, headers".
 func (p Parts) String() string {
 	var names []string
-	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes"} {
+	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes", "known converter"} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
 		}

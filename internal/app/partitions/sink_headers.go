@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,10 +14,25 @@ import (
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// A headerColumn reads the headers of a sink's rows, and undoes Connect's header.converter as far as the file shows
-// which one it was. ByteArrayConverter gives base64 in a column of text. The default parses numbers and times.
+// The values of [Partition.HeaderConverter].
+const (
+	SimpleConverter = "simple" // SimpleHeaderConverter, the default, parses numbers and times
+	StringConverter = "string"
+	BytesConverter  = "bytes" // ByteArrayConverter gives base64 in a column of text
+)
+
+// HeaderConverters lists the values of [Partition.HeaderConverter].
+func HeaderConverters() []string { return []string{SimpleConverter, StringConverter, BytesConverter} }
+
+// ConverterHint is the remedy for a file that lacks [Converter].
+const ConverterHint = "pass --header-converter with the sink's header.converter: simple (Kafka Connect's default), string or bytes"
+
+// A headerColumn reads the headers of a sink's rows. It undoes only a converter that the user has
+// stated, because a producer may itself send base64, or a wrong attribute.
 type headerColumn struct {
 	table            *table
+	converter        string
+	typed            bool // the file's schema tells text from bytes
 	learned, encoded bool
 	lacks            Parts // of the rows so far
 }
@@ -24,22 +40,21 @@ type headerColumn struct {
 // read returns the headers in a cell of the table's latest row.
 func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	headers, err := c.stored(cell)
-	if err != nil || c.table.binary["headers"] {
+	if err != nil || c.typed || c.converter == StringConverter {
 		return headers, err
 	}
 	if !c.learned && slices.ContainsFunc(headers, func(h kafka.Header) bool { return len(h.Value) > 0 }) {
-		c.learn(headers)
+		c.learned, c.encoded = true, c.allBase64(headers)
 	}
-	if !c.encoded {
-		c.restoreAttributes(headers)
-		return headers, nil
-	}
-	for i, h := range headers {
-		if decoded, err := fromBase64(h.Value); err != nil {
-			c.lacks |= Encoding
-		} else if len(decoded) > 0 {
-			headers[i].Value = decoded
-		}
+	version := attribute(headers, "ce_specversion")
+	switch parsed := version != nil && string(version.Value) == "1"; {
+	case c.encoded && c.converter == BytesConverter:
+		return headers, decodeValues(headers)
+	case parsed && c.converter == SimpleConverter:
+		version.Value, c.lacks = []byte("1.0"), c.lacks|Attributes
+		restoreTime(attribute(headers, "ce_time"))
+	case parsed || c.encoded && c.converter == "":
+		c.lacks |= Converter
 	}
 	return headers, nil
 }
@@ -74,54 +89,50 @@ func (c *headerColumn) stored(cell []byte) (headers []kafka.Header, err error) {
 	return headers, nil
 }
 
-// learn decides by a row and the next ones whether the values are base64. All must be valid, and those of one name must
-// decode to text. A short word may do so by chance, and padded bytes may be the producer's own base64: both leave a doubt.
-func (c *headerColumn) learn(headers []kafka.Header) {
-	type evidence struct{ binary, padded, long bool }
-	names, rows := map[string]evidence{}, c.table.sample("")
-	c.learned = true
-	for n, more := 0, true; more; n++ {
-		for _, h := range headers {
-			decoded, err := fromBase64(h.Value)
-			if err != nil {
-				return
-			} else if e := names[h.Key]; len(decoded) > 0 {
-				e.binary = e.binary || bytes.ContainsFunc(decoded, func(r rune) bool { return r < ' ' || r > '~' })
-				e.padded, e.long = e.padded || len(decoded)%3 != 0, e.long || len(decoded) > 3
-				names[h.Key] = e
-			}
+// allBase64 reports whether the values of a row and of the next ones are valid base64. A file has one converter.
+func (c *headerColumn) allBase64(headers []kafka.Header) bool {
+	rows := c.table.sample("")
+	for n := 0; decodeValues(slices.Clone(headers)) == nil; n++ {
+		row, more := rows(n)
+		if !more {
+			return true
 		}
-		var row []byte
-		row, more = rows(n)
 		headers, _ = c.stored(headerCell(row)) // reading the row reports the error
 	}
-	doubt := false
-	for _, e := range names {
-		c.encoded, doubt = c.encoded || !e.binary && (e.padded || e.long), doubt || !e.binary || e.padded
-	}
-	if doubt && !c.encoded {
-		c.lacks |= Encoding
-	}
+	return false
 }
 
-// restoreAttributes mends a CloudEvent behind the default converter, which turns the specversion 1.0
-// into 1, and a time with milliseconds into a number, or at midnight into a date.
-func (c *headerColumn) restoreAttributes(headers []kafka.Header) {
-	find := func(name string) int {
-		return slices.IndexFunc(headers, func(h kafka.Header) bool { return strings.EqualFold(strings.Replace(h.Key, "-", "_", 1), name) })
+func decodeValues(headers []kafka.Header) error {
+	for i, h := range headers {
+		if decoded, err := fromBase64(h.Value); err != nil {
+			return fmt.Errorf("the header %.40q is not base64; check --header-converter", h.Key)
+		} else if len(decoded) > 0 {
+			headers[i].Value = decoded
+		}
 	}
-	version := find("ce_specversion")
-	if version < 0 || string(headers[version].Value) != "1" {
+	return nil
+}
+
+// attribute returns the header of a CloudEvent's attribute, or nil.
+func attribute(headers []kafka.Header, name string) *kafka.Header {
+	for i, h := range headers {
+		if strings.EqualFold(strings.Replace(h.Key, "-", "_", 1), name) {
+			return &headers[i]
+		}
+	}
+	return nil
+}
+
+// restoreTime undoes the default converter, which turns a time with milliseconds into a number, or at midnight into a date.
+func restoreTime(h *kafka.Header) {
+	if h == nil {
 		return
 	}
-	headers[version].Value, c.lacks = []byte("1.0"), c.lacks|Attributes
-	if i := find("ce_time"); i >= 0 {
-		at, err := time.Parse(time.DateOnly, string(headers[i].Value))
-		if millis, noNumber := strconv.ParseInt(string(headers[i].Value), 10, 64); noNumber == nil {
-			at, err = time.UnixMilli(millis), nil
-		}
-		if err == nil {
-			headers[i].Value = at.UTC().AppendFormat(nil, "2006-01-02T15:04:05.000Z")
-		}
+	at, err := time.Parse(time.DateOnly, string(h.Value))
+	if millis, noNumber := strconv.ParseInt(string(h.Value), 10, 64); noNumber == nil {
+		at, err = time.UnixMilli(millis), nil
+	}
+	if err == nil {
+		h.Value = at.UTC().AppendFormat(nil, "2006-01-02T15:04:05.000Z")
 	}
 }

@@ -9,23 +9,28 @@ import (
 // The stored values are those that the header converters of Kafka Connect give.
 func TestHeadersOfSinks(t *testing.T) {
 	for _, c := range []struct {
-		stored []string // by row: NAME=JSON …
-		want   string   // in the last row
-		doubt  bool
+		converter string
+		stored    []string // by row: NAME=JSON …
+		want      string   // in the last row
+		doubt     bool
 	}{
-		{[]string{`ce_specversion="MS4w" ce_type="b3JkZXIucGxhY2Vk" bin="/wCB" none=null empty=""`}, "ce_specversion=1.0 ce_type=order.placed bin=\xff\x00\x81 none=null empty=", false},
-		{[]string{`n="MQ=="`, `n="MDA3"`}, "n=007", false},
-		{append(make([]string, 1001), `n="MQ=="`), "n=1", false},
-		{[]string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", false},
-		{[]string{`env="prod" trace="4bf92f3577b34da6" n=1234`}, "env=prod trace=4bf92f3577b34da6 n=1234", false},
-		{[]string{`code="zzzzzzzz"`, `code="YWJjYWJj"`}, "code=YWJjYWJj", false},
-		{[]string{`signature="/wCBAA=="`}, "signature=/wCBAA==", true},
-		{append(make([]string, 1001), `n="MDA3"`), "n=MDA3", true},
-		{[]string{`ce_time=1785542400123 ce_specversion=1`}, "ce_time=2026-08-01T00:00:00.123Z ce_specversion=1.0", false},
-		{[]string{`ce_specversion="1" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.000Z", false},
-		{[]string{`ce_specversion="1" ce_time="1785542400123"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.123Z", false},
-		{[]string{`ce_specversion="1" ce_time="noon"`}, "ce_specversion=1.0 ce_time=noon", false},
-		{[]string{`ce_specversion="1.0" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01", false},
+		{"bytes", []string{`ce_specversion="MS4w" bin="/wCB" none=null empty=""`}, "ce_specversion=1.0 bin=\xff\x00\x81 none=null empty=", false},
+		{"bytes", append(make([]string, 1001), `n="MQ=="`), "n=1", false},
+		{"bytes", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", false},
+		{"bytes", []string{`ce_specversion="1"`}, "ce_specversion=1", true},
+		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", false},
+		{"", []string{`none=null empty=""`}, "none=null empty=", false},
+		{"", []string{`env="prod"`}, "env=prod", true},
+		{"", append(make([]string, 1001), `n="MDA3"`), "n=MDA3", true},
+		{"", []string{`ce_specversion="1.0"`, `ce_specversion="1"`}, "ce_specversion=1", true},
+		{"string", []string{`ce_specversion="1"`}, "ce_specversion=1", false},
+		{"string", []string{`n="MQ=="`}, "n=MQ==", false},
+		{"simple", []string{`n="MQ=="`}, "n=MQ==", false},
+		{"simple", []string{`ce_time=1785542400123 ce_specversion=1`}, "ce_time=2026-08-01T00:00:00.123Z ce_specversion=1.0", false},
+		{"simple", []string{`ce_specversion="1" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.000Z", false},
+		{"simple", []string{`ce_specversion="1" ce_time="1785542400123"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.123Z", false},
+		{"simple", []string{`ce_specversion="1" ce_time="noon"`}, "ce_specversion=1.0 ce_time=noon", false},
+		{"simple", []string{`ce_specversion="1.0" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01", false},
 	} {
 		files := sinkFiles{}
 		for _, row := range c.stored {
@@ -40,10 +45,35 @@ func TestHeadersOfSinks(t *testing.T) {
 			files["t-0-0"] += `{"value":{},"headers":` + list + "}\n"
 		}
 		for _, p := range listSink(t, files).Partitions {
+			p.HeaderConverter = c.converter
 			got := printSink(p)
-			if !strings.Contains(got, "{} "+c.want+" | lacks") || strings.Contains(got, "known encoding") != c.doubt {
+			if !strings.Contains(got, "{} "+c.want+" | lacks") || strings.Contains(got, "known converter") != c.doubt {
 				t.Errorf("%s: got %q, want %q; in doubt: %v", p.Layout, got[max(len(got)-200, 0):], c.want, c.doubt)
 			}
 		}
+	}
+}
+
+func TestTypedHeadersAreNotConverted(t *testing.T) {
+	const schema = `{"type":"record","name":"R","fields":[{"name":"value","type":"bytes"},{"name":"headers","type":{"type":"map","values":"string"}}]}`
+	for name, value := range map[string]string{"ce_specversion": "1", "context": "dGVuYW50LTQy"} {
+		file := avroFile(t, schema, map[string]any{"value": []byte("v"), "headers": map[string]string{name: value}})
+		p := listSink(t, sinkFiles{"t-0-0.avro": file}).Partitions[0]
+		for _, p.HeaderConverter = range []string{"", "simple", "bytes"} {
+			if got, want := printSink(p), "0 null v "+name+"="+value+" | lacks offsets, timestamps, keys, exact form"; got != want {
+				t.Errorf("converter %q: got %q, want %q", p.HeaderConverter, got, want)
+			}
+		}
+	}
+}
+
+func TestHeaderThatContradictsTheConverter(t *testing.T) {
+	row := func(value string) string {
+		return `{"value":{},"headers":[{"key":"h","value":"` + value + `"}]}` + "\n"
+	}
+	p := listSink(t, sinkFiles{"t-0-0": strings.Repeat(row("prod"), 1100) + row("a.b")}).Partitions[0]
+	p.HeaderConverter = "bytes"
+	if got := printSink(p); !strings.Contains(got, `row 1101: the header "h" is not base64`) {
+		t.Errorf("got %q", got[len(got)-100:])
 	}
 }

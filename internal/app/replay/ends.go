@@ -34,7 +34,10 @@ func (j *Job) openEnds(ctx context.Context, p *part, all []piece) (ends []openEn
 	if !marked && !hasBeginning && p.archive != nil && p.saved.Source == nil && p.first > 0 {
 		ends = append(ends, openStart)
 	}
-	if slices.ContainsFunc(p.pieces, func(s piece) bool { return s.unpaired() && s.files[0].Lost&partitions.Headers == 0 }) {
+	beforeHeaders := func(s piece) bool {
+		return s.files != nil && s.files[0].Unpaired&^s.files[0].Lost&partitions.Headers != 0
+	}
+	if slices.ContainsFunc(p.pieces, beforeHeaders) {
 		ends = append(ends, openHeaders)
 	}
 	behindFiles := func(s piece) bool { return s.files == nil && s.next > p.archived }

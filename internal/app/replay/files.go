@@ -44,10 +44,13 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 				return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: s.lacks}), err)
 			}
 		}
+		if inTopic {
+			s.lacks &^= f.Unpaired
+		}
 		all = append(all, s)
 		inexact := s.byRow() && s.next != following
 		switch {
-		case inTopic && (inexact || s.gaps > 0 || s.unpaired()): // the topic is read instead
+		case inTopic && (inexact || s.gaps > 0 || f.Unpaired != 0): // the topic is read instead
 		case inexact: // a row's count is at most its offset, so the cut keeps all that the topic lacks
 			pieces = append(pieces, s.cut(s.first, standIn))
 		default:
@@ -99,7 +102,7 @@ func (j *Job) checkFiles(a *partitions.Partition, files []piece, from int64) (er
 				return err
 			}
 		}
-		if about.Lacks |= s.lacks; !left(s) && (s.first >= end || s.next <= files[oldest].first) {
+		if about.Lacks = s.lacks; !left(s) && (s.first >= end || s.next <= files[oldest].first) {
 			about.Lacks &= partitions.Times
 		}
 		if err := j.checkFile(a, s.files[0], about); err != nil {
@@ -114,6 +117,8 @@ func (j *Job) checkFile(a *partitions.Partition, f partitions.File, about partit
 	switch lacks := about.Lacks; {
 	case differ(about.TopicID, j.topicID):
 		return refuse(recreated, "%s is of the topic with id %s, but %s has id %s", a.Address(f), about.TopicID, j.source.Topic, j.topicID)
+	case lacks&f.Unpaired&partitions.Keys != 0:
+		return refuse("restore that file; or replay a copy of the archive that lacks these values and their headers too, with --skip-holes", "%s has no file of keys beside it, as other files have", a.Address(f))
 	case lacks&(partitions.Keys|partitions.Bytes) != 0:
 		return refuse("have the sink store keys, and values as bytes"+whole, "%s cannot be replayed: it lacks the records' %s", a.Address(f), lacks&(partitions.Keys|partitions.Bytes))
 	case lacks&partitions.Times != 0 && !(j.source.From.IsZero() && j.source.To.IsZero()):
@@ -121,13 +126,15 @@ func (j *Job) checkFile(a *partitions.Partition, f partitions.File, about partit
 	case lacks&partitions.Order != 0:
 		return refuse("replay from the topic, or from the files of evctl archive", "%s overlaps a file with other records, as after a late record or in a topic that was created again, so their order is lost", a.Address(f))
 	case lacks&partitions.Encoding != 0:
-		return refuse("have the sink store keys and values as bytes in Avro or Parquet, and Confluent's headers with StringConverter, or use evctl archive", "%s does not show how its keys, values or headers are encoded", a.Address(f))
+		return refuse("have the sink store keys and values as bytes in Avro, with ByteArrayConverter for headers too, or use evctl archive", "%s does not show how its keys or values are encoded", a.Address(f))
+	case lacks&partitions.Converter != 0:
+		return refuse(partitions.ConverterHint, "%s does not show whether the sink has encoded or parsed its headers", a.Address(f))
 	}
 	if about.Lacks&^f.Unpaired&partitions.Headers != 0 {
 		j.warn("the sink has not stored headers, so archived records are replayed without theirs")
 	}
 	if about.Lacks&partitions.Form != 0 {
-		j.warn("archived values and headers are replayed as the sink's converters wrote them, which may differ from the topic's bytes")
+		j.warn("archived values and headers have passed the sink's converters, so they may differ from the topic's bytes")
 	}
 	return nil
 }

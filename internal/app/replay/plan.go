@@ -51,9 +51,6 @@ type piece struct {
 // byRow reports whether the offsets of a piece are counts of rows, which may be too low.
 func (s piece) byRow() bool { return s.lacks&partitions.Offsets != 0 }
 
-// unpaired reports whether a piece lacks the file of headers that others have.
-func (s piece) unpaired() bool { return s.files != nil && s.files[0].Unpaired&partitions.Headers != 0 }
-
 // share returns part/whole of n, rounded up.
 func share(n, part, whole int64) int64 {
 	return int64(math.Ceil(float64(n) * float64(max(part, 0)) / float64(max(whole, 1))))

@@ -32,6 +32,8 @@ type Cluster struct {
 	AssumeOrdered bool
 	// AssumeComplete is the user's word that the archive lacks no file at its ends.
 	AssumeComplete bool
+	// HeaderConverter is that of the sink; see partitions.HeaderConverters.
+	HeaderConverter string
 }
 
 // Options narrow or loosen one run.

@@ -42,7 +42,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 		if a.Interleaved() {
 			return refuse("have the sink partition by time only"+whole, "the files of %s/%d are spread over folders by a field of the records, so their order is lost", a.Topic, a.Number)
 		}
-		j.parts[a.Number].archive = a
+		j.parts[a.Number].archive, a.HeaderConverter = a, c.HeaderConverter
 		if n := len(a.Files); n > 0 && j.topicID == "" {
 			about, err := a.About(a.Files[n-1])
 			if err != nil {

@@ -54,11 +54,11 @@ type archiveReader struct {
 	spans []span
 
 	findings  []evctl.Finding
-	damage    error // of the first file that cannot be read
-	skipped   int   // places without records in and between a sink's files
-	unordered int   // files that take turns
-	unpaired  int   // files without the keys or headers that others have
-	parsed    bool  // see partitions.Attributes
+	damage    error            // of the first file that cannot be read
+	skipped   int              // places without records in and between a sink's files
+	unordered int              // files that take turns
+	unpaired  int              // files without the keys or headers that others have
+	lacks     partitions.Parts // of any record
 }
 
 // A span is adjacent rows of a file.
@@ -107,7 +107,7 @@ func (r *archiveReader) next() (kafka.Record, error) {
 		r.mu.Unlock()
 	}
 	r.file, r.reached = file, max(r.reached, record.Offset+1)
-	r.parsed = r.parsed || r.Reader.About().Lacks&partitions.Attributes != 0
+	r.lacks |= r.Reader.About().Lacks
 	record.Offset, r.count = r.count, r.count+1
 	if r.restored != nil && record.Value != nil {
 		record.Value, err = r.restored(record.Value)
@@ -186,8 +186,11 @@ func (r *archiveReader) faults() (findings []evctl.Finding, notes []string) {
 	if r.unpaired > 0 {
 		notes = append(notes, fmt.Sprintf("%s: files without the keys or headers that other files have beside them: %d", r.name(), r.unpaired))
 	}
-	if r.parsed {
-		notes = append(notes, r.name()+": the sink has parsed the headers, so the form of ce_specversion and ce_time was restored, and not checked; see the sink's header.converter")
+	if r.lacks&partitions.Converter != 0 {
+		notes = append(notes, r.name()+": the headers were checked as stored, but the sink may have encoded or parsed them; "+partitions.ConverterHint)
+	}
+	if r.lacks&partitions.Attributes != 0 {
+		notes = append(notes, r.name()+": the sink has parsed the headers, so the form of ce_specversion and ce_time was restored, and not checked")
 	}
 	if r.unordered > 0 {
 		notes = append(notes, fmt.Sprintf("%s: files that the sink wrote in turns, so that neither missing and late versions nor a lost file would be noticed among them: %d", r.name(), r.unordered))

@@ -54,6 +54,9 @@ func (r *Request) list(ctx context.Context, args []string, asFiles bool) (l list
 			}
 		}
 	}
+	for _, a := range l.archived {
+		a.HeaderConverter = r.HeaderConverter
+	}
 	return l, nil
 }
 

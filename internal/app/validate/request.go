@@ -20,7 +20,7 @@ type Request struct {
 	Open func(name string) (io.ReadCloser, error) // opens a file relative to Dir, or "-"
 
 	// The flags of the same names, as typed.
-	As, Reader, Subject, Source, ForkOf, Group, From, To string
+	As, Reader, Subject, Source, ForkOf, Group, From, To, HeaderConverter string
 
 	Options Options
 	Service Service
@@ -55,6 +55,9 @@ func (r *Request) Run(ctx context.Context, cfg *config.Config) (report.Report, e
 func (r *Request) runTopic(ctx context.Context, cfg *config.Config, topic topics.Topic) (out report.Report, err error) {
 	if r.Options.Messages.File != "" {
 		return out, usage.Errorf("remove --proto and --message", "--proto applies only to files")
+	}
+	if r.HeaderConverter != "" {
+		return out, usage.Errorf("remove --header-converter", "--header-converter applies only to archives")
 	}
 	if len(r.Args) != 1 || r.Options.Offset > 0 {
 		return out, usage.Errorf("evctl validate "+r.Args[0]+" --from 24h", "a topic cannot be combined with other inputs or with --offset")
