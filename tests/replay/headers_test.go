@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"bytes"
 	"encoding/base64"
 	"fmt"
 	"os"
@@ -48,6 +49,33 @@ func TestStatedHeaderConverter(t *testing.T) {
 	}
 }
 
+func TestHeaderThatATransformHasInserted(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.write("archive/topics/orders/partition=0/orders+0+0000000000.headers.json",
+		`[{"key":"ce_id","value":"`+base64.StdEncoding.EncodeToString([]byte(id(1)))+`"},{"key":"region","value":"eu-west-1"}]`)
+	s.refused(1, "--header-converter", withArchive)
+	s.refused(0, "some headers are not base64", withArchive, "--header-converter=bytes", "--dry-run")
+	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes")
+}
+
+func TestWrongHeaderConverter(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	for converter, stored := range map[string]string{"simple": "MS4w", "string": "MS4w", "bytes": "1"} {
+		s.confluentHeader(0, "ce_specversion", stored)
+		s.refused(1, "contradicts --header-converter "+converter, withArchive, "--header-converter="+converter)
+	}
+	s.confluentHeader(0, "n", "MQ==")
+	s.replay(0, "completed", withArchive, "--header-converter=simple")
+	s.grow(1, 2)
+	s.replay(0, "completed: 2 events")
+	s.replay(1, "was written with --header-converter simple", withArchive, "--header-converter=bytes")
+}
+
 func TestLostFileOfKeys(t *testing.T) {
 	for lost := range 3 {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
@@ -59,7 +87,9 @@ func TestLostFileOfKeys(t *testing.T) {
 			if err := os.Remove(filepath.Join(s.dir, fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.keys.json", lost))); err != nil {
 				t.Fatal(err)
 			}
-			s.replay(0, "completed: 3 events", withArchive)
+			if out := s.replay(0, "COMPLETED", withArchive, "--format=json"); bytes.Contains(out, []byte("created again")) {
+				t.Errorf("a lost key was compared: %s", out)
+			}
 			s.hasValues(records)
 			s.remove(s.target)
 			s.expire(s.source, 3)

@@ -143,7 +143,7 @@ func (p *Partition) compareTail(ctx context.Context, live Live, offsets kafka.Ra
 			stored, has := t.records[record.Offset]
 			switch held, sink := p.fingerprint(record), p.Layout != Own; {
 			case sink && !has:
-			case stored == held || sink && stored.key == held.key && stored.value == held.value:
+			case stored == held || sink && (stored.key == held.key || t.Lacks&Keys != 0) && stored.value == held.value:
 				same, c.Converted = true, c.Converted || t.Lacks&Headers == 0 && stored.headers != held.headers
 			case sink && stored.resembles(held, len(record.Key) > 0):
 				same, c.Converted = true, true

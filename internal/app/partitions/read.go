@@ -25,12 +25,13 @@ const (
 	Form       // the sink wrote JSON, or headers as text or a map, which may differ from the original
 	Attributes // the sink has parsed the headers of a CloudEvent, whose specversion and time were restored
 	Converter  // the headers may be encoded or parsed, and are returned as stored
+	Base64     // the stated converter gives base64, and some headers are other text
 )
 
 // String lists the parts, such as "keys, headers".
 func (p Parts) String() string {
 	var names []string
-	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes", "known converter"} {
+	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes", "known converter", "base64"} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
 		}

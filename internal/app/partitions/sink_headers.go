@@ -2,9 +2,9 @@ package partitions
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,39 +24,56 @@ const (
 // HeaderConverters lists the values of [Partition.HeaderConverter].
 func HeaderConverters() []string { return []string{SimpleConverter, StringConverter, BytesConverter} }
 
-// ConverterHint is the remedy for a file that lacks [Converter].
-const ConverterHint = "pass --header-converter with the sink's header.converter: simple (Kafka Connect's default), string or bytes"
+// ConverterHint returns the remedy for a file that lacks [Converter].
+func (p *Partition) ConverterHint() string {
+	if p.HeaderConverter != "" {
+		return "ce_specversion contradicts --header-converter " + p.HeaderConverter + ": simple stores 1, string 1.0, and bytes MS4w"
+	}
+	return "pass --header-converter as header.converter is set for the sink or its worker: string, bytes, or simple if neither sets it"
+}
+
+// PlainHeaders describes a file that lacks [Base64].
+const PlainHeaders = "some headers are not base64, and were left as stored: a transform has inserted them, or --header-converter bytes is wrong"
 
 // A headerColumn reads the headers of a sink's rows. It undoes only a converter that the user has
 // stated, because a producer may itself send base64, or a wrong attribute.
 type headerColumn struct {
-	table            *table
-	converter        string
-	typed            bool // the file's schema tells text from bytes
-	learned, encoded bool
-	lacks            Parts // of the rows so far
+	table     *table
+	converter string
+	typed     bool  // the file's schema tells text from bytes
+	lacks     Parts // of the rows so far
 }
 
-// read returns the headers in a cell of the table's latest row.
+// read returns the headers in a cell.
 func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	headers, err := c.stored(cell)
-	if err != nil || c.typed || c.converter == StringConverter {
+	if err != nil || c.typed {
 		return headers, err
 	}
-	if !c.learned && slices.ContainsFunc(headers, func(h kafka.Header) bool { return len(h.Value) > 0 }) {
-		c.learned, c.encoded = true, c.allBase64(headers)
-	}
-	version := attribute(headers, "ce_specversion")
-	switch parsed := version != nil && string(version.Value) == "1"; {
-	case c.encoded && c.converter == BytesConverter:
-		return headers, decodeValues(headers)
-	case parsed && c.converter == SimpleConverter:
+	version := cmp.Or(attribute(headers, "ce_specversion"), &kafka.Header{})
+	switch stored := string(version.Value); {
+	case !c.explains(stored), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
+		c.lacks |= Converter
+	case c.converter == BytesConverter:
+		c.decode(headers)
+	case c.converter == SimpleConverter && stored == "1":
 		version.Value, c.lacks = []byte("1.0"), c.lacks|Attributes
 		restoreTime(attribute(headers, "ce_time"))
-	case parsed || c.encoded && c.converter == "":
-		c.lacks |= Converter
 	}
 	return headers, nil
+}
+
+// explains reports whether the stated converter accounts for a stored ce_specversion.
+func (c *headerColumn) explains(version string) bool {
+	switch version {
+	case "MS4w": // 1.0 in base64
+		return c.converter == BytesConverter
+	case "1":
+		return c.converter == SimpleConverter || c.converter == StringConverter
+	case "1.0":
+		return c.converter != BytesConverter
+	}
+	return true
 }
 
 // headerCell returns the headers of a row, which is a record or else the cell itself.
@@ -89,28 +106,20 @@ func (c *headerColumn) stored(cell []byte) (headers []kafka.Header, err error) {
 	return headers, nil
 }
 
-// allBase64 reports whether the values of a row and of the next ones are valid base64. A file has one converter.
-func (c *headerColumn) allBase64(headers []kafka.Header) bool {
-	rows := c.table.sample("")
-	for n := 0; decodeValues(slices.Clone(headers)) == nil; n++ {
-		row, more := rows(n)
-		if !more {
-			return true
-		}
-		headers, _ = c.stored(headerCell(row)) // reading the row reports the error
-	}
-	return false
+func mayBeEncoded(h kafka.Header) bool {
+	decoded, err := fromBase64(h.Value)
+	return err == nil && len(decoded) > 0
 }
 
-func decodeValues(headers []kafka.Header) error {
+// decode takes each value alone, because a transform such as InsertHeader adds text behind the converter.
+func (c *headerColumn) decode(headers []kafka.Header) {
 	for i, h := range headers {
 		if decoded, err := fromBase64(h.Value); err != nil {
-			return fmt.Errorf("the header %.40q is not base64; check --header-converter", h.Key)
+			c.lacks |= Base64
 		} else if len(decoded) > 0 {
 			headers[i].Value = decoded
 		}
 	}
-	return nil
 }
 
 // attribute returns the header of a CloudEvent's attribute, or nil.

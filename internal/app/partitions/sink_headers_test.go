@@ -15,10 +15,10 @@ func TestHeadersOfSinks(t *testing.T) {
 		doubt     bool
 	}{
 		{"bytes", []string{`ce_specversion="MS4w" bin="/wCB" none=null empty=""`}, "ce_specversion=1.0 bin=\xff\x00\x81 none=null empty=", false},
-		{"bytes", append(make([]string, 1001), `n="MQ=="`), "n=1", false},
-		{"bytes", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", false},
+		{"bytes", []string{`ce_specversion="1.0" ce_id="1234"`}, "ce_specversion=1.0 ce_id=1234", true},
+		{"bytes", []string{`token="Mg==" type="order.paid"`}, "token=2 type=order.paid", false},
 		{"bytes", []string{`ce_specversion="1"`}, "ce_specversion=1", true},
-		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", false},
+		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", true},
 		{"", []string{`none=null empty=""`}, "none=null empty=", false},
 		{"", []string{`env="prod"`}, "env=prod", true},
 		{"", append(make([]string, 1001), `n="MDA3"`), "n=MDA3", true},
@@ -64,16 +64,5 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 				t.Errorf("converter %q: got %q, want %q", p.HeaderConverter, got, want)
 			}
 		}
-	}
-}
-
-func TestHeaderThatContradictsTheConverter(t *testing.T) {
-	row := func(value string) string {
-		return `{"value":{},"headers":[{"key":"h","value":"` + value + `"}]}` + "\n"
-	}
-	p := listSink(t, sinkFiles{"t-0-0": strings.Repeat(row("prod"), 1100) + row("a.b")}).Partitions[0]
-	p.HeaderConverter = "bytes"
-	if got := printSink(p); !strings.Contains(got, `row 1101: the header "h" is not base64`) {
-		t.Errorf("got %q", got[len(got)-100:])
 	}
 }

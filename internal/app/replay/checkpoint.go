@@ -16,9 +16,10 @@ type checkpoint struct {
 	Archived bool    `json:"archived,omitempty"`      // a run has had an archive
 	Done     bool    `json:"done,omitempty"`
 	Counts
-	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
-	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted
-	CountedTo   int64            `json:"counted_to,omitempty"`   // by count, the end of the latest file without offsets that a run has come to
+	Converter   string           `json:"header_converter,omitempty"` // of the latest run that stated one
+	Corrections map[string]trace `json:"corrections,omitempty"`      // those that were sent, by id
+	CountedFrom *int64           `json:"counted_from,omitempty"`     // the first offset of the file in whose rows Next was counted
+	CountedTo   int64            `json:"counted_to,omitempty"`       // by count, the end of the latest file without offsets that a run has come to
 }
 
 func (c checkpoint) unfinished() bool { return c.Source != nil && !c.Done }

@@ -128,10 +128,13 @@ func (j *Job) checkFile(a *partitions.Partition, f partitions.File, about partit
 	case lacks&partitions.Encoding != 0:
 		return refuse("have the sink store keys and values as bytes in Avro, with ByteArrayConverter for headers too, or use evctl archive", "%s does not show how its keys or values are encoded", a.Address(f))
 	case lacks&partitions.Converter != 0:
-		return refuse(partitions.ConverterHint, "%s does not show whether the sink has encoded or parsed its headers", a.Address(f))
+		return refuse(a.ConverterHint(), "%s: the sink may have encoded or parsed the headers, and its converter is in doubt", a.Address(f))
 	}
 	if about.Lacks&^f.Unpaired&partitions.Headers != 0 {
 		j.warn("the sink has not stored headers, so archived records are replayed without theirs")
+	}
+	if about.Lacks&partitions.Base64 != 0 {
+		j.warn("%s", partitions.PlainHeaders)
 	}
 	if about.Lacks&partitions.Form != 0 {
 		j.warn("archived values and headers have passed the sink's converters, so they may differ from the topic's bytes")

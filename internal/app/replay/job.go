@@ -27,6 +27,7 @@ type Job struct {
 	archived   bool   // there is an archive
 	ordered    bool   // see Cluster.AssumeOrdered
 	complete   bool   // see Cluster.AssumeComplete
+	converter  string // see Cluster.HeaderConverter
 	skipHoles  bool
 	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source

@@ -22,7 +22,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	j.archived, j.ordered, j.complete = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete
+	j.archived, j.ordered, j.complete, j.converter = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete, c.HeaderConverter
 	if !c.ArchiveOnly {
 		err = j.findTopic(ctx)
 	}

@@ -187,7 +187,10 @@ func (r *archiveReader) faults() (findings []evctl.Finding, notes []string) {
 		notes = append(notes, fmt.Sprintf("%s: files without the keys or headers that other files have beside them: %d", r.name(), r.unpaired))
 	}
 	if r.lacks&partitions.Converter != 0 {
-		notes = append(notes, r.name()+": the headers were checked as stored, but the sink may have encoded or parsed them; "+partitions.ConverterHint)
+		notes = append(notes, r.name()+": the headers were checked as stored, but the sink may have encoded or parsed them; "+r.ConverterHint())
+	}
+	if r.lacks&partitions.Base64 != 0 {
+		notes = append(notes, r.name()+": "+partitions.PlainHeaders)
 	}
 	if r.lacks&partitions.Attributes != 0 {
 		notes = append(notes, r.name()+": the sink has parsed the headers, so the form of ce_specversion and ce_time was restored, and not checked")
