@@ -55,7 +55,7 @@ func TestHeaderThatATransformHasInserted(t *testing.T) {
 	s.expire(s.source, 1)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
 	s.write("archive/topics/orders/partition=0/orders+0+0000000000.headers.json",
-		`[{"key":"ce_id","value":"`+base64.StdEncoding.EncodeToString([]byte(id(1)))+`"},{"key":"region","value":"eu-west-1"}]`)
+		`[{"key":"ce_id","value":"`+base64.StdEncoding.EncodeToString([]byte(id(1)))+`"},{"key":"ce_specversion","value":"1.0"}]`)
 	s.refused(1, "--header-converter", withArchive)
 	s.refused(0, "some headers are not base64", withArchive, "--header-converter=bytes", "--dry-run")
 	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes")
@@ -74,6 +74,23 @@ func TestWrongHeaderConverter(t *testing.T) {
 	s.grow(1, 2)
 	s.replay(0, "completed: 2 events")
 	s.replay(1, "was written with --header-converter simple", withArchive, "--header-converter=bytes")
+}
+
+func TestSinkThatHasChangedItsConverter(t *testing.T) {
+	s := newSite(t, 1)
+	records := s.grow(0, 2)
+	s.expire(s.source, 2)
+	s.confluent(records[0])
+	s.confluentHeader(0, "ce_specversion", "1")
+	s.replay(0, "completed: 1 events", withArchive, "--header-converter=simple", "--archive-only", assumeComplete)
+	s.confluent(records[1])
+	s.confluentHeader(1, "ce_specversion", "MS4w")
+	s.replay(0, "completed: 2 events", withArchive, "--header-converter=bytes", "--skip-holes")
+	for _, r := range s.read(s.target)[0] {
+		if got := r.Header("ce_specversion"); string(got) != "1.0" {
+			t.Errorf("offset %d has the specversion %q", r.Offset, got)
+		}
+	}
 }
 
 func TestLostFileOfKeys(t *testing.T) {

@@ -2,13 +2,13 @@ package partitions
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/evctl/evctl/internal/kafka"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
@@ -27,7 +27,7 @@ func HeaderConverters() []string { return []string{SimpleConverter, StringConver
 // ConverterHint returns the remedy for a file that lacks [Converter].
 func (p *Partition) ConverterHint() string {
 	if p.HeaderConverter != "" {
-		return "ce_specversion contradicts --header-converter " + p.HeaderConverter + ": simple stores 1, string 1.0, and bytes MS4w"
+		return "ce_specversion contradicts --header-converter " + p.HeaderConverter + ": look up header.converter in the sink's configuration; if it has changed, read the files of each setting in a separate run"
 	}
 	return "pass --header-converter as header.converter is set for the sink or its worker: string, bytes, or simple if neither sets it"
 }
@@ -50,9 +50,9 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	if err != nil || c.typed {
 		return headers, err
 	}
-	version := cmp.Or(attribute(headers, "ce_specversion"), &kafka.Header{})
+	version := attribute(headers, "ce_specversion")
 	switch stored := string(version.Value); {
-	case !c.explains(stored), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
+	case !c.explains(stored, headers), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
 		c.lacks |= Converter
 	case c.converter == BytesConverter:
 		c.decode(headers)
@@ -64,16 +64,15 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 }
 
 // explains reports whether the stated converter accounts for a stored ce_specversion.
-func (c *headerColumn) explains(version string) bool {
-	switch version {
-	case "MS4w": // 1.0 in base64
+func (c *headerColumn) explains(version string, headers []kafka.Header) bool {
+	switch {
+	case version == "MS4w": // 1.0 in base64
 		return c.converter == BytesConverter
-	case "1":
-		return c.converter == SimpleConverter || c.converter == StringConverter
-	case "1.0":
-		return c.converter != BytesConverter
+	case c.converter == BytesConverter && (version == "1" || version == "1.0"): // a transform may insert the version, but not the id
+		id, err := fromBase64(attribute(headers, "ce_id").Value)
+		return err == nil && len(id) > 0 && utf8.Valid(id)
 	}
-	return true
+	return version != "1" || c.converter != ""
 }
 
 // headerCell returns the headers of a row, which is a record or else the cell itself.
@@ -122,21 +121,18 @@ func (c *headerColumn) decode(headers []kafka.Header) {
 	}
 }
 
-// attribute returns the header of a CloudEvent's attribute, or nil.
+// attribute returns the header of a CloudEvent's attribute, or an empty one.
 func attribute(headers []kafka.Header, name string) *kafka.Header {
 	for i, h := range headers {
 		if strings.EqualFold(strings.Replace(h.Key, "-", "_", 1), name) {
 			return &headers[i]
 		}
 	}
-	return nil
+	return &kafka.Header{}
 }
 
 // restoreTime undoes the default converter, which turns a time with milliseconds into a number, or at midnight into a date.
 func restoreTime(h *kafka.Header) {
-	if h == nil {
-		return
-	}
 	at, err := time.Parse(time.DateOnly, string(h.Value))
 	if millis, noNumber := strconv.ParseInt(string(h.Value), 10, 64); noNumber == nil {
 		at, err = time.UnixMilli(millis), nil

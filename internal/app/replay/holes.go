@@ -97,7 +97,7 @@ func (j *Job) beginsEarly(ctx context.Context, p *part, pieces []piece) (bool, e
 	return false, nil
 }
 
-// passedOver returns a hole if the source has records that earlier runs could not read or have misread, and have gone past.
+// passedOver returns a hole if the source has records that earlier runs could not read, and have gone past.
 func (j *Job) passedOver(p *part) []hole {
 	first := p.oldest()
 	upTo := func(next int64, format string) []hole {
@@ -110,7 +110,13 @@ func (j *Job) passedOver(p *part) []hole {
 		return upTo(p.saved.Next, "%s/%d may have lost records to compaction, and %s got offsets %d to %d without the archive")
 	case first < p.first:
 		return upTo(p.first, "%s/%d: %s began behind offsets %d to %d, which the source now has")
-	case differ(p.saved.Converter, j.converter):
+	}
+	return nil
+}
+
+// misread returns a hole if earlier runs have stated another header converter.
+func (j *Job) misread(p *part) []hole {
+	if differ(p.saved.Converter, j.converter) {
 		return []hole{{text: fmt.Sprintf("%s/%d was written with --header-converter %s", j.target, p.number, p.saved.Converter),
 			remedy: newTarget + "; if the sink has changed its converter since those records, pass --skip-holes"}}
 	}

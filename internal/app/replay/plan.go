@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
@@ -68,7 +69,7 @@ func (j *Job) plan(ctx context.Context) error {
 			return err
 		}
 		p.lacking = len(holes) > 0 || len(p.open) > 0 && !j.complete
-		all = append(append(all, j.passedOver(p)...), holes...)
+		all = append(all, slices.Concat(j.passedOver(p), j.misread(p), holes)...)
 	}
 	if err := j.checkSeams(ctx); err != nil {
 		return err
