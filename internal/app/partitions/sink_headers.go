@@ -33,7 +33,7 @@ func (p *Partition) ConverterHint() string {
 }
 
 // PlainHeaders describes a file that lacks [Base64].
-const PlainHeaders = "some headers are not base64, and were left as stored: a transform has inserted them, or --header-converter bytes is wrong"
+const PlainHeaders = "some headers are not base64, and were not decoded: a transform has inserted them, or --header-converter bytes is wrong"
 
 // A headerColumn reads the headers of a sink's rows. It undoes only a converter that the user has
 // stated, because a producer may itself send base64, or a wrong attribute.
@@ -55,7 +55,9 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	case !c.explains(stored, headers), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
 		c.lacks |= Converter
 	case c.converter == BytesConverter:
-		c.decode(headers)
+		if c.decode(headers); stored == "1" { // InsertHeader parses its literal
+			version.Value = []byte("1.0")
+		}
 	case c.converter == SimpleConverter && stored == "1":
 		version.Value, c.lacks = []byte("1.0"), c.lacks|Attributes
 		restoreTime(attribute(headers, "ce_time"))

@@ -17,6 +17,8 @@ func TestHeadersOfSinks(t *testing.T) {
 		{"bytes", []string{`ce_specversion="MS4w" bin="/wCB" none=null empty=""`}, "ce_specversion=1.0 bin=\xff\x00\x81 none=null empty=", false},
 		{"bytes", []string{`ce_specversion="1.0" ce_id="1234"`}, "ce_specversion=1.0 ce_id=1234", true},
 		{"bytes", []string{`token="Mg==" type="order.paid"`}, "token=2 type=order.paid", false},
+		{"bytes", []string{`ce_specversion=1 ce_id="YQ==" ce_time="Nw=="`}, "ce_specversion=1.0 ce_id=a ce_time=7", false},
+		{"bytes", []string{`ce_specversion="MQ==" ce_id="YQ=="`}, "ce_specversion=1 ce_id=a", false},
 		{"bytes", []string{`ce_specversion="1"`}, "ce_specversion=1", true},
 		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", true},
 		{"", []string{`none=null empty=""`}, "none=null empty=", false},
