@@ -55,11 +55,11 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	case !c.explains(stored, headers), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
 		c.lacks |= Converter
 	case c.converter == BytesConverter:
-		if c.decode(headers); stored == "1" { // InsertHeader parses its literal
-			version.Value = []byte("1.0")
-		}
+		restoreVersion(version, headers)
+		c.decode(headers)
 	case c.converter == SimpleConverter && stored == "1":
-		version.Value, c.lacks = []byte("1.0"), c.lacks|Attributes
+		c.lacks |= Attributes
+		restoreVersion(version, headers)
 		restoreTime(attribute(headers, "ce_time"))
 	}
 	return headers, nil
@@ -126,11 +126,28 @@ func (c *headerColumn) decode(headers []kafka.Header) {
 // attribute returns the header of a CloudEvent's attribute, or an empty one.
 func attribute(headers []kafka.Header, name string) *kafka.Header {
 	for i, h := range headers {
-		if strings.EqualFold(strings.Replace(h.Key, "-", "_", 1), name) {
+		if isAttribute(h, name) {
 			return &headers[i]
 		}
 	}
 	return &kafka.Header{}
+}
+
+func isAttribute(h kafka.Header, name string) bool {
+	return strings.EqualFold(strings.Replace(h.Key, "-", "_", 1), name)
+}
+
+// restoreVersion undoes the default converter and InsertHeader, which both parse 1.0 into 1.
+// A repeat takes the first header's value, so that it cannot hide a producer's wrong version.
+func restoreVersion(first *kafka.Header, headers []kafka.Header) {
+	if string(first.Value) == "1" {
+		first.Value = []byte("1.0")
+	}
+	for i, h := range headers {
+		if string(h.Value) == "1" && isAttribute(h, "ce_specversion") {
+			headers[i].Value = first.Value
+		}
+	}
 }
 
 // restoreTime undoes the default converter, which turns a time with milliseconds into a number, or at midnight into a date.
