@@ -50,16 +50,15 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	if err != nil || c.typed {
 		return headers, err
 	}
-	version := attribute(headers, "ce_specversion")
-	switch stored := string(version.Value); {
+	switch stored := string(attribute(headers, "ce_specversion").Value); {
 	case !c.explains(stored, headers), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
 		c.lacks |= Converter
 	case c.converter == BytesConverter:
-		restoreVersion(version, headers)
+		restoreVersion(headers)
 		c.decode(headers)
 	case c.converter == SimpleConverter && stored == "1":
 		c.lacks |= Attributes
-		restoreVersion(version, headers)
+		restoreVersion(headers)
 		restoreTime(attribute(headers, "ce_time"))
 	}
 	return headers, nil
@@ -138,14 +137,16 @@ func isAttribute(h kafka.Header, name string) bool {
 }
 
 // restoreVersion undoes the default converter and InsertHeader, which both parse 1.0 into 1.
-// A repeat takes the first header's value, so that it cannot hide a producer's wrong version.
-func restoreVersion(first *kafka.Header, headers []kafka.Header) {
-	if string(first.Value) == "1" {
-		first.Value = []byte("1.0")
-	}
+// A repeat takes the value before it, so that it cannot hide a producer's wrong version.
+func restoreVersion(headers []kafka.Header) {
+	version := []byte("1.0")
 	for i, h := range headers {
-		if string(h.Value) == "1" && isAttribute(h, "ce_specversion") {
-			headers[i].Value = first.Value
+		switch {
+		case !isAttribute(h, "ce_specversion"):
+		case string(h.Value) == "1":
+			headers[i].Value = version
+		default:
+			version = h.Value
 		}
 	}
 }

@@ -22,6 +22,7 @@ func TestHeadersOfSinks(t *testing.T) {
 		{"bytes", []string{`ce_specversion="MS4w" ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=1.0", false},
 		{"bytes", []string{`ce_specversion="MQ==" ce_specversion=1`}, "ce_specversion=1 ce_specversion=1", false},
 		{"simple", []string{`ce_specversion=1 ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=1.0", false},
+		{"bytes", []string{`ce_specversion="MS4w" ce_specversion="MC4z" ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=0.3 ce_specversion=0.3", false},
 		{"bytes", []string{`ce_specversion="1"`}, "ce_specversion=1", true},
 		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", true},
 		{"", []string{`none=null empty=""`}, "none=null empty=", false},
