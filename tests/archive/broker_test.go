@@ -17,7 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-var records = flag.Int("records", 300_000, "events in the smaller topic; the larger has ten times as many")
+// A smaller run ends before its memory has levelled off.
+var records = flag.Int("records", 1_000_000, "events in the smaller topic; the larger has ten times as many")
 
 // ledger fills a topic with made-up ledger events, whose ids are random.
 func ledger(t *testing.T, topic string, partitionCount, count int) *world {
