@@ -101,9 +101,7 @@ func TestLostFileOfKeys(t *testing.T) {
 			for _, r := range records {
 				s.confluent(r)
 			}
-			if err := os.Remove(filepath.Join(s.dir, fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.keys.json", lost))); err != nil {
-				t.Fatal(err)
-			}
+			s.must(os.Remove(filepath.Join(s.dir, fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.keys.json", lost))))
 			if out := s.replay(0, "COMPLETED", withArchive, "--format=json"); bytes.Contains(out, []byte("created again")) {
 				t.Errorf("a lost key was compared: %s", out)
 			}

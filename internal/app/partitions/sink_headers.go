@@ -16,13 +16,13 @@ import (
 
 // The values of [Partition.HeaderConverter].
 const (
-	SimpleConverter = "simple" // SimpleHeaderConverter, the default, parses numbers and times
-	StringConverter = "string"
-	BytesConverter  = "bytes" // ByteArrayConverter gives base64 in a column of text
+	simpleConverter = "simple" // SimpleHeaderConverter, the default, parses numbers and times
+	stringConverter = "string"
+	bytesConverter  = "bytes" // ByteArrayConverter gives base64 in a column of text
 )
 
 // HeaderConverters lists the values of [Partition.HeaderConverter].
-func HeaderConverters() []string { return []string{SimpleConverter, StringConverter, BytesConverter} }
+func HeaderConverters() []string { return []string{simpleConverter, stringConverter, bytesConverter} }
 
 // ConverterHint returns the remedy for a file that lacks [Converter].
 func (p *Partition) ConverterHint() string {
@@ -53,10 +53,10 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	switch stored := string(attribute(headers, "ce_specversion").Value); {
 	case !c.explains(stored, headers), c.converter == "" && slices.ContainsFunc(headers, mayBeEncoded):
 		c.lacks |= Converter
-	case c.converter == BytesConverter:
+	case c.converter == bytesConverter:
 		restoreVersion(headers)
 		c.decode(headers)
-	case c.converter == SimpleConverter && stored == "1":
+	case c.converter == simpleConverter && stored == "1":
 		c.lacks |= Attributes
 		restoreVersion(headers)
 		restoreTime(attribute(headers, "ce_time"))
@@ -68,8 +68,8 @@ func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 func (c *headerColumn) explains(version string, headers []kafka.Header) bool {
 	switch {
 	case version == "MS4w": // 1.0 in base64
-		return c.converter == BytesConverter
-	case c.converter == BytesConverter && (version == "1" || version == "1.0"): // a transform may insert the version, but not the id
+		return c.converter == bytesConverter
+	case c.converter == bytesConverter && (version == "1" || version == "1.0"): // a transform may insert the version, but not the id
 		id, err := fromBase64(attribute(headers, "ce_id").Value)
 		return err == nil && len(id) > 0 && utf8.Valid(id)
 	}
