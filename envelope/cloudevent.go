@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/syntax/ceheader"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -40,20 +41,14 @@ type binding struct {
 }
 
 // headerAttributes returns the attributes of a CloudEvent in binary mode, or nil if the
-// headers announce none. Of two headers with one name, the last counts.
+// headers announce none.
 func headerAttributes(headers []Header) (attributes map[string]string, contentType string) {
 	for _, h := range headers {
-		switch key := strings.ToLower(h.Key); {
-		case h.Value == nil:
-		case key == "content-type":
+		if h.Value != nil && strings.EqualFold(h.Key, "content-type") {
 			contentType = string(h.Value)
-		case strings.HasPrefix(key, "ce_"), strings.HasPrefix(key, "ce-"):
-			if attributes == nil {
-				attributes = map[string]string{}
-			}
-			attributes[key[len("ce_"):]] = string(h.Value)
 		}
 	}
+	attributes = ceheader.All(headers)
 	if isEventFormat(contentType) || attributes["specversion"] == "" && (attributes["id"] == "" || attributes["type"] == "") {
 		return nil, contentType
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/syntax/ceheader"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -46,7 +47,7 @@ func named(h kafka.Header, names ...string) bool {
 
 // headerID returns the id of a CloudEvent in binary mode, or the one that an outbox's publisher adds.
 func headerID(r kafka.Record) string {
-	if id := header(r, "ce_id", "ce-id"); id != "" {
+	if id := ceheader.Value(r.Headers, "id"); id != "" {
 		return id
 	}
 	if id := strings.Trim(header(r, "id", "event_id"), `"`); len(id) == 36 {
@@ -73,7 +74,7 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 	if json.Unmarshal(text, &e.members) != nil {
 		e.members = nil
 	}
-	switch binary := header(r, "ce_id", "ce-id") != ""; {
+	switch binary := ceheader.Value(r.Headers, "id") != ""; {
 	case e.text("event_id") != "" && (!binary || e.members["aggregate_id"] != nil):
 		e.id, e.typeKey, e.dataKey = e.text("event_id"), "event_type", "payload"
 	case e.text("specversion") != "" && e.text("id") != "":
@@ -101,7 +102,7 @@ func (p place) known() bool { return p.aggregate != "" }
 func (e event) place(r kafka.Record, cloud config.CloudEvents) place {
 	if e.typeKey != "event_type" {
 		attribute := func(name string) string {
-			return cmp.Or(header(r, "ce_"+name, "ce-"+name), e.text(name), string(e.members[name]))
+			return cmp.Or(ceheader.Value(r.Headers, strings.ToLower(name)), e.text(name), string(e.members[name]))
 		}
 		return place{aggregate: attribute(cmp.Or(cloud.AggregateAttribute, "subject")), version: attribute(cloud.VersionAttribute)}
 	}
@@ -119,7 +120,7 @@ func (e event) place(r kafka.Record, cloud config.CloudEvents) place {
 // stub replaces the event's type and payload, in the form that the event has. It reports false
 // if the form is unknown.
 func (e event) stub(r *kafka.Record, prefix []byte, reason string) bool {
-	original := cmp.Or(e.text(e.typeKey), header(*r, "ce_type", "ce-type"))
+	original := cmp.Or(e.text(e.typeKey), ceheader.Value(r.Headers, "type"))
 	payload, _ := json.Marshal(map[string]string{"event_type": original, "reason": reason})
 	r.Headers = slices.Clone(r.Headers)
 	switch {
@@ -130,9 +131,9 @@ func (e event) stub(r *kafka.Record, prefix []byte, reason string) bool {
 		}
 		text, _ := json.Marshal(e.members)
 		r.Value = slices.Concat(prefix, text)
-	case header(*r, "ce_id", "ce-id") != "":
+	case ceheader.Value(r.Headers, "id") != "":
 		r.Headers = slices.DeleteFunc(r.Headers, func(h kafka.Header) bool {
-			return named(h, "content-type", "ce_dataschema", "ce-dataschema", wire.Header)
+			return named(h, "content-type", wire.Header) || ceheader.Is(h.Key, "dataschema")
 		})
 		r.Headers, r.Value = append(r.Headers, kafka.Header{Key: "content-type", Value: []byte("application/json")}), payload
 	default:
