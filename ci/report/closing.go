@@ -97,7 +97,7 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 	case worst == evctl.Warning || f.Counts["unchecked-files"] > 0:
 		worst = evctl.Warning
 		mark = t.ink.severity(worst, "!")
-	case f.Hidden > 0 || f.Counts["undecided-calls"]+f.Counts["unanalysed-files"]+f.Counts["unordered-files"] > 0 || slices.ContainsFunc(findings, func(o evctl.Finding) bool { return o.Waived() && family(o) == f.Name }):
+	case f.Hidden > 0 || f.Counts["undecided-calls"]+f.Counts["unanalysed-files"]+f.Counts["unordered-files"]+f.Counts["open-ends"] > 0 || slices.ContainsFunc(findings, func(o evctl.Finding) bool { return o.Waived() && family(o) == f.Name }):
 		mark = t.ink.severity(evctl.Warning, "•")
 	}
 	t.line(strings.TrimRight(fmt.Sprintf("%s %-9s %s", mark, f.Name, escape.Line(lookedAt(f))), " "))

@@ -77,7 +77,8 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.BoolVar(&f.ArchiveOnly, "archive-only", false, "do not read the source topic, which may be deleted or in another cluster")
 	flags.BoolVar(&f.AssumeOrdered, "assume-ordered", false, "trust that a sink's files without offsets hold no late record")
 	flags.BoolVar(&f.AssumeComplete, "assume-complete", false, "trust that no first or last file is missing where the archive cannot show it")
-	headerConverterFlag(c, &f.HeaderConverter)
+	headerFlags(c, &f.Headers)
+	flags.BoolVar(&f.AssumeReconfigured, "assume-reconfigured", false, "trust that the sink's header settings changed where the earlier runs ended")
 	flags.StringVar(&f.Region, "region", "", "the `REGION` of the brokers, which source.region must equal")
 	flags.StringVar(&f.Partitions, "partitions", "", "copy only the partitions in this `LIST`, such as 0-3,7, at their share of the rate")
 	flags.BoolVar(&f.SkipHoles, "skip-holes", false, "go on without missing offsets, and warn")
@@ -93,7 +94,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 func (a *app) prepareReplay(cmd *cobra.Command, f *replayFlags) (err error) {
 	wrong, why := []string{"topic", "listen", "users", "oidc-issuer", "oidc-audience", "no-auth", "tls-cert", "tls-key", "tls-client-ca", "audit"}, "needs"
 	if f.serve {
-		wrong, why = []string{"partitions", "skip-holes", "dry-run", "format"}, "has no effect with"
+		wrong, why = []string{"partitions", "skip-holes", "assume-reconfigured", "dry-run", "format"}, "has no effect with"
 	}
 	f.Brokers, f.Environ = strings.Split(strings.TrimSuffix(strings.TrimPrefix(f.brokers, "kafka://"), "/"), ","), os.Getenv
 	switch i := slices.IndexFunc(wrong, cmd.Flags().Changed); {
@@ -103,12 +104,12 @@ func (a *app) prepareReplay(cmd *cobra.Command, f *replayFlags) (err error) {
 		return usage("write --brokers HOST:PORT,HOST:PORT; the request names the topics", "--brokers must list the brokers, without a topic and credentials")
 	case cmd.Flags().Changed("partitions") && f.Partitions == "":
 		return usage("write numbers and ranges, such as 0-3,7", "--partitions is empty")
-	case f.Archive == "" && (f.ArchiveOnly || f.AssumeOrdered || f.AssumeComplete || f.HeaderConverter != "" || cmd.Flags().Changed("archive")):
+	case f.Archive == "" && (f.ArchiveOnly || f.AssumeOrdered || f.AssumeComplete || f.AssumeReconfigured || f.Headers.Converter != "" || cmd.Flags().Changed("archive")):
 		return usage("write --archive DIR or --archive s3://BUCKET/PREFIX", "the archive is not named")
 	case f.serve && len(f.topics) == 0:
 		return usage("pass --topic for each", "--serve needs the source topics that callers may name")
 	}
-	if err := checkHeaderConverter(f.HeaderConverter); err != nil {
+	if err := parseHeaderFlags(&f.Headers); err != nil {
 		return err
 	}
 	if f.Archive != "" && !strings.Contains(f.Archive, "://") {

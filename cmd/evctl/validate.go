@@ -109,7 +109,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags.StringVar(&f.Group, "group", "", "for a topic: join the consumer group `NAME` and commit offsets")
 	flags.StringVar(&f.From, "from", "", "for a topic or an archive: start at this `TIME`, such as 2026-03-01T09:30:00Z or 24h (ago)")
 	flags.StringVar(&f.To, "to", "", "for a topic or an archive: stop before this `TIME`")
-	headerConverterFlag(c, &f.HeaderConverter)
+	headerFlags(c, &f.Headers)
 	flags.BoolVar(&f.Options.Unordered, "unordered", false, "skip the ordering checks: gaps, duplicates and stale writers")
 	flags.IntVar(&f.Options.Sample, "sample", 0, "check one event in `N`, and skip the ordering checks")
 	flags.IntVar(&f.Options.Limit, "limit", 0, "check at most `N` events; for a topic, per partition")
@@ -134,13 +134,14 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	return c
 }
 
-func headerConverterFlag(c *cobra.Command, name *string) {
-	c.Flags().StringVar(name, "header-converter", "", "for a sink's archive: the `NAME` of its header.converter, which is simple, string or bytes")
+func headerFlags(c *cobra.Command, s *partitions.HeaderSettings) {
+	c.Flags().StringVar(&s.Converter, "header-converter", "", "for a sink's archive: the `NAME` of its header.converter, which is simple, string or bytes")
+	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "for a sink's archive: leave out the headers with these `NAMES`, which its transforms add to every record; or none")
 	complete(c, "header-converter", fixed(partitions.HeaderConverters()...))
 }
 
-func checkHeaderConverter(name string) error {
-	return among("header-converter", name, partitions.HeaderConverters())
+func parseHeaderFlags(s *partitions.HeaderSettings) error {
+	return cmp.Or(among("header-converter", s.Converter, partitions.HeaderConverters()), s.ParseInserted())
 }
 
 func (a *app) validate(ctx context.Context, f validateFlags) error {
@@ -198,7 +199,7 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 
 // prepareValidation parses the flags and returns the configuration with the flags applied.
 func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
-	if err := cmp.Or(among("as", f.As, []string{"writer", "reader"}), checkHeaderConverter(f.HeaderConverter)); err != nil {
+	if err := cmp.Or(among("as", f.As, []string{"writer", "reader"}), parseHeaderFlags(&f.Headers)); err != nil {
 		return nil, err
 	}
 	f.Dir, f.Open = a.dir, a.open

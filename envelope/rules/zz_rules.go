@@ -47,6 +47,8 @@ var (
 	exampleHeaderAgrees string
 	//go:embed testdata/header-known.txtar
 	exampleHeaderKnown string
+	//go:embed testdata/headers-undecided.txtar
+	exampleHeadersUndecided string
 	//go:embed testdata/loss-undecided.txtar
 	exampleLossUndecided string
 	//go:embed testdata/lost-write.txtar
@@ -59,6 +61,8 @@ var (
 	exampleOccurredAtUTC string
 	//go:embed testdata/offsets-skipped.txtar
 	exampleOffsetsSkipped string
+	//go:embed testdata/open-start.txtar
+	exampleOpenStart string
 	//go:embed testdata/outbox-duplicate.txtar
 	exampleOutboxDuplicate string
 	//go:embed testdata/payload-unchecked.txtar
@@ -107,12 +111,14 @@ func All() []evctl.Rule {
 		with(Fork, exampleFork),
 		with(HeaderAgrees, exampleHeaderAgrees),
 		with(HeaderKnown, exampleHeaderKnown),
+		with(HeadersUndecided, exampleHeadersUndecided),
 		with(LossUndecided, exampleLossUndecided),
 		with(LostWrite, exampleLostWrite),
 		with(NotAnEvent, exampleNotAnEvent),
 		with(NothingChecked, exampleNothingChecked),
 		with(OccurredAtUTC, exampleOccurredAtUTC),
 		with(OffsetsSkipped, exampleOffsetsSkipped),
+		with(OpenStart, exampleOpenStart),
 		with(OutboxDuplicate, exampleOutboxDuplicate),
 		with(PayloadUnchecked, examplePayloadUnchecked),
 		with(PayloadUnknownField, examplePayloadUnknownField),

@@ -6,22 +6,30 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// confluentHeader stores one header beside a file with one record.
-func (s *site) confluentHeader(offset int, name, value string) {
-	s.write(fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.headers.json", offset), fmt.Sprintf(`[{"key":%q,"value":%q}]`, name, value))
+// confluentHeader stores headers, each as a name and a value, beside a file with one record.
+func (s *site) confluentHeader(offset int, pairs ...string) {
+	var list []string
+	for h := range slices.Chunk(pairs, 2) {
+		list = append(list, fmt.Sprintf(`{"key":%q,"value":%q}`, h[0], h[1]))
+	}
+	s.write(fmt.Sprintf("archive/topics/orders/partition=0/orders+0+%010d.headers.json", offset), "["+strings.Join(list, ",")+"]")
 }
+
+func b64(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 
 func TestQuarantinedIDInBase64(t *testing.T) {
 	s := newSite(t, 1)
 	s.confluent(s.grow(0, 1)...)
 	s.expire(s.source, 1)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-	s.confluentHeader(0, "ce_id", base64.StdEncoding.EncodeToString([]byte(id(1))))
+	s.confluentHeader(0, "ce_id", b64(id(1)))
 	s.refused(1, "--header-converter", withArchive)
 	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes")
 }
@@ -41,7 +49,7 @@ func TestStatedHeaderConverter(t *testing.T) {
 			s.expire(s.source, 1)
 			s.confluentHeader(0, c.name, c.stored)
 			s.refused(1, "--header-converter", withArchive)
-			s.replay(0, "completed", withArchive, "--header-converter="+c.converter)
+			s.replay(0, "completed", withArchive, "--header-converter="+c.converter, "--inserted-headers=none")
 			if got := s.read(s.target)[0][0].Header(c.name); string(got) != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
@@ -54,11 +62,59 @@ func TestHeaderThatATransformHasInserted(t *testing.T) {
 	s.confluent(s.grow(0, 1)...)
 	s.expire(s.source, 1)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-	s.write("archive/topics/orders/partition=0/orders+0+0000000000.headers.json",
-		`[{"key":"ce_id","value":"`+base64.StdEncoding.EncodeToString([]byte(id(1)))+`"},{"key":"ce_specversion","value":"1.0"}]`)
+	s.confluentHeader(0, "ce_id", b64(id(1)), "ce_specversion", "1.0")
 	s.refused(1, "--header-converter", withArchive)
-	s.refused(0, "some headers are not base64", withArchive, "--header-converter=bytes", "--dry-run")
-	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes")
+	s.refused(1, `header "ce_specversion" is not base64`, withArchive, "--header-converter=bytes")
+	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes", "--inserted-headers=ce_specversion")
+}
+
+func TestWrongConverterHidesNoQuarantinedEvent(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	for name, value := range map[string]string{"ce_id": id(1), "CE-ID": id(1), "event_id": id(1), "id": `"` + id(1) + `"`} {
+		s.confluentHeader(0, name, b64(value), "ce_specversion", "1")
+		for _, converter := range []string{"string", "simple"} {
+			s.refused(1, "contradicts --header-converter "+converter, withArchive, "--header-converter="+converter)
+		}
+	}
+}
+
+func TestInsertedTextThatIsBase64(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.confluentHeader(0, "city", b64("Malmö"), "env", "prod")
+	s.refused(1, "--inserted-headers", withArchive, "--header-converter=bytes")
+	s.refused(2, "--inserted-headers requires --header-converter", withArchive, "--inserted-headers=env")
+	s.replay(0, "completed", withArchive, "--header-converter=bytes", "--inserted-headers=env")
+	if r := s.read(s.target)[0][0]; string(r.Header("city")) != "Malmö" || r.Header("env") != nil {
+		t.Errorf("got %q, want the producer's header only", r.Headers)
+	}
+	s.replay(1, "was written with --header-converter bytes --inserted-headers env", withArchive, "--header-converter=bytes", "--inserted-headers=none")
+}
+
+func TestTopicContradictsTheConverter(t *testing.T) {
+	for _, c := range []struct{ name, sent, stored, wrong, right string }{
+		{"tenant", "t-42", b64("t-42"), "string", "bytes"},
+		{"tenant", "t-42", b64("t-42"), "simple", "bytes"},
+		{"token", b64("t-42"), b64("t-42"), "bytes", "string"},
+		{"ce_specversion", "1.0", "1", "string", "simple"},
+	} {
+		t.Run(c.name+" "+c.wrong, func(t *testing.T) {
+			s, r := newSite(t, 1), numbered(0)
+			r.Headers = []kgo.RecordHeader{{Key: c.name, Value: []byte(c.sent)}}
+			s.produce(r)
+			s.confluent(s.read(s.source)[0]...)
+			s.confluentHeader(0, c.name, c.stored)
+			s.refused(1, "in the topic, which contradicts --header-converter "+c.wrong, withArchive, "--header-converter="+c.wrong, "--skip-holes")
+			s.replay(0, "completed", withArchive, "--header-converter="+c.right)
+			if got := s.read(s.target)[0][0].Header(c.name); string(got) != c.sent {
+				t.Errorf("got %q, want %q", got, c.sent)
+			}
+		})
+	}
 }
 
 func TestWrongHeaderConverter(t *testing.T) {
@@ -74,6 +130,8 @@ func TestWrongHeaderConverter(t *testing.T) {
 	s.grow(1, 2)
 	s.replay(0, "completed: 2 events")
 	s.replay(1, "was written with --header-converter simple", withArchive, "--header-converter=bytes")
+	s.replay(1, "was written with --header-converter simple", withArchive, "--header-converter=bytes", "--skip-holes")
+	s.replay(0, "completed: 2 events", withArchive, "--header-converter=simple", "--inserted-headers=none")
 }
 
 func TestSinkThatHasChangedItsConverter(t *testing.T) {
@@ -85,7 +143,7 @@ func TestSinkThatHasChangedItsConverter(t *testing.T) {
 	s.replay(0, "completed: 1 events", withArchive, "--header-converter=simple", "--archive-only", assumeComplete)
 	s.confluent(records[1])
 	s.confluentHeader(1, "ce_specversion", "MS4w")
-	s.replay(0, "completed: 2 events", withArchive, "--header-converter=bytes", "--skip-holes")
+	s.replay(0, "completed: 2 events", withArchive, "--header-converter=bytes", "--assume-reconfigured")
 	for _, r := range s.read(s.target)[0] {
 		if got := r.Header("ce_specversion"); string(got) != "1.0" {
 			t.Errorf("offset %d has the specversion %q", r.Offset, got)

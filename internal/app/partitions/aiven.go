@@ -32,7 +32,7 @@ func openAiven(p *Partition, f File) (rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &aivenRows{table: t, headers: headerColumn{table: t, converter: p.HeaderConverter, typed: t.binary != nil}, lacks: Offsets | Times | Keys | Headers}
+	r := &aivenRows{table: t, headers: headerColumn{table: t, settings: p.Headers, typed: t.binary != nil}, lacks: Offsets | Times | Keys | Headers}
 	if t.raw {
 		columns := csvColumnsOf(t.peek(sampleRows), f.First)
 		r.lacks, r.decode = r.lacks&^columns.has|columns.doubt, columns.record
@@ -92,7 +92,7 @@ func (r *aivenRows) learnFields() error {
 	return nil
 }
 
-func (r *aivenRows) about() About { return About{Lacks: r.lacks | r.headers.lacks, Bare: r.bare} }
+func (r *aivenRows) about() About { return r.headers.describe(About{Lacks: r.lacks, Bare: r.bare}) }
 
 func (r *aivenRows) next() (record kafka.Record, err error) {
 	row, err := r.table.next()

@@ -32,6 +32,7 @@ type Comparison struct {
 	Differs   string // why it does not; empty if nothing shows that
 	Confirmed bool   // the two have the same topic id, or a record in common
 	Converted bool   // a sink's record is the topic's only in part
+	Doubt     Doubt  // the topic's headers contradict [Partition.Headers]
 	Damaged   []Damage
 }
 
@@ -93,8 +94,9 @@ func (p *Partition) Compare(ctx context.Context, live Live, all bool, read func(
 // A tail is the end of a file. Of a file without offsets it is the first record, which alone has a certain offset.
 type tail struct {
 	About
-	next, placed int64                 // the offsets behind the file, and behind the tail
-	records      map[int64]fingerprint // by offset
+	next, placed int64                    // the offsets behind the file, and behind the tail
+	records      map[int64]fingerprint    // by offset
+	headers      map[int64][]kafka.Header // likewise; only of a sink
 }
 
 // readTail checks a whole file.
@@ -112,7 +114,7 @@ func (p *Partition) readTail(ctx context.Context, f File) (t tail, err error) {
 			each(record)
 		}
 	}
-	t.next, t.records = max(f.Next, f.First), map[int64]fingerprint{}
+	t.next, t.records, t.headers = max(f.Next, f.First), map[int64]fingerprint{}, map[int64][]kafka.Header{}
 	if f.Next == Unknown {
 		if err := scan(0, func(r kafka.Record) { t.next = r.Offset + 1 }); err != nil {
 			return t, err
@@ -123,7 +125,9 @@ func (p *Partition) readTail(ctx context.Context, f File) (t tail, err error) {
 	}
 	err = scan(max(t.placed-seam, 0), func(r kafka.Record) {
 		if r.Offset < t.placed {
-			t.records[r.Offset] = p.fingerprint(r)
+			if t.records[r.Offset] = p.fingerprint(r); p.Layout != Own {
+				t.headers[r.Offset] = r.Headers
+			}
 		}
 	})
 	return t, err
@@ -141,6 +145,7 @@ func (p *Partition) compareTail(ctx context.Context, live Live, offsets kafka.Ra
 				return err
 			}
 			stored, has := t.records[record.Offset]
+			c.Doubt = c.Doubt.or(p.Headers.compare(t.headers[record.Offset], record.Headers))
 			switch held, sink := p.fingerprint(record), p.Layout != Own; {
 			case sink && !has:
 			case stored == held || sink && (stored.key == held.key || t.Lacks&Keys != 0) && stored.value == held.value:

@@ -52,11 +52,11 @@ func openConfluent(p *Partition, f File) (rows, error) {
 		r.Close()
 		return nil, errors.New("the file of values is missing beside it")
 	}
-	r.learned, r.headerColumn = r.learn(), headerColumn{table: r.headers, converter: p.HeaderConverter}
+	r.learned, r.headerColumn = r.learn(), headerColumn{table: r.headers, settings: p.Headers}
 	return r, nil
 }
 
-func (r *confluentRows) about() About { return r.learned }
+func (r *confluentRows) about() About { return r.headerColumn.describe(r.learned) }
 
 func (r *confluentRows) learn() About {
 	values := r.values.sample("")
@@ -99,7 +99,6 @@ func (r *confluentRows) next() (record kafka.Record, err error) {
 	}
 	if r.headers != nil {
 		record.Headers, err = r.headerColumn.read(headerCell(headers))
-		r.learned.Lacks |= r.headerColumn.lacks
 	}
 	return record, r.values.at(err)
 }

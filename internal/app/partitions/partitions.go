@@ -28,8 +28,7 @@ type Partition struct {
 	ID
 	Files []File // by First, then the longest first; they may overlap
 
-	// HeaderConverter is one of [HeaderConverters] if the user has stated it. Set it before reading.
-	HeaderConverter string
+	Headers HeaderSettings // of a sink; set them before reading
 
 	bucket bucket.Bucket
 	layout layout

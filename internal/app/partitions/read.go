@@ -24,14 +24,12 @@ const (
 	Encoding   // the file does not show how its keys or values are encoded, so they may be misread
 	Form       // the sink wrote JSON, or headers as text or a map, which may differ from the original
 	Attributes // the sink has parsed the headers of a CloudEvent, whose specversion and time were restored
-	Converter  // the headers may be encoded or parsed, and are returned as stored
-	Base64     // the stated converter gives base64, and some headers are other text
 )
 
 // String lists the parts, such as "keys, headers".
 func (p Parts) String() string {
 	var names []string
-	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes", "known converter", "base64"} {
+	for i, name := range []string{"offsets", "timestamps", "keys", "headers", "original bytes", "order", "known encoding", "exact form", "original attributes"} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
 		}
@@ -54,6 +52,7 @@ type About struct {
 	TopicID string // empty if unknown
 	Records int64  // 0 if unknown
 	Bare    bool   // each row of the file is a value as it stands, as in a dump
+	Doubt   Doubt  // about the headers of the rows so far
 }
 
 // A FileError says that a file cannot be read, or not to its end.
@@ -176,7 +175,8 @@ func (r *Reader) advance(c *cursor) (err error) {
 		return fmt.Errorf("row %d: offset %d follows offset %d", c.row+1, c.record.Offset, before)
 	}
 	c.row, c.unread = c.row+1, true
-	c.about.Lacks |= c.rows.about().Lacks
+	now := c.rows.about()
+	c.about.Lacks, c.about.Doubt = c.about.Lacks|now.Lacks, now.Doubt
 	return nil
 }
 

@@ -4,39 +4,62 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/internal/app/partitions"
 )
 
 // The stored values are those that the header converters of Kafka Connect give.
 func TestHeadersOfSinks(t *testing.T) {
+	uuid := b64("0190D3A0-7b1c-7c3e-8a2b-000000000001")
 	for _, c := range []struct {
-		converter string
-		stored    []string // by row: NAME=JSON …
-		want      string   // in the last row
-		doubt     bool
+		settings string   // the converter, then the inserted headers
+		stored   []string // by row: NAME=JSON …
+		want     string   // in the last row
+		doubt    string   // part of the cause; ! marks a decisive one
 	}{
-		{"bytes", []string{`ce_specversion="MS4w" bin="/wCB" none=null empty=""`}, "ce_specversion=1.0 bin=\xff\x00\x81 none=null empty=", false},
-		{"bytes", []string{`ce_specversion="1.0" ce_id="1234"`}, "ce_specversion=1.0 ce_id=1234", true},
-		{"bytes", []string{`token="Mg==" type="order.paid"`}, "token=2 type=order.paid", false},
-		{"bytes", []string{`ce_specversion=1 ce_id="YQ==" ce_time="Nw=="`}, "ce_specversion=1.0 ce_id=a ce_time=7", false},
-		{"bytes", []string{`ce_specversion="MQ==" ce_id="YQ=="`}, "ce_specversion=1 ce_id=a", false},
-		{"bytes", []string{`ce_specversion="MS4w" ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=1.0", false},
-		{"bytes", []string{`ce_specversion="MQ==" ce_specversion=1`}, "ce_specversion=1 ce_specversion=1", false},
-		{"simple", []string{`ce_specversion=1 ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=1.0", false},
-		{"bytes", []string{`ce_specversion="MS4w" ce_specversion="MC4z" ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=0.3 ce_specversion=0.3", false},
-		{"bytes", []string{`ce_specversion="1"`}, "ce_specversion=1", true},
-		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", true},
-		{"", []string{`none=null empty=""`}, "none=null empty=", false},
-		{"", []string{`env="prod"`}, "env=prod", true},
-		{"", append(make([]string, 1001), `n="MDA3"`), "n=MDA3", true},
-		{"", []string{`ce_specversion="1.0"`, `ce_specversion="1"`}, "ce_specversion=1", true},
-		{"string", []string{`ce_specversion="1"`}, "ce_specversion=1", false},
-		{"string", []string{`n="MQ=="`}, "n=MQ==", false},
-		{"simple", []string{`n="MQ=="`}, "n=MQ==", false},
-		{"simple", []string{`ce_time=1785542400123 ce_specversion=1`}, "ce_time=2026-08-01T00:00:00.123Z ce_specversion=1.0", false},
-		{"simple", []string{`ce_specversion="1" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.000Z", false},
-		{"simple", []string{`ce_specversion="1" ce_time="1785542400123"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.123Z", false},
-		{"simple", []string{`ce_specversion="1" ce_time="noon"`}, "ce_specversion=1.0 ce_time=noon", false},
-		{"simple", []string{`ce_specversion="1.0" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01", false},
+		{"bytes none", []string{`ce_specversion="MS4w" bin="/wCB" none=null empty=""`}, "ce_specversion=1.0 bin=\xff\x00\x81 none=null empty=", ""},
+		{"bytes", []string{`bin="/wA="`}, "bin=\xff\x00", ""},
+		{"bytes", []string{`ce_specversion="MQ==" ce_id="YQ=="`}, "ce_specversion=1 ce_id=a", ""},
+		{"bytes", []string{`token="Mg==" type="order.paid"`}, "token=2 type=order.paid", `!header "type" is not base64`},
+		{"bytes", []string{`ce_specversion="1"`}, "ce_specversion=1", "!is not base64"},
+		{"bytes", []string{`ce_specversion="MC4z" ce_specversion="1.0"`}, "ce_specversion=0.3 ce_specversion=1.0", "!is not base64"},
+		{"bytes", []string{`env="prod"`}, "env=\xa6\xba\x1d", "may be text"},
+		{"bytes", []string{`ce_source="shop"`}, "ce_source=\xb2\x1a)", "!may be text"},
+
+		{"bytes ce_specversion", []string{`ce_specversion="MC4z" ce_specversion=1`}, "ce_specversion=0.3", ""},
+		{"bytes type env", []string{`token="Mg==" env="prod" type="order.paid"`}, "token=2", ""},
+		{"bytes env", []string{`token="Mg==" type="order.paid" env="prod"`}, "token=2 type=order.paid", "!is not base64"},
+		{"simple ce_specversion", []string{`ce_specversion=0.3 ce_specversion=1`}, "ce_specversion=0.3", ""},
+		{"string a a", []string{`a="0" a="1" a="2"`}, "a=0", ""},
+		{"string env", []string{`env="a" n="1"`}, "env=a n=1", "!does not end in the inserted headers"},
+		{"string env", []string{``, `n="1" env="a"`}, "n=1", "!does not end in the inserted headers"},
+
+		{"string", []string{`ce_specversion="0.3" CE-SpecVersion="1.0"`}, "ce_specversion=0.3 CE-SpecVersion=1.0", "!is repeated"},
+		{"", []string{`id="a" id="b"`}, "id=a id=b", "!is repeated"},
+		{"string none", []string{`ce_id="a" ce_id="b"`}, "ce_id=a ce_id=b", ""},
+		{"string", []string{`hop="a" hop="b"`}, "hop=a hop=b", ""},
+		{"simple", []string{`ce_specversion=1 ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=1.0", ""},
+
+		{"", []string{`token="MQ=="`, `token="Mg==" type="order.paid"`}, "token=Mg== type=order.paid", "may be base64"},
+		{"", []string{`none=null empty=""`}, "none=null empty=", ""},
+		{"", []string{`env="prod"`, `env="prod" ce_id="YQ=="`, `env="prod"`}, "env=prod", `!"ce_id" may be base64`},
+		{"", []string{`__value_schema_id="YQ=="`}, "__value_schema_id=YQ==", "!may be base64"},
+		{"", append(make([]string, 1001), `n="MDA3"`), "n=MDA3", "may be base64"},
+		{"", []string{`ce_specversion="1.0"`, `ce_specversion="1"`}, "ce_specversion=1", "!may have been parsed"},
+
+		{"string", []string{`ce_specversion="1"`}, "ce_specversion=1", ""},
+		{"string", []string{`n="MQ=="`}, "n=MQ==", ""},
+		{"string", []string{`ce_id="YQ==" ce_type="Paid"`}, "ce_id=YQ== ce_type=Paid", ""},
+		{"string none", []string{`ce_specversion="MS4w" ce_specversion="1.0"`}, "ce_specversion=MS4w ce_specversion=1.0", "!contradicts"},
+		{"string", []string{`ce_id="YQ==" ce_type="YS5i"`}, "ce_id=YQ== ce_type=YS5i", "!contradicts"},
+		{"simple", []string{`ID="` + uuid + `"`}, "ID=" + uuid, "!contradicts"},
+		{"simple", []string{`cause="` + uuid + `"`}, "cause=" + uuid, ""},
+
+		{"simple", []string{`ce_time=1785542400123 ce_specversion=1`}, "ce_time=2026-08-01T00:00:00.123Z ce_specversion=1.0", ""},
+		{"simple", []string{`ce_specversion="1" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.000Z", ""},
+		{"simple", []string{`ce_specversion="1" ce_time="1785542400123"`}, "ce_specversion=1.0 ce_time=2026-08-01T00:00:00.123Z", ""},
+		{"simple", []string{`ce_specversion="1" ce_time="noon"`}, "ce_specversion=1.0 ce_time=noon", ""},
+		{"simple", []string{`ce_specversion="1.0" ce_time="2026-08-01"`}, "ce_specversion=1.0 ce_time=2026-08-01", ""},
 	} {
 		files := sinkFiles{}
 		for _, row := range c.stored {
@@ -51,11 +74,30 @@ func TestHeadersOfSinks(t *testing.T) {
 			files["t-0-0"] += `{"value":{},"headers":` + list + "}\n"
 		}
 		for _, p := range listSink(t, files).Partitions {
-			p.HeaderConverter = c.converter
-			got := printSink(p)
-			if !strings.Contains(got, "{} "+c.want+" | lacks") || strings.Contains(got, "known converter") != c.doubt {
-				t.Errorf("%s: got %q, want %q; in doubt: %v", p.Layout, got[max(len(got)-200, 0):], c.want, c.doubt)
+			if words := strings.Fields(c.settings); len(words) > 0 {
+				p.Headers = partitions.HeaderSettings{Converter: words[0], Inserted: append([]string(nil), words[1:]...)}
 			}
+			if err := p.Headers.ParseInserted(); err != nil {
+				t.Fatal(err)
+			}
+			if got := printSink(p); !strings.Contains(got, "{} "+c.want+" | lacks") {
+				t.Errorf("%s, %s: got %q, want %q", p.Layout, c.settings, got[max(len(got)-200, 0):], c.want)
+			}
+			cause, decisive := strings.CutPrefix(c.doubt, "!")
+			if got := doubtOf(p); !strings.Contains(got.Cause, cause) || (got.Cause == "") != (cause == "") || got.Decisive != decisive {
+				t.Errorf("%s, %s, %s: got the doubt %+v, want %q", p.Layout, c.settings, c.want, got, c.doubt)
+			}
+		}
+	}
+}
+
+// doubtOf returns the doubt behind the last record.
+func doubtOf(p *partitions.Partition) partitions.Doubt {
+	r := p.Read(p.Files, 0)
+	defer r.Close()
+	for {
+		if _, err := r.Next(); err != nil {
+			return r.About().Doubt
 		}
 	}
 }
@@ -65,9 +107,9 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 	for name, value := range map[string]string{"ce_specversion": "1", "context": "dGVuYW50LTQy"} {
 		file := avroFile(t, schema, map[string]any{"value": []byte("v"), "headers": map[string]string{name: value}})
 		p := listSink(t, sinkFiles{"t-0-0.avro": file}).Partitions[0]
-		for _, p.HeaderConverter = range []string{"", "simple", "bytes"} {
+		for _, p.Headers.Converter = range []string{"", "simple", "bytes"} {
 			if got, want := printSink(p), "0 null v "+name+"="+value+" | lacks offsets, timestamps, keys, exact form"; got != want {
-				t.Errorf("converter %q: got %q, want %q", p.HeaderConverter, got, want)
+				t.Errorf("converter %q: got %q, want %q", p.Headers.Converter, got, want)
 			}
 		}
 	}

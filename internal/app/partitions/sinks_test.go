@@ -246,8 +246,10 @@ func FuzzSinkFile(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, p := range listSink(t, sinkFiles{"t-0-0": text, "t+0+0.json": text, "t+0+0.keys.bin": text, "t+0+0.headers.json": text}).Partitions {
-			for _, p.HeaderConverter = range append(partitions.HeaderConverters(), "") {
-				printSink(p)
+			for _, p.Headers.Converter = range append(partitions.HeaderConverters(), "") {
+				for _, p.Headers.Inserted = range [][]string{nil, {"h"}} {
+					printSink(p)
+				}
 			}
 		}
 	})

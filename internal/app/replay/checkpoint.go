@@ -1,5 +1,7 @@
 package replay
 
+import "github.com/evctl/evctl/internal/app/partitions"
+
 // checkpointVersion is that of a stored format, which docs/guides/replay.md describes.
 const checkpointVersion = 1
 
@@ -16,10 +18,11 @@ type checkpoint struct {
 	Archived bool    `json:"archived,omitempty"`      // a run has had an archive
 	Done     bool    `json:"done,omitempty"`
 	Counts
-	Converter   string           `json:"header_converter,omitempty"` // of the latest run that stated one
-	Corrections map[string]trace `json:"corrections,omitempty"`      // those that were sent, by id
-	CountedFrom *int64           `json:"counted_from,omitempty"`     // the first offset of the file in whose rows Next was counted
-	CountedTo   int64            `json:"counted_to,omitempty"`       // by count, the end of the latest file without offsets that a run has come to
+	partitions.HeaderSettings // of the latest run that stated them
+
+	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
+	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted
+	CountedTo   int64            `json:"counted_to,omitempty"`   // by count, the end of the latest file without offsets that a run has come to
 }
 
 func (c checkpoint) unfinished() bool { return c.Source != nil && !c.Done }

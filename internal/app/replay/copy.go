@@ -52,7 +52,9 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	out.End = end
 	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
 	c.state.Firsts, c.state.Archived = j.firstsToSave(p), saved.Archived || j.archived
-	c.state.Converter = cmp.Or(j.converter, saved.Converter)
+	if j.headers.Converter != "" {
+		c.state.HeaderSettings = j.headers
+	}
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 

@@ -41,7 +41,7 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 			if err := j.checkCount(p, s); err != nil && inTopic {
 				continue
 			} else if err != nil {
-				return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: s.lacks}), err)
+				return nil, cmp.Or(j.checkFile(a, f, partitions.About{Lacks: s.lacks, Doubt: s.doubt}), err)
 			}
 		}
 		if inTopic {
@@ -74,7 +74,7 @@ func (j *Job) checkCount(p *part, s piece) error {
 }
 
 func (j *Job) filePiece(f measured, files []partitions.File) piece {
-	s := piece{first: f.First, next: f.Next, files: files, lacks: f.lacks, gaps: f.gaps, wanted: true, events: f.Next - f.First}
+	s := piece{first: f.First, next: f.Next, files: files, lacks: f.lacks, doubt: f.doubt, gaps: f.gaps, wanted: true, events: f.Next - f.First}
 	s.early, s.late = !j.source.From.IsZero() && f.MinTime.Before(j.source.From), !j.source.To.IsZero() && !f.MaxTime.Before(j.source.To)
 	if s.early || s.late {
 		oldest, newest := f.MinTime.UnixMilli(), f.MaxTime.UnixMilli()+1
@@ -102,8 +102,8 @@ func (j *Job) checkFiles(a *partitions.Partition, files []piece, from int64) (er
 				return err
 			}
 		}
-		if about.Lacks = s.lacks; !left(s) && (s.first >= end || s.next <= files[oldest].first) {
-			about.Lacks &= partitions.Times
+		if about.Lacks, about.Doubt = s.lacks, s.doubt; !left(s) && (s.first >= end || s.next <= files[oldest].first) {
+			about.Lacks, about.Doubt = s.lacks&partitions.Times, partitions.Doubt{}
 		}
 		if err := j.checkFile(a, s.files[0], about); err != nil {
 			return err
@@ -127,14 +127,11 @@ func (j *Job) checkFile(a *partitions.Partition, f partitions.File, about partit
 		return refuse("replay from the topic, or from the files of evctl archive", "%s overlaps a file with other records, as after a late record or in a topic that was created again, so their order is lost", a.Address(f))
 	case lacks&partitions.Encoding != 0:
 		return refuse("have the sink store keys and values as bytes in Avro, with ByteArrayConverter for headers too, or use evctl archive", "%s does not show how its keys or values are encoded", a.Address(f))
-	case lacks&partitions.Converter != 0:
-		return refuse(a.ConverterHint(), "%s: the sink may have encoded or parsed the headers, and its converter is in doubt", a.Address(f))
+	case about.Doubt.Cause != "":
+		return refuse(about.Doubt.Remedy, "%s: %s", a.Address(f), about.Doubt.Cause)
 	}
 	if about.Lacks&^f.Unpaired&partitions.Headers != 0 {
 		j.warn("the sink has not stored headers, so archived records are replayed without theirs")
-	}
-	if about.Lacks&partitions.Base64 != 0 {
-		j.warn("%s", partitions.PlainHeaders)
 	}
 	if about.Lacks&partitions.Form != 0 {
 		j.warn("archived values and headers have passed the sink's converters, so they may differ from the topic's bytes")

@@ -114,15 +114,6 @@ func (j *Job) passedOver(p *part) []hole {
 	return nil
 }
 
-// misread returns a hole if earlier runs have stated another header converter.
-func (j *Job) misread(p *part) []hole {
-	if differ(p.saved.Converter, j.converter) {
-		return []hole{{text: fmt.Sprintf("%s/%d was written with --header-converter %s", j.target, p.number, p.saved.Converter),
-			remedy: newTarget + "; if the sink has changed its converter since those records, pass --skip-holes"}}
-	}
-	return nil
-}
-
 // expired reports whether the files of a hole expired before the time range. A quiet partition has no record
 // to show that, but expiry is one rule for the topic, so any file that was stored before the range does.
 // S3 removes one day's objects in no fixed order, hence the margin.

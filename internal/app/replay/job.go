@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
 )
 
@@ -27,7 +28,7 @@ type Job struct {
 	archived   bool   // there is an archive
 	ordered    bool   // see Cluster.AssumeOrdered
 	complete   bool   // see Cluster.AssumeComplete
-	converter  string // see Cluster.HeaderConverter
+	headers    partitions.HeaderSettings
 	skipHoles  bool
 	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source

@@ -43,6 +43,7 @@ type piece struct {
 	first, next int64
 	files       []partitions.File // several only if files of evctl archive overlap
 	lacks       partitions.Parts  // known only of a sink's file
+	doubt       partitions.Doubt  // likewise
 	gaps        int64             // offsets without a record in a sink's file, which another file may have had
 	wanted      bool              // it may hold records of the time range
 	events      int64             // about so many
@@ -69,7 +70,7 @@ func (j *Job) plan(ctx context.Context) error {
 			return err
 		}
 		p.lacking = len(holes) > 0 || len(p.open) > 0 && !j.complete
-		all = append(all, slices.Concat(j.passedOver(p), j.misread(p), holes)...)
+		all = append(all, slices.Concat(j.passedOver(p), holes)...)
 	}
 	if err := j.checkSeams(ctx); err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
@@ -32,14 +33,16 @@ type Cluster struct {
 	AssumeOrdered bool
 	// AssumeComplete is the user's word that the archive lacks no file at its ends.
 	AssumeComplete bool
-	// HeaderConverter is that of the sink; see partitions.HeaderConverters.
-	HeaderConverter string
+	// Headers are the settings of the sink that has written the archive.
+	Headers partitions.HeaderSettings
 }
 
 // Options narrow or loosen one run.
 type Options struct {
 	Partitions string // such as 0-3,7; empty for all
 	SkipHoles  bool
+	// AssumeReconfigured is the user's word that the sink's header settings changed where the earlier runs ended.
+	AssumeReconfigured bool
 }
 
 // A Refusal says why a replay must not start or go on.
@@ -80,6 +83,9 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 	}
 	j.resume(saved)
 	if j.parts, err = choose(j.parts, o.Partitions); err != nil {
+		return nil, err
+	}
+	if err := j.checkHeaderSettings(o.AssumeReconfigured); err != nil {
 		return nil, err
 	}
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)

@@ -32,6 +32,8 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
+	case c.Doubt.Cause != "":
+		return refuse(c.Doubt.Remedy, "%s/%d: %s", j.source.Topic, p.number, c.Doubt.Cause)
 	case c.Converted:
 		j.warn("%s/%d has other keys, values or headers than its archive: the sink converts records, or the topic was created again", j.source.Topic, p.number)
 	case !c.Confirmed && len(p.archive.Files) > 0 && p.held.From < p.held.End:

@@ -16,6 +16,7 @@ import (
 type measured struct {
 	partitions.File
 	lacks               partitions.Parts
+	doubt               partitions.Doubt
 	gaps                int64     // offsets without a record, between its first and last records
 	firstTime, lastTime time.Time // of its first and last records
 }
@@ -29,7 +30,8 @@ func measure(ctx context.Context, a *partitions.Partition, files ...partitions.F
 		if m.Next == m.First {
 			m.firstTime, m.MinTime = r.Time, r.Time
 		}
-		m.lacks |= reader.About().Lacks
+		about := reader.About()
+		m.lacks, m.doubt = m.lacks|about.Lacks, about.Doubt
 		if m.gaps += max(r.Offset-m.Next, 0); r.Time.Before(m.MinTime) {
 			m.MinTime = r.Time
 		}
@@ -42,6 +44,17 @@ func measure(ctx context.Context, a *partitions.Partition, files ...partitions.F
 		m.lacks |= partitions.Order
 	}
 	return m, err
+}
+
+// checkHeaderSettings refuses a target that earlier runs have written with other settings, which may have been wrong.
+func (j *Job) checkHeaderSettings(reconfigured bool) error {
+	for _, p := range j.parts {
+		if before := p.saved.HeaderSettings.String(); differ(before, j.headers.String()) && !reconfigured {
+			return refuse(newTarget+"; if that was right, and the sink's settings changed where that run ended, pass --assume-reconfigured",
+				"%s/%d was written with %s", j.target, p.number, before)
+		}
+	}
+	return nil
 }
 
 func (j *Job) noteTombstones(unknown []bucket.Object) {

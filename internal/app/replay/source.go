@@ -22,7 +22,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	j.archived, j.ordered, j.complete, j.converter = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete, c.HeaderConverter
+	j.archived, j.ordered, j.complete, j.headers = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete, c.Headers
 	if !c.ArchiveOnly {
 		err = j.findTopic(ctx)
 	}
@@ -42,7 +42,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 		if a.Interleaved() {
 			return refuse("have the sink partition by time only"+whole, "the files of %s/%d are spread over folders by a field of the records, so their order is lost", a.Topic, a.Number)
 		}
-		j.parts[a.Number].archive, a.HeaderConverter = a, c.HeaderConverter
+		j.parts[a.Number].archive, a.Headers = a, c.Headers
 		if n := len(a.Files); n > 0 && j.topicID == "" {
 			about, err := a.About(a.Files[n-1])
 			if err != nil {

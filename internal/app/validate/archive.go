@@ -39,7 +39,7 @@ type archiveReader struct {
 	archived
 	*partitions.Reader
 	ctx     context.Context
-	timed   bool // the records need their times
+	period  kafka.Period
 	restore bool // undo Hive partitioning
 
 	endsEarly bool // the time range leaves the last file unread
@@ -59,6 +59,7 @@ type archiveReader struct {
 	unordered int              // files that take turns
 	unpaired  int              // files without the keys or headers that others have
 	lacks     partitions.Parts // of any record
+	doubt     partitions.Doubt // the first decisive one, or else the latest
 }
 
 // A span is adjacent rows of a file.
@@ -68,8 +69,8 @@ type span struct {
 }
 
 func newArchiveReader(ctx context.Context, a archived, period kafka.Period, restore bool) *archiveReader {
-	files, timed := a.Files, period != kafka.Period{}
-	if wanted := a.Between(period.From, period.To); timed {
+	files := a.Files
+	if wanted := a.Between(period.From, period.To); period != (kafka.Period{}) {
 		// The files between two wanted ones are read too: they have the versions in between.
 		index := func(f partitions.File) int {
 			return slices.IndexFunc(a.Files, func(g partitions.File) bool { return f.Name == g.Name })
@@ -78,7 +79,7 @@ func newArchiveReader(ctx context.Context, a archived, period kafka.Period, rest
 			files = a.Files[index(wanted[0]) : index(wanted[len(wanted)-1])+1]
 		}
 	}
-	return &archiveReader{archived: a, Reader: a.Read(files, 0), ctx: ctx, timed: timed, restore: restore && a.Layout != partitions.Own, reached: partitions.Unknown,
+	return &archiveReader{archived: a, Reader: a.Read(files, 0), ctx: ctx, period: period, restore: restore && a.Layout != partitions.Own, reached: partitions.Unknown,
 		endsEarly: len(files) > 0 && files[len(files)-1].Name != a.Files[len(a.Files)-1].Name}
 }
 
@@ -92,6 +93,9 @@ func (r *archiveReader) next() (kafka.Record, error) {
 		r.damage, r.reached = cmp.Or(r.damage, err), partitions.Unknown
 		r.findings = append(r.findings, r.finding(envelopeRules.ArchiveIncomplete, bad.Address, path.Base(bad.Address), "cannot read the file to its end: %v", bad.Err))
 		record, err = r.Next()
+	}
+	if r.count == 0 {
+		r.checkStart(record.Time)
 	}
 	file, row := r.Place()
 	if file.Name != r.file.Name {
@@ -107,7 +111,7 @@ func (r *archiveReader) next() (kafka.Record, error) {
 		r.mu.Unlock()
 	}
 	r.file, r.reached = file, max(r.reached, record.Offset+1)
-	r.lacks |= r.Reader.About().Lacks
+	r.noteHeaders(file)
 	record.Offset, r.count = r.count, r.count+1
 	if r.restored != nil && record.Value != nil {
 		record.Value, err = r.restored(record.Value)
@@ -118,7 +122,7 @@ func (r *archiveReader) next() (kafka.Record, error) {
 // enter compares a file with those before it.
 func (r *archiveReader) enter(f partitions.File) error {
 	about, address := r.Reader.About(), r.Address(f)
-	if r.timed && about.Lacks&partitions.Times != 0 {
+	if r.period != (kafka.Period{}) && about.Lacks&partitions.Times != 0 {
 		return usage.Errorf("remove --from and --to, or name the folders of that time", "%s has no timestamps, so no time range can be chosen", address)
 	}
 	if r.restore {
@@ -140,6 +144,17 @@ func (r *archiveReader) enter(f partitions.File) error {
 	}
 	r.skipTo(f.First, f, "before")
 	return nil
+}
+
+// noteHeaders reports the first doubt on which a verdict may depend.
+func (r *archiveReader) noteHeaders(f partitions.File) {
+	about := r.Reader.About()
+	if r.lacks |= about.Lacks; about.Doubt.Cause == "" || r.doubt.Decisive {
+		return
+	}
+	if r.doubt = about.Doubt; r.doubt.Decisive {
+		r.findings = append(r.findings, r.finding(envelopeRules.HeadersUndecided, r.Address(f), "headers", "%s: %s; %s", r.name(), r.doubt.Cause, r.doubt.Remedy))
+	}
 }
 
 // skipTo notes the offsets without a record that lie before or in a sink's file.
@@ -186,11 +201,8 @@ func (r *archiveReader) faults() (findings []evctl.Finding, notes []string) {
 	if r.unpaired > 0 {
 		notes = append(notes, fmt.Sprintf("%s: files without the keys or headers that other files have beside them: %d", r.name(), r.unpaired))
 	}
-	if r.lacks&partitions.Converter != 0 {
-		notes = append(notes, r.name()+": the headers were checked as stored, but the sink may have encoded or parsed them; "+r.ConverterHint())
-	}
-	if r.lacks&partitions.Base64 != 0 {
-		notes = append(notes, r.name()+": "+partitions.PlainHeaders)
+	if r.doubt.Cause != "" && !r.doubt.Decisive {
+		notes = append(notes, fmt.Sprintf("%s: %s; no check depends on it, but to read it as sent, %s", r.name(), r.doubt.Cause, r.doubt.Remedy))
 	}
 	if r.lacks&partitions.Attributes != 0 {
 		notes = append(notes, r.name()+": the sink has parsed the headers, so the form of ce_specversion and ce_time was restored, and not checked")

@@ -115,5 +115,6 @@ func (t *tail) compare(cfg *config.Config, checker *envelope.Checker, progress f
 		notes = append(notes, "topics of the old side that were not compared: "+strings.Join(otherTopics, ", "))
 	}
 	out.Notes = append(out.Notes, notes...)
+	describeEnds(&out, t.old.archived) // what the new side lacks is reported as lost
 	return out, nil
 }

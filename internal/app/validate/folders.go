@@ -12,7 +12,6 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
-	envelopeRules "github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/kafka"
@@ -114,11 +113,8 @@ func (r *run) checkArchives(ctx context.Context, cfg *config.Config, l *listing,
 		l.unordered += reader.unordered
 		r.addUnder(cfg, findings...)
 		r.notes, damage = append(r.notes, notes...), cmp.Or(damage, reader.damage)
-		if before := all[max(0, i-1)]; before.Number+1 < reader.Number && before.sibling(reader.ID) {
-			r.addUnder(cfg, reader.finding(envelopeRules.OffsetsSkipped, reader.first(), fmt.Sprint("partition ", before.Number+1),
-				"the archive has no file of %s between partitions %d and %d", reader.Topic, before.Number, reader.Number))
-		}
 	}
+	r.addUnder(cfg, l.missingPartitions()...)
 	return damage, err
 }
 
@@ -137,9 +133,7 @@ func (l *listing) describe(out *report.Report, args []string) {
 			counts["unordered-files"] = unordered
 		}
 	}
-	if i := slices.IndexFunc(l.archived, archived.Unbounded); i >= 0 {
-		note("%s was read without the marks in _reached/, so a deleted file at either end would not be noticed; name the topic's folder", l.archived[i].name())
-	}
+	describeEnds(out, l.archived)
 	if l.tombstones > 0 {
 		note("files skipped because they hold only the keys or headers of tombstones: %d", l.tombstones)
 	}

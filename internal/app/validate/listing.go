@@ -26,7 +26,11 @@ type listing struct {
 }
 
 // An archived is a partition of an archive, which is one stream.
-type archived struct{ *partitions.Partition }
+type archived struct {
+	*partitions.Partition
+	excerpt bool // the arguments name its only file, and no other partition
+	chosen  bool // the arguments may leave out partitions with lower numbers
+}
 
 // list expands the arguments. With asFiles, no local file is taken for a part of a partition.
 func (r *Request) list(ctx context.Context, args []string, asFiles bool) (l listing, err error) {
@@ -55,8 +59,9 @@ func (r *Request) list(ctx context.Context, args []string, asFiles bool) (l list
 		}
 	}
 	for _, a := range l.archived {
-		a.HeaderConverter = r.HeaderConverter
+		a.Headers = r.Headers
 	}
+	l.markExcerpts(args)
 	return l, nil
 }
 
@@ -106,7 +111,7 @@ func (l *listing) addLoose(in Input) {
 func (l *listing) addPartitions(b bucket.Bucket, archive *partitions.Archive) {
 	for _, p := range archive.Partitions {
 		if !isDump(p) {
-			l.archived = append(l.archived, archived{p})
+			l.archived = append(l.archived, archived{Partition: p})
 			continue
 		}
 		for _, f := range p.Files {

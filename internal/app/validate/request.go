@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/app/usage"
 )
@@ -20,8 +21,9 @@ type Request struct {
 	Open func(name string) (io.ReadCloser, error) // opens a file relative to Dir, or "-"
 
 	// The flags of the same names, as typed.
-	As, Reader, Subject, Source, ForkOf, Group, From, To, HeaderConverter string
+	As, Reader, Subject, Source, ForkOf, Group, From, To string
 
+	Headers partitions.HeaderSettings // of the sink that has written an archive
 	Options Options
 	Service Service
 }
@@ -56,7 +58,7 @@ func (r *Request) runTopic(ctx context.Context, cfg *config.Config, topic topics
 	if r.Options.Messages.File != "" {
 		return out, usage.Errorf("remove --proto and --message", "--proto applies only to files")
 	}
-	if r.HeaderConverter != "" {
+	if r.Headers.Converter != "" {
 		return out, usage.Errorf("remove --header-converter", "--header-converter applies only to archives")
 	}
 	if len(r.Args) != 1 || r.Options.Offset > 0 {

@@ -35,6 +35,7 @@ type side struct {
 	place    func(lane, line int) (file string, first int)
 	close    func()
 	database *library.Snapshot // nil for any other side
+	archived []archived        // the partitions of an archive that were read
 
 	partitioned bool // a lane is replicated as a whole, in order
 	thinned     bool // it may lack the earlier versions of an aggregate, whatever their time
@@ -193,7 +194,7 @@ func filesSide(name string, l listing, o *opener) *side {
 				continue
 			}
 			r := newArchiveReader(ctx, a, kafka.Period{}, true)
-			readers[lane] = r
+			readers[lane], s.archived = r, append(s.archived, a)
 			first, _ := a.Span()
 			err := s.readPartition(lane, first > 0, r.next, emit)
 			if r.Close(); err != nil || r.damage != nil {
