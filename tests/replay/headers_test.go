@@ -108,13 +108,48 @@ func TestTopicContradictsTheConverter(t *testing.T) {
 			s.produce(r)
 			s.confluent(s.read(s.source)[0]...)
 			s.confluentHeader(0, c.name, c.stored)
-			s.refused(1, "in the topic, which contradicts --header-converter "+c.wrong, withArchive, "--header-converter="+c.wrong, "--skip-holes")
+			s.refused(1, "is not the topic's", withArchive, "--header-converter="+c.wrong, "--skip-holes")
 			s.replay(0, "completed", withArchive, "--header-converter="+c.right)
 			if got := s.read(s.target)[0][0].Header(c.name); string(got) != c.sent {
 				t.Errorf("got %q, want %q", got, c.sent)
 			}
 		})
 	}
+}
+
+func TestTopicContradictsTheInsertedHeaders(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "ce_id", Value: []byte(id(1))}}
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.confluentHeader(0, "ce_id", "in-archive") // as a map keeps it
+	s.refused(1, `header "ce_id" is not the topic's`, withArchive)
+	s.confluentHeader(0, "ce_id", id(1), "ce_id", "in-archive", "env", "eu")
+	for _, names := range []string{"none", "env", "env,ce_id,ce_id"} {
+		s.refused(1, `header "ce_id" is not the topic's`, withArchive, "--header-converter=string", "--inserted-headers="+names)
+	}
+	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=string", "--inserted-headers=env,ce_id")
+	s.replay(1, "was written with --header-converter string --inserted-headers ce_id,env", withArchive)
+}
+
+func TestQuarantinedIDInAnUnknownHeader(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.confluentHeader(0, "eventId", b64(id(1)))
+	s.replay(1, "mentions "+id(1), withArchive, "--header-converter=string")
+}
+
+func TestInsertedHeadersThatEarlierRunsHaveKept(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.confluentHeader(0, "env", "eu")
+	s.replay(0, "completed", withArchive)
+	s.replay(0, "completed", withArchive, "--header-converter=string")
+	s.replay(1, "was written with no header flags", withArchive, "--header-converter=string", "--inserted-headers=env")
 }
 
 func TestWrongHeaderConverter(t *testing.T) {

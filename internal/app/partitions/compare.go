@@ -32,7 +32,7 @@ type Comparison struct {
 	Differs   string // why it does not; empty if nothing shows that
 	Confirmed bool   // the two have the same topic id, or a record in common
 	Converted bool   // a sink's record is the topic's only in part
-	Doubt     Doubt  // the topic's headers contradict [Partition.Headers]
+	Doubt     Doubt  // a sink's headers are not the topic's
 	Damaged   []Damage
 }
 
@@ -125,7 +125,8 @@ func (p *Partition) readTail(ctx context.Context, f File) (t tail, err error) {
 	}
 	err = scan(max(t.placed-seam, 0), func(r kafka.Record) {
 		if r.Offset < t.placed {
-			if t.records[r.Offset] = p.fingerprint(r); p.Layout != Own {
+			t.records[r.Offset] = p.fingerprint(r)
+			if p.Layout != Own {
 				t.headers[r.Offset] = r.Headers
 			}
 		}
@@ -145,7 +146,9 @@ func (p *Partition) compareTail(ctx context.Context, live Live, offsets kafka.Ra
 				return err
 			}
 			stored, has := t.records[record.Offset]
-			c.Doubt = c.Doubt.or(p.Headers.compare(t.headers[record.Offset], record.Headers))
+			if headers, ok := t.headers[record.Offset]; ok && t.Lacks&Headers == 0 {
+				c.Doubt = c.Doubt.or(p.Headers.compare(headers, record.Headers))
+			}
 			switch held, sink := p.fingerprint(record), p.Layout != Own; {
 			case sink && !has:
 			case stored == held || sink && (stored.key == held.key || t.Lacks&Keys != 0) && stored.value == held.value:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/internal/syntax/ceheader"
 )
@@ -31,7 +32,7 @@ func (d Doubt) or(other Doubt) Doubt {
 const (
 	converterHint = "pass --header-converter as header.converter is set for the sink or its worker: string, bytes, or simple if neither sets it"
 	insertedHint  = "name the headers that the sink's transforms insert with --inserted-headers, or pass --inserted-headers none"
-	settingsHint  = "take --header-converter from header.converter of the sink or its worker, and --inserted-headers from its transforms; " +
+	settingsHint  = "take --header-converter from header.converter of the sink or its worker, and --inserted-headers from its transforms, with NAME? for one that has a predicate; " +
 		"if these settings have changed, read the files of each in a separate run"
 )
 
@@ -48,69 +49,100 @@ func (s HeaderSettings) doubtOf(headers []kafka.Header) (doubt Doubt) {
 	if textual && encodesText(ceheader.Value(headers, "type")) && encodesText(ceheader.Value(headers, "id")) {
 		doubt = doubt.or(s.contradicted("the id and the type of a CloudEvent are base64"))
 	}
-	if name, ok := overridden(headers); ok && s.Inserted == nil {
+	if key := overriding(headers); key != "" && s.Inserted == nil {
 		remedy := insertedHint
 		if s.Converter == "" {
 			remedy = converterHint + "; and " + insertedHint
 		}
-		doubt = doubt.or(Doubt{fmt.Sprintf("header %.50q is repeated, so a transform may have covered the producer's value", name), remedy, true})
+		doubt = doubt.or(Doubt{fmt.Sprintf("header %.50q disagrees with an earlier one, so a transform may have inserted it", key), remedy, describesValue(key)})
 	}
 	return doubt
 }
 
 func (s HeaderSettings) doubtOfValue(h kafka.Header) Doubt {
 	value, isVersion := decoded(h.Value), ceheader.Is(h.Key, "specversion")
-	unstated := func(what, remedy string) Doubt {
-		return Doubt{fmt.Sprintf("header %.50q %s", h.Key, what), remedy, describesValue(h.Key)}
+	unstated := func(what, remedy string, decisive bool) Doubt {
+		return Doubt{fmt.Sprintf("header %.50q %s", h.Key, what), remedy, decisive && describesValue(h.Key)}
 	}
 	switch s.Converter {
 	case "":
-		if len(value) > 0 {
-			return unstated("may be base64", converterHint)
+		if len(value) > 0 { // only a schema id is binary, so application/json stands for itself
+			return unstated("may be base64", converterHint, isText(value) || h.Key == wire.Header)
 		} else if isVersion && string(h.Value) == "1" {
-			return unstated("may have been parsed", converterHint)
+			return unstated("may have been parsed", converterHint, true)
 		}
 	case bytesConverter:
 		if len(value) == 0 && len(h.Value) > 0 {
 			return s.contradicted("header %.50q is not base64", h.Key)
 		} else if s.Inserted == nil && !bytes.HasSuffix(h.Value, []byte("=")) && !isText(value) { // such as prod
-			return unstated("may be text that a transform has inserted", insertedHint)
+			return unstated("may be text that a transform has inserted", insertedHint, true)
 		}
 	default:
-		if isVersion && string(value) == "1.0" || namesEvent(h.Key) && isUUID(value) {
+		if isVersion && string(value) == "1.0" || namesEvent(knownName(h.Key)) && isUUID(value) {
 			return s.contradicted("header %.50q is base64", h.Key)
 		}
 	}
 	return Doubt{}
 }
 
-// overridden returns a header that evctl reads, and that the row repeats with another value.
-func overridden(headers []kafka.Header) (key string, ok bool) {
+// overriding returns a header that gives a known header another value, or "". The headers with an event's id count as one.
+func overriding(headers []kafka.Header) (key string) {
+	values := map[string]string{}
+	for _, h := range headers {
+		name, value := knownName(h.Key), strings.Trim(string(h.Value), `"`)
+		if namesEvent(name) {
+			name = "ce_id"
+		}
+		if before, repeated := values[name]; repeated && before != value && name != "" && !describesValue(key) {
+			key = h.Key
+		}
+		values[name] = value
+	}
+	return key
+}
+
+// compare returns a doubt if an archived record differs from the topic's in a known header, or in the encoding of any.
+func (s HeaderSettings) compare(archived, sent []kafka.Header) Doubt {
+	encodes := func(text, value []byte) bool { return len(value) > 0 && bytes.Equal(decoded(text), value) }
+	inArchive, inTopic := lastValues(archived), lastValues(sent)
+	for _, h := range slices.Concat(archived, sent) {
+		got, want := inArchive[h.Key], inTopic[h.Key]
+		if !bytes.Equal(got, want) && (knownName(h.Key) != "" || s.Converter != "" && (encodes(got, want) || encodes(want, got))) {
+			return Doubt{fmt.Sprintf("the archive's header %.50q is not the topic's", h.Key),
+				settingsHint + "; if the sink has lost the value, and the consumer can do without it, replay with --archive-only, then go on without --archive", true}
+		}
+	}
+	return Doubt{}
+}
+
+func lastValues(headers []kafka.Header) map[string][]byte {
 	values := map[string][]byte{}
 	for _, h := range headers {
-		name := strings.ToLower(h.Key)
-		if attribute, ok := ceheader.Attribute(name); ok {
-			name = "ce_" + attribute
-		} else if !describesValue(h.Key) && !namesEvent(name) && name != "content-type" {
-			continue
-		}
-		if before, repeated := values[name]; repeated && !bytes.Equal(before, h.Value) {
-			return h.Key, true
-		}
-		values[name] = h.Value
+		values[h.Key] = h.Value
 	}
-	return "", false
+	return values
 }
 
-// describesValue reports whether a header is an attribute of a CloudEvent, or names the value's schema.
+// knownName returns the usual spelling of a header that evctl reads, and "" for any other.
+func knownName(key string) string {
+	name := strings.ToLower(key)
+	if attribute, ok := ceheader.Attribute(key); ok {
+		return "ce_" + attribute
+	} else if namesEvent(name) || name == "content-type" || key == wire.Header {
+		return name
+	}
+	return ""
+}
+
+// namesEvent reports whether the quarantine finds an event by the header with a known name.
+func namesEvent(name string) bool {
+	return name == "ce_id" || slices.Contains(quarantine.IDHeaders(), name)
+}
+
+// describesValue reports whether the validator reads a header.
 func describesValue(key string) bool {
-	_, isAttribute := ceheader.Attribute(key)
-	return isAttribute || key == wire.Header
-}
-
-// namesEvent reports whether a header holds the id by which the quarantine finds an event.
-func namesEvent(key string) bool {
-	return ceheader.Is(key, "id") || slices.Contains([]string{"id", "event_id"}, strings.ToLower(key))
+	name := knownName(key)
+	return name != "" && !slices.Contains(quarantine.IDHeaders(), name)
 }
 
 func isUUID(text []byte) bool {

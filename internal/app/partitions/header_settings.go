@@ -1,8 +1,8 @@
 package partitions
 
 import (
-	"bytes"
-	"encoding/base64"
+	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +19,7 @@ import (
 type HeaderSettings struct {
 	Converter string `json:"header_converter,omitempty"` // one of [HeaderConverters]; empty if not stated
 	// Inserted names the headers that transforms have appended behind the converter; nil if not stated.
+	// A name ends in ? if only some records have got the header.
 	Inserted []string `json:"inserted_headers,omitempty"`
 }
 
@@ -53,26 +54,25 @@ func (s HeaderSettings) String() (flags string) {
 	if s.Converter != "" {
 		flags = "--header-converter " + s.Converter
 	}
-	if len(s.Inserted) > 0 {
-		flags += " --inserted-headers " + strings.Join(s.Inserted, ",")
+	if s.Inserted != nil {
+		flags += " --inserted-headers " + cmp.Or(strings.Join(s.Inserted, ","), "none")
 	}
 	return flags
 }
 
 // undo turns a row's stored headers into the producer's, in place. Parsed is true if it has restored attributes.
 func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, parsed bool, doubt Doubt) {
-	sent := max(len(stored)-len(s.Inserted), 0)
-	if !slices.Equal(sortedNames(stored[sent:]), s.Inserted) {
-		return stored, false, s.contradicted("a record does not end in the inserted headers")
+	headers, missing := s.withoutInserted(stored)
+	if missing != "" {
+		return stored, false, s.contradicted("a record does not end in the inserted header %.50q", missing)
 	}
-	headers = stored[:sent]
 	doubt = s.doubtOf(headers)
 	parsed = s.Converter == simpleConverter && ceheader.Value(headers, "specversion") == "1"
 	for i, h := range headers {
 		switch {
 		case s.Converter == bytesConverter:
-			if decoded := decoded(h.Value); len(decoded) > 0 {
-				headers[i].Value = decoded
+			if value := decoded(h.Value); len(value) > 0 {
+				headers[i].Value = value
 			}
 		case parsed && ceheader.Is(h.Key, "specversion") && string(h.Value) == "1":
 			headers[i].Value = []byte("1.0")
@@ -83,12 +83,37 @@ func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, par
 	return headers, parsed, doubt
 }
 
-func sortedNames(headers []kafka.Header) (names []string) {
-	for _, h := range headers {
-		names = append(names, h.Key)
+// withoutInserted takes the inserted headers off the end of a row. Missing names one that every row should have.
+func (s HeaderSettings) withoutInserted(headers []kafka.Header) (sent []kafka.Header, missing string) {
+	left := slices.Clone(s.Inserted)
+	for len(headers) > 0 {
+		i := indexOfName(left, headers[len(headers)-1].Key)
+		if i < 0 {
+			break
+		}
+		left, headers = slices.Delete(left, i, i+1), headers[:len(headers)-1]
 	}
-	slices.Sort(names)
-	return names
+	if i := slices.IndexFunc(left, func(name string) bool { return !strings.HasSuffix(name, "?") }); i >= 0 {
+		missing = left[i]
+	}
+	return headers, missing
+}
+
+func indexOfName(inserted []string, key string) int {
+	return slices.IndexFunc(inserted, func(name string) bool { return strings.TrimSuffix(name, "?") == key })
+}
+
+// undoInMap is undo for a typed map, which needs no converter, has no order, and keeps the last value of a name.
+func (s HeaderSettings) undoInMap(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
+	for _, h := range stored {
+		if indexOfName(s.Inserted, h.Key) < 0 {
+			headers = append(headers, h)
+		} else if knownName(h.Key) != "" {
+			doubt = Doubt{fmt.Sprintf("the inserted header %.50q has replaced any that the producer sent", h.Key),
+				"read the topic instead; if no producer sends that header, leave it out of --inserted-headers", true}
+		}
+	}
+	return headers, doubt
 }
 
 // decoded returns nil for a value that is not base64.
@@ -109,23 +134,4 @@ func restoredTime(value []byte) []byte {
 		return value
 	}
 	return at.UTC().AppendFormat(nil, "2006-01-02T15:04:05.000Z")
-}
-
-// compare returns a doubt if another converter would have turned an archived header into the topic's.
-func (s HeaderSettings) compare(archived, sent []kafka.Header) Doubt {
-	encodes := func(text, value []byte) bool { return string(text) == base64.StdEncoding.EncodeToString(value) }
-	for _, a := range archived {
-		right, misread := false, false
-		for _, h := range sent {
-			if h.Key == a.Key {
-				parsed := ceheader.Is(a.Key, "specversion") && string(a.Value) == "1" && string(h.Value) == "1.0"
-				right = right || bytes.Equal(a.Value, h.Value)
-				misread = misread || parsed || encodes(a.Value, h.Value) || encodes(h.Value, a.Value)
-			}
-		}
-		if s.Converter != "" && misread && !right {
-			return s.contradicted("header %.50q has another encoding in the topic", a.Key)
-		}
-	}
-	return Doubt{}
 }

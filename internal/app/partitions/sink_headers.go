@@ -23,17 +23,23 @@ type headerColumn struct {
 // read returns the headers in a cell, which is nil in a file without headers.
 func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
 	headers, err := c.stored(cell)
-	if err != nil || c.typed || cell == nil {
+	if err != nil || cell == nil {
 		return headers, err
 	}
-	headers, parsed, doubt := c.settings.undo(headers)
+	parsed, doubt := false, Doubt{}
+	if c.typed {
+		headers, doubt = c.settings.undoInMap(headers)
+	} else {
+		headers, parsed, doubt = c.settings.undo(headers)
+	}
 	c.parsed, c.doubt = c.parsed || parsed, c.doubt.or(doubt)
 	return headers, nil
 }
 
 // describe completes the description of a file.
 func (c *headerColumn) describe(about About) About {
-	if about.Doubt = c.doubt; c.parsed {
+	about.Doubt = c.doubt
+	if c.parsed {
 		about.Lacks |= Attributes
 	}
 	return about

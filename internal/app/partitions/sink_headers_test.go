@@ -31,11 +31,19 @@ func TestHeadersOfSinks(t *testing.T) {
 		{"bytes env", []string{`token="Mg==" type="order.paid" env="prod"`}, "token=2 type=order.paid", "!is not base64"},
 		{"simple ce_specversion", []string{`ce_specversion=0.3 ce_specversion=1`}, "ce_specversion=0.3", ""},
 		{"string a a", []string{`a="0" a="1" a="2"`}, "a=0", ""},
-		{"string env", []string{`env="a" n="1"`}, "env=a n=1", "!does not end in the inserted headers"},
-		{"string env", []string{``, `n="1" env="a"`}, "n=1", "!does not end in the inserted headers"},
+		{"string env", []string{`env="a" n="1"`}, "env=a n=1", "!does not end in the inserted header"},
+		{"string env", []string{``, `n="1" env="a"`}, "n=1", "!does not end in the inserted header"},
+		{"bytes deleted? env", []string{`n="MQ==" env="prod" deleted="yes"`, `n="MQ==" env="prod"`}, "n=1", ""},
+		{"bytes deleted?", []string{`n="MQ=="`, `n="MQ==" deleted="yes"`}, "n=1", ""},
+		{"string ce_id?", []string{`ce_id="a" n="1"`}, "ce_id=a n=1", ""},
 
-		{"string", []string{`ce_specversion="0.3" CE-SpecVersion="1.0"`}, "ce_specversion=0.3 CE-SpecVersion=1.0", "!is repeated"},
-		{"", []string{`id="a" id="b"`}, "id=a id=b", "!is repeated"},
+		{"", []string{`event_id="a" id="b"`}, "event_id=a id=b", "disagrees with an earlier"},
+		{"string", []string{`event_id="a" ce_id="b"`}, "event_id=a ce_id=b", "!disagrees with an earlier"},
+		{"string", []string{`ce_id="a" id="\"a\""`}, `ce_id=a id="a"`, ""},
+		{"", []string{`content-type="application/json" ce_source="shop"`}, "content-type=application/json ce_source=shop", "may be base64"},
+		{"", []string{`Content-Type="YS9i"`}, "Content-Type=YS9i", "!may be base64"},
+		{"string", []string{`ce_specversion="0.3" CE-SpecVersion="1.0"`}, "ce_specversion=0.3 CE-SpecVersion=1.0", "!disagrees with an earlier"},
+		{"", []string{`id="a" id="b"`}, "id=a id=b", "disagrees with an earlier"},
 		{"string none", []string{`ce_id="a" ce_id="b"`}, "ce_id=a ce_id=b", ""},
 		{"string", []string{`hop="a" hop="b"`}, "hop=a hop=b", ""},
 		{"simple", []string{`ce_specversion=1 ce_specversion=1`}, "ce_specversion=1.0 ce_specversion=1.0", ""},
@@ -111,6 +119,19 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 			if got, want := printSink(p), "0 null v "+name+"="+value+" | lacks offsets, timestamps, keys, exact form"; got != want {
 				t.Errorf("converter %q: got %q, want %q", p.Headers.Converter, got, want)
 			}
+		}
+	}
+}
+
+// A map keeps the last value of a name, which is the inserted one.
+func TestInsertedHeaderInAMap(t *testing.T) {
+	const schema = `{"type":"record","name":"R","fields":[{"name":"value","type":"bytes"},{"name":"headers","type":{"type":"map","values":"string"}}]}`
+	for name, overwrites := range map[string]bool{"env": false, "ce_type": true, "event_id": true} {
+		file := avroFile(t, schema, map[string]any{"value": []byte("v"), "headers": map[string]string{name: "inserted", "n": "1"}})
+		p := listSink(t, sinkFiles{"t-0-0.avro": file}).Partitions[0]
+		p.Headers = partitions.HeaderSettings{Converter: "string", Inserted: []string{name}}
+		if got, doubt := printSink(p), doubtOf(p); !strings.HasPrefix(got, "0 null v n=1 |") || doubt.Decisive != overwrites {
+			t.Errorf("%s: got %q and %+v", name, got, doubt)
 		}
 	}
 }

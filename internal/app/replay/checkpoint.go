@@ -18,7 +18,7 @@ type checkpoint struct {
 	Archived bool    `json:"archived,omitempty"`      // a run has had an archive
 	Done     bool    `json:"done,omitempty"`
 	Counts
-	partitions.HeaderSettings // of the latest run that stated them
+	partitions.HeaderSettings // of the latest run with an archive
 
 	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
 	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted

@@ -52,8 +52,8 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	out.End = end
 	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
 	c.state.Firsts, c.state.Archived = j.firstsToSave(p), saved.Archived || j.archived
-	if j.headers.Converter != "" {
-		c.state.HeaderSettings = j.headers
+	if j.archived {
+		c.state.Converter, c.state.Inserted = cmp.Or(j.headers.Converter, saved.Converter), j.headers.Inserted
 	}
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/syntax/ceheader"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -50,7 +51,7 @@ func headerID(r kafka.Record) string {
 	if id := ceheader.Value(r.Headers, "id"); id != "" {
 		return id
 	}
-	if id := strings.Trim(header(r, "id", "event_id"), `"`); len(id) == 36 {
+	if id := strings.Trim(header(r, quarantine.IDHeaders()...), `"`); len(id) == 36 {
 		return id
 	}
 	return ""

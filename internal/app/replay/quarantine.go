@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"strings"
@@ -90,6 +91,10 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, ma
 	for _, h := range r.Headers {
 		if mentioned == "" {
 			mentioned = s.mentioned(h.Value)
+		}
+		if mentioned == "" && len(h.Value) >= 48 && len(h.Value)%4 == 0 { // as a sink's converter encodes an id
+			value, _ := base64.StdEncoding.AppendDecode(nil, h.Value)
+			mentioned = s.mentioned(value)
 		}
 	}
 	return mentioned, mentioned != "" || bytes.Contains(text, []byte(`\u00`))

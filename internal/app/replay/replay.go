@@ -85,7 +85,7 @@ func (c Cluster) Plan(ctx context.Context, r Request, o Options) (_ *Job, err er
 	if j.parts, err = choose(j.parts, o.Partitions); err != nil {
 		return nil, err
 	}
-	if err := j.checkHeaderSettings(o.AssumeReconfigured); err != nil {
+	if err := j.checkHeaderSettings(); err != nil && !o.AssumeReconfigured {
 		return nil, err
 	}
 	j.rate = float64(r.clause.Rate.Value) * float64(len(j.parts)) / float64(j.width)

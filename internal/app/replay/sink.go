@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -47,11 +48,13 @@ func measure(ctx context.Context, a *partitions.Partition, files ...partitions.F
 }
 
 // checkHeaderSettings refuses a target that earlier runs have written with other settings, which may have been wrong.
-func (j *Job) checkHeaderSettings(reconfigured bool) error {
+// A run without a converter has copied only headers that need none.
+func (j *Job) checkHeaderSettings() error {
 	for _, p := range j.parts {
-		if before := p.saved.HeaderSettings.String(); differ(before, j.headers.String()) && !reconfigured {
-			return refuse(newTarget+"; if that was right, and the sink's settings changed where that run ended, pass --assume-reconfigured",
-				"%s/%d was written with %s", j.target, p.number, before)
+		before := p.saved.HeaderSettings
+		if j.archived && p.saved.Archived && (differ(before.Converter, j.headers.Converter) || !slices.Equal(before.Inserted, j.headers.Inserted)) {
+			return refuse("repeat those flags; if they were wrong, "+newTarget+"; if the sink's settings changed where that run ended, pass --assume-reconfigured",
+				"%s/%d was written with %s", j.target, p.number, cmp.Or(before.String(), "no header flags"))
 		}
 	}
 	return nil

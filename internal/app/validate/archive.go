@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path"
 	"slices"
 	"sort"
@@ -47,6 +48,7 @@ type archiveReader struct {
 	file     partitions.File // of the latest record
 	restored func([]byte) ([]byte, error)
 	topicID  string
+	ended    bool  // all records were returned
 	count    int64 // records returned
 	reached  int64 // the offset behind all records so far; Unknown if it cannot be told
 
@@ -88,6 +90,7 @@ func (r *archiveReader) next() (kafka.Record, error) {
 	for err != nil {
 		var bad *partitions.FileError
 		if !errors.As(err, &bad) || r.ctx.Err() != nil {
+			r.ended = err == io.EOF
 			return record, err
 		}
 		r.damage, r.reached = cmp.Or(r.damage, err), partitions.Unknown
@@ -149,10 +152,12 @@ func (r *archiveReader) enter(f partitions.File) error {
 // noteHeaders reports the first doubt on which a verdict may depend.
 func (r *archiveReader) noteHeaders(f partitions.File) {
 	about := r.Reader.About()
-	if r.lacks |= about.Lacks; about.Doubt.Cause == "" || r.doubt.Decisive {
+	r.lacks |= about.Lacks
+	if about.Doubt.Cause == "" || r.doubt.Decisive {
 		return
 	}
-	if r.doubt = about.Doubt; r.doubt.Decisive {
+	r.doubt = about.Doubt
+	if r.doubt.Decisive {
 		r.findings = append(r.findings, r.finding(envelopeRules.HeadersUndecided, r.Address(f), "headers", "%s: %s; %s", r.name(), r.doubt.Cause, r.doubt.Remedy))
 	}
 }

@@ -12,21 +12,6 @@ import (
 	"github.com/evctl/evctl/internal/app/partitions"
 )
 
-// markExcerpts tells the partitions that the arguments do not present as whole: a single named file
-// stands for its own records, and the folder partition=P for that partition.
-func (l *listing) markExcerpts(args []string) {
-	chosen := slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, "partition=") })
-	for i, a := range l.archived {
-		l.archived[i].excerpt = len(l.archived) == 1 && len(a.Files) == 1 && slices.Contains(args, a.first())
-		l.archived[i].chosen = chosen || l.archived[i].excerpt
-	}
-}
-
-// openEnded reports whether the partition may have lost a last file without a trace.
-func (a archived) openEnded() bool {
-	return !a.excerpt && (a.Layout != partitions.Own || a.Unbounded())
-}
-
 // checkStart judges the first record of a partition. A record before the time range shows that the range lies behind a lost first file.
 func (r *archiveReader) checkStart(first time.Time) {
 	early := !first.IsZero() && first.Before(r.period.From)
@@ -42,7 +27,7 @@ func (l *listing) missingPartitions() (findings []evctl.Finding) {
 		if i > 0 && l.archived[i-1].sibling(a.ID) {
 			before := l.archived[i-1].Number
 			next, where = before+1, fmt.Sprintf("between partitions %d and %d", before, a.Number)
-		} else if a.chosen {
+		} else if i+1 == len(l.archived) || !l.archived[i+1].sibling(a.ID) { // the arguments may have chosen one partition
 			continue
 		}
 		if next < a.Number {
@@ -52,17 +37,27 @@ func (l *listing) missingPartitions() (findings []evctl.Finding) {
 	return findings
 }
 
-// describeEnds counts the partitions that may have lost a last file. Their family gets no tick.
-func describeEnds(out *report.Report, all []archived) {
-	open := slices.DeleteFunc(slices.Clone(all), func(a archived) bool { return !a.openEnded() })
-	if len(open) > 0 {
-		out.Families[0].Counts["open-ends"] = len(open)
+// describeEnds counts the partitions that may have lost a last file without a trace. Their family gets no tick.
+// A reader is nil if the run has stopped before its partition.
+func describeEnds(out *report.Report, readers []*archiveReader) {
+	readers = slices.DeleteFunc(slices.Clone(readers), func(r *archiveReader) bool {
+		return r == nil || r.excerpt || r.Layout == partitions.Own && !r.Unbounded()
+	})
+	if len(readers) > 0 {
+		out.Families[0].Counts["open-ends"] = len(readers)
 	}
-	if i := slices.IndexFunc(all, archived.Unbounded); i >= 0 {
-		out.Notes = append(out.Notes, all[i].name()+" was read without the marks in _reached/, so a deleted file at either end would not be noticed; name the topic's folder")
+	if i := slices.IndexFunc(readers, (*archiveReader).Unbounded); i >= 0 {
+		out.Notes = append(out.Notes, readers[i].name()+" was read without the marks in _reached/, so a deleted file at either end would not be noticed; name the topic's folder")
 	}
-	if slices.ContainsFunc(open, func(a archived) bool { return a.Layout != partitions.Own }) {
-		out.Notes = append(out.Notes, "a sink's archive does not show where it ends, so a lost last file or partition would not be noticed; "+
-			"to check that, run evctl validate --fork-of kafka://BROKER/TOPIC ARCHIVE")
+	var ends []string
+	for i, r := range readers {
+		if r.Layout != partitions.Own && r.ended && r.reached != partitions.Unknown {
+			ends = append(ends, fmt.Sprintf("%d:%d", r.Number, r.reached))
+		}
+		if len(ends) > 0 && (i+1 == len(readers) || !r.sibling(readers[i+1].ID)) {
+			out.Notes = append(out.Notes, r.Topic+": a lost last file or partition would not be noticed; "+
+				"check that the sink's committed offsets are not higher than these, by partition: "+strings.Join(ends, " "))
+			ends = nil
+		}
 	}
 }

@@ -61,7 +61,7 @@ func (t *tail) compare(cfg *config.Config, checker *envelope.Checker, progress f
 			progress(done)
 		}
 	}
-	otherTopics := t.old.narrow(t.new)
+	oldTopics, newTopics := narrow(t.old, t.new)
 	if from, to := t.old.database, t.new.database; to != nil && !to.KeepsRows && (to.Unrecorded || from != nil && from.Unrecorded) {
 		t.new.since = never() // an event may have left neither its row nor its id
 	}
@@ -111,10 +111,13 @@ func (t *tail) compare(cfg *config.Config, checker *envelope.Checker, progress f
 	if t.pruned > 0 {
 		notes = append(notes, fmt.Sprintf("events taken as pruned on the new side, and not compared: %d; both sides have later ones", t.pruned))
 	}
-	if len(otherTopics) > 0 {
-		notes = append(notes, "topics of the old side that were not compared: "+strings.Join(otherTopics, ", "))
+	if len(oldTopics) > 0 {
+		notes = append(notes, "topics of the old side that were not compared: "+strings.Join(oldTopics, ", "))
+	}
+	if len(newTopics) > 0 {
+		notes = append(notes, "topics of the new side that were not compared: "+strings.Join(newTopics, ", "))
 	}
 	out.Notes = append(out.Notes, notes...)
-	describeEnds(&out, t.old.archived) // what the new side lacks is reported as lost
+	describeEnds(&out, t.old.readers) // what the new side lacks is reported as lost
 	return out, nil
 }

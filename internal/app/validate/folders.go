@@ -102,7 +102,7 @@ func (r *run) checkArchives(ctx context.Context, cfg *config.Config, l *listing,
 		})
 	}
 	err = group.Wait()
-	r.Limit = limit
+	r.Limit, l.readers = limit, readers
 	for i, reader := range readers {
 		if reader == nil {
 			continue
@@ -133,7 +133,7 @@ func (l *listing) describe(out *report.Report, args []string) {
 			counts["unordered-files"] = unordered
 		}
 	}
-	describeEnds(out, l.archived)
+	describeEnds(out, l.readers)
 	if l.tombstones > 0 {
 		note("files skipped because they hold only the keys or headers of tombstones: %d", l.tombstones)
 	}

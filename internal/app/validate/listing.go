@@ -19,6 +19,7 @@ import (
 // A listing is what the arguments name: partitions of archives, and files without a known order.
 type listing struct {
 	archived   []archived
+	readers    []*archiveReader // of archived, once they have been read
 	loose      []Input
 	skipped    []string // files of folders that do not look like event files
 	tombstones int      // files with only the keys or headers of tombstones
@@ -28,8 +29,7 @@ type listing struct {
 // An archived is a partition of an archive, which is one stream.
 type archived struct {
 	*partitions.Partition
-	excerpt bool // the arguments name its only file, and no other partition
-	chosen  bool // the arguments may leave out partitions with lower numbers
+	excerpt bool // the arguments name one file, which stands for its own records only
 }
 
 // list expands the arguments. With asFiles, no local file is taken for a part of a partition.
@@ -58,10 +58,10 @@ func (r *Request) list(ctx context.Context, args []string, asFiles bool) (l list
 			}
 		}
 	}
-	for _, a := range l.archived {
+	for i, a := range l.archived {
 		a.Headers = r.Headers
+		l.archived[i].excerpt = len(l.archived) == 1 && len(a.Files) == 1 && slices.Contains(args, a.first())
 	}
-	l.markExcerpts(args)
 	return l, nil
 }
 

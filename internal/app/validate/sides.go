@@ -35,7 +35,7 @@ type side struct {
 	place    func(lane, line int) (file string, first int)
 	close    func()
 	database *library.Snapshot // nil for any other side
-	archived []archived        // the partitions of an archive that were read
+	readers  []*archiveReader  // of an archive, by lane; nil for a partition that was not read
 
 	partitioned bool // a lane is replicated as a whole, in order
 	thinned     bool // it may lack the earlier versions of an aggregate, whatever their time
@@ -182,6 +182,7 @@ func filesSide(name string, l listing, o *opener) *side {
 		s.clock = occurred
 	}
 	readers := make([]*archiveReader, len(l.archived))
+	s.readers = readers
 	s.place = func(lane, line int) (string, int) {
 		if lane < len(readers) {
 			return readers[lane].place(int64(line - 1))
@@ -194,7 +195,7 @@ func filesSide(name string, l listing, o *opener) *side {
 				continue
 			}
 			r := newArchiveReader(ctx, a, kafka.Period{}, true)
-			readers[lane], s.archived = r, append(s.archived, a)
+			readers[lane] = r
 			first, _ := a.Span()
 			err := s.readPartition(lane, first > 0, r.next, emit)
 			if r.Close(); err != nil || r.damage != nil {
@@ -287,15 +288,26 @@ func (s *side) placeOf(line int) (string, int) {
 	return s.place(laneOf(line), int(int64(line)&(1<<laneBits-1)))
 }
 
-// narrow leaves out the topics that the other side does not hold, and returns them. A replicator
-// may have put its cluster's name before a topic's. A side with one topic keeps it under any name.
-func (s *side) narrow(other *side) (left []string) {
-	if len(s.topics) < 2 || other.topics == nil || other.database != nil {
-		return nil
+// narrow leaves out the topics of each side that the other does not hold, and returns them. A replicator may have
+// put its cluster's name before a topic's on the new side. A side with one topic keeps it under any name.
+func narrow(old, new *side) (oldLeft, newLeft []string) {
+	replicates := func(replica, topic string) bool { return replica == topic || strings.HasSuffix(replica, "."+topic) }
+	if new.database != nil || old.topics == nil || new.topics == nil {
+		return nil, nil
 	}
+	oldLeft = old.keep(func(topic string) bool {
+		return slices.ContainsFunc(new.topics, func(replica string) bool { return replicates(replica, topic) })
+	})
+	newLeft = new.keep(func(replica string) bool { // an outbox also has the ids of deleted rows, of any topic
+		return old.database != nil || slices.ContainsFunc(old.topics, func(topic string) bool { return replicates(replica, topic) })
+	})
+	return oldLeft, newLeft
+}
+
+func (s *side) keep(held func(topic string) bool) (left []string) {
 	kept := []string{}
 	for _, topic := range s.topics {
-		if slices.ContainsFunc(other.topics, func(name string) bool { return name == topic || strings.HasSuffix(name, "."+topic) }) {
+		if len(s.topics) < 2 || held(topic) {
 			kept = append(kept, topic)
 		} else {
 			left = append(left, topic)
