@@ -97,7 +97,7 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 	case worst == evctl.Warning || f.Counts["unchecked-files"] > 0:
 		worst = evctl.Warning
 		mark = t.ink.severity(worst, "!")
-	case f.Hidden > 0 || f.Counts["undecided-calls"]+f.Counts["unanalysed-files"]+f.Counts["unordered-files"]+f.Counts["open-ends"] > 0 || slices.ContainsFunc(findings, func(o evctl.Finding) bool { return o.Waived() && family(o) == f.Name }):
+	case f.Hidden > 0 || leavesDoubt(f) || slices.ContainsFunc(findings, func(o evctl.Finding) bool { return o.Waived() && family(o) == f.Name }):
 		mark = t.ink.severity(evctl.Warning, "•")
 	}
 	t.line(strings.TrimRight(fmt.Sprintf("%s %-9s %s", mark, f.Name, escape.Line(lookedAt(f))), " "))
@@ -109,6 +109,12 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 			t.line("    ", t.place(evctl.Finding{Position: p.Position}), escape.Line(p.Message))
 		}
 	}
+}
+
+// leavesDoubt reports whether a family has counted something that its verdict does not cover.
+func leavesDoubt(f Family) bool {
+	doubts := []string{"undecided-calls", "unanalysed-files", "unordered-files", "open-ends", "merged-topics"}
+	return slices.ContainsFunc(doubts, func(name string) bool { return f.Counts[name] > 0 })
 }
 
 // worst returns the highest severity in a family that nothing waives.

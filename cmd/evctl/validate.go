@@ -136,7 +136,7 @@ clients are disconnected. On an interrupt, events already sent are still answere
 
 func headerFlags(c *cobra.Command, s *partitions.HeaderSettings) {
 	c.Flags().StringVar(&s.Converter, "header-converter", "", "for a sink's archive: the `NAME` of its header.converter, which is simple, string or bytes")
-	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "for a sink's archive: leave out the headers with these `NAMES`, which its transforms add; NAME? if only to some records; or none")
+	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "for a sink's archive: the `NAMES` of the headers that its transforms add, with NAME? if only to some records; or none")
 	complete(c, "header-converter", fixed(partitions.HeaderConverters()...))
 }
 

@@ -133,6 +133,28 @@ func TestTopicContradictsTheInsertedHeaders(t *testing.T) {
 	s.replay(1, "was written with --header-converter string --inserted-headers ce_id,env", withArchive)
 }
 
+func TestHeaderThatTheSinkAddsIfItIsAbsent(t *testing.T) {
+	s := newSite(t, 1)
+	s.confluent(s.grow(0, 1)...)
+	s.expire(s.source, 1)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.confluentHeader(0, "ce_id", id(1))
+	s.refused(1, "cannot be told from the producer's", withArchive, "--header-converter=string", "--inserted-headers=ce_id?")
+	s.confluentHeader(0, "ce_id", b64(id(1)))
+	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes", "--inserted-headers=ce_id?")
+}
+
+func TestAcceptedChangeOfAHeader(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "ce_sequence", Value: []byte("007")}, {Key: "ce_subject", Value: []byte("01")}}
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.confluentHeader(0, "ce_sequence", "7", "ce_subject", "1")
+	s.refused(1, `header "ce_sequence" is not the topic's`, withArchive)
+	s.refused(1, `header "ce_subject" is not the topic's`, withArchive, "--accept-changed-headers=ce_sequence")
+	s.replay(0, "other keys, values or headers than its archive", withArchive, "--accept-changed-headers=ce_sequence,ce_subject")
+}
+
 func TestQuarantinedIDInAnUnknownHeader(t *testing.T) {
 	s := newSite(t, 1)
 	s.confluent(s.grow(0, 1)...)

@@ -29,10 +29,10 @@ type Live struct {
 
 // A Comparison says whether a topic continues its archive.
 type Comparison struct {
-	Differs   string // why it does not; empty if nothing shows that
-	Confirmed bool   // the two have the same topic id, or a record in common
-	Converted bool   // a sink's record is the topic's only in part
-	Doubt     Doubt  // a sink's headers are not the topic's
+	Differs   string   // why it does not; empty if nothing shows that
+	Confirmed bool     // the two have the same topic id, or a record in common
+	Converted bool     // a sink's record is the topic's only in part
+	Changed   []string // sorted names of headers that evctl reads, or has decoded wrongly, and that are not the topic's
 	Damaged   []Damage
 }
 
@@ -85,6 +85,8 @@ func (p *Partition) Compare(ctx context.Context, live Live, all bool, read func(
 		}
 		c.Confirmed = c.Confirmed || same || t.TopicID != "" && t.TopicID == live.TopicID
 	}
+	slices.Sort(c.Changed)
+	c.Changed = slices.Compact(c.Changed)
 	if end > live.End {
 		c.Differs = fmt.Sprintf("the topic was recreated or truncated: it ends at offset %d, and the archive at %d", live.End, end)
 	}
@@ -147,7 +149,7 @@ func (p *Partition) compareTail(ctx context.Context, live Live, offsets kafka.Ra
 			}
 			stored, has := t.records[record.Offset]
 			if headers, ok := t.headers[record.Offset]; ok && t.Lacks&Headers == 0 {
-				c.Doubt = c.Doubt.or(p.Headers.compare(headers, record.Headers))
+				c.Changed = append(c.Changed, p.Headers.changed(headers, record.Headers)...)
 			}
 			switch held, sink := p.fingerprint(record), p.Layout != Own; {
 			case sink && !has:

@@ -32,12 +32,22 @@ func (d Doubt) or(other Doubt) Doubt {
 const (
 	converterHint = "pass --header-converter as header.converter is set for the sink or its worker: string, bytes, or simple if neither sets it"
 	insertedHint  = "name the headers that the sink's transforms insert with --inserted-headers, or pass --inserted-headers none"
-	settingsHint  = "take --header-converter from header.converter of the sink or its worker, and --inserted-headers from its transforms, with NAME? for one that has a predicate; " +
+	// SettingsHint is the remedy for [HeaderSettings] that may be wrong.
+	SettingsHint = "take --header-converter from header.converter of the sink or its worker, and --inserted-headers from its transforms, with NAME? for one that has a predicate; " +
 		"if these settings have changed, read the files of each in a separate run"
 )
 
 func (s HeaderSettings) contradicted(format string, args ...any) Doubt {
-	return Doubt{fmt.Sprintf(format, args...) + ", which contradicts " + s.String(), settingsHint, true}
+	return Doubt{fmt.Sprintf(format, args...) + ", which contradicts " + s.String(), SettingsHint, true}
+}
+
+// ambiguous returns the doubt about a header that the sink or the producer may have written. There is none if evctl does not read the header.
+func ambiguous(key string) Doubt {
+	if knownName(key) == "" {
+		return Doubt{}
+	}
+	return Doubt{fmt.Sprintf("the inserted header %.50q cannot be told from the producer's", key),
+		"read the topic instead; or leave that header out of --inserted-headers, so that the sink's value counts as the producer's", describesValue(key)}
 }
 
 // doubtOf judges the stored headers of a row, without those that were stated as inserted.
@@ -74,7 +84,7 @@ func (s HeaderSettings) doubtOfValue(h kafka.Header) Doubt {
 	case bytesConverter:
 		if len(value) == 0 && len(h.Value) > 0 {
 			return s.contradicted("header %.50q is not base64", h.Key)
-		} else if s.Inserted == nil && !bytes.HasSuffix(h.Value, []byte("=")) && !isText(value) { // such as prod
+		} else if s.Inserted == nil && looksPlain(h.Value) {
 			return unstated("may be text that a transform has inserted", insertedHint, true)
 		}
 	default:
@@ -101,18 +111,17 @@ func overriding(headers []kafka.Header) (key string) {
 	return key
 }
 
-// compare returns a doubt if an archived record differs from the topic's in a known header, or in the encoding of any.
-func (s HeaderSettings) compare(archived, sent []kafka.Header) Doubt {
+// changed lists the headers in which an archived record differs from the topic's: known ones by their value, and others by their encoding.
+func (s HeaderSettings) changed(archived, sent []kafka.Header) (keys []string) {
 	encodes := func(text, value []byte) bool { return len(value) > 0 && bytes.Equal(decoded(text), value) }
 	inArchive, inTopic := lastValues(archived), lastValues(sent)
 	for _, h := range slices.Concat(archived, sent) {
 		got, want := inArchive[h.Key], inTopic[h.Key]
 		if !bytes.Equal(got, want) && (knownName(h.Key) != "" || s.Converter != "" && (encodes(got, want) || encodes(want, got))) {
-			return Doubt{fmt.Sprintf("the archive's header %.50q is not the topic's", h.Key),
-				settingsHint + "; if the sink has lost the value, and the consumer can do without it, replay with --archive-only, then go on without --archive", true}
+			keys = append(keys, h.Key)
 		}
 	}
-	return Doubt{}
+	return keys
 }
 
 func lastValues(headers []kafka.Header) map[string][]byte {
@@ -151,6 +160,12 @@ func isUUID(text []byte) bool {
 }
 
 func isText(b []byte) bool { return utf8.Valid(b) && !bytes.ContainsFunc(b, unicode.IsControl) }
+
+// looksPlain reports whether a value is not base64, or only by chance: prod has no padding, and gives no text.
+func looksPlain(stored []byte) bool {
+	value, err := fromBase64(stored)
+	return err != nil || !bytes.HasSuffix(stored, []byte("=")) && !isText(value)
+}
 
 func encodesText(stored string) bool {
 	value := decoded([]byte(stored))

@@ -2,7 +2,6 @@ package partitions
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,7 +40,7 @@ func (s *HeaderSettings) ParseInserted() error {
 	case s.Inserted == nil:
 	case s.Converter == "":
 		return usage.Errorf(converterHint, "--inserted-headers requires --header-converter")
-	case len(s.Inserted) == 0 || s.Inserted[0] == "":
+	case len(s.Inserted) == 0 || indexOfName(s.Inserted, "") >= 0:
 		return usage.Errorf("write NAME,NAME or none", "--inserted-headers has an empty name")
 	case slices.Equal(s.Inserted, []string{"none"}):
 		s.Inserted = []string{}
@@ -62,11 +61,8 @@ func (s HeaderSettings) String() (flags string) {
 
 // undo turns a row's stored headers into the producer's, in place. Parsed is true if it has restored attributes.
 func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, parsed bool, doubt Doubt) {
-	headers, missing := s.withoutInserted(stored)
-	if missing != "" {
-		return stored, false, s.contradicted("a record does not end in the inserted header %.50q", missing)
-	}
-	doubt = s.doubtOf(headers)
+	headers, doubt = s.withoutInserted(stored)
+	doubt = doubt.or(s.doubtOf(headers))
 	parsed = s.Converter == simpleConverter && ceheader.Value(headers, "specversion") == "1"
 	for i, h := range headers {
 		switch {
@@ -83,21 +79,29 @@ func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, par
 	return headers, parsed, doubt
 }
 
-// withoutInserted takes the inserted headers off the end of a row. Missing names one that every row should have.
-func (s HeaderSettings) withoutInserted(headers []kafka.Header) (sent []kafka.Header, missing string) {
-	left := slices.Clone(s.Inserted)
-	for len(headers) > 0 {
-		i := indexOfName(left, headers[len(headers)-1].Key)
+// withoutInserted takes the inserted headers off the end of a row. A header that only some records have got
+// may be the producer's, and so stays unless its encoding shows otherwise.
+func (s HeaderSettings) withoutInserted(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
+	headers, left := slices.Clone(stored), slices.Clone(s.Inserted)
+	for at, h := range slices.Backward(stored) {
+		i := indexOfName(left, h.Key)
 		if i < 0 {
 			break
 		}
-		left, headers = slices.Delete(left, i, i+1), headers[:len(headers)-1]
+		if !isOptional(left[i]) || s.Converter == bytesConverter && looksPlain(h.Value) {
+			headers = slices.Delete(headers, at, at+1)
+		} else if s.Converter != bytesConverter {
+			doubt = doubt.or(ambiguous(h.Key))
+		}
+		left = slices.Delete(left, i, i+1)
 	}
-	if i := slices.IndexFunc(left, func(name string) bool { return !strings.HasSuffix(name, "?") }); i >= 0 {
-		missing = left[i]
+	if left = slices.DeleteFunc(left, isOptional); len(left) > 0 {
+		return stored, s.contradicted("a record does not end in the inserted header %.50q", left[0])
 	}
-	return headers, missing
+	return headers, doubt
 }
+
+func isOptional(inserted string) bool { return strings.HasSuffix(inserted, "?") }
 
 func indexOfName(inserted []string, key string) int {
 	return slices.IndexFunc(inserted, func(name string) bool { return strings.TrimSuffix(name, "?") == key })
@@ -106,11 +110,12 @@ func indexOfName(inserted []string, key string) int {
 // undoInMap is undo for a typed map, which needs no converter, has no order, and keeps the last value of a name.
 func (s HeaderSettings) undoInMap(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
 	for _, h := range stored {
-		if indexOfName(s.Inserted, h.Key) < 0 {
+		i := indexOfName(s.Inserted, h.Key)
+		if i >= 0 {
+			doubt = doubt.or(ambiguous(h.Key))
+		}
+		if i < 0 || isOptional(s.Inserted[i]) || knownName(h.Key) != "" {
 			headers = append(headers, h)
-		} else if knownName(h.Key) != "" {
-			doubt = Doubt{fmt.Sprintf("the inserted header %.50q has replaced any that the producer sent", h.Key),
-				"read the topic instead; if no producer sends that header, leave it out of --inserted-headers", true}
 		}
 	}
 	return headers, doubt

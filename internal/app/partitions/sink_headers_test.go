@@ -36,6 +36,10 @@ func TestHeadersOfSinks(t *testing.T) {
 		{"bytes deleted? env", []string{`n="MQ==" env="prod" deleted="yes"`, `n="MQ==" env="prod"`}, "n=1", ""},
 		{"bytes deleted?", []string{`n="MQ=="`, `n="MQ==" deleted="yes"`}, "n=1", ""},
 		{"string ce_id?", []string{`ce_id="a" n="1"`}, "ce_id=a n=1", ""},
+		{"bytes tenant? env", []string{`tenant="YQ==" env="prod"`}, "tenant=a", ""},
+		{"string tenant? env", []string{`env="eu" tenant="a"`}, "tenant=a", ""},
+		{"string event_id?", []string{`event_id="a"`}, "event_id=a", "cannot be told from the producer's"},
+		{"simple ce_source?", []string{`ce_source="/a"`}, "ce_source=/a", "!cannot be told from the producer's"},
 
 		{"", []string{`event_id="a" id="b"`}, "event_id=a id=b", "disagrees with an earlier"},
 		{"string", []string{`event_id="a" ce_id="b"`}, "event_id=a ce_id=b", "!disagrees with an earlier"},
@@ -126,12 +130,14 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 // A map keeps the last value of a name, which is the inserted one.
 func TestInsertedHeaderInAMap(t *testing.T) {
 	const schema = `{"type":"record","name":"R","fields":[{"name":"value","type":"bytes"},{"name":"headers","type":{"type":"map","values":"string"}}]}`
-	for name, overwrites := range map[string]bool{"env": false, "ce_type": true, "event_id": true} {
+	for stated, kept := range map[string]bool{"env": false, "env?": true, "ce_type": true, "event_id": true} {
+		name := strings.TrimSuffix(stated, "?")
 		file := avroFile(t, schema, map[string]any{"value": []byte("v"), "headers": map[string]string{name: "inserted", "n": "1"}})
 		p := listSink(t, sinkFiles{"t-0-0.avro": file}).Partitions[0]
-		p.Headers = partitions.HeaderSettings{Converter: "string", Inserted: []string{name}}
-		if got, doubt := printSink(p), doubtOf(p); !strings.HasPrefix(got, "0 null v n=1 |") || doubt.Decisive != overwrites {
-			t.Errorf("%s: got %q and %+v", name, got, doubt)
+		p.Headers = partitions.HeaderSettings{Converter: "string", Inserted: []string{stated}}
+		got, doubt := printSink(p), doubtOf(p)
+		if !strings.Contains(got, " n=1 ") || strings.Contains(got, name+"=inserted") != kept || (doubt.Cause != "") != (name != "env") {
+			t.Errorf("%s: got %q and %+v", stated, got, doubt)
 		}
 	}
 }

@@ -29,6 +29,7 @@ type Job struct {
 	ordered    bool   // see Cluster.AssumeOrdered
 	complete   bool   // see Cluster.AssumeComplete
 	headers    partitions.HeaderSettings
+	accepted   []string // see Cluster.ChangedHeaders
 	skipHoles  bool
 	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source

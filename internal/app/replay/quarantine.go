@@ -58,7 +58,7 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 	e := readEvent(*r, text)
 	switch correction := s.list.Correction(e.id); {
 	case e.id == "" && mentioned != "":
-		return false, refuse(unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
+		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
 	case e.id == "":
 		c.state.Unchecked++
 	case correction != "":

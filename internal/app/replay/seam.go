@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
@@ -28,12 +29,14 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 		return nil
 	}
 	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
+	changed := slices.DeleteFunc(c.Changed, func(name string) bool { return slices.Contains(j.accepted, name) })
 	switch {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
-	case c.Doubt.Cause != "":
-		return refuse(c.Doubt.Remedy, "%s/%d: %s", j.source.Topic, p.number, c.Doubt.Cause)
+	case len(changed) > 0:
+		return refuse(partitions.SettingsHint+"; if the flags are right, and consumers can use the archive's values, name those headers in --accept-changed-headers",
+			"%s/%d: the archive's header %.50q is not the topic's; such headers: %d", j.source.Topic, p.number, changed[0], len(changed))
 	case c.Converted:
 		j.warn("%s/%d has other keys, values or headers than its archive: the sink converts records, or the topic was created again", j.source.Topic, p.number)
 	case !c.Confirmed && len(p.archive.Files) > 0 && p.held.From < p.held.End:

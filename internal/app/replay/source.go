@@ -22,7 +22,8 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	j.archived, j.ordered, j.complete, j.headers = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete, c.Headers
+	j.archived, j.ordered, j.complete = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete
+	j.headers, j.accepted = c.Headers, c.ChangedHeaders
 	if !c.ArchiveOnly {
 		err = j.findTopic(ctx)
 	}

@@ -3,7 +3,6 @@ package validate
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -49,15 +48,18 @@ func describeEnds(out *report.Report, readers []*archiveReader) {
 	if i := slices.IndexFunc(readers, (*archiveReader).Unbounded); i >= 0 {
 		out.Notes = append(out.Notes, readers[i].name()+" was read without the marks in _reached/, so a deleted file at either end would not be noticed; name the topic's folder")
 	}
-	var ends []string
+	ends, caveat := "", ""
 	for i, r := range readers {
 		if r.Layout != partitions.Own && r.ended && r.reached != partitions.Unknown {
-			ends = append(ends, fmt.Sprintf("%d:%d", r.Number, r.reached))
+			ends += fmt.Sprintf(" %d:%d", r.Number, r.reached)
 		}
-		if len(ends) > 0 && (i+1 == len(readers) || !r.sibling(readers[i+1].ID)) {
+		if r.lacks&partitions.Offsets != 0 {
+			caveat = "; counted rows may give too low an offset"
+		}
+		if ends != "" && (i+1 == len(readers) || !r.sibling(readers[i+1].ID)) {
 			out.Notes = append(out.Notes, r.Topic+": a lost last file or partition would not be noticed; "+
-				"check that the sink's committed offsets are not higher than these, by partition: "+strings.Join(ends, " "))
-			ends = nil
+				"check that the sink's committed offsets are not higher than these, by partition:"+ends+caveat)
+			ends, caveat = "", ""
 		}
 	}
 }

@@ -298,9 +298,13 @@ func narrow(old, new *side) (oldLeft, newLeft []string) {
 	oldLeft = old.keep(func(topic string) bool {
 		return slices.ContainsFunc(new.topics, func(replica string) bool { return replicates(replica, topic) })
 	})
-	newLeft = new.keep(func(replica string) bool { // an outbox also has the ids of deleted rows, of any topic
-		return old.database != nil || slices.ContainsFunc(old.topics, func(topic string) bool { return replicates(replica, topic) })
-	})
+	isReplica := func(replica string) bool {
+		return slices.ContainsFunc(old.topics, func(topic string) bool { return replicates(replica, topic) })
+	}
+	// An outbox does not know the topics of its deleted rows, and a topic without a replica may have been renamed.
+	if old.database == nil && slices.ContainsFunc(new.topics, isReplica) {
+		newLeft = new.keep(isReplica)
+	}
 	return oldLeft, newLeft
 }
 
