@@ -78,7 +78,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.BoolVar(&f.AssumeOrdered, "assume-ordered", false, "trust that a sink's files without offsets hold no late record")
 	flags.BoolVar(&f.AssumeComplete, "assume-complete", false, "trust that no first or last file is missing where the archive cannot show it")
 	headerFlags(c, &f.Headers)
-	flags.StringSliceVar(&f.ChangedHeaders, "accept-changed-headers", nil, "go on although a sink has changed the values of the headers with these `NAMES`")
+	flags.StringSliceVar(&f.AcceptedHeaders, "accept-changed-headers", nil, "go on although a sink has changed the values of the headers with these `NAMES`")
 	flags.BoolVar(&f.AssumeReconfigured, "assume-reconfigured", false, "trust that the sink's header settings changed where the earlier runs ended")
 	flags.StringVar(&f.Region, "region", "", "the `REGION` of the brokers, which source.region must equal")
 	flags.StringVar(&f.Partitions, "partitions", "", "copy only the partitions in this `LIST`, such as 0-3,7, at their share of the rate")
@@ -105,7 +105,7 @@ func (a *app) prepareReplay(cmd *cobra.Command, f *replayFlags) (err error) {
 		return usage("write --brokers HOST:PORT,HOST:PORT; the request names the topics", "--brokers must list the brokers, without a topic and credentials")
 	case cmd.Flags().Changed("partitions") && f.Partitions == "":
 		return usage("write numbers and ranges, such as 0-3,7", "--partitions is empty")
-	case f.Archive == "" && (f.ArchiveOnly || f.AssumeOrdered || f.AssumeComplete || f.AssumeReconfigured || f.ChangedHeaders != nil || f.Headers.Converter != "" || cmd.Flags().Changed("archive")):
+	case f.Archive == "" && (f.ArchiveOnly || f.AssumeOrdered || f.AssumeComplete || f.AssumeReconfigured || f.AcceptedHeaders != nil || f.Headers.Converter != "" || cmd.Flags().Changed("archive")):
 		return usage("write --archive DIR or --archive s3://BUCKET/PREFIX", "the archive is not named")
 	case f.serve && len(f.topics) == 0:
 		return usage("pass --topic for each", "--serve needs the source topics that callers may name")

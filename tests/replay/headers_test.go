@@ -108,7 +108,7 @@ func TestTopicContradictsTheConverter(t *testing.T) {
 			s.produce(r)
 			s.confluent(s.read(s.source)[0]...)
 			s.confluentHeader(0, c.name, c.stored)
-			s.refused(1, "is not the topic's", withArchive, "--header-converter="+c.wrong, "--skip-holes")
+			s.refused(1, "are not the topic's", withArchive, "--header-converter="+c.wrong, "--skip-holes")
 			s.replay(0, "completed", withArchive, "--header-converter="+c.right)
 			if got := s.read(s.target)[0][0].Header(c.name); string(got) != c.sent {
 				t.Errorf("got %q, want %q", got, c.sent)
@@ -124,10 +124,10 @@ func TestTopicContradictsTheInsertedHeaders(t *testing.T) {
 	s.confluent(s.read(s.source)[0]...)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
 	s.confluentHeader(0, "ce_id", "in-archive") // as a map keeps it
-	s.refused(1, `header "ce_id" is not the topic's`, withArchive)
+	s.refused(1, `are not the topic's: "ce_id"`, withArchive)
 	s.confluentHeader(0, "ce_id", id(1), "ce_id", "in-archive", "env", "eu")
 	for _, names := range []string{"none", "env", "env,ce_id,ce_id"} {
-		s.refused(1, `header "ce_id" is not the topic's`, withArchive, "--header-converter=string", "--inserted-headers="+names)
+		s.refused(1, `are not the topic's: "ce_id"`, withArchive, "--header-converter=string", "--inserted-headers="+names)
 	}
 	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=string", "--inserted-headers=env,ce_id")
 	s.replay(1, "was written with --header-converter string --inserted-headers ce_id,env", withArchive)
@@ -150,9 +150,48 @@ func TestAcceptedChangeOfAHeader(t *testing.T) {
 	s.produce(r)
 	s.confluent(s.read(s.source)[0]...)
 	s.confluentHeader(0, "ce_sequence", "7", "ce_subject", "1")
-	s.refused(1, `header "ce_sequence" is not the topic's`, withArchive)
-	s.refused(1, `header "ce_subject" is not the topic's`, withArchive, "--accept-changed-headers=ce_sequence")
+	s.refused(1, `are not the topic's: "ce_sequence,ce_subject"`, withArchive)
+	s.refused(1, `are not the topic's: "ce_subject"`, withArchive, "--accept-changed-headers=ce_sequence")
 	s.replay(0, "other keys, values or headers than its archive", withArchive, "--accept-changed-headers=ce_sequence,ce_subject")
+}
+
+func TestNoFlagLetsAnInsertedIDCoverAListedOne(t *testing.T) {
+	for first, inserted := range map[string]string{"ce_id": "ce_id", "event_id": "id"} {
+		t.Run(first, func(t *testing.T) {
+			s, r := newSite(t, 1), numbered(0)
+			r.Headers = []kgo.RecordHeader{{Key: first, Value: []byte(id(1))}}
+			s.produce(r)
+			s.confluent(s.read(s.source)[0]...)
+			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+			s.confluentHeader(0, first, id(1), inserted, id(2))
+			flags := []string{withArchive, "--header-converter=string", "--inserted-headers=none", "--accept-changed-headers=" + inserted}
+			s.replay(0, "the quarantine may miss", append(flags, "--dry-run")...)
+			s.expire(s.source, 1)
+			s.replay(1, "another header has "+id(1), flags...)
+			if got := s.read(s.target)[0]; len(got) > 0 {
+				t.Errorf("the target has %q", got[0].Headers)
+			}
+		})
+	}
+}
+
+// A producer that forwards an event may keep its headers, and add its own.
+func TestListedIDOfAForwardedEvent(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "ce_id", Value: []byte(id(1))}, {Key: "ce_id", Value: []byte(id(2))}}
+	s.produce(r)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(0, "completed: 1 events")
+	s.holds(s.read(s.source))
+}
+
+func TestBinaryHeaderThatLooksInserted(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "tenant", Value: []byte("\xff\x00\x81")}}
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.confluentHeader(0, "tenant", "/wCB")
+	s.refused(1, `are not the topic's: "tenant"`, withArchive, "--header-converter=bytes", "--inserted-headers=tenant?")
 }
 
 func TestQuarantinedIDInAnUnknownHeader(t *testing.T) {

@@ -32,7 +32,7 @@ type Comparison struct {
 	Differs   string   // why it does not; empty if nothing shows that
 	Confirmed bool     // the two have the same topic id, or a record in common
 	Converted bool     // a sink's record is the topic's only in part
-	Changed   []string // sorted names of headers that evctl reads, or has decoded wrongly, and that are not the topic's
+	Changed   []string // the headers that a replay must not change, and that differ from the topic's; sorted
 	Damaged   []Damage
 }
 

@@ -42,12 +42,13 @@ func (s HeaderSettings) contradicted(format string, args ...any) Doubt {
 }
 
 // ambiguous returns the doubt about a header that the sink or the producer may have written. There is none if evctl does not read the header.
-func ambiguous(key string) Doubt {
+// Remedy comes before the usual ones.
+func ambiguous(key, remedy string) Doubt {
 	if knownName(key) == "" {
 		return Doubt{}
 	}
 	return Doubt{fmt.Sprintf("the inserted header %.50q cannot be told from the producer's", key),
-		"read the topic instead; or leave that header out of --inserted-headers, so that the sink's value counts as the producer's", describesValue(key)}
+		remedy + "leave it out of --inserted-headers if no producer sends it; otherwise read the topic", describesValue(key)}
 }
 
 // doubtOf judges the stored headers of a row, without those that were stated as inserted.
@@ -88,7 +89,7 @@ func (s HeaderSettings) doubtOfValue(h kafka.Header) Doubt {
 			return unstated("may be text that a transform has inserted", insertedHint, true)
 		}
 	default:
-		if isVersion && string(value) == "1.0" || namesEvent(knownName(h.Key)) && isUUID(value) {
+		if isVersion && string(value) == "1.0" || quarantine.NamesEvent(h.Key) && isUUID(value) {
 			return s.contradicted("header %.50q is base64", h.Key)
 		}
 	}
@@ -100,7 +101,7 @@ func overriding(headers []kafka.Header) (key string) {
 	values := map[string]string{}
 	for _, h := range headers {
 		name, value := knownName(h.Key), strings.Trim(string(h.Value), `"`)
-		if namesEvent(name) {
+		if quarantine.NamesEvent(name) {
 			name = "ce_id"
 		}
 		if before, repeated := values[name]; repeated && before != value && name != "" && !describesValue(key) {
@@ -111,13 +112,16 @@ func overriding(headers []kafka.Header) (key string) {
 	return key
 }
 
-// changed lists the headers in which an archived record differs from the topic's: known ones by their value, and others by their encoding.
+// changed lists the headers in which an archived record differs from the topic's: known and
+// inserted ones by their value, and others by their encoding.
 func (s HeaderSettings) changed(archived, sent []kafka.Header) (keys []string) {
 	encodes := func(text, value []byte) bool { return len(value) > 0 && bytes.Equal(decoded(text), value) }
 	inArchive, inTopic := lastValues(archived), lastValues(sent)
 	for _, h := range slices.Concat(archived, sent) {
 		got, want := inArchive[h.Key], inTopic[h.Key]
-		if !bytes.Equal(got, want) && (knownName(h.Key) != "" || s.Converter != "" && (encodes(got, want) || encodes(want, got))) {
+		removed := want != nil && indexOfName(s.Inserted, h.Key) >= 0
+		misread := s.Converter != "" && (encodes(got, want) || encodes(want, got))
+		if !bytes.Equal(got, want) && (knownName(h.Key) != "" || removed || misread) {
 			keys = append(keys, h.Key)
 		}
 	}
@@ -137,15 +141,10 @@ func knownName(key string) string {
 	name := strings.ToLower(key)
 	if attribute, ok := ceheader.Attribute(key); ok {
 		return "ce_" + attribute
-	} else if namesEvent(name) || name == "content-type" || key == wire.Header {
+	} else if quarantine.NamesEvent(name) || name == "content-type" || key == wire.Header {
 		return name
 	}
 	return ""
-}
-
-// namesEvent reports whether the quarantine finds an event by the header with a known name.
-func namesEvent(name string) bool {
-	return name == "ce_id" || slices.Contains(quarantine.IDHeaders(), name)
 }
 
 // describesValue reports whether the validator reads a header.

@@ -91,7 +91,7 @@ func (s HeaderSettings) withoutInserted(stored []kafka.Header) (headers []kafka.
 		if !isOptional(left[i]) || s.Converter == bytesConverter && looksPlain(h.Value) {
 			headers = slices.Delete(headers, at, at+1)
 		} else if s.Converter != bytesConverter {
-			doubt = doubt.or(ambiguous(h.Key))
+			doubt = doubt.or(ambiguous(h.Key, "name it without ? if every record of the topic has got it; "))
 		}
 		left = slices.Delete(left, i, i+1)
 	}
@@ -112,7 +112,7 @@ func (s HeaderSettings) undoInMap(stored []kafka.Header) (headers []kafka.Header
 	for _, h := range stored {
 		i := indexOfName(s.Inserted, h.Key)
 		if i >= 0 {
-			doubt = doubt.or(ambiguous(h.Key))
+			doubt = doubt.or(ambiguous(h.Key, ""))
 		}
 		if i < 0 || isOptional(s.Inserted[i]) || knownName(h.Key) != "" {
 			headers = append(headers, h)

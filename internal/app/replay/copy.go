@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
 )
 
@@ -26,6 +27,7 @@ type copier struct {
 	held   *kafka.Record
 	safe   checkpoint // before held
 	begun  time.Time  // of the open transaction; zero without one
+	inSink bool       // the current piece is a sink's file
 	broken bool       // out has failed
 }
 
@@ -59,6 +61,7 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 
 	err = j.read(ctx, p, func(s piece) bool {
+		c.inSink = s.files != nil && p.archive.Layout != partitions.Own
 		if c.state.CountedFrom = nil; s.byRow() {
 			c.state.CountedFrom, c.state.CountedTo = &s.files[0].First, s.next
 		}

@@ -28,8 +28,6 @@ type Job struct {
 	archived   bool   // there is an archive
 	ordered    bool   // see Cluster.AssumeOrdered
 	complete   bool   // see Cluster.AssumeComplete
-	headers    partitions.HeaderSettings
-	accepted   []string // see Cluster.ChangedHeaders
 	skipHoles  bool
 	compacted  bool    // the source is; see findCompaction
 	width      int     // partitions of the source
@@ -43,6 +41,9 @@ type Job struct {
 	quarantine *screen
 	homes      *keySample // see noteKey
 	moved      sync.Once
+
+	headers         partitions.HeaderSettings
+	acceptedHeaders []string // see Cluster.AcceptedHeaders
 
 	mu       sync.Mutex
 	warnings []string

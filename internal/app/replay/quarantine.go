@@ -56,6 +56,10 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 		return true, nil
 	}
 	e := readEvent(*r, text)
+	if covered := s.covered(*r, e); covered != "" && c.inSink {
+		return false, refuse("name the header that the sink adds in --inserted-headers, and "+newTarget+"; or "+unreadable,
+			"the record's id may be one that the sink has inserted, and another header has %s of the quarantine list", covered)
+	}
 	switch correction := s.list.Correction(e.id); {
 	case e.id == "" && mentioned != "":
 		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
@@ -65,6 +69,19 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 		return c.correct(ctx, r, e, correction)
 	}
 	return c.admit(r, e, prefix)
+}
+
+// covered returns a watched id that a header gives the event, although another header has decided the event's id.
+func (s *screen) covered(r kafka.Record, e event) string {
+	if e.id == "" || e.typeKey != "" {
+		return ""
+	}
+	for _, h := range r.Headers {
+		if id := s.inHeader(h); id != "" && id != e.id && quarantine.NamesEvent(h.Key) {
+			return id
+		}
+	}
+	return ""
 }
 
 // admit is screen for an event that no correction replaces.
@@ -90,14 +107,20 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, ma
 	mentioned = s.mentioned(text)
 	for _, h := range r.Headers {
 		if mentioned == "" {
-			mentioned = s.mentioned(h.Value)
-		}
-		if mentioned == "" && len(h.Value) >= 48 && len(h.Value)%4 == 0 { // as a sink's converter encodes an id
-			value, _ := base64.StdEncoding.AppendDecode(nil, h.Value)
-			mentioned = s.mentioned(value)
+			mentioned = s.inHeader(h)
 		}
 	}
 	return mentioned, mentioned != "" || bytes.Contains(text, []byte(`\u00`))
+}
+
+// inHeader returns a watched id that a header has as text, or in base64, as a sink's converter writes it.
+func (s *screen) inHeader(h kafka.Header) string {
+	id := s.mentioned(h.Value)
+	if id == "" && len(h.Value) >= base64.StdEncoding.EncodedLen(36) && len(h.Value)%4 == 0 {
+		value, _ := base64.StdEncoding.AppendDecode(nil, h.Value) // other text gives no id
+		id = s.mentioned(value)
+	}
+	return id
 }
 
 // mentioned returns a watched id that the bytes have as text, in any letter case.

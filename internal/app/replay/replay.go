@@ -35,8 +35,8 @@ type Cluster struct {
 	AssumeComplete bool
 	// Headers are the settings of the sink that has written the archive.
 	Headers partitions.HeaderSettings
-	// ChangedHeaders names the headers whose archived values may differ from the topic's.
-	ChangedHeaders []string
+	// AcceptedHeaders names the headers whose archived values may differ from the topic's.
+	AcceptedHeaders []string
 }
 
 // Options narrow or loosen one run.

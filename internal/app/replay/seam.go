@@ -5,10 +5,12 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
 // checkSeams refuses a topic that does not continue the archive or the target. A topic id does
@@ -29,14 +31,17 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 		return nil
 	}
 	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
-	changed := slices.DeleteFunc(c.Changed, func(name string) bool { return slices.Contains(j.accepted, name) })
+	if slices.ContainsFunc(c.Changed, quarantine.NamesEvent) && len(j.quarantine.watched) > 0 {
+		j.warn("the sink has changed a header with the event's id, so the quarantine may miss an archived event")
+	}
+	changed := slices.DeleteFunc(c.Changed, func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
 	switch {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
 	case len(changed) > 0:
 		return refuse(partitions.SettingsHint+"; if the flags are right, and consumers can use the archive's values, name those headers in --accept-changed-headers",
-			"%s/%d: the archive's header %.50q is not the topic's; such headers: %d", j.source.Topic, p.number, changed[0], len(changed))
+			"%s/%d: some of the archive's headers are not the topic's: %.500q", j.source.Topic, p.number, strings.Join(changed, ","))
 	case c.Converted:
 		j.warn("%s/%d has other keys, values or headers than its archive: the sink converts records, or the topic was created again", j.source.Topic, p.number)
 	case !c.Confirmed && len(p.archive.Files) > 0 && p.held.From < p.held.End:

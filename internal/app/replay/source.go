@@ -23,7 +23,7 @@ func (j *Job) findSource(ctx context.Context, c Cluster) error {
 		return err
 	}
 	j.archived, j.ordered, j.complete = len(archived) > 0, c.AssumeOrdered, c.AssumeComplete
-	j.headers, j.accepted = c.Headers, c.ChangedHeaders
+	j.headers, j.acceptedHeaders = c.Headers, c.AcceptedHeaders
 	if !c.ArchiveOnly {
 		err = j.findTopic(ctx)
 	}

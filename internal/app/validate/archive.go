@@ -207,7 +207,7 @@ func (r *archiveReader) faults() (findings []evctl.Finding, notes []string) {
 		notes = append(notes, fmt.Sprintf("%s: files without the keys or headers that other files have beside them: %d", r.name(), r.unpaired))
 	}
 	if r.doubt.Cause != "" && !r.doubt.Decisive {
-		notes = append(notes, fmt.Sprintf("%s: %s; no check depends on it, but to read it as sent, %s", r.name(), r.doubt.Cause, r.doubt.Remedy))
+		notes = append(notes, fmt.Sprintf("%s: %s; no check depends on it, but a replay does", r.name(), r.doubt.Cause))
 	}
 	if r.lacks&partitions.Attributes != 0 {
 		notes = append(notes, r.name()+": the sink has parsed the headers, so the form of ce_specversion and ce_time was restored, and not checked")

@@ -117,9 +117,10 @@ func (t *tail) compare(cfg *config.Config, checker *envelope.Checker, progress f
 	if len(newTopics) > 0 {
 		notes = append(notes, "topics of the new side that were not compared: "+strings.Join(newTopics, ", "))
 	}
-	if n := len(t.new.topics); t.new.database == nil && t.old.topics != nil && n > max(len(t.old.topics), 1) {
-		counts["merged-topics"] = n
-		notes = append(notes, "an event counts as arrived in any of these topics of the new side: "+strings.Join(t.new.topics, ", ")+"; if one is no replica, name the folder of another")
+	if read := t.new.archivedTopics(); len(read) > max(len(t.old.topics), 1) {
+		counts["merged-topics"] = len(read)
+		notes = append(notes, "an event counts as arrived in any of these topics of the new side: "+strings.Join(read, ", ")+
+			"; to compare with one topic, name its folder, or its files as a glob in quotes")
 	}
 	out.Notes = append(out.Notes, notes...)
 	describeEnds(&out, t.old.readers) // what the new side lacks is reported as lost

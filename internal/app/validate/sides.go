@@ -288,6 +288,17 @@ func (s *side) placeOf(line int) (string, int) {
 	return s.place(laneOf(line), int(int64(line)&(1<<laneBits-1)))
 }
 
+// archivedTopics lists the topics of an archive that were read.
+func (s *side) archivedTopics() (topics []string) {
+	for _, r := range s.readers {
+		if r != nil {
+			topics = append(topics, r.Topic)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
 // narrow leaves out the topics of each side that the other does not hold, and returns them. A replicator may have
 // put its cluster's name before a topic's on the new side. A side with one topic keeps it under any name.
 func narrow(old, new *side) (oldLeft, newLeft []string) {

@@ -186,9 +186,6 @@ func (l *List) Correction(id string) string {
 	return l.last[strings.ToLower(id)]
 }
 
-// IDHeaders lists the headers in which an outbox's publisher repeats the id of an event.
-func IDHeaders() []string { return []string{"id", "event_id"} }
-
 func isUUID(text string) bool {
 	_, ok := guid.Parse(text)
 	return ok
