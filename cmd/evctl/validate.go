@@ -136,12 +136,13 @@ clients are disconnected. On an interrupt, events already sent are still answere
 
 func headerFlags(c *cobra.Command, s *partitions.HeaderSettings) {
 	c.Flags().StringVar(&s.Converter, "header-converter", "", "for a sink's archive: the `NAME` of its header.converter, which is simple, string or bytes")
-	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "for a sink's archive: the `NAMES` of the headers that its transforms add, with NAME? if only to some records; or none")
+	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "for a sink's archive: leave out the headers with these `NAMES` that its transforms append to every record; or none")
+	c.Flags().StringSliceVar(&s.SinkOnly, "sink-only-headers", nil, "for a sink's archive: leave out all headers with these `NAMES`, which no producer sends")
 	complete(c, "header-converter", fixed(partitions.HeaderConverters()...))
 }
 
 func parseHeaderFlags(s *partitions.HeaderSettings) error {
-	return cmp.Or(among("header-converter", s.Converter, partitions.HeaderConverters()), s.ParseInserted())
+	return cmp.Or(among("header-converter", s.Converter, partitions.HeaderConverters()), s.ParseNames())
 }
 
 func (a *app) validate(ctx context.Context, f validateFlags) error {

@@ -10,5 +10,5 @@ var HeadersUndecided = evctl.Rule{
 
 A sink's converter encodes or parses headers, its transforms add others, and its files say neither. The attributes of a
 CloudEvent and the id of a schema lie in headers, so the verdicts on such events may be wrong. State the sink's settings with
-` + "`--header-converter` and `--inserted-headers`" + `. A statement that the files contradict is reported too.`,
+` + "`--header-converter`, `--sink-only-headers` and `--inserted-headers`" + `. A statement that the files contradict is reported too.`,
 }

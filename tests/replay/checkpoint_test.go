@@ -33,10 +33,10 @@ func TestCheckpointsOfVersion1(t *testing.T) {
 		{`"next_offset": 4, "archived": true, "counted_to": 4`, sink, 0, "4 of them"},
 		{`"next_offset": 4, "archived": true`, sink, 1, "that place is unknown"},
 		{`"next_offset": 4, "counted_to": 4`, sink, 1, "without the archive"},
-		{`"next_offset": 4, "archived": true, "counted_to": 4, "header_converter": "bytes", "inserted_headers": ["a", "b"]`,
-			append(sink, "--header-converter=bytes", "--inserted-headers=b,a"), 0, "4 of them"},
-		{`"next_offset": 4, "archived": true, "counted_to": 4, "header_converter": "bytes", "inserted_headers": ["a", "b"]`,
-			append(sink, "--header-converter=bytes"), 1, "was written with --header-converter bytes --inserted-headers a,b"},
+		{`"next_offset": 4, "archived": true, "counted_to": 4, "header_converter": "bytes", "inserted_headers": ["a", "b"], "sink_only_headers": ["c"]`,
+			append(sink, "--header-converter=bytes", "--inserted-headers=b,a", "--sink-only-headers=c"), 0, "4 of them"},
+		{`"next_offset": 4, "archived": true, "counted_to": 4, "header_converter": "bytes", "inserted_headers": ["a", "b"], "sink_only_headers": ["c"]`,
+			append(sink, "--header-converter=bytes"), 1, "was written with --header-converter bytes --inserted-headers a,b --sink-only-headers c"},
 	} {
 		t.Run(c.fields, func(t *testing.T) {
 			s, all := newSinkSite(t)

@@ -124,24 +124,26 @@ func TestTopicContradictsTheInsertedHeaders(t *testing.T) {
 	s.confluent(s.read(s.source)[0]...)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
 	s.confluentHeader(0, "ce_id", "in-archive") // as a map keeps it
-	s.refused(1, `are not the topic's: "ce_id"`, withArchive)
+	s.refused(1, "the quarantine could miss", withArchive)
 	s.confluentHeader(0, "ce_id", id(1), "ce_id", "in-archive", "env", "eu")
 	for _, names := range []string{"none", "env", "env,ce_id,ce_id"} {
-		s.refused(1, `are not the topic's: "ce_id"`, withArchive, "--header-converter=string", "--inserted-headers="+names)
+		s.refused(1, "the quarantine could miss", withArchive, "--header-converter=string", "--inserted-headers="+names)
 	}
 	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=string", "--inserted-headers=env,ce_id")
 	s.replay(1, "was written with --header-converter string --inserted-headers ce_id,env", withArchive)
 }
 
-func TestHeaderThatTheSinkAddsIfItIsAbsent(t *testing.T) {
+func TestIDThatOnlyTheSinkWrites(t *testing.T) {
 	s := newSite(t, 1)
-	s.confluent(s.grow(0, 1)...)
-	s.expire(s.source, 1)
+	for _, r := range s.grow(0, 2) {
+		s.confluent(r)
+	}
+	s.expire(s.source, 2)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-	s.confluentHeader(0, "ce_id", id(1))
-	s.refused(1, "cannot be told from the producer's", withArchive, "--header-converter=string", "--inserted-headers=ce_id?")
-	s.confluentHeader(0, "ce_id", b64(id(1)))
-	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=bytes", "--inserted-headers=ce_id?")
+	s.confluentHeader(0, "env", "eu")
+	s.confluentHeader(1, "eventId", id(1), "id", id(2))
+	s.refused(1, "--sink-only-headers", withArchive, "--header-converter=string", "--inserted-headers=id")
+	s.replay(1, "mentions "+id(1), withArchive, "--header-converter=string", "--sink-only-headers=id")
 }
 
 func TestAcceptedChangeOfAHeader(t *testing.T) {
@@ -155,24 +157,16 @@ func TestAcceptedChangeOfAHeader(t *testing.T) {
 	s.replay(0, "other keys, values or headers than its archive", withArchive, "--accept-changed-headers=ce_sequence,ce_subject")
 }
 
-func TestNoFlagLetsAnInsertedIDCoverAListedOne(t *testing.T) {
-	for first, inserted := range map[string]string{"ce_id": "ce_id", "event_id": "id"} {
-		t.Run(first, func(t *testing.T) {
-			s, r := newSite(t, 1), numbered(0)
-			r.Headers = []kgo.RecordHeader{{Key: first, Value: []byte(id(1))}}
-			s.produce(r)
-			s.confluent(s.read(s.source)[0]...)
-			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-			s.confluentHeader(0, first, id(1), inserted, id(2))
-			flags := []string{withArchive, "--header-converter=string", "--inserted-headers=none", "--accept-changed-headers=" + inserted}
-			s.replay(0, "the quarantine may miss", append(flags, "--dry-run")...)
-			s.expire(s.source, 1)
-			s.replay(1, "another header has "+id(1), flags...)
-			if got := s.read(s.target)[0]; len(got) > 0 {
-				t.Errorf("the target has %q", got[0].Headers)
-			}
-		})
-	}
+func TestChangedIDIsNotAcceptedWithAQuarantine(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "event_id", Value: []byte(id(1))}}
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.confluentHeader(0, "event_id", id(1), "id", id(2))
+	flags := []string{withArchive, "--header-converter=string", "--inserted-headers=none", "--accept-changed-headers=id"}
+	s.refused(0, "about 1 events", append(flags, "--dry-run")...)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.refused(1, "the quarantine could miss", flags...)
 }
 
 // A producer that forwards an event may keep its headers, and add its own.
@@ -180,18 +174,22 @@ func TestListedIDOfAForwardedEvent(t *testing.T) {
 	s, r := newSite(t, 1), numbered(0)
 	r.Headers = []kgo.RecordHeader{{Key: "ce_id", Value: []byte(id(1))}, {Key: "ce_id", Value: []byte(id(2))}}
 	s.produce(r)
+	records := s.read(s.source)[0]
+	s.confluent(records...)
+	s.confluentHeader(0, "ce_id", id(1), "ce_id", id(2))
+	s.expire(s.source, 1)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-	s.replay(0, "completed: 1 events")
-	s.holds(s.read(s.source))
+	s.replay(0, "completed: 1 events", withArchive, "--header-converter=string", "--inserted-headers=none")
+	s.hasValues(records)
 }
 
-func TestBinaryHeaderThatLooksInserted(t *testing.T) {
+func TestTopicHasASinkOnlyHeader(t *testing.T) {
 	s, r := newSite(t, 1), numbered(0)
 	r.Headers = []kgo.RecordHeader{{Key: "tenant", Value: []byte("\xff\x00\x81")}}
 	s.produce(r)
 	s.confluent(s.read(s.source)[0]...)
 	s.confluentHeader(0, "tenant", "/wCB")
-	s.refused(1, `are not the topic's: "tenant"`, withArchive, "--header-converter=bytes", "--inserted-headers=tenant?")
+	s.refused(1, `are not the topic's: "tenant"`, withArchive, "--header-converter=bytes", "--sink-only-headers=tenant")
 }
 
 func TestQuarantinedIDInAnUnknownHeader(t *testing.T) {
@@ -211,6 +209,7 @@ func TestInsertedHeadersThatEarlierRunsHaveKept(t *testing.T) {
 	s.replay(0, "completed", withArchive)
 	s.replay(0, "completed", withArchive, "--header-converter=string")
 	s.replay(1, "was written with no header flags", withArchive, "--header-converter=string", "--inserted-headers=env")
+	s.replay(1, "was written with no header flags", withArchive, "--header-converter=string", "--sink-only-headers=env")
 }
 
 func TestWrongHeaderConverter(t *testing.T) {

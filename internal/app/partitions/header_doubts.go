@@ -31,24 +31,16 @@ func (d Doubt) or(other Doubt) Doubt {
 
 const (
 	converterHint = "pass --header-converter as header.converter is set for the sink or its worker: string, bytes, or simple if neither sets it"
-	insertedHint  = "name the headers that the sink's transforms insert with --inserted-headers, or pass --inserted-headers none"
+	namesHint     = "name the headers that the sink's transforms add: in --sink-only-headers if no producer sends them, " +
+		"or else in --inserted-headers if the sink adds them to every record"
+	insertedHint = namesHint + "; if the sink has not added this header, pass --inserted-headers none"
 	// SettingsHint is the remedy for [HeaderSettings] that may be wrong.
-	SettingsHint = "take --header-converter from header.converter of the sink or its worker, and --inserted-headers from its transforms, with NAME? for one that has a predicate; " +
-		"if these settings have changed, read the files of each in a separate run"
+	SettingsHint = "take --header-converter from header.converter of the sink or its worker, and " + namesHint +
+		"; if these settings have changed, read the files of each in a separate run"
 )
 
 func (s HeaderSettings) contradicted(format string, args ...any) Doubt {
 	return Doubt{fmt.Sprintf(format, args...) + ", which contradicts " + s.String(), SettingsHint, true}
-}
-
-// ambiguous returns the doubt about a header that the sink or the producer may have written. There is none if evctl does not read the header.
-// Remedy comes before the usual ones.
-func ambiguous(key, remedy string) Doubt {
-	if knownName(key) == "" {
-		return Doubt{}
-	}
-	return Doubt{fmt.Sprintf("the inserted header %.50q cannot be told from the producer's", key),
-		remedy + "leave it out of --inserted-headers if no producer sends it; otherwise read the topic", describesValue(key)}
 }
 
 // doubtOf judges the stored headers of a row, without those that were stated as inserted.
@@ -85,7 +77,7 @@ func (s HeaderSettings) doubtOfValue(h kafka.Header) Doubt {
 	case bytesConverter:
 		if len(value) == 0 && len(h.Value) > 0 {
 			return s.contradicted("header %.50q is not base64", h.Key)
-		} else if s.Inserted == nil && looksPlain(h.Value) {
+		} else if s.Inserted == nil && !bytes.HasSuffix(h.Value, []byte("=")) && !isText(value) { // such as prod
 			return unstated("may be text that a transform has inserted", insertedHint, true)
 		}
 	default:
@@ -113,13 +105,13 @@ func overriding(headers []kafka.Header) (key string) {
 }
 
 // changed lists the headers in which an archived record differs from the topic's: known and
-// inserted ones by their value, and others by their encoding.
+// removed ones by their value, and others by their encoding.
 func (s HeaderSettings) changed(archived, sent []kafka.Header) (keys []string) {
 	encodes := func(text, value []byte) bool { return len(value) > 0 && bytes.Equal(decoded(text), value) }
 	inArchive, inTopic := lastValues(archived), lastValues(sent)
 	for _, h := range slices.Concat(archived, sent) {
 		got, want := inArchive[h.Key], inTopic[h.Key]
-		removed := want != nil && indexOfName(s.Inserted, h.Key) >= 0
+		removed := want != nil && (slices.Contains(s.Inserted, h.Key) || s.isSinkOnly(h))
 		misread := s.Converter != "" && (encodes(got, want) || encodes(want, got))
 		if !bytes.Equal(got, want) && (knownName(h.Key) != "" || removed || misread) {
 			keys = append(keys, h.Key)
@@ -159,12 +151,6 @@ func isUUID(text []byte) bool {
 }
 
 func isText(b []byte) bool { return utf8.Valid(b) && !bytes.ContainsFunc(b, unicode.IsControl) }
-
-// looksPlain reports whether a value is not base64, or only by chance: prod has no padding, and gives no text.
-func looksPlain(stored []byte) bool {
-	value, err := fromBase64(stored)
-	return err != nil || !bytes.HasSuffix(stored, []byte("=")) && !isText(value)
-}
 
 func encodesText(stored string) bool {
 	value := decoded([]byte(stored))

@@ -2,6 +2,7 @@ package partitions
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,9 +18,10 @@ import (
 // A replay's checkpoint stores the JSON form.
 type HeaderSettings struct {
 	Converter string `json:"header_converter,omitempty"` // one of [HeaderConverters]; empty if not stated
-	// Inserted names the headers that transforms have appended behind the converter; nil if not stated.
-	// A name ends in ? if only some records have got the header.
+	// Inserted names the headers that transforms have appended to every record; nil if not stated.
 	Inserted []string `json:"inserted_headers,omitempty"`
+	// SinkOnly names the headers that no producer sends, and that transforms have added to some or all records.
+	SinkOnly []string `json:"sink_only_headers,omitempty"`
 }
 
 const (
@@ -31,21 +33,31 @@ const (
 // HeaderConverters lists the values of [HeaderSettings.Converter].
 func HeaderConverters() []string { return []string{simpleConverter, stringConverter, bytesConverter} }
 
-// ParseInserted checks the list of names as the user typed it, and sorts it. The word none is the empty list.
-func (s *HeaderSettings) ParseInserted() error {
-	for i, name := range s.Inserted {
-		s.Inserted[i] = strings.TrimSpace(name)
+// ParseNames checks the lists of names as the user typed them, and sorts them. The word none is the empty list.
+func (s *HeaderSettings) ParseNames() error {
+	return cmp.Or(s.parseNames("--inserted-headers", &s.Inserted), s.parseNames("--sink-only-headers", &s.SinkOnly))
+}
+
+func (s *HeaderSettings) parseNames(flag string, list *[]string) error {
+	names := *list
+	for i, name := range names {
+		names[i] = strings.TrimSpace(name)
 	}
-	switch slices.Sort(s.Inserted); {
-	case s.Inserted == nil:
+	switch slices.Sort(names); {
+	case names == nil:
 	case s.Converter == "":
-		return usage.Errorf(converterHint, "--inserted-headers requires --header-converter")
-	case len(s.Inserted) == 0 || indexOfName(s.Inserted, "") >= 0:
-		return usage.Errorf("write NAME,NAME or none", "--inserted-headers has an empty name")
-	case slices.Equal(s.Inserted, []string{"none"}):
-		s.Inserted = []string{}
+		return usage.Errorf(converterHint, "%s requires --header-converter", flag)
+	case len(names) == 0 || names[0] == "":
+		return usage.Errorf("write NAME,NAME or none", "%s has an empty name", flag)
+	case slices.Equal(names, []string{"none"}):
+		*list = []string{}
 	}
 	return nil
+}
+
+// SameNames reports whether two settings leave out the same headers.
+func (s HeaderSettings) SameNames(other HeaderSettings) bool {
+	return slices.Equal(s.Inserted, other.Inserted) && slices.Equal(s.SinkOnly, other.SinkOnly)
 }
 
 // String returns the flags that state the settings, or "".
@@ -56,12 +68,20 @@ func (s HeaderSettings) String() (flags string) {
 	if s.Inserted != nil {
 		flags += " --inserted-headers " + cmp.Or(strings.Join(s.Inserted, ","), "none")
 	}
+	if len(s.SinkOnly) > 0 {
+		flags += " --sink-only-headers " + strings.Join(s.SinkOnly, ",")
+	}
 	return flags
 }
 
 // undo turns a row's stored headers into the producer's, in place. Parsed is true if it has restored attributes.
 func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, parsed bool, doubt Doubt) {
-	headers, doubt = s.withoutInserted(stored)
+	headers = slices.DeleteFunc(stored, s.isSinkOnly)
+	if sent := max(len(headers)-len(s.Inserted), 0); slices.Equal(sortedNames(headers[sent:]), s.Inserted) {
+		headers = headers[:sent]
+	} else {
+		doubt = s.contradicted("a record does not end in the inserted headers")
+	}
 	doubt = doubt.or(s.doubtOf(headers))
 	parsed = s.Converter == simpleConverter && ceheader.Value(headers, "specversion") == "1"
 	for i, h := range headers {
@@ -79,44 +99,28 @@ func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, par
 	return headers, parsed, doubt
 }
 
-// withoutInserted takes the inserted headers off the end of a row. A header that only some records have got
-// may be the producer's, and so stays unless its encoding shows otherwise.
-func (s HeaderSettings) withoutInserted(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
-	headers, left := slices.Clone(stored), slices.Clone(s.Inserted)
-	for at, h := range slices.Backward(stored) {
-		i := indexOfName(left, h.Key)
-		if i < 0 {
-			break
-		}
-		if !isOptional(left[i]) || s.Converter == bytesConverter && looksPlain(h.Value) {
-			headers = slices.Delete(headers, at, at+1)
-		} else if s.Converter != bytesConverter {
-			doubt = doubt.or(ambiguous(h.Key, "name it without ? if every record of the topic has got it; "))
-		}
-		left = slices.Delete(left, i, i+1)
-	}
-	if left = slices.DeleteFunc(left, isOptional); len(left) > 0 {
-		return stored, s.contradicted("a record does not end in the inserted header %.50q", left[0])
-	}
-	return headers, doubt
-}
+func (s HeaderSettings) isSinkOnly(h kafka.Header) bool { return slices.Contains(s.SinkOnly, h.Key) }
 
-func isOptional(inserted string) bool { return strings.HasSuffix(inserted, "?") }
-
-func indexOfName(inserted []string, key string) int {
-	return slices.IndexFunc(inserted, func(name string) bool { return strings.TrimSuffix(name, "?") == key })
+func sortedNames(headers []kafka.Header) (names []string) {
+	for _, h := range headers {
+		names = append(names, h.Key)
+	}
+	slices.Sort(names)
+	return names
 }
 
 // undoInMap is undo for a typed map, which needs no converter, has no order, and keeps the last value of a name.
 func (s HeaderSettings) undoInMap(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
-	for _, h := range stored {
-		i := indexOfName(s.Inserted, h.Key)
-		if i >= 0 {
-			doubt = doubt.or(ambiguous(h.Key, ""))
+	for _, h := range slices.DeleteFunc(stored, s.isSinkOnly) {
+		switch {
+		case !slices.Contains(s.Inserted, h.Key):
+		case knownName(h.Key) == "":
+			continue
+		default:
+			doubt = doubt.or(Doubt{fmt.Sprintf("the inserted header %.50q has replaced any that the producer sent", h.Key),
+				"name it in --sink-only-headers if no producer sends it; otherwise only the topic has the producer's value", describesValue(h.Key)})
 		}
-		if i < 0 || isOptional(s.Inserted[i]) || knownName(h.Key) != "" {
-			headers = append(headers, h)
-		}
+		headers = append(headers, h)
 	}
 	return headers, doubt
 }

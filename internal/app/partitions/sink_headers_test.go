@@ -12,7 +12,7 @@ import (
 func TestHeadersOfSinks(t *testing.T) {
 	uuid := b64("0190D3A0-7b1c-7c3e-8a2b-000000000001")
 	for _, c := range []struct {
-		settings string   // the converter, then the inserted headers
+		settings string   // see settingsOf
 		stored   []string // by row: NAME=JSON …
 		want     string   // in the last row
 		doubt    string   // part of the cause; ! marks a decisive one
@@ -33,13 +33,9 @@ func TestHeadersOfSinks(t *testing.T) {
 		{"string a a", []string{`a="0" a="1" a="2"`}, "a=0", ""},
 		{"string env", []string{`env="a" n="1"`}, "env=a n=1", "!does not end in the inserted header"},
 		{"string env", []string{``, `n="1" env="a"`}, "n=1", "!does not end in the inserted header"},
-		{"bytes deleted? env", []string{`n="MQ==" env="prod" deleted="yes"`, `n="MQ==" env="prod"`}, "n=1", ""},
-		{"bytes deleted?", []string{`n="MQ=="`, `n="MQ==" deleted="yes"`}, "n=1", ""},
-		{"string ce_id?", []string{`ce_id="a" n="1"`}, "ce_id=a n=1", ""},
-		{"bytes tenant? env", []string{`tenant="YQ==" env="prod"`}, "tenant=a", ""},
-		{"string tenant? env", []string{`env="eu" tenant="a"`}, "tenant=a", ""},
-		{"string event_id?", []string{`event_id="a"`}, "event_id=a", "cannot be told from the producer's"},
-		{"simple ce_source?", []string{`ce_source="/a"`}, "ce_source=/a", "!cannot be told from the producer's"},
+		{"bytes -deleted env", []string{`n="MQ==" env="prod"`, `n="MQ==" env="prod" deleted=true`}, "n=1", ""},
+		{"string -id", []string{`event_id="a"`, `event_id="a" id="b" n="1"`}, "event_id=a n=1", ""},
+		{"bytes -deleted", []string{`n="MQ==" env="prod"`}, "n=1 env=\xa6\xba\x1d", "may be text"},
 
 		{"", []string{`event_id="a" id="b"`}, "event_id=a id=b", "disagrees with an earlier"},
 		{"string", []string{`event_id="a" ce_id="b"`}, "event_id=a ce_id=b", "!disagrees with an earlier"},
@@ -86,12 +82,7 @@ func TestHeadersOfSinks(t *testing.T) {
 			files["t-0-0"] += `{"value":{},"headers":` + list + "}\n"
 		}
 		for _, p := range listSink(t, files).Partitions {
-			if words := strings.Fields(c.settings); len(words) > 0 {
-				p.Headers = partitions.HeaderSettings{Converter: words[0], Inserted: append([]string(nil), words[1:]...)}
-			}
-			if err := p.Headers.ParseInserted(); err != nil {
-				t.Fatal(err)
-			}
+			p.Headers = settingsOf(t, c.settings)
 			if got := printSink(p); !strings.Contains(got, "{} "+c.want+" | lacks") {
 				t.Errorf("%s, %s: got %q, want %q", p.Layout, c.settings, got[max(len(got)-200, 0):], c.want)
 			}
@@ -101,6 +92,23 @@ func TestHeadersOfSinks(t *testing.T) {
 			}
 		}
 	}
+}
+
+// settingsOf reads a converter, and then NAME for an inserted header and -NAME for a sink-only one.
+func settingsOf(t *testing.T, text string) (s partitions.HeaderSettings) {
+	for i, word := range strings.Fields(text) {
+		if name, only := strings.CutPrefix(word, "-"); i == 0 {
+			s.Converter = word
+		} else if only {
+			s.SinkOnly = append(s.SinkOnly, name)
+		} else {
+			s.Inserted = append(s.Inserted, name)
+		}
+	}
+	if err := s.ParseNames(); err != nil {
+		t.Fatal(err)
+	}
+	return s
 }
 
 // doubtOf returns the doubt behind the last record.
@@ -130,13 +138,13 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 // A map keeps the last value of a name, which is the inserted one.
 func TestInsertedHeaderInAMap(t *testing.T) {
 	const schema = `{"type":"record","name":"R","fields":[{"name":"value","type":"bytes"},{"name":"headers","type":{"type":"map","values":"string"}}]}`
-	for stated, kept := range map[string]bool{"env": false, "env?": true, "ce_type": true, "event_id": true} {
-		name := strings.TrimSuffix(stated, "?")
+	for stated, kept := range map[string]bool{"env": false, "-ce_id": false, "ce_type": true, "event_id": true} {
+		name := strings.TrimPrefix(stated, "-")
 		file := avroFile(t, schema, map[string]any{"value": []byte("v"), "headers": map[string]string{name: "inserted", "n": "1"}})
 		p := listSink(t, sinkFiles{"t-0-0.avro": file}).Partitions[0]
-		p.Headers = partitions.HeaderSettings{Converter: "string", Inserted: []string{stated}}
+		p.Headers = settingsOf(t, "string "+stated)
 		got, doubt := printSink(p), doubtOf(p)
-		if !strings.Contains(got, " n=1 ") || strings.Contains(got, name+"=inserted") != kept || (doubt.Cause != "") != (name != "env") {
+		if !strings.Contains(got, " n=1 ") || strings.Contains(got, name+"=inserted") != kept || (doubt.Cause != "") != kept {
 			t.Errorf("%s: got %q and %+v", stated, got, doubt)
 		}
 	}

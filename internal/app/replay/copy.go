@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
 )
 
@@ -27,7 +26,6 @@ type copier struct {
 	held   *kafka.Record
 	safe   checkpoint // before held
 	begun  time.Time  // of the open transaction; zero without one
-	inSink bool       // the current piece is a sink's file
 	broken bool       // out has failed
 }
 
@@ -55,13 +53,13 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
 	c.state.Firsts, c.state.Archived = j.firstsToSave(p), saved.Archived || j.archived
 	if j.archived {
-		c.state.Converter, c.state.Inserted = cmp.Or(j.headers.Converter, saved.Converter), j.headers.Inserted
+		c.state.HeaderSettings = j.headers
+		c.state.Converter = cmp.Or(j.headers.Converter, saved.Converter)
 	}
 	c.state.Version, c.state.Source, c.state.Width, c.state.Done = checkpointVersion, &j.source, j.width, false
 	c.state.TopicID, c.state.List = cmp.Or(j.topicID, saved.TopicID), j.quarantine.digest
 
 	err = j.read(ctx, p, func(s piece) bool {
-		c.inSink = s.files != nil && p.archive.Layout != partitions.Own
 		if c.state.CountedFrom = nil; s.byRow() {
 			c.state.CountedFrom, c.state.CountedTo = &s.files[0].First, s.next
 		}

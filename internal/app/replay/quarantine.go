@@ -56,10 +56,6 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 		return true, nil
 	}
 	e := readEvent(*r, text)
-	if covered := s.covered(*r, e); covered != "" && c.inSink {
-		return false, refuse("name the header that the sink adds in --inserted-headers, and "+newTarget+"; or "+unreadable,
-			"the record's id may be one that the sink has inserted, and another header has %s of the quarantine list", covered)
-	}
 	switch correction := s.list.Correction(e.id); {
 	case e.id == "" && mentioned != "":
 		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
@@ -69,19 +65,6 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 		return c.correct(ctx, r, e, correction)
 	}
 	return c.admit(r, e, prefix)
-}
-
-// covered returns a watched id that a header gives the event, although another header has decided the event's id.
-func (s *screen) covered(r kafka.Record, e event) string {
-	if e.id == "" || e.typeKey != "" {
-		return ""
-	}
-	for _, h := range r.Headers {
-		if id := s.inHeader(h); id != "" && id != e.id && quarantine.NamesEvent(h.Key) {
-			return id
-		}
-	}
-	return ""
 }
 
 // admit is screen for an event that no correction replaces.

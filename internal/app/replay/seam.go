@@ -31,14 +31,15 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 		return nil
 	}
 	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
-	if slices.ContainsFunc(c.Changed, quarantine.NamesEvent) && len(j.quarantine.watched) > 0 {
-		j.warn("the sink has changed a header with the event's id, so the quarantine may miss an archived event")
-	}
+	changedID := len(j.quarantine.watched) > 0 && slices.ContainsFunc(c.Changed, quarantine.NamesEvent)
 	changed := slices.DeleteFunc(c.Changed, func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
 	switch {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
+	case changedID:
+		return refuse(partitions.SettingsHint+"; if the flags are right, replay from the topic",
+			"%s/%d: the archive has another id in an event's headers than the topic, so the quarantine could miss an event", j.source.Topic, p.number)
 	case len(changed) > 0:
 		return refuse(partitions.SettingsHint+"; if the flags are right, and consumers can use the archive's values, name those headers in --accept-changed-headers",
 			"%s/%d: some of the archive's headers are not the topic's: %.500q", j.source.Topic, p.number, strings.Join(changed, ","))

@@ -52,7 +52,7 @@ func measure(ctx context.Context, a *partitions.Partition, files ...partitions.F
 func (j *Job) checkHeaderSettings() error {
 	for _, p := range j.parts {
 		before := p.saved.HeaderSettings
-		if j.archived && p.saved.Archived && (differ(before.Converter, j.headers.Converter) || !slices.Equal(before.Inserted, j.headers.Inserted)) {
+		if j.archived && p.saved.Archived && (differ(before.Converter, j.headers.Converter) || !before.SameNames(j.headers)) {
 			return refuse("repeat those flags; if they were wrong, "+newTarget+"; if the sink's settings changed where that run ended, pass --assume-reconfigured",
 				"%s/%d was written with %s", j.target, p.number, cmp.Or(before.String(), "no header flags"))
 		}

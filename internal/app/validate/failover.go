@@ -120,7 +120,7 @@ func (t *tail) compare(cfg *config.Config, checker *envelope.Checker, progress f
 	if read := t.new.archivedTopics(); len(read) > max(len(t.old.topics), 1) {
 		counts["merged-topics"] = len(read)
 		notes = append(notes, "an event counts as arrived in any of these topics of the new side: "+strings.Join(read, ", ")+
-			"; to compare with one topic, name its folder, or its files as a glob in quotes")
+			"; to compare with one topic, name its folder, or local files as a glob in quotes")
 	}
 	out.Notes = append(out.Notes, notes...)
 	describeEnds(&out, t.old.readers) // what the new side lacks is reported as lost

@@ -18,7 +18,7 @@ func CheckFlags(isSet func(flag string) bool) error {
 	mode, ignored := "", server
 	switch {
 	case isSet("serve"):
-		mode, ignored = "serve", append(streams, "proto", "message", "format", "fail-on", "fork-of", "header-converter", "inserted-headers")
+		mode, ignored = "serve", append(streams, "proto", "message", "format", "fail-on", "fork-of", "header-converter", "inserted-headers", "sink-only-headers")
 	case isSet("fork-of"):
 		mode, ignored = "fork-of", slices.Concat(streams, roles, server)
 	}
