@@ -164,9 +164,20 @@ func TestChangedIDIsNotAcceptedWithAQuarantine(t *testing.T) {
 	s.confluent(s.read(s.source)[0]...)
 	s.confluentHeader(0, "event_id", id(1), "id", id(2))
 	flags := []string{withArchive, "--header-converter=string", "--inserted-headers=none", "--accept-changed-headers=id"}
-	s.refused(0, "about 1 events", append(flags, "--dry-run")...)
+	s.replay(0, "about 1 events", append(flags, "--dry-run")...)
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
 	s.refused(1, "the quarantine could miss", flags...)
+}
+
+func TestChangedHeaderThatDoesNotGiveTheID(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "ce_id", Value: []byte(id(1))}, {Key: "id", Value: []byte("007")}}
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.confluentHeader(0, "ce_id", id(1), "id", "7")
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.refused(1, "if the sink adds no other header, pass --inserted-headers none", withArchive, "--header-converter=simple")
+	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=simple", "--inserted-headers=none", "--accept-changed-headers=id")
 }
 
 // A producer that forwards an event may keep its headers, and add its own.

@@ -32,8 +32,8 @@ func (d Doubt) or(other Doubt) Doubt {
 const (
 	converterHint = "pass --header-converter as header.converter is set for the sink or its worker: string, bytes, or simple if neither sets it"
 	namesHint     = "name the headers that the sink's transforms add: in --sink-only-headers if no producer sends them, " +
-		"or else in --inserted-headers if the sink adds them to every record"
-	insertedHint = namesHint + "; if the sink has not added this header, pass --inserted-headers none"
+		"or else in --inserted-headers if the sink adds them to every record; if neither is true of a header, read the topic instead"
+	insertedHint = namesHint + "; if the sink adds no other header, pass --inserted-headers none"
 	// SettingsHint is the remedy for [HeaderSettings] that may be wrong.
 	SettingsHint = "take --header-converter from header.converter of the sink or its worker, and " + namesHint +
 		"; if these settings have changed, read the files of each in a separate run"

@@ -35,7 +35,15 @@ func HeaderConverters() []string { return []string{simpleConverter, stringConver
 
 // ParseNames checks the lists of names as the user typed them, and sorts them. The word none is the empty list.
 func (s *HeaderSettings) ParseNames() error {
-	return cmp.Or(s.parseNames("--inserted-headers", &s.Inserted), s.parseNames("--sink-only-headers", &s.SinkOnly))
+	if err := cmp.Or(s.parseNames("--inserted-headers", &s.Inserted), s.parseNames("--sink-only-headers", &s.SinkOnly)); err != nil {
+		return err
+	}
+	for _, name := range s.Inserted {
+		if slices.Contains(s.SinkOnly, name) {
+			return usage.Errorf("if no producer sends it, keep it in the second only", "header %q is in both --inserted-headers and --sink-only-headers", name)
+		}
+	}
+	return nil
 }
 
 func (s *HeaderSettings) parseNames(flag string, list *[]string) error {
@@ -111,16 +119,12 @@ func sortedNames(headers []kafka.Header) (names []string) {
 
 // undoInMap is undo for a typed map, which needs no converter, has no order, and keeps the last value of a name.
 func (s HeaderSettings) undoInMap(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
-	for _, h := range slices.DeleteFunc(stored, s.isSinkOnly) {
-		switch {
-		case !slices.Contains(s.Inserted, h.Key):
-		case knownName(h.Key) == "":
-			continue
-		default:
+	headers = slices.DeleteFunc(stored, s.isSinkOnly)
+	for _, h := range headers {
+		if slices.Contains(s.Inserted, h.Key) {
 			doubt = doubt.or(Doubt{fmt.Sprintf("the inserted header %.50q has replaced any that the producer sent", h.Key),
-				"name it in --sink-only-headers if no producer sends it; otherwise only the topic has the producer's value", describesValue(h.Key)})
+				"name it in --sink-only-headers instead if no producer sends it; otherwise only the topic has the producer's value", describesValue(h.Key)})
 		}
-		headers = append(headers, h)
 	}
 	return headers, doubt
 }

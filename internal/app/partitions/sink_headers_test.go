@@ -138,7 +138,7 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 // A map keeps the last value of a name, which is the inserted one.
 func TestInsertedHeaderInAMap(t *testing.T) {
 	const schema = `{"type":"record","name":"R","fields":[{"name":"value","type":"bytes"},{"name":"headers","type":{"type":"map","values":"string"}}]}`
-	for stated, kept := range map[string]bool{"env": false, "-ce_id": false, "ce_type": true, "event_id": true} {
+	for stated, kept := range map[string]bool{"env": true, "-env": false, "-ce_id": false, "ce_type": true, "event_id": true} {
 		name := strings.TrimPrefix(stated, "-")
 		file := avroFile(t, schema, map[string]any{"value": []byte("v"), "headers": map[string]string{name: "inserted", "n": "1"}})
 		p := listSink(t, sinkFiles{"t-0-0.avro": file}).Partitions[0]

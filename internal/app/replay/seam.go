@@ -10,7 +10,6 @@ import (
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
-	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
 // checkSeams refuses a topic that does not continue the archive or the target. A topic id does
@@ -30,16 +29,22 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 	if p.archive == nil {
 		return nil
 	}
-	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
-	changedID := len(j.quarantine.watched) > 0 && slices.ContainsFunc(c.Changed, quarantine.NamesEvent)
+	live := partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}
+	if len(j.quarantine.watched) > 0 {
+		live.EventID = func(r kafka.Record) string {
+			text, _ := unframe(r)
+			return readEvent(r, text).id
+		}
+	}
+	c, err := p.archive.Compare(ctx, live, false, func() {})
 	changed := slices.DeleteFunc(c.Changed, func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
 	switch {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
-	case changedID:
-		return refuse(partitions.SettingsHint+"; if the flags are right, replay from the topic",
-			"%s/%d: the archive has another id in an event's headers than the topic, so the quarantine could miss an event", j.source.Topic, p.number)
+	case c.ChangedID:
+		return refuse(partitions.SettingsHint+"; if the flags are right, only the records that the topic still has can be replayed under the quarantine list",
+			"%s/%d: the archive's headers %.500q give an event another id than the topic's, so the quarantine could miss an event", j.source.Topic, p.number, strings.Join(c.Changed, ","))
 	case len(changed) > 0:
 		return refuse(partitions.SettingsHint+"; if the flags are right, and consumers can use the archive's values, name those headers in --accept-changed-headers",
 			"%s/%d: some of the archive's headers are not the topic's: %.500q", j.source.Topic, p.number, strings.Join(changed, ","))
