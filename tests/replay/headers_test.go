@@ -169,7 +169,8 @@ func TestChangedIDIsNotAcceptedWithAQuarantine(t *testing.T) {
 	s.refused(1, "the quarantine could miss", flags...)
 }
 
-func TestChangedHeaderThatDoesNotGiveTheID(t *testing.T) {
+// The header may give the id of an older record than those that are compared.
+func TestChangedIDHeaderBesideAnotherID(t *testing.T) {
 	s, r := newSite(t, 1), numbered(0)
 	r.Headers = []kgo.RecordHeader{{Key: "ce_id", Value: []byte(id(1))}, {Key: "id", Value: []byte("007")}}
 	s.produce(r)
@@ -177,7 +178,22 @@ func TestChangedHeaderThatDoesNotGiveTheID(t *testing.T) {
 	s.confluentHeader(0, "ce_id", id(1), "id", "7")
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
 	s.refused(1, "if the sink adds no other header, pass --inserted-headers none", withArchive, "--header-converter=simple")
-	s.replay(0, "1 replaced by a stub", withArchive, "--header-converter=simple", "--inserted-headers=none", "--accept-changed-headers=id")
+	s.refused(1, `header "id" is not the topic's, so the quarantine could miss`, withArchive, "--header-converter=simple", "--inserted-headers=none", "--accept-changed-headers=id")
+}
+
+// A sink may store headers in a map, so their order must not decide.
+func TestTwoHeadersWithDifferentIDs(t *testing.T) {
+	for _, names := range [][2]string{{"id", "event_id"}, {"event_id", "id"}} {
+		t.Run(names[0], func(t *testing.T) {
+			s, r := newSite(t, 1), numbered(0)
+			r.Headers = []kgo.RecordHeader{{Key: names[0], Value: []byte(id(1))}, {Key: names[1], Value: []byte(id(2))}}
+			s.produce(r)
+			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+			s.replay(1, "mentions "+id(1))
+			s.list("- {event_id: " + id(3) + ", reason: bad}\n")
+			s.replay(0, "1 records have no event id")
+		})
+	}
 }
 
 // A producer that forwards an event may keep its headers, and add its own.

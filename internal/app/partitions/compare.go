@@ -25,7 +25,6 @@ type Live struct {
 	kafka.Held
 	Client         *kafka.Client
 	Topic, TopicID string
-	EventID        func(kafka.Record) string // nil if ids need no comparison
 }
 
 // A Comparison says whether a topic continues its archive.
@@ -34,7 +33,6 @@ type Comparison struct {
 	Confirmed bool     // the two have the same topic id, or a record in common
 	Converted bool     // a sink's record is the topic's only in part
 	Changed   []string // the headers that a replay must not change, and that differ from the topic's; sorted
-	ChangedID bool     // such a header gives an event another id
 	Damaged   []Damage
 }
 
@@ -151,9 +149,7 @@ func (p *Partition) compareTail(ctx context.Context, live Live, offsets kafka.Ra
 			}
 			stored, has := t.records[record.Offset]
 			if headers, ok := t.headers[record.Offset]; ok && t.Lacks&Headers == 0 {
-				archived := kafka.Record{Value: record.Value, Headers: headers}
 				c.Changed = append(c.Changed, p.Headers.changed(headers, record.Headers)...)
-				c.ChangedID = c.ChangedID || live.EventID != nil && live.EventID(archived) != live.EventID(record)
 			}
 			switch held, sink := p.fingerprint(record), p.Layout != Own; {
 			case sink && !has:

@@ -32,10 +32,10 @@ func unframe(r kafka.Record) (text, prefix []byte) {
 	return bytes.TrimPrefix(text, []byte("\ufeff")), prefix
 }
 
-// header returns the last header that has one of the names, in any letter case.
-func header(r kafka.Record, names ...string) string {
+// header returns the last header that has the name, in any letter case.
+func header(r kafka.Record, name string) string {
 	for _, h := range slices.Backward(r.Headers) {
-		if named(h, names...) {
+		if named(h, name) {
 			return string(h.Value)
 		}
 	}
@@ -47,15 +47,25 @@ func named(h kafka.Header, names ...string) bool {
 }
 
 // headerID returns the id of a CloudEvent in binary mode, or the one that an outbox's publisher adds.
-func headerID(r kafka.Record) string {
+// It returns "" if the publisher's headers disagree.
+func headerID(r kafka.Record) (id string) {
 	if id := ceheader.Value(r.Headers, "id"); id != "" {
 		return id
 	}
-	if id := strings.Trim(header(r, quarantine.IDHeaders()...), `"`); len(id) == 36 {
-		return id
+	for _, name := range quarantine.IDHeaders() {
+		switch value := strings.Trim(header(r, name), `"`); {
+		case len(value) != uuidLength:
+		case id != "" && !strings.EqualFold(id, value):
+			return ""
+		default:
+			id = value
+		}
 	}
-	return ""
+	return id
 }
+
+// uuidLength is that of the text form.
+const uuidLength = 36
 
 // showsID tells without parsing whether a record has its id as text.
 func showsID(r kafka.Record, text []byte) bool {

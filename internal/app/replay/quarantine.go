@@ -99,7 +99,7 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, ma
 // inHeader returns a watched id that a header has as text, or in base64, as a sink's converter writes it.
 func (s *screen) inHeader(h kafka.Header) string {
 	id := s.mentioned(h.Value)
-	if id == "" && len(h.Value) >= base64.StdEncoding.EncodedLen(36) && len(h.Value)%4 == 0 {
+	if id == "" && len(h.Value) >= base64.StdEncoding.EncodedLen(uuidLength) && len(h.Value)%4 == 0 {
 		value, _ := base64.StdEncoding.AppendDecode(nil, h.Value) // other text gives no id
 		id = s.mentioned(value)
 	}
@@ -108,7 +108,7 @@ func (s *screen) inHeader(h kafka.Header) string {
 
 // mentioned returns a watched id that the bytes have as text, in any letter case.
 func (s *screen) mentioned(text []byte) string {
-	var id [36]byte
+	var id [uuidLength]byte
 	for at := 8; at+28 <= len(text); at++ {
 		i := bytes.IndexByte(text[at:], '-')
 		if at += i; i < 0 || at+28 > len(text) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
 // checkSeams refuses a topic that does not continue the archive or the target. A topic id does
@@ -29,25 +30,19 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 	if p.archive == nil {
 		return nil
 	}
-	live := partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}
-	if len(j.quarantine.watched) > 0 {
-		live.EventID = func(r kafka.Record) string {
-			text, _ := unframe(r)
-			return readEvent(r, text).id
-		}
-	}
-	c, err := p.archive.Compare(ctx, live, false, func() {})
-	changed := slices.DeleteFunc(c.Changed, func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
+	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
+	id := slices.IndexFunc(c.Changed, quarantine.NamesEvent)
+	refused := slices.DeleteFunc(slices.Clone(c.Changed), func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
 	switch {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
-	case c.ChangedID:
+	case id >= 0 && len(j.quarantine.watched) > 0: // whatever gives the id of the compared records, that header may do so in older ones
 		return refuse(partitions.SettingsHint+"; if the flags are right, only the records that the topic still has can be replayed under the quarantine list",
-			"%s/%d: the archive's headers %.500q give an event another id than the topic's, so the quarantine could miss an event", j.source.Topic, p.number, strings.Join(c.Changed, ","))
-	case len(changed) > 0:
+			"%s/%d: the archive's header %q is not the topic's, so the quarantine could miss an event", j.source.Topic, p.number, c.Changed[id])
+	case len(refused) > 0:
 		return refuse(partitions.SettingsHint+"; if the flags are right, and consumers can use the archive's values, name those headers in --accept-changed-headers",
-			"%s/%d: some of the archive's headers are not the topic's: %.500q", j.source.Topic, p.number, strings.Join(changed, ","))
+			"%s/%d: some of the archive's headers are not the topic's: %.500q", j.source.Topic, p.number, strings.Join(refused, ","))
 	case c.Converted:
 		j.warn("%s/%d has other keys, values or headers than its archive: the sink converts records, or the topic was created again", j.source.Topic, p.number)
 	case !c.Confirmed && len(p.archive.Files) > 0 && p.held.From < p.held.End:
