@@ -183,10 +183,10 @@ func TestChangedIDHeaderBesideAnotherID(t *testing.T) {
 
 // A sink may store headers in a map, so their order must not decide.
 func TestTwoHeadersWithDifferentIDs(t *testing.T) {
-	for _, names := range [][2]string{{"id", "event_id"}, {"event_id", "id"}} {
-		t.Run(names[0], func(t *testing.T) {
+	for _, c := range []struct{ first, prefix, second string }{{"id", "", "event_id"}, {"event_id", "", "id"}, {"event_id", "urn:uuid:", "id"}, {"id", "", "ID"}} {
+		t.Run(c.first+" "+c.prefix+c.second, func(t *testing.T) {
 			s, r := newSite(t, 1), numbered(0)
-			r.Headers = []kgo.RecordHeader{{Key: names[0], Value: []byte(id(1))}, {Key: names[1], Value: []byte(id(2))}}
+			r.Headers = []kgo.RecordHeader{{Key: c.first, Value: []byte(c.prefix + id(1))}, {Key: c.second, Value: []byte(id(2))}}
 			s.produce(r)
 			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
 			s.replay(1, "mentions "+id(1))

@@ -32,34 +32,25 @@ func unframe(r kafka.Record) (text, prefix []byte) {
 	return bytes.TrimPrefix(text, []byte("\ufeff")), prefix
 }
 
-// header returns the last header that has the name, in any letter case.
-func header(r kafka.Record, name string) string {
-	for _, h := range slices.Backward(r.Headers) {
-		if named(h, name) {
-			return string(h.Value)
-		}
-	}
-	return ""
-}
-
 func named(h kafka.Header, names ...string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, h.Key) })
 }
 
 // headerID returns the id of a CloudEvent in binary mode, or the one that an outbox's publisher adds.
-// It returns "" if the publisher's headers disagree.
+// It returns "" unless all the publisher's headers have one UUID.
 func headerID(r kafka.Record) (id string) {
 	if id := ceheader.Value(r.Headers, "id"); id != "" {
 		return id
 	}
-	for _, name := range quarantine.IDHeaders() {
-		switch value := strings.Trim(header(r, name), `"`); {
-		case len(value) != uuidLength:
-		case id != "" && !strings.EqualFold(id, value):
-			return ""
-		default:
-			id = value
+	for _, h := range r.Headers {
+		if !named(h, quarantine.IDHeaders()...) || len(h.Value) == 0 {
+			continue
 		}
+		value := strings.Trim(string(h.Value), `"`)
+		if len(value) != uuidLength || id != "" && !strings.EqualFold(id, value) {
+			return ""
+		}
+		id = value
 	}
 	return id
 }

@@ -108,16 +108,17 @@ func (s *screen) inHeader(h kafka.Header) string {
 
 // mentioned returns a watched id that the bytes have as text, in any letter case.
 func (s *screen) mentioned(text []byte) string {
+	const head, rest = 8, uuidLength - 8 // before the first hyphen, and from it on
 	var id [uuidLength]byte
-	for at := 8; at+28 <= len(text); at++ {
+	for at := head; at+rest <= len(text); at++ {
 		i := bytes.IndexByte(text[at:], '-')
-		if at += i; i < 0 || at+28 > len(text) {
+		if at += i; i < 0 || at+rest > len(text) {
 			break
 		}
 		if text[at+5] != '-' || text[at+10] != '-' || text[at+15] != '-' {
 			continue
 		}
-		for i, b := range text[at-8 : at+28] {
+		for i, b := range text[at-head : at+rest] {
 			if id[i] = b; 'A' <= b && b <= 'F' {
 				id[i] += 'a' - 'A'
 			}

@@ -31,15 +31,15 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 		return nil
 	}
 	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
-	id := slices.IndexFunc(c.Changed, quarantine.NamesEvent)
+	idAt := slices.IndexFunc(c.Changed, quarantine.NamesEvent)
 	refused := slices.DeleteFunc(slices.Clone(c.Changed), func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
 	switch {
 	case err != nil:
 	case c.Differs != "":
 		return refuse(recreated, "%s/%d: %s", j.source.Topic, p.number, c.Differs)
-	case id >= 0 && len(j.quarantine.watched) > 0: // whatever gives the id of the compared records, that header may do so in older ones
+	case idAt >= 0 && len(j.quarantine.watched) > 0: // the header may give the id of older records, even if not of the compared ones
 		return refuse(partitions.SettingsHint+"; if the flags are right, only the records that the topic still has can be replayed under the quarantine list",
-			"%s/%d: the archive's header %q is not the topic's, so the quarantine could miss an event", j.source.Topic, p.number, c.Changed[id])
+			"%s/%d: the archive's header %q is not the topic's, so the quarantine could miss an event", j.source.Topic, p.number, c.Changed[idAt])
 	case len(refused) > 0:
 		return refuse(partitions.SettingsHint+"; if the flags are right, and consumers can use the archive's values, name those headers in --accept-changed-headers",
 			"%s/%d: some of the archive's headers are not the topic's: %.500q", j.source.Topic, p.number, strings.Join(refused, ","))
