@@ -196,6 +196,14 @@ func TestTwoHeadersWithDifferentIDs(t *testing.T) {
 	}
 }
 
+func TestIDHeaderThatIsNoUUID(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Headers = []kgo.RecordHeader{{Key: "id", Value: []byte("order-line/2026-03-01/warehouse-0002")}, {Key: "x-event-id", Value: []byte(id(1))}}
+	s.produce(r)
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(1, "mentions "+id(1))
+}
+
 // A producer that forwards an event may keep its headers, and add its own.
 func TestListedIDOfAForwardedEvent(t *testing.T) {
 	s, r := newSite(t, 1), numbered(0)

@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/kafka"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
-	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/internal/syntax/ceheader"
 )
 
@@ -81,7 +80,7 @@ func (s HeaderSettings) doubtOfValue(h kafka.Header) Doubt {
 			return unstated("may be text that a transform has inserted", insertedHint, true)
 		}
 	default:
-		if isVersion && string(value) == "1.0" || quarantine.NamesEvent(h.Key) && isUUID(value) {
+		if isVersion && string(value) == "1.0" || quarantine.NamesEvent(h.Key) && quarantine.HeaderUUID(value) != "" {
 			return s.contradicted("header %.50q is base64", h.Key)
 		}
 	}
@@ -143,11 +142,6 @@ func knownName(key string) string {
 func describesValue(key string) bool {
 	name := knownName(key)
 	return name != "" && !slices.Contains(quarantine.IDHeaders(), name)
-}
-
-func isUUID(text []byte) bool {
-	_, ok := guid.Parse(strings.ToLower(strings.Trim(string(text), `"`)))
-	return ok
 }
 
 func isText(b []byte) bool { return utf8.Valid(b) && !bytes.ContainsFunc(b, unicode.IsControl) }

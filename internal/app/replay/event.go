@@ -46,17 +46,14 @@ func headerID(r kafka.Record) (id string) {
 		if !named(h, quarantine.IDHeaders()...) || len(h.Value) == 0 {
 			continue
 		}
-		value := strings.Trim(string(h.Value), `"`)
-		if len(value) != uuidLength || id != "" && !strings.EqualFold(id, value) {
+		value := quarantine.HeaderUUID(h.Value)
+		if value == "" || id != "" && id != value {
 			return ""
 		}
 		id = value
 	}
 	return id
 }
-
-// uuidLength is that of the text form.
-const uuidLength = 36
 
 // showsID tells without parsing whether a record has its id as text.
 func showsID(r kafka.Record, text []byte) bool {

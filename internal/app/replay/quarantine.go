@@ -96,6 +96,9 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, ma
 	return mentioned, mentioned != "" || bytes.Contains(text, []byte(`\u00`))
 }
 
+// uuidLength is that of the text form.
+const uuidLength = 36
+
 // inHeader returns a watched id that a header has as text, or in base64, as a sink's converter writes it.
 func (s *screen) inHeader(h kafka.Header) string {
 	id := s.mentioned(h.Value)

@@ -14,3 +14,11 @@ func IDHeaders() []string { return []string{"id", "event_id"} }
 func NamesEvent(key string) bool {
 	return ceheader.Is(key, "id") || slices.Contains(IDHeaders(), strings.ToLower(key))
 }
+
+// HeaderUUID returns the UUID that a header's value is, in lower case and without quotes, or "".
+func HeaderUUID(value []byte) string {
+	if id := strings.ToLower(strings.Trim(string(value), `"`)); isUUID(id) {
+		return id
+	}
+	return ""
+}
