@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"hash/crc32"
 	"maps"
 	"slices"
@@ -20,12 +21,13 @@ import (
 type search struct {
 	*Job
 	found  map[string]kafka.Record // by event id
+	hidden map[string]string       // by watched id, where the last record without an id mentions it
 	home   *part                   // a copy, whose checkpoint is how far the search has come
 	others []*part                 // likewise; their pieces are listed on first use
 }
 
 func (j *Job) newSearch(home *part) *search {
-	s := &search{Job: j, found: map[string]kafka.Record{}, home: &part{number: home.number, archive: home.archive, pieces: home.pieces}}
+	s := &search{Job: j, found: map[string]kafka.Record{}, hidden: map[string]string{}, home: &part{number: home.number, archive: home.archive, pieces: home.pieces}}
 	for _, p := range j.all {
 		if p != home {
 			s.others = append(s.others, &part{number: p.number, archive: p.archive, live: p.live})
@@ -37,10 +39,14 @@ func (j *Job) newSearch(home *part) *search {
 // correct puts a correction into r, the record of event e, and reports false if the target has the correction already.
 func (c *copier) correct(ctx context.Context, r *kafka.Record, e event, id string) (send bool, err error) {
 	at, own := e.place(*r, c.quarantine.cloud), e.trace(*r, c.quarantine.cloud)
+	without := "remove replaced_by for a stub, and run again"
+	if !e.hasStub(*r) {
+		without = unreadable
+	}
 	misplaced := refuse("fix replaced_by, and run again", "the correction %s has another aggregate, version or epoch than event %s", id, e.id)
 	by := tracePlace
 	if !at.known() {
-		by, misplaced = traceKey, refuse("fix replaced_by, or remove it for a stub, and run again", "event %s has no valid aggregate and version, and no key in common with the correction %s", e.id, id)
+		by, misplaced = traceKey, refuse("fix replaced_by, or "+without, "event %s has no valid aggregate and version, and no key in common with the correction %s", e.id, id)
 		if own[traceKey] == 0 {
 			return false, misplaced
 		}
@@ -60,8 +66,11 @@ func (c *copier) correct(ctx context.Context, r *kafka.Record, e event, id strin
 		}
 	}
 	found, ok := c.search.found[id]
-	if !ok {
-		return false, refuse("publish the correction, or remove replaced_by for a stub, and run again", "the correction %s of event %s does not follow in the source", id, e.id)
+	if where := c.search.hidden[id]; !ok && where != "" {
+		return false, refuse("if that record is the correction, "+without+"; else publish the correction",
+			"%s mentions the correction %s of event %s, but has no event id that can be read", where, id, e.id)
+	} else if !ok {
+		return false, refuse("publish the correction, or "+without, "the correction %s of event %s does not follow in the source", id, e.id)
 	}
 	r.Key, r.Value, r.Headers = found.Key, found.Value, found.Headers
 	text, prefix := unframe(*r)
@@ -121,10 +130,14 @@ func (s *search) scan(ctx context.Context, id string, p *part, choose func(piece
 	err := s.read(ctx, p, choose, func(r kafka.Record) error {
 		p.saved.Next = r.Offset + 1
 		text, _ := unframe(r)
-		if _, may := s.quarantine.mayBeWatched(r, text); !may {
+		mentioned, may := s.quarantine.mayBeWatched(r, text)
+		if !may {
 			return nil
 		}
 		e := readEvent(r, text)
+		if e.id == "" && mentioned != "" {
+			s.hidden[mentioned] = fmt.Sprintf("%s/%d, offset %d", s.source.Topic, p.number, r.Offset)
+		}
 		if _, known := s.found[e.id]; !known && s.quarantine.watched[e.id] {
 			s.found[e.id] = detached(r)
 		}

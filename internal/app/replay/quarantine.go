@@ -50,21 +50,33 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 	text, prefix := unframe(*r)
 	mentioned, may := s.mayBeWatched(*r, text)
 	if !may {
-		if r.Value != nil && !showsID(*r, text) {
-			c.state.Unchecked++
-		}
 		return true, nil
 	}
 	e := readEvent(*r, text)
+	_, watched := s.watched[e.id]
 	switch correction := s.list.Correction(e.id); {
-	case e.id == "" && mentioned != "":
-		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
-	case e.id == "":
-		c.state.Unchecked++
 	case correction != "":
 		return c.correct(ctx, r, e, correction)
+	case watched || e.certain:
+	case e.id == "" && mentioned != "":
+		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
+	case mentioned != "":
+		c.state.Unchecked++
+		c.doubt(*r, e, mentioned)
+	case r.Value != nil && !isStandard(e.id):
+		c.state.Unchecked++
 	}
 	return c.admit(r, e, prefix)
+}
+
+// doubt warns of the partition's first record that mentions a watched id and may be that event. The record
+// is sent, since a sound event may name a listed one as its cause.
+func (c *copier) doubt(r kafka.Record, e event, mentioned string) {
+	if !c.doubted[mentioned] {
+		c.doubted[mentioned] = true
+		c.warn("%s/%d, offset %d mentions %s of the quarantine list, and is replayed as event %.50q, like any later such record; "+
+			"if it is the listed event, have the consumer discard it", c.source.Topic, c.part.number, r.Offset, mentioned, e.id)
+	}
 }
 
 // admit is screen for an event that no correction replaces.
@@ -74,9 +86,10 @@ func (c *copier) admit(r *kafka.Record, e event, prefix []byte) (send bool, err 
 		return false, nil
 	}
 	if entry, listed := s.list.Find(e.id); listed {
-		if !e.stub(r, prefix, entry.Reason) {
+		if !e.hasStub(*r) {
 			return false, refuse(unreadable, "event %s is quarantined, but is neither an envelope in JSON nor a CloudEvent, so no stub can be made", e.id)
 		}
+		e.stub(r, prefix, entry.Reason)
 		c.state.Stubs++
 	}
 	return true, nil
@@ -84,20 +97,20 @@ func (c *copier) admit(r *kafka.Record, e event, prefix []byte) (send bool, err 
 
 const unreadable = "run again with a quarantine list without that entry, and have the consumer discard the event"
 
-// mayBeWatched spares most records the parser: it looks for a watched id among their bytes, and
-// for an escape that may hide one.
+// mayBeWatched spares most records the parser: those that show an id, and have among their bytes
+// neither a watched id nor an escape that may hide one.
 func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, may bool) {
 	mentioned = s.mentioned(text)
+	if mentioned == "" && r.Value != nil { // a tombstone has the key of the event that it deletes
+		mentioned = s.mentioned(r.Key)
+	}
 	for _, h := range r.Headers {
 		if mentioned == "" {
 			mentioned = s.inHeader(h)
 		}
 	}
-	return mentioned, mentioned != "" || bytes.Contains(text, []byte(`\u00`))
+	return mentioned, mentioned != "" || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
 }
-
-// uuidLength is that of the text form.
-const uuidLength = 36
 
 // inHeader returns a watched id that a header has as text, or in base64, as a sink's converter writes it.
 func (s *screen) inHeader(h kafka.Header) string {

@@ -92,7 +92,8 @@ func FuzzStub(f *testing.F) {
 		if found := (&screen{watched: map[string]bool{id: false}}).mentioned(text); found == "" && strings.Contains(string(text), id) {
 			t.Error("the id was not found")
 		}
-		if e := readEvent(r, text); e.stub(&r, prefix, "reason") {
+		if e := readEvent(r, text); e.hasStub(r) {
+			e.stub(&r, prefix, "reason")
 			if text, _ = unframe(r); readEvent(r, text).id != e.id {
 				t.Errorf("the stub has another id: %q", r.Value)
 			}

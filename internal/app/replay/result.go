@@ -57,8 +57,7 @@ func (j *Job) Result(status Status) Result {
 		r.Seconds = int64(math.Ceil(float64(r.Estimated-r.Events) / r.Rate))
 	}
 	if r.Unchecked > 0 {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("%d records have no event id that can be read, so a quarantined event may be among them; "+
-			"none has a listed id as text", r.Unchecked))
+		r.Warnings = append(r.Warnings, fmt.Sprintf("%d records have no event id that can be read as their own UUID, so a quarantined event may be among them", r.Unchecked))
 	}
 	return r
 }

@@ -1,0 +1,74 @@
+package replay
+
+import (
+	"bytes"
+	"encoding/hex"
+	"strings"
+
+	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
+	"github.com/evctl/evctl/internal/schema/guid"
+	"github.com/evctl/evctl/internal/syntax/ceheader"
+)
+
+// uuidLength is that of the standard form, which is the only one in a quarantine list.
+const uuidLength = 36
+
+// standardForm rewrites a UUID that is quoted, in braces, a URN or without hyphens. It returns any other id unchanged.
+func standardForm(id string) (_ string, isUUID bool) {
+	bare := strings.TrimPrefix(strings.Trim(strings.ToLower(id), "\"{} \t\r\n"), "urn:uuid:")
+	value, err := hex.DecodeString(strings.ReplaceAll(bare, "-", ""))
+	if err != nil || len(value) != 16 {
+		return id, false
+	}
+	return guid.Format([16]byte(value)), true
+}
+
+// publisherID returns the id that an outbox's publisher adds, or "" unless all such headers have one UUID.
+func publisherID(r kafka.Record) (id string) {
+	for _, h := range r.Headers {
+		if !named(h, quarantine.IDHeaders()...) || len(h.Value) == 0 {
+			continue
+		}
+		value := quarantine.HeaderUUID(h.Value)
+		if value == "" || id != "" && id != value {
+			return ""
+		}
+		id = value
+	}
+	return id
+}
+
+// showsID reports without parsing that a record's id is a UUID in the standard form, which a search
+// of its bytes finds. It may report false for such a record.
+func showsID(r kafka.Record, text []byte) bool {
+	binary := ceheader.Value(r.Headers, "id")
+	switch {
+	case binary != "" && !isStandard(binary):
+		return false
+	case bytes.Contains(text, []byte(`"event_id"`)):
+		return isStandard(leadingText(text, `"event_id"`))
+	case bytes.Contains(text, []byte(`"specversion"`)):
+		return leadingText(text, `"specversion"`) != "" && isStandard(leadingText(text, `"id"`))
+	}
+	return binary != "" || publisherID(r) != ""
+}
+
+func isStandard(id string) bool {
+	_, ok := guid.Parse(id)
+	return ok
+}
+
+// leadingText returns the string value of an object's member that precedes all nested objects, or "".
+func leadingText(text []byte, quotedName string) string {
+	const space = " \t\r\n"
+	before, after, _ := bytes.Cut(text, []byte(quotedName))
+	before, isObject := bytes.CutPrefix(bytes.TrimLeft(before, space), []byte("{"))
+	after, isName := bytes.CutPrefix(bytes.TrimLeft(after, space), []byte(":"))
+	after, isString := bytes.CutPrefix(bytes.TrimLeft(after, space), []byte(`"`))
+	if !isObject || !isName || !isString || bytes.IndexByte(before, '{') >= 0 {
+		return ""
+	}
+	value, _, _ := bytes.Cut(after, []byte(`"`))
+	return string(value)
+}

@@ -1,0 +1,89 @@
+package replay
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// headed returns a record with the key "a" and headers of the form name=value.
+func headed(value string, headers ...string) kgo.Record {
+	r := kgo.Record{Key: []byte("a"), Value: []byte(value)}
+	for _, h := range headers {
+		name, text, _ := strings.Cut(h, "=")
+		r.Headers = append(r.Headers, kgo.RecordHeader{Key: name, Value: []byte(text)})
+	}
+	return r
+}
+
+func digits(n int) string { return strings.ReplaceAll(id(n), "-", "") }
+
+func TestSpellingsOfAListedID(t *testing.T) {
+	s := newSite(t, 1)
+	for _, text := range []string{`"` + id(1) + `"`, "URN:uuid:" + id(1), "{" + id(1) + "}", id(1) + "\n", strings.ToUpper(digits(1))} {
+		s.produce(headed("\x02secret", "ce_id="+text), headed(fmt.Sprintf(`{"event_id":%q}`, id(2)), "ce_id="+text),
+			headed(fmt.Sprintf(`{"event_id":%q,"payload":{"event_id":%q}}`, text, id(2)), "id="+id(2)),
+			headed(fmt.Sprintf(`{"payload":{"event_id":%q},"event_id":%q}`, id(2), text)),
+			headed(fmt.Sprintf(`{"specversion":"1.0","id":%q}`, text)))
+	}
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(0, "quarantined: 25 replaced by a stub")
+}
+
+func TestSpellingOfACorrection(t *testing.T) {
+	s, correction := newSite(t, 1), strings.Replace(event(11, 1), id(11), digits(11), 1)
+	s.send(0, 1, event(1, 1), event(2, 2), correction)
+	s.list(replaced(1, 11))
+	s.replay(0, "completed")
+	s.hasEvents(correction, event(2, 2))
+}
+
+func TestRecordsWithoutACertainID(t *testing.T) {
+	for name, test := range map[string]struct {
+		record    kgo.Record
+		unchecked float64
+		mentions  bool
+	}{
+		"envelope":                  {record: headed(event(2, 2))},
+		"payload first":             {record: headed(fmt.Sprintf(`{"payload":{"cause":%q},"event_id":%q}`, id(1), id(2)))},
+		"CloudEvent":                {record: headed("\x48"+id(1), "ce_id="+id(2))},
+		"publisher's id":            {record: headed("\x02opaque", "id="+id(2))},
+		"tombstone":                 {record: kgo.Record{Key: []byte(id(1))}},
+		"Avro container":            {record: headed("Obj\x01\x04" + `avro.schema{"fields":[{"name":"event_id"}]}`), unchecked: 1},
+		"nested id":                 {record: headed(fmt.Sprintf(`{"meta":{"event_id":%q}}`, id(2))), unchecked: 1},
+		"nested CloudEvent":         {record: headed(fmt.Sprintf(`{"id":%q,"data":{"specversion":"1.0"}}`, id(2))), unchecked: 1},
+		"id that is a number":       {record: headed(`{"event_id":7}`), unchecked: 1},
+		"id that is no UUID":        {record: headed("\x02opaque", "ce_id=42"), unchecked: 1},
+		"id derived from a listed":  {headed("\x02opaque", "ce_id="+id(1)+"-2"), 1, true},
+		"publisher's id of another": {headed("\x48"+id(1), "id="+id(2)), 1, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.produce(test.record)
+			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+			report := s.replay(0, "COMPLETED", "--format=json")
+			if s.decode(report)["events_without_id"] != test.unchecked || strings.Contains(string(report), "orders/0, offset 0 mentions "+id(1)) != test.mentions {
+				t.Errorf("want %v without an id, and a mention: %v\n%s", test.unchecked, test.mentions, report)
+			}
+			s.hasEvents(string(test.record.Value))
+		})
+	}
+}
+
+func TestListedIDInTheKey(t *testing.T) {
+	s := newSite(t, 1)
+	s.produce(kgo.Record{Key: []byte(id(1)), Value: []byte("\x02opaque")})
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(1, "mentions "+id(1))
+}
+
+func TestHintsForAMissingCorrection(t *testing.T) {
+	s := newSite(t, 1)
+	s.produce(headed("\x02opaque", "id="+id(1)))
+	s.list(replaced(1, 11))
+	s.replay(1, "publish the correction, or run again with a quarantine list without that entry")
+	s.produce(headed("\x48"+id(11), "id=7"))
+	s.replay(1, "orders/0, offset 1 mentions the correction "+id(11))
+}
