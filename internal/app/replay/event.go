@@ -47,7 +47,8 @@ type event struct {
 }
 
 func readEvent(r kafka.Record, text []byte) (e event) {
-	if json.Unmarshal(text, &e.members) != nil {
+	e.members = make(map[string]json.RawMessage, 16) // an envelope's, without growing
+	if jsondoc.EachMember(text, func(name string, value []byte) { e.members[name] = value }) != nil {
 		e.members = nil
 	}
 	switch binary := ceheader.Value(r.Headers, "id"); {
@@ -66,7 +67,9 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 }
 
 func (e event) text(key string) (s string) {
-	json.Unmarshal(e.members[key], &s) // another kind of value is no text
+	if value := e.members[key]; value != nil {
+		json.Unmarshal(value, &s) // another kind of value is no text
+	}
 	return s
 }
 
