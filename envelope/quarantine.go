@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 // A Quarantine tells streams which events are known to be faulty, and which correct them.
@@ -73,9 +74,9 @@ func (s *stream) watch(e *entry) (w watch) {
 	var id string
 	switch {
 	case r.cloud != nil:
-		id = strings.ToLower(r.event.TextOf("id"))
+		id = guid.Normalize(r.event.TextOf("id"))
 	case r.event != nil:
-		id = strings.ToLower(r.event.TextOf("event_id"))
+		id = guid.Normalize(r.event.TextOf("event_id"))
 	case e.stamped:
 		id = q.ids[e.stamp.id]
 	}
@@ -168,7 +169,7 @@ func (s *stream) takeStub(e *entry) {
 		return
 	}
 	id := r.event.TextOf(key)
-	correction, listed := s.Quarantine.replacedBy[strings.ToLower(id)]
+	correction, listed := s.Quarantine.replacedBy[guid.Normalize(id)]
 	if r.findings, r.stub, r.unchecked, r.unregistered = nil, listed, true, false; listed && correction == "" {
 		return
 	}

@@ -24,6 +24,7 @@ func TestCheckpointsOfVersion1(t *testing.T) {
 		{`"next_offset": 3, "replayed_events": 3`, nil, 0, "8 events, 5 of them"},
 		{`"next_offset": 3, "quarantine_stubs": 1, "quarantine_replaced": 2`, nil, 0, "1 replaced by a stub, 2 by a correction"},
 		{`"next_offset": 3, "events_without_id": 2`, nil, 0, "2 records have no event id"},
+		{`"next_offset": 3, "mentions": {"` + id(1) + `": 2}`, nil, 0, "orders/0, offset 2 mentions " + id(1)},
 		{`"next_offset": 3, "quarantine": "0123456789abcdef"`, nil, 0, "the quarantine list has changed"},
 		{`"next_offset": 3, "topic_id": "other"`, nil, 1, "its id was other"},
 		{`"next_offset": 3, "first_offsets": [2]`, nil, 1, "began behind offsets 0 to 1"},

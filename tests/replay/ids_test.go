@@ -72,6 +72,14 @@ func TestRecordsWithoutACertainID(t *testing.T) {
 	}
 }
 
+func TestEveryMentionIsReportedByLaterRuns(t *testing.T) {
+	s := newSite(t, 1)
+	s.produce(headed("\x48"+id(1), "id="+id(9)), headed("\x48"+id(1)+"\x48"+id(2), "id="+id(9)))
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n- {event_id: " + id(2) + ", reason: bad}\n")
+	s.replay(0, "offset 1 mentions "+id(2))
+	s.replay(0, "offset 0 mentions "+id(1))
+}
+
 func TestListedIDInTheKey(t *testing.T) {
 	s := newSite(t, 1)
 	s.produce(kgo.Record{Key: []byte(id(1)), Value: []byte("\x02opaque")})
@@ -84,6 +92,6 @@ func TestHintsForAMissingCorrection(t *testing.T) {
 	s.produce(headed("\x02opaque", "id="+id(1)))
 	s.list(replaced(1, 11))
 	s.replay(1, "publish the correction, or run again with a quarantine list without that entry")
-	s.produce(headed("\x48"+id(11), "id=7"))
+	s.produce(headed("\x48"+id(1)+"\x48"+id(11), "id=7"))
 	s.replay(1, "orders/0, offset 1 mentions the correction "+id(11))
 }

@@ -198,15 +198,22 @@ func TestCorrectionInAnotherPartition(t *testing.T) {
 
 // The source passes validate with its list, and so does the target.
 func TestValidateReadsTheTarget(t *testing.T) {
+	for name, spell := range map[string]func(int) string{"standard": id, "no hyphens": digits, "URN": func(n int) string { return "urn:uuid:" + id(n) }} {
+		t.Run(name, func(t *testing.T) { validateSourceAndTarget(t, spell) })
+	}
+}
+
+func validateSourceAndTarget(t *testing.T, spell func(int) string) {
 	s := newSite(t, 1)
 	s.write("schemas/events/order.paid/1.json", `{"type":"object","required":["n"],"properties":{"n":{"type":"integer"}}}`)
 	paid := func(n, version int, amount string) string {
 		return fmt.Sprintf(`{"event_id":%q,"event_type":"order.paid","schema_version":1,"aggregate_type":"order","aggregate_id":"a","aggregate_version":%d,`+
 			`"occurred_at":"2026-08-01T09:30:00.125Z","producer":"orders","correlation_id":"r","payload":{"n":%s}}`, id(n), version, amount)
 	}
-	s.send(0, 1, paid(1, 1, `"x"`), paid(2, 2, `"x"`), "\x00\x00\x00\x00\x07"+paid(3, 3, `"x"`), paid(4, 4, "1"), paid(9, 1, "1"))
+	faulty := func(n int) string { return strings.Replace(paid(n, n, `"x"`), id(n), spell(n), 1) }
+	s.send(0, 1, faulty(1), faulty(2), "\x00\x00\x00\x00\x07"+faulty(3), paid(4, 4, "1"), paid(9, 1, "1"))
 	binary := kgo.Record{Value: []byte(`{"n":"x"}`)}
-	for key, value := range map[string]string{"ce_id": id(5), "ce_specversion": "1.0", "ce_source": "/orders", "ce_type": "order.paid"} {
+	for key, value := range map[string]string{"ce_id": spell(5), "ce_specversion": "1.0", "ce_source": "/orders", "ce_type": "order.paid"} {
 		binary.Headers = append(binary.Headers, kgo.RecordHeader{Key: key, Value: []byte(value)})
 	}
 	s.produce(binary)

@@ -5,7 +5,7 @@ import "github.com/evctl/evctl/internal/app/partitions"
 // checkpointVersion is that of a stored format, which docs/guides/replay.md describes.
 const checkpointVersion = 1
 
-// A checkpoint is the state of a partition's replay. A copy is a snapshot: its map and its list are never changed in place.
+// A checkpoint is the state of a partition's replay. A copy is a snapshot: its maps and its lists are never changed in place.
 type checkpoint struct {
 	Version  int     `json:"version"`
 	origin   origin  // of the record that has the checkpoint
@@ -21,6 +21,7 @@ type checkpoint struct {
 	partitions.HeaderSettings // of the latest run with an archive
 
 	Corrections map[string]trace `json:"corrections,omitempty"`  // those that were sent, by id
+	Mentions    map[string]int64 `json:"mentions,omitempty"`     // see copier.noteMentions
 	CountedFrom *int64           `json:"counted_from,omitempty"` // the first offset of the file in whose rows Next was counted
 	CountedTo   int64            `json:"counted_to,omitempty"`   // by count, the end of the latest file without offsets that a run has come to
 }

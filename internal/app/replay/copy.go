@@ -27,8 +27,6 @@ type copier struct {
 	safe   checkpoint // before held
 	begun  time.Time  // of the open transaction; zero without one
 	broken bool       // out has failed
-
-	doubted map[string]bool // the watched ids that have a warning
 }
 
 func (j *Job) copy(ctx context.Context, p *part) error {
@@ -52,7 +50,7 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 		return nil
 	}
 	out.End = end
-	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p), doubted: map[string]bool{}}
+	c := &copier{Job: j, part: p, out: out, state: saved, search: j.newSearch(p)}
 	c.state.Firsts, c.state.Archived = j.firstsToSave(p), saved.Archived || j.archived
 	if j.archived {
 		c.state.HeaderSettings = j.headers

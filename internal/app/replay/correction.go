@@ -67,8 +67,7 @@ func (c *copier) correct(ctx context.Context, r *kafka.Record, e event, id strin
 	}
 	found, ok := c.search.found[id]
 	if where := c.search.hidden[id]; !ok && where != "" {
-		return false, refuse("if that record is the correction, "+without+"; else publish the correction",
-			"%s mentions the correction %s of event %s, but has no event id that can be read", where, id, e.id)
+		return false, refuse(unreadable, "%s mentions the correction %s of event %s, but has no event id that can be read", where, id, e.id)
 	} else if !ok {
 		return false, refuse("publish the correction, or "+without, "the correction %s of event %s does not follow in the source", id, e.id)
 	}
@@ -135,8 +134,10 @@ func (s *search) scan(ctx context.Context, id string, p *part, choose func(piece
 			return nil
 		}
 		e := readEvent(r, text)
-		if e.id == "" && mentioned != "" {
-			s.hidden[mentioned] = fmt.Sprintf("%s/%d, offset %d", s.source.Topic, p.number, r.Offset)
+		if e.id == "" {
+			for _, id := range mentioned {
+				s.hidden[id] = fmt.Sprintf("%s/%d, offset %d", s.source.Topic, p.number, r.Offset)
+			}
 		}
 		if _, known := s.found[e.id]; !known && s.quarantine.watched[e.id] {
 			s.found[e.id] = detached(r)

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/internal/syntax/ceheader"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -62,7 +63,8 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 		e.id = publisherID(r)
 		return e
 	}
-	e.id, e.certain = standardForm(e.id)
+	e.id = guid.Normalize(e.id)
+	e.certain = guid.Valid(e.id)
 	return e
 }
 

@@ -2,8 +2,6 @@ package replay
 
 import (
 	"bytes"
-	"encoding/hex"
-	"strings"
 
 	"github.com/evctl/evctl/internal/kafka"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
@@ -13,16 +11,6 @@ import (
 
 // uuidLength is that of the standard form, which is the only one in a quarantine list.
 const uuidLength = 36
-
-// standardForm rewrites a UUID that is quoted, in braces, a URN or without hyphens. It returns any other id unchanged.
-func standardForm(id string) (_ string, isUUID bool) {
-	bare := strings.TrimPrefix(strings.Trim(strings.ToLower(id), "\"{} \t\r\n"), "urn:uuid:")
-	value, err := hex.DecodeString(strings.ReplaceAll(bare, "-", ""))
-	if err != nil || len(value) != 16 {
-		return id, false
-	}
-	return guid.Format([16]byte(value)), true
-}
 
 // publisherID returns the id that an outbox's publisher adds, or "" unless all such headers have one UUID.
 func publisherID(r kafka.Record) (id string) {
@@ -44,19 +32,14 @@ func publisherID(r kafka.Record) (id string) {
 func showsID(r kafka.Record, text []byte) bool {
 	binary := ceheader.Value(r.Headers, "id")
 	switch {
-	case binary != "" && !isStandard(binary):
+	case binary != "" && !guid.Valid(binary):
 		return false
 	case bytes.Contains(text, []byte(`"event_id"`)):
-		return isStandard(leadingText(text, `"event_id"`))
+		return guid.Valid(leadingText(text, `"event_id"`))
 	case bytes.Contains(text, []byte(`"specversion"`)):
-		return leadingText(text, `"specversion"`) != "" && isStandard(leadingText(text, `"id"`))
+		return leadingText(text, `"specversion"`) != "" && guid.Valid(leadingText(text, `"id"`))
 	}
 	return binary != "" || publisherID(r) != ""
-}
-
-func isStandard(id string) bool {
-	_, ok := guid.Parse(id)
-	return ok
 }
 
 // leadingText returns the string value of an object's member that precedes all nested objects, or "".

@@ -6,12 +6,14 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/kafka"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
+	"github.com/evctl/evctl/internal/schema/guid"
 )
 
 // A screen applies the quarantine list.
@@ -58,24 +60,29 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 	case correction != "":
 		return c.correct(ctx, r, e, correction)
 	case watched || e.certain:
-	case e.id == "" && mentioned != "":
-		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned)
-	case mentioned != "":
+	case e.id == "" && mentioned != nil:
+		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned[0])
+	case mentioned != nil:
 		c.state.Unchecked++
-		c.doubt(*r, e, mentioned)
-	case r.Value != nil && !isStandard(e.id):
+		c.noteMentions(mentioned, r.Offset)
+	case r.Value != nil && !guid.Valid(e.id):
 		c.state.Unchecked++
 	}
 	return c.admit(r, e, prefix)
 }
 
-// doubt warns of the partition's first record that mentions a watched id and may be that event. The record
-// is sent, since a sound event may name a listed one as its cause.
-func (c *copier) doubt(r kafka.Record, e event, mentioned string) {
-	if !c.doubted[mentioned] {
-		c.doubted[mentioned] = true
-		c.warn("%s/%d, offset %d mentions %s of the quarantine list, and is replayed as event %.50q, like any later such record; "+
-			"if it is the listed event, have the consumer discard it", c.source.Topic, c.part.number, r.Offset, mentioned, e.id)
+// maxMentions bounds the size of a checkpoint, and a partition's warnings.
+const maxMentions = 100
+
+// noteMentions keeps the first offset at which a record without a certain id mentions each watched one.
+// The record is sent, since a sound event may name a listed one as its cause.
+func (c *copier) noteMentions(ids []string, offset int64) {
+	for _, id := range ids {
+		if _, known := c.state.Mentions[id]; !known && len(c.state.Mentions) < maxMentions {
+			all := map[string]int64{id: offset}
+			maps.Copy(all, c.state.Mentions)
+			c.state.Mentions = all
+		}
 	}
 }
 
@@ -99,31 +106,23 @@ const unreadable = "run again with a quarantine list without that entry, and hav
 
 // mayBeWatched spares most records the parser: those that show an id, and have among their bytes
 // neither a watched id nor an escape that may hide one.
-func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned string, may bool) {
-	mentioned = s.mentioned(text)
-	if mentioned == "" && r.Value != nil { // a tombstone has the key of the event that it deletes
-		mentioned = s.mentioned(r.Key)
+func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned []string, may bool) {
+	mentioned = s.appendMentioned(nil, text)
+	if r.Value != nil { // a tombstone has the key of the event that it deletes
+		mentioned = s.appendMentioned(mentioned, r.Key)
 	}
 	for _, h := range r.Headers {
-		if mentioned == "" {
-			mentioned = s.inHeader(h)
+		mentioned = s.appendMentioned(mentioned, h.Value)
+		if len(h.Value) >= base64.StdEncoding.EncodedLen(uuidLength) && len(h.Value)%4 == 0 { // as a sink's converter writes it
+			value, _ := base64.StdEncoding.AppendDecode(nil, h.Value) // other text gives no id
+			mentioned = s.appendMentioned(mentioned, value)
 		}
 	}
-	return mentioned, mentioned != "" || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
+	return mentioned, mentioned != nil || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
 }
 
-// inHeader returns a watched id that a header has as text, or in base64, as a sink's converter writes it.
-func (s *screen) inHeader(h kafka.Header) string {
-	id := s.mentioned(h.Value)
-	if id == "" && len(h.Value) >= base64.StdEncoding.EncodedLen(uuidLength) && len(h.Value)%4 == 0 {
-		value, _ := base64.StdEncoding.AppendDecode(nil, h.Value) // other text gives no id
-		id = s.mentioned(value)
-	}
-	return id
-}
-
-// mentioned returns a watched id that the bytes have as text, in any letter case.
-func (s *screen) mentioned(text []byte) string {
+// appendMentioned appends the watched ids that the bytes have as text, in any letter case.
+func (s *screen) appendMentioned(ids []string, text []byte) []string {
 	const head, rest = 8, uuidLength - 8 // before the first hyphen, and from it on
 	var id [uuidLength]byte
 	for at := head; at+rest <= len(text); at++ {
@@ -140,8 +139,8 @@ func (s *screen) mentioned(text []byte) string {
 			}
 		}
 		if _, ok := s.watched[string(id[:])]; ok {
-			return string(id[:])
+			ids = append(ids, string(id[:]))
 		}
 	}
-	return ""
+	return ids
 }

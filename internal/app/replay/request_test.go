@@ -89,7 +89,7 @@ func FuzzStub(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value []byte) {
 		r := kafka.Record{Value: value}
 		text, prefix := unframe(r)
-		if found := (&screen{watched: map[string]bool{id: false}}).mentioned(text); found == "" && strings.Contains(string(text), id) {
+		if found := (&screen{watched: map[string]bool{id: false}}).appendMentioned(nil, text); found == nil && strings.Contains(string(text), id) {
 			t.Error("the id was not found")
 		}
 		if e := readEvent(r, text); e.hasStub(r) {

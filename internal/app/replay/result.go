@@ -71,6 +71,10 @@ func (j *Job) addTo(r *Result) {
 		if j.next != nil && p.overtaken {
 			continue
 		}
+		for id, offset := range p.saved.Mentions {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s/%d, offset %d mentions %s of the quarantine list, has no certain id, and was replayed, like any later such record; "+
+				"if it is the listed event, have the consumer discard it", j.source.Topic, p.number, offset, id))
+		}
 		c := p.saved.Counts
 		r.Counts = Counts{r.Events + c.Events, r.Stubs + c.Stubs, r.Replaced + c.Replaced, r.Unchecked + c.Unchecked}
 		r.Estimated, r.Partitions = r.Estimated+max(p.estimate, c.Events), append(r.Partitions, p.number)

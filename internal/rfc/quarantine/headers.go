@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/internal/syntax/ceheader"
 )
 
@@ -17,7 +18,7 @@ func NamesEvent(key string) bool {
 
 // HeaderUUID returns the UUID that a header's value is, in lower case and without quotes, or "".
 func HeaderUUID(value []byte) string {
-	if id := strings.ToLower(strings.Trim(string(value), `"`)); isUUID(id) {
+	if id := strings.ToLower(strings.Trim(string(value), `"`)); guid.Valid(id) {
 		return id
 	}
 	return ""

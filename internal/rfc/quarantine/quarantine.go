@@ -40,7 +40,7 @@ func (e Entry) YAML() string {
 
 // scalar quotes all but a UUID. Each of Go's escapes is one of YAML's.
 func scalar(text string) string {
-	if isUUID(text) {
+	if guid.Valid(text) {
 		return text
 	}
 	return strconv.Quote(strings.ToValidUTF8(text, "\ufffd"))
@@ -115,13 +115,13 @@ func Parse(name string, text []byte) (*List, error) {
 		switch {
 		case e.EventID == "":
 			return nil, fault(i, "event_id", "the entry has no event_id: add the id of the quarantined event")
-		case !isUUID(e.EventID):
+		case !guid.Valid(e.EventID):
 			return nil, fault(i, "event_id", "event_id %.50q is not a UUID: copy it from the event", e.EventID)
 		case repeated && e.ReplacedBy != "" && l.entries[first].ReplacedBy != "" && e.ReplacedBy != l.entries[first].ReplacedBy:
 			return nil, fault(i, "event_id", "event %s is already listed on line %d, with another replaced_by: keep the entry that names its correction", e.EventID, l.entries[first].Position.Line)
 		case strings.TrimSpace(e.Reason) == "":
 			return nil, fault(i, "reason", "the entry has no reason: say why event %s is quarantined", e.EventID)
-		case item.Get("replaced_by").Exists() && !isUUID(e.ReplacedBy):
+		case item.Get("replaced_by").Exists() && !guid.Valid(e.ReplacedBy):
 			return nil, fault(i, "replaced_by", "replaced_by %.50q is not a UUID: copy the event_id of the correction, or remove the key", e.ReplacedBy)
 		case e.ReplacedBy == e.EventID:
 			return nil, fault(i, "replaced_by", "event %s is replaced by itself: name the correction, which has its own event_id", e.EventID)
@@ -184,9 +184,4 @@ func (l *List) Correction(id string) string {
 		return ""
 	}
 	return l.last[strings.ToLower(id)]
-}
-
-func isUUID(text string) bool {
-	_, ok := guid.Parse(text)
-	return ok
 }

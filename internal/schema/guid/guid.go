@@ -11,6 +11,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -52,6 +53,25 @@ func Parse(text string) (id [16]byte, ok bool) {
 	digits := slices.Concat([]byte(text[:8]), []byte(text[9:13]), []byte(text[14:18]), []byte(text[19:23]), []byte(text[24:]))
 	_, err := hex.Decode(id[:], digits)
 	return id, err == nil
+}
+
+// Normalize returns an id in lower case. A UUID that is quoted, in braces, a URN or without hyphens
+// gets the form of [Format].
+func Normalize(id string) string {
+	if id = strings.ToLower(id); Valid(id) {
+		return id
+	}
+	bare := strings.TrimPrefix(strings.Trim(id, "\"{} \t\r\n"), "urn:uuid:")
+	if value, err := hex.DecodeString(strings.ReplaceAll(bare, "-", "")); err == nil && len(value) == 16 {
+		return Format([16]byte(value))
+	}
+	return id
+}
+
+// Valid reports whether [Parse] reads the text.
+func Valid(text string) bool {
+	_, ok := Parse(text)
+	return ok
 }
 
 // Time returns the time of a version 7 UUID.
