@@ -18,27 +18,30 @@ import (
 type Quarantine struct {
 	replacedBy  map[string]string
 	corrections map[string]bool
-	ids         map[digest]string // of both
+	ids         map[string]bool // of both
 }
 
 // NewQuarantine takes the id of each quarantined event, with that of its correction
 // or "". If a correction is quarantined too, give the last one of the chain.
 func NewQuarantine(replacedBy map[string]string) *Quarantine {
-	q := &Quarantine{replacedBy: map[string]string{}, corrections: map[string]bool{}, ids: map[digest]string{}}
+	q := &Quarantine{replacedBy: map[string]string{}, corrections: map[string]bool{}, ids: map[string]bool{}}
 	for id, correction := range replacedBy {
 		id, correction = strings.ToLower(id), strings.ToLower(correction)
-		q.replacedBy[id] = correction
-		q.watch(id)
+		q.replacedBy[id], q.ids[id] = correction, true
 		if correction != "" {
-			q.corrections[correction] = true
-			q.watch(correction)
+			q.corrections[correction], q.ids[correction] = true, true
 		}
 	}
 	return q
 }
 
-func (q *Quarantine) watch(id string) {
-	q.ids[digestOf([]byte(id))], q.ids[digestOf([]byte(strings.ToUpper(id)))] = id, id
+// watches reports whether a valid event's id is that of a quarantined event or of a correction.
+func (q *Quarantine) watches(uuid []byte) bool {
+	lower := make([]byte, 0, 36)
+	for _, b := range uuid {
+		lower = append(lower, b|0x20) // digits and the hyphen have that bit
+	}
+	return q.ids[string(lower)]
 }
 
 func (q *Quarantine) empty() bool { return q == nil || len(q.ids) == 0 }
@@ -77,14 +80,11 @@ func (s *stream) watch(e *entry) (w watch) {
 		id = guid.Normalize(r.event.TextOf("id"))
 	case r.event != nil:
 		id = guid.Normalize(r.event.TextOf("event_id"))
-	case e.stamped:
-		id = q.ids[e.stamp.id]
 	}
 	correction, listed := q.replacedBy[id]
 	if w = (watch{listed: listed, correction: q.corrections[id]}); !w.listed && !w.correction {
 		return w
 	}
-	s.parsed(e)
 	seen := Sighting{EventID: id, Aggregate: s.aggregateOf(r), Checked: !r.stub && !e.outside && e.origin == "",
 		Position: s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, e.frame)}
 	if e.stamped && e.stamp.epoch > 0 {

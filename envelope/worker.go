@@ -112,13 +112,16 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 	if r.validate() != valid || r.warned || e.header != nil && !e.header.agreesWith(*role, r.named, known) {
 		return false
 	}
+	if !s.Quarantine.empty() && s.Quarantine.watches(r.said(eventID)) { // stream.watch needs the parsed event
+		return false
+	}
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
 		e.result.ref = evctl.SchemaRef{Subject: string(r.written(eventType)), Version: int(r.number(schemaVersion))}
 	}
 	if e.result.usedSchema = r.usedSchema; s.Times {
 		e.occurred = timeOf(r.written(occurredAt))
 	}
-	if s.Unordered && s.Quarantine.empty() {
+	if s.Unordered {
 		return true
 	}
 	var located bool

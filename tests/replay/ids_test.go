@@ -80,6 +80,16 @@ func TestEveryMentionIsReportedByLaterRuns(t *testing.T) {
 	s.replay(0, "offset 0 mentions "+id(1))
 }
 
+func TestMoreMentionsThanACheckpointKeeps(t *testing.T) {
+	s, list := newSite(t, 1), ""
+	for n := range 101 {
+		s.produce(headed("\x48"+id(n), "id="+id(999)))
+		list += "- {event_id: " + id(n) + ", reason: bad}\n"
+	}
+	s.list(list)
+	s.replay(0, "orders/0: only the first 100 mentioned ids are named")
+}
+
 func TestListedIDInTheKey(t *testing.T) {
 	s := newSite(t, 1)
 	s.produce(kgo.Record{Key: []byte(id(1)), Value: []byte("\x02opaque")})
@@ -94,4 +104,13 @@ func TestHintsForAMissingCorrection(t *testing.T) {
 	s.replay(1, "publish the correction, or run again with a quarantine list without that entry")
 	s.produce(headed("\x48"+id(1)+"\x48"+id(11), "id=7"))
 	s.replay(1, "orders/0, offset 1 mentions the correction "+id(11))
+}
+
+func TestStubInPlaceOfAHiddenCorrection(t *testing.T) {
+	s := newSite(t, 1)
+	s.send(0, 1, event(1, 1), "will publish "+id(11))
+	s.list(replaced(1, 11))
+	s.replay(1, "remove replaced_by for a stub")
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(0, "1 replaced by a stub")
 }

@@ -67,7 +67,10 @@ func (c *copier) correct(ctx context.Context, r *kafka.Record, e event, id strin
 	}
 	found, ok := c.search.found[id]
 	if where := c.search.hidden[id]; !ok && where != "" {
-		return false, refuse(unreadable, "%s mentions the correction %s of event %s, but has no event id that can be read", where, id, e.id)
+		if without != unreadable {
+			without += "; if that record mentions the event too, " + unreadable
+		}
+		return false, refuse(without, "%s mentions the correction %s of event %s, but has no event id that can be read", where, id, e.id)
 	} else if !ok {
 		return false, refuse("publish the correction, or "+without, "the correction %s of event %s does not follow in the source", id, e.id)
 	}

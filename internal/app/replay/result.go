@@ -75,6 +75,9 @@ func (j *Job) addTo(r *Result) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s/%d, offset %d mentions %s of the quarantine list, has no certain id, and was replayed, like any later such record; "+
 				"if it is the listed event, have the consumer discard it", j.source.Topic, p.number, offset, id))
 		}
+		if len(p.saved.Mentions) == maxMentions {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s/%d: only the first %d mentioned ids are named; records that mention others may have been replayed too", j.source.Topic, p.number, maxMentions))
+		}
 		c := p.saved.Counts
 		r.Counts = Counts{r.Events + c.Events, r.Stubs + c.Stubs, r.Replaced + c.Replaced, r.Unchecked + c.Unchecked}
 		r.Estimated, r.Partitions = r.Estimated+max(p.estimate, c.Events), append(r.Partitions, p.number)
