@@ -25,7 +25,8 @@ func (e *excerpts) line(file string, n int) (string, bool) {
 	lines, ok := e.files[file]
 	if !ok {
 		text, err := e.source(file)
-		if err == nil { // a file that is gone has no excerpt
+		binary := bytes.IndexByte(text, 0) >= 0 && !utf8.Valid(text)
+		if err == nil && !binary { // no excerpt of a file that is gone, or whose positions are those of its decoded content
 			lines = bytes.Split(text, []byte("\n"))
 		}
 		if e.files == nil {
