@@ -77,7 +77,7 @@ func parse(value []byte) *record {
 		r.defect = misplaced
 	default:
 		r.aggregate, r.position = aggregate{head.Type, head.ID}, position{max(head.Epoch, 1), head.Version}
-		if id, _ := head.EventID.(string); isUUID(id) {
+		if id, _ := head.EventID.(string); guid.Valid(id) {
 			r.eventID = id
 		} else {
 			r.defect = errors.New("event_id is not a UUID")
@@ -97,9 +97,4 @@ func (r *record) event() (*envelope.Envelope, error) {
 	}
 	e.Payload = bytes.Clone(e.Payload)
 	return &e, nil
-}
-
-func isUUID(s string) bool {
-	_, ok := guid.Parse(s)
-	return ok
 }

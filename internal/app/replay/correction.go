@@ -67,7 +67,7 @@ func (c *copier) correct(ctx context.Context, r *kafka.Record, e event, id strin
 	}
 	found, ok := c.search.found[id]
 	if where := c.search.hidden[id]; !ok && where != "" {
-		if without != unreadable {
+		if e.hasStub(*r) {
 			without += "; if that record mentions the event too, " + unreadable
 		}
 		return false, refuse(without, "%s mentions the correction %s of event %s, but has no event id that can be read", where, id, e.id)
