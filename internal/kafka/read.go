@@ -18,6 +18,7 @@ type Record struct {
 	Key     []byte
 	Value   []byte   // nil in a tombstone
 	Headers []Header // in their order; a name may repeat
+	Removed []Header // those of a sink's file that were stated not to be the producer's, as stored
 	Last    bool     // no other is at hand yet
 }
 

@@ -204,6 +204,29 @@ func TestIDHeaderThatIsNoUUID(t *testing.T) {
 	s.replay(1, "mentions "+id(1))
 }
 
+// Without the topic, nothing shows that a flag names a producer's header.
+func TestListedIDInARemovedHeader(t *testing.T) {
+	for _, c := range []struct {
+		flags   string
+		headers []string
+		code    int
+	}{
+		{"string --sink-only-headers=id", []string{"id", id(1)}, 1},
+		{"bytes --inserted-headers=eventId", []string{"eventId", b64(id(1))}, 1},
+		{"string --sink-only-headers=event_id", []string{"event_id", id(1), "id", id(2)}, 0},
+		{"string --inserted-headers=ce_id", []string{"ce_id", id(2), "ce_id", id(1)}, 0},
+	} {
+		t.Run(c.flags, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.confluent(s.grow(0, 1)...)
+			s.expire(s.source, 1)
+			s.confluentHeader(0, c.headers...)
+			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+			s.replay(c.code, "mentions "+id(1), strings.Fields(withArchive+" --header-converter="+c.flags)...)
+		})
+	}
+}
+
 // A producer that forwards an event may keep its headers, and add its own.
 func TestListedIDOfAForwardedEvent(t *testing.T) {
 	s, r := newSite(t, 1), numbered(0)

@@ -26,10 +26,12 @@ func TestSpellingsOfAListedID(t *testing.T) {
 		s.produce(headed("\x02secret", "ce_id="+text), headed(fmt.Sprintf(`{"event_id":%q}`, id(2)), "ce_id="+text),
 			headed(fmt.Sprintf(`{"event_id":%q,"payload":{"event_id":%q}}`, text, id(2)), "id="+id(2)),
 			headed(fmt.Sprintf(`{"payload":{"event_id":%q},"event_id":%q}`, id(2), text)),
-			headed(fmt.Sprintf(`{"specversion":"1.0","id":%q}`, text)))
+			headed(fmt.Sprintf(`{"specversion":"1.0","id":%q}`, text)),
+			headed(fmt.Sprintf(`{"event_id":%q,"event_id":%q}`, id(2), text)),
+			headed(fmt.Sprintf(`{"specversion":"1.0","id":%q,"id":%q}`, id(2), text)))
 	}
 	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
-	s.replay(0, "quarantined: 25 replaced by a stub")
+	s.replay(0, "quarantined: 35 replaced by a stub")
 }
 
 func TestSpellingOfACorrection(t *testing.T) {

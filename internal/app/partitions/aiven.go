@@ -131,7 +131,7 @@ func (r *aivenRows) unwrap(row []byte) (record kafka.Record, err error) {
 	if record.Time, err = parseTimestamp(bytes.Trim(timestamp, `"`)); err != nil {
 		return record, err
 	}
-	record.Headers, err = r.headers.read(headers)
+	err = r.headers.read(&record, headers)
 	return record, err
 }
 

@@ -98,7 +98,7 @@ func (r *confluentRows) next() (record kafka.Record, err error) {
 		record.Key = r.keys.cell(r.keyColumn, key)
 	}
 	if r.headers != nil {
-		record.Headers, err = r.headerColumn.read(headerCell(headers))
+		err = r.headerColumn.read(&record, headerCell(headers))
 	}
 	return record, r.values.at(err)
 }

@@ -82,14 +82,23 @@ func (s HeaderSettings) String() (flags string) {
 	return flags
 }
 
-// undo turns a row's stored headers into the producer's, in place. Parsed is true if it has restored attributes.
-func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, parsed bool, doubt Doubt) {
-	headers = slices.DeleteFunc(stored, s.isSinkOnly)
-	if sent := max(len(headers)-len(s.Inserted), 0); slices.Equal(sortedNames(headers[sent:]), s.Inserted) {
-		headers = headers[:sent]
+func (s HeaderSettings) removeSinkOnly(r *kafka.Record) {
+	for _, h := range r.Headers {
+		if s.isSinkOnly(h) {
+			r.Removed = append(r.Removed, h)
+		}
+	}
+	r.Headers = slices.DeleteFunc(r.Headers, s.isSinkOnly)
+}
+
+// undo turns the headers that removeSinkOnly has left into the producer's, in place. Parsed is true if it has restored attributes.
+func (s HeaderSettings) undo(r *kafka.Record) (parsed bool, doubt Doubt) {
+	if sent := max(len(r.Headers)-len(s.Inserted), 0); slices.Equal(sortedNames(r.Headers[sent:]), s.Inserted) {
+		r.Headers, r.Removed = r.Headers[:sent], append(r.Removed, r.Headers[sent:]...)
 	} else {
 		doubt = s.contradicted("a record does not end in the inserted headers")
 	}
+	headers := r.Headers
 	doubt = doubt.or(s.doubtOf(headers))
 	parsed = s.Converter == simpleConverter && ceheader.Value(headers, "specversion") == "1"
 	for i, h := range headers {
@@ -104,7 +113,7 @@ func (s HeaderSettings) undo(stored []kafka.Header) (headers []kafka.Header, par
 			headers[i].Value = restoredTime(h.Value)
 		}
 	}
-	return headers, parsed, doubt
+	return parsed, doubt
 }
 
 func (s HeaderSettings) isSinkOnly(h kafka.Header) bool { return slices.Contains(s.SinkOnly, h.Key) }
@@ -117,16 +126,15 @@ func sortedNames(headers []kafka.Header) (names []string) {
 	return names
 }
 
-// undoInMap is undo for a typed map, which needs no converter, has no order, and keeps the last value of a name.
-func (s HeaderSettings) undoInMap(stored []kafka.Header) (headers []kafka.Header, doubt Doubt) {
-	headers = slices.DeleteFunc(stored, s.isSinkOnly)
+// doubtOfMap judges a typed map, which needs no converter, has no order, and keeps the last value of a name.
+func (s HeaderSettings) doubtOfMap(headers []kafka.Header) (doubt Doubt) {
 	for _, h := range headers {
 		if slices.Contains(s.Inserted, h.Key) {
 			doubt = doubt.or(Doubt{fmt.Sprintf("the inserted header %.50q has replaced any that the producer sent", h.Key),
 				"name it in --sink-only-headers instead if no producer sends it; otherwise only the topic has the producer's value", describesValue(h.Key)})
 		}
 	}
-	return headers, doubt
+	return doubt
 }
 
 // decoded returns nil for a value that is not base64.

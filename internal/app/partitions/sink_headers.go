@@ -20,20 +20,20 @@ type headerColumn struct {
 	doubt  Doubt
 }
 
-// read returns the headers in a cell, which is nil in a file without headers.
-func (c *headerColumn) read(cell []byte) ([]kafka.Header, error) {
-	headers, err := c.stored(cell)
-	if err != nil || cell == nil {
-		return headers, err
+// read sets a record's headers from a cell, which is nil in a file without headers.
+func (c *headerColumn) read(r *kafka.Record, cell []byte) (err error) {
+	if r.Headers, err = c.stored(cell); err != nil || cell == nil {
+		return err
 	}
+	c.settings.removeSinkOnly(r)
 	parsed, doubt := false, Doubt{}
 	if c.typed {
-		headers, doubt = c.settings.undoInMap(headers)
+		doubt = c.settings.doubtOfMap(r.Headers)
 	} else {
-		headers, parsed, doubt = c.settings.undo(headers)
+		parsed, doubt = c.settings.undo(r)
 	}
 	c.parsed, c.doubt = c.parsed || parsed, c.doubt.or(doubt)
-	return headers, nil
+	return nil
 }
 
 // describe completes the description of a file.

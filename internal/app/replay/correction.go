@@ -158,7 +158,7 @@ func (s *search) scan(ctx context.Context, id string, p *part, choose func(piece
 
 // detached returns a copy that does not keep the reader's buffers alive.
 func detached(r kafka.Record) kafka.Record {
-	r.Key, r.Value, r.Headers = bytes.Clone(r.Key), bytes.Clone(r.Value), slices.Clone(r.Headers)
+	r.Key, r.Value, r.Headers, r.Removed = bytes.Clone(r.Key), bytes.Clone(r.Value), slices.Clone(r.Headers), nil
 	for i, h := range r.Headers {
 		r.Headers[i].Value = bytes.Clone(h.Value)
 	}

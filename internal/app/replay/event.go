@@ -40,7 +40,8 @@ func named(h kafka.Header, names ...string) bool {
 // inbox reads it, because a quarantined event is often invalid.
 type event struct {
 	id string // in the standard form if it is a UUID; empty if there is none
-	// The id is a UUID, and is not from a publisher's header, which may name a message or an entity.
+	// The id is a UUID. It is neither from a publisher's header, which may name a message or an entity,
+	// nor from a ce_id of which a flag has removed a repeat.
 	certain bool
 	members map[string]json.RawMessage
 	// The members that a stub replaces; empty if the value is neither an envelope nor a CloudEvent.
@@ -64,7 +65,7 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 		return e
 	}
 	e.id = guid.Normalize(e.id)
-	e.certain = guid.Valid(e.id)
+	e.certain = guid.Valid(e.id) && (e.typeKey != "" || ceheader.Value(r.Removed, "id") == "")
 	return e
 }
 

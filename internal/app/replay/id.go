@@ -42,14 +42,15 @@ func showsID(r kafka.Record, text []byte) bool {
 	return binary != "" || publisherID(r) != ""
 }
 
-// leadingText returns the string value of an object's member that precedes all nested objects, or "".
+// leadingText returns the string value of an object's member that precedes all nested objects, or "". The name
+// must not occur again, since the last repeat counts.
 func leadingText(text []byte, quotedName string) string {
 	const space = " \t\r\n"
 	before, after, _ := bytes.Cut(text, []byte(quotedName))
 	before, isObject := bytes.CutPrefix(bytes.TrimLeft(before, space), []byte("{"))
 	after, isName := bytes.CutPrefix(bytes.TrimLeft(after, space), []byte(":"))
 	after, isString := bytes.CutPrefix(bytes.TrimLeft(after, space), []byte(`"`))
-	if !isObject || !isName || !isString || bytes.IndexByte(before, '{') >= 0 {
+	if !isObject || !isName || !isString || bytes.IndexByte(before, '{') >= 0 || bytes.Contains(after, []byte(quotedName)) {
 		return ""
 	}
 	value, _, _ := bytes.Cut(after, []byte(`"`))

@@ -111,14 +111,19 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned []string, 
 	if r.Value != nil { // a tombstone has the key of the event that it deletes
 		mentioned = s.appendMentioned(mentioned, r.Key)
 	}
-	for _, h := range r.Headers {
+	mentioned = s.appendInHeaders(s.appendInHeaders(mentioned, r.Headers), r.Removed) // a wrong flag removes a producer's header
+	return mentioned, mentioned != nil || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
+}
+
+func (s *screen) appendInHeaders(mentioned []string, headers []kafka.Header) []string {
+	for _, h := range headers {
 		mentioned = s.appendMentioned(mentioned, h.Value)
 		if len(h.Value) >= base64.StdEncoding.EncodedLen(uuidLength) && len(h.Value)%4 == 0 { // as a sink's converter writes it
 			value, _ := base64.StdEncoding.AppendDecode(nil, h.Value) // other text gives no id
 			mentioned = s.appendMentioned(mentioned, value)
 		}
 	}
-	return mentioned, mentioned != nil || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
+	return mentioned
 }
 
 // appendMentioned appends the watched ids that the bytes have as text, in any letter case.
