@@ -215,6 +215,8 @@ func TestListedIDInARemovedHeader(t *testing.T) {
 		{"bytes --inserted-headers=eventId", []string{"eventId", b64(id(1))}, 1},
 		{"string --sink-only-headers=event_id", []string{"event_id", id(1), "id", id(2)}, 0},
 		{"string --inserted-headers=ce_id", []string{"ce_id", id(2), "ce_id", id(1)}, 0},
+		{"string --sink-only-headers=ce_id", []string{"ce_id", digits(1), "id", id(2)}, 0},
+		{"bytes --sink-only-headers=ce_id", []string{"ce_id", b64(digits(1)), "id", b64(id(2))}, 0},
 	} {
 		t.Run(c.flags, func(t *testing.T) {
 			s := newSite(t, 1)
@@ -225,6 +227,18 @@ func TestListedIDInARemovedHeader(t *testing.T) {
 			s.replay(c.code, "mentions "+id(1), strings.Fields(withArchive+" --header-converter="+c.flags)...)
 		})
 	}
+}
+
+// Without its ce_id, the data of a CloudEvent may pass for an envelope.
+func TestRemovedIDBesideAnIDInTheData(t *testing.T) {
+	s, r := newSite(t, 1), numbered(0)
+	r.Value = []byte(`{"event_id":"` + id(2) + `"}`)
+	s.produce(r)
+	s.confluent(s.read(s.source)[0]...)
+	s.expire(s.source, 1)
+	s.confluentHeader(0, "ce_id", id(1))
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(0, "mentions "+id(1), withArchive, "--header-converter=string", "--sink-only-headers=ce_id")
 }
 
 // A producer that forwards an event may keep its headers, and add its own.

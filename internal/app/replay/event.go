@@ -40,8 +40,8 @@ func named(h kafka.Header, names ...string) bool {
 // inbox reads it, because a quarantined event is often invalid.
 type event struct {
 	id string // in the standard form if it is a UUID; empty if there is none
-	// The id is a UUID. It is neither from a publisher's header, which may name a message or an entity,
-	// nor from a ce_id of which a flag has removed a repeat.
+	// The id is a UUID. It is not from a publisher's header, which may name a message or an entity,
+	// and no flag has removed a ce_id.
 	certain bool
 	members map[string]json.RawMessage
 	// The members that a stub replaces; empty if the value is neither an envelope nor a CloudEvent.
@@ -65,7 +65,7 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 		return e
 	}
 	e.id = guid.Normalize(e.id)
-	e.certain = guid.Valid(e.id) && (e.typeKey != "" || ceheader.Value(r.Removed, "id") == "")
+	e.certain = guid.Valid(e.id) && !slices.ContainsFunc(r.Removed, isCloudID)
 	return e
 }
 

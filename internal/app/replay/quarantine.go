@@ -61,7 +61,7 @@ func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err er
 		return c.correct(ctx, r, e, correction)
 	case watched || e.certain:
 	case e.id == "" && mentioned != nil:
-		return false, refuse("check --header-converter if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned[0])
+		return false, refuse("check --header-converter, --inserted-headers and --sink-only-headers if the record is from a sink's archive; or "+unreadable, "the record has no event id that can be read, and mentions %s of the quarantine list", mentioned[0])
 	case mentioned != nil:
 		c.state.Unchecked++
 		c.noteMentions(mentioned, r.Offset)
@@ -112,6 +112,12 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned []string, 
 		mentioned = s.appendMentioned(mentioned, r.Key)
 	}
 	mentioned = s.appendInHeaders(s.appendInHeaders(mentioned, r.Headers), r.Removed) // a wrong flag removes a producer's header
+	for _, h := range r.Removed {
+		if isCloudID(h) { // would match in any spelling
+			decoded, _ := base64.StdEncoding.AppendDecode(nil, h.Value)
+			mentioned = s.appendMentioned(mentioned, []byte(guid.Normalize(string(h.Value))+" "+guid.Normalize(string(decoded))))
+		}
+	}
 	return mentioned, mentioned != nil || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
 }
 

@@ -73,7 +73,7 @@ func (j *Job) addTo(r *Result) {
 		}
 		for id, offset := range p.saved.Mentions {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s/%d, offset %d mentions %s of the quarantine list, has no certain id, and was replayed, like any later such record; "+
-				"if it is the listed event, have the consumer discard it", j.source.Topic, p.number, offset, id))
+				"if it is the listed event, correct any header flag that has removed its id and use a new target, or have the consumer discard it", j.source.Topic, p.number, offset, id))
 		}
 		if len(p.saved.Mentions) == maxMentions {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s/%d: only the first %d mentioned ids are named; records that mention others may have been replayed too", j.source.Topic, p.number, maxMentions))
