@@ -32,10 +32,17 @@ func openAiven(p *Partition, f File) (rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &aivenRows{table: t, headers: headerColumn{table: t, settings: p.Headers, typed: t.binary != nil}, lacks: Offsets | Times | Keys | Headers}
+	r := &aivenRows{table: t, headers: headerColumn{table: t, settings: p.Headers, typed: t.binary != nil, exact: t.raw}, lacks: Offsets | Times | Keys | Headers}
 	if t.raw {
 		columns := csvColumnsOf(t.peek(sampleRows), f.First)
-		r.lacks, r.decode = r.lacks&^columns.has|columns.doubt, columns.record
+		r.lacks = r.lacks&^columns.has | columns.doubt
+		r.decode = func(row []byte) (kafka.Record, error) {
+			record, err := columns.record(row)
+			if err == nil && (record.Headers != nil || r.lacks&Headers == 0) {
+				r.headers.restore(&record)
+			}
+			return record, err
+		}
 		return r, nil
 	}
 	if err := r.learnFields(); err != nil {

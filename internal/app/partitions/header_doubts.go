@@ -51,14 +51,19 @@ func (s HeaderSettings) doubtOf(headers []kafka.Header) (doubt Doubt) {
 	if textual && encodesText(ceheader.Value(headers, "type")) && encodesText(ceheader.Value(headers, "id")) {
 		doubt = doubt.or(s.contradicted("the id and the type of a CloudEvent are base64"))
 	}
-	if key := overriding(headers); key != "" && s.Inserted == nil {
-		remedy := insertedHint
-		if s.Converter == "" {
-			remedy = converterHint + "; and " + insertedHint
-		}
-		doubt = doubt.or(Doubt{fmt.Sprintf("header %.50q disagrees with an earlier one, so a transform may have inserted it", key), remedy, describesValue(key)})
+	return doubt.or(s.doubtOfRepeats(headers))
+}
+
+func (s HeaderSettings) doubtOfRepeats(headers []kafka.Header) Doubt {
+	key := overriding(headers)
+	if key == "" || s.Inserted != nil {
+		return Doubt{}
 	}
-	return doubt
+	remedy := insertedHint
+	if s.Converter == "" {
+		remedy = converterHint + "; and " + insertedHint
+	}
+	return Doubt{fmt.Sprintf("header %.50q disagrees with an earlier one, so a transform may have inserted it", key), remedy, describesValue(key)}
 }
 
 func (s HeaderSettings) doubtOfValue(h kafka.Header) Doubt {

@@ -91,15 +91,19 @@ func (s HeaderSettings) removeSinkOnly(r *kafka.Record) {
 	r.Headers = slices.DeleteFunc(r.Headers, s.isSinkOnly)
 }
 
-// undo turns the headers that removeSinkOnly has left into the producer's, in place. Parsed is true if it has restored attributes.
-func (s HeaderSettings) undo(r *kafka.Record) (parsed bool, doubt Doubt) {
-	if sent := max(len(r.Headers)-len(s.Inserted), 0); slices.Equal(sortedNames(r.Headers[sent:]), s.Inserted) {
-		r.Headers, r.Removed = r.Headers[:sent], append(r.Removed, r.Headers[sent:]...)
-	} else {
-		doubt = s.contradicted("a record does not end in the inserted headers")
+// removeInserted takes the inserted headers off the end of those that removeSinkOnly has left.
+func (s HeaderSettings) removeInserted(r *kafka.Record) Doubt {
+	sent := max(len(r.Headers)-len(s.Inserted), 0)
+	if !slices.Equal(sortedNames(r.Headers[sent:]), s.Inserted) {
+		return s.contradicted("a record does not end in the inserted headers")
 	}
-	headers := r.Headers
-	doubt = doubt.or(s.doubtOf(headers))
+	r.Headers, r.Removed = r.Headers[:sent], append(r.Removed, r.Headers[sent:]...)
+	return Doubt{}
+}
+
+// undo turns the converter's values into the producer's, in place. Parsed is true if it has restored attributes.
+func (s HeaderSettings) undo(headers []kafka.Header) (parsed bool, doubt Doubt) {
+	doubt = s.doubtOf(headers)
 	parsed = s.Converter == simpleConverter && ceheader.Value(headers, "specversion") == "1"
 	for i, h := range headers {
 		switch {

@@ -14,6 +14,7 @@ type headerColumn struct {
 	table    *table
 	settings HeaderSettings
 	typed    bool // the file's schema tells text from bytes
+	exact    bool // the file has the values' bytes, whatever the converter
 
 	// Of the rows so far:
 	parsed bool
@@ -25,15 +26,23 @@ func (c *headerColumn) read(r *kafka.Record, cell []byte) (err error) {
 	if r.Headers, err = c.stored(cell); err != nil || cell == nil {
 		return err
 	}
-	c.settings.removeSinkOnly(r)
-	parsed, doubt := false, Doubt{}
-	if c.typed {
-		doubt = c.settings.doubtOfMap(r.Headers)
-	} else {
-		parsed, doubt = c.settings.undo(r)
-	}
-	c.parsed, c.doubt = c.parsed || parsed, c.doubt.or(doubt)
+	c.restore(r)
 	return nil
+}
+
+// restore turns a record's stored headers into the producer's.
+func (c *headerColumn) restore(r *kafka.Record) {
+	s := c.settings
+	if s.removeSinkOnly(r); c.typed {
+		c.doubt = c.doubt.or(s.doubtOfMap(r.Headers))
+		return
+	}
+	if c.doubt = c.doubt.or(s.removeInserted(r)); c.exact {
+		c.doubt = c.doubt.or(s.doubtOfRepeats(r.Headers))
+		return
+	}
+	parsed, doubt := s.undo(r.Headers)
+	c.parsed, c.doubt = c.parsed || parsed, c.doubt.or(doubt)
 }
 
 // describe completes the description of a file.

@@ -135,6 +135,25 @@ func TestTypedHeadersAreNotConverted(t *testing.T) {
 	}
 }
 
+func TestInsertedHeaderInCSV(t *testing.T) {
+	const row = "dg==,Y2VfaWQ=:c2VudA==;ZW52:ZXU=;Y2VfaWQ=:c2luaw==;\n" // ce_id=sent, env=eu, ce_id=sink
+	for _, c := range []struct {
+		stated, want string
+		doubt        bool
+	}{
+		{"bytes", "v ce_id=sent env=eu ce_id=sink |", true},
+		{"bytes ce_id", "v ce_id=sent env=eu |", false},
+		{"bytes env", "v ce_id=sent env=eu ce_id=sink |", true},
+		{"bytes -ce_id", "v env=eu |", false},
+	} {
+		p := listSink(t, sinkFiles{"t-0-0": row}).Partitions[0]
+		p.Headers = settingsOf(t, c.stated)
+		if got, doubt := printSink(p), doubtOf(p); !strings.Contains(got, c.want) || (doubt.Cause != "") != c.doubt {
+			t.Errorf("%s: got %q and %+v", c.stated, got, doubt)
+		}
+	}
+}
+
 // A map keeps the last value of a name, which is the inserted one.
 func TestInsertedHeaderInAMap(t *testing.T) {
 	const schema = `{"type":"record","name":"R","fields":[{"name":"value","type":"bytes"},{"name":"headers","type":{"type":"map","values":"string"}}]}`
