@@ -216,6 +216,7 @@ func TestListedIDInARemovedHeader(t *testing.T) {
 		{"string --sink-only-headers=event_id", []string{"event_id", id(1), "id", id(2)}, 0},
 		{"string --inserted-headers=ce_id", []string{"ce_id", id(2), "ce_id", id(1)}, 0},
 		{"string --sink-only-headers=ce_id", []string{"ce_id", digits(1), "id", id(2)}, 0},
+		{"string --inserted-headers=event_id", []string{"id", id(2), "event_id", digits(1)}, 0},
 		{"bytes --sink-only-headers=ce_id", []string{"ce_id", b64(digits(1)), "id", b64(id(2))}, 0},
 	} {
 		t.Run(c.flags, func(t *testing.T) {

@@ -34,6 +34,15 @@ func TestSpellingsOfAListedID(t *testing.T) {
 	s.replay(0, "quarantined: 35 replaced by a stub")
 }
 
+// A forwarding service sends a CloudEvent as the data of its own.
+func TestCloudEventInACloudEvent(t *testing.T) {
+	s := newSite(t, 1)
+	s.produce(headed(fmt.Sprintf(`{"specversion":"1.0","id":%q,"type":"inner"}`, id(2)), "ce_specversion=1.0", "ce_id="+id(1), "ce_type=outer"))
+	s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+	s.replay(0, "1 replaced by a stub")
+	s.hasEvents(`{"event_type":"outer","reason":"bad"}`)
+}
+
 func TestSpellingOfACorrection(t *testing.T) {
 	s, correction := newSite(t, 1), strings.Replace(event(11, 1), id(11), digits(11), 1)
 	s.send(0, 1, event(1, 1), event(2, 2), correction)
@@ -59,6 +68,7 @@ func TestRecordsWithoutACertainID(t *testing.T) {
 		"id that is a number":       {record: headed(`{"event_id":7}`), unchecked: 1},
 		"id that is no UUID":        {record: headed("\x02opaque", "ce_id=42"), unchecked: 1},
 		"id derived from a listed":  {headed("\x02opaque", "ce_id="+id(1)+"-2"), 1, true},
+		"two ids":                   {headed(event(2, 2), "ce_id="+digits(1)), 1, true},
 		"publisher's id of another": {headed("\x48"+id(1), "id="+id(2)), 1, true},
 	} {
 		t.Run(name, func(t *testing.T) {

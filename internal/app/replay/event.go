@@ -41,7 +41,7 @@ func named(h kafka.Header, names ...string) bool {
 type event struct {
 	id string // in the standard form if it is a UUID; empty if there is none
 	// The id is a UUID. It is not from a publisher's header, which may name a message or an entity,
-	// and no flag has removed a ce_id.
+	// no ce_id differs from it, and no flag has removed one.
 	certain bool
 	members map[string]json.RawMessage
 	// The members that a stub replaces; empty if the value is neither an envelope nor a CloudEvent.
@@ -53,10 +53,12 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 	if jsondoc.EachMember(text, func(name string, value []byte) { e.members[name] = value }) != nil {
 		e.members = nil
 	}
-	switch binary := ceheader.Value(r.Headers, "id"); {
+	binary := ceheader.Value(r.Headers, "id")
+	switch {
 	case e.text("event_id") != "" && (binary == "" || e.members["aggregate_id"] != nil):
 		e.id, e.typeKey, e.dataKey = e.text("event_id"), "event_type", "payload"
-	case e.text("specversion") != "" && e.text("id") != "":
+	case e.text("specversion") != "" && e.text("id") != "" &&
+		(binary == "" || e.text("id") == binary || e.text("type") == ceheader.Value(r.Headers, "type")): // or else it is the data
 		e.id, e.typeKey, e.dataKey = e.text("id"), "type", "data"
 	case binary != "":
 		e.id = binary
@@ -65,9 +67,11 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 		return e
 	}
 	e.id = guid.Normalize(e.id)
-	e.certain = guid.Valid(e.id) && !slices.ContainsFunc(r.Removed, isCloudID)
+	e.certain = guid.Valid(e.id) && (binary == "" || guid.Normalize(binary) == e.id) && !slices.ContainsFunc(r.Removed, isCloudID)
 	return e
 }
+
+func isCloudID(h kafka.Header) bool { return ceheader.Is(h.Key, "id") }
 
 func (e event) text(key string) (s string) {
 	if value := e.members[key]; value != nil {

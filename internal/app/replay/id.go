@@ -12,8 +12,6 @@ import (
 // uuidLength is that of the standard form, which is the only one in a quarantine list.
 const uuidLength = 36
 
-func isCloudID(h kafka.Header) bool { return ceheader.Is(h.Key, "id") }
-
 // publisherID returns the id that an outbox's publisher adds, or "" unless all such headers have one UUID.
 func publisherID(r kafka.Record) (id string) {
 	for _, h := range r.Headers {

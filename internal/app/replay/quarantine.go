@@ -112,24 +112,31 @@ func (s *screen) mayBeWatched(r kafka.Record, text []byte) (mentioned []string, 
 		mentioned = s.appendMentioned(mentioned, r.Key)
 	}
 	mentioned = s.appendInHeaders(s.appendInHeaders(mentioned, r.Headers), r.Removed) // a wrong flag removes a producer's header
-	for _, h := range r.Removed {
-		if isCloudID(h) { // would match in any spelling
-			decoded, _ := base64.StdEncoding.AppendDecode(nil, h.Value)
-			mentioned = s.appendMentioned(mentioned, []byte(guid.Normalize(string(h.Value))+" "+guid.Normalize(string(decoded))))
-		}
-	}
 	return mentioned, mentioned != nil || !showsID(r, text) || bytes.Contains(text, []byte(`\u00`))
 }
 
+// appendInHeaders searches headers as text, and in base64, as a sink's converter writes them.
 func (s *screen) appendInHeaders(mentioned []string, headers []kafka.Header) []string {
+	const shortestID = uuidLength - 4 // without hyphens
 	for _, h := range headers {
-		mentioned = s.appendMentioned(mentioned, h.Value)
-		if len(h.Value) >= base64.StdEncoding.EncodedLen(uuidLength) && len(h.Value)%4 == 0 { // as a sink's converter writes it
+		if len(h.Value) < shortestID {
+			continue
+		}
+		mentioned = s.appendInHeader(mentioned, h.Key, h.Value)
+		if len(h.Value) >= base64.StdEncoding.EncodedLen(shortestID) && len(h.Value)%4 == 0 {
 			value, _ := base64.StdEncoding.AppendDecode(nil, h.Value) // other text gives no id
-			mentioned = s.appendMentioned(mentioned, value)
+			mentioned = s.appendInHeader(mentioned, h.Key, value)
 		}
 	}
 	return mentioned
+}
+
+// appendInHeader finds the id in any spelling if the header names the event.
+func (s *screen) appendInHeader(mentioned []string, key string, value []byte) []string {
+	if quarantine.NamesEvent(key) {
+		value = []byte(guid.Normalize(string(value)))
+	}
+	return s.appendMentioned(mentioned, value)
 }
 
 // appendMentioned appends the watched ids that the bytes have as text, in any letter case.
