@@ -43,6 +43,46 @@ func TestCloudEventInACloudEvent(t *testing.T) {
 	s.hasEvents(`{"event_type":"outer","reason":"bad"}`)
 }
 
+// A service may pass on the headers of its input.
+func TestValueBesideTheHeadersOfAnotherEvent(t *testing.T) {
+	structured := fmt.Sprintf(`{"specversion":"1.0","id":%q,"type":"output"}`, id(2))
+	stale := []string{"ce_id=" + id(1), "ce_specversion=1.0", "ce_type=input"}
+	for name, r := range map[string]kgo.Record{
+		"content type": headed(structured, append(stale, "content-type=application/cloudevents+json")...),
+		"only an id":   headed(structured, stale[0]),
+		"envelope":     headed(fmt.Sprintf(`{"event_id":%q,"event_type":"output","payload":{}}`, id(2)), stale...),
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.produce(r)
+			s.list("- {event_id: " + id(1) + ", reason: bad}\n")
+			s.replay(0, "mentions "+id(1))
+			s.hasEvents(string(r.Value))
+			s.remove(s.target)
+			s.list("- {event_id: " + id(2) + ", reason: bad}\n")
+			s.replay(0, "1 replaced by a stub")
+		})
+	}
+}
+
+func TestPlaceOfACloudEventIsThatOfItsMode(t *testing.T) {
+	value := func(n int, subject string) string {
+		return fmt.Sprintf(`{"specversion":"1.0","id":%q,"type":"inner","subject":%q}`, id(n), subject)
+	}
+	for mode, records := range map[string][]kgo.Record{
+		"binary":     {headed(value(7, "a"), "ce_id="+id(1), "ce_type=outer"), headed(value(8, "b"), "ce_id="+id(11), "ce_type=outer")},
+		"structured": {headed(value(1, "a"), "ce_subject=stale"), headed(value(11, "a"))},
+	} {
+		t.Run(mode, func(t *testing.T) {
+			s := newSite(t, 1)
+			s.produce(records...)
+			s.list(replaced(1, 11))
+			s.replay(0, "1 by a correction")
+			s.hasEvents(string(records[1].Value))
+		})
+	}
+}
+
 func TestSpellingOfACorrection(t *testing.T) {
 	s, correction := newSite(t, 1), strings.Replace(event(11, 1), id(11), digits(11), 1)
 	s.send(0, 1, event(1, 1), event(2, 2), correction)
@@ -69,6 +109,7 @@ func TestRecordsWithoutACertainID(t *testing.T) {
 		"id that is no UUID":        {record: headed("\x02opaque", "ce_id=42"), unchecked: 1},
 		"id derived from a listed":  {headed("\x02opaque", "ce_id="+id(1)+"-2"), 1, true},
 		"two ids":                   {headed(event(2, 2), "ce_id="+digits(1)), 1, true},
+		"listed id in the data":     {headed(fmt.Sprintf(`{"event_id":%q}`, id(1)), "ce_id="+id(2)), 1, true},
 		"publisher's id of another": {headed("\x48"+id(1), "id="+id(2)), 1, true},
 	} {
 		t.Run(name, func(t *testing.T) {

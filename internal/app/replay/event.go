@@ -41,7 +41,7 @@ func named(h kafka.Header, names ...string) bool {
 type event struct {
 	id string // in the standard form if it is a UUID; empty if there is none
 	// The id is a UUID. It is not from a publisher's header, which may name a message or an entity,
-	// no ce_id differs from it, and no flag has removed one.
+	// the value and ce_id give no other, and no flag has removed one.
 	certain bool
 	members map[string]json.RawMessage
 	// The members that a stub replaces; empty if the value is neither an envelope nor a CloudEvent.
@@ -53,13 +53,15 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 	if jsondoc.EachMember(text, func(name string, value []byte) { e.members[name] = value }) != nil {
 		e.members = nil
 	}
-	binary := ceheader.Value(r.Headers, "id")
-	switch {
-	case e.text("event_id") != "" && (binary == "" || e.members["aggregate_id"] != nil):
-		e.id, e.typeKey, e.dataKey = e.text("event_id"), "event_type", "payload"
-	case e.text("specversion") != "" && e.text("id") != "" &&
-		(binary == "" || e.text("id") == binary || e.text("type") == ceheader.Value(r.Headers, "type")): // or else it is the data
-		e.id, e.typeKey, e.dataKey = e.text("id"), "type", "data"
+	enveloped, structured, binary := e.text("event_id"), "", ceheader.Value(r.Headers, "id")
+	if e.text("specversion") != "" {
+		structured = e.text("id")
+	}
+	switch m := e.members; {
+	case enveloped != "" && (binary == "" || m["aggregate_id"] != nil || m["event_type"] != nil && m["payload"] != nil):
+		e.id, e.typeKey, e.dataKey = enveloped, "event_type", "payload"
+	case structured != "" && (binary == "" || binary == structured || e.text("type") == ceheader.Value(r.Headers, "type") || !inBinaryMode(r)):
+		e.id, e.typeKey, e.dataKey = structured, "type", "data"
 	case binary != "":
 		e.id = binary
 	default:
@@ -67,8 +69,17 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 		return e
 	}
 	e.id = guid.Normalize(e.id)
-	e.certain = guid.Valid(e.id) && (binary == "" || guid.Normalize(binary) == e.id) && !slices.ContainsFunc(r.Removed, isCloudID)
+	differs := func(id string) bool { return id != "" && guid.Normalize(id) != e.id }
+	e.certain = guid.Valid(e.id) && !slices.ContainsFunc([]string{enveloped, structured, binary}, differs) && !slices.ContainsFunc(r.Removed, isCloudID)
 	return e
+}
+
+func inBinaryMode(r kafka.Record) bool {
+	var record envelope.Record
+	for _, h := range r.Headers {
+		record.Headers = append(record.Headers, envelope.Header(h))
+	}
+	return record.IsBinaryCloudEvent()
 }
 
 func isCloudID(h kafka.Header) bool { return ceheader.Is(h.Key, "id") }
@@ -91,7 +102,10 @@ func (p place) known() bool { return p.aggregate != "" }
 func (e event) place(r kafka.Record, cloud config.CloudEvents) place {
 	if e.typeKey != "event_type" {
 		attribute := func(name string) string {
-			return cmp.Or(ceheader.Value(r.Headers, strings.ToLower(name)), e.text(name), string(e.members[name]))
+			if e.typeKey == "" {
+				return ceheader.Value(r.Headers, strings.ToLower(name))
+			}
+			return cmp.Or(e.text(name), string(e.members[name]))
 		}
 		return place{aggregate: attribute(cmp.Or(cloud.AggregateAttribute, "subject")), version: attribute(cloud.VersionAttribute)}
 	}
