@@ -43,14 +43,18 @@ func TestCloudEventInACloudEvent(t *testing.T) {
 	s.hasEvents(`{"event_type":"outer","reason":"bad"}`)
 }
 
-// A service may pass on the headers of its input.
-func TestValueBesideTheHeadersOfAnotherEvent(t *testing.T) {
+// Each record is event 2, and has the id of event 1 too: a service may pass on the headers of its input, or refer to it.
+func TestRecordWithTheIDOfAnotherEvent(t *testing.T) {
 	structured := fmt.Sprintf(`{"specversion":"1.0","id":%q,"type":"output"}`, id(2))
 	stale := []string{"ce_id=" + id(1), "ce_specversion=1.0", "ce_type=input"}
 	for name, r := range map[string]kgo.Record{
-		"content type": headed(structured, append(stale, "content-type=application/cloudevents+json")...),
-		"only an id":   headed(structured, stale[0]),
-		"envelope":     headed(fmt.Sprintf(`{"event_id":%q,"event_type":"output","payload":{}}`, id(2)), stale...),
+		"content type":      headed(structured, append(stale, "content-type=application/cloudevents+json")...),
+		"faulty version":    headed(strings.Replace(structured, `"1.0"`, "1.0", 1), append(stale, "content-type=application/cloudevents+json")...),
+		"extension":         headed(strings.Replace(structured, "{", `{"event_id":"`+id(1)+`",`, 1)),
+		"reference in data": headed(`{"event_id":"`+id(1)+`","aggregate_id":"a"}`, "ce_id="+id(2), "ce_specversion=1.0", "ce_type=output"),
+		"no type":           headed(`{"event_id":"`+id(1)+`"}`, "ce_id="+id(2), "ce_specversion=1.0"),
+		"only an id":        headed(structured, stale[0]),
+		"envelope":          headed(fmt.Sprintf(`{"event_id":%q,"event_type":"output","payload":{}}`, id(2)), stale...),
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t, 1)
@@ -61,6 +65,9 @@ func TestValueBesideTheHeadersOfAnotherEvent(t *testing.T) {
 			s.remove(s.target)
 			s.list("- {event_id: " + id(2) + ", reason: bad}\n")
 			s.replay(0, "1 replaced by a stub")
+			if stub := s.read(s.target)[0][0]; !strings.Contains(string(stub.Value)+string(stub.Header("ce_type")), "evctl.quarantined") {
+				t.Errorf("the stub has no type: %s %s", stub.Value, stub.Headers)
+			}
 		})
 	}
 }

@@ -53,33 +53,47 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 	if jsondoc.EachMember(text, func(name string, value []byte) { e.members[name] = value }) != nil {
 		e.members = nil
 	}
-	enveloped, structured, binary := e.text("event_id"), "", ceheader.Value(r.Headers, "id")
-	if e.text("specversion") != "" {
-		structured = e.text("id")
-	}
-	switch m := e.members; {
-	case enveloped != "" && (binary == "" || m["aggregate_id"] != nil || m["event_type"] != nil && m["payload"] != nil):
-		e.id, e.typeKey, e.dataKey = enveloped, "event_type", "payload"
-	case structured != "" && (binary == "" || binary == structured || e.text("type") == ceheader.Value(r.Headers, "type") || !inBinaryMode(r)):
-		e.id, e.typeKey, e.dataKey = structured, "type", "data"
-	case binary != "":
-		e.id = binary
+	binary := ceheader.Value(r.Headers, "id")
+	switch e.form(r, text, binary) {
+	case envelope.FormEnvelope:
+		e.id, e.typeKey, e.dataKey = e.text("event_id"), "event_type", "payload"
+	case envelope.FormStructured:
+		e.id, e.typeKey, e.dataKey = e.text("id"), "type", "data"
 	default:
-		e.id = publisherID(r)
-		return e
+		e.id = binary
+	}
+	if e.id == "" {
+		return event{id: publisherID(r), members: e.members}
 	}
 	e.id = guid.Normalize(e.id)
 	differs := func(id string) bool { return id != "" && guid.Normalize(id) != e.id }
-	e.certain = guid.Valid(e.id) && !slices.ContainsFunc([]string{enveloped, structured, binary}, differs) && !slices.ContainsFunc(r.Removed, isCloudID)
+	e.certain = guid.Valid(e.id) && !slices.ContainsFunc([]string{e.text("event_id"), e.structuredID(), binary}, differs) && !slices.ContainsFunc(r.Removed, isCloudID)
 	return e
 }
 
-func inBinaryMode(r kafka.Record) bool {
-	var record envelope.Record
+// form is the validator's, so that both take a record for the same event. Where the validator
+// cannot tell, or finds the same id, a faulty value still counts as an event, as it does for the inbox.
+func (e event) form(r kafka.Record, text []byte, binaryID string) envelope.Form {
+	record := envelope.Record{Text: text}
 	for _, h := range r.Headers {
 		record.Headers = append(record.Headers, envelope.Header(h))
 	}
-	return record.IsBinaryCloudEvent()
+	form, id := record.Form(), e.text("event_id")
+	switch {
+	case form != envelope.FormUnknown && (form != envelope.FormBinary || id != binaryID):
+	case id != "" && (binaryID == "" || e.members["aggregate_id"] != nil):
+		return envelope.FormEnvelope
+	case form == envelope.FormUnknown && e.structuredID() != "":
+		return envelope.FormStructured
+	}
+	return form
+}
+
+func (e event) structuredID() string {
+	if e.members["specversion"] == nil {
+		return ""
+	}
+	return e.text("id")
 }
 
 func isCloudID(h kafka.Header) bool { return ceheader.Is(h.Key, "id") }
@@ -142,6 +156,9 @@ func (e event) stub(r *kafka.Record, prefix []byte, reason string) {
 			return named(h, "content-type", wire.Header) || ceheader.Is(h.Key, "dataschema")
 		})
 		r.Headers, r.Value = append(r.Headers, kafka.Header{Key: "content-type", Value: []byte("application/json")}), payload
+		if ceheader.Value(r.Headers, "type") == "" {
+			r.Headers = append(r.Headers, kafka.Header{Key: "ce_type", Value: []byte(envelope.QuarantinedType)})
+		}
 	}
 	for i, h := range r.Headers { // consumers route by a header that repeats the type
 		if original != "" && string(h.Value) == original {
