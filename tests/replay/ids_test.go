@@ -72,6 +72,21 @@ func TestRecordWithTheIDOfAnotherEvent(t *testing.T) {
 	}
 }
 
+func TestDataThatRepeatsTheID(t *testing.T) {
+	s := newSite(t, 1)
+	for n, subject := range []string{"a", "b"} {
+		s.produce(headed(fmt.Sprintf(`{"event_id":%q,"aggregate_id":"a"}`, id(n)), "ce_id="+id(n), "ce_specversion=1.0", "ce_type=", "ce_subject="+subject))
+	}
+	s.list(replaced(0, 1))
+	s.replay(1, "has another aggregate, version or epoch")
+	s.list("- {event_id: " + id(0) + ", reason: bad}\n")
+	s.replay(0, "1 replaced by a stub")
+	stub := s.read(s.target)[0][0]
+	if headers := fmt.Sprintf("%s", stub.Headers); string(stub.Value) != `{"event_type":"","reason":"bad"}` || strings.Count(headers, "ce_type") != 1 {
+		t.Errorf("the stub is %s with %s", stub.Value, headers)
+	}
+}
+
 func TestPlaceOfACloudEventIsThatOfItsMode(t *testing.T) {
 	value := func(n int, subject string) string {
 		return fmt.Sprintf(`{"specversion":"1.0","id":%q,"type":"inner","subject":%q}`, id(n), subject)

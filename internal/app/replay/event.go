@@ -72,21 +72,21 @@ func readEvent(r kafka.Record, text []byte) (e event) {
 }
 
 // form is the validator's, so that both take a record for the same event. Where the validator
-// cannot tell, or finds the same id, a faulty value still counts as an event, as it does for the inbox.
+// cannot tell, a faulty value still counts as an event, as it does for the inbox.
 func (e event) form(r kafka.Record, text []byte, binaryID string) envelope.Form {
 	record := envelope.Record{Text: text}
 	for _, h := range r.Headers {
 		record.Headers = append(record.Headers, envelope.Header(h))
 	}
-	form, id := record.Form(), e.text("event_id")
-	switch {
-	case form != envelope.FormUnknown && (form != envelope.FormBinary || id != binaryID):
-	case id != "" && (binaryID == "" || e.members["aggregate_id"] != nil):
+	switch form := record.Form(); {
+	case form != envelope.FormUnknown:
+		return form
+	case e.text("event_id") != "" && (binaryID == "" || e.members["aggregate_id"] != nil):
 		return envelope.FormEnvelope
-	case form == envelope.FormUnknown && e.structuredID() != "":
+	case e.structuredID() != "":
 		return envelope.FormStructured
 	}
-	return form
+	return envelope.FormUnknown
 }
 
 func (e event) structuredID() string {
@@ -153,7 +153,7 @@ func (e event) stub(r *kafka.Record, prefix []byte, reason string) {
 		r.Value = slices.Concat(prefix, text)
 	} else {
 		r.Headers = slices.DeleteFunc(r.Headers, func(h kafka.Header) bool {
-			return named(h, "content-type", wire.Header) || ceheader.Is(h.Key, "dataschema")
+			return named(h, "content-type", wire.Header) || ceheader.Is(h.Key, "dataschema") || ceheader.Is(h.Key, "type") && len(h.Value) == 0
 		})
 		r.Headers, r.Value = append(r.Headers, kafka.Header{Key: "content-type", Value: []byte("application/json")}), payload
 		if ceheader.Value(r.Headers, "type") == "" {
