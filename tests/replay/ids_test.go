@@ -75,14 +75,14 @@ func TestRecordWithTheIDOfAnotherEvent(t *testing.T) {
 func TestDataThatRepeatsTheID(t *testing.T) {
 	s := newSite(t, 1)
 	for n, subject := range []string{"a", "b"} {
-		s.produce(headed(fmt.Sprintf(`{"event_id":%q,"aggregate_id":"a"}`, id(n)), "ce_id="+id(n), "ce_specversion=1.0", "ce_type=", "ce_subject="+subject))
+		s.produce(headed(fmt.Sprintf(`{"event_id":%q,"aggregate_id":"a"}`, id(n)), "ce_id="+id(n), "ce_specversion=1.0", "ce_type=earlier", "ce_type=", "ce_subject="+subject))
 	}
 	s.list(replaced(0, 1))
 	s.replay(1, "has another aggregate, version or epoch")
 	s.list("- {event_id: " + id(0) + ", reason: bad}\n")
 	s.replay(0, "1 replaced by a stub")
 	stub := s.read(s.target)[0][0]
-	if headers := fmt.Sprintf("%s", stub.Headers); string(stub.Value) != `{"event_type":"","reason":"bad"}` || strings.Count(headers, "ce_type") != 1 {
+	if headers := fmt.Sprintf("%s", stub.Headers); string(stub.Value) != `{"event_type":"","reason":"bad"}` || strings.Count(headers, "ce_type") != 1 || !strings.Contains(headers, "evctl.quarantined") {
 		t.Errorf("the stub is %s with %s", stub.Value, headers)
 	}
 }

@@ -141,7 +141,10 @@ func (e event) hasStub(r kafka.Record) bool {
 
 // stub replaces the event's type and payload, in the form that the event has. It requires hasStub.
 func (e event) stub(r *kafka.Record, prefix []byte, reason string) {
-	original := cmp.Or(e.text(e.typeKey), ceheader.Value(r.Headers, "type"))
+	original := ceheader.Value(r.Headers, "type")
+	if e.typeKey != "" {
+		original = cmp.Or(e.text(e.typeKey), original)
+	}
 	payload, _ := json.Marshal(map[string]string{"event_type": original, "reason": reason})
 	r.Headers = slices.Clone(r.Headers)
 	if e.typeKey != "" {
@@ -153,10 +156,10 @@ func (e event) stub(r *kafka.Record, prefix []byte, reason string) {
 		r.Value = slices.Concat(prefix, text)
 	} else {
 		r.Headers = slices.DeleteFunc(r.Headers, func(h kafka.Header) bool {
-			return named(h, "content-type", wire.Header) || ceheader.Is(h.Key, "dataschema") || ceheader.Is(h.Key, "type") && len(h.Value) == 0
+			return named(h, "content-type", wire.Header) || ceheader.Is(h.Key, "dataschema") || ceheader.Is(h.Key, "type") && original == ""
 		})
 		r.Headers, r.Value = append(r.Headers, kafka.Header{Key: "content-type", Value: []byte("application/json")}), payload
-		if ceheader.Value(r.Headers, "type") == "" {
+		if original == "" {
 			r.Headers = append(r.Headers, kafka.Header{Key: "ce_type", Value: []byte(envelope.QuarantinedType)})
 		}
 	}
