@@ -2,6 +2,8 @@ package envelope
 
 import (
 	"fmt"
+	"log/slog"
+	"time"
 
 	"github.com/evctl/evctl"
 )
@@ -26,6 +28,10 @@ type Options struct {
 	CloudEvents CloudEvents
 	Role        Role
 	Origin      Origin
+	// Topics allows records without an envelope, and tombstones, by topic. A key that ends
+	// in * is a prefix, and the longest match applies. The key "*" also matches records
+	// whose topic is not known.
+	Topics map[string]TopicOptions
 	// Rules changes severities, by rule id. Off drops the finding.
 	Rules map[string]evctl.Severity
 	// Mode selects what a Validator does with an invalid event.
@@ -38,6 +44,18 @@ type Options struct {
 	// the validating goroutine, so it must be fast and safe for concurrent use. Packages
 	// envelope/prommetrics and envelope/otelmetrics provide observers.
 	Observer func(Judgement)
+	// LoadObserver, if set, is called after each attempt of a Validator to load schemas.
+	// It must be safe for concurrent use.
+	LoadObserver func(LoadReport)
+	// Logger receives a warning for each schema that a Validator cannot load. nil means
+	// slog.Default().
+	Logger *slog.Logger
+	// RequireAll makes NewValidator fail if any schema cannot be loaded.
+	RequireAll bool
+	// FetchTimeout, if positive, lets a Validator ask the source of NewValidator for a
+	// schema id or version that is not loaded. In mode Enforce, a record waits at most this
+	// long. In the other modes no record waits: it is unchecked until the schema arrives.
+	FetchTimeout time.Duration
 	// Redact omits the values of events from messages. Types and member names remain.
 	Redact bool
 	// Window is the number of recent events that a stream remembers, to distinguish

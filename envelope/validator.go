@@ -159,3 +159,8 @@ func (c *Checker) invalid(role Role, event []byte, h *wireHeader) (subject strin
 	}
 	return subject, nil
 }
+
+// ValidateForTopic validates a Kafka record with its headers.
+func (v *Validator) ValidateForTopic(role Role, topic string, headers []Header, value []byte) error {
+	return v.ValidateMessage(role, headers, value)
+}

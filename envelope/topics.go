@@ -1,0 +1,93 @@
+package envelope
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+)
+
+// TopicOptions say which records a topic may hold besides events. With the zero value,
+// every record must be an event.
+type TopicOptions struct {
+	// Plain allows records without the envelope. Such a record is validated against the
+	// schema that its wire header names, or else against Subject.
+	Plain bool `json:"plain,omitempty"`
+	// Subject is the schema of the topic's plain records: "order.paid" for the latest
+	// version, or "order.paid@2". A wire header must name a version of this subject.
+	// Subject implies Plain.
+	Subject string `json:"subject,omitempty"`
+	// Tombstones allows records whose value is nil. An empty value is no tombstone.
+	Tombstones bool `json:"tombstones,omitempty"`
+}
+
+// A topicRule is the parsed form of TopicOptions, or of the settings of a Stream.
+type topicRule struct {
+	plain      bool
+	subject    evctl.SchemaRef
+	tombstones bool
+	declared   bool // the rule is an entry of Options.Topics
+}
+
+// A topicTable finds the rule of a topic.
+type topicTable struct {
+	exact    map[string]*topicRule
+	prefixes []topicPrefix // longest first
+	unlisted topicRule     // the zero rule
+	err      error         // about the first malformed entry
+}
+
+type topicPrefix struct {
+	prefix string
+	rule   *topicRule
+}
+
+func newTopicTable(topics map[string]TopicOptions) *topicTable {
+	t := &topicTable{exact: map[string]*topicRule{}}
+	for _, pattern := range slices.Sorted(maps.Keys(topics)) {
+		if err := t.add(pattern, topics[pattern]); err != nil && t.err == nil {
+			t.err = fmt.Errorf("options of topic %q: %w", pattern, err)
+		}
+	}
+	slices.SortFunc(t.prefixes, func(a, b topicPrefix) int { return cmp.Compare(len(b.prefix), len(a.prefix)) })
+	return t
+}
+
+func (t *topicTable) add(pattern string, o TopicOptions) (err error) {
+	rule := &topicRule{plain: o.Plain || o.Subject != "", tombstones: o.Tombstones, declared: true}
+	name, _, hasVersion := strings.Cut(o.Subject, "@")
+	if hasVersion {
+		if rule.subject, err = evctl.ParseSchemaRef(o.Subject); err != nil {
+			return err
+		}
+	}
+	rule.subject = evctl.SchemaRef{Subject: name, Version: rule.subject.Version} // a slash is part of the name
+
+	prefix, isPrefix := strings.CutSuffix(pattern, "*")
+	switch {
+	case strings.Contains(prefix, "*"):
+		return errors.New("* may stand only at the end of the name")
+	case isPrefix:
+		t.prefixes = append(t.prefixes, topicPrefix{prefix, rule})
+	default:
+		t.exact[pattern] = rule
+	}
+	return nil
+}
+
+// find returns the rule with the topic's name, or else the one with its longest prefix.
+func (t *topicTable) find(topic string) *topicRule {
+	if rule := t.exact[topic]; rule != nil {
+		return rule
+	}
+	for _, p := range t.prefixes {
+		if strings.HasPrefix(topic, p.prefix) {
+			return p.rule
+		}
+	}
+	return &t.unlisted
+}
