@@ -143,7 +143,7 @@ var homes = map[string][]string{
 	"golang.org/x/oauth2":                   {"internal/oauth"},
 	"github.com/coreos/go-oidc":             {"internal/server/access"},
 	"github.com/go-jose":                    {"internal/server/access"},
-	"github.com/prometheus":                 {"envelope/prommetrics", "pavedroad/pavedroadprom", "pavedroad/idempotency/idempotencyprom"},
+	"github.com/prometheus":                 {"envelope/prommetrics", "pavedroad/pavedroadprom", "pavedroad/idempotency/idempotencyprom", "internal/app/validate"},
 	"go.opentelemetry.io":                   {"envelope/otelmetrics", "pavedroad/internal/traceparent", "pavedroad/internal/tracing"},
 	"github.com/klauspost/compress":         {"envelope/records", "internal/app/partitions"},
 	"github.com/spf13/cobra":                {"cmd/evctl"},
