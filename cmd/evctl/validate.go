@@ -23,7 +23,7 @@ import (
 
 type validateFlags struct {
 	validate.Request
-	failOn           string
+	failOn, health   string
 	formats, summary []string
 	offline          bool
 }
@@ -65,10 +65,11 @@ EVCTL_KAFKA_PROPERTIES names a client.properties file for the remaining settings
 With --fork-of, each side is an outbox (a postgres:// URL), a topic, an archive or a
 dump. Two databases are also compared by their idempotency keys.
 
-With --serve, evctl validates events for programs in any language. A client sends one
-event per line and receives one result per line, in order. Alternatively, both have a
-4-byte big-endian length prefix, and an empty result means valid. The request "health"
-returns counters. See examples/clients. A Unix socket accepts the server's user and
+With --serve, evctl validates records for programs in any language, with the schemas
+of the configuration or of --bundle. Over HTTP, POST /v1/validate?topic=TOPIC takes one
+record and POST /v1/validate/batch takes several; /healthz and /metrics are for
+monitoring. The same address also takes one event per line, or frames with a 4-byte
+length prefix. See examples/clients. A Unix socket accepts the server's user and
 those of --allow-uid. TCP is limited to loopback unless --tls-client-ca is set. Slow
 clients are disconnected. On an interrupt, events already sent are still answered.`,
 		Example: `  evctl validate testdata/events/*.ndjson
@@ -80,10 +81,11 @@ clients are disconnected. On an interrupt, events already sent are still answere
   evctl validate --source outbox outbox.ndjson
   evctl validate --as reader --reader events/order.paid@2 events.ndjson
   evctl validate --serve unix:/run/evctl.sock --refresh 1m
+  evctl validate --serve 127.0.0.1:8090 --bundle contracts.zip
   evctl validate --fork-of eu.ndjson us.ndjson      # two dumps of one stream
   evctl validate --fork-of postgres://old/ledger postgres://new/ledger --format json`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if f.Service.Address != "" {
+			if f.Service.Address != "" || cmd.Flags().Changed("health") {
 				return takes(0, 0)(cmd, args)
 			}
 			return takes(1, unlimited)(cmd, args)
@@ -92,6 +94,9 @@ clients are disconnected. On an interrupt, events already sent are still answere
 			f.Args = args
 			if err := validate.CheckFlags(cmd.Flags().Changed); err != nil {
 				return err
+			}
+			if cmd.Flags().Changed("health") {
+				return validate.Health(cmd.Context(), f.health, a.stdout)
 			}
 			if f.Service.Address != "" {
 				return a.serve(cmd.Context(), f)
@@ -124,6 +129,10 @@ clients are disconnected. On an interrupt, events already sent are still answere
 	flags.StringVar(&f.Service.TLS.Key, "tls-key", "", "the PEM `FILE` with the private key of --tls-cert")
 	flags.StringVar(&f.Service.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`")
 	flags.DurationVar(&f.Service.Refresh, "refresh", 0, "reload the schemas every `DURATION`, such as 1m (default: load them once)")
+	flags.StringVar(&f.Service.Bundle, "bundle", "", "serve the schemas and settings in this `FILE` of evctl bundle, and read no configuration")
+	flags.DurationVar(&f.Service.FetchTimeout, "fetch-timeout", 0, "with --serve, ask the remote registry for an unknown schema id or version, and wait at most `DURATION`, such as 2s")
+	flags.BoolVar(&f.Service.RequireAll, "require-all", false, "with --serve, fail at start-up if any schema cannot be loaded")
+	flags.StringVar(&f.health, "health", "", "print the counters of the server at this local `ADDRESS`, and fail if it does not respond")
 	flags.BoolVar(&f.offline, "offline", false, "do not contact the remote registry to resolve the schema ids in wire headers")
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails: error, warning, info or never (default: as configured, or error)")
 	complete(c, "as", fixed("writer", "reader"))
@@ -198,7 +207,8 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 	return validate.Serve(ctx, conf, f.Service)
 }
 
-// prepareValidation parses the flags and returns the configuration with the flags applied.
+// prepareValidation parses the flags and returns the configuration with the flags applied,
+// or nil for a server with a bundle.
 func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
 	if err := cmp.Or(among("as", f.As, []string{"writer", "reader"}), parseHeaderFlags(&f.Headers)); err != nil {
 		return nil, err
@@ -206,6 +216,9 @@ func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
 	f.Dir, f.Open = a.dir, a.open
 	if err := f.Parse(); err != nil {
 		return nil, err
+	}
+	if f.Service.Bundle != "" {
+		return nil, nil
 	}
 	names := f.Args
 	if info, err := os.Stat(a.path("schemas")); err == nil && info.IsDir() {

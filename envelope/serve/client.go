@@ -26,7 +26,7 @@ type Verdict struct {
 // maxFaults bounds the faults of a verdict.
 const maxFaults = 20
 
-// Health is the response to the request "health".
+// Health is the response to the request "health", and to GET /healthz.
 type Health struct {
 	Health  string `json:"health"` // ok
 	Events  int64  `json:"events"` // validated since the start
@@ -46,18 +46,7 @@ type protocol interface {
 
 // client answers one connection until it ends. Answers are sent before more is
 // read, or when they fill the buffer.
-func (s *server) client(conn *connection) {
-	w := bufio.NewWriterSize(conn, buffer)
-	r := bufio.NewReaderSize(answering{conn, w}, buffer)
-	defer w.Flush() // an error means that the client is gone
-	first, err := r.Peek(1)
-	if err != nil {
-		return
-	}
-	var p protocol = &lines{r: r, w: w, limit: s.options.MaxBytes}
-	if first[0] == 0 {
-		p = &frames{r: r, w: w, limit: s.options.MaxBytes}
-	}
+func (s *server) client(conn *connection, r *bufio.Reader, p protocol) {
 	for {
 		event, size, err := p.next()
 		if err != nil || s.judge(p, event, size) != nil {
@@ -82,20 +71,34 @@ func (a answering) Read(p []byte) (int, error) {
 
 func (s *server) judge(p protocol, event []byte, size int) error {
 	if string(event) == "health" {
-		return p.answer(Health{"ok", s.events.Load(), s.invalid.Load(), s.clients.Load(), int64(time.Since(s.start).Seconds())})
+		return p.answer(s.health())
 	}
-	s.events.Add(1)
 	if size > s.options.MaxBytes {
+		s.events.Add(1)
 		s.invalid.Add(1)
 		message := fmt.Sprintf("event size of %d bytes exceeds the limit of %d", size, s.options.MaxBytes)
 		return p.answer(Verdict{Faults: []envelope.Violation{{Rule: rules.EventSize.ID, Message: message, Severity: rules.EventSize.Severity}}})
 	}
-	err := s.validate(event)
-	if err == nil {
+	result := s.check(record{value: event})
+	if result.Valid {
 		return p.valid()
 	}
+	return p.answer(result)
+}
+
+// check validates a record, and counts it.
+func (s *server) check(r record) Verdict {
+	s.events.Add(1)
+	err := s.validate(r.topic, r.headers, r.value)
+	if err == nil {
+		return Verdict{Valid: true}
+	}
 	s.invalid.Add(1)
-	return p.answer(verdict(err))
+	return verdict(err)
+}
+
+func (s *server) health() Health {
+	return Health{"ok", s.events.Load(), s.invalid.Load(), s.clients.Load(), int64(time.Since(s.start).Seconds())}
 }
 
 func verdict(err error) Verdict {

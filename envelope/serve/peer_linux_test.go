@@ -17,7 +17,7 @@ import (
 
 const askEnv = "EVCTL_TEST_ASK"
 
-// TestMain lets the test run itself as another user, who asks for health.
+// TestMain lets the test run itself as another user, who sends its standard input.
 func TestMain(m *testing.M) {
 	if path := os.Getenv(askEnv); path != "" {
 		said, err := ask(path)
@@ -36,7 +36,7 @@ func ask(path string) (string, error) {
 		return "", err
 	}
 	defer conn.Close()
-	if _, err := io.WriteString(conn, "health\n"); err != nil && !errors.Is(err, syscall.EPIPE) {
+	if _, err := io.Copy(conn, os.Stdin); err != nil && !errors.Is(err, syscall.EPIPE) {
 		return "", err
 	}
 	return bufio.NewReader(conn).ReadString('\n')
@@ -72,8 +72,9 @@ func TestUsersAreToldApart(t *testing.T) {
 	if err := os.WriteFile(program, self, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(socket string, user uint32) string {
+	ask := func(socket string, user uint32, sent string) string {
 		cmd := exec.Command(program)
+		cmd.Stdin = strings.NewReader(sent)
 		cmd.Dir, cmd.Env = dir, []string{askEnv + "=" + socket}
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: user, Gid: user}}
 		out, err := cmd.CombinedOutput()
@@ -97,8 +98,16 @@ func TestUsersAreToldApart(t *testing.T) {
 		{closed, 0, `{"health":"ok"`},
 		{closed, 65534, "dial unix"},
 	} {
-		if got := ask(test.socket, test.user); !strings.HasPrefix(got, test.want) {
+		if got := ask(test.socket, test.user, "health\n"); !strings.HasPrefix(got, test.want) {
 			t.Errorf("%s, user %d: got %s", filepath.Base(test.socket), test.user, got)
 		}
+	}
+	health := request("GET /healthz", "")
+	if got := ask(open, 65534, health); got != "HTTP/1.1 200 OK\r\n" {
+		t.Errorf("an allowed user: got %s", got)
+	}
+	// A client that is slow to send gets the refusal as a line.
+	if got := ask(open, 65533, health); got != "HTTP/1.1 403 Forbidden\r\n" && !strings.Contains(got, "not allowed") {
+		t.Errorf("another user: got %s", got)
 	}
 }

@@ -1,15 +1,18 @@
 // Package serve validates events over a socket, for programs in any language.
 // Responses come in the order of the events.
 //
-// Call [Listen] and then [Serve]. The first byte that a client sends selects one of
-// two protocols:
+// Call [Listen] and then [Records]. The first bytes that a client sends select one of
+// three protocols:
 //
+//   - HTTP/1.1: POST /v1/validate takes one record and POST /v1/validate/batch takes
+//     several, with their topics and headers. GET /healthz returns [Health], and
+//     GET /metrics calls Options.Metrics. docs/guides/serve.md describes the requests.
 //   - Lines: one event per line, and one [Verdict] per line.
 //   - Frames: each event and each verdict has a 4-byte big-endian length prefix. A
 //     verdict of length 0 means valid. The first frame must be shorter than 16 MiB, so
 //     that it starts with a zero byte.
 //
-// The request "health", without quotes, returns [Health]. A client may send many
+// The line or frame "health", without quotes, returns [Health]. A client may send many
 // events before it reads their verdicts. The server stops reading from a client that
 // does not read, so memory use is bounded. A client that sends at most 64 KiB before
 // it reads never deadlocks.
@@ -20,11 +23,14 @@
 package serve
 
 import (
+	"bufio"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -36,7 +42,7 @@ import (
 
 // Options set access control and limits. The zero value selects the defaults.
 type Options struct {
-	MaxBytes   int           // size limit of an event; a larger one is invalid and not buffered. Default envelope.DefaultMaxBytes
+	MaxBytes   int           // size limit of a line or frame; a larger one is invalid and not buffered. Default envelope.DefaultMaxBytes
 	MaxClients int           // connections served at once; further ones wait. Default 256
 	Idle       time.Duration // timeout between events. Default 10 minutes
 	Patience   time.Duration // timeout for reading an event, writing verdicts and the TLS handshake. Default 30 seconds
@@ -47,6 +53,8 @@ type Options struct {
 	// TLS, if set, is used on TCP. Other machines may connect only if it requires and
 	// verifies client certificates.
 	TLS *tls.Config
+	// Metrics, if set, handles GET /metrics.
+	Metrics http.Handler
 }
 
 func (o Options) withDefaults() Options {
@@ -74,11 +82,34 @@ func (o Options) withDefaults() Options {
 // not be used after the call returns.
 type Validator func(event []byte) error
 
-// Serve handles connections until ctx is done, which is not an error. It then stops
-// accepting, answers the events already sent, and closes all connections within
+// A RecordValidator is like a [Validator], for a record with its topic and headers. It
+// usually calls [envelope.Validator.ValidateForTopic]. Only a tombstone has a nil value.
+// A line or frame has no topic and no headers.
+type RecordValidator func(topic string, headers []envelope.Header, value []byte) error
+
+// Records handles connections until ctx is done, which is not an error. It then stops
+// accepting, answers the requests in progress, and closes all connections within
 // Options.Grace.
+//
+// An HTTP body may have 8 MiB, or twice Options.MaxBytes if that is more, and a batch
+// may have 1,000 records. The size of each record in a body is for validate to check.
+func Records(ctx context.Context, l net.Listener, validate RecordValidator, o Options) error {
+	s := newServer(validate, o)
+	s.handler = s.routes()
+	return s.run(ctx, l)
+}
+
+// Serve is like [Records] without HTTP, whose topics and headers a Validator cannot check.
 func Serve(ctx context.Context, l net.Listener, validate Validator, o Options) error {
-	s := &server{options: o.withDefaults(), validate: validate, start: time.Now()}
+	validateValue := func(_ string, _ []envelope.Header, value []byte) error { return validate(value) }
+	return newServer(validateValue, o).run(ctx, l)
+}
+
+func newServer(validate RecordValidator, o Options) *server {
+	return &server{options: o.withDefaults(), validate: validate, start: time.Now()}
+}
+
+func (s *server) run(ctx context.Context, l net.Listener) error {
 	var clients sync.WaitGroup
 	defer clients.Wait()
 	defer context.AfterFunc(ctx, func() { l.Close() })()
@@ -128,7 +159,8 @@ func accept(ctx context.Context, l net.Listener) (net.Conn, error) {
 
 type server struct {
 	options  Options
-	validate Validator
+	validate RecordValidator
+	handler  http.Handler // nil without HTTP
 	start    time.Time
 
 	clients, events, invalid atomic.Int64
@@ -140,13 +172,39 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	s.clients.Add(1)
 	defer s.clients.Add(-1)
 	if err := s.admit(raw); err != nil {
-		raw.SetWriteDeadline(time.Now().Add(s.options.Patience))
-		encode(raw, Verdict{Error: err.Error()}) // an error means that the client is gone
+		s.refuse(raw, err)
 		return
 	}
 	conn := &connection{Conn: raw, options: &s.options}
-	defer context.AfterFunc(ctx, conn.end)()
-	s.client(conn)
+	release := context.AfterFunc(ctx, conn.end)
+	defer release()
+	w := bufio.NewWriterSize(conn, buffer)
+	r := bufio.NewReaderSize(answering{conn, w}, buffer)
+	first, err := r.Peek(1)
+	switch {
+	case err != nil: // the client sent nothing
+	case first[0] == 0:
+		s.client(conn, r, &frames{r: r, w: w, limit: s.options.MaxBytes})
+	case s.handler != nil && startsHTTP(r):
+		release() // net/http sets the deadlines from here on
+		start, _ := r.Peek(r.Buffered())
+		s.serveHTTP(ctx, raw, start)
+	default:
+		s.client(conn, r, &lines{r: r, w: w, limit: s.options.MaxBytes})
+	}
+	w.Flush() // an error means that the client is gone
+}
+
+// refuse tells a client why it may not connect. Such a client gets only a moment to
+// show its protocol. A failed write means that the client is gone.
+func (s *server) refuse(conn net.Conn, reason error) {
+	conn.SetReadDeadline(time.Now().Add(quiet))
+	conn.SetWriteDeadline(time.Now().Add(s.options.Patience))
+	if s.handler != nil && startsHTTP(bufio.NewReader(conn)) {
+		io.Copy(io.Discard, conn) // to close with unread bytes would reset the connection
+		io.WriteString(conn, "HTTP/1.1 403 Forbidden\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n")
+	}
+	encode(conn, Verdict{Error: reason.Error()})
 }
 
 // admit reports why a client may not ask.

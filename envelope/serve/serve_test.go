@@ -41,13 +41,21 @@ func started(t testing.TB, address string, o serve.Options) (net.Addr, context.C
 	if err != nil {
 		t.Fatal(err)
 	}
+	validate := func(topic string, headers []envelope.Header, value []byte) error {
+		return v.ValidateForTopic(envelope.Writer(), topic, headers, value)
+	}
+	return startedWith(t, address, validate, o)
+}
+
+func startedWith(t testing.TB, address string, validate serve.RecordValidator, o serve.Options) (net.Addr, context.CancelFunc) {
+	t.Helper()
 	l, err := serve.Listen(address, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error)
-	go func() { ended <- serve.Serve(ctx, l, v.Validate, o) }()
+	go func() { ended <- serve.Records(ctx, l, validate, o) }()
 	t.Cleanup(func() {
 		cancel()
 		if err := <-ended; err != nil {

@@ -63,16 +63,21 @@ func TestTLS(t *testing.T) {
 	} {
 		at, _ := started(t, test.address, serve.Options{TLS: test.server})
 		_, port, _ := net.SplitHostPort(at.String())
-		said, err := func() (string, error) {
+		firstLine := func(sent string) (string, error) {
 			conn, err := tls.Dial("tcp", "127.0.0.1:"+port, test.client)
 			if err != nil {
 				return "", err
 			}
 			defer conn.Close()
 			conn.SetDeadline(time.Now().Add(10 * time.Second))
-			io.WriteString(conn, event+"\n")
+			io.WriteString(conn, sent)
 			return bufio.NewReader(conn).ReadString('\n')
-		}()
+		}
+		status, err := firstLine(request("GET /healthz", ""))
+		if answers := status == "HTTP/1.1 200 OK\r\n"; answers != test.answers {
+			t.Errorf("%s, HTTP: got %q, %v", test.name, status, err)
+		}
+		said, err := firstLine(event + "\n")
 		if answers := said == "{\"valid\":true}\n"; answers != test.answers || answers != (err == nil) {
 			t.Errorf("%s: got %q, %v", test.name, said, err)
 		}

@@ -9,16 +9,22 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
-// CheckFlags rejects flags that the selected mode (the default, --serve or --fork-of)
-// would ignore. isSet reports whether a flag was given.
+// CheckFlags rejects flags that the selected mode (the default, --serve, --health or
+// --fork-of) would ignore. isSet reports whether a flag was given.
 func CheckFlags(isSet func(flag string) bool) error {
 	streams := []string{"subject", "source", "sample", "unordered", "limit", "fail-fast", "offset", "summary", "group", "from", "to"}
 	roles := []string{"as", "reader"}
-	server := []string{"allow-uid", "tls-cert", "tls-key", "tls-client-ca", "refresh"}
+	server := []string{"allow-uid", "tls-cert", "tls-key", "tls-client-ca", "refresh", "bundle", "fetch-timeout", "require-all"}
+	inputs := []string{"proto", "message", "format", "fail-on", "fork-of", "header-converter", "inserted-headers", "sink-only-headers"}
+	registries := []string{"config", "offline", "fetch-timeout"}
 	mode, ignored := "", server
 	switch {
+	case isSet("health"):
+		mode, ignored = "health", slices.Concat(streams, inputs, roles, server, registries, []string{"serve"})
+	case isSet("serve") && isSet("bundle") && slices.ContainsFunc(registries, isSet):
+		mode, ignored = "bundle", registries
 	case isSet("serve"):
-		mode, ignored = "serve", append(streams, "proto", "message", "format", "fail-on", "fork-of", "header-converter", "inserted-headers", "sink-only-headers")
+		mode, ignored = "serve", slices.Concat(streams, inputs)
 	case isSet("fork-of"):
 		mode, ignored = "fork-of", slices.Concat(streams, roles, server)
 	}
@@ -46,6 +52,9 @@ func (r *Request) Parse() (err error) {
 	if o.Sample < 0 || o.Limit < 0 || o.Offset < 0 {
 		return usage.Errorf("omit the flag to check all events", "--sample, --limit and --offset must not be negative")
 	}
+	if r.Service.FetchTimeout < 0 {
+		return usage.Errorf("want a duration such as 2s", "--fetch-timeout must not be negative")
+	}
 	if (o.Messages.File == "") != (o.Messages.Name == "") {
 		return usage.Errorf("add the missing flag", "--proto and --message must be used together")
 	}
@@ -59,7 +68,7 @@ func (r *Request) Parse() (err error) {
 	if (tls.Certificate == "") != (tls.Key == "") || tls.ClientCA != "" && tls.Key == "" {
 		return usage.Errorf("add the missing flag", "--tls-cert and --tls-key must be used together, and --tls-client-ca requires both")
 	}
-	for _, file := range []*string{&o.Messages.File, &tls.Certificate, &tls.Key, &tls.ClientCA} {
+	for _, file := range []*string{&o.Messages.File, &r.Service.Bundle, &tls.Certificate, &tls.Key, &tls.ClientCA} {
 		if *file != "" {
 			*file = inDir(r.Dir, *file)
 		}

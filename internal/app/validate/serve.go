@@ -4,49 +4,57 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"log/slog"
+	"sync"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/prommetrics"
 	"github.com/evctl/evctl/envelope/serve"
-	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
 // A Service configures the validation server.
 type Service struct {
-	Role    envelope.Role
-	Address string // see serve.Listen
-	Users   []int  // see serve.Options
-	TLS     tlsfiles.Files
-	Grace   time.Duration   // see serve.Options
-	Refresh time.Duration   // interval between reloads of the registry; 0 loads it once
-	Ready   func(at string) // called when clients can connect
-	Failed  func(error)     // called when a reload or the fetch of schema ids fails
+	Role         envelope.Role
+	Address      string // see serve.Listen
+	Users        []int  // see serve.Options
+	TLS          tlsfiles.Files
+	Grace        time.Duration   // see serve.Options
+	Bundle       string          // if set, the file that replaces the configuration and its registries
+	Refresh      time.Duration   // interval between reloads of the schemas; 0 loads them once
+	FetchTimeout time.Duration   // see envelope.Options
+	RequireAll   bool            // see envelope.Options
+	Ready        func(at string) // called when clients can connect
+	Failed       func(error)     // called for a schema that cannot be loaded, and when a reload fails
 }
 
-// Serve validates the events that clients send, until ctx is done.
+// Serve validates the records that clients send, until ctx is done. With a bundle, cfg
+// may be nil.
 func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
-	if err := resolveRules(cfg); err != nil {
-		return err
-	}
-	store, err := sources.OpenStore(ctx, cfg)
+	schemas, err := s.openSchemas(ctx, cfg)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, store.Close()) }()
-	if store.Source == nil {
-		return usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), sources.ConfigureHint)
-	}
-	if err := requireSchema(ctx, store.Source, s.Role.Schema()); err != nil {
-		return err
-	}
-	v, err := s.validator(ctx, cfg, store)
+	defer func() { err = errors.Join(err, schemas.close()) }()
+	registry := prometheus.NewRegistry()
+	metrics, err := prommetrics.New(registry)
 	if err != nil {
 		return err
 	}
-	options := serve.Options{MaxBytes: v.MaxBytes(), Users: s.Users, Grace: s.Grace}
+	v, err := s.validator(ctx, schemas, metrics)
+	if err != nil {
+		return err
+	}
+	options := serve.Options{
+		MaxBytes: v.MaxBytes(), Users: s.Users, Grace: s.Grace,
+		Metrics: promhttp.HandlerFor(registry, promhttp.HandlerOpts{}),
+	}
 	if options.TLS, err = s.TLS.Config(tls.RequireAndVerifyClientCert, s.Failed); err != nil {
 		return usage.Wrap(err, "")
 	}
@@ -55,23 +63,51 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 		return usage.Wrap(err, "")
 	}
 	if s.Refresh > 0 {
-		go v.RefreshEvery(ctx, s.Refresh, sources.Reopen(cfg), s.Failed)
+		go v.RefreshEvery(ctx, s.Refresh, schemas.reopen, s.Failed)
 	}
 	s.Ready(listener.Addr().String())
-	return serve.Serve(ctx, listener, func(event []byte) error { return v.ValidateAs(s.Role, event) }, options)
+	validate := func(topic string, headers []envelope.Header, value []byte) error {
+		return v.ValidateForTopic(s.Role, topic, headers, value)
+	}
+	return serve.Records(ctx, listener, validate, options)
 }
 
-// validator loads the schemas. If the remote registry cannot supply their ids, it
-// reports the error to Failed and continues without ids, so that the server starts.
-func (s Service) validator(ctx context.Context, cfg *config.Config, store *sources.Store) (*envelope.Validator, error) {
-	options := envelopeOptions(cfg, store.Local)
-	if store.Prefetching == nil {
-		return envelope.NewValidator(ctx, store.Source, options)
+// validator loads the schemas. The ids of local schemas are a second step, so that the
+// server starts while the remote registry is down.
+func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics *prommetrics.Metrics) (*envelope.Validator, error) {
+	if err := requireSchema(ctx, schemas.source, s.Role.Schema()); err != nil {
+		return nil, err
 	}
-	v, err := envelope.NewValidator(ctx, store.Prefetching, options)
-	if err == nil || ctx.Err() != nil {
+	problems := problemLog{failed: s.Failed}
+	options := schemas.options
+	options.FetchTimeout = s.FetchTimeout
+	options.RequireAll = s.RequireAll
+	options.Logger = slog.New(slog.DiscardHandler) // problems go to Failed
+	options.Observer = metrics.Observe
+	options.LoadObserver = func(r envelope.LoadReport) {
+		metrics.ObserveLoad(r)
+		problems.report(r.Problems)
+	}
+	v, err := envelope.NewValidator(ctx, schemas.source, options)
+	if err != nil || schemas.withIDs == nil {
 		return v, err
 	}
-	s.Failed(err)
-	return envelope.NewValidator(ctx, store.Source, options)
+	if err := v.Refresh(ctx, schemas.withIDs); err != nil {
+		s.Failed(err)
+	}
+	return v, nil
+}
+
+// A problemLog reports a schema's problem once, and not again at every refresh.
+type problemLog struct {
+	failed func(error)
+	last   sync.Map // the message, by evctl.SchemaRef
+}
+
+func (l *problemLog) report(problems []envelope.LoadProblem) {
+	for _, p := range problems {
+		if last, _ := l.last.Swap(p.Ref, p.Error()); last != p.Error() {
+			l.failed(p)
+		}
+	}
 }

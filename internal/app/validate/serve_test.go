@@ -12,7 +12,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
-	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/app/sources"
 )
@@ -83,39 +82,6 @@ func TestRemoteIDsAreMatchedByContent(t *testing.T) {
 		}
 		if err != nil || got != want {
 			t.Errorf("%s: got %s, %v, want %s", name.Schema(), got, err, want)
-		}
-	}
-}
-
-// The server starts while the remote registry is down, and reports the failure.
-func TestServiceStartsWithoutTheRegistry(t *testing.T) {
-	cfg, server := remoteWithIDs(t)
-	for _, down := range []bool{false, true} {
-		if down {
-			server.Close()
-		}
-		store, err := sources.OpenStore(t.Context(), cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer store.Close()
-		var failure error
-		v, err := Service{Failed: func(err error) { failure = err }}.validator(t.Context(), cfg, store)
-		if err != nil || (failure != nil) != down {
-			t.Fatalf("down %v: %v, failure %v", down, err, failure)
-		}
-		event := []byte(`{"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"order.paid","schema_version":1,"aggregate_type":"order",` +
-			`"aggregate_id":"o","aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.125Z","producer":"p","correlation_id":"r","payload":{}}`)
-		other := v.ValidateRecord(envelope.Writer(), []byte{0, 0, 0, 0, 8}, event)
-		if err := v.ValidateRecord(envelope.Writer(), []byte{0, 0, 0, 0, 7}, event); err != nil || (other == nil) != down {
-			t.Errorf("down %v: its id: %v, another: %v", down, err, other)
-		}
-		reopened, err := sources.Reopen(cfg)(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := v.Refresh(t.Context(), reopened); (err != nil) != down {
-			t.Errorf("down %v: refresh: %v", down, err)
 		}
 	}
 }

@@ -1,0 +1,84 @@
+package validate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"reflect"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+)
+
+// servedSchemas are the schemas of the validation server, with their options.
+type servedSchemas struct {
+	options envelope.Options
+	source  evctl.Source // stays open until close, for the fetch of unknown ids
+	withIDs evctl.Source // source with the ids of the remote registry; nil if that adds nothing
+	reopen  func(context.Context) (evctl.Source, error)
+	close   func() error
+}
+
+// openSchemas opens the bundle, or else the local registry, or else the remote one.
+func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSchemas, error) {
+	if s.Bundle != "" {
+		return s.bundledSchemas()
+	}
+	if s.FetchTimeout > 0 && !cfg.Registry.Remote() {
+		return nil, usage.Errorf("set registry.url or registry.glue in evctl.yaml, and omit --offline", "--fetch-timeout requires a remote registry")
+	}
+	if err := resolveRules(cfg); err != nil {
+		return nil, err
+	}
+	store, err := sources.OpenStore(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	schemas := &servedSchemas{options: envelopeOptions(cfg, store.Local), close: store.Close}
+	if store.Source != nil {
+		schemas.source = store.Source
+		schemas.withIDs = store.Prefetching
+		schemas.reopen = sources.Reopen(cfg)
+		return schemas, nil
+	}
+	if !cfg.Registry.Remote() {
+		return nil, usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), sources.ConfigureHint+"; or use --bundle FILE")
+	}
+	schemas.reopen = func(context.Context) (evctl.Source, error) { return sources.OpenRemote(cfg.Registry) }
+	schemas.source, err = schemas.reopen(ctx)
+	return schemas, err
+}
+
+func (s Service) bundledSchemas() (*servedSchemas, error) {
+	first, err := openBundleFile(s.Bundle)
+	if err != nil {
+		return nil, usage.Wrap(err, "evctl bundle writes a bundle")
+	}
+	reopen := func(context.Context) (evctl.Source, error) {
+		files, err := openBundleFile(s.Bundle)
+		if err != nil {
+			return nil, err
+		}
+		if !reflect.DeepEqual(files.Options(), first.Options()) {
+			s.Failed(fmt.Errorf("%s has new settings, and a refresh loads only schemas: restart the server", s.Bundle))
+		}
+		return files, nil
+	}
+	return &servedSchemas{options: first.Options(), source: first, reopen: reopen, close: func() error { return nil }}, nil
+}
+
+func openBundleFile(name string) (*envelope.Files, error) {
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	files, err := envelope.FromBundle(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return files, nil
+}
