@@ -47,6 +47,7 @@ func configDirections() map[string]direction {
 		"envelope.max-bytes": typed(func(_ *scope, was, is int) []loosening {
 			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))
 		}),
+		"envelope.topics": neutral, // the gate's samples have no topic
 		"envelope.events": dropped(losesFiles),
 		"envelope.cloudevents.accept": typed(func(_ *scope, was, is *bool) []loosening {
 			return loosenedIf(was != nil && !*was && (is == nil || *is), "false", "true or unset")

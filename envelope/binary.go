@@ -19,9 +19,21 @@ type codec struct {
 	fingerprint uint64                                     // of an Avro schema, as a single object gives it
 	indexes     []int                                      // of a Protobuf message, as a frame gives them
 	rank        int                                        // of that message, as a frame of Glue gives it
+	described   func() description                         // computed when a record first needs it
 	// selected reads the message indexes after a header, and returns the codec of the
 	// message that they select and the remaining bytes. It is nil for Avro.
 	selected func(wire.Format, []byte) (*codec, []byte, error)
+}
+
+// errNoMessage is the error of a .proto file that only other files can use.
+var errNoMessage = errors.New("the file declares no message")
+
+// behind returns the codec and the bytes of the value that follows a header of the format.
+func (c *codec) behind(format wire.Format, data []byte) (*codec, []byte, error) {
+	if format == wire.Bare || c.selected == nil {
+		return c, data, nil
+	}
+	return c.selected(format, data)
 }
 
 // binaryPayload judges a payload in base64: a bare datum or message, or one

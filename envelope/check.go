@@ -16,22 +16,28 @@ type Checker struct {
 	options Options
 	store   *schemaStore
 	fast    *fastValidator
+	topics  *topicTable
 }
 
 // NewChecker returns a Checker. If source is nil, only the envelope is validated, and
 // every payload counts as unchecked. If source has a method Called(context.Context,
 // wire.Name) ([]*evctl.Schema, error), it is used to resolve wire headers that match
-// none of the source's own schemas.
+// none of the source's own schemas. So are the registries of packages confluent and glue.
 func NewChecker(source evctl.Source, options Options) *Checker {
 	options = options.withDefaults()
-	return &Checker{options: options, store: newSchemaStore(source, options), fast: newFastValidator(options)}
+	return &Checker{options: options, store: newSchemaStore(source, options), fast: newFastValidator(options), topics: newTopicTable(options.Topics)}
 }
 
 // Check validates one event and returns all findings, sorted. File is the file name
 // for their positions. An error means that the source failed, and the event was not
 // validated.
 func (c *Checker) Check(ctx context.Context, file string, event []byte) ([]evctl.Finding, error) {
-	r, err := c.check(ctx, file, event, nil, c.options.Role)
+	reader := c.eventReader(c.options.Role)
+	text, h, err := reader.open(ctx, nil, nil, event)
+	if err != nil {
+		return nil, err
+	}
+	r, err := reader.check(ctx, file, text, h)
 	return r.findings, err
 }
 
@@ -50,6 +56,9 @@ type result struct {
 	whole        bool            // a schema was applied to the whole CloudEvent, not to its data
 	stub         bool            // see QuarantinedType
 	batch        []result        // of each CloudEvent, if it is a batch
+	plain        bool            // the record has no envelope
+
+	missingSchema schemaKey // the last schema that was looked for in vain
 }
 
 // invalid reports whether a finding is an error, but for the one that says that
@@ -69,25 +78,17 @@ type fullValidator struct {
 	role    Role
 	file    string
 	given   evctl.SchemaRef // the schema of a CloudEvent's data instead of its type; may be zero
+	header  *wireHeader     // of an event in the envelope; may be nil
 	result
-}
-
-// check validates an event. The header may be nil.
-func (c *Checker) check(ctx context.Context, file string, event []byte, h *wireHeader, role Role) (result, error) {
-	j := &fullValidator{options: c.options, role: role, file: file}
-	err := j.check(ctx, c.store, event, h)
-	return j.result, err
 }
 
 // check validates an event in the envelope or, if the options accept it, a CloudEvent.
 func (j *fullValidator) check(ctx context.Context, store *schemaStore, event []byte, h *wireHeader) error {
 	switch accept := j.options.CloudEvents.Accept; {
-	case len(event) > j.options.MaxBytes:
-		j.oversized(len(event))
 	case h.isBinary():
 		return j.binaryCloudEvent(ctx, store, event, h)
 	case h != nil && h.broken != nil:
-		j.add(rules.EventJSON.At(j.start(), "cannot read the event%s: %v", h.where(), h.broken))
+		return j.unreadable(ctx, store, h)
 	case !j.parseValue(event):
 	case accept && isCloudEvent(j.doc.Root, h):
 		return j.structuredCloudEvent(ctx, store, j.doc.Root, h)
@@ -99,8 +100,19 @@ func (j *fullValidator) check(ctx context.Context, store *schemaStore, event []b
 	return nil
 }
 
+// unreadable reports a record whose bytes are no event.
+func (j *fullValidator) unreadable(ctx context.Context, store *schemaStore, h *wireHeader) error {
+	j.add(rules.EventJSON.At(j.start(), "cannot read the event%s: %v", h.where(), h.broken))
+	if !store.sealed {
+		return nil
+	}
+	_, err := j.lookUp(ctx, store, h.name) // a Validator may fetch the schema
+	return err
+}
+
 // envelope validates j.event as an event in the envelope.
 func (j *fullValidator) envelope(ctx context.Context, store *schemaStore, h *wireHeader) error {
+	j.header = h
 	j.version = max(versionOf(j.event), j.options.Version)
 	if t := j.event.Get("event_type"); t != nil && t.Kind == jsondoc.String && isEventType(t.Text) {
 		j.subject = t.Text

@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -37,7 +38,6 @@ type Header struct {
 type binding struct {
 	attributes []byte // a JSON object in binary mode; nil in structured mode
 	schemaID   []byte // the record header [wire.Header]
-	tombstone  bool   // a record of a stream has no value
 }
 
 // headerAttributes returns the attributes of a CloudEvent in binary mode, or nil if the
@@ -75,7 +75,7 @@ func bindingOf(headers []Header, schemaID, value []byte, limit int) *binding {
 		}
 		return nil
 	}
-	if text, _ := unwrap(schemaID, value, limit); isObject(text) && (mayHaveEnvelope(text) || mayBeCloudEvent(text, nil)) {
+	if text := unwrap(schemaID, value, limit); isObject(text) && (mayHaveEnvelope(text) || mayBeCloudEvent(text, nil)) {
 		switch doc, err := jsondoc.Parse("", text); {
 		case err != nil:
 		case hasEnvelope(doc.Root):
@@ -102,8 +102,16 @@ func (h *wireHeader) isCloudEvent() bool { return h != nil && h.binding != nil }
 
 // mayBeCloudEvent rules out most other events without parsing them.
 func mayBeCloudEvent(text []byte, h *wireHeader) bool {
-	return h.isCloudEvent() || slices.ContainsFunc([]string{`pecversion"`, `pecVersion"`, `PECVERSION"`, `\u00`},
-		func(part string) bool { return bytes.Contains(text, []byte(part)) })
+	return h.isCloudEvent() || slices.ContainsFunc([]string{`pecversion"`, `pecVersion"`, `PECVERSION"`},
+		func(part string) bool { return bytes.Contains(text, []byte(part)) }) || escapesLetter(text)
+}
+
+// mayAnnounceCloudEvent rules out most other headers without allocating.
+func mayAnnounceCloudEvent(headers []Header) bool {
+	return slices.ContainsFunc(headers, func(h Header) bool {
+		_, isAttribute := ceheader.Attribute(h.Key)
+		return isAttribute || strings.EqualFold(h.Key, "content-type") && isEventFormat(string(h.Value))
+	})
 }
 
 // versionMember returns the name of the member specversion, or "". Other formats have a
@@ -170,7 +178,7 @@ func (j *fullValidator) binaryCloudEvent(ctx context.Context, store *schemaStore
 	if !j.parseValue(h.binding.attributes) {
 		return nil
 	}
-	j.event, j.cloud = j.doc.Root, &cloudEvent{binary: true, encoded: true, bytes: data, tombstone: h.binding.tombstone}
+	j.event, j.cloud = j.doc.Root, &cloudEvent{binary: true, encoded: true, bytes: data, tombstone: h.tombstone}
 	return j.cloudEvent(ctx, store, h)
 }
 
@@ -189,6 +197,7 @@ func (j *fullValidator) cloudEventBatch(ctx context.Context, store *schemaStore)
 		if err := one.structuredCloudEvent(ctx, store, event, nil); err != nil {
 			return err
 		}
+		j.missingSchema = cmp.Or(j.missingSchema, one.missingSchema)
 		j.batch = append(j.batch, one.result)
 		for _, f := range one.findings {
 			f.Path = "/" + strconv.Itoa(i) + f.Path

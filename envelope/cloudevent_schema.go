@@ -88,7 +88,7 @@ func (s *schemaSearch) byDefault(ctx context.Context) (_ bool, err error) {
 		ref, s.by = evctl.SchemaRef{Registry: s.options.Registry, Subject: s.event.TextOf("type")}, byType
 	}
 	if s.expected = (&compiledSchema{}); ref.Subject != "" {
-		s.expected, err = s.store.schemaFor(ctx, ref)
+		s.expected, err = s.schemaFor(ctx, s.store, ref)
 	}
 	s.found = s.expected
 	return true, err
@@ -115,7 +115,7 @@ func (s *schemaSearch) byDataSchema(ctx context.Context) (bool, error) {
 		}
 		ref = version.SchemaRef
 	}
-	c, err := s.store.schemaFor(ctx, ref)
+	c, err := s.schemaFor(ctx, s.store, ref)
 	switch {
 	case err != nil:
 		return false, err
@@ -150,7 +150,7 @@ func (s *schemaSearch) byWireHeader(ctx context.Context) (bool, error) {
 	if name.Format == wire.Bare {
 		return true, nil
 	}
-	known, err := s.store.directory().find(ctx, name)
+	known, err := s.lookUp(ctx, s.store, name)
 	if err != nil {
 		return false, err
 	}
@@ -170,7 +170,7 @@ func (s *schemaSearch) byWireHeader(ctx context.Context) (bool, error) {
 	case s.found.schema == nil, s.by == byType && said == differs && !s.role.names():
 		return s.unknown("", "the %s refers to unknown %s", name.Format, name.Schema())
 	default:
-		s.reportAttribute(rules.HeaderKnown, "", "the %s refers to unknown %s", name.Format, name.Schema())
+		s.reportAttribute(s.store.headerKnown(name), "", "the %s refers to unknown %s", name.Format, name.Schema())
 	}
 	return true, nil
 }

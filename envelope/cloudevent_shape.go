@@ -26,6 +26,11 @@ func shapeOf(schema *evctl.Schema, semantics evctl.Semantics) shape {
 
 func (c *compiledSchema) declares(name string) bool { return slices.Contains(c.shape().top, name) }
 
+// describesEnvelope reports whether a JSON Schema is of a whole event instead of a payload.
+func (c *compiledSchema) describesEnvelope() bool {
+	return c.err == nil && c.declares("event_id") && c.declares("event_type") && c.declares("payload")
+}
+
 // describesEvent reports whether the schema is of a whole CloudEvent instead of its data,
 // which may be nil. A schema that declares data but not specversion may be either: the
 // level that declares more members of the data decides, and in a tie the schema describes

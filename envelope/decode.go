@@ -1,98 +1,187 @@
 package envelope
 
 import (
-	"context"
+	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/fault"
+	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// A decoder makes JSON of events that are written by one schema; nil if that is
-// the schema of no event.
-type decoder func(behind wire.Format, value []byte) ([]byte, error)
-
-// unwrap takes the header away from a record, and makes JSON of its event if that
-// is none: then the header names the schema of the whole event, and nothing that
-// the event must agree with.
-func (s *stream) unwrap(ctx context.Context, r Record) ([]byte, *wireHeader, error) {
-	limit := s.checker.options.MaxBytes
-	text, h := unwrap(r.Header, r.Text, limit)
-	if r.Header == nil && !h.none() && s.isBare(ctx, r) {
-		return r.Text, nil, nil
-	}
-	if s.Decode == nil && !s.Plain || h.name.Format == wire.Bare || r.Header == nil && isObject(text) {
-		return text, h.kept(), nil
-	}
-	f, err := wire.ParseRecord(r.Header, r.Text)
-	var inside []byte
-	if err == nil {
-		inside, err = f.Inflate(limit)
-	}
-	if err != nil || isObject(inside) {
-		return text, h.kept(), nil // the wire header holds any error
-	}
-	schemas, err := s.checker.store.directory().find(ctx, f.Name)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, schema := range schemas {
-		decode, err := s.decoder(schema)
-		if decode == nil && err == nil {
-			continue
-		}
-		var event []byte
-		if err == nil {
-			event, err = decode(f.Format, inside)
-		}
-		if s.Plain && errors.Is(err, errors.ErrUnsupported) {
-			break
-		}
-		if err != nil {
-			return text, &wireHeader{name: f.Name, broken: fmt.Errorf("decode with schema %s: %w", schema.SchemaRef, err)}, nil
-		}
-		return event, nil, nil
-	}
-	if s.Plain && (len(schemas) > 0 || s.Subject.Subject != "") {
-		return inside, &wireHeader{name: f.Name}, nil
-	}
-	if len(schemas) == 0 {
-		return text, &wireHeader{name: f.Name, broken: errors.New("the value is not a JSON object, and its schema is unknown")}, nil
-	}
-	return text, h.kept(), nil
+// A description holds what is known of an Avro type or a Protobuf message beyond its bytes.
+type description struct {
+	typeID []byte      // equals eventFields.payloadType for a nested payload of this type
+	event  *eventCodec // nil unless the type has the fields event_id, event_type and payload
 }
 
-// isBare reports whether a value that starts like a prefix is meant as a datum of the Avro
-// schema that the user named: a null or a small number has the first byte of a prefix. It is
-// if the whole value is valid, if the prefix is malformed, or if a header of Apicurio has the id.
-func (s *stream) isBare(ctx context.Context, r Record) bool {
-	if !s.Plain || s.expected().Subject == "" {
-		return false
-	}
-	c, _, err := s.plainSchema(ctx, wire.Name{}) // checkPlain meets the error again
-	if err != nil || c == nil || c.err != nil || c.schema.Format != evctl.Avro {
-		return false
-	}
-	_, err = wire.Parse(r.Text)
-	return err != nil || c.bytes.check(r.Text, false) == nil || slices.ContainsFunc(r.Headers, func(h Header) bool {
-		return h.Key == "apicurio.value.globalId" || h.Key == "apicurio.value.contentId"
-	})
+// An eventCodec reads whole events in Avro or Protobuf.
+type eventCodec struct {
+	declared fieldSet
+	toJSON   func(data []byte) ([]byte, error)
+	scan     func(data []byte) eventFields
 }
 
-// decoder returns what reads events of a schema, made once for each.
-func (s *stream) decoder(schema *evctl.Schema) (decoder, error) {
-	if d, ok := s.decoders[schema]; ok || s.Decode == nil {
-		return d, nil
+// eventFields locate the envelope's fields in an Avro or Protobuf event.
+type eventFields struct {
+	// regular means that the event has only the envelope's fields, in their usual types,
+	// with strings in UTF-8, positive counts, and a timestamp in range.
+	regular bool
+	seen    fieldSet
+	texts   fieldSet // the fields that are strings
+	spans   [fieldCount]struct{ begin, end int32 }
+	version int64 // schema_version
+
+	payloadType []byte                                // nil unless the payload is a nested record or message
+	payloadJSON func(out, data []byte) ([]byte, bool) // converts a nested payload; may be nil
+}
+
+// A fieldForm is the way in which Avro or Protobuf encodes a field of the envelope.
+type fieldForm byte
+
+const (
+	formOther fieldForm = iota // only the conversion to JSON reads it
+	formNull
+	formText
+	formBytes
+	formNumber
+	formNested
+	formTimestamp // google.protobuf.Timestamp
+	formAny       // google.protobuf.Any
+)
+
+// countFields are the fields that are integers.
+const countFields fieldSet = 1<<schemaVersion | 1<<aggregateVersion | 1<<writerEpoch
+
+// lastSecond is the Unix time at the end of the year 9999.
+const lastSecond = 253402300799
+
+// fieldIndex returns the index of an envelope field, or -1.
+func fieldIndex(name string) int {
+	return slices.IndexFunc(members(), func(f field) bool { return f.name == name })
+}
+
+func (f *eventFields) text(data []byte, field int) []byte {
+	return data[f.spans[field].begin:f.spans[field].end]
+}
+
+func (f *eventFields) setSpan(field, begin, end int) {
+	f.seen |= 1 << field
+	f.spans[field].begin, f.spans[field].end = int32(begin), int32(end)
+}
+
+// setNumber reports whether the number is positive and at most limit.
+func (f *eventFields) setNumber(field int, n, limit int64) bool {
+	f.seen |= 1 << field
+	if field == schemaVersion {
+		f.version = n
 	}
-	d, err := s.Decode(schema)
+	return n > 0 && n <= limit
+}
+
+// A decodedEvent is the original of an event that was converted to JSON.
+type decodedEvent struct {
+	schema *compiledSchema
+	codec  *codec
+	data   []byte
+	fields eventFields
+}
+
+func (h *wireHeader) hasNestedPayload() bool {
+	return h != nil && h.decoded != nil && h.decoded.fields.payloadType != nil
+}
+
+// eventCodec returns nil if the topic's records of a type are no events.
+func (r *recordReader) eventCodec(c *codec) *eventCodec {
+	event := c.described().event
+	if event == nil || !r.rule.isEvent(event.declared) {
+		return nil
+	}
+	return event
+}
+
+// decode converts an Avro or Protobuf event to JSON. For any other record, and for a nil
+// schema, it returns no decodedEvent.
+func (r *recordReader) decode(c *compiledSchema, frame wire.Frame) ([]byte, *decodedEvent, error) {
+	if c == nil {
+		return nil, nil, nil
+	}
+	if r.custom != nil {
+		return r.custom.decode(c.schema, frame, r.rule.plain)
+	}
+	if c.bytes == nil {
+		return nil, nil, r.unlessPlain(c.err)
+	}
+	selected, data, err := c.bytes.behind(frame.Format, frame.Payload)
 	if err != nil {
-		return nil, err
+		return nil, nil, r.unlessPlain(err)
 	}
-	if s.decoders == nil {
-		s.decoders = map[*evctl.Schema]decoder{}
+	event := r.eventCodec(selected)
+	if event == nil {
+		return nil, nil, nil
 	}
-	s.decoders[schema] = d
-	return d, nil
+	data = bytes.Clone(data) // a stream reuses the record's memory
+	text, err := event.toJSON(data)
+	return text, &decodedEvent{c, selected, data, event.scan(data)}, err
+}
+
+// unlessPlain drops an error that checkPlain will report.
+func (r *recordReader) unlessPlain(err error) error {
+	if r.rule.plain {
+		return nil
+	}
+	return err
+}
+
+// nestedPayload validates a payload that is a record or message inside its Avro or Protobuf
+// event, against the Avro or Protobuf schema c.
+func (j *fullValidator) nestedPayload(c *compiledSchema, at *jsondoc.Node) {
+	e, ref := j.header.decoded, c.schema.SchemaRef
+	var found *fault.Fault
+	path := "/payload"
+	switch {
+	case j.role.names() && c.schema.Format == e.schema.schema.Format:
+		// Bytes can be read only with the writer's schema.
+		found, path = e.codec.check(e.data, true), ""
+	case bytes.Equal(e.fields.payloadType, c.bytes.described().typeID):
+		found = c.bytes.check(e.fields.text(e.data, payload), j.role.reads)
+	case c.bytes.described().event != nil && bytes.Equal(c.schema.Text, e.schema.schema.Text):
+		// The serializer has registered the whole event under its type.
+		found, path = e.codec.check(e.data, j.role.reads), ""
+	default:
+		j.report(rules.PayloadValid, at, path, "type", "%s: the payload has another type in the event's schema %s; check event_type and schema_version", ref, e.schema.schema.SchemaRef)
+	}
+	if found != nil {
+		j.report(rules.PayloadValid, at, path+found.Path(), "bytes", "%s: %v", ref, found)
+	}
+}
+
+// A decoder is a result of Stream.Decode.
+type decoder = func(behind wire.Format, value []byte) ([]byte, error)
+
+// customDecoders calls Stream.Decode once for each schema.
+type customDecoders struct {
+	create   func(*evctl.Schema) (decoder, error)
+	bySchema map[*evctl.Schema]decoder
+}
+
+func (d *customDecoders) decode(schema *evctl.Schema, frame wire.Frame, plain bool) (_ []byte, _ *decodedEvent, err error) {
+	decode, ok := d.bySchema[schema]
+	if !ok {
+		if decode, err = d.create(schema); err != nil {
+			return nil, nil, err
+		}
+		d.bySchema[schema] = decode
+	}
+	if decode == nil {
+		return nil, nil, nil
+	}
+	text, err := decode(frame.Format, frame.Payload)
+	if plain && errors.Is(err, errors.ErrUnsupported) {
+		return nil, nil, nil
+	}
+	return text, &decodedEvent{}, err
 }

@@ -15,6 +15,9 @@ type fastValidator struct {
 	options Options
 	fields  *program.Names
 	uuid    *program.Shape
+	time    *program.Shape
+	trace   *program.Shape
+	buffers bufferPool
 	base64  *base64.Encoding
 	secret  *program.Secret
 	lenient bool // what is invalid may be a warning by the options: the fullValidator must decide
@@ -56,8 +59,10 @@ func newFastValidator(options Options) *fastValidator {
 	}
 	p.fields = program.NewNames(names...)
 	p.fields.Shaped(eventID, program.NewShape("^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-7[0-9A-Fa-f]{3}-[89ABab][0-9A-Fa-f]{3}-[0-9A-Fa-f]{12}$"), nil)
-	p.fields.Shaped(occurredAt, program.NewShape(`^[0-9]{4}-[01][0-9]-[0-3][0-9]T[0-2][0-9]:[0-5][0-9]:[0-5][0-9]\.[0-9]{3}Z$`), onCalendar)
-	p.fields.Shaped(traceparent, program.NewShape("^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$"), isTrace)
+	p.time = program.NewShape(`^[0-9]{4}-[01][0-9]-[0-3][0-9]T[0-2][0-9]:[0-5][0-9]:[0-5][0-9]\.[0-9]{3}Z$`)
+	p.fields.Shaped(occurredAt, p.time, onCalendar)
+	p.trace = program.NewShape("^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$")
+	p.fields.Shaped(traceparent, p.trace, isTrace)
 	for _, at := range []int{eventType, schemaRef, aggregateType, aggregateID, originRegion, producer, correlationID} {
 		p.fields.Filled(at)
 	}

@@ -55,7 +55,7 @@ func (r *reading) name() {
 	subject, version := r.written(eventType), r.number(schemaVersion)
 	c := r.before()
 	if r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject && version == int64(c.schema.Version); !r.agreed {
-		c = r.find(ref, subject, version)
+		c = r.find(r.home, ref, subject, version)
 		r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject
 		if c != nil {
 			r.m.Memo = c
@@ -65,18 +65,18 @@ func (r *reading) name() {
 }
 
 // refers reports whether a schema_ref is that of a compiled schema, which may be nil.
-func (r *reading) refers(ref []byte, c *compiledSchema) bool {
-	return c != nil && bytes.Equal(ref, c.ref) && c.schema.Registry != "" && (r.options.Registry == "" || r.options.Registry == c.schema.Registry)
+func (p *fastValidator) refers(ref []byte, c *compiledSchema) bool {
+	return c != nil && bytes.Equal(ref, c.ref) && c.schema.Registry != "" && (p.options.Registry == "" || p.options.Registry == c.schema.Registry)
 }
 
 // find looks for the compiled schema that the event names.
-func (r *reading) find(ref, subject []byte, version int64) *compiledSchema {
-	registry := []byte(r.options.Registry)
+func (p *fastValidator) find(home *schemaStore, ref, subject []byte, version int64) *compiledSchema {
+	registry := []byte(p.options.Registry)
 	if len(registry) == 0 {
 		registry, _, _ = bytes.Cut(ref, []byte("/"))
 	}
-	for i := range r.home.indexes {
-		if s := &r.home.indexes[i]; s.registry == string(registry) {
+	for i := range home.indexes {
+		if s := &home.indexes[i]; s.registry == string(registry) {
 			return s.find(subject, version)
 		}
 	}
@@ -133,7 +133,7 @@ func (r *reading) checkHeader(name wire.Name, valid bool, i, end int) int {
 	said := r.home.agreement(r.usedSchema, name)
 	lowered, is := r.options.Rules[rules.HeaderAgrees.ID]
 	switch {
-	case said == differs && is && lowered < evctl.Error:
+	case said != agrees && r.home.asksRegistry, said == differs && is && lowered < evctl.Error:
 		r.unsure = true
 		return -1
 	case said == differs:
@@ -149,10 +149,7 @@ func (r *reading) checkHeader(name wire.Name, valid bool, i, end int) int {
 
 // whole checks what takes all fields. I is the offset behind the event.
 func (r *reading) whole(i int) int {
-	required, version := uint64(required1), 1
-	if r.seen&onlyVersion2 != 0 || r.options.Version > 1 {
-		required, version = required2, 2
-	}
+	required, version := r.required(r.seen)
 	switch {
 	case r.seen&required != required:
 		return r.m.Fail(0, rules.FieldRequired.ID)
@@ -185,9 +182,18 @@ func (r *reading) whole(i int) int {
 	return i
 }
 
+// required returns the envelope's version for an event with the seen fields, and the fields
+// that this version requires.
+func (p *fastValidator) required(seen uint64) (fields uint64, version int) {
+	if seen&onlyVersion2 != 0 || p.options.Version > 1 {
+		return required2, 2
+	}
+	return required1, 1
+}
+
 // minds returns the severity of an id that is no UUID of version 7.
-func (r *reading) minds(version int) evctl.Severity {
-	if severity, ok := r.options.Rules[rules.EventIDV7.ID]; ok {
+func (p *fastValidator) minds(version int) evctl.Severity {
+	if severity, ok := p.options.Rules[rules.EventIDV7.ID]; ok {
 		return severity
 	}
 	if version > 1 {

@@ -84,7 +84,7 @@ func (c *Checker) Forks(ctx context.Context, first, second Dump, report func(evc
 func (c *Checker) Compare(ctx context.Context, first, second Stream, report func(evctl.Finding), visit func(Match) error) (sum ForkSummary, err error) {
 	f := forks{options: c.options, fast: c.fast, visit: visit}
 	defer func() { err = errors.Join(err, f.mine.close(), f.other.close(), f.lone.close(), f.versions.close()) }()
-	a, b := &stream{Stream: first, checker: c}, &stream{Stream: second, checker: c}
+	a, b := c.newStream(first), c.newStream(second)
 	if err := f.read(ctx, a, &f.mine); err != nil {
 		return f.summary, err
 	}

@@ -19,7 +19,7 @@ func (r Record) Form() Form {
 	if h.isBinary() {
 		return FormBinary
 	}
-	text, _ := unwrap(r.Header, r.Text, jsondoc.MaxBytes)
+	text := unwrap(r.Header, r.Text, jsondoc.MaxBytes)
 	switch doc, err := jsondoc.Parse("", text); {
 	case err != nil:
 	case hasEnvelope(doc.Root):

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
@@ -90,6 +91,9 @@ func FuzzCheck(f *testing.F) {
 		}
 		if bytes.ContainsAny(text, "\n\r") || bytes.HasPrefix(text, []byte("\xef\xbb\xbf")) || len(bytes.TrimSpace(text)) == 0 || isArray(text) {
 			return
+		}
+		if frame, err := wire.Parse(text); err != nil || frame.Format != wire.Bare {
+			return // a line of NDJSON has no wire header
 		}
 		if _, streamed := read(t, checker, bytes.NewReader(text)); ruletest.Text(findings) != ruletest.Text(streamed) {
 			t.Errorf("alone:\n%sin a stream:\n%s", ruletest.Text(findings), ruletest.Text(streamed))

@@ -1,9 +1,7 @@
 package envelope
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -21,7 +19,9 @@ type wireHeader struct {
 	err    error // why it says nothing
 	broken error // why what stands behind it is no event
 
-	binding *binding // nil unless the message's headers announce a CloudEvent
+	binding   *binding      // nil unless the message's headers announce a CloudEvent
+	decoded   *decodedEvent // nil unless the event was converted from Avro or Protobuf
+	tombstone bool          // the record has no value
 }
 
 // where says what stands before the event.
@@ -34,7 +34,11 @@ func (h *wireHeader) where() string {
 
 // none reports that nothing stood before the event.
 func (h *wireHeader) none() bool {
-	return h == nil || h.name.Format == wire.Bare && h.err == nil && h.broken == nil && h.binding == nil
+	if h == nil {
+		return true
+	}
+	unframed := h.name.Format == wire.Bare && h.err == nil && h.broken == nil
+	return unframed && h.binding == nil && h.decoded == nil && !h.tombstone
 }
 
 // kept returns a copy that outlives the event, nil if there is none.
@@ -47,35 +51,23 @@ func (h *wireHeader) kept() *wireHeader {
 	return own
 }
 
-// unwrap takes the value of a Kafka record apart, see [wire.ParseRecord]. What is
-// no JSON behind a prefix is left as it is.
-func unwrap(header, value []byte, limit int) ([]byte, wireHeader) {
-	if header == nil && (len(value) == 0 || value[0] == '{') {
-		return value, wireHeader{}
+// unwrap returns the value of a record without its prefix, or as it is if that is malformed.
+func unwrap(schemaID, value []byte, limit int) []byte {
+	frame, err := splitRecord(schemaID, value, limit)
+	if err != nil || schemaID != nil {
+		return value
 	}
-	f, err := wire.ParseRecord(header, value)
-	switch {
-	case header != nil:
-		return value, wireHeader{name: f.Name, err: err}
-	case err == nil && f.Format == wire.Bare:
-		return value, wireHeader{}
-	}
-	var inside []byte
-	if err == nil {
-		inside, err = f.Inflate(limit)
-	}
-	if err == nil && !isObject(inside) {
-		err = errors.New("the value is not a JSON object")
-	}
-	if err != nil {
-		return value, wireHeader{name: f.Name, broken: err}
-	}
-	return inside, wireHeader{name: f.Name}
+	return frame.Payload
 }
 
 // isObject reports whether a text begins as an object of JSON does.
 func isObject(text []byte) bool {
-	return bytes.HasPrefix(bytes.TrimLeft(text, " \t\r\n"), []byte("{"))
+	for _, c := range text {
+		if c != ' ' && c != '\t' && c != '\r' && c != '\n' {
+			return c == '{'
+		}
+	}
+	return false
 }
 
 // An agreement is how a header stands to the schema that its event names.
@@ -121,8 +113,35 @@ func (c *compiledSchema) told(format wire.Format) wire.Name {
 // agreesWith reports whether the wire header of a valid event names the compiled schema, by
 // what is known without asking anybody. Where a reader names its own schema, fullValidator
 // looks for that of the event.
-func (h *wireHeader) agreesWith(role Role, c *compiledSchema, home *schemaStore) bool {
-	return h.none() || h.err == nil && !h.isBinary() && !role.names() && home.agreement(c, h.name) == agrees
+func (h *wireHeader) agreesWith(role *Role, c *compiledSchema, home *schemaStore, event []byte) bool {
+	switch {
+	case h.none():
+		return true
+	case h.decoded != nil:
+		return c.bytes == nil || h.decoded.fields.payloadType == nil
+	case h.err != nil || h.isBinary() || role.names():
+		return false
+	case slices.Contains(c.names(), h.name):
+		return true
+	}
+	known, _ := home.directory.get(h.name)
+	if c.agreement(h.name, known) == agrees || h.name.Format == wire.Bare {
+		return true
+	}
+	whole := home.wholeEventSchema(known, c)
+	return whole != nil && whole.accepts(Role{reads: true}, event)
+}
+
+// wholeEventSchema returns the JSON Schema of a whole event, as a serializer registers it,
+// if a header's name stands for one. Another version of the payload's subject is none.
+func (l *schemaStore) wholeEventSchema(known []*evctl.Schema, payload *compiledSchema) *compiledSchema {
+	if len(known) == 0 || known[0].Subject == payload.subject() {
+		return nil
+	}
+	if c := l.compileNamed(known[0]); c.describesEnvelope() {
+		return c
+	}
+	return nil
 }
 
 // agreement compares with what is known without asking anybody.
@@ -130,13 +149,13 @@ func (l *schemaStore) agreement(c *compiledSchema, name wire.Name) agreement {
 	if name.Format == wire.Bare || slices.Contains(c.names(), name) {
 		return agrees
 	}
-	known, _ := l.directory().get(name)
+	known, _ := l.directory.get(name)
 	return c.agreement(name, known)
 }
 
 // checkHeader checks the wire header of the event, which may be nil.
 func (j *fullValidator) checkHeader(ctx context.Context, store *schemaStore, h *wireHeader) error {
-	if h.none() {
+	if h.none() || h.decoded != nil {
 		return nil
 	}
 	if h.err != nil {
@@ -166,18 +185,45 @@ func (j *fullValidator) checkHeaderName(ctx context.Context, store *schemaStore,
 	}
 	var known []*evctl.Schema
 	if !slices.Contains(c.names(), name) {
-		if known, err = store.directory().find(ctx, name); err != nil {
+		if known, err = j.lookUp(ctx, store, name); err != nil {
 			return agrees, err
 		}
 	}
 	said := c.agreement(name, known)
+	if said == differs && at == j.event {
+		if whole := store.wholeEventSchema(known, c); whole != nil {
+			j.wholeEvent(whole, Role{reads: true})
+			return agrees, nil
+		}
+	}
 	switch {
 	case said == differs:
 		j.report(rules.HeaderAgrees, at, path, "", "the schema in the %s is %s, want %s", name.Format, spell(name, known...), c.spell(name.Format))
 	case said == unknown && all:
-		j.report(rules.HeaderKnown, at, path, "", "the %s refers to unknown %s", name.Format, name.Schema())
+		j.report(store.headerKnown(name), at, path, "", "the %s refers to unknown %s", name.Format, name.Schema())
 	}
 	return said, nil
+}
+
+// lookUp returns the schemas that a header's name stands for, and notes an unknown name.
+func (j *fullValidator) lookUp(ctx context.Context, store *schemaStore, name wire.Name) ([]*evctl.Schema, error) {
+	if name.Format == wire.Bare {
+		return nil, nil
+	}
+	known, err := store.directory.find(ctx, name)
+	if len(known) == 0 {
+		j.missingSchema = schemaKey{name: name}
+	}
+	return known, err
+}
+
+// headerKnown returns the rule for an unknown name: an error if a registry can be asked.
+func (l *schemaStore) headerKnown(name wire.Name) evctl.Rule {
+	rule := rules.HeaderKnown
+	if l.asksRegistry && name.Format != wire.SingleObject {
+		rule.Severity = evctl.Error
+	}
+	return rule
 }
 
 // spell is what a header of the format would say of the schema.

@@ -17,28 +17,12 @@ import (
 // before modifying or reusing those bytes, and before passing the error to code that
 // may read it later. It is safe for concurrent use.
 type InvalidError struct {
-	checker *Checker  // nil if all findings are known
-	asked   *question // nil for a bare event of the writer, whose errors are the smaller for it
-	event   []byte    // the caller's
-	keyword string    // of the first fault
+	checker *Checker // nil if all findings are known
+	role    *Role    // nil for the writer, whose errors are the smaller for it
+	event   []byte   // the caller's
+	keyword string   // of the first fault
 	offset  int
 	found   atomic.Pointer[[]evctl.Finding]
-}
-
-// A question is what an event is judged by, beside its bytes.
-type question struct {
-	role   Role
-	header wireHeader
-}
-
-func unusual(role *Role, h *wireHeader) *question {
-	switch {
-	case !h.none():
-		return &question{*role, *h}
-	case role.reads:
-		return &question{role: *role}
-	}
-	return nil
 }
 
 // Findings returns all violations, sorted by position. Path is a JSON pointer into the
@@ -48,8 +32,8 @@ func (e *InvalidError) Findings() []evctl.Finding {
 	if found := e.found.Load(); found != nil {
 		return *found
 	}
-	asked := cmp.Or(e.asked, &question{role: Writer()})
-	r, err := e.checker.check(context.Background(), "event", e.event, &asked.header, asked.role)
+	reader := e.checker.eventReader(*cmp.Or(e.role, &Role{}))
+	r, err := reader.check(context.Background(), "event", e.event, nil)
 	if err != nil || len(r.findings) == 0 {
 		r.findings = []evctl.Finding{e.first()}
 	}

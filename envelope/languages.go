@@ -3,9 +3,14 @@
 package envelope
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
+	"sync/atomic"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/avro"
@@ -18,78 +23,139 @@ import (
 // compileBinary prepares a schema in Avro or Protobuf.
 func compileBinary(schema *evctl.Schema) (*codec, error) {
 	if schema.Format == evctl.Avro {
-		p, err := avro.Compile(schema)
-		if err != nil {
-			return nil, err
-		}
-		check := func(data []byte, _ bool) *fault.Fault { return p.Check(data) }
-		return &codec{check: check, fingerprint: wire.Fingerprint(p.Canonical())}, nil
+		return compileAvro(schema)
 	}
-	c, err := compileMessage(schema)
+	s := &messageSelector{schema: schema}
+	s.file = sync.OnceValues(func() (*protofile.File, error) { return protofile.Compile(context.Background(), schema) })
+	s.recent.Store(new([]selection))
+	c, err := s.compile(schema.Message)
+	if err != nil {
+		if s.lacksMessages() {
+			return nil, errNoMessage
+		}
+		return nil, err
+	}
+	c.selected, s.own = s.find, c
+	return c, nil
+}
+
+func compileAvro(schema *evctl.Schema) (*codec, error) {
+	p, err := avro.Compile(schema)
+	if err != nil {
+		return nil, err
+	}
+	return &codec{
+		check:       func(data []byte, _ bool) *fault.Fault { return p.Check(data) },
+		fingerprint: wire.Fingerprint(p.Canonical()),
+		described:   sync.OnceValue(func() description { return describeAvro(schema) }),
+	}, nil
+}
+
+// A messageSelector finds the message of a .proto file that a record's message indexes
+// select. It compiles each message when a record first selects it.
+type messageSelector struct {
+	schema *evctl.Schema
+	file   func() (*protofile.File, error)
+	own    *codec   // of the schema's own message
+	codecs sync.Map // by message name
+	recent atomic.Pointer[[]selection]
+}
+
+// A selection remembers the codec for one spelling of the message indexes.
+type selection struct {
+	format  wire.Format
+	indexes []byte
+	codec   *codec
+}
+
+// maxSelections bounds the remembered spellings, which records choose.
+const maxSelections = 256
+
+// find implements codec.selected. It does not allocate for indexes that it has seen.
+func (s *messageSelector) find(format wire.Format, data []byte) (*codec, []byte, error) {
+	recent := *s.recent.Load()
+	for _, r := range recent {
+		if r.format == format && bytes.HasPrefix(data, r.indexes) {
+			return r.codec, data[len(r.indexes):], nil
+		}
+	}
+	file, err := s.file()
+	if err != nil {
+		return nil, nil, err
+	}
+	message, rest, err := selectMessage(file, format, data)
+	if err != nil {
+		return nil, nil, err
+	}
+	c, err := s.codecOf(message)
+	if err == nil && len(recent) < maxSelections {
+		indexes := bytes.Clone(data[:len(data)-len(rest)])
+		more := append(slices.Clip(recent), selection{format, indexes, c})
+		s.recent.Store(&more)
+	}
+	return c, rest, err
+}
+
+func (s *messageSelector) codecOf(message protoreflect.MessageDescriptor) (*codec, error) {
+	if slices.Equal(protofile.MessageIndexes(message), s.own.indexes) {
+		return s.own, nil
+	}
+	name := string(message.FullName())
+	if c, ok := s.codecs.Load(name); ok {
+		return c.(*codec), nil
+	}
+	c, err := s.compile(name)
 	if err == nil {
-		c.selected = messageSelector(schema)
+		s.codecs.Store(name, c)
 	}
 	return c, err
 }
 
-// messageSelector returns codec.selected for a .proto file. It compiles each message
-// when a record first selects it.
-func messageSelector(schema *evctl.Schema) func(wire.Format, []byte) (*codec, []byte, error) {
-	parse := sync.OnceValues(func() (*protofile.File, error) { return protofile.Compile(context.Background(), schema) })
-	var codecs sync.Map // by message name
-	return func(format wire.Format, data []byte) (*codec, []byte, error) {
-		file, err := parse()
-		if err != nil {
-			return nil, nil, err
-		}
-		name, rest, err := selectMessage(file, format, data)
-		if err != nil {
-			return nil, nil, err
-		}
-		if c, ok := codecs.Load(name); ok {
-			return c.(*codec), rest, nil
-		}
-		one := *schema
-		one.Message = name
-		c, err := compileMessage(&one)
-		if err == nil {
-			codecs.Store(name, c)
-		}
-		return c, rest, err
-	}
+func (s *messageSelector) lacksMessages() bool {
+	file, err := s.file()
+	return err == nil && file.Messages().Len() == 0
 }
 
-func selectMessage(file *protofile.File, format wire.Format, data []byte) (name string, rest []byte, err error) {
+func selectMessage(file *protofile.File, format wire.Format, data []byte) (_ protoreflect.MessageDescriptor, rest []byte, err error) {
 	if format == wire.Glue {
 		rank, rest, err := wire.Rank(data)
 		if err != nil {
-			return "", nil, err
+			return nil, nil, err
 		}
 		if all := protofile.Ranked(file.Messages()); rank < len(all) {
-			return string(all[rank].FullName()), rest, nil
+			return all[rank], rest, nil
 		}
-		return "", nil, fmt.Errorf("message index %d selects no message of the .proto file", rank)
+		return nil, nil, fmt.Errorf("message index %d selects no message of the .proto file", rank)
 	}
 	indexes, rest, err := wire.Indexes(data)
 	if err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	if message, ok := file.At(indexes); ok {
-		return string(message.FullName()), rest, nil
+		return message, rest, nil
 	}
-	return "", nil, fmt.Errorf("message indexes %v select no message of the .proto file", indexes)
+	return nil, nil, fmt.Errorf("message indexes %v select no message of the .proto file", indexes)
 }
 
-func compileMessage(schema *evctl.Schema) (*codec, error) {
-	p, err := protobuf.Compile(context.Background(), schema) // it does no I/O: the schema holds its imports
+// compile prepares one message of the file. An empty name means the first.
+func (s *messageSelector) compile(name string) (*codec, error) {
+	one := *s.schema
+	one.Message = name
+	p, err := protobuf.Compile(context.Background(), &one) // it does no I/O: the schema holds its imports
 	if err != nil {
 		return nil, err
 	}
-	check := func(data []byte, reads bool) *fault.Fault {
+	c := &codec{indexes: p.Indexes(), rank: p.Rank()}
+	c.check = func(data []byte, reads bool) *fault.Fault {
 		if reads {
 			return p.Check(data, protobuf.Reader)
 		}
 		return p.Check(data, protobuf.Writer)
 	}
-	return &codec{check: check, indexes: p.Indexes(), rank: p.Rank()}, nil
+	c.described = sync.OnceValue(func() description {
+		file, _ := s.file() // it has compiled above
+		message, _ := file.At(c.indexes)
+		return describeMessage(protofile.Message{Descriptor: message, Types: file.Types()})
+	})
+	return c, nil
 }

@@ -33,8 +33,8 @@ func namesOf(c *compiledSchema) (names []wire.Name) {
 // A directory says which schemas the names in headers mean. It is safe for
 // concurrent use.
 type directory struct {
-	list func(context.Context) ([]*compiledSchema, error)          // all that the source has; nil once it is read, or cannot be
-	ask  func(context.Context, wire.Name) ([]*evctl.Schema, error) // of what that does not tell; nil if nobody can be asked
+	list func(context.Context) ([]*compiledSchema, error) // all that the source has; nil once it is read, or cannot be
+	ask  idResolver                                       // of what that does not tell; nil if nobody can be asked
 
 	reading sync.Mutex // held while others are asked
 	missed  int        // names that were asked for in vain
@@ -49,15 +49,48 @@ const (
 	maxNames  = 100_000
 )
 
-// newDirectory is that of a store which is not sealed.
-func newDirectory(l *schemaStore) *directory {
-	d := &directory{known: map[wire.Name][]*evctl.Schema{}, list: l.all}
-	if s, ok := l.source.(interface {
+// An idResolver asks a registry for the schemas that a header's name stands for.
+type idResolver func(context.Context, wire.Name) ([]*evctl.Schema, error)
+
+// The sources that resolve names. The last two are the registries of packages confluent
+// and glue, which this package must not import.
+type (
+	nameSource interface {
 		Called(context.Context, wire.Name) ([]*evctl.Schema, error)
-	}); ok {
-		d.ask = s.Called
 	}
-	return d
+	confluentSource interface {
+		ByID(context.Context, uint32) ([]*evctl.Schema, error)
+		ByGUID(context.Context, string) ([]*evctl.Schema, error)
+	}
+	glueSource interface {
+		ByID(context.Context, string) ([]*evctl.Schema, error)
+	}
+)
+
+// idResolverOf returns nil for a source that resolves no names.
+func idResolverOf(source evctl.Source) idResolver {
+	switch s := source.(type) {
+	case nameSource:
+		return s.Called
+	case confluentSource:
+		return func(ctx context.Context, name wire.Name) ([]*evctl.Schema, error) {
+			switch name.Format {
+			case wire.Confluent:
+				return s.ByID(ctx, name.ID)
+			case wire.GUID:
+				return s.ByGUID(ctx, name.Text())
+			}
+			return nil, nil
+		}
+	case glueSource:
+		return func(ctx context.Context, name wire.Name) ([]*evctl.Schema, error) {
+			if name.Format != wire.Glue {
+				return nil, nil
+			}
+			return s.ByID(ctx, name.Text())
+		}
+	}
+	return nil
 }
 
 // get returns what is known of a name.
@@ -144,7 +177,10 @@ func (l *schemaStore) versions(ctx context.Context) (all []*evctl.Schema, err er
 			}
 		}
 	}
-	subjects, _ := subjectsOf(l.source)
+	var subjects []string
+	if lister, ok := l.source.(evctl.Lister); ok {
+		subjects = lister.Subjects()
+	}
 	for _, subject := range subjects {
 		versions, err := l.source.Versions(ctx, subject)
 		if err != nil {

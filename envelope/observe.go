@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
 )
 
@@ -21,7 +22,7 @@ const (
 
 // A Judgement is the result of validating one event.
 type Judgement struct {
-	Subject string        // the event type if it is registered, else empty; safe to use as a metric label
+	Subject string        // the event type or a plain record's subject, if it is registered; safe to use as a metric label
 	Err     error         // an *InvalidError, or nil
 	Refused bool          // Err was returned to the caller
 	Elapsed time.Duration // time taken to validate the event
@@ -61,13 +62,41 @@ func (o Options) observable() error {
 	return nil
 }
 
-// skips reports whether a sample leaves the event out.
-func (c *Checker) skips(event []byte) bool {
-	if c.options.Mode != Sample || len(event) > c.options.MaxBytes {
+// skips reports whether a sample leaves the record out. Only a JSON event is left out,
+// since other records have no id or must be decoded to find it.
+func (c *Checker) skips(schemaID, value []byte) bool {
+	if c.options.Mode != Sample || len(value) > c.options.MaxBytes {
 		return false
 	}
-	id, ok := c.fast.idOf(event)
+	frame, _ := splitRecord(schemaID, value, c.options.MaxBytes)
+	id, ok := c.fast.textOf(frame.Payload, eventID)
 	return ok && share(id) >= c.options.Rate
+}
+
+// typeOf returns the type of an invalid record if the type is registered, or else "".
+func (r *recordReader) typeOf(schemaID, value []byte) string {
+	frame, _ := splitRecord(schemaID, value, r.options.MaxBytes)
+	name, _ := r.fast.textOf(frame.Payload, eventType)
+	c := r.loadedSchema(frame.Name)
+	if c != nil && c.bytes != nil && name == nil {
+		selected, data, err := c.bytes.behind(frame.Format, frame.Payload)
+		if err == nil && r.eventCodec(selected) != nil {
+			fields := r.eventCodec(selected).scan(data)
+			name = fields.text(data, eventType)
+		}
+	}
+	if len(name) == 0 {
+		return c.subject()
+	}
+	return r.store.registered(string(name))
+}
+
+// registered returns the subject if a Validator's source has it, or else "".
+func (l *schemaStore) registered(subject string) string {
+	if l.compiled[evctl.SchemaRef{Subject: subject}] == nil && l.loaded.unread[subject] == nil {
+		return ""
+	}
+	return subject
 }
 
 // share maps an event id to a number from 0 to below 1, the same in every
@@ -80,9 +109,9 @@ func share(id []byte) float64 {
 	return float64(hash>>11) / (1 << 53)
 }
 
-// idOf finds the event's id without a look at what follows it. It is not there
+// textOf finds a string field without a look at what follows it. It is not there
 // if what stands before it is no JSON.
-func (p *fastValidator) idOf(event []byte) (id []byte, ok bool) {
+func (p *fastValidator) textOf(event []byte, field int) (text []byte, ok bool) {
 	m := program.Get(event)
 	defer m.Free()
 	i := m.Space(0)
@@ -95,12 +124,12 @@ func (p *fastValidator) idOf(event []byte) (id []byte, ok bool) {
 		if value < 0 {
 			return nil, false
 		}
-		if at == eventID {
+		if at == field {
 			said, end := m.Text(value)
 			if end < 0 {
 				return nil, false
 			}
-			return event[value+1:][:len(said)], len(said) == end-value-2 // one with escapes is no id
+			return event[value+1:][:len(said)], len(said) == end-value-2 // one with escapes is no id or type
 		}
 		if i = m.PassOver(value, 1); i < 0 {
 			return nil, false

@@ -54,7 +54,7 @@ func TestObserverOfAReader(t *testing.T) {
 	v.ValidateAs(reader(2), event)
 	v.ValidateAs(envelope.Reader(evctl.SchemaRef{}), event)
 	v.ValidateAs(reader(9), event)
-	if got := strings.Join(told, ","); got != "order.paid,order.paid," {
+	if got := strings.Join(told, ","); got != "order.paid,order.paid,order.paid" {
 		t.Errorf("told of %s", got)
 	}
 }

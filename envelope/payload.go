@@ -3,6 +3,7 @@ package envelope
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -31,7 +32,7 @@ func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 		j.report(rules.SchemaKnown, at, "/event_type", "", "the event has type %s, but the reader's schema is for %s", quote(j.subject), ref.Subject)
 		return nil
 	}
-	c, err := store.schemaFor(ctx, ref)
+	c, err := j.schemaFor(ctx, store, ref)
 	if err != nil {
 		return err
 	}
@@ -40,6 +41,15 @@ func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 		return nil
 	}
 	return j.payloadBy(ctx, store, c, payload)
+}
+
+// schemaFor returns a schema of the store, and notes a ref that is not loaded.
+func (j *fullValidator) schemaFor(ctx context.Context, store *schemaStore, ref evctl.SchemaRef) (*compiledSchema, error) {
+	c, err := store.schemaFor(ctx, ref)
+	if err == nil && (c.schema == nil || c.unread) {
+		j.missingSchema = schemaKey{ref: ref}
+	}
+	return c, err
 }
 
 // payloadRef is the schema to validate the payload against. The registry comes from
@@ -91,12 +101,32 @@ func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *co
 		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is JSON Schema and requires an object", article(payload.Kind), ref)
 	case c.err != nil:
 		j.notChecked(ref, payload, c.err)
+	case !json && j.header.hasNestedPayload():
+		j.nestedPayload(c, payload)
 	case !json:
 		return j.binaryPayload(ctx, store, c, payload)
+	case !j.header.none() && c.describesEnvelope() && !hasEnvelope(payload):
+		j.wholeEvent(c, j.role) // the serializer has registered the whole event under its type
 	default:
 		j.jsonPayload(c, payload)
 	}
 	return nil
+}
+
+// wholeEvent validates the event against a JSON Schema that includes the envelope. It
+// leaves out the places that already have a finding.
+func (j *fullValidator) wholeEvent(c *compiledSchema, role Role) {
+	k := &fullValidator{options: j.options, role: role, file: j.file, result: result{doc: j.doc, subject: j.subject}}
+	k.jsonPayload(c, j.event)
+	j.unchecked = j.unchecked || k.unchecked
+	earlier := j.findings
+	for _, f := range k.findings {
+		f.Path = strings.TrimPrefix(f.Path, "/payload")
+		covers := func(e evctl.Finding) bool { return e.Path == f.Path && e.Severity >= f.Severity }
+		if !slices.ContainsFunc(earlier, covers) {
+			j.findings = append(j.findings, f)
+		}
+	}
 }
 
 func (j *fullValidator) jsonPayload(c *compiledSchema, payload *jsondoc.Node) {

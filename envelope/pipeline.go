@@ -23,7 +23,6 @@ type entry struct {
 	result   result
 	stamp    stamp
 	stamped  bool
-	plain    bool      // the record has no envelope
 	occurred time.Time // with Stream.Times
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -15,38 +16,77 @@ import (
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// envelopeFields counts the members of a value that are fields of the envelope.
-func envelopeFields(value *jsondoc.Node) (n int) {
-	for _, f := range members() {
+// A fieldSet holds one bit for each field of the envelope.
+type fieldSet uint16
+
+// namingFields tell an event from most other records.
+const namingFields fieldSet = 1<<eventID | 1<<eventType | 1<<payload
+
+// fieldsOf returns the fields of the envelope among the members of a value.
+func fieldsOf(value *jsondoc.Node) (set fieldSet) {
+	for i, f := range members() {
 		if value.Get(f.name) != nil {
-			n++
+			set |= 1 << i
 		}
 	}
-	return n
+	return set
 }
 
-// hasEnvelope reports whether a value is meant as an event. Plain records often share
-// some names with the envelope, and a faulty event may lack some.
-func hasEnvelope(value *jsondoc.Node) bool {
-	return value.Get("event_id") != nil && value.Get("event_type") != nil && value.Get("payload") != nil || envelopeFields(value) >= 8
+func (s fieldSet) has(fields fieldSet) bool { return s&fields == fields }
+
+func (s fieldSet) count() int { return bits.OnesCount16(uint16(s)) }
+
+// isEnvelope reports whether a record with these fields is meant as an event. Plain records
+// often share some names with the envelope, and a faulty event may lack some.
+func (s fieldSet) isEnvelope() bool { return s.has(namingFields) || s.count() >= 8 }
+
+func hasEnvelope(value *jsondoc.Node) bool { return fieldsOf(value).isEnvelope() }
+
+// isEvent reports whether a record of the topic is meant as an event. On a topic that is
+// declared plain, a team's own envelope with event_id, event_type and payload is none.
+func (t *topicRule) isEvent(fields fieldSet) bool {
+	if t.declared && t.plain {
+		return fields.has(namingFields | 1<<schemaVersion | 1<<aggregateVersion)
+	}
+	return fields.isEnvelope()
+}
+
+// mayBeEvent rules out most plain records of the topic without parsing them.
+func (t *topicRule) mayBeEvent(text []byte) bool {
+	if t.declared {
+		return bytes.Contains(text, []byte("gate_version")) || escapesLetter(text)
+	}
+	return mayHaveEnvelope(text)
 }
 
 // mayHaveEnvelope rules out most plain records without parsing them.
 func mayHaveEnvelope(text []byte) bool {
-	return slices.ContainsFunc([]string{`"event_id"`, `"aggregate_`, `\u`}, func(part string) bool { return bytes.Contains(text, []byte(part)) })
+	return bytes.Contains(text, []byte(`"event_id"`)) || bytes.Contains(text, []byte(`"aggregate_`)) || escapesLetter(text)
+}
+
+// escapesLetter reports whether a JSON text may spell a member name with escapes.
+func escapesLetter(text []byte) bool {
+	for {
+		_, text, _ = bytes.Cut(text, []byte(`\u00`))
+		if len(text) == 0 {
+			return false
+		}
+		if '4' <= text[0] && text[0] <= '7' {
+			return true
+		}
+	}
 }
 
 // isForeign reports whether an object has too little of the envelope to be a faulty event.
 func isForeign(object *jsondoc.Node) bool {
-	n := envelopeFields(object)
+	n := fieldsOf(object).count()
 	return n <= 3 && len(object.Members) > 2*n && !hasEnvelope(object)
 }
 
-// reportForeign replaces the findings of an object that is not an event with one finding.
-func (s *stream) reportForeign(e *entry) {
-	j := &fullValidator{options: s.checker.options, file: s.Name}
-	object := e.result.event
-	j.doc, j.unchecked, e.plain = e.result.doc, true, true
+// foreign replaces the findings of an object that is not an event with one finding.
+func (r *recordReader) foreign(j *fullValidator, h *wireHeader) {
+	object := j.event
+	j.result = result{doc: j.doc, unchecked: true, plain: true, missingSchema: j.missingSchema}
 	kind, why := "has no envelope", ""
 	if i := slices.IndexFunc(object.Members, func(m jsondoc.Member) bool { return hasEnvelope(m.Value) }); i >= 0 {
 		kind = "has an event inside its member " + quote(object.Members[i].Name)
@@ -54,97 +94,125 @@ func (s *stream) reportForeign(e *entry) {
 	switch {
 	case versionMember(object) != "":
 		kind, why = "is a CloudEvent", ", and CloudEvents are not accepted"
-	case !e.header.none():
-		kind += ", and its " + e.header.name.Schema() + " is unknown"
+	case !r.rule.plain:
+		why = "; " + plainHint
+	case !h.none():
+		kind += ", and its " + h.name.Schema() + " is unknown"
+	case r.rule.declared:
+		why = " and no schema id; set subject in the topic's options"
 	}
 	j.report(rules.NotAnEvent, object, "", kind, "not an evctl event: the record %s%s", kind, why)
-	e.result = j.result
 }
 
+const plainHint = "to validate such records, set plain or subject in the topic's options"
+
 // checkPlain validates a record without an envelope against the schema that its wire
-// header or Stream.Subject names. It sets e.plain if the record is one.
-func (s *stream) checkPlain(ctx context.Context, e *entry) error {
+// header or its topic names. It sets j.plain if the record is one.
+func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []byte, h *wireHeader) error {
 	var name wire.Name
-	if h := e.header; h != nil {
-		if name = h.name; h.err != nil || h.broken != nil || h.isBinary() {
+	if h != nil {
+		if h.err != nil || h.broken != nil || h.isBinary() || h.decoded != nil {
 			return nil
 		}
+		name = h.name
 	}
-	if name.Format == wire.Bare && s.Subject.Subject == "" {
+	if name.Format == wire.Bare && r.rule.subject.Subject == "" {
 		return nil
 	}
-	j := &fullValidator{options: s.checker.options, role: s.checker.options.Role, file: s.Name}
-	if isObject(e.text) && mayHaveEnvelope(e.text) || mayBeCloudEvent(e.text, e.header) {
-		if j.doc, _ = jsondoc.Parse(s.Name, e.text); j.doc != nil && hasEnvelope(j.doc.Root) {
-			return nil
-		}
+	if isObject(text) && r.rule.mayBeEvent(text) || mayBeCloudEvent(text, h) {
+		j.doc, _ = jsondoc.Parse(j.file, text)
 	}
-	c, other, err := s.plainSchema(ctx, name)
-	if c == nil || err != nil || j.doc != nil && !c.describesRecord(j.doc.Root, e.header) {
+	if j.doc != nil && r.rule.isEvent(fieldsOf(j.doc.Root)) {
+		return nil
+	}
+	named, err := j.lookUp(ctx, r.store, name)
+	if err != nil {
 		return err
 	}
-	ref := c.schema.SchemaRef
-	j.subject, j.result.ref, j.usedSchema = ref.Subject, ref, c
-	j.whole = j.doc != nil && isCloudEvent(j.doc.Root, e.header) && c.declares("data")
+	c, err := r.plainSchema(ctx, j, named)
 	switch {
-	case other:
-		j.add(rules.HeaderAgrees.At(j.start(), "the schema in the %s is %s, want a version of %s", name.Format, spell(name, c.schema), s.expected().Subject))
-	case c.err != nil:
-		j.recordNotChecked(ref, c.err)
-	case c.bytes != nil:
-		j.binaryRecord(c, name.Format, e.text)
-	default:
-		j.jsonRecord(c, e.text)
+	case c == nil || err != nil:
+		return err
+	case c.schema == nil && !r.rule.declared:
+		return fmt.Errorf("get schema %s: %w", r.expected(), evctl.ErrNotFound)
+	case c.schema == nil:
+		j.plain, j.unregistered = true, true
+		j.add(rules.SchemaKnown.At(j.start(), "the topic's schema %s is not registered", r.expected()))
+		return nil
+	case j.doc != nil && !c.describesRecord(j.doc.Root, h):
+		return nil
 	}
+	j.plain, j.usedSchema = true, c
+	j.subject, j.result.ref = c.subject(), c.schema.SchemaRef
+	j.whole = j.doc != nil && isCloudEvent(j.doc.Root, h) && c.declares("data")
+	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared {
+		rule := rules.HeaderKnown
+		rule.Severity = evctl.Error
+		j.add(rule.At(j.start(), "the %s refers to unknown %s; %s", name.Format, name.Schema(), unknownIDHint))
+	}
+	r.checkPlainValue(j, c, name, text)
 	for i := range j.findings {
 		j.findings[i].Path = strings.TrimPrefix(j.findings[i].Path, "/payload")
 	}
 	evctl.SortFindings(j.findings)
-	e.result, e.plain = j.result, true
 	return nil
 }
 
+const unknownIDHint = "load the schemas from the serializer's registry, or from a bundle that was written with that registry"
+
+func (r *recordReader) checkPlainValue(j *fullValidator, c *compiledSchema, name wire.Name, text []byte) {
+	switch {
+	case !r.expects(c.schema):
+		j.add(rules.HeaderAgrees.At(j.start(), "the schema in the %s is %s, want a version of %s", name.Format, spell(name, c.schema), r.expected().Subject))
+	case c.err != nil:
+		j.recordNotChecked(c.schema.SchemaRef, c.err)
+	case c.bytes == nil:
+		j.jsonRecord(c, text)
+	default:
+		selected, _, err := c.bytes.behind(name.Format, text)
+		if err == nil && !r.allowsMessage(c, selected) {
+			j.add(rules.HeaderAgrees.At(j.start(), "the %s selects another message of the .proto file, want %s", name.Format, c.schema.Message))
+			return
+		}
+		j.binaryRecord(c, name.Format, text)
+	}
+}
+
 // expected returns the schema that the user named for plain records, or the zero ref.
-func (s *stream) expected() evctl.SchemaRef {
-	if role := s.checker.options.Role; role.names() {
-		return role.with
+func (r *recordReader) expected() evctl.SchemaRef {
+	if r.role.names() {
+		return r.role.with
 	}
-	return s.Subject
+	return r.rule.subject
 }
 
-// plainSchema returns the schema of a plain record, or nil if it is unknown. other means
-// that the wire header names a schema outside the expected subject.
-func (s *stream) plainSchema(ctx context.Context, name wire.Name) (c *compiledSchema, other bool, err error) {
-	store, want := s.checker.store, s.expected()
-	var named []*evctl.Schema
-	if name.Format != wire.Bare {
-		if named, err = store.directory().find(ctx, name); err != nil {
-			return nil, false, err
-		}
-	}
+// expects reports whether a plain record may have the schema.
+func (r *recordReader) expects(schema *evctl.Schema) bool {
+	want := r.expected().Subject
+	return want == "" || want == schema.Subject
+}
+
+// allowsMessage reports whether a plain record may be the selected message of a .proto file.
+// Any message is allowed, unless the topic's subject stands for one of them.
+func (r *recordReader) allowsMessage(c *compiledSchema, selected *codec) bool {
+	pinned := r.rule.declared && r.rule.subject.Subject != "" && c.schema.Message != ""
+	return !pinned || selected == c.bytes
+}
+
+// plainSchema returns the schema of a plain record whose wire header stands for the named
+// schemas. It returns nil if neither the header nor the user names one.
+func (r *recordReader) plainSchema(ctx context.Context, j *fullValidator, named []*evctl.Schema) (*compiledSchema, error) {
 	if len(named) > 0 {
-		i := slices.IndexFunc(named, func(n *evctl.Schema) bool { return want.Subject == "" || n.Subject == want.Subject })
+		i := slices.IndexFunc(named, r.expects)
 		// Bytes can be read only with the writer's schema, JSON with the reader's too.
-		if i < 0 || named[i].Format != evctl.JSON || !s.checker.options.Role.names() {
-			return store.compileNamed(named[max(i, 0)]), i < 0, nil
+		if i < 0 || named[i].Format != evctl.JSON || !r.role.names() {
+			return r.store.compileNamed(named[max(i, 0)]), nil
 		}
 	}
-	if want.Subject == "" || store.empty() {
-		return nil, false, nil
+	if r.expected().Subject == "" || r.store.empty() {
+		return nil, nil
 	}
-	if c, err = store.schemaFor(ctx, want); err == nil && c.schema == nil {
-		err = fmt.Errorf("get schema %s: %w", want, evctl.ErrNotFound)
-	}
-	return c, false, err
-}
-
-// compileNamed compiles a schema of the directory, which the source may not hold.
-func (l *schemaStore) compileNamed(schema *evctl.Schema) *compiledSchema {
-	c, ok := l.named.Load(schema)
-	if !ok {
-		c, _ = l.named.LoadOrStore(schema, compile(schema, l.semantics(schema.Subject)))
-	}
-	return c.(*compiledSchema)
+	return j.schemaFor(ctx, r.store, r.expected())
 }
 
 // jsonRecord validates a JSON text, which j.doc holds if it has been parsed.
@@ -156,13 +224,11 @@ func (j *fullValidator) jsonRecord(c *compiledSchema, text []byte) {
 
 // binaryRecord validates an Avro datum or a Protobuf message after a header of the format.
 func (j *fullValidator) binaryRecord(c *compiledSchema, format wire.Format, data []byte) {
-	ref, codec := c.schema.SchemaRef, c.bytes
-	if format != wire.Bare && codec.selected != nil {
-		var err error
-		if codec, data, err = codec.selected(format, data); err != nil {
-			j.add(rules.PayloadValid.At(j.start(), "%s: %v", ref, err))
-			return
-		}
+	ref := c.schema.SchemaRef
+	codec, data, err := c.bytes.behind(format, data)
+	if err != nil {
+		j.add(rules.PayloadValid.At(j.start(), "%s: %v", ref, err))
+		return
 	}
 	found := codec.check(data, j.role.reads)
 	switch {

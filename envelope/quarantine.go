@@ -71,7 +71,7 @@ type claim struct {
 // watch looks the event up in the quarantine, and passes on a sighting.
 func (s *stream) watch(e *entry) (w watch) {
 	q, r := s.Quarantine, &e.result
-	if q.empty() || e.plain {
+	if q.empty() || e.result.plain {
 		return w
 	}
 	var id string
@@ -162,10 +162,10 @@ func (s *stream) takeStub(e *entry) {
 	if r.cloud != nil {
 		kind, key = "type", "id"
 	}
-	if r.ref.Subject == QuarantinedType && !e.plain { // a schema of that name has accepted the event
+	if r.ref.Subject == QuarantinedType && !e.result.plain { // a schema of that name has accepted the event
 		s.parsed(e)
 	}
-	if s.Quarantine == nil || r.event == nil || e.plain || r.event.TextOf(kind) != QuarantinedType {
+	if s.Quarantine == nil || r.event == nil || e.result.plain || r.event.TextOf(kind) != QuarantinedType {
 		return
 	}
 	id := r.event.TextOf(key)

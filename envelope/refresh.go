@@ -1,51 +1,88 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
 )
 
 // Refresh reloads the subjects, as NewValidator does, and switches to the new schemas
-// atomically. Unchanged schemas are not recompiled. On an error, v is unchanged.
-// Published versions never disappear, so it is an error if the source lacks a version
-// that v has, as a partly copied directory would.
+// atomically. Unchanged schemas are not recompiled. A version that the source has lost or
+// can no longer supply stays in use, and is reported as a [LoadProblem]. On an error, such
+// as an outage of the source, v is unchanged.
 func (v *Validator) Refresh(ctx context.Context, source evctl.Source, subjects ...string) error {
-	before := v.current.Load()
-	after := &Checker{options: before.options, store: newSchemaStore(source, before.options), fast: before.fast}
-	if err := after.store.loadAll(ctx, subjects, before.store); err != nil {
-		return fmt.Errorf("refresh schemas: %w", err)
+	fresh, err := v.current.Load().load(ctx, source, subjects)
+	if err != nil {
+		return v.refreshFailed(ctx, err)
 	}
-	if lost := before.store.lost(after.store); lost != "" {
-		return fmt.Errorf("refresh schemas: published version %s is missing from the source", lost)
-	}
-	v.current.Store(after)
+	v.replace(fresh)
 	return nil
 }
 
-// lost names the first version that the later store lacks, if there is one.
-func (l *schemaStore) lost(later *schemaStore) string {
-	for i := range l.indexes {
-		for _, versions := range l.indexes[i].versions {
-			for _, c := range versions {
-				if later.compiled[c.schema.SchemaRef] == nil {
-					return c.schema.SchemaRef.String()
-				}
-			}
+func (v *Validator) refreshFailed(ctx context.Context, err error) error {
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		v.observeLoad(LoadReport{Err: err})
+	}
+	return fmt.Errorf("refresh schemas: %w", err)
+}
+
+// replace switches to fresh schemas and reports their problems.
+func (v *Validator) replace(fresh *loadedSchemas) {
+	before, after := v.update(fresh.keeping)
+	v.reportProblems(after.problems, before.problems)
+}
+
+// reportProblems passes all problems to the observer, and logs those that are not known.
+func (v *Validator) reportProblems(problems, known []LoadProblem) {
+	for _, p := range problems {
+		if !slices.ContainsFunc(known, func(old LoadProblem) bool { return old.Ref == p.Ref }) {
+			v.warn("evctl: cannot load a schema", "schema", p.Ref.String(), "error", p.Err)
 		}
 	}
-	return ""
+	v.observeLoad(LoadReport{Problems: problems})
+}
+
+// update switches to the schemas that change derives from the current ones. change must
+// do no I/O, since refreshes and fetches wait for each other here.
+func (v *Validator) update(change func(*loadedSchemas) *loadedSchemas) (before, after *loadedSchemas) {
+	v.updating.Lock()
+	defer v.updating.Unlock()
+	c := *v.current.Load()
+	before = c.store.loaded
+	after = change(before)
+	c.store = after.seal(c.options, c.store.asksRegistry)
+	v.current.Store(&c)
+	return before, after
+}
+
+func (v *Validator) observeLoad(report LoadReport) {
+	if observer := v.current.Load().options.LoadObserver; observer != nil {
+		observer(report)
+	}
+}
+
+func (v *Validator) warn(message string, args ...any) {
+	cmp.Or(v.current.Load().options.Logger, slog.Default()).Warn(message, args...)
 }
 
 // RefreshEvery opens the source and refreshes v from it at each interval. Errors are
 // passed to failed, and the refresh is retried at the next interval. A source that is
 // an io.Closer is closed after each refresh. RefreshEvery blocks until ctx is done, so
 // run it in its own goroutine.
+//
+// If open is nil, the source and subjects of NewValidator are read again, which suits a
+// remote registry. If failed is nil, errors go to Options.Logger.
 func (v *Validator) RefreshEvery(ctx context.Context, interval time.Duration, open func(context.Context) (evctl.Source, error), failed func(error), subjects ...string) {
+	if failed == nil {
+		failed = func(err error) { v.warn("evctl: the loaded schemas stay in use", "error", err) }
+	}
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
@@ -61,9 +98,12 @@ func (v *Validator) RefreshEvery(ctx context.Context, interval time.Duration, op
 }
 
 func (v *Validator) refreshFrom(ctx context.Context, open func(context.Context) (evctl.Source, error), subjects []string) error {
+	if open == nil {
+		return v.Refresh(ctx, v.source, v.subjects...)
+	}
 	source, err := open(ctx)
 	if err != nil {
-		return fmt.Errorf("refresh schemas: %w", err)
+		return v.refreshFailed(ctx, err)
 	}
 	err = v.Refresh(ctx, source, subjects...)
 	if closer, ok := source.(io.Closer); ok {

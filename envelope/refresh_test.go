@@ -15,7 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// What was published stays: a source that lost it is refused.
+// What was published stays, also if the source loses it.
 func TestRefreshLosesNothing(t *testing.T) {
 	source := func(files ...string) *envelope.Files {
 		fsys := fstest.MapFS{}
@@ -32,10 +32,16 @@ func TestRefreshLosesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, less := range []*envelope.Files{source("events/order.paid/1.json"), source("events/order.lost/1.json"), source()} {
-		if err := v.Refresh(t.Context(), less); err == nil || !strings.HasPrefix(err.Error(), "refresh schemas: ") {
-			t.Errorf("refreshed from %v: %v", less.Subjects(), err)
+	for _, less := range []*envelope.Files{source("events/order.paid/1.json"), source("events/order.lost/1.json")} {
+		if err := v.Refresh(t.Context(), less); err != nil {
+			t.Errorf("refresh from %v: %v", less.Subjects(), err)
 		}
+		if err := v.Validate(orderPaid("2", "{}")); err != nil {
+			t.Errorf("after a refresh from %v: %v", less.Subjects(), err)
+		}
+	}
+	if err := v.Refresh(t.Context(), source()); err == nil || !strings.HasPrefix(err.Error(), "refresh schemas: ") {
+		t.Errorf("refresh from an empty source: %v", err)
 	}
 	if err := v.Refresh(t.Context(), source("events/order.paid/1.json", "events/order.paid/2.json", "events/order.paid/3.json")); err != nil {
 		t.Error(err)

@@ -1,11 +1,9 @@
 package envelope
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"sync"
 
 	"github.com/evctl/evctl"
@@ -26,6 +24,10 @@ type compiledSchema struct {
 	writes *program.Program
 	reads  *program.Program
 	known  *jsonschema.Projection // nil under the strict policy
+
+	unread  bool // the source failed to return the subject, so schema has only a ref
+	deleted bool // the source no longer has the version
+	fetched bool // a record asked for the version, which a refresh need not list
 
 	vacuous error // why the schema accepts every payload: a stream warns of it
 
@@ -56,13 +58,18 @@ func (c *compiledSchema) accepts(role Role, text []byte) bool {
 	return c.writes.Validate(text) == nil
 }
 
-// compile prepares a schema. If that fails, the result holds the error, which is
-// reported for each event.
-func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
+func newCompiledSchema(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
 	c := &compiledSchema{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
 	c.names = sync.OnceValue(func() []wire.Name { return namesOf(c) })
 	c.id = sync.OnceValue(func() string { return absoluteID(schema) })
 	c.shape = sync.OnceValue(func() shape { return shapeOf(schema, semantics) })
+	return c
+}
+
+// compile prepares a schema. If that fails, the result holds the error, which is
+// reported for each event.
+func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
+	c := newCompiledSchema(schema, semantics)
 	if schema.Format != evctl.JSON {
 		c.bytes, c.err = compileBinary(schema)
 		return c
@@ -91,13 +98,17 @@ type schemaStore struct {
 	semantics func(subject string) evctl.Semantics
 	sealed    bool          // all is loaded
 	indexes   []schemaIndex // then
-	directory func() *directory
+	directory *directory
 	ids       idIndex
+
+	asksRegistry bool           // a registry is asked for unknown schema ids
+	loaded       *loadedSchemas // of a Validator; nil in other stores
+	byHeader     headerIndex    // likewise
 
 	mu       sync.RWMutex
 	compiled map[evctl.SchemaRef]*compiledSchema
 	absent   map[evctl.SchemaRef]*compiledSchema
-	named    sync.Map // *evctl.Schema to *compiledSchema; see compileNamed
+	named    *sync.Map // *evctl.Schema to *compiledSchema; see compileNamed
 }
 
 func newSchemaStore(source evctl.Source, options Options) *schemaStore {
@@ -105,9 +116,10 @@ func newSchemaStore(source evctl.Source, options Options) *schemaStore {
 		source: source, semantics: options.semantics,
 		compiled: map[evctl.SchemaRef]*compiledSchema{},
 		absent:   map[evctl.SchemaRef]*compiledSchema{},
+		named:    &sync.Map{},
 	}
-	asking := newDirectory(l)
-	l.directory = func() *directory { return asking }
+	l.directory = &directory{known: map[wire.Name][]*evctl.Schema{}, list: l.all, ask: idResolverOf(source)}
+	l.asksRegistry = l.directory.ask != nil
 	return l
 }
 
@@ -132,8 +144,14 @@ func (l *schemaStore) schemaFor(ctx context.Context, ref evctl.SchemaRef) (*comp
 	return l.fetch(ctx, ref)
 }
 
-// missing answers for a ref that a sealed store does not hold.
+// missing answers for a ref that a Validator's store does not hold.
 func (l *schemaStore) missing(ref evctl.SchemaRef) *compiledSchema {
+	if err := l.loaded.unread[ref.Subject]; err != nil {
+		c := newCompiledSchema(&evctl.Schema{SchemaRef: ref}, evctl.Semantics{})
+		c.err, c.unread = err, true
+		c.names = func() []wire.Name { return nil }
+		return c
+	}
 	ref.Version = 0
 	if newest := l.compiled[ref]; newest != nil {
 		return &compiledSchema{newest: newest.schema.Version}
@@ -169,65 +187,6 @@ func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiled
 	return c, nil
 }
 
-// loadAll loads the subjects, all of the source if none is named, and seals the
-// store. What an earlier one has compiled is not compiled again.
-func (l *schemaStore) loadAll(ctx context.Context, subjects []string, earlier *schemaStore) error {
-	if len(subjects) == 0 {
-		var err error
-		if subjects, err = subjectsOf(l.source); err != nil {
-			return err
-		}
-	}
-	for _, subject := range subjects {
-		if err := l.load(ctx, subject, earlier); err != nil {
-			return err
-		}
-	}
-	l.seal()
-	return nil
-}
-
-// load fetches every version of the subject, which must have one.
-func (l *schemaStore) load(ctx context.Context, subject string, earlier *schemaStore) error {
-	versions, err := l.source.Versions(ctx, subject)
-	if err != nil {
-		return fmt.Errorf("get versions of %s: %w", subject, err)
-	}
-	if len(versions) == 0 {
-		return fmt.Errorf("get versions of %s: %w", subject, evctl.ErrNotFound)
-	}
-	for _, schema := range versions { // ascending: the last is the newest
-		c := earlier.copyOf(schema)
-		if c == nil {
-			c = compile(schema, l.semantics(schema.Subject))
-		}
-		for _, registry := range []string{"", schema.Registry} {
-			for _, version := range []int{0, schema.Version} {
-				l.compiled[evctl.SchemaRef{Registry: registry, Subject: subject, Version: version}] = c
-			}
-		}
-	}
-	return nil
-}
-
-// copyOf returns a copy of the compiled schema of an equal schema, nil if there is none.
-func (l *schemaStore) copyOf(schema *evctl.Schema) *compiledSchema {
-	if l == nil {
-		return nil
-	}
-	c := l.compiled[schema.SchemaRef]
-	if c == nil || !sameText(c.schema, schema) || !maps.EqualFunc(c.schema.Refs, schema.Refs, sameText) {
-		return nil
-	}
-	own := *c
-	return &own
-}
-
-func sameText(a, b *evctl.Schema) bool {
-	return a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID &&
-		a.Format == b.Format && a.File == b.File && a.Message == b.Message && bytes.Equal(a.Text, b.Text)
-}
-
 // seal ends all fetching.
 func (l *schemaStore) seal() {
 	l.source, l.sealed = nil, true
@@ -235,10 +194,13 @@ func (l *schemaStore) seal() {
 		c.home = l
 	}
 	l.indexes = indexSchemas(l.compiled)
-	l.directory = sync.OnceValue(func() *directory {
-		d := &directory{known: map[wire.Name][]*evctl.Schema{}}
-		compiled, _ := l.all(context.Background()) // sealed: no I/O, no error
-		d.add(compiled)
-		return d
-	})
+}
+
+// compileNamed compiles a schema of the directory, which the source may not hold.
+func (l *schemaStore) compileNamed(schema *evctl.Schema) *compiledSchema {
+	c, ok := l.named.Load(schema)
+	if !ok {
+		c, _ = l.named.LoadOrStore(schema, compile(schema, l.semantics(schema.Subject)))
+	}
+	return c.(*compiledSchema)
 }

@@ -1,7 +1,6 @@
 package envelope
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -59,7 +58,10 @@ type Stream struct {
 	// checks. If neither is known, it has the one finding envelope/not-an-event.
 	Plain   bool
 	Subject evctl.SchemaRef // with Plain; version 0 means the latest
-	// Decode, if set, handles framed events that are not JSON. It returns a function that
+	// Topic, if set, is the topic of the records. Its entry in Options.Topics replaces
+	// Plain, unless Subject is set. Tombstones are skipped, unless that entry refuses them.
+	Topic string
+	// Decode, if set, replaces the decoding of Avro and Protobuf events. It returns a function that
 	// converts a value written with the schema to JSON, or nil if the schema does not
 	// describe an event. With Plain, errors.ErrUnsupported from that function means that
 	// the value is a plain record.
@@ -122,7 +124,12 @@ type Judged struct {
 // Read validates a stream as ReadStream does.
 func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding)) (Summary, error) {
 	in.Unordered = in.Unordered || in.Sample > 1
-	s := &stream{Stream: in, checker: c, report: report, history: newHistory(c.options), compiled: newStoreSnapshot(c)}
+	if c.topics.err != nil {
+		return Summary{}, c.topics.err
+	}
+	s := c.newStream(in)
+	s.report = report
+	s.history, s.compiled = newHistory(c.options), newStoreSnapshot(c)
 	s.claims, s.corrected = map[claim]bool{}, map[digest]bool{}
 	next, swap := func(f *frame) error { return s.record(ctx, f) }, func(spare []byte) []byte { return spare }
 	if in.Records == nil {
@@ -135,6 +142,7 @@ func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding
 	}
 	err := s.run(ctx, next, swap)
 	s.endGaps()
+	s.summary.Tombstones = s.tombstones
 	s.summary.Aggregates = s.history.aggregates.count
 	s.summary.Window, s.summary.Forgotten = c.options.Window, s.history.recent.dropped
 	return s.summary, err
@@ -148,7 +156,7 @@ type stream struct {
 	history  *history
 	archive  archive
 	compiled *storeSnapshot
-	decoders map[*evctl.Schema]decoder
+	reader   recordReader
 
 	_       [128]byte // workers read what is above; no line of the cache has that and what each event changes
 	summary Summary
@@ -157,25 +165,46 @@ type stream struct {
 	claims  map[claim]bool
 	waiting []waitingGap
 
+	tombstones int // counted by the reading goroutine, so apart from summary
+
 	corrected map[digest]bool // aggregates; see onlyCorrected
+}
+
+func (c *Checker) newStream(in Stream) *stream {
+	reader := c.topicReader(c.options.Role, in.Topic)
+	useTopic := reader.hasTopic && reader.rule.declared && in.Subject.Subject == ""
+	if !useTopic {
+		reader.rule = &topicRule{plain: in.Plain, tombstones: true}
+		if in.Plain {
+			reader.rule.subject = in.Subject
+		}
+	}
+	if in.Decode != nil {
+		reader.custom = &customDecoders{create: in.Decode, bySchema: map[*evctl.Schema]decoder{}}
+	}
+	return &stream{Stream: in, checker: c, reader: reader}
 }
 
 // record reads the next of Records.
 func (s *stream) record(ctx context.Context, f *frame) error {
 	r, err := s.Records()
+	for err == nil && s.skips(r) {
+		if !r.Outside {
+			s.tombstones++
+		}
+		r, err = s.Records()
+	}
 	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last, outside: r.Outside, unplaced: r.Unplaced, origin: r.Origin}
 	if err == nil && s.Framed {
-		b := bindingOf(r.Headers, r.Header, r.Text, s.checker.options.MaxBytes)
-		if b == nil || b.attributes == nil { // else the text is data, whose schema decides how they are framed
-			f.text, f.header, err = s.unwrap(ctx, r)
-		}
-		if b != nil {
-			f.header = cmp.Or(f.header, &wireHeader{})
-			f.header.binding, b.tombstone = b, r.Text == nil
-		}
+		f.text, f.header, err = s.reader.open(ctx, r.Headers, r.Header, r.Text)
 	}
 	f.size = len(f.text)
 	return err
+}
+
+// skips reports whether a record is a tombstone that its topic allows.
+func (s *stream) skips(r Record) bool {
+	return r.Text == nil && s.reader.hasTopic && s.reader.rule.tombstones && !r.IsBinaryCloudEvent()
 }
 
 // at returns where a position in a frame stands.
@@ -203,7 +232,7 @@ func (s *stream) event(e *entry) error {
 	}
 	s.takeStub(e)
 	w := s.watch(e)
-	ordered := !s.Unordered && !e.plain && e.origin == ""
+	ordered := !s.Unordered && !e.result.plain && e.origin == ""
 	if e.outside {
 		if s.offset = e.end(); ordered && e.stamped && s.history.aggregates.get(e.stamp.aggregate) != nil {
 			s.history.add(&e.stamp, func(content) bool { return true })
@@ -216,7 +245,7 @@ func (s *stream) event(e *entry) error {
 			r.findings[i].Message += "; a dead letter of " + e.origin
 		}
 	}
-	if e.plain && !r.unchecked {
+	if e.result.plain && !r.unchecked {
 		s.summary.Plain++
 	}
 	rel, due := next, int64(0)

@@ -30,6 +30,9 @@ type Summary struct {
 	Unordered int `json:"unordered"`
 	Window    int `json:"window"`    // events remembered at most
 	Forgotten int `json:"forgotten"` // events that left the window
+
+	// Tombstones counts the skipped records without a value; see Stream.Topic.
+	Tombstones int `json:"tombstones,omitempty"`
 }
 
 // Add adds the counts of another stream.
@@ -38,6 +41,7 @@ func (s *Summary) Add(other Summary) {
 	s.Valid += other.Valid
 	s.Invalid += other.Invalid
 	s.Unchecked += other.Unchecked
+	s.Tombstones += other.Tombstones
 	s.Plain += other.Plain
 	s.CloudEvents.add(other.CloudEvents)
 	s.Quarantined += other.Quarantined

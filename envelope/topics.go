@@ -36,9 +36,10 @@ type topicRule struct {
 // A topicTable finds the rule of a topic.
 type topicTable struct {
 	exact    map[string]*topicRule
-	prefixes []topicPrefix // longest first
-	unlisted topicRule     // the zero rule
-	err      error         // about the first malformed entry
+	prefixes []topicPrefix     // longest first
+	unlisted topicRule         // the zero rule
+	subjects []evctl.SchemaRef // that the rules name
+	err      error             // about the first malformed entry
 }
 
 type topicPrefix struct {
@@ -66,6 +67,9 @@ func (t *topicTable) add(pattern string, o TopicOptions) (err error) {
 		}
 	}
 	rule.subject = evctl.SchemaRef{Subject: name, Version: rule.subject.Version} // a slash is part of the name
+	if name != "" && !slices.Contains(t.subjects, rule.subject) {
+		t.subjects = append(t.subjects, rule.subject)
+	}
 
 	prefix, isPrefix := strings.CutSuffix(pattern, "*")
 	switch {

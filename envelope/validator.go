@@ -1,49 +1,69 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/wire"
 )
 
-// A Validator validates events against schemas that it loaded and compiled when it was
-// created. It does no I/O except in Refresh, and is safe for concurrent use.
+// A Validator validates records against schemas that it loaded and compiled when it was
+// created. It does no I/O except in a refresh and under Options.FetchTimeout, and is safe
+// for concurrent use.
 type Validator struct {
-	current atomic.Pointer[Checker]
+	current  atomic.Pointer[Checker]
+	updating sync.Mutex // held while current is replaced
+
+	source   evctl.Source // as given to NewValidator
+	subjects []string     // likewise
+	fetches  fetchLimiter
 }
 
 // NewValidator loads every version of the subjects from the source. If no subjects are
-// given, it loads all of them, and the source must be an [evctl.Lister], as those of
-// FromFS and package registry/dir are. A schema that cannot be compiled is not an
-// error here, but its events fail with envelope/payload-unchecked.
+// given, it loads all that the source lists: a bundle, the files of FromFS, or a registry of
+// the packages dir, confluent and glue.
+//
+// A schema that cannot be loaded is reported to Options.Logger and Options.LoadObserver, and
+// its records fail; with Options.RequireAll it is an error here. A source that cannot be read
+// is an error, unless the validator only observes and Options.FetchTimeout lets it recover.
 func NewValidator(ctx context.Context, source evctl.Source, options Options, subjects ...string) (*Validator, error) {
-	if err := options.observable(); err != nil {
-		return nil, err
-	}
 	c := NewChecker(source, options)
-	if err := c.store.loadAll(ctx, subjects, nil); err != nil {
+	if err := cmp.Or(options.observable(), c.topics.err); err != nil {
 		return nil, err
 	}
-	v := &Validator{}
+	fetches := options.FetchTimeout > 0
+	c.store = new(loadedSchemas).seal(c.options, fetches && c.store.asksRegistry)
+	v := &Validator{source: source, subjects: slices.Clone(subjects)}
 	v.current.Store(c)
-	return v, nil
-}
 
-func subjectsOf(source evctl.Source) ([]string, error) {
-	lister, ok := source.(evctl.Lister)
-	if !ok {
-		return nil, errors.New("the source cannot list its subjects: pass the subjects to NewValidator")
+	loaded, err := c.load(ctx, source, subjects)
+	if err != nil {
+		canRecover := fetches && options.Mode != Enforce && !errors.Is(err, errNoLister)
+		if !canRecover || options.RequireAll {
+			return nil, err
+		}
+		v.warn("evctl: starting without schemas", "error", err)
+		v.observeLoad(LoadReport{Err: err})
+		return v, nil
 	}
-	subjects := lister.Subjects()
-	if len(subjects) == 0 {
-		return nil, errors.New("the source has no subjects")
+	var fatal []error
+	for _, p := range loaded.problems {
+		isRequested := len(subjects) > 0 && loaded.unread[p.Ref.Subject] != nil
+		if options.RequireAll || isRequested && !fetches {
+			fatal = append(fatal, p)
+		}
 	}
-	return subjects, nil
+	if len(fatal) > 0 {
+		return nil, errors.Join(fatal...)
+	}
+	v.replace(loaded)
+	return v, nil
 }
 
 // MaxBytes returns the size limit in bytes. A larger event is invalid and is not
@@ -55,112 +75,124 @@ func (v *Validator) AcceptsCloudEvents() bool { return v.current.Load().options.
 
 // Validate validates an event as its producer. Call it with the exact bytes that go
 // into the outbox, before the insert. The error is an *InvalidError, which refers to
-// those bytes.
-func (v *Validator) Validate(event []byte) error {
-	return v.current.Load().validateAndObserve(&Role{}, event, nil)
-}
+// those bytes. Options.Topics does not apply, so the envelope is always required.
+func (v *Validator) Validate(event []byte) error { return v.ValidateAs(Role{}, event) }
 
 // ValidateAs validates an event in the given role. It returns an error only if a
 // finding has severity Error and Options.Mode is Enforce.
 func (v *Validator) ValidateAs(role Role, event []byte) error {
-	return v.current.Load().validateAndObserve(&role, event, nil)
+	r := v.current.Load().eventReader(role)
+	return v.validateAndObserve(&r, nil, nil, event)
 }
 
-// ValidateRecord is like ValidateAs, for the value of a Kafka record. The value may
-// start with a wire header. The header argument is the value of the record header
-// [wire.Header], or nil. Either must name the same schema as the event.
-func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
-	c := v.current.Load()
-	event, h := unwrap(header, value, c.options.MaxBytes)
-	return c.validateAndObserve(&role, event, &h)
-}
-
-// ValidateMessage is like ValidateRecord, for a Kafka record with all its headers. If
-// Options.CloudEvents accepts CloudEvents, the headers may hold the attributes of one in
-// binary mode, with the prefix ce_ or ce-.
-func (v *Validator) ValidateMessage(role Role, headers []Header, value []byte) error {
-	c := v.current.Load()
+// ValidateForTopic validates a Kafka record as a serializer wrote it: an event in JSON, Avro
+// or Protobuf, or a CloudEvent if the options accept those. Options.Topics says whether the
+// topic also allows plain records and tombstones.
+func (v *Validator) ValidateForTopic(role Role, topic string, headers []Header, value []byte) error {
 	var schemaID []byte
 	for _, h := range headers {
 		if h.Key == wire.Header {
 			schemaID = h.Value
 		}
 	}
-	var b *binding
-	if c.options.CloudEvents.Accept {
-		b = bindingOf(headers, schemaID, value, c.options.MaxBytes)
-	}
-	var h wireHeader
-	if b == nil || b.attributes == nil {
-		value, h = unwrap(schemaID, value, c.options.MaxBytes)
-	}
-	h.binding = b
-	return c.validateAndObserve(&role, value, &h)
+	r := v.current.Load().topicReader(role, topic)
+	return v.validateAndObserve(&r, headers, schemaID, value)
 }
 
-// validateAndObserve validates an event and calls the observer. The header may be nil.
-func (c *Checker) validateAndObserve(role *Role, event []byte, h *wireHeader) error {
-	if c.options.Observer == nil {
-		_, err := c.validate(role, event, h)
+// ValidateMessage is ValidateForTopic for a record whose topic is not known.
+func (v *Validator) ValidateMessage(role Role, headers []Header, value []byte) error {
+	return v.ValidateForTopic(role, "", headers, value)
+}
+
+// ValidateRecord is like ValidateMessage. The header argument is the value of the record
+// header [wire.Header], or nil.
+func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
+	r := v.current.Load().topicReader(role, "")
+	return v.validateAndObserve(&r, nil, header, value)
+}
+
+func (v *Validator) validateAndObserve(r *recordReader, headers []Header, schemaID, value []byte) error {
+	if r.options.Observer == nil {
+		_, err := v.validate(r, headers, schemaID, value)
 		return err
 	}
-	if c.skips(event) {
+	if r.skips(schemaID, value) {
 		return nil
 	}
 	start := time.Now()
-	subject, err := c.validate(role, event, h)
-	refused := err != nil && c.options.Mode == Enforce
-	c.options.Observer(Judgement{subject, err, refused, time.Since(start)})
+	subject, err := v.validate(r, headers, schemaID, value)
+	if subject == "" {
+		subject = r.typeOf(schemaID, value)
+	}
+	refused := err != nil && r.options.Mode == Enforce
+	r.options.Observer(Judgement{subject, err, refused, time.Since(start)})
 	if !refused {
 		return nil
 	}
 	return err
 }
 
-// validate judges an event by the half, and returns its type if that is
-// registered and was found.
-func (c *Checker) validate(role *Role, event []byte, h *wireHeader) (subject string, err error) {
-	if len(event) <= c.options.MaxBytes {
-		var with *compiledSchema
-		if role.names() {
-			with, _ = c.store.schemaFor(context.Background(), role.with) // sealed: no I/O, no error
-		}
-		m := program.Get(event)
-		var r reading
-		r.begin(c.fast, m, role.reads, with, c.store)
-		said := r.validate()
-		by, fault := r.named, m.Fault()
-		m.Free()
-		switch {
-		case said == valid && (h == nil || h.agreesWith(*role, by, c.store)):
-			return by.subject(), nil
-		case c.options.CloudEvents.Accept && h.none() && isEmptyBatch(event):
-			return "", nil
-		case said == invalid && !(c.options.CloudEvents.Accept && mayBeCloudEvent(event, h)):
-			return by.subject(), &InvalidError{checker: c, asked: unusual(role, h), event: event, keyword: fault.Keyword, offset: fault.Offset}
-		}
+// validate also returns the record's type, if that is registered and was found.
+func (v *Validator) validate(r *recordReader, headers []Header, schemaID, value []byte) (subject string, err error) {
+	c, invalid := r.validateFast(headers, schemaID, value)
+	switch {
+	case invalid != nil:
+		return c.subject(), invalid
+	case c != nil:
+		return c.subject(), nil
 	}
-	return c.invalid(*role, event, h)
+	return v.validateInFull(r, headers, schemaID, value)
 }
 
-// invalid judges an event and finds all faults.
-func (c *Checker) invalid(role Role, event []byte, h *wireHeader) (subject string, err error) {
-	r, err := c.check(context.Background(), "event", event, h, role)
-	if err != nil {
-		return "", err
-	}
-	subject = c.store.compiled[evctl.SchemaRef{Subject: r.subject}].subject()
-	for _, f := range r.findings {
-		if f.Severity >= evctl.Error {
-			e := &InvalidError{event: event[:min(len(event), c.options.MaxBytes)]}
-			e.found.Store(&r.findings)
-			return subject, e
+// validateInFull finds all faults. If the record fails for lack of a schema, it fetches the
+// schema as far as the options allow, and tries again.
+func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, value []byte) (subject string, err error) {
+	deadline := time.Now().Add(r.options.FetchTimeout)
+	var tried []schemaKey
+	for {
+		found, text, err := r.read(headers, schemaID, value)
+		if err != nil {
+			return "", err
 		}
+		key := found.missingSchema
+		if found.fails() && v.mayFetch(key) && !slices.Contains(tried, key) {
+			tried = append(tried, key)
+			err := v.awaitFetch(key, deadline)
+			if err == nil {
+				r.Checker = v.current.Load()
+				continue
+			}
+			found = r.notFetched(found, err)
+		}
+		subject = cmp.Or(found.usedSchema.subject(), r.store.registered(found.ref.Subject))
+		if !found.fails() {
+			return subject, nil
+		}
+		invalid := &InvalidError{event: text[:min(len(text), r.options.MaxBytes)]}
+		invalid.found.Store(new(found.findings))
+		return subject, invalid
 	}
-	return subject, nil
 }
 
-// ValidateForTopic validates a Kafka record with its headers.
-func (v *Validator) ValidateForTopic(role Role, topic string, headers []Header, value []byte) error {
-	return v.ValidateMessage(role, headers, value)
+// read opens and checks a record of a Validator. It also returns the text that positions refer to.
+func (r *recordReader) read(headers []Header, schemaID, value []byte) (_ result, text []byte, err error) {
+	ctx := context.Background() // the store is sealed, so there is no I/O
+	text, h, err := r.open(ctx, headers, schemaID, value)
+	switch {
+	case err != nil:
+		return result{}, nil, err
+	case h == nil && r.options.CloudEvents.Accept && !r.rule.plain && isEmptyBatch(text):
+		return result{}, text, nil
+	case h != nil && h.decoded != nil:
+		if c, _ := r.fastEnvelope(nil, text, h); c != nil {
+			return result{usedSchema: c}, text, nil
+		}
+	}
+	found, err := r.check(ctx, "event", text, h)
+	return found, text, err
+}
+
+// fails reports whether a Validator refuses the record.
+func (r *result) fails() bool {
+	return slices.ContainsFunc(r.findings, func(f evctl.Finding) bool { return f.Severity >= evctl.Error })
 }

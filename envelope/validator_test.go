@@ -224,7 +224,7 @@ func TestImportClosure(t *testing.T) {
 	allowed := regexp.MustCompile(`^(github\.com/evctl/evctl(/envelope(/.*)?|/internal/(text|syntax/(ceheader|jsondoc)|schema/(guid|jsonschema|metaschema|stringformat|tags|avro|protobuf))|/third_party/protobuf)?` +
 		`|github\.com/go-json-experiment/json/.*|github\.com/santhosh-tekuri/jsonschema/.*|github\.com/dlclark/regexp2/v2(/.*)?` +
 		`|github\.com/hamba/avro/.*|github\.com/(json-iterator/go|modern-go/.*|go-viper/mapstructure/.*)` + // which hamba needs
-		`|github\.com/bufbuild/protocompile(/.*)?|google\.golang\.org/protobuf/.*|golang\.org/x/sync/semaphore` +
+		`|github\.com/bufbuild/protocompile(/.*)?|google\.golang\.org/protobuf/.*|golang\.org/x/sync/(semaphore|errgroup)` +
 		`|golang\.org/x/text/.*)$`) // x/text words the errors of jsonschema v6
 	refused := regexp.MustCompile(`^(database/sql|net/http|os/exec|go/(ast|parser|types|build))(/|$)`)
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{.Standard}} {{.ImportPath}}", ".").Output()

@@ -50,7 +50,8 @@ func (l *schemaStore) snapshot() *schemaStore {
 		}
 	}
 	s.seal()
-	s.directory = l.directory // what was asked for once is known
+	s.directory, s.named = l.directory, l.named // what was asked for once is known
+	s.asksRegistry = l.asksRegistry
 	return s
 }
 
@@ -109,7 +110,7 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 	role := &s.checker.options.Role
 	var r reading
 	r.begin(s.checker.fast, m, role.reads, with, known)
-	if r.validate() != valid || r.warned || e.header != nil && !e.header.agreesWith(*role, r.named, known) {
+	if r.validate() != valid || r.warned || e.header != nil && !e.header.agreesWith(role, r.named, known, e.text) {
 		return false
 	}
 	if !s.Quarantine.empty() && s.Quarantine.watches(r.said(eventID)) { // stream.watch needs the parsed event
@@ -155,32 +156,20 @@ func timeOf(text []byte) time.Time {
 }
 
 // check judges any event, and words its faults.
-func (s *stream) check(ctx context.Context, e *entry) error {
+func (s *stream) check(ctx context.Context, e *entry) (err error) {
 	c := s.checker
-	if e.size > c.options.MaxBytes {
+	if e.size > c.options.MaxBytes && e.header == nil { // the text may be cut short
 		j := &fullValidator{options: c.options, file: s.Name}
 		j.oversized(e.size)
 		e.result = j.result
 		return nil
 	}
-	if s.Plain {
-		if err := s.checkPlain(ctx, e); err != nil || e.plain {
-			return err
-		}
-	}
-	j := &fullValidator{options: c.options, role: c.options.Role, file: s.Name}
-	if s.Plain {
-		j.given = s.Subject
-	}
-	if err := j.check(ctx, c.store, e.text, e.header); err != nil {
+	if e.result, err = s.reader.check(ctx, s.Name, e.text, e.header); err != nil {
 		return err
 	}
-	if e.result = j.result; j.cloud != nil {
+	if e.result.cloud != nil {
 		s.stampCloudEvent(e)
 		return nil
-	}
-	if s.Plain && e.result.event != nil && isForeign(e.result.event) {
-		s.reportForeign(e)
 	}
 	if e.result.event != nil {
 		if at := e.result.event.Get("occurred_at"); s.Times && at != nil && at.Kind == jsondoc.String {

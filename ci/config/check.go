@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"maps"
 	"net/url"
 	"os"
 	"slices"
@@ -136,6 +137,9 @@ func (c *Config) checkRest() error {
 	if c.Envelope.MaxBytes <= 0 {
 		return c.errorAt([]any{"envelope", "max-bytes"}, "%d is not a valid size: want a number of bytes above 0", c.Envelope.MaxBytes)
 	}
+	if err := c.checkTopics(); err != nil {
+		return err
+	}
 	cloud := c.Envelope.CloudEvents
 	for _, a := range [][2]string{{"version-attribute", cloud.VersionAttribute}, {"aggregate-attribute", cloud.AggregateAttribute}} {
 		if strings.Trim(a[1], "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
@@ -232,4 +236,18 @@ func isNameTemplate(template string) bool {
 		rest = strings.Replace(rest, placeholder, "", 1)
 	}
 	return rest != template && !strings.ContainsAny(rest, "{}")
+}
+
+func (c *Config) checkTopics() error {
+	for _, name := range slices.Sorted(maps.Keys(c.Envelope.Topics)) {
+		if strings.Contains(strings.TrimSuffix(name, "*"), "*") {
+			return c.errorAt([]any{"envelope", "topics", name}, "%q is not a valid topic: * may stand only at the end", name)
+		}
+		subject := c.Envelope.Topics[name].Subject
+		_, err := evctl.ParseSchemaRef(subject)
+		if err != nil && strings.Contains(subject, "@") {
+			return c.errorAt([]any{"envelope", "topics", name, "subject"}, "%q is not a valid subject: want a name such as order.paid or order.paid@2", subject)
+		}
+	}
+	return nil
 }

@@ -115,6 +115,15 @@ type Envelope struct {
 	Events   []string `yaml:"events"`    // globs of NDJSON files
 
 	CloudEvents CloudEvents `yaml:"cloudevents"`
+	// Topics is keyed by a topic's name, or by a prefix and *.
+	Topics map[string]TopicOptions `yaml:"topics"`
+}
+
+// TopicOptions say which records a topic may hold besides events; see envelope.TopicOptions.
+type TopicOptions struct {
+	Plain      bool   `yaml:"plain"`
+	Subject    string `yaml:"subject"`
+	Tombstones bool   `yaml:"tombstones"`
 }
 
 // CloudEvents says where CloudEvents are valid, and how they are ordered.

@@ -123,6 +123,8 @@ func TestParseNamesThePlaceOfAFault(t *testing.T) {
 		"version: 1\noverrides: [{compatibility: NONE}]":                                   `evctl.yaml:2:13: "" is not a valid glob`,
 		"version: 1\noverrides: [{subject: x}]":                                            "evctl.yaml:2:13: compatibility is missing",
 		"version: 1\nenvelope: {version: 3}":                                               "evctl.yaml:2:12: unknown version 3, want 1 or 2",
+		"version: 1\nenvelope: {topics: {'a*b': {}}}":                                      `evctl.yaml:2:21: "a*b" is not a valid topic: * may stand only at the end`,
+		"version: 1\nenvelope: {topics: {a: {subject: b@c}}}":                              `evctl.yaml:2:25: "b@c" is not a valid subject: want a name such as order.paid or order.paid@2`,
 		"version: 1\nenvelope: {max-bytes: -1}":                                            "evctl.yaml:2:12: -1 is not a valid size: want a number of bytes above 0",
 		"version: 1\nenvelope: {events: ['[']}":                                            `evctl.yaml:2:21: "[" is not a valid glob`,
 		"version: 1\norg: {adopted: soon}":                                                 `evctl.yaml:2:7: "soon" is not a valid date: want YYYY-MM-DD`,

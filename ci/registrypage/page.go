@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/changelog"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/server/inspect"
@@ -85,7 +84,7 @@ func validate(ctx context.Context, event inspect.Event) (out inspect.Validation,
 	read := false
 	stream := envelope.Stream{
 		Name: "event", Workers: 1, Unordered: true,
-		Framed: event.Framed, Plain: true, Subject: event.Schema, Decode: records.Decoder,
+		Framed: event.Framed, Plain: true, Subject: event.Schema,
 		Seen: func(j envelope.Judged) { out.Schema = j.Ref },
 		Records: func() (envelope.Record, error) {
 			if read {

@@ -11,10 +11,9 @@
 // the record out of all batches, and keeps kgo's guarantee that promises are called
 // one at a time. A wrapper around the client would do none of this.
 //
-// The record's value is the event. It may have a wire header, as a prefix or as a
-// record header, which must name the same schema as the event. Keys and topics are not
-// checked. If the validator accepts CloudEvents, a record may be one in either mode. A
-// consumer calls [Validate] on the records that it fetches.
+// A record is read as by [envelope.Validator.ValidateForTopic], so envelope.Options.Topics
+// decides about plain records and tombstones. Keys are not checked. A consumer calls
+// [Validate] on the records that it fetches.
 package franz
 
 import (
@@ -54,13 +53,13 @@ func (h *Hook) OnProduceRecordBuffered(r *kgo.Record) {
 }
 
 // Validate validates a record's event in the given role. See
-// [envelope.Validator.ValidateMessage].
+// [envelope.Validator.ValidateForTopic].
 func Validate(v *envelope.Validator, role envelope.Role, r *kgo.Record) error {
 	headers := make([]envelope.Header, 0, 16) // on the stack
 	for _, h := range r.Headers {
 		headers = append(headers, envelope.Header(h))
 	}
-	return v.ValidateMessage(role, headers, r.Value)
+	return v.ValidateForTopic(role, r.Topic, headers, r.Value)
 }
 
 // A refusal stands in the context of a record that was refused.

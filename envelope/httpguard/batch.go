@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/wire"
 )
 
 // Limits are the maximum sizes of a batch. They apply in every mode of the validator.
@@ -61,8 +62,9 @@ func judge(v *envelope.Validator, header http.Header, body []byte, limits Limits
 	}
 	var p *Problem
 	next, left := envelope.Split(bytes.NewReader(body), v.MaxBytes()), maxListed
-	if isBinary(v, header) {
-		if err := validate(v, header, body); err != nil {
+	frame, _ := wire.Parse(body)
+	if isBinary(v, header) || frame.Format != wire.Bare { // the body is one record
+		if err := v.ValidateMessage(envelope.Writer(), recordHeaders(v, header), body); err != nil {
 			return p.with(0, err, &left)
 		}
 		return nil
@@ -79,7 +81,7 @@ func judge(v *envelope.Validator, header http.Header, body []byte, limits Limits
 		case i == limits.Events:
 			return tooLarge("the request body exceeds the limit of %d events", limits.Events)
 		}
-		if err := v.Validate(body[event.Offset:event.Next]); err != nil {
+		if err := v.ValidateMessage(envelope.Writer(), nil, body[event.Offset:event.Next]); err != nil {
 			p = p.with(i, err, &left)
 		}
 	}

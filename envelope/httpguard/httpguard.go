@@ -6,6 +6,7 @@
 // lists the violations. A valid event goes to the next handler, which can read the
 // whole body. The validator's mode applies: in mode Observe, no event is rejected.
 //
+// A body is read as the value of a Kafka record, so it may have a wire header.
 // If the validator accepts CloudEvents, a request may be one in structured, batched or
 // binary mode.
 //
@@ -28,7 +29,11 @@ import (
 
 // New returns middleware that validates each request body as a producer's event. It
 // buffers at most the validator's MaxBytes of a body.
-func New(v *envelope.Validator) func(http.Handler) http.Handler {
+func New(v *envelope.Validator) func(http.Handler) http.Handler { return NewForTopic(v, "") }
+
+// NewForTopic is like New, for a route whose records go to one topic. The topic's entry in
+// envelope.Options.Topics applies. An empty body is no tombstone.
+func NewForTopic(v *envelope.Validator, topic string) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			event, err := read(r, int64(v.MaxBytes())+1)
@@ -36,7 +41,7 @@ func New(v *envelope.Validator) func(http.Handler) http.Handler {
 				answer(w, unreadable(err))
 				return
 			}
-			if err := validate(v, r.Header, event); err != nil {
+			if err := v.ValidateForTopic(envelope.Writer(), topic, recordHeaders(v, r.Header), event); err != nil {
 				answer(w, refused(err))
 				return
 			}
@@ -45,10 +50,10 @@ func New(v *envelope.Validator) func(http.Handler) http.Handler {
 	}
 }
 
-// validate validates a body, which is the data of a CloudEvent if the headers say so.
-func validate(v *envelope.Validator, header http.Header, body []byte) error {
+// recordHeaders returns the attributes of a CloudEvent in binary mode, or nil.
+func recordHeaders(v *envelope.Validator, header http.Header) []envelope.Header {
 	if !isBinary(v, header) {
-		return v.Validate(body)
+		return nil
 	}
 	headers := []envelope.Header{{Key: "content-type", Value: []byte(header.Get("Content-Type"))}}
 	for key := range header {
@@ -56,7 +61,7 @@ func validate(v *envelope.Validator, header http.Header, body []byte) error {
 			headers = append(headers, envelope.Header{Key: key, Value: []byte(attribute(key, header.Get(key)))})
 		}
 	}
-	return v.ValidateMessage(envelope.Writer(), headers, body)
+	return headers
 }
 
 // isBinary reports whether a request is a CloudEvent in binary mode, and v accepts those.

@@ -123,7 +123,11 @@ func (f *fixed) at(b []byte, i int) bool {
 	if end >= len(b) || b[end] != '"' || i+8 > len(b) {
 		return false
 	}
-	b = b[i:max(end, i+8)]
+	return f.starts(b[i:max(end, i+8)])
+}
+
+// starts reports whether b, of at least 8 and at least f.size bytes, starts with such a string.
+func (f *fixed) starts(b []byte) bool {
 	in, all := uint64(highs), uint64(0)
 	for k := range f.words {
 		w := &f.words[k]

@@ -197,6 +197,12 @@ func NewShape(expression string) *Shape {
 	return &Shape{f, s}
 }
 
+// Matches reports whether a text without quotes has the shape. A text of fewer than 8 bytes
+// never matches.
+func (s *Shape) Matches(text []byte) bool {
+	return len(text) == s.fixed.size && len(text) >= 8 && s.fixed.starts(text)
+}
+
 // HasShape returns the offset behind a string of the shape at i, or -1: then it
 // may be one that is escaped, or stands at the end of the text.
 func (m *Machine) HasShape(s *Shape, i int) int {

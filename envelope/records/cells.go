@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/evctl/evctl/envelope/internal/eventjson"
 	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/syntax/parquet"
 )
@@ -27,11 +28,11 @@ func appendValue(out []byte, n *parquet.Node, v parquet.Value, payload bool) ([]
 		return appendWhole(out, n, v.N), nil
 	case parquet.Int96: // nanoseconds of a day, and its Julian number
 		days := int64(binary.LittleEndian.Uint32(v.B[8:])) - 2_440_588
-		return appendTime(out, time.Unix(days*24*60*60, int64(binary.LittleEndian.Uint64(v.B)))), nil
+		return eventjson.AppendTime(out, time.Unix(days*24*60*60, int64(binary.LittleEndian.Uint64(v.B)))), nil
 	case parquet.Float:
-		return appendFloat(out, float64(math.Float32frombits(uint32(v.N))), 32), nil
+		return eventjson.AppendFloat(out, float64(math.Float32frombits(uint32(v.N))), 32), nil
 	case parquet.Double:
-		return appendFloat(out, math.Float64frombits(uint64(v.N)), 64), nil
+		return eventjson.AppendFloat(out, math.Float64frombits(uint64(v.N)), 64), nil
 	}
 	return appendBytes(out, n, v.B, payload)
 }
@@ -54,15 +55,15 @@ func half(bits uint16) float64 {
 func appendWhole(out []byte, n *parquet.Node, v int64) []byte {
 	switch n.Meaning {
 	case parquet.Date:
-		return appendLong(out, v, "date")
+		return eventjson.AppendLong(out, v, "date")
 	case parquet.Millis:
-		return appendLong(out, v, "timestamp-millis")
+		return eventjson.AppendLong(out, v, "timestamp-millis")
 	case parquet.Micros:
-		return appendLong(out, v, "timestamp-micros")
+		return eventjson.AppendLong(out, v, "timestamp-micros")
 	case parquet.Nanos:
-		return appendLong(out, v, "timestamp-nanos")
+		return eventjson.AppendLong(out, v, "timestamp-nanos")
 	case parquet.Decimal:
-		return appendDecimal(out, binary.BigEndian.AppendUint64(nil, uint64(v)), min(max(n.Scale, 0), maxDecimal))
+		return eventjson.AppendDecimal(out, binary.BigEndian.AppendUint64(nil, uint64(v)), min(max(n.Scale, 0), eventjson.MaxDecimal))
 	case parquet.Unsigned:
 		if n.Kind() == parquet.Int32 {
 			return strconv.AppendUint(out, uint64(uint32(v)), 10)
@@ -75,21 +76,21 @@ func appendWhole(out []byte, n *parquet.Node, v int64) []byte {
 func appendBytes(out []byte, n *parquet.Node, b []byte, payload bool) ([]byte, error) {
 	kind := avro.Bytes
 	switch {
-	case n.Meaning == parquet.Decimal && (len(b) > maxDecimal || n.Scale < 0 || n.Scale > maxDecimal):
-		return nil, fmt.Errorf("decimal of %d bytes with scale %d exceeds the limit of %d", len(b), n.Scale, maxDecimal)
+	case n.Meaning == parquet.Decimal && (len(b) > eventjson.MaxDecimal || n.Scale < 0 || n.Scale > eventjson.MaxDecimal):
+		return nil, fmt.Errorf("decimal of %d bytes with scale %d exceeds the limit of %d", len(b), n.Scale, eventjson.MaxDecimal)
 	case n.Meaning == parquet.Decimal:
-		return appendDecimal(out, b, n.Scale), nil
+		return eventjson.AppendDecimal(out, b, n.Scale), nil
 	case n.Meaning == parquet.UUID && len(b) == 16:
-		return appendUUID(out, b), nil
+		return eventjson.AppendUUID(out, b), nil
 	case n.Meaning == parquet.Half && len(b) == 2:
-		return appendFloat(out, half(binary.LittleEndian.Uint16(b)), 32), nil
+		return eventjson.AppendFloat(out, half(binary.LittleEndian.Uint16(b)), 32), nil
 	case n.Meaning == parquet.Text || n.Meaning == parquet.JSON:
 		kind = avro.String
 	}
 	if payload || n.Meaning == parquet.JSON {
-		return appendPayload(out, b, kind)
+		return eventjson.AppendPayload(out, b, kind)
 	}
-	return appendSized(out, b, kind)
+	return eventjson.AppendSized(out, b, kind)
 }
 
 // The codecs, by their numbers in the format.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/evctl/evctl/envelope/internal/eventjson"
 	"github.com/evctl/evctl/internal/schema/avro"
 )
 
@@ -86,13 +87,12 @@ func (c *container) next() error {
 			return err
 		}
 	}
-	d := datum{data: c.data}
-	line, err := d.row(c.room[:0], c.schema)
+	line, rest, err := eventjson.AppendRow(c.room[:0], c.data, c.schema)
 	if err != nil {
 		return fmt.Errorf("block %d, with %d records remaining: %w", c.blocks, c.left, err)
 	}
 	c.room = append(line, '\n')
-	c.line, c.data = c.room, d.data
+	c.line, c.data = c.room, rest
 	if c.left--; c.left == 0 && len(c.data) > 0 {
 		return fmt.Errorf("block %d: %d extra bytes after the last record", c.blocks, len(c.data))
 	}

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/internal/eventjson"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -19,7 +20,7 @@ func required() []string { return []string{"event_id", "event_type", "payload"} 
 // Decoder returns what reads one event that an Avro or Protobuf schema describes,
 // with the fields of the envelope, behind a header of a registry's serializer. It
 // writes it as a record of a container or a message of a file is written. It is nil
-// if the schema is of something else.
+// if the schema is of something else. A stream reads such events without a Decoder.
 func Decoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error) {
 	switch schema.Format {
 	case evctl.Avro:
@@ -45,12 +46,7 @@ func avroDecoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) (
 		}
 	}
 	return func(_ wire.Format, value []byte) ([]byte, error) {
-		d := datum{data: value}
-		event, err := d.event(nil, parsed.Root)
-		if err == nil && len(d.data) > 0 {
-			err = fmt.Errorf("%d extra bytes after the event", len(d.data))
-		}
-		return event, err
+		return eventjson.Datum(value, parsed.Root)
 	}, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/internal/eventjson"
 	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/syntax/parquet"
@@ -85,12 +86,12 @@ func (t *table) object(n *parquet.Node) error {
 			return fmt.Errorf("field %s: %w", field.Name, unexpected(err))
 		}
 		switch {
-		case len(t.out) > maxRecord:
-			return oversizedRecord()
+		case len(t.out) > eventjson.MaxRecord:
+			return eventjson.OversizedRecord()
 		case string(t.out[value:]) == "null":
 			t.out = t.out[:before]
 		case n == t.root && field.Name == "occurred_at" && isTimestamp(field):
-			t.out = toMillis(t.out, value)
+			t.out = eventjson.ToMillis(t.out, value)
 		}
 	}
 	t.out = append(t.out, '}')
@@ -161,8 +162,8 @@ func (t *table) list(n *parquet.Node, open, end byte, element func() error) erro
 		if err := element(); err != nil {
 			return err
 		}
-		if len(t.out) > maxRecord {
-			return oversizedRecord()
+		if len(t.out) > eventjson.MaxRecord {
+			return eventjson.OversizedRecord()
 		}
 		repeats, _, err := t.rows.Columns[n.Leaf].Peek()
 		if err != nil && err != io.EOF {
@@ -239,7 +240,7 @@ func (t *table) entry(key, value *parquet.Node) error {
 	if err != nil {
 		return err
 	}
-	if t.out, err = appendSized(t.out, column.Value().B, avro.String); err != nil {
+	if t.out, err = eventjson.AppendSized(t.out, column.Value().B, avro.String); err != nil {
 		return err
 	}
 	column.Next()

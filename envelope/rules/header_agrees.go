@@ -13,6 +13,9 @@ header ` + "`__value_schema_id`" + `. This must identify the schema named by eve
 that uses the header and one that uses the envelope decode the same bytes differently. Serialize with the version that
 the envelope names.
 
-A mismatch is expected if the serializer uses a schema for the whole event, or if the events were mirrored from a
-cluster with a different registry. In those cases, set the rule to off.`,
+The header may instead identify a schema of the whole event, with the envelope's fields. The event must then be valid
+against that schema too. For a record without an envelope, the header must identify a version of the topic's subject.
+
+A mismatch is expected if the events were mirrored from a cluster with a different registry. In that case, set the rule
+to off.`,
 }

@@ -11,5 +11,8 @@ var HeaderKnown = evctl.Rule{
 The event was validated against the schema that its envelope names, but evctl could not check that the header names the
 same schema. GUIDs and Avro fingerprints can be computed from local schema files; ids must come from the registry. Set
 ` + "`registry.url`" + ` or ` + "`registry.glue`" + ` so that evctl can look them up (` + "`evctl bundle`" + ` stores them in the bundle). If the ids
-belong to a different registry, set the rule to off. To reject such events, set it to error.`,
+belong to a different registry, set the rule to off.
+
+The finding is an error if the registry was asked and does not know the id, and for a record without an envelope on a
+topic that has options. A configured severity applies in every case.`,
 }

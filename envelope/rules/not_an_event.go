@@ -12,5 +12,5 @@ The record is a JSON object with neither the envelope nor the specversion of a C
 A CloudEvent is reported too if evctl.yaml sets ` + "`envelope.cloudevents.accept: false`" + `. A report lists the first
 record of each kind, and counts all of them as invalid. To check such records against a schema, pass ` + "`--subject`" + `, or
 configure the registry that assigned the ids in their wire headers. If the event is inside a member, extract it first,
-for example with jq.`,
+for example with jq. In a producer, set ` + "`plain`" + ` or ` + "`subject`" + ` in the options of the topic.`,
 }

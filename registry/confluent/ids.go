@@ -36,7 +36,7 @@ func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error)
 			continue
 		}
 		if first == nil {
-			if first, err = r.fetchAny(ctx, theirs, n.Version); err != nil {
+			if first, err = r.fetchWithID(ctx, theirs, n.Version, id); err != nil {
 				return nil, err
 			}
 		}
@@ -52,6 +52,20 @@ func (r *Registry) ByID(ctx context.Context, id uint32) ([]*evctl.Schema, error)
 		versions = append(versions, v)
 	}
 	return versions, nil
+}
+
+// fetchWithID is fetchAny for a version whose id is known. After a permanent delete, the
+// version's number may stand for another schema than the one in memory.
+func (r *Registry) fetchWithID(ctx context.Context, theirs string, version int, id uint32) (*answer, error) {
+	r.mu.Lock()
+	for _, deleted := range []bool{false, true} {
+		key := cacheKey{theirs, version, deleted}
+		if known := r.cache[key]; known != nil && known.ID != id {
+			delete(r.cache, key)
+		}
+	}
+	r.mu.Unlock()
+	return r.fetchAny(ctx, theirs, version)
 }
 
 // ByGUID returns the versions whose GUID it is, none if the registry does not know

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/subjectname"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -75,18 +76,8 @@ func (r *Registry) unqualified(subject string) (string, bool) {
 // Subjects lists the subjects, sorted, by our names. Those that the subject
 // template does not fit are left out: they are not ours.
 func (r *Registry) Subjects(ctx context.Context) ([]string, error) {
-	theirs, err := r.RemoteSubjects(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var subjects []string
-	for _, name := range theirs {
-		if ours, ok := r.ours(name); ok {
-			subjects = append(subjects, ours)
-		}
-	}
-	slices.Sort(subjects)
-	return subjects, nil
+	names, err := r.RemoteSubjects(ctx)
+	return subjectname.Local(names, r.ours), err
 }
 
 // Versions returns the versions of a subject, ascending, none if the registry

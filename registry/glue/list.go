@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/subjectname"
 )
 
 const (
@@ -85,6 +86,13 @@ func (r *Registry) RemoteSubjects(ctx context.Context) ([]string, error) {
 	}
 	slices.Sort(names)
 	return names, err
+}
+
+// Subjects lists the subjects, sorted, by our names. Those that the naming does not fit
+// are left out. It needs the permission glue:ListSchemas.
+func (r *Registry) Subjects(ctx context.Context) ([]string, error) {
+	names, err := r.RemoteSubjects(ctx)
+	return subjectname.Local(names, r.namer().Ours), err
 }
 
 func (r *Registry) noRegistry() error {

@@ -88,11 +88,18 @@ func Unwrap(source func() (envelope.Record, error), counts Counts) func() (envel
 	return (&unwrapper{source: source, counts: counts, single: true}).next
 }
 
+// UnwrapTopic is Unwrap for a stream with a topic, whose options decide about tombstones.
+func UnwrapTopic(source func() (envelope.Record, error), counts Counts) func() (envelope.Record, error) {
+	return (&unwrapper{source: source, counts: counts, single: true, keepTombstones: true}).next
+}
+
 type unwrapper struct {
 	source func() (envelope.Record, error)
 	counts Counts
 	keyed  bool // a key may be printed before each value
 	single bool // offsets count records, so a wrapper of several events is not opened
+
+	keepTombstones bool
 
 	pending []envelope.Record
 }
@@ -100,7 +107,7 @@ type unwrapper struct {
 func (u *unwrapper) next() (envelope.Record, error) {
 	for len(u.pending) == 0 {
 		outer, err := u.source()
-		if err == nil && u.single && isTombstone(outer) {
+		if err == nil && u.single && !u.keepTombstones && isTombstone(outer) {
 			if !outer.Outside {
 				u.counts[Tombstones]++
 			}

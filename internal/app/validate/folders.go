@@ -93,7 +93,7 @@ func (r *run) checkArchives(ctx context.Context, cfg *config.Config, l *listing,
 			}
 			reader := newArchiveReader(ctx, a, period, r.Subject.Subject == "")
 			defer reader.Close()
-			readers[i], results[i] = reader, &partition{name: a.name(), next: reader.next, place: reader.place, unplaced: reader.unplaced, period: period}
+			readers[i], results[i] = reader, &partition{topic: a.Topic, name: a.name(), next: reader.next, place: reader.place, unplaced: reader.unplaced, period: period}
 			err := t.check(ctx, results[i])
 			if limit > 0 {
 				r.Limit -= min(r.Limit, results[i].sum.Events)

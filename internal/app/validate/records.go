@@ -17,6 +17,7 @@ import (
 
 // A partition is a sequence of records, in a topic or in an archive, and its results.
 type partition struct {
+	topic  string
 	name   string                       // TOPIC/PARTITION
 	next   func() (kafka.Record, error) // then io.EOF; also returns the records outside period
 	period kafka.Period
@@ -56,7 +57,7 @@ func (t *partitionRun) check(ctx context.Context, p *partition) error {
 	var headers []envelope.Header // of the last record
 	stream := envelope.Stream{
 		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, Unordered: t.Unordered, FailFast: t.FailFast,
-		Framed: true,
+		Framed: true, Topic: p.topic,
 		Records: func() (envelope.Record, error) {
 			record, err := p.next()
 			if err == nil && t.stop.Load() {
@@ -76,10 +77,13 @@ func (t *partitionRun) check(ctx context.Context, p *partition) error {
 		},
 		Progress: func(sum envelope.Summary, next int64) { t.advance(p, sum, next) },
 	}
-	stream.Records = dump.Unwrap(stream.Records, p.wrappers)
+	stream.Records = dump.UnwrapTopic(stream.Records, p.wrappers)
 	t.configure(&stream, &p.results)
 	sum, err := t.checker.Read(ctx, stream, p.found.add)
 	p.sum = sum
+	if sum.Tombstones > 0 {
+		p.wrappers[dump.Tombstones] += sum.Tombstones
+	}
 	switch {
 	case errors.Is(err, errStopped):
 	case err != nil:

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/internal/app/dump"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
@@ -105,7 +104,7 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 
 // configure applies the settings that files and partitions share.
 func (r *run) configure(stream *envelope.Stream, into *results) {
-	stream.Plain, stream.Subject, stream.Decode = true, r.Subject, records.Decoder
+	stream.Plain, stream.Subject = true, r.Subject
 	stream.Quarantine, stream.Sighted = r.quarantine, into.sightings.add
 	if stream.Records != nil {
 		stream.Records = into.markDeadLetters(stream.Records)

@@ -15,7 +15,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/records"
 	"github.com/evctl/evctl/internal/app/dump"
 	"github.com/evctl/evctl/internal/app/library"
 	"github.com/evctl/evctl/internal/app/partitions"
@@ -280,7 +279,7 @@ func (s *side) stream(ctx context.Context, timed bool, progress func(bytes int))
 		progress(len(r.Text))
 		return r, nil
 	}
-	in = envelope.Stream{Name: s.name, Records: dump.Unwrap(next, dump.Counts{}), Framed: true, Decode: records.Decoder, Place: s.placeOf}
+	in = envelope.Stream{Name: s.name, Records: dump.Unwrap(next, dump.Counts{}), Framed: true, Place: s.placeOf}
 	return in, func() { cancel(); reading.Wait() }
 }
 

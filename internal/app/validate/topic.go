@@ -78,7 +78,7 @@ type assignment struct {
 // read commits nothing before the report, not even valid records: an ordering finding
 // can be found again only with the records before it.
 func (t *topicRun) read(ctx context.Context, r *kafka.Reader) error {
-	p := &partition{name: fmt.Sprintf("%s/%d", t.topic.Name, r.Partition), next: r.NextOfAnyTime, period: r.Period}
+	p := &partition{topic: t.topic.Name, name: fmt.Sprintf("%s/%d", t.topic.Name, r.Partition), next: r.NextOfAnyTime, period: r.Period}
 	t.assigning.Lock()
 	t.assignments = append(t.assignments, assignment{r, p})
 	t.assigning.Unlock()

@@ -216,6 +216,10 @@ func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Option
 			Accept: cloud.Accept == nil || *cloud.Accept, VersionAttribute: cloud.VersionAttribute, AggregateAttribute: cloud.AggregateAttribute,
 		},
 	}
+	options.Topics = map[string]envelope.TopicOptions{}
+	for name, topic := range cfg.Envelope.Topics {
+		options.Topics[name] = envelope.TopicOptions(topic)
+	}
 	if registry == nil {
 		return options
 	}

@@ -6,6 +6,7 @@ package subjectname
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -62,4 +63,16 @@ func escapeAt(text string) (rune, bool) {
 	}
 	code, err := strconv.ParseUint(text[2:escapeLength-1], 16, 16)
 	return rune(code), err == nil
+}
+
+// Local returns our names of a remote registry's subjects, sorted. It leaves out the
+// names that ours refuses.
+func Local(remote []string, ours func(string) (string, bool)) (subjects []string) {
+	for _, name := range remote {
+		if subject, ok := ours(name); ok {
+			subjects = append(subjects, subject)
+		}
+	}
+	slices.Sort(subjects)
+	return subjects
 }

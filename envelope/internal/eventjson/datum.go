@@ -1,4 +1,6 @@
-package records
+// Package eventjson converts events from Avro and Protobuf to JSON, in which the envelope's
+// rules are checked. Records of a topic and rows of a file share this conversion.
+package eventjson
 
 import (
 	"fmt"
@@ -11,8 +13,8 @@ import (
 // The limits of one record.
 const (
 	maxDepth   = 200      // nested types
-	maxRecord  = 16 << 20 // bytes of its JSON; arrays of nulls are long for free
-	maxDecimal = 1024     // bytes of a decimal, and digits behind its point
+	MaxRecord  = 16 << 20 // bytes of its JSON; arrays of nulls are long for free
+	MaxDecimal = 1024     // bytes of a decimal, and digits behind its point
 )
 
 // A datum is read from the start of data, and written as JSON: bytes as base64,
@@ -21,7 +23,29 @@ const (
 // decimal as a number, a fixed uuid as its usual text.
 type datum struct{ data []byte }
 
-// row writes a datum of a container.
+// Datum converts an Avro event that fills data.
+func Datum(data []byte, t *avro.Type) ([]byte, error) {
+	event, rest, err := AppendRow(nil, data, t)
+	if err == nil && len(rest) > 0 {
+		err = fmt.Errorf("%d extra bytes after the event", len(rest))
+	}
+	return event, err
+}
+
+// AppendRow converts the datum at the start of data, as an event if it is a record.
+func AppendRow(out, data []byte, t *avro.Type) (converted, rest []byte, err error) {
+	d := datum{data: data}
+	out, err = d.row(out, t)
+	return out, d.data, err
+}
+
+// AppendValue converts the value of an event's field, at the start of data.
+func AppendValue(out, data []byte, t *avro.Type) (converted, rest []byte, err error) {
+	d := datum{data: data}
+	out, err = d.value(out, t, 1)
+	return out, d.data, err
+}
+
 func (d *datum) row(out []byte, t *avro.Type) ([]byte, error) {
 	t, err := d.branch(t)
 	switch {
@@ -68,7 +92,7 @@ func (d *datum) occurredAt(out []byte, t *avro.Type) ([]byte, error) {
 	}
 	start := len(out)
 	if out, err = d.value(out, t, 1); err == nil && t.Kind == avro.Long {
-		out = toMillis(out, start)
+		out = ToMillis(out, start)
 	}
 	return out, err
 }
@@ -85,16 +109,16 @@ func (d *datum) payload(out []byte, t *avro.Type) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return appendPayload(out, text, t.Kind)
+	return AppendPayload(out, text, t.Kind)
 }
 
-// appendPayload writes a payload of bytes or text: as the object of JSON that it
+// AppendPayload writes a payload of bytes or text: as the object of JSON that it
 // is, if it is one.
-func appendPayload(out, text []byte, kind avro.Kind) ([]byte, error) {
+func AppendPayload(out, text []byte, kind avro.Kind) ([]byte, error) {
 	if doc, err := jsondoc.Parse("payload", text); err == nil && doc.Root.Kind == jsondoc.Object {
 		return append(out, doc.Root.Canonical()...), nil
 	}
-	return appendSized(out, text, kind)
+	return AppendSized(out, text, kind)
 }
 
 // branch reads which branch of a union follows.
@@ -116,8 +140,8 @@ func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 	if depth > maxDepth {
 		return nil, fmt.Errorf("nesting depth exceeds the limit of %d", maxDepth)
 	}
-	if len(out) > maxRecord {
-		return nil, oversizedRecord()
+	if len(out) > MaxRecord {
+		return nil, OversizedRecord()
 	}
 	switch t.Kind {
 	case avro.Null:
@@ -136,7 +160,7 @@ func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return appendLong(out, n, t.Logical.Name), nil
+		return AppendLong(out, n, t.Logical.Name), nil
 	case avro.Float, avro.Double:
 		return d.float(out, t.Kind)
 	case avro.Bytes, avro.String, avro.Fixed:
@@ -162,8 +186,9 @@ func (d *datum) value(out []byte, t *avro.Type, depth int) ([]byte, error) {
 	return d.blocks(out, t, depth)
 }
 
-func oversizedRecord() error {
-	return fmt.Errorf("record exceeds the limit of %d bytes when converted to JSON", maxRecord)
+// OversizedRecord is the error for a record beyond MaxRecord.
+func OversizedRecord() error {
+	return fmt.Errorf("record exceeds the limit of %d bytes when converted to JSON", MaxRecord)
 }
 
 func (d *datum) record(out []byte, t *avro.Type, depth int) ([]byte, error) {
@@ -215,7 +240,7 @@ func (d *datum) blocks(out []byte, t *avro.Type, depth int) ([]byte, error) {
 				if err != nil {
 					return nil, err
 				}
-				if out, err = appendSized(out, key, avro.String); err != nil {
+				if out, err = AppendSized(out, key, avro.String); err != nil {
 					return nil, err
 				}
 				out = append(out, ':')

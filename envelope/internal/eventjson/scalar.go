@@ -1,6 +1,7 @@
-package records
+package eventjson
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
@@ -32,11 +33,11 @@ func (d *datum) float(out []byte, kind avro.Kind) ([]byte, error) {
 	} else {
 		f = math.Float64frombits(binary.LittleEndian.Uint64(b))
 	}
-	return appendFloat(out, f, 8*size), nil
+	return AppendFloat(out, f, 8*size), nil
 }
 
-// appendFloat writes a number, or the text that ProtoJSON has for what is none.
-func appendFloat(out []byte, f float64, bits int) []byte {
+// AppendFloat writes a number, or the text that ProtoJSON has for what is none.
+func AppendFloat(out []byte, f float64, bits int) []byte {
 	switch {
 	case math.IsNaN(f):
 		return append(out, `"NaN"`...)
@@ -60,18 +61,18 @@ func (d *datum) text(out []byte, t *avro.Type) (_ []byte, err error) {
 		return nil, err
 	}
 	switch {
-	case t.Logical.Name == "decimal" && (len(b) > maxDecimal || t.Logical.Scale > maxDecimal):
-		return nil, fmt.Errorf("decimal of %d bytes with scale %d exceeds the limit of %d", len(b), t.Logical.Scale, maxDecimal)
+	case t.Logical.Name == "decimal" && (len(b) > MaxDecimal || t.Logical.Scale > MaxDecimal):
+		return nil, fmt.Errorf("decimal of %d bytes with scale %d exceeds the limit of %d", len(b), t.Logical.Scale, MaxDecimal)
 	case t.Logical.Name == "decimal":
-		return appendDecimal(out, b, t.Logical.Scale), nil
+		return AppendDecimal(out, b, t.Logical.Scale), nil
 	case t.Logical.Name == "uuid" && t.Kind == avro.Fixed:
-		return appendUUID(out, b), nil
+		return AppendUUID(out, b), nil
 	}
-	return appendSized(out, b, t.Kind)
+	return AppendSized(out, b, t.Kind)
 }
 
-// appendUUID writes 16 bytes.
-func appendUUID(out, b []byte) []byte {
+// AppendUUID writes 16 bytes.
+func AppendUUID(out, b []byte) []byte {
 	return jsondoc.AppendString(out, guid.Format([16]byte(b)))
 }
 
@@ -107,8 +108,8 @@ func (d *datum) sized() ([]byte, error) {
 	return d.take(int(n))
 }
 
-// appendSized writes a string, or bytes as base64.
-func appendSized(out, b []byte, kind avro.Kind) ([]byte, error) {
+// AppendSized writes a string, or bytes as base64.
+func AppendSized(out, b []byte, kind avro.Kind) ([]byte, error) {
 	if kind != avro.String {
 		out = append(out, '"')
 		return append(base64.StdEncoding.AppendEncode(out, b), '"'), nil
@@ -116,11 +117,20 @@ func appendSized(out, b []byte, kind avro.Kind) ([]byte, error) {
 	if !utf8.Valid(b) {
 		return nil, errors.New("string is not valid UTF-8")
 	}
-	return jsondoc.AppendString(out, string(b)), nil
+	if bytes.ContainsFunc(b, needsEscape) {
+		return jsondoc.AppendString(out, string(b)), nil
+	}
+	out = append(out, '"')
+	out = append(out, b...)
+	return append(out, '"'), nil
 }
 
-// appendLong writes a number, or the time that it stands for.
-func appendLong(out []byte, n int64, logical string) []byte {
+func needsEscape(r rune) bool {
+	return r < ' ' || r == '"' || r == '\\' || r == '\u2028' || r == '\u2029'
+}
+
+// AppendLong writes a number, or the time that it stands for.
+func AppendLong(out []byte, n int64, logical string) []byte {
 	var t time.Time
 	switch logical {
 	case "timestamp-millis", "local-timestamp-millis":
@@ -134,12 +144,12 @@ func appendLong(out []byte, n int64, logical string) []byte {
 	default:
 		return strconv.AppendInt(out, n, 10)
 	}
-	return appendTime(out, t)
+	return AppendTime(out, t)
 }
 
-// appendTime writes a time with the digits of a second that it needs, three at
+// AppendTime writes a time with the digits of a second that it needs, three at
 // least: the envelope wants three.
-func appendTime(out []byte, t time.Time) []byte {
+func AppendTime(out []byte, t time.Time) []byte {
 	layout := "2006-01-02T15:04:05.000Z"
 	switch ns := t.Nanosecond(); {
 	case ns%1000 > 0:
@@ -150,18 +160,18 @@ func appendTime(out []byte, t time.Time) []byte {
 	return append(t.UTC().AppendFormat(append(out, '"'), layout), '"')
 }
 
-// toMillis cuts the time that appendTime wrote at start to the envelope's milliseconds:
+// ToMillis cuts the time that AppendTime wrote at start to the envelope's milliseconds:
 // the precision of a timestamp column is that of the storage, not of the event.
-func toMillis(out []byte, start int) []byte {
+func ToMillis(out []byte, start int) []byte {
 	if end := start + len(`"2006-01-02T15:04:05.000`); len(out) > end+len(`Z"`) && out[end-4] == '.' {
 		return append(out[:end], `Z"`...)
 	}
 	return out
 }
 
-// appendDecimal writes a two's-complement number of scale digits behind the
+// AppendDecimal writes a two's-complement number of scale digits behind the
 // point (Avro 1.12, "Decimal").
-func appendDecimal(out, b []byte, scale int) []byte {
+func AppendDecimal(out, b []byte, scale int) []byte {
 	n := new(big.Int).SetBytes(b)
 	if len(b) > 0 && b[0] >= 0x80 {
 		n.Sub(n, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))

@@ -1,0 +1,199 @@
+package envelope
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/program"
+	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/envelope/wire"
+)
+
+// validateFast is a Validator's shortcut for the usual records, which it reads without
+// allocating. It must agree with open and check, and leaves every doubt to them: then it
+// returns neither a schema nor an error.
+func (r *recordReader) validateFast(headers []Header, schemaID, value []byte) (*compiledSchema, *InvalidError) {
+	if len(value) == 0 || len(value) > r.options.MaxBytes {
+		return nil, nil
+	}
+	if schemaID == nil && value[0] == '{' && !r.rule.plain {
+		return r.fastEnvelope(headers, value, nil)
+	}
+	frame, err := splitRecord(schemaID, value, r.options.MaxBytes)
+	if err != nil {
+		return nil, nil
+	}
+	text := frame.Payload
+	if isObject(text) && (!r.rule.plain || r.rule.mayBeEvent(text)) {
+		return r.fastEnvelope(headers, text, &wireHeader{name: frame.Name})
+	}
+	c := r.loadedSchema(frame.Name)
+	if c == nil || c.err != nil || mayAnnounceCloudEvent(headers) || slices.ContainsFunc(headers, isApicurioID) {
+		return nil, nil
+	}
+	if c.bytes != nil {
+		return r.fastBinary(c, frame.Format, text), nil
+	}
+	isPlain := r.rule.plain && r.expects(c.schema) && !r.role.names() && !mayBeCloudEvent(text, nil)
+	if isPlain && c.accepts(r.role, text) {
+		return c, nil
+	}
+	return nil, nil
+}
+
+// loadedSchema returns the schema that a wire header names, or the topic's schema for a
+// value without a header. It returns nil if that schema is not loaded.
+func (r *recordReader) loadedSchema(name wire.Name) *compiledSchema {
+	if name.Format == wire.Bare {
+		if r.rule.subject.Subject == "" {
+			return nil
+		}
+		return r.store.compiled[r.expected()]
+	}
+	named := r.store.byHeader.find(name)
+	for _, c := range named {
+		if r.expects(c.schema) {
+			return c
+		}
+	}
+	if len(named) == 0 {
+		return nil
+	}
+	return named[0]
+}
+
+// fastEnvelope reads a JSON event. The header may be nil.
+func (r *recordReader) fastEnvelope(headers []Header, event []byte, h *wireHeader) (*compiledSchema, *InvalidError) {
+	var with *compiledSchema
+	if r.role.names() {
+		with, _ = r.store.schemaFor(context.Background(), r.role.with) // sealed: no I/O, no error
+	}
+	m := program.Get(event)
+	var read reading
+	read.begin(r.fast, m, r.role.reads, with, r.store)
+	said := read.validate()
+	fault := m.Fault()
+	m.Free()
+	if said == valid && (h == nil || h.agreesWith(&r.role, read.named, r.store, event)) {
+		return read.named, nil
+	}
+	switch {
+	case said != invalid || !h.none() || r.rule.plain:
+	case r.hasTopic && read.seen&(1<<eventType) == 0: // it may be no event
+	case r.options.CloudEvents.Accept && mayBeCloudEvent(event, nil), mayAnnounceCloudEvent(headers):
+	case fault.Keyword == rules.SchemaKnown.ID && r.mayLackSchemas():
+	default:
+		err := &InvalidError{checker: r.Checker, event: event, keyword: fault.Keyword, offset: fault.Offset}
+		if r.role.reads {
+			err.role = new(r.role)
+		}
+		return read.named, err
+	}
+	return nil, nil
+}
+
+// mayLackSchemas reports whether a schema that is not loaded may still be registered.
+func (c *Checker) mayLackSchemas() bool {
+	return c.options.FetchTimeout > 0 || len(c.store.loaded.unread) > 0
+}
+
+// fastBinary returns the payload's schema of a valid Avro or Protobuf record, or else nil.
+func (r *recordReader) fastBinary(c *compiledSchema, format wire.Format, value []byte) *compiledSchema {
+	selected, data, err := c.bytes.behind(format, value)
+	if err != nil || isObject(value) {
+		return nil
+	}
+	if event := r.eventCodec(selected); event != nil {
+		return r.fastBinaryEvent(event, data)
+	}
+	isPlain := r.rule.plain && r.expects(c.schema) && r.allowsMessage(c, selected)
+	if isPlain && selected.check(data, r.role.reads) == nil {
+		return c
+	}
+	return nil
+}
+
+func (r *recordReader) fastBinaryEvent(event *eventCodec, data []byte) *compiledSchema {
+	f := event.scan(data)
+	if !f.regular || r.role.names() || !r.fast.acceptsFields(&f, data) {
+		return nil
+	}
+	ref := f.text(data, schemaRef)
+	c := r.fast.find(r.store, ref, f.text(data, eventType), f.version)
+	switch {
+	case c == nil || c.err != nil || !c.legal:
+		return nil
+	case f.seen.has(1<<schemaRef) && !r.fast.refers(ref, c):
+		return nil
+	case !r.acceptsPayload(c, &f, f.text(data, payload)):
+		return nil
+	}
+	return c
+}
+
+// acceptsFields checks the envelope of a regular Avro or Protobuf event, except for the
+// fields that name the schema.
+func (p *fastValidator) acceptsFields(f *eventFields, data []byte) bool {
+	required, version := p.required(uint64(f.seen))
+	if !f.seen.has(fieldSet(required)) {
+		return false
+	}
+	for _, field := range [...]int{aggregateType, aggregateID, originRegion, producer} {
+		if f.seen.has(1<<field) && len(f.text(data, field)) == 0 {
+			return false
+		}
+	}
+	if f.texts.has(1 << occurredAt) {
+		if time := f.text(data, occurredAt); !p.time.Matches(time) || !onCalendar(time) {
+			return false
+		}
+	}
+	if f.seen.has(1 << traceparent) {
+		if trace := f.text(data, traceparent); !p.trace.Matches(trace) || !isTrace(trace) {
+			return false
+		}
+	}
+	id := f.text(data, eventID)
+	if !p.uuid.Matches(id) {
+		return false
+	}
+	if id[14] == '7' && isVariant(id[19]) {
+		return true
+	}
+	return p.minds(version) < evctl.Error && !all(id, '0', '-') && !allOnes(id)
+}
+
+func (r *recordReader) acceptsPayload(c *compiledSchema, f *eventFields, data []byte) bool {
+	isNested := f.payloadType != nil
+	switch {
+	case c.bytes != nil && isNested:
+		return bytes.Equal(f.payloadType, c.bytes.described().typeID) && c.bytes.check(data, r.role.reads) == nil
+	case c.bytes != nil:
+		isBytes := !f.texts.has(1<<payload) && !isObject(data)
+		return isBytes && c.bytes.check(data, r.role.reads) == nil
+	case !isNested:
+		return isObject(data) && c.accepts(r.role, data)
+	case f.payloadJSON == nil:
+		return false
+	}
+	buffer := r.fast.buffers.get()
+	defer r.fast.buffers.Put(buffer)
+	text, ok := f.payloadJSON(*buffer, data)
+	*buffer = text
+	return ok && c.accepts(r.role, text)
+}
+
+// A bufferPool lends buffers for conversions to JSON.
+type bufferPool struct{ sync.Pool }
+
+func (p *bufferPool) get() *[]byte {
+	buffer, ok := p.Get().(*[]byte)
+	if !ok {
+		return new([]byte)
+	}
+	*buffer = (*buffer)[:0]
+	return buffer
+}

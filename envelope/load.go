@@ -1,0 +1,137 @@
+package envelope
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl"
+)
+
+// A remoteLister is a source that lists its subjects over a network. It must be safe for
+// concurrent use.
+type remoteLister interface {
+	Subjects(context.Context) ([]string, error)
+}
+
+// parallelSubjects bounds the subjects that are read from a remote registry at once.
+const parallelSubjects = 4
+
+var errNoLister = errors.New("the source cannot list its subjects: pass the subjects to NewValidator")
+
+func subjectsOf(ctx context.Context, source evctl.Source) ([]string, error) {
+	switch s := source.(type) {
+	case evctl.Lister:
+		return s.Subjects(), nil
+	case remoteLister:
+		return s.Subjects(ctx)
+	}
+	return nil, errNoLister
+}
+
+// load reads and compiles the subjects, or all that the source lists. An error means that the
+// source as a whole has failed.
+func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []string) (_ *loadedSchemas, err error) {
+	if len(subjects) == 0 {
+		if subjects, err = subjectsOf(ctx, source); err != nil {
+			return nil, err
+		}
+	}
+	if len(subjects) == 0 && c.options.FetchTimeout <= 0 { // else a serializer may register the first
+		return nil, errors.New("the source has no subjects")
+	}
+	read, err := readSubjects(ctx, source, subjects)
+	if err != nil {
+		return nil, err
+	}
+	loaded := &loadedSchemas{unread: map[string]error{}}
+	for i, subject := range subjects {
+		if err := read[i].err; err != nil {
+			loaded.unread[subject] = err
+			loaded.problems = append(loaded.problems, LoadProblem{evctl.SchemaRef{Subject: subject}, err})
+			continue
+		}
+		for _, schema := range read[i].versions {
+			loaded.add(c.store.recompile(schema))
+		}
+	}
+	if len(loaded.versions) == 0 && len(subjects) > 0 {
+		return nil, fmt.Errorf("get versions of %s: %w", subjects[0], read[0].err)
+	}
+	loaded.problems = append(loaded.problems, c.topics.unregistered(loaded)...)
+	return loaded, nil
+}
+
+type subjectVersions struct {
+	versions []*evctl.Schema
+	err      error
+}
+
+// readSubjects returns the versions of each subject. It stops when a remote registry no longer
+// answers, instead of waiting for each subject in turn.
+func readSubjects(ctx context.Context, source evctl.Source, subjects []string) ([]subjectVersions, error) {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(1)
+	remote, isRemote := source.(remoteLister)
+	if isRemote {
+		group.SetLimit(parallelSubjects)
+	}
+	read := make([]subjectVersions, len(subjects))
+	for i, subject := range subjects {
+		group.Go(func() error {
+			versions, err := source.Versions(ctx, subject)
+			if err == nil && len(versions) == 0 {
+				err = evctl.ErrNotFound
+			}
+			read[i] = subjectVersions{versions, err}
+			switch {
+			case err == nil || errors.Is(err, evctl.ErrNotFound):
+				return nil
+			case ctx.Err() != nil || isRemote && !answers(ctx, remote):
+				return fmt.Errorf("get versions of %s: %w", subject, err)
+			}
+			return nil
+		})
+	}
+	return read, group.Wait()
+}
+
+func answers(ctx context.Context, remote remoteLister) bool {
+	_, err := remote.Subjects(ctx)
+	return err == nil
+}
+
+// recompile compiles a schema, unless the store holds an equal one.
+func (l *schemaStore) recompile(schema *evctl.Schema) *compiledSchema {
+	c := l.compiled[schema.SchemaRef]
+	if c == nil || !sameDocument(c.schema, schema) || !maps.EqualFunc(c.schema.Refs, schema.Refs, sameDocument) {
+		return compile(schema, l.semantics(schema.Subject))
+	}
+	own := *c
+	own.deleted, own.fetched = false, false
+	own.home = nil // or each store would keep all earlier ones alive
+	return &own
+}
+
+func sameDocument(a, b *evctl.Schema) bool {
+	sameIDs := a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID
+	return sameIDs && a.Format == b.Format && a.File == b.File && a.Message == b.Message && bytes.Equal(a.Text, b.Text)
+}
+
+// unregistered returns a problem for each subject of Options.Topics that the source lacks.
+func (t *topicTable) unregistered(loaded *loadedSchemas) (problems []LoadProblem) {
+	for _, ref := range t.subjects {
+		matches := func(c *compiledSchema) bool {
+			return c.subject() == ref.Subject && (ref.Version == 0 || ref.Version == c.schema.Version)
+		}
+		if loaded.unread[ref.Subject] == nil && !slices.ContainsFunc(loaded.versions, matches) {
+			problems = append(problems, LoadProblem{ref, fmt.Errorf("a topic's options name this subject: %w", evctl.ErrNotFound)})
+		}
+	}
+	return problems
+}

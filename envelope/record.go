@@ -1,0 +1,175 @@
+package envelope
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/envelope/wire"
+)
+
+// A recordReader reads the records of one topic in one role. Streams and Validators share
+// it: open finds out what a record is, and check validates the result.
+type recordReader struct {
+	*Checker
+	role     Role
+	rule     *topicRule
+	hasTopic bool
+	custom   *customDecoders // nil without Stream.Decode
+}
+
+// eventReader returns a reader for which every record must be an event.
+func (c *Checker) eventReader(role Role) recordReader {
+	return recordReader{Checker: c, role: role, rule: &c.topics.unlisted}
+}
+
+// topicReader returns a reader that follows Options.Topics. The topic may be empty.
+func (c *Checker) topicReader(role Role, topic string) recordReader {
+	return recordReader{Checker: c, role: role, rule: c.topics.find(topic), hasTopic: topic != ""}
+}
+
+// open removes a record's wire header, and converts an Avro or Protobuf event to JSON.
+// schemaID is the record header [wire.Header]. The returned header is nil for a bare value.
+// An error means that the source failed.
+func (r *recordReader) open(ctx context.Context, headers []Header, schemaID, value []byte) ([]byte, *wireHeader, error) {
+	b := bindingOf(headers, schemaID, value, r.options.MaxBytes)
+	switch {
+	case b != nil && b.attributes != nil: // the value is data, whose schema decides how they are framed
+		return value, &wireHeader{binding: b, tombstone: value == nil && r.rule.tombstones}, nil
+	case value == nil:
+		return nil, &wireHeader{tombstone: true}, nil
+	}
+	text, h, err := r.unframe(ctx, headers, schemaID, value)
+	h.binding = b
+	return text, h.kept(), err
+}
+
+// splitRecord returns a record's wire header and its decompressed payload.
+func splitRecord(schemaID, value []byte, limit int) (wire.Frame, error) {
+	frame, err := wire.ParseRecord(schemaID, value)
+	if frame.Compressed {
+		frame.Payload, err = frame.Inflate(limit)
+	}
+	return frame, err
+}
+
+func (r *recordReader) unframe(ctx context.Context, headers []Header, schemaID, value []byte) ([]byte, wireHeader, error) {
+	frame, err := splitRecord(schemaID, value, r.options.MaxBytes)
+	hasPrefix := schemaID == nil && (err != nil || frame.Format != wire.Bare)
+	if hasPrefix && r.isBareDatum(ctx, headers, value) {
+		frame, err = wire.Frame{Payload: value}, nil
+	}
+	h := wireHeader{name: frame.Name}
+	switch {
+	case err != nil && schemaID != nil:
+		h.err = err
+		return value, h, nil
+	case err != nil:
+		h.broken = err
+		return value, h, nil
+	case isObject(frame.Payload) || len(frame.Payload) > r.options.MaxBytes:
+		return frame.Payload, h, nil
+	}
+
+	c, err := r.writerSchema(ctx, frame.Name)
+	if err != nil {
+		return nil, h, err
+	}
+	event, decoded, err := r.decode(c, frame)
+	isPlain := r.rule.plain && (c != nil || r.rule.subject.Subject != "")
+	switch {
+	case err != nil:
+		h.broken = fmt.Errorf("decode with schema %s: %w", c.schema.SchemaRef, err)
+	case decoded != nil:
+		h.decoded = decoded
+		return event, h, nil
+	case isPlain || frame.Format == wire.Bare:
+	case schemaID != nil && isObject(value): // the header's message indexes are those of the payload
+		return value, h, nil
+	case c == nil:
+		h.broken = errors.New("the value is not a JSON object, and its schema is unknown; " + unknownIDHint)
+	default:
+		h.broken = fmt.Errorf("the record of %s has no envelope; %s", c.schema.SchemaRef, plainHint)
+	}
+	return frame.Payload, h, nil
+}
+
+// writerSchema returns the schema that a wire header names, or the topic's schema for a
+// value without a header. It returns nil if the schema is unknown.
+func (r *recordReader) writerSchema(ctx context.Context, name wire.Name) (*compiledSchema, error) {
+	if name.Format != wire.Bare {
+		named, err := r.store.directory.find(ctx, name)
+		if len(named) == 0 {
+			return nil, err
+		}
+		return r.store.compileNamed(named[0]), nil
+	}
+	if !r.rule.declared {
+		return nil, nil
+	}
+	return r.expectedSchema(ctx)
+}
+
+// expectedSchema returns nil unless the user has named a registered schema for plain records.
+func (r *recordReader) expectedSchema(ctx context.Context) (*compiledSchema, error) {
+	if !r.rule.plain || r.expected().Subject == "" || r.store.empty() {
+		return nil, nil
+	}
+	c, err := r.store.schemaFor(ctx, r.expected())
+	if err != nil || c.schema == nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// isBareDatum reports whether a value that starts like a prefix is meant as a datum of the Avro
+// schema that the user named: a null or a small number has the first byte of a prefix. It is
+// if the whole value is valid, if the prefix is malformed, or if a header of Apicurio has the id.
+func (r *recordReader) isBareDatum(ctx context.Context, headers []Header, value []byte) bool {
+	c, _ := r.expectedSchema(ctx) // checkPlain meets the error again
+	if c == nil || c.err != nil || c.schema.Format != evctl.Avro {
+		return false
+	}
+	_, err := wire.Parse(value)
+	return err != nil || c.bytes.check(value, false) == nil || slices.ContainsFunc(headers, isApicurioID)
+}
+
+func isApicurioID(h Header) bool {
+	return h.Key == "apicurio.value.globalId" || h.Key == "apicurio.value.contentId"
+}
+
+// check validates what open has returned, and finds all faults.
+func (r *recordReader) check(ctx context.Context, file string, text []byte, h *wireHeader) (result, error) {
+	j := &fullValidator{options: r.options, role: r.role, file: file, given: r.rule.subject}
+	isDecoded := h != nil && h.decoded != nil // open has checked the size as written
+	if len(text) > r.options.MaxBytes && !isDecoded {
+		j.oversized(len(text))
+		return j.result, nil
+	}
+	if h != nil && h.tombstone && !h.isBinary() {
+		r.checkTombstone(j)
+		return j.result, nil
+	}
+	if r.rule.plain {
+		err := r.checkPlain(ctx, j, text, h)
+		if err != nil || j.plain {
+			return j.result, err
+		}
+	}
+	err := j.check(ctx, r.store, text, h)
+	mayBeForeign := r.rule.plain || r.hasTopic
+	if mayBeForeign && j.cloud == nil && j.event != nil && isForeign(j.event) {
+		r.foreign(j, h)
+	}
+	return j.result, err
+}
+
+func (r *recordReader) checkTombstone(j *fullValidator) {
+	j.plain = true
+	if !r.rule.declared || !r.rule.tombstones {
+		j.add(rules.EventJSON.At(j.start(), "the record has no value; to allow that, set tombstones in the topic's options"))
+	}
+}
