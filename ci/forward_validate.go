@@ -154,10 +154,10 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	return publicError(validate.Serve(ctx, cfg, service))
 }
 
-// Bundle writes the embedded registry's schemas and the validation settings into one
+// Bundle writes the repository's schemas and the validation settings into one
 // archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, err error) {
-	bundle, _, err = validate.Bundle(ctx, cfg)
+	bundle, _, err = validate.Bundle(ctx, cfg, "")
 	return bundle, publicError(err)
 }
 

@@ -61,7 +61,7 @@ func TestCanonicalKeepsReleasedNames(t *testing.T) {
 func FuzzProtobufTokens(f *testing.F) {
 	f.Add([]byte("message A { string s = 1 [default = \"\\\"\"]; } // end"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		once := protobufTokens(text)
+		once := Canonical(evctl.Protobuf, text)
 		if len(once) > 2*len(text) {
 			t.Errorf("%q grew to %q", text, once)
 		}

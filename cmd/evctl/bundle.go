@@ -1,8 +1,9 @@
 package main
 
 import (
+	"context"
 	"fmt"
-	"strings"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -11,47 +12,83 @@ import (
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
+type bundleFlags struct {
+	out, base      string
+	offline, check bool
+}
+
 func newBundle(a *app) *cobra.Command {
-	var out string
-	var offline bool
+	var f bundleFlags
 	c := &cobra.Command{
 		Use:   "bundle",
 		Short: "Write the registry's schemas to one file for go:embed",
-		Long: `Write the schemas of the embedded registry, the messages of AsyncAPI and EventBridge
-documents, and the validation settings to one file, which a producer embeds and loads
-with envelope.FromBundle.
+		Long: `Write every version that evctl registry ls lists, its references and the validation
+settings to one file, which a producer embeds and loads with envelope.FromBundle.
+Each version is compiled, and those that cannot validate events are named.
 
 If a remote registry is configured, the bundle includes its schema ids and GUIDs. The
 same schemas, ids and settings always give the same bytes. A bundle that was modified
 fails to load.`,
-		Example: `  evctl bundle -o internal/contracts/contracts.zip`,
-		Args:    takes(0, 0),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			conf, err := a.load()
-			if err != nil {
-				return err
-			}
-			if offline && conf != nil {
-				conf.Registry.LeaveRemote()
-			}
-			bundle, leftOut, err := validate.Bundle(cmd.Context(), conf)
-			if err != nil {
-				return err
-			}
-			if len(leftOut) > 0 {
-				fmt.Fprintf(a.stderr, "evctl: not in the bundle, because their files are not in the embedded layout or cannot be read, or a named reference is ambiguous: %s\n", escape.Line(strings.Join(leftOut, ", ")))
-			}
-			if out == "-" {
-				_, err = a.stdout.Write(bundle)
-				return err
-			}
-			if err := atomicfile.Write(a.path(out), bundle, 0o644); err != nil {
-				return fmt.Errorf("write %s: %w", out, cause(err))
-			}
-			return nil
-		},
+		Example: `  evctl bundle -o internal/contracts/contracts.zip
+  evctl bundle -o internal/contracts/contracts.zip --check`,
+		Args: takes(0, 0),
+		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd.Context(), a) },
 	}
-	c.Flags().StringVarP(&out, "output", "o", "contracts.zip", "`FILE` to write; - is standard output")
-	c.Flags().BoolVar(&offline, "offline", false, "do not contact the remote registry; the bundle has no schema ids")
+	c.Flags().StringVarP(&f.out, "output", "o", "contracts.zip", "`FILE` to write; - is standard output")
+	c.Flags().BoolVar(&f.check, "check", false, "write nothing; exit with 1 if the file is stale")
+	c.Flags().StringVar(&f.base, "base", "", "count all edits of a file since the branch left `REF` as one version, as a merge does")
+	c.Flags().BoolVar(&f.offline, "offline", false, "do not contact the remote registry; schema ids are neither written nor checked")
 	return c
+}
+
+func (f bundleFlags) run(ctx context.Context, a *app) error {
+	if f.check && f.out == "-" {
+		return usage("pass the committed bundle with -o FILE", "--check cannot read standard output")
+	}
+	conf, err := a.load()
+	if err != nil {
+		return err
+	}
+	if f.offline && conf != nil {
+		conf.Registry.LeaveRemote()
+	}
+	bundle, warnings, err := validate.Bundle(ctx, conf, f.base)
+	if err != nil {
+		return err
+	}
+	for _, warning := range warnings {
+		fmt.Fprintf(a.stderr, "evctl: warning: %s\n", escape.Line(warning))
+	}
+	if !f.check {
+		return f.write(a, bundle)
+	}
+	stale, err := validate.StaleParts(ctx, conf, a.path(f.out), bundle)
+	if err != nil || len(stale) == 0 {
+		return err
+	}
+	f.printStale(a.stderr, stale)
+	return errFindings
+}
+
+func (f bundleFlags) write(a *app, bundle []byte) error {
+	if f.out == "-" {
+		_, err := a.stdout.Write(bundle)
+		return err
+	}
+	if err := atomicfile.Write(a.path(f.out), bundle, 0o644); err != nil {
+		return fmt.Errorf("write %s: %w", f.out, cause(err))
+	}
+	return nil
+}
+
+func (f bundleFlags) printStale(w io.Writer, stale []string) {
+	fmt.Fprintf(w, "evctl: %s is stale:\n", f.out)
+	for _, part := range stale {
+		fmt.Fprintf(w, "  %s\n", escape.Line(part))
+	}
+	command := "evctl bundle -o " + f.out // never --offline, which would drop the ids
+	if f.base != "" {
+		command += " --base " + f.base
+	}
+	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", command)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -31,7 +32,7 @@ type alias struct {
 // aliasClaims returns the claims behind a symbolic link named latest or current that leads to a folder.
 func (r *Registry) aliasClaims(link, target string) (claims []claim) {
 	if discover.IsAlias(path.Base(link)) && target != "" && r.isFolder(target) {
-		walkFiles(r.fsys, target, func(file string) {
+		resolve.WalkFiles(r.fsys, target, func(file string) {
 			if c, ok := r.claim(link+strings.TrimPrefix(file, target), false); ok && discover.IsAlias(c.name) {
 				c.file, c.behind = link, file
 				claims = append(claims, c)
@@ -67,7 +68,7 @@ func (r *Registry) addAlias(c claim, versions []member) {
 			files = append(files, m.file)
 		}
 	}
-	for _, file := range best(files, func(file string) int { return sharedFolders(file, c.file) }) { // unrelated files may claim one name
+	for _, file := range resolve.Nearest(files, c.file) { // unrelated files may claim one name
 		a.lines = append(a.lines, r.subjects[r.files[file]])
 	}
 	if a.lines = slices.Compact(a.lines); len(a.lines) > 0 {
@@ -85,11 +86,11 @@ func (r *Registry) readAlias(ctx context.Context, s *subject, a *alias) *closure
 	}
 	a.read = true
 	d := r.document(a.source)
-	if a.err = d.err; d.err != nil || namesVersion(d.schema.Text) {
+	if a.err = d.Err; d.Err != nil || namesVersion(d.Schema.Text) {
 		return nil
 	}
 	r.readSettings(s)
-	v := r.schema(s, slices.Max(slices.Collect(maps.Keys(s.files)))+1, d.schema)
+	v := r.schema(s, slices.Max(slices.Collect(maps.Keys(s.files)))+1, d.Schema)
 	if a.closure = r.closure(ctx, s, v); len(a.closure.refs) > 0 {
 		v.Refs = a.closure.refs
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
@@ -21,16 +22,8 @@ type member struct {
 	version discover.Version // zero for a file edited in place
 }
 
-// lineName returns the subject of a version: each major version has its own.
-func lineName(subject string, v discover.Version) string {
-	if len(v.Parts) < 2 {
-		return subject
-	}
-	return fmt.Sprintf("%s.v%d", subject, v.Parts[0])
-}
-
 // spelled returns the member's subject before it is made legal.
-func (m member) spelled() string { return lineName(m.subject, m.version) }
+func (m member) spelled() string { return discover.LineName(m.subject, m.version) }
 
 // assign turns the claims into subjects, and records the files that it leaves out.
 func (r *Registry) assign(claims []claim) {
@@ -55,12 +48,12 @@ func (r *Registry) assign(claims []claim) {
 		case c.name != "" && !isVersion && !discover.IsAlias(c.name):
 			r.stray(c, knownEnding)
 		case c.link:
-			r.report(c.legal(c.subject), c.key(), unreadable(c.file, errLink))
+			r.report(c.legal(c.subject), c.key(), unreadable(c.file, resolve.ErrLink))
 			r.unused[c.file] = unused{Skipped, "it is a symbolic link"}
 		case !knownEnding && c.name != path.Base(c.file) && discover.ContentOf(r.fsys, c.file) != discover.Schema:
 			r.unused[c.file] = unused{Skipped, unknownEnding(c.file)}
 		default:
-			name := c.legal(lineName(c.subject, version))
+			name := c.legal(discover.LineName(c.subject, version))
 			groups[name] = append(groups[name], member{c, version})
 		}
 	}
@@ -99,7 +92,7 @@ func (r *Registry) stray(c claim, knownEnding bool) {
 		return
 	}
 	if c.link && c.pattern == nil {
-		r.report(c.subject, c.key(), unreadable(c.file, errLink))
+		r.report(c.subject, c.key(), unreadable(c.file, resolve.ErrLink))
 	} else if format, ok := evctl.FormatOf(c.file); ok && c.pattern == nil {
 		r.report(c.subject, c.key(), rules.StrayFile.At(evctl.Position{File: c.file}, "%s is not a version: want a number, such as 1%s", c.key(), format.Ext()))
 	}
@@ -206,7 +199,7 @@ func (r *Registry) addSubject(name string, members []member) *subject {
 // duplicate handles a second file for one version: it is a copy if it says the same.
 func (r *Registry) duplicate(subject string, m member, other string) {
 	a, b := r.document(m.file), r.document(other)
-	if cmp.Or(a.err, b.err) == nil && registry.Same(a.schema, b.schema) {
+	if cmp.Or(a.Err, b.Err) == nil && registry.Same(a.Schema, b.Schema) {
 		r.unused[m.file] = unused{role: Copy}
 		return
 	}

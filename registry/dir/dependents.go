@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/resolve"
 )
 
 // Dependents returns the subjects, sorted, of which some version refers to one
@@ -19,7 +20,7 @@ func (r *Registry) Dependents(ctx context.Context, files ...string) ([]string, e
 	names := map[string]bool{}
 	var protos, others []string
 	for _, file := range files {
-		if isProto(file) {
+		if resolve.IsProto(file) {
 			protos = append(protos, file)
 		} else {
 			others = append(others, file)
@@ -49,7 +50,7 @@ func (r *Registry) otherDependents(ctx context.Context, files []string, names ma
 		wanted[file] = true
 	}
 	for name, s := range r.subjects {
-		if isProto(s.anyFile()) || s.message != nil {
+		if resolve.IsProto(s.anyFile()) || s.message != nil {
 			continue
 		}
 		if _, err := r.whole(ctx, name); err != nil {
@@ -96,7 +97,7 @@ func (r *Registry) importers() map[string][]string {
 	seen := map[string]bool{}
 	var open []string
 	for file := range r.files {
-		if isProto(file) {
+		if resolve.IsProto(file) {
 			open = append(open, file)
 			seen[file] = true
 		}
@@ -108,12 +109,12 @@ func (r *Registry) importers() map[string][]string {
 		if err != nil {
 			continue
 		}
-		for _, name := range protobuf.Imports(decode(file, raw).Text) {
+		for _, name := range protobuf.Imports(resolve.Decode(file, raw).Text) {
 			name = path.Clean(name)
 			if importers[name] = append(importers[name], file); len(importers[name]) > 1 {
 				continue
 			}
-			for _, target := range r.endingIn(name) {
+			for _, target := range r.resolver.ProtosEndingIn(name) {
 				if !seen[target] {
 					seen[target] = true
 					open = append(open, target)

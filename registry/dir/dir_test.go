@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/resolve"
 )
 
 // files makes a file system of names and texts.
@@ -231,13 +232,13 @@ func compiles(t *testing.T, r *Registry, subjects ...string) {
 
 func TestReferencesAreBounded(t *testing.T) {
 	fsys := files()
-	for i := range maxRefs + 50 {
+	for i := range resolve.MaxRefs + 50 {
 		fsys[fmt.Sprintf("schemas/events/chain/parts/%d.json", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, `{"$ref":"%d.json"}`, i+1)}
 	}
 	fsys["schemas/events/chain/1.json"] = &fstest.MapFile{Data: []byte(`{"$ref":"parts/0.json"}`)}
 	r := open(t, fsys, events)
 	v, err := r.Get(t.Context(), evctl.SchemaRef{Subject: "chain"})
-	if err != nil || len(v.Refs) != maxRefs {
+	if err != nil || len(v.Refs) != resolve.MaxRefs {
 		t.Fatalf("got %d references, %v", len(v.Refs), err)
 	}
 	findings, err := r.Findings(t.Context())
@@ -247,7 +248,7 @@ func TestReferencesAreBounded(t *testing.T) {
 }
 
 func TestLargeFile(t *testing.T) {
-	r := open(t, files("schemas/events/a/1.json", strings.Repeat(" ", maxBytes+1)), events)
+	r := open(t, files("schemas/events/a/1.json", strings.Repeat(" ", resolve.MaxBytes+1)), events)
 	findings, err := r.Findings(t.Context())
 	if err != nil || len(findings) != 1 || findings[0].Rule != "registry/unreadable-file" || !strings.Contains(findings[0].Message, "over the limit") {
 		t.Errorf("got %v, %v", findings, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/resolve"
 )
 
 // history is where files edited in place have their versions.
@@ -58,7 +59,7 @@ func (r *Registry) revision(s *subject, version int, at git.Revision) (State, er
 	if err != nil {
 		return State{}, err
 	}
-	return State{r.schema(s, version, decode(at.Path, raw)), at.Commit}, nil
+	return State{r.schema(s, version, resolve.Decode(at.Path, raw)), at.Commit}, nil
 }
 
 // loadInPlace returns the versions of a file that is edited in place.
@@ -71,11 +72,11 @@ func (r *Registry) loadInPlace(ctx context.Context, s *subject) ([]*evctl.Schema
 	if d == nil {
 		return []*evctl.Schema{}, nil // see Unchecked
 	}
-	if d.err != nil {
-		s.report(unreadable(file, d.err))
+	if d.Err != nil {
+		s.report(unreadable(file, d.Err))
 		return []*evctl.Schema{}, nil
 	}
-	s.current = r.schema(s, 0, d.schema)
+	s.current = r.schema(s, 0, d.Schema)
 	s.current.Version = r.lock.number(s.current)
 	if r.before == nil {
 		return []*evctl.Schema{s.current}, nil
@@ -115,6 +116,9 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema
 // ReadHistories reads the histories of many subjects, and of the Protobuf files that they
 // import, with one run of git instead of one each. Errors are reported when a subject is read.
 func (r *Registry) ReadHistories(ctx context.Context, subjects []string) {
+	if r.before != nil {
+		r.before.ReadHistories(ctx, subjects)
+	}
 	if r.history == nil {
 		return
 	}
@@ -127,8 +131,8 @@ func (r *Registry) ReadHistories(ctx context.Context, subjects []string) {
 			continue
 		}
 		files[s.since()] = append(files[s.since()], s.files[0])
-		if isProto(s.files[0]) && r.document(s.files[0]).err == nil {
-			for _, ref := range r.closure(ctx, s, r.document(s.files[0]).schema).refs {
+		if resolve.IsProto(s.files[0]) && r.document(s.files[0]).Err == nil {
+			for _, ref := range r.closure(ctx, s, r.document(s.files[0]).Schema).refs {
 				files[s.since()] = append(files[s.since()], ref.File)
 			}
 		}

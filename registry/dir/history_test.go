@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/devtools/gittest"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/resolve"
 )
 
 var inPlace = Layout{Name: "events", Patterns: []Pattern{{Path: "events/{subject}.avsc"}, {Path: "proto/events/*.proto", Subject: "ship", Root: "proto", Since: "v1"}}}
@@ -180,6 +181,6 @@ func TestReplacedFileKeepsLockedNumbers(t *testing.T) {
 	}
 	s.Commit("a")
 	check("frozen", "", both...)
-	s.Commit("a", "evctl.lock", "subjects: {paid: [{version: 1, commit: "+quote(restored)+", sha256: "+digest(decode("paid.avsc", []byte(paid2)))+"}]}")
+	s.Commit("a", "evctl.lock", "subjects: {paid: [{version: 1, commit: "+quote(restored)+", sha256: "+digest(resolve.Decode("paid.avsc", []byte(paid2)))+"}]}")
 	check("frozen without the deleted file", "", "events/paid@1 events/paid.avsc")
 }

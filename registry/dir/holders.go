@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
@@ -182,7 +183,7 @@ func (r *Registry) keepLocked(s *subject, all, own []git.Revision) ([]git.Revisi
 			if err != nil {
 				return nil, err
 			}
-			switch locked := numbered[digest(decode(at.Path, raw))]; {
+			switch locked := numbered[digest(resolve.Decode(at.Path, raw))]; {
 			case !locked && len(open) > 0:
 				continue
 			case !locked:

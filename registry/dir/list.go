@@ -11,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
 )
 
 const settingsName = "subject.yaml"
@@ -71,7 +72,7 @@ func (r *Registry) listSettings() {
 	if r.layout.Settings == "" {
 		return
 	}
-	walkFiles(r.fsys, r.layout.Settings, func(file string) {
+	resolve.WalkFiles(r.fsys, r.layout.Settings, func(file string) {
 		s := r.subjects[strings.TrimPrefix(path.Dir(file), r.layout.Settings+"/")]
 		if s != nil && s.pattern != nil && discover.OwnName(file) == settingsName && (s.settings == "" || path.Base(file) == settingsName) {
 			delete(r.files, s.settings)
@@ -123,9 +124,6 @@ func (r *Registry) listEmbedded(add func(string, fs.DirEntry)) error {
 	return err
 }
 
-// skipped are folders that no pattern enters.
-var skipped = []string{".git", "node_modules"}
-
 func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 	bases := map[string]bool{}
 	for _, m := range r.globs {
@@ -145,7 +143,7 @@ func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 				return err
 			case err != nil:
 				return err
-			case entry.IsDir() && (walked[file] || slices.Contains(skipped, entry.Name())):
+			case entry.IsDir() && (walked[file] || resolve.SkipsFolder(entry.Name())):
 				return fs.SkipDir
 			case entry.IsDir():
 				walked[file] = true

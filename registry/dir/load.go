@@ -1,24 +1,16 @@
 package dir
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"io"
-	"io/fs"
 	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry/rules"
 )
-
-// maxBytes is the most of one schema or subject.yaml that is read.
-const maxBytes = jsondoc.MaxBytes
 
 // load reads the subject's settings and texts. The error is one of the
 // machinery (no history); it is kept, since the next try would fail as well.
@@ -49,11 +41,11 @@ func (r *Registry) load(ctx context.Context, s *subject) error {
 		}
 		before = version
 		d := r.document(file)
-		if d.err != nil {
-			s.report(unreadable(file, d.err))
+		if d.Err != nil {
+			s.report(unreadable(file, d.Err))
 			continue
 		}
-		s.versions = append(s.versions, r.schema(s, version, d.schema))
+		s.versions = append(s.versions, r.schema(s, version, d.Schema))
 	}
 	s.checkFormats()
 	return nil
@@ -120,39 +112,9 @@ func (r *Registry) settingsPosition(s *subject, key string) evctl.Position {
 // report adds a finding; its subject is filled in when it is handed out.
 func (s *subject) report(f evctl.Finding) { s.findings = append(s.findings, f) }
 
-var errLink = errors.New("it is a symbolic link or another special file")
-
 func unreadable(file string, err error) evctl.Finding {
 	return rules.UnreadableFile.At(evctl.Position{File: file}, "cannot be read: %v", err)
 }
 
-// readFile reads a regular file of at most maxBytes.
-func (r *Registry) readFile(file string) ([]byte, error) { return readFile(r.fsys, file) }
-
-func readFile(files fs.FS, file string) ([]byte, error) {
-	f, err := files.Open(file)
-	if err != nil {
-		return nil, bare(err)
-	}
-	defer f.Close()
-	stat, err := f.Stat()
-	switch {
-	case err != nil:
-		return nil, bare(err)
-	case !stat.Mode().IsRegular():
-		return nil, errLink
-	case stat.Size() > maxBytes:
-		return nil, fmt.Errorf("%d bytes are over the limit of %d for one file", stat.Size(), maxBytes)
-	}
-	text := bytes.NewBuffer(make([]byte, 0, stat.Size()+bytes.MinRead))
-	_, err = text.ReadFrom(io.LimitReader(f, maxBytes))
-	return text.Bytes(), bare(err)
-}
-
-// bare drops the operation and path that a finding shows anyway.
-func bare(err error) error {
-	if path, ok := err.(*fs.PathError); ok {
-		return path.Err
-	}
-	return err
-}
+// readFile reads a regular file of limited size.
+func (r *Registry) readFile(file string) ([]byte, error) { return resolve.ReadFile(r.fsys, file) }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/rules"
 )
 
@@ -25,7 +26,7 @@ func (r *Registry) bySeries() map[string][]string {
 func numberedSibling(name string, base, current *Registry, series func() map[string][]string) []evctl.Finding {
 	s := current.subjects[name]
 	file := s.anyFile()
-	if isProto(file) || base.subjects[name] != nil || base.files[file] != "" {
+	if resolve.IsProto(file) || base.subjects[name] != nil || base.files[file] != "" {
 		return nil
 	}
 	for _, other := range slices.Backward(series()[discover.Unversioned(file)]) {

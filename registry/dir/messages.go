@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/eventdoc"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -92,7 +93,7 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 		}
 		read := func(part string) ([]byte, error) {
 			if part == file && !entry.Type().IsRegular() {
-				return nil, errLink
+				return nil, resolve.ErrLink
 			}
 			return r.readPart(r.fsys, m, file, part)
 		}
@@ -119,10 +120,10 @@ func (r *Registry) readPart(files fs.FS, m *matcher, document, file string) ([]b
 	if target, ok := discover.LinkTarget(files, file); ok {
 		file = target
 	}
-	if file != document && m.Root != "" && !within(file, append([]string{m.Root}, r.layout.ImportRoots...)) {
-		return nil, errOutside
+	if file != document && m.Root != "" && !resolve.Within(file, append([]string{m.Root}, r.layout.ImportRoots...)) {
+		return nil, resolve.ErrOutside
 	}
-	return readFile(files, file)
+	return resolve.ReadFile(files, file)
 }
 
 // withTargets adds the files that symbolic links among the parts lead to.
@@ -137,7 +138,7 @@ func withTargets(files fs.FS, parts []string) []string {
 
 // fileOfID returns the file that declares an $id, if one subject does; of several versions, the first.
 func (r *Registry) fileOfID(id string) string {
-	files := r.indexed(indexKey{evctl.JSON, "", evctl.JSON})[id]
+	files := r.resolver.FilesWithID(id)
 	if len(files) == 0 || slices.ContainsFunc(files, func(file string) bool { return r.files[file] != r.files[files[0]] }) {
 		return ""
 	}
@@ -232,12 +233,12 @@ func (r *Registry) addMessage(name string, m message, headers bool) *subject {
 }
 
 // content returns what a subject edited in place says; nil for a message that cannot be read.
-func (r *Registry) content(s *subject) *document {
+func (r *Registry) content(s *subject) *resolve.Document {
 	if s.message == nil {
 		return r.document(s.files[0])
 	}
 	if schema := s.message.of(s.message.Message); schema != nil {
-		return &document{schema: schema}
+		return &resolve.Document{Schema: schema}
 	}
 	return nil
 }

@@ -4,17 +4,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
-	"path"
-	"strings"
+	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/rules"
 )
-
-// maxRefs bounds the documents that one schema refers to, also through others.
-const maxRefs = 1000
 
 // resolve fills the Refs of a subject's versions, once. An old version of a file
 // edited in place is resolved among the files of the commit that introduced it, and a
@@ -43,132 +41,78 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 	}
 }
 
-func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *closure {
-	c := &closure{ctx: ctx, registry: r, subject: s, schema: v, refs: map[string]*evctl.Schema{}, consulted: map[string]bool{}}
-	switch v.Format {
-	case evctl.JSON:
-		c.json()
-	case evctl.Avro:
-		c.avro()
-	case evctl.Protobuf:
-		c.protobuf()
-	}
-	return c
-}
-
-func (c *closure) leadsOut() bool { return len(c.refs)+len(c.findings)+len(c.missing) > 0 }
-
-// closure collects every document that one schema refers to.
+// closure is what one schema refers to, with the resolver's problems as findings.
 type closure struct {
-	ctx       context.Context
-	registry  *Registry
-	subject   *subject
 	schema    *evctl.Schema
 	refs      map[string]*evctl.Schema
 	consulted map[string]bool // files that decide what a reference means; they need not exist
 	findings  []evctl.Finding
 	missing   []evctl.Finding // imports that were not found, which may only supply options
 	unpinned  []evctl.Finding
-	full      bool // maxRefs is reached
 }
 
-// add keeps a document under its key, without the references of its own: the
-// keys of one schema's Refs hold for all of them.
-func (c *closure) add(key string, target *evctl.Schema) (*evctl.Schema, bool) {
-	if c.refs[key] != nil {
-		return nil, false
+func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *closure {
+	scope := resolve.Scope{Pins: s.pins}
+	if s.pattern != nil {
+		scope.Pattern = &resolve.Pattern{Root: s.pattern.Root, Base: s.pattern.base()}
 	}
-	if len(c.refs) >= maxRefs {
-		if !c.full {
-			c.full = true
-			c.findings = append(c.findings, rules.RefUnresolved.At(evctl.Position{File: c.schema.File}, "refers to more documents than the limit of %d", maxRefs))
-		}
-		return nil, false
+	result := r.resolver.Resolve(ctx, v, scope)
+	c := &closure{schema: v, refs: result.Refs, consulted: result.Consulted}
+	if result.Full {
+		c.findings = append(c.findings, rules.RefUnresolved.At(evctl.Position{File: v.File}, "refers to more documents than the limit of %d", resolve.MaxRefs))
 	}
-	document := *target
-	document.Refs = nil
-	c.refs[key] = &document
-	return &document, true
+	for _, p := range result.Problems {
+		c.addProblem(p)
+	}
+	for _, u := range result.Unpinned {
+		c.addUnpinned(u, cmp.Or(r.settingsFile(s), settingsName))
+	}
+	return c
 }
 
-// roots are the folders that references may lead into. The embedded layout is
-// self-contained, because it is bundled for producers.
-func (c *closure) roots() []string {
-	var roots []string
-	if p := c.subject.pattern; p != nil {
-		roots = append(roots, path.Clean(cmp.Or(p.Root, ".")))
-	}
-	if c.registry.layout.Dir != "" {
-		roots = append(roots, c.registry.layout.root())
-	}
-	return append(roots, c.registry.layout.ImportRoots...)
-}
+func (c *closure) leadsOut() bool { return len(c.refs)+len(c.findings)+len(c.missing) > 0 }
 
-// file returns a document by its path, if references may lead there.
-func (c *closure) file(file string) (*evctl.Schema, error) {
-	if !fs.ValidPath(file) || !within(file, c.roots()) {
-		return nil, errOutside
-	}
-	return c.load(file)
-}
-
-// load returns a document by its path, as a registered version if it is one. A
-// symbolic link stands for its target, in a commit as in the work tree.
-func (c *closure) load(file string) (*evctl.Schema, error) {
-	c.consulted[file] = true
-	if target, ok := discover.LinkTarget(c.registry.fsys, file); ok {
-		return c.file(target)
-	}
-	if name, ok := c.registry.files[file]; ok {
-		s := c.registry.subjects[name]
-		if !s.inPlace() && c.registry.load(c.ctx, s) == nil {
-			for _, v := range s.versions {
-				if v.File == file {
-					return v, nil
-				}
-			}
-		}
-	}
-	d := c.registry.document(file)
-	return d.schema, d.err
-}
-
-var (
-	errOutside   = errors.New("outside the folders that this schema may refer to")
-	errAmbiguous = errors.New("ambiguous")
-)
-
-func within(file string, roots []string) bool {
-	for _, root := range roots {
-		if root == "." || strings.HasPrefix(file, path.Clean(root)+"/") {
-			return true
-		}
-	}
-	return false
-}
-
-// unresolved reports a reference that leads nowhere, once for each document
-// that holds it: registered ones report their own.
-func (c *closure) unresolved(from *evctl.Schema, at evctl.Position, pointer, ref string, cause error) {
-	if from.File != c.schema.File && from.Subject != "" {
-		return
-	}
-	rule, reason, remedy := rules.RefUnresolved, cause.Error(), "add the missing file to the repository, or correct the reference"
+func (c *closure) addProblem(p resolve.Problem) {
+	rule, reason, remedy := rules.RefUnresolved, p.Cause.Error(), "add the missing file to the repository, or correct the reference"
 	switch {
-	case errors.Is(cause, errOutside):
+	case errors.Is(p.Cause, resolve.ErrOutside):
 		rule, remedy = rules.RefOutsideRoot, "copy the file into the repository, and list its folder under import-roots in evctl.yaml"
-	case errors.Is(cause, fs.ErrNotExist):
+	case errors.Is(p.Cause, fs.ErrNotExist):
 		reason = "no such file"
-	}
-	if errors.Is(cause, errAmbiguous) {
+	case errors.Is(p.Cause, resolve.ErrAmbiguous):
 		remedy = "remove or rename one of the two"
 	}
-	f := rule.At(c.schema.Locate(at), "%q: %s", ref, reason)
-	f.Path, f.Key, f.Remedy = pointer, ref, remedy
-	if errors.Is(cause, errNoImport) {
+	f := rule.At(c.schema.Locate(p.Position), "%q: %s", p.Name, reason)
+	f.Path, f.Key, f.Remedy = p.Pointer, p.Name, remedy
+	if errors.Is(p.Cause, resolve.ErrNoImport) {
 		f.Remedy = "add the file to the repository (for a buf dependency: buf export), and list its root under import-roots in evctl.yaml if it is not found"
 		c.missing = append(c.missing, f)
 		return
 	}
 	c.findings = append(c.findings, f)
+}
+
+func (c *closure) addUnpinned(u resolve.Unpinned, settingsFile string) {
+	target := u.Target.SchemaRef
+	f := rules.UnpinnedRef.At(u.Position, "%q means %s, not a later version of that subject", u.Name, target)
+	f.Subject, f.Key = c.schema.Subject, u.Name
+	f.Remedy = fmt.Sprintf("name the version in $ref, as in %s", target)
+	if u.Target.Format == evctl.Avro {
+		f.Remedy = fmt.Sprintf("name the version in %s, as in references: {%d: [%s]}", settingsFile, c.schema.Version, target)
+	}
+	c.unpinned = append(c.unpinned, f)
+}
+
+// neededImports returns the missing imports without which the schema does not compile.
+func (c *closure) neededImports(ctx context.Context) []evctl.Finding {
+	if len(c.missing) == 0 {
+		return nil
+	}
+	var syntax *protobuf.SyntaxError
+	if _, err := protobuf.Compile(ctx, c.schema); !errors.As(err, &syntax) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.missing), func(f evctl.Finding) bool {
+		return !slices.ContainsFunc(syntax.Problems, func(p protobuf.Problem) bool { return p.Import == f.Key })
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
 )
 
 // A Registry is the subjects of one file system. Names are read when it is
@@ -34,10 +35,7 @@ type Registry struct {
 	settings map[string]string // embedded folder name to its subject.yaml
 	unused   map[string]unused // files at configured paths that are not versions
 	problems []evctl.Finding   // found while listing
-	indexes  map[indexKey]index
-	protos   map[string][]string     // .proto files by base name; made when needed
-	bufs     map[string]discover.Buf // by folder
-	read     map[string]*document
+	resolver *resolve.Resolver
 
 	catalog catalog
 }
@@ -67,7 +65,7 @@ type subject struct {
 
 	read      bool // the fields below are filled
 	Settings  Settings
-	pins      map[int][]pin // by version: references in subject.yaml
+	pins      resolve.Pins // by version: references in subject.yaml
 	versions  []*evctl.Schema
 	inherited []*evctl.Schema            // versions that another registry resolved
 	current   *evctl.Schema              // what a file edited in place says, without history
@@ -95,8 +93,8 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 	r := &Registry{
 		layout: layout, fsys: fsys, blobs: blobCache{}, catalog: newCatalog(),
 		subjects: map[string]*subject{}, files: map[string]string{}, settings: map[string]string{}, unused: map[string]unused{},
-		indexes: map[indexKey]index{}, bufs: map[string]discover.Buf{}, read: map[string]*document{},
 	}
+	r.resolver = r.newResolver()
 	if err := r.compileLayout(); err != nil {
 		return nil, err
 	}
@@ -160,7 +158,7 @@ func (r *Registry) SubjectOf(file string) (string, bool) {
 	if !ok || c.name != "" && !isVersion {
 		return "", false
 	}
-	return c.legal(lineName(c.subject, version)), true
+	return c.legal(discover.LineName(c.subject, version)), true
 }
 
 // InPlace reports whether a subject is one file whose versions are in git's history.

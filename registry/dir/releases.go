@@ -24,7 +24,7 @@ func (r *Registry) listReleased() {
 		_, isUnused := r.unused[file]
 		name, present := r.files[file]
 		if !present {
-			name = lineName(c.subject, version)
+			name = discover.LineName(c.subject, version)
 		}
 		s := r.subjects[name]
 		switch {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -62,7 +63,7 @@ type settingsFile struct {
 	RemoteName  string       `yaml:"remote-name"`
 	Gaps        []Gap        `yaml:"gaps"`
 	// References lists, by version, the versions of other subjects that its references mean.
-	References map[int][]pin `yaml:"references"`
+	References resolve.Pins `yaml:"references"`
 }
 
 type modeText struct{ *evctl.Mode }
@@ -120,7 +121,7 @@ func (r *reasonText) UnmarshalText(text []byte) error {
 }
 
 // readSettings reads subject.yaml. What is wrong with it is a finding.
-func readSettings(file string, text []byte, s *subject) (Settings, map[int][]pin, []evctl.Finding) {
+func readSettings(file string, text []byte, s *subject) (Settings, resolve.Pins, []evctl.Finding) {
 	doc, err := yamldoc.Parse(file, text)
 	if err != nil {
 		return Settings{}, nil, []evctl.Finding{invalidSettings(file, err)}

@@ -20,6 +20,10 @@ import (
 // OpenLocal opens the configured registry in the work tree. Files that are edited
 // in place also have the versions in HEAD's history. The caller must call close.
 func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close func() error, err error) {
+	return openLocalOn(ctx, cfg, "")
+}
+
+func openLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.Registry, close func() error, err error) {
 	if !hasLocal(cfg) {
 		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
 	}
@@ -30,7 +34,7 @@ func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close 
 	if len(layout.Patterns) == 0 {
 		return r, func() error { return nil }, nil
 	}
-	published, close, err := openPublished(ctx, cfg)
+	published, close, err := openPublished(ctx, cfg, base)
 	var missing *git.Error
 	if errors.As(err, &missing) && (missing.Missing == git.Repository || missing.Missing == git.Git) && layout.Dir != "" {
 		return r, func() error { return nil }, nil // the embedded layout needs no git
@@ -43,7 +47,8 @@ func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close 
 }
 
 // openPublished opens the registry at HEAD, which is empty before the first commit.
-func openPublished(ctx context.Context, cfg *config.Config) (*dir.Registry, func() error, error) {
+// With a base, it opens the registry at the merge-base instead.
+func openPublished(ctx context.Context, cfg *config.Config, base string) (*dir.Registry, func() error, error) {
 	repo, err := git.Open(ctx, cfg.Root)
 	if err != nil {
 		return nil, nil, err
@@ -52,6 +57,8 @@ func openPublished(ctx context.Context, cfg *config.Config) (*dir.Registry, func
 	var missing *git.Error
 	if errors.As(err, &missing) && missing.Missing == git.Commits {
 		head, err = "", nil
+	} else if err == nil && base != "" {
+		head, err = repo.MergeBase(ctx, base)
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, repo.Close())
@@ -66,7 +73,7 @@ func openPublished(ctx context.Context, cfg *config.Config) (*dir.Registry, func
 // Freeze records in evctl.lock the versions, up to HEAD, of the files that are edited
 // in place, and returns their number.
 func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
-	published, close, err := openPublished(ctx, cfg)
+	published, close, err := openPublished(ctx, cfg, "")
 	if err != nil {
 		return 0, err
 	}

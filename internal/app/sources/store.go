@@ -29,10 +29,16 @@ type Store struct {
 
 // OpenStore opens the configured registries. The caller must call Close.
 func OpenStore(ctx context.Context, cfg *config.Config) (*Store, error) {
+	return OpenStoreOn(ctx, cfg, "")
+}
+
+// OpenStoreOn is [OpenStore] with the versions that a merge into the git ref base gives: all
+// edits of a file since the merge-base are one version. An empty base means HEAD.
+func OpenStoreOn(ctx context.Context, cfg *config.Config, base string) (*Store, error) {
 	if !hasLocal(cfg) {
 		return &Store{Close: func() error { return nil }}, nil
 	}
-	local, close, err := OpenLocal(ctx, cfg)
+	local, close, err := openLocalOn(ctx, cfg, base)
 	if err != nil {
 		return nil, err
 	}
@@ -59,14 +65,15 @@ func RemoteOnly(cfg *config.Config) (Listable, error) {
 	return idResolver{empty, remote, Host(cfg.Registry)}, err
 }
 
-// VersionsWithIDs returns every local version, with its ids where the remote registry
-// has it. It returns nothing without a remote registry.
-func (s *Store) VersionsWithIDs(ctx context.Context) (all []*evctl.Schema, err error) {
-	if s.Prefetching == nil {
-		return nil, nil
-	}
-	for _, subject := range s.Prefetching.Subjects() {
-		versions, err := s.Prefetching.Versions(ctx, subject)
+// LocalVersions returns every local version, with its ids where a remote registry has it.
+func (s *Store) LocalVersions(ctx context.Context) (all []*evctl.Schema, err error) {
+	subjects := s.Local.Subjects()
+	s.Local.ReadHistories(ctx, subjects)
+	for _, subject := range subjects {
+		versions, err := s.Local.Versions(ctx, subject)
+		if len(versions) > 0 && s.Prefetching != nil {
+			versions, err = s.Prefetching.Versions(ctx, subject)
+		}
 		if err != nil {
 			return nil, err
 		}

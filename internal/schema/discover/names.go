@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"fmt"
 	"path"
 	"slices"
 	"strconv"
@@ -45,6 +46,14 @@ func (v Version) String() string {
 		parts[i] = strconv.Itoa(n)
 	}
 	return strings.Join(parts, ".")
+}
+
+// LineName returns the subject of a version: each major version has its own.
+func LineName(subject string, v Version) string {
+	if len(v.Parts) < 2 {
+		return subject
+	}
+	return fmt.Sprintf("%s.v%d", subject, v.Parts[0])
 }
 
 // Stem removes a schema ending, in any letter case. Other endings stay.

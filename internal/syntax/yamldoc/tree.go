@@ -84,3 +84,13 @@ func (n Node) Text() string {
 }
 
 func (n Node) is(kind yaml.Kind) bool { return n.node != nil && n.node.Kind == kind }
+
+// Decode is [Document.Decode] for one value. A value that does not exist changes nothing.
+func (n Node) Decode(into any) error {
+	if !n.Exists() {
+		return nil
+	}
+	part := *n.doc
+	part.root = n.node
+	return part.Decode(into)
+}

@@ -1,4 +1,4 @@
-package dir
+package resolve
 
 import (
 	"errors"
@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -16,26 +15,25 @@ import (
 // are full names. The parser tells one unknown name at a time.
 func (c *closure) avro() {
 	schema := *c.schema
-	schema.Refs = c.refs
+	schema.Refs = c.Refs
 	schema.Text, _ = jsondoc.KeepLast(schema.Text) // see parsePublished
 	for {
-		_, err := avro.Parse(&schema)
-		var unknown *avro.Error
-		if !errors.As(err, &unknown) || unknown.Unresolved == "" {
+		unknown, found := c.resolver.Parsers.UnknownAvroType(&schema)
+		if !found {
 			return // what else is wrong, the engines say
 		}
-		target, err := c.byName(evctl.Avro, unknown.Unresolved, c.schema, func() evctl.Position { return unknown.Position }, true)
+		target, err := c.byName(evctl.Avro, unknown.Name, c.schema, func() evctl.Position { return unknown.Position }, true)
 		if target == nil && err == nil {
 			err = errors.New("no other schema declares this type")
 		}
 		if err == nil {
-			if _, isNew := c.add(unknown.Unresolved, target); isNew {
+			if _, isNew := c.add(unknown.Name, target); isNew {
 				continue
 			}
 			err = fmt.Errorf("is not declared by %s alone", target.File)
 		}
 		at := &evctl.Schema{SchemaRef: c.schema.SchemaRef, File: unknown.Position.File}
-		c.unresolved(at, unknown.Position, unknown.Path, unknown.Unresolved, err)
+		c.unresolved(at, unknown, err)
 		return
 	}
 }
@@ -44,8 +42,8 @@ func (c *closure) avro() {
 // import statements.
 func (c *closure) imported() []string {
 	var files []string
-	for _, s := range append(slices.Collect(maps.Values(c.refs)), c.schema) {
-		for _, name := range avro.Imports(s) {
+	for _, s := range append(slices.Collect(maps.Values(c.Refs)), c.schema) {
+		for _, name := range c.resolver.Parsers.Imports(s) {
 			files = append(files, path.Join(path.Dir(s.File), name))
 		}
 	}

@@ -1,8 +1,6 @@
-package dir
+package resolve
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -11,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -20,16 +18,16 @@ import (
 func (c *closure) protobuf() {
 	for queue := []*evctl.Schema{c.schema}; len(queue) > 0; queue = queue[1:] {
 		from := queue[0]
-		for _, name := range c.registry.importsOf(from) {
-			if c.refs[name] != nil {
+		for _, name := range c.resolver.importsOf(from) {
+			if c.Refs[name] != nil {
 				continue
 			}
 			target, err := c.protoFile(from, name)
-			if err != nil && protobuf.Resolves(name) {
+			if err != nil && c.resolver.Parsers.ResolvesProto(name) {
 				continue
 			}
 			if err != nil {
-				c.unresolved(from, importPosition(from, name), "", name, err)
+				c.unresolved(from, Reference{Name: name, Position: importPosition(from, name)}, err)
 				continue
 			}
 			if document, isNew := c.add(name, target); isNew {
@@ -39,8 +37,6 @@ func (c *closure) protobuf() {
 	}
 }
 
-var errNoImport = errors.New("no such file")
-
 // protoFile finds an import below the configured roots, the modules of the buf
 // workspace, the pattern's folder, or else anywhere that references may lead.
 func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, error) {
@@ -48,18 +44,18 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 		return target, err
 	}
 	if !fs.ValidPath(name) || strings.Contains(name, `\`) {
-		return nil, errOutside
+		return nil, ErrOutside
 	}
-	r, p := c.registry, c.subject.pattern
-	bundled := protobuf.Bundled(name)
+	r, p := c.resolver, c.scope.Pattern
+	bundled := r.Parsers.BundlesProto(name)
 	var roots []string
 	if p != nil && p.Root != "" {
 		roots = append(roots, p.Root)
 	}
-	roots = append(roots, r.layout.ImportRoots...)
+	roots = append(roots, r.ImportRoots...)
 	var invalid string // what may be the reason that the import is not found
 	if p != nil && !bundled {
-		buf := r.bufAbove(path.Dir(c.schema.File))
+		buf := r.BufAbove(path.Dir(c.schema.File))
 		for _, m := range buf.Modules {
 			roots = append(roots, m.Root)
 		}
@@ -68,10 +64,10 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 		}
 	}
 	if p != nil && p.Root == "" {
-		roots = append(roots, p.base())
+		roots = append(roots, p.Base)
 	}
-	if r.layout.Dir != "" {
-		roots = append(roots, r.layout.root(), r.layout.Dir)
+	if r.Dir != "" {
+		roots = append(roots, r.registryFolder(), r.Dir)
 	}
 	for _, root := range roots {
 		if target, err := c.file(path.Join(root, name)); err == nil {
@@ -80,14 +76,14 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 	}
 	var found []string
 	if p != nil && p.Root == "" && !bundled {
-		found = r.endingIn(name)
+		found = r.ProtosEndingIn(name)
 	}
 	found = best(found, func(file string) int { return rootRank(strings.TrimSuffix(file, name), from.File) })
 	switch {
 	case len(found) == 0:
-		return nil, fmt.Errorf("%w below %s%s", errNoImport, describeRoots(c.roots()), invalid)
+		return nil, fmt.Errorf("%w below %s%s", ErrNoImport, describeRoots(c.roots()), invalid)
 	case !c.allSame(found):
-		return nil, fmt.Errorf("%w: %s and %s both fit, and import-roots in evctl.yaml names neither root%s", errAmbiguous, found[0], found[1], invalid)
+		return nil, fmt.Errorf("%w: %s and %s both fit, and import-roots in evctl.yaml names neither root%s", ErrAmbiguous, found[0], found[1], invalid)
 	}
 	return c.load(found[0])
 }
@@ -113,31 +109,17 @@ func rootRank(root, file string) int {
 	return rank
 }
 
-// endingIn returns the .proto files whose path ends in an import path.
-func (r *Registry) endingIn(name string) []string {
+// ProtosEndingIn returns the .proto files whose path ends in an import path.
+func (r *Resolver) ProtosEndingIn(name string) []string {
 	if r.protos == nil {
 		r.protos = map[string][]string{}
-		walkFiles(r.fsys, ".", func(file string) {
-			if isProto(file) {
+		WalkFiles(r.Files, ".", func(file string) {
+			if IsProto(file) {
 				r.protos[path.Base(file)] = append(r.protos[path.Base(file)], file)
 			}
 		})
 	}
 	return slices.DeleteFunc(slices.Clone(r.protos[path.Base(name)]), func(file string) bool { return !strings.HasSuffix("/"+file, "/"+name) })
-}
-
-// neededImports returns the missing imports without which the schema does not compile.
-func (c *closure) neededImports(ctx context.Context) []evctl.Finding {
-	if len(c.missing) == 0 {
-		return nil
-	}
-	var syntax *protobuf.SyntaxError
-	if _, err := protobuf.Compile(ctx, c.schema); !errors.As(err, &syntax) {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(c.missing), func(f evctl.Finding) bool {
-		return !slices.ContainsFunc(syntax.Problems, func(p protobuf.Problem) bool { return p.Import == f.Key })
-	})
 }
 
 // importPosition finds an import statement in the text.
@@ -149,4 +131,26 @@ func importPosition(s *evctl.Schema, name string) evctl.Position {
 	}
 	doc := &jsondoc.Document{File: s.File, Text: s.Text}
 	return doc.Position(at[0], at[1])
+}
+
+// BufAbove returns the buf configuration of a folder and those above it, with the
+// folder's own module first.
+func (r *Resolver) BufAbove(folder string) discover.Buf {
+	buf, known := r.bufs[folder]
+	if !known {
+		buf = discover.ReadBuf(r.Files, folder)
+		if folder != "." {
+			above := r.BufAbove(path.Dir(folder))
+			buf.Modules, buf.Errors = append(buf.Modules, above.Modules...), append(buf.Errors, above.Errors...)
+		}
+		own := func(m discover.BufModule) int {
+			if Within(folder+"/", []string{m.Root}) {
+				return 0
+			}
+			return 1
+		}
+		slices.SortStableFunc(buf.Modules, func(a, b discover.BufModule) int { return own(a) - own(b) })
+		r.bufs[folder] = buf
+	}
+	return buf
 }

@@ -1,4 +1,4 @@
-package dir
+package resolve
 
 import (
 	"bytes"
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -35,7 +36,7 @@ func (c *closure) json() {
 		for _, ref := range jsonschema.Refs(doc, from.base) {
 			key, target, err := c.jsonTarget(from.document, ref, func() evctl.Position { return doc.PositionOf(ref.Pointer) })
 			if err != nil {
-				c.unresolved(from.document, doc.PositionOf(ref.Pointer), ref.Pointer, ref.Raw, err)
+				c.unresolved(from.document, Reference{ref.Raw, doc.PositionOf(ref.Pointer), ref.Pointer}, err)
 				continue
 			}
 			base := target.BaseURI()
@@ -55,7 +56,7 @@ func (c *closure) json() {
 // base returns the address against which the schema's own references resolve: root, its
 // file's, unless a pin gives that address to another document.
 func (c *closure) base(root string) string {
-	for _, p := range c.subject.pinsOf(c.schema.Version) {
+	for _, p := range c.scope.Pins.of(c.schema.Version) {
 		if p.name != "" && path.Join(path.Dir(c.schema.File), p.name) == c.schema.File {
 			return (&evctl.Schema{File: c.schema.File, Refs: map[string]*evctl.Schema{root: {}}}).BaseURI()
 		}
@@ -114,7 +115,7 @@ func (c *closure) byPath(from *evctl.Schema, raw string) (*evctl.Schema, error) 
 	case u.Scheme == "file" && u.Host+u.Opaque != "": // file://money.json and file:money.json are relative by custom
 		return c.file(path.Join(path.Dir(from.File), u.Host, u.Opaque, u.Path))
 	case u.Scheme == "file":
-		return nil, errOutside
+		return nil, ErrOutside
 	case u.IsAbs() || u.Host != "":
 		return nil, errors.New("no schema in the repository has this $id, and evctl fetches nothing")
 	case strings.HasPrefix(u.Path, "/"):
@@ -130,21 +131,23 @@ func (c *closure) bySchemaRef(raw string) (*evctl.Schema, error) {
 	if err != nil || ref.Registry == "" && strings.HasPrefix(raw, ".") {
 		return nil, nil
 	}
-	if ref.Registry != "" && ref.Registry != c.registry.layout.Name {
-		if c.registry.subjects[raw[:strings.LastIndexByte(raw, '@')]] == nil {
-			return nil, fmt.Errorf("names the registry %q, and this one is %q", ref.Registry, c.registry.layout.Name)
+	if ref.Registry != "" && ref.Registry != c.resolver.Registry {
+		if _, ok := c.resolver.Catalog.Subject(ref.Registry + "/" + ref.Subject); !ok {
+			return nil, fmt.Errorf("names the registry %q, and this one is %q", ref.Registry, c.resolver.Registry)
 		}
 		ref.Subject = ref.Registry + "/" + ref.Subject
 	}
-	s := c.registry.subjects[ref.Subject]
-	if s == nil {
+	if _, ok := c.resolver.Catalog.Subject(ref.Subject); !ok {
 		return nil, fmt.Errorf("no subject %q in the registry", ref.Subject)
 	}
-	if err := c.registry.load(c.ctx, s); err != nil {
+	versions, err := c.resolver.Catalog.Versions(c.ctx, ref.Subject)
+	if err != nil {
 		return nil, err
 	}
-	if v := pick(s.versions, ref.Version); v != nil {
-		return v, nil
+	for _, v := range slices.Backward(versions) {
+		if v.Version == ref.Version {
+			return v, nil
+		}
 	}
 	return nil, fmt.Errorf("subject %q has no version %d", ref.Subject, ref.Version)
 }

@@ -1,4 +1,4 @@
-package dir
+package resolve
 
 import (
 	"maps"
@@ -8,14 +8,15 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// A pin is an entry of references in subject.yaml: SUBJECT@VERSION for the Avro types
+// A Pin is an entry of references in subject.yaml: SUBJECT@VERSION for the Avro types
 // that the version declares, or NAME=SUBJECT@VERSION for an import, a $ref or a type.
-type pin struct {
+type Pin struct {
 	name string
 	evctl.SchemaRef
 }
 
-func (p *pin) UnmarshalText(text []byte) (err error) {
+// UnmarshalText parses an entry.
+func (p *Pin) UnmarshalText(text []byte) (err error) {
 	ref := string(text)
 	if at := strings.LastIndexByte(ref, '='); at >= 0 {
 		p.name, ref = ref[:at], ref[at+1:]
@@ -24,12 +25,15 @@ func (p *pin) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// pinsOf returns the pins of a version, then the named pins of earlier versions, newest
+// Pins are the references of a subject.yaml, by version.
+type Pins map[int][]Pin
+
+// of returns the pins of a version, then the named pins of earlier versions, newest
 // first: a name keeps its meaning until a later version gives it another.
-func (s *subject) pinsOf(version int) []pin {
-	var pins []pin
-	for _, n := range slices.Backward(slices.Sorted(maps.Keys(s.pins))) {
-		for _, p := range s.pins[n] {
+func (all Pins) of(version int) []Pin {
+	var pins []Pin
+	for _, n := range slices.Backward(slices.Sorted(maps.Keys(all))) {
+		for _, p := range all[n] {
 			if n == version || n < version && p.name != "" {
 				pins = append(pins, p)
 			}
@@ -41,15 +45,15 @@ func (s *subject) pinsOf(version int) []pin {
 // pinned returns the version that a reference in from means by one of its names, or nil.
 // The pins of the closure's schema come before those of from.
 func (c *closure) pinned(from *evctl.Schema, names ...string) (*evctl.Schema, error) {
-	pins := c.subject.pinsOf(c.schema.Version)
-	if s := c.registry.subjects[from.Subject]; s != nil && from != c.schema {
-		pins = append(pins, s.pinsOf(from.Version)...)
+	pins := c.scope.Pins.of(c.schema.Version)
+	if s, ok := c.resolver.Catalog.Subject(from.Subject); ok && from != c.schema {
+		pins = append(pins, s.Pins.of(from.Version)...)
 	}
 	for _, p := range pins {
 		if p.name != "" && slices.Contains(names, p.name) {
 			target, err := c.bySchemaRef(p.String())
 			if target != nil {
-				c.consulted[target.File] = true
+				c.Consulted[target.File] = true
 			}
 			return target, err
 		}

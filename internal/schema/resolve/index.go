@@ -1,18 +1,13 @@
-package dir
+package resolve
 
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/schemafile"
-	"github.com/evctl/evctl/registry"
-	"github.com/evctl/evctl/registry/rules"
 )
 
 // An index lists the files that declare each Avro name or JSON Schema id.
@@ -27,7 +22,7 @@ type indexKey struct {
 }
 
 // indexed reads the files of an index when a reference first needs it.
-func (r *Registry) indexed(key indexKey) index {
+func (r *Resolver) indexed(key indexKey) index {
 	if x, ok := r.indexes[key]; ok {
 		return x
 	}
@@ -36,25 +31,26 @@ func (r *Registry) indexed(key indexKey) index {
 		if format, known := schemafile.FormatOf(file); known && format != key.ending {
 			return
 		}
-		if d := r.document(file); d.err != nil || d.schema.Format != key.format {
+		if d := r.Document(file); d.Err != nil || d.Schema.Format != key.format {
 			return
 		}
-		for _, name := range r.document(file).declared() {
+		for _, name := range r.declared(file) {
 			if !slices.Contains(x[name], file) {
 				x[name] = append(x[name], file)
 			}
 		}
 	}
 	if key.root == "" {
-		for _, name := range r.Subjects() {
-			for _, version := range slices.Sorted(maps.Keys(r.subjects[name].files)) {
-				add(r.subjects[name].files[version])
+		for _, name := range r.Catalog.Subjects() {
+			s, _ := r.Catalog.Subject(name)
+			for _, version := range slices.Sorted(maps.Keys(s.Files)) {
+				add(s.Files[version])
 			}
 		}
 	} else {
-		walkFiles(r.fsys, key.root, func(file string) {
+		WalkFiles(r.Files, key.root, func(file string) {
 			_, known := schemafile.FormatOf(file)
-			if role, _ := r.Role(file); known && r.files[file] == "" && role != Copy {
+			if known && r.Catalog.SubjectOf(file) == "" && !r.Catalog.IsCopy(file) {
 				add(file)
 			}
 		})
@@ -63,11 +59,16 @@ func (r *Registry) indexed(key indexKey) index {
 	return x
 }
 
+// FilesWithID returns the files of subjects that declare a JSON Schema id.
+func (r *Resolver) FilesWithID(id string) []string {
+	return r.indexed(indexKey{evctl.JSON, "", evctl.JSON})[id]
+}
+
 // byName finds the document that declares a name, or nil: among the subjects, and if
 // everywhere is set also among other files. Of several, an imported file is
 // preferred, then a file that declares the name at its top, then the nearest.
 func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, at func() evctl.Position, everywhere bool) (*evctl.Schema, error) {
-	r := c.registry
+	r := c.resolver
 	var found, imported []string
 	endings := []evctl.Format{format}
 	if format == evctl.Avro { // a .json file may be a copy of an .avsc file: the referrer's ending comes first
@@ -88,7 +89,7 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 		}
 	}
 	for _, file := range found {
-		c.consulted[file] = true
+		c.Consulted[file] = true
 	}
 	chosen, pinned := c.oneVersionEach(found, format)
 	chosen = best(chosen, func(file string) int {
@@ -97,7 +98,7 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 		if slices.Contains(imported, file) || file == pinned {
 			rank += isImported
 		}
-		if format == evctl.Avro && r.document(file).declared()[0] == name {
+		if format == evctl.Avro && r.declared(file)[0] == name {
 			rank += isTop
 		}
 		return rank
@@ -106,7 +107,7 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 	case len(chosen) == 0:
 		return nil, nil
 	case !c.allSame(chosen):
-		return nil, fmt.Errorf("%w: %s and %s both declare it", errAmbiguous, chosen[0], chosen[1])
+		return nil, fmt.Errorf("%w: %s and %s both declare it", ErrAmbiguous, chosen[0], chosen[1])
 	}
 	target, err := c.load(chosen[0])
 	if err == nil && pinned == "" && from == c.schema {
@@ -118,17 +119,18 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 // oneVersionEach keeps one file of each subject: the version that subject.yaml pins,
 // or else the first, which no later version can change.
 func (c *closure) oneVersionEach(files []string, format evctl.Format) (kept []string, pinned string) {
-	r := c.registry
-	for _, pin := range c.subject.pinsOf(c.schema.Version) {
-		if s := r.subjects[pin.Subject]; s != nil && format == evctl.Avro && slices.Contains(files, s.files[pin.Version]) {
-			return []string{s.files[pin.Version]}, s.files[pin.Version]
+	r := c.resolver
+	for _, pin := range c.scope.Pins.of(c.schema.Version) {
+		if s, ok := r.Catalog.Subject(pin.Subject); ok && format == evctl.Avro && slices.Contains(files, s.Files[pin.Version]) {
+			return []string{s.Files[pin.Version]}, s.Files[pin.Version]
 		}
 	}
 	seen := map[string]bool{}
 	for _, file := range files {
 		group := file
-		if s := r.subjects[r.files[file]]; s != nil {
-			group = cmp.Or(s.family, s.name)
+		name := r.Catalog.SubjectOf(file)
+		if s, ok := r.Catalog.Subject(name); ok {
+			group = cmp.Or(s.Family, name)
 		}
 		if !seen[group] {
 			seen[group] = true
@@ -140,63 +142,20 @@ func (c *closure) oneVersionEach(files []string, format evctl.Format) (kept []st
 
 // noteUnpinned records that later versions of the target declare the name too.
 func (c *closure) noteUnpinned(name string, target *evctl.Schema, declaring []string, at func() evctl.Position) {
-	later := func(file string) bool { return file != target.File && c.registry.files[file] == target.Subject }
+	later := func(file string) bool {
+		return file != target.File && c.resolver.Catalog.SubjectOf(file) == target.Subject
+	}
 	if target.Subject == "" || !slices.ContainsFunc(declaring, later) {
 		return
 	}
-	f := rules.UnpinnedRef.At(at(), "%q means %s, not a later version of that subject", name, target.SchemaRef)
-	f.Subject, f.Key = c.schema.Subject, name
-	f.Remedy = fmt.Sprintf("name the version in $ref, as in %s", target.SchemaRef)
-	if target.Format == evctl.Avro {
-		f.Remedy = fmt.Sprintf("name the version in %s, as in references: {%d: [%s]}", cmp.Or(c.registry.settingsFile(c.subject), settingsName), c.schema.Version, target.SchemaRef)
-	}
-	c.unpinned = append(c.unpinned, f)
+	c.Unpinned = append(c.Unpinned, Unpinned{Reference{Name: name, Position: at()}, target})
 }
 
 // allSame reports whether the files have one content, so that any of them will do.
 func (c *closure) allSame(files []string) bool {
-	first := c.registry.document(files[0])
+	first := c.resolver.Document(files[0])
 	return !slices.ContainsFunc(files[1:], func(file string) bool {
-		d := c.registry.document(file)
-		return d.err != nil || first.err != nil || !registry.Same(first.schema, d.schema)
-	})
-}
-
-// best returns the files of the highest rank.
-func best(files []string, rank func(file string) int) []string {
-	var top []string
-	highest := -1
-	for _, file := range files {
-		if r := rank(file); r > highest {
-			top, highest = []string{file}, r
-		} else if r == highest {
-			top = append(top, file)
-		}
-	}
-	return top
-}
-
-// sharedFolders counts the leading folders that two paths have in common.
-func sharedFolders(a, b string) int {
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		same++
-	}
-	return strings.Count(a[:same], "/")
-}
-
-// walkFiles visits the regular files below a folder; folders that cannot be
-// read hold no documents.
-func walkFiles(fsys fs.FS, root string, visit func(file string)) {
-	_ = fs.WalkDir(fsys, path.Clean(root), func(file string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return fs.SkipDir
-		case entry.IsDir() && slices.Contains(skipped, entry.Name()):
-			return fs.SkipDir
-		case entry.Type().IsRegular():
-			visit(file)
-		}
-		return nil
+		d := c.resolver.Document(file)
+		return d.Err != nil || first.Err != nil || !c.resolver.Parsers.SameText(first.Schema, d.Schema)
 	})
 }

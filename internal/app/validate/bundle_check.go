@@ -1,0 +1,104 @@
+package validate
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"reflect"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/schema/sameschema"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// StaleParts says how the bundle in a file differs from a fresh result of [Bundle]. Compression,
+// spacing and line ends do not count, and registry ids count only with a remote registry.
+func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []byte) ([]string, error) {
+	data, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return []string{"the file does not exist"}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	got, err := envelope.FromBundle(data)
+	if err != nil {
+		return []string{err.Error()}, nil
+	}
+	want, err := envelope.FromBundle(fresh)
+	if err != nil {
+		return nil, err
+	}
+	workTree, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
+	if err != nil {
+		return nil, err
+	}
+	return bundleComparison{workTree: workTree, withIDs: sources.Host(cfg.Registry) != ""}.compare(ctx, got, want), nil
+}
+
+type bundleComparison struct {
+	workTree *dir.Registry // without history
+	withIDs  bool
+}
+
+func (c bundleComparison) compare(ctx context.Context, got, want *envelope.Files) (stale []string) {
+	if !reflect.DeepEqual(got.Options(), want.Options()) {
+		stale = append(stale, "the validation settings have changed")
+	}
+	for _, v := range bundledVersions(ctx, want) {
+		stored, _ := got.Get(ctx, v.SchemaRef)
+		if difference := c.difference(ctx, stored, v); difference != "" {
+			stale = append(stale, versionName(v)+" "+difference)
+		}
+	}
+	for _, v := range bundledVersions(ctx, got) {
+		if _, err := want.Get(ctx, v.SchemaRef); err == nil {
+			continue
+		}
+		line := versionName(v) + " is not in the registry"
+		if c.workTree.InPlace(v.Subject) {
+			line += "; a merge makes one version of a branch's edits, so on a branch pass --base"
+		}
+		stale = append(stale, line)
+	}
+	return stale
+}
+
+// difference completes a sentence about a version, or returns "". got may be nil.
+func (c bundleComparison) difference(ctx context.Context, got, want *evctl.Schema) string {
+	switch {
+	case got == nil:
+		return "is missing"
+	case !sameschema.SameText(got, want):
+		return "has changed"
+	case c.withIDs && !sameIDs(got, want):
+		return "has another id in the remote registry"
+	case c.isSuperseded(ctx, want):
+		// The commit of the next version changes which state of its references the registry shows.
+		// That commit must not make its own bundle stale.
+		return ""
+	case got.Message != want.Message:
+		return "stands for another message"
+	case !maps.EqualFunc(got.Refs, want.Refs, sameschema.SameText):
+		return "has a reference that has changed"
+	}
+	return ""
+}
+
+func sameIDs(a, b *evctl.Schema) bool {
+	return a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID
+}
+
+// isSuperseded reports whether a version is an earlier content of a file edited in place.
+func (c bundleComparison) isSuperseded(ctx context.Context, v *evctl.Schema) bool {
+	if !c.workTree.InPlace(v.Subject) {
+		return false
+	}
+	current, err := c.workTree.Get(ctx, evctl.SchemaRef{Subject: v.Subject})
+	return err == nil && !sameschema.SameText(current, v)
+}
