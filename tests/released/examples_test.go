@@ -83,7 +83,8 @@ func testProbePlan(t *testing.T, dir string) {
 	check(t, json.Unmarshal(must(os.ReadFile(filepath.Join(dir, "evidence", "probe.json"))), &evidence))
 	plan := run(t, dir, "env", "FIRST_TOKEN=first", "SECOND_TOKEN=second", binary, "probe", "http://127.0.0.1:8080", "--plan", "-f", "json")
 	for _, r := range evidence.Results {
-		if !bytes.Contains(plan, []byte(`"`+r.Item+`"`)) {
+		isOperation := r.Item != filepath.Base(dir) // other results are about the whole service
+		if isOperation && !bytes.Contains(plan, []byte(`"`+r.Item+`"`)) {
 			t.Fatalf("the plan lacks %s:\n%s", r.Item, plan)
 		}
 	}
@@ -98,7 +99,8 @@ func testEvidence(t *testing.T, dir string) {
 		}
 		check(t, json.Unmarshal(must(os.ReadFile(file)), &evidence))
 		for _, r := range evidence.Results {
-			if r.Outcome == "pass" {
+			readFromCode := r.Clause == "DRV-001" // in a Go service, lint gives this verdict
+			if r.Outcome == "pass" && !readFromCode {
 				passed = append(passed, r.Clause)
 			}
 		}

@@ -30,10 +30,13 @@ func recordRegistry(t *testing.T) {
 	check(t, ops.Run())
 	token := regexp.MustCompile(`evctl_\w+`).Find(run(t, dir, append(addUser, "depot", "--read", "parcel.*", "--read", "common.*", "--write", "parcel.*")...))
 	run(t, dir, append(addUser, "tracking.example", "--read", "*", "--certificate")...)
+	run(t, dir, append(addUser, "pipeline", "--read", "*", "--claim", "sub=pipeline")...)
+	scannerToken := regexp.MustCompile(`evctl_\w+`).Find(run(t, dir, append(addUser, "scanner", "--register", "parcel.*")...))
 	basic := func(password string) string {
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte("ops:"+password))
 	}
 	users := map[string]string{"ops": basic(password), "depot": "Bearer " + string(token), "wrong-password": basic("wrong"), "wrong-token": "Bearer wrong"}
+	users["scanner"] = "Bearer " + string(scannerToken)
 
 	requests := must(txtar.ParseFile("testdata/record-registry.txtar")).Files
 	send := func(store string, requests txtar.File) (exchanges []exchange) {

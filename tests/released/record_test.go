@@ -37,6 +37,7 @@ var release = flag.String("release", "", "the name of the release that this chec
 //
 // Release da1e29a is older than this test. It was recorded and confirmed in its own source tree,
 // with copies of this folder, tests/evctltest, tests/live and the packages of internal/devtools that they import.
+// So was 4e6945d, with a copy of this folder.
 func TestRecord(t *testing.T) {
 	if *release == "" {
 		t.Fatal("name the release with -release")
@@ -44,7 +45,7 @@ func TestRecord(t *testing.T) {
 	check(t, os.MkdirAll(filepath.Join("testdata", *release), 0o755))
 	for name, record := range map[string]func(*testing.T){
 		"commands": recordCommands, "rules": recordRules, "repository": recordRepository,
-		"registry": recordRegistry, "tables": recordTables, "examples": recordExamples,
+		"registry": recordRegistry, "tables": recordTables, "examples": recordExamples, "archive": recordArchive,
 	} {
 		t.Run(name, record)
 	}
