@@ -54,7 +54,15 @@ func checkImage(t *testing.T, archive string) {
 		}
 	}
 
-	if out, _ := command(image.Config.Cmd).CombinedOutput(); !strings.Contains(string(out), "--users") {
+	t.Run("registry server", func(t *testing.T) { checkRegistryServer(t, command, image.Config.Cmd) })
+	t.Run("validation server", func(t *testing.T) { checkValidationServer(t, command, root) })
+}
+
+// An imageCommand prepares a run of the image's entry point.
+type imageCommand func(args []string, env ...string) *exec.Cmd
+
+func checkRegistryServer(t *testing.T, command imageCommand, args []string) {
+	if out, _ := command(args).CombinedOutput(); !strings.Contains(string(out), "--users") {
 		t.Errorf("want a refusal to start without authentication: %s", out)
 	}
 	const users = "EVCTL_REGISTRY_USERS=users.yaml"
@@ -62,20 +70,7 @@ func checkImage(t *testing.T, archive string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := command(image.Config.Cmd, users, "EVCTL_REGISTRY_LISTEN=127.0.0.1:0")
-	stderr, _ := server.StderrPipe()
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer server.Process.Kill()
-	var url string
-	for lines, ready := bufio.NewScanner(stderr), false; !ready; {
-		if !lines.Scan() {
-			t.Fatal("the server did not start")
-		}
-		t.Log(lines.Text())
-		url, ready = strings.CutPrefix(lines.Text(), "serving at ")
-	}
+	url := start(t, command(args, users, "EVCTL_REGISTRY_LISTEN=127.0.0.1:0"))
 	request, _ := http.NewRequest("POST", url+"/subjects/a/versions", strings.NewReader(`{"schema": "\"int\""}`))
 	request.Header.Set("Content-Type", "application/json")
 	request.SetBasicAuth("app", strings.TrimSpace(string(token)))
@@ -84,7 +79,44 @@ func checkImage(t *testing.T, archive string) {
 		t.Fatal(response, err)
 	}
 	response.Body.Close()
-	if server.Process.Signal(syscall.SIGTERM) != nil || server.Wait() != nil {
-		t.Errorf("after SIGTERM: %v", server.ProcessState)
+}
+
+// checkValidationServer runs the sidecar of docs/guides/serve.md, and its probe.
+func checkValidationServer(t *testing.T, command imageCommand, root string) {
+	run(t, 0, nil, root+"/usr/bin/evctl", "-C", "../..", "bundle", "-o", root+"/var/lib/evctl/contracts.zip")
+	address := start(t, command([]string{"validate", "--serve", "127.0.0.1:0", "--bundle", "contracts.zip", "--refresh", "1m"}))
+	event, _, _ := strings.Cut(read(t, "../../examples/events/orders.ndjson"), "\n")
+	broken := strings.Replace(event, `"USD"`, "7", 1)
+	for body, want := range map[string]int{event: http.StatusOK, broken: http.StatusUnprocessableEntity} {
+		response, err := http.Post("http://"+address+"/v1/validate?topic=orders", "application/json", strings.NewReader(body))
+		if err != nil || response.StatusCode != want {
+			t.Fatal(response, err)
+		}
+		response.Body.Close()
 	}
+	out, err := command([]string{"validate", "--health", address}).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), `"events":2,"invalid":1`) {
+		t.Errorf("the probe: %s, %v", out, err)
+	}
+}
+
+// start runs a server until the test ends, and returns its address.
+func start(t *testing.T, server *exec.Cmd) string {
+	stderr, _ := server.StderrPipe()
+	if err := server.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if server.Process.Signal(syscall.SIGTERM) != nil || server.Wait() != nil {
+			t.Errorf("after SIGTERM: %v", server.ProcessState)
+		}
+	})
+	for lines := bufio.NewScanner(stderr); lines.Scan(); {
+		t.Log(lines.Text())
+		if address, ready := strings.CutPrefix(lines.Text(), "serving at "); ready {
+			return address
+		}
+	}
+	t.Fatal("the server did not start")
+	return ""
 }
