@@ -1,38 +1,81 @@
-// Validates events through `evctl validate --serve unix:/run/evctl.sock`.
-import { createConnection, type Socket } from "node:net";
+// Validates Kafka records through `evctl validate --serve ADDRESS`. Needs only Node.js 20.
+import { Agent, type IncomingMessage, request } from "node:http";
+import { text } from "node:stream/consumers";
 
+export type Bytes = Uint8Array | string | null;
+export type Header = [key: string, value: Bytes];
+/** A null value is a tombstone. */
+export type KafkaRecord = { topic: string; value: Bytes; headers?: Header[] };
 export type Fault = { rule: string; pointer: string; offset: number; message: string };
-export type Verdict = { valid: boolean; faults?: Fault[]; error?: string };
+export type Verdict = { valid: boolean; faults?: Fault[]; more?: number; error?: string };
+
+/** The base of the client's errors. By itself, it means that the server refused the request. */
+export class ValidationError extends Error {}
+
+export class InvalidRecord extends ValidationError {
+  readonly verdict: Verdict;
+
+  constructor(verdict: Verdict) {
+    super(JSON.stringify(verdict));
+    this.verdict = verdict;
+  }
+}
+
+/** The server did not respond, so nothing was checked. The next call connects again. */
+export class ServerUnavailable extends ValidationError {}
 
 export class Validator {
-  private batch = "";
-  private rest = "";
-  private waiting: { resolve: (v: Verdict) => void; reject: (e: Error) => void }[] = [];
-  private answered = 0;
-  private socket: Socket;
+  // One connection, so that a retry cannot pick a second one that is closed too.
+  private readonly agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  private readonly url: URL;
+  private readonly socketPath: string | undefined;
+  private readonly timeoutMs: number;
 
-  constructor(path: string) {
-    this.socket = createConnection(path).setEncoding("utf8");
-    this.socket.on("data", (text: string) => this.take(text));
-    this.socket.on("error", (e) => this.fail(e)).on("close", () => this.fail(new Error("evctl has gone")));
+  /** The address is unix:PATH or 127.0.0.1:PORT. */
+  constructor(address: string, timeoutMs = 5000) {
+    this.socketPath = address.match(/^unix:(.+)/)?.[1];
+    this.url = new URL(`http://${this.socketPath ? "localhost" : address}/v1/validate/batch`);
+    this.timeoutMs = timeoutMs;
   }
 
-  /** Takes one event without line breaks. Await some hundreds at once: those of one turn of the event loop are sent together. */
-  validate(event: string): Promise<Verdict> {
-    if (this.socket.destroyed) return Promise.reject(new Error("evctl has gone"));
-    if (!this.batch) setImmediate(() => { this.socket.write(this.batch); this.batch = ""; });
-    this.batch += event + "\n";
-    return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
+  /** Rejects with a ValidationError unless the record is valid. */
+  async validate(topic: string, value: Bytes, headers: Header[] = []): Promise<void> {
+    const [verdict] = await this.validateBatch([{ topic, value, headers }]);
+    if (!verdict.valid) throw new InvalidRecord(verdict);
   }
 
-  close() { this.socket.end(); }
-
-  private take(text: string) {
-    const lines = (this.rest + text).split("\n");
-    this.rest = lines.pop()!;
-    for (const line of lines) this.waiting[this.answered++].resolve(line === '{"valid":true}' ? { valid: true } : JSON.parse(line));
-    if (this.answered > 1000) this.waiting.splice(0, this.answered), (this.answered = 0);
+  /** Returns the verdicts of at most 1,000 records, in order. */
+  async validateBatch(records: KafkaRecord[]): Promise<Verdict[]> {
+    const body = JSON.stringify({ records: records.map(encode) });
+    const signal = AbortSignal.timeout(this.timeoutMs);
+    const [status, response] = await this.post(body, signal)
+      .catch(() => this.post(body, signal)) // the server restarted, or closed an idle connection
+      .catch((cause: unknown) => {
+        throw new ServerUnavailable(`the validation server is unavailable: ${cause}`, { cause });
+      });
+    const hasVerdicts = (status === 200 || status === 422) && response.startsWith('{"valid":');
+    if (!hasVerdicts) throw new ValidationError(`the validation server responded with ${status}: ${response}`);
+    return JSON.parse(response).verdicts;
   }
 
-  private fail(e: Error) { for (const w of this.waiting.splice(this.answered)) w.reject(e); }
+  close(): void {
+    this.agent.destroy();
+  }
+
+  private async post(body: string, signal: AbortSignal): Promise<[number | undefined, string]> {
+    signal.throwIfAborted();
+    const options = { method: "POST", agent: this.agent, socketPath: this.socketPath, signal };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(this.url, options, resolve).on("error", reject).end(body);
+    });
+    return [response.statusCode, await text(response)];
+  }
+}
+
+function encode({ topic, value, headers = [] }: KafkaRecord): object {
+  return { topic, headers: headers.map(([key, bytes]) => ({ key, value: base64(bytes) })), value: base64(value) };
+}
+
+function base64(value: Bytes): string | null {
+  return value === null ? null : Buffer.from(value).toString("base64");
 }

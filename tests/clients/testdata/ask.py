@@ -1,15 +1,43 @@
-"""Asks about all lines of a file so many times; prints the invalid ones, and the seconds it took."""
-import sys
-import time
+"""The driver of the Python client; see driver in clients_test.go."""
 
-sys.path.insert(0, sys.argv[1])
+import base64
+import sys
+
 import client
 
-lines = open(sys.argv[3], "rb").read().splitlines()
-validator = client.Validator(sys.argv[2])
-start = time.perf_counter()
-for turn in range(int(sys.argv[4])):
-    for number, verdict in enumerate(validator.validate(lines), 1):
-        if verdict is not None and turn == 0:
-            print(number, verdict["faults"][0]["rule"])
-print("seconds", time.perf_counter() - start)
+
+def decode(text: str) -> bytes | None:
+    return None if text == "-" else base64.b64decode(text)
+
+
+def parse(text: str) -> client.Record:
+    topic, value, *headers = text.split(",")
+    return client.Record(topic, decode(value), list(zip(headers[::2], map(decode, headers[1::2]), strict=True)))
+
+
+def rule(verdict: client.Verdict) -> str:
+    return "valid" if verdict["valid"] else str(verdict["faults"][0]["rule"])
+
+
+def ask(records: list[client.Record]) -> str:
+    try:
+        if len(records) > 1:
+            return " ".join(map(rule, validator.validate_batch(records)))
+        validator.validate(*records[0])
+        return "valid"
+    except client.InvalidRecord as error:
+        return rule(error.verdict)
+    except client.ServerUnavailable:
+        return "unavailable"
+    except client.ValidationError:
+        return "refused"
+
+
+validator = client.Validator(sys.argv[1], int(sys.argv[2]) / 1000)
+for line in sys.stdin:
+    turns, *fields = line.split()
+    records = [parse(field) for field in fields]
+    for _ in range(int(turns)):
+        result = ask(records)
+    print(result, flush=True)
+validator.close()

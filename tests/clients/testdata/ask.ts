@@ -1,16 +1,42 @@
-// Asks about all lines of a file so many times; prints the invalid ones, and the seconds it took.
-import { readFileSync } from "node:fs";
-import { Validator } from "./client.mjs";
+// The driver of the TypeScript client; see driver in clients_test.go.
+import { createInterface } from "node:readline";
+import * as client from "../../../examples/clients/client.js";
 
-const [path, file, turns] = process.argv.slice(2);
-const lines = readFileSync(file, "utf8").trimEnd().split("\n");
-const validator = new Validator(path);
-const start = performance.now();
-for (let turn = 0; turn < Number(turns); turn++) {
-  for (let from = 0; from < lines.length; from += 500) {
-    const verdicts = await Promise.all(lines.slice(from, from + 500).map((line) => validator.validate(line)));
-    verdicts.forEach((v, i) => { if (turn === 0 && !v.valid) console.log(from + i + 1, v.faults![0].rule); });
+function decode(text: string): client.Bytes {
+  return text === "-" ? null : Buffer.from(text, "base64");
+}
+
+function parse(text: string): client.KafkaRecord {
+  const [topic, value, ...rest] = text.split(",");
+  const headers: client.Header[] = [];
+  for (let i = 0; i < rest.length; i += 2) headers.push([rest[i], decode(rest[i + 1])]);
+  return { topic, value: decode(value), headers };
+}
+
+function rule(verdict: client.Verdict): string {
+  return verdict.valid ? "valid" : String(verdict.faults?.[0].rule);
+}
+
+async function ask(records: client.KafkaRecord[]): Promise<string> {
+  try {
+    if (records.length > 1) return (await validator.validateBatch(records)).map(rule).join(" ");
+    await validator.validate(records[0].topic, records[0].value, records[0].headers);
+    return "valid";
+  } catch (error) {
+    if (error instanceof client.InvalidRecord) return rule(error.verdict);
+    if (error instanceof client.ServerUnavailable) return "unavailable";
+    if (error instanceof client.ValidationError) return "refused";
+    throw error;
   }
 }
-console.log("seconds", (performance.now() - start) / 1000);
-validator.close();
+
+const validator = new client.Validator(process.argv[2], Number(process.argv[3]));
+async function main(): Promise<void> {
+  for await (const line of createInterface({ input: process.stdin })) {
+    const [turns, ...fields] = line.split(" ");
+    const records = fields.map(parse);
+    for (let turn = 1; turn < Number(turns); turn++) await ask(records);
+    console.log(await ask(records));
+  }
+}
+main().finally(() => validator.close());
