@@ -147,3 +147,19 @@ func TestStreamsAllocateByTheBatch(t *testing.T) {
 		}
 	}
 }
+
+func TestSerializedRecordsTakeNoMemory(t *testing.T) {
+	v := newValidator(t, recordRegistry(), recordOptions())
+	for name, test := range recordCases() {
+		if test.rule != "" || test.allocates {
+			continue
+		}
+		value, contentType := []byte(test.value), []byte("application/avro")
+		n := testing.AllocsPerRun(100, func() {
+			v.ValidateForTopic(envelope.Writer(), test.topic, []envelope.Header{{Key: "content-type", Value: contentType}}, value)
+		})
+		if n > 0 {
+			t.Errorf("%s: %v allocations, want none", name, n)
+		}
+	}
+}

@@ -124,7 +124,7 @@ func (r *recordReader) fastBinaryEvent(event *eventCodec, data []byte) *compiled
 	ref := f.text(data, schemaRef)
 	c := r.fast.find(r.store, ref, f.text(data, eventType), f.version)
 	switch {
-	case c == nil || c.err != nil || !c.legal:
+	case c == nil || c.err != nil || !c.legal || c.bytes == nil && c.describesEnvelope():
 		return nil
 	case f.seen.has(1<<schemaRef) && !r.fast.refers(ref, c):
 		return nil
