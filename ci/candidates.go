@@ -193,6 +193,7 @@ func (r *run) isReferenced(ctx context.Context, s *sides, file string) bool {
 	if c.referenced == nil {
 		c.referenced = map[string]bool{}
 		for _, name := range s.looksAt() {
+			//lint:ignore SA1019 deprecated for users of the library, and kept for the gate
 			for _, file := range s.current.AliasRefs(ctx, name) {
 				c.referenced[file] = true
 			}

@@ -33,6 +33,7 @@ func (r *run) collect(ctx context.Context, s *sides) ([]evctl.Finding, error) {
 			return nil, err
 		}
 		found = append(found, about...)
+		//lint:ignore SA1019 deprecated for users of the library, and kept for the gate
 		s.current.AddFormerIDs(found)
 	}
 	r.coverMessages(s)

@@ -1,5 +1,7 @@
 package ci
 
+//lint:file-ignore SA1019 dir.FormerLayout is deprecated for users of the library, and kept for the gate
+
 import (
 	"cmp"
 	"context"

@@ -70,6 +70,7 @@ func (r *run) openSides(ctx context.Context) (*sides, error) {
 	}
 	moves := r.scope.moves()
 	known := published.Subjects()
+	//lint:ignore SA1019 deprecated for users of the library, and kept for the gate
 	published.Recall(func() ([]dir.FormerLayout, error) { // a search is slow, so only a new subject pays for it
 		return r.formerLayouts(ctx, len(union(known, current.Subjects())) > len(known))
 	})

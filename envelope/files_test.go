@@ -3,7 +3,9 @@ package envelope_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -75,5 +77,77 @@ func TestFromFS(t *testing.T) {
 	}
 	if versions, err := files.Versions(ctx, "lost"); err != nil || len(versions) > 0 {
 		t.Errorf("an unknown subject has %v, %v", versions, err)
+	}
+}
+
+func folderOf(pathsAndTexts ...string) fstest.MapFS {
+	fsys := fstest.MapFS{}
+	for pair := range slices.Chunk(pathsAndTexts, 2) {
+		fsys[pair[0]] = &fstest.MapFile{Data: []byte(pair[1])}
+	}
+	return fsys
+}
+
+func TestFromFSExplainsAnotherLayout(t *testing.T) {
+	for file, want := range map[string]string{
+		"order_paid.avsc":                  "evctl bundle",
+		"shop/v1/order.proto":              "evctl bundle",
+		"asyncapi.yaml":                    "evctl bundle",
+		"schemas/events/order.paid/1.json": `fs.Sub(fsys, "schemas")`,
+		"order.paid/1.json":                "the folder above",
+	} {
+		if _, err := envelope.FromFS(folderOf(file, "{}")); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", file, err, want)
+		}
+	}
+}
+
+func TestFromFSNamesWhatItCannotLoad(t *testing.T) {
+	files, err := envelope.FromFS(folderOf(
+		"events/good/1.json", "{}", "events/good/1.yaml", "type: string", "events/good/sample.json", `{"id":1}`,
+		"events/syntax/1.json", "{}", "events/syntax/subject.yaml", "message: [",
+		"events/policy/1.json", "{}", "events/policy/subject.yaml", "policy: firm",
+		"events/scalar/1.json", "{}", "events/scalar/subject.yaml", "message:Order",
+		"flat.avsc", `"long"`,
+	))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{
+		"good": "<nil>", "events/good/sample.json": "<nil>", "events/good/1.yaml": "is the same version",
+		"syntax": "events/syntax/subject.yaml:", "policy": "want lenient or strict", "scalar": "want a mapping", "flat.avsc": "evctl bundle",
+	} {
+		if _, err := files.Versions(t.Context(), name); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %s", name, err, want)
+		}
+	}
+}
+
+func TestFromFSResolvesBeyondTheRegistry(t *testing.T) {
+	files, err := envelope.FromFS(folderOf(
+		"events/a/1.json", `{"allOf":[{"$ref":"other/b@1"},{"$ref":"../../common/id.json"}]}`, "other/b/1.json", "{}", "common/id.json", "{}",
+	))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a, err := files.Get(t.Context(), evctl.SchemaRef{Subject: "a"}); err != nil || len(a.Refs) != 2 {
+		t.Errorf("got %v, %v", a, err)
+	}
+}
+
+func TestBundleKeepsTopicsAndSubjectsWithSlashes(t *testing.T) {
+	schema := &evctl.Schema{SchemaRef: evctl.SchemaRef{Registry: "events", Subject: "shop/paid", Version: 3}, Format: evctl.JSON, Text: []byte("{}"), ID: 7}
+	topics := map[string]envelope.TopicOptions{"orders": {Subject: "shop/paid", Tombstones: true}}
+	data, err := envelope.BundleSchemas([]*evctl.Schema{schema}, envelope.Options{Topics: topics})
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := envelope.FromBundle(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := files.Get(t.Context(), evctl.SchemaRef{Registry: "shop", Subject: "paid"})
+	if !reflect.DeepEqual(got, schema) || !maps.Equal(files.Options().Topics, topics) {
+		t.Errorf("got %v, %v, %v", got, files.Options().Topics, err)
 	}
 }

@@ -217,6 +217,8 @@ func (r *Registry) aliasFindings(ctx context.Context, s *subject) (findings []ev
 }
 
 // AliasRefs returns the files that a subject's latest and current files refer to.
+//
+// Deprecated: Only evctl check needs it. Use package ci to run the check.
 func (r *Registry) AliasRefs(ctx context.Context, name string) (files []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

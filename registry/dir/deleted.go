@@ -12,6 +12,8 @@ import (
 )
 
 // A FormerLayout is a layout that a branch had up to a commit.
+//
+// Deprecated: Only evctl check needs it. Use package ci to run the check.
 type FormerLayout struct {
 	Layout, Next     Layout // Next replaced it
 	Last, ReplacedBy string // the commit, and its successor
@@ -19,6 +21,8 @@ type FormerLayout struct {
 
 // Recall names the layouts that the branch had earlier, newest first, so that a subject's deleted
 // versions are found after a move of its folder. former is called at most once, if a change adds a version.
+//
+// Deprecated: Only evctl check needs it. Use package ci to run the check.
 func (r *Registry) Recall(former func() ([]FormerLayout, error)) {
 	r.history.dropped = sync.OnceValues(func() (dropped []*droppedPlaces, _ error) {
 		layouts, err := former()

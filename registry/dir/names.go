@@ -55,6 +55,8 @@ func (r *Registry) adoptLock() {
 
 // AddFormerIDs gives the findings about a subject whose name was made legal the
 // fingerprints that they have under the name as its path spells it.
+//
+// Deprecated: Only evctl check needs it. Use package ci to run the check.
 func (r *Registry) AddFormerIDs(findings []evctl.Finding) {
 	for i, f := range findings {
 		if s := r.subjects[f.Subject]; s != nil && s.spelled != "" && s.spelled != s.name {

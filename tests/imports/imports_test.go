@@ -142,6 +142,11 @@ func TestProducersCarryNoSQLParser(t *testing.T) {
 	rejectImports(t, "./envelope", "", "pg_query", "go-pgquery", "wazero", "evctl/internal/rfc/sqlschema")
 }
 
+func TestProducersCarryNeitherGitNorTheCommand(t *testing.T) {
+	t.Parallel()
+	rejectImports(t, "./envelope", "", "os/exec", "evctl/internal/git", "evctl/internal/app", "evctl/registry", "spf13/")
+}
+
 func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {
 	t.Parallel()
 	rejectImports(t, "./envelope", jsonOnly, "hamba/avro", "bufbuild/protocompile", "google.golang.org/protobuf")

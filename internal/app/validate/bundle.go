@@ -102,23 +102,31 @@ func compileBundle(ctx context.Context, bundle []byte) (failures []string, _ err
 	if err != nil {
 		return nil, err
 	}
-	for _, v := range bundledVersions(ctx, files) {
-		if err := ctx.Err(); err != nil {
+	for _, subject := range files.Subjects() {
+		versions, err := files.Versions(ctx, subject)
+		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
-		if err := envelope.PlansOf(v, files.Options())[0].Err; err != nil {
-			failures = append(failures, fmt.Sprintf("%s cannot validate events: %v", versionName(v), err))
+		if failure := compileSubject(versions, files.Options()); failure != "" {
+			failures = append(failures, failure)
 		}
 	}
 	return failures, nil
 }
 
-func bundledVersions(ctx context.Context, files *envelope.Files) (all []*evctl.Schema) {
-	for _, subject := range files.Subjects() {
-		versions, _ := files.Versions(ctx, subject) // a bundle is read as a whole
-		all = append(all, versions...)
+// compileSubject names the versions that do not compile, with the error of the last, or returns "".
+func compileSubject(versions []*evctl.Schema, options envelope.Options) string {
+	var numbers []string
+	var last error
+	for _, v := range versions {
+		if err := envelope.PlansOf(v, options)[0].Err; err != nil {
+			numbers = append(numbers, strconv.Itoa(v.Version))
+			last = cmp.Or(errors.Unwrap(err), err)
+		}
 	}
-	return all
+	if last == nil {
+		return ""
+	}
+	latest := versions[len(versions)-1]
+	return fmt.Sprintf("%s@%s cannot validate events (the latest version is %d): %v", latest.Subject, strings.Join(numbers, ","), latest.Version, last)
 }
-
-func versionName(v *evctl.Schema) string { return v.Subject + "@" + strconv.Itoa(v.Version) }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"reflect"
+	"strconv"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -102,3 +103,13 @@ func (c bundleComparison) isSuperseded(ctx context.Context, v *evctl.Schema) boo
 	current, err := c.workTree.Get(ctx, evctl.SchemaRef{Subject: v.Subject})
 	return err == nil && !sameschema.SameText(current, v)
 }
+
+func bundledVersions(ctx context.Context, files *envelope.Files) (all []*evctl.Schema) {
+	for _, subject := range files.Subjects() {
+		versions, _ := files.Versions(ctx, subject) // a bundle is read as a whole
+		all = append(all, versions...)
+	}
+	return all
+}
+
+func versionName(v *evctl.Schema) string { return v.Subject + "@" + strconv.Itoa(v.Version) }

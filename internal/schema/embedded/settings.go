@@ -34,6 +34,9 @@ func readSettings(fsys fs.FS, file string) (s settings, err error) {
 		return s, err
 	}
 	root := doc.Root()
+	if root.Text() != "" || len(root.Items()) > 0 {
+		return s, fmt.Errorf("%s: want a mapping, such as policy: strict", root.Position())
+	}
 	err = errors.Join(
 		root.Get("message").Decode(&s.message),
 		root.Get("policy").Decode(&s.policy),

@@ -1,0 +1,86 @@
+package bundlefile
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl"
+)
+
+func TestFirstFormatResolvesAllButAmbiguousReferences(t *testing.T) {
+	data, err := pack(map[string][]byte{
+		"events/a/1.proto":        []byte(`syntax = "proto3"; import "b.proto"; message A { B b = 1; }`),
+		"events/b.proto":          []byte(`syntax = "proto3"; message B {}`),
+		"events/id/1.avsc":        []byte(`{"type":"fixed","name":"Id","size":1}`),
+		"events/ids/1.avsc":       []byte(`{"type":"array","items":"Id"}`),
+		"events/money/1.avsc":     []byte(`{"type":"fixed","name":"Money","size":1}`),
+		"events/money/2.avsc":     []byte(`{"type":"fixed","name":"Money","size":2}`),
+		"events/ambiguous/1.avsc": []byte(`{"type":"array","items":"Money"}`),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := Read(data)
+	got := map[string]int{}
+	for _, v := range b.Versions {
+		got[v.Subject] = len(v.Refs)
+	}
+	if want := map[string]int{"a": 1, "id": 0, "ids": 1, "money": 0, "ambiguous": 0}; !maps.Equal(got, want) {
+		t.Errorf("got %v, %v, want %v", got, err, want)
+	}
+}
+
+func TestReadersOfTheFirstFormatFailWhereTheyWouldMisread(t *testing.T) {
+	ref := evctl.SchemaRef{Registry: "events", Subject: "a", Version: 1}
+	for name, v := range map[string]*evctl.Schema{
+		"plain":     {SchemaRef: ref},
+		"options":   {SchemaRef: ref},
+		"message":   {SchemaRef: ref, Message: "M"},
+		"reference": {SchemaRef: ref, Refs: map[string]*evctl.Schema{"b": {}}},
+		"slash":     {SchemaRef: evctl.SchemaRef{Registry: "events", Subject: "a/b", Version: 1}},
+	} {
+		data, err := Write(Bundle{Versions: []*evctl.Schema{v}}, name == "options")
+		if err != nil {
+			t.Fatal(err)
+		}
+		archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range archive.File { // as those readers do
+			_, readErr := fs.ReadFile(archive, f.Name)
+			err = errors.Join(err, readErr)
+		}
+		if (err == nil) != (name == "plain") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestALaterFormatIsRefused(t *testing.T) {
+	if _, err := readManifest([]byte(`{"format":3,"versions":{}}`), nil); err == nil || !strings.Contains(err.Error(), "upgrade") {
+		t.Error(err)
+	}
+}
+
+func FuzzManifest(f *testing.F) {
+	f.Add(`{"format":2,"versions":[{"text":"a","refs":{"x":0}}],"documents":[{"text":"a"}]}`)
+	f.Add(`{"format":2,"versions":[{"text":"a","refs":{"x":-1}}]}`)
+	f.Add(`{"format":2,"versions":[{"text":"lost"}]}`)
+	f.Fuzz(func(t *testing.T, text string) {
+		b, _ := readManifest([]byte(text), map[string][]byte{"a": []byte("{}")})
+		for _, v := range b.Versions {
+			for _, s := range slices.AppendSeq([]*evctl.Schema{v}, maps.Values(v.Refs)) {
+				if string(s.Text) != "{}" {
+					t.Errorf("%s has the text %q", s, s.Text)
+				}
+			}
+		}
+	})
+}
