@@ -19,7 +19,7 @@ type codec struct {
 	fingerprint uint64                                     // of an Avro schema, as a single object gives it
 	indexes     []int                                      // of a Protobuf message, as a frame gives them
 	rank        int                                        // of that message, as a frame of Glue gives it
-	described   func() description                         // computed when a record first needs it
+	described   func() *description                        // computed when a record first needs it
 	// selected reads the message indexes after a header, and returns the codec of the
 	// message that they select and the remaining bytes. It is nil for Avro.
 	selected func(wire.Format, []byte) (*codec, []byte, error)

@@ -16,7 +16,7 @@ import (
 )
 
 // describeAvro describes a schema that has compiled.
-func describeAvro(schema *evctl.Schema) description {
+func describeAvro(schema *evctl.Schema) *description {
 	parsed, _ := avro.Parse(schema)
 	root := parsed.Root
 	scanner := &avroScanner{}
@@ -32,7 +32,7 @@ func describeAvro(schema *evctl.Schema) description {
 	if !event.declared.has(namingFields) {
 		event = nil
 	}
-	return description{avroTypeID(root), event}
+	return &description{avroTypeID(root), event}
 }
 
 // avroTypeID hashes the structure of a type. The names of types are left out, because a

@@ -17,23 +17,24 @@ import (
 
 // describeMessage identifies a message by its name without the package, because a copy
 // inside an event's file often has another package.
-func describeMessage(m protobuf.Message) description {
-	scanner := &messageScanner{fields: map[protowire.Number]*messageField{}, required: m.Descriptor.RequiredNumbers().Len()}
+func describeMessage(m protobuf.Message) *description {
+	scanner := &messageScanner{required: m.Descriptor.RequiredNumbers().Len()}
 	event := &eventCodec{toJSON: eventjson.Message(m), scan: scanner.scan}
 	for index, member := range members() {
 		if f := m.Descriptor.Fields().ByName(protoreflect.Name(member.name)); f != nil {
 			event.declared |= 1 << index
-			scanner.fields[f.Number()] = newMessageField(index, f)
+			scanner.fields = append(scanner.fields, newMessageField(index, f))
 		}
 	}
 	if !event.declared.has(namingFields) {
 		event = nil
 	}
-	return description{[]byte(m.Descriptor.Name()), event}
+	return &description{[]byte(m.Descriptor.Name()), event}
 }
 
 // A messageField is a field of the envelope in a Protobuf message.
 type messageField struct {
+	number protowire.Number
 	index  int
 	form   fieldForm
 	oneof  bool   // a later field may replace it
@@ -42,7 +43,7 @@ type messageField struct {
 }
 
 func newMessageField(index int, d protoreflect.FieldDescriptor) *messageField {
-	f := &messageField{index: index}
+	f := &messageField{number: d.Number(), index: index}
 	f.oneof = d.ContainingOneof() != nil && d.ContainingOneof().Fields().Len() > 1
 	var message protoreflect.FullName
 	if d.Kind() == protoreflect.MessageKind {
@@ -74,19 +75,19 @@ func newMessageField(index int, d protoreflect.FieldDescriptor) *messageField {
 
 // A messageScanner finds the envelope's fields in a message. It does not check a nested payload.
 type messageScanner struct {
-	fields   map[protowire.Number]*messageField
+	fields   []*messageField
 	required int // the number of proto2 required fields, which only the conversion checks
 }
 
 func (s *messageScanner) scan(data []byte) (found eventFields) {
 	regular, payloads := s.required == 0, 0
 	for at := 0; at < len(data); {
-		value, ok := nextValue(data, at)
-		if !ok {
+		var value wireValue
+		if !value.read(data, at) {
 			return found
 		}
 		at = value.end
-		f := s.fields[value.number]
+		f := s.field(value.number)
 		if f == nil {
 			regular = false
 			continue
@@ -95,7 +96,7 @@ func (s *messageScanner) scan(data []byte) (found eventFields) {
 			payloads++
 		}
 		repeated := found.seen.has(1 << f.index)
-		regular = f.read(&found, data, value) && regular && !repeated && !f.oneof
+		regular = f.read(&found, data, &value) && regular && !repeated && !f.oneof
 	}
 	if payloads > 1 { // a decoder merges the parts, so no span holds the payload
 		found.payloadType = nil
@@ -104,8 +105,18 @@ func (s *messageScanner) scan(data []byte) (found eventFields) {
 	return found
 }
 
+// field returns nil for a number that is no field of the envelope.
+func (s *messageScanner) field(number protowire.Number) *messageField {
+	for _, f := range s.fields {
+		if f.number == number {
+			return f
+		}
+	}
+	return nil
+}
+
 // read notes a value of the field, and reports whether the value is regular.
-func (f *messageField) read(found *eventFields, data []byte, v wireValue) bool {
+func (f *messageField) read(found *eventFields, data []byte, v *wireValue) bool {
 	if f.form == formNumber {
 		return v.kind == protowire.VarintType && found.setNumber(f.index, int64(v.varint), f.limit)
 	}
@@ -144,11 +155,20 @@ type wireValue struct {
 	begin, end int
 }
 
-func nextValue(data []byte, at int) (v wireValue, ok bool) {
+// read reports whether a whole field starts at the offset.
+func (v *wireValue) read(data []byte, at int) bool {
+	tag := data[at]
+	isShortText := tag&0x87 == byte(protowire.BytesType) && at+1 < len(data) && data[at+1] < 0x80
+	if isShortText { // most fields are, and this takes half the time
+		v.number, v.kind = protowire.Number(tag>>3), protowire.BytesType
+		v.begin = at + 2
+		v.end = v.begin + int(data[at+1])
+		return v.number > 0 && v.end <= len(data)
+	}
 	var size int
 	v.number, v.kind, size = protowire.ConsumeTag(data[at:])
 	if size < 0 {
-		return v, false
+		return false
 	}
 	at += size
 	var content []byte
@@ -162,13 +182,14 @@ func nextValue(data []byte, at int) (v wireValue, ok bool) {
 	}
 	v.end = at + size
 	v.begin = v.end - len(content)
-	return v, size >= 0
+	return size >= 0
 }
 
 // valuePair reads a nested message whose fields 1 and 2 are of one kind.
-func valuePair(data []byte, message wireValue, kind protowire.Type) (first, second wireValue, ok bool) {
+func valuePair(data []byte, message *wireValue, kind protowire.Type) (first, second wireValue, ok bool) {
 	for at := message.begin; at < message.end; {
-		v, ok := nextValue(data[:message.end], at)
+		var v wireValue
+		ok := v.read(data[:message.end], at)
 		switch {
 		case !ok || v.kind != kind || v.number > 2:
 			return wireValue{}, wireValue{}, false

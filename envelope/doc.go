@@ -1,32 +1,64 @@
-// Package envelope validates events against the event envelope, version 1 or 2, and
-// against the payload schema that each event names.
+// Package envelope validates records against their schemas, before a producer sends them.
+// This program uses the output of "evctl bundle -o contracts.zip":
 //
-// A producer creates a [Validator] at startup, and calls Validate on the bytes that it
-// is about to insert into its outbox. A consumer calls ValidateAs with the schema that
-// it reads with. Tools that read files use a [Checker]: Check validates one event, and
-// ReadStream validates a stream, including order, gaps, redeliveries and stale
-// writers. All findings belong to the rules in package envelope/rules. [Envelope] is
-// the envelope as a Go type, and [Schema] returns its JSON Schema.
+//	package main
 //
-// A Validator accepts a valid event directly from its bytes, without parsing it into a
-// tree. An invalid event is parsed only when its findings are requested.
+//	import (
+//		"context"
+//		"fmt"
+//		"log"
+//		"os"
 //
-// [Options.Mode] selects whether a Validator rejects invalid events or only reports
-// them to an observer. Packages envelope/franz, envelope/httpguard and envelope/serve
-// use a Validator in a Kafka client, an HTTP handler and a socket server.
+//		"github.com/evctl/evctl/envelope"
+//	)
 //
-// The package enforces both sides of the lenient policy. A producer may write only the
-// fields that its schema declares. A consumer ignores the fields that its schema does
-// not declare, and validates the rest.
+//	func main() {
+//		bundle, err := os.ReadFile("contracts.zip") // or embed the file
+//		if err != nil {
+//			log.Fatal(err)
+//		}
+//		schemas, err := envelope.FromBundle(bundle)
+//		if err != nil {
+//			log.Fatal(err)
+//		}
+//		options := schemas.Options()
+//		options.Topics = map[string]envelope.TopicOptions{"orders": {Subject: "order.paid"}}
+//		validator, err := envelope.NewValidator(context.Background(), schemas, options)
+//		if err != nil {
+//			log.Fatal(err)
+//		}
 //
-// Avro and Protobuf payloads are base64 strings, with or without a wire header (see
-// envelope/wire). Their bytes are validated but not decoded. The build tag
-// evctl_json_only omits support for both: such payloads are then reported as
-// unchecked, which is an error.
+//		record := []byte(`{"order_id": "o_1", "amount_minor": "45.99"}`)
+//		if err := validator.ValidateForTopic(envelope.Writer(), "orders", nil, record); err != nil {
+//			fmt.Println(err) // do not send the record
+//		}
+//	}
 //
-// With [CloudEvents].Accept, the package also validates CloudEvents 1.0: their attributes,
-// and their data against the schema that they name. They are parsed into a tree.
+// # In a service
 //
-// The package gets schemas only from an [evctl.Source]. It publishes nothing, and
-// writes no files except the temporary files of [Checker.Forks].
+// Create one [Validator] at start-up, from [FromBundle], [FromFS], or a registry of the
+// packages registry/confluent and registry/glue. Call [Validator.ValidateForTopic] for a
+// Kafka record, and [Validator.Marshal] or [Validator.Validate] for an event that goes into
+// an outbox. An invalid record gives an [InvalidError]. Packages envelope/franz,
+// envelope/httpguard and envelope/serve use a Validator in a Kafka client, an HTTP handler
+// and a server.
+//
+// A record is an [Envelope] in JSON, Avro or Protobuf, with or without the wire header of a
+// registry's serializer. [TopicOptions] also allow records without an envelope and
+// tombstones, and [CloudEvents] allows CloudEvents 1.0. [Mode] selects whether a Validator
+// rejects invalid records or only reports them.
+//
+// Under the lenient policy, a producer ([Writer]) may write only the fields that its schema
+// declares. A consumer ([Reader]) ignores the fields that its schema does not declare, and
+// validates the rest.
+//
+// The build tag evctl_json_only omits Avro and Protobuf. Such records then fail with an
+// error that names the tag.
+//
+// # In a tool
+//
+// A [Checker] reads records as a Validator does, and also checks a stream's order, gaps,
+// redeliveries and stale writers. All findings belong to the rules in package
+// envelope/rules. The package gets schemas only from an [evctl.Source]. It publishes
+// nothing, and writes no files except the temporary files of [Checker.Forks].
 package envelope

@@ -3,6 +3,7 @@ package envelope
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"slices"
 	"sync"
 
@@ -22,20 +23,31 @@ func (r *recordReader) validateFast(headers []Header, schemaID, value []byte) (*
 	if schemaID == nil && value[0] == '{' && !r.rule.plain {
 		return r.fastEnvelope(headers, value, nil)
 	}
+	if schemaID == nil && value[0] == 0 && len(value) > confluentPrefix { // the commonest header needs no Frame
+		name := wire.Name{Format: wire.Confluent, ID: binary.BigEndian.Uint32(value[1:])}
+		return r.fastValue(headers, &name, value[confluentPrefix:])
+	}
 	frame, err := splitRecord(schemaID, value, r.options.MaxBytes)
 	if err != nil {
 		return nil, nil
 	}
-	text := frame.Payload
+	return r.fastValue(headers, &frame.Name, frame.Payload)
+}
+
+// confluentPrefix is the size of the zero byte and the schema id.
+const confluentPrefix = 5
+
+// fastValue reads what follows a wire header, or a value without one.
+func (r *recordReader) fastValue(headers []Header, name *wire.Name, text []byte) (*compiledSchema, *InvalidError) {
 	if isObject(text) && (!r.rule.plain || r.rule.mayBeEvent(text)) {
-		return r.fastEnvelope(headers, text, &wireHeader{name: frame.Name})
+		return r.fastEnvelope(headers, text, &wireHeader{name: *name})
 	}
-	c := r.loadedSchema(frame.Name)
+	c := r.loadedSchema(name)
 	if c == nil || c.err != nil || mayAnnounceCloudEvent(headers) || slices.ContainsFunc(headers, isApicurioID) {
 		return nil, nil
 	}
 	if c.bytes != nil {
-		return r.fastBinary(c, frame.Format, text), nil
+		return r.fastBinary(c, name.Format, text), nil
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && !r.role.names() && !mayBeCloudEvent(text, nil)
 	if isPlain && c.accepts(r.role, text) {
@@ -46,7 +58,7 @@ func (r *recordReader) validateFast(headers []Header, schemaID, value []byte) (*
 
 // loadedSchema returns the schema that a wire header names, or the topic's schema for a
 // value without a header. It returns nil if that schema is not loaded.
-func (r *recordReader) loadedSchema(name wire.Name) *compiledSchema {
+func (r *recordReader) loadedSchema(name *wire.Name) *compiledSchema {
 	if name.Format == wire.Bare {
 		if r.rule.subject.Subject == "" {
 			return nil

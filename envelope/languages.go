@@ -47,7 +47,7 @@ func compileAvro(schema *evctl.Schema) (*codec, error) {
 	return &codec{
 		check:       func(data []byte, _ bool) *fault.Fault { return p.Check(data) },
 		fingerprint: wire.Fingerprint(p.Canonical()),
-		described:   sync.OnceValue(func() description { return describeAvro(schema) }),
+		described:   sync.OnceValue(func() *description { return describeAvro(schema) }),
 	}, nil
 }
 
@@ -152,7 +152,7 @@ func (s *messageSelector) compile(name string) (*codec, error) {
 		}
 		return p.Check(data, protobuf.Writer)
 	}
-	c.described = sync.OnceValue(func() description {
+	c.described = sync.OnceValue(func() *description {
 		file, _ := s.file() // it has compiled above
 		message, _ := file.At(c.indexes)
 		return describeMessage(protofile.Message{Descriptor: message, Types: file.Types()})

@@ -137,9 +137,9 @@ func (x headerIndex) add(name wire.Name, c *compiledSchema) {
 	}
 }
 
-func (x headerIndex) find(name wire.Name) []*compiledSchema {
+func (x headerIndex) find(name *wire.Name) []*compiledSchema {
 	if name.Format == wire.Confluent {
 		return x.ids[name.ID]
 	}
-	return x.others[name]
+	return x.others[*name]
 }

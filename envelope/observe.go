@@ -77,7 +77,7 @@ func (c *Checker) skips(schemaID, value []byte) bool {
 func (r *recordReader) typeOf(schemaID, value []byte) string {
 	frame, _ := splitRecord(schemaID, value, r.options.MaxBytes)
 	name, _ := r.fast.textOf(frame.Payload, eventType)
-	c := r.loadedSchema(frame.Name)
+	c := r.loadedSchema(&frame.Name)
 	if c != nil && c.bytes != nil && name == nil {
 		selected, data, err := c.bytes.behind(frame.Format, frame.Payload)
 		if err == nil && r.eventCodec(selected) != nil {

@@ -188,7 +188,10 @@ func (r *recordReader) expected() evctl.SchemaRef {
 
 // expects reports whether a plain record may have the schema.
 func (r *recordReader) expects(schema *evctl.Schema) bool {
-	want := r.expected().Subject
+	want := r.rule.subject.Subject
+	if r.role.reads {
+		want = r.expected().Subject
+	}
 	return want == "" || want == schema.Subject
 }
 

@@ -193,6 +193,8 @@ func (c *checker) union(n *node, at, depth int) int {
 // blocks checks an array or a map: blocks of items, each behind its count; a
 // negative count has the block's size in bytes behind it; 0 ends them.
 func (c *checker) blocks(n *node, at, depth int) int {
+	// An array of records is the commonest, so it skips two calls for each item.
+	holdsRecords := n.kind == avro.Array && n.items.kind == avro.Record && !n.items.empty && depth < MaxDepth
 	for index := 0; ; {
 		count, begin := c.long(at)
 		if begin == failed || count == 0 {
@@ -210,7 +212,12 @@ func (c *checker) blocks(n *node, at, depth int) int {
 		}
 		end := begin
 		for range count {
-			if end = c.item(n, end, depth, index); end == failed {
+			if !holdsRecords {
+				end = c.item(n, end, depth, index)
+			} else if end = c.record(n.items, end, depth+1); end == failed {
+				c.fault.Within(strconv.Itoa(index))
+			}
+			if end == failed {
 				return failed
 			}
 			index++
