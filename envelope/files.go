@@ -19,7 +19,7 @@ import (
 type Files struct {
 	subjects map[string][]*evctl.Schema // ascending
 	broken   map[string]error           // by subject: why it cannot be read
-	skipped  map[string]error           // by path: schema files that belong to no subject
+	skipped  map[string]error           // by path: schema files that are not loaded
 	options  Options
 }
 

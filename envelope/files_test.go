@@ -108,13 +108,13 @@ func TestFromFSNamesWhatItCannotLoad(t *testing.T) {
 		"events/syntax/1.json", "{}", "events/syntax/subject.yaml", "message: [",
 		"events/policy/1.json", "{}", "events/policy/subject.yaml", "policy: firm",
 		"events/scalar/1.json", "{}", "events/scalar/subject.yaml", "message:Order",
-		"flat.avsc", `"long"`,
+		"flat.avsc", `"long"`, "events/good/2.yaml", "type: object\ntitle: a: b",
 	))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]string{
-		"good": "<nil>", "events/good/sample.json": "<nil>", "events/good/1.yaml": "is the same version",
+		"good": "<nil>", "events/good/sample.json": "<nil>", "events/good/1.yaml": "is the same version", "events/good/2.yaml": "2.yaml:2:",
 		"syntax": "events/syntax/subject.yaml:", "policy": "want lenient or strict", "scalar": "want a mapping", "flat.avsc": "evctl bundle",
 	} {
 		if _, err := files.Versions(t.Context(), name); !strings.Contains(fmt.Sprint(err), want) {

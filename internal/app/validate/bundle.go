@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -121,7 +122,7 @@ func compileSubject(versions []*evctl.Schema, options envelope.Options) string {
 	for _, v := range versions {
 		if err := envelope.PlansOf(v, options)[0].Err; err != nil {
 			numbers = append(numbers, strconv.Itoa(v.Version))
-			last = cmp.Or(errors.Unwrap(err), err)
+			last = cmp.Or(resolve.ConversionError(v), errors.Unwrap(err), err)
 		}
 	}
 	if last == nil {

@@ -18,7 +18,7 @@ type Contents struct {
 	Versions []*evctl.Schema         // with their references
 	Policies map[string]evctl.Policy // of the subjects whose subject.yaml sets one
 	Broken   map[string]error        // by subject: why it cannot be read
-	Skipped  map[string]error        // by path: schema files that are no version, and that no version refers to
+	Skipped  map[string]error        // by path: schema files that cannot be converted, or that no version uses
 	// Unpinned lists the versions that use a name which several versions of a subject declare.
 	Unpinned []*evctl.Schema
 }
@@ -87,6 +87,9 @@ func (r *reader) load(s *subject) error {
 		d := r.document(s.Files[number])
 		if d.Err != nil {
 			return fmt.Errorf("%s: %w", s.Files[number], d.Err)
+		}
+		if err := resolve.ConversionError(d.Schema); err != nil {
+			r.Skipped[d.Schema.File] = err // the version keeps its number, and does not compile
 		}
 		version := *d.Schema
 		version.SchemaRef = evctl.SchemaRef{Registry: s.registry, Subject: s.name, Version: number}

@@ -2,6 +2,7 @@ package resolve
 
 import (
 	"bytes"
+	"encoding/json"
 	"io/fs"
 
 	"github.com/evctl/evctl"
@@ -33,6 +34,16 @@ func Decode(file string, raw []byte) *evctl.Schema {
 		text = raw
 	}
 	return &evctl.Schema{Format: format, File: file, Text: text}
+}
+
+// ConversionError returns why [Decode] kept the bytes of a file, or nil. A compiler would
+// report a syntax error of YAML or Avro IDL in terms of JSON.
+func ConversionError(s *evctl.Schema) error {
+	if s.Format == evctl.Protobuf || json.Valid(s.Text) {
+		return nil
+	}
+	_, _, err := schemafile.Decode(s.File, s.Text)
+	return err
 }
 
 // importsOf returns the paths that a Protobuf schema imports.
