@@ -9,11 +9,17 @@ unformatted=$(gofmt -l .)
 
 staticcheck=$(cd tests/tools && go tool -n staticcheck)
 tags=broker,clients,corpus,debezium,peers,record,trials # these only add tests
-for module in . tests tests/frameworks tests/tools golangci packaging/image $(dirname examples/*/go.mod); do
-	(cd "$module" && go vet -tags "$tags" ./...) || complain "go vet in $module"
-	(cd "$module" && "$staticcheck" -tags "$tags" ./...) || complain "staticcheck in $module"
+check_module() { # DIR [ARGUMENT OF env…]
+	module=$1
+	shift
+	(cd "$module" && env "$@" go vet -tags "$tags" ./...) || complain "go vet in $module"
+	(cd "$module" && env "$@" "$staticcheck" -tags "$tags" ./...) || complain "staticcheck in $module"
 	(cd "$module" && go mod tidy -diff >/dev/null) || complain "run go mod tidy in $module"
+}
+for dir in . tests tests/frameworks tests/producers tests/tools golangci packaging/image $(dirname examples/*/go.mod); do
+	check_module "$dir"
 done
+check_module tests/producers/confluent -u CGO_ENABLED # go then enables cgo if it finds a C compiler
 (cd tests/catalog && go vet .) || complain "go vet in tests/catalog" # the rest of it downloads: make test-catalog
 
 make -s check-api || complain "the exported API differs from api/"

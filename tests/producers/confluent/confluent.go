@@ -1,0 +1,43 @@
+//go:build cgo
+
+package confluent
+
+import (
+	"context"
+	"os"
+	"time"
+
+	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/prommetrics"
+	"github.com/evctl/evctl/registry/confluent"
+)
+
+func newRegistryValidator(ctx context.Context, url string, mode envelope.Mode, registerer prometheus.Registerer) (*envelope.Validator, error) {
+	registry, err := confluent.Open(confluent.Config{URLs: []string{url}}.Environment(os.Getenv))
+	if err != nil {
+		return nil, err
+	}
+	metrics, err := prommetrics.New(registerer)
+	if err != nil {
+		return nil, err
+	}
+	return envelope.NewValidator(ctx, registry, envelope.Options{
+		Mode: mode, Observer: metrics.Observe, LoadObserver: metrics.ObserveLoad,
+		Topics:       map[string]envelope.TopicOptions{"orders": {Plain: true, Tombstones: true}},
+		FetchTimeout: 5 * time.Second,
+	})
+}
+
+func produce(v *envelope.Validator, p *kafka.Producer, m *kafka.Message, deliveries chan kafka.Event) error {
+	var headers []envelope.Header
+	for _, h := range m.Headers {
+		headers = append(headers, envelope.Header(h))
+	}
+	if err := v.ValidateForTopic(envelope.Writer(), *m.TopicPartition.Topic, headers, m.Value); err != nil {
+		return err
+	}
+	return p.Produce(m, deliveries)
+}
