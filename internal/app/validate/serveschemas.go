@@ -17,9 +17,9 @@ import (
 // servedSchemas are the schemas of the validation server, with their options.
 type servedSchemas struct {
 	options envelope.Options
-	source  evctl.Source // stays open until close, for the fetch of unknown ids
-	withIDs evctl.Source // source with the ids of the remote registry; nil if that adds nothing
-	reopen  func(context.Context) (evctl.Source, error)
+	source  evctl.Source                                // stays open until close, for the fetch of unknown ids
+	withIDs evctl.Source                                // source with the ids of the remote registry; nil if that adds nothing
+	reopen  func(context.Context) (evctl.Source, error) // nil if a refresh reads source again
 	close   func() error
 }
 
@@ -34,23 +34,47 @@ func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSc
 	if err := resolveRules(cfg); err != nil {
 		return nil, err
 	}
+	remote, err := sources.OpenRemote(cfg.Registry)
+	if err != nil {
+		return nil, err
+	}
 	store, err := sources.OpenStore(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	schemas := &servedSchemas{options: envelopeOptions(cfg, store.Local), close: store.Close}
-	if store.Source != nil {
+	switch {
+	case store.Source != nil:
 		schemas.source = store.Source
-		schemas.withIDs = store.Prefetching
 		schemas.reopen = sources.Reopen(cfg)
-		return schemas, nil
-	}
-	if !cfg.Registry.Remote() {
+	case remote != nil:
+		schemas.source = remote
+	default:
 		return nil, usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), sources.ConfigureHint+"; or use --bundle FILE")
 	}
-	schemas.reopen = func(context.Context) (evctl.Source, error) { return sources.OpenRemote(cfg.Registry) }
-	schemas.source, err = schemas.reopen(ctx)
-	return schemas, err
+	if store.Prefetching != nil {
+		schemas.withIDs = &failFastSource{Listable: store.Prefetching, remote: remote}
+	}
+	return schemas, nil
+}
+
+// A failFastSource fails all further subjects once the remote registry is down, so that
+// the start-up does not wait for each subject in turn. It serves one sequential load.
+type failFastSource struct {
+	sources.Listable
+	remote sources.Remote
+	outage error
+}
+
+func (s *failFastSource) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
+	if s.outage != nil {
+		return nil, s.outage
+	}
+	versions, err := s.Listable.Versions(ctx, subject)
+	if err != nil {
+		_, s.outage = s.remote.RemoteSubjects(ctx)
+	}
+	return versions, err
 }
 
 func (s Service) bundledSchemas() (*servedSchemas, error) {

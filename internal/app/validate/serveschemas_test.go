@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -98,6 +99,26 @@ func TestServiceStartsWithoutTheRegistry(t *testing.T) {
 		if !down && (!s.accepts("\x00\x00\x00\x00\x07", 1) || s.accepts("\x00\x00\x00\x00\x08", 1)) {
 			t.Error("want id 7 accepted, and id 8 refused")
 		}
+	}
+}
+
+// Each subject would add its own retries and timeouts to the start-up.
+func TestServiceStopsAskingARegistryThatIsDown(t *testing.T) {
+	cfg, _ := remoteWithIDs(t)
+	later := fstest.MapFS{"schemas/events/parcel.sent/1.json": {Data: []byte("{}")}}
+	if err := os.CopyFS(cfg.Root, later); err != nil {
+		t.Fatal(err)
+	}
+	registry := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.Contains(r.URL.Path, "parcel.sent") {
+			t.Errorf("%s was requested after the first subject had failed", r.URL.Path)
+		}
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	defer registry.Close()
+	cfg.Registry.URL = registry.URL
+	if _, err := startService(t, cfg, Service{}); err != nil {
+		t.Fatal(err)
 	}
 }
 
