@@ -69,9 +69,11 @@ With --serve, evctl validates records for programs in any language, with the sch
 of the configuration or of --bundle. Over HTTP, POST /v1/validate?topic=TOPIC takes one
 record and POST /v1/validate/batch takes several; /healthz and /metrics are for
 monitoring. The same address also takes one event per line, or frames with a 4-byte
-length prefix. See examples/clients. A Unix socket accepts the server's user and
-those of --allow-uid. TCP is limited to loopback unless --tls-client-ca is set. Slow
-clients are disconnected. On an interrupt, events already sent are still answered.`,
+length prefix. See examples/clients.
+
+A Unix socket accepts the server's user and those of --allow-uid. TCP is limited to
+loopback unless --tls-client-ca is set. Slow clients are disconnected. On an interrupt,
+requests in progress are still answered.`,
 		Example: `  evctl validate testdata/events/*.ndjson
   evctl validate archive/ 'exports/2026-*/**.ndjson.zst' --sample 100
   kcat -C -t orders -e -f '%s\n' | evctl validate -
